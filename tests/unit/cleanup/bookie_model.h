@@ -17,7 +17,7 @@ struct BookieModel {
   static constexpr double kLogBytes = 1 << 30;
 
   struct Directory {
-    std::vector<double> live_shares = {};  // one per closed entry log, in the order of compaction
+    std::vector<double> live_shares = {};  // live fraction of each closed entry log, in the order of compaction
   };
   struct Disk {
     double size = 0;
@@ -50,7 +50,7 @@ struct BookieModel {
       disk.size = std::exp(between(std::log(3), std::log(300)));
       disk.used = disk.size * std::min(0.9999, rng() % 4 == 0 ? between(0.2, 1) : bookie.limit + between(-0.07, 0.04));
       disk.directories.resize(static_cast<std::size_t>(one_of({1, 1, 1, 2, 4})));
-      // The worst case is that every entry log is just below the threshold.
+      // The worst case is that the live fraction of every entry log is just below the compaction threshold.
       const auto lowest = rng() % 2 == 0 ? between(0, 1) : bookie.threshold - 0.01;
       const auto highest = rng() % 2 == 0 ? 1 : lowest;
       for (int logs = static_cast<int>(disk.used * one_of({0.2, 1, 1})); logs > 0; --logs)
@@ -119,7 +119,7 @@ struct BookieModel {
           disk.used += shares[round];
           ++copied_logs[i];
         }
-        if (copied_logs[i] == 0) continue;  // Its compaction has ended.
+        if (copied_logs[i] == 0) continue;  // This disk has nothing left to compact.
         const auto cached = write_cache * static_cast<double>(disk.directories.size()) / directories;
         const auto past_limit = cached + disk_check_seconds * 0.25 / 10;
         if (!is_read_only) disk.used += std::clamp(limit * disk.size + past_limit - before, 0.0, producer_logs);
@@ -155,7 +155,7 @@ struct BookieModel {
   double threshold = 0.5;
   double write_cache = 0.5;
   double disk_check_seconds = 10;
-  bool has_written = true;  // since its start
+  bool has_written = true;  // whether the bookie has written any entry since it started
   bool stops_on_any_disk = false;
   bool reports_live_data = true;
   bool reports_log_bytes = false;

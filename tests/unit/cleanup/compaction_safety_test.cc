@@ -68,7 +68,7 @@ bool compacts_on_schedule(const BookieModel& bookie) {
 
 }  // namespace
 
-TEST_CASE("an accepted compaction never fills a disk, even while producers write") {
+TEST_CASE("a compaction that check_compaction calls safe never fills a simulated disk, even while producers write") {
   std::map<CompactionVerdict, unsigned> verdicts;
   unsigned filled_if_refused = 0;
   for (unsigned seed = 0; seed < kSeeds; ++seed) {
@@ -77,19 +77,20 @@ TEST_CASE("an accepted compaction never fills a disk, even while producers write
     const auto verdict = verdict_of(bookie);
     ++verdicts[verdict];
     auto producer_logs = rng() % 2 == 0 ? 1000 : std::uniform_real_distribution(0.0, 1.0)(rng);
-    // The rule's exception holds only while producers write no more than the compaction frees.
+    // Below its warning threshold, a bookie compacts on its own schedule anyway. For such a bookie, the check assumes
+    // that producers write no more than the compaction frees.
     if (compacts_on_schedule(bookie)) producer_logs = std::min(producer_logs, 1 - bookie.threshold);
     const bool filled = bookie.compact(producer_logs).ran_out_of_space;
     if (verdict != kSafe) filled_if_refused += filled ? 1 : 0;
     if (verdict == kSafe && filled) FAIL("seed " << seed);
   }
-  // The model must be able to fill a disk, and refusing everything must not pass.
+  // Guard against a vacuous test: some refused compactions must fill a disk, and many compactions must be accepted.
   CHECK(filled_if_refused > kSeeds / 10);
   CHECK(verdicts[kSafe] > kSeeds / 10);
   for (const auto verdict : {kDiskFull, kTooLittleRoom, kUnknownRoom, kStaysReadOnly}) CHECK(verdicts[verdict] > 50);
 }
 
-TEST_CASE("an accepted compaction never leaves a writable bookie read-only") {
+TEST_CASE("a compaction that check_compaction calls safe never leaves a writable bookie read-only") {
   unsigned read_only_if_refused = 0;
   for (unsigned seed = 0; seed < kSeeds; ++seed) {
     std::mt19937 rng(seed);
@@ -104,7 +105,7 @@ TEST_CASE("an accepted compaction never leaves a writable bookie read-only") {
   CHECK(read_only_if_refused > 20);
 }
 
-TEST_CASE("the bounds of a directory's size hold for any disks") {
+TEST_CASE("for random bookies, a ledger directory's true size lies between its estimated minimum and maximum") {
   for (unsigned seed = 0; seed < kSeeds; ++seed) {
     std::mt19937 rng(seed);
     const auto bookie = BookieModel::random(rng);
@@ -119,7 +120,8 @@ TEST_CASE("the bounds of a directory's size hold for any disks") {
   }
 }
 
-TEST_CASE("the advised free space is enough, whether the disk grows or files leave it") {
+// Takes random one-disk bookies whose compaction would risk data, follows the advice of the refusal, and checks again.
+TEST_CASE("a refused compaction no longer risks data after the operator provides the advised free space") {
   unsigned followed = 0;
   for (unsigned seed = 0; seed < kSeeds; ++seed) {
     std::mt19937 rng(seed);
@@ -127,23 +129,26 @@ TEST_CASE("the advised free space is enough, whether the disk grows or files lea
     const auto check = check_compaction(bookie.view());
     if (bookie.disks.size() > 1 || !check.risks_data()) continue;
     auto& disk = bookie.disks.front();
+    // The advice gives bytes per ledger directory, and the model counts entry logs per disk.
     const auto free = static_cast<double>(advised_bytes(check.advice)) / BookieModel::kLogBytes *
                       static_cast<double>(disk.directories.size());
+    // Provide the space either by moving files off the disk or by enlarging the disk.
     if (rng() % 2 == 0 && free < disk.size) {
       disk.used = disk.size - free;
       for (auto& directory : disk.directories) directory.live_shares.clear();
     } else {
       disk.size = disk.used + free;
     }
-    bookie.has_written = false;  // It has restarted.
+    bookie.has_written = false;  // The advice also asks for a restart of the bookie.
     ++followed;
     if (check_compaction(bookie.view()).risks_data() || check.advice.find("restart the bookie.") == std::string::npos)
       FAIL("seed " << seed << ": " << check.advice);
   }
+  // Enough of the random bookies must have been refused for the test to be meaningful.
   CHECK(followed > kSeeds / 20);
 }
 
-TEST_CASE("common disks are compacted, and those without room above the limit are not") {
+TEST_CASE("compaction is safe on typical disks, and refused if too little space is free") {
   CHECK(verdict_of(bookie_with({{.gib = 50, .usage = 0.953}})) == kSafe);
   CHECK(verdict_of(bookie_with({{.gib = 10, .usage = 0.5}})) == kSafe);
   CHECK(check_compaction(with_helm_settings({.gib = 50, .usage = 0.88})).is_safe());
@@ -152,7 +157,7 @@ TEST_CASE("common disks are compacted, and those without room above the limit ar
   CHECK(verdict_of(bookie_with({{.gib = 50, .usage = 0.985}})) == kDiskFull);
 }
 
-TEST_CASE("the write cache and the time between disk checks need room too") {
+TEST_CASE("a larger write cache or a longer disk check interval increases the free space that compaction needs") {
   auto bookie = bookie_with({{.gib = 20, .usage = 0.92}});
   CHECK(verdict_of(bookie) == kTooLittleRoom);
   bookie.write_cache = 0.03;
@@ -161,7 +166,8 @@ TEST_CASE("the write cache and the time between disk checks need room too") {
   CHECK(verdict_of(bookie) == kTooLittleRoom);
 }
 
-TEST_CASE("the write rate is limited only where the space above the limit must absorb a burst") {
+// On this 50 GiB disk, the space above the usage limit can absorb a burst of up to about 40 MB per second.
+TEST_CASE("a high write rate prevents compaction on a nearly full disk, but not on a half-full one") {
   const auto verdict_at = [](double usage, double mb_per_second) {
     const auto view = bookie_with({{.gib = 50, .usage = usage}}).view();
     return check_compaction(view, {.written_bytes_per_second = mb_per_second * 1e6}).verdict;
@@ -171,7 +177,7 @@ TEST_CASE("the write rate is limited only where the space above the limit must a
   CHECK(verdict_at(/*usage=*/0.5, /*mb_per_second=*/400) == kSafe);
 }
 
-TEST_CASE("a bookie that has not written since its start needs room for its index") {
+TEST_CASE("compaction needs extra space for the index if the bookie has not written since it started") {
   auto view = bookie_with({{.gib = 2, .usage = 0.96}}).view();
   view.compaction.max_log_bytes = view.compaction.write_cache_bytes = 16 << 20;
   CHECK(check_compaction(view).is_safe());
@@ -179,37 +185,39 @@ TEST_CASE("a bookie that has not written since its start needs room for its inde
   CHECK(check_compaction(view).verdict == kTooLittleRoom);
 }
 
-TEST_CASE("the peaks of directories on one disk add up") {
+TEST_CASE("compaction needs more free space if more ledger directories share a disk") {
   CHECK(verdict_of(bookie_with({{.gib = 60, .usage = 0.91, .directories = 2}})) == kSafe);
   CHECK(verdict_of(bookie_with({{.gib = 60, .usage = 0.91, .directories = 4}})) == kTooLittleRoom);
 }
 
-TEST_CASE("a small disk beside a large one is judged by its own size") {
+TEST_CASE("compaction on a 97% full disk depends on that disk's size, even if another disk is empty") {
   CHECK(verdict_of(bookie_with({{.gib = 10, .usage = 0.97}, {.gib = 100, .usage = 0.03}})) == kDiskFull);
   CHECK(verdict_of(bookie_with({{.gib = 200, .usage = 0.97}, {.gib = 100, .usage = 0.03}})) == kSafe);
 }
 
-TEST_CASE("live data proves the size of similar disks") {
+// A bookie reports only its total capacity. The live bytes of a directory give a minimum for the size of its disk.
+TEST_CASE("compacting several similarly full disks is safe only if the bookie reports live bytes per directory") {
   auto bookie = bookie_with({{.gib = 500, .usage = 0.93}, {.gib = 500, .usage = 0.92}, {.gib = 500, .usage = 0.94}});
   CHECK(verdict_of(bookie) == kSafe);
   bookie.reports_live_data = false;
   CHECK(verdict_of(bookie) == kUnknownRoom);
 }
 
-TEST_CASE("a full disk that does not stop the writes needs three entry logs free") {
+// Such a disk needs space for three entry logs of 1 GiB, but only 2 GiB are free here.
+TEST_CASE("compaction needs more free space on a full disk if the bookie keeps accepting writes") {
   auto bookie = bookie_with({{.gib = 50, .usage = 0.96}, {.gib = 100, .usage = 0.5}});
   CHECK(verdict_of(bookie) == kTooLittleRoom);
   bookie.stops_on_any_disk = bookie.is_read_only = true;
   CHECK(verdict_of(bookie) == kSafe);
 }
 
-TEST_CASE("a bookie that was full is refused until it has restarted, however much room it has") {
+TEST_CASE("compaction is refused until a restart if an earlier check found less than one entry log free") {
   const auto check = check_compaction(bookie_with({{.gib = 50, .usage = 0.2}}).view(), {.was_full = true});
   CHECK(check.verdict == kNeedsRestart);
   CHECK_FALSE(check.may_delete_unused_logs());
 }
 
-TEST_CASE("what a bookie has not reported is not taken for room") {
+TEST_CASE("compaction is refused if a bookie is unreachable or its disk data is incomplete") {
   const auto known = bookie_with({{.gib = 50, .usage = 0.2}}).view();
   auto views = std::vector(4, known);
   views[0].reachable = false;
@@ -219,13 +227,14 @@ TEST_CASE("what a bookie has not reported is not taken for room") {
   for (const auto& view : views) CHECK(check_compaction(view).verdict == kUnreadable);
 }
 
-TEST_CASE("a full index disk is refused") {
+TEST_CASE("compaction is refused if the index disk is full") {
   auto view = bookie_with({{.gib = 50, .usage = 0.2}}).view();
   view.index_usage_ratio["index:a"] = 0.97;
   CHECK(check_compaction(view).verdict == kIndexFull);
 }
 
-TEST_CASE("with the Helm chart's settings, a removal must take the disk below the low-water mark") {
+// A bookie that turns read-only during the compaction becomes writable again only below the low-water mark of 85%.
+TEST_CASE("with Helm chart settings, compaction near the limit is safe only if it ends below the low-water mark") {
   const auto view = with_helm_settings({.gib = 50, .usage = 0.942});
   const auto small = check_after_freeing(view, kGib);
   REQUIRE(small.verdict == kStaysReadOnly);
@@ -235,7 +244,7 @@ TEST_CASE("with the Helm chart's settings, a removal must take the disk below th
   CHECK(check_after_freeing(view, enough * 101 / 100).is_safe());
 }
 
-TEST_CASE("a bookie compacts by itself only above the warning threshold, and unless it is suspended") {
+TEST_CASE("a bookie starts compacting by itself above 90% usage, unless both kinds of compaction are suspended") {
   CHECK_FALSE(check_compaction(with_helm_settings({.gib = 50, .usage = 0.89})).starts_by_itself);
   auto view = with_helm_settings({.gib = 50, .usage = 0.91});
   view.compaction.major_suspended = true;

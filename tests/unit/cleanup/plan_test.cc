@@ -80,7 +80,7 @@ Names names_of(const Plan& plan) {
 
 const Names kPods{"web-6tqg7r5tvm-blgsd", "web-6tqg7r5tvm-x2k9p", "web-7f9c8d6b5d-m4wzq"};
 
-// Adds a topic with the leftovers `names`, slowest first, and a live subscription.
+// Adds a topic with the abandoned subscriptions `names`, slowest first, and one healthy subscription.
 model::TopicView& add_leftovers(Cluster& cluster, const Names& names) {
   std::vector<model::CursorVerdict> cursors;
   for (const auto& name : names) {
@@ -94,7 +94,7 @@ model::TopicView& add_leftovers(Cluster& cluster, const Names& names) {
 
 }  // namespace
 
-TEST_CASE("a group shows the risks of its members") {
+TEST_CASE("the plan shows a risk for a group if removing any of its subscriptions has that risk") {
   Cluster cluster;
   auto& topic = add_leftovers(cluster, kPods);
   auto& last = cluster.verdicts[2];
@@ -123,7 +123,7 @@ TEST_CASE("a group shows the risks of its members") {
   CHECK(plan.frees().bytes == 300);
 }
 
-TEST_CASE("a member with delayed messages has a block of its own") {
+TEST_CASE("a subscription with delayed messages is split from its group into a separate plan entry") {
   Cluster cluster;
   add_leftovers(cluster, kPods);
   cluster.verdicts[2].has_delayed_messages = true;
@@ -135,7 +135,8 @@ TEST_CASE("a member with delayed messages has a block of its own") {
   }
 }
 
-TEST_CASE("the disk estimate divides the freed copies among the bookies") {
+// The plan frees two copies of 300 bytes. The fuller bookie holds two thirds of the data, so it loses 400 bytes.
+TEST_CASE("the plan estimates disk usage after a removal by dividing the freed bytes among the bookies") {
   Cluster cluster;
   add_leftovers(cluster, kPods);
   cluster.snapshot.defaults.write_quorum = 2;
@@ -206,14 +207,14 @@ TEST_CASE("only abandoned, unused and long-disconnected suspect subscriptions ar
   CHECK(left == std::vector<std::string>{"bad\xFF", "kept", "placeless", "stale", "was-abandoned"});
 }
 
-TEST_CASE("a topic whose name is a dot segment is skipped") {
+TEST_CASE("the plan skips a topic named '..', because that name is unsafe in a URL path") {
   Cluster cluster;
   cluster.topic("persistent://acme/orders/..", {leftover("persistent://acme/orders/..", "gone", /*entry=*/1)});
   CHECK(names_of(cluster.plan()).empty());
   CHECK(cluster.plan().skipped.size() == 1);
 }
 
-TEST_CASE("a glob selects an idle subscription, and the others keep their ledgers") {
+TEST_CASE("a name glob adds an idle subscription to the plan, unless it is in use, silenced or protected") {
   Cluster cluster;
   auto fast = leftover(kTopic, "fast", /*entry=*/0);
   fast.mark_delete = model::Position{2, 5};
@@ -224,6 +225,7 @@ TEST_CASE("a glob selects an idle subscription, and the others keep their ledger
   cluster.options.globs = {"s*"};
   cluster.snapshot.at_ms = report_samples::kNow;
   REQUIRE(names_of(cluster.plan()) == Names{"slow"});
+  // Only ledger 1 is freed, because the unselected subscription "fast" still pins the later ledgers.
   REQUIRE(cluster.plan().frees().bytes == 100);
   SECTION("connected") { slow.consumers = 1; }
   SECTION("ok") { slow.state = State::kOk; }
@@ -234,7 +236,7 @@ TEST_CASE("a glob selects an idle subscription, and the others keep their ledger
   CHECK(names_of(cluster.plan()).empty());
 }
 
-TEST_CASE("never having acknowledged is a risk") {
+TEST_CASE("the plan warns about a subscription that seems never to have acknowledged a message") {
   Cluster cluster;
   auto& topic = cluster.topic(kTopic, {leftover(kTopic, "history", /*entry=*/3)});
   topic.cursors[0].created_ms = 500;
@@ -254,7 +256,7 @@ TEST_CASE("an unloaded topic is planned only after a lookup of its shadow topics
   CHECK(names_of(cluster.plan()) == Names{"billing"});
 }
 
-TEST_CASE("a missing replicated flag is not trusted after a geo-replicated topic was unloaded") {
+TEST_CASE("the plan skips a subscription on a geo-replicated topic if an unload may have lost its replicated flag") {
   Cluster cluster;
   auto& topic = cluster.topic(kTopic, {leftover(kTopic, "billing", /*entry=*/3)});
   cluster.snapshot.namespaces["acme/orders"].replication_clusters = {"east", "west"};
@@ -282,7 +284,7 @@ TEST_CASE("common custom names of dead-letter topics are protected") {
   }
 }
 
-TEST_CASE("including one kind does not override the other reasons to keep a subscription") {
+TEST_CASE("--include replicated does not plan a subscription that is also silenced or otherwise protected") {
   Cluster cluster;
   auto verdict = leftover(kTopic, "billing", /*entry=*/1);
   verdict.protection = Protection::kReplicated;
@@ -357,7 +359,7 @@ TEST_CASE("a plan that is cut off at any byte is rejected") {
     CHECK(parse_plan(text.substr(0, size), "plan").has_error());
 }
 
-TEST_CASE("an expiration time is offered only while every subscription has a consumer") {
+TEST_CASE("expiration_advice suggests an expiration time only if every subscription is connected and unprotected") {
   Cluster cluster;
   cluster.topic(kTopic, {report_samples::cursor(kTopic, "live", State::kOk)});
   cluster.snapshot.defaults.expiration_minutes = 0;

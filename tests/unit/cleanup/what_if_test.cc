@@ -91,7 +91,8 @@ bool mentions(const WhatIf& result, std::string_view text) {
 
 }  // namespace
 
-TEST_CASE("the preview dates every subscription without a consumer") {
+// The preview runs on day 100. "monthly" has been inactive for two days, so it expires on day 106.
+TEST_CASE("the expiration preview gives an expiry date for every subscription without a consumer") {
   Cluster cluster;
   cluster.add("gone", {.state = State::kAbandoned, .inactive_days = 30});
   cluster.add("live", {.state = State::kOk, .inactive_days = 0, .ledger = 3, .consumers = 1});
@@ -108,7 +109,7 @@ TEST_CASE("the preview dates every subscription without a consumer") {
   CHECK_FALSE(mentions(result, "Do not set"));
 }
 
-TEST_CASE("the preview follows the broker's conditions for expiration") {
+TEST_CASE("the expiration preview applies the same conditions as the broker") {
   Cluster cluster;
   cluster.add("job", {.state = State::kIdle, .inactive_days = 2});
   SECTION("a subscription of unknown age can expire at once") {
@@ -130,7 +131,7 @@ TEST_CASE("the preview follows the broker's conditions for expiration") {
     CHECK(result.must_keep == 0);
     CHECK_FALSE(mentions(result, "0 of"));
   }
-  SECTION("an outdated consumer count proves nothing") {
+  SECTION("a subscription with an outdated consumer count is listed as unknown") {
     cluster.verdicts[0].consumers = 1;
     cluster.verdicts[0].connection = model::Connection::kUnknown;
     cluster.verdicts[0].state = State::kUnknown;
@@ -143,7 +144,7 @@ TEST_CASE("the preview follows the broker's conditions for expiration") {
   }
 }
 
-TEST_CASE("the preview lists a connected subscription whose earlier pause was too long") {
+TEST_CASE("the expiration preview lists a connected subscription that once paused longer than the expiration time") {
   Cluster cluster;
   cluster.add("weekly", {.state = State::kOk, .inactive_days = 0, .ledger = 3, .consumers = 1});
   cluster.pause("weekly", /*days=*/7);
@@ -151,7 +152,7 @@ TEST_CASE("the preview lists a connected subscription whose earlier pause was to
   CHECK(cluster.expire_after_days(7).expiring == 0);
 }
 
-TEST_CASE("a partitioned subscription is listed once, with the date of its first partition") {
+TEST_CASE("the expiration preview lists a partitioned subscription once, with its earliest expiry date") {
   Cluster all;
   all.snapshot.topics.clear();
   for (int i = 0; i < 3; ++i) {
@@ -173,7 +174,7 @@ TEST_CASE("a partitioned subscription is listed once, with the date of its first
   CHECK(all.expire_after_days(10).frees.bytes == 400);
 }
 
-TEST_CASE("the preview warns about protected and silenced subscriptions, whenever they expire") {
+TEST_CASE("the expiration preview warns about protected and silenced subscriptions that expire now or later") {
   Cluster cluster;
   cluster.topic->loaded = GENERATE(model::Loaded::kYes, model::Loaded::kNo);
   const auto days = GENERATE(1, 30);
@@ -192,7 +193,7 @@ TEST_CASE("the preview warns about protected and silenced subscriptions, wheneve
             .starts_with("Do not set this expiration time: it would delete 1 protected"));
 }
 
-TEST_CASE("limited lists keep their first entries and do not change the totals") {
+TEST_CASE("max_entries shortens the lists of the expiration preview but does not change its totals") {
   Cluster all;
   all.snapshot.topics.clear();
   for (std::int64_t i = 10; i < 30; ++i) {
@@ -212,7 +213,7 @@ TEST_CASE("limited lists keep their first entries and do not change the totals")
   CHECK(what_if_json(all.expire_after_days(10, /*max_entries=*/3)) == what_if_json(expected));
 }
 
-TEST_CASE("the preview escapes control characters") {
+TEST_CASE("the expiration preview escapes control characters in subscription names") {
   Cluster cluster;
   cluster.add(report_samples::hostile_name(), {.state = State::kAbandoned, .inactive_days = 30});
   CHECK_FALSE(mentions(cluster.expire_after_days(10), "\x1b"));

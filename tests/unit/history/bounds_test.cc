@@ -68,7 +68,7 @@ std::vector<std::string> with_old_cursor(std::vector<std::string> cursors) {
 
 }  // namespace
 
-TEST_CASE("cursor churn stays within the limits and preserves live cursors") {
+TEST_CASE("constantly replaced cursors keep the history bounded and do not evict a long-lived cursor") {
   history::History history(history::HistoryOptions{.max_bytes = 1 << 20, .max_removed = 500});
   std::size_t early_bytes = 0;
   for (int i = 0; i < 400; ++i) {
@@ -89,7 +89,7 @@ TEST_CASE("cursor churn stays within the limits and preserves live cursors") {
   CHECK(testing::find_cursor(history, kTopic, "s395-7"));
 }
 
-TEST_CASE("topic churn stays within the limits") {
+TEST_CASE("constantly replaced topics keep the history bounded and do not evict a long-lived topic") {
   history::History history(history::HistoryOptions{.max_bytes = 1 << 20, .max_removed = 500});
   for (int i = 0; i < 3000; ++i) {
     const auto now = kStart + i * kMinute;
@@ -187,7 +187,7 @@ TEST_CASE("new cursors are untracked while the memory limit is reached") {
   CHECK(history.release_overflow().cursors == 0);
 }
 
-TEST_CASE("an untracked topic uses no memory") {
+TEST_CASE("a topic that does not fit in the history uses no memory and is counted as overflow in every poll") {
   history::History history(history::HistoryOptions{.max_bytes = 0, .max_removed = 10});
   for (int i = 0; i < 3; ++i) poll(history, kStart + i * kMinute, {topic_of(std::string(kTopic), {"a", "b"}, kStart)});
   CHECK(history.topics() == 0);
@@ -197,7 +197,7 @@ TEST_CASE("an untracked topic uses no memory") {
   CHECK(dropped_counts.cursors == 6);
 }
 
-TEST_CASE("deleted cursors are evicted for live ones") {
+TEST_CASE("a full history evicts deleted cursors to make room for existing cursors") {
   history::History history(history::HistoryOptions{.max_bytes = 20000, .max_removed = 100000});
   const std::string topic(kTopic);
   poll(history, kStart + kMinute, {topic_of(topic, numbered_names("first-", 400), kStart + kMinute)});

@@ -14,7 +14,7 @@ using namespace tidemark;
 using namespace tidemark::testing;
 using history::clock_shift;
 
-TEST_CASE("an ambiguous clock jump is resolved in favor of shorter ages") {
+TEST_CASE("clock_shift corrects for jumps of the local clock, and prefers shorter ages if the cause is unclear") {
   struct Row {
     const char* name;
     Duration passed;  // elapsed time on the local clock

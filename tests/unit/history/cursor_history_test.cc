@@ -23,7 +23,8 @@ bool was_rewound(const CursorHistory& history) {
 
 }  // namespace
 
-TEST_CASE("an advance is dated by the broker timestamp or the interval between polls") {
+// `used_ms` is the earliest and `use_end_ms` the latest possible time of the client's last activity.
+TEST_CASE("the time of a cursor advance comes from the broker's timestamp, or else from the surrounding polls") {
   CursorHistory history;
   CursorBuilder seen;
   observe(history, seen.at(kStart, {.mark_delete = {101, 19}}));
@@ -39,7 +40,7 @@ TEST_CASE("an advance is dated by the broker timestamp or the interval between p
   CHECK(history.coverage.use_end_ms == kStart + 2 * kHour);  // the consumer may have stayed until this poll
 }
 
-TEST_CASE("an advance is not dated by stats that are older than the position") {
+TEST_CASE("the time of a cursor advance is not taken from topic stats that are older than the position") {
   CursorHistory history;
   CursorBuilder seen;
   observe(history, seen.at(kStart, {.mark_delete = {101, 19}}));
@@ -51,7 +52,8 @@ TEST_CASE("an advance is not dated by stats that are older than the position") {
   CHECK(history.coverage.use_end_ms == kStart + kHour);
 }
 
-TEST_CASE("an admin reset by a connector that never connects is activity") {
+// Some connectors never connect a consumer, and move their cursor through the admin API instead.
+TEST_CASE("a cursor advance without any connected consumer counts as client activity") {
   CursorHistory history;
   CursorBuilder seen;
   observe(history, seen.at(kStart, {.mark_delete = {101, 19}}));
@@ -60,7 +62,7 @@ TEST_CASE("an admin reset by a connector that never connects is activity") {
   CHECK(history.coverage.use_end_ms == kStart + kHour);
 }
 
-TEST_CASE("crossing a ledger boundary without consuming is not activity") {
+TEST_CASE("moving from the end of one ledger to the start of the next is not client activity") {
   CursorHistory history;
   CursorBuilder seen;
   observe(history, seen.at(kStart, {.mark_delete = {101, 99}}));
@@ -78,7 +80,7 @@ TEST_CASE("consuming whole ledgers that are deleted before the next poll is acti
   CHECK(history.inactivity().since_ms == kStart + kHour);
 }
 
-TEST_CASE("a new request for messages is activity even if the broker dates it before the previous poll") {
+TEST_CASE("a changed flow timestamp counts as client activity even if it is earlier than the previous poll") {
   CursorHistory history;
   CursorBuilder seen;
   for (const auto now : {kStart, kStart + kDay}) observe(history, seen.at(now));
@@ -112,7 +114,7 @@ TEST_CASE("an advance caused by the TTL is not activity") {
   }
 }
 
-TEST_CASE("a TTL advance is recognized across a topic reload") {
+TEST_CASE("an advance is attributed to the TTL even if the topic was reloaded between the polls") {
   CursorHistory history;
   CursorBuilder seen;
   seen.cursor.expired_total = 5000;
@@ -129,7 +131,7 @@ TEST_CASE("a TTL advance is recognized across a topic reload") {
   CHECK(history.position.expiry_moved_ms == kStart + kHour);
 }
 
-TEST_CASE("TTL advances are still assumed after a reload resets the expired counter") {
+TEST_CASE("after one advance by the TTL, the next is also attributed to it if a reload reset the expired counter") {
   CursorHistory history;
   CursorBuilder seen;
   observe(history, seen.at(kStart, {.mark_delete = {101, 19}}));
@@ -197,7 +199,7 @@ TEST_CASE("expired messages counted between position reads explain the next adva
   CHECK(history.position.expiry_moved_ms == kStart + 2 * kHour);
 }
 
-TEST_CASE("advancing further than the expired count is activity") {
+TEST_CASE("advancing by more entries than have expired counts as client activity") {
   CursorHistory history;
   CursorBuilder seen;
   observe(history, seen.at(kStart, {.mark_delete = {101, 19}}));
@@ -248,7 +250,7 @@ TEST_CASE("a connected consumer counts as activity") {
   CHECK(history.coverage.use_end_ms == kStart);
 }
 
-TEST_CASE("a disconnect is dated between the two polls") {
+TEST_CASE("after a disconnect, the last activity lies between the last poll with a consumer and the next poll") {
   CursorHistory history;
   CursorBuilder seen;
   observe(history, seen.at(kStart, {.consumers = 1}));
@@ -273,7 +275,7 @@ TEST_CASE("a flow timestamp is activity only if it is later than the previous po
   CHECK(history.inactivity().used_ms == kStart + 90 * kMinute);
 }
 
-TEST_CASE("the delayed count survives a reload until the cursor moves") {
+TEST_CASE("the count of delayed messages is kept across a topic reload until the cursor moves") {
   CursorHistory history;
   CursorBuilder seen;
   seen.cursor.type = "Shared";
@@ -312,7 +314,7 @@ TEST_CASE("older and repeated responses are ignored") {
   CHECK_FALSE(history.coverage.use_end_ms);
 }
 
-TEST_CASE("a position that is only a lower bound is ignored") {
+TEST_CASE("a position that is only a lower bound neither replaces the known position nor counts as a rewind") {
   CursorHistory history;
   CursorBuilder seen;
   observe(history, seen.at(kStart, {.mark_delete = {102, 40}}));
@@ -322,6 +324,7 @@ TEST_CASE("a position that is only a lower bound is ignored") {
   CHECK_FALSE(was_rewound(history));
 }
 
+// A pause is the time between two periods of consumer activity. Activity less than `merge` apart is one period.
 TEST_CASE("Pauses returns the longest of the last eight pauses") {
   history::Pauses pauses;
   const Duration merge{kHour};
@@ -429,7 +432,7 @@ TEST_CASE("backlog quota eviction is not activity") {
   }
 }
 
-TEST_CASE("passing entries younger than the TTL across a reload is activity") {
+TEST_CASE("an advance during a topic reload counts as client activity if the entries were too young to expire") {
   CursorBuilder seen;
   CursorHistory history;
   seen.topic.ledgers = model::Ledgers{{{.id = 101, .entries = 100, .bytes = 1000, .closed_ms = kStart - kMinute},
@@ -488,7 +491,7 @@ TEST_CASE("an advance just before an unload is attributed to the TTL") {
   CHECK(history.position.expiry_moved_ms == kStart + kHour);
 }
 
-TEST_CASE("a decrease of the expired counter is treated as a reload") {
+TEST_CASE("an advance is attributed to the TTL if the expired counter has decreased, as it does after a reload") {
   CursorBuilder seen;
   CursorHistory history;
   seen.cursor.expired_total = 13142;

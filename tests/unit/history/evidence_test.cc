@@ -1,4 +1,5 @@
-// Properties of the evidence model, on random facts. Times are small integers, so that facts often touch or overlap.
+// Property tests of ActivityEvidence on random facts. A fact is either a use of the cursor by a client, or a quiet
+// period without any use. Times are small integers, so that facts often touch or overlap.
 #include "history/cursor/evidence.h"
 
 #include <algorithm>
@@ -18,7 +19,8 @@ namespace {
 
 constexpr TimeMs kNow = 40;
 constexpr unsigned kSeeds = 3000;
-// Four separate periods of this length do not fit before kNow, so none is forgotten.
+// ActivityEvidence stores only a few separate quiet periods. Four of this length do not fit before kNow, so it never
+// has to drop one.
 constexpr TimeMs kLongPeriod = 10;
 
 struct SourcedFacts {
@@ -57,7 +59,8 @@ struct RandomFacts {
   }
   history::SourcedInactivity inactivity() const { return merged().inactivity(kNow, backlog_ms); }
 
-  // The definition of an age: step back from kNow while some fact covers the millisecond and no use can follow it.
+  // Computes the inactivity age by brute force. Steps back from kNow while a quiet period of at least the certainty
+  // `weakest` covers the millisecond, and no use may have happened in or after it.
   TimeMs age_by_definition(Certainty weakest, TimeMs limit = 0) const {
     for (auto at = kNow;; --at) {
       bool is_quiet = false;
@@ -85,7 +88,7 @@ void require_no_higher(const model::Inactivity& after, const model::Inactivity& 
 
 }  // namespace
 
-TEST_CASE("an age is the unbroken quiet period since the last use") {
+TEST_CASE("for random facts, the inactivity age equals a brute-force search for the unbroken time without use") {
   unsigned estimates = 0;
   for (unsigned seed = 0; seed < kSeeds; ++seed) {
     CAPTURE(seed);
@@ -98,7 +101,7 @@ TEST_CASE("an age is the unbroken quiet period since the last use") {
   CHECK(estimates > kSeeds / 20);
 }
 
-TEST_CASE("neither the order nor the repetition of facts matters") {
+TEST_CASE("shuffling or repeating the facts about a cursor does not change its inactivity") {
   for (unsigned seed = 0; seed < kSeeds; ++seed) {
     CAPTURE(seed);
     RandomFacts facts(seed);
@@ -109,7 +112,7 @@ TEST_CASE("neither the order nor the repetition of facts matters") {
   }
 }
 
-TEST_CASE("dropping a quiet period never raises an age") {
+TEST_CASE("removing a known period without client activity never increases the inactivity age") {
   for (unsigned seed = 0; seed < kSeeds; ++seed) {
     CAPTURE(seed);
     RandomFacts facts(seed);
@@ -121,7 +124,7 @@ TEST_CASE("dropping a quiet period never raises an age") {
   }
 }
 
-TEST_CASE("adding a use never raises an age") {
+TEST_CASE("adding a use by a client never increases the inactivity age") {
   for (unsigned seed = 0; seed < kSeeds; ++seed) {
     CAPTURE(seed);
     RandomFacts facts(seed);
@@ -132,7 +135,7 @@ TEST_CASE("adding a use never raises an age") {
   }
 }
 
-TEST_CASE("forgetting the oldest of many separate periods never raises an age") {
+TEST_CASE("the inactivity age is never overstated when there are too many quiet periods to store") {
   for (unsigned seed = 0; seed < kSeeds; ++seed) {
     CAPTURE(seed);
     const RandomFacts facts(seed, /*min_length=*/2);
@@ -141,7 +144,7 @@ TEST_CASE("forgetting the oldest of many separate periods never raises an age") 
   }
 }
 
-TEST_CASE("saving and loading evidence changes nothing") {
+TEST_CASE("ActivityEvidence survives a packing round trip") {
   for (unsigned seed = 0; seed < kSeeds; ++seed) {
     CAPTURE(seed);
     RandomFacts facts(seed, /*min_length=*/2);

@@ -29,7 +29,8 @@ history::SourcedInactivity activity_of(const history::History& history, const Cu
   return testing::find_cursor(history, seen.topic.name, "sub")->inactivity();
 }
 
-// Returns the activity bounds of a new cursor after restoring the given exported samples.
+// Returns the inactivity of a newly seen cursor after restoring `exports`. An export is a sample of the cursor's
+// metrics that a Tidemark instance left in Prometheus. Its `earliest` and `latest` bound the last client activity.
 history::SourcedInactivity restored_from(const CursorBuilder& seen, std::vector<Exported> exports) {
   history::History history;
   history.expect(exports_of(std::move(exports), kStart));
@@ -46,7 +47,7 @@ CursorBuilder idle_cursor() {
 
 }  // namespace
 
-TEST_CASE("an exported age is restored if the position is unchanged") {
+TEST_CASE("a cursor's age is restored from Prometheus if its position is unchanged") {
   const auto known = restored_from(idle_cursor(), {{.at = kStart - kMinute,
                                                     .mark_delete = kPosition,
                                                     .earliest = kStart - 21 * kDay,
@@ -56,13 +57,13 @@ TEST_CASE("an exported age is restored if the position is unchanged") {
   CHECK(known.used_ms == kStart - 21 * kDay);
 }
 
-TEST_CASE("an exported age is restored for an equivalent position") {
+TEST_CASE("an age is restored from Prometheus if the cursor only moved from a ledger's end to the next one's start") {
   const auto known = restored_from(idle_cursor().at(kStart, {.mark_delete = {102, -1}}),
                                    {{.at = kStart, .mark_delete = {{101, 99}}, .latest = kStart - 20 * kDay}});
   CHECK(known.since_ms == kStart - 20 * kDay);
 }
 
-TEST_CASE("simultaneous exports with different positions are both ignored") {
+TEST_CASE("two simultaneous Prometheus samples with different cursor positions are both ignored") {
   const Exported here{
       .at = kStart - kMinute, .mark_delete = kPosition, .earliest = kStart - 21 * kDay, .latest = kStart - 20 * kDay};
   auto there = here;
@@ -72,7 +73,7 @@ TEST_CASE("simultaneous exports with different positions are both ignored") {
   CHECK(restored_from(idle_cursor(), {there, here}).since_ms == alone.since_ms);
 }
 
-TEST_CASE("shift moves all exported timestamps") {
+TEST_CASE("ExportedCursors::shift moves all timestamps by the same duration") {
   auto all =
       exports_of({{.at = kStart, .mark_delete = kPosition, .earliest = kStart - 2 * kDay, .latest = kStart - kDay},
                   {.at = kStart - kDay, .mark_delete = kPosition, .latest = kStart - kDay}},
@@ -87,7 +88,7 @@ TEST_CASE("shift moves all exported timestamps") {
   CHECK(all.topics == later.topics);
 }
 
-TEST_CASE("an export with a different position invalidates itself and older exports") {
+TEST_CASE("a Prometheus sample with another cursor position is ignored, together with all older samples") {
   CHECK(
       restored_from(idle_cursor(), {{.at = kStart - kMinute, .mark_delete = {{101, 18}}, .latest = kStart - 20 * kDay}})
           .since_ms == kStart);
@@ -97,23 +98,23 @@ TEST_CASE("an export with a different position invalidates itself and older expo
             .since_ms == kStart);
 }
 
-TEST_CASE("an export is ignored if the cursor ledger shows a reset that the exporter had not yet read") {
+TEST_CASE("a Prometheus sample is ignored if a write to the cursor ledger shows a reset that it may have missed") {
   const std::vector<Exported> exports{{.at = kStart - kMinute, .mark_delete = kPosition, .latest = kStart - 20 * kDay}};
   auto seen = idle_cursor();
   seen.cursor.ledger_switched_ms = kStart - 2 * kMinute;
-  seen.cursor.cursor_ledger_last_entry = 0;  // a rollover
+  seen.cursor.cursor_ledger_last_entry = 0;  // the cursor ledger rolled over and was not written again
   CHECK(restored_from(seen, exports).since_ms == kStart - 20 * kDay);
   seen.cursor.cursor_ledger_last_entry = 1;
   CHECK(restored_from(seen, exports).since_ms == restored_from(seen, {}).since_ms);
 }
 
-TEST_CASE("a position that has changed since the export is a possible use") {
+TEST_CASE("a position that differs from the last Prometheus sample is recorded as possible client activity") {
   const auto known = restored_from(
       idle_cursor(), {{.at = kStart - kMinute, .mark_delete = {{101, 18}}, .latest = kStart - 20 * kDay}});
   CHECK(known.possible_use_ms == kStart - kMinute);
 }
 
-TEST_CASE("an export without a position can only prove activity") {
+TEST_CASE("a Prometheus sample without a cursor position can prove activity, but not inactivity") {
   const Exported before{.at = kStart - 10 * kMinute, .mark_delete = kPosition, .latest = kStart - 20 * kDay};
   SECTION("the exporter saw a client") {
     const Exported between{.at = kStart - kMinute, .earliest = kStart - 2 * kMinute, .latest = kStart - 2 * kMinute};
@@ -126,7 +127,7 @@ TEST_CASE("an export without a position can only prove activity") {
   }
 }
 
-TEST_CASE("only broker timestamps can bridge a monitoring gap") {
+TEST_CASE("a three-day-old Prometheus sample restores an age only if broker timestamps cover the time since") {
   const std::vector<Exported> exports{
       {.at = kStart - 3 * kDay, .mark_delete = kPosition, .latest = kStart - 20 * kDay}};
   auto seen = idle_cursor();
@@ -152,14 +153,14 @@ TEST_CASE("only broker timestamps can bridge a monitoring gap") {
   }
 }
 
-TEST_CASE("idle periods from consecutive exporters are joined") {
+TEST_CASE("adjacent idle periods that two Tidemark instances exported to Prometheus are joined") {
   const std::vector<Exported> exports{
       {.at = kStart, .mark_delete = kPosition, .latest = kStart - 2 * kDay},
       {.at = kStart - 2 * kDay, .mark_delete = kPosition, .latest = kStart - 20 * kDay}};
   CHECK(restored_from(idle_cursor(), exports).since_ms == kStart - 20 * kDay);
 }
 
-TEST_CASE("activity between two exporters ends the idle period") {
+TEST_CASE("client activity in a newer Prometheus sample ends the idle period of an older sample") {
   const auto activity_ms = kStart - 2 * kDay + 5 * kMinute;
   const std::vector<Exported> exports{
       {.at = kStart, .mark_delete = kPosition, .earliest = activity_ms, .latest = activity_ms},
@@ -167,28 +168,28 @@ TEST_CASE("activity between two exporters ends the idle period") {
   CHECK(restored_from(idle_cursor(), exports).since_ms == activity_ms);
 }
 
-TEST_CASE("an older export does not override a newer one") {
+TEST_CASE("an older Prometheus sample does not override the last activity in a newer sample") {
   const std::vector<Exported> exports{
       {.at = kStart, .mark_delete = kPosition, .latest = kStart - kDay},
       {.at = kStart - 2 * kDay, .mark_delete = kPosition, .latest = kStart - 20 * kDay}};
   CHECK(restored_from(idle_cursor(), exports).since_ms == kStart - kDay);
 }
 
-TEST_CASE("a recreated subscription does not inherit the exported age") {
+TEST_CASE("a recreated subscription does not inherit its predecessor's age from Prometheus") {
   auto seen = idle_cursor();
   seen.cursor.created_ms = kStart - kDay;
   CHECK(restored_from(seen, {{.at = kStart, .mark_delete = kPosition, .latest = kStart - 20 * kDay}}).since_ms ==
         kStart);
 }
 
-TEST_CASE("an export that dates the first consumer just before the creation is used") {
+TEST_CASE("a Prometheus sample is used even if its last activity is milliseconds before the cursor's creation") {
   auto seen = idle_cursor();
   seen.cursor.created_ms = kStart - 20 * kDay + 6;
   CHECK(restored_from(seen, {{.at = kStart - kMinute, .mark_delete = kPosition, .latest = kStart - 20 * kDay}})
             .since_ms == seen.cursor.created_ms);
 }
 
-TEST_CASE("a topic that moves back takes over the activity that another instance saw") {
+TEST_CASE("when a topic returns to this instance, activity that another instance saw is restored from Prometheus") {
   auto seen = idle_cursor();
   history::History history;
   history.expect(exports_of({{.at = kStart - kMinute,
@@ -209,7 +210,7 @@ TEST_CASE("a topic that moves back takes over the activity that another instance
   CHECK(activity_of(history, seen).since_ms == kStart + 5 * kMinute);
 }
 
-TEST_CASE("a consumer that was connected at the last scrape may have stayed until the handover") {
+TEST_CASE("if the last Prometheus sample shows a connected consumer, inactivity starts at the first poll") {
   const auto scraped_ms = kStart - 10 * kMinute;
   const Exported stuck{.at = scraped_ms,
                        .mark_delete = kPosition,
@@ -222,20 +223,20 @@ TEST_CASE("a consumer that was connected at the last scrape may have stayed unti
   CHECK(restored_from(seen, {stuck}).since_ms == kStart);
 }
 
-TEST_CASE("a consumer that came and left during the first poll overrides an exported age") {
+TEST_CASE("a consumer that came and left during the first poll overrides the age from Prometheus") {
   auto seen = idle_cursor();
   seen.cursor.flow_ms = kStart + kMinute;
   CHECK(restored_from(seen, {{.at = kStart - kMinute, .mark_delete = kPosition, .latest = kStart - 20 * kDay}})
             .since_ms == kStart);
 }
 
-TEST_CASE("observed activity overrides an exported age") {
+TEST_CASE("a connected consumer overrides the age from Prometheus") {
   CHECK(restored_from(idle_cursor().at(kStart, {.mark_delete = kPosition, .consumers = 1}),
                       {{.at = kStart, .mark_delete = kPosition, .latest = kStart - 20 * kDay}})
             .since_ms == kStart);
 }
 
-TEST_CASE("exports date an advance that happened while another instance monitored the topic") {
+TEST_CASE("Prometheus supplies the time of a cursor advance that happened while another instance had the topic") {
   history::History history;
   auto seen = idle_cursor().at(kStart, {.mark_delete = {101, 5}, .consumers = 1});
   testing::observe_poll(history, snapshot_of(seen, kStart));
@@ -248,14 +249,14 @@ TEST_CASE("exports date an advance that happened while another instance monitore
   CHECK(activity_of(history, seen).since_ms == (position == kPosition ? kStart + kDay : back + kMinute));
 }
 
-TEST_CASE("an exported age is not restored if the topic is first seen long after the query") {
+TEST_CASE("an age is not restored if the topic is first seen an hour after the Prometheus query") {
   auto seen = idle_cursor().at(kStart + kHour, {.mark_delete = kPosition});
   seen.topic.broker_stats_at_ms = kStart + kHour;
   CHECK(restored_from(seen, {{.at = kStart, .mark_delete = kPosition, .latest = kStart - 20 * kDay}}).since_ms ==
         kStart + kHour);
 }
 
-TEST_CASE("an exported age is not restored after a consumer has read to the end of ledgers that are now deleted") {
+TEST_CASE("an age is not restored from Prometheus if the cursor has since advanced through now deleted ledgers") {
   const Exported exported{.at = kStart - kMinute,
                           .mark_delete = {{90, 9}},
                           .latest = kStart - 20 * kDay,
@@ -264,7 +265,7 @@ TEST_CASE("an exported age is not restored after a consumer has read to the end 
   CHECK(restored_from(idle_cursor().at(kStart, {.mark_delete = position}), {exported}).since_ms == kStart);
 }
 
-TEST_CASE("exports fetched before a topic moved to this instance are discarded") {
+TEST_CASE("Prometheus samples that were fetched before a topic moved to this instance are discarded") {
   history::History history;
   history.expect(exports_of({{.at = kStart, .mark_delete = kPosition, .latest = kStart - 20 * kDay}}, kStart));
   testing::Poll elsewhere;
@@ -283,7 +284,7 @@ TEST_CASE("exports fetched before a topic moved to this instance are discarded")
   CHECK(activity_of(history, seen).since_ms == activity_ms - kMinute);
 }
 
-TEST_CASE("an exported age stays queued only while its topic is monitored") {
+TEST_CASE("a Prometheus sample waits for the cursor's position only while the cursor is continuously monitored") {
   history::History history;
   history.expect(exports_of({{.at = kStart, .mark_delete = kPosition, .latest = kStart - 20 * kDay}}, kStart));
   auto seen = idle_cursor();
@@ -319,7 +320,7 @@ TEST_CASE("an exported age stays queued only while its topic is monitored") {
   }
 }
 
-TEST_CASE("a later query does not replace queued exports") {
+TEST_CASE("a later Prometheus query does not replace samples that still wait for the cursor's position") {
   history::History history;
   auto seen = idle_cursor();
   seen.cursor.mark_delete.reset();
@@ -332,7 +333,7 @@ TEST_CASE("a later query does not replace queued exports") {
   CHECK(activity_of(history, seen).since_ms == kStart - 20 * kDay);
 }
 
-TEST_CASE("exports fetched before a clock jump are discarded") {
+TEST_CASE("Prometheus samples that were fetched before a clock jump are discarded") {
   history::History history;
   auto seen = idle_cursor();
   seen.cursor.mark_delete.reset();
@@ -346,7 +347,7 @@ TEST_CASE("exports fetched before a clock jump are discarded") {
   CHECK(activity_of(history, seen).since_ms == kStart);
 }
 
-TEST_CASE("new cursors without consumers or exports are counted once") {
+TEST_CASE("a new cursor without a consumer or a Prometheus sample is counted as unrestored only once") {
   history::History history;
   const auto seen = idle_cursor();
   const auto snapshot = snapshot_of(seen, kStart);
@@ -361,7 +362,7 @@ TEST_CASE("new cursors without consumers or exports are counted once") {
   CHECK(testing::find_cursor(history, seen.topic.name, "sub")->inactivity().confirmed_since_ms == kStart - 20 * kDay);
 }
 
-TEST_CASE("an exported abandoned state is adopted before the position is read") {
+TEST_CASE("an abandoned or suspect state is restored from Prometheus before the cursor's position is read") {
   auto seen = idle_cursor();
   seen.cursor.mark_delete.reset();
   const auto state =
@@ -387,7 +388,7 @@ TEST_CASE("an exported abandoned state is adopted before the position is read") 
   CHECK(activity_of(history, seen).since_ms == kStart - 20 * kDay);
 }
 
-TEST_CASE("merged exports are sorted newest first") {
+TEST_CASE("ExportedCursors::add merges the samples of a cursor, newest first") {
   auto all = exports_of({{.at = kStart, .mark_delete = kPosition, .latest = kStart - kHour}}, kStart);
   all.add(exports_of({{.at = kStart - kDay, .mark_delete = kPosition, .latest = kStart - 20 * kDay}}, kStart));
   CHECK(all.topics == exports_of({{.at = kStart, .mark_delete = kPosition, .latest = kStart - kHour},

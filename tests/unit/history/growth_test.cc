@@ -7,7 +7,8 @@ namespace growth_test {
 using namespace tidemark;
 using namespace std::chrono_literals;
 
-TEST_CASE("a smaller size in cached broker stats does not end unexplained growth") {
+// Brokers refresh their broker stats once a minute, so a response 15 seconds after the topic stats can hold older data.
+TEST_CASE("a topic still counts as growing if only cached broker stats report a smaller size") {
   history::Growth growth;
   model::TopicView topic;
   topic.bytes_in = 0;

@@ -42,7 +42,7 @@ TEST_CASE("a cursor keeps its history across a long monitoring gap") {
   CHECK(testing::find_cursor(history, "persistent://acme/shop/orders", "sub")->position.unchanged_since_ms == kStart);
 }
 
-TEST_CASE("polls without a broker response count as a monitoring gap") {
+TEST_CASE("an hour without broker responses restarts a caught-up cursor's inactivity, but ten minutes do not") {
   const auto back = kStart + GENERATE(10 * kMinute, kHour);
   history::History history;
   CursorBuilder seen;

@@ -43,7 +43,7 @@ struct Polls {
 
 }  // namespace
 
-TEST_CASE("the last consumer is dated by the last poll that counted a consumer") {
+TEST_CASE("the last consumer's seen_ms is the time of the last poll in which a consumer was connected") {
   Polls polls;
   polls.poll(kStart, /*consumers=*/1, worker());
   polls.poll(kStart + kMinute, /*consumers=*/1);
@@ -59,7 +59,7 @@ TEST_CASE("the last consumer is dated by the last poll that counted a consumer")
   CHECK(polls.last()->seen_ms == kStart + 3 * kMinute);
 }
 
-TEST_CASE("a role is kept for the same consumer only") {
+TEST_CASE("the last consumer's role is kept if a response omits it, but cleared for a different consumer") {
   Polls polls;
   polls.poll(kStart, /*consumers=*/1, worker("worker-1", /*role=*/"etl"));
   polls.poll(kStart + kMinute, /*consumers=*/2, worker());
@@ -68,7 +68,7 @@ TEST_CASE("a role is kept for the same consumer only") {
   CHECK(polls.last()->role.empty());
 }
 
-TEST_CASE("a recreated subscription keeps only a consumer of its own") {
+TEST_CASE("a recreated subscription forgets a last consumer that was seen before its creation") {
   const bool own = GENERATE(false, true);
   Polls polls;
   polls.seen.cursor.metadata_created_ms = kStart - kDay;
@@ -79,7 +79,7 @@ TEST_CASE("a recreated subscription keeps only a consumer of its own") {
   if (own) CHECK(polls.last()->seen_ms == kStart);
 }
 
-TEST_CASE("the consumers of a topic share their common text") {
+TEST_CASE("a consumer identity shared by 100 subscriptions of a topic costs under ten bytes per subscription") {
   const auto bytes_with = [](const std::optional<ConsumerIdentity>& identity) {
     Polls polls;
     for (int i = 100; i < 199; ++i) polls.names.push_back("sub-" + std::to_string(i));
@@ -90,7 +90,7 @@ TEST_CASE("the consumers of a topic share their common text") {
   CHECK(bytes_with(worker()) - bytes_with({}) < 100 * 10);
 }
 
-TEST_CASE("consumers leave half of the history's memory to detection") {
+TEST_CASE("consumer identities are not stored once the history uses half of its memory limit") {
   Polls polls;
   polls.poll(kStart, /*consumers=*/1, worker());
   polls.history.set_options({.max_bytes = 2 * polls.history.bytes()});

@@ -115,7 +115,7 @@ TEST_CASE("extreme integers survive a round trip") {
   }
 }
 
-TEST_CASE("a record has up to 128 members") {
+TEST_CASE("a record with the maximum of 128 members survives a packing round trip") {
   history::Packer packer;
   packer.start(kStart);
   packer.begin();

@@ -18,6 +18,7 @@ constexpr TimeMs kFullHour = kStart / kHour * kHour;
 
 }  // namespace
 
+// 45 minutes at 10 and 15 minutes at 50 have a mean of 20.
 TEST_CASE("a slot holds the time-weighted mean of its samples") {
   Series series;
   series.add(kFullHour, /*value=*/10, kWindow);

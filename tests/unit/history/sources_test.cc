@@ -63,7 +63,7 @@ struct StoppedConsumer : CursorBuilder {
 
 }  // namespace
 
-TEST_CASE("broker timestamps bound the last activity") {
+TEST_CASE("in the first poll, inactivity starts at the later of the broker's flow and advance timestamps") {
   CursorBuilder seen;
   seen.at(kStart);
   seen.cursor.flow_ms = kStart - 2 * kDay;
@@ -74,7 +74,7 @@ TEST_CASE("broker timestamps bound the last activity") {
   CHECK(bounds.used_ms == kStart - kDay);
 }
 
-TEST_CASE("stats without timestamps do not confirm the opening time from an older response") {
+TEST_CASE("missing activity timestamps confirm inactivity only if internalStats is as new as the topic stats") {
   StoppedConsumer seen;
   seen.cursor.flow_ms = seen.cursor.mark_delete_advanced_ms = std::nullopt;
   seen.cursor.cursor_state = "NoLedger";
@@ -94,7 +94,7 @@ TEST_CASE("an advance caused by expiry does not prove client activity") {
   CHECK(bounds.used_ms == kStart - 9 * kDay);
 }
 
-TEST_CASE("without broker timestamps the topic load time bounds the last activity") {
+TEST_CASE("without activity timestamps, inactivity starts at the topic load unless the cursor was written since") {
   CursorBuilder seen;
   seen.at(kStart);
   seen.topic.epoch_started_ms = kStart - 3 * kDay;
@@ -124,7 +124,7 @@ TEST_CASE("a subscription that was never used is idle since its creation") {
   CHECK(bounds.used_ms == kStart - kHour + 5);
 }
 
-TEST_CASE("the metadata modification date bounds activity on an unloaded topic") {
+TEST_CASE("on a cleanly unloaded topic, inactivity starts when the cursor's metadata was last modified") {
   CursorBuilder seen;
   seen.topic.loaded = model::Loaded::kNo;
   seen.at(kStart);
@@ -138,7 +138,7 @@ TEST_CASE("the metadata modification date bounds activity on an unloaded topic")
   CHECK(without_history(seen).since_ms == kStart);
 }
 
-TEST_CASE("cursor metadata that was never rewritten gives no upper bound") {
+TEST_CASE("on an unloaded topic, cursor metadata that is unchanged since its creation proves no inactivity") {
   CursorBuilder seen;
   seen.topic.loaded = model::Loaded::kNo;
   seen.at(kStart, {.mark_delete = {101, -1}});
@@ -149,7 +149,7 @@ TEST_CASE("cursor metadata that was never rewritten gives no upper bound") {
   CHECK(bounds.used_ms == kStart - 90 * kDay);
 }
 
-TEST_CASE("the previous ledger's close time is a lower bound on the last activity") {
+TEST_CASE("a cursor that has acknowledged entries of a ledger was used after the previous ledger closed") {
   CursorBuilder seen;
   seen.topic.ledgers = model::Ledgers{{{.id = 101, .entries = 100, .bytes = 1000, .closed_ms = kStart - 5 * kDay},
                                        {.id = 102, .entries = 50, .bytes = 500}}};
@@ -159,7 +159,7 @@ TEST_CASE("the previous ledger's close time is a lower bound on the last activit
   CHECK_FALSE(without_history(seen).used_ms);
 }
 
-TEST_CASE("activity bounds survive a topic reload") {
+TEST_CASE("the start of inactivity is remembered when a topic reload resets the broker's timestamps") {
   CursorBuilder seen;
   history::CursorHistory history;
   const auto poll = [&] {
@@ -174,12 +174,12 @@ TEST_CASE("activity bounds survive a topic reload") {
   seen.cursor.flow_ms.reset();
   seen.at(kStart + 2 * kHour);
   CHECK(poll().since_ms == kStart - 9 * kDay);
-  // A connecting consumer replaces the stored bounds.
+  // A connected consumer restarts the inactivity.
   seen.at(kStart + 3 * kHour, {.consumers = 1});
   CHECK(poll().since_ms == kStart + 3 * kHour);
 }
 
-TEST_CASE("without broker evidence the bounds come from observed polls") {
+TEST_CASE("without usable broker timestamps, inactivity starts at the first poll or the last observed advance") {
   CursorBuilder seen;
   history::CursorHistory history;
   seen.cursor.cursor_ledger_last_entry = 9;
@@ -194,7 +194,7 @@ TEST_CASE("without broker evidence the bounds come from observed polls") {
   CHECK(after.used_ms == kStart);
 }
 
-TEST_CASE("broker timestamps older than the position give no upper bound") {
+TEST_CASE("an advance timestamp is ignored if it is older than the ledger that the cursor has reached") {
   CursorBuilder seen;
   seen.topic.ledgers = model::Ledgers{{{.id = 101, .entries = 100, .bytes = 1000, .closed_ms = kStart - kMinute},
                                        {.id = 102, .entries = 50, .bytes = 500}}};
@@ -205,7 +205,8 @@ TEST_CASE("broker timestamps older than the position give no upper bound") {
   CHECK(bounds.used_ms == kStart - kMinute);
 }
 
-TEST_CASE("timestamps give no age above that of the oldest unacknowledged message") {
+// While there was no backlog, a consumer could have stayed connected without changing any timestamp.
+TEST_CASE("inactivity from broker timestamps starts no earlier than the oldest unacknowledged message") {
   StoppedConsumer seen;
   auto expected = kBacklogBegan;
   SECTION("the ledger's close time") {}
@@ -224,7 +225,8 @@ TEST_CASE("timestamps give no age above that of the oldest unacknowledged messag
   CHECK(without_history(seen).confirmed_since_ms == expected);
 }
 
-TEST_CASE("an age from timestamps is unconfirmed without the age of a backlog") {
+// A confirmed_since_ms of kStart, the time of the poll, means that no inactivity is proven.
+TEST_CASE("inactivity from broker timestamps is only an estimate if the age of the backlog is unknown") {
   StoppedConsumer seen;
   auto expected = kLastAcknowledged;
   SECTION("no backlog") {
@@ -240,7 +242,8 @@ TEST_CASE("an age from timestamps is unconfirmed without the age of a backlog") 
   CHECK(without_history(seen).confirmed_since_ms == kStart);
 }
 
-TEST_CASE("an age from timestamps is unconfirmed if something suggests a cursor reset") {
+// A confirmed_since_ms of kStart, the time of the poll, means that no inactivity is proven.
+TEST_CASE("inactivity from broker timestamps is only an estimate if there are signs of a cursor reset") {
   StoppedConsumer seen;
   seen.close_first_ledger(kStart - 21 * kDay);
   seen.cursor.read_position = {102, 50};
@@ -262,7 +265,7 @@ TEST_CASE("an age from timestamps is unconfirmed if something suggests a cursor 
   CHECK(without_history(seen).confirmed_since_ms == kStart);
 }
 
-TEST_CASE("a consumer that left messages unacknowledged may have stayed until the first one that it did not receive") {
+TEST_CASE("if a consumer left messages unacknowledged, inactivity is proven only from the first undelivered one") {
   StoppedConsumer seen;
   seen.topic.ledgers = model::Ledgers{{{.id = 101, .entries = 100, .bytes = 1000, .closed_ms = kStart - 21 * kDay},
                                        {.id = 102, .entries = 100, .bytes = 1000, .closed_ms = kStart - kDay},
@@ -279,7 +282,8 @@ TEST_CASE("a consumer that left messages unacknowledged may have stayed until th
   }
 }
 
-TEST_CASE("a consumer that never acknowledged may have stayed with a full queue of any size") {
+// A consumer with a full receiver queue sends no requests, so it may have stayed connected without leaving a timestamp.
+TEST_CASE("inactivity is only an estimate if a consumer received messages but never acknowledged any") {
   StoppedConsumer seen;
   seen.cursor.mark_delete_advanced_ms.reset();
   seen.cursor.cursor_ledger_last_entry = 1;
@@ -305,7 +309,7 @@ TEST_CASE("the rollover of an idle cursor ledger is not activity") {
   CHECK(without_history(seen).confirmed_since_ms == kStart);
 }
 
-TEST_CASE("a modification date from before the topic's last load proves nothing") {
+TEST_CASE("a cursor's modification date proves no inactivity if the topic was loaded after that date") {
   StoppedConsumer seen;
   seen.topic.loaded = model::Loaded::kNo;
   seen.cursor.cursor_ledger = -1;
@@ -324,7 +328,7 @@ TEST_CASE("watching a topic stay unloaded after a crash counts as inactivity") {
   seen.poll(kStart);
   CHECK(seen.poll(kStart + 9 * kDay).confirmed_since_ms == kStart);
   const auto later = kStart + 10 * kDay;
-  SECTION("a load that no poll saw restarts it") {
+  SECTION("a topic load between two polls restarts the inactivity") {
     seen.topic.modified_ms = later - kHour;
     CHECK(seen.poll(later).confirmed_since_ms == later);
   }
@@ -341,7 +345,8 @@ TEST_CASE("watching a topic stay unloaded after a crash counts as inactivity") {
   }
 }
 
-TEST_CASE("a crash can hide an acknowledgment, so the age before it is an estimate") {
+// The stored position of a topic that was not closed cleanly may lack the latest acknowledgments.
+TEST_CASE("after a broker crash, earlier inactivity is only an estimate until the topic is loaded again") {
   StoppedConsumer seen;
   seen.poll(kStart);
   seen.topic.loaded = model::Loaded::kNo;
@@ -356,7 +361,7 @@ TEST_CASE("a crash can hide an acknowledgment, so the age before it is an estima
   CHECK(seen.poll(kStart + 2 * kHour).confirmed_since_ms == kBacklogBegan);
 }
 
-TEST_CASE("polling sees activity that leaves the position unchanged") {
+TEST_CASE("client activity restarts the inactivity even if the mark-delete position is unchanged") {
   StoppedConsumer seen;
   seen.poll(kStart);
   SECTION("the subscription was created again") {
@@ -374,7 +379,7 @@ TEST_CASE("polling sees activity that leaves the position unchanged") {
   CHECK(seen.poll(kStart + kHour).since_ms.get().value() > kStart);
 }
 
-TEST_CASE("a consumer may have stayed connected until the end of a monitoring gap") {
+TEST_CASE("if a cursor advanced during a monitoring gap, inactivity starts no earlier than its new backlog") {
   StoppedConsumer seen;
   seen.poll(kStart);
   const auto end = kStart + 10 * kDay;
@@ -387,7 +392,7 @@ TEST_CASE("a consumer may have stayed connected until the end of a monitoring ga
   CHECK(seen.poll(end).since_ms == end - kMinute);
 }
 
-TEST_CASE("older timestamps do not override a consumer that was seen before a monitoring gap") {
+TEST_CASE("old broker timestamps prove no inactivity during a monitoring gap if a poll saw a consumer after them") {
   StoppedConsumer seen;
   seen.history.observe({seen.at(kStart, {.consumers = 1}).topic, seen.cursor, kStart}, {});
   seen.poll(kStart + kMinute);
@@ -399,7 +404,7 @@ TEST_CASE("older timestamps do not override a consumer that was seen before a mo
   CHECK(bounds.confirmed_since_ms == end);
 }
 
-TEST_CASE("a timestamp that is first read after a monitoring gap does not override a consumer that was seen later") {
+TEST_CASE("a flow timestamp read after a monitoring gap cannot start inactivity before the last seen consumer") {
   StoppedConsumer seen;
   seen.poll(kStart);
   const auto poll_broker_stats = [&](TimeMs now, int consumers) {
@@ -416,7 +421,7 @@ TEST_CASE("a timestamp that is first read after a monitoring gap does not overri
   CHECK(seen.poll(end).since_ms.get().value() >= connected);
 }
 
-TEST_CASE("a cursor that moved back during a topic reload may have been reset") {
+TEST_CASE("moving back during a topic reload restarts the confirmed inactivity, because it may be a cursor reset") {
   StoppedConsumer seen;
   CHECK(seen.poll(kStart).confirmed_since_ms == kBacklogBegan);
   const auto loaded = kStart + kHour;
@@ -428,7 +433,7 @@ TEST_CASE("a cursor that moved back during a topic reload may have been reset") 
   CHECK(seen.poll(loaded + kHour).confirmed_since_ms.get().value() >= loaded);
 }
 
-TEST_CASE("a cursor that moved back before a clean unload was reset") {
+TEST_CASE("moving back before a clean unload counts as a cursor reset and restarts the inactivity") {
   StoppedConsumer seen;
   seen.poll(kStart);
   seen.cursor.mark_delete = {101, 2};
@@ -436,7 +441,7 @@ TEST_CASE("a cursor that moved back before a clean unload was reset") {
   CHECK(seen.poll(kStart + 2 * kMinute).since_ms == kStart + 2 * kMinute);
 }
 
-TEST_CASE("an unload does not change the estimate on a broker that reports no close times") {
+TEST_CASE("unloading a topic does not change the estimated inactivity if ledger close times are unknown") {
   StoppedConsumer seen;
   seen.close_first_ledger(std::nullopt);
   seen.cursor.backlog_entries = 130;
@@ -448,7 +453,7 @@ TEST_CASE("an unload does not change the estimate on a broker that reports no cl
   CHECK(seen.poll(kStart + 2 * kMinute).since_ms == expected);
 }
 
-TEST_CASE("an age stays only as an estimate if a consumer could have come and gone unseen") {
+TEST_CASE("confirmed inactivity becomes an estimate if a topic reload may have hidden a consumer's visit") {
   StoppedConsumer seen;
   seen.poll(kStart);
   seen.history.pinned.bytes = 1000;
@@ -479,7 +484,7 @@ TEST_CASE("an abandoned subscription of unknown size keeps its estimated age acr
   CHECK(inactivity.confirmed_since_ms == kStart + kDay);
 }
 
-TEST_CASE("a message that arrives after the first poll withdraws an age that only timestamps supported") {
+TEST_CASE("a caught-up cursor's inactivity from broker timestamps restarts at the first poll once a message arrives") {
   StoppedConsumer seen;
   seen.topic.ledgers = model::Ledgers{{{.id = 101, .entries = 20, .bytes = 200}}};
   CHECK(seen.poll(kStart).since_ms == kLastAcknowledged);
@@ -487,12 +492,12 @@ TEST_CASE("a message that arrives after the first poll withdraws an age that onl
   CHECK(seen.poll(kStart + 2 * kMinute).since_ms == kStart);
 }
 
-TEST_CASE("inactivity does not start while the last count showed a consumer") {
+TEST_CASE("inactivity does not start while the most recent consumer count is above zero") {
   StoppedConsumer seen;
   seen.at(kStart, {.consumers = 1});
   for (const auto now : {kStart, kStart + 10 * kMinute}) seen.history.observe({seen.topic, seen.cursor, now}, {});
   CHECK(seen.history.inactivity().since_ms == kStart + 10 * kMinute);
-  // After a restart of Tidemark, an unloaded topic has no count.
+  // After a restart of Tidemark, an unloaded topic has no consumer count.
   seen.topic.loaded = model::Loaded::kNo;
   seen.cursor.consumers.reset();
   for (const auto now : {kStart + 11 * kMinute, kStart + 12 * kMinute})
@@ -500,7 +505,7 @@ TEST_CASE("inactivity does not start while the last count showed a consumer") {
   CHECK(seen.history.inactivity().since_ms == kStart + 11 * kMinute);
 }
 
-TEST_CASE("the date of a copied record is no use, even after the signs of the copy are gone") {
+TEST_CASE("copying a cursor's metadata is not client activity, even if the copy later looks like a creation") {
   StoppedConsumer seen;
   seen.poll(kStart);
   seen.cursor.copied_ms = seen.cursor.metadata_created_ms = kStart + kMinute;
@@ -510,7 +515,7 @@ TEST_CASE("the date of a copied record is no use, even after the signs of the co
   CHECK(seen.poll(kStart + 2 * kHour).confirmed_since_ms == kBacklogBegan);
 }
 
-TEST_CASE("a reset to the same position is seen while a TTL applies and the topic stats fail") {
+TEST_CASE("a cursor reset to the same position counts as activity even if a TTL applies and topic stats fail") {
   StoppedConsumer seen;
   seen.poll(kStart, {.ttl_seconds = 3600});
   seen.cursor.position_at_ms = kStart + kMinute;
@@ -519,7 +524,8 @@ TEST_CASE("a reset to the same position is seen while a TTL applies and the topi
   CHECK(seen.history.inactivity().since_ms == kStart + kMinute);
 }
 
-TEST_CASE("a close time that is read late disproves the age from timestamps") {
+// The cursor is in a ledger that was opened nine days ago, so it cannot have last advanced 20 days ago.
+TEST_CASE("inactivity restarts if a ledger close time from a later poll contradicts the broker's timestamps") {
   StoppedConsumer seen;
   seen.cursor.mark_delete = {102, 3};
   seen.close_first_ledger(std::nullopt);
@@ -528,7 +534,7 @@ TEST_CASE("a close time that is read late disproves the age from timestamps") {
   CHECK(seen.poll(kStart + kMinute).since_ms == kStart);
 }
 
-TEST_CASE("a response from before a backward clock step leaves no hole in the evidence") {
+TEST_CASE("confirmed inactivity is kept if the clock steps back between a response and its evaluation") {
   StoppedConsumer seen;
   seen.poll(kStart);
   seen.cursor.flow_ms = seen.cursor.mark_delete_advanced_ms = std::nullopt;
@@ -537,7 +543,7 @@ TEST_CASE("a response from before a backward clock step leaves no hole in the ev
   CHECK(seen.poll(kStart + 2 * kHour).confirmed_since_ms == kBacklogBegan);
 }
 
-TEST_CASE("one response with an impossible time does not erase an age") {
+TEST_CASE("confirmed inactivity is kept if one response has a timestamp far in the future") {
   StoppedConsumer seen;
   seen.poll(kStart);
   const auto advanced_ms = std::exchange(seen.cursor.mark_delete_advanced_ms, kStart + 100 * kDay);
@@ -546,7 +552,7 @@ TEST_CASE("one response with an impossible time does not erase an age") {
   CHECK(seen.poll(kStart + 2 * kMinute).confirmed_since_ms == kBacklogBegan);
 }
 
-TEST_CASE("polls measure the age of a subscription whose creation date is in the future") {
+TEST_CASE("inactivity counts from the first poll if the subscription's creation date is in the future") {
   StoppedConsumer seen;
   seen.cursor.created_ms = seen.cursor.metadata_created_ms = kStart + 100 * kDay;
   seen.poll(kStart);

@@ -196,7 +196,8 @@ TEST_CASE("a durable subscription can have a name that starts with reader-") {
   CHECK(inventory::assemble(entry, at(kStart))->cursors.at(0).kind == model::CursorKind::kSubscription);
 }
 
-TEST_CASE("a missing topic counts as unloaded after one stats period or a clean close") {
+// In internal-info, a cursor ledger of -1 shows that the topic was closed cleanly.
+TEST_CASE("a topic missing from the broker stats is unloaded after one stats period, or at once if closed cleanly") {
   auto entry = orders();
   ingest_all(entry, kStart);
   CHECK(inventory::assemble(entry, at(kStart + kMinute))->loaded == Loaded::kUnknown);
@@ -292,6 +293,7 @@ pulsar::InternalStats switched_on_day_3(const std::string& state) {
   return internal;
 }
 
+// `epoch` counts the topic loads that Tidemark has detected.
 TEST_CASE("a cursor ledger rollover is not a topic load") {
   auto entry = orders();
   ingest_all(entry, kStart);
@@ -305,6 +307,7 @@ TEST_CASE("a cursor ledger rollover is not a topic load") {
   CHECK(inventory::assemble(entry, context)->epoch_started_ms == parse_iso8601("2025-01-01T00:00:00Z"));
 }
 
+// `epoch` counts the detected topic loads. A load resets the broker's counters, so a lower counter reveals it.
 TEST_CASE("a topic load counts once even if several endpoints show it") {
   auto entry = orders();
   ingest_all(entry, kStart);
@@ -325,6 +328,7 @@ TEST_CASE("a topic load counts once even if several endpoints show it") {
   CHECK(entry.epoch == 2);
 }
 
+// `epoch` counts the detected topic loads. The saved state has four of them.
 TEST_CASE("topic loads are detected across a Tidemark restart") {
   const auto restored_entry = [](TimeMs seen_ms, std::int64_t messages_in) {
     auto entry = orders();
@@ -358,7 +362,7 @@ TEST_CASE("topic loads are detected across a Tidemark restart") {
   CHECK(idle.epoch == 5);
 }
 
-TEST_CASE("internalStats reveals a topic load even if it missed the previous one") {
+TEST_CASE("internalStats reveals a second topic load even if only the broker stats revealed the first") {
   auto entry = orders();
   ingest_all(entry, kStart);
   auto reloaded = summary_of({{.name = "sub", .backlog = 80, .consumers = 0}});

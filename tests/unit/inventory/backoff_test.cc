@@ -1,4 +1,4 @@
-// When later polls repeat the requests that have failed.
+// Tests when failed requests are retried in later polls.
 #include <fmt/format.h>
 
 #include "inventory/inventory.h"
@@ -45,7 +45,7 @@ std::set<std::string> poll(inventory::Inventory& inventory, TimeMs at, const Lis
 
 }  // namespace
 
-TEST_CASE("a candidate topic is inspected at once after a long monitoring gap") {
+TEST_CASE("a topic with an unconsumed backlog is inspected again after 20 minutes without polls, but not after 10") {
   const int minutes = GENERATE(10, 20);
   inventory::Inventory inventory(options());
   const auto never = [](const std::string&) { return false; };
@@ -93,7 +93,7 @@ TEST_CASE("a failed policy request is retried once, whatever the poll interval")
   CHECK(retries == 1);
 }
 
-TEST_CASE("after two minutes without a metadata read, one sample tests the metadata store instead") {
+TEST_CASE("a metadata request is queued as a health check if the metadata store was not read for two minutes") {
   const int minutes = GENERATE(1, 2);
   auto configured = options();
   configured.healthy_sample_ratio = 0.02;

@@ -144,7 +144,8 @@ TEST_CASE("the bookie admin API is requested hourly, even after a failure") {
 TEST_CASE("an unreachable bookie is unregistered once another bookie stops listing it") {
   inventory::Bookies bookies;
   const std::vector<std::string> names{"a:8000", "b:8000", "c:8000"};
-  // Runs a poll in which the bookies in `up` respond. Returns the bookies that received bookie list requests.
+  // Runs a poll in which only the bookies whose initials are in `up` respond. Returns a bookie's initial for each
+  // bookie list request that it received, so "aa" means that bookie a was asked for both lists.
   const auto poll = [&](TimeMs at, const std::string& up, const std::string& writable, const std::string& read_only) {
     bookies.begin_poll(at);
     std::string requested;
@@ -219,7 +220,7 @@ TEST_CASE("a bookie that was down before Tidemark started is reported as unregis
 }
 
 // Only one bookie per host can be discovered, so the operator needs a warning.
-TEST_CASE("a host with several bookies is reported") {
+TEST_CASE("a host with several bookies is reported by shared_bookie_host and polled as one bookie") {
   inventory::Inventory inventory(options());
   inventory.begin_poll(kStart);
   const auto ingest = [&](const std::string& list) {
@@ -284,7 +285,7 @@ TEST_CASE("disk usage of a just-started bookie comes from its admin API") {
   CHECK(usage() == std::map<std::string, double>{{"_a", 0.75}});
   CHECK(bookies.views().at(0).status == 0);  // free space does not prove that the bookie is writable
   CHECK(poll(kStart + 2 * kMinute, metrics({.status = 1, .usage = "75.2", .writable_dirs = 1})).size() ==
-        5);  // the status has changed
+        5);  // a status change repeats all admin API requests
   CHECK(poll(kStart + 2 * kMinute + 1, metrics({.status = 1, .usage = "75.2", .writable_dirs = 1})) ==
         std::vector{Endpoint::kBookieMetrics});
   CHECK(usage().at("_a") == 0.752);

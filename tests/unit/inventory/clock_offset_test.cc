@@ -23,6 +23,7 @@ TEST_CASE("an offset within the precision of the Date header is ignored") {
   }
 }
 
+// A Date header has whole seconds, so each measured offset includes 500 ms for the missing fraction.
 TEST_CASE("the cluster's clock offset is the median over its brokers") {
   inventory::ClockOffset clocks;
   clocks.add_sample("a", kNow + 3600 * kSecond, kNow, kNow);

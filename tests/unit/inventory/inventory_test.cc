@@ -106,7 +106,7 @@ TEST_CASE("an unloaded topic gets only an internal-info request") {
   CHECK(info->path == pulsar::internal_info_path(kOrders));
 }
 
-TEST_CASE("loaded suspects and unloaded topics take turns") {
+TEST_CASE("metadata requests alternate between loaded topics with an unconsumed backlog and unloaded topics") {
   inventory::Inventory inventory(options());
   inventory.begin_poll(kStart);
   feed_topology(inventory, kStart, "[\"" + kOrders + "\"]");
@@ -118,6 +118,7 @@ TEST_CASE("loaded suspects and unloaded topics take turns") {
     CHECK(testing::next_metadata_request(inventory).value().topic == topic);
 }
 
+// The topic is loaded only in hour 30, and the poll of hour 35 is skipped.
 TEST_CASE("an unloaded topic is read daily, and again after a load or a gap in monitoring") {
   inventory::Inventory inventory(options());
   std::vector<int> hours;
@@ -140,7 +141,7 @@ TEST_CASE("an unloaded topic is read daily, and again after a load or a gap in m
   CHECK(hours == std::vector{0, 24, 31, 36});
 }
 
-TEST_CASE("every topic that has been read is in exactly one preview") {
+TEST_CASE("successive calls of preview() return each completely read topic exactly once") {
   inventory::Inventory inventory(options());
   inventory.begin_poll(kStart);
   feed_topology(inventory, kStart, "[\"" + kOrders + "\",\"" + kOrders + "2\"]");
@@ -158,7 +159,7 @@ TEST_CASE("every topic that has been read is in exactly one preview") {
   CHECK(inventory.topics().size() == 0);  // the loaded topic still lacks its stats
 }
 
-TEST_CASE("findings get the memory that inspections cannot use") {
+TEST_CASE("a memory budget of 4 GiB leaves room for the findings of 600,000 topics") {
   // 600,000 topics with 180,000 leaks have about 1.25 GB of findings, which exist twice during a poll.
   const auto bytes =
       inventory::MemoryBudget(std::size_t{4} << 30, /*clusters=*/1).max_detail_bytes(/*objects=*/1'600'000);
@@ -197,7 +198,7 @@ TEST_CASE("internal-info is read at once for a subscription that may have been c
   std::optional<int> failing_minute;
   std::vector expected_minutes{0, 11};
   SECTION("on a stable broker") {}
-  SECTION("the broker's clock dates it just before the first read") { recreated_ms = kStart - kMinute; }
+  SECTION("the broker's clock puts the new creation just before the first read") { recreated_ms = kStart - kMinute; }
   SECTION("inspections of the broker are paused from the next poll") { unloads_other_topics = true; }
   SECTION("a failed read is repeated after ten minutes") {
     failing_minute = 11;
@@ -416,7 +417,7 @@ TEST_CASE("requests for ten thousand namespaces are spread over several polls") 
   CHECK(requested.size() == 20000);
   CHECK(polls == 4);
 
-  // Only the first round has the pace of a scan.
+  // Later refreshes of the namespaces send fewer requests per poll than the first discovery.
   for (; polls < 10; ++polls) {
     inventory.begin_poll(kStart + polls * kMinute);
     feed_topology(inventory, kStart + polls * kMinute);

@@ -5,7 +5,7 @@ namespace known_ledgers_test {
 
 using namespace tidemark;
 
-// A linear search per ledger needs many minutes for this test.
+// This guards against quadratic run time: with a linear search per ledger, the test would take many minutes.
 TEST_CASE("close times are merged into a very long ledger list") {
   constexpr std::int64_t kCount = 500'000;
   pulsar::InternalStats internal;

@@ -181,7 +181,7 @@ TEST_CASE("compacted ledgers are checked against internalStats, delayed indexes 
   CHECK(why_unreferenced(*pass, 51) == Unreferenced::kCursorDeleted);
 }
 
-TEST_CASE("a ledger stays unproven if the needed response is unavailable") {
+TEST_CASE("a ledger is not declared unreferenced if the request that would prove it fails") {
   struct Row {
     const char* why;
     std::string path;

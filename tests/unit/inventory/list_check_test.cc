@@ -57,7 +57,7 @@ auto faults(const std::vector<Topic>& topics, const std::map<std::string, int>& 
 
 }  // namespace
 
-TEST_CASE("a partition count that arrives after the comparison repeats it only if the list disagrees") {
+TEST_CASE("a late partition count triggers another list check only if it differs from the listed partitions") {
   const int count = GENERATE(1, 2);
   inventory::ListCheck check;
   check.ingest_topics(kNs, kStart);
@@ -144,7 +144,7 @@ TEST_CASE("the number of reported missing partitions is limited") {
   CHECK(found.at(static_cast<std::size_t>(ListFault::kMissingPartition)).size() == model::ListCheckResult::kMaxNames);
 }
 
-TEST_CASE("a namespace is compared after both of its lists are refreshed") {
+TEST_CASE("a namespace's list check is due once both its topic list and its partitioned topic list are refreshed") {
   inventory::ListCheck check;
   CHECK(check.due().empty());
   check.ingest_topics(kNs, kStart);
@@ -171,7 +171,7 @@ TEST_CASE("a namespace is compared after both of its lists are refreshed") {
   CHECK(views.at(kNs).lists == nullptr);
 }
 
-TEST_CASE("a mismatch is compared again after a minute, with a new partition count") {
+TEST_CASE("a list check that finds an excess partition is repeated after a minute with a new partition count") {
   inventory::ListCheck check;
   TopicCacheEntry first;
   TopicCacheEntry second;
@@ -194,7 +194,8 @@ TEST_CASE("a mismatch is compared again after a minute, with a new partition cou
   CHECK(check.due_partition_counts(kStart + kMinute - 1).empty());
   CHECK(check.take_due_rechecks(kStart + kMinute) == std::vector{kNs});
   CHECK(check.take_due_rechecks(kStart + kMinute).empty());
-  CHECK_FALSE(has_excess(kStart + kMinute, std::nullopt));  // the old count confirms nothing
+  // Without a new partition count, the mismatch is not confirmed.
+  CHECK_FALSE(has_excess(kStart + kMinute, std::nullopt));
   CHECK(check.take_due_rechecks(kStart + 2 * kMinute) == std::vector{kNs});
   CHECK(has_excess(kStart + 2 * kMinute, /*count=*/1));
   CHECK_FALSE(has_excess(kStart + 3 * kMinute, /*count=*/2));

@@ -66,7 +66,7 @@ inline void feed_broker_stats(inventory::Inventory& inventory, TimeMs at, const 
   (void)inventory.ingest(from_broker(at, pulsar::fixed_path(pulsar::Endpoint::kBrokerStats), body, status));
 }
 
-// Makes the inventory stop requesting topic policies, as a broker does that has them disabled.
+// Feeds the HTTP 405 of a broker with topic policies disabled, so that the inventory stops requesting them.
 inline void disable_topic_policies(inventory::Inventory& inventory, TimeMs at) {
   const auto path = pulsar::topic_path(kOther, pulsar::Endpoint::kTopicTtl);
   REQUIRE(inventory.ingest(from_broker(at, path, "", 405)).has_value());

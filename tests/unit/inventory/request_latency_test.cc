@@ -26,7 +26,7 @@ TEST_CASE("the 90th percentile latency covers the last five minutes") {
   CHECK_FALSE(latency.p90());
 }
 
-TEST_CASE("only small broker stats count for latency") {
+TEST_CASE("a broker stats request is a latency sample only if the response has at most 1,000 topics") {
   const int topics = GENERATE(1000, 1001);
   inventory::Inventory inventory(inventory::Options{});
   auto exchange = from_broker(kStart, pulsar::fixed_path(pulsar::Endpoint::kBrokerStats), "");

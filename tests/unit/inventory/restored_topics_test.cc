@@ -10,7 +10,7 @@ namespace restored_topics_test {
 using namespace tidemark;
 using namespace tidemark::testing;
 
-TEST_CASE("a restored topic exists until a topic list omits it") {
+TEST_CASE("a topic restored from saved state is kept until its namespace's topic list omits it") {
   inventory::Inventory inventory(options());
   inventory.restore_topic({.name = kOrders, .seen_ms = kStart - kMinute, .epoch = 3, .messages_in = 50});
   inventory.begin_poll(kStart);
@@ -23,7 +23,7 @@ TEST_CASE("a restored topic exists until a topic list omits it") {
   CHECK(find(*testing::end_poll(inventory), kOrders) == nullptr);
 }
 
-TEST_CASE("a restored cursor exists until a response that should list it does not") {
+TEST_CASE("a cursor restored from saved state is dropped once a newer response that covers its kind omits it") {
   inventory::Inventory inventory(options());
   inventory.restore_topic(
       {.name = kOrders, .seen_ms = kStart - kMinute / 4, .cursors = {"gone", "pulsar.dedup", "sub"}});

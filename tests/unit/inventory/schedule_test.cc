@@ -52,7 +52,7 @@ TEST_CASE("broker stats determine the inspection reason") {
   CHECK(inventory::inspection_reason(odd) == InspectionReason::kAnomaly);
 }
 
-TEST_CASE("a possibly stuck cursor takes priority over an unconsumed backlog") {
+TEST_CASE("a topic with both a possibly stuck cursor and an unconsumed backlog is inspected as an anomaly") {
   auto topic = topic_with({.backlog = 5, .consumers = 1});
   topic.subscriptions.push_back(
       {.name = "left", .type = pulsar::SubscriptionType::kNone, .consumers = 0, .backlog_entries = 5});
@@ -68,7 +68,7 @@ TEST_CASE("a possibly stuck cursor takes priority over an unconsumed backlog") {
   CHECK(inventory::inspection_reason(topic) == InspectionReason::kAnomaly);
 }
 
-TEST_CASE("a flapping anomaly is inspected at most once per anomaly interval") {
+TEST_CASE("a topic whose dispatch stops every other minute is inspected at most once in ten minutes") {
   inventory::TopicCacheEntry entry;
   auto topic = topic_with({.backlog = 5, .consumers = 1});
   topic.subscriptions.push_back(
@@ -98,6 +98,7 @@ TEST_CASE("acknowledgement holes in an unconsumed backlog are not an anomaly") {
   CHECK(inventory::inspection_reason(topic) == InspectionReason::kUnconsumedBacklog);
 }
 
+// ingest_broker_stats() returns true if the topic needs an immediate inspection.
 TEST_CASE("shrinking storage triggers inspections for a day after a cleanup") {
   inventory::TopicCacheEntry entry;
   entry.ingest_internal({}, kStart);
@@ -196,7 +197,7 @@ TEST_CASE("a backlog of more than ten minutes of dispatch is inspected in the fi
   CHECK(reason_of(topic) == InspectionReason::kAnomaly);
 }
 
-TEST_CASE("a backlog with delayed messages is inspected like an anomaly") {
+TEST_CASE("a topic with delayed messages is due for inspection whenever it has a backlog") {
   inventory::TopicCacheEntry entry;
   const bool restarted = GENERATE(false, true);
   if (restarted) {
@@ -281,7 +282,7 @@ TEST_CASE("a topic is inspected at once only if its condition gets worse") {
   CHECK_FALSE(due_after(/*backlog=*/0, /*consumers=*/0, kStart + 4 * kMinute));
 }
 
-TEST_CASE("changes in broker stats that trigger an immediate inspection") {
+TEST_CASE("a new consumer or an unexplained backlog change in the broker stats triggers an immediate inspection") {
   const auto triggers_inspection = [](const pulsar::BrokerStatsTopic& before, pulsar::BrokerStatsTopic now,
                                       bool read_before = true) {
     inventory::TopicCacheEntry entry;

@@ -33,7 +33,7 @@ TEST_CASE("a sidecar skips discovery and evicts topics that leave its broker") {
     inventory.begin_poll(now);
     feed_broker_stats(inventory, now, broker_stats_of({{kOther, {{.name = "live", .backlog = 0, .consumers = 1}}}}));
     inventory.reconcile();
-    // Its broker may no longer own a part of the namespace.
+    // The sidecar must not ask about the topic that left, because its broker may no longer serve the namespace.
     while (const auto request = testing::next_metadata_request(inventory)) CHECK(request->topic != kOrders);
     CHECK(testing::end_poll(inventory)->topics.size() == (poll < 4 ? 2 : 1));
   }
@@ -114,6 +114,7 @@ inventory::Options companion_options() {
 
 }  // namespace
 
+// Each sidecar monitors the loaded topics of one broker. The companion monitors the topics that no broker has loaded.
 TEST_CASE("a sidecar companion takes over topics that are unloaded in two polls") {
   inventory::Inventory inventory(companion_options());
   for (int poll = 0; poll <= 3; ++poll) {

@@ -8,7 +8,7 @@ namespace topic_cache_test {
 using namespace tidemark;
 using namespace tidemark::testing;
 
-TEST_CASE("empty broker stats are not trusted at first") {
+TEST_CASE("empty broker stats count as partial until they have stayed empty for two stats periods") {
   inventory::Inventory inventory(options());
   inventory.begin_poll(kStart);
   feed_topology(inventory, kStart, "[\"" + kOrders + "\"]");
@@ -153,11 +153,12 @@ TEST_CASE("a topic keeps its previous state if its new subscriptions do not fit 
   CHECK(find(*later, kOrders)->cursors.size() == 3);
 }
 
-TEST_CASE("topics whose subscriptions do not fit share the cache capacity with the others") {
+TEST_CASE("a topic whose subscriptions do not fit in the cache still uses capacity for itself") {
   auto small = options();
   small.memory = budget_for(/*objects=*/10);
   inventory::Inventory inventory(small);
-  // Each topic needs six objects, because its subscription has a long name.
+  // Each topic counts as six objects, because its subscription has a long name. The ten objects hold one whole topic
+  // and four topics without their subscriptions.
   std::vector<std::pair<std::string, std::vector<SubscriptionSpec>>> topics;
   for (int i = 0; i < 20; ++i)
     topics.push_back(

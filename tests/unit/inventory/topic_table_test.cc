@@ -12,7 +12,7 @@ using tidemark::inventory::ReportOrder;
 using tidemark::inventory::TopicCacheEntry;
 using tidemark::inventory::TopicTable;
 
-TEST_CASE("predicted lookups stay correct while topics are added, erased and reordered") {
+TEST_CASE("find_reported agrees with find while topics are added, erased and reported in a new order") {
   std::mt19937 random(1);
   std::vector<std::string> names;
   for (int i = 0; i < 50; ++i) names.push_back("persistent://acme/shop/topic-" + std::to_string(i));
@@ -32,7 +32,7 @@ TEST_CASE("predicted lookups stay correct while topics are added, erased and reo
   }
 }
 
-TEST_CASE("the report order predicts the next topic, except an erased or new one") {
+TEST_CASE("ReportOrder predicts the next topic from the previous poll's order, except for erased and new topics") {
   std::vector<TopicCacheEntry> entries(5);
   for (std::size_t i = 0; i < entries.size(); ++i) entries[i].name = std::to_string(i);
   ReportOrder order;

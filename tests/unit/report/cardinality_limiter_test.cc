@@ -59,7 +59,7 @@ TEST_CASE("a selected cursor keeps its series for a day after it recovers") {
   CHECK(names(limiter.select(evaluation_of(cursors), /*max=*/2, 25 * kHour)) == "b");
 }
 
-TEST_CASE("a recovered cursor keeps its series although its topic is packed") {
+TEST_CASE("a recovered cursor keeps its series even if the evaluation stores its healthy topic in packed form") {
   CardinalityLimiter limiter;
   CHECK(names(limiter.select(evaluation_of({cursor("a", /*reclaimable=*/10)}), /*max=*/1, /*now=*/0)) == "a");
   const auto recovered =
@@ -78,7 +78,7 @@ TEST_CASE("a cursor taken over from another instance keeps its series for a day"
   CHECK(names(limiter.select(evaluation_of(cursors), /*max=*/5, 25 * kHour)).empty());
 }
 
-TEST_CASE("previously selected cursors count toward the limit and never displace a worse cursor") {
+TEST_CASE("a cursor loses its series at the limit when another cursor has more reclaimable bytes") {
   CardinalityLimiter limiter;
   std::vector<model::CursorVerdict> cursors;
   // A different cursor has the most reclaimable bytes in each poll.

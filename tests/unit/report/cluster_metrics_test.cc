@@ -250,7 +250,7 @@ TEST_CASE("the sample cluster has exactly the expected series") {
   }
 }
 
-TEST_CASE("the last activity is not exported while inactivity is only assumed") {
+TEST_CASE("the last-activity metric is omitted while a cursor's inactivity is assumed instead of observed") {
   auto cursor = report_samples::cursor("persistent://acme/orders/a", "left", model::State::kUnknown);
   cursor.last_state = model::State::kAbandoned;
   cursor.consumer_gone = true;
@@ -301,7 +301,7 @@ TEST_CASE("updated metrics equal newly rendered metrics after each kind of chang
   CHECK(update_changes_text());
 }
 
-TEST_CASE("every family has a sample and no family uses a reserved label") {
+TEST_CASE("the sample cluster exports every metric family, and no family uses a reserved label name") {
   auto cursors = report_samples::cursors();
   for (auto& cursor : cursors)
     cursor.offloaded = model::OffloadedBytes{.pinned = 1, .reclaimable = 1, .topic_reclaimable = 1};
@@ -411,7 +411,7 @@ TEST_CASE("each family appears once when several clusters are rendered") {
   CHECK(both[R"(tidemark_inspection_queue_length{pulsar_cluster="two"})"] == 17);
 }
 
-TEST_CASE("an expired cluster exports only its snapshot time and configuration") {
+TEST_CASE("a cluster whose results have expired exports only its snapshot time, poll interval and shard count") {
   const auto snapshot = report_samples::snapshot();
   const MetricsText metrics(render_cluster_metrics({{&snapshot, nullptr, nullptr}}, {}));
   CHECK(metrics.samples.size() == 3);

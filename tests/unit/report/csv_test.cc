@@ -79,6 +79,7 @@ TEST_CASE("CSV has one CRLF-terminated row per cursor") {
       ",stale,summary,silence,silence_until_ms,pinned_bookie_bytes,pinned_offloaded_bytes,"
       "reclaimable_bookie_bytes,reclaimable_offloaded_bytes,topic_reclaimable_bookie_bytes,"
       "topic_reclaimable_offloaded_bytes,protection,age_confirmed,backlog_age_seconds,measured_ms\r\n"));
+  // Three of the row's commas are inside quoted fields.
   CHECK(std::ranges::count(header, ',') == std::ranges::count(csv_rows(evaluation), ',') - 3);
 }
 

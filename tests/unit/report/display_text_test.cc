@@ -44,7 +44,7 @@ TEST_CASE("shell_word quotes only words with special characters") {
   CHECK(shell_word("it's $(x)") == R"('it'\''s $(x)')");
 }
 
-TEST_CASE("display_width counts terminal columns") {
+TEST_CASE("columns() counts terminal columns, including wide and combining characters") {
   CHECK(columns("") == 0);
   CHECK(columns("abc") == 3);
   CHECK(columns("caf\xC3\xA9") == 4);

@@ -114,7 +114,7 @@ TEST_CASE("the JSON contains the reason and expiry of a silence") {
   CHECK(parsed(findings_json(report_samples::evaluation(cursors)))["cursors"][0]["silence"]["until_ms"].IsNull());
 }
 
-TEST_CASE("hostile names are preserved, except that invalid UTF-8 is replaced") {
+TEST_CASE("JSON preserves special characters in names, and replaces invalid UTF-8") {
   auto name = report_samples::hostile_name();
   name.replace(name.size() - 1, 1, "\xEF\xBF\xBD");
   const auto document = parsed(findings_json(report_samples::evaluation()));
@@ -184,7 +184,7 @@ TEST_CASE("the findings stream omits cursors whose last known state is ok") {
   CHECK(names(findings_json(evaluation)) == "gone live new was-gone was-live");
 }
 
-TEST_CASE("a large document is produced in small pieces") {
+TEST_CASE("findings_stream returns a large JSON document in pieces of less than 70 kB") {
   std::vector<model::CursorVerdict> cursors;
   for (int i = 0; i < 1000; ++i)
     cursors.push_back(report_samples::cursor("persistent://a/b/c", std::to_string(i), State::kAbandoned));

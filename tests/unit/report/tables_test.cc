@@ -81,7 +81,7 @@ TEST_CASE("the table shows groups, subscriptions, other findings and coverage") 
   CHECK_FALSE(contains(text, "reader-1"));
 }
 
-TEST_CASE("silenced subscriptions are marked") {
+TEST_CASE("the findings table marks silenced subscriptions and counts them in their group") {
   auto cursors = report_samples::cursors();
   for (auto& cursor : cursors) {
     if (cursor.cursor == "billing" || cursor.cursor == "worker-4") cursor.silence = model::Silence{.reason = "kept"};
@@ -131,7 +131,7 @@ TEST_CASE("at 80 columns a row keeps its size, its topic and its backlog age") {
   CHECK(contains(text, "TOPIC: " + topic));
 }
 
-TEST_CASE("the headline names the disk that fills first, and calls no disk safe without a forecast") {
+TEST_CASE("the headline names the disk that fills first, or the fullest disk if there is no forecast") {
   const auto snapshot = report_samples::snapshot();
   auto evaluation = report_samples::evaluation();
   const auto disk_line = [&] { return line_with(findings_table({snapshot, evaluation}, {}), {"% full on"}); };
@@ -187,7 +187,7 @@ TEST_CASE("a truncated section keeps the largest rows and each kind of warning")
   CHECK(contains(table_of(evaluation), " s0 "));
 }
 
-TEST_CASE("findings with the same cause are merged into the largest, and no warning is dropped for them") {
+TEST_CASE("the short table merges findings with the same cause, and drops info findings before warnings") {
   results::Evaluation evaluation;
   const auto add = [&](const std::string& rule, const std::string& cause, std::int64_t bytes) -> model::Finding& {
     auto& finding = evaluation.findings.emplace_back();
@@ -246,7 +246,7 @@ TEST_CASE("ages are formatted as exact values, bounds or ranges") {
   CHECK(age_text(group) == ">= 8d");
 }
 
-TEST_CASE("a cursor that is in use has no age") {
+TEST_CASE("age_text shows a dash for a cursor that was active milliseconds ago") {
   auto cursor = report_samples::cursor("persistent://t/n/x", "s", State::kDelayed);
   for (const std::int64_t age_ms : {0, 40}) {
     cursor.age.low_ms = cursor.age.high_ms = age_ms;
