@@ -8,7 +8,7 @@ namespace rounded_test {
 
 using namespace tidemark;
 
-TEST_CASE("rounded handles NaN and out-of-range values") {
+TEST_CASE("rounded clamps huge values to plus or minus 2^62 and turns NaN into 0") {
   constexpr auto kHalf = std::int64_t{1} << 62;
   constexpr auto kInfinity = std::numeric_limits<double>::infinity();
   CHECK(rounded(2.5) == 3);

@@ -94,7 +94,7 @@ TEST_CASE("URL errors omit the password") {
   }
 }
 
-TEST_CASE("authority and URL of an origin") {
+TEST_CASE("an Origin formats its authority and URL, with brackets around an IPv6 address") {
   CHECK(Origin(false, "broker", 80).authority() == "broker:80");
   CHECK(Origin(true, "::1", 8443).authority() == "[::1]:8443");
   CHECK(Origin(true, "::1", 8443).url() == "https://[::1]:8443");
@@ -102,7 +102,7 @@ TEST_CASE("authority and URL of an origin") {
   CHECK(Origin(false, "a", 1) != Origin(true, "a", 1));
 }
 
-TEST_CASE("percent-encoding and lenient decoding") {
+TEST_CASE("percent-encoding round-trips every byte, and decoding keeps invalid escapes unchanged") {
   CHECK(percent_encode("AZaz09-._~") == "AZaz09-._~");
   CHECK(percent_encode("a/b+c d%") == "a%2Fb%2Bc%20d%25");
   CHECK(percent_encode("\xc3\xa9") == "%C3%A9");

@@ -26,7 +26,7 @@ constexpr const char* kDir = "_data_bk0_ledgers";
 
 }  // namespace
 
-TEST_CASE("metrics of real bookies") {
+TEST_CASE("status and disk usage are decoded from the metrics of three real BookKeeper versions") {
   const struct {
     const char* pulsar;
     const char* bookkeeper;
@@ -57,7 +57,7 @@ TEST_CASE("metrics of real bookies") {
   }
 }
 
-TEST_CASE("live bytes are decoded") {
+TEST_CASE("a bookie's live bytes are summed over its directories, and unknown if one directory reports zero") {
   const auto view = decode_metrics(sample("4.0.7")).value().view;
   CHECK(view.live_bytes == 35511010);
   CHECK_FALSE(decode_metrics(sample("5.0.1")).value().view.live_bytes);  // no garbage collection result yet
@@ -207,7 +207,7 @@ bookie_readahead_batch_count_count{success="true"} 4
   CHECK(view.read_cache.fills == 4);
 }
 
-TEST_CASE("metrics with similar names are ignored") {
+TEST_CASE("metrics whose names only resemble the status and ledger directory metrics are ignored") {
   const auto view =
       decode_metrics(
           "bookie_dir__data_bk0_ledgers_usage 12\nbookie_writable_dirs 1\nbookie_index_dir__data_index_usage 30\n"

@@ -10,7 +10,8 @@ using namespace std::chrono_literals;
 using namespace tidemark;
 using namespace tidemark::testing;
 
-// Returns by how many retries the scan was ahead of its budget at the worst time.
+// Returns the largest number of retries by which the scan ever exceeded its retry budget. A result of zero or less
+// means that it stayed within the budget.
 double retries_beyond_budget(const SimulatedCluster& cluster) {
   using Budget = collect::RetryBudget;
   double spent = -Budget::kMaxSaved;
@@ -76,6 +77,7 @@ TEST_CASE("every readable topic is read among hanging, failing and slow topics, 
   }
 }
 
+// At 500 requests per second, 1000 topics take two seconds.
 TEST_CASE("a healthy broker gets one request per topic, at the rate limit") {
   SimulatedCluster cluster;
   cluster.add(1000, {});
@@ -85,7 +87,7 @@ TEST_CASE("a healthy broker gets one request per topic, at the rate limit") {
   CHECK(cluster.requests == 1000);
 }
 
-TEST_CASE("fast topics do not make the costly ones after them look like overload") {
+TEST_CASE("a scan is not throttled if a few fast topics are followed by uniformly slower ones") {
   SimulatedCluster all_slow;
   all_slow.add(170, {.latency = 150ms});
   SimulatedCluster fast_first;
@@ -96,7 +98,7 @@ TEST_CASE("fast topics do not make the costly ones after them look like overload
   CHECK(fast_first.scan() <= baseline);
 }
 
-TEST_CASE("an overloaded metadata store gets at most one request at a time until it recovers") {
+TEST_CASE("requests in flight drop to a minimum while the metadata store is overloaded, and recover afterwards") {
   const Duration delay{GENERATE(80, 200, 3000)};
   const int brokers = GENERATE(1, 4);
   SimulatedCluster cluster;
@@ -106,7 +108,8 @@ TEST_CASE("an overloaded metadata store gets at most one request at a time until
   CHECK(cluster.scan() < end + 4 * delay + 5s);
   const auto in_last_quarter = [&](const auto& sent) { return sent.at > end - 100 * delay && sent.at < end; };
   const auto mean_in_flight = static_cast<double>(std::ranges::count_if(cluster.attempts, in_last_quarter)) / 100;
-  CHECK(mean_in_flight <= (brokers == 1 ? 0.5 : 2));  // A second broker is exempt, in case the first hangs.
+  // With several brokers, a second broker may get a request too, in case the first one hangs.
+  CHECK(mean_in_flight <= (brokers == 1 ? 0.5 : 2));
 }
 
 TEST_CASE("the concurrency stays low if the requests themselves cause the latency") {
@@ -117,14 +120,15 @@ TEST_CASE("the concurrency stays low if the requests themselves cause the latenc
   CHECK(cluster.most_in_flight <= 10);
 }
 
-TEST_CASE("a gradual slowdown does not become the normal latency") {
+// At the full request rate, this scan would take six seconds.
+TEST_CASE("a scan is throttled even if the latency rises only gradually") {
   SimulatedCluster cluster;
   cluster.add(3000, {});
   cluster.overload = [](Duration at, int) { return std::min(at / 100, 200ms); };
   CHECK(cluster.scan() > 5min);
 }
 
-TEST_CASE("failing partitions do not hide the other topics of their namespace") {
+TEST_CASE("the other topics of a namespace are read even if all partitions of one topic fail") {
   SimulatedCluster cluster;
   cluster.add(GENERATE(2, 500), {.name = "big-partition-", .latency = GENERATE(Duration{4s}, kHangs), .status = 500});
   cluster.add(50, {});
@@ -140,7 +144,7 @@ TEST_CASE("a namespace that starts with many hanging topics is still read") {
   CHECK(cluster.missed() == 0);
 }
 
-TEST_CASE("a few hanging topics leave very slow ones the whole timeout") {
+TEST_CASE("topics that need 25 of the 30 seconds of timeout are still read after a few topics have hung") {
   SimulatedCluster cluster;
   cluster.add(1, {});
   cluster.add(3, {.latency = kHangs});
@@ -149,7 +153,7 @@ TEST_CASE("a few hanging topics leave very slow ones the whole timeout") {
   CHECK(cluster.missed() == 0);
 }
 
-TEST_CASE("hanging namespaces cost a bounded time, however many topics they have") {
+TEST_CASE("a scan with 1000 hanging topics ends within two minutes and reads all healthy topics") {
   SimulatedCluster cluster;
   const int namespaces = GENERATE(1, 5, 200);
   cluster.add(1, {});
@@ -171,7 +175,7 @@ TEST_CASE("a hung broker behind a proxy does not cost one timeout per topic") {
   CHECK(cluster.missed() == 0);
 }
 
-TEST_CASE("a 40-second stall only delays the scan") {
+TEST_CASE("a scan reads every topic despite a 40-second broker outage") {
   SimulatedCluster cluster;
   cluster.add(1000, {});
   cluster.stalls.push_back(
@@ -181,7 +185,7 @@ TEST_CASE("a 40-second stall only delays the scan") {
   CHECK(cluster.requests < 1150);
 }
 
-TEST_CASE("a scan that starts during a stall outlasts 40 seconds, and otherwise ends after about two timeouts") {
+TEST_CASE("a scan that starts in an outage succeeds if it lasts 40 seconds, and gives up within 80 if it never ends") {
   const auto length = GENERATE(Duration{40s}, kHangs);
   SimulatedCluster cluster;
   for (const auto* ns : {"a", "b", "c"}) cluster.add(10, {.ns = ns});
@@ -199,7 +203,7 @@ TEST_CASE("a scan gives up on a server that does not recover") {
   CHECK(cluster.requests < 1500);
 }
 
-TEST_CASE("HTTP 429 lowers the rate to most of what the broker allows") {
+TEST_CASE("after HTTP 429, a scan runs at more than half of the broker's rate limit with few rejections") {
   SimulatedCluster cluster;
   cluster.max_per_second = GENERATE(5, 20, 100);
   cluster.add(1000, {});
@@ -231,7 +235,7 @@ boost::asio::awaitable<void> send(SimulatedCluster* cluster, collect::Call call,
   CHECK(response.delivery == expected);
 }
 
-TEST_CASE("the client does not repeat a DELETE itself") {
+TEST_CASE("a DELETE that gets HTTP 503 is reported as repeatable but not retried automatically") {
   SimulatedCluster cluster;
   cluster.add(1, {.unavailable_responses = 1});
   collect::Call call;
@@ -241,7 +245,7 @@ TEST_CASE("the client does not repeat a DELETE itself") {
   CHECK(cluster.requests == 1);
 }
 
-TEST_CASE("a request that can block a bookie is sent once") {
+TEST_CASE("failed ledger list and bookie list requests are not retried, because they can block a bookie") {
   SimulatedCluster cluster;
   cluster.stalls.push_back({.length = kHangs, .status = GENERATE(0, 429, 503)});
   collect::Call call;

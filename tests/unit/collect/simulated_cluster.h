@@ -28,9 +28,9 @@ struct SimulatedTopic {
   std::string broker = "broker-0";
   Duration latency{5};
   int status = 200;
-  int unavailable_responses = 0;  // HTTP 503, before it responds with `status`
+  int unavailable_responses = 0;  // number of HTTP 503 responses before the topic responds with `status`
 
-  int attempts = 0;  // without health checks
+  int attempts = 0;  // requests for this topic, excluding health checks
   bool was_read = false;
 
   bool is_readable() const { return status == 200 && latency < kRequestTimeout; }
@@ -40,8 +40,8 @@ struct SimulatedTopic {
 struct Stall {
   Duration start{0};
   Duration length{0};
-  int status = 0;               // 0 makes the requests wait for its end
-  bool freezes_broker = false;  // Otherwise, brokers still report their version.
+  int status = 0;               // HTTP status of every response; 0 makes requests hang until the stall ends
+  bool freezes_broker = false;  // if false, version requests still succeed during the stall
 };
 
 class SimulatedCluster final : public collect::Transport {
@@ -68,7 +68,7 @@ class SimulatedCluster final : public collect::Transport {
     return run(dispatcher.run(std::move(jobs)));
   }
 
-  // Advances the clock whenever every coroutine sleeps.
+  // Runs `work` and returns the simulated time that it took. The clock advances whenever every coroutine sleeps.
   Duration run(boost::asio::awaitable<void> work) {
     const auto start = elapsed_;
     async::Tasks tasks(io_.get_executor());
@@ -130,7 +130,7 @@ class SimulatedCluster final : public collect::Transport {
     Duration at;
     bool is_retry;
   };
-  std::vector<Sent> attempts;  // without health checks
+  std::vector<Sent> attempts;  // all topic requests, excluding health checks
 
  private:
   struct Answer {

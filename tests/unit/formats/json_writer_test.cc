@@ -21,7 +21,7 @@ std::string written(const T& its_value) {
 
 }  // namespace
 
-TEST_CASE("objects, arrays and null") {
+TEST_CASE("JsonWriter writes nested objects, arrays and null, and can be reused after take()") {
   JsonWriter json;
   json.begin_object();
   json.member("text", "x");
@@ -41,7 +41,7 @@ TEST_CASE("objects, arrays and null") {
   CHECK(json.take() == R"("again")");
 }
 
-TEST_CASE("numbers are exact and short") {
+TEST_CASE("numbers are written in their shortest exact form, and NaN and infinity as null") {
   CHECK(written(std::numeric_limits<std::int64_t>::max()) == "9223372036854775807");
   CHECK(written(std::numeric_limits<std::int64_t>::min()) == "-9223372036854775808");
   CHECK(written(0.1) == "0.1");

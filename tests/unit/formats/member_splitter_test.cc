@@ -48,7 +48,7 @@ TEST_CASE("items at depth 4 are delivered with their key paths") {
   CHECK(got.code == Errc::kNone);
 }
 
-TEST_CASE("a flat map has depth 1") {
+TEST_CASE("at depth 1, each member of the top-level object is delivered as an item") {
   const auto got = split_whole(R"({"a":"1","b":2,"c":{"d":[]},"e":[]})", /*depth=*/1);
   CHECK(got.items == Items{"a: \"1\"", "b: 2", "c: {\"d\":[]}", "e: []"});
   CHECK(split_whole("{}", /*depth=*/1).code == Errc::kNone);

@@ -30,7 +30,7 @@ MetricSample one(std::string_view line) {
 
 }  // namespace
 
-TEST_CASE("samples with and without labels") {
+TEST_CASE("metric samples with and without labels are parsed, and comments are skipped") {
   const auto got = read(
       "# TYPE bookie_SERVER_STATUS gauge\nbookie_SERVER_STATUS 1\n\n"
       "# HELP x y\nname{a=\"1\",b=\"2\"} 4.5\n");

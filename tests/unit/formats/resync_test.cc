@@ -41,7 +41,7 @@ Items names(const Items& items) {
 
 }  // namespace
 
-TEST_CASE("only the malformed topic is lost") {
+TEST_CASE("after a malformed topic in the broker stats, the splitter still delivers all other topics") {
   const std::string kBroken[] = {
       // Unclosed consumer, consumer list and subscription.
       R"({"publishers":[],"subscriptions":{"s1":{"consumers":[{"address":"x","s2":{"consumers":[]}},"storageSize":1})",

@@ -138,7 +138,7 @@ TEST_CASE("a value of the wrong type leaves the default") {
   CHECK(!root.maybe_leaf);
 }
 
-TEST_CASE("objects, lists and maps") {
+TEST_CASE("nested objects, lists and maps are decoded, skipping elements of the wrong type") {
   const auto root =
       read(R"({"leaf":{"name":"l","count":1},"maybeLeaf":{},"list":[{"name":"a"},3,{"count":2},[{"count":9}]],)"
            R"("named":{"x":{"count":1},"y":null,"z":{"name":"inner"}},"texts":{"k":"v","n":1,"o":{"k":"no"}},)"
@@ -193,7 +193,7 @@ TEST_CASE("the root value must be an object") {
   CHECK(error_of("{").ends_with("unexpected end of JSON"));
 }
 
-TEST_CASE("every key of a large table is found") {
+TEST_CASE("a Shape finds each of 32 similar keys and rejects a 33rd key") {
   Shape<Leaf> shape;
   const std::vector<std::string> keys = [] {
     std::vector<std::string> made;

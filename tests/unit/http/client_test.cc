@@ -140,7 +140,7 @@ TEST_CASE("mask_credentials hides echoed credentials instead of rejecting the re
   CHECK(pair.get("/", options).value().body == "token:********,********");
 }
 
-TEST_CASE("large bodies") {
+TEST_CASE("a response body of 3 MiB arrives intact") {
   Pair pair;
   const auto body = sample_text(std::size_t{3} << 20);
   pair.response.body = shared(body);

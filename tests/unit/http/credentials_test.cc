@@ -12,7 +12,7 @@ using tidemark::test::TempFolder;
 
 Result<std::string> header_of(Credentials& credentials) { return test::Io().run(credentials.authorization()); }
 
-TEST_CASE("no credentials") {
+TEST_CASE("without credentials, the Authorization header is empty") {
   Credentials none;
   CHECK(none.identity().kind == Identity::Kind::kNone);
   CHECK(header_of(none).value().empty());

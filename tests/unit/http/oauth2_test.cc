@@ -83,7 +83,7 @@ TEST_CASE("an issuer outage causes errors only after the token expires") {
   CHECK(flow.token_at(/*second=*/104) == "4");
 }
 
-TEST_CASE("a rejected OAuth2 token is renewed early, but not for every request") {
+TEST_CASE("a rejected OAuth2 token is renewed early, but only once it is 30 seconds old") {
   Flow flow;
   CHECK(flow.token_at(/*second=*/0) == "1");
   flow.client->invalidate();

@@ -98,7 +98,7 @@ TEST_CASE("a response with Content-Length is parsed") {
   CHECK(got.keep_alive);
 }
 
-TEST_CASE("a chunked response") {
+TEST_CASE("a chunked response is decoded, including chunk extensions and trailers") {
   const std::string chunked = "Transfer-Encoding: chunked\r\n";
   CHECK(read_every_way(ok(chunked, "3\r\nabc\r\nA;x=y\r\n0123456789\r\n0\r\n\r\n")).body == "abc0123456789");
   CHECK(read_every_way(ok(chunked, "1\r\na\r\n0\r\nTrailer: x\r\n\r\n")).body == "a");
@@ -108,7 +108,7 @@ TEST_CASE("a chunked response") {
   CHECK(read_every_way(ok(chunked, "0\r\nTrailer: x\r\n\r\n")).code == Errc::kNone);
 }
 
-TEST_CASE("responses without a body, and bodies that end with the connection") {
+TEST_CASE("a response without a body ends at its headers, and one without a length ends with the connection") {
   for (const auto* text : {"HTTP/1.1 204 No Content\r\n\r\n", "HTTP/1.1 304 Not Modified\r\nContent-Length: 5\r\n\r\n",
                            "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n"}) {
     INFO(text);
@@ -158,7 +158,7 @@ TEST_CASE("invalid or unsupported responses fail with kMalformed") {
         Errc::kMalformed);
 }
 
-TEST_CASE("gzip responses") {
+TEST_CASE("gzip bodies are decompressed, and truncated or corrupt ones are rejected") {
   const auto text = sample_text(3000);
   const auto packed = gzip(text);
   const std::string header = "Content-Encoding: gzip\r\n";

@@ -309,7 +309,7 @@ TEST_CASE("slow clients are disconnected") {
   CHECK(local.io.until([&] { return closed; }));
 }
 
-TEST_CASE("at the limit, a new connection replaces the one that has waited longest") {
+TEST_CASE("at the connection limit, a new connection replaces the one that has been idle longest") {
   ServerLimits limits;
   limits.connections = 2;
   RecordingServer local(limits);
@@ -345,7 +345,8 @@ TEST_CASE("requests that find the queue full get HTTP 503") {
   }
 }
 
-TEST_CASE("a third version of shared data aborts the responses that use the oldest") {
+// This keeps slow clients from holding many versions of a large response in memory.
+TEST_CASE("unfinished responses of the oldest data_version are aborted once a third version is being sent") {
   RecordingServer local;
   local.response.body = shared(std::string(std::size_t{16} << 20, 'x'));
   std::vector<tcp::socket> clients;

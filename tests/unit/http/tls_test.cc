@@ -130,7 +130,7 @@ void check_refused(const Result<Response>& got, const std::string& text) {
 
 }  // namespace
 
-TEST_CASE("a trusted server") {
+TEST_CASE("requests to a trusted TLS server share one connection and send the host name as SNI") {
   Io io;
   TlsServer server(io, "server");
   auto client = Client::create(io.executor(), trusting("ca.pem")).value();
@@ -145,7 +145,7 @@ TEST_CASE("a trusted server") {
   CHECK(server.server_name().empty());  // SNI is not sent for IP addresses.
 }
 
-TEST_CASE("a large body over TLS") {
+TEST_CASE("a response body of 1 MB arrives intact over TLS") {
   Io io;
   TlsServer server(io, "server");
   const auto body = sample_text(1'000'000);
@@ -155,7 +155,7 @@ TEST_CASE("a large body over TLS") {
   CHECK((got->body == body));
 }
 
-TEST_CASE("servers that are not trusted") {
+TEST_CASE("an unknown CA, a wrong host name or an expired certificate fails TLS verification") {
   Io io;
   TlsServer server(io, "server");
   check_refused(get(io, trusting("strangers.pem"), server.origin()), "set tls.ca_file");
@@ -172,7 +172,7 @@ TEST_CASE("servers that are not trusted") {
   CHECK(get(io, insecure, elsewhere.origin()).has_value());
 }
 
-TEST_CASE("client certificates") {
+TEST_CASE("a server that requires a client certificate accepts a request only if one is configured") {
   Io io;
   TlsServer server(io, "server", /*wants_certificate=*/true);
   auto options = trusting("ca.pem");

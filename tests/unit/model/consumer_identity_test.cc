@@ -30,7 +30,7 @@ TEST_CASE("consumer metadata whose key suggests a secret is dropped") {
   CHECK(stored(consumer).metadata == std::map<std::string, std::string>{{"app", "value"}});
 }
 
-TEST_CASE("a stored consumer is small and keeps its owner") {
+TEST_CASE("an oversized consumer identity is truncated to under 1 KiB but keeps its owner metadata") {
   const std::string huge(100000, 'x');
   ConsumerIdentity consumer{std::string(99, 'x') + "\xC3\xA9", huge, huge, huge, {{"team", "search"}}};
   for (int i = 0; i < 1000; ++i) consumer.metadata[std::to_string(i)] = "";
@@ -41,7 +41,7 @@ TEST_CASE("a stored consumer is small and keeps its owner") {
   CHECK(owner_in_metadata(stored(consumer)) == "anna");
 }
 
-TEST_CASE("a client cannot move text into another field of a consumer") {
+TEST_CASE("a NUL byte in a consumer's text cannot inject a value into another stored field") {
   using namespace std::string_literals;
   const auto consumer = stored({"name", "address", "v1\0admin"s, "", {{"", "a"}, {"\0b"s, "c"}}});
   CHECK(consumer == ConsumerIdentity{"name", "address", "v1", "", {}});

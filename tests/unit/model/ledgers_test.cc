@@ -58,7 +58,7 @@ TEST_CASE("entries_between counts entries across ledger boundaries") {
   CHECK(entries_between(ledgers, Position{90, 3}, /*from_was_at_end=*/false, Position{101, -1}) == 1);
 }
 
-TEST_CASE("positions outside the ledger list are handled") {
+TEST_CASE("a position before the first ledger normalises to its start, and one after the last is unchanged") {
   const auto ledgers = three_ledgers();
   CHECK(ledgers.normalise(Position{-1, -2}) == Position{101, -1});
   CHECK(ledgers.normalise(Position{-1, -1}) == Position{101, -1});

@@ -59,7 +59,7 @@ TEST_CASE("changing a packed value does not affect its copies") {
   CHECK(second.unpack() == "text");
 }
 
-TEST_CASE("a compressed value is restored exactly after its base was replaced") {
+TEST_CASE("delta-compressed values stay readable after later values replace their shared base string") {
   std::vector<std::string> texts;
   for (const std::size_t size : {1U, 200U, 200U, 4094U, 4095U, 100000U, 200U}) {
     texts.emplace_back(size, 'a');
@@ -74,7 +74,7 @@ TEST_CASE("a compressed value is restored exactly after its base was replaced") 
   }
 }
 
-TEST_CASE("similar strings share a base, and a different string replaces it") {
+TEST_CASE("DeltaBytes keeps its base string for a similar value and replaces it for a different value") {
   const std::string first = "billing-service search-indexer analytics-export Exclusive 1795988573817";
   const std::string other = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ";
   SharedBytes base;

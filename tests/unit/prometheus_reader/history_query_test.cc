@@ -31,7 +31,7 @@ TEST_CASE("the cluster name is escaped in PromQL") {
         "last_over_time(tidemark_cursor_mark_delete_ledger_id{pulsar_cluster=\"a\\\"b\\\\\\\\c\\\\nd\"}[90s])");
 }
 
-TEST_CASE("exporters that stopped at about the same time share one query") {
+TEST_CASE("Tidemark instances whose metrics ended within minutes of each other share one Prometheus query time") {
   CHECK(prometheus_reader::exporters_query("blue", Duration{7 * kDay}) ==
         "max_over_time((time() + 0 * tidemark_inspection_queue_length{pulsar_cluster=\"blue\"})[604800s:5m])");
   std::string rows;

@@ -53,6 +53,7 @@ TEST_CASE("the reader returns persistent topics with their raw JSON") {
 }
 
 // Without this limit, an endless response would be read until the request times out.
+// The reader gives up after 64 times max_topic_bytes without a complete topic.
 TEST_CASE("the reader aborts a long response that contains no topic") {
   const auto bytes_read = [](std::string_view start, std::string_view more) {
     BrokerStatsReader reader(/*max_topic_bytes=*/1000, [](const BrokerStatsTopic&) {});
@@ -138,19 +139,19 @@ TEST_CASE("loaded topic names are read from the bookieops response") {
   CHECK_FALSE(truncated.finish().has_value());
 }
 
-TEST_CASE("topics that only the lenient parser accepts are decoded") {
+TEST_CASE("topics with NaN, invalid UTF-8 or an oversized integer are still decoded") {
   const std::string member = GENERATE(R"("msgRateIn":NaN)", "\"x\":\"\xff\"", R"("x":99999999999999999999999)");
   const auto got = read(kStart + R"(,"persistent://t/n/b":{"subscriptions":{},)" + member + "}" + kEnd);
   CHECK(got.topics.size() == 3);
   CHECK(got.error.empty());
 }
 
-TEST_CASE("a subscription named like a topic does not end its topic") {
+TEST_CASE("a subscription named like a topic is not mistaken for the start of the next topic") {
   const auto got = read(kStart + R"(,"persistent://t/n/b":{"subscriptions":{"s":{},"persistent://t/n/c":{}}})" + kEnd);
   CHECK(got.topics == std::vector<std::string>{"persistent://t/n/a", "persistent://t/n/b", "persistent://t/n/z"});
 }
 
-TEST_CASE("the last topic of a bundle or namespace ends at its own brace") {
+TEST_CASE("the raw JSON of a bundle's last topic excludes the closing braces of the bundle and namespace") {
   for (const auto* between : {R"(}},"0x1":{"persistent":{)", R"(},"non-persistent":{}}},"t/m":{"0x1":{"persistent":{)",
                               R"(}},"{":{"persistent":{)", R"(}},"}":{"persistent":{)"}) {
     const auto got = read(kStart + between + kEnd.substr(1));

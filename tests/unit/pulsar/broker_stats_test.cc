@@ -52,7 +52,7 @@ DecodedStats read(std::string_view text, std::size_t chunk_size = 4096) {
 
 }  // namespace
 
-TEST_CASE("broker stats: blocked consumer") {
+TEST_CASE("broker stats: a subscription with a blocked consumer is decoded for each Pulsar version") {
   const struct {
     const char* version;
     std::int64_t storage;
@@ -89,7 +89,7 @@ TEST_CASE("broker stats: blocked consumer") {
   }
 }
 
-TEST_CASE("broker stats: acknowledgment holes") {
+TEST_CASE("broker stats: the number of individually acknowledged ranges is decoded") {
   const std::pair<const char*, const char*> kNamespaces[] = {
       {"2.10.5", "s04-hole"}, {"3.0.7", "s04-hole-c"}, {"4.0.7", "s04-hole-b"}, {"5.0.1", "s04-hole-b"}};
   for (const auto& [version, ns] : kNamespaces) {
@@ -105,7 +105,7 @@ TEST_CASE("broker stats: acknowledgment holes") {
   }
 }
 
-TEST_CASE("broker stats: special characters in names, at any chunk size") {
+TEST_CASE("broker stats: names with special characters are decoded at any chunk size") {
   const std::set<std::string> kTopics = {"back\\slash",  "new\nline", "quo\"te", "tab\tx",     "\xC3\xA9\xE6\xBC\xA2",
                                          "pl+us bl ank", "per%cent",  "q?a#b",   "semi;colon", "subs"};
   const std::set<std::string> kSubscriptions = {
@@ -135,7 +135,7 @@ TEST_CASE("broker stats: special characters in names, at any chunk size") {
   }
 }
 
-TEST_CASE("broker stats: replicators, blocked subscriptions and producer counts") {
+TEST_CASE("broker stats: replicators, blocked subscriptions and producer counts are decoded") {
   for (const auto* version : {"2.10.5", "5.0.1"}) {
     INFO(version);
     auto text = sample(version, "sweep-blocked.json");

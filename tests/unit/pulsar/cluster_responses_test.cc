@@ -88,7 +88,7 @@ TEST_CASE("the runtime configuration is decoded") {
   CHECK(endless.ttl_seconds == std::int64_t{1} << 53);
 }
 
-TEST_CASE("runtime configuration: additional system cursor names") {
+TEST_CASE("runtime configuration: additionalSystemCursorNames is parsed as a list of names") {
   for (const auto* version : {"4.0.7", "5.0.1"}) {
     const auto system_of = [&](const std::string& printed) {
       const auto text = with(sample(version, "runtime-configuration.json"), R"("additionalSystemCursorNames":"[]")",
@@ -101,7 +101,7 @@ TEST_CASE("runtime configuration: additional system cursor names") {
   }
 }
 
-TEST_CASE("runtime configuration: ledger rollover and retention settings") {
+TEST_CASE("runtime configuration: ledger rollover and retention settings are decoded") {
   for (const auto* version : {"2.10.5", "4.0.7"}) {
     const auto defaults = decode_runtime_configuration(sample(version, "runtime-configuration.json")).value();
     CHECK(defaults.max_rollover_minutes == 240);
@@ -135,7 +135,7 @@ TEST_CASE("runtime configuration: a quota in gigabytes overrides a quota in byte
   CHECK(quota_of("1e300") == std::int64_t{1} << 53);
 }
 
-TEST_CASE("namespace policies: backlog quota types and persistence settings") {
+TEST_CASE("namespace policies: backlog quota types and persistence settings are decoded") {
   const auto policies =
       decode_policies(R"({"backlog_quota_map":{"message_age":{"limitTime":60,"policy":"producer_exception"}},)"
                       R"("persistence":{"bookkeeperEnsemble":3,"bookkeeperWriteQuorum":2}})")

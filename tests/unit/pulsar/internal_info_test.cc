@@ -23,7 +23,7 @@ InternalInfo read(const std::string& version, const std::string& name) {
 
 }  // namespace
 
-TEST_CASE("internal-info of an unloaded topic with ack holes") {
+TEST_CASE("internal-info: the ledgers, position and acknowledged ranges of an unloaded topic are decoded") {
   struct Want {
     const char* version;
     TimeMs created, modified;
@@ -129,7 +129,7 @@ TEST_CASE("internal-info of a partitioned topic is rejected") {
   }
 }
 
-TEST_CASE("internal-info: offloaded ledgers and terminated topics") {
+TEST_CASE("internal-info: the offloaded flag and the close time of a terminated topic's last ledger are decoded") {
   for (const auto* version : {"2.10.5", "5.0.1"}) {
     INFO(version);
     const auto text =

@@ -36,7 +36,7 @@ InternalStats read(const std::string& version, const std::string& name) {
 
 }  // namespace
 
-TEST_CASE("internalStats of a cursor with ack holes") {
+TEST_CASE("internalStats: ledgers, positions and acknowledged ranges are decoded for each Pulsar version") {
   struct Want {
     const char* version;
     std::int64_t total;
@@ -126,7 +126,7 @@ TEST_CASE("internalStats of a cursor with ack holes") {
   }
 }
 
-TEST_CASE("internalStats of a topic that was just loaded") {
+TEST_CASE("internalStats: a topic that was just loaded has an empty open ledger and a NoLedger cursor") {
   const struct {
     const char* version;
     std::int64_t total, mark_ledger, open_ledger;
@@ -155,7 +155,7 @@ TEST_CASE("internalStats of a topic that was just loaded") {
   }
 }
 
-TEST_CASE("internalStats: ledger creation failures and offloaded ledgers") {
+TEST_CASE("internalStats: ledger creation failures and offloaded ledgers are decoded") {
   for (const auto* version : {"2.10.5", "5.0.1"}) {
     INFO(version);
     auto text = sample(version, "internal-stats-holes.json");
@@ -201,7 +201,7 @@ TEST_CASE("internalStats: 20 MB of ranges are parsed without copying") {
   CHECK(stats.total_bytes == 7);
 }
 
-TEST_CASE("internalStats: null and out-of-range positions") {
+TEST_CASE("internalStats: null positions stay unknown and huge entry IDs are clamped") {
   const auto stats =
       decode_internal_stats(
           R"({"lastConfirmedEntry":null,"ledgers":[],"cursors":{"null":{"markDeletePosition":null,"cursorLedger":null},)"

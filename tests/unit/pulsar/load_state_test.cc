@@ -21,7 +21,7 @@ LoadHint infer(TimeMs topic_modified_ms, std::vector<pulsar::InfoCursor> cursors
   return pulsar::infer_load_state(info);
 }
 
-TEST_CASE("a topic is unloaded only if all its cursors were closed together after its last change") {
+TEST_CASE("infer_load_state reports unloaded only if all cursors were closed together after the topic's last change") {
   CHECK(infer(/*topic_modified_ms=*/100, {cursor(/*created_ms=*/1, /*modified_ms=*/200),
                                           cursor(/*created_ms=*/150, /*modified_ms=*/210)}) == LoadHint::kUnloaded);
   CHECK(infer(/*topic_modified_ms=*/300, {cursor(/*created_ms=*/1, /*modified_ms=*/200)}) == LoadHint::kLoaded);

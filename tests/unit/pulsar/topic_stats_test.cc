@@ -25,7 +25,7 @@ TopicStats read(const std::string& version, const std::string& name) {
 
 }  // namespace
 
-TEST_CASE("stats of a live and an abandoned subscription") {
+TEST_CASE("stats: a live and an abandoned subscription are decoded for each Pulsar version") {
   struct Want {
     const char* version;
     std::int64_t storage, backlog, bytes_in;
@@ -125,7 +125,7 @@ TEST_CASE("stats of a live and an abandoned subscription") {
   }
 }
 
-TEST_CASE("stats of a subscription that never had a consumer and is drained by the TTL") {
+TEST_CASE("stats: a subscription that only the TTL advances has expiry timestamps but no flow timestamp") {
   const struct {
     const char* version;
     TimeMs advanced, expired;
@@ -146,7 +146,7 @@ TEST_CASE("stats of a subscription that never had a consumer and is drained by t
   }
 }
 
-TEST_CASE("stats: delayed and unacknowledged messages, readers and replicated subscriptions") {
+TEST_CASE("stats: delayed and unacknowledged messages, readers and replicated subscriptions are decoded") {
   for (const auto* version : kVersions) {
     INFO(version);
     auto delayed = read(version, "stats-delayed.json");
@@ -180,7 +180,7 @@ TEST_CASE("stats: delayed and unacknowledged messages, readers and replicated su
   }
 }
 
-TEST_CASE("stats: transactions, replicators, properties and negative backlog") {
+TEST_CASE("stats: transactions, replicators, properties and a negative backlog are decoded") {
   for (const auto* version : {"2.10.5", "5.0.1"}) {
     INFO(version);
     auto text = sample(version, "stats-unacked.json");
@@ -207,7 +207,7 @@ TEST_CASE("stats: transactions, replicators, properties and negative backlog") {
   }
 }
 
-TEST_CASE("stats: alternative flag names and placeholder values") {
+TEST_CASE("stats: isDurable and isReplicated are accepted as aliases, and NaN and -1 count as missing") {
   auto stats =
       decode_topic_stats(
           R"({"msgRateIn":"NaN","subscriptions":{"a":{"isDurable":false,"isReplicated":true,"backlogSize":-1,)"
@@ -224,7 +224,7 @@ TEST_CASE("stats: alternative flag names and placeholder values") {
   CHECK(decode_topic_stats("<html>").error().text() == "stats: byte 0: Invalid value.");
 }
 
-TEST_CASE("stats: numeric fields with a wrong type or an overflowing value") {
+TEST_CASE("stats: numeric fields of a wrong type keep their defaults, and huge values are clamped") {
   for (const auto* odd : {"null", "\"NaN\"", "\"Infinity\"", "NaN", "Infinity", "-Infinity", "{}", "[]", "true"}) {
     INFO(odd);
     auto text = std::string(

@@ -47,7 +47,7 @@ results::Evaluation with_budget(std::size_t max_detail_bytes) {
 
 }  // namespace
 
-TEST_CASE("critical and large topics keep their details, and the totals include the others") {
+TEST_CASE("under a memory limit, critical and then large topics keep their details, and totals include all topics") {
   std::vector<std::string> steps;
   for (std::size_t budget = 0; budget < 50'000; budget += 500) {
     const auto evaluation = with_budget(budget);
@@ -70,10 +70,11 @@ TEST_CASE("critical and large topics keep their details, and the totals include 
     CHECK(evaluation.totals().pinned.reclaimable_bytes == 81);
     CHECK(subscriptions_of(evaluation) == "a:s b:s c:s d:s e:s");
   }
+  // Each string lists the topics that keep their details, as the limit grows.
   CHECK(steps == std::vector<std::string>{"", "e", "ce", "bce", "bcde", "abcde"});
 }
 
-TEST_CASE("a topic that exceeds the whole budget does not evict the others") {
+TEST_CASE("a topic whose details exceed the whole memory limit does not evict the details of other topics") {
   results::Evaluation evaluation;
   results::Builder builder(evaluation, nullptr, /*topics=*/2, /*max_detail_bytes=*/20'000);
   for (auto topic : {leak("a", /*reclaimable=*/1), leak("b", /*reclaimable=*/1000)}) {
@@ -86,7 +87,9 @@ TEST_CASE("a topic that exceeds the whole budget does not evict the others") {
   CHECK(evaluation.omitted.topics == 1);
 }
 
-TEST_CASE("a repeated topic ages with the poll time and outlives the previous evaluation") {
+// In the second poll, "a" is deleted and "b" is new. "c" is reused unchanged, "d" is reused with new traffic figures,
+// and "e" and "f" are evaluated again.
+TEST_CASE("a topic reused from the previous evaluation gets updated ages and stays valid after that one is freed") {
   auto previous = std::make_unique<results::Evaluation>();
   previous->at_ms = kNow;
   results::Builder first(*previous, nullptr, /*topics=*/5, SIZE_MAX);

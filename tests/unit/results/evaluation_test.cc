@@ -25,7 +25,7 @@ std::vector<CursorVerdict> interleaved() {
           verdict("a-partition-archive", "s", State::kOk)};
 }
 
-// Returns every member but `evidence` and the content of `tie`.
+// Serializes a verdict for comparison. The result omits `details` and the content of `tie`.
 std::string encoded(const CursorVerdict& cursor) {
   model::ByteWriter out;
   out.write(cursor);
@@ -90,7 +90,7 @@ TEST_CASE("topics are found by their exact name") {
   CHECK(evaluation.partitions_of(topic_name("a-partition-archive")) == Names{topic_name("a-partition-archive")});
 }
 
-TEST_CASE("every member of a filter selects subscriptions and cursors") {
+TEST_CASE("each field of results::Filter selects the matching subscriptions and cursors") {
   std::vector cursors{
       verdict("t/n/Orders-partition-0", "billing", State::kOk), verdict("t/n/Orders-partition-1", "billing"),
       verdict("t/n/Orders2", "worker-1", State::kUnknown),      verdict("t/n2/jobs", "worker-2"),
@@ -153,7 +153,8 @@ TEST_CASE("a healthy subscription counts once, whichever partitions it is on") {
   CHECK(count({{"x", "a"}, {"x-partition-0", "a"}, {"x-partition-1", "b"}}) == 3);
 }
 
-TEST_CASE("a filter for detailed topics includes their packed partitions") {
+// An evaluation stores a topic either with all details or in a packed form that saves memory.
+TEST_CASE("the detailed filter returns subscriptions from all partitions if one partition has details") {
   const auto evaluation = build(interleaved(), [](auto topic) { return topic.ends_with("/a-partition-10"); });
   CHECK(subscriptions_of(evaluation, {.detailed = true}) == "a:only a:s");
   CHECK(cursors_of(evaluation, {.detailed = true}) == "a-partition-10:s");
@@ -178,7 +179,7 @@ TEST_CASE("a cursor reader skips topics without cursors and can be moved") {
   CHECK(second.next() == nullptr);
 }
 
-TEST_CASE("a verdict is read as it was added") {
+TEST_CASE("CursorReader returns each verdict unchanged, whether its topic is stored detailed or packed") {
   auto full = verdict("a", "full", State::kUnknown);
   full.last_state = State::kAckHole;
   full.drain = model::Drain::kTtl;
@@ -265,7 +266,7 @@ TEST_CASE("totals count the bytes that several cursors pin once, and a partition
   CHECK(all.subscriptions.by_state[State::kAbandoned] == 4);
 }
 
-TEST_CASE("the topics of a namespace need not be adjacent") {
+TEST_CASE("namespace totals are correct if a topic of another namespace sorts between its topics") {
   const auto evaluation =
       build({verdict("a/b/a", "s"), verdict("a/b/c/d", "s"), verdict("a/b/e", "s")}, every_storage());
   CHECK(evaluation.namespaces().at("a/b").subscriptions.by_state.total() == 2);

@@ -25,7 +25,8 @@ CursorVerdict idle(CursorVerdict cursor) {
   return cursor;
 }
 
-// Returns "NAME=SIZE" for each group in order, followed by "+OTHERS=JOINT_SIZE" if it overlaps.
+// Returns "NAME=FREED_BYTES" for each group, in ranking order. If a group pins the same ledgers as other groups,
+// "+OTHER_NAMES=BYTES_FREED_TOGETHER" follows.
 std::string ranking_of(const std::vector<CursorVerdict>& cursors, const IsDetailed& storage) {
   const auto evaluation = build(cursors, storage);
   std::string text;
@@ -41,7 +42,8 @@ std::string ranking_of(const std::vector<CursorVerdict>& cursors, const IsDetail
 
 }  // namespace
 
-TEST_CASE("a group frees the ledgers before the slowest cursor that remains") {
+// "g=900+h=1000" means that removing group g frees 900 bytes, and removing it together with h frees 1000.
+TEST_CASE("removing a subscription group frees the ledgers before the slowest remaining cursor") {
   const auto storage = every_storage();
   const auto ranking = [&](const std::vector<CursorVerdict>& cursors) { return ranking_of(cursors, storage); };
   CHECK(ranking({leftover("a", "g", /*passed_bytes=*/0), leftover("b", "g", /*passed_bytes=*/100)}) == "g=1000");
@@ -59,7 +61,8 @@ TEST_CASE("a group frees the ledgers before the slowest cursor that remains") {
   CHECK(ranking({unsized}) == "g=?");
 }
 
-TEST_CASE("groups that free nothing alone rank by what they free together") {
+// "g=0+f+h=2000" means that removing group g frees nothing, and removing it together with f and h frees 2000 bytes.
+TEST_CASE("groups that free nothing alone are ranked by the bytes that they free together") {
   auto small = leftover("a", "a", /*passed_bytes=*/0, "small");
   small.freed_by_all_bytes = 10;
   CHECK(ranking_of({small, leftover("f", "f", /*passed_bytes=*/0), leftover("g", "g", /*passed_bytes=*/0),
@@ -67,7 +70,8 @@ TEST_CASE("groups that free nothing alone rank by what they free together") {
                    every_storage()) == "g=0+f+h=2000 f=0+g+h=2000 h=0+f+g=2000 a=10");
 }
 
-TEST_CASE("an idle group is part of a leak's overlap only if it keeps most of the leak's ledgers") {
+// "g=10+h=1000" means that removing group g frees 10 bytes, and removing it together with h frees 1000.
+TEST_CASE("an abandoned group lists an idle group as overlapping only if that group pins most of the same bytes") {
   const auto storage = every_storage();
   CHECK(ranking_of({leftover("g", "g", /*passed_bytes=*/0), idle(leftover("h", "h", /*passed_bytes=*/990))}, storage) ==
         "g=990 h=0+g=1000");
@@ -125,7 +129,7 @@ TEST_CASE("a subscription with a consumer has nothing reclaimable") {
   CHECK(results::group_of_one(cursor, kNow).frees_bytes == 900);
 }
 
-TEST_CASE("the reclaimable total counts a subscription on all partitions or on none") {
+TEST_CASE("a partitioned subscription adds to the reclaimable total only if its consumer is gone on all partitions") {
   auto old = leftover("s", "s", /*passed_bytes=*/0, "p-partition-0");
   old.state = GENERATE(State::kAbandoned, State::kSuspect);
   old.topic_reclaimable_bytes = 1000;
@@ -136,7 +140,7 @@ TEST_CASE("the reclaimable total counts a subscription on all partitions or on n
   CHECK(build({old, other}, every_storage()).totals().pinned.reclaimable_bytes == (other.consumer_gone ? 2000 : 0));
 }
 
-TEST_CASE("a group names only its largest topics") {
+TEST_CASE("a group counts all its topics but lists only the five largest") {
   std::vector<CursorVerdict> cursors;
   for (const int size : {3, 7, 1, 5, 2, 6, 4})
     cursors.emplace_back(verdict(std::to_string(cursors.size()), "s")).pinned_bytes = size;
@@ -161,7 +165,7 @@ TEST_CASE("subscriptions that have a consumer or exceed the limit on groups are 
   const auto add = [&](const auto& one) { append_name(ungrouped, one.topic, one.cursor); };
   CHECK(find_groups(evaluation, {.ungrouped = add}).size() == 4);
   CHECK(std::exchange(ungrouped, "") == "a:slow");
-  // Names that are not a pattern get half of the room. Existing groups still grow.
+  // Groups for plain names may use only half of max_groups. Existing groups still accept new members.
   const auto groups = find_groups(evaluation, {.ungrouped = add, .max_groups = 2});
   CHECK(ungrouped == "a:named-2 a:slow x:w-1");
   REQUIRE(groups.size() == 2);

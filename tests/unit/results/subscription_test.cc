@@ -19,7 +19,7 @@ results::Subscription merge(const std::vector<CursorVerdict>& partitions) {
 
 }  // namespace
 
-TEST_CASE("partitions merge into the worst state and the sums, in any order") {
+TEST_CASE("merging partitions in any order gives their worst state and the sums of their sizes") {
   std::vector partitions{verdict("x-partition-0", "s", State::kOk), verdict("x-partition-1", "s"),
                          verdict("x-partition-2", "s"), verdict("x-partition-3", "s", State::kIdle)};
   partitions[0].pinned_bytes = std::nullopt;
@@ -87,7 +87,7 @@ TEST_CASE("sums are lower bounds if an unhealthy partition has no size") {
   CHECK_FALSE(has_partial_sums(merge({sized, other})));
 }
 
-TEST_CASE("urgency depends on muting, then on the state, and then on the size") {
+TEST_CASE("compare_urgency ranks a silenced subscription low, and others by state, reclaimable and pinned bytes") {
   std::vector ascending{verdict("x", "ok", State::kOk), verdict("x", "muted"),     verdict("x", "idle", State::kIdle),
                         verdict("x", "small"),          verdict("x", "pins more"), verdict("x", "frees more")};
   ascending[1].silence = model::Silence{.reason = "kept"};

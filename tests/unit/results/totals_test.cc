@@ -10,7 +10,7 @@ namespace totals_test {
 
 using namespace tidemark;
 
-TEST_CASE("topics that differ only in size and rate add up exactly") {
+TEST_CASE("the cluster totals are the exact sums of many similar topics") {
   constexpr std::int64_t kTopics = 75;  // Most of them are too small for the list of the largest topics.
   results::Evaluation evaluation;
   results::Builder builder(evaluation, /*previous=*/nullptr, kTopics, /*max_detail_bytes=*/0);

@@ -57,7 +57,7 @@ struct Topic {
 
 }  // namespace
 
-TEST_CASE("a connected reader protects the subscriptions that keep its ledgers") {
+TEST_CASE("a subscription is protected if its removal would delete ledgers that a connected reader still needs") {
   Topic topic;
   topic.add("reader-1", model::Position{2, 5}, /*consumers=*/1).kind = model::CursorKind::kReader;
   REQUIRE(topic.of_old() == ProtectionSet{Protection::kReader});
@@ -70,7 +70,7 @@ TEST_CASE("a connected reader protects the subscriptions that keep its ledgers")
   CHECK(topic.of_old().empty());
 }
 
-TEST_CASE("the last backlog is protected if the broker deletes caught-up topics") {
+TEST_CASE("a subscription is protected if removing its backlog would let the broker delete the caught-up topic") {
   Topic topic;
   topic.add("billing", model::Position{4, 4});
   REQUIRE(topic.of_old().empty());
@@ -86,7 +86,7 @@ TEST_CASE("the last backlog is protected if the broker deletes caught-up topics"
   CHECK(topic.of_old() == ProtectionSet{Protection::kTopicDeletion});
 }
 
-TEST_CASE("a backlog is not protected if something else keeps the caught-up topic") {
+TEST_CASE("a subscription is not protected if the broker would keep the caught-up topic for another reason") {
   Topic topic;
   topic.snapshot.defaults.inactive_topics = {.deletes = true, .when_caught_up = true};
   topic.add("billing", model::Position{4, 4});
@@ -101,7 +101,7 @@ TEST_CASE("a backlog is not protected if something else keeps the caught-up topi
   CHECK(topic.of_old().empty());
 }
 
-TEST_CASE("a terminated topic is protected from Pulsar 5 on") {
+TEST_CASE("on Pulsar 5, the subscriptions of a terminated topic are protected as migrated") {
   Topic topic;
   topic.view->terminated = true;
   CHECK(topic.of_old().empty());
@@ -109,7 +109,7 @@ TEST_CASE("a terminated topic is protected from Pulsar 5 on") {
   CHECK(topic.of_old() == ProtectionSet{Protection::kMigrated});
 }
 
-TEST_CASE("expiration is unsafe for every dead-letter name that cleanup protects") {
+TEST_CASE("subscriptions on dead-letter topics are protected against both cleanup and expiration") {
   Topic topic;
   CHECK(topic.against_expiration() == Protection::kNone);
   for (const std::string name : {"orders-DLQ", "orders-dead-letter", "orders.dlq"}) {

@@ -104,7 +104,7 @@ TEST_CASE("an unknown close time makes the result unknown under time-based reten
   CHECK(reclaimable_by(topic, /*cursor=*/0).bytes == kMb);
 }
 
-TEST_CASE("several cursors removed together") {
+TEST_CASE("reclaimable_together frees ledgers only if the removed cursors include the slowest one") {
   const auto topic = with_cursors_at({Position{1, 3}, Position{3, 5}, Position{5, 4}});
   CHECK(retention::reclaimable_together(topic, /*removed=*/{0, 1}) == 4 * kMb);
   CHECK(retention::reclaimable_together(topic, /*removed=*/{1}) == 0);
@@ -138,7 +138,7 @@ TEST_CASE("an unknown last ledger size makes the result unknown under size-based
   CHECK(reclaimable_by(topic, /*cursor=*/0).bytes == 4 * kMb);
 }
 
-TEST_CASE("a removal loads an unloaded topic, which closes its last ledger") {
+TEST_CASE("on an unloaded topic, the last ledger is reclaimable too, because a removal loads the topic and closes it") {
   auto topic = with_cursors_at({Position{1, 3}, Position{5, 1}, Position{5, 4}});
   CHECK(retention::reclaimable_together(topic, /*removed=*/{0, 1}) == 4 * kMb);
   topic.unloaded = true;
@@ -260,7 +260,7 @@ TEST_CASE("a cursor before the first ledger pins everything and a cursor after t
   CHECK(retention::pins_entries(ledgers(), Position{9, 2}) == false);
 }
 
-// Code that visits every ledger per ledger or per cursor needs many minutes for this test.
+// This guards against quadratic run time: visiting every ledger for each ledger or cursor would take many minutes.
 TEST_CASE("predictions scale to a topic with many ledgers and cursors") {
   constexpr std::int64_t kCount = 100'000;
   std::vector<model::Ledger> list;

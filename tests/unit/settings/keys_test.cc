@@ -57,7 +57,7 @@ TEST_CASE("every default is within its own range and can be written in a file") 
   }
 }
 
-TEST_CASE("paths are unique and no key is also a group") {
+TEST_CASE("configuration keys are unique, and no key has nested keys") {
   std::set<std::string> seen;
   for (const auto& key : keys()) {
     CHECK(seen.insert(key.path).second);

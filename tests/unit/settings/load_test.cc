@@ -106,13 +106,13 @@ log: {level: off}
   CHECK(loaded->log.level == log::Level::kOff);
 }
 
-TEST_CASE("a group that is commented out keeps its defaults") {
+TEST_CASE("a configuration section whose keys are all commented out keeps its defaults") {
   const auto loaded = load_text("clusters: [{url: http://a}]\npoll:\n#  interval: 1m\norigins:\n", "x.yml");
   REQUIRE(loaded.has_value());
   CHECK(loaded->poll.interval == std::chrono::seconds{60});
 }
 
-TEST_CASE("anchors and aliases work") {
+TEST_CASE("a YAML alias copies the settings of its anchor") {
   const auto loaded = load_text("clusters:\n- {url: http://a, tls: &t {ca_file: x}}\n- {url: http://b, tls: *t}", "x");
   REQUIRE(loaded.has_value());
   CHECK(loaded->clusters.at(1).tls.ca_file == "x");

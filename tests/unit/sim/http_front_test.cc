@@ -124,7 +124,7 @@ TEST_CASE_METHOD(DemoOverHttp, "a request fails if its broker has just stopped")
   CHECK(get(front->url(), "/admin/v2/clusters").has_error());
 }
 
-TEST_CASE("the clock is paused while the simulation catches up with it") {
+TEST_CASE("the demo's accelerated clock is paused while overdue simulation steps run") {
   test::Io io;
   ScaledClock clock(kStart + 60'000, /*factor=*/1000);  // One simulation step is already due.
   ClusterOptions empty;

@@ -15,7 +15,7 @@ namespace responses_test {
 using namespace tidemark;
 using namespace tidemark::sim;
 
-TEST_CASE("numbers are formatted like Jackson or broker stats") {
+TEST_CASE("the simulator writes doubles in full for Jackson responses, and with three decimals for broker stats") {
   const auto render = [](JavaStyle style, double number) {
     JavaJson json(style);
     json.value(number);
@@ -28,7 +28,7 @@ TEST_CASE("numbers are formatted like Jackson or broker stats") {
   CHECK(render(JavaStyle::kBulk, 6.0248) == "6.024");
 }
 
-TEST_CASE("strings are escaped like Jackson or broker stats") {
+TEST_CASE("the simulator escapes non-ASCII characters in broker stats but not in Jackson responses") {
   const auto render = [](JavaStyle style, std::string_view text) {
     JavaJson json(style);
     json.value(text);

@@ -43,7 +43,7 @@ SubscriptionState state_of(const test::TestCluster& cluster, const GroundTruth& 
 
 }  // namespace
 
-TEST_CASE("demo subscriptions follow their ground truth for 100 days", "[slow]") {
+TEST_CASE("for 100 simulated days, each demo subscription connects and advances as its scenario declares", "[slow]") {
   test::VirtualClock clock(kStart);
   test::TestCluster cluster(coarse(), clock);
   std::map<std::string, SubscriptionState> abandoned;

@@ -24,7 +24,7 @@ using namespace tidemark;
 using namespace tidemark::testing;
 namespace fs = std::filesystem;
 
-TEST_CASE("exceeding the size limit leaves the file unchanged") {
+TEST_CASE("a save that would exceed the size limit fails and leaves the state file unchanged") {
   const Folder folder;
   const auto path = folder / "blue.state";
   history::History history;

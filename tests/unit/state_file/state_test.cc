@@ -153,7 +153,7 @@ TEST_CASE("corruption at the end of the file is distinguished from truncation") 
     const char* name;
     std::string bytes;
     bool damaged;
-    int complete_polls;  // number of complete polls
+    int complete_polls;  // polls that can still be restored
   };
   const Row rows[] = {
       {.name = "flipped bit in the last poll", .bytes = flipped, .damaged = true, .complete_polls = 3},
@@ -177,7 +177,7 @@ TEST_CASE("corruption at the end of the file is distinguished from truncation") 
   }
 }
 
-TEST_CASE("the clock sample is saved and a backward jump rewrites the file") {
+TEST_CASE("the state file keeps the broker clock offset, and stays readable after the local clock jumps back") {
   const Folder folder;
   history::History history;
   state_file::StateFile file(options(folder / "blue.state"));
@@ -237,7 +237,7 @@ TEST_CASE("reading a FIFO fails without blocking") {
   CHECK_FALSE(state_file::restore(file, history).has_value());
 }
 
-TEST_CASE("last-seen times do not advance past a corrupt frame") {
+TEST_CASE("after a corrupt frame, restored topics keep the last-seen time of the poll before that frame") {
   const Folder folder;
   const auto path = folder / "blue.state";
   history::History history;
@@ -332,6 +332,7 @@ std::string records_of(std::string_view file) {
 
 }  // namespace
 
+// Detects accidental format changes: a new state file must have the same records as tests/data/state/sample.state.
 TEST_CASE("the format matches the sample file") {
   const Folder folder;
   auto expected = write_sample_file(folder / "blue.state");
