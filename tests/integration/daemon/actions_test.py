@@ -1,4 +1,4 @@
-"""Every output has the same actions, and the first one solves the problem with the least loss."""
+"""Every output recommends the same next steps (`actions` in JSON). The first step solves the problem with the least data loss."""
 import contextlib
 import json
 import re
@@ -18,6 +18,8 @@ ARCHIVE_BYTES = DAYS * BYTES_PER_DAY
 
 
 class Archive(AgedTopic):
+    """A topic with 40 GB of acknowledged data that grows by 2 GB per day."""
+
     SIZES = AgedTopic.SIZES | {"backlogSize": 0}
 
 
@@ -37,7 +39,7 @@ def leak(name, backlog=120, **more):
 
 @contextlib.contextmanager
 def cluster(topics, percent, **policies):
-    """Yields the broker, and the arguments for a scan. The archive fills the disk to `percent`."""
+    """Yields a broker and the arguments for a scan. The only bookie stores 80 GB (two copies of an Archive) and is `percent` full."""
     total = 2 * ARCHIVE_BYTES * 100 // percent
     with Broker(topics) as broker, Broker([]) as bookie:
         bookie.override("/metrics", content_type="text/plain", body=f"bookie_SERVER_STATUS 1\nbookie_ledger_dir__a_usage {percent}\n")
@@ -52,7 +54,7 @@ def actions_of(*arguments):
 
 
 @pytest.mark.parametrize("level", ["topic", "namespace", "broker"])
-def test_the_retention_step_only_reads_the_policy(level):
+def test_step_for_retained_data_suggests_reading_the_policy_and_says_where_it_is_set(level):
     archive = Archive("archive")
     topics = [archive, Topic("orders", leak("gone"), ns="acme/other")]
     with cluster(topics, 93, **({"retention_policies": FOREVER} if level == "namespace" else {})) as (broker, target):
@@ -66,7 +68,8 @@ def test_the_retention_step_only_reads_the_policy(level):
     assert (first["held_bytes"], first["frees_bytes"]) == (2 * ARCHIVE_BYTES, None)
 
 
-def test_the_retention_step_counts_offloaded_data():
+def test_step_for_retained_data_reports_offloaded_bytes_separately():
+    """Two daily ledgers are still on the bookie, in two copies each."""
     with cluster([OffloadedArchive("archive")], 88, retention_policies=FOREVER) as (_, target):
         [action] = [action for action in actions_of(*target) if action["cause"] == "retention"]
     assert "get-retention" in action["command"] and "also covers 36.0 GB in tiered storage" in action["summary"]
@@ -82,7 +85,7 @@ def test_retention_ranks_below_a_small_leak_while_the_disk_has_room(percent, cau
 
 
 @pytest.mark.parametrize("archives", [1, 4, 25])
-def test_the_plan_is_shown_beside_larger_retention_policies(archives):
+def test_plan_command_stays_in_the_next_steps_even_if_retention_holds_more_data(archives):
     topics = [Archive(f"archive-{i}") for i in range(archives)]
     for topic in topics:
         topic.policies["retention"] = FOREVER
@@ -92,7 +95,8 @@ def test_the_plan_is_shown_beside_larger_retention_policies(archives):
 
 
 @pytest.mark.parametrize("is_listed", [True, False])
-def test_a_topic_that_an_unload_would_lose_is_not_reloaded(is_listed):
+def test_unload_is_suggested_for_a_large_open_ledger_only_if_the_namespace_lists_the_topic(is_listed):
+    """A topic that is missing from the list would be lost by an unload."""
     class OpenLedger(Archive):
         def ledgers(self):
             return {"ledgers": [{"ledgerId": self.first + DAYS - 1, "entries": 0, "size": 0}]}
@@ -141,7 +145,7 @@ def test_groups_that_share_ledgers_have_one_action_with_their_joint_size():
         assert first["command"] == f"tidemark plan {' '.join(target)} --out plan.yaml"
 
 
-def test_a_protected_subscription_is_only_inspected():
+def test_step_for_a_protected_subscription_is_to_keep_it_and_has_no_command():
     with Broker([Topic("orders", leak("monthly", properties={"tidemark.keep": "monthly job"}))]) as broker:
         first = actions_of(broker.url)[0]
         assert (first["cause"], first["frees_bytes"]) == ("protected", None)
@@ -149,7 +153,7 @@ def test_a_protected_subscription_is_only_inspected():
         assert "1. Keep 'monthly'" in run("plan", broker.url).err
 
 
-def test_the_outputs_share_an_action():
+def test_scan_and_daemon_recommend_the_same_first_step():
     with Broker([Topic("orders", Subscription("it's {0}", backlog=120, idle_days=1))]) as broker:
         threshold = {"detect.abandoned_after": "90d"}
         first = actions_of(broker.url, *options(threshold))[0]
@@ -164,7 +168,7 @@ def test_the_outputs_share_an_action():
         assert run("scan", broker.url, *options(threshold)).out.replace("all copies", "one copy").startswith("\n".join(overview["answer"]))
 
 
-def test_a_daemon_without_a_configuration_file_repeats_its_url():
+def test_commands_suggested_by_a_daemon_without_a_configuration_file_include_the_broker_url():
     class UrlOnly(Daemon):
         def target(self):
             return [self.url, "--listen", "127.0.0.1:0"]
@@ -175,7 +179,8 @@ def test_a_daemon_without_a_configuration_file_repeats_its_url():
     assert command == f"tidemark plan {broker.url} {' '.join(options(FAST))} --out plan.yaml"
 
 
-def test_the_findings_page_counts_groups():
+def test_findings_page_merges_the_findings_of_a_group_into_one_row():
+    """On each of four partitions, each subscription pins the same 24,000 bytes."""
     topics = [Topic(f"orders-partition-{i}", leak("export"), *(leak(f"cache-{pod}") for pod in range(3))) for i in range(4)]
     with Broker(topics) as broker, Daemon(broker.url) as daemon:
         daemon.wait_ready()
@@ -187,7 +192,7 @@ def test_the_findings_page_counts_groups():
     assert {"rule": "abandoned", "severity": "warning", "count": 2} in overview["findings_by_rule"]
 
 
-def test_commands_of_a_daemon_name_its_token_file_from_any_directory(tmp_path, monkeypatch):
+def test_commands_suggested_by_a_daemon_have_the_absolute_path_of_its_token_file(tmp_path, monkeypatch):
     class WithToken(Daemon):
         def target(self):
             return [self.url, "--listen", "127.0.0.1:0", "--token-file", "token"]
@@ -216,7 +221,7 @@ def test_replay_of_one_topic_does_not_take_the_other_topics_for_unexplained_data
     assert run("replay", tmp_path / "recording", "--format", "json").json()["storage"]["disks"] == scanned["storage"]["disks"]
 
 
-def test_filtered_scan_of_a_full_cluster_leads_to_the_whole_scan():
+def test_scan_of_one_topic_suggests_a_whole_cluster_scan_if_a_disk_is_nearly_full():
     with cluster([Topic("empty"), AgedTopic("other", leak("gone"))], 88) as (broker, target):
         action = run("scan", *target, "--topic", broker.topics[0].name, "--format", "json").json()["actions"][-1]
     assert "whole cluster" in action["summary"] and "--topic" not in action["command"], action
@@ -227,29 +232,29 @@ def stopped(name, days):
 
 
 def steps_at(percent, *topics):
-    """The topics should hold 40 GB."""
+    """Returns the recommended steps for a disk that is `percent` full. The topics should total 40 GB, to match the used space."""
     with cluster(list(topics), percent, retention_policies=INHERITED["retention"]) as (_, target):
         return actions_of(*target)
 
 
-def test_a_leak_that_ends_the_risk_precedes_larger_retained_data():
+def test_removal_that_frees_enough_space_is_recommended_before_larger_retained_data():
     archive = DailyTopic("archive", gb=1.1)
     archive.policies["retention"] = FOREVER
     first, second = steps_at(88, archive, DailyTopic("orders", stopped("export", days=20), gb=0.9))
     assert (first["cause"], second["cause"]) == ("no_consumer", "retention") and "That is enough" in first["summary"]
 
 
-def test_a_small_old_namesake_does_not_hide_a_large_young_backlog():
+def test_large_idle_backlog_is_the_first_step_despite_a_small_abandoned_one_of_the_same_name():
     first = steps_at(88, DailyTopic("orders", stopped("billing", days=5), days=5, gb=8), Topic("old", leak("billing")))[0]
     assert first["frees_bytes"] > 60 * 10**9 and "--namespace acme/shop --subscription billing" in first["command"]
 
 
-def test_an_idle_subscription_is_not_offered_for_removal_if_the_leaks_are_enough():
+def test_idle_subscription_is_not_offered_for_removal_if_abandoned_ones_free_enough():
     leaks, job = steps_at(88, DailyTopic("orders", stopped("export", days=20), gb=1.8), DailyTopic("books", stopped("weekly", days=4), days=4, gb=1))
     assert leaks["cause"] == "no_consumer" and (job["cause"], job["loses"]) == ("idle", "")
 
 
-def test_idle_backlogs_that_are_enough_only_together_get_one_step_with_a_plan_per_namespace():
+def test_idle_backlogs_that_free_enough_only_together_share_one_step_with_a_plan_per_namespace():
     [step] = steps_at(88, *(DailyTopic("events", stopped("sync", days=5), days=5, gb=4, ns=ns) for ns in ("acme/shop", "acme/other")))
     assert "That is enough" in step["summary"] and sorted(re.findall(r"--topic persistent://(\S+)", step["command"])) == ["acme/other/events", "acme/shop/events"]
 
@@ -261,14 +266,14 @@ def test_many_small_idle_groups_get_one_step():
 
 
 @pytest.mark.parametrize("url, words", [(refusing_url, "every bookie refused the connection"), (lambda: "http://bookie.invalid:8000", "cannot resolve host")])
-def test_without_bookies_the_leaks_lead_and_the_real_error_follows(url, words):
+def test_headline_reports_the_backlog_and_then_the_error_if_no_bookie_is_reachable(url, words):
     with Broker([DailyTopic("orders", stopped("export", days=20))]) as broker:
         headline = headline_of(run("scan", broker.url, *options({"clusters.0.bookies.urls.0": url()})).out)
     assert re.match(r"Subscriptions without a consumer hold about \d+.0 GB \(all copies, growing by 2.0 GB per day", headline)
     assert words in headline and "may be down" in headline
 
 
-def test_each_screen_gives_the_reclaimable_total_in_its_own_unit():
+def test_scan_counts_all_copies_of_the_reclaimable_bytes_and_the_api_counts_one():
     with cluster([Topic("orders", leak("gone"), Subscription("live", consumers=1))], 40) as (broker, target), Daemon(broker.url) as daemon:
         screen = " ".join(run("scan", *target).out.split())
         daemon.wait_states(gone="abandoned")
@@ -278,7 +283,7 @@ def test_each_screen_gives_the_reclaimable_total_in_its_own_unit():
     assert f"Frees about {2 * size} kB" in screen and f"{2 * size} kB" in screen.partition("RECLAIMABLE")[2].partition("Next steps")[0]
 
 
-def test_a_topic_quota_is_raised_with_its_own_policy():
+def test_command_that_raises_a_topic_level_quota_keeps_its_policy():
     topic = DailyTopic("orders", stopped("export", days=20))
     topic.sizes["backlogQuotaLimitSize"] = 10**9
     topic.policies["messageTTL"] = 0  # Any policy makes the namespace's __change_events non-empty.
@@ -288,13 +293,13 @@ def test_a_topic_quota_is_raised_with_its_own_policy():
         assert actions_of(broker.url)[0]["command"] == f"pulsar-admin topicPolicies set-backlog-quota --limit {2 * topic.sizes['backlogSize']} --policy producer_exception {topic.name}"
 
 
-def test_bookies_that_refuse_the_connection_come_first_and_nothing_is_called_fine():
+def test_first_step_is_to_check_the_bookies_if_all_refuse_the_connection():
     with Broker([Topic("orders", Subscription("live", consumers=1))]) as broker:
         screen = run("scan", broker.url, *options({"clusters.0.bookies.urls.0": refusing_url()})).out
     assert "1. Check that the bookies are running" in screen and "Nothing is urgent" not in screen
 
 
-def test_a_conditional_date_does_not_hide_that_the_disk_fills_anyway():
+def test_headline_also_says_when_the_disk_fills_if_the_idle_consumer_returns():
     topics = [DailyTopic("orders", stopped("export", days=20), gb=1.5), DailyTopic("books", stopped("sync", days=3), days=3, gb=3)]
     with cluster(topics, 85, retention_policies=INHERITED["retention"]) as (_, target):
         assert re.search(r"If 'sync' does not return, .* Other growth alone fills it in about 3 days", headline_of(run("scan", *target).out))

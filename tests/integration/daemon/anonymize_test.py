@@ -170,7 +170,7 @@ class Anonymize(unittest.TestCase):
                     item["coverage"]["by_namespace"] = {forward.get(ns, ns): value for ns, value in item["coverage"]["by_namespace"].items()}
                     self.assertEqual(in_order(renamed(item, forward)), in_order(renamed(after, {})))
 
-    def test_a_live_cluster(self):
+    def test_anonymized_recording_of_a_live_cluster_hides_names_and_keeps_states(self):
         topics = [Topic("orders", Subscription("gone", backlog=120, idle_days=30), Subscription("acme/shop/ripple", consumers=1, backlog=3)),
                   Topic("caf\u00e9-partition-1", Subscription("pulsar.repl.green", backlog=9, idle_days=20))]
         with Broker(topics=topics, cluster="bluebell") as broker:

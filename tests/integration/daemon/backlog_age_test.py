@@ -12,7 +12,8 @@ def explain(broker, subscription):
     return " ".join(run("explain", topic_name("orders"), subscription, broker.url, *options(FAST)).out.split())
 
 
-def test_a_new_suspect_is_a_warning_but_is_not_planned():
+def test_suspect_is_a_warning_but_is_not_planned_one_minute_after_a_broker_restart():
+    """The fake topic's oldest ledger was closed 38 days ago."""
     with Broker([Topic("orders", suspect("gone", minutes=1))]) as broker:
         result = scan(broker.url)
         [cursor] = result.json()["cursors"]
@@ -24,6 +25,7 @@ def test_a_new_suspect_is_a_warning_but_is_not_planned():
 
 
 def test_the_plan_has_the_backlog_age():
+    """The fake topic's oldest ledger was closed 38 days ago."""
     with Broker([Topic("orders", Subscription("gone", backlog=120, idle_days=30))]) as broker:
         [entry] = run("plan", broker.url, "--format", "json", *options(FAST)).json()["remove"]
         assert entry["backlog_age_seconds"] // 1000 in range(38 * DAY // 1000 - 1, 38 * DAY // 1000 + 10)
@@ -48,7 +50,7 @@ def test_a_default_scan_finds_a_consumer_that_never_acknowledges():
         assert "enable checkpointing" in text and "Add consumers" not in text, text
 
 
-def test_the_publish_time_is_requested_if_no_close_time_dates_the_backlog():
+def test_publish_time_gives_the_backlog_age_if_the_ledgers_have_no_close_time():
     topic = Topic("orders", Receiving())
     topic.extra_info = {"ledgers": [{"ledgerId": ledger} for ledger in topic.ids]}
     internal = {**topic.internal_stats(), "lastLedgerCreatedTimestamp": iso(time.time() - 5)}
@@ -74,7 +76,7 @@ def test_the_reclaimable_total_survives_the_loss_of_the_state():
             assert (row["plannable"], row["reclaimable_bytes"]) == (True, 20000)
 
 
-def test_a_plan_that_skips_a_subscription_gives_both_totals():
+def test_plan_that_skips_a_subscription_reports_both_freed_and_reclaimable_bytes():
     with Broker([Topic(name, abandoned("gone"), live()) for name in ("orders", "unread")]) as broker:
         broker.override(topic_path("unread", "internal-info"), status=500)
         assert scan(broker.url).json()["storage"]["reclaimable_bytes"] == 40000

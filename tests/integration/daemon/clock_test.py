@@ -87,7 +87,7 @@ class ClockSteps(unittest.TestCase):
         daemon.wait_states(weekly="idle", reporter="idle")
         self.check_young(daemon)
 
-    def test_step_while_the_daemon_is_stopped(self):
+    def test_clock_jump_while_the_daemon_is_stopped_does_not_age_cursors(self):
         for ahead in (-10 * DAY, 10 * DAY):
             with self.subTest(ahead=ahead):
                 self.clock.set(ahead)
@@ -102,7 +102,7 @@ class ClockSteps(unittest.TestCase):
                     wait_until(lambda: daemon.log_lines("Shifted stored timestamps"), "the step is logged")
                     self.check_young(daemon)
 
-    def test_step_while_the_daemon_runs(self):
+    def test_clock_jump_while_the_daemon_runs_neither_ages_cursors_nor_stops_polling(self):
         for ahead in (-10 * DAY, 10 * DAY):
             with self.subTest(ahead=ahead):
                 self.clock.set(ahead)
@@ -115,7 +115,7 @@ class ClockSteps(unittest.TestCase):
                     self.check_follows(daemon)
                 self.broker.topics = self.broker.topics[:1]
 
-    def test_step_while_brokers_are_unavailable(self):
+    def test_clock_jump_while_brokers_are_unavailable_does_not_age_cursors(self):
         self.clock.set(-10 * DAY)
         with self.daemon() as daemon:
             self.wait_evaluated(daemon)

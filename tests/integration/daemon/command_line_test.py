@@ -13,7 +13,7 @@ class Usage(unittest.TestCase):
         for word in words:
             self.assertIn(word, result.err)
 
-    def test_invalid_commands_and_options(self):
+    def test_invalid_commands_and_options_are_rejected(self):
         url = "http://127.0.0.1:1"
         self.assert_rejected(run("scna", url), "scna", "see tidemark --help")
         self.assert_rejected(run())
@@ -33,7 +33,7 @@ class Usage(unittest.TestCase):
         self.assertIn(url, result.err)
         self.assert_rejected(run("replay", "x.ndjson", "--until", "noon"), "noon")
 
-    def test_settings(self):
+    def test_unknown_keys_and_invalid_values_of_the_set_option_are_rejected(self):
         url = "http://127.0.0.1:1"
         for command in ("scan", "serve", "check"):
             self.assert_rejected(run(command, url, "--set", "detect.abandoned_afer=2d"), "abandoned_afer", "abandoned_after")
@@ -42,7 +42,7 @@ class Usage(unittest.TestCase):
             self.assert_rejected(run(command, url, "--set", "poll.interval=1ms"), "poll.interval")
             self.assert_rejected(run(command, url, "--set", "listen=here"), "listen")
 
-    def test_misplaced_and_malformed_arguments(self):
+    def test_misplaced_and_malformed_arguments_are_rejected_with_the_correct_usage(self):
         url = "http://broker:8080"
         self.assert_rejected(run("explain", url, "acme/shop/orders", "gone"), "the URL comes last")
         self.assert_rejected(run("explain", "acme/shop/orders", url), "explain TOPIC SUBSCRIPTION URL")
@@ -50,7 +50,7 @@ class Usage(unittest.TestCase):
         for wrong in ("prometheus:9090", "pulsar://prometheus:6650"):
             self.assert_rejected(run("scan", url, "--prometheus", wrong), "tidemark: --prometheus: ", "e.g. http://HOST:9090")
 
-    def test_clusters(self):
+    def test_missing_malformed_or_ambiguous_cluster_is_rejected(self):
         for command in ("scan", "serve", "check"):
             self.assert_rejected(run(command), "no cluster")
             self.assert_rejected(run(command, "broker:8080"), "tidemark: 'broker:8080' must start with http://")
@@ -63,7 +63,7 @@ class Usage(unittest.TestCase):
             self.assert_rejected(run("scan", "--config", str(two), "--cluster", "c"), "no configured cluster is named 'c'", "a, b")
             self.assert_rejected(run("scan", "http://c:8080", "--config", str(two)), "--cluster")
 
-    def test_filters(self):
+    def test_malformed_or_contradictory_filters_are_rejected(self):
         url = "http://127.0.0.1:1"
         for command in (("scan", url), ("record", url, "--out", "-"), ("replay", "x")):
             self.assert_rejected(run(*command, "--topic", "orders"), "--topic", "orders")
@@ -90,7 +90,7 @@ class Usage(unittest.TestCase):
             for namespace in ("/", "//", "/shop", "acme/", "acme//shop", "acme/shop/", "a/b/c/d"):
                 self.assert_rejected(run(command, "http://127.0.0.1:1", "--namespace", namespace), "--namespace", "tenant/namespace")
 
-    def test_files(self):
+    def test_missing_or_invalid_configuration_and_recording_files_are_rejected(self):
         with Folder() as folder:
             missing = folder.path / "missing.yaml"
             for command in ("scan", "serve", "check"):
@@ -104,7 +104,7 @@ class Usage(unittest.TestCase):
             self.assert_rejected(run("scan", "--config", str(wrong)), "wrong.yaml", "3", "tsl", "tls")
             self.assert_rejected(run("scan", "--config", str(folder.path)), str(folder.path))
 
-    def test_missing_token_and_ca_files(self):
+    def test_missing_token_or_ca_file_is_rejected_before_any_request(self):
         with Broker() as broker:
             for setting in ("auth.token_file", "tls.ca_file"):
                 for command in ("scan", "check"):
@@ -114,11 +114,11 @@ class Usage(unittest.TestCase):
                 self.assert_rejected(run("check", "--config", str(two)), "/nowhere/file")
             self.assertEqual(broker.requests, [])
 
-    def test_unusable_listen_address(self):
+    def test_listen_address_of_another_host_is_rejected(self):
         for command in (("serve", "http://127.0.0.1:1"), ("demo",)):
             self.assert_rejected(run(*command, "--set", "listen=192.0.2.1:0"), "192.0.2.1")
 
-    def test_help_and_version(self):
+    def test_help_and_version_print_to_stdout_and_exit_with_0(self):
         for arguments in (("--help",), ("scan", "--help"), ("--version",)):
             result = run(*arguments)
             self.assertEqual((result.code, result.err), (0, ""), result)
@@ -137,7 +137,7 @@ class Usage(unittest.TestCase):
             self.assertNotRegex(result.out, r"Excludes:|Needs:|REQUIRED|FLOAT|UINT|TEXT:| \.\.\.|Positionals")
             self.assertIn("\nUsage: tidemark", result.out)
 
-    def test_cleanup_points_to_the_other_program(self):
+    def test_cleanup_subcommand_is_rejected_with_a_hint_to_run_tidemark_cleanup(self):
         for arguments in (("cleanup",), ("cleanup", "plan.yaml", "--apply"), ("help", "cleanup")):
             self.assert_rejected(run(*arguments), "tidemark-cleanup plan.yaml")
 
@@ -146,7 +146,7 @@ class ScanStatus(unittest.TestCase):
     def status(self, broker, *arguments):
         return run("scan", broker.url, *options({"poll.topic_requests_per_second": "1000"}), *arguments).code
 
-    def test_fail_on(self):
+    def test_exit_code_is_1_only_if_a_finding_reaches_the_fail_on_severity(self):
         with Broker() as broker:  # produces one warning
             self.assertEqual([self.status(broker, "--fail-on", name) for name in ("info", "warning", "critical", "never")], [1, 1, 0, 0])
             self.assertEqual(self.status(broker), 1)
@@ -155,14 +155,14 @@ class ScanStatus(unittest.TestCase):
         with Broker(topics=[Topic("orders", Subscription("gone", backlog=50, idle_days=1))]) as broker:  # produces one info finding
             self.assertEqual([self.status(broker, "--fail-on", name) for name in ("info", "warning")], [1, 0])
 
-    def test_strict(self):
+    def test_truncated_broker_stats_give_exit_code_4_only_with_the_strict_option(self):
         with Broker() as broker:
             self.assertEqual(self.status(broker, "--strict", "--fail-on", "never"), 0)
             broker.override(BROKER_STATS, cut=len(json.dumps(broker.broker_stats())) - 5)
             self.assertEqual(self.status(broker, "--fail-on", "never"), 0)
             self.assertEqual(self.status(broker, "--strict", "--fail-on", "never"), 4)
 
-    def test_filters(self):
+    def test_topic_namespace_and_tenant_filters_limit_the_reported_cursors(self):
         with Broker() as broker:
             for arguments, expected in ((("--topic", "persistent://acme/shop/payments"), {"billing"}), (("--topic", "acme/shop/payments"), {"billing"}),
                                       (("--namespace", "acme/shop"), {"gone", "live", "billing"}), (("--tenant", "acme"), {"gone", "live", "billing"})):
@@ -177,7 +177,8 @@ class ScanStatus(unittest.TestCase):
                 self.assertEqual((result.code, result.out), (2, ""), result)
                 self.assertIn(arguments[1], result.err)
 
-    def test_one_of_several_clusters(self):
+    def test_cluster_option_selects_which_configured_cluster_is_scanned(self):
+        """Exit code 1 means that the scan has findings, and 3 that no broker responded."""
         with Broker() as broker, Folder() as folder:
             config = folder.write("two.yaml", f"clusters: [{{name: a, url: '{refusing_url()}'}}, {{name: b, url: '{broker.url}'}}]\n")
             self.assertEqual(run("scan", "--config", str(config), "--cluster", "b").code, 1)
@@ -193,7 +194,7 @@ class ScanStatus(unittest.TestCase):
 
 
 class Check(unittest.TestCase):
-    def test_healthy_cluster(self):
+    def test_healthy_cluster_passes_and_shows_its_version_and_topic_count(self):
         with Broker() as broker:
             result = run("check", broker.url)
         self.assertEqual(result.code, 0, result)
@@ -216,21 +217,21 @@ class Check(unittest.TestCase):
                 self.assertIn("403", lines[at])
                 self.assertIn(lost, lines[at + 1])
 
-    def test_endpoint_denied_for_some_topics(self):
+    def test_endpoint_denied_for_only_some_topics_fails_the_check(self):
         with Broker() as broker:
             broker.override(topic_path("orders", "internalStats"), status=403)
             result = run("check", broker.url)
         self.assertEqual(result.code, 1, result)
         self.assertRegex(result.out, r"FAIL  topic internal stats .*403: access to some resources was denied")
 
-    def test_broker_stats_denied(self):
+    def test_denied_broker_stats_fail_the_check(self):
         with Broker() as broker:
             broker.override(BROKER_STATS, status=401)
             result = run("check", broker.url)
         self.assertEqual(result.code, 1, result)
         self.assertIn("no subscription can be evaluated", result.out)
 
-    def test_unreachable_cluster(self):
+    def test_unreachable_cluster_exits_with_3(self):
         url = refusing_url()
         result = run("check", url)
         self.assertEqual(result.code, 3, result)

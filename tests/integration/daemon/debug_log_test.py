@@ -30,7 +30,7 @@ def test_name_cannot_forge_a_log_line():
     assert "forged" in result.err and "\nforged" not in result.err and "\x1b" not in result.err, result
 
 
-def test_plan_cleanup_and_replay_accept_the_flag(tmp_path):
+def test_plan_cleanup_and_replay_write_debug_logs_with_the_verbose_flag(tmp_path):
     plan, recording = tmp_path / "plan.yaml", tmp_path / "recording"
     with Broker() as broker:
         assert ABANDONED in run("plan", broker.url, "-v", "--out", plan, *options(FAST)).err

@@ -17,6 +17,7 @@ class HangingDisk(unittest.TestCase):
         self.broker = self.enterContext(Broker())
 
     def daemon(self, **settings):
+        """Returns a daemon whose state file I/O blocks for as long as `flag_file` exists."""
         environment = {"LD_PRELOAD": str(BUILD_DIR / "bin" / "libhanging_disk.so"), "TIDEMARK_HANGING_DISK": str(self.flag_file)}
         return Daemon(self.broker.url, url_settings="    name: fake", state__path=self.folder.path / "state", environment=environment, **settings)
 
@@ -38,6 +39,7 @@ class HangingDisk(unittest.TestCase):
             self.assertEqual(len(daemon.log_lines("State file I/O is responding again")), 1)
 
     def test_monitoring_starts_while_the_initial_read_hangs(self):
+        """Disk I/O blocks while `flag_file` exists. "gone" is only a suspect until the saved history proves it abandoned."""
         with self.daemon() as daemon:
             daemon.wait_states(gone="abandoned")
             wait_until(lambda: daemon.total(WRITTEN), "the state is written")
@@ -57,7 +59,10 @@ class HangingDisk(unittest.TestCase):
         with self.daemon() as daemon:
             daemon.wait_states(gone="abandoned", live="ok")
 
-    def test_reload_keeps_history_that_a_slow_read_has_not_applied_yet(self):
+    def test_configuration_reload_just_after_a_slow_state_file_read_keeps_the_restored_history(self):
+        """Disk I/O blocks while `flag_file` exists. "gone" is only a suspect until a poll merges the saved history, which proves
+        it abandoned. The reload happens after the file is read but before that poll.
+        """
         with self.daemon() as daemon:
             daemon.wait_states(gone="abandoned")
             wait_until(lambda: daemon.total(WRITTEN), "the state is written")

@@ -1,4 +1,4 @@
-"""The disk forecast with default thresholds: what must not cancel a date, and which date the outputs show."""
+"""The disk forecast with default thresholds: when a disk must be forecast to fill, and which disk and time the outputs show."""
 import json
 import math
 import time
@@ -69,8 +69,8 @@ def assert_warns(report, days):
     pytest.param(lambda hour: GB + 3000 * hour, 14, id="1 MB more in 13 days"),
     pytest.param(lambda hour: GB + 1e6 * math.sin(hour * math.pi / 12), 1, id="daily cycle of 1 MB"),
 ])
-def test_retained_data_that_levels_off_does_not_cancel_other_growth(tmp_path, topic_bytes, retention_days):
-    """The disk is 85% full and gains 3 points a day outside the topics."""
+def test_disk_that_grows_outside_the_topics_is_forecast_to_fill_even_if_topic_sizes_level_off(tmp_path, topic_bytes, retention_days):
+    """The disk is 85% full and gains 3 percentage points a day, so it reaches the limit of 95% in 10/3 days."""
     recording = record(tmp_path, 320, lambda hour: [45 + hour / 8], topic_bytes, retention_days)
     assert_warns(run("replay", recording, "--format", "json").json(), days=10 / 3)
 
@@ -82,13 +82,15 @@ def test_retained_data_that_levels_off_does_not_cancel_other_growth(tmp_path, to
     pytest.param({"retention": retention(-1, 102400)}, {}, id="retention size of twice the disk"),
     pytest.param({"days": 21, "offloaded": 1}, {}, id="offloading stopped 20 days ago"),
 ])
-def test_a_policy_that_does_not_limit_a_leak_does_not_cancel_the_date(topic, namespace_policies):
+def test_disk_is_forecast_to_fill_despite_a_policy_that_does_not_limit_the_backlog(topic, namespace_policies):
+    """The disk is 88% full and gains 4 percentage points a day, so it reaches the limit of 95% in 7/4 days."""
     with leaking_broker(leaking_topic(**topic), **namespace_policies) as broker, Bookie(88) as bookie:
         assert_warns(scan(broker.url, "--set", f"clusters.0.bookies.urls.0={bookie.url}").json(), days=7 / 4)
 
 
 @pytest.mark.parametrize("days, condition", [(5, "If 'gone' does not return"), (20, "At the current traffic")])
-def test_the_date_of_a_young_backlog_states_its_condition(days, condition):
+def test_forecast_for_a_recently_stopped_consumer_says_that_it_assumes_no_return(days, condition):
+    """The disk is 79% full and gains 4 percentage points a day, so it reaches the limit of 95% in 4 days."""
     with leaking_broker(leaking_topic(days)) as broker, Bookie(79) as bookie:
         screen = run("scan", broker.url, "--set", f"clusters.0.bookies.urls.0={bookie.url}").out
     assert f"{condition}, read-only in about 4 days." in headline_of(screen)

@@ -28,7 +28,7 @@ def series_of(samples):
 
 
 class Csv(unittest.TestCase):
-    def test_a_recording_of_a_real_broker(self):
+    def test_csv_has_crlf_line_endings_and_the_same_cursors_as_json(self):
         result = run("replay", RECORDING, "--format", "csv", *SHORT)
         self.assertEqual((result.code, result.err), (1, ""), result)
         raw = as_bytes("replay", RECORDING, "--format", "csv", *SHORT)
@@ -51,7 +51,7 @@ class Csv(unittest.TestCase):
             self.assertNotIn(row["cursor"][0], "=+-@")
             self.assertEqual((row["backlog_entries"], row["mark_delete_ledger_id"], row["mark_delete_entry_id"]), ("50", "11", "49"))
 
-    def test_each_prints_one_header_and_all_polls(self):
+    def test_each_option_prints_one_header_and_the_rows_of_all_polls(self):
         raw = as_bytes("replay", RECORDING, "--format", "csv", "--each", *SHORT).decode()
         rows = rows_of(raw)
         self.assertEqual(raw.count("at_ms,topic,"), 1)
@@ -80,7 +80,7 @@ class Prometheus(unittest.TestCase):
             if not line.startswith("#"):
                 self.assertEqual(len(line.rpartition("}")[2].split()), 1 if "{" in line else 2, line)
 
-    def test_a_recording(self):
+    def test_metrics_from_a_recording_count_subscriptions_and_honor_max_cursor_series(self):
         result = run("replay", RECORDING, "--format", "prometheus", *SHORT)
         self.assertEqual(result.code, 1, result)
         abandoned = sum(value for name, labels, value in parse_metrics(result.out)
@@ -104,7 +104,7 @@ class Replay(unittest.TestCase):
         for word in words:
             self.assertIn(word, result.err)
 
-    def test_until_equals_a_recording_truncated_after_that_poll(self):
+    def test_until_option_gives_the_same_result_as_a_recording_that_ends_at_that_poll(self):
         for at in self.times:
             shorter = self.folder.write("shorter.ndjson", self.head + "".join(line for line in self.lines if json.loads(line)["at_ms"] <= at))
             whole = run("replay", str(shorter), "--format", "json", *SHORT)
@@ -114,22 +114,22 @@ class Replay(unittest.TestCase):
         self.assert_rejected(run("replay", RECORDING, "--until", str(self.times[0] - 1)), "--until", str(self.times[0]))
         self.assert_rejected(run("replay", RECORDING, "--until", "-1"), "--until")
 
-    def test_each_equals_until_for_every_poll(self):
+    def test_each_option_prints_for_every_poll_what_the_until_option_prints(self):
         polls = run("replay", RECORDING, "--format", "json", "--each", *SHORT).out.splitlines()
         self.assertEqual([json.loads(line)["at_ms"] for line in polls], self.times)
         for line, at in zip(polls, self.times, strict=True):
             self.assertEqual(line + "\n", run("replay", RECORDING, "--format", "json", "--until", str(at), *SHORT).out)
 
-    def test_each_as_tables(self):
+    def test_each_option_prints_one_dated_table_per_poll(self):
         result = run("replay", RECORDING, "--each", *SHORT)
         heads = re.findall(r"(?m)^Poll of \d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$", result.out)
         self.assertEqual(len(heads), len(self.times), result)
         self.assertRegex(result.out, f"\n\n{heads[1]}\nSubscriptions without a consumer")
 
-    def test_each_is_rejected_for_the_prometheus_format(self):
+    def test_each_option_is_rejected_for_the_prometheus_format(self):
         self.assert_rejected(run("replay", RECORDING, "--each", "--format", "prometheus"), "--each", "prometheus", "--until")
 
-    def test_recording_without_usable_responses(self):
+    def test_recording_without_usable_responses_fails_with_the_reason(self):
         head = json.dumps({"tidemark_recording": 1, "pulsar_cluster": "c", "pulsar_version": "4.0.7"}) + "\n"
         line = {"at_ms": 1, "target": "broker", "name": "b:8080", "path": "/admin/v2/what/is/this", "status": 200, "body": {}}
         odd = self.folder.write("odd.ndjson", head + json.dumps(line) + "\n")
@@ -150,7 +150,7 @@ class Replay(unittest.TestCase):
         self.assertEqual((result.code, result.json()["at_ms"]), (4, self.times[-1]), result)
         self.assertIn("cut off", result.err)
 
-    def test_compressed(self):
+    def test_gzipped_recording_is_rejected_with_a_hint_to_gunzip_it(self):
         packed = self.folder.path / "recording.ndjson.gz"
         packed.write_bytes(b"\x1f\x8b\x08\x00 whatever")
         self.assert_rejected(run("replay", str(packed)), "recording.ndjson.gz", "gunzip")

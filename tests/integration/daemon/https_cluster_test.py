@@ -73,7 +73,7 @@ def test_runtime_configuration_gives_the_port_if_the_redirect_repeats_the_broker
     cluster.assert_complete_scan()
 
 
-def test_brokers_without_a_plain_port(cluster):
+def test_scan_is_complete_if_the_broker_ids_have_the_tls_port(cluster):
     for broker in cluster.tls:
         broker.brokers = [listener.authority for listener in cluster.tls]
     cluster.assert_complete_scan()
@@ -93,7 +93,8 @@ def test_topic_redirect_to_a_plain_port_is_rejected(cluster):
     assert result.code == 4 and "would downgrade HTTPS to HTTP" in result.err, result
 
 
-def test_port_lookup_cannot_divert_the_token(cluster):
+def test_tls_port_lookup_ignores_a_redirect_to_plain_http_or_another_host(cluster):
+    """Following the redirect would expose the token."""
     with Broker(tls=cluster.context) as other_host:
         for url in (cluster.plain[1].url, f"https://localhost:{other_host.port}"):
             cluster.redirect_lookup(1, url)

@@ -61,7 +61,7 @@ def leak(broker, serve):
     with serve() as daemon:
         assert cursor(daemon.wait_states(index="ok"))["last_consumer"] is None
         daemon.connected_ms = time.time() * 1000
-        daemon.wait_polls(5)  # by now the topic keeps its verdicts from poll to poll
+        daemon.wait_polls(5)  # enough polls for the daemon to reuse its results for the unchanged topic
         disconnect(subscription)
         daemon.wait_states(index="abandoned")
         daemon.wait_polls(2)
@@ -78,7 +78,7 @@ def test_api_shows_the_consumer_and_its_team(leak):
     assert any(TEXT in line for line in page["explanation"]["evidence"])
 
 
-def test_metrics_have_only_the_owner(leak):
+def test_metrics_have_the_owner_but_no_other_consumer_details(leak):
     metrics = leak.get("/metrics")[1]
     assert 'subscription_owner="team-search"' in metrics
     assert not [text for text in ("indexer-7", "198.51.100.9", "Pulsar-Go", "pod-x2k4q", "hunter2") if text in metrics]
@@ -100,7 +100,7 @@ def test_commands_read_the_consumer_from_the_state_file(leak, broker, tmp_path):
     assert f"Owner: team-search Consumer: {entry['last_consumer']}" in cleanup.review("q")
 
 
-def test_turning_it_off_erases_the_saved_consumers(leak, broker, serve, tmp_path):
+def test_disabling_remember_consumers_erases_the_saved_consumers(leak, broker, serve, tmp_path):
     leak.end()
     assert b"indexer-7" in saved_text(tmp_path / "state")
     other = connected("other", backlog=120)
@@ -147,18 +147,18 @@ def test_consumer_that_replaces_another_between_polls_is_noticed(broker, serve):
 @pytest.mark.parametrize("pattern, owner", [
     ("^name=indexer-", "by-rule"), (r"^address=/198\.51\.", "by-rule"), ("^client_version=Pulsar-Go", "by-rule"),
     (r"^metadata\.pod=pod-x2k4q$", "by-rule"), (r"/orders \[", "by-rule"), ("^name=other|hunter2", "team-search")])
-def test_rules_match_the_consumer_and_precede_its_metadata(leak, pattern, owner):
+def test_owner_patterns_match_consumer_fields_and_override_the_team_in_its_metadata(leak, pattern, owner):
     config = leak.folder.write("owners.yml", leak.config_text(f"owners: [{{pattern: '{pattern}', owner: by-rule}}]\n"))
     assert cursor(run("scan", "--config", config, "--format", "json").json())["owner"] == owner
 
 
-def test_owner_property_precedes_the_consumer(leak, broker):
+def test_owner_property_of_the_namespace_overrides_the_team_of_the_consumer(leak, broker):
     broker.override(f"/admin/v2/namespaces/{NAMESPACE}", body=json.dumps({"properties": {"owner": "team-shop"}}))
     assert cursor(run("scan", "--config", leak.config, "--format", "json").json())["owner"] == "team-shop"
 
 
 @pytest.mark.parametrize("arguments, hidden", [([], []), (["--anonymize"], ["indexer-7", "Pulsar-Go"])])
-def test_recordings_omit_the_identity(broker, arguments, hidden):
+def test_recordings_omit_the_address_role_and_metadata_of_consumers(broker, arguments, hidden):
     broker.topics = [Topic("orders", connected(), Subscription("gone", backlog=120, idle_days=30))]
     recording = run("record", broker.url, "--out", "-", *options(FAST), *arguments).out
     assert "/stats" in recording and "consumerName" in recording

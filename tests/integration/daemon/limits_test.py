@@ -22,7 +22,7 @@ class Limits(unittest.TestCase):
     def cursors(self, daemon, prefix):
         return [cursor for cursor in daemon.findings()["cursors"] if cursor["cursor"].startswith(prefix)]
 
-    def test_full_history_does_not_track_new_cursors(self):
+    def test_history_at_its_memory_limit_keeps_known_cursors_and_does_not_track_new_ones(self):
         with Daemon(self.broker.url, poll__remember_consumers="false", **SMALLEST) as daemon:
             before = next(cursor for cursor in daemon.wait_states(gone="abandoned")["cursors"] if cursor["cursor"] == "gone")
             for limit in ("cursors", "topics", "series"):

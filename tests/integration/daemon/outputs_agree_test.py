@@ -170,7 +170,7 @@ def api_row(item):
 
 
 @pytest.mark.parametrize("command", ["scan", "replay"])
-def test_table(cluster, command):
+def test_table_has_the_expected_counts_sizes_and_row_order(cluster, command):
     text = cluster.run(command, "--all").out
     states = counts(CURSORS)
     assert f"you approve each group later. Frees about {size(reclaimable(CURSORS))} " in text
@@ -197,7 +197,7 @@ def test_table(cluster, command):
 
 
 @pytest.mark.parametrize("source", ["scan", "replay", "serve"])
-def test_storage(cluster, source):
+def test_json_and_metrics_have_the_expected_storage_by_cause(cluster, source):
     storage = (cluster.api("overview") if source == "serve" else cluster.run(source, "--format", "json").json())["storage"]
     slowest = [max(part, key=lambda cursor: cursor.backlog) for part in by_partition(CURSORS).values()]
     causes = {"pinned": "abandoned", "idle": "idle", "lagging": "ok"}
@@ -214,7 +214,7 @@ def test_storage(cluster, source):
 
 
 @pytest.mark.parametrize("source", ["scan", "replay", "csv", "findings", "cursors"])
-def test_cursors(cluster, source):
+def test_every_cursor_list_has_the_expected_states_and_sizes(cluster, source):
     if source == "csv":
         items = list(csv.DictReader(cluster.run("scan", "--format", "csv").out.splitlines()))
     elif source in ("scan", "replay"):
@@ -233,7 +233,7 @@ def test_cursors(cluster, source):
 
 
 @pytest.mark.parametrize("source", ["scan", "replay", "serve"])
-def test_findings(cluster, source):
+def test_each_inactive_cursor_has_one_finding_with_its_pinned_bytes(cluster, source):
     findings = (cluster.api("findings") if source == "serve" else cluster.run(source, "--format", "json").json())["findings"]
     assert sorted((*pick(item, "topic", "cursor", "rule"), pins(item["summary"])) for item in findings if item["cursor"]) == sorted(
         (cursor.partition, cursor.name, cursor.state, [size(pinned([cursor]))]) for cursor in CURSORS if cursor.state != "ok")
@@ -243,7 +243,7 @@ def test_findings(cluster, source):
 
 
 @pytest.mark.parametrize("source", ["scan", "replay", "serve"])
-def test_metrics(cluster, source):
+def test_metrics_have_the_expected_values_per_namespace_topic_group_and_cursor(cluster, source):
     samples = cluster.daemon.samples() if source == "serve" else parse_metrics(cluster.run(source, "--format", "prometheus").out)
 
     def check(name, labels, expected):
@@ -274,7 +274,7 @@ def test_metrics(cluster, source):
         check(f"cursor_{name}", ["topic", "subscription"], {key: getattr(row, field) for key, row in rows.items()})
 
 
-def test_api_overview(cluster):
+def test_api_overview_has_the_expected_cluster_and_namespace_totals(cluster):
     overview = cluster.api("overview")
     fields = "subscriptions", "pinned_bytes", "reclaimable_bytes"
     assert pick(overview, *fields) == (counts(CURSORS), pinned(CURSORS), reclaimable(CURSORS))
@@ -283,26 +283,26 @@ def test_api_overview(cluster):
 
 
 @pytest.mark.parametrize("collapse", ["false", "true"])
-def test_api_subscription_counts(cluster, collapse):
+def test_api_subscription_counts_do_not_depend_on_collapsing_groups(cluster, collapse):
     assert cluster.api("subscriptions", collapse=collapse)["total_subscriptions"] == len(SUBSCRIPTIONS)
     assert {state: cluster.api("subscriptions", collapse=collapse, state=state)["total_subscriptions"] for state in IDLE_DAYS} == counts(CURSORS)
 
 
-def test_api_subscriptions(cluster):
+def test_api_subscription_list_sums_partitions_and_shows_their_worst_state(cluster):
     actual = {pick(item, "topic", "subscription"): item for item in cluster.api("subscriptions")["subscriptions"] if item["kind"] == "subscription"}
     assert {key: pick(item, "state", "partitions") for key, item in actual.items()} == {
         key: (worst_state(cursors), len(cursors)) for key, cursors in by_subscription(CURSORS).items()}
     assert {key: api_row(actual[key]) for key in by_subscription(INSPECTED)} == {key: SUBSCRIPTIONS[key] for key in by_subscription(INSPECTED)}
 
 
-def test_api_collapsed_subscriptions(cluster):
+def test_api_collapsed_list_has_one_row_per_group_with_its_joint_sizes(cluster):
     items = cluster.api("subscriptions", collapse="true", state="abandoned,idle")["subscriptions"]
     assert [(item["group"], item["members"], api_row(item)) for item in items if item["members"] > 1] == [
         (GROUP, len(WEB), Row("abandoned", sum(cursor.backlog for cursor in MEMBERS), pinned(MEMBERS), reclaimable(MEMBERS)))]
     assert {pick(item, "topic", "subscription"): api_row(item) for item in items if item["members"] == 1} == UNGROUPED
 
 
-def test_api_subscription(cluster):
+def test_api_subscription_details_have_the_expected_sizes_in_total_and_per_partition(cluster):
     for (topic, name), row in FINDINGS.items():
         response = cluster.api("subscription", topic=topic, subscription=name)
         assert (api_row(response["subscription"]), pins(response["explanation"]["summary"])) == (row, [size(row.pinned)]), name
@@ -313,7 +313,7 @@ def test_api_subscription(cluster):
         assert pins(response["explanation"]["summary"]) == [size(pinned([cursor]))], cursor
 
 
-def test_api_topic(cluster):
+def test_api_topic_has_the_expected_pinned_and_reclaimable_bytes_per_partition(cluster):
     for topic, cursors in group_by(INSPECTED, lambda cursor: cursor.topic).items():
         expected = [(partition, pinned(part), reclaimable(part)) for partition, part in by_partition(cursors).items()]
         fields = "topic", "pinned_bytes", "reclaimable_bytes"
@@ -324,13 +324,13 @@ def test_api_topic(cluster):
 
 @pytest.mark.parametrize("local, name", [("invoices", "export"), ("invoices-partition-0", "export"), ("mixed", "audit"),
                                          ("events", "nightly"), ("journal", SILENCED), ("tied", "left")])
-def test_explain(cluster, local, name):
+def test_explain_prints_the_worst_state_and_the_pinned_bytes_of_the_selected_partitions(cluster, local, name):
     cursors = [cursor for cursor in CURSORS if cursor.name == name and local in (cursor.topic.split("/")[-1], cursor.partition.split("/")[-1])]
     text = cluster.run("explain", f"{cursors[0].ns}/{local}", name).out
     assert (text.partition(":")[0], pins(text)) == (worst_state(cursors), [size(pinned(cursors))]), text
 
 
-def test_plan(cluster):
+def test_json_and_yaml_plans_list_the_expected_cursors_and_freed_bytes(cluster):
     planned = removable(CURSORS)
     document = cluster.run("plan", "--json").json()
     assert sorted(pick(item, "topic", "subscription", "pinned_bytes") for item in document["remove"]) == sorted(
@@ -354,7 +354,7 @@ def test_plan_counts_the_subscriptions_that_it_leaves_out(cluster):
     assert f"Not listed: {counts(CURSORS)['idle']} idle subscriptions" in notes
 
 
-def test_what_if(cluster):
+def test_expiration_preview_has_the_same_subscriptions_and_sizes_in_text_json_and_api(cluster):
     # Expiration deletes silenced subscriptions too. The preview claims no bytes for a protected one.
     expired = [cursor for cursor in CURSORS if cursor.state != "ok" and cursor.name != PROTECTED]
     text = cluster.run("plan", "--what-if", "expire=2d").out

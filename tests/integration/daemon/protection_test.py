@@ -11,7 +11,7 @@ CASES = pathlib.Path(__file__).resolve().parents[1] / "cases"
 SHADOW, STANDBY, DEAD_LETTERS = "01a-shadow-beside-live-source", "02a-standby-behind", "03a-dead-letters"
 THRESHOLD = ["--set", "detect.abandoned_after=10m"]
 
-# Text replacements that each remove one marker from a recording.
+# Text replacements that each remove one sign of a shadow topic, a replicated subscription or a dead-letter topic.
 NO_SHADOW_PROPERTY = ("PULSAR.SHADOW_SOURCE", "other")
 NO_SHADOW_CURSOR = ("pulsar.repl-persistent%3A%2F%2Facme%2Fshadow2%2Fquotes-view", "reader-0123456789")
 NO_SHADOW_PRODUCER = ("-->", "-")
@@ -87,7 +87,7 @@ def record(request, tmp_path):
 
 
 @pytest.mark.parametrize("case", [SHADOW, STANDBY, DEAD_LETTERS, "08a-slash-in-topic", "15a-stopped-function"])
-def test_plan_of_field_case(case):
+def test_plan_from_a_recording_matches_its_expected_plan_file(case):
     base = CASES / "field" / case
     arguments = json.loads(pathlib.Path(f"{base}.expect.json").read_text())["args"]
     actual = run("plan", "--from", f"{base}.ndjson", "--format", "json", *arguments).json()
@@ -138,7 +138,7 @@ def test_protected_subscription_is_skipped_and_not_reclaimable(record, name):
 
 
 @pytest.mark.parametrize("name", ORDINARY)
-def test_similar_subscription_is_removed(record, name):
+def test_subscription_that_only_resembles_a_protected_one_is_planned_for_removal(record, name):
     actual = plan(record(ORDINARY[name]))
     assert actual["skipped"] == []
     assert [row["frees_bytes"] > 0 for row in actual["remove"]] == [True]

@@ -87,7 +87,7 @@ def test_certificate_must_name_the_server_instead_of_the_proxy(proxy, tmp_path):
         assert (result.code, broker.requests) == (3, []) and "certificate" in result.err, result
 
 
-def test_errors_tell_an_unreachable_server_from_an_unreachable_proxy(proxy, broker):
+def test_errors_distinguish_an_unreachable_server_from_an_unreachable_proxy(proxy, broker):
     result = scan(hidden(refusing_url()), clusters__0__proxy_url=proxy)
     assert result.code == 3 and f"no tunnel to {HOST}:" in result.err, result
     stopped = refusing_url()
@@ -146,7 +146,7 @@ def test_an_edited_plan_cannot_send_configured_credentials_to_a_proxy(broker, tm
     ("socks5", [b"\5\0\5\0\0\3\2ab\0\0"], "TLS handshake timed out"),
     ("socks5", [b"\5\0\5\0\0\4" + bytes(18)], "TLS handshake timed out"),
 ])
-def test_unusual_handshakes(scheme, pieces, message):
+def test_missing_malformed_or_fragmented_proxy_handshake_gives_a_specific_error(scheme, pieces, message):
     def serve():
         with contextlib.suppress(OSError), contextlib.ExitStack() as connections:
             while True:

@@ -36,7 +36,7 @@ class Recording(unittest.TestCase):
         for cursor, other in zip(replayed.json()["cursors"], live.json()["cursors"], strict=True):
             self.assertEqual({key: cursor[key] for key in fields}, {key: other[key] for key in fields})
 
-    def test_file_format(self):
+    def test_recording_has_a_header_line_and_one_json_line_per_response(self):
         self.record()
         head, *exchanges = self.lines()
         self.assertEqual(head, {"tidemark_recording": 1, "pulsar_cluster": "fake", "pulsar_version": "4.0.7"})
@@ -55,18 +55,18 @@ class Recording(unittest.TestCase):
         self.assertEqual(set(re.findall(r'"address":"[^"]*"', text)), {'"address":""'})
         self.assertEqual(set(re.findall(r'"metadata":.{2}', text)), {'"metadata":{}'})
 
-    def test_to_standard_output(self):
+    def test_recording_written_to_stdout_can_be_replayed(self):
         result = run("record", self.broker.url, "--out", "-", *options(FAST))
         self.assertEqual(result.code, 0, result)
         self.file.write_text(result.out)
         self.assertEqual(states(run("replay", str(self.file), "--format", "json").json())["orders", "gone"], "abandoned")
 
-    def test_a_filter(self):
+    def test_topic_filter_limits_the_recording_to_that_topic(self):
         self.record("--topic", "persistent://acme/shop/payments")
         result = run("replay", str(self.file), "--format", "json")
         self.assertEqual(states(result.json()), {("payments", "billing"): "ok"})
 
-    def test_several_polls(self):
+    def test_for_option_records_several_polls_that_can_be_replayed_separately(self):
         result = self.record("--for", "1s")
         self.assertEqual(result.code, 0, result)
         times = sorted({line["at_ms"] for line in self.lines()[1:]})
@@ -76,7 +76,7 @@ class Recording(unittest.TestCase):
         until = run("replay", str(self.file), "--format", "json", "--until", str(times[0]))
         self.assertEqual(until.json()["at_ms"], times[0])
 
-    def test_ended_by_a_signal(self):
+    def test_sigint_ends_the_recording_and_leaves_a_usable_file(self):
         process = subprocess.Popen([BINARY, "record", self.broker.url, "--out", str(self.file), "--for", "1h", *options(FAST)],
                                    stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
         try:
@@ -125,7 +125,7 @@ class Recording(unittest.TestCase):
                 result = run("replay", str(self.file), "--format", "json", "--fail-on", "never")
                 self.assertEqual(states(result.json())["orders", "live"], "ok")
 
-    def test_unreachable_cluster(self):
+    def test_unreachable_cluster_exits_with_3_and_names_the_url(self):
         url = refusing_url()
         result = run("record", url, "--out", str(self.file))
         self.assertEqual((result.code, result.out), (3, ""), result)
@@ -138,20 +138,20 @@ class Recording(unittest.TestCase):
         self.assertEqual(run("record", refusing_url(), "--out", str(self.file)).code, 3)
         self.assertEqual(self.file.read_bytes(), before)
 
-    def test_filter_without_matches(self):
+    def test_filter_that_matches_nothing_in_the_recording_is_an_error(self):
         self.record()
         result = run("replay", str(self.file), "--tenant", "nosuch")
         self.assertEqual((result.code, result.out), (2, ""), result)
         self.assertIn("--tenant", result.err)
 
     @unittest.skipUnless(os.path.exists("/dev/full"), "no /dev/full")
-    def test_a_full_disk(self):
+    def test_full_disk_is_reported_with_exit_code_2(self):
         result = run("record", self.broker.url, "--out", "/dev/full", *options(FAST))
         self.assertEqual((result.code, result.out), (2, ""), result)
         self.assertEqual(len(result.err.splitlines()), 1, result)
         self.assertIn("/dev/full: cannot be written: No space left on device", result.err)
 
-    def test_output_file_cannot_be_created(self):
+    def test_unwritable_output_path_is_rejected_before_any_request(self):
         path = str(self.folder.path / "no" / "such" / "folder")
         result = run("record", self.broker.url, "--out", path)
         self.assertEqual((result.code, result.out), (2, ""), result)

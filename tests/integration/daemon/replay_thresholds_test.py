@@ -11,17 +11,17 @@ def count_held(*arguments):
     return sum(finding["rule"] == "held_without_cursor" for finding in findings)
 
 
-def test_threshold_from_the_command_line():
+def test_held_min_bytes_on_the_command_line_hides_smaller_findings():
     assert count_held("--set", "detect.held_min_bytes=1") > 0
     assert count_held("--set", "detect.held_min_bytes=100TiB") == 0
 
 
-def test_threshold_from_a_configuration_file(tmp_path):
+def test_held_min_bytes_in_a_configuration_file_hides_smaller_findings(tmp_path):
     config = tmp_path / "tidemark.yml"
     config.write_text("detect: {held_min_bytes: 100TiB}")
     assert count_held("--config", str(config)) == 0
 
 
-def test_notice_only_without_a_threshold():
+def test_notice_about_findings_of_any_size_appears_only_without_held_min_bytes():
     assert "findings of any size" in run("replay", RECORDING).err
     assert run("replay", RECORDING, "--set", "detect.held_min_bytes=1").err == ""

@@ -82,6 +82,7 @@ class FromPrometheus(unittest.TestCase):
         self.assertEqual((found["state"], found["last_state"]), ("unknown", "idle"))
 
     def test_age_is_not_restored_after_acknowledgments_behind_a_hole(self):
+        """When its age was exported, "holed" had acknowledged 5 entries after an unacknowledged one. A sixth shows later activity."""
         for acked, restored in (5, True), (6, False):
             with broker_with(acked=acked) as broker:
                 reset_timestamps(broker)
@@ -201,6 +202,7 @@ class TwoHandovers(unittest.TestCase):
 @pytest.mark.slow
 class RestartWithSameLabels(unittest.TestCase):
     def test_retry_ignores_the_samples_of_the_new_daemon(self):
+        """The restore fails until the token file exists. By then, the new daemon has exported a recent time under the same labels."""
         with Folder() as folder, broker_with() as broker, Daemon(broker.url) as first, Prometheus(folder.path, [f"127.0.0.1:{first.port}"]) as prometheus:
             prometheus.wait_for(f"max_over_time(timestamp({LATEST})[1h:15s] offset 2s)")
             first.end()
@@ -243,7 +245,7 @@ class AWeekOfSamples(unittest.TestCase):
         broker.override(topic_path("orders", "internalStats"), body=json.dumps(internal))
         self.position = internal["cursors"]["gone"]["markDeletePosition"].split(":")
 
-    def test_restore_from_a_daemon_that_stopped_hours_ago(self):
+    def test_age_is_restored_within_three_seconds_from_a_daemon_that_stopped_hours_ago(self):
         now = time.time()
         with Folder() as folder, broker_with() as broker:
             self.load_again(broker, now - self.LOADED)
@@ -269,29 +271,29 @@ class PrometheusErrors(unittest.TestCase):
             self.assertEqual(len(lines), 1, daemon.log_text())
             return lines[0]
 
-    def test_connection_refused(self):
+    def test_refused_connection_gives_one_warning(self):
         url = refusing_url()
         self.assertIn(f"GET {url}/api/v1/query: cannot connect to 127.0.0.1: Connection refused", self.problem(url))
 
-    def test_timeout(self):
+    def test_hanging_query_gives_one_warning_with_its_path(self):
         with Broker() as silent:
             silent.override(".*", hang=True)
             line = self.problem(silent.url + "/prometheus", restore__timeout="300ms")
             self.assertIn("/prometheus/api/v1/query", line)
             self.assertTrue(silent.requests_to("/prometheus/api/v1/query"))
 
-    def test_query_limit_exceeded(self):
+    def test_status_422_gives_a_warning_about_query_limits(self):
         with Broker() as other:
             other.override(".*", status=422, body="{}")
             self.assertIn("status 422; Prometheus is starting or the query exceeded its limits", self.problem(other.url))
 
-    def test_only_the_query_for_older_samples_fails(self):
+    def test_failed_query_for_older_samples_gives_a_warning_even_if_the_first_queries_succeed(self):
         with Broker() as other:
             other.override(".*", status=503, body="{}")
             other.override(".*", body='{"status":"success","data":{"resultType":"vector","result":[]}}', times=4)
             self.assertIn("status 503; Prometheus is starting", self.problem(other.url))
 
-    def test_not_prometheus(self):
+    def test_server_that_is_not_prometheus_gives_one_warning(self):
         with Broker() as other:
             self.assertIn("status 404; check that restore.prometheus_url is", self.problem(other.url))
             other.override(".*", body="<html>")
@@ -306,7 +308,7 @@ class PrometheusErrors(unittest.TestCase):
         self.assertTrue(line.rstrip().endswith("x... cluster=fake"), line)
         self.assertLess(len(line), 1200)
 
-    def test_oversized_response(self):
+    def test_response_above_64_mib_suggests_reducing_max_cursor_series(self):
         with Broker() as other:
             other.override(".*", body='{"status":"success",' + " " * (64 << 20))
             line = self.problem(other.url)
@@ -324,7 +326,7 @@ class PrometheusErrors(unittest.TestCase):
             self.assertEqual(len(prometheus.requests), 13)
             self.assertEqual({authorization for _, authorization in broker.requests}, {"Bearer of-cluster"})
 
-    def test_invalid_url(self):
+    def test_prometheus_url_without_a_scheme_is_rejected(self):
         result = scan("http://127.0.0.1:1", restore__prometheus_url="prometheus:9090")
         self.assertEqual((result.code, result.out), (2, ""), result)
         self.assertIn("restore.prometheus_url: 'prometheus:9090' must start with http:// or https://, e.g. http://HOST:9090", result.err)

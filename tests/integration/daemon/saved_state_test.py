@@ -67,7 +67,7 @@ class StateIsUsed(SavedState):
             self.assertEqual({cursor["topic"] for cursor in found["cursors"]}, {f"persistent://{part[1]}"})
             self.assertEqual(found["removed"], [])
 
-    def test_saved_state_does_not_replace_broker_data(self):
+    def test_scan_fails_without_broker_data_even_if_there_is_a_state_file(self):
         self.broker.override(BROKER_STATS, body="{}")
         self.broker.override("/admin/v2/tenants", status=403)
         result = self.scan()
@@ -76,13 +76,14 @@ class StateIsUsed(SavedState):
 
 
 class StateIsNotModified(SavedState):
-    def test_the_file_of_a_running_daemon(self):
+    def test_scan_reads_the_state_of_a_running_daemon_without_modifying_it(self):
         self.suspend()
         before = self.files()
         self.assertEqual(cursor(self.scan().json())["state"], "abandoned")
         self.assertEqual(self.files(), before)
 
     def check_corrupted(self, change, *words, state="idle"):
+        """Calls `change` and scans. Expects one message with `words`, `state` for the subscription "gone", and unmodified files."""
         self.suspend()
         change()
         before = self.files()
@@ -96,24 +97,24 @@ class StateIsNotModified(SavedState):
     def write(self, change):
         return lambda: self.file.write_bytes(change(self.file.read_bytes()))
 
-    def test_missing_file(self):
+    def test_scan_falls_back_to_broker_timestamps_if_the_state_file_is_missing(self):
         self.check_corrupted(self.file.unlink, "state file not found; " + NO_HISTORY, "Run this command on the daemon's host")
 
-    def test_file_for_another_spelling_of_the_url(self):
+    def test_scan_points_to_a_state_file_that_may_be_for_another_url_of_the_cluster(self):
         other = self.path / "localhost%3A8080.state"
         self.check_corrupted(lambda: self.file.rename(other), "state file not found; " + NO_HISTORY, f"If {other} is for this cluster")
 
-    def test_partial_last_record(self):
+    def test_scan_uses_the_history_despite_an_incomplete_last_record(self):
         self.check_corrupted(self.write(lambda good: good + good[:20]), ": using the history that the daemon saved", state="abandoned")
 
-    def test_corrupt_records(self):
+    def test_scan_reports_corrupt_records_and_uses_the_intact_ones(self):
         self.check_corrupted(self.write(lambda good: good[:60] + b"?" * 9 + good[69:] + good), "is damaged in 2 places; using the history", state="abandoned")
 
-    def test_unreadable_file(self):
+    def test_scan_falls_back_to_broker_timestamps_if_the_whole_state_file_is_corrupt(self):
         self.check_corrupted(self.write(lambda good: b"?" * 99), "is damaged in 1 place; " + NO_HISTORY)
 
-    def test_a_newer_format(self):
+    def test_scan_reports_and_ignores_a_state_file_in_a_newer_format(self):
         self.check_corrupted(self.write(lambda good: with_format(good, 200)), "has the newer format 200", NO_HISTORY)
 
-    def test_an_older_format(self):
+    def test_scan_reports_and_ignores_a_state_file_in_an_older_format(self):
         self.check_corrupted(self.write(lambda good: with_format(good, 8)), "has the older format 8", "Use the same Tidemark version", NO_HISTORY)

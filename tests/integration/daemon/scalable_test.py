@@ -37,7 +37,9 @@ def gone(daemon):
 
 
 def migrate(broker, *partitions):
-    """`gone` has been abandoned for 30 days. `moved` has been inactive as long on the old topic, but reads the successor."""
+    """Simulates the migration of classic topics to the scalable topic CLICKS. Both subscriptions have been inactive on the old
+    topics for 30 days, but `moved` has a consumer on the new segment and `gone` has none.
+    """
     broker.topics = [Topic(local, Subscription("gone", backlog=120, idle_days=30), Subscription("moved", idle_days=30)) for local in partitions]
     for topic in broker.topics:
         topic.extra_info = {"terminatedPosition": {"ledgerId": topic.ids[2], "entryId": -1}}
@@ -68,7 +70,7 @@ def test_table_and_explain_mark_the_estimates(broker):
 
 
 @pytest.mark.parametrize("minutes, reclaimable", [(60, None), (-1, 0)])
-def test_retention_limits_the_reclaimable_bytes(broker, minutes, reclaimable):
+def test_reclaimable_bytes_are_unknown_with_timed_retention_and_zero_with_unlimited_retention(broker, minutes, reclaimable):
     broker.override(TOPOLOGY["policies"], body=json.dumps({"retention_policies": {"retentionTimeInMinutes": minutes, "retentionSizeInMB": -1}}))
     assert Report(scan(broker.url).json()).cursors[CLICKS, "gone"]["reclaimable_bytes"] == reclaimable
 
@@ -119,6 +121,7 @@ def test_use_between_two_polls_restarts_the_age(broker, serve, change):
 
 @pytest.mark.parametrize("entries, confirmed", [(10, True), (7, False)])
 def test_age_is_confirmed_only_if_the_backlog_has_every_new_message(broker, serve, entries, confirmed):
+    """Ten messages are published. If the backlog grows by only seven, a consumer may have acknowledged the others."""
     daemon = serve(broker.url, **SHORT)
     daemon.wait_states(gone="abandoned")
     first = broker.scalable["clicks"][0]
@@ -143,13 +146,13 @@ def test_missing_cursors_on_new_segments_are_explained(broker):
     assert "no cursor on the newest" in " ".join(run("explain", CLICKS, "gone", broker.url).out.split())
 
 
-def test_name_is_sent_with_every_character_that_a_path_allows(broker):
+def test_topic_name_characters_that_are_valid_in_a_url_path_are_not_escaped(broker):
     broker.scalable = {"a:b+c=d": broker.scalable["clicks"]}
     assert scan(broker.url, "--strict").code == 0
     assert broker.requests_to("/admin/v2/scalable/acme/shop/a:b[+]c=d")
 
 
-def test_listed_topic_without_a_layout_is_a_gap(broker):
+def test_topic_whose_segment_list_cannot_be_read_is_reported_as_not_seen(broker):
     broker.override("/admin/v2/scalable/acme/shop/clicks", status=404, body="")
     for segment in broker.scalable["clicks"]:
         segment.loaded = False
@@ -167,7 +170,7 @@ def test_expiry_keeps_the_age_but_makes_it_an_estimate(broker, serve):
     assert (before["age_confirmed"], after["age_confirmed"], after["drain"], after["since_ms"]) == (True, False, "ttl", before["since_ms"])
 
 
-def test_consumer_on_a_broker_that_does_not_respond_is_not_taken_for_absent(broker, serve):
+def test_subscriptions_are_unknown_while_the_broker_of_one_segment_fails(broker, serve):
     with ScalableBroker(broker.scalable) as other:
         first, second = broker.scalable["clicks"]
         broker.brokers = [broker.authority, other.authority]
@@ -194,7 +197,7 @@ def test_unloaded_segment_is_named_and_loaded_only_on_request(broker, tmp_path):
     assert result.code == 0 and result.json()["storage"]["topic_bytes"] == 200_000, result
 
 
-def test_loaded_segments_without_a_layout_are_reported_until_they_are_gone(broker, serve):
+def test_segments_in_broker_stats_are_reported_even_if_the_segment_list_cannot_be_read(broker, serve):
     broker.override("/admin/v2/scalable/.*", status=404, body="")
     result = scan(broker.url, "--strict")
     assert result.code == 4 and states(result.json())[CLICKS, "gone"] == "idle", result
@@ -214,7 +217,10 @@ def test_tenant_admin_is_told_how_to_read_scalable_topics(broker):
     assert result.code == 0 and states(result.json()) == {(CLICKS, "gone"): "idle", (CLICKS, "stream"): "ok", (CLICKS, "queue"): "ok"}, result
 
 
-def test_companion_monitors_scalable_topics_instead_of_the_sidecars(broker, serve):
+def test_scalable_topics_are_reported_in_sidecar_companion_mode_and_ignored_in_sidecar_mode(broker, serve):
+    """A sidecar daemon monitors one broker, but the segments of a scalable topic can be on several. The companion is the one
+    additional daemon that covers what no sidecar can.
+    """
     sidecar = serve(broker.url, url_settings="    mode: sidecar", **SHORT)
     companion = serve(broker.url, url_settings="    mode: sidecar_companion", **SHORT)
     companion.wait_states(gone="abandoned", stream="ok")
@@ -232,7 +238,7 @@ def test_migrated_topic_is_reported_once(broker, partitions, filter):
     assert document["storage"]["topic_bytes"] == 40_000 * len(partitions) + 100_000
 
 
-def test_subscription_that_has_moved_on_does_not_inherit_the_age_of_its_old_cursor(broker):
+def test_subscription_used_after_the_migration_does_not_inherit_the_age_of_its_old_cursor(broker):
     migrate(broker, "clicks")
     broker.scalable["clicks"][-1].subscriptions[0] = Cursor("moved", backlog=3)
     assert states(scan(broker.url).json())[CLICKS, "moved"] == "idle"
@@ -320,6 +326,7 @@ class TestCleanup:
 
     @pytest.mark.parametrize("metrics, hours, removed", [(200, 2, 1), (404, 0, 1), (404, 2, 0)])
     def test_old_plan_needs_the_brokers_metrics_if_the_backlog_has_grown(self, broker, cleanup, metrics, hours, removed):
+        """A growing backlog can hide consumption. For a plan that is two hours old, only the broker's metrics can rule that out."""
         for segment in (0, 1):
             cursor(broker, segment, "gone").flow_ms -= 86_400_000
         cleanup.plan(arguments=self.RELEASED)

@@ -43,7 +43,7 @@ class Health(unittest.TestCase):
                 daemon.wait_ready()
                 self.assertEqual(daemon.total("tidemark_up"), 0)
 
-    def test_port_in_use(self):
+    def test_port_in_use_exits_with_2_and_names_the_address(self):
         with socket.create_server(("127.0.0.1", 0)) as taken:
             port = taken.getsockname()[1]
             result = run("serve", "http://127.0.0.1:1", "--set", f"listen=127.0.0.1:{port}")
@@ -62,12 +62,12 @@ class Options(unittest.TestCase):
                 self.assertNotIn("History is not saved", daemon.log_text())
             self.assertTrue(any(file.stat().st_size for file in (folder.path / "state").iterdir()))
 
-    def test_warning_without_state(self):
+    def test_daemon_without_a_state_directory_warns_that_history_is_not_saved(self):
         with Broker() as broker, Daemon(broker.url) as daemon:
             daemon.wait_ready()
             self.assertRegex(daemon.log_text(), r" warning .*History is not saved.*--state DIR")
 
-    def test_invalid_listen_address(self):
+    def test_listen_address_with_only_a_port_number_is_rejected(self):
         result = run("serve", "http://127.0.0.1:1", "--listen", "10920")
         self.assertEqual(result.code, 2, result)
         self.assertIn("use IP:PORT", result.err)
@@ -94,7 +94,7 @@ class Metrics(WithDaemon):
                 else:
                     self.assertGreater(int(headers["content-length"]), 0)
 
-    def test_gzip_is_the_same_text(self):
+    def test_gzipped_response_has_the_same_metric_families_as_the_plain_one(self):
         status, headers, body = self.daemon.request("/metrics", headers={"Accept-Encoding": "gzip"})
         self.assertEqual(status, 200)
         self.assertEqual(headers["content-encoding"], "gzip")
@@ -103,14 +103,14 @@ class Metrics(WithDaemon):
         self.assertEqual(families(text), families(self.daemon.get("/metrics")[1]))
         self.assertGreater(len(parse_metrics(text)), 50)
 
-    def test_plain_where_gzip_is_not_wanted(self):
+    def test_metrics_are_uncompressed_if_the_client_does_not_accept_gzip(self):
         for accept in ("identity", "gzip;q=0", "deflate"):
             with self.subTest(accept):
                 _, headers, body = self.daemon.request("/metrics", headers={"Accept-Encoding": accept})
                 self.assertNotIn("content-encoding", headers)
                 self.assertIn(b"# TYPE tidemark_up gauge", body)
 
-    def test_content_type_of_the_exposition_format(self):
+    def test_metrics_have_the_content_type_of_the_prometheus_text_format(self):
         self.assertEqual(self.daemon.request("/metrics")[1]["content-type"], "text/plain; version=0.0.4; charset=utf-8")
 
     def test_cluster_metrics_do_not_change_between_polls(self):
@@ -123,7 +123,7 @@ class Metrics(WithDaemon):
         self.assertEqual(first, second)
         self.assertIn('tidemark_subscriptions{pulsar_cluster="fake",tenant="acme",pulsar_namespace="acme/shop",state="abandoned"} 1', first)
 
-    def test_self_metrics(self):
+    def test_daemon_exports_metrics_about_its_own_polls_requests_and_memory(self):
         found = {name for name, _, _ in self.daemon.samples()}
         for name in ("tidemark_up", "tidemark_build_info", "tidemark_poll_duration_seconds_count",
                      "tidemark_requests_total", "tidemark_history_bytes", "tidemark_config_reload_success",
@@ -132,7 +132,7 @@ class Metrics(WithDaemon):
         self.assertEqual(self.daemon.total("tidemark_up"), 1)
         self.assertGreater(self.daemon.total("tidemark_requests_total", endpoint="broker_stats", code="200"), 0)
 
-    def test_promtool(self):
+    def test_metrics_pass_promtool_check(self):
         text = self.daemon.get("/metrics")[1]
         done = subprocess.run([debian_only("promtool"), "check", "metrics"], input=text, capture_output=True, text=True, timeout=60, check=False)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
@@ -147,7 +147,7 @@ class Metrics(WithDaemon):
 
 
 class Api(WithDaemon):
-    def test_findings_schema(self):
+    def test_findings_response_has_the_required_cursor_finding_and_coverage_fields(self):
         report = self.daemon.findings()
         self.assertLessEqual({"at_ms", "cursors", "findings", "coverage"}, report.keys())
         keys = {"topic", "cursor", "kind", "state", "drain", "origin", "group", "owner", "since_ms", "created_ms", "age_seconds", "evidence",
@@ -174,7 +174,7 @@ class Api(WithDaemon):
         self.assertEqual(status, 200, text)
         return {cursor["cursor"] for cursor in json.loads(text)["cursors"]}
 
-    def test_cursor_filters(self):
+    def test_cursors_can_be_filtered_by_state_tenant_namespace_topic_and_cluster(self):
         everything = {"gone", "live", "billing"}
         self.assertEqual(self.cursors(), everything)
         self.assertEqual(self.cursors(state="abandoned"), {"gone"})
@@ -184,7 +184,8 @@ class Api(WithDaemon):
         self.assertEqual(self.cursors(topic="persistent://acme/shop/payments"), {"billing"})
         self.assertEqual(self.cursors(cluster="fake"), everything)
 
-    def test_what_if(self):
+    def test_what_if_lists_only_subscriptions_idle_for_longer_than_the_expiration_time(self):
+        """"gone" has been idle for 30 days."""
         status, text = self.daemon.get("/api/v1/what-if?expire=7d")
         result = json.loads(text)
         self.assertEqual((status, [item["subscription"] for item in result["deleted"]]), (200, ["gone"]))
@@ -192,7 +193,7 @@ class Api(WithDaemon):
         status, text = self.daemon.get("/api/v1/what-if?expire=60d")
         self.assertEqual((status, json.loads(text)["deleted"]), (200, []))
 
-    def test_invalid_parameters(self):
+    def test_invalid_parameters_return_400_with_a_json_error(self):
         for path in ("/api/v1/cursors?colour=red", "/api/v1/cursors?state=asleep", "/api/v1/findings?state=ok",
                      "/api/v1/what-if", "/api/v1/what-if?expire=soon", "/api/v1/what-if?expire=3s",
                      "/api/v1/what-if?expire=7d&state=ok", "/api/v1/cursors?limit=5&limit=6", "/api/v1/findings?include=all"):
@@ -202,7 +203,7 @@ class Api(WithDaemon):
                 self.assertEqual(headers["content-type"], "application/json")
                 self.assertTrue(json.loads(body)["error"])
 
-    def test_unknown_paths_and_methods(self):
+    def test_unknown_path_returns_404_and_wrong_method_returns_405(self):
         for path in ("/nothing", "/api/v1/", "/api/v2/findings", "/-/", "/metrics/", "/api/v1/findings?cluster=other"):
             self.assertEqual(self.daemon.get(path)[0], 404, path)
         for path, allowed in (("/metrics", "GET, HEAD"), ("/-/reload", "POST, PUT")):

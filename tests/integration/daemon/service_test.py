@@ -24,7 +24,7 @@ def wait_for_findings(daemon, cluster):
     wait_until(lambda: "tidemark_subscriptions" in metric_names(daemon, cluster), f"the series of {cluster}")
 
 
-def test_polls_slower_than_three_intervals_keep_their_series(broker, serve):
+def test_metrics_do_not_expire_if_every_poll_takes_more_than_three_intervals(broker, serve):
     broker.override(BROKER_STATS, delay=1.5)
     daemon = serve(broker.url, poll__interval="300ms")
     daemon.wait_ready()
@@ -35,7 +35,7 @@ def test_polls_slower_than_three_intervals_keep_their_series(broker, serve):
     wait_until(series_present_until_third_poll, "three slow polls")
 
 
-def test_hung_poll_expires_only_its_cluster_and_keeps_the_snapshot_time(broker):
+def test_hung_poll_expires_the_metrics_of_only_its_cluster_and_keeps_the_health_metrics(broker):
     with Broker() as other, Daemon(broker.url, config=config(hung=broker, healthy=other)) as daemon:
         wait_for_findings(daemon, "hung")
         broker.override(BROKER_STATS, hang=True)

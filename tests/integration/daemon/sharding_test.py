@@ -25,10 +25,12 @@ def shard(cluster, index, count, **settings):
 
 
 def sidecar(cluster, index, **settings):
+    """Returns a daemon that monitors only the topics loaded on broker `index`."""
     return Daemon(cluster.brokers[index].url, url_settings="    mode: sidecar\n    name: fake", **SETTINGS, **settings)
 
 
 def companion(cluster, **settings):
+    """Returns the daemon that covers what no sidecar sees, such as unloaded topics and namespace policies."""
     return Daemon(cluster.brokers[1].url, url_settings="    mode: sidecar_companion\n    name: fake", **SETTINGS, **settings)
 
 
@@ -79,6 +81,7 @@ class SplitMonitoring(unittest.TestCase):
                 "tidemark_topic_reclaimable_bytes", "tidemark_cursor_pinned_bytes")}
 
     def is_complete(self, daemons):
+        """Returns whether each cursor is reported by exactly one daemon, in the same state as by a single daemon."""
         counts, states, _, _ = combined(daemons)
         return states == self.states and set(counts.values()) == {1}
 
@@ -154,7 +157,7 @@ class Shards(SplitMonitoring):
             after = [self.enterContext(shard(self.cluster, index, 3, restore__prometheus_url=prometheus.url)) for index in range(3)]
             self.wait_complete(after)
 
-    def test_missing_or_invalid_shard_index(self):
+    def test_missing_or_invalid_shard_index_is_rejected(self):
         result = run("scan", "http://127.0.0.1:1", "--set", "clusters.0.shards=3", "--set", "clusters.0.shard=3")
         self.assertEqual(result.code, 2, result)
         self.assertIn("clusters.0.shard: must be between 0 and 2, got 3", result.err)
@@ -189,6 +192,7 @@ class Sidecars(SplitMonitoring):
                                                    companion(self.cluster, **settings))]
 
     def test_two_sidecars_and_a_companion_equal_one_daemon(self):
+        """Each sidecar monitors one broker. The companion covers unloaded topics and namespace policies."""
         daemons = self.watch()
         self.wait_complete(daemons)
         self.assert_metrics(daemons, "tidemark_subscriptions")
@@ -211,6 +215,7 @@ class Sidecars(SplitMonitoring):
             wait_until(lambda: ("expiration_unset", f"acme/ns-0 (on broker-0:{port})") in reported(daemon)[1], lambda: reported(daemon)[1])
 
     def test_companion_requests_no_broker_or_topic_stats(self):
+        """The companion daemon leaves loaded topics to the per-broker sidecars, and reports the four cursors on unloaded ones."""
         for broker in self.cluster.brokers:
             broker.requests.clear()
         with companion(self.cluster) as daemon:

@@ -42,27 +42,27 @@ class Shutdown(unittest.TestCase):
         self.assertLess(seconds, SHUTDOWN_LIMIT)
         self.assertNotIn("exception", daemon.log_text())
 
-    def test_between_two_polls(self):
+    def test_daemon_stops_promptly_between_two_polls(self):
         for number in (signal.SIGTERM, signal.SIGINT):
             with self.subTest(number), Broker() as broker, Daemon(broker.url, poll__interval="1h") as daemon:
                 daemon.wait_ready()
                 self.assert_stops(daemon, number)
 
-    def test_before_the_first_response(self):
+    def test_daemon_stops_promptly_before_the_first_broker_response(self):
         with Broker() as broker:
             broker.override(".*", hang=True)
             with Daemon(broker.url) as daemon:
                 wait_until(lambda: broker.requests, "a request")
                 self.assert_stops(daemon)
 
-    def test_during_a_hanging_broker_stats_request(self):
+    def test_daemon_stops_promptly_during_a_hanging_broker_stats_request(self):
         with Broker() as broker:
             broker.override(BROKER_STATS, hang=True)
             with Daemon(broker.url) as daemon:
                 wait_until(lambda: broker.requests_to(BROKER_STATS), "a broker stats request")
                 self.assert_stops(daemon)
 
-    def test_during_a_slow_download(self):
+    def test_daemon_stops_promptly_during_a_slow_download(self):
         started = threading.Event()
 
         def slowly(broker):
@@ -76,14 +76,14 @@ class Shutdown(unittest.TestCase):
                 self.assertTrue(started.wait(TIMEOUT))
                 self.assert_stops(daemon)
 
-    def test_during_a_topic_request(self):
+    def test_daemon_stops_promptly_during_a_hanging_topic_request(self):
         with Broker() as broker:
             broker.override(topic_path("orders", "stats"), hang=True)
             with Daemon(broker.url) as daemon:
                 wait_until(lambda: broker.requests_to(topic_path("orders", "stats")), "a topic stats request")
                 self.assert_stops(daemon)
 
-    def test_with_an_open_connection_of_a_scraper(self):
+    def test_daemon_stops_promptly_despite_open_scraper_connections(self):
         with Broker() as broker, Daemon(broker.url) as daemon:
             daemon.wait_ready()
             scraper = http.client.HTTPConnection("127.0.0.1", daemon.port, timeout=TIMEOUT)
@@ -152,7 +152,7 @@ class Reload(unittest.TestCase):
             wait_until(lambda: daemon.total("tidemark_config_reload_success") == 1, "the reload succeeds")
             daemon.wait_states(gone="idle")
 
-    def test_deleted_configuration_file(self):
+    def test_reload_of_a_deleted_configuration_file_fails_and_monitoring_continues(self):
         with Broker() as broker, Daemon(broker.url) as daemon:
             daemon.wait_states(gone="abandoned")
             daemon.config.unlink()
@@ -161,7 +161,7 @@ class Reload(unittest.TestCase):
             daemon.wait_polls(2)
             daemon.wait_states(gone="abandoned")
 
-    def test_while_a_broker_hangs(self):
+    def test_reload_takes_effect_while_a_broker_request_hangs(self):
         with Broker() as broker, Daemon(broker.url, detect__abandoned_after="5d") as daemon:
             daemon.wait_states(gone="abandoned")
             before = len(broker.requests_to(BROKER_STATS))
@@ -171,7 +171,7 @@ class Reload(unittest.TestCase):
             daemon.process.send_signal(signal.SIGHUP)
             daemon.wait_states(gone="idle")
 
-    def test_many_at_once(self):
+    def test_twenty_reloads_in_a_row_apply_the_change_without_errors(self):
         with Broker() as broker, Daemon(broker.url, detect__abandoned_after="5d") as daemon:
             daemon.wait_states(gone="abandoned")
             self.change(daemon, detect__abandoned_after="90d")

@@ -21,6 +21,7 @@ def one_ledger(acknowledged=-1, days=30):
 
 
 def broker_with(unloaded, loaded, info):
+    """Returns a broker with the given numbers of topics. `info` replaces fields in the internal-info of the unloaded ones."""
     broker = Broker([Topic(f"busy-{i}", Subscription("live", consumers=1)) for i in range(loaded)])
     broker.loaded = [topic.local for topic in broker.topics]
     for i in range(unloaded):
@@ -34,7 +35,7 @@ def partitions(local, ns="acme/shop"):
 
 
 @pytest.mark.parametrize("info", [NO_LEDGERS, one_ledger()], ids=["no ledgers", "one ledger"])
-def test_namespace_of_mostly_empty_topics(info):
+def test_namespace_of_mostly_empty_unloaded_topics_has_a_stale_metadata_finding(info):
     with broker_with(51, 49, info) as broker:
         finding, = stale(scan(broker.url).json())
     assert finding["summary"].startswith("51 of 100 topics") and "never-used topics look the same" in finding["summary"]
@@ -42,7 +43,7 @@ def test_namespace_of_mostly_empty_topics(info):
     assert finding["evidence"]["names"].split(", ") == [topic_name(f"old-{i:02}") for i in range(10)]
 
 
-def test_empty_topics_honor_the_threshold_of_their_namespace():
+def test_empty_topics_newer_than_the_abandoned_after_of_their_namespace_are_not_reported():
     with broker_with(99, 1, NO_LEDGERS) as broker:
         assert stale(scan(broker.url, detect__overrides__0__namespace="acme/shop", detect__overrides__0__abandoned_after="365d").json()) == []
 
@@ -62,12 +63,13 @@ def test_table_names_empty_topics_and_no_command_that_deletes():
     pytest.param(51, 49, {**NO_LEDGERS, "modificationDate": iso(time.time() - 7 * DAY)}, id="recent topic"),
     pytest.param(51, 49, {**NO_LEDGERS, "modificationDate": None}, id="no date"),
 ])
-def test_other_unloaded_topics_are_not_reported(unloaded, loaded, info):
+def test_unloaded_topics_are_not_reported_if_they_are_few_recent_or_not_empty(unloaded, loaded, info):
     with broker_with(unloaded, loaded, info) as broker:
         assert stale(scan(broker.url).json()) == []
 
 
-def test_scan_shows_a_mismatch_as_unconfirmed():
+def test_scan_reports_a_partition_beyond_the_partition_count_as_unconfirmed():
+    """The topic "beyond" has three partitions, but its metadata declares two."""
     with Broker(partitions("beyond") + partitions("clean")) as broker:
         broker.override(topic_path("beyond", "partitions"), body='{"partitions": 2}')
         result = run("scan", broker.url)
@@ -76,7 +78,8 @@ def test_scan_shows_a_mismatch_as_unconfirmed():
 
 
 @pytest.mark.slow
-def test_daemon_repeats_only_the_comparison_that_found_a_mismatch(serve):
+def test_daemon_rechecks_partition_counts_only_in_a_namespace_with_a_mismatch(serve):
+    """Each topic has three partitions. "beyond" always declares two, and "growing" does so only in its first response."""
     with Broker(partitions("beyond") + partitions("growing") + partitions("clean", "acme/clean")) as broker:
         broker.override(topic_path("beyond", "partitions"), body='{"partitions": 2}')
         broker.override(topic_path("growing", "partitions"), body='{"partitions": 2}', times=1)

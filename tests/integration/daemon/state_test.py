@@ -116,7 +116,7 @@ class Restart(State):
             self.broker.clear_overrides()
             daemon.wait_states(gone="abandoned", live="ok")
 
-    def test_a_reload_keeps_writing(self):
+    def test_state_is_still_written_after_a_configuration_reload(self):
         with self.daemon() as daemon:
             daemon.wait_states(gone="abandoned")
             daemon.request("/-/reload", "POST")
@@ -202,12 +202,13 @@ class StorageErrors(State):
             daemon.wait_states(gone="abandoned")
             wait_until(lambda: daemon.total("tidemark_state_write_errors_total"), "a write error is counted")
 
-    def test_invalid_path(self):
+    def test_state_path_below_a_regular_file_is_rejected(self):
         result = run("serve", self.broker.url, "--set", "listen=127.0.0.1:0", "--set", f"state.path={self.folder.write('file', '')}/state")
         self.assertEqual((result.code, len(result.err.splitlines())), (2, 1), result)
         self.assertIn("state.path", result.err)
 
     def damaged(self, change, *words):
+        """Restarts the daemon after applying `change` to its state file. Expects one warning with `words`, and returns the backup's name."""
         with self.daemon() as daemon:
             daemon.wait_states(gone="abandoned")
             self.written(daemon)
@@ -225,22 +226,22 @@ class StorageErrors(State):
         self.assertEqual([item.read_bytes() for item in aside], [bad])
         return aside[0].name
 
-    def test_corrupt_record(self):
+    def test_state_file_with_a_corrupt_record_is_backed_up_with_a_warning(self):
         name = self.damaged(lambda good: good[:60] + bytes([good[60] ^ 1]) + good[61:], "damaged in 1 place", "backup=", "subscriptions=")
         self.assertTrue(name.startswith(FILE + ".damaged-2"), name)
 
-    def test_an_empty_file(self):
+    def test_empty_state_file_is_backed_up_and_reported_as_truncated(self):
         self.damaged(lambda good: b"", "is truncated")
 
-    def test_an_older_format(self):
+    def test_state_file_in_an_older_format_is_backed_up_with_a_warning(self):
         name = self.damaged(lambda good: with_format(good, 8), "from another Tidemark version", "has the older format 8", ".older-2")
         self.assertTrue(name.startswith(FILE + ".older-2"), name)
 
-    def test_a_newer_format(self):
+    def test_state_file_in_a_newer_format_is_backed_up_with_a_warning(self):
         name = self.damaged(lambda good: with_format(good, 200), "from another Tidemark version", "has the newer format 200")
         self.assertTrue(name.startswith(FILE + ".newer-2"), name)
 
-    def test_temporary_write_failure(self):
+    def test_repeated_write_failures_and_their_recovery_are_each_logged_once(self):
         with self.daemon() as daemon:
             daemon.wait_states(gone="abandoned")
             self.written(daemon)

@@ -30,7 +30,7 @@ def live():
 
 
 def totals_of(daemon):
-    """Returns the set of storage totals in the next polls. They are enough for the daemon to skip unchanged topics."""
+    """Returns the distinct storage totals of five polls, which is long enough for the daemon to start skipping unchanged topics."""
     daemon.wait_ready()
     totals = {daemon.total(STORAGE)}
     for _ in range(4):
@@ -40,11 +40,12 @@ def totals_of(daemon):
 
 
 def without_samples(broker, state):
+    """Returns a daemon that does not inspect healthy topics."""
     return Daemon(broker.url, state__path=state, poll__healthy_sample_ratio=0, poll__broker_stats_idle_timeout="1s")
 
 
 @pytest.mark.parametrize("has_metadata", [True, False], ids=["metadata is readable", "nothing is readable"])
-def test_restart_while_a_broker_hangs(tmp_path, has_metadata):
+def test_storage_total_is_kept_if_the_daemon_restarts_while_a_broker_hangs(tmp_path, has_metadata):
     topics = [Written("near", live()), Written("far", live()), Written("archive")]
     with Broker(topics) as seed, Broker(topics) as other:
         seed.brokers, seed.loaded, other.loaded = [seed.authority, other.authority], ["near"], ["far", "archive"]

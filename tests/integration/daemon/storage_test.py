@@ -75,7 +75,7 @@ def test_an_unloaded_leak_is_ranked_by_its_closed_ledgers():
         assert "1. Ask the owner whether the consumer of 'export'" in text
 
 
-def test_a_leak_that_retention_would_keep_says_so():
+def test_scan_and_explain_say_if_retention_would_keep_the_backlog_after_a_removal():
     topic = Topic("orders", Subscription("gone", backlog=120, idle_days=30))
     with Broker([topic]) as broker:
         for minutes, kept in ((0, False), (-1, True)):
@@ -91,7 +91,7 @@ def fill(bookie, percent):
     bookie.override("/api/v1/bookie/info", body=json.dumps({"freeSpace": (100 - percent) * 10**8, "totalSpace": 10**10}))
 
 
-def test_the_write_quorum_of_a_large_topic_counts():
+def test_disk_usage_of_a_large_topic_uses_its_own_write_quorum_instead_of_the_namespaces():
     class Large(Consumed):
         def stats(self):
             return {**super().stats(), "storageSize": self.size}
@@ -117,7 +117,7 @@ def test_merged_disk_findings_show_the_fullest_bookie():
             assert re.search(rf"disk_full_forecast +{fullest.authority} ", text), text
 
 
-def test_unconfirmed_empty_stats_rely_on_the_metadata(tmp_path):
+def test_only_cleanly_unloaded_topics_are_evaluated_if_empty_broker_stats_cannot_be_verified(tmp_path):
     recording = str(tmp_path / "cluster.ndjson")
     with Broker([unloaded_leak(), Topic("busy", Subscription("live", backlog=120), first_ledger=20)]) as broker:
         broker.loaded = []

@@ -32,6 +32,7 @@ def scraped(start=OLDEST, end=RESTART + SCRAPE, backlog=BACKLOG, used=LAST_USED,
 
 
 def changed(at, before, after, gap=0):
+    """Returns metrics that switch from the scraped() arguments `before` to `after`, `at` seconds ago, following `gap` unscraped seconds."""
     return scraped(end=at + gap, **before) + scraped(start=at, **after)
 
 
@@ -116,7 +117,7 @@ def about(**times):
     return pytest.approx(times, abs=SCRAPE + 5)
 
 
-def test_inactivity_ends_at_the_last_activity_or_an_unsafe_gap(prometheus):
+def test_idle_time_counts_from_the_last_activity_or_from_a_scrape_gap_that_could_hide_activity(prometheus):
     with restarted_broker(CASES) as broker:
         result = scan(broker.url, "--prometheus", prometheus, **SETTINGS)
     assert result.err == ""
@@ -129,7 +130,8 @@ def test_inactivity_ends_at_the_last_activity_or_an_unsafe_gap(prometheus):
 
 
 @pytest.mark.parametrize("cluster", LABELS)
-def test_labels_of_real_installations(prometheus, cluster):
+def test_history_is_found_with_split_partition_labels_renamed_labels_and_pulsar_2_metrics(prometheus, cluster):
+    """In each of these clusters, the consumer of "gone" left seven hours ago."""
     with restarted_broker(cluster=cluster) as broker:
         result = scan(broker.url, "--prometheus", prometheus, "--set", "clusters.0.name=alias", **SETTINGS)
     assert (last_active(result.json()), result.err) == (about(gone=7 * HOUR), "")
@@ -145,14 +147,14 @@ def test_clusters_with_the_same_name_need_a_selector(prometheus):
     assert last_active(selected.json()) == about(gone=LAST_USED)
 
 
-def test_connected_consumer_overrides_an_old_broker_timestamp(prometheus):
+def test_consumer_seen_in_prometheus_overrides_an_older_broker_timestamp(prometheus):
     with Broker([Topic(TOPIC, *(Subscription(name, backlog=BACKLOG, idle_days=30) for name in ("connected", "older-than-history")))]) as broker:
         report = scan(broker.url, "--prometheus", prometheus, **SETTINGS).json()
     assert {cursor["cursor"]: cursor["state"] for cursor in report["cursors"]} == {"connected": "idle", "older-than-history": "abandoned"}
     assert not any("confirmed_inactive_since_ms" in finding["evidence"] for finding in report["findings"])
 
 
-def test_scan_before_the_broker_has_computed_its_stats(prometheus):
+def test_idle_time_is_read_from_prometheus_before_the_broker_has_computed_its_stats(prometheus):
     with restarted_broker() as broker:
         broker.loaded = set()
         result = scan(broker.url, "--prometheus", prometheus, **SETTINGS)
@@ -160,7 +162,7 @@ def test_scan_before_the_broker_has_computed_its_stats(prometheus):
     assert "access mode: restarted" in result.err and len(result.err.splitlines()) == 1, result
 
 
-def test_unloaded_topic(prometheus):
+def test_history_applies_to_an_unloaded_topic_only_if_it_was_scraped_until_the_unload(prometheus):
     topic = Topic(TOPIC, Subscription("gone", backlog=100), Subscription("connected", backlog=100), parked=True)
     with Broker([topic, Topic("other", first_ledger=20)]) as broker:
         broker.loaded = {"other"}
@@ -173,7 +175,7 @@ def test_unloaded_topic(prometheus):
             assert last_active(scan(broker.url, "--prometheus", prometheus, **SETTINGS).json()) == expected
 
 
-def test_serve_saves_the_estimate_but_does_not_export_it_as_a_fact(prometheus, tmp_path):
+def test_serve_saves_the_estimated_idle_time_but_exports_only_the_confirmed_one(prometheus, tmp_path):
     with restarted_broker() as broker:
         for source in ({"restore__prometheus_url": prometheus}, {}):
             with Daemon(broker.url, state__path=str(tmp_path), **source, **SETTINGS) as daemon:
@@ -182,7 +184,7 @@ def test_serve_saves_the_estimate_but_does_not_export_it_as_a_fact(prometheus, t
                 assert daemon.total("tidemark_cursor_last_activity_timestamp_seconds", bound="latest") == pytest.approx(NOW - RESTART, abs=SCRAPE)
 
 
-def test_serve_reads_each_subscription_once_if_the_idle_topics_need_several_batches(prometheus):
+def test_serve_does_not_repeat_prometheus_queries_if_the_idle_topics_need_several_batches(prometheus):
     def queries():
         with urllib.request.urlopen(f"{prometheus}/metrics", timeout=TIMEOUT) as response:
             return re.search(r'http_requests_total{code="200",handler="/api/v1/query_range"} (\d+)', response.read().decode())[1]
@@ -209,7 +211,7 @@ def test_plan_lists_an_estimated_age_as_a_risk(prometheus):
             assert (entry["subscription"], any("age is an estimate" in risk for risk in entry["risks"])) == ("gone", estimated)
 
 
-def test_check_shows_the_labels(prometheus):
+def test_check_shows_the_label_selector_that_matches_the_broker_metrics(prometheus):
     with restarted_broker(cluster="renamed") as broker:
         result = run("check", broker.url, "--prometheus", prometheus, *options({**FAST, "restore.timeout": "100s"}))
     assert 'ok    broker metrics in Prometheus: {exported_cluster="renamed"}' in result.out, result

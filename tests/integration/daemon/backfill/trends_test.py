@@ -106,7 +106,7 @@ def scan_trends(prometheus, cluster, *arguments):
 
 
 def assert_growth(found, cause, unexplained):
-    """Checks that the disk gains 4 points a day, of which the history leaves `unexplained` to other data than the topics."""
+    """Checks that disk usage grows by 4 percentage points a day, of which `unexplained` points are not topic data."""
     growth, forecast = found["disk_growth_flat_traffic", "cluster"], found["disk_full_forecast", "bookie"]
     assert (growth["cause"], growth[f"{cause}_percent_per_day"]) == (cause, pytest.approx(4, rel=0.05))
     assert forecast["full_ms"] / 1000 == pytest.approx(time.time() + (95 - 82) / 4 * DAY, abs=DAY / 4)
@@ -121,7 +121,7 @@ def test_first_scan_reports_growth_and_the_disk_forecast(prometheus):
     assert_leak(scan_trends(prometheus, "leaking"))
 
 
-def test_new_daemon_reports_them_and_continues_the_series(prometheus):
+def test_new_daemon_still_reports_growth_and_the_disk_forecast_after_several_polls(prometheus):
     with running_cluster("leaking") as (broker, bookie):
         with Daemon(broker, url_settings=f"    bookies: {{urls: ['{bookie}']}}", restore__prometheus_url=prometheus, poll__interval="1s", **SETTINGS) as daemon:
             daemon.wait_ready()
@@ -130,7 +130,7 @@ def test_new_daemon_reports_them_and_continues_the_series(prometheus):
 
 
 @pytest.mark.parametrize("listed", [True, False])
-def test_scan_without_a_route_to_the_bookies(prometheus, listed):
+def test_disk_forecast_comes_from_prometheus_if_no_bookie_is_reachable(prometheus, listed):
     arguments = ["--set", f"clusters.0.bookies.urls.0={refusing_url().replace('127.0.0.1', 'localhost')}"] if listed else []
     with running_cluster("leaking") as (broker, _):
         assert_leak(trends(scan(broker, "--prometheus", prometheus, *arguments, **SETTINGS).json()))
@@ -146,7 +146,7 @@ def test_leak_is_not_counted_twice_without_size_metrics(prometheus):
     assert_growth(scan_trends(prometheus, "no-sizes"), "pinned", unexplained=None)
 
 
-def test_growth_beside_small_topics_is_unexplained(prometheus):
+def test_disk_growth_is_unexplained_if_the_topics_are_too_small_to_cause_it(prometheus):
     assert_growth(scan_trends(prometheus, "other-files"), "unexplained", unexplained=4)
 
 

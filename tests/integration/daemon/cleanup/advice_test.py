@@ -23,24 +23,25 @@ def test_plan_and_confirmation_estimate_the_fullest_disk(cleanup, broker):
         assert f"{estimate} 54% full," in cleanup.review("y", "n", "no", code=2)
 
 
-def test_no_estimate_without_bookies(cleanup):
+def test_plan_says_that_disk_usage_cannot_be_estimated_without_bookies(cleanup):
     cleanup.plan()
     assert "Disk usage cannot be estimated" in cleanup.summary
 
 
 @pytest.mark.parametrize("name, advice", [(PODS[0], "one shared subscription name"), ("export-20250101", "for every run of a job"),
                                           ("test", "For tests and debugging"), ("billing", "when an application is retired")])
-def test_prevention_depends_on_the_cause(cleanup, name, advice):
+def test_prevention_advice_depends_on_the_kind_of_subscription_name(cleanup, name, advice):
     [group] = cleanup.plan(Topic("orders", abandoned(name), live()))["remove"]
     assert advice in group["prevention"] and advice in cleanup.apply(removed=1)
 
 
-def test_expiration_is_offered_only_after_the_removals_and_for_a_clean_namespace(cleanup):
+def test_expiration_policy_is_suggested_only_after_the_removals_and_where_no_idle_subscription_remains(cleanup):
     cleanup.plan(Topic("orders", abandoned("gone"), live()), Topic("books", abandoned("gone"), Subscription("monthly"), ns="acme/books"))
     assert EXPIRATION not in cleanup.summary + cleanup.file.read_text() + cleanup.run().out
     assert [line.strip() for line in cleanup.apply(removed=2).splitlines() if EXPIRATION in line] == [f"{EXPIRATION} -t MINUTES {NAMESPACE}"]
 
 
+# Topics outside the plan, each with a subscription that an expiration policy could delete.
 LEFT = {
     "connected and marked": Topic("other", Subscription("monthly", consumers=1, properties={"tidemark.keep": "monthly"})),
     "caught up": Topic("other", Subscription("monthly", idle_days=5)),
@@ -52,21 +53,21 @@ LEFT = {
 
 
 @pytest.mark.parametrize("case", LEFT)
-def test_subscription_outside_the_plan_withholds_the_expiration(cleanup, broker, case):
+def test_expiration_policy_is_not_suggested_if_it_endangers_a_subscription_outside_the_plan(cleanup, broker, case):
     broker.topics.append(LEFT[case])
     broker.loaded = {topic.local for topic in broker.topics if not topic.parked}
     cleanup.plan(arguments=["--topic", topic_name("orders")])
     assert EXPIRATION not in cleanup.apply(removed=1)
 
 
-def test_silenced_subscription_withholds_the_expiration_even_if_connected(cleanup, broker, tmp_path):
+def test_expiration_policy_is_not_suggested_if_a_subscription_is_silenced_even_if_connected(cleanup, broker, tmp_path):
     config = tmp_path / "tidemark.yml"
     config.write_text("silences: [{pattern: billing, reason: monthly}]\n")
     cleanup.plan(arguments=["--config", config])
     assert EXPIRATION not in cleanup.apply(removed=1)
 
 
-def test_unapproved_subscription_withholds_the_expiration(cleanup):
+def test_expiration_policy_is_not_suggested_while_an_unapproved_subscription_remains(cleanup):
     cleanup.plan(Topic("orders", abandoned("gone"), abandoned("monthly")), approve=False)
     assert EXPIRATION not in cleanup.apply("--approve", "gone", removed=1, waiting=1)
 
@@ -74,14 +75,14 @@ def test_unapproved_subscription_withholds_the_expiration(cleanup):
 @pytest.mark.parametrize("path, response", [(TOPOLOGY["topics"], {"status": 403}), (f"{BROKER_STATS}|.*/payments/.*", {"status": 403}),
                                             (TOPOLOGY["policies"], {"body": '{"subscription_expiration_time_minutes": 90000}'})],
                          ids=["topic list", "topic", "already set"])
-def test_incomplete_scan_or_an_existing_policy_withholds_the_expiration(cleanup, broker, path, response):
+def test_expiration_policy_is_not_suggested_after_an_incomplete_scan_or_if_already_set(cleanup, broker, path, response):
     cleanup.plan()
     after_removal(broker, 1, lambda: broker.override(path, **response))
     assert EXPIRATION not in cleanup.apply(removed=1)
 
 
 @pytest.mark.parametrize("consumers", [0, 1])
-def test_expiration_does_not_rely_on_outdated_broker_stats(cleanup, broker, consumers):
+def test_expiration_advice_notices_a_disconnect_that_cached_broker_stats_do_not_show(cleanup, broker, consumers):
     job = Subscription("job", consumers=1)
     cleanup.plan(Topic("orders", abandoned("gone"), live()), Topic("other", job))
     broker.override(BROKER_STATS, body=json.dumps(broker.broker_stats()))

@@ -27,7 +27,7 @@ def test_tidemark_sends_only_get_requests(broker, serve):
     assert broker.methods == {"GET"}
 
 
-def test_dry_run_removal_and_repeated_removal(cleanup, broker):
+def test_dry_run_changes_nothing_apply_removes_and_a_second_apply_reports_already_gone(cleanup, broker):
     cleanup.plan()
     result = cleanup.run()
     assert f"[1/1] would remove {topic_name('orders')} [gone]: frees 20.0 kB\n" in result.out, result
@@ -43,7 +43,7 @@ def test_dry_run_removal_and_repeated_removal(cleanup, broker):
     cleanup.apply(gone=1)
 
 
-def test_freed_bytes_are_measured_and_the_prediction_follows_an_edit(cleanup, broker):
+def test_freed_bytes_are_measured_and_the_prediction_ignores_sizes_edited_in_the_plan(cleanup, broker):
     class Trimming(Topic):
         def internal_info(self):
             info = super().internal_info()
@@ -68,7 +68,7 @@ def test_dry_run_requests_no_statistics_of_unloaded_topics(cleanup, broker):
     assert "seen only when loaded" in cleanup.apply(removed=1, skipped=1)
 
 
-def test_confirmation(cleanup, broker):
+def test_apply_removes_nothing_unless_the_user_types_yes(cleanup, broker):
     cleanup.plan()
     for answer in ("", "no\n"):
         assert (cleanup.run("--apply", answer=answer).code, broker.removed) == (2, [])
@@ -91,7 +91,7 @@ def test_configuration_without_a_cluster_needs_the_url_option(cleanup, broker, t
     assert cleanup.run("--config", config, "--url", broker.url).code == 0
 
 
-def test_plan_that_a_script_rewrote_may_have_aliases(cleanup):
+def test_plan_with_yaml_aliases_is_accepted(cleanup):
     plan = cleanup.plan(Topic("orders", abandoned("a"), abandoned("b")))
     plan["remove"][0]["risks"] = plan["remove"][1]["risks"] = ["Reviewed by the shop team."]
     cleanup.file.write_text(yaml.dump(plan))
@@ -128,7 +128,7 @@ def test_damaged_plan_changes_nothing(cleanup):
     cleanup.apply("--max-age", "9d", removed=2)
 
 
-def test_another_cluster_is_refused(cleanup, broker):
+def test_plan_written_for_another_cluster_is_refused(cleanup, broker):
     cleanup.plan()
     broker.cluster = "peer"
     broker.override(TOPOLOGY["clusters"], body='["fake", "peer"]')
@@ -148,7 +148,7 @@ def test_tenant_admin_of_pulsar_5_needs_no_cluster_list(cleanup, broker):
     cleanup.apply(removed=1)
 
 
-def test_changes_since_the_plan_keep_a_subscription(cleanup, broker):
+def test_subscription_that_was_used_or_silenced_since_the_plan_is_skipped(cleanup, broker):
     subscriptions = [abandoned(name) for name in ("connected", "visited", "moved", "rewound", "marked", "silenced", "racing", "unchanged")]
     cleanup.plan(Topic("orders", *subscriptions))
     connected, visited, moved, rewound, marked, *_ = subscriptions
@@ -163,7 +163,7 @@ def test_changes_since_the_plan_keep_a_subscription(cleanup, broker):
     assert broker.removed == [("orders", "unchanged")]
 
 
-def test_protections_are_checked_again(cleanup, broker):
+def test_subscription_that_became_protected_since_the_plan_is_skipped_unless_its_kind_is_included(cleanup, broker):
     topics = [Topic(name, abandoned("old")) for name in ("replicated", "source", "failed", "recreated")]
     cleanup.plan(*topics)
     replicated = topics[0].stats()
@@ -202,7 +202,7 @@ def test_interrupted_removal_finishes_on_partitions_that_free_nothing(cleanup, b
     cleanup.apply(removed=1)
 
 
-def test_protected_kind_is_removed_on_request(cleanup):
+def test_dead_letter_subscription_is_removed_only_with_the_include_option_and_approval(cleanup):
     assert cleanup.plan(Topic("orders-DLQ", abandoned("parked")))["remove"] == []
     cleanup.apply()
     [entry] = cleanup.plan(arguments=["--include", "replicated,dead-letter"], approve=False)["remove"]
@@ -225,7 +225,8 @@ def test_every_partition_is_checked_before_any_removal(cleanup, broker):
     assert broker.methods == {"GET"}
 
 
-def test_start_of_the_next_ledger_is_the_same_position(cleanup, broker):
+def test_cursor_move_from_the_end_of_a_ledger_to_the_start_of_the_next_is_not_activity(cleanup, broker):
+    """The plan has position 10:99, the last entry of ledger 10. Position 11:-1 is equivalent, but 12:-1 is a ledger further."""
     cleanup.plan(Topic("orders", abandoned("gone", 100)))
     for position, deleted_ledgers, expected in (("11:-1", 0, "would remove"), ("12:-1", 0, "skipped"), ("12:-1", 2, "skipped")):
         internal = broker.topics[0].internal_stats()
@@ -294,7 +295,7 @@ def test_run_can_be_repeated_after_a_kill(cleanup, broker):
     assert len(broker.removed) == 3
 
 
-def test_rate_limit_and_interrupt(cleanup, broker):
+def test_sigterm_during_a_rate_limit_pause_stops_before_the_next_removal(cleanup, broker):
     cleanup.plan(Topic("orders", abandoned("a"), abandoned("b")))
     with subprocess.Popen([CLEANUP_BINARY, cleanup.file, "--apply", "--yes", "--rate", "0.001"], stdout=subprocess.PIPE, text=True) as process:
         try:
@@ -319,7 +320,7 @@ def test_entry_under_both_remove_and_skipped_is_rejected(cleanup, topic):
     cleanup.assert_refused("listed under both 'remove' and 'skipped'")
 
 
-def test_unusual_names(cleanup, broker):
+def test_names_with_special_characters_are_escaped_and_removed_correctly(cleanup, broker):
     topic = 'we"ird $(x)\'s \u00e9'
     plan = cleanup.plan(Topic(topic, *map(abandoned, HOSTILE)))
     assert listed(plan) == sorted(HOSTILE)

@@ -60,7 +60,7 @@ def test_approved_and_waiting_bytes_follow_an_edit(cleanup, broker):
     assert broker.removed == [("orders", "report")]
 
 
-def test_deleting_its_lines_keeps_a_subscription(cleanup, broker):
+def test_subscription_whose_lines_are_deleted_from_the_plan_is_kept(cleanup, broker):
     cleanup.plan(*[Topic(f"parts-partition-{i}", *named([*PODS, "report"]), live()) for i in range(2)])
     for name in [PODS[0], "report"] * 2:
         cleanup.edit(rf'.*subscription: "{name}".*\n', "")
@@ -68,7 +68,7 @@ def test_deleting_its_lines_keeps_a_subscription(cleanup, broker):
     assert sorted(name for _, name in broker.removed) == sorted(PODS[1:] * 2)
 
 
-def test_approve_option_covers_whole_names_and_not_their_groups(cleanup, broker):
+def test_approve_pattern_matches_whole_names_and_does_not_extend_to_other_group_members(cleanup, broker):
     cleanup.plan(Topic("orders", *named([*PODS, "report", "reports"])), Topic("books", abandoned("report"), ns="acme/books"), approve=False)
     out = cleanup.apply("--approve", "web-*-blgs?", "--approve", "report", removed=3, waiting=3)
     assert sorted(broker.removed) == [("books", "report"), ("orders", "report"), ("orders", PODS[0])]
@@ -83,7 +83,8 @@ def test_name_of_a_group_approves_only_that_group(cleanup, broker, pods):
     assert sorted(name for _, name in broker.removed) == sorted(pods)
 
 
-def test_name_of_a_skipped_group_approves_nothing(cleanup):
+def test_approving_a_skipped_group_does_not_match_other_names_as_a_wildcard(cleanup):
+    """"web-*" is the name of the pod's group, so it must not approve "web-admin"."""
     cleanup.plan(Topic("orders", Subscription(PODS[0], backlog=120), abandoned("web-admin")), arguments=["--subscription", "web-*"], approve=False)
     cleanup.assert_refused("matches no subscription", "--approve", "web-*")
 
@@ -100,7 +101,7 @@ def test_approve_option_without_a_match_changes_nothing(cleanup, glob):
     cleanup.assert_refused(f"'{glob}' matches no subscription", "--approve", "gone", "--approve", glob)
 
 
-def test_recheck_wins_over_the_approve_option(cleanup, broker):
+def test_subscription_silenced_since_the_plan_is_skipped_despite_the_approve_option(cleanup, broker):
     cleanup.plan(approve=False)
     broker.topics[0].subscriptions[0].properties["tidemark.keep"] = "audit"
     cleanup.apply("--approve", "gone", skipped=1)
@@ -122,19 +123,19 @@ def test_selected_subscription_is_listed_even_if_idle_but_not_approved(cleanup, 
     (abandoned("standby", extra_stats={"isReplicated": True}), "protected: the subscription is replicated"),
     (abandoned("kept", properties={"tidemark.keep": "audit"}), "silenced: audit"),
 ], ids=["connected", "protected", "silenced"])
-def test_selection_waives_only_the_age(cleanup, subscription, reason):
+def test_subscription_option_does_not_plan_a_connected_protected_or_silenced_subscription(cleanup, subscription, reason):
     plan = cleanup.plan(Topic("orders", subscription), arguments=select(subscription.name))
     assert (plan["remove"], [reason in entry["reason"] for entry in plan["skipped"]]) == ([], [True])
     assert reason in cleanup.summary
 
 
-def test_selection_takes_several_globs_and_needs_no_topic(cleanup):
+def test_subscription_option_takes_several_globs_and_needs_no_topic(cleanup):
     other = Topic("books", *[Subscription(name, backlog=5, idle_days=1) for name in ("young", "younger", "job-eu")], ns="acme/books")
     plan = cleanup.plan(rolling_deployment(), other, arguments=[f"--subscription={glob}" for glob in ("web-*", "young", "job-??")])
     assert listed(plan) == sorted([*PODS, "young", "job-eu"])
 
 
-def test_selection_without_a_match_is_an_error(broker):
+def test_subscription_option_without_a_match_is_an_error(broker):
     result = run("plan", broker.url, *options(FAST), "--subscription", "gone", "--subscription", "typo")
     assert (result.code, result.out, "'typo' matches no subscription" in result.err) == (2, "", True), result
 
@@ -148,7 +149,7 @@ def test_member_with_delayed_messages_needs_its_own_approval(cleanup, broker):
     assert DELAYED in cleanup.apply("--approve", PODS[0], removed=1, waiting=2).partition("Warning: ")[2]
 
 
-def test_group_cannot_accept_delayed_messages(cleanup):
+def test_plan_that_accepts_losing_delayed_messages_for_a_whole_group_is_refused(cleanup):
     cleanup.plan(rolling_deployment())
     cleanup.edit("approved: true", "approved: true\n    delayed_messages: true")
     cleanup.assert_refused("needs a block of its own")
@@ -172,7 +173,7 @@ def test_plan_finds_delayed_messages_that_the_statistics_omit(cleanup, broker):
 
 
 @pytest.mark.parametrize("other_is_deleted", [True, False])
-def test_topic_deletion_warning_is_recomputed(cleanup, broker, other_is_deleted):
+def test_topic_deletion_warning_reflects_the_subscriptions_at_cleanup_time(cleanup, broker, other_is_deleted):
     broker.configuration["brokerDeleteInactiveTopicsEnabled"] = "true"
     topic = Topic("orders", abandoned("gone"), *[live()] * other_is_deleted)
     cleanup.plan(topic)

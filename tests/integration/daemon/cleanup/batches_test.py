@@ -31,7 +31,7 @@ def test_dry_run_reads_the_topic_once_and_has_no_rate_limit(cleanup, broker):
 
 @pytest.mark.parametrize("change", [{"idle_days": 0}, {"backlog": 119}, {"properties": {"tidemark.keep": "audit"}}, {"extra_stats": {"msgDelayed": 1}}],
                          ids=["visited", "moved", "silenced", "delayed"])
-def test_change_is_noticed_after_a_full_batch(cleanup, broker, change):
+def test_subscription_that_changes_during_one_batch_is_skipped_in_the_next(cleanup, broker, change):
     cleanup.plan(crowded(BATCH + 2))
     changed = broker.topics[0].subscriptions[BATCH]
     after_removal(broker, 1, lambda: vars(changed).update(change))
@@ -48,7 +48,7 @@ def test_slow_run_checks_again_after_a_second_and_shows_its_progress(cleanup, br
     assert re.search(r"Progress: \d of 4 subscriptions, about \d+s remaining", result.out), result
 
 
-def test_refused_removal_ends_the_batch(cleanup, broker):
+def test_topic_is_checked_again_after_the_broker_refuses_a_removal(cleanup, broker):
     cleanup.plan(crowded(3))
     _, connected, visited, _ = broker.topics[0].subscriptions
 

@@ -20,12 +20,14 @@ DELETE_ONLY = (GC, {"forceMajor": False, "forceMinor": False})
 
 @pytest.fixture
 def full():
+    """A bookie whose disk is 92% full. A compaction takes the disks of a fake bookie to 20%."""
     with Bookie(92) as bookie:
         yield bookie
 
 
 @pytest.fixture
 def other(full):
+    """A bookie with two disks, 70% and 40% full. It logs its compactions to the same `events` list as `full`."""
     with Bookie(70, 40, events=full.events) as bookie:
         yield bookie
 
@@ -43,6 +45,7 @@ def target(broker, full, other, tmp_path, monkeypatch):
 
 
 def in_turn(*bookies):
+    """Returns the events that result if the bookies compact one after another."""
     return [(bookie, event) for bookie in bookies for event in ("start", "end")]
 
 
@@ -72,27 +75,27 @@ def test_bookies_are_compacted_in_turn_fullest_first(target, full, other, tmp_pa
 
 
 @pytest.mark.parametrize("ports, succeeds, text", [([3181], True, "92% -> 20%"), ([3181, 3182], False, "Several bookies"), ([], False, "no bookies")])
-def test_bookies_are_discovered(target, broker, full, ports, succeeds, text):
+def test_bookies_listed_by_the_broker_are_compacted_unless_several_share_a_host(target, broker, full, ports, succeeds, text):
     broker.override(TOPOLOGY["bookies"], body=json.dumps({"bookies": [{"bookieId": f"127.0.0.1:{port}"} for port in ports]}))
     result = run_cleanup(*target(bookies={"metrics_port": full.port}), *APPLY)
     assert (result.code == 0) == succeeds and text in result.out + result.err, result
 
 
-def test_earlier_forced_run_ends_first(target, full, other):
+def test_compaction_waits_for_a_forced_garbage_collection_that_is_already_running(target, full, other):
     other.run_length = 6
     other.start_run()
     assert run_cleanup(*target(), *APPLY).code == 0
     assert full.events == in_turn(other, full, other)
 
 
-def test_bookie_that_looks_idle_during_its_run(target, full, other):
+def test_next_bookie_waits_even_if_the_first_does_not_report_its_running_compaction(target, full, other):
     full.configuration["isForceGCAllowWhenNoSpace"] = "true"
     full.hides_runs, full.run_length = True, 5
     assert run_cleanup(*target(), *APPLY).code == 0
     assert full.events == in_turn(full, other)
 
 
-def test_bookie_that_is_never_idle(target, full):
+def test_compaction_finishes_on_a_bookie_that_collects_garbage_continuously(target, full):
     full.repeats_runs, full.run_length = True, 1
     full.start_run()
     assert run_cleanup(*target(), *APPLY).code == 0
@@ -112,15 +115,15 @@ def test_skipped_compaction_is_a_failure(target, full):
     assert result.code == 1 and "skipped the major compaction" in result.out, result
 
 
-def test_stopped_garbage_collection_leads_to_a_replacement(target, full):
+def test_replacing_the_bookie_is_advised_if_its_garbage_collection_has_stopped(target, full):
     full.skips_major = True
     full.override("/metrics", body="bookie_SERVER_STATUS 1\nbookie_ledger_dir_disk0_usage 92\n")
     result = run_cleanup(*target(), *APPLY)
     assert result.code == 1 and "Nothing repairs an entry log, so replace" in result.out, result
 
 
-def test_compaction_that_producers_could_starve_is_neither_forced_nor_resumed(target, full, other):
-    """Much is free, but only 0.75 GB of it is above the limit."""
+def test_compaction_is_neither_forced_nor_resumed_if_producers_could_use_up_its_space(target, full, other):
+    """2.25 GB are free, but producers can fill the disk to 95%, which leaves only 0.75 GB for the compaction."""
     full.usage, full.disk_bytes, full.suspended = [85], 15 * GB, True
     result = run_cleanup(*target(), *APPLY)
     assert result.code == 1 and "could fill the disk" in result.out, result
@@ -128,20 +131,20 @@ def test_compaction_that_producers_could_starve_is_neither_forced_nor_resumed(ta
 
 
 @pytest.mark.parametrize("mb_per_second, code", [(10, 0), (160, 1)])
-def test_producers_that_could_fill_the_disk_must_pause(target, full, mb_per_second, code):
+def test_compaction_is_refused_if_the_write_rate_could_fill_the_disk(target, full, mb_per_second, code):
     full.write_rate = mb_per_second * 10**6
     result = run_cleanup(*target(), *APPLY)
     assert (result.code, full.usage == [20]) == (code, code == 0) and "more than 53.6 MB/s to one bookie, pause them" in result.out, result
 
 
-def test_deleting_unused_entry_logs_can_make_room(target, full):
+def test_compaction_proceeds_after_deleting_unused_entry_logs_has_freed_enough_space(target, full):
     full.usage, full.disk_bytes = [85], 15 * GB
     full.on_end = lambda: setattr(full, "usage", [min(50, *full.usage)])
     assert (run_cleanup(*target(), *APPLY).code, full.puts[0], full.usage) == (0, DELETE_ONLY, [20])
 
 
 @pytest.mark.parametrize("second_log", ["first.audit.jsonl", "second.audit.jsonl"])
-def test_full_disk_needs_room_and_a_restart(target, full, second_log):
+def test_bookie_with_a_full_disk_is_compacted_only_after_space_is_freed_and_it_restarts(target, full, second_log):
     full.usage = [99]
     first = run_cleanup(*target(), *APPLY, "--audit-log", "first.audit.jsonl")
     assert first.code == 1 and "then restart the bookie" in first.out and "--audit-log first.audit.jsonl" in first.out, first
@@ -152,7 +155,7 @@ def test_full_disk_needs_room_and_a_restart(target, full, second_log):
     assert (run_cleanup(*target(), *APPLY, "--audit-log", second_log).code, full.usage) == (0, [20])
 
 
-def test_restart_without_room_is_not_enough(target, full):
+def test_restart_while_the_disk_is_still_full_does_not_allow_a_later_compaction(target, full):
     full.usage = [99]
     for _ in range(2):
         full.started += 600
@@ -161,20 +164,20 @@ def test_restart_without_room_is_not_enough(target, full):
     assert (run_cleanup(*target(), *APPLY).code, full.puts) == (1, [])
 
 
-def test_full_disk_is_remembered_without_a_confirmation(target, full):
+def test_full_disk_seen_by_a_canceled_run_still_prevents_a_later_compaction(target, full):
     full.usage = [99]
     run_cleanup(*target(), "--apply", answer="no\n")
     full.usage = [60]
     assert (run_cleanup(*target(), *APPLY).code, full.puts) == (1, [])
 
 
-def test_disk_that_ends_full_stops_the_run(target, full, other):
+def test_remaining_bookies_are_not_compacted_after_a_compaction_fills_a_disk(target, full, other):
     full.usage_after, full.suspended = 100, True
     result = run_cleanup(*target(), *APPLY)
     assert (result.code, other.puts, full.suspended) == (1, [], True) and "then restart the bookie" in result.out, result
 
 
-def test_writable_bookie_that_ends_read_only_stops_the_run(target, full, other):
+def test_remaining_bookies_are_not_compacted_after_one_becomes_read_only(target, full, other):
     full.configuration["diskUsageLwmThreshold"], full.usage_after = "0.85", 90
     full.on_end = lambda: setattr(full, "read_only", True)
     result = run_cleanup(*target(), *APPLY)
@@ -188,7 +191,7 @@ def test_bookie_that_stays_read_only_is_a_failure(target, full, other):
 
 
 @pytest.mark.parametrize("ensemble, order", [(2, "start start end end"), (1, "start end start end")])
-def test_next_bookie_starts_early_only_while_writes_fail(target, broker, full, other, ensemble, order):
+def test_compactions_overlap_only_while_fewer_bookies_are_writable_than_the_ensemble_size(target, broker, full, other, ensemble, order):
     broker.configuration["managedLedgerDefaultEnsembleSize"] = str(ensemble)
     full.run_length = 8
     for bookie, usage in ((full, 96), (other, 95.5)):
@@ -198,7 +201,7 @@ def test_next_bookie_starts_early_only_while_writes_fail(target, broker, full, o
     assert (result.code, " ".join(event for _, event in full.events)) == (0, order), result
 
 
-def test_failed_resume_is_a_failure(target, full):
+def test_exit_code_is_1_if_a_suspended_compaction_cannot_be_resumed(target, full):
     full.suspended = True
     full.override(RESUME, status=403, body="")
     assert run_cleanup(*target(), *APPLY).code == 1
@@ -211,7 +214,7 @@ def test_next_bookie_waits_for_one_that_stops_responding(target, full, other, fa
     assert bool(other.puts) == (code == 0)
 
 
-def test_lost_response_stops_the_run(target, full, other):
+def test_compaction_request_without_a_response_is_not_retried_and_stops_the_run(target, full, other):
     full.override(GC, raw=b"")
     assert (run_cleanup(*target(), *APPLY).code, len(full.puts), other.puts) == (1, 1, [])
 
@@ -288,7 +291,7 @@ def test_cluster_without_any_topic_of_the_plan_is_not_compacted(cleanup, broker,
     assert (result.code, full.puts) == (1, []) and "the plan's cluster" in result.out, result
 
 
-def test_disk_that_is_full_before_the_removal_needs_a_restart(cleanup, broker, planned, full):
+def test_bookie_that_was_full_before_the_removal_is_not_compacted_without_a_restart(cleanup, broker, planned, full):
     full.usage = [99]
     planned(gb=19)
     after_removal(broker, 1, lambda: setattr(full, "usage", [60]))
@@ -300,6 +303,7 @@ def test_disk_that_is_full_before_the_removal_needs_a_restart(cleanup, broker, p
 @pytest.mark.parametrize("compact", [[], ["--compact"]])
 @pytest.mark.parametrize("gb, warns", [(1, True), (19, False)])
 def test_removal_that_can_leave_a_bookie_read_only_has_a_warning(cleanup, planned, full, compact, gb, warns):
+    """With the Helm chart's settings, a read-only bookie recovers only below 85%. Removing 19 GB gets there, but 1 GB does not."""
     full.usage = [94.2]
     full.configuration.update(HELM)
     planned(gb)
@@ -309,7 +313,7 @@ def test_removal_that_can_leave_a_bookie_read_only_has_a_warning(cleanup, planne
         assert f"{full.url}{GC}/suspend_compaction" in text and "To resume it" in text
 
 
-def test_compaction_counts_what_an_earlier_run_has_removed(cleanup, broker, planned, full):
+def test_compaction_safety_check_counts_the_bytes_that_an_earlier_run_removed(cleanup, broker, planned, full):
     """After the removal, the bookie's metrics no longer tell the deleted data from other files."""
     full.usage, full.live_bytes = [94.2], 46 * GB
     full.suspended = full.minor_suspended = True
@@ -329,7 +333,7 @@ def test_bookie_that_becomes_read_only_after_a_removal_is_a_failure(cleanup, bro
     assert result.code == 1 and "Restart it to make it writable" in result.out, result
 
 
-def test_removal_waits_for_a_suspension_if_the_bookie_could_fill_its_own_disk(cleanup, broker, planned, full):
+def test_removal_is_refused_until_compaction_is_suspended_if_compacting_could_fill_the_disk(cleanup, broker, planned, full):
     full.usage, full.disk_bytes = [91], 15 * GB
     full.configuration.update(HELM)
     planned(gb=1)

@@ -13,7 +13,7 @@ UUIDS = [f"{i}f2b8c1e-9d4a-4e7b-a1c3-5f6e7d8c9b0a" for i in range(3)]
 
 
 def staggered_pods():
-    """Each of these frees at most one ledger of a LongTopic alone."""
+    """Returns three subscriptions of one group, one ledger apart on a LongTopic. Removing only one frees at most one ledger."""
     return [abandoned(pod, 1950 - 100 * i) for i, pod in enumerate(PODS)]
 
 
@@ -37,6 +37,7 @@ def sizes(plan):
 @pytest.mark.parametrize("unloaded", [False, True], ids=["loaded", "unloaded"])
 @pytest.mark.parametrize("other_backlog, gigabytes", [(5, 19), (550, 14)])
 def test_every_output_has_the_size_of_the_whole_group(cleanup, broker, unloaded, other_backlog, gigabytes):
+    """The group pins 19 ledgers of 1 GB before the last one. With a backlog of 550 entries, "debug" needs five of the 19."""
     broker.loaded = {"busy"} if unloaded else None
     topic = LongTopic("orders", *staggered_pods(), abandoned("debug", other_backlog), parked=unloaded)
     plan = cleanup.plan(topic, Topic("busy", live()), approve=False)
@@ -88,7 +89,7 @@ def test_printed_pattern_and_command_select_the_group(cleanup, broker, monkeypat
         assert ([(group["group"], group["namespace"]) for group in plan["remove"]], listed(plan)) == ([(pattern, NAMESPACE)], sorted(members))
 
 
-def test_no_output_has_a_bare_wildcard(cleanup, broker):
+def test_group_of_uuid_names_is_printed_as_an_id_placeholder_and_never_as_a_bare_wildcard(cleanup, broker):
     cleanup.plan(Topic("orders", *map(abandoned, UUIDS), live()), approve=False)
     scans = [output(broker, "scan", "--format", name) for name in ("table", "json", "prometheus")]
     for text in (*scans, output(broker, "explain", f"{NAMESPACE}/orders", UUIDS[0]), cleanup.summary, cleanup.file.read_text(), cleanup.review("q")):
@@ -111,12 +112,13 @@ def test_plan_says_which_members_are_suspects(cleanup, broker):
 
 @pytest.mark.parametrize("minutes, abandoned_after, is_listed", [(55, "8d", False), (61, "8d", True), (25, "30m", False), (31, "30m", True)])
 def test_suspect_is_omitted_while_its_consumer_may_be_reconnecting(cleanup, minutes, abandoned_after, is_listed):
+    """A suspect is planned once it has had no consumer for an hour, or for abandoned_after if that is shorter."""
     plan = cleanup.plan(Topic("orders", suspect("old", minutes)), arguments=["--abandoned-after", abandoned_after])
     assert (listed(plan), "Not listed: 1 suspect subscription" in cleanup.summary) == (["old"] * is_listed, not is_listed)
 
 
 @pytest.mark.parametrize("minutes, consumers, is_listed", [(120, 0, True), (5, 0, False), (120, 1, False)], ids=["dormant", "just loaded", "connected"])
-def test_suspect_with_a_partition_without_backlog(cleanup, broker, minutes, consumers, is_listed):
+def test_suspect_is_removed_only_if_its_caught_up_partition_has_also_long_had_no_consumer(cleanup, broker, minutes, consumers, is_listed):
     class Reloaded(Topic):
         def internal_stats(self):
             loaded = self.subscriptions[0].extra_cursor["lastLedgerSwitchTimestamp"]
@@ -129,7 +131,7 @@ def test_suspect_with_a_partition_without_backlog(cleanup, broker, minutes, cons
     assert len(broker.removed) == 2 * is_listed
 
 
-def test_younger_members_are_mentioned_but_not_listed(cleanup, broker):
+def test_recently_used_group_member_is_mentioned_in_the_plan_but_not_removed(cleanup, broker):
     young = Subscription("web-6tqg7r5tvm-zq9fd", backlog=550, idle_days=1)
     plan = cleanup.plan(LongTopic("orders", *staggered_pods(), young, live()), approve=False)
     assert scan_rows(broker) == [("web-* (4)", "14.0 GB")]
@@ -155,7 +157,7 @@ def test_name_that_looks_like_a_pattern_is_printed_escaped(cleanup, broker, name
     assert broker.removed == [("orders", name)]
 
 
-def test_generated_part_does_not_match_a_name_that_is_declared_as_chosen(cleanup, broker):
+def test_id_placeholder_does_not_approve_a_name_that_is_configured_as_not_generated(cleanup, broker):
     declared = ["--set", f"origins.0.pattern={PODS[0]}", "--set", "origins.0.origin=named"]
     cleanup.plan(Topic("orders", *map(abandoned, PODS[:2])), arguments=declared, approve=False)
     cleanup.apply("--approve", "web-{id}", removed=1, waiting=1)

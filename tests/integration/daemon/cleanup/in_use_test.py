@@ -60,7 +60,7 @@ CASES = {
 
 
 @pytest.mark.parametrize("case", CASES)
-def test_protection_applies_to_the_recheck_and_the_plan(cleanup, broker, case):
+def test_protected_subscription_is_skipped_by_both_the_cleanup_and_a_new_plan(cleanup, broker, case):
     name, change, reason = CASES[case]
     cleanup.plan(Topic("orders", abandoned(name), live(0)))
     change(broker)
@@ -139,7 +139,7 @@ def test_history_in_an_older_format_is_refused_and_left_alone(cleanup, broker, t
     assert [found.read_bytes() for found in tmp_path.glob("state/*.state*")] == [older]
 
 
-def test_position_past_a_newer_ledger_is_not_activity_that_the_daemon_saw(cleanup, broker, tmp_path):
+def test_cursor_that_the_broker_may_have_moved_does_not_count_as_used_in_the_saved_history(cleanup, broker, tmp_path):
     """A TTL or a backlog quota moves a cursor past ledgers that were closed after its last activity."""
     cleanup.plan(Topic("orders", Subscription("gone", backlog=50, idle_days=50), live()), arguments=["--topic", topic_name("orders"), "--subscription", "gone"])
     cleanup.edit("inactive_since: [^,]*", f'inactive_since: "{iso(time.time() - 45 * DAY)}"')
@@ -162,6 +162,7 @@ def test_missing_history_stops_the_cleanup_unless_the_host_has_no_state_files(cl
 @pytest.mark.parametrize("after, kept", [({"cursorLedgerLastEntry": 4}, True), ({"cursorLedger": 6, "cursorLedgerLastEntry": 1}, True),
                                          ({"cursorLedger": 6, "cursorLedgerLastEntry": 0}, False)])
 def test_reset_to_the_same_position_keeps_a_subscription_but_a_rollover_does_not(cleanup, after, kept):
+    """A reset appends an entry to the cursor ledger. A rollover starts a new cursor ledger that has only entry 0."""
     gone = abandoned("gone")
     cleanup.plan(Topic("orders", gone, live()))
     gone.extra_cursor = after
@@ -169,7 +170,7 @@ def test_reset_to_the_same_position_keeps_a_subscription_but_a_rollover_does_not
 
 
 @pytest.mark.parametrize("local, protection", [("orders-dead-letter", "dead_letter"), ("orders", None)])
-def test_scan_plan_preview_and_advice_agree(cleanup, broker, local, protection):
+def test_scan_plan_expiration_preview_and_advice_agree_on_what_is_protected(cleanup, broker, local, protection):
     plan = cleanup.plan(Topic(local, abandoned("parked")), Topic("other", abandoned("gone")))
     report = scan(broker.url).json()
     preview = run("plan", broker.url, "--what-if", "expire=7d", "--json", *options(FAST)).json()

@@ -50,7 +50,7 @@ def test_scan_reads_only_the_selected_namespaces(broker, selection, stats_status
 
 
 @pytest.mark.parametrize("command", ["scan", "check", "plan", "plan --subscription *", "plan --what-if expire=1d"])
-def test_outputs_say_what_was_left_out(broker, command):
+def test_each_command_names_the_excluded_namespace_once_and_does_not_read_it(broker, command):
     result = run(*command.split(), broker.url, *EXCLUDE)
     assert unwrapped(result.out).count(NOTE) == 1 and "vault/" not in result.out and not vault_requests(broker), result
 
@@ -58,7 +58,7 @@ def test_outputs_say_what_was_left_out(broker, command):
 @pytest.mark.parametrize("arguments, message", [((*EXCLUDE, "--namespace", "acme/vault"), NOTE), ((*EXCLUDE, "--topic", "acme/vault/keys"), NOTE),
                                                 (select("include", "acme/typo"), "no namespace is selected"), (select("exclude", "acme/*"), "write .*"),
                                                 (select("exclude", ""), "required"), (select("exclude", "a)(b"), "unmatched")])
-def test_mistakes_are_rejected(broker, arguments, message):
+def test_invalid_or_contradictory_namespace_filters_are_rejected(broker, arguments, message):
     result = run("plan", broker.url, *arguments)
     assert result.code == 2 and message in result.err and not vault_requests(broker), result
 
@@ -69,7 +69,7 @@ def test_cleanup_skips_a_namespace_that_was_excluded_after_the_plan(cleanup, bro
     assert not vault_requests(broker)
 
 
-def test_excluded_bytes_are_not_unreferenced(broker, tmp_path):
+def test_unexplained_disk_usage_is_not_reported_as_orphan_ledgers_if_a_namespace_is_excluded(broker, tmp_path):
     broker.configuration = {"managedLedgerDefaultWriteQuorum": "1"}
     with Bookie(90) as bookie:
         bookie.live_bytes = 44 * GB
@@ -82,6 +82,7 @@ def test_excluded_bytes_are_not_unreferenced(broker, tmp_path):
 
 
 def test_ledgers_of_an_excluded_namespace_are_not_orphans():
+    """The recording's orphan ledgers belong to iot/meters. EXCLUDE names an unrelated namespace."""
     replay = "replay", ROOT / "tests/integration/cases/field/26a-orphans-in-one-scan.ndjson", "--format", "json"
     assert orphans(run(*replay, *EXCLUDE))
     assert not orphans(run(*replay, *select("exclude", "iot/meters")))

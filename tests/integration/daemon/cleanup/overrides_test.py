@@ -1,4 +1,4 @@
-"""detect.overrides: a monthly job needs no silence."""
+"""detect.overrides: a separate abandoned_after for some subscriptions, such as those of a monthly job."""
 import pytest
 
 from integration.daemon.cleanup.plan_file import abandoned, listed, live, suspect, unwrapped
@@ -14,6 +14,7 @@ def overrides(*entries):
 
 
 def monthly(after="45d"):
+    """Returns the options that set abandoned_after to `after` for subscriptions whose names start with "monthly"."""
     return overrides({"subscription": "monthly.*", "abandoned_after": after})
 
 
@@ -21,7 +22,7 @@ def jobs():
     return Topic("orders", abandoned("monthly"), suspect("monthly-export", 120), abandoned("gone"), live())
 
 
-def test_the_first_override_that_matches_both_whole_names_wins(broker):
+def test_first_override_that_fully_matches_namespace_and_subscription_applies(broker):
     broker.topics = [Topic(ns, abandoned("job"), abandoned("job2"), Subscription("new", backlog=120, idle_days=2), ns=f"acme/{ns}")
                      for ns in ("shop", "dev")]
     result = scan(broker.url, *overrides({"namespace": "acme/dev", "subscription": "job", "abandoned_after": "45d"},
@@ -38,20 +39,21 @@ def test_a_job_is_reported_only_after_its_own_threshold(broker, after, expected)
 
 
 @pytest.mark.parametrize("selection", [[], ["--subscription", "*"]])
-def test_a_paused_job_survives_a_cleanup_without_the_configuration(cleanup, broker, selection):
+def test_plan_omits_subscriptions_within_their_override_so_the_cleanup_needs_no_configuration(cleanup, broker, selection):
     assert listed(cleanup.plan(jobs(), arguments=monthly() + selection)) == ["gone"]
     cleanup.apply(removed=1)
     assert broker.removed == [("orders", "gone")]
 
 
-def test_its_exact_name_selects_a_paused_job(cleanup):
+def test_exact_name_selects_a_subscription_despite_its_override_and_gives_a_warning(cleanup):
     cleanup.plan(jobs(), arguments=[*monthly(), "--subscription", "monthly"])
     assert "may belong to a running application" in cleanup.apply(*monthly(), removed=1)
 
 
 @pytest.mark.parametrize("planned, applied, removed", [([], monthly(), 1), (monthly("20d"), monthly(), 1), ([], monthly("20d"), 2),
                                                        (monthly("20d"), monthly("20d"), 3), (monthly("20d"), [], 3)])
-def test_the_recheck_honors_an_override_that_is_longer_than_the_plans(cleanup, planned, applied, removed):
+def test_cleanup_applies_an_override_that_is_longer_than_the_threshold_of_the_plan(cleanup, planned, applied, removed):
+    """Two of the three inactive subscriptions match the override: one has been idle for 30 days, and the other is only a suspect."""
     cleanup.plan(jobs(), arguments=planned)
     assert cleanup.apply(*applied, removed=removed, skipped=3 - removed).count("detect.overrides allows") == 3 - removed
 
@@ -78,7 +80,7 @@ def test_a_short_threshold_speeds_up_the_reads_of_its_namespace_only(broker):
 @pytest.mark.parametrize("entry, message", [({"abandoned_after": "1d"}, "requires 'namespace' or 'subscription'"),
                                             ({"subscription": "job"}, "abandoned_after: a value is required"),
                                             ({"subscription": "job-*", "abandoned_after": "1d"}, "write .*")])
-def test_mistakes_are_rejected(broker, entry, message):
+def test_incomplete_override_or_glob_instead_of_a_regex_is_rejected(broker, entry, message):
     result = scan(broker.url, *overrides(entry))
     assert result.code == 2 and message in result.err, result
 

@@ -14,7 +14,7 @@ from support.program import CLEANUP_BINARY, FAST, Daemon, options, run, run_clea
 from support.waiting import TIMEOUT, wait_until
 
 GB = 10**9
-PODS = [f"web-6tqg7r5tvm-{suffix}" for suffix in ("blgsd", "x2k4p", "q9z7w")]  # leftovers of a rolling deployment
+PODS = [f"web-6tqg7r5tvm-{suffix}" for suffix in ("blgsd", "x2k4p", "q9z7w")]  # subscriptions of replaced pods; they form the group "web-*"
 QUESTION = "Remove? [y]es, [n]o, [l]ist, [b]ack, [q]uit:"
 CONFIRMATION = "Type 'yes' to continue:"
 
@@ -140,6 +140,7 @@ class Cleanup:
         return run_cleanup(self.file, "--rate", "1000", "--wait", "0s", *arguments, **keywords)
 
     def apply(self, *arguments, removed=0, skipped=0, gone=0, failed=0, waiting=0, declined=0):
+        """Applies the plan without prompts, checks the number of subscriptions with each outcome, and returns the output."""
         result = self.run("--apply", "--yes", *arguments)
         total = removed + skipped + gone + failed + waiting + declined
         assert f"\n{removed} of {total} removed, {skipped} skipped, {gone} already gone, {failed} failed\n" in result.out, result
@@ -162,6 +163,7 @@ class Cleanup:
                 os.close(terminal)
 
     def review(self, *answers, arguments=(), code=0):
+        """Applies the plan on a terminal, types `answers` at the prompts, checks the exit code, and returns the output."""
         with self.terminal(*arguments) as terminal:
             return terminal.finish(*answers, code=code)
 

@@ -39,7 +39,7 @@ class Contents(Case):
         self.assertEqual({entry["subscription"]: entry["reason"] for entry in plan["skipped"]},
                          {"silenced": "silenced: read once a year", "kept": "silenced: audit", "half": f"the state on partition {topic_name('parts-partition-1')} is ok"})
 
-    def test_owners_with_the_largest_group_first(self):
+    def test_plan_sorts_groups_by_freed_bytes_and_markdown_lists_them_by_owner(self):
         broker = self.broker(Topic("small", abandoned("job-20250101", 20), Subscription("live", consumers=1)),
                              Topic("large", abandoned("web-6tqg7r5tvm-blgsd", 180), abandoned("web-6tqg7r5tvm-x2k4p", 150), Subscription("live", consumers=1)),
                              Topic("none", Subscription("idle-one", idle_days=30)))
@@ -64,7 +64,7 @@ class Contents(Case):
         self.assertEqual(reasons.pop("source"), "protected: a removal can delete ledgers that a shadow topic reads")
         self.assertEqual(["may be the source of a shadow topic" in reason for reason in reasons.values()], [True])
 
-    def test_commands_lead_from_a_crashed_topic_to_a_plan(self):
+    def test_commands_suggest_load_topics_for_a_topic_that_was_not_unloaded_cleanly(self):
         broker = self.broker(Topic("busy"), Topic("crashed", abandoned("export")))
         broker.loaded = {"busy"}  # Without `parked`, the metadata shows no clean unload.
         fix = ["--set", "poll.load_topics=true"]
@@ -91,7 +91,7 @@ class Contents(Case):
 
 
 class Command(Case):
-    def test_from_a_recording(self):
+    def test_plan_from_a_recording_has_the_same_cursors_and_sizes_as_its_replay(self):
         result = run("plan", "--from", RECORDING, "--set", "detect.abandoned_after=5s", "--json")
         self.assertRegex(result.err, r"(?s)lists 6 subscriptions in \d groups. Approving all would free 78.9 kB.*Skipped: 3\.")
         replayed = run("replay", RECORDING, "--set", "detect.abandoned_after=5s", "--format", "json").json()["cursors"]
@@ -105,13 +105,13 @@ class Command(Case):
         sums = {topic: sum(entry["frees_bytes"] for entry in entries if entry["topic"] == topic) for topic, _, _ in expected}
         self.assertEqual(sums, {topic: totals[topic] for topic in sums})
 
-    def test_topic_with_a_slash(self):
+    def test_topic_with_a_slash_in_its_name_is_planned_without_expiration_advice(self):
         recording = ROOT / "tests" / "integration" / "cases" / "field" / "08a-slash-in-topic.ndjson"
         result = run("plan", "--from", recording, "--abandoned-after", "10m")
         self.assertIn("The plan lists 1 subscription", result.err)
         self.assertNotIn("expiration", result.out)
 
-    def test_dash_is_standard_output(self):
+    def test_out_option_accepts_a_dash_for_stdout_and_writes_through_a_symlink(self):
         text = run("plan", "--from", RECORDING).out
         self.assertEqual(run("plan", "--from", RECORDING, "--out", "-").out, text)
         with Folder() as folder:
@@ -147,7 +147,7 @@ class Command(Case):
         result = run("plan", "--from", RECORDING, "--out", "/dev/full")
         self.assertEqual((result.code, result.err), (2, "tidemark: /dev/full: cannot be written: No space left on device\n"))
 
-    def test_wrong_commands(self):
+    def test_invalid_arguments_exit_with_2_and_name_the_problem(self):
         for arguments, message in ((["--from", RECORDING, "--cluster", "nope"], "--cluster"), (["--from", RECORDING, "--min-bytes", "big"], "--min-bytes"),
                                 (["--from", RECORDING, "--what-if", "expire=7d", "--include", "replicated"], "--include"),
                                 (["--from", RECORDING, "--out", "/"], "/: cannot be written: Is a directory"),

@@ -13,11 +13,13 @@ from support.waiting import TIMEOUT
 
 @pytest.fixture
 def three_groups(cleanup):
+    """An unapproved plan with the groups "a", "b" and "c". Each has one subscription and frees 20 kB."""
     cleanup.plan(*[Topic(name, abandoned(name), live()) for name in "abc"], approve=False)
     return cleanup
 
 
 def asked(text):
+    """Returns the one-letter names of the groups that were asked about, in order, such as "abc"."""
     return "".join(re.findall(r"\[\d/3\] (\w) in acme/shop", text))
 
 
@@ -33,7 +35,7 @@ def removed(broker):
     ("back,y,q", "aab", "a"),
     ("y,n,y,back,n", "abcc", "a"),
 ], ids=["letters", "words", "invalid", "back", "back at the start", "back from the confirmation"])
-def test_answers(three_groups, broker, answers, groups, approved):
+def test_typed_answers_decide_which_groups_are_asked_about_and_removed(three_groups, broker, answers, groups, approved):
     text = three_groups.review(*answers.split(","), "yes")
     assert (asked(text), removed(broker)) == (groups, approved)
     confirmation = text.rpartition(QUESTION)[2]
@@ -47,7 +49,7 @@ def test_only_a_full_yes_confirms(three_groups, broker, answers, confirmed):
     assert removed(broker) == "a" * confirmed
 
 
-def test_only_a_terminal_without_yes_can_approve(three_groups, broker):
+def test_groups_are_not_asked_about_with_the_yes_option_or_piped_input(three_groups, broker):
     assert QUESTION not in three_groups.review("y", "yes", arguments=["--yes"]) + three_groups.run("--apply", answer="y\nyes\n").err
     assert broker.methods == {"GET"}
 
@@ -82,7 +84,7 @@ def test_member_of_an_unloaded_topic_has_an_estimated_size(cleanup, broker):
     assert re.search(r"1 parked \w+ ~24.0 kB ~120 ", cleanup.review("q"))
 
 
-def test_general_caution_is_given_once(cleanup):
+def test_warning_about_monthly_jobs_appears_once_and_not_for_each_group(cleanup):
     cleanup.plan(*[Topic(name, Subscription(name, backlog=120, idle_days=20), live()) for name in "abc"], approve=False)
     for text in (cleanup.file.read_text(), cleanup.review("n", "n", "n")):
         assert (text.count("monthly job"), text.count("recent")) == (1, 1)
@@ -100,7 +102,7 @@ def test_question_mentions_members_that_are_connected_to_other_topics(cleanup):
 
 
 @pytest.mark.parametrize("answer, frees", [("y", "20.0 kB, given your other answers"), ("n", "0 B")])
-def test_size_depends_on_the_earlier_answers(cleanup, answer, frees):
+def test_freed_size_of_a_group_depends_on_whether_the_slower_group_was_approved(cleanup, answer, frees):
     cleanup.plan(rolling_deployment(), approve=False)
     assert f"Frees: {frees}" in cleanup.review(answer, "y", "yes").split(QUESTION)[1]
 
@@ -160,7 +162,8 @@ def exports(cleanup):
     (["keep 2"], ["clicks", "views"]), (["K 2, 3"], ["clicks"]), (["keep 1", "keep 3"], ["invoices"]),
     (["keep 1", "keep none", "keep 2"], ["clicks", "views"]), (["keep", "keep 0", "keep 1 4", "keep 1 x", "keep 12", "keep 3"], ["clicks", "invoices"]),
 ], ids=["one", "two", "twice", "undone", "invalid"])
-def test_keep_takes_members_out_of_the_answer(exports, broker, typed, topics):
+def test_keep_command_excludes_the_numbered_members_from_the_removal(exports, broker, typed, topics):
+    """The members are 1 (clicks), 2 (invoices) and 3 (views)."""
     confirmation = exports.review(*typed, "y", "yes").rpartition(QUESTION)[2]
     assert [topic for topic, _ in broker.removed] == topics
     assert f"Remove {len(topics)} subscription" in confirmation and "your choice" in confirmation
@@ -185,7 +188,7 @@ def test_member_that_is_no_longer_kept_needs_a_new_answer(exports):
 
 
 @pytest.mark.parametrize("flow_style", [False, True], ids=["block", "flow"])
-def test_decisions_are_values_that_survive_a_yaml_library(cleanup, broker, flow_style):
+def test_saved_answers_survive_rewriting_the_plan_with_a_yaml_library(cleanup, broker, flow_style):
     def rewrite():
         cleanup.file.write_text(yaml.safe_dump(yaml.safe_load(cleanup.file.read_text()), default_flow_style=flow_style, allow_unicode=True, width=10**6))
 
@@ -207,7 +210,7 @@ def test_edit_during_the_review_stops_the_run_and_is_kept(three_groups, broker, 
     assert (broker.methods, three_groups.file.read_text()) == ({"GET"}, edited)
 
 
-def test_member_that_was_shown_as_kept_stays(cleanup, broker):
+def test_member_shown_as_kept_is_not_removed_even_if_the_reason_disappears(cleanup, broker):
     cleanup.plan(rolling_deployment(), approve=False)
     delayed = broker.topics[0].subscriptions[0]
     delayed.extra_stats = {"msgDelayed": 5}

@@ -23,7 +23,7 @@ def config(broker, tmp_path, monkeypatch):
     return file
 
 
-def test_recorded_configuration_supplies_credentials_and_new_silences(cleanup, config, monkeypatch):
+def test_configuration_named_in_the_plan_supplies_credentials_and_new_silences(cleanup, config, monkeypatch):
     assert cleanup.plan(arguments=["--config", config.name])["config"] == str(config)
     assert TOKEN not in cleanup.file.read_text()
     monkeypatch.chdir("/")
@@ -44,7 +44,7 @@ def test_missing_configuration_needs_the_config_option(cleanup, config):
     cleanup.apply("--config", moved, removed=1)
 
 
-def test_recorded_history_is_checked_and_must_exist(cleanup, broker, tmp_path, monkeypatch):
+def test_state_directory_named_in_the_plan_is_checked_and_must_exist(cleanup, broker, tmp_path, monkeypatch):
     state, gone = tmp_path / "state", broker.topics[0].subscriptions[0]
     save_history(broker, state)
     monkeypatch.chdir(tmp_path)
@@ -61,7 +61,7 @@ def test_recorded_history_is_checked_and_must_exist(cleanup, broker, tmp_path, m
 
 
 @pytest.mark.parametrize("source", ["plan", "--url", "--set", "--client-conf"])
-def test_recorded_credentials_go_only_to_the_configured_url(cleanup, broker, config, source):
+def test_credentials_from_the_plans_configuration_go_only_to_the_configured_url(cleanup, broker, config, source):
     cleanup.plan(arguments=["--config", config])
     with Broker(broker.topics) as other:
         config.with_name("client.conf").write_text(f"webServiceUrl={other.url}\n")
@@ -84,7 +84,7 @@ def test_cluster_of_the_plan_is_chosen_from_a_configuration_with_several(cleanup
 
 
 @pytest.mark.parametrize("at_once", [True, False], ids=["--compact", "printed command"])
-def test_recorded_bookies_are_compacted_without_credentials(cleanup, config, at_once):
+def test_bookies_named_in_the_plan_are_compacted_without_credentials(cleanup, config, at_once):
     with Bookie(88) as bookie:
         cleanup.plan(arguments=["--config", config, "--set", f"clusters.0.bookies.urls.0={bookie.url}"])
         out = cleanup.apply(*["--compact"] * at_once, removed=1)

@@ -16,7 +16,7 @@ def leaks(count):
 
 
 def before_each_response(broker, action):
-    """`action(path)` may return an Override."""
+    """Calls `action(path)` before each response of the broker. If it returns an Override, that replaces the response."""
     send = broker._send
     broker._send = lambda handler, path, fault: send(handler, path, action(path) or fault)
 
@@ -64,7 +64,7 @@ def test_removal_is_repeated_only_after_a_new_check(cleanup, broker, fault, used
     ("parts-partition-0/subscription/gone", Override(503, ""), 2),
     ("parts-partition-2/stats", Override(hang=True), 2),
     ("parts-partition-2/stats", Override(hang=True), 1)], ids=["removal", "same partition", "earlier partition"])
-def test_use_of_any_partition_during_a_retry_keeps_all(cleanup, broker, delayed, fault, used):
+def test_no_partition_is_unsubscribed_if_any_cursor_moves_during_a_retry(cleanup, broker, delayed, fault, used):
     def fail_once_and_rewind(path):
         subscription = broker.topics[used].subscriptions[0]
         if path.endswith(delayed) and subscription.backlog == 120:
@@ -84,7 +84,7 @@ def test_removal_that_keeps_failing_is_given_up(cleanup, broker, fault):
     assert "Approved: 2 subscriptions" in cleanup.apply(removed=1, failed=1)
 
 
-def test_removal_that_timed_out_is_not_said_to_have_had_no_effect(cleanup, broker):
+def test_timed_out_removal_warns_that_the_broker_may_still_carry_it_out(cleanup, broker):
     cleanup.plan(Topic("orders", abandoned("gone"), live()))
     broker.override(REMOVAL, hang=True)
     assert "may still carry out the removal" in cleanup.apply("--set", "poll.request_timeout=2s", failed=1)

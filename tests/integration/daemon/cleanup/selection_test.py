@@ -22,6 +22,7 @@ def beside_leftover(subscription):
 
 @pytest.mark.parametrize("pattern", ["by-dev-dataNode-{id}", "by-dev-*", "*", "by-dev-dataNode-1?-*"])
 def test_pattern_skips_the_node_that_reconnects_during_an_outage(pattern):
+    """In the recording, the bookies are read-only, so the client of the running node 17 keeps reconnecting. Only node 10 is gone."""
     plan = run("plan", "--from", f"{OUTAGE}.ndjson", "--format", "json", "--subscription", pattern).json()
     expected = json.loads(OUTAGE.with_suffix(".plan.json").read_text())
     names = {row["subscription"] for row in plan["remove"]}
@@ -40,7 +41,7 @@ def test_pattern_skips_a_subscription_that_may_be_in_use(cleanup, pattern, subsc
 
 
 @pytest.mark.parametrize("minutes, abandoned_after, is_listed", [(55, "8d", False), (65, "8d", True), (25, "30m", False), (35, "30m", True)])
-def test_use_counts_for_an_hour_or_abandoned_after(cleanup, minutes, abandoned_after, is_listed):
+def test_pattern_selects_a_subscription_only_after_an_idle_hour_or_a_shorter_abandoned_after(cleanup, minutes, abandoned_after, is_listed):
     plan = cleanup.plan(Topic("orders", used(minutes)), arguments=["--subscription", "web-*", "--abandoned-after", abandoned_after])
     assert listed(plan) == [RUNNING] * is_listed
 
@@ -65,7 +66,7 @@ def test_pattern_skips_a_subscription_whose_last_use_cannot_be_read(cleanup, bro
 
 
 @pytest.mark.parametrize("subscription, state", [(used(5), "idle"), (used(600, backlog=0), "ok")], ids=["used", "ok"])
-def test_exact_name_selects_with_a_warning(cleanup, broker, subscription, state):
+def test_exact_name_selects_a_subscription_that_may_be_in_use_and_gives_a_warning(cleanup, broker, subscription, state):
     subscription.extra_stats = {key: value for key, value in subscription.stats().items() if key.startswith("last")}
     plan = cleanup.plan(Topic("orders", subscription, live()), arguments=["--subscription", RUNNING], approve=False)
     assert [cursor["state"] for cursor in cursors(plan)] == [state]
@@ -74,7 +75,7 @@ def test_exact_name_selects_with_a_warning(cleanup, broker, subscription, state)
 
 
 @pytest.mark.parametrize("pattern", ["web-*", "web-{id}", "*"])
-def test_pattern_does_not_approve_what_only_its_name_selected(cleanup, broker, pattern):
+def test_approve_pattern_skips_a_recently_used_subscription_that_was_planned_by_exact_name(cleanup, broker, pattern):
     cleanup.plan(beside_leftover(used(5)), arguments=["--subscription", "web-*", "--subscription", RUNNING], approve=False)
     assert f"{RUNNING} (not approved: it may be in use" in cleanup.apply("--approve", pattern, removed=1, waiting=1)
     assert broker.removed == [("orders", LEFTOVER)]

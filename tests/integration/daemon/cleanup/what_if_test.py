@@ -24,6 +24,7 @@ def days_left(entries):
 
 @pytest.mark.parametrize("backlog", [0, 1])
 def test_warns_about_a_kept_subscription_that_expires_later(backlog):
+    """The previewed expiration time is 8 days and the subscription has been idle for 5, so 3 days are left."""
     with Broker([Topic("ledger", Subscription("monthly", backlog=backlog, idle_days=5, properties={"tidemark.keep": "monthly job"}))]) as broker:
         assert preview(broker).out.startswith("Do not set")
         assert days_left(preview(broker, "--json").json()["later"]) == {"monthly": 3}
@@ -31,6 +32,7 @@ def test_warns_about_a_kept_subscription_that_expires_later(backlog):
 
 @pytest.mark.parametrize("version, section, days", [("4.0.7", "later", 6), ("3.0.7", "deleted", 0), ("5.0.1", "deleted", 0)])
 def test_broker_restart_delays_expiration_only_on_some_versions(version, section, days):
+    """The previewed expiration time is 8 days. Pulsar 4.0.7 counts it from the restart 2 days ago."""
     reloaded = {"state": "NoLedger", "cursorLedger": -1, "cursorLedgerLastEntry": -1, "lastLedgerSwitchTimestamp": iso(time.time() - 2 * DAY)}
     with Broker([Topic("ledger", Subscription("monthly", backlog=120, extra_stats=NO_TIMESTAMPS, extra_cursor=reloaded))]) as broker:
         broker.override("/admin/v2/brokers/version", body=version, content_type="text/plain")
@@ -38,6 +40,7 @@ def test_broker_restart_delays_expiration_only_on_some_versions(version, section
 
 
 def test_message_ttl_does_not_delay_expiration():
+    """The previewed expiration time is 8 days and the subscription has been idle for 5, so 3 days are left."""
     now_ms = int(time.time() * 1000)
     expired = {"lastMarkDeleteAdvancedTimestamp": now_ms, "lastExpireTimestamp": now_ms, "totalMsgExpired": 80}
     with Broker([Topic("ledger", Subscription("monthly", backlog=20, idle_days=5, extra_stats=expired))]) as broker:
@@ -84,7 +87,7 @@ class WhatIf(unittest.TestCase):
     def test_gaps_between_polls_do_not_count_as_consumer_inactivity(self):
         self.assertNotIn("[live]", self.what_if("12h").out)
 
-    def test_invalid_what_if_arguments(self):
+    def test_invalid_what_if_value_exits_with_2_and_names_the_problem(self):
         for given, message in (("7d", "expire=TIME"), ("expire=7", "not a valid duration"), ("expire=5s", "minutes"), ("ttl=7d", "expire=TIME")):
             result = run("plan", "--from", RECORDING, "--what-if", given)
             self.assertEqual((result.code, result.out), (2, ""), result)

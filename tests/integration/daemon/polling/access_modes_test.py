@@ -104,7 +104,7 @@ def test_load_balancer_is_retried_until_it_selects_the_owner(broker):
     assert not [path for path, _ in broker.requests if "authoritative" in path]
 
 
-def test_port_forward_to_one_broker_is_partial(broker):
+def test_scan_through_a_port_forward_reports_topics_of_other_brokers_as_unknown(broker):
     restrict(broker, "proxy")
     redirect(broker, "orders", f"http://{broker.brokers[0]}")
     result = scan(broker.url, "--fail-on", "never")
@@ -166,7 +166,7 @@ def test_overloaded_brokers_do_not_cause_per_topic_requests(broker, fault):
     assert broker.requests_to(f".*/{STATS}") == []
 
 
-def test_sweep_that_takes_several_polls_covers_every_topic_until_an_outage(broker, serve):
+def test_proxy_mode_reads_every_topic_over_several_polls_and_reports_a_later_outage(broker, serve):
     broker.topics = [Topic(f"t{i}", Subscription(f"s{i}", backlog=120, idle_days=30)) for i in range(12)]
     restrict(broker, "proxy")
     daemon = serve(broker.url, poll__interval="100ms", poll__topic_requests_per_second="30")
@@ -211,22 +211,22 @@ class TestUnloadedNamespace:
         broker.override(self.PRELOAD, pieces=lambda _: [json.dumps({**events.internal_stats(), "lastLedgerCreatedTimestamp": iso(time.time())}).encode()])
 
     @pytest.mark.parametrize("arguments", [[], ["--topic", "acme/cold/Logs"]])
-    def test_system_topic_is_loaded_first_and_counted(self, broker, arguments):
+    def test_change_events_topic_is_loaded_before_the_metadata_request_and_the_load_is_reported(self, broker, arguments):
         result = scan(broker.url, *arguments)
         assert states(result.json())["Logs", "old"] == "abandoned" and "load 1 topic," in result.err, result
         assert [path for path, _ in broker.requests_to(f"{self.PRELOAD}|{self.INFO}")] == [self.PRELOAD, self.INFO]
 
-    def test_not_read_if_that_fails(self, broker):
+    def test_topic_metadata_is_not_requested_if_change_events_cannot_be_loaded(self, broker):
         broker.override(self.PRELOAD, status=503)
         result = scan(broker.url, "--strict", "--fail-on", "never")
         assert result.code == 4 and self.PRELOAD in result.err and broker.requests_to(self.INFO) == [], result
 
-    def test_pulsar_3_loads_nothing(self, broker):
+    def test_change_events_topic_is_not_loaded_on_pulsar_3(self, broker):
         broker.override(TOPOLOGY["version"], body="3.0.7")
         assert states(scan(broker.url).json())["Logs", "old"] == "abandoned"
         assert broker.requests_to(self.PRELOAD) == []
 
-    def test_skipped_on_request(self, broker):
+    def test_skip_unloaded_namespaces_leaves_their_topics_unread_and_unknown(self, broker):
         report = scan(broker.url, poll__skip_unloaded_namespaces="true").json()
         assert EXPECTED.items() <= states(report).items() and report["coverage"]["unknown"] >= 1
         assert broker.requests_to(f"{self.PRELOAD}|{self.INFO}") == []

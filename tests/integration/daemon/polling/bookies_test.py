@@ -23,7 +23,7 @@ class Bookies(unittest.TestCase):
     def warnings(self, daemon):
         return [line for line in daemon.log_lines(self.bookie.authority) if " warning " in line]
 
-    def test_html_instead_of_metrics(self):
+    def test_html_instead_of_metrics_is_logged_once_and_so_is_the_recovery(self):
         for method, settings in self.discovery.items():
             with self.subTest(method):
                 self.bookie.clear_overrides()
@@ -40,8 +40,8 @@ class Bookies(unittest.TestCase):
                     self.assertEqual(self.warnings(daemon), logged)
                     self.assertIn("Request recovered", daemon.log_text())
 
-    def test_one_scan_tells_deleted_data_from_other_files(self):
-        """The 90 entry logs fill the 1 GB disk if each has 10 MB, but not if each has 1 MB. Only the admin API tells."""
+    def test_reclaim_stuck_is_reported_only_if_entry_logs_rather_than_other_files_fill_the_disk(self):
+        """The 90 entry logs fill the 1 GB disk if each has 10 MB, but not if each has 1 MB. Only the admin API reports their size limit."""
         self.bookie.override("/metrics", content_type="text/plain", body=(
             "bookie_SERVER_STATUS 1\nbookie_ledger_dir__a_usage 93\nbookie_ACTIVE_ENTRY_LOG_SPACE_BYTES 2000000\n"
             "bookie_ACTIVE_ENTRY_LOG_TOTAL 90\nbookie_WRITE_BYTES 910000000\nbookie_RECLAIMED_DELETION_SPACE_BYTES 0\n"))
@@ -65,7 +65,7 @@ class Bookies(unittest.TestCase):
         with Daemon(self.broker.url, url_settings=self.discovery["configured"], poll__interval="1s", poll__request_timeout="1s") as daemon:
             daemon.wait_states(gone="abandoned", live="ok")
 
-    def test_too_many_ledger_directories(self):
+    def test_ledger_directories_beyond_256_are_ignored_with_one_warning(self):
         text = METRICS + "".join(f"bookie_ledger_dir_{i}_usage 1.0\n" for i in range(300))
         self.bookie.override("/metrics", body=text, content_type="text/plain")
         with Daemon(self.broker.url, url_settings=self.discovery["configured"]) as daemon:
@@ -76,7 +76,7 @@ class Bookies(unittest.TestCase):
             _, series = daemon.get("/metrics")
             self.assertEqual(len([line for line in series.splitlines() if line.startswith("tidemark_bookie_dir_usage_ratio{")]), 256)
 
-    def test_out_of_range_values(self):
+    def test_invalid_disk_usage_is_ignored_with_one_warning(self):
         for bad in ("NaN", "-5", "5000"):
             with self.subTest(bad):
                 self.bookie.override("/metrics", body=METRICS + f"bookie_ledger_dir__b_usage {bad}\n", content_type="text/plain")
@@ -96,7 +96,7 @@ class Bookies(unittest.TestCase):
             daemon.wait_total(0, "tidemark_bookie_dir_usage_ratio")
             self.assertEqual(daemon.total("tidemark_bookie_dir_usage_limit_ratio"), 0.95)
 
-    def test_endless_response(self):
+    def test_endless_response_is_cut_off_at_max_response_bytes_with_one_warning(self):
         def endless(broker):
             while not broker.closing.is_set():
                 yield b"bookie_SERVER_STATUS 1\n" * 1000
@@ -129,7 +129,7 @@ class Bookies(unittest.TestCase):
         self.assertEqual(result.code, 1, result)
         self.assertIn("Connection refused", result.out)
 
-    def test_several_bookies_on_one_host(self):
+    def test_several_bookies_on_one_host_cause_a_warning_that_only_one_is_monitored(self):
         two = {"bookies": [{"bookieId": "127.0.0.1:3181"}, {"bookieId": "127.0.0.1:3182"}]}
         self.broker.override("/admin/v2/bookies/all", body=json.dumps(two))
         self.bookie.override("/metrics", body=METRICS, content_type="text/plain")

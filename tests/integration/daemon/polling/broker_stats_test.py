@@ -55,21 +55,21 @@ class WithBroker(unittest.TestCase):
 
 
 class Malformed(WithBroker):
-    def test_unclosed_array(self):
+    def test_unclosed_array_in_one_topic_does_not_affect_the_others(self):
         self.corrupt(lambda text: text.replace('"publishers": []', '"publishers": ['))
         self.assert_other_topics_survive()
 
-    def test_unclosed_object(self):
+    def test_unclosed_object_in_one_topic_does_not_affect_the_others(self):
         self.corrupt(lambda text: text[:-1])
         self.assert_other_topics_survive()
 
-    def test_invalid_json_values(self):
+    def test_invalid_json_value_in_one_topic_does_not_affect_the_others(self):
         for bad in ("nul", "'text'", "01", "\x00"):
             with self.subTest(bad):
                 self.corrupt(lambda text, b=bad: text.replace('"storageSize": 40000', f'"storageSize": {b}'))
                 self.assert_other_topics_survive()
 
-    def test_topic_is_not_an_object(self):
+    def test_topic_that_is_not_a_json_object_does_not_affect_the_others(self):
         for bad in ("[]", "3", "null", '"text"'):
             with self.subTest(bad):
                 self.corrupt(lambda _, b=bad: b)
@@ -78,18 +78,18 @@ class Malformed(WithBroker):
                 cursor_states = states(result.json())
                 self.assertEqual((cursor_states["orders", "gone"], cursor_states["payments", "billing"]), ("abandoned", "ok"))
 
-    def test_deep_nesting(self):
+    def test_deep_nesting_in_one_topic_does_not_affect_the_others(self):
         self.corrupt(lambda text: text.replace('"publishers": []', '"publishers": ' + "[" * 100000 + "]" * 100000))
         self.assert_other_topics_survive()
 
-    def test_invalid_utf8(self):
+    def test_invalid_utf8_does_not_crash_the_scan(self):
         body = json.dumps(self.broker.broker_stats()).replace('"type": "Exclusive"', '"type": "Exclu\x01"').encode().replace(b"\x01", b"\xff\xfe")
         self.broker.override(BROKER_STATS, body=body)
         result = scan(self.broker.url, "--fail-on", "never")
         self.assertIn(result.code, (0, 3), result)
         self.assertNotIn("exception", result.err)
 
-    def test_garbage(self):
+    def test_response_that_is_not_a_json_object_gives_one_error_and_no_abandoned_subscription(self):
         for name, body in {"nothing": "", "a list": "[]", "a number": "7", "null": "null", "bytes": bytes(range(256)) * 100}.items():
             with self.subTest(name):
                 self.broker.override(BROKER_STATS, body=body)
@@ -100,7 +100,7 @@ class Malformed(WithBroker):
 
 
 class Truncated(WithBroker):
-    def test_truncation_at_any_offset(self):
+    def test_truncated_response_gives_one_error_and_keeps_the_topics_before_the_cut(self):
         whole = json.dumps(self.broker.broker_stats())
         first = len(json.dumps({**self.broker.broker_stats()}).split('"persistent://acme/shop/broken"')[0])
         for chunked in (False, True):
@@ -116,7 +116,7 @@ class Truncated(WithBroker):
                         cursor_states = states(result.json())
                         self.assertEqual((cursor_states["orders", "gone"], cursor_states["orders", "live"]), ("abandoned", "ok"))
 
-    def test_findings_are_kept(self):
+    def test_findings_are_kept_while_broker_stats_are_truncated(self):
         for chunked in (False, True):
             with self.subTest(chunked=chunked), Daemon(self.broker.url, poll__interval="150ms") as daemon:
                 daemon.wait_states(gone="abandoned", live="ok", billing="ok", lost="abandoned")
@@ -151,7 +151,7 @@ class Empty(WithBroker):
                 self.assertEqual(recorder.ever["live"], {"ok", "unknown"})
                 self.assertEqual(recorder.ever["gone"], {"abandoned", "unknown"})
 
-    def test_empty_from_the_start(self):
+    def test_scan_waits_for_empty_broker_stats_and_then_reports_the_broker(self):
         self.broker.override(BROKER_STATS, body="{}")
         self.broker.stats_seconds = 1  # the scan waits for one stats period
         result = scan(self.broker.url, "--strict")
@@ -160,7 +160,7 @@ class Empty(WithBroker):
         self.assertIn("has not published its statistics yet", waiting)
         self.assertIn(self.broker.authority, problem)
 
-    def test_one_unloaded_topic_does_not_mark_the_broker_partial(self):
+    def test_broker_stays_up_when_one_topic_disappears_from_its_stats(self):
         with Daemon(self.broker.url) as daemon:
             daemon.wait_states(gone="abandoned", live="ok", billing="ok", lost="abandoned")
             self.broker.loaded = ["orders", "payments"]
@@ -193,7 +193,7 @@ class Huge(WithBroker):
                     self.assertGreater(daemon.total("tidemark_decode_errors_total", endpoint="broker_stats"), 0)
                 return daemon.peak_kb()
 
-    def test_a_topic_of_a_hundred_megabytes(self):
+    def test_topic_with_100_mb_of_stats_adds_less_than_32_mb_of_memory(self):
         fillers = {
             "many subscriptions": (b'{"subscriptions":{', b'"s":{"consumers":[],"msgBacklog":1},' * 1, b'"t":{"consumers":[]}}}'),
             "one long text": (b'{"publishers":[{"producerName":"', b"x", b'"}],"subscriptions":{}}'),
@@ -205,7 +205,7 @@ class Huge(WithBroker):
                 if not SANITIZED:
                     self.assertLess(peak - usual, 32 * 1024, f"{peak} kB against {usual} kB")
 
-    def test_a_topic_list_of_fifty_thousand_names(self):
+    def test_topic_list_of_fifty_thousand_names_is_counted_and_does_not_block_findings(self):
         def pieces(_):
             yield b"["
             for i in range(50):

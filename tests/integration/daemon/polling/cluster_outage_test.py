@@ -31,11 +31,13 @@ def urls_of(bookies):
 
 
 def set_status(bookies, status):
+    """Makes the bookies report a 96% full disk and `status`: 1 is writable, 0 read-only and -1 unregistered."""
     for bookie in bookies:
         bookie.override("/metrics", body=f"bookie_SERVER_STATUS {status}\nbookie_ledger_dir_disk0_usage 96\n", content_type="text/plain")
 
 
 def shortage(report):
+    """Returns the severity of the writable_bookies_low finding, or None if there is none."""
     return next((finding["severity"] for finding in report["findings"] if finding["rule"] == "writable_bookies_low"), None)
 
 
@@ -46,7 +48,8 @@ def active_errors(daemon):
 
 @pytest.mark.parametrize("count, fault, severity", [
     (1, DEAD, "warning"), (2, DEAD, "critical"), (2, {"status": 503}, "critical"), (2, {"status": 403}, None), (3, DEAD, None)])
-def test_one_scan_counts_the_bookies_that_do_not_respond_while_others_do(broker, bookies, count, fault, severity):
+def test_scan_counts_unresponsive_bookies_as_down_only_if_another_bookie_responds(broker, bookies, count, fault, severity):
+    """There are three bookies, and the ensemble size is 2."""
     for bookie in bookies[:count]:
         bookie.override(".*", **fault)
     assert shortage(scan(broker.url, **urls_of(bookies)).json()) == severity
@@ -54,7 +57,7 @@ def test_one_scan_counts_the_bookies_that_do_not_respond_while_others_do(broker,
     assert ("FAIL  critical: Only 1 of 3 bookies" in checked.out) == (severity == "critical"), checked
 
 
-def test_all_bookies_stop_responding(broker, bookies, serve):
+def test_daemon_has_a_critical_finding_while_all_known_bookies_stop_responding(broker, bookies, serve):
     daemon = serve(broker.url, overrides=urls_of(bookies))
     daemon.wait_total(2, "tidemark_bookie_state")
     for bookie in bookies:
@@ -68,7 +71,7 @@ def test_all_bookies_stop_responding(broker, bookies, serve):
     wait_until(lambda: not shortage(daemon.findings()), "the finding resolves")
 
 
-def test_brokers_list_fewer_bookies_than_the_ensemble_size(broker, bookies):
+def test_fewer_listed_bookies_than_the_ensemble_size_is_critical(broker, bookies):
     broker.override(TOPOLOGY["bookies"], body=json.dumps({"bookies": [{"bookieId": "127.0.0.1:3181"}]}))
     assert shortage(scan(broker.url, clusters__0__bookies__metrics_port=bookies[0].port).json()) == "critical"
 
@@ -79,7 +82,7 @@ def test_healthy_bookies_get_no_query_of_the_metadata_store(broker, bookies):
 
 
 @pytest.mark.parametrize("witness", ["bookies", "broker"])
-def test_metadata_store_outage_is_named_and_bookies_are_spared(broker, bookies, witness):
+def test_metadata_store_outage_is_reported_and_bookies_get_no_request_that_needs_the_store(broker, bookies, witness):
     if witness == "bookies":
         set_status(bookies, -1)
     else:
@@ -91,14 +94,14 @@ def test_metadata_store_outage_is_named_and_bookies_are_spared(broker, bookies, 
     assert not any(bookie.requests_to(STORE_QUERIES) for bookie in bookies)
 
 
-def test_metadata_store_outage_before_the_bookies_notice_it(broker):
+def test_hanging_metadata_requests_suggest_checking_the_metadata_store(broker):
     broker.override(".*/internal-info", hang=True)
     result = run("scan", broker.url, "--fail-on", "never", "--set", "poll.request_timeout=2s")
     assert result.code == 4 and "First, check the metadata store" in result.out, result
 
 
 @pytest.mark.parametrize("dead", [0, 1], ids=["ledger list", "bookie list"])
-def test_query_that_timed_out_is_not_repeated(broker, bookies, serve, dead):
+def test_bookie_request_that_needs_the_metadata_store_is_not_repeated_after_a_timeout(broker, bookies, serve, dead):
     for bookie in bookies:
         bookie.override(STORE_QUERIES, hang=True)
     for bookie in bookies[:dead]:
@@ -112,7 +115,7 @@ def test_query_that_timed_out_is_not_repeated(broker, bookies, serve, dead):
 @pytest.mark.parametrize("path, fault", [
     (".*/internal-info", server_error(NO_BOOKIES)), (".*/internal-info", {"status": 500}), (TOPOLOGY["topics"], {"status": 503})],
     ids=["reason", "no reason", "topic list"])
-def test_unread_topic_is_neither_empty_nor_absent(broker, bookies, path, fault):
+def test_unreadable_topic_is_reported_as_not_read_rather_than_empty_or_missing(broker, bookies, path, fault):
     broker.loaded = ["payments"]
     broker.override(path, **fault)
     set_status(bookies, 0)
@@ -124,7 +127,7 @@ def test_unread_topic_is_neither_empty_nor_absent(broker, bookies, path, fault):
         assert result.code == 3 and "bookies are read-only" in result.err and "no subscription" not in result.err, result
 
 
-def test_no_topic_can_be_read(broker, bookies, serve):
+def test_storage_is_unknown_rather_than_zero_if_no_topic_can_be_read(broker, bookies, serve):
     broker.loaded = []
     broker.override(".*/internal-info", status=500)
     result = scan(broker.url, **urls_of(bookies))
@@ -164,7 +167,7 @@ def test_empty_plan_during_an_outage_is_not_a_success(broker, bookies):
     assert run("plan", broker.url, *options(urls_of(bookies))).code == 4
 
 
-def test_limit_is_read_again_when_a_bookie_becomes_writable(broker, bookies, serve):
+def test_bookie_configuration_is_read_again_when_the_bookie_becomes_writable(broker, bookies, serve):
     set_status(bookies, 0)
     daemon = serve(broker.url, overrides=urls_of(bookies))
     daemon.wait_polls(2)
@@ -173,7 +176,7 @@ def test_limit_is_read_again_when_a_bookie_becomes_writable(broker, bookies, ser
     assert [len(bookie.requests_to(".*/server_config")) for bookie in bookies] == [2, 1, 1]
 
 
-def test_scan_that_reads_no_position_is_not_clean(broker):
+def test_scan_that_cannot_read_any_cursor_position_exits_with_4(broker):
     broker.topics = [Topic(f"t{i}", Subscription("gone", backlog=120)) for i in range(3)]
     broker.loaded = [topic.local for topic in broker.topics]
     broker.override(".*/internal(Stats|-info).*", status=500)
@@ -181,7 +184,7 @@ def test_scan_that_reads_no_position_is_not_clean(broker):
     assert result.code == 4 and "The reclaimable space is unknown" in result.out, result
 
 
-def test_scan_with_a_state_file_and_no_route_to_the_bookies(broker, bookies, serve, tmp_path):
+def test_scan_that_reaches_no_bookie_reports_no_shortage_even_if_the_state_file_knows_them(broker, bookies, serve, tmp_path):
     daemon = serve(broker.url, overrides=urls_of(bookies), state__path=tmp_path / "state")
     daemon.wait_polls(2)
     daemon.end()

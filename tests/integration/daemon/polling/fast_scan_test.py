@@ -201,7 +201,7 @@ def test_suggested_command_works_when_pasted(tmp_path):
         assert "gone" in (tmp_path / "plan.yaml").read_text()
 
 
-def test_abandoned_after_decides_the_next_command(broker):
+def test_abandoned_after_option_overrides_the_setting_and_changes_the_suggested_command(broker):
     result = run("scan", broker.url, "--abandoned-after", "90d", "--set", "detect.abandoned_after=1d")
     assert "1. Ask the owner" in result.out and "explain acme/shop/orders gone" in result.next_command(), result
     healthy = run("scan", broker.url, "--topic", "acme/shop/payments")

@@ -15,6 +15,7 @@ class NeverAbandoned(unittest.TestCase):
         self.live.idle_days = 30
 
     def polls(self, inject, recover, live=("ok", "unknown", "idle"), polls=3):
+        """Injects a fault twice, for `polls` polls each. The connected subscription may only have the states in `live`."""
         # The threshold is longer than the injected fault, so the recently seen consumer still counts as activity.
         with Daemon(self.broker.url, detect__abandoned_after="20s") as daemon:
             daemon.wait_states(gone="abandoned", live="ok", billing="ok")
@@ -28,14 +29,14 @@ class NeverAbandoned(unittest.TestCase):
             self.assertNotIn("abandoned", recorder.rules.get("live", set()))
             self.assertLessEqual(recorder.ever["gone"], {"abandoned", "unknown"})
 
-    def test_failed_broker_stats_requests(self):
+    def test_connected_subscription_is_ok_or_unknown_while_broker_stats_requests_fail(self):
         statuses = iter((500, 403))
         self.polls(lambda: self.broker.override(BROKER_STATS, status=next(statuses)), self.broker.clear_overrides, live=("ok", "unknown"))
 
-    def test_failed_topic_requests(self):
+    def test_connected_subscription_stays_ok_while_topic_requests_fail(self):
         self.polls(lambda: self.broker.override(topic_path("orders", ".*"), status=500), self.broker.clear_overrides, live=("ok",))
 
-    def test_consumer_briefly_missing_from_broker_stats(self):
+    def test_subscription_is_not_abandoned_if_its_consumer_is_briefly_missing_from_broker_stats(self):
         real = self.live.consumers
 
         def inject():

@@ -40,7 +40,7 @@ class Serve(WithBroker):
                     wait_until(lambda e=endpoint: daemon.log_lines(f" {e}"), "the recovery is logged")
                     self.assertIn("Request recovered", daemon.log_lines(f" {endpoint}")[0])
 
-    def test_denied_topic_request(self):
+    def test_denied_topic_request_is_logged_once_and_counted(self):
         for endpoint, path in TOPIC_PATHS.items():
             with self.subTest(endpoint), Broker() as broker:
                 broker.override(path, status=403, body="no")
@@ -73,7 +73,7 @@ class Serve(WithBroker):
                     with Daemon(broker.url) as daemon:
                         daemon.wait_total(0, "tidemark_decode_errors_total", endpoint=endpoint, reason=reason)
 
-    def test_broker_becomes_available_after_startup(self):
+    def test_daemon_recovers_when_the_broker_becomes_available_after_startup(self):
         """Failed topology requests are retried without waiting for poll.topology_interval."""
         for fault in ({"status": 503}, {"hang": True}):
             with self.subTest(str(fault)), Broker() as broker:

@@ -11,6 +11,7 @@ from support.program import Daemon, run, states
 from support.waiting import wait_until
 
 INFO = ".*/internal-info"
+# A rate so low that most unloaded topics are still queued after the first polls.
 SLOW_START = {"poll__metadata_requests_per_second": 5}
 
 
@@ -19,7 +20,9 @@ def unloaded_leaks(count):
 
 
 class StoreBroker(Broker):
-    """Has `count` unloaded leaks in a namespace without topic policies. The nth request to `endpoint` takes `latency(n)` seconds."""
+    """A broker with `count` unloaded topics (T000, T001, ...), each with an abandoned subscription and no topic policy. The nth
+    request to `endpoint` takes `latency(n)` seconds, which simulates a slow metadata store.
+    """
 
     def __init__(self, count, latency=lambda n: 0, endpoint="internal-info"):
         events = Topic("__change_events", Subscription("__compaction"), parked=True)
@@ -49,7 +52,7 @@ def test_scan_keeps_8_to_16_metadata_requests_in_flight():
         assert 8 <= broker.most_in_flight() <= 16
 
 
-def test_first_pass_of_the_daemon_has_the_pace_of_a_scan():
+def test_daemon_keeps_8_to_16_metadata_requests_in_flight_during_its_first_poll():
     with StoreBroker(180, lambda n: 0.1) as broker, Daemon(broker.url, defaults={}) as daemon:
         daemon.wait_ready()
         assert len(abandoned(daemon.findings())) == 180
@@ -79,7 +82,8 @@ def test_hung_broker_does_not_delay_the_others():
             wait_until(lambda: len(healthy.requests_to(INFO)) == 40, "all topics of the healthy broker are read")
 
 
-def test_hung_broker_does_not_hold_the_whole_window_after_a_slowdown():
+def test_hung_broker_does_not_take_all_request_slots_after_a_slowdown_has_reduced_them():
+    """Requests 37 to 45 are slow, which lowers the scan's concurrency. The hung broker owns 2 of the 60 topics."""
     with StoreBroker(60, lambda n: 1 if 36 < n <= 45 else 0) as healthy, Broker(healthy.topics) as hung:
         healthy.brokers = [healthy.authority, hung.authority]
         names = [topic.local for topic in healthy.topics]
@@ -90,6 +94,7 @@ def test_hung_broker_does_not_hold_the_whole_window_after_a_slowdown():
 
 
 def test_hung_broker_behind_a_proxy_does_not_hide_the_other_topics():
+    """The requests for 20 of the 160 topics hang."""
     with StoreBroker(160) as broker:
         broker.brokers = [refusing_url().removeprefix("http://") for _ in range(2)]
         broker.override(topic_path("T(0[6-9]|1.)[05]", ".*"), hang=True)
@@ -104,14 +109,14 @@ def loaded_leaks_behind_a_proxy(count):
     return proxy
 
 
-def test_hung_owner_behind_a_proxy_does_not_hide_the_topics_after_it():
+def test_scan_through_a_proxy_reads_the_other_70_topics_if_the_first_30_hang():
     with loaded_leaks_behind_a_proxy(100) as proxy:
         proxy.override(topic_path("T0[0-2].", "internalStats"), hang=True)
         with started("scan", proxy.url, "--set", "poll.request_timeout=3s"):
             wait_until(lambda: len(set(proxy.requests_to(topic_path("T...", "stats")))) >= 70, "all topics of the healthy broker are read")
 
 
-def test_hung_owner_behind_a_proxy_does_not_make_the_namespace_unreadable():
+def test_scan_through_a_proxy_evaluates_every_topic_even_if_most_policy_requests_hang():
     with loaded_leaks_behind_a_proxy(30) as proxy:
         proxy.override(topic_path("T0[01].", "(retention|messageTTL|inactiveTopicPolicies)"), hang=True)
         report = run("scan", proxy.url, "--format", "json", "--set", "poll.request_timeout=5s", "--set", "poll.requests_in_flight=1").json()
@@ -119,6 +124,7 @@ def test_hung_owner_behind_a_proxy_does_not_make_the_namespace_unreadable():
 
 
 def test_other_brokers_take_over_the_unloaded_topics_of_one_that_hangs_during_a_scan():
+    """The hung broker owns 10 of the 40 topics, so the plan can list the other 30."""
     topics = unloaded_leaks(40)
     with Broker(topics) as healthy, Broker(topics) as hung:
         healthy.brokers = [healthy.authority, hung.authority]
@@ -196,13 +202,15 @@ def test_metadata_rate_limit_applies_behind_a_proxy():
         assert broker.arrivals[-1][0] - broker.arrivals[0][0] > 0.5
 
 
-def test_topic_that_is_loaded_during_a_scan_may_have_consumers():
+def test_subscription_is_unknown_if_its_topic_was_loaded_during_the_scan():
+    """A modification date after the broker stats shows the load. Consumers may have connected since."""
     with StoreBroker(1) as broker:
         broker.topics[0].extra_info = {"modificationDate": iso(time.time() + 600)}
         assert states(run("scan", broker.url, "--format", "json").json())["T000", "gone"] == "unknown"
 
 
-def test_position_in_the_last_ledger_is_not_a_failed_read():
+def test_unloaded_topic_with_a_cursor_in_its_last_ledger_counts_as_inconclusive_and_not_unknown():
+    """The metadata has no size for the last ledger, so the backlog cannot be calculated although no request failed."""
     with StoreBroker(1) as broker:
         info = broker.topics[0].internal_info()
         info["cursors"]["gone"]["markDelete"] = {"ledgerId": 12, "entryId": 50}
@@ -224,7 +232,7 @@ def test_unloaded_namespaces_that_hang_do_not_hide_the_loaded_ones():
 
 
 @pytest.mark.parametrize("proxy", [False, True], ids=["direct", "proxy"])
-def test_change_events_is_read_once_before_it_is_loaded(proxy):
+def test_metadata_of_change_events_is_read_once_before_internal_stats_loads_the_topic(proxy):
     with StoreBroker(20, lambda n: 0.02) as broker:
         if proxy:
             broker.brokers = [refusing_url().removeprefix("http://") for _ in range(2)]
@@ -233,7 +241,7 @@ def test_change_events_is_read_once_before_it_is_loaded(proxy):
         assert paths == [topic_path("__change_events", endpoint) for endpoint in ("internal-info", "internalStats")]
 
 
-def test_plan_skips_the_policies_of_a_namespace_that_has_none():
+def test_plan_requests_no_topic_policies_in_a_namespace_that_has_none():
     with StoreBroker(3) as broker:
         assert len(run("plan", broker.url, "--format", "json").json()["remove"]) == 3
         assert not broker.requests_to(".*/(shadowTopics|inactiveTopicPolicies)")
@@ -280,7 +288,8 @@ def test_long_scan_shows_the_largest_groups_so_far():
     assert [" ".join(row.split()) for row in rows] == [">= 80.0 kB gone in acme/shop", ">= 40.0 kB small in acme/shop"]
 
 
-def test_queued_topics_are_told_from_unreadable_ones():
+def test_queued_topics_count_as_pending_and_unreadable_ones_as_unknown():
+    """One of 200 unloaded topics returns 403. At five requests per second, most others are still queued."""
     with StoreBroker(200) as broker:
         broker.override(topic_path("T000", "internal-info"), status=403)
         with Daemon(broker.url, **SLOW_START) as daemon:
@@ -293,7 +302,7 @@ def test_queued_topics_are_told_from_unreadable_ones():
 
 
 @pytest.mark.parametrize("compacted", [False, True], ids=["unloaded", "compacted"])
-def test_storage_totals_are_absent_during_the_first_pass(compacted):
+def test_storage_totals_are_not_exported_while_topics_wait_for_their_first_read(compacted):
     with StoreBroker(100) as broker:
         if compacted:
             broker.loaded = None
@@ -303,7 +312,8 @@ def test_storage_totals_are_absent_during_the_first_pass(compacted):
             assert daemon.values("tidemark_namespace_storage_bytes") == daemon.values("tidemark_owner_storage_bytes") == []
 
 
-def test_new_topic_does_not_wait_for_the_rotation_behind_a_proxy():
+def test_new_topic_behind_a_proxy_is_read_before_known_topics_are_read_again():
+    """The broker starts with 102 topics, which the daemon reads in rotation."""
     with StoreBroker(100) as broker:
         broker.brokers = [refusing_url().removeprefix("http://") for _ in range(2)]
         with Daemon(broker.url, poll__topic_requests_per_second=100, poll__topology_interval="300ms") as daemon:
@@ -314,6 +324,7 @@ def test_new_topic_does_not_wait_for_the_rotation_behind_a_proxy():
 
 
 def test_storage_totals_do_not_dip_after_a_restart(tmp_path):
+    """Each of the 100 topics pins 40,000 bytes. The restarted daemon exports the saved sizes of the topics that are still queued."""
     with StoreBroker(100) as broker:
         broker.loaded.append("T099")
         with Daemon(broker.url, state__path=tmp_path) as daemon:

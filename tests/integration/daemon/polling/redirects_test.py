@@ -18,7 +18,7 @@ class Redirects(unittest.TestCase):
     def scan(self, *arguments):
         return scan(self.broker.url, *arguments, **{"clusters__0__auth__token_file": self.token_file})
 
-    def test_to_a_broker_of_the_cluster(self):
+    def test_redirect_to_a_broker_of_the_cluster_is_followed_with_the_token(self):
         self.broker.brokers = [self.broker.authority, self.other.authority]
         self.other.token = TOKEN
         self.other.loaded = ["payments"]
@@ -86,7 +86,7 @@ class Redirects(unittest.TestCase):
             daemon.wait_states(gone="abandoned", live="ok")
             self.assertNotIn(TOKEN, daemon.log_text())
 
-    def test_redirect_loop(self):
+    def test_redirect_loop_on_one_broker_fails_within_ten_requests(self):
         for path in (STATS, "/admin/v2/persistent/acme/shop", BROKER_STATS):
             for target in (path, f"{self.broker.url}{path}"):
                 with self.subTest(target):
@@ -98,7 +98,7 @@ class Redirects(unittest.TestCase):
                     self.assertIn("too many redirects", result.err)
                     self.assertLessEqual(len(self.broker.requests_to(path)) - before, 10)
 
-    def test_redirect_loop_between_two_brokers(self):
+    def test_redirect_loop_between_two_brokers_fails_within_ten_requests(self):
         self.broker.brokers = [self.broker.authority, self.other.authority]
         self.other.loaded = []
         self.broker.override(STATS, status=307, body="", location=f"{self.other.url}{STATS}")

@@ -6,7 +6,7 @@ import pytest
 from support.fake_broker import ALL, BROKER_STATS, HTML, SHORT_TIMEOUTS, TOPIC_PATHS, TOPOLOGY, Broker, refusing_url
 from support.program import run, scan, states
 
-STATE_WITHOUT = {"stats": "suspect", "internal_stats": "idle"}  # a single scan needs both to detect an abandoned subscription
+STATE_WITHOUT = {"stats": "suspect", "internal_stats": "idle"}  # the state of an abandoned subscription if that endpoint fails
 
 
 class Scan(unittest.TestCase):
@@ -40,25 +40,25 @@ class Scan(unittest.TestCase):
         self.assertEqual(cursor_states["orders", "gone"], STATE_WITHOUT.get(endpoint, "abandoned"))
         return result
 
-    def test_connection_refused(self):
+    def test_refused_connection_suggests_checking_that_the_server_is_running(self):
         url = refusing_url()
         self.assert_unreachable(run("scan", url), url, "refused", "that the server is running")
 
-    def test_no_such_host(self):
+    def test_unknown_host_suggests_checking_dns(self):
         self.assert_unreachable(run("scan", "http://no-such-host.invalid:8080"), "http://no-such-host.invalid:8080", "DNS")
 
-    def test_all_requests_time_out(self):
+    def test_error_names_the_timeout_if_all_requests_hang(self):
         self.broker.override(".*", hang=True)
         self.assert_unreachable(scan(self.broker.url, **SHORT_TIMEOUTS), self.broker.url, "300ms")
 
-    def test_all_requests_fail(self):
+    def test_error_names_the_http_status_if_all_requests_fail(self):
         for status in (401, 403, 404, 429, 500, 503):
             with self.subTest(status):
                 self.broker.clear_overrides()
                 self.broker.override(".*", status=status, body="no")
                 self.assert_unreachable(scan(self.broker.url), self.broker.url + BROKER_STATS, f": {status}")
 
-    def test_broker_stats_request_fails(self):
+    def test_failed_broker_stats_request_fails_the_scan_with_advice_for_401_and_403(self):
         for status in (401, 403, 429, 500, 503):
             with self.subTest(status):
                 self.broker.clear_overrides()
@@ -68,7 +68,7 @@ class Scan(unittest.TestCase):
                 if status in (401, 403):
                     self.assertIn("--token-file" if status == 401 else "superUserRoles", result.err)
 
-    def test_one_endpoint_fails(self):
+    def test_http_error_from_one_endpoint_gives_a_partial_result(self):
         for endpoint, path in {**TOPOLOGY, **TOPIC_PATHS}.items():
             for status in (401, 403, 429, 500, 503):
                 if (endpoint, status) == ("internal_info", 500):
@@ -78,7 +78,7 @@ class Scan(unittest.TestCase):
                     self.broker.override(path, status=status, body="no")
                     self.partial(endpoint, f": {status}")
 
-    def test_html_instead_of_json(self):
+    def test_html_from_one_endpoint_gives_a_partial_result(self):
         for endpoint, path in {**TOPOLOGY, **TOPIC_PATHS}.items():
             with self.subTest(endpoint):
                 self.broker.clear_overrides()
@@ -86,7 +86,7 @@ class Scan(unittest.TestCase):
                 result = self.partial(endpoint)
                 self.assertNotIn("html", result.out)
 
-    def test_truncated_response(self):
+    def test_truncated_response_from_one_endpoint_gives_a_partial_result(self):
         for endpoint, path in {**TOPOLOGY, **TOPIC_PATHS}.items():
             for chunked in (False, True):
                 with self.subTest(endpoint, chunked=chunked):
@@ -94,14 +94,14 @@ class Scan(unittest.TestCase):
                     self.broker.override(path, cut=3, chunked=chunked)
                     self.partial(endpoint, "incomplete response")
 
-    def test_one_endpoint_times_out(self):
+    def test_timeout_of_one_endpoint_gives_a_partial_result(self):
         for endpoint in ("tenants", "topics", "policies", *TOPIC_PATHS):
             with self.subTest(endpoint):
                 self.broker.clear_overrides()
                 self.broker.override(ALL[endpoint], hang=True)
                 self.partial(endpoint, "2s", poll__request_timeout="2s", poll__broker_stats_idle_timeout="2s")
 
-    def test_endless_response(self):
+    def test_endless_response_is_cut_off_and_gives_a_partial_result(self):
         def endless(broker):
             while not broker.closing.is_set():
                 yield b" " * 65536
@@ -113,7 +113,7 @@ class Scan(unittest.TestCase):
                 self.assertEqual(result.code, 4, result)
                 self.assert_one_error(result, ALL[endpoint])
 
-    def test_invalid_http(self):
+    def test_invalid_http_response_fails_the_scan_with_one_error(self):
         responses = {
             "nothing": b"",
             "line ends": b"\r\n\r\n",
@@ -149,7 +149,7 @@ def test_check_does_not_name_an_unreachable_cluster(broker):
 
 
 @pytest.mark.parametrize("response", [{"status": 404}, HTML], ids=["not found", "login page"])
-def test_url_of_another_service(broker, response):
+def test_url_of_another_service_suggests_the_pulsar_web_service_url(broker, response):
     broker.override(".*", **response)
     result = scan(broker.url)
     assert result.code == 3 and result.err.endswith("the web service URL of a Pulsar broker or proxy\n"), result

@@ -20,18 +20,18 @@ class Secrets(unittest.TestCase):
     def scan(self, *arguments, **settings):
         return scan(self.broker.url, *arguments, **{"clusters__0__auth__token_file": self.file, **settings})
 
-    def test_sent_with_every_request(self):
+    def test_token_is_sent_with_every_request(self):
         self.assertEqual(self.scan("--strict", "--fail-on", "never").code, 0)
         self.assertEqual({authorization for _, authorization in self.broker.requests}, {f"Bearer {FIRST}"})
 
-    def test_basic_authentication(self):
+    def test_basic_credentials_are_sent_with_every_request(self):
         password = self.folder.write("password", SECOND + "\n")
         with Broker() as broker:
             result = scan(broker.url, clusters__0__auth__basic__user="tide", clusters__0__auth__basic__password_file=password)
             self.assertEqual(result.code, 1, result)
             self.assertEqual({request for _, request in broker.requests}, {"Basic " + base64.b64encode(f"tide:{SECOND}".encode()).decode()})
 
-    def test_invalid_token_file(self):
+    def test_empty_or_multiline_token_file_is_rejected_before_any_request(self):
         for name, text in {"empty": "", "only a line end": "\n", "two lines": "a\nb\n"}.items():
             with self.subTest(name):
                 self.folder.write("token", text)
@@ -41,7 +41,7 @@ class Secrets(unittest.TestCase):
                 self.assertIn(str(self.file), result.err)
         self.assertEqual(self.broker.requests, [])
 
-    def test_no_file(self):
+    def test_missing_token_file_fails_the_scan_before_any_request(self):
         self.file.unlink()
         result = self.scan()
         self.assertIn(result.code, (2, 3), result)
@@ -49,14 +49,14 @@ class Secrets(unittest.TestCase):
         self.assertIn(str(self.file), result.err)
         self.assertEqual(self.broker.requests, [])
 
-    def test_a_wrong_token(self):
+    def test_wrong_token_fails_with_401_and_is_not_printed(self):
         self.folder.write("token", SECOND)
         result = self.scan()
         self.assertEqual((result.code, result.out), (3, ""), result)
         self.assertIn("401", result.err)
         self.assertNotIn(SECOND, result.err)
 
-    def test_rotated_while_serving(self):
+    def test_daemon_uses_a_rotated_token_without_a_restart(self):
         with Daemon(self.broker.url, url_settings=self.auth) as daemon:
             daemon.wait_states(gone="abandoned", live="ok")
             daemon.wait_polls(2)  # lets the initial per-topic requests finish
@@ -75,7 +75,7 @@ class Secrets(unittest.TestCase):
             daemon.wait_states(gone="abandoned", live="ok")
             self.assertEqual(len(daemon.log_lines(str(self.file))), 1)
 
-    def test_token_file_deleted_while_serving(self):
+    def test_daemon_warns_once_and_sends_no_anonymous_request_if_the_token_file_is_deleted(self):
         with Daemon(self.broker.url, url_settings=self.auth) as daemon:
             daemon.wait_states(gone="abandoned", live="ok")
             self.file.unlink()

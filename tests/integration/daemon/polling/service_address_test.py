@@ -7,7 +7,7 @@ from support.waiting import wait_until
 
 
 @pytest.mark.parametrize("load_topics, requests", [("true", 1), ("false", 0)])
-def test_load_topics_through_a_service_address(broker, load_topics, requests):
+def test_unloaded_topic_is_loaded_through_the_configured_url_only_with_load_topics(broker, load_topics, requests):
     broker.brokers = ["broker-0.invalid:8080"]
     broker.loaded = ["payments"]
     broker.topics[0].parked = True

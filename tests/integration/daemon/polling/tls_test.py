@@ -41,19 +41,20 @@ class Tls(unittest.TestCase):
         for word in words:
             self.assertIn(word, result.err)
 
-    def test_unknown_ca(self):
+    def test_certificate_from_an_unknown_ca_is_rejected_with_a_hint_to_set_ca_file(self):
         with Broker(tls=self.good) as broker:
             self.assert_rejected(self.scan(broker.url), broker.url, "tls.ca_file")
             self.assertEqual(broker.requests, [])
 
-    def test_configured_ca(self):
+    def test_certificate_from_the_configured_ca_is_accepted(self):
+        """Exit code 1 means that the scan worked and has findings."""
         with Broker(tls=self.good) as broker:
             for host in ("127.0.0.1", "localhost"):
                 with self.subTest(host):
                     result = self.scan(f"https://{host}:{broker.port}", ca_file=self.path / "ca.pem")
                     self.assertEqual((result.code, result.err), (1, ""), result)
 
-    def test_a_certificate_for_another_host(self):
+    def test_certificate_for_another_host_is_rejected(self):
         with Broker(tls=self.elsewhere) as broker:
             self.assert_rejected(self.scan(broker.url, ca_file=self.path / "ca.pem"), broker.url, "127.0.0.1", "not valid for")
             self.assertEqual(broker.requests, [])
@@ -64,13 +65,13 @@ class Tls(unittest.TestCase):
                 result = self.scan(broker.url, verify="false")
                 self.assertEqual(result.code, 1, result)
 
-    def test_wrong_url_scheme(self):
+    def test_https_to_a_plain_port_and_http_to_a_tls_port_fail_with_one_error(self):
         with Broker() as plain:
             self.assert_rejected(self.scan(plain.url.replace("http:", "https:")), "https")
         with Broker(tls=self.good) as broker:
             self.assert_rejected(self.scan(broker.url.replace("https:", "http:")), broker.authority)
 
-    def test_missing_or_invalid_certificate_files(self):
+    def test_error_names_the_setting_and_path_of_a_missing_or_invalid_certificate_file(self):
         bad = self.folder.write("bad.pem", "no certificate\n")
         for key in ("ca_file", "cert_file"):
             for path in (self.path / "missing.pem", bad):
@@ -84,7 +85,7 @@ class Tls(unittest.TestCase):
                     self.assertIn(f"tls.{key}", result.err)
                     self.assertIn(path.name, result.err)
 
-    def test_serve(self):
+    def test_daemon_polls_with_the_configured_ca_and_warns_once_without_it(self):
         with Broker(tls=self.good) as broker:
             with Daemon(broker.url, url_settings=f"    tls: {{ca_file: {self.path / 'ca.pem'}}}") as daemon:
                 daemon.wait_states(gone="abandoned", live="ok")
@@ -93,7 +94,7 @@ class Tls(unittest.TestCase):
                 self.assertEqual(daemon.total("tidemark_up"), 0)
                 self.assertEqual(len([line for line in daemon.log_lines(" warning ") if "tls.ca_file" in line]), 1)
 
-    def test_a_server_that_drops_the_handshake(self):
+    def test_error_names_the_server_that_drops_the_handshake(self):
         with Broker() as broker:
             result = run("scan", f"https://{broker.authority}")
             self.assert_rejected(result, broker.authority)

@@ -26,7 +26,7 @@ def policy_requests(broker):
 
 
 @pytest.mark.parametrize("loaded", [None, ["plain"]], ids=["loaded", "unloaded"])
-def test_one_request_covers_all_partitions(loaded):
+def test_one_policy_request_covers_all_partitions_of_a_topic(loaded):
     with Broker([*(leaking(f"kept-partition-{i}", retention=FOREVER) for i in range(2)), leaking("plain")]) as broker:
         broker.loaded = loaded
         assert reclaimable(scan(broker.url).json()) == [0, 0, 40000]
@@ -45,6 +45,7 @@ def test_policies_are_read_through_a_proxy():
 
 
 def test_topic_can_disable_the_retention_of_a_replicated_namespace():
+    """The fake topic reports an applied retention of 0, so all of its 40,000 bytes are reclaimable."""
     with Broker([leaking("orders")]) as broker:
         namespace = {"retention_policies": FOREVER, "message_ttl_in_seconds": 10, "replication_clusters": ["fake", "west"]}
         broker.override(TOPOLOGY["policies"], body=json.dumps(namespace))
@@ -62,7 +63,7 @@ def test_unset_policy_is_inherited_and_unreadable_policy_is_unknown(status, body
 
 @pytest.mark.parametrize("loaded", [["__change_events", "Orders"], []])
 @pytest.mark.parametrize("entries, compacted_ledger, requests", [(0, -1, 0), (1, -1, 1), (0, 7, 1)])
-def test_no_requests_if_the_namespace_has_no_policy_events(entries, compacted_ledger, requests, loaded):
+def test_topic_policies_are_not_requested_if_change_events_is_empty(entries, compacted_ledger, requests, loaded):
     """For an unloaded topic, the request would also assign its bundle to a broker, which then keeps a reader on __change_events."""
     events = Topic("__change_events", Subscription("__compaction"))
     internal = dict(events.internal_stats(), numberOfEntries=entries, entriesAddedCounter=0, compactedLedger={"ledgerId": compacted_ledger})
@@ -75,7 +76,7 @@ def test_no_requests_if_the_namespace_has_no_policy_events(entries, compacted_le
         assert len(policy_requests(broker)) == requests * (2 if loaded else 1)
 
 
-def test_no_requests_in_an_unloaded_namespace_on_pulsar_3():
+def test_topic_policies_are_not_requested_in_an_unloaded_namespace_on_pulsar_3():
     with Broker([leaking("orders"), Topic("__change_events"), Topic("busy", ns="acme/other")]) as broker:
         broker.loaded = ["busy"]
         broker.override(TOPOLOGY["version"], body="3.0.7")

@@ -1,4 +1,4 @@
-"""Plants a canary in every kind of secret and searches all logs, recordings, state files and responses for it."""
+"""Puts the marker text CANARY into every kind of secret and searches all logs, recordings, state files and responses for it."""
 import ctypes
 import json
 import re
@@ -114,7 +114,7 @@ def test_no_secret_reaches_an_output_or_another_server(kind, tmp_path, monkeypat
 
 
 @pytest.mark.parametrize("flag", ["--token-file", "--ca-file", "--client-conf", "--oauth2-key-file", "--web.config.file"])
-def test_misplaced_secret_is_not_printed(flag, tmp_path):
+def test_secret_given_as_a_file_name_or_in_a_malformed_file_is_not_printed(flag, tmp_path):
     command = "serve" if "web" in flag else "scan"
     for value in ("eyJ" + CANARY, json.dumps({"client_secret": CANARY}), write(tmp_path / "broken", f'{{"client_secret": "{CANARY}\n{CANARY}')):
         result = run(command, "https://127.0.0.1:1", flag, value)

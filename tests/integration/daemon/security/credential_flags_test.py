@@ -42,7 +42,7 @@ def error_line(code, *arguments):
     return result.err
 
 
-def test_token_precedence(broker, monkeypatch):
+def test_token_file_overrides_client_conf_which_overrides_the_environment(broker, monkeypatch):
     assert "PULSAR_TOKEN" in error_line(3, broker.url)
     monkeypatch.setenv("PULSAR_TOKEN", TOKEN + "\n")
     assert_scans(broker.url)
@@ -52,18 +52,18 @@ def test_token_precedence(broker, monkeypatch):
 
 
 @pytest.mark.parametrize("prefix", ["token:", "Bearer "])
-def test_token_with_a_prefix(broker, monkeypatch, prefix):
+def test_token_with_a_token_or_bearer_prefix_is_accepted(broker, monkeypatch, prefix):
     assert_scans(broker.url, "--token-file", write("token", prefix + TOKEN))
     monkeypatch.setenv("PULSAR_TOKEN", prefix + TOKEN)
     assert_scans(broker.url)
 
 
 @pytest.mark.parametrize("token, advice", [(encode(TOKEN), "not base64-encoded"), (unsigned_jwt(sub="other"), "issued for this cluster")])
-def test_rejected_token(broker, token, advice):
+def test_error_for_a_rejected_token_names_the_likely_mistake(broker, token, advice):
     assert advice in error_line(3, broker.url, "--token-file", write("token", token))
 
 
-def test_client_conf_without_a_url(broker):
+def test_client_conf_without_a_web_service_url_needs_a_url_argument(broker):
     conf = write("client.conf", f"brokerServiceUrl=pulsar://a:6650\n{PLUGIN}AuthenticationToken\nauthParams=token:{TOKEN}")
     assert f"{conf}: webServiceUrl is not set" in error_line(2, "--client-conf", conf)
     assert_scans(broker.url, "--client-conf", conf)
@@ -91,7 +91,7 @@ def test_errors_of_prometheus_name_its_own_settings(tmp_path):
         assert "restore.auth.token_file" in run(*command, *fix).err
 
 
-def test_secrets_from_a_pipe(broker):
+def test_token_and_oauth2_key_can_be_read_from_a_pipe(broker):
     with Issuer(TOKEN) as issuer:
         for flag, text in {"--token-file": TOKEN, "--oauth2-key-file": issuer.key()}.items():
             result = subprocess.run([BINARY, "record", "-o", "-", broker.url, flag, "/dev/stdin", *options(FAST)], input=text, text=True, capture_output=True)
@@ -108,7 +108,7 @@ def test_one_token_is_not_sent_to_several_clusters(broker, monkeypatch):
         assert {header for _, header in other.requests} == {None}
 
 
-def test_client_conf_with_a_client_certificate(tmp_path):
+def test_client_conf_supplies_the_client_certificate_and_the_verification_settings(tmp_path):
     ca = Authority(tmp_path)
     certificate, key = ca.issue("client")
     with Broker(tls=ca.server("DNS:elsewhere", require_client=True)) as broker:
@@ -119,7 +119,7 @@ def test_client_conf_with_a_client_certificate(tmp_path):
         assert_scans("--client-conf", "client.conf", *re.search(r"--set \S+", line)[0].split())
 
 
-def test_wrong_ca_names_the_right_one(tmp_path):
+def test_error_for_a_wrong_ca_names_the_issuer_of_the_server_certificate(tmp_path):
     with Broker(tls=Authority(tmp_path).server()) as broker:
         command = [broker.url, "--ca-file", Authority(tmp_path, "other").path]
         line = error_line(3, *command)
@@ -133,24 +133,24 @@ def test_binary_url_suggests_the_admin_url(given, suggested):
 
 
 @pytest.mark.parametrize("role, shown", [("ops@example", "ops@example"), ("$(reboot)", "ROLE")])
-def test_expired_token(broker, role, shown):
+def test_error_for_an_expired_token_has_the_expiry_time_and_a_shell_safe_renewal_command(broker, role, shown):
     line = error_line(3, broker.url, "--token-file", write("token", unsigned_jwt(sub=role, exp=1700000000)))
     assert "expired at 2023-11-14T22:13:20Z" in line and f"--subject {shown} >" in line
 
 
 @pytest.mark.parametrize("command", [["check"], ["plan"], ["record", "--out", "recording"]])
-def test_other_commands_also_give_the_fix(broker, command):
+def test_check_plan_and_record_also_say_how_to_renew_an_expired_token(broker, command):
     result = run(*command, broker.url, "--token-file", write("token", unsigned_jwt(sub="ops", exp=1700000000)))
     assert result.code != 0 and "pulsar tokens create" in result.out + result.err, result
 
 
-def test_missing_permission(broker):
+def test_error_for_a_role_that_is_not_a_super_user_suggests_the_tenant_option(broker):
     broker.override("/admin/v2/(?!clusters$).*", status=401, body='{"reason":"This operation requires super-user access"}')
     line = error_line(3, broker.url, "--token-file", write("token", TOKEN))
     assert "role 'watcher' is not a super-user" in line and "--tenant" in line
 
 
-def test_oauth2_requests_one_token_like_pulsar(broker):
+def test_each_scan_requests_one_oauth2_token_with_the_client_credentials_grant(broker):
     with Issuer(TOKEN) as issuer:
         assert_scans(broker.url, "--oauth2-key-file", write("key.json", issuer.key()), "--oauth2-audience", "urn:a", "--oauth2-scope", "b c")
         params = {"issuerUrl": issuer.url, "audience": "urn:a", "scope": "b c",
@@ -162,7 +162,7 @@ def test_oauth2_requests_one_token_like_pulsar(broker):
 
 @pytest.mark.parametrize("change, code, words", [({"client_secret": "wrong"}, 3, "invalid_client"), ({"client_id": ""}, 2, "client_id"),
                                                  ({"issuer_url": ""}, 2, "--oauth2-issuer-url")])
-def test_bad_oauth2_key(broker, change, code, words):
+def test_invalid_oauth2_key_file_is_reported_before_any_broker_request(broker, change, code, words):
     with Issuer(TOKEN) as issuer:
         line = error_line(code, broker.url, "--oauth2-key-file", write("key.json", issuer.key(**change)))
     assert words in line and "key.json" in line and broker.requests == []

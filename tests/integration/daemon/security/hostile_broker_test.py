@@ -46,7 +46,7 @@ FORGED = {
 
 @pytest.mark.skipif(SANITIZED, reason="sanitizers multiply the memory use")
 @pytest.mark.parametrize("case", FORGED)
-def test_memory_limit_holds(broker, serve, case):
+def test_oversized_response_causes_a_warning_and_memory_stays_below_the_limit(broker, serve, case):
     path, body = FORGED[case]
     broker.override(path, body=body())
     daemon = serve(broker.url, memory__max_bytes=f"{LIMIT_MIB}MiB")

@@ -68,6 +68,6 @@ def test_a_file_cannot_inject_a_header(scan_with, mimir, tmp_path):
     ({"authorization": {"values": ["canary"]}}, [], "is reserved"),
     ({}, ["--set", "restore.http_headers.X-Key.values.0=canary"], "would expose this secret"),
 ])
-def test_mistakes_are_rejected(scan_with, headers, arguments, message):
+def test_invalid_reserved_or_command_line_header_values_are_rejected(scan_with, headers, arguments, message):
     result = scan_with(headers, *arguments)
     assert result.code == 2 and message in result.err, result

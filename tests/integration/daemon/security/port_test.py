@@ -51,7 +51,7 @@ def memory_grows_less_than(daemon, mib):
 
 
 @pytest.mark.parametrize("path, expected", [(BUFFERED, {200, 503}), ("/api/v1/findings", {200, 503}), ("/metrics", {200}), ("/ui/chart.js", {200})])
-def test_unread_responses_use_little_memory(daemon, path, expected):
+def test_clients_that_never_read_their_responses_use_little_daemon_memory(daemon, path, expected):
     request = f"GET {path} HTTP/1.1\r\nAccept-Encoding: gzip\r\n\r\n".encode()
     with memory_grows_less_than(daemon, 60 if 503 in expected else 20), clients(daemon.port, 200, request) as opened:
         assert [daemon.get(path)[0] for path in ESSENTIAL] == [200] * 4
@@ -67,12 +67,12 @@ def test_unread_responses_use_little_memory(daemon, path, expected):
     b"", b"GET /metrics HTTP/1.1\r\nHo", b"GET /-/healthy HTTP/1.1\r\n\r\n", b"GET /ui/chart.js HTTP/1.1\r\n\r\n" * 50,
     b"POST / HTTP/1.1\r\nContent-Length: 9\r\n" + b"".join(b"%x:\r\n" % i for i in range(1000)) + b"\r\n",
 ], ids=["silent", "half-a-request", "keep-alive", "pipelined", "many-fields"])
-def test_idle_connections_are_replaced(daemon, request_bytes):
+def test_flood_of_idle_connections_does_not_block_probes_or_scrapes(daemon, request_bytes):
     with memory_grows_less_than(daemon, 25), clients(daemon.port, 520, request_bytes):
         assert [daemon.get(path)[0] for path in ESSENTIAL] == [200] * 4
 
 
-def test_unfinished_tls_handshakes_are_replaced(broker, serve, tmp_path):
+def test_flood_of_unfinished_tls_handshakes_does_not_block_a_new_client(broker, serve, tmp_path):
     authority = Authority(tmp_path)
     authority.issue("server")
     (tmp_path / "web.yml").write_text("tls_server_config: {cert_file: server.crt, key_file: server.key}")
@@ -90,7 +90,7 @@ def test_unfinished_tls_handshakes_are_replaced(broker, serve, tmp_path):
     ({"Sec-Fetch-Site": "cross-site"}, 403),
     ({"Host": "rebound.example", "Origin": "http://rebound.example", "Sec-Fetch-Site": "same-origin"}, 403),
 ])
-def test_other_sites_cannot_reload(broker, serve, headers, status):
+def test_cross_origin_reload_requests_are_forbidden(broker, serve, headers, status):
     daemon = serve(broker.url)
     assert [daemon.request("/-/reload", method, headers)[0] for method in ("POST", "PUT")] == [status] * 2
 

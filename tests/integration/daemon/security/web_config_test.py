@@ -96,20 +96,20 @@ def test_password_guessing_does_not_block_the_first_login_from_another_host(serv
 
 @pytest.mark.parametrize("policy, accepted", [("RequestClientCert", "none foreign trusted"), ("RequireAnyClientCert", "foreign trusted"),
                                               ("VerifyClientCertIfGiven", "none trusted"), ("RequireAndVerifyClientCert", "trusted")])
-def test_client_certificate_policies(serve, ca, tmp_path, policy, accepted):
+def test_client_auth_type_decides_which_client_certificates_are_accepted(serve, ca, tmp_path, policy, accepted):
     daemon = serve(tls_server_config={**MUTUAL, "client_auth_type": policy})
     clients = {"none": (), "foreign": Authority(tmp_path, "other").issue("foreign"), "trusted": ca.issue("trusted")}
     assert [name for name, files in clients.items() if fetch(daemon.port, tls=ca.client(*files))[0]] == accepted.split()
     assert fetch(daemon.port)[::2] == (400, "This port requires TLS. Use an https:// URL.\n")
 
 
-def test_allowed_names_match_exactly(serve, ca):
+def test_client_certificate_must_match_an_allowed_san_exactly(serve, ca):
     daemon = serve(tls_server_config={**MUTUAL, "client_allowed_sans": ["a.example.com", "10.0.0.1", "spiffe://a/b"]})
     for names, status in {"DNS:b,DNS:a.example.com": 200, "IP:10.0.0.1": 200, "URI:spiffe://a/b": 200, "DNS:*.example.com": None, "IP:10.0.0.2": None}.items():
         assert fetch(daemon.port, tls=ca.client(*ca.issue("a.example.com", names)))[0] == status, names
 
 
-def test_versions_and_cipher_suites(serve, ca):
+def test_configured_tls_versions_and_cipher_suites_are_enforced(serve, ca):
     daemon = serve(tls_server_config={**TLS, "max_version": "TLS12", "curve_preferences": ["X25519", "CurveP256"],
                                       "cipher_suites": ["TLS_AES_128_GCM_SHA256", "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256"]})
     client = ca.client()
@@ -125,12 +125,12 @@ def test_file_that_protects_nothing_gives_a_warning(serve):
         assert len(serve(basic_auth_users=users).log_lines("neither TLS nor authentication")) == warnings
 
 
-def test_rate_limit(serve):
+def test_requests_beyond_the_rate_limit_get_429(serve):
     daemon = serve(rate_limit={"interval": "1h", "burst": 2})
     assert [fetch(daemon.port)[0] for _ in range(3)] == [200, 200, 429]
 
 
-def test_rotation_needs_no_restart_and_never_opens_the_port(serve, ca, tmp_path):
+def test_certificates_and_passwords_rotate_without_a_restart_but_authentication_stays_on(serve, ca, tmp_path):
     daemon = serve(tls_server_config=TLS, basic_auth_users=USERS)
     renewed = Authority(tmp_path, "renewed")
     renewed.issue("server")
