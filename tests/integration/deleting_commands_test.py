@@ -58,7 +58,7 @@ def test_no_guide_or_source_file_has_a_deleting_command():
     files = [path for pattern in SOURCES for path in ROOT.glob(pattern) if path.is_file()]
     assert ROOT / "lib/advice/cursor_steps.cc" in files and ROOT / "docs/disk-full.md" in files
     found = {str(path.relative_to(ROOT)): deleting_commands(path.read_text(errors="replace")) for path in files}
-    # That step fills in only the policies that block producers, which the test below checks on its output.
+    # This command only gets quota policies that block producers and delete nothing. The next test checks that in real output.
     assert found.pop("lib/advice/policy_steps.cc") == ["set-backlog-quota {} {} --policy {}"]
     assert {path: commands for path, commands in found.items() if commands} == {}
 

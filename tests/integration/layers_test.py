@@ -132,7 +132,7 @@ def test_violation_is_reported(module, cmake, source, expected):
     assert expected in violation
 
 
-def test_packed_rows_are_private_to_results():
+def test_only_the_results_module_uses_the_topic_row_type():
     sources = [path for folder in ("lib", "daemon") for path in (ROOT / folder).rglob("*.[ch]*")]
     assert {path.relative_to(ROOT).parts[1] for path in sources if "TopicRow" in path.read_text()} == {"results"}
 

@@ -57,7 +57,7 @@ def test_every_specified_parameter_is_accepted(daemon, endpoint):
 
 
 @pytest.mark.parametrize("endpoint", ENDPOINTS)
-def test_invalid_parameters_are_named(daemon, endpoint):
+def test_error_response_names_the_invalid_parameter(daemon, endpoint):
     free_text = {"search", "owner", "group", "subscription", "tenant", "cursor"}
     specified = parameters_of("/api/v1/" + endpoint)
     cases = [("colour", "red")] + [(name, "-1") for name in specified.keys() - free_text]
@@ -70,7 +70,7 @@ def test_invalid_parameters_are_named(daemon, endpoint):
 
 
 @pytest.mark.parametrize("name, parameters", [("limit", {"limit": 1001}), ("offset", {"offset": 10001}), ("offset", {"offset": 2**64})])
-def test_page_limits(daemon, name, parameters):
+def test_too_large_limit_or_offset_returns_400(daemon, name, parameters):
     status, _, body = api_of(daemon).request("subscriptions", **parameters)
     assert (status, body["error"].split()[0]) == (400, name)
 
@@ -78,7 +78,7 @@ def test_page_limits(daemon, name, parameters):
 @pytest.mark.parametrize("endpoint, parameters", [
     ("topic", {"topic": topic_name("order")}), ("topic", {"topic": ORDERS + "-partition-0"}),
     ("subscription", {"topic": ORDERS, "subscription": "billing"}), ("subscription", {"topic": ORDERS + "-partition-0", "subscription": "gone"})])
-def test_unknown_objects(daemon, endpoint, parameters):
+def test_unknown_topic_or_subscription_returns_404(daemon, endpoint, parameters):
     assert api_of(daemon).request(endpoint, **parameters)[0] == 404
 
 
@@ -103,7 +103,7 @@ def test_status_lists_clusters_before_their_first_poll(broker, serve):
             assert [api.request(endpoint, cluster=name)[0] for name in ("fake", "slow", [])] == [200, 503, 400]
 
 
-def test_status_remembers_an_outage(broker, serve):
+def test_status_lists_the_errors_of_an_outage_as_inactive_after_recovery(broker, serve):
     daemon = serve(broker.url)
     daemon.wait_states(gone="abandoned")
 

@@ -76,7 +76,7 @@ def test_every_subscription_has_a_topic_page_and_an_explanation(api):
     assert {"abandoned", "ok"} < {row["state"] for row in rows} and max(row["members"] for row in rows) > 1
     for row in rows:
         details = api.get("subscription", topic=row["topic"], subscription=row["subscription"])
-        is_healthy = row["state"] == "ok" and details["explanation"]["summary"].startswith("No problem")  # unlike an unjudged old backlog
+        is_healthy = row["state"] == "ok" and details["explanation"]["summary"].startswith("No problem")  # "ok" also covers old backlogs
         assert details["explanation"]["evidence"] and bool(details["explanation"]["remedy"]) != is_healthy, details
         if row["state"] == "abandoned":
             assert details["history"][-1]["at_ms"] - details["history"][0]["at_ms"] > 7 * DAY_MS
@@ -86,7 +86,7 @@ def test_every_subscription_has_a_topic_page_and_an_explanation(api):
             assert cursor["offset_bytes"] + cursor["pinned_bytes"] == sum(ledger["bytes"] or 0 for ledger in topic["ledgers"])
 
 
-def test_remedy_of_another_finding_is_included(api):
+def test_explanation_of_a_delayed_subscription_includes_the_remedy_of_its_critical_finding(api):
     subscription = {"topic": "persistent://shop/invitations/sent-0", "subscription": "sender"}
     [finding] = api.get("findings/search", severity="critical", **subscription)["findings"]
     details = api.get("subscription", **subscription)
@@ -99,7 +99,7 @@ def test_remedy_for_delayed_messages_names_the_ttl(api):
     assert findings and all("TTL" in finding["remedy"] for finding in findings)
 
 
-def test_remaining_endpoints_have_data(api):
+def test_what_if_findings_and_status_endpoints_have_data(api):
     assert api.get("what-if", expire="2d")["deleted"]
     assert api.get("findings")["findings"]
     assert all(finding["remedy"] for finding in api.get("findings/search", limit=1000)["findings"])

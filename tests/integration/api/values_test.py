@@ -81,7 +81,8 @@ def pick(row, *keys):
     return tuple(row[key] for key in keys)
 
 
-def test_overview(api):
+def test_overview_sums_subscriptions_and_bytes_by_state_namespace_and_owner(api):
+    """An entry has 200 bytes and a ledger 20,000. On each topic, the largest backlog determines the pinned bytes."""
     overview = api.get("overview")
     assert overview["subscriptions"] == {"abandoned": 7, "idle": 1, "ok": 3}
     assert overview["reclaimable_bytes"] == 20000 + 40000 + 2 * 20000
@@ -107,18 +108,18 @@ def test_overview(api):
     ({"search": "partition-1"}, []),
     ({"search": "web", "state": "ok"}, []),
 ])
-def test_filters(api, parameters, expected):
+def test_each_filter_returns_only_the_matching_subscriptions(api, parameters, expected):
     assert names(api, sort="subscription", **parameters) == expected
 
 
-def test_partitions_are_merged(api):
+def test_subscription_on_two_partitions_is_one_row_with_summed_values(api):
     [row] = api.get("subscriptions", search="old", topic=topic_name("parts"))["subscriptions"]
     assert pick(row, "topic", "partitions", "backlog_entries", "pinned_bytes", "reclaimable_bytes") == (topic_name("parts"), 2, 300, 60000, 40000)
     [row] = api.get("subscriptions", search="billing")["subscriptions"]
     assert pick(row, "state", "partitions", "consumers", "backlog_entries") == ("ok", 2, 2, 6)
 
 
-def test_sorting(api):
+def test_subscriptions_are_sorted_by_the_requested_column_and_order(api):
     by_backlog = ["old", WEB[0], WEB[1], "yearly", "hold", "gone", WEB[2]]
     assert names(api, state="abandoned", sort="backlog") == names(api, state="abandoned", sort="pinned") == by_backlog
     assert names(api, state="abandoned", sort="backlog", order="asc") == by_backlog[::-1]
@@ -135,11 +136,13 @@ def test_pages_add_up_to_the_whole_list(api, sort, collapse, total):
 
 
 def test_a_collapsed_group_counts_shared_bytes_once(api):
+    """The three members share a topic, so the group pins only the largest backlog: 180 entries of 200 bytes."""
     [row] = api.get("subscriptions", collapse="true", owner="team-web")["subscriptions"]
     assert pick(row, "group", "members", "backlog_entries", "pinned_bytes", "reclaimable_bytes") == ("web-*", 3, 380, 36000, 40000)
 
 
 def test_a_filtered_group_has_only_the_sizes_of_its_matching_members(serve):
+    """An entry has 200 bytes and a ledger 20,000. Sizes on topic "a" count twice, because it has two partitions."""
     def idle(name, backlog):
         return abandoned(name, backlog, days=1)
     names = [f"job-6tqg7r5tvm-{suffix}" for suffix in ("blgsd", "x2k4p", "zq9fd", "x2k5p", "b7gsd")]
@@ -174,19 +177,20 @@ def test_topic_shows_ledgers_and_positions(api):
 
 
 @pytest.mark.parametrize("removed, ledgers", [(WEB[:1], []), (WEB[1:], []), (WEB[:2], [10]), (WEB, [10, 11]), (WEB[:2] + WEB[:1], [10])])
-def test_selection_frees_only_ledgers_that_no_other_cursor_needs(api, removed, ledgers):
+def test_removal_preview_frees_only_ledgers_that_no_other_cursor_needs(api, removed, ledgers):
+    """WEB[0] and WEB[1] are in ledger 10, and WEB[2] is in ledger 11. Each ledger has 20,000 bytes."""
     topic = api.get("topic", topic=topic_name("web"), remove=removed)
     assert topic["selection"]["partition"]["frees_bytes"] == 20000 * len(ledgers)
     assert [ledger["id"] for ledger in topic["ledgers"] if ledger["freed"]] == ledgers
 
 
-def test_selection_covers_all_partitions(api):
+def test_removal_preview_gives_the_freed_bytes_of_one_partition_and_of_all(api):
     topic = api.get("topic", topic=topic_name("parts"), remove="old")
     assert topic["topic"] == topic_name("parts-partition-1")
     assert [freed["frees_bytes"] for freed in topic["selection"].values()] == [20000, 40000]
 
 
-def test_retained_and_offloaded_ledgers(serve):
+def test_removal_frees_no_ledger_under_unlimited_retention_and_stored_bytes_omit_offloaded_ones(serve):
     topic = Topic("tiered", abandoned("gone", 50))
     topic.policies["retention"] = {"retentionTimeInMinutes": -1, "retentionSizeInMB": -1}
     stats = topic.internal_stats()
@@ -202,7 +206,7 @@ def test_retained_and_offloaded_ledgers(serve):
     assert (response["selection"]["partition"]["frees_bytes"], response["stored_bytes"]) == (0, 20000)
 
 
-def test_subscription_is_explained(api):
+def test_subscription_endpoint_gives_a_summary_evidence_and_a_remedy(api):
     details = api.get("subscription", topic=topic_name("web"), subscription=WEB[0])
     explanation = details["explanation"]
     assert explanation["summary"].startswith("Inactive for at least ")
@@ -232,7 +236,7 @@ def test_protected_is_distinct_from_silenced(api):
     assert kept == {"hold": ("the subscription keeps the failed messages of a dead-letter or retry topic", None), "yearly": (None, "read once a year")}
 
 
-def test_history_follows_a_cursor_and_survives_a_reload(broker, serve):
+def test_backlog_history_keeps_64_samples_and_survives_a_configuration_reload(broker, serve):
     daemon = serve(broker.url, poll__interval="100ms")
     daemon.wait_states(live="ok")
     api = Api("http://" + daemon.address)
@@ -250,7 +254,7 @@ def test_history_follows_a_cursor_and_survives_a_reload(broker, serve):
     assert (history()[0], first["backlog_entries"]) == (first, 1)
 
 
-def test_findings_search(api):
+def test_findings_search_filters_sorts_by_pinned_bytes_and_paginates(api):
     def subscriptions(**parameters):
         return sorted(finding["subscription"] for finding in api.get("findings/search", **parameters)["findings"])
     assert subscriptions(rule="abandoned", severity="info") == ["hold", "yearly"]

@@ -74,6 +74,7 @@ def test_forecast_also_names_another_disk_that_is_near_its_limit(tmp_path):
     pytest.param([30], 1, True, id="has space"),
 ])
 def test_read_only_bookie_is_stuck_only_if_its_index_disks_have_space(tmp_path, usages, writable, stuck):
+    """A bookie is called stuck if it stays read-only although its disks have free space."""
     metrics = f"bookie_ledger_writable_dirs 1\nbookie_index_writable_dirs {writable}\n"
     finding = findings(tmp_path, [STEADY], [(usage, 0) for usage in usages], {}, metrics, status=0, hours=0)["bookie_read_only"]
     assert finding["evidence"]["stuck"] == stuck

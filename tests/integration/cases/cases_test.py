@@ -55,11 +55,13 @@ def relax(expected, output, mode):
 
 
 def test_replay(case):
+    """The replay of each recording meets the expectations in its *.expect.json file."""
     assert mismatches(json.loads(replay(case.recording, *case.args)), case.expected) == []
 
 
 @pytest.mark.parametrize("mode", MODES)
 def test_polling(case, mode):
+    """Polling the recording as a fake cluster meets the case's expectations, except for the number listed in exemptions.json."""
     output = json.loads(poll(case, mode))
     assert mismatches(output, relax(case.expected, output, mode)) == []
     exempted = mismatches(output, case.expected)

@@ -1,4 +1,4 @@
-"""Changes one detail of the field cases about disk space that no backlog explains, and checks the diagnosis."""
+"""Checks the diagnosis of used disk space that no backlog explains. Each test edits a recording from field/ and replays it."""
 import json
 import pathlib
 import re
@@ -39,6 +39,7 @@ class Case:
         return self
 
     def metric(self, prefix, value, *bookies):
+        """Sets the metric that starts with `prefix` on the bookies with the given numbers, or on all bookies."""
         for line in self.select("/metrics", *bookies):
             others = re.sub(rf"(?m)^{re.escape(prefix)}.*\n?", "", line["body"])
             line["body"] = f"{prefix}{'}' * prefix.count('{')} {value}\n{others}"
@@ -48,6 +49,7 @@ class Case:
         return self.metric("process_start_time_seconds", self.now / 1000 - 600, *bookies).metric(RUNS, 0, *bookies).metric(LIVE, 0, *bookies)
 
     def compacted(self, ago_ms, runs=1):
+        """Makes every bookie report `runs` major compactions, the last one `ago_ms` before the poll."""
         body = [{"lastMajorCompactionTime": self.now - ago_ms, "majorCompactionCounter": runs}]
         self.lines += [{**line, "path": "/api/v1/bookie/gc_details", "body": body} for line in self.select("/metrics")]
         return self
@@ -74,6 +76,7 @@ class Case:
         return result["storage"], [finding for finding in result["findings"] if finding["rule"] == rule]
 
 
+# Description: (edit of recording 27a, numbers of the bookies to report). In the descriptions, "it" is bookie-3.
 COLLECTORS = {
     "two bookies": (lambda case: case.drop("/", 2), [3]),
     "two have stopped": (lambda case: case.drop("gc_details", 2).metric(RUNS, 90, 2).metric(USAGE, 80, 2), [2, 3]),
@@ -94,18 +97,21 @@ COLLECTORS = {
 
 
 @pytest.mark.parametrize("change, stopped", COLLECTORS.values(), ids=COLLECTORS)
-def test_stopped_collector(tmp_path, change, stopped):
+def test_reclaim_stuck_names_only_the_bookies_whose_garbage_collector_has_stopped(tmp_path, change, stopped):
+    """In recording 27a, the garbage collector of bookie-3 hangs, so its disk is 78% full and the other two are at 20%."""
     _, found = change(Case("27a")).replay(tmp_path, "reclaim_stuck")
     assert [(one["subject"], one["evidence"]["cause"]) for one in found] == [(f"bookie-{i}:8000", "collector_stopped") for i in stopped]
 
 
 @pytest.mark.parametrize("outdated_live_bytes", [106 * MB, 700 * MB])
-def test_data_of_a_stopped_collector_counts_as_deleted(tmp_path, outdated_live_bytes):
+def test_excess_data_on_a_bookie_with_a_stopped_garbage_collector_counts_as_deleted(tmp_path, outdated_live_bytes):
+    """In recording 27a, the garbage collector of bookie-3 hangs, and that bookie stores about 600 MB more than the others."""
     storage, [found] = Case("27a").metric(LIVE, outdated_live_bytes, 3).replay(tmp_path, "reclaim_stuck")
     assert [found["evidence"]["garbage_bytes"], storage["disks"]["deleted_bytes"]] == pytest.approx([600 * MB] * 2, rel=0.03)
     assert storage["disks"]["unreferenced_bytes"] < MB
 
 
+# Description: (edit of recording 29a, regular expression for the finding's summary). "$" means no finding.
 SUSPENSIONS = {
     "minor only": (lambda case: case.update("suspend", 3, isMinorGcSuspended="true", isMajorGcSuspended="false"), "Minor .*resume_compaction"),
     "no collection yet": (lambda case: case.restart(3), "Major .*//bookie-3:8000/api/v1/bookie/gc/resume_compaction"),
@@ -115,11 +121,13 @@ SUSPENSIONS = {
 
 
 @pytest.mark.parametrize("change, summary", SUSPENSIONS.values(), ids=SUSPENSIONS)
-def test_suspended_compaction(tmp_path, change, summary):
+def test_finding_names_the_suspended_compaction_and_the_command_that_fixes_it(tmp_path, change, summary):
+    """In recording 29a, major compaction is still suspended on bookie-3, although its disk is back at 30%."""
     _, found = change(Case("29a")).replay(tmp_path, "reclaim_pending")
     assert re.match(summary, "".join(one["summary"] for one in found if one["subject"] == "bookie-3:8000"))
 
 
+# Description: (edit of recording 26a, expected causes of the orphan_ledgers findings).
 UNREFERENCED = {
     "one list": (lambda case: case, ["unconfirmed"]),
     "the ledgers are new": (lambda case: case.shift(-60 * DAY), ["unattributed"]),
@@ -136,24 +144,28 @@ UNREFERENCED = {
 
 
 @pytest.mark.parametrize("change, causes", UNREFERENCED.values(), ids=UNREFERENCED)
-def test_live_data_in_no_topic(tmp_path, change, causes):
+def test_cause_of_the_orphan_ledgers_finding_depends_on_the_available_evidence(tmp_path, change, causes):
+    """In recording 26a, the bookies store 1,200 MB in ledgers that no topic lists."""
     _, found = change(Case("26a")).replay(tmp_path, "orphan_ledgers")
     assert [one["evidence"]["cause"] for one in found] == causes
     assert all(one["evidence"]["physical_bytes"] == pytest.approx(1200 * MB, rel=0.02) for one in found)
 
 
 def test_unreferenced_bytes_are_unknown_before_a_garbage_collection(tmp_path):
+    """Recording 26a has orphan ledgers. A restarted bookie reports 0 live bytes until its first garbage collection."""
     storage, _ = Case("26a").restart(*BOOKIES).replay(tmp_path, "orphan_ledgers")
     assert storage["disks"]["unreferenced_bytes"] is None
 
 
-def test_headers_of_small_entries_are_not_unreferenced(tmp_path):
+def test_entry_headers_are_not_mistaken_for_orphan_ledgers(tmp_path):
+    """The edit gives the bookies more live data than the topics have. With entries of only 100 bytes, headers explain the excess."""
     case = Case("29a").metric(LIVE, 430 * MB).metric(USAGE, 42).metric("bookie_WRITE_BYTES", 100 * MB)
     assert case.replay(tmp_path, "orphan_ledgers")[1]
     assert not case.metric('bookie_BOOKIE_ADD_ENTRY_count{success="true"', 10**6).replay(tmp_path, "orphan_ledgers")[1]
 
 
-def test_compacted_ledger_is_topic_data(tmp_path):
+def test_compacted_ledger_counts_as_topic_data_and_not_as_an_orphan(tmp_path):
+    """In recording 25a, a topic of 200 kB has a compacted ledger of 600 MB, stored in two copies."""
     storage, orphans = Case("25a").replay(tmp_path, "orphan_ledgers")
     assert storage["largest_topics"][0]["by_cause"]["compacted"] == storage["by_cause"]["compacted"] == 600384824
     assert storage["disks"]["topic_bytes"] == 2 * storage["topic_bytes"]
@@ -161,7 +173,8 @@ def test_compacted_ledger_is_topic_data(tmp_path):
 
 
 @pytest.mark.parametrize("percent, percent_per_minute, warns", [(70, 0, False), (70, 0.1, False), (84, 0.1, True)])
-def test_a_rise_of_one_hour_has_a_date_and_a_finding_only_near_the_limit(tmp_path, percent, percent_per_minute, warns):
+def test_one_hour_of_rising_disk_usage_gives_a_forecast_only_near_the_limit(tmp_path, percent, percent_per_minute, warns):
+    """Recording 29a only supplies a bookie response to copy. From 84%, the disk reaches 89.9%, which is 51 minutes short of 95%."""
     case = Case("29a")
     line = case.select("/metrics", 1)[0]
     case.lines = [line | {"at_ms": case.now + i * MINUTE, "body": f"bookie_SERVER_STATUS 1\n{USAGE} {percent + i * percent_per_minute}\n"} for i in range(60)]

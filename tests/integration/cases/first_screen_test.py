@@ -1,4 +1,4 @@
-"""The first screen of each field report fits, and its first action addresses the real cause."""
+"""For the user-reported incidents in field/, the default output fits on one screen and its first step addresses the real cause."""
 import json
 import pathlib
 import re
@@ -8,7 +8,7 @@ import pytest
 from support.program import run
 
 FIELD = pathlib.Path(__file__).parent / "field"
-# The cause of the first action, and a part of its summary or command.
+# File name prefix of a recording in field/: the expected cause of the first action, and a part of its summary or command.
 FIRST_ACTIONS = {
     "03a": ("protected", "dead-letter"),
     "04a": ("stalled", "open transaction"),
@@ -59,32 +59,37 @@ def test_the_first_action_addresses_the_cause(name):
 
 
 @pytest.mark.parametrize("arguments", [[], ["--all"]])
-def test_the_row_names_the_consumer_that_holds_the_hole(arguments):
+def test_subscription_row_names_the_consumer_with_the_unacknowledged_message(arguments):
     screen = replay("wrong-consumer", *arguments).out
     assert "sender-1" in screen.partition("\nSubscriptions")[2].partition("\n\n")[0] and "sender-0" not in screen
 
 
-def test_a_suspended_compaction_has_a_command_on_the_screen():
+def test_next_steps_include_the_command_that_resumes_a_suspended_compaction():
+    """In recording 29a, major compaction is still suspended on a bookie that has free space again."""
     assert "resume_compaction" in replay("29a").out.partition("Next steps")[2]
 
 
 @pytest.mark.parametrize("name, cause, words", [("07a", "no_consumer", "datanode-*"), ("17a", "deduplication", "snapshots"), ("23a", "unacknowledged", "sender-1")])
-def test_the_backlog_that_holds_a_quota_has_the_second_step(name, cause, words):
+def test_second_step_addresses_the_backlog_that_fills_the_quota(name, cause, words):
+    """The backlog belongs to leaked subscriptions in recording 07a, to pulsar.dedup in 17a, and to a hung consumer in 23a."""
     second = replay(name, "--format", "json").json()["actions"][1]
     assert second["cause"] == cause and second["blocks_writes"] and words in second["summary"]
 
 
-def test_idle_groups_on_the_same_ledgers_free_what_their_real_removal_did():
+def test_predicted_bytes_of_two_groups_that_share_ledgers_match_their_real_removal():
+    """In recording 30a, two idle groups fill the disks. Removing both from the real cluster freed 704,811,760 bytes."""
     first = replay("30a", "--format", "json").json()["actions"][0]
     assert first["frees_bytes"] == 704811760 and "That is enough: once compacted, the disk would be 8% full" in first["summary"]
 
 
-def test_a_standalone_is_told_which_files_keep_the_space():
+def test_output_for_pulsar_standalone_points_to_the_journal_and_entry_logs():
+    """Recording 37a is a standalone whose disk space was not freed."""
     screen = " ".join(replay("37a").out.split())
     assert "standalone reports no disk usage. Its journal and entry logs" in screen and "metrics" not in screen
 
 
 def first_step_of_variant(folder, name, edits):
+    """Replays a recording after applying `edits` (regular expression: replacement), and returns the first recommended action."""
     text = next(FIELD.glob(f"{name}*.ndjson")).read_text()
     for pattern, replacement in edits.items():
         text, count = re.subn(pattern, replacement, text)
@@ -108,20 +113,21 @@ NO_POLICY, NO_EVENTS = {'RateInMsg":1,': 'RateInMsg":-1,'}, {r'TopicLimit":\d+':
     pytest.param("35a", NO_POLICY | NO_EVENTS, "Speed up the consumers", id="no limit"),
     pytest.param("35a", {r'availablePermits":\d+': 'availablePermits":0'}, "Speed up the consumers", id="a busy consumer under a limit"),
 ])
-def test_the_first_step_follows_the_deciding_fact(tmp_path, name, edits, words):
+def test_first_step_adapts_to_the_policies_and_consumer_stats(tmp_path, name, edits, words):
+    """Recordings: 33a has a full backlog quota, 34a a message that fails even after a restart, and 35a a low dispatch rate limit."""
     step = first_step_of_variant(tmp_path, name, edits)
     assert words in f"{step['summary']} {step['command']}"
 
 
 def full_of_deleted_data(folder, log_mb=8, has_admin_api=True):
-    """Returns case 16a with an entry log size and a write cache that suit its small disk."""
+    """Returns recording 16a (a bookie full of deleted data) with an entry log size and a write cache that suit its small disk."""
     text = next(FIELD.glob("16a*.ndjson")).read_text().replace("write_cache_max_size 16777216", "write_cache_max_size 1048576")
     text = text.replace('{"diskUsageThreshold"', f'{{"logSizeLimit":"{log_mb << 20}","diskUsageThreshold"')
     (folder / "16a.ndjson").write_text(text if has_admin_api else text.replace("/api/v1/bookie/info", "/api/v1/bookie/other"))
     return folder / "16a.ndjson"
 
 
-def test_a_small_idle_subscription_does_not_displace_a_warning(tmp_path):
+def test_small_idle_subscription_does_not_push_the_reclaim_stuck_warning_off_the_screen(tmp_path):
     out = run("replay", full_of_deleted_data(tmp_path)).out
     assert "More warnings" not in out and "\nreclaim_stuck" in out
 
@@ -130,21 +136,24 @@ def test_a_small_idle_subscription_does_not_displace_a_warning(tmp_path):
     ({}, r"^Compact the bookies to free deleted data\. Frees", True),
     ({"log_mb": 1024}, "not safe yet.*then restart the bookie", True),
     ({"has_admin_api": False}, "httpServerEnabled=true", False)], ids=["safe", "too little room", "no admin API"])
-def test_the_compaction_step_follows_the_safety_check(tmp_path, bookie, advice, compacts):
+def test_compaction_step_says_if_the_bookie_lacks_free_space_or_an_admin_api(tmp_path, bookie, advice, compacts):
     result = run("replay", full_of_deleted_data(tmp_path, **bookie), "--format", "json")
     assert any(re.search(advice, action["summary"]) for action in result.json()["actions"]), result.json()["actions"]
     assert ("--compact" in result.out) == compacts
 
 
 def test_a_subscription_that_blocks_producers_is_not_counted_as_ok():
+    """In recording 23a, a consumer has hung for only two minutes, but its backlog already fills the quota."""
     assert "Subscriptions: 1 with a backlog to check." in replay("23a").out
 
 
-def test_an_empty_plan_from_a_recording_has_a_next_step():
+def test_empty_plan_suggests_compaction_if_the_disk_is_full_of_deleted_data():
+    """Recording 16a has a read-only bookie with only 2 MB of live data."""
     assert "--url BROKER_URL --apply --compact" in run("plan", "--from", next(FIELD.glob("16a*.ndjson"))).err
 
 
 def test_a_stopped_collector_on_a_read_only_bookie_blocks_writes(tmp_path):
+    """In recording 27a, the garbage collector of bookie-3 hangs. The edit also makes that bookie read-only."""
     lines = next(FIELD.glob("27a*.ndjson")).read_text().splitlines(keepends=True)
     edited = (re.sub(r"(SERVER_STATUS\S*) 1", r"\1 0", line) if '"bookie-3:8000"' in line else line for line in lines)
     (tmp_path / "read-only.ndjson").write_text("".join(edited))
@@ -157,11 +166,13 @@ def test_a_stopped_collector_on_a_read_only_bookie_blocks_writes(tmp_path):
     ("29a", {r"(ledger_dir_\w+_usage\S*) \d+": r"\1 85"}, "deleted"),
     ("23a", {r"producer_(request_hold|exception)": "consumer_backlog_eviction"}, "unacknowledged"),
 ], ids=["stopped collector without the admin API", "suspension on a filling disk", "eviction with a consumer"])
-def test_the_first_action_of_a_variant(tmp_path, name, edits, cause):
+def test_first_action_names_the_cause_in_an_edited_recording(tmp_path, name, edits, cause):
+    """Recordings: 27a has a hung garbage collector, 29a a suspended compaction, and 23a a hung consumer that fills a quota."""
     assert first_step_of_variant(tmp_path, name, edits)["cause"] == cause
 
 
-def test_a_stalled_subscription_leads_to_a_dead_bookie(tmp_path):
+def test_first_step_for_a_stalled_subscription_is_to_start_the_dead_bookie(tmp_path):
+    """In recording 21a, a backlog is stored on dead bookies. The test adds a failed request to one bookie."""
     lines = next(FIELD.glob("21a*.ndjson")).read_text().splitlines()
     dead = {"at_ms": json.loads(lines[-1])["at_ms"], "target": "bookie", "name": "bookie-4:8000", "path": "/metrics", "status": 0, "body": None}
     (tmp_path / "dead.ndjson").write_text("\n".join([*lines, json.dumps(dead), ""]))

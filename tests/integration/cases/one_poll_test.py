@@ -48,6 +48,7 @@ class Poll:
         return run("replay", self.file, *self.case.args, *arguments)
 
     def verdict(self):
+        """Returns the cursor's state, or "unjudged" if its backlog is old but one poll cannot tell whether it is catching up."""
         rows = self.replay("--format", "json").json()["cursors"]
         row = next(row for row in rows if row["cursor"] == self.name and "__change_events" not in row["topic"])
         return "unjudged" if row["evidence_facts"].get("unjudged") else row["state"]
@@ -62,6 +63,7 @@ def load(tmp_path):
 
 
 def variants(table):
+    """Parametrizes a test from a table of {description: (function that edits a Poll, expected result)}."""
     return pytest.mark.parametrize("edit, expected", table.values(), ids=list(table))
 
 
@@ -77,7 +79,8 @@ def variants(table):
     "burst on a quiet topic": (Poll.close_ledgers_now, "unjudged"),
     "restart": (Poll.reload, "unjudged"),
 })
-def test_dispatch(load, edit, expected):
+def test_subscription_is_stalled_only_if_one_poll_proves_that_dispatch_has_stopped(load, edit, expected):
+    """In recording 21a, the consumer has permits but has received nothing for 32 minutes. "unjudged" means too little evidence."""
     poll = load("21a", "billing")
     edit(poll)
     assert poll.verdict() == expected
@@ -85,6 +88,7 @@ def test_dispatch(load, edit, expected):
 
 
 def test_stall_names_the_bookies_that_are_down(load):
+    """In recording 21a, "billing" is stalled. The test adds a failed request (status 0) to a bookie."""
     poll = load("21a", "billing")
     poll.lines.append({"at_ms": poll.now, "target": "bookie", "name": "bookie-4:8000", "path": "/metrics", "status": 0, "body": None})
     assert [finding["evidence"]["bookies_down"] for finding in poll.findings("stalled")] == ["bookie-4:8000"]
@@ -98,7 +102,8 @@ def test_stall_names_the_bookies_that_are_down(load):
     "restart": (Poll.reload, "unjudged"),
     "first messages since the load": (Poll.close_ledgers_now, "ok"),
 })
-def test_hole(load, edit, expected):
+def test_ack_hole_is_reported_only_if_one_poll_proves_that_it_is_old(load, edit, expected):
+    """In recording 22a, "printer" keeps rejecting one message. "unjudged" means too little evidence."""
     poll = load("22a", "printer")
     edit(poll)
     assert poll.verdict() == expected
@@ -113,13 +118,15 @@ def test_hole(load, edit, expected):
     "no times, as in Pulsar 2.8": (lambda p: p.stats.pop("compaction"), "unjudged"),
     "restart": (Poll.reload, "unjudged"),
 })
-def test_compaction(load, edit, expected):
+def test_compaction_cursor_is_stalled_if_topic_compaction_fails_or_hangs(load, edit, expected):
+    """In recording 24a, every topic compaction has timed out for 32 minutes. "unjudged" means too little evidence."""
     poll = load("24a", "__compaction")
     edit(poll)
     assert poll.verdict() == expected
 
 
-def test_connected_replicator_may_have_just_reconnected(load):
+def test_connected_replicator_is_not_called_stalled_because_it_may_have_just_reconnected(load):
+    """Turns the stalled subscription of recording 21a into a replicator."""
     poll = load("21a", "billing", "pulsar.repl.west")
     poll.stats.update(subscriptions={}, replication={"west": {"connected": True, "replicationBacklog": 662}})
     poll.cursor["state"] = "NoLedger"
@@ -127,7 +134,8 @@ def test_connected_replicator_may_have_just_reconnected(load):
 
 
 @pytest.mark.parametrize("interval, expected", [(100, "stalled"), (1000, "ok")])
-def test_deduplication(load, interval, expected):
+def test_deduplication_cursor_is_stalled_only_if_its_snapshot_is_overdue(load, interval, expected):
+    """Renames the stalled compaction cursor of recording 24a to pulsar.dedup. `interval` is the number of entries between snapshots."""
     poll = load("24a", "__compaction", "pulsar.dedup")
     del poll.stats["subscriptions"][poll.name]
     poll.bodies("/runtime")[0]["brokerDeduplicationEntriesInterval"] = str(interval)
@@ -135,6 +143,7 @@ def test_deduplication(load, interval, expected):
 
 
 def test_old_backlog_on_one_partition_is_listed(load):
+    """In recording 28a, "indexer" has a backlog on four partitions. The edit gives it an active consumer."""
     poll = load("28a", "indexer")
     for stats in poll.bodies("/stats"):
         stats["subscriptions"]["indexer"].update(consumers=[{"consumerName": "busy"}], lastMarkDeleteAdvancedTimestamp=poll.now)
@@ -155,7 +164,8 @@ def fail_over(poll):
     "age quota": (lambda p: p.set_quota("producer_exception", seconds=60), "sender-1"),
     "kept subscription": (lambda p: p.subscription.update(subscriptionProperties={"tidemark.keep": "needed"}), "sender-1"),
 })
-def test_holder_of_a_reached_quota(load, edit, expected):
+def test_quota_finding_names_the_consumer_whose_unacknowledged_messages_fill_the_quota(load, edit, expected):
+    """In recording 23a, "sender-1" is the one of two Shared consumers that hangs."""
     poll = load("23a", "sender")
     edit(poll)
     [finding] = poll.findings("quota_forecast")
@@ -169,7 +179,8 @@ def test_holder_of_a_reached_quota(load, edit, expected):
     ("consumer_backlog_eviction", {"seconds": 86400}, 0),
     ("producer_exception", {"size": 2_000_000}, 0),
 ])
-def test_eviction(load, policy, limit, partitions):
+def test_quota_eviction_is_reported_per_partition_only_if_an_evicting_quota_is_reached(load, policy, limit, partitions):
+    """In recording 28a, the backlog of "indexer" is at a quota of 2 MB on each of four partitions."""
     poll = load("28a", "indexer")
     poll.set_quota(policy, **limit)
     assert [finding["cursor"] for finding in poll.findings("quota_eviction")] == ["indexer"] * partitions
@@ -180,7 +191,8 @@ def test_eviction(load, policy, limit, partitions):
     "seek after an expiry": (lambda p: p.subscription.update(lastMarkDeleteAdvancedTimestamp=p.now - 100 * MINUTE, lastExpireTimestamp=p.now - 100 * MINUTE), 53),
     "restart after an acknowledgment": (lambda p: p.subscription.update(lastMarkDeleteAdvancedTimestamp=p.now - 120 * MINUTE), 120),
 })
-def test_minutes_since_the_position_moved(load, edit, expected):
+def test_cursor_age_counts_from_the_last_seek_or_acknowledgment(load, edit, expected):
+    """In recording 36a, a job commits by seek, which reconnects its consumer. The last seek was 53 minutes ago."""
     poll = load("36a", "hourly-etl")
     edit(poll)
     [row] = [row for row in poll.replay("--format", "json").json()["cursors"] if row["cursor"] == poll.name]

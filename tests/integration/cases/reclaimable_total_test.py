@@ -10,7 +10,7 @@ CASES = pathlib.Path(__file__).parent
 
 
 @pytest.mark.parametrize("name", ["aged/aged-45-days", "shapes/cron-1-day+0-85", "shapes/many-2.10-1-day+0-85", "shapes/policies-1-day+0-85"])
-def test_the_json_and_the_metrics_have_the_total_of_the_plan(name, tmp_path):
+def test_reclaimable_bytes_in_json_and_metrics_equal_what_the_default_plan_frees(name, tmp_path):
     recording = tmp_path / "cluster.ndjson"
     recording.write_bytes(lzma.decompress((CASES / f"{name}.ndjson.xz").read_bytes()))
     plan = run("plan", "--from", recording, "--format", "json")

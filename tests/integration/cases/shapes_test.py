@@ -21,12 +21,13 @@ from support.program import run
 
 SHAPES = pathlib.Path(__file__).parent / "shapes"
 TRUTH = json.loads((SHAPES / "truth.json").read_text())
-# One scan cannot tell a periodic job from a new leak, so a date with this condition is right.
+# One scan cannot tell a periodic job from a new leak, so a forecast may say "If JOB does not return".
 JOB_CONDITION = r"\bIf [^.]*(weekly-report|warehouse-load)"
 PERCENTAGES = {"leak_share": r"(\d+)% of the used space is held by subscriptions without", "usage_after": r"leave the disk about (\d+)% full"}
 
 
 def shapes(condition):
+    """Parametrizes a test with the recordings whose entry in truth.json meets `condition`."""
     return pytest.mark.parametrize("name", [name for name, truth in TRUTH.items() if condition(truth)])
 
 
@@ -38,7 +39,7 @@ def recording(name, tmp_path):
 
 
 @shapes(lambda truth: truth["days_left"])
-def test_a_filling_disk_has_its_date_and_a_warning(name, recording):
+def test_forecast_matches_when_the_real_disk_filled_and_warns_below_five_days(name, recording):
     truth, headline = TRUTH[name], headline_of(run("replay", recording).out)
     days = days_in(headline)
     if days is None and truth.get("undated"):
@@ -50,7 +51,7 @@ def test_a_filling_disk_has_its_date_and_a_warning(name, recording):
 
 
 @shapes(lambda truth: truth.get("healthy"))
-def test_a_healthy_cluster_exits_with_0_and_has_no_unconditional_date(recording):
+def test_healthy_cluster_exits_with_0_and_has_no_unconditional_disk_full_forecast(recording):
     result = run("replay", recording)
     headline = headline_of(result.out)
     days = days_in(headline)
@@ -59,7 +60,7 @@ def test_a_healthy_cluster_exits_with_0_and_has_no_unconditional_date(recording)
 
 
 @shapes(lambda truth: "leak_share" in truth)
-def test_the_percentages_match_the_cleanup(name, recording):
+def test_disk_percentages_in_the_headline_match_the_result_of_the_real_cleanup(name, recording):
     truth, headline = TRUTH[name], headline_of(run("replay", recording).out)
     for field, pattern in PERCENTAGES.items():
         if match := re.search(pattern, headline):
@@ -69,7 +70,7 @@ def test_the_percentages_match_the_cleanup(name, recording):
 
 
 @shapes(lambda truth: "culprit" in truth)
-def test_the_first_step_names_the_culprit(name, recording):
+def test_first_step_names_what_really_filled_the_disks(name, recording):
     first = run("replay", recording, "--format", "json").json()["actions"][0]
     assert re.search(TRUTH[name]["culprit"], first["object"])
     assert (first["cause"] == "unverified") == name.endswith("forwarded")

@@ -1,4 +1,4 @@
-"""A leak under a TTL is planned and removed, but a subscription that may be in use is not. Each test changes one detail of case 32a."""
+"""A leak under a TTL is planned and removed, but a subscription that may be in use is not. The tests edit recording 32a in field/."""
 import datetime
 import json
 import re
@@ -55,7 +55,8 @@ def never_connected(poll, expired):
     "nothing has expired": (stats(totalMsgExpired=0), False),
     "a reload erased the last request": (lambda p: (p.reload(), p.subscription.update({ADVANCE: p.now - 1000, EXPIRY: p.now - 1000})), False),
 })
-def test_default_plan(poll, edit, expected):
+def test_subscription_is_planned_for_removal_only_if_nothing_but_the_ttl_moves_its_cursor(poll, edit, expected):
+    """In the recording, the consumer of "mapper" left 11 days ago, and a TTL of two days has expired 3,800 messages."""
     edit(poll)
     assert poll.verdict() == ("abandoned" if expected else "idle")
     entries = run("plan", "--from", poll.file, "--format", "json").json()["remove"]
@@ -98,7 +99,7 @@ def expire(poll):
     "a reset": (lambda p: p.cursor.update(markDeletePosition="909:198"), "skipped"),
     "an expiry and a reset": (lambda p: (expire(p), move_to_the_open_ledger(p)), "skipped"),
 })
-def test_cleanup_after(poll, tmp_path, edit, expected):
+def test_cleanup_tolerates_ttl_expiry_since_the_plan_but_skips_after_a_consumer_or_a_reset(poll, tmp_path, edit, expected):
     shift_ms = int(time.time() * 1000) - poll.now
     with ttl_broker() as broker:
         serve(broker, poll, shift_ms)

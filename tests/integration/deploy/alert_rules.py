@@ -51,7 +51,7 @@ def ever_fired(alert, minute, *label_sets):
 
 
 def with_floor(text, floor):
-    """Returns the text of a rules file with another size floor, in bytes."""
+    """Returns the rules file `text` with `floor` as the minimum size, in bytes, at which abandoned subscriptions alert."""
     text, count = re.subn(r"(record: tidemark:abandoned_alert_min_bytes\s+expr: ).*", rf"\1vector({floor})", text)
     assert count == 1
     return text

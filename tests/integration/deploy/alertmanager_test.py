@@ -19,6 +19,7 @@ def test_example_is_valid():
 
 
 def test_repeat_intervals_are_shorter_than_the_default_retention():
+    """Alertmanager forgets a sent notification after 120 hours by default."""
     intervals = re.findall(r"repeat_interval: (\d+)(\w+)", EXAMPLE.read_text())
     assert max(int(count) * {"h": 1, "d": 24}[unit] for count, unit in intervals) < 120
 
@@ -41,7 +42,7 @@ def test_repeat_intervals_are_shorter_than_the_default_retention():
     ("TidemarkDown", "instance=a", "platform"),
     ("TidemarkNotice", "instance=a", "discard"),
 ])
-def test_routing(alert, label, receivers):
+def test_alert_reaches_the_receivers_for_its_name_severity_and_tenant(alert, label, receivers):
     subprocess.run([debian_only("amtool"), "config", "routes", "test", f"--config.file={EXAMPLE}", f"--verify.receivers={receivers}",
                     f"alertname={alert}", f"severity={ALERTS[alert]['labels']['severity']}", label], check=True)
 
@@ -96,7 +97,7 @@ INHIBITIONS = {
 }
 
 
-def test_inhibition(tmp_path):
+def test_inhibit_rules_mute_exactly_the_expected_alerts(tmp_path):
     """Each case is a separate cluster, so the test also fails if an alert mutes one of another cluster."""
     def alert(cluster, text):
         name, *labels = text.split()

@@ -102,7 +102,7 @@ class Stack(contextlib.ExitStack):
                                     f"--web.listen-address={self.addresses['alertmanager']}", "--cluster.listen-address="])
 
     def start_prometheus(self, floor=None, delayed=False):
-        """`floor` replaces the default size floor. With `delayed`, rules see recorded series one evaluation late, as on vmalert."""
+        """`floor` sets tidemark:abandoned_alert_min_bytes. With `delayed`, rules see recorded series one evaluation late, as on vmalert."""
         config = (DEPLOY / "prometheus.example.yml").read_text()
         for pattern, replacement in {"localhost:10920": ", ".join(self.addresses[name] for name in self.daemon_names),
                                      "localhost:9093": self.addresses["alertmanager"], "_interval: 30s": "_interval: 1s",

@@ -44,7 +44,7 @@ def test_commit_follows_the_checkout_and_is_rewritten_only_after_a_change(checko
     assert commit_of(checkout) == git(checkout, "rev-parse", "HEAD")[:12] != first
 
 
-def test_source_trees_without_git(checkout, tmp_path):
+def test_commit_without_git_comes_from_the_archive_or_the_environment_or_is_unknown(checkout, tmp_path):
     git(checkout, "archive", "--prefix=archive/", "--output", tmp_path / "source.tar", "HEAD")
     shutil.unpack_archive(tmp_path / "source.tar", tmp_path)
     assert commit_of(tmp_path / "archive") == git(checkout, "rev-parse", "HEAD")[:12]

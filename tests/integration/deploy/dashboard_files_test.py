@@ -106,7 +106,7 @@ def test_files_match_grafana_schema_and_units(grafana):
 
 
 @pytest.mark.slow
-def test_validation_rejects_mistakes(grafana):
+def test_grafana_schema_validation_reports_misspelled_keys_and_values(grafana):
     text = json.dumps(DASHBOARDS["tidemark-overview"])
     words = ["gridPos", "showLegend", "axisSoftMin", "absolute", "bottom", "decbytes", "Bps", "right", "byName", "lastNotNull", "url"]
     errors = "\n".join(grafana("validate", [json.loads(text.replace(f'"{word}"', f'"{word}Typo"')) for word in words]))

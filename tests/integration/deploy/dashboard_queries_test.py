@@ -162,7 +162,7 @@ def test_only_the_health_dashboard_lists_a_cluster_that_was_never_reached(tmp_pa
     pytest.param(1, [(0.9, -50)], 0, id="forecast has passed"),
     pytest.param(0, [(0.96, None)], 0, id="already read-only"),
 ])
-def test_time_until_the_first_disk_is_full(tmp_path, state, directories, expected):
+def test_first_disk_full_panel_shows_the_earliest_forecast_or_zero_if_a_disk_is_full(tmp_path, state, directories, expected):
     """`directories` holds (usage, seconds until full) for one bookie. A second bookie is full in 900 seconds."""
     series = {'state{bookie="a"': state, 'full_timestamp_seconds{bookie="b", dir="0"': 900}
     for index, (usage, full) in enumerate(directories):

@@ -51,7 +51,7 @@ def demo(tmp_path_factory):
 
 
 @pytest.mark.parametrize("delayed", [False, True], ids=["prometheus", "late recording rules"])
-def test_each_owner_gets_one_notification_and_the_disk_is_a_ticket(tmp_path, demo, delayed):
+def test_each_owner_gets_one_notification_and_the_disk_alert_does_not_page(tmp_path, demo, delayed):
     notifications = notifications_of(tmp_path, demo, delayed=delayed)
     sent = [(alerts[0]["receiver"], alerts[0]["labels"].get("subscription_owner"),
              *sorted((alert["labels"]["alertname"], alert["labels"].get("group")) for alert in alerts)) for alerts in notifications]
@@ -73,6 +73,7 @@ def test_each_owner_gets_one_notification_and_the_disk_is_a_ticket(tmp_path, dem
 
 @pytest.mark.parametrize("floor, sizes", [(None, []), (0, [60])])
 def test_sixty_small_leaks_send_at_most_one_notification(tmp_path, floor, sizes):
+    """`floor` is the minimum size that alerts (None for the default). `sizes` has the number of alerts in each notification."""
     teams, jobs = "ads books cart data email fraud geo help iot jobs".split(), "audit copy debug export mirror trial".split()
     topics = [Topic(team, *(Subscription(f"{team}-{job}", backlog=120, idle_days=30) for job in jobs), first_ledger=100 * (index + 1))
               for index, team in enumerate(teams)]

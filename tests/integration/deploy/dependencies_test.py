@@ -70,7 +70,7 @@ def test_conda_installs_once_where_apt_cannot(host, programs, conda):
     assert re.fullmatch(r"create .*/build/conda .* gxx .* openjdk .*\n", host.calls("conda"))
 
 
-def test_conda_is_found_through_the_variable_of_its_shell_function(host):
+def test_conda_is_found_through_the_conda_exe_variable(host):
     host.add_programs({"elsewhere": CONDA})
     host.run("deploy/install.sh", CONDA_EXE=host.folder / "bin/elsewhere")
     assert host.calls("conda")
@@ -85,7 +85,7 @@ def test_a_package_added_to_the_environment_is_installed(host):
     assert re.fullmatch(r"create .*\ninstall .* added >=1\n", host.calls("conda"))
 
 
-def test_conda_does_not_stand_in_for_tools_that_it_lacks(host):
+def test_lint_tools_are_not_installed_with_conda_and_the_error_asks_for_root(host):
     host.add_programs({"conda": CONDA})
     assert "Run 'deploy/install.sh build lint' as root" in host.run("deploy/install.sh", "build", "lint", status=1).stderr
     assert host.calls("conda") == ""

@@ -25,7 +25,7 @@ def test_exported_pinned_growth_counts_replicas_and_ends_at_the_ttl(ttl_days, gr
 
 
 @pytest.mark.parametrize("modes", [["cluster"], ["sidecar_companion", "sidecar"]], ids=["single", "sidecars"])
-def test_the_page_names_the_leak_and_ends_after_its_removal(tmp_path, modes):
+def test_disk_full_alert_names_the_largest_backlog_and_resolves_after_its_removal(tmp_path, modes):
     def disk_alerts():
         alerts = json.loads(stack.get("prometheus", "/api/v1/alerts"))["data"]["alerts"]
         return {alert["labels"]["alertname"]: alert for alert in alerts if "Disk" in alert["labels"]["alertname"]}

@@ -48,7 +48,7 @@ def test_man_page_lists_the_documented_exit_statuses(generated, program, guide):
     (["tidemark-cleanup", "m"], ["my plan.yaml"]),
     (["tidemark-cleanup", "plan.yaml", "--ap"], ["--apply", "--approve"]),
 ], ids=str)
-def test_bash_completion(generated, words, expected):
+def test_bash_completes_commands_options_values_and_file_names(generated, words, expected):
     script = '''. "../bash/$1"; COMP_WORDS=("$@") COMP_CWORD=$(($# - 1)); "_${1/-/_}"; printf '%s\\n' "${COMPREPLY[@]}"'''
     output = subprocess.check_output(["bash", "-c", script, "bash", *words], cwd=generated / "files", text=True)
     assert sorted(filter(None, output.splitlines())) == expected
@@ -58,7 +58,7 @@ def test_bash_completion(generated, words, expected):
 @pytest.mark.parametrize("typed, completed", [
     ("tidemark sc", "tidemark scan"), ("tidemark scan --format=c", "tidemark scan --format=csv"),
     ("tidemark plan --what", "tidemark plan --what-if="), ("tidemark-cleanup --appl", "tidemark-cleanup --apply")])
-def test_zsh_completion(generated, typed, completed):
+def test_zsh_completes_commands_options_and_values(generated, typed, completed):
     # Completion works only in an interactive shell. There, Ctrl-T prints the command line and exits.
     (generated / ".zshrc").write_text("""fpath=($ZDOTDIR/zsh $fpath); autoload compinit; compinit -D -u
                                          show() { print -r "<<$BUFFER>>"; exit }; zle -N show; bindkey ^T show; PS1='ready>'""")

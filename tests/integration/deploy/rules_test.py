@@ -62,6 +62,7 @@ def with_gaps(value):
 
 
 def steps(minutes, *values):
+    """Returns promtool values that hold each of `values` for `minutes` minutes."""
     return " ".join(f"{value}x{minutes - 1}" for value in values)
 
 
@@ -318,13 +319,14 @@ SCENARIOS = {
 
 
 @pytest.mark.parametrize("scenario", SCENARIOS)
-def test_alert_scenario(tmp_path, scenario):
+def test_alert_fires_at_the_expected_minutes_and_is_silent_at_the_others(tmp_path, scenario):
     alert, labels, active, inactive, inputs = SCENARIOS[scenario]
     check(tmp_path, inputs, [firing(alert, minute, labels) for minute in active] + [firing(alert, minute) for minute in inactive])
 
 
 @pytest.mark.parametrize("scenario", SCENARIOS)
 def test_late_recording_rules_raise_the_same_alerts(tmp_path, scenario):
+    """On vmalert, a rule sees recorded series one evaluation late."""
     alert, labels, active, inactive, inputs = SCENARIOS[scenario]
     check(tmp_path, inputs, [ever_fired(alert, max([*active, *inactive]) + 2, *([labels] if active else []))], delayed=True)
 
@@ -380,7 +382,8 @@ def test_annotations_name_the_object_and_the_cost(tmp_path):
                      description=advice, largest_groups="")])
 
 
-def test_page_of_sidecars_gives_the_date_of_all_instances(tmp_path):
+def test_disk_full_alert_calculates_the_time_left_from_the_summed_growth_of_all_sidecars(tmp_path):
+    """The disk fills in ten days at 1 byte per second, so in 2d 6h at 2 + 2.4. One instance's own forecast of 40 days is ignored."""
     own_date = [series(SNAPSHOT, "0+60x30"), constant("tidemark_bookie_full_timestamp_seconds", 40 * 86400, dir="0", **BOOKIE)]
     check(tmp_path, growing_topics("2x30", "2.4x30") + own_date, [notification(
         "TidemarkDiskFullSoon", CLUSTER, "bookies?cluster=prod", largest_disk_use="Unknown.",
@@ -412,7 +415,7 @@ def test_subscription_that_changes_its_state_counts_once(tmp_path):
 
 @pytest.mark.parametrize("floor, expected", [
     ("0", ["empty", "small", "large", "shared", "unsized"]), (None, ["small", "large", "shared", "unsized"]), ("1e9", ["large", "shared", "unsized"])])
-def test_size_floor_omits_only_groups_known_to_be_small(tmp_path, floor, expected):
+def test_minimum_alert_size_omits_only_groups_known_to_be_smaller(tmp_path, floor, expected):
     inputs = []
     # The reclaimable and pinned bytes of each group. Another group also pins the bytes of "shared".
     for name, (reclaimable, pinned) in {"empty": (0, 0), "small": (GB - 1, GB - 1), "large": (GB, None), "shared": (0, GB), "unsized": (None, None)}.items():
@@ -431,7 +434,8 @@ def test_size_floor_omits_only_groups_known_to_be_small(tmp_path, floor, expecte
     pytest.param("group", "abandoned", 60, True, id="one namespace"), pytest.param("pulsar_namespace", "suspect", 20, True, id="three namespaces"),
     pytest.param("group", "abandoned", 20, False, id="the same ledgers"), pytest.param("group", "idle", 60, False, id="idle"),
     pytest.param("subscription_owner", "abandoned", 60, False, id="three owners")])
-def test_small_groups_of_one_owner_reach_the_floor_together(tmp_path, differing, state, namespace_mb, fires, delayed):
+def test_small_groups_of_one_owner_alert_if_their_total_reaches_the_minimum_size(tmp_path, differing, state, namespace_mb, fires, delayed):
+    """Three groups pin 20 MB each and differ in the label `differing`. `namespace_mb` is the total that each namespace pins."""
     groups = [LEAK | {"group": name} | {differing: name} for name in "abc"]
     inputs = [constant("tidemark_namespace_pinned_bytes", namespace_mb * 10**6, tenant="shop", pulsar_namespace=name)
               for name in {labels["pulsar_namespace"] for labels in groups}]
@@ -473,13 +477,14 @@ def test_disk_alert_names_the_largest_use(tmp_path, retained, largest_part, expe
         largest_disk_use=f"{expected} Largest backlog: pod-* in shop/eu (20.7 GB).")])
 
 
-def test_topics_of_a_starting_shard_are_not_part_of_the_remainder(tmp_path):
+def test_disk_breakdown_omits_the_remainder_while_a_shard_has_pending_topics(tmp_path):
+    """The remainder is the used space that nothing explains, so it would include the topics that shard `b` has not read yet."""
     inputs = [series("tidemark_disk_used_bytes", "7x5", part="topics", instance="a"), series("tidemark_disk_used_bytes", "900x5", part="remainder", instance="a"),
               series("tidemark_topics", "3x5", state="pending", instance="b")]
     check(tmp_path, inputs, [query("part:tidemark_disk_used_bytes:sum", 5, (CLUSTER | {"part": "topics"}, 7))])
 
 
-def test_unread_topic_leaves_the_known_parts_of_the_disk_breakdown(tmp_path):
+def test_disk_breakdown_keeps_the_known_topic_bytes_if_one_topic_is_unmeasured(tmp_path):
     inputs = [series("tidemark_disk_used_bytes", "7x5", part="topics"), series("tidemark_namespace_unmeasured_topics", "1x5")]
     check(tmp_path, inputs, [query("part:tidemark_disk_used_bytes:sum", 5, (CLUSTER | {"part": "topics"}, 7))])
 
@@ -494,12 +499,13 @@ def test_unread_topic_leaves_the_known_parts_of_the_disk_breakdown(tmp_path):
     ("cluster:tidemark_findings:sum", CLUSTER | {"rule": "abandoned", "severity": "warning"}, 5),
 ])
 def test_recording_rule_combines_instances(tmp_path, record, labels, expected):
+    """Two instances report 2 and 3, so the sum is 5, the minimum 2 and the maximum 3."""
     source = NAMESPACE | labels if "tenant" in labels else labels
     check(tmp_path, [series(record.split(":")[1], f"{value}x5", instance=str(value), **source) for value in (2, 3)],
           [query(record, 5, (labels, expected))])
 
 
-# Each instance has the values of its namespace gauge and of its series for one topic. The gauge includes other topics.
+# `instances` maps each instance to (its namespace total, the part of it on one topic). `expected` maps minutes to the recorded total.
 @pytest.mark.parametrize("instances, expected", [
     pytest.param({"a": ("107x30", "100x30"), "b": ("3x30", None)}, {20: 110}, id="steady"),
     pytest.param({"a": ("107x30", None), "b": ("3x30", None)}, {20: 110}, id="series suppressed"),
@@ -578,6 +584,6 @@ def test_rules_and_runbooks_use_only_existing_metrics_and_rule_names():
             assert f"`{rule}`" in rule_reference
 
 
-def test_a_cleanup_cancels_a_pending_ticket(tmp_path):
+def test_disk_forecast_alert_never_fires_if_its_finding_ends_while_the_alert_is_pending(tmp_path):
     inputs = [series("tidemark_finding", "1x3 stale", severity="warning", **FORECAST), series(SNAPSHOT, "0+60x20")]
     check(tmp_path, inputs, [query('count_over_time(ALERTS{alertname="TidemarkDiskFullForecast", alertstate="firing"}[15m])', 15)])

@@ -400,7 +400,7 @@ def test_sidecars_with_only_a_client_certificate_cause_a_warning(token, warns):
 
 
 @pytest.mark.parametrize("api, scrape, suffix", [(*OPERATORS[0][:2], ""), (*OPERATORS[1][:2], "-sidecar")])
-def test_protected_pod_with_oauth2_can_be_probed_and_scraped(api, scrape, suffix, tmp_path):
+def test_pod_with_tls_basic_auth_and_oauth2_can_be_probed_and_scraped(api, scrape, suffix, tmp_path):
     ca = Authority(tmp_path)
     cert, key = ca.issue("tls")
     web = {"basic_auth_users": {"prometheus": bcrypt("secret")}, "tls_server_config": {

@@ -39,7 +39,7 @@ def wait_for_pods(namespace, count, replacing=None):
 
 
 @pytest.mark.parametrize("mode", MODES)
-def test_install_upgrade_uninstall_and_reinstall(namespace, mode):
+def test_upgrade_replaces_the_pods_and_a_reinstall_reuses_the_volume_claims(namespace, mode):
     release = [*RELEASE, "--set", f"mode={mode}"]
     replicas = 3 if mode == "sharded" else 1
     scraped = ["tidemark", "tidemark-sidecar"] if mode == "sidecar-companion" else ["tidemark"]

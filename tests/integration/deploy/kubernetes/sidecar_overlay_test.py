@@ -77,6 +77,7 @@ def sidecar(tmp_path):
 
 
 def test_overlay_has_no_probe_required_volume_or_disk_limit():
+    """Each of these would let a problem in the sidecar make the broker's pod unready, block its start or evict it."""
     container, (config, state) = sidecar_overlay()
     assert container["restartPolicy"] == "Always"
     assert not [key for key in container if key.endswith("Probe")]
