@@ -261,7 +261,6 @@ Result<void> Bookies::ingest_collectors(Bookie& bookie, const model::Exchange& e
   const auto earliest = [&](auto time_of) { return std::ranges::min(*dirs | std::views::transform(time_of)); };
   auto& collector = bookie.view.collector;
   collector.compacted_ms = earliest([](const auto& dir) { return std::max(dir.major_ms, dir.minor_ms); });
-  collector.major_compacted_ms = earliest([](const auto& dir) { return dir.major_runs > 0 ? dir.major_ms : 0; });
   collector.compacting = std::ranges::any_of(*dirs, &bookie::Collector::is_compacting);
   collector.directories = dirs->size();
   return {};

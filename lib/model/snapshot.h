@@ -373,10 +373,9 @@ struct Compaction {
 // Garbage collector status and settings from the bookie admin API. Times are on the bookie's clock, and are those of
 // the ledger directory that is furthest behind.
 struct GarbageCollector {
-  std::optional<Duration> pause;             // bookie setting gcWaitTime
-  std::optional<Duration> minor_interval;    // bookie setting minorCompactionInterval
-  std::optional<TimeMs> compacted_ms;        // end of the last compaction of either kind, or the bookie's start
-  std::optional<TimeMs> major_compacted_ms;  // end of the last major compaction; 0 if there was none since the start
+  std::optional<Duration> pause;           // bookie setting gcWaitTime
+  std::optional<Duration> minor_interval;  // bookie setting minorCompactionInterval
+  std::optional<TimeMs> compacted_ms;      // end of the last compaction of either kind, or the bookie's start
   bool compacting = false;
   std::size_t directories = 0;  // number of ledger directories, each with its own garbage collector; 0 if unknown
 };

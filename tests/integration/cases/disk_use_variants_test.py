@@ -132,8 +132,8 @@ UNREFERENCED = {
     "one list": (lambda case: case, ["unconfirmed"]),
     "the ledgers are new": (lambda case: case.shift(-60 * DAY), ["unattributed"]),
     "the ledgers were deleted": (lambda case: case.without_orphans().compacted(MINUTE), ["uncollected"]),
-    "no recent compaction": (lambda case: case.drop("ledger/list").compacted(DAY), ["uncollected"]),
-    "no compaction since the start": (lambda case: case.drop("ledger/list").compacted(MINUTE, runs=0), ["uncollected"]),
+    "no recent compaction": (lambda case: case.drop("ledger/list").compacted(DAY), ["unlisted"]),
+    "no compaction since the start": (lambda case: case.drop("ledger/list").compacted(MINUTE, runs=0), ["unlisted"]),
     "no admin API": (lambda case: case.drop("/api/v1"), ["uncollected"]),
     "no broker": (lambda case: case.drop("/admin").drop("ledger/list"), []),
     "just compacted": (lambda case: case.drop("ledger/list").compacted(MINUTE), ["unlisted"]),
@@ -149,6 +149,12 @@ def test_cause_of_the_orphan_ledgers_finding_depends_on_the_available_evidence(t
     _, found = change(Case("26a")).replay(tmp_path, "orphan_ledgers")
     assert [one["evidence"]["cause"] for one in found] == causes
     assert all(one["evidence"]["physical_bytes"] == pytest.approx(1200 * MB, rel=0.02) for one in found)
+
+
+def test_data_that_may_be_orphaned_is_not_promised_to_a_compaction(tmp_path):
+    """Recording 26a has orphan ledgers, which only its ledger list shows."""
+    actions = Case("26a").drop("ledger/list").compacted(DAY).run(tmp_path, "--format", "json").json()["actions"]
+    assert actions[0]["cause"] == "unreferenced" and "deleted" not in [action["cause"] for action in actions]
 
 
 def test_unreferenced_bytes_are_unknown_before_a_garbage_collection(tmp_path):

@@ -185,21 +185,16 @@ void report_unreferenced(const ClusterContext& c, const Cause& cause, std::int64
                      {"unmeasured_last_ledgers", storage.unmeasured_last_ledgers}};
 }
 
-// Returns true if any bookie has finished no major compaction in the last hour. A bookie without an admin API (and thus
-// without `capacity_bytes`) counts too, because no compaction can have been forced on it.
-bool lacks_recent_compaction(const model::Snapshot& snapshot) {
-  constexpr Duration kRecent = std::chrono::hours{1};
-  return std::ranges::any_of(snapshot.bookies, [&](const auto& bookie) {
-    return !bookie.capacity_bytes ||
-           bookie.collector.major_compacted_ms.value_or(snapshot.at_ms) < snapshot.at_ms - kRecent.count();
-  });
+// Only a bookie's admin API lists the ledgers, and only it reports the disk's capacity.
+bool can_list_ledgers(const model::Snapshot& snapshot) {
+  return std::ranges::any_of(snapshot.bookies, [](const auto& bookie) { return bookie.capacity_bytes.has_value(); });
 }
 
 void check(const ClusterContext& c, RuleOutput& out) {
   const auto unreferenced = c.evaluation.storage.known_disk_use().unreferenced_bytes.value_or(0);
   const auto& scan = c.snapshot.ledgers;
   if (!scan)
-    return report_unreferenced(c, lacks_recent_compaction(c.snapshot) ? kNotCompacted : kNotListed, unreferenced, out);
+    return report_unreferenced(c, can_list_ledgers(c.snapshot) ? kNotListed : kNotCompacted, unreferenced, out);
 
   const auto orphans = orphans_of(*scan);
   const auto doubtful = possible_orphans(*scan);
