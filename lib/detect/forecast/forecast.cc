@@ -246,7 +246,7 @@ std::string caveat_of(const model::Snapshot& snapshot, const results::Evaluation
   // If some topics could not be read, all used space beyond the known topics may belong to them.
   const auto unread = evaluation.storage.lacks_topics() ? std::max(0.0, used - topic_bytes) : 0;
   if (unknown_topics + unread <= kMuchTopicData * used && unknown_topics + other <= kMuchUsedSpace * used) return {};
-  return fmt::format("{:.0f}% of the stored data has no known growth rate, so a disk may fill sooner.",
+  return fmt::format("The growth rate is unknown for {:.0f}% of the stored data, so a disk may fill sooner.",
                      kPercent * (unknown_topics + other) / std::max({1.0, used, topic_bytes}));
 }
 
