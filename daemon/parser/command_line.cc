@@ -192,8 +192,8 @@ void add_listen(CLI::App& command, ConfigArguments& common, std::string_view def
   const auto store = [&common](const std::string& address) {
     common.sets.push_back(fmt::format("listen={}{}", address.starts_with(':') ? "0.0.0.0" : "", address));
   };
-  const auto help = fmt::format("Address of the web UI, metrics and API; :PORT listens on all interfaces (default: {})",
-                                default_address);
+  const auto help =
+      fmt::format("Address of the web UI, metrics and API; :PORT means 0.0.0.0:PORT (default: {})", default_address);
   command.add_option_function<std::string>("--listen", store, help)->type_name("IP:PORT");
 }
 
