@@ -66,6 +66,7 @@ Result<Duration> parse_duration(std::string_view text) {
     const auto* unit = std::ranges::find(kTimeUnits, name, &Unit::name);
     if (unit == kTimeUnits.end() || overflows(number, unit->factor)) return invalid();
     total += number * unit->factor;
+    if (overflows(total, 1)) return invalid();
   }
   return Duration{total};
 }
