@@ -62,7 +62,7 @@ void BookieCompactor::expect_removal(std::int64_t bytes) {
 }
 
 Result<void> BookieCompactor::record_other_bytes() {
-  const auto bytes = cleanup::other_bytes_of(latest_.view);
+  const auto bytes = cleanup::bytes_outside_entry_logs(latest_.view);
   if (!bytes || record_.other_bytes || !cleanup::has_low_water_mark(latest_.view)) return {};
   record_.other_bytes = bytes;
   return context_->audit == nullptr ? Result<void>{} : context_->audit->write_other_bytes(name_, *bytes);
@@ -70,14 +70,15 @@ Result<void> BookieCompactor::record_other_bytes() {
 
 Result<void> BookieCompactor::record_full_disk() {
   if (check().verdict != CompactionVerdict::kDiskFull) return {};
-  const bool is_new = record_.full_starts.insert(latest_.started_ms()).second;
+  const bool is_new = record_.start_times_with_full_disk.insert(latest_.started_ms()).second;
   if (!is_new || context_->audit == nullptr) return {};
   return context_->audit->write_full_disk(name_, latest_.started_ms());
 }
 
 bool BookieCompactor::was_full() const {
   const auto started_ms = latest_.started_ms();
-  return started_ms == 0 ? !record_.full_starts.empty() : record_.full_starts.contains(started_ms);
+  return started_ms == 0 ? !record_.start_times_with_full_disk.empty()
+                         : record_.start_times_with_full_disk.contains(started_ms);
 }
 
 cleanup::CompactionCheck BookieCompactor::check() const {
@@ -126,7 +127,7 @@ Result<void> BookieCompactor::start(Goal goal) {
     if (auto forced = force(Pass::kDeleteOnly); !forced || !is_running()) return forced;
     if (auto finished = finish(Pass::kDeleteOnly, Goal::kEnd); !finished) return finished;
   }
-  if (auto measured = measure_writes(); !measured || !check().is_safe()) return measured;
+  if (auto measured = measure_write_rate(); !measured || !check().is_safe()) return measured;
   // With isForceGCAllowWhenNoSpace, the bookie may run its own garbage collection in place of the forced one. Its own
   // run does not compact while compaction is suspended, so resume compaction first.
   if (latest_.view.compaction.forced_when_full == true) {
@@ -136,7 +137,7 @@ Result<void> BookieCompactor::start(Goal goal) {
   return force(Pass::kMajor);
 }
 
-Result<void> BookieCompactor::measure_writes() {
+Result<void> BookieCompactor::measure_write_rate() {
   constexpr Duration kWindow{2000};
   const auto before = latest_;
   if (!check().max_bytes_per_second || !before.view.logs.written_bytes) return {};
@@ -152,16 +153,16 @@ Result<void> BookieCompactor::force(Pass pass) {
   print(pass == Pass::kMajor ? "major compaction" : "deleting unused entry logs to make room");
   const auto json = fmt::format(R"({{"forceMajor":{0},"forceMinor":{0}}})", pass == Pass::kMajor);
   // Mark the run as started before sending the request, because the bookie may start it even if the response is lost.
-  forced_at_ = latest_;
+  reading_before_forced_run_ = latest_;
   auto sent = put("compact", "/api/v1/bookie/gc", json);
-  if (!failure_.empty()) forced_at_.reset();
+  if (!failure_.empty()) reading_before_forced_run_.reset();
   return sent;
 }
 
 Result<void> BookieCompactor::finish(Pass pass, Goal goal) {
   constexpr Duration kMaxCollection = std::chrono::minutes{10};
   constexpr Duration kMaxDiskCheck = std::chrono::minutes{1};
-  const auto before = forced_at_.value();
+  const auto before = reading_before_forced_run_.value();
   // With isForceGCAllowWhenNoSpace, a bookie that becomes writable looks idle until the run reaches its compaction.
   const bool may_look_idle = pass == Pass::kMajor && before.view.compaction.forced_when_full == true;
   const auto has_ended = wait(before, may_look_idle ? kMaxCollection : Duration{0}, goal);
@@ -173,7 +174,7 @@ Result<void> BookieCompactor::finish(Pass pass, Goal goal) {
   // Wait for the bookie's next disk check, which updates its usage metrics and its read-only state.
   const auto disk_check = std::min(cleanup::disk_check_interval_of(before.view), kMaxDiskCheck);
   if (auto paused = context_->pause(disk_check + disk_check / 10); !paused) return paused;
-  forced_at_.reset();
+  reading_before_forced_run_.reset();
   if (auto done = read(); !done) return done;
   if (skipped) failure_ = explain_skipped_compaction(before, latest_);
   return {};

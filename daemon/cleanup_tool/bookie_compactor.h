@@ -59,7 +59,7 @@ class BookieCompactor {
 
   // Whether a major compaction was requested.
   bool was_forced() const { return was_forced_; }
-  bool is_running() const { return forced_at_.has_value(); }
+  bool is_running() const { return reading_before_forced_run_.has_value(); }
   bool is_compacted() const { return is_compacted_; }
   bool became_read_only() const {
     return first_.view.state() == model::BookieState::kWritable && latest_.is_read_only();
@@ -73,7 +73,7 @@ class BookieCompactor {
 
   Result<void> advance(Goal goal);
   Result<void> start(Goal goal);
-  Result<void> measure_writes();
+  Result<void> measure_write_rate();
   Result<void> force(Pass pass);
   Result<void> finish(Pass pass, Goal goal);
   Result<bool> wait(const BookieReading& since, Duration patience, Goal goal);
@@ -92,7 +92,7 @@ class BookieCompactor {
   BookieReading first_;
   BookieReading latest_;
   // The bookie's state just before the forced garbage collection. Set only until that collection has ended.
-  std::optional<BookieReading> forced_at_;
+  std::optional<BookieReading> reading_before_forced_run_;
   std::string failure_;                  // why a request or a forced run failed, and the fix
   double written_bytes_per_second_ = 0;  // the bookie's write rate just before the compaction
   bool has_deleted_logs_ = false;

@@ -38,7 +38,7 @@ std::string note_before_compaction(const BookieCompactor& bookie) {
   return "Will be compacted only if deleting unused entry logs frees enough space first. " + bookie.refusal();
 }
 
-std::string threshold_advice(const BookieReading& bookie) {
+std::string compaction_threshold_advice(const BookieReading& bookie) {
   constexpr double kStillFull = 0.8;
   constexpr double kAdvisedThreshold = 0.8;
   const auto threshold = bookie.view.compaction.major_threshold.value_or(kAdvisedThreshold);
@@ -67,7 +67,7 @@ std::string note_after_compaction(const BookieCompactor& bookie) {
     steps.push_back(cleanup::read_only_advice(latest.view));
   if (latest.is_suspended() && !bookie.check().is_safe())
     steps.push_back("Compaction stays suspended. " + bookie.refusal());
-  if (bookie.is_compacted()) steps.push_back(threshold_advice(latest));
+  if (bookie.is_compacted()) steps.push_back(compaction_threshold_advice(latest));
   std::erase(steps, "");
   return fmt::to_string(fmt::join(steps, " "));
 }
@@ -89,7 +89,7 @@ std::string format_disk_changes(const BookieCompactor& bookie) {
 
 // Fails if the compaction has filled the disk or made the bookie read-only. The run must then stop, because the same
 // could happen to the next bookie, which holds another copy of the data.
-Result<void> check_outcome(const BookieCompactor& bookie) {
+Result<void> check_bookie_after_compaction(const BookieCompactor& bookie) {
   if (!bookie.was_forced() || bookie.is_running()) return {};
   if (bookie.check().needs_restart()) return Error{Errc::kIo, "the disk of " + bookie.name() + " is full"};
   if (bookie.became_read_only()) return Error{Errc::kIo, bookie.name() + " has become read-only"};
@@ -116,7 +116,7 @@ Result<BookieSet> BookieSet::find(const CompactionContext& context, const settin
     return Error{Errc::kConfig, session.url() + " lists no bookies. Set clusters[].bookies.urls, or omit --compact."};
   if (const auto& host = topology.shared_bookie_host(); !host.empty()) {
     set.is_complete_ = false;
-    set.unlisted_ =
+    set.unlisted_bookies_note_ =
         fmt::format("Several bookies run on {}, but only one port is known. List all in clusters[].bookies.urls.\n",
                     formats::one_line(host));
   }
@@ -149,22 +149,23 @@ Result<void> BookieSet::read_again() {
   return {};
 }
 
-bool BookieSet::depends_on_removal() const {
+bool BookieSet::depends_on_freed_bytes() const {
   return std::ranges::any_of(bookies_, [](const BookieCompactor& bookie) {
     const auto check = bookie.check();
-    return check.verdict == cleanup::CompactionVerdict::kStaysReadOnly || check.starts_by_itself;
+    return check.verdict == cleanup::CompactionVerdict::kStaysReadOnly || check.compacts_automatically;
   });
 }
 
 void BookieSet::expect_removal(std::int64_t freed_bytes) {
   const auto cluster = views();
-  for (auto& bookie : bookies_) bookie.expect_removal(cleanup::freed_on(bookie.latest().view, cluster, freed_bytes));
+  for (auto& bookie : bookies_)
+    bookie.expect_removal(cleanup::bytes_freed_on_bookie(bookie.latest().view, cluster, freed_bytes));
 }
 
 std::string BookieSet::removal_warning() const {
   const auto note_of = [](const BookieCompactor& bookie) {
     const auto check = bookie.check();
-    return check.starts_by_itself ? check.advice + check.caution : "";
+    return check.compacts_automatically ? check.advice + check.caution : "";
   };
   const auto notes = format_notes(bookies_, note_of);
   if (notes.empty()) return {};
@@ -187,7 +188,7 @@ std::string BookieSet::removal_warning() const {
 bool BookieSet::removal_risks_data() const {
   return std::ranges::any_of(bookies_, [](const BookieCompactor& bookie) {
     const auto check = bookie.check();
-    return check.starts_by_itself && check.risks_data();
+    return check.compacts_automatically && check.risks_data_loss();
   });
 }
 
@@ -199,7 +200,7 @@ std::string BookieSet::preview() const {
                         format_disk_usage(bookie.latest().usage()),
                         resumes ? "; its suspended compaction will be resumed" : "");
   }
-  text += format_notes(bookies_, note_before_compaction) + unlisted_;
+  text += format_notes(bookies_, note_before_compaction) + unlisted_bookies_note_;
   if (!has_admin_api()) return text;
   std::set<double> max_rates;
   for (const auto& bookie : bookies_) {
@@ -224,7 +225,7 @@ std::string BookieSet::restart_advice() const {
       bookies_, [](const BookieCompactor& bookie) { return bookie.check().needs_restart() ? bookie.refusal() : ""; });
 }
 
-std::string BookieSet::newly_read_only() const {
+std::string BookieSet::newly_read_only_advice() const {
   return format_notes(bookies_, [](const BookieCompactor& bookie) {
     return bookie.became_read_only() ? cleanup::read_only_advice(bookie.latest().view) : "";
   });
@@ -237,14 +238,14 @@ bool BookieSet::compact() {
   }
   // Read all bookies again for the summary, because even those that were not compacted may have changed.
   const bool is_current = read_again().has_value();
-  return is_current && stopped_.empty() && unlisted_.empty() &&
+  return is_current && stopped_.empty() && unlisted_bookies_note_.empty() &&
          std::ranges::all_of(bookies_, [](const BookieCompactor& bookie) {
            return bookie.is_compacted() && bookie.latest().view.state() == model::BookieState::kWritable;
          });
 }
 
 // True if too few bookies are writable to create a ledger, or if that is unknown.
-bool BookieSet::writes_fail() const {
+bool BookieSet::may_lack_writable_bookies() const {
   model::Snapshot snapshot;
   snapshot.bookies = views();
   snapshot.has_all_bookies = is_complete_;
@@ -263,15 +264,15 @@ Result<void> BookieSet::compact_all() {
   context_->out << "Compacting the bookies\n" << std::flush;
   // Restore writes first: compact each read-only bookie only until it is writable. A whole compaction can take hours.
   for (auto& bookie : bookies_) {
-    if (!bookie.latest().is_read_only() || !writes_fail()) continue;
+    if (!bookie.latest().is_read_only() || !may_lack_writable_bookies()) continue;
     if (auto done = bookie.make_writable(); !done) return done;
-    if (auto harmless = check_outcome(bookie); !harmless) return harmless;
+    if (auto harmless = check_bookie_after_compaction(bookie); !harmless) return harmless;
   }
   // Wait for running compactions before starting another. An earlier, interrupted cleanup may also have started one.
   for (auto& bookie : bookies_) {
     if (bookie.is_running()) {
       if (auto done = bookie.compact(); !done) return done;
-      if (auto harmless = check_outcome(bookie); !harmless) return harmless;
+      if (auto harmless = check_bookie_after_compaction(bookie); !harmless) return harmless;
     } else if (bookie.check().is_safe() &&
                std::ranges::any_of(bookie.latest().collectors, &bookie::Collector::forced)) {
       if (auto idle = bookie.wait_until_idle(); !idle) return idle;
@@ -279,7 +280,7 @@ Result<void> BookieSet::compact_all() {
   }
   for (auto& bookie : bookies_) {
     if (auto done = bookie.compact(); !done) return done;
-    if (auto harmless = check_outcome(bookie); !harmless) return harmless;
+    if (auto harmless = check_bookie_after_compaction(bookie); !harmless) return harmless;
   }
   return {};
 }
@@ -288,7 +289,7 @@ std::string BookieSet::summary() const {
   std::string disks;
   for (const auto& bookie : bookies_) disks += format_disk_changes(bookie);
   if (!disks.empty()) disks.insert(0, "Disk usage before and after:\n");
-  return stopped_ + format_notes(bookies_, note_after_compaction) + unlisted_ + disks;
+  return stopped_ + format_notes(bookies_, note_after_compaction) + unlisted_bookies_note_ + disks;
 }
 
 }  // namespace tidemark::daemon

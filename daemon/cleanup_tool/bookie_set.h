@@ -28,7 +28,7 @@ class BookieSet {
   // Refreshes the readings of the bookies that responded before.
   Result<void> read_again();
   // True if the safety verdict or the warning for any bookie depends on the size passed to expect_removal().
-  bool depends_on_removal() const;
+  bool depends_on_freed_bytes() const;
   // Takes into account that a removal is about to free `freed_bytes`, counting all copies.
   void expect_removal(std::int64_t freed_bytes);
 
@@ -45,7 +45,7 @@ class BookieSet {
   // bookie would append new messages to the damaged log.
   std::string restart_advice() const;
   // Returns the next step for each bookie that was writable when it was first read, and is read-only now.
-  std::string newly_read_only() const;
+  std::string newly_read_only_advice() const;
 
   // Compacts the bookies that are safe, fullest first. Returns true if all were compacted and none is read-only.
   bool compact();
@@ -55,14 +55,14 @@ class BookieSet {
  private:
   explicit BookieSet(const CompactionContext& context) : context_(&context) {}
   void sort();
-  bool writes_fail() const;
+  bool may_lack_writable_bookies() const;
   Result<void> compact_all();
 
   const CompactionContext* context_;
   std::vector<BookieCompactor> bookies_;
-  bool is_complete_ = false;  // `bookies_` has every bookie in the brokers' list
-  std::string unlisted_;      // a line about bookies whose HTTP port is unknown, or empty
-  std::string stopped_;       // lines that say why compact() stopped early, or empty
+  bool is_complete_ = false;           // `bookies_` has every bookie in the brokers' list
+  std::string unlisted_bookies_note_;  // a line about bookies whose HTTP port is unknown, or empty
+  std::string stopped_;                // lines that say why compact() stopped early, or empty
 };
 
 }  // namespace tidemark::daemon

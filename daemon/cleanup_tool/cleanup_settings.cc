@@ -55,7 +55,7 @@ Result<CleanupSettings> CleanupSettings::load(const ConfigArguments& given, cons
                                         ": the plan's configuration has credentials, which go only to its own "
                                         "URL. To use another server, pass --config FILE and --url URL."};
   if (has_credentials && !arguments.url.empty() && !is_same_server(recorded->url, arguments.url)) return other_server;
-  if (!source.proxy_url.empty() && arguments.url == source.url && !given.sets_key("clusters.0.proxy_url") &&
+  if (!source.proxy_url.empty() && arguments.url == source.url && !given.overrides_config_key("clusters.0.proxy_url") &&
       given.config.empty()) {
     // Do not send configured credentials through a proxy that only the plan names, because a plan can be edited.
     if (has_credentials) {
@@ -68,15 +68,16 @@ Result<CleanupSettings> CleanupSettings::load(const ConfigArguments& given, cons
   }
   auto all = load_settings(arguments);
   if (!all) return all.error();
-  const bool has_own_state = given.sets_key("state.path") || (!given.config.empty() && !all->state.path.empty());
+  const bool has_own_state =
+      given.overrides_config_key("state.path") || (!given.config.empty() && !all->state.path.empty());
   if (!has_own_state && !source.state.empty()) all->state.path = source.state;
-  const bool needs_history = given.sets_key("state.path") || !source.state.empty();
+  const bool needs_history = given.overrides_config_key("state.path") || !source.state.empty();
   auto cluster = chosen_cluster(*all, arguments);
   if (!cluster) return cluster.error();
   // Check again that the credentials go to their configured server, because --set may have changed the URL.
   if (has_credentials && !is_same_server(recorded->url, cluster->url)) return other_server;
   const bool has_own_bookies =
-      given.sets_key(".bookies.") || (!given.config.empty() && cluster->bookies != settings::Bookies{});
+      given.overrides_config_key(".bookies.") || (!given.config.empty() && cluster->bookies != settings::Bookies{});
   if (!has_own_bookies) cluster->bookies = source.bookies;
   return CleanupSettings{std::move(arguments), std::move(*all), std::move(*cluster), needs_history};
 }
@@ -93,7 +94,7 @@ std::string CleanupSettings::compact_command(const std::string& audit_log) const
   const auto key = fmt::format("clusters.{}.bookies", configured - all.clusters.begin());
   command += connection_options(arguments);
   const bool bookies_are_from_plan = cluster.bookies != configured->bookies;
-  if (bookies_are_from_plan || arguments.sets_key(".bookies.")) {
+  if (bookies_are_from_plan || arguments.overrides_config_key(".bookies.")) {
     add("--set", fmt::format("{}.metrics_port={}", key, cluster.bookies.metrics_port));
     for (std::size_t i = 0; i < cluster.bookies.urls.size(); ++i)
       add("--set", fmt::format("{}.urls.{}={}", key, i, cluster.bookies.urls[i]));

@@ -20,7 +20,8 @@ Result<std::string> DaemonHistory::load() {
   const auto read_version = version();
   history::History read;
   const auto state = load_saved_state(path_, read, [&](std::string_view topic) { return topics_.contains(topic); });
-  if (state.folder_is_unused && !is_required_) return state.outcome + ", so the daemon's history is not checked.";
+  if (state.folder_has_no_state_files && !is_required_)
+    return state.outcome + ", so the daemon's history is not checked.";
   if (!state.loaded || state.damaged) {
     const auto problem = state.damaged ? path_ + ": the state file is damaged" : state.outcome + ". " + state.advice;
     return Error{

@@ -129,7 +129,7 @@ class Cleanup {
       return status;
     }
     const bool compacted = compacts() && bookies_->compact();
-    if (!interrupted) print_prevention();
+    if (!interrupted) print_prevention_advice();
     const bool is_complete = arguments_.compact ? report_compaction(compacted) : report_bookies();
     return is_complete ? status : kIncomplete;
   }
@@ -165,7 +165,7 @@ class Cleanup {
   }
 
   // Returns lines that describe how `removal` and --compact affect the bookies. Sets `is_refused_`.
-  std::string describe_bookies(const cleanup::Tally& removal) {
+  std::string describe_bookies(const cleanup::RemovalTotals& removal) {
     std::string text;
     if (bookies_) bookies_->expect_removal(removal.frees.disk_bytes);
     if (arguments_.compact) text += compacts() ? bookies_->preview() : std::string(kClusterUnproven);
@@ -178,7 +178,7 @@ class Cleanup {
 
   // Like describe_bookies(), but reads the bookies again first, because a review can take hours. Fails if the removal
   // is refused.
-  Result<std::string> check_bookies(const cleanup::Tally& removal) {
+  Result<std::string> check_bookies(const cleanup::RemovalTotals& removal) {
     if (!compacts() && removal.subscriptions == 0) return std::string();
     if (const auto read = bookies_ ? bookies_->read_again() : Result<void>{}; !read) return read.error();
     auto text = describe_bookies(removal);
@@ -190,10 +190,10 @@ class Cleanup {
   // With --yes, prints how the cleanup affects the bookies instead of asking for confirmation. Computing the freed
   // bytes takes a dry run, which doubles the requests, so that is done only if the effects depend on the size.
   Result<void> announce(Preview& preview) {
-    cleanup::Tally removal{
+    cleanup::RemovalTotals removal{
         static_cast<std::size_t>(std::ranges::count_if(plan_.removals(), &cleanup::PlannedRemoval::approved)), {}};
-    if (bookies_ && bookies_->depends_on_removal()) {
-      const auto effects = preview.of_approved();
+    if (bookies_ && bookies_->depends_on_freed_bytes()) {
+      const auto effects = preview.predict_approved_removals();
       if (!effects) return effects.error();
       removal.frees = effects->removed.frees;
     }
@@ -232,7 +232,7 @@ class Cleanup {
       std::cout << " To force that, see docs/disk-full.md#compact-the-bookies.\n";
       return true;
     }
-    const auto read_only = bookies_->newly_read_only();
+    const auto read_only = bookies_->newly_read_only_advice();
     const auto problems = read_only + bookies_->refusals();
     std::cout << (problems.empty() ? " To force that:\n" : "\n" + problems + "Then force a compaction:\n")
               << compact_command();
@@ -301,7 +301,7 @@ class Cleanup {
                              summary.skipped, summary.gone, summary.failed);
     const auto approved = static_cast<std::size_t>(std::ranges::count_if(removals, &cleanup::PlannedRemoval::approved));
     print(cleanup::approval_text({approved, summary.storage.predicted()}, summary.waiting, declined.size()));
-    std::cout << unconfirmed_text(plan_);
+    std::cout << unconfirmed_groups_text(plan_);
     if (summary.waiting.subscriptions > 0 && approved == 0)
       print("To approve a group, set `approved: true` in the plan, pass --approve GLOB, or use --apply on a terminal.");
     if (arguments_.apply) {
@@ -340,7 +340,7 @@ class Cleanup {
           "later compaction frees that part.");
   }
 
-  void print_prevention() {
+  void print_prevention_advice() {
     constexpr std::size_t kMaxScans = 3;
     std::map<std::string_view, std::string> largest_by_advice;
     std::set<std::string> namespaces;

@@ -71,7 +71,7 @@ std::string member_table(const cleanup::PlannedGroup& group, TimeMs now, std::si
     row.values = values_of(member, now);
     rows.push_back(std::move(row));
   }
-  return report::lay_out(header, std::move(rows), width, false);
+  return report::render_table(header, std::move(rows), width, false);
 }
 
 }  // namespace tidemark::daemon

@@ -4,7 +4,7 @@
 
 namespace tidemark::daemon {
 
-Result<Preview::Effects> Preview::of_approved(const std::set<std::string_view>& topics) {
+Result<Preview::Effects> Preview::predict_approved_removals(const std::set<std::string_view>& topics) {
   auto approved = plan_.removals();
   std::erase_if(approved, [&](const auto* removal) {
     const bool is_wanted = topics.empty() || topics.contains(removal->topic);

@@ -17,7 +17,7 @@ class Preview {
  public:
   struct Effects {
     std::map<const cleanup::PlannedRemoval*, cleanup::Outcome> outcomes;
-    cleanup::Tally removed;
+    cleanup::RemovalTotals removed;
     std::vector<std::string> connected;  // the name of each subscription on these topics that has a consumer
   };
 
@@ -27,7 +27,7 @@ class Preview {
 
   // Returns the effects on `topics`, or on all topics if that is empty. Fails if the daemon's history is unreadable,
   // or if the cluster keeps failing.
-  Result<Effects> of_approved(const std::set<std::string_view>& topics = {});
+  Result<Effects> predict_approved_removals(const std::set<std::string_view>& topics = {});
 
  private:
   const cleanup::Plan& plan_;

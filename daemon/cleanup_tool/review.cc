@@ -35,7 +35,7 @@ void say(const std::string& text, std::size_t indent = 0) {
 }
 
 // Prints a labeled value of a group, unless it is empty.
-void say_field(std::string_view label, const std::string& value) {
+void print_labeled_field(std::string_view label, const std::string& value) {
   constexpr std::size_t kIndent = 13;
   if (value.empty()) return;
   std::cerr << report::wrap(formats::escape_unprintable(value), terminal_options().width, kIndent)
@@ -68,7 +68,7 @@ bool matches_answer(std::string_view answer, std::string_view word) {
   return answer == word || answer == word.substr(0, 1);
 }
 
-std::string first_names(const std::set<std::string_view>& names) {
+std::string abbreviated_name_list(const std::set<std::string_view>& names) {
   constexpr std::size_t kShown = 3;
   std::vector first(names.begin(), names.end());
   first.resize(std::min(kShown, first.size()));
@@ -96,17 +96,18 @@ struct GroupEffects {
     }
   }
 
-  void print_exceptions() const {
+  void print_kept_and_unchecked() const {
     constexpr std::size_t kMaxReasons = 3;
     if (!kept_on_request.empty())
-      say_field("Kept:", first_names({kept_on_request.begin(), kept_on_request.end()}) + " (your choice)");
+      print_labeled_field("Kept:",
+                          abbreviated_name_list({kept_on_request.begin(), kept_on_request.end()}) + " (your choice)");
     for (const auto& [reason, names] : kept | std::views::take(kMaxReasons))
-      say_field("Kept:", first_names(names) + ": " + reason);
-    if (!unchecked.empty()) say_field("Error:", "Not every member could be checked: " + unchecked);
+      print_labeled_field("Kept:", abbreviated_name_list(names) + ": " + reason);
+    if (!unchecked.empty()) print_labeled_field("Error:", "Not every member could be checked: " + unchecked);
   }
 
   std::size_t approved = 0;
-  cleanup::Tally removed;
+  cleanup::RemovalTotals removed;
   std::vector<std::string> kept_on_request;
   std::map<std::string, std::set<std::string_view>> kept;  // subscription names by reason
   std::string unchecked;                                   // the error of the last check that failed
@@ -117,7 +118,8 @@ void print_warnings(const Preview::Effects& effects) {
   for (const auto& [removal, outcome] : effects.outcomes) {
     for (const auto& warning : outcome.warnings) topics[warning].insert(model::without_domain(removal->topic));
   }
-  for (const auto& [warning, names] : topics) say_field("Warning:", fmt::format("{}: {}", first_names(names), warning));
+  for (const auto& [warning, names] : topics)
+    print_labeled_field("Warning:", fmt::format("{}: {}", abbreviated_name_list(names), warning));
 }
 
 // Marks the group's members as approved, except the kept ones. The user must still confirm the whole run.
@@ -154,7 +156,8 @@ class Review {
   Result<void> run(const BookieCheck& check_bookies) && {
     const auto count = asks_about_groups_ ? plan_.groups.size() : 0;
     // If an earlier run declined every group, the user must want to reconsider, so ask about them again.
-    asks_again_ = std::ranges::all_of(plan_.groups, [](const auto& one) { return one.answer == Answer::kDeclined; });
+    asks_about_declined_groups_ =
+        std::ranges::all_of(plan_.groups, [](const auto& one) { return one.answer == Answer::kDeclined; });
     std::size_t index = 0;
     if (count > 0) {
       for (auto& group : plan_.groups) {
@@ -186,7 +189,7 @@ class Review {
   // Returns the index of the next group to ask about, starting at `index`. Prints the saved answer of each skipped
   // group.
   std::size_t next_unanswered(std::size_t index) const {
-    for (; index < plan_.groups.size() && !asks_again_; ++index) {
+    for (; index < plan_.groups.size() && !asks_about_declined_groups_; ++index) {
       const auto& group = plan_.groups[index];
       switch (group.answer) {
         case Answer::kNone:
@@ -207,40 +210,40 @@ class Review {
 
   // Predicts the cleanup's effects on the group's topics, assuming that the group is approved or not, as `approved`
   // says. Leaves the actual approvals unchanged.
-  Result<Preview::Effects> effects_if(PlannedGroup& group, bool approved) {
+  Result<Preview::Effects> effects_assuming_approval(PlannedGroup& group, bool approved) {
     std::set<std::string_view> topics;
     std::vector<bool> before;
     for (auto& member : group.members) {
       topics.insert(member.topic);
       before.push_back(std::exchange(member.approved, approved && !member.kept));
     }
-    auto effects = preview_.of_approved(topics);
+    auto effects = preview_.predict_approved_removals(topics);
     for (std::size_t i = 0; i < before.size(); ++i) group.members[i].approved = before[i];
     return effects;
   }
 
   void describe(const PlannedGroup& group, const Preview::Effects& without, const Preview::Effects& with) const {
     const GroupEffects own(group, with);
-    say_field("Members:", cleanup::members_text(group.members));
+    print_labeled_field("Members:", cleanup::members_text(group.members));
     if (group.not_listed > 0)
-      say_field("Kept:", counted(group.not_listed, "other idle member") + ", which the plan does not list");
-    own.print_exceptions();
+      print_labeled_field("Kept:", counted(group.not_listed, "other idle member") + ", which the plan does not list");
+    own.print_kept_and_unchecked();
     const auto pattern = cleanup::pattern_of(group.members.front().subscription);
     const auto connected = std::ranges::count(with.connected, pattern, cleanup::pattern_of);
     const auto on_topics = fmt::format("{} of this group on these topics", counted(connected, "subscription"));
     const auto elsewhere = fmt::format("; {} in the whole namespace when the plan was written", group.connected);
-    say_field("Connected:", (own.unchecked.empty() ? on_topics : "unknown") +
-                                (std::cmp_greater(group.connected, connected) ? elsewhere : ""));
-    say_field("Age:", cleanup::ages_text(group.members, plan_.created_ms));
-    say_field("Owner:", group.owner.empty() && group.last_consumer.empty() ? "unknown" : group.owner);
-    say_field("Consumer:", group.last_consumer);
+    print_labeled_field("Connected:", (own.unchecked.empty() ? on_topics : "unknown") +
+                                          (std::cmp_greater(group.connected, connected) ? elsewhere : ""));
+    print_labeled_field("Age:", cleanup::ages_text(group.members, plan_.created_ms));
+    print_labeled_field("Owner:", group.owner.empty() && group.last_consumer.empty() ? "unknown" : group.owner);
+    print_labeled_field("Consumer:", group.last_consumer);
     auto frees = with.removed.frees;
     frees.bytes -= std::min(frees.bytes, without.removed.frees.bytes);
     frees.offloaded_bytes -= std::min(frees.offloaded_bytes, without.removed.frees.offloaded_bytes);
-    say_field("Frees:",
-              fmt::format("{}{}", to_text(frees), without.outcomes.empty() ? "" : ", given your other answers"));
-    say_field("Overlap:", group.overlap);
-    for (const auto& risk : group.risks) say_field("Risk:", risk);
+    print_labeled_field(
+        "Frees:", fmt::format("{}{}", to_text(frees), without.outcomes.empty() ? "" : ", given your other answers"));
+    print_labeled_field("Overlap:", group.overlap);
+    for (const auto& risk : group.risks) print_labeled_field("Risk:", risk);
     print_warnings(with);
   }
 
@@ -256,9 +259,9 @@ class Review {
     auto& group = plan_.groups[index];
     std::cerr << "\n";
     say(fmt::format("[{}/{}] {} in {}", index + 1, plan_.groups.size(), group.name, group.ns));
-    const auto without = effects_if(group, false);
+    const auto without = effects_assuming_approval(group, false);
     if (!without) return without.error();
-    const auto with = effects_if(group, true);
+    const auto with = effects_assuming_approval(group, true);
     if (!with) return with.error();
     describe(group, *without, *with);
     list_members(group, kShownMembers);
@@ -320,7 +323,7 @@ class Review {
 
   // Withdraws the approval of the subscriptions that the dry run skipped. The user was told that they stay, so they
   // must stay even if they pass the checks later.
-  Step withdraw_skipped(const Preview::Effects& effects) {
+  Step unapprove_skipped_members(const Preview::Effects& effects) {
     for (auto& group : plan_.groups) {
       for (auto& member : group.members) {
         if (!member.approved) continue;
@@ -332,7 +335,7 @@ class Review {
   }
 
   Result<Step> confirm(const BookieCheck& check_bookies, bool can_go_back) {
-    const auto effects = preview_.of_approved();
+    const auto effects = preview_.predict_approved_removals();
     if (!effects) return effects.error();
     std::cerr << "\n";
     std::size_t count = 0;
@@ -343,9 +346,9 @@ class Review {
       say(fmt::format("To remove: {} in {}, {}, {}", group.name, group.ns,
                       counted(own.removed.subscriptions, "subscription"), to_text(own.removed.frees)));
       if (answered_earlier_.contains(&group))
-        say_field("Warning:",
-                  "This answer is from an earlier run that was never confirmed. Check that it is still right.");
-      own.print_exceptions();
+        print_labeled_field(
+            "Warning:", "This answer is from an earlier run that was never confirmed. Check that it is still right.");
+      own.print_kept_and_unchecked();
     }
     print_warnings(*effects);
     const auto bookies = check_bookies({count, effects->removed.frees});
@@ -364,7 +367,7 @@ class Review {
     while (answer == "y") answer = ask("Type 'yes' in full to continue, or press Enter to cancel: ");
     if (answer == "yes") {
       save_confirmation();
-      return withdraw_skipped(*effects);
+      return unapprove_skipped_members(*effects);
     }
     if (can_go_back && matches_answer(answer, "back")) return Step::kBack;
     return Error{Errc::kConfig, "not confirmed, so nothing was changed in the cluster."};
@@ -374,7 +377,7 @@ class Review {
   cleanup::Plan& plan_;
   Preview& preview_;
   bool asks_about_groups_;
-  bool asks_again_ = false;
+  bool asks_about_declined_groups_ = false;
   std::set<const PlannedGroup*> answered_earlier_;  // approved in an earlier run that was never confirmed
 };
 
@@ -455,7 +458,7 @@ Result<std::string> approve_matching(const std::vector<std::string>& globs, Plan
   return text;
 }
 
-std::string unconfirmed_text(const cleanup::Plan& plan) {
+std::string unconfirmed_groups_text(const cleanup::Plan& plan) {
   const auto is_waiting = [](const PlannedRemoval& member) { return !member.approved && !member.declined; };
   std::string text;
   for (const auto& group : plan.groups) {

@@ -21,14 +21,14 @@ namespace tidemark::daemon {
 Result<std::string> approve_matching(const std::vector<std::string>& globs, PlanFile& file);
 
 // Returns escaped lines that name the groups which this run leaves alone because their answer was never confirmed.
-std::string unconfirmed_text(const cleanup::Plan& plan);
+std::string unconfirmed_groups_text(const cleanup::Plan& plan);
 
 // Whether review_and_confirm() asks about each group, or only for the final confirmation.
 enum class Questions : std::uint8_t { kEachGroup, kOnlyConfirmation };
 
 // A callback that describes how the approved removals and a compaction affect the bookies, in lines ready to print. If
 // it returns an error, nothing is removed.
-using BookieCheck = std::function<Result<std::string>(const cleanup::Tally& removal)>;
+using BookieCheck = std::function<Result<std::string>(const cleanup::RemovalTotals& removal)>;
 
 // Asks the user, on standard error, to confirm the approved removals and their effects on the bookies. Returns kConfig
 // if the user does not confirm. With kEachGroup and a terminal as standard input, first asks about each unanswered

@@ -40,7 +40,7 @@ Result<std::unique_ptr<AdminSession>> AdminSession::create(const settings::Setti
   session->bookies_ = connection->bookies;
   session->request_timeout_ = settings.poll.request_timeout;
   const auto poll = inventory_options_of(settings, cluster, *connection);
-  const collect::PaceLimits limits{poll.requests_in_flight, poll.topic_rate(SIZE_MAX), poll.metadata_rate(SIZE_MAX)};
+  const collect::RequestLimits limits{poll.requests_in_flight, poll.topic_rate(SIZE_MAX), poll.metadata_rate(SIZE_MAX)};
   session->seed_ = connection->seed;
   session->client_ = std::move(*client);
   session->fetcher_.emplace(session->io_.get_executor(), *session->client_, connection->credentials, connection->seed,
@@ -48,7 +48,7 @@ Result<std::unique_ptr<AdminSession>> AdminSession::create(const settings::Setti
   session->admin_client_.emplace(*session->fetcher_, session->no_observer_, settings.poll.request_timeout, limits);
   // Send requests to the configured URL, and follow redirects only to listed brokers. The broker list is empty until
   // read_broker_list() runs, so until then a redirect cannot take the credentials to another host.
-  session->fetcher_->route_through_seed(true, /*has_broker_list=*/true);
+  session->fetcher_->route_through_configured_url(true, /*has_broker_list=*/true);
   return session;
 }
 
@@ -82,11 +82,11 @@ boost::asio::awaitable<void> AdminSession::read_broker_list() {
   const auto brokers = pulsar::decode_string_list(body);
   if (brokers) co_await fetcher_->update_brokers(&*admin_client_, cluster, *brokers);
   has_broker_list_ = has_broker_list_ || brokers;
-  fetcher_->route_through_seed(true, has_broker_list_);
+  fetcher_->route_through_configured_url(true, has_broker_list_);
 }
 
 std::string AdminSession::broker_metric(const std::string& broker, std::string_view name) {
-  if (without_metrics_.contains(broker)) return {};
+  if (brokers_without_metrics_.contains(broker)) return {};
   if (!has_broker_list_) wait_for_completion(read_broker_list());
   std::string found;
   // A broker's /metrics can have hundreds of megabytes, so filter the lines as they arrive. Endpoint::kBrokerStats
@@ -110,7 +110,7 @@ std::string AdminSession::broker_metric(const std::string& broker, std::string_v
   // broker directly. Its address cannot be verified, so use Target::kBookie, which sends no credentials.
   bool succeeded = read(model::Target::kBroker);
   if (!has_broker_list_ && broker != seed_.authority()) succeeded = read(model::Target::kBookie);
-  if (!succeeded) without_metrics_.insert(broker);
+  if (!succeeded) brokers_without_metrics_.insert(broker);
   return found;
 }
 
@@ -133,7 +133,7 @@ boost::asio::awaitable<cleanup::Reply> AdminSession::fetch_from_any_broker(http:
   if (!redirect_rejected) co_return reply;
   co_await read_broker_list();
   if (method == http::Method::kGet) co_return co_await fetch(method, path, queue, &status);
-  reply.may_repeat = std::exchange(redirected_removal_, path) != path;
+  reply.may_repeat = std::exchange(last_redirected_delete_path_, path) != path;
   co_return reply;
 }
 

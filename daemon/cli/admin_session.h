@@ -61,8 +61,8 @@ class AdminSession final : public cleanup::AdminApi {
   boost::asio::io_context io_{1};
   bool has_broker_list_ = false;
   std::int64_t delays_ = 0;
-  std::set<std::string> without_metrics_;  // brokers whose /metrics request failed; it is not repeated
-  std::string redirected_removal_;         // the path of the last DELETE whose redirect was rejected
+  std::set<std::string> brokers_without_metrics_;  // brokers whose /metrics request failed; it is not repeated
+  std::string last_redirected_delete_path_;        // the path of the last DELETE whose redirect was rejected
   // The cluster's configured URL.
   urls::Origin seed_;
   std::unique_ptr<http::Client> client_;

@@ -22,7 +22,7 @@ namespace {
 
 // Reads the URL, credentials and TLS settings from the file given as --client-conf.
 Result<settings::Cluster> load_client_conf(const std::string& path) {
-  if (const auto valid = settings::is_file_name(path); !valid) return valid.error().at("--client-conf");
+  if (const auto valid = settings::check_file_path(path); !valid) return valid.error().at("--client-conf");
   const auto text = read_small_file(path, "Pulsar client configuration");
   if (!text) return text.error();
   return settings::parse_client_conf(*text, path);
@@ -37,7 +37,7 @@ Result<void> apply_credentials(const CredentialArguments& arguments, settings::C
   for (const auto& [flag, file] : {std::pair{"--token-file", arguments.token_file},
                                    {"--ca-file", arguments.ca_file},
                                    {"--oauth2-key-file", oauth2.key_file}}) {
-    if (const auto valid = settings::is_file_name(file); !valid) return valid.error().at(flag);
+    if (const auto valid = settings::check_file_path(file); !valid) return valid.error().at(flag);
   }
   auto& auth = cluster.auth;
   if (!arguments.token_file.empty()) {
@@ -137,7 +137,7 @@ void validate_shards(const settings::Settings& settings, const ConfigArguments& 
 
 }  // namespace
 
-bool ConfigArguments::sets_key(std::string_view part) const {
+bool ConfigArguments::overrides_config_key(std::string_view part) const {
   return std::ranges::any_of(sets,
                              [&](const auto& assignment) { return assignment.find(part) < assignment.find('='); });
 }
@@ -157,7 +157,7 @@ Result<settings::Settings> load_settings(const ConfigArguments& common, bool nee
                    "and check)"};
     }
     // Validate the URL here, so that the error does not name a configuration key that the user never wrote.
-    if (auto valid = settings::is_broker_url(common.url); !valid) return valid.error();
+    if (auto valid = settings::check_broker_url(common.url); !valid) return valid.error();
     settings.clusters.resize(1);
     if (auto overridden = override_url(settings.clusters.front(), common.url); !overridden) return overridden.error();
   }
@@ -180,7 +180,7 @@ Result<settings::Settings> load_settings(const ConfigArguments& common, bool nee
     if (auto applied = apply_credential_flags(settings, common); !applied) return applied.error();
   }
   if (!common.prometheus.empty()) {
-    if (auto valid = settings::is_prometheus_url(common.prometheus); !valid) return valid.error().at("--prometheus");
+    if (auto valid = settings::check_prometheus_url(common.prometheus); !valid) return valid.error().at("--prometheus");
     settings.restore.prometheus_url = common.prometheus;
   }
   if (settings.clusters.empty() && !errors.affects("clusters")) {

@@ -36,7 +36,7 @@ struct ConfigArguments {
   CredentialArguments credentials = {};
 
   // True if --set, or an option such as --state, assigns a configuration key whose name contains `part`.
-  bool sets_key(std::string_view part) const;
+  bool overrides_config_key(std::string_view part) const;
 };
 
 struct FilterArguments {
@@ -56,7 +56,7 @@ struct Recording {
   std::string file;
   std::optional<TimeMs> until;  // The replay ignores polls recorded after this time.
   // If true, storage that no cursor pins (finding held_without_cursor) is reported regardless of its size.
-  bool report_all_held = false;
+  bool report_unpinned_storage_of_any_size = false;
 };
 
 // Loads the configuration file, applies the URL, --client-conf, each --set and the credential flags in this order, and

@@ -40,11 +40,11 @@ void ProgressBar::show() {
 }
 
 void ProgressBar::print_preview(std::size_t width) {
-  queues_ran_ += kRedrawInterval;
-  if (queues_ran_ % kPreviewInterval != kFirstPreview) return;
+  queue_run_time_ += kRedrawInterval;
+  if (queue_run_time_ % kPreviewInterval != kFirstPreview) return;
   const auto text = preview_(width);
-  if (queues_ran_ < next_preview_) return;
-  next_preview_ = 3 * queues_ran_;
+  if (queue_run_time_ < next_preview_) return;
+  next_preview_ = 3 * queue_run_time_;
   if (std::exchange(last_preview_, text) != text) std::cerr << "\r\x1b[K" + text;
 }
 

@@ -55,8 +55,8 @@ class ProgressBar : public collect::Observer {
   ProgressLabels labels_;
   std::function<std::string(std::size_t)> preview_ = [](std::size_t) { return std::string(); };
   std::string last_preview_;
-  Duration queues_ran_{0};    // how long the request queues have run; advances with each redraw
-  Duration next_preview_{0};  // the next preview is due when `queues_ran_` reaches this
+  Duration queue_run_time_{0};  // how long the request queues have run; advances with each redraw
+  Duration next_preview_{0};    // the next preview is due when `queue_run_time_` reaches this
   ProgressEstimate estimate_;
   std::vector<PendingRequest> pending_;  // Oldest first.
   bool visible_ = false;

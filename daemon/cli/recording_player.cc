@@ -32,7 +32,7 @@ class Player {
     options_.interval = settings.poll.interval;
     options_.remember_consumers = settings.poll.remember_consumers;
     options_.filter = std::move(filter);
-    if (recording.report_all_held) thresholds_.held_min_bytes = 0;
+    if (recording.report_unpinned_storage_of_any_size) thresholds_.held_min_bytes = 0;
   }
 
   Result<void> head(const recording::RecordingHead& head) {
@@ -97,7 +97,7 @@ class Player {
     has_cluster_data_ = has_cluster_data_ || snapshot.reached_ms != 0 || inventory_->topics().size() > 0 ||
                         !snapshot.bookies.empty() || !snapshot.namespaces.empty();
     result_.evaluation = detect::evaluate(snapshot, inventory_->topics(), history_, patterns_, thresholds_,
-                                          {.detail = command_detail(options_.filter)});
+                                          {.detail = detail_level_for_command(options_.filter)});
     ++result_.polls;
     if (on_poll_) on_poll_(result_);
   }

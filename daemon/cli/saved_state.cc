@@ -33,7 +33,7 @@ SavedState load_saved_state(const std::string& path, history::History& history, 
     state.outcome = path + ": " + read->problem.value_or("state file not found");
     if (read->problem) return state;
     const auto other = state_file::StateFolder::other_file(path);
-    state.folder_is_unused = other.empty();
+    state.folder_has_no_state_files = other.empty();
     if (!other.empty()) state.advice = "If " + other + " is for this cluster, pass the daemon's URL or configuration";
   }
   return state;

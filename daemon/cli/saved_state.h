@@ -10,10 +10,10 @@ namespace tidemark::daemon {
 // The result of load_saved_state(). `outcome` and `advice` can contain file names, so escape them before printing.
 struct SavedState {
   bool loaded = false;
-  bool damaged = false;           // part or all of the file is corrupt
-  bool folder_is_unused = false;  // no cluster has a state file in that directory
-  std::string outcome;            // names the file, and gives the age of its history or the problem
-  std::string advice;             // the next step if nothing was loaded
+  bool damaged = false;                    // part or all of the file is corrupt
+  bool folder_has_no_state_files = false;  // no cluster has a state file in that directory
+  std::string outcome;                     // names the file, and gives the age of its history or the problem
+  std::string advice;                      // the next step if nothing was loaded
 };
 
 // Loads the `wanted` topics of the daemon's state file at `path` into an empty `history`. The file is only read, so the

@@ -107,7 +107,7 @@ class LargestGroups {
 };
 
 boost::asio::awaitable<PollResult> resume_and_poll(ClusterMonitor* monitor) {
-  co_await monitor->seed_inventory();
+  co_await monitor->restore_inventory_from_history();
   auto result = co_await monitor->poll(SystemClock{}.now());
   co_return result;
 }
@@ -130,7 +130,7 @@ void drop_bookie_problems(PollResult& result) {
   std::erase_if(result.problems, [&](const auto& problem) {
     const auto& key = problem.first;
     const auto is_host = [&](const auto& server) { return server.name == key.server; };
-    return key == kBookiesProblem || key.endpoint == pulsar::Endpoint::kBookies ||
+    return key == kUnmonitoredBookiesProblem || key.endpoint == pulsar::Endpoint::kBookies ||
            (std::ranges::any_of(result.snapshot->bookies, is_host) &&
             std::ranges::none_of(result.snapshot->brokers, is_host));
   });

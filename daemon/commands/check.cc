@@ -147,8 +147,8 @@ void print_first_denial(const PollResult& result, const EndpointObserver& observ
   }
 }
 
-void print_restore(const ClusterMonitor& monitor, const PollResult& result, int& failures) {
-  if (const auto problem = result.problems.find(kRestoreProblem); problem != result.problems.end()) {
+void print_prometheus_check(const ClusterMonitor& monitor, const PollResult& result, int& failures) {
+  if (const auto problem = result.problems.find(kPrometheusHistoryProblem); problem != result.problems.end()) {
     ++failures;
     std::cout << fmt::format("  FAIL  {:<30} {}\n        impact: idle times and trends are not read from Prometheus\n",
                              "Prometheus history", problem->second);
@@ -174,7 +174,7 @@ void print_bookies(const settings::Cluster& cluster, const PollResult& result, i
           problem);
     }
   }
-  if (const auto problem = result.problems.find(kBookiesProblem); problem != result.problems.end())
+  if (const auto problem = result.problems.find(kUnmonitoredBookiesProblem); problem != result.problems.end())
     std::cout << fmt::format("  -     {}\n", problem->second);
 }
 
@@ -253,7 +253,7 @@ int check_cluster(const settings::Cluster& cluster, ClusterCheck& check) {
   }
   print_bookies(cluster, result, failures);
   print_outage(result, failures);
-  print_restore(*running, result, failures);
+  print_prometheus_check(*running, result, failures);
   if (lists_endpoints) print_first_denial(result, check.observer);
   std::cout << std::flush;
   if (!check.observer.any_responded()) return kUnreachable;

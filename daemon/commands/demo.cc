@@ -113,7 +113,7 @@ class Demo {
       scenario.world.settings.stats_period = std::chrono::seconds{5};
     }
     cluster_.emplace(scenario, clock());
-    sim::FrontOptions front_options;
+    sim::HttpFrontOptions front_options;
     if (playback_clock_) front_options.clock_to_pause = &*playback_clock_;
     auto front = sim::HttpFront::open(io_.get_executor(), *cluster_, front_options);
     if (!front) return fail(front.error());

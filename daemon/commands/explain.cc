@@ -105,7 +105,7 @@ int run(const ExplainArguments& arguments) {
                                                 {}, fmt::format("a match for '{}'", arguments.subscription), no_match);
     // If a broker request failed, exit with a network error instead of "not found": the subscription may be too new to
     // appear in the broker stats. A failed Prometheus query does not count.
-    result->problems.erase(kRestoreProblem);
+    result->problems.erase(kPrometheusHistoryProblem);
     return fail(Error{result->problem_lines().empty() ? error.code() : Errc::kNetwork, error.text()});
   }
   const advice::Situation situation{*result->snapshot, *result->evaluation, arguments.invocation};

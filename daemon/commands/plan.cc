@@ -51,7 +51,7 @@ bool has_failed_reads(const PollResult& result) {
     const auto& key = problem.first;
     if (key == collect::kMissedTopicsProblem || (key.endpoint && inventory::reads_subscriptions(*key.endpoint)))
       return true;
-    return key != kRestoreProblem && has_unread_topics(*result.evaluation);
+    return key != kPrometheusHistoryProblem && has_unread_topics(*result.evaluation);
   };
   // `result.problems` omits an HTTP 500 without a reason, because brokers also return that for a deleted topic. Such a
   // failure shows only as a missing topic size that `not_seen` does not explain.
@@ -87,7 +87,8 @@ Result<PlanInput> replay_recording(const PlanArguments& command, const settings:
 Result<cleanup::PlanOptions> plan_options(const PlanArguments& command) {
   cleanup::PlanOptions options;
   for (const auto& name : command.include) {
-    if (const auto added = cleanup::add_included(name, options.include); !added) return added.error().at("--include");
+    if (const auto added = cleanup::add_waived_protections(name, options.include); !added)
+      return added.error().at("--include");
   }
   options.globs = command.subscriptions;
   const auto min_bytes = parse_displayed_size(command.min_bytes);
@@ -100,8 +101,8 @@ Result<cleanup::PlanOptions> plan_options(const PlanArguments& command) {
 
 // Records the cluster's addresses and the state directory in `options`. Then sends the safety requests that a scan
 // omits, such as those that find functions, dead-letter topics and shadow topics.
-Result<void> add_lookups(const PlanArguments& command, const settings::Settings& settings, PlanInput& input,
-                         cleanup::PlanOptions& options) {
+Result<void> add_source_and_run_lookups(const PlanArguments& command, const settings::Settings& settings,
+                                        PlanInput& input, cleanup::PlanOptions& options) {
   const auto cluster = chosen_cluster(settings, command.common).value();
   const auto session = AdminSession::create(settings, cluster);
   if (!session) return session.error();
@@ -112,7 +113,7 @@ Result<void> add_lookups(const PlanArguments& command, const settings::Settings&
   // Record the state directory only if the command line names it or it has state files. The daemon's configuration may
   // be in use on another host, where tidemark-cleanup would fail to find the history.
   const auto& state = settings.state.path;
-  const bool uses_state = command.common.sets_key("state.path") ||
+  const bool uses_state = command.common.overrides_config_key("state.path") ||
                           !state_file::StateFolder::other_file(state_file::StateFolder::file_in(state, "")).empty();
   if (!state.empty() && uses_state) options.source.state = std::filesystem::absolute(state);
   auto snapshot = std::make_shared<model::Snapshot>(*input.snapshot);
@@ -134,7 +135,7 @@ std::string plan_text(const cleanup::Plan& plan, const std::string& format) {
 }
 
 // Returns the current content of `file`. It is empty for a new file, a pipe or a device.
-std::string replaced_text(const std::string& file) {
+std::string existing_file_text(const std::string& file) {
   std::ostringstream text;
   if (std::error_code ignored; std::filesystem::is_regular_file(file, ignored)) text << std::ifstream(file).rdbuf();
   return std::move(text).str();
@@ -159,13 +160,13 @@ void carry_over_declines(const std::string& file, cleanup::Plan& plan) {
   };
   std::map<std::pair<std::string, std::string>, Decision> decisions;  // by topic and subscription
   for (const auto& name : names) {
-    const auto text = replaced_text(name);
+    const auto text = existing_file_text(name);
     if (const auto earlier = cleanup::parse_plan(text, name)) {
       for (const auto& group : earlier->groups) {
         for (const auto& member : group.members)
           decisions[{member.topic, member.subscription}] = {group.answer == cleanup::Answer::kDeclined, member.kept};
       }
-    } else if (cleanup::holds_declines(text)) {
+    } else if (cleanup::has_declined_subscriptions(text)) {
       print_note(name + " is not a valid plan, so its answers may be lost. Decline or keep those subscriptions again.");
     }
   }
@@ -189,7 +190,7 @@ void carry_over_declines(const std::string& file, cleanup::Plan& plan) {
 // If `file` is an earlier plan with the user's answers or edits, copies it to the first unused name of FILE.1, FILE.2
 // and so on.
 Result<void> back_up_answers(const std::string& file) {
-  if (!cleanup::holds_answers(replaced_text(file))) return {};
+  if (!cleanup::has_user_answers_or_edits(existing_file_text(file))) return {};
   std::error_code error;
   const auto copy = fmt::format("{}.{}", file, backups_of(file).size() + 1);
   if (!std::filesystem::copy_file(file, copy, error)) {
@@ -212,7 +213,7 @@ Result<void> write(const std::string& text, const std::string& file) {
 }
 
 // Returns an error if a --subscription matches no durable subscription.
-Result<void> check_globs(const std::vector<std::string>& globs, const PlanInput& input) {
+Result<void> check_each_glob_matches(const std::vector<std::string>& globs, const PlanInput& input) {
   std::set unmatched(globs.begin(), globs.end());
   results::CursorReader cursors(*input.evaluation);
   while (const auto* cursor = unmatched.empty() ? nullptr : cursors.next()) {
@@ -248,7 +249,7 @@ void print_contents(const cleanup::Plan& plan) {
 }
 
 // Says why the default plan frees less than the reclaimable total of a scan, if it does.
-void print_shortfall(const cleanup::Plan& plan, const results::Evaluation& evaluation, bool has_min_bytes) {
+void print_reclaimable_shortfall(const cleanup::Plan& plan, const results::Evaluation& evaluation, bool has_min_bytes) {
   const auto total = evaluation.totals().pinned.reclaimable_bytes.value_or(0);
   if (plan.frees().bytes >= total) return;
   std::cerr << fmt::format(
@@ -282,7 +283,7 @@ void print_omitted(const results::Evaluation& evaluation) {
 }
 
 // Prints what could not be read, so that an empty plan is not mistaken for a cluster without leaks.
-void print_gaps(const PlanInput& input) {
+void print_incomplete_plan_notes(const PlanInput& input) {
   const auto& evaluation = *input.evaluation;
   if (input.has_failed_reads || has_unread_topics(evaluation))
     print_note("The plan is incomplete, because some topics could not be read.");
@@ -290,7 +291,7 @@ void print_gaps(const PlanInput& input) {
 }
 
 // After an empty plan, prints the best next step other than writing the same plan again.
-void print_other_action(const advice::Situation& situation, bool has_selection) {
+void print_next_step_after_empty_plan(const advice::Situation& situation, bool has_selection) {
   auto actions = advise(situation).actions;
   std::erase_if(actions, [&](const auto& action) {
     return action.step == advice::Step::kRemoveLeaks || (has_selection && is_removal(action.step));
@@ -346,22 +347,24 @@ int run(const PlanArguments& command) {
         write(json ? cleanup::what_if_json(result) + "\n" : cleanup::what_if_text(result), command.out);
     return written ? status() : fail(written.error());
   }
-  if (const auto matched = check_globs(options->globs, *input); !matched) return fail(matched.error());
+  if (const auto matched = check_each_glob_matches(options->globs, *input); !matched) return fail(matched.error());
   if (!recorded) {
-    if (const auto added = add_lookups(command, *settings, *input, *options); !added) return fail(added.error());
+    if (const auto added = add_source_and_run_lookups(command, *settings, *input, *options); !added)
+      return fail(added.error());
   }
   auto plan = cleanup::make_plan(*input->snapshot, *input->evaluation, *options);
   carry_over_declines(command.out, plan);
   if (const auto written = write(plan_text(plan, command.format), command.out); !written) return fail(written.error());
   print_contents(plan);
-  print_gaps(*input);
+  print_incomplete_plan_notes(*input);
   if (options->globs.empty()) {
-    print_shortfall(plan, *input->evaluation, options->min_bytes > 0);
+    print_reclaimable_shortfall(plan, *input->evaluation, options->min_bytes > 0);
     print_omitted(*input->evaluation);
   }
   if (plan.groups.empty()) {
-    print_other_action({*input->snapshot, *input->evaluation, recorded ? advice::Invocation{} : command.invocation},
-                       !options->globs.empty());
+    print_next_step_after_empty_plan(
+        {*input->snapshot, *input->evaluation, recorded ? advice::Invocation{} : command.invocation},
+        !options->globs.empty());
     const bool is_inconclusive = input->evaluation->outage && input->evaluation->is_mostly_unknown();
     return is_inconclusive ? kPartial : status();
   }

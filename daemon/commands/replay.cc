@@ -11,7 +11,7 @@
 namespace tidemark::daemon {
 namespace {
 
-bool has_held_threshold(const ConfigArguments& common) {
+bool may_configure_held_min_bytes(const ConfigArguments& common) {
   const auto sets_threshold = [](const auto& assignment) { return assignment.starts_with("detect.held_min_bytes="); };
   return !common.config.empty() || std::ranges::any_of(common.sets, sets_threshold);
 }
@@ -34,7 +34,7 @@ int run(const ReplayArguments& arguments) {
                          metric_limits_of(*settings)};
   };
   auto recording = arguments.recording;
-  recording.report_all_held = !has_held_threshold(arguments.common);
+  recording.report_unpinned_storage_of_any_size = !may_configure_held_min_bytes(arguments.common);
   const auto played = play(recording, *settings, *filter, [&](const ReplayResult& poll) {
     if (!arguments.each) return;
     if (output.format == "table") std::cout << "\nPoll of " << format_iso8601(poll.evaluation.at_ms) << "\n";
@@ -43,7 +43,7 @@ int run(const ReplayArguments& arguments) {
   if (!played) return fail_recording(played.error());
   if (!arguments.each) print_findings(printable(*played), output);
   const auto is_held = [](const auto& finding) { return finding.rule == "held_without_cursor"; };
-  if (recording.report_all_held && output.format == "table" &&
+  if (recording.report_unpinned_storage_of_any_size && output.format == "table" &&
       std::ranges::any_of(played->evaluation.findings, is_held)) {
     std::cerr << "tidemark: showing held_without_cursor findings of any size; pass --config or --set "
                  "detect.held_min_bytes=1GiB to use the same thresholds as serve\n";

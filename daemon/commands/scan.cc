@@ -32,7 +32,7 @@ int run(const ScanArguments& arguments) {
       result->interrupted};
   // Without broker stats, a failed request can hide any number of subscriptions, so the scan must not look clean.
   // Ignore failed Prometheus queries, which hide none.
-  const bool request_failed = problems.size() > result->problems.count(kRestoreProblem);
+  const bool request_failed = problems.size() > result->problems.count(kPrometheusHistoryProblem);
   auto output = arguments.output;
   output.strict = output.strict || (result->access != inventory::AccessMode::kDirect && request_failed);
   print_findings(printable, output);

@@ -148,10 +148,10 @@ ClusterMonitor::ClusterMonitor(const asio::any_io_executor& io, asio::thread_poo
     backfill_.emplace(*prometheus_, cluster.prometheus_selector, inventory_.options().filter, thresholds_);
 }
 
-void ClusterMonitor::add_bookies_problem(collect::Problems& problems) const {
+void ClusterMonitor::add_unmonitored_bookies_problem(collect::Problems& problems) const {
   const auto& host = inventory_.state().topology.shared_bookie_host();
   if (host.empty()) return;
-  problems[kBookiesProblem] = fmt::format(
+  problems[kUnmonitoredBookiesProblem] = fmt::format(
       "several bookies run on {}, but only the one with metrics port {} is monitored; list all bookies in "
       "clusters[].bookies.urls",
       host, inventory_.options().bookie_metrics_port);
@@ -204,7 +204,7 @@ asio::awaitable<std::shared_ptr<const model::Snapshot>> ClusterMonitor::backfill
   co_return snapshot;
 }
 
-asio::awaitable<void> ClusterMonitor::seed_inventory() {
+asio::awaitable<void> ClusterMonitor::restore_inventory_from_history() {
   const std::function<void()> job = [this] {
     restore_recent_topics(history_, 2 * inventory_.options().interval, inventory_);
   };
@@ -217,7 +217,8 @@ asio::awaitable<void> ClusterMonitor::seed_inventory() {
 void ClusterMonitor::evaluate(PollResult& result) {
   assert(polling_ && pool_.get_executor().running_in_this_thread());
   const detect::EvaluateOptions options{
-      .detail = serving_ ? detect::DetailLevel::kFindings : command_detail(inventory_.options().filter, detail_),
+      .detail =
+          serving_ ? detect::DetailLevel::kFindings : detail_level_for_command(inventory_.options().filter, detail_),
       .max_detail_bytes = inventory_.options().memory.max_detail_bytes(inventory_.state().topics.objects()),
       .previous_snapshot = previous_.snapshot.get(),
       .previous = previous_.evaluation.get()};
@@ -245,15 +246,15 @@ asio::awaitable<PollResult> ClusterMonitor::poll(TimeMs at) {
   while (observer_.apply_queued_updates()) co_await asio::post(io, asio::use_awaitable);
   result.problems = poller_.problems();
   result.access = inventory_.state().access.mode();
-  add_bookies_problem(result.problems);
+  add_unmonitored_bookies_problem(result.problems);
   if (inventory_.release_new_topic_count() > 0) restore_needed_ = true;
   if (prometheus_) {
     const auto deadline = prometheus_->new_deadline();
     co_await restore(result.snapshot, deadline);
     result.snapshot = co_await backfill(result.snapshot, deadline);
   }
-  if (!backfill_error_.empty()) result.problems[kRestoreProblem] = backfill_error_;
-  if (!restore_error_.empty()) result.problems[kRestoreProblem] = restore_error_;
+  if (!backfill_error_.empty()) result.problems[kPrometheusHistoryProblem] = backfill_error_;
+  if (!restore_error_.empty()) result.problems[kPrometheusHistoryProblem] = restore_error_;
   const std::function<void()> job = [&] { evaluate(result); };
   co_await async::offload(pool_.get_executor(), job);
   polling_ = false;

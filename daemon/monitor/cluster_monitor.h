@@ -26,8 +26,8 @@
 namespace tidemark::daemon {
 
 // Keys in PollResult::problems for errors that do not come from a broker request.
-inline const collect::ProblemKey kBookiesProblem{"bookies", pulsar::Endpoint::kOther};
-inline const collect::ProblemKey kRestoreProblem{"restore", pulsar::Endpoint::kOther};
+inline const collect::ProblemKey kUnmonitoredBookiesProblem{"bookies", pulsar::Endpoint::kOther};
+inline const collect::ProblemKey kPrometheusHistoryProblem{"restore", pulsar::Endpoint::kOther};
 
 // The result of one poll. `snapshot` (the collected cluster data) and `evaluation` (the results of the detection rules)
 // are immutable and can be shared between threads.
@@ -53,7 +53,7 @@ struct MonitorOptions {
   // HTTP.
   bool serving = false;
   inventory::Filter filter;
-  // Which topics keep their full details in the results; see command_detail(). Ignored if `serving` is set.
+  // Which topics keep their full details in the results; see detail_level_for_command(). Ignored if `serving` is set.
   detect::DetailLevel detail = detect::DetailLevel::kUnhealthy;
   collect::Observer* observer = nullptr;  // If set, it receives the request events instead of the request metrics.
   // Simulated seconds per real second.
@@ -63,8 +63,8 @@ struct MonitorOptions {
 
 // Returns which topics keep their full details in a one-time command's results. With a topic filter, even a healthy
 // topic keeps them, because the user may ask about any of its subscriptions.
-inline detect::DetailLevel command_detail(const inventory::Filter& filter,
-                                          detect::DetailLevel usual = detect::DetailLevel::kUnhealthy) {
+inline detect::DetailLevel detail_level_for_command(const inventory::Filter& filter,
+                                                    detect::DetailLevel usual = detect::DetailLevel::kUnhealthy) {
   return filter.topic.empty() ? usual : detect::DetailLevel::kAll;
 }
 
@@ -82,7 +82,7 @@ class ClusterMonitor {
 
   // Adds the topics and bookies in the history restored from the state file to the inventory, which is the monitor's
   // cache of cluster data. Call before the first poll.
-  boost::asio::awaitable<void> seed_inventory();
+  boost::asio::awaitable<void> restore_inventory_from_history();
 
   // Runs one poll with the start time `at`. Failed requests are reported in PollResult::problems.
   boost::asio::awaitable<PollResult> poll(TimeMs at);
@@ -110,7 +110,7 @@ class ClusterMonitor {
     history_.set_options(history_options_);
   }
   // Continues the charts and the list of recent errors of the monitor that this one replaces.
-  void inherit_details(const ClusterMonitor& previous) { details_ = previous.details_; }
+  void inherit_charts_and_errors(const ClusterMonitor& previous) { details_ = previous.details_; }
   const history::HistoryOptions& history_options() const { return history_options_; }
   // Returns how many cursors the latest successful history query found in Prometheus, or nullopt if none has succeeded.
   std::optional<std::size_t> exported_cursors() const { return exported_cursors_; }
@@ -137,7 +137,7 @@ class ClusterMonitor {
 
   // Evaluates `result.snapshot`, completes `result` and evicts expired history. Runs on the worker thread.
   void evaluate(PollResult& result);
-  void add_bookies_problem(collect::Problems& problems) const;
+  void add_unmonitored_bookies_problem(collect::Problems& problems) const;
   // Restores the history of newly discovered cursors from the metrics that Tidemark exported to Prometheus earlier. The
   // restore.interval setting limits how often Prometheus is queried.
   boost::asio::awaitable<void> restore(std::shared_ptr<const model::Snapshot> snapshot,

@@ -185,7 +185,7 @@ Result<std::unique_ptr<prometheus_reader::PrometheusHistoryClient>> history_clie
   if (restore.prometheus_url.empty()) return std::unique_ptr<prometheus_reader::PrometheusHistoryClient>{};
   auto base = urls::parse_url(restore.prometheus_url);
   if (!base) return base.error().at("restore.prometheus_url");
-  prometheus_reader::ExportOptions options;
+  prometheus_reader::PrometheusClientOptions options;
   options.base = *base;
   options.headers = restore.http_headers;
   options.proxy = proxy_of(restore.proxy_url);

@@ -33,7 +33,7 @@ using File = std::shared_ptr<state_file::StateFile>;
 
 constexpr Duration kMinIoTimeout{5000};
 
-asio::awaitable<Result<void>> pack_job(File file, history::History* history, TimeMs at) {
+asio::awaitable<Result<void>> serialize_history_job(File file, history::History* history, TimeMs at) {
   co_return state_file::pack(*file, *history, at);
 }
 
@@ -99,7 +99,7 @@ Checkpointer::Checkpointer(ServiceContext& context, const settings::Settings& se
     : context_(context),
       file_(std::make_shared<state_file::StateFile>(state_file::StateFile::Options{
           context.state_folder->file_of(cluster), cluster, TIDEMARK_VERSION, settings.memory.max_bytes / 2})),
-      named_(named),
+      has_configured_name_(named),
       io_timeout_(std::max(settings.poll.interval, kMinIoTimeout)),
       disk_tasks_(context.io) {}
 
@@ -133,13 +133,13 @@ asio::awaitable<void> Checkpointer::save(ClusterMonitor* monitor, TimeMs at) {
     done = co_await wait_for_disk();
   }
   if (!done) {
-    context_.metrics.state_failed(monitor->name());
+    context_.metrics.record_state_write_failure(monitor->name());
     co_return;
   }
   if (!writable_) co_return;
   assert(restored_ && disk_tasks_.running() == 0);
   saved_poll_ms_ = at;
-  auto job = pack_job(file_, &monitor->history(), at);
+  auto job = serialize_history_job(file_, &monitor->history(), at);
   const auto packed = co_await asio::co_spawn(context_.worker, std::move(job), asio::use_awaitable);
   if (!packed) {
     record_write(monitor->name(), packed);
@@ -166,7 +166,7 @@ asio::awaitable<void> Checkpointer::read(Self self, history::HistoryOptions opti
   self->restored_ = true;
   if (read.restored.written_ms != 0) self->pending_history_ = std::move(read.history);
   self->log_disk_recovery();
-  log_restore(self->file_->path(), self->named_, read, self->context_.clock.now());
+  log_restore(self->file_->path(), self->has_configured_name_, read, self->context_.clock.now());
 }
 
 asio::awaitable<void> Checkpointer::check_file(Self self, std::string cluster) {
@@ -206,14 +206,14 @@ void Checkpointer::log_disk_recovery() {
 
 void Checkpointer::record_write(const std::string& cluster, const Result<void>& saved) {
   if (saved) {
-    context_.metrics.state_written(cluster, context_.clock.now());
+    context_.metrics.record_state_write(cluster, context_.clock.now());
     if (const auto backup = file_->release_backup_path(); !backup.empty())
       log::warning("state", fmt::format("Replaced an existing state file. path={} backup={}", file_->path(), backup));
     if (!std::exchange(logged_error_, {}).empty())
       log::info("state", "State file writes recovered. path=" + file_->path());
     return;
   }
-  context_.metrics.state_failed(cluster);
+  context_.metrics.record_state_write_failure(cluster);
   if (std::exchange(logged_error_, saved.error().text()) != saved.error().text())
     log::warning("state",
                  fmt::format("Cannot write the state file; retrying after each poll. error=\"{}\" previous_state={}",

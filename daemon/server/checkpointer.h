@@ -57,7 +57,7 @@ class Checkpointer : public std::enable_shared_from_this<Checkpointer> {
   std::shared_ptr<state_file::StateFile> file_;
   // The StateFile used before a configuration reload. `file_` takes over its open file in the next save().
   std::shared_ptr<state_file::StateFile> previous_file_;
-  bool named_;
+  bool has_configured_name_;
   Duration io_timeout_;
   async::Tasks disk_tasks_;
   bool restored_ = false;

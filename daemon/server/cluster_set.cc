@@ -44,7 +44,7 @@ void ClusterSet::inherit(ClusterSet& previous) {
   const auto transfer = [&](Cluster& cluster, auto old) {
     if (old == old_clusters.end()) return false;
     cluster.monitor->set_history(old->second.monitor->release_history());
-    cluster.monitor->inherit_details(*old->second.monitor);
+    cluster.monitor->inherit_charts_and_errors(*old->second.monitor);
     if (cluster.checkpointer) cluster.checkpointer->inherit(*old->second.checkpointer);
     cluster.published = std::move(old->second.published);
     cluster.log = std::move(old->second.log);
@@ -83,7 +83,7 @@ boost::asio::awaitable<void> ClusterSet::poll_loop(Cluster* cluster) {
   auto* checkpointer = cluster->checkpointer.get();
   const auto& options = context_.options;
   if (checkpointer != nullptr) co_await checkpointer->restore(&monitor);
-  co_await monitor.seed_inventory();
+  co_await monitor.restore_inventory_from_history();
   TimeMs poll_ms = 0;
   while (!stopped_) {
     const bool history_replaced = checkpointer != nullptr && checkpointer->apply_restored(monitor);
@@ -117,7 +117,7 @@ boost::asio::awaitable<void> ClusterSet::checkpoint(Cluster* cluster, TimeMs pol
 void ClusterSet::record_poll(Cluster& cluster, PollResult result) {
   const auto& name = cluster.monitor->name();
   context_.metrics.poll_done(name, result.took, result.reached());
-  context_.metrics.history_used(name, cluster.monitor->history_use());
+  context_.metrics.record_history_usage(name, cluster.monitor->history_use());
   cluster.log.update(*cluster.monitor, result);
   cluster.published.result = std::move(result);
   cluster.published.poll_end_ms = context_.clock.steady();

@@ -77,7 +77,7 @@ void PollLog::log_access(const PollResult& result) {
   const auto& not_seen = result.snapshot->not_seen;
   // Log why topics could not be read only when the number of reasons grows. Comparing the text would log in every poll,
   // because the text contains changing counts.
-  if (std::exchange(gaps_, not_seen.size()) < not_seen.size()) {
+  if (std::exchange(unread_reason_count_, not_seen.size()) < not_seen.size()) {
     for (const auto& gap : not_seen) log::warning("poll", formats::one_line(gap) + " cluster=" + cluster_);
   }
   if (const auto warning = version_warning(result.snapshot->version); warning && !std::exchange(version_logged_, true))

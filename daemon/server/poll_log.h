@@ -32,7 +32,7 @@ class PollLog {
   std::set<std::string> expired_silences_;
   inventory::AccessMode access_ = inventory::AccessMode::kDirect;
   std::int64_t topic_loads_ = 0;
-  std::size_t gaps_ = 0;
+  std::size_t unread_reason_count_ = 0;
   bool version_logged_ = false;
   bool clock_skew_ = false;
 };

@@ -54,7 +54,7 @@ Result<void> Service::start() {
   context_.metrics.config_loaded(true);
   reloader_.start(std::move(*clusters));
   async::spawn(context_.io, "signals", supervise(handle_signals()));
-  async::spawn(context_.io, "expiry", supervise(expire_series()));
+  async::spawn(context_.io, "expiry", supervise(expire_cached_metrics_periodically()));
   if (web_config_) async::spawn(context_.io, "web configuration", supervise(watch_web_config()));
   return {};
 }
@@ -135,7 +135,7 @@ asio::awaitable<void> Service::handle_signals() {
   }
 }
 
-asio::awaitable<void> Service::expire_series() {
+asio::awaitable<void> Service::expire_cached_metrics_periodically() {
   while (!stopping_) {
     co_await context_.cache.expire();
     co_await timers_.sleep_for(kExpiryCheckInterval);

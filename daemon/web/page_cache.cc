@@ -15,7 +15,7 @@ asio::awaitable<std::shared_ptr<const Pages>> render(std::vector<PublishedCluste
                                                      report::MetricLimits limits,
                                                      std::shared_ptr<const Pages> previous) {
   if (clusters.empty()) co_return nullptr;
-  std::vector<report::ClusterPart> parts;
+  std::vector<report::ClusterMetricsInput> parts;
   for (const auto& cluster : clusters) {
     const auto* evaluation = cluster.expired ? nullptr : cluster.result.evaluation.get();
     parts.push_back({cluster.result.snapshot.get(), evaluation, cluster.limiter.get()});
@@ -41,7 +41,7 @@ bool PageCache::is_expired(const PublishedCluster& cluster) const {
 asio::awaitable<void> PageCache::publish(std::vector<PublishedCluster> clusters, std::vector<std::string> pending,
                                          report::MetricLimits limits) {
   clusters_ = std::move(clusters);
-  next_pending_ = pending;
+  pending_after_render_ = pending;
   if (clusters_.empty()) pending_ = pending;
   limits_ = limits;
   for (auto& cluster : clusters_) cluster.expired = is_expired(cluster);
@@ -57,7 +57,7 @@ asio::awaitable<void> PageCache::publish(std::vector<PublishedCluster> clusters,
 asio::awaitable<void> PageCache::expire() {
   const auto newly_expired = [this](const auto& cluster) { return !cluster.expired && is_expired(cluster); };
   if (std::ranges::none_of(clusters_, newly_expired)) co_return;
-  auto job = publish(clusters_, next_pending_, limits_);
+  auto job = publish(clusters_, pending_after_render_, limits_);
   co_await std::move(job);
 }
 

@@ -64,7 +64,7 @@ class PageCache {
   boost::asio::thread_pool& worker_;
   const Clock& clock_;
   std::vector<PublishedCluster> clusters_;
-  std::vector<std::string> next_pending_;  // becomes `pending_` when `clusters_` has been rendered
+  std::vector<std::string> pending_after_render_;  // becomes `pending_` when `clusters_` has been rendered
   report::MetricLimits limits_;
   std::shared_ptr<const Pages> pages_;
   std::vector<std::string> pending_;

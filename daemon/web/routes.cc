@@ -152,7 +152,7 @@ http::ServerResponse metrics(const RouteContext& context, const http::ServerRequ
 
 // Whether a Host header could name a web site. Its owner can point the name at Tidemark's address (DNS rebinding), and
 // a browser then treats Tidemark as part of that site. IP addresses, localhost and names without a dot are safe.
-bool is_public_name(const std::string& host) {
+bool is_public_host_name(const std::string& host) {
   const auto parsed = urls::parse_host_port(host);
   const auto name = parsed ? parsed->host : host;
   return name.find('.') != std::string::npos && name.find_first_not_of("0123456789.") != std::string::npos &&
@@ -164,7 +164,7 @@ bool is_public_name(const std::string& host) {
 bool may_be_cross_site(const http::ServerRequest& request) {
   if (request.fetch_site == "cross-site" || request.fetch_site == "same-site") return true;
   if (request.origin.empty()) return false;
-  return is_public_name(request.host) || !request.origin.ends_with("://" + request.host);
+  return is_public_host_name(request.host) || !request.origin.ends_with("://" + request.host);
 }
 
 }  // namespace
@@ -182,7 +182,7 @@ http::ServerResponse respond(const RouteContext& context, const http::ServerRequ
   if (request.path == "/-/ready" && !context.cache.pages())
     return text_response(503, "the first poll has not completed yet");
   if (request.path == "/-/healthy" || request.path == "/-/ready") return text_response(200, "ok");
-  if (context.local_only && is_public_name(request.host))
+  if (context.local_only && is_public_host_name(request.host))
     return text_response(403, "This port is local. Use localhost or an IP address in the Host header.");
   if (request.path == "/metrics") return metrics(context, request);
   if (auto response = web::route(context.cache, request)) return std::move(*response);

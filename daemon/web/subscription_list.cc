@@ -65,9 +65,11 @@ struct RowOrder {
 };
 
 // Keeps only the `capacity` rows that sort first, to bound memory, and counts all rows offered.
-class FirstRows {
+class TopRowCollector {
  public:
-  FirstRows(RowOrder order, std::size_t capacity) : order_(order), capacity_(capacity) { heap_.reserve(capacity); }
+  TopRowCollector(RowOrder order, std::size_t capacity) : order_(order), capacity_(capacity) {
+    heap_.reserve(capacity);
+  }
 
   void offer(Row row) {
     ++total_;
@@ -130,7 +132,7 @@ http::ServerResponse get_subscriptions(const PollResult& poll, Query& query) {
   const auto offset = query.count("offset", 0, kMaxOffset);
   if (const auto error = query.error()) return error_response(400, *error);
 
-  FirstRows rows(order, offset + limit);
+  TopRowCollector rows(order, offset + limit);
   std::int64_t subscriptions = 0;
   const auto add = [&](const Subscription& subscription) {
     subscriptions += subscription.kind == model::CursorKind::kSubscription ? 1 : 0;

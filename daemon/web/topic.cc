@@ -20,14 +20,14 @@ using Cursors = std::span<const model::CursorVerdict>;
 using Names = std::set<std::string_view>;
 
 // Predicts which ledgers of a topic the broker deletes. The constructor's arguments must outlive it.
-class LedgerFates {
+class LedgerDeletionPredictor {
  public:
-  LedgerFates(const model::Snapshot& snapshot, const model::TopicView& view) : view_(view) {
+  LedgerDeletionPredictor(const model::Snapshot& snapshot, const model::TopicView& view) : view_(view) {
     topic_.behavior = retention::trim_behavior_of(snapshot.version);
-    known_ = retention::fill_topic(snapshot, view, topic_, cursor_of_);
+    known_ = retention::fill_trim_inputs(snapshot, view, topic_, cursor_of_);
     if (!known_) return;
     unpinned_ = retention::unpinned(topic_);
-    first_needed_ = retention::slowest_bound(topic_);
+    first_needed_ = retention::oldest_needed_ledger(topic_);
   }
 
   // Returns the sorted IDs of the ledgers that are deleted only if these cursors are removed.
@@ -57,13 +57,13 @@ class LedgerFates {
   retention::Topic topic_;
   std::vector<std::size_t> cursor_of_;
   bool known_ = false;
-  retention::Unpinned unpinned_;
+  retention::UnpinnedBytes unpinned_;
   std::int64_t first_needed_ = 0;
 };
 
 void write_ledgers(JsonWriter& json, const model::Snapshot& snapshot, const model::TopicView& view,
                    const Names& plannable, const Names& selected) {
-  const LedgerFates fates(snapshot, view);
+  const LedgerDeletionPredictor fates(snapshot, view);
   const auto reclaimable = fates.freed_by(plannable);
   const auto freed = fates.freed_by(selected);
   json.objects("ledgers", view.ledgers.list(), [&](const model::Ledger& ledger) {

@@ -40,7 +40,7 @@ std::string size_text(const Action& action) {
 
 std::string_view verdict_text(const Outcome& outcome) {
   if (outcome.is_uncertain) return outcome.ends_risk ? "That may be enough" : "That alone may not be enough";
-  if (outcome.ends_risk && outcome.room <= detect::kNearLimit) return "That buys time, but leaves little room";
+  if (outcome.ends_risk && outcome.room <= detect::kNearLimitMargin) return "That buys time, but leaves little room";
   return outcome.ends_risk ? "That is enough" : "That alone is not enough";
 }
 
@@ -65,9 +65,9 @@ StepTraits traits_of(Step step) {
       return {"idle", kFrees, Loss::kIdleBacklog, kUnreadLost};
     case Step::kAskAboutConsumer:
       return {"idle"};
-    case Step::kAskAboutKept:
+    case Step::kAskAboutKeptBacklog:
       return {"protected"};
-    case Step::kSubscribeEverywhere:
+    case Step::kSubscribeToAllPartitions:
       return {"partly_consumed", kFrees};
     case Step::kReachBrokers:
       return {"unverified"};
@@ -106,7 +106,7 @@ StepTraits traits_of(Step step) {
       return {"open_ledger"};
     case Step::kTrim:
       return {"awaiting_trim", kFrees};
-    case Step::kReviewKeys:
+    case Step::kReviewCompactedKeys:
       return {"compacted"};
     case Step::kListTopics:
       return {"small_topics"};

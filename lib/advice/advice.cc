@@ -21,25 +21,25 @@ namespace {
 
 // The maximum number of actions of one kind. It leaves room for every Holding with `is_major`: at most 19 can each
 // exceed 5% of the used space, and at most 19 can each exceed 5% of the growth.
-constexpr std::size_t kMaxPerKind = 40;
+constexpr std::size_t kMaxActionsPerKind = 40;
 
-enum class Tier : std::uint8_t { kEndsRisk, kHelps, kFallback, kMinor };
+enum class ActionTier : std::uint8_t { kEndsRisk, kHelps, kFallback, kMinor };
 
-Tier tier_of(const Action& action, Space space) {
-  if (ends_risk(action)) return Tier::kEndsRisk;
-  if (action.step == Step::kAddSpace) return Tier::kFallback;
-  return action.is_major || space != Space::kAtRisk ? Tier::kHelps : Tier::kMinor;
+ActionTier tier_of(const Action& action, DiskHeadroom space) {
+  if (ends_risk(action)) return ActionTier::kEndsRisk;
+  if (action.step == Step::kAddSpace) return ActionTier::kFallback;
+  return action.is_major || space != DiskHeadroom::kAtRisk ? ActionTier::kHelps : ActionTier::kMinor;
 }
 
-double importance_of(const Action& action, Space space) {
+double importance_of(const Action& action, DiskHeadroom space) {
   // Retained data is kept on purpose, so its size counts toward the ranking only while a disk is at risk.
-  if (traits_of(action.step).loss == Loss::kRetainedData && space != Space::kAtRisk)
-    return space == Space::kAmple ? 0 : weight_of(0, action.bytes_per_day);
+  if (traits_of(action.step).loss == Loss::kRetainedData && space != DiskHeadroom::kAtRisk)
+    return space == DiskHeadroom::kAmple ? 0 : weight_of(0, action.bytes_per_day);
   return weight_of(action.frees_bytes.value_or(action.held_bytes), action.bytes_per_day);
 }
 
 // Returns the action's sort key. Actions with lower keys are listed first.
-auto rank_of(const Action& action, Space space) {
+auto rank_of(const Action& action, DiskHeadroom space) {
   // Among equally urgent actions, raising a quota comes first, because it unblocks the producers at once.
   return std::tuple(-static_cast<int>(action.urgency), action.step != Step::kRaiseQuota, tier_of(action, space),
                     ends_risk(action) ? traits_of(action.step).loss : Loss::kNothing,
@@ -89,7 +89,7 @@ class Advisor {
  private:
   void add_cluster_steps() {
     const auto add_first = [&](const std::vector<Action>& steps) {
-      std::ranges::copy(steps | std::views::take(kMaxPerKind), std::back_inserter(actions_));
+      std::ranges::copy(steps | std::views::take(kMaxActionsPerKind), std::back_inserter(actions_));
     };
     if (const auto& outage = evaluation_.outage) {
       actions_.push_back({Step::kEndOutage, "the cluster", fmt::format("First, {}. Then scan again.", outage->remedy),
@@ -102,7 +102,7 @@ class Advisor {
                                       situation_.snapshot.bookies.front().name),
                           invocation_.check(), situation_.requests_failed ? Urgency::kOutage : Urgency::kNone});
     }
-    if (space_ != Space::kAtRisk) add_first(quota_steps(situation_));
+    if (space_ != DiskHeadroom::kAtRisk) add_first(quota_steps(situation_));
     add_first(ttl_steps(situation_));
   }
 
@@ -110,7 +110,7 @@ class Advisor {
     const auto object = model::short_topic_name(holding.name);
     // A filtered scan sees only some topics, so a large share of the scanned data may be a small share of the disks.
     const bool is_needed = holding.is_major && is_short_of_space(space_) && !situation_.snapshot.filtered;
-    const bool may_be_needed = holding.is_major && space_ != Space::kAmple;
+    const bool may_be_needed = holding.is_major && space_ != DiskHeadroom::kAmple;
     const auto is_reported = [&](std::string_view cause) {
       return holding.is_major && has_finding(evaluation_, holding.name, cause);
     };
@@ -142,7 +142,7 @@ class Advisor {
       case Cause::kCompacted:
         if (may_be_needed)
           add_for_whole_holding(
-              {Step::kReviewKeys, object,
+              {Step::kReviewCompactedKeys, object,
                fmt::format(
                    "Ask the owner of {} whether it has unused keys. Compaction keeps the newest message of every key.",
                    object)},
@@ -157,10 +157,10 @@ class Advisor {
               holding, {});
         break;
       case Cause::kDeleted:
-        add_with_own_sizes(deleted_data_steps(situation_, holding, is_needed));
+        add_presized_steps(deleted_data_steps(situation_, holding, is_needed));
         break;
       case Cause::kUnreferenced:
-        add_with_own_sizes(unreferenced_data_steps(situation_, holding, may_be_needed));
+        add_presized_steps(unreferenced_data_steps(situation_, holding, may_be_needed));
         break;
       case Cause::kOtherFiles:
         if (may_be_needed) add(other_files_step(), holding, {.stops_unexplained = true});
@@ -185,7 +185,7 @@ class Advisor {
     if (backlog.cause == BacklogCause::kLeak || backlog.quota != nullptr) return true;
     if (backlog.cause == BacklogCause::kScheduledJob) return false;
     // A silence means that the operator has decided to keep the backlog. Mention it only if space may be short.
-    const bool is_settled = backlog.cause == BacklogCause::kKept && space_ == Space::kAmple;
+    const bool is_settled = backlog.cause == BacklogCause::kKept && space_ == DiskHeadroom::kAmple;
     return backlog.has_warning() || (holding.is_major && !is_settled);
   }
 
@@ -195,7 +195,7 @@ class Advisor {
       return std::tuple(backlog.cause == BacklogCause::kLeak, one->is_major, urgency_of(backlog),
                         weight_of(one->bytes, one->bytes_per_day), backlog.pinned_bytes);
     });
-    backlog_holdings_.resize(std::min(backlog_holdings_.size(), kMaxPerKind));
+    backlog_holdings_.resize(std::min(backlog_holdings_.size(), kMaxActionsPerKind));
     std::vector<const Holding*> idle;
     for (const auto* holding : backlog_holdings_) {
       if (holding->backlogs.front()->cause == BacklogCause::kIdle) {
@@ -207,7 +207,7 @@ class Advisor {
     add_idle_steps(idle);
   }
 
-  bool is_solved_with_less_than(Loss loss) const {
+  bool ends_risk_with_loss_below(Loss loss) const {
     return std::ranges::any_of(
         actions_, [&](const Action& action) { return ends_risk(action) && traits_of(action.step).loss < loss; });
   }
@@ -215,7 +215,7 @@ class Advisor {
   // Adds the steps for idle subscriptions. They may belong to periodic jobs, so their removal is offered only if a disk
   // has a warning and no action with a smaller loss ends the risk.
   void add_idle_steps(const std::vector<const Holding*>& idle) {
-    const bool needs_space = has_disk_warning(evaluation_) && !is_solved_with_less_than(Loss::kIdleBacklog);
+    const bool needs_space = has_disk_warning(evaluation_) && !ends_risk_with_loss_below(Loss::kIdleBacklog);
     std::vector<Action> steps;
     for (const auto* holding : idle) {
       auto step = backlog_step(*holding, true);
@@ -235,7 +235,7 @@ class Advisor {
     const auto& urgent = most_urgent(holding);
     action.urgency = urgency_of(urgent);
     if (action.urgency != Urgency::kNone) action.summary.insert(0, quota_text(evaluation_, urgent) + " ");
-    if (action.urgency == Urgency::kBlocksWrites && space_ == Space::kAtRisk)
+    if (action.urgency == Urgency::kBlocksWrites && space_ == DiskHeadroom::kAtRisk)
       action.summary += " A higher quota would fill the disks sooner.";
     std::int64_t retained_bytes = 0;
     for (const auto* backlog : holding.backlogs) retained_bytes += backlog->retained_bytes;
@@ -256,7 +256,7 @@ class Advisor {
   }
 
   // Adds steps that already carry their sizes, which come from findings instead of from a Holding.
-  void add_with_own_sizes(std::vector<Action> steps) {
+  void add_presized_steps(std::vector<Action> steps) {
     const auto used_bytes = total_of(disk_shares(evaluation_));
     for (auto& action : steps) {
       const auto bytes = action.frees_bytes.value_or(action.held_bytes);
@@ -264,18 +264,18 @@ class Advisor {
     }
   }
 
-  void add(Action action, const Holding& holding, const detect::Relief& relief) {
+  void add(Action action, const Holding& holding, const detect::AssumedCleanup& relief) {
     actions_.push_back(with_outcome(std::move(action), holding, relief));
   }
 
   // Returns `action` with the holding's size and growth, and with the disk forecast after `relief`.
-  Action with_outcome(Action action, const Holding& holding, const detect::Relief& relief) const {
+  Action with_outcome(Action action, const Holding& holding, const detect::AssumedCleanup& relief) const {
     action.held_bytes = std::max(action.held_bytes, holding.bytes);
     action.bytes_per_day = holding.bytes_per_day;
     action.is_major = holding.is_major;
     const auto topic = holding.cause == Cause::kRetention ? holding.retained.largest_partition : holding.name;
     if (!topic.empty()) action.format = format_for(situation_, topic);
-    if (space_ == Space::kAtRisk) action.outcome = outcome_of(evaluation_, relief);
+    if (space_ == DiskHeadroom::kAtRisk) action.outcome = outcome_of(evaluation_, relief);
     if (has_read_only_bookie_ && ends_risk(action)) action.urgency = Urgency::kBlocksWrites;
     return action;
   }
@@ -285,8 +285,8 @@ class Advisor {
       return detect::is_index(disk) && is_at_risk(disk, evaluation_.at_ms);
     };
     // Suggest more disk space also if the only other solution is to delete retained data.
-    const bool is_solved = is_solved_with_less_than(Loss::kRetainedData);
-    const bool is_full = space_ == Space::kAtRisk || has_read_only_bookie_;
+    const bool is_solved = ends_risk_with_loss_below(Loss::kRetainedData);
+    const bool is_full = space_ == DiskHeadroom::kAtRisk || has_read_only_bookie_;
     if (situation_.snapshot.selection.has_patterns() && is_short_of_space(space_)) {
       actions_.push_back(
           {Step::kAddSpace, "the bookies",
@@ -330,13 +330,13 @@ class Advisor {
     keep(Step::kAddSpace, &Action::step);
     keep(Step::kCheckAccess, &Action::step);
     // If the first action does not end the risk to the disks, also show the best of the actions that are not urgent.
-    if (space_ == Space::kAtRisk && !ends_risk(first)) keep(Urgency::kNone, &Action::urgency);
+    if (space_ == DiskHeadroom::kAtRisk && !ends_risk(first)) keep(Urgency::kNone, &Action::urgency);
   }
 
   const Situation& situation_;
   const results::Evaluation& evaluation_ = situation_.evaluation;
   const Invocation& invocation_ = situation_.invocation;
-  const Space space_ = space_of(situation_);
+  const DiskHeadroom space_ = disk_headroom_of(situation_);
   const bool has_read_only_bookie_ =
       std::ranges::count(situation_.snapshot.bookies, model::BookieState::kReadOnly, &model::BookieView::state) > 0;
   const Backlogs backlogs_ = find_backlogs(evaluation_);

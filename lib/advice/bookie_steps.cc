@@ -44,7 +44,7 @@ model::BookieView bookie_named(const Situation& situation, const std::string& na
 // compact, the step says how to make one safe.
 Action compaction_step(const Situation& situation, const std::string& summary) {
   constexpr std::size_t kMaxRefusals = 2;
-  const cleanup::ClusterCompaction compaction(situation.snapshot.bookies);
+  const cleanup::ClusterCompactionCheck compaction(situation.snapshot.bookies);
   std::string refusals;
   for (const auto& refusal : compaction.refusals | std::views::take(kMaxRefusals))
     refusals += (compaction.has_safe_bookie ? " It skips " : " ") + refusal;
@@ -78,7 +78,7 @@ void add_compaction(const Situation& situation, const Holding& holding, bool is_
   // Deleted data that no garbage collection has measured yet counts toward DiskUse::remainder_bytes. If that remainder
   // is large, the space that a compaction frees is unknown.
   const auto remainder = situation.evaluation.storage.known_disk_use().remainder_bytes.value_or(0);
-  if (is_short_of_space(space_of(situation)) && !garbage.empty() && remainder > action.held_bytes) {
+  if (is_short_of_space(disk_headroom_of(situation)) && !garbage.empty() && remainder > action.held_bytes) {
     action.held_bytes += remainder;
     action.frees_bytes.reset();
   }
@@ -119,7 +119,7 @@ std::vector<Action> deleted_data_steps(const Situation& situation, const Holding
   for (const auto* finding : findings_of(situation, "reclaim_", {"collector_stopped"}))
     steps.push_back(restart_step(situation, *finding));
   // A bookie would suspend its compaction again while the disk is nearly full.
-  if (is_short_of_space(space_of(situation))) return steps;
+  if (is_short_of_space(disk_headroom_of(situation))) return steps;
   for (const auto* finding : findings_of(situation, "reclaim_pending", {"compaction_suspended"})) {
     if (cleanup::check_compaction(bookie_named(situation, finding->subject)).is_safe())
       steps.push_back(resume_step(situation, *finding));

@@ -70,7 +70,7 @@ class CursorSteps {
       case BacklogCause::kKept:
         return ask_about_kept();
       case BacklogCause::kPartlyConsumed:
-        return {Step::kSubscribeEverywhere, object_,
+        return {Step::kSubscribeToAllPartitions, object_,
                 fmt::format("Make the consumers of {} subscribe to every partition. It is {} on {} of {}.", object_,
                             model::name_of(cursor_.state), cursor_.partitions.in_state, cursor_.partitions.count)};
       case BacklogCause::kUnread:
@@ -117,7 +117,7 @@ class CursorSteps {
 
   Action remove_leaks() const {
     // A scan keeps suggesting a group that was declined in a cleanup, so say how to keep a subscription for good.
-    const auto* hint = space_of(situation_) == Space::kAmple
+    const auto* hint = disk_headroom_of(situation_) == DiskHeadroom::kAmple
                            ? " (set the property tidemark.keep on any subscription that must stay)"
                            : "";
     return {Step::kRemoveLeaks, object_,
@@ -158,7 +158,7 @@ class CursorSteps {
     std::string reason = cursor_.silence ? "silenced" : "allowed to be idle this long (detect.overrides)";
     if (cursor_.protection != model::Protection::kNone)
       reason = fmt::format("protected: {}", descriptor_of(cursor_.protection).reason);
-    return {Step::kAskAboutKept, object_,
+    return {Step::kAskAboutKeptBacklog, object_,
             fmt::format("Keep {}, and ask its owner about the backlog. It is {}.{}", object_, reason, backlog_text())};
   }
 

@@ -30,7 +30,7 @@ std::string disk_line(const model::Snapshot& snapshot, const results::Evaluation
   };
   const auto& fullest_disk = *std::ranges::max_element(evaluation.disks, {}, &results::Disk::usage);
   const auto& first = *detect::most_urgent_disk(evaluation);
-  const bool has_date = detect::has_near_date(first, evaluation.at_ms);
+  const bool has_date = detect::fills_within_horizon(first, evaluation.at_ms);
   std::vector<std::string> sentences;
   if (is_read_only(fullest_disk)) sentences.push_back(usage_text(fullest_disk) + "; the bookie is read-only.");
   if (!is_read_only(fullest_disk) || (has_date && !is_read_only(first))) {
@@ -111,7 +111,8 @@ void add_cause_lines(const Situation& situation, const Backlogs& backlogs, bool 
   const auto& largest = shares.front();
   // Name the subscriptions without a consumer as the main cause if removing them frees as much as the largest storage
   // cause holds. If that cause is a backlog, 80% is enough, because it may consist mostly of the same subscriptions.
-  const bool leaks_lead = consumerless.freed_bytes >= largest.bytes - (largest.is_backlog ? largest.bytes / 5 : 0);
+  const bool consumerless_is_main_cause =
+      consumerless.freed_bytes >= largest.bytes - (largest.is_backlog ? largest.bytes / 5 : 0);
   const auto share_line = [&](std::int64_t bytes, std::string_view description) {
     return fmt::format("{} of the {} is {}.", share_text(bytes, total_of(shares)),
                        evaluation.storage.disks ? "used space" : "known data", description);
@@ -121,9 +122,9 @@ void add_cause_lines(const Situation& situation, const Backlogs& backlogs, bool 
         fmt::format("Subscriptions without a consumer hold about {}.",
 
                     consumerless.format.size_and_growth(consumerless.held_bytes, consumerless.bytes_per_day)));
-    if (leaks_lead) return;
+    if (consumerless_is_main_cause) return;
   }
-  if (!leaks_lead) return lines.push_back(share_line(largest.bytes, largest.description));
+  if (!consumerless_is_main_cause) return lines.push_back(share_line(largest.bytes, largest.description));
   lines.push_back(share_line(consumerless.freed_bytes, "held by subscriptions without a consumer"));
   if (is_healthy) return;
   lines.push_back(fmt::format("Removing them all would {}. Some may still be needed.",
@@ -156,8 +157,9 @@ std::vector<std::string> headline_of(const Situation& situation, const Backlogs&
     if (!evaluation.outage) lines.emplace_back("The reclaimable space is unknown for most topics.");
   } else if (is_healthy && !situation.requests_failed && !bookies_may_be_down(situation.snapshot)) {
     const auto* first = detect::most_urgent_disk(evaluation);
-    const auto* calm = first != nullptr && detect::has_near_date(*first, evaluation.at_ms) ? "Nothing is urgent yet."
-                                                                                           : "Nothing is urgent.";
+    const auto* calm = first != nullptr && detect::fills_within_horizon(*first, evaluation.at_ms)
+                           ? "Nothing is urgent yet."
+                           : "Nothing is urgent.";
     lines.emplace_back(is_complete(situation) ? calm : "Nothing is urgent in the data that was read.");
   }
   if (evaluation.disks.empty()) lines.push_back(missing_disks_line(situation.snapshot));

@@ -175,7 +175,7 @@ class HoldingFinder {
     evaluation_.for_each_topic(ns, [&](std::string_view name, const results::TopicTotals& totals) {
       view.name = name;
       const auto policy = model::retention_of(snapshot_, view);
-      if (!policy.value || !detect::keeps_data(*policy.value)) return;
+      if (!policy.value || !detect::retains_acknowledged_data(*policy.value)) return;
       auto& scope = scopes[policy.source == model::PolicySource::kTopic ? model::without_partition(name) : ""];
       const auto bytes = disk_bytes(totals, totals.stored[StorageCause::kRetention]) +
                          value_or_default(backlogs_.retained_bytes, name);

@@ -53,7 +53,7 @@ std::vector<std::string> remedy_of(const Action& action, const results::Group& g
         fmt::format("A job that runs rarely, such as a monthly one, looks the same. To keep it, {}add a silence. To "
                     "give it more time, use detect.overrides.",
                     model::is_scalable(worst.topic) ? "" : "set its tidemark.keep property or "));
-    remedy.emplace_back(cleanup::prevention_of(worst.origin));
+    remedy.emplace_back(cleanup::prevention_advice_for(worst.origin));
   } else if (!is_consumerless(worst.state)) {
     remedy.emplace_back(advice_on(worst.state));
   }

@@ -20,7 +20,7 @@ double days_left_on(const DiskForecast& disk, TimeMs now) {
   if (disk.usage >= disk.limit) return 0;
   // Ignore a forecast that assumes that even nightly jobs never return, unless it is urgent enough for a warning.
   const bool is_far_fetched =
-      disk.scenario == results::Scenario::kAllContinue && disk.severity == model::Severity::kInfo;
+      disk.scenario == results::Scenario::kAllBacklogsGrow && disk.severity == model::Severity::kInfo;
   return disk.full_ms && !is_far_fetched ? detect::in_days(Duration{*disk.full_ms - now}) : results::kUnlimited;
 }
 
@@ -40,12 +40,12 @@ Outcome state_of(std::span<const DiskForecast> disks, TimeMs now) {
 
 }  // namespace
 
-bool is_near_limit(const results::Disk& disk) { return disk.usage >= disk.limit - detect::kNearLimit; }
+bool is_near_limit(const results::Disk& disk) { return disk.usage >= disk.limit - detect::kNearLimitMargin; }
 
 bool is_at_risk(const DiskForecast& disk, TimeMs now) {
   const bool is_conditional = disk.scenario != results::Scenario::kJobsReturn;
   return is_near_limit(disk) || disk.severity > model::Severity::kInfo ||
-         (detect::has_near_date(disk, now) && !is_conditional);
+         (detect::fills_within_horizon(disk, now) && !is_conditional);
 }
 
 bool has_disk_warning(const results::Evaluation& evaluation) {
@@ -73,19 +73,19 @@ bool bookies_may_be_down(const model::Snapshot& snapshot) {
          !may_be_standalone(snapshot);
 }
 
-Space space_of(const Situation& situation) {
+DiskHeadroom disk_headroom_of(const Situation& situation) {
   constexpr double kTightRoom = 0.15;
   const auto& evaluation = situation.evaluation;
   auto disks = ledger_disks(evaluation.disks);
   if (std::ranges::any_of(disks, [&](const auto& disk) { return is_at_risk(disk, evaluation.at_ms); }))
-    return Space::kAtRisk;
+    return DiskHeadroom::kAtRisk;
   const auto state = state_of(evaluation.disks, evaluation.at_ms);
-  if (state.room <= kTightRoom) return Space::kTight;
+  if (state.room <= kTightRoom) return DiskHeadroom::kTight;
   const bool may_fill = !evaluation.growth.caveat.empty() && state.usage > state.room;
-  return disks.empty() || may_fill ? Space::kUnknown : Space::kAmple;
+  return disks.empty() || may_fill ? DiskHeadroom::kUnknown : DiskHeadroom::kAmple;
 }
 
-std::optional<Outcome> outcome_of(const results::Evaluation& evaluation, const detect::Relief& relief) {
+std::optional<Outcome> outcome_of(const results::Evaluation& evaluation, const detect::AssumedCleanup& relief) {
   constexpr double kMinDaysLeft = 14;
   constexpr double kMaxDays = 365;
   constexpr double kMinGain = 0.05;  // the smallest gain that counts, as a share of the time left

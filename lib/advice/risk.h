@@ -10,16 +10,18 @@
 namespace tidemark::advice {
 
 // How much room the worst ledger disk has left.
-enum class Space : std::uint8_t {
+enum class DiskHeadroom : std::uint8_t {
   kAmple,
   kUnknown,  // no bookie reports its usage, or the disk is half full and much of its growth is unknown
   kTight,    // not at risk, but within 15 percentage points of its limit
   kAtRisk,
 };
 
-Space space_of(const Situation& situation);
+DiskHeadroom disk_headroom_of(const Situation& situation);
 
-inline bool is_short_of_space(Space space) { return space == Space::kTight || space == Space::kAtRisk; }
+inline bool is_short_of_space(DiskHeadroom space) {
+  return space == DiskHeadroom::kTight || space == DiskHeadroom::kAtRisk;
+}
 
 bool is_near_limit(const results::Disk& disk);
 
@@ -54,6 +56,6 @@ struct Outcome {
 };
 
 // Predicts the state of the disks after the given cleanup. Returns nullopt if the size of a ledger disk is unknown.
-std::optional<Outcome> outcome_of(const results::Evaluation& evaluation, const detect::Relief& relief);
+std::optional<Outcome> outcome_of(const results::Evaluation& evaluation, const detect::AssumedCleanup& relief);
 
 }  // namespace tidemark::advice

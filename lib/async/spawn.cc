@@ -84,7 +84,7 @@ struct Tasks::State {
   asio::any_io_executor executor;
   std::size_t running = 0;
   std::exception_ptr first_exception;
-  // The timers on which idle() and next_end() are waiting. They are cancelled whenever a task ends.
+  // The timers on which idle() and wait_for_any_task() are waiting. They are cancelled whenever a task ends.
   ListedTimer::List waiters;
 
   void ended(const std::exception_ptr& thrown) {
@@ -125,7 +125,7 @@ asio::awaitable<void> Tasks::join() {
   if (state->first_exception) std::rethrow_exception(state->first_exception);
 }
 
-asio::awaitable<void> Tasks::next_end(Duration timeout) {
+asio::awaitable<void> Tasks::wait_for_any_task(Duration timeout) {
   const auto state = state_;
   ListedTimer timer(state->executor, state->waiters);
   co_await timer.wait_until(asio::steady_timer::clock_type::now() + timeout);

@@ -38,7 +38,7 @@ class Tasks {
   // Like idle() without a timeout, but then rethrows the first exception that ended a task.
   boost::asio::awaitable<void> join();
   // Waits until the next task ends, or at most for `timeout`.
-  boost::asio::awaitable<void> next_end(Duration timeout);
+  boost::asio::awaitable<void> wait_for_any_task(Duration timeout);
 
  private:
   struct State;

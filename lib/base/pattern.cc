@@ -9,9 +9,9 @@
 namespace tidemark {
 namespace {
 
-constexpr const char* kNoLookaround = "RE2 does not support lookaround ('(?=', '(?!', '(?<=', '(?<!')";
+constexpr const char* kNoLookaroundMessage = "RE2 does not support lookaround ('(?=', '(?!', '(?<=', '(?<!')";
 
-constexpr const char* kNoClass = "unknown character class";
+constexpr const char* kUnknownClassMessage = "unknown character class";
 
 // Describes a regex syntax error. RE2's own messages quote the pattern and do not mention unsupported features.
 const char* describe_error(const RE2& regex) {
@@ -19,10 +19,10 @@ const char* describe_error(const RE2& regex) {
   switch (regex.error_code()) {
     case RE2::ErrorMissingParen:
     case RE2::ErrorUnexpectedParen:
-      return fragment.starts_with("(?") ? kNoLookaround : "unmatched '(' or ')'";
+      return fragment.starts_with("(?") ? kNoLookaroundMessage : "unmatched '(' or ')'";
     case RE2::ErrorBadPerlOp:
     case RE2::ErrorBadNamedCapture:
-      return kNoLookaround;
+      return kNoLookaroundMessage;
     case RE2::ErrorMissingBracket:
       return "missing ']'";
     case RE2::ErrorRepeatArgument:
@@ -32,10 +32,10 @@ const char* describe_error(const RE2& regex) {
     case RE2::ErrorRepeatSize:
       return "repetition count exceeds 1000 or its minimum exceeds its maximum";
     case RE2::ErrorBadCharRange:
-      if (fragment.starts_with("[:") || fragment.starts_with('\\')) return kNoClass;
+      if (fragment.starts_with("[:") || fragment.starts_with('\\')) return kUnknownClassMessage;
       return "reversed character range such as 'z-a'";
     case RE2::ErrorBadCharClass:
-      return kNoClass;
+      return kUnknownClassMessage;
     case RE2::ErrorTrailingBackslash:
       return "trailing backslash";
     case RE2::ErrorBadEscape:

@@ -137,7 +137,7 @@ Result<Suspension> decode_suspension(std::string_view body) {
   return read;
 }
 
-Result<std::vector<std::string>> decode_registered(std::string_view body) {
+Result<std::vector<std::string>> decode_registered_bookies(std::string_view body) {
   Names reader;
   if (auto done = formats::read_json("registered bookies", body, reader); done.has_error()) return done.error();
   return std::move(reader.names);

@@ -64,6 +64,6 @@ Result<Suspension> decode_suspension(std::string_view body);
 // Decodes GET /api/v1/bookie/list_bookies: the writable or read-only bookies that are registered in the metadata store.
 // Any bookie can serve the list, so it also shows whether an unreachable bookie is still registered. Returns the bookie
 // IDs, by default "host:port" with the data port. Fails if the body is not such a list.
-Result<std::vector<std::string>> decode_registered(std::string_view body);
+Result<std::vector<std::string>> decode_registered_bookies(std::string_view body);
 
 }  // namespace tidemark::bookie

@@ -16,8 +16,8 @@ struct CollectorList {
 Result<std::vector<Collector>> decode_collectors(std::string_view body) {
   static const auto item = formats::Shape<Collector>()
                                .value<&Collector::forced>("forceCompacting")
-                               .value<&Collector::in_major>("majorCompacting")
-                               .value<&Collector::in_minor>("minorCompacting")
+                               .value<&Collector::major_running>("majorCompacting")
+                               .value<&Collector::minor_running>("minorCompacting")
                                .value<&Collector::major_ms>("lastMajorCompactionTime")
                                .value<&Collector::minor_ms>("lastMinorCompactionTime")
                                .value<&Collector::major_runs>("majorCompactionCounter");

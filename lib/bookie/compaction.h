@@ -13,8 +13,8 @@ namespace tidemark::bookie {
 // The garbage collector of one ledger directory.
 struct Collector {
   bool forced = false;  // a garbage collection requested through the admin API is queued or running
-  bool in_major = false;
-  bool in_minor = false;
+  bool major_running = false;
+  bool minor_running = false;
   // Major compactions that have ended since the bookie started, even if they failed. BookKeeper 4.14 and older report
   // the sum over all directories.
   std::int64_t major_runs = 0;
@@ -22,7 +22,7 @@ struct Collector {
   std::int64_t major_ms = 0;
   std::int64_t minor_ms = 0;
 
-  bool is_compacting() const { return in_major || in_minor; }
+  bool is_compacting() const { return major_running || minor_running; }
   bool is_busy() const { return forced || is_compacting(); }
 };
 

@@ -29,7 +29,7 @@ struct Sum {
   std::optional<std::int64_t> known() const { return bad ? std::nullopt : value; }
 };
 
-// The totals of the bookie metrics. kSummed lists the metrics that each field adds up.
+// The totals of the bookie metrics. kSummedMetrics lists the metrics that each field adds up.
 struct Sums {
   Sum live;
   bool collected = true;  // garbage collection has run at least once in every directory
@@ -47,31 +47,31 @@ struct Sums {
   Sum entries;
 };
 
-struct Summed {
+struct SummedMetric {
   std::string_view name;
   // True if the metric is a Prometheus summary. Only its samples with success="true" are summed.
   bool summary;
   Sum Sums::* sum;
 };
 
-constexpr std::array kSummed{
-    Summed{"bookie_ACTIVE_ENTRY_LOG_SPACE_BYTES", false, &Sums::live},
-    Summed{"bookie_WRITE_BYTES", false, &Sums::written},
-    Summed{"bookie_BOOKIE_ADD_ENTRY_count", true, &Sums::added},
-    Summed{"bookie_ENTRY_LOG_SPACE_BYTES", false, &Sums::total},
-    Summed{"bookie_ACTIVE_ENTRY_LOG_TOTAL", false, &Sums::logs},
-    Summed{"bookie_ACTIVE_ENTRY_LOG_COUNT", false, &Sums::logs},  // metric name before BookKeeper 4.16
-    Summed{"bookie_RECLAIMED_DELETION_SPACE_BYTES", false, &Sums::reclaimed},
-    Summed{"bookie_RECLAIMED_COMPACTION_SPACE_BYTES", false, &Sums::reclaimed},
-    Summed{"bookie_THREAD_RUNTIME_count", true, &Sums::collections},
-    Summed{"bookie_THREAD_RUNTIME_sum", true, &Sums::collecting_ms},
-    Summed{"bookie_write_cache_max_size", false, &Sums::write_cache},
-    Summed{"bookie_read_cache_hits", false, &Sums::hits},
-    Summed{"bookie_read_cache_hits_count", true, &Sums::hits},  // metric name in BookKeeper 4.14
-    Summed{"bookie_read_cache_misses", false, &Sums::misses},
-    Summed{"bookie_read_cache_misses_count", true, &Sums::misses},
-    Summed{"bookie_readahead_batch_count_count", true, &Sums::fills},
-    Summed{"bookie_readahead_batch_count_sum", true, &Sums::entries},
+constexpr std::array kSummedMetrics{
+    SummedMetric{"bookie_ACTIVE_ENTRY_LOG_SPACE_BYTES", false, &Sums::live},
+    SummedMetric{"bookie_WRITE_BYTES", false, &Sums::written},
+    SummedMetric{"bookie_BOOKIE_ADD_ENTRY_count", true, &Sums::added},
+    SummedMetric{"bookie_ENTRY_LOG_SPACE_BYTES", false, &Sums::total},
+    SummedMetric{"bookie_ACTIVE_ENTRY_LOG_TOTAL", false, &Sums::logs},
+    SummedMetric{"bookie_ACTIVE_ENTRY_LOG_COUNT", false, &Sums::logs},  // metric name before BookKeeper 4.16
+    SummedMetric{"bookie_RECLAIMED_DELETION_SPACE_BYTES", false, &Sums::reclaimed},
+    SummedMetric{"bookie_RECLAIMED_COMPACTION_SPACE_BYTES", false, &Sums::reclaimed},
+    SummedMetric{"bookie_THREAD_RUNTIME_count", true, &Sums::collections},
+    SummedMetric{"bookie_THREAD_RUNTIME_sum", true, &Sums::collecting_ms},
+    SummedMetric{"bookie_write_cache_max_size", false, &Sums::write_cache},
+    SummedMetric{"bookie_read_cache_hits", false, &Sums::hits},
+    SummedMetric{"bookie_read_cache_hits_count", true, &Sums::hits},  // metric name in BookKeeper 4.14
+    SummedMetric{"bookie_read_cache_misses", false, &Sums::misses},
+    SummedMetric{"bookie_read_cache_misses_count", true, &Sums::misses},
+    SummedMetric{"bookie_readahead_batch_count_count", true, &Sums::fills},
+    SummedMetric{"bookie_readahead_batch_count_sum", true, &Sums::entries},
 };
 
 // Returns DIR if `metric` is named "<prefix>DIR_usage", or else an empty string.
@@ -104,10 +104,10 @@ class MetricsDecoder {
       constexpr std::int64_t kMaxSeconds = 100'000'000'000;
       metrics_.view.started_ms = 1000 * std::clamp<std::int64_t>(rounded(sample.value), 0, kMaxSeconds);
     } else if (const auto dir = directory_of(sample.name, "bookie_ledger_dir_"); !dir.empty()) {
-      ingest_usage(sample, std::string(dir), metrics_.view.dir_usage_ratio, metrics_.blank_dirs);
+      ingest_usage(sample, std::string(dir), metrics_.view.dir_usage_ratio, metrics_.unmeasured_dirs);
     } else if (const auto index = directory_of(sample.name, "bookie_index_dir_"); !index.empty()) {
       ingest_usage(sample, std::string(model::kIndexDirPrefix).append(index), metrics_.view.index_usage_ratio,
-                   blank_index_dirs_);
+                   unmeasured_index_dirs_);
     } else {
       add(sample);
     }
@@ -147,10 +147,11 @@ class MetricsDecoder {
 
   void add(const MetricSample& sample) {
     constexpr double kMaxSum = 1e17;
-    const auto* known =
-        std::find_if(kSummed.begin(), kSummed.end(), [&](const auto& s) { return s.name == sample.name; });
-    if (known == kSummed.end()) return;
-    // BookKeeper 4.14 exports some counters in kSummed as summaries. Leave their quantile samples out of the sum.
+    const auto* known = std::find_if(kSummedMetrics.begin(), kSummedMetrics.end(),
+                                     [&](const auto& s) { return s.name == sample.name; });
+    if (known == kSummedMetrics.end()) return;
+    // BookKeeper 4.14 exports some counters in kSummedMetrics as summaries. Leave their quantile samples out of the
+    // sum.
     if (known->summary ? formats::label_of(sample.labels, "success") != "true"
                        : formats::label_of(sample.labels, "quantile").has_value())
       return;
@@ -172,12 +173,12 @@ class MetricsDecoder {
   void reject(const MetricSample& sample) {
     constexpr std::size_t kMaxNameLength = 200;
     if (metrics_.invalid_values++ > 0) return;
-    metrics_.first_bad = fmt::format("{} is {}", sample.name.substr(0, kMaxNameLength), sample.value);
+    metrics_.first_invalid_sample = fmt::format("{} is {}", sample.name.substr(0, kMaxNameLength), sample.value);
   }
 
   Metrics metrics_;
   Sums sums_;
-  std::vector<std::string> blank_index_dirs_;
+  std::vector<std::string> unmeasured_index_dirs_;
 };
 
 }  // namespace

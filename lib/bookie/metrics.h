@@ -23,14 +23,14 @@ struct Metrics {
   model::BookieView view;         // decoded bookie state; the caller must fill in the bookie name
   std::int64_t ignored_dirs = 0;  // number of directories ignored because of the kMaxDirs limit
   // Ledger directories whose disk usage is unknown because they report 0, as they do before the first disk check.
-  std::vector<std::string> blank_dirs;
+  std::vector<std::string> unmeasured_dirs;
   // Number of impossible values, such as NaN, negative bytes or usage above 100%. Such a value, and any sum that
   // includes it, is treated as unknown.
   std::int64_t invalid_values = 0;
-  std::string first_bad;  // first invalid sample, as "<name> is <value>"
+  std::string first_invalid_sample;  // first invalid sample, as "<name> is <value>"
 
   // True if all directories report usage 0, which means that the bookie has not checked its disks yet.
-  bool unchecked() const { return !blank_dirs.empty() && view.dir_usage_ratio.empty(); }
+  bool unchecked() const { return !unmeasured_dirs.empty() && view.dir_usage_ratio.empty(); }
 };
 
 // Decodes a bookie's /metrics page. Fails with kMalformed if it has no bookie metrics, as when the port is wrong.

@@ -19,7 +19,7 @@ namespace {
 constexpr Duration kDefaultDiskCheck = std::chrono::seconds{10};
 // A bookie below diskUsageWarnThreshold may be compacted if it has room for this many entry logs. Such a bookie also
 // compacts on its own schedule.
-constexpr double kAmpleLogs = 3;
+constexpr double kAmpleFreeEntryLogs = 3;
 
 std::string size_text(double bytes) { return format_bytes(rounded(bytes)); }
 
@@ -27,7 +27,7 @@ std::string size_text(double bytes) { return format_bytes(rounded(bytes)); }
 // entry log in total, which matches Pulsar's default of 512 MB.
 double write_cache_of_directory(const model::BookieView& bookie) {
   const auto directories = std::max<std::int64_t>(1, std::ssize(bookie.dir_usage_ratio));
-  const auto total = bookie.compaction.write_cache_bytes.value_or(detect::log_bytes_of(bookie) / 2);
+  const auto total = bookie.compaction.write_cache_bytes.value_or(detect::entry_log_size_limit(bookie) / 2);
   return static_cast<double>(bookie.dir_write_cache_bytes.value_or(total / directories));
 }
 
@@ -45,7 +45,7 @@ struct DiskLimits {
         writable_below(bookie.when_full.low_water_mark.value_or(read_only_above)),
         warn_above(detect::suspends_at(bookie)),
         max_live_share(bookie.compaction.major_threshold.value_or(0.8)),
-        log_bytes(static_cast<double>(detect::log_bytes_of(bookie))),
+        log_bytes(static_cast<double>(detect::entry_log_size_limit(bookie))),
         write_cache_bytes(write_cache_of_directory(bookie)),
         index_allocation_bytes(index_allocation_of(bookie)),
         disk_check(std::max(kDefaultDiskCheck, disk_check_interval_of(bookie))) {}
@@ -54,7 +54,8 @@ struct DiskLimits {
   double copy_bytes() const { return max_live_share * log_bytes; }
 
   // Returns the space to reserve for writes that arrive after the disk has passed its limit: the write cache, plus a
-  // quarter of an entry log per ten seconds until the next disk check. See also BookieRules::max_write_rate().
+  // quarter of an entry log per ten seconds until the next disk check. See also
+  // CompactionSafetyRules::max_write_rate().
   double margin_bytes() const {
     const auto checks = static_cast<double>(disk_check.count()) / static_cast<double>(kDefaultDiskCheck.count());
     return write_cache_bytes + checks * log_bytes / 4;
@@ -79,10 +80,10 @@ double used_bytes(const model::BookieView& bookie) {
 }
 
 // Checks whether one bookie is safe to compact. Its directories must be known, and the arguments must outlive it.
-class BookieRules {
+class CompactionSafetyRules {
  public:
-  BookieRules(const model::BookieView& bookie, const CompactionHistory& history,
-              std::span<const LedgerDirectory> directories)
+  CompactionSafetyRules(const model::BookieView& bookie, const CompactionHistory& history,
+                        std::span<const LedgerDirectory> directories)
       : bookie_(bookie), history_(history), directories_(directories), limits_(bookie) {}
 
   CompactionCheck check() const {
@@ -93,7 +94,7 @@ class BookieRules {
               "Less than one entry log is free, so the open entry log may be damaged. If the bookie has logged \"No "
               "space left on device\", "
               "stop the producers until it has restarted, because new messages can be damaged too. " +
-                  room_advice(directory)};
+                  free_space_advice(directory)};
     }
     if (history_.was_full) {
       return {kNeedsRestart,
@@ -104,19 +105,19 @@ class BookieRules {
       return {kIndexFull, "An index disk is above its limit. Enlarge it, and then restart the bookie."};
     for (const auto& directory : directories_) {
       if (has_room(directory, directory.max_bytes)) continue;
-      auto advice = "A compaction could fill the disk and destroy messages. " + room_advice(directory);
+      auto advice = "A compaction could fill the disk and destroy messages. " + free_space_advice(directory);
       if (limits_.write_cache_bytes > limits_.log_bytes)
         advice += " A smaller dbStorage_writeCacheMaxSizeMb may be enough instead.";
       return {kTooLittleRoom, advice};
     }
     for (const auto& directory : directories_) {
       if (has_room(directory, directory.min_bytes)) continue;
-      return {
-          kUnknownRoom,
-          fmt::format("A compaction might fill a disk, because the size of each ledger directory is unknown. Each "
-                      "needs {} of disk size and {} of free space. To check that yourself, see "
-                      "docs/disk-full.md#several-ledger-directories.",
-                      size_text(limits_.peak_bytes() / (1 - limits_.read_only_above)), size_text(enough_free_bytes()))};
+      return {kUnknownRoom,
+              fmt::format("A compaction might fill a disk, because the size of each ledger directory is unknown. Each "
+                          "needs {} of disk size and {} of free space. To check that yourself, see "
+                          "docs/disk-full.md#several-ledger-directories.",
+                          size_text(limits_.peak_bytes() / (1 - limits_.read_only_above)),
+                          size_text(recommended_free_bytes()))};
     }
     const auto max_rate = max_write_rate();
     if (max_rate && history_.written_bytes_per_second > *max_rate) {
@@ -138,7 +139,7 @@ class BookieRules {
  private:
   bool has_ample_room(const LedgerDirectory& directory, double bytes) const {
     return detect::usage_of(bookie_) < limits_.warn_above &&
-           bytes * (1 - directory.usage) >= kAmpleLogs * limits_.log_bytes;
+           bytes * (1 - directory.usage) >= kAmpleFreeEntryLogs * limits_.log_bytes;
   }
 
   // Returns the highest write rate, in bytes per second, that cannot fill a disk during a compaction, or nullopt if all
@@ -172,22 +173,22 @@ class BookieRules {
   double min_free_bytes() const {
     const bool has_one_disk = std::ranges::count(directories_, directories_.front().usage, &LedgerDirectory::usage) ==
                               std::ssize(directories_);
-    return (has_one_disk || detect::stops_on_any_disk(bookie_) ? 1 : kAmpleLogs) * limits_.log_bytes;
+    return (has_one_disk || detect::stops_on_any_disk(bookie_) ? 1 : kAmpleFreeEntryLogs) * limits_.log_bytes;
   }
 
   // Returns the free space to recommend. It includes what the index allocates after a restart, and half an entry log
   // for the writes until then.
-  double enough_free_bytes() const {
+  double recommended_free_bytes() const {
     return std::max(min_free_bytes(), limits_.peak_bytes()) + limits_.index_allocation_bytes + limits_.log_bytes / 2;
   }
 
   // Returns advice on how much free space a safe compaction needs. The amount is enough whether the operator enlarges
   // the disk or deletes files.
-  std::string room_advice(const LedgerDirectory& directory) const {
-    auto bytes = enough_free_bytes();
+  std::string free_space_advice(const LedgerDirectory& directory) const {
+    auto bytes = recommended_free_bytes();
     if (directory.min_bytes * (1 - limits_.read_only_above) < limits_.peak_bytes()) {
       const auto below_warning = directory.max_bytes * (1 - limits_.warn_above) / limits_.warn_above;
-      bytes = std::max(kAmpleLogs * limits_.log_bytes, below_warning) + limits_.index_allocation_bytes +
+      bytes = std::max(kAmpleFreeEntryLogs * limits_.log_bytes, below_warning) + limits_.index_allocation_bytes +
               limits_.log_bytes / 2;
     }
     return fmt::format("Enlarge {} or move other files off it until {} is free{}, and then restart the bookie.",
@@ -208,18 +209,19 @@ class BookieRules {
     });
   }
 
-  double usage_bound() const {
+  double max_usage_after_compaction() const {
     const auto by_current_state = usage_after_compaction(bookie_, 0, history_.other_bytes).value();
     return std::min(by_current_state, history_.expected_usage.value_or(by_current_state));
   }
 
-  double final_usage() const { return std::min(usage_bound(), used_bytes(bookie_) / total_bytes()); }
+  double final_usage() const { return std::min(max_usage_after_compaction(), used_bytes(bookie_) / total_bytes()); }
   double total_bytes() const { return static_cast<double>(bookie_.capacity_bytes.value()); }
 
   std::string low_water_advice() const {
     // Compute how much more topic data must be deleted to get below the low-water mark. Each deleted byte lowers the
     // estimate of usage_after_compaction() by 1 / max_live_share bytes.
-    const auto missing = (usage_bound() - limits_.writable_below) * total_bytes() * limits_.max_live_share;
+    const auto missing =
+        (max_usage_after_compaction() - limits_.writable_below) * total_bytes() * limits_.max_live_share;
     return fmt::format(
         "A compaction can take the disk past {0:.0f}%, and the bookie then stays read-only until it is below {1:.0f}%. "
         "Set diskUsageLwmThreshold={3} and restart the bookie, or remove up to {2} more of its topic data. "
@@ -237,7 +239,7 @@ CompactionCheck refuse_unreadable(std::string advice) { return {CompactionVerdic
 
 }  // namespace
 
-bool CompactionCheck::risks_data() const {
+bool CompactionCheck::risks_data_loss() const {
   using enum CompactionVerdict;
   switch (verdict) {
     case kDiskFull:
@@ -287,26 +289,26 @@ CompactionCheck check_compaction(const model::BookieView& bookie, const Compacti
   const auto directories = ledger_directories(bookie);
   if (directories.empty())
     return refuse_unreadable("The usage of a disk is unknown, as just after a restart. Try again in a minute.");
-  auto check = BookieRules(bookie, history, directories).check();
+  auto check = CompactionSafetyRules(bookie, history, directories).check();
   const auto& compaction = bookie.compaction;
   const bool is_suspended = compaction.major_suspended == true && compaction.minor_suspended == true;
-  check.starts_by_itself =
+  check.compacts_automatically =
       compaction.forced_when_full == true && !is_suspended && detect::usage_of(bookie) > detect::suspends_at(bookie);
   return check;
 }
 
 // Subtracts only the bytes that are certain to be entry logs, because the disk may also hold a journal or other files.
-std::optional<std::int64_t> other_bytes_of(const model::BookieView& bookie) {
+std::optional<std::int64_t> bytes_outside_entry_logs(const model::BookieView& bookie) {
   if (!bookie.capacity_bytes || !bookie.live_bytes) return std::nullopt;
   const auto& logs = bookie.logs;
-  const auto open_logs = detect::log_bytes_of(bookie) * std::ssize(bookie.dir_usage_ratio);
+  const auto open_logs = detect::entry_log_size_limit(bookie) * std::ssize(bookie.dir_usage_ratio);
   const auto since_start = logs.written_bytes && logs.reclaimed_bytes ? *logs.written_bytes - *logs.reclaimed_bytes : 0;
   const auto closed_logs = std::max({*bookie.live_bytes, logs.total_bytes.value_or(0), since_start - open_logs});
   return std::max<std::int64_t>(0, rounded(used_bytes(bookie)) - closed_logs);
 }
 
-std::int64_t freed_on(const model::BookieView& bookie, std::span<const model::BookieView> cluster,
-                      std::int64_t freed_bytes) {
+std::int64_t bytes_freed_on_bookie(const model::BookieView& bookie, std::span<const model::BookieView> cluster,
+                                   std::int64_t freed_bytes) {
   const auto used = used_bytes(bookie);
   double cluster_used = 0;
   // If a bookie does not report its used space, assume the same as for `bookie`.
@@ -319,7 +321,7 @@ std::int64_t freed_on(const model::BookieView& bookie, std::span<const model::Bo
 std::optional<double> usage_after_compaction(const model::BookieView& bookie, std::int64_t freed_bytes,
                                              std::optional<std::int64_t> other_bytes) {
   if (!bookie.capacity_bytes) return std::nullopt;
-  const auto other_now = other_bytes_of(bookie).value_or(0);
+  const auto other_now = bytes_outside_entry_logs(bookie).value_or(0);
   const auto other = static_cast<double>(std::min(other_now, other_bytes.value_or(other_now)));
   const auto live = bookie.live_bytes.value_or(rounded(used_bytes(bookie)));
   const auto remaining = static_cast<double>(std::max<std::int64_t>(0, live - freed_bytes));
@@ -364,11 +366,11 @@ std::vector<std::string> lines_of(std::span<const BookieNote> notes) {
   return lines;
 }
 
-ClusterCompaction::ClusterCompaction(std::span<const model::BookieView> bookies, std::int64_t freed_bytes) {
+ClusterCompactionCheck::ClusterCompactionCheck(std::span<const model::BookieView> bookies, std::int64_t freed_bytes) {
   std::vector<BookieNote> notes;
   for (const auto& bookie : bookies) {
-    auto check = check_compaction(
-        bookie, {.expected_usage = usage_after_compaction(bookie, freed_on(bookie, bookies, freed_bytes))});
+    auto check = check_compaction(bookie, {.expected_usage = usage_after_compaction(
+                                               bookie, bytes_freed_on_bookie(bookie, bookies, freed_bytes))});
     has_admin_api = has_admin_api || bookie.has_admin_api();
     has_safe_bookie = has_safe_bookie || check.is_safe();
     notes.push_back({bookie.name, std::move(check.advice)});

@@ -29,8 +29,8 @@ enum class CompactionVerdict : std::uint8_t {
 struct CompactionHistory {
   // The bookie has not restarted since it got the verdict kDiskFull.
   bool was_full = false;
-  // The used space outside the closed entry logs, from an earlier other_bytes_of(). A measurement after a removal can
-  // be too high, because deleted data then looks like other files.
+  // The used space outside the closed entry logs, from an earlier bytes_outside_entry_logs(). A measurement after a
+  // removal can be too high, because deleted data then looks like other files.
   std::optional<std::int64_t> other_bytes = {};
   // The disk usage ratio that usage_after_compaction() predicted before the subscriptions were removed.
   std::optional<double> expected_usage = {};
@@ -46,14 +46,14 @@ struct CompactionCheck {
   // so much room that the bookie also compacts on its own schedule.
   std::optional<double> max_bytes_per_second = {};
   // The bookie compacts as soon as ledgers are deleted, whatever the verdict, because of isForceGCAllowWhenNoSpace.
-  bool starts_by_itself = false;
+  bool compacts_automatically = false;
 
   bool is_safe() const { return verdict == CompactionVerdict::kSafe; }
   bool needs_restart() const {
     return verdict == CompactionVerdict::kDiskFull || verdict == CompactionVerdict::kNeedsRestart;
   }
   // True if a compaction could damage an entry log, or move messages into a damaged one.
-  bool risks_data() const;
+  bool risks_data_loss() const;
   // True if it is safe and may help to delete the entry logs that have no live data. That is unsafe on a bookie with a
   // damaged entry log, which would become writable and append to that log.
   bool may_delete_unused_logs() const;
@@ -63,12 +63,12 @@ CompactionCheck check_compaction(const model::BookieView& bookie, const Compacti
 
 // Returns an upper bound for the used space that is not in closed entry logs, or nullopt if the bookie has not measured
 // its live data.
-std::optional<std::int64_t> other_bytes_of(const model::BookieView& bookie);
+std::optional<std::int64_t> bytes_outside_entry_logs(const model::BookieView& bookie);
 
 // Estimates how many of the cluster's `freed_bytes`, which include all replicas, are freed on `bookie`. Assumes that
 // every bookie in `cluster` loses the same share of its data.
-std::int64_t freed_on(const model::BookieView& bookie, std::span<const model::BookieView> cluster,
-                      std::int64_t freed_bytes);
+std::int64_t bytes_freed_on_bookie(const model::BookieView& bookie, std::span<const model::BookieView> cluster,
+                                   std::int64_t freed_bytes);
 
 // Returns an upper bound for the bookie's overall disk usage after it has lost `freed_bytes` of live data and
 // compacted. The bound exceeds the current usage if too little is deleted. Returns nullopt if the disk size is unknown.
@@ -96,10 +96,10 @@ struct BookieNote {
 std::vector<std::string> lines_of(std::span<const BookieNote> notes);
 
 // Summarizes check_compaction() for all bookies, for plans and reports that suggest a compaction.
-struct ClusterCompaction {
-  ClusterCompaction() = default;
+struct ClusterCompactionCheck {
+  ClusterCompactionCheck() = default;
   // `freed_bytes` is the data that will be deleted from the whole cluster first, including all replicas.
-  explicit ClusterCompaction(std::span<const model::BookieView> bookies, std::int64_t freed_bytes = 0);
+  explicit ClusterCompactionCheck(std::span<const model::BookieView> bookies, std::int64_t freed_bytes = 0);
 
   bool has_admin_api = false;  // true if any bookie's admin API responded, which `--compact` needs
   bool has_safe_bookie = false;

@@ -18,7 +18,7 @@ std::string overlap_text(const results::Overlap& overlap) {
                      format_bytes(overlap.joint_bytes));
 }
 
-std::string_view prevention_of(model::Origin origin) {
+std::string_view prevention_advice_for(model::Origin origin) {
   switch (origin) {
     case model::Origin::kPerInstance:
     case model::Origin::kReaderLike:

@@ -13,6 +13,6 @@ namespace tidemark::cleanup {
 std::string overlap_text(const results::Overlap& overlap);
 
 // Returns advice on preventing new abandoned subscriptions. `origin` is the kind of client, guessed from the name.
-std::string_view prevention_of(model::Origin origin);
+std::string_view prevention_advice_for(model::Origin origin);
 
 }  // namespace tidemark::cleanup

@@ -12,7 +12,7 @@ namespace {
 // Returns a lower bound for the total size of the disks that have exactly this `usage`. The bookie's overall usage is
 // the mean of all disks, weighted by size. If that mean is above the usage of every other disk, these disks hold a
 // share of at least (overall - highest other) / (usage - highest other). A mean below all others works the same way.
-double min_bytes_by_mean(const model::BookieView& bookie, double usage) {
+double min_disk_bytes_from_mean_usage(const model::BookieView& bookie, double usage) {
   const auto total = static_cast<double>(bookie.capacity_bytes.value());
   std::vector<double> others;
   for (const auto& [name, ratio] : bookie.dir_usage_ratio) {
@@ -22,8 +22,8 @@ double min_bytes_by_mean(const model::BookieView& bookie, double usage) {
   if (!bookie.free_bytes) return 0;
   const auto overall = 1 - static_cast<double>(*bookie.free_bytes) / total;
   // The usage of each directory was measured a few seconds before the total, so allow an error of one entry log each.
-  const auto tolerance =
-      static_cast<double>(detect::log_bytes_of(bookie)) * static_cast<double>(bookie.dir_usage_ratio.size()) / total;
+  const auto tolerance = static_cast<double>(detect::entry_log_size_limit(bookie)) *
+                         static_cast<double>(bookie.dir_usage_ratio.size()) / total;
   const auto [lowest, highest] = std::ranges::minmax(others);
   double share = 0;
   if (usage > highest) share = (overall - tolerance - highest) / (usage - highest);
@@ -55,7 +55,7 @@ std::vector<LedgerDirectory> ledger_directories(const model::BookieView& bookie)
   auto unassigned = static_cast<double>(*bookie.capacity_bytes);
   for (const auto& [name, usage] : bookie.dir_usage_ratio) {
     const auto bytes =
-        std::max(min_bytes_by_mean(bookie, usage) / sharing(usage), min_bytes_by_live_data(bookie, usage));
+        std::max(min_disk_bytes_from_mean_usage(bookie, usage) / sharing(usage), min_bytes_by_live_data(bookie, usage));
     directories.push_back({name, usage, bytes});
     unassigned -= bytes;
   }

@@ -29,7 +29,7 @@ struct Candidate {
   model::ProtectionSet protections;
   bool has_acknowledged = false;
   // A skip reason for a topic whose shadow topic check has not run. Any other skip reason takes precedence.
-  std::string_view missing_lookup;
+  std::string_view missing_lookup_reason;
 
   void skip(std::string_view reason) {
     if (skip_reason.empty()) skip_reason = reason;
@@ -68,7 +68,7 @@ model::State shown_state(const results::Subscription& subscription) {
 
 // True if a suspect subscription's cursor may have moved after its last consumer left. That can mean it is still in
 // use, because some jobs commit their progress by resetting the cursor.
-bool may_hide_resets(const model::CursorVerdict& verdict) {
+bool may_have_moved_without_consumer(const model::CursorVerdict& verdict) {
   constexpr TimeMs kMaxLoadTimeMs = 10000;  // from the start of a topic's load to the opening of its cursors
   if (verdict.state != model::State::kSuspect || !verdict.no_consumer_since_ms) return false;
   return !verdict.inactivity.since_ms || *verdict.inactivity.since_ms > *verdict.no_consumer_since_ms + kMaxLoadTimeMs;
@@ -98,7 +98,7 @@ class Planner {
     apply_protections();
     std::vector<PlannedRemoval> removals;
     for (auto& candidate : candidates_) {
-      candidate.skip(candidate.missing_lookup);
+      candidate.skip(candidate.missing_lookup_reason);
       if (candidate.skip_reason.empty()) {
         removals.push_back(std::move(candidate.removal));
         continue;
@@ -150,7 +150,7 @@ class Planner {
         candidate.skip(fmt::format("the state on partition {} is {}", verdict->topic, model::name_of(verdict->state)));
       }
     }
-    if (!options_.globs.empty()) check_use(subscription, partitions, candidate);
+    if (!options_.globs.empty()) skip_or_warn_if_possibly_in_use(subscription, partitions, candidate);
     add_risks(subscription, candidate);
     removal.inactive_since_ms += snapshot_.clock_offset.count();
     removal.no_consumer_since_ms += snapshot_.clock_offset.count();
@@ -181,8 +181,8 @@ class Planner {
 
   // Keeps a wildcard in --subscription from selecting a subscription whose application may still be running. Such a
   // subscription is skipped, unless the user passed its exact name; then it is planned with a warning.
-  void check_use(const results::Subscription& subscription, const std::vector<results::TopicPtr>& partitions,
-                 Candidate& candidate) const {
+  void skip_or_warn_if_possibly_in_use(const results::Subscription& subscription,
+                                       const std::vector<results::TopicPtr>& partitions, Candidate& candidate) const {
     auto& removal = candidate.removal;
     const auto abandoned_after = removal.abandoned_after.value_or(options_.abandoned_after);
     std::string sign;
@@ -209,7 +209,7 @@ class Planner {
 
   static void add_risks(const results::Subscription& subscription, Candidate& candidate) {
     const auto& removal = candidate.removal;
-    if (!is_plan_candidate(subscription)) candidate.add_risk(kOnlyIdleRisk);
+    if (!is_plan_candidate(subscription)) candidate.add_risk(kSelectedOnlyByNameRisk);
     if (subscription.longest_pause_ms) candidate.add_risk(kPeriodicJobRisk);
     if (subscription.state == model::State::kUnused) candidate.add_risk(kNoBacklogRisk);
     if (!candidate.has_acknowledged) candidate.add_risk(kNeverAcknowledgedRisk);
@@ -261,7 +261,7 @@ class Planner {
     if (cursor->cursor_ledger >= 0) planned.cursor_ledger = {cursor->cursor_ledger, cursor->cursor_ledger_last_entry};
     planned.position_ms = cursor->position_at_ms + snapshot_.clock_offset.count();
     const bool is_estimate = verdict.relies_on_estimate && is_abandoned_or_unused(verdict.state);
-    if (is_estimate || may_hide_resets(verdict)) candidate.add_risk(kUnconfirmedAgeRisk);
+    if (is_estimate || may_have_moved_without_consumer(verdict)) candidate.add_risk(kUnconfirmedAgeRisk);
     candidate.has_acknowledged = candidate.has_acknowledged || !may_never_have_acknowledged(snapshot_, *topic, *cursor);
     const auto delayed = options_.last_delayed.find(planned.topic);
     if (verdict.has_delayed_messages ||
@@ -275,13 +275,13 @@ class Planner {
       candidate.skip("not all segments of the topic were read; to load them, plan with --set poll.load_topics=true");
     if (verdict.stale || (!verdict.mark_delete && cursor.segments.empty()))
       candidate.skip("the current mark-delete position is unknown");
-    if (!is_addressable(verdict.topic, verdict.cursor))
+    if (!are_names_safe_in_url(verdict.topic, verdict.cursor))
       candidate.skip("the topic or subscription name cannot be used safely in a URL");
     if (options_.require_metadata && topic.info_at_ms == 0)
       candidate.skip("the topic's internal-info could not be read, so it may be a shadow topic");
     if (options_.require_metadata && topic.loaded == model::Loaded::kNo && !topic.scalable &&
         !options_.lookups.contains(model::without_partition(topic.name))) {
-      candidate.missing_lookup =
+      candidate.missing_lookup_reason =
           "the topic is unloaded and may be the source of a shadow topic; to check that, run `tidemark plan` "
           "with the daemon's configuration";
     }
@@ -308,7 +308,7 @@ class Planner {
     for (auto& candidate : candidates_) {
       // For a protected subscription, report the protection instead of any other skip reason, because writing a new
       // plan would not help.
-      if (auto reason = protection_objection(candidate.protections, options_.include); !reason.empty())
+      if (auto reason = protection_skip_reason(candidate.protections, options_.include); !reason.empty())
         candidate.skip_reason = std::move(reason);
       for (const auto protection : candidate.protections)
         candidate.add_risk(fmt::format("Included on request, although {}.", descriptor_of(protection).reason));
@@ -376,7 +376,7 @@ Freed Plan::frees() const {
   return total;
 }
 
-std::string approval_text(const Tally& approved, const Tally& waiting, std::size_t declined) {
+std::string approval_text(const RemovalTotals& approved, const RemovalTotals& waiting, std::size_t declined) {
   const auto text =
       fmt::format("Approved: {}, freeing {}. Waiting for approval: {}", counted(approved.subscriptions, "subscription"),
                   to_text(approved.frees), counted(waiting.subscriptions, "subscription"));
@@ -393,7 +393,7 @@ Plan make_plan(const model::Snapshot& snapshot, const results::Evaluation& evalu
   plan.disk = fullest_disk(snapshot.bookies, detect::cluster_topic_bytes(snapshot, evaluation));
   plan.include = options.include;
   Planner(snapshot, evaluation, options).fill(plan);
-  plan.compaction = ClusterCompaction(snapshot.bookies, plan.frees().disk_bytes);
+  plan.compaction = ClusterCompactionCheck(snapshot.bookies, plan.frees().disk_bytes);
   if (!snapshot.selection_note.empty()) plan.notes.push_back(snapshot.selection_note);
   for (const auto& finding : evaluation.findings) {
     if (finding.rule == "stale_topic_metadata")

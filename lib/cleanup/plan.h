@@ -138,14 +138,14 @@ struct SkippedSubscription {
 };
 
 // A number of subscriptions, and the bytes that their removal frees.
-struct Tally {
+struct RemovalTotals {
   std::size_t subscriptions = 0;
   Freed frees;
 };
 
 // Describes in one line what the approved removals free, how much more waits for approval, and how many subscriptions
 // were declined.
-std::string approval_text(const Tally& approved, const Tally& waiting, std::size_t declined);
+std::string approval_text(const RemovalTotals& approved, const RemovalTotals& waiting, std::size_t declined);
 
 // Where a plan's settings came from. It never holds a secret.
 struct PlanSource {
@@ -162,7 +162,7 @@ struct Plan {
   PlanSource source;
   std::optional<results::Disk> disk;
   // Whether the bookies can be compacted safely after all removals. parse_plan() does not restore it.
-  ClusterCompaction compaction;
+  ClusterCompactionCheck compaction;
   model::ProtectionSet include;      // the protections that the user has waived
   std::vector<PlannedGroup> groups;  // largest first
   std::vector<SkippedSubscription> skipped;

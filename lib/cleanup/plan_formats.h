@@ -27,11 +27,11 @@ std::string plan_json(const Plan& plan);
 std::string plan_markdown(const Plan& plan);
 
 // True if the plan file's `text` contains "approved: declined" or "keep: true". It need not be a valid plan.
-bool holds_declines(const std::string& text);
+bool has_declined_subscriptions(const std::string& text);
 
 // True if overwriting `text` would lose the user's work: it is a YAML plan with edits or declined subscriptions, or a
 // Markdown checklist with a ticked box. It need not be a valid plan.
-bool holds_answers(const std::string& text);
+bool has_user_answers_or_edits(const std::string& text);
 
 // Parses a plan file. Returns kMalformed, naming `file` and the line, if the text is
 // truncated, has an unknown, repeated or missing key, or lists a subscription in two groups or also under `skipped`.

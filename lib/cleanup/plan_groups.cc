@@ -17,7 +17,7 @@ namespace tidemark::cleanup {
 namespace {
 
 // Returns the key by which removals are grouped: the name pattern, or a unique key for a subscription with delayed
-// messages. NUL is a safe separator, because is_addressable() rejects names that contain it.
+// messages. NUL is a safe separator, because are_names_safe_in_url() rejects names that contain it.
 std::string group_key(const PlannedRemoval& removal) {
   return removal.has_delayed_messages ? removal.topic + '\0' + removal.subscription : removal.group;
 }
@@ -76,7 +76,7 @@ PlannedGroup describe(const results::Group& found, std::vector<PlannedRemoval> m
   group.frees = {found.frees_bytes.value_or(0), 0, found.frees_complete};
   if (found.overlap) group.overlap = overlap_text(*found.overlap);
   group.not_listed = found.unlisted_idle;
-  group.prevention = prevention_of(found.worst.origin);
+  group.prevention = prevention_advice_for(found.worst.origin);
   std::set<std::string> owners;
   TimeMs seen_ms = 0;
   for (const auto& member : members) {

@@ -172,7 +172,8 @@ PlannedRemoval read_removal(const YamlValue& node) {
     cursor.keep_position = position_of(fields.peek("keep"));
     removal.kept = fields.required("keep", as_flag);
   }
-  if (!is_addressable(cursor.topic, removal.subscription)) reject(node, "the topic or subscription name is invalid");
+  if (!are_names_safe_in_url(cursor.topic, removal.subscription))
+    reject(node, "the topic or subscription name is invalid");
   if (model::is_scalable(cursor.topic) && cursor.segments.empty()) reject(node, "a scalable topic needs 'segments'");
   removal.topic = model::parse_topic(cursor.topic)->parent;
   fields.finish({"frees_bookie_bytes"});
@@ -235,7 +236,7 @@ settings::Bookies read_bookies(Fields fields) {
   bookies.metrics_port =
       fields.required("metrics_port", [](const auto& text) { return parse_number<std::uint16_t>(text); });
   for (const auto& url : fields.list("urls")) {
-    if (const auto valid = settings::is_bookie_url(url.text); !valid) reject(url, valid.error().text());
+    if (const auto valid = settings::check_bookie_url(url.text); !valid) reject(url, valid.error().text());
     bookies.urls.push_back(url.text);
   }
   fields.finish({});
@@ -271,7 +272,8 @@ Plan read_plan(const YamlValue& document) {
   if (fields.has("bookies")) plan.source.bookies = read_bookies(Fields(fields.peek("bookies")));
   if (fields.has("fullest_disk")) plan.disk = read_disk(Fields(fields.peek("fullest_disk")));
   for (const auto& entry : fields.list("include")) {
-    if (const auto added = add_included(entry.text, plan.include); !added) reject(entry, added.error().text());
+    if (const auto added = add_waived_protections(entry.text, plan.include); !added)
+      reject(entry, added.error().text());
   }
   if (!fields.has("remove")) reject(document, "'remove' is missing");
   std::set<SubscriptionKey> seen;

@@ -142,10 +142,11 @@ std::string yaml_settings(const Plan& plan) {
   if (const auto& disk = plan.disk) {
     // The bytes of topic data, with all replicas, that correspond to this whole disk: deleting 1% of that amount from
     // the cluster lowers the disk's usage by one percentage point.
-    const auto frees_all =
+    const auto bytes_per_full_disk =
         disk->usage_per_old_byte > 0 ? std::optional(rounded(1 / disk->usage_per_old_byte)) : std::nullopt;
     text += fmt::format("fullest_disk: {{bookie: {}, usage: {:.4f}, {}: {}}}\n", yaml_string(disk->bookie), disk->usage,
-                        disk->size_estimated ? "estimated_bytes_per_disk" : "bytes_per_disk", yaml_number(frees_all));
+                        disk->size_estimated ? "estimated_bytes_per_disk" : "bytes_per_disk",
+                        yaml_number(bytes_per_full_disk));
   }
   return text;
 }
@@ -154,7 +155,7 @@ constexpr std::string_view kChecksumLabel = "# Checksum before any edit: ";
 
 // Appends a checksum, which later shows whether the user has edited the plan, for example by deleting lines. A plan
 // from a build with another hash function merely counts as edited.
-std::string with_last_lines(const std::string& body) {
+std::string with_checksum_and_end_marker(const std::string& body) {
   return fmt::format("{}{}{:x}\nend_of_plan: true\n", body, kChecksumLabel, std::hash<std::string>{}(body));
 }
 
@@ -271,18 +272,18 @@ remove:{}
   }
   text += "\n";
   for (const auto& line : plan.notes) text += "# " + formats::escape_unprintable(line) + "\n";
-  return with_last_lines(text);
+  return with_checksum_and_end_marker(text);
 }
 
-bool holds_declines(const std::string& text) {
+bool has_declined_subscriptions(const std::string& text) {
   return text.find("approved: declined") != std::string::npos || text.find("keep: true") != std::string::npos;
 }
 
-bool holds_answers(const std::string& text) {
+bool has_user_answers_or_edits(const std::string& text) {
   static const auto kTicked = Pattern::compile(R"([-*] \[[xX]\])");
   const bool is_plan = text.find("tidemark_plan") != std::string::npos;
-  const bool is_edited = is_plan && text != with_last_lines(text.substr(0, text.rfind(kChecksumLabel)));
-  return is_edited || holds_declines(text) || kTicked->found_in(text);
+  const bool is_edited = is_plan && text != with_checksum_and_end_marker(text.substr(0, text.rfind(kChecksumLabel)));
+  return is_edited || has_declined_subscriptions(text) || kTicked->found_in(text);
 }
 
 std::string plan_json(const Plan& plan) {

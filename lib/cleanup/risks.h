@@ -15,7 +15,7 @@ inline constexpr std::string_view kPeriodicJobRisk =
     "Its consumer has returned after earlier pauses, so it is probably a periodic job.";
 inline constexpr std::string_view kGeoReplicatedRisk =
     "The topic is geo-replicated, so the subscription may be a standby for a failover from another cluster.";
-inline constexpr std::string_view kOnlyIdleRisk =
+inline constexpr std::string_view kSelectedOnlyByNameRisk =
     "It is listed only because of --subscription. Its consumer may be restarting or paused.";
 inline constexpr std::string_view kUnconfirmedAgeRisk =
     "The age is an estimate. A consumer or a cursor reset may have gone unnoticed.";

@@ -13,7 +13,7 @@
 
 namespace tidemark::cleanup {
 
-Result<void> add_included(std::string_view name, model::ProtectionSet& included) {
+Result<void> add_waived_protections(std::string_view name, model::ProtectionSet& included) {
   if (name.empty() || std::ranges::count(model::kProtections, name, &model::ProtectionDescriptor::include) == 0)
     return Error{Errc::kConfig,
                  fmt::format("'{}' is not dead-letter or replicated", formats::escape_unprintable(name))};
@@ -23,7 +23,7 @@ Result<void> add_included(std::string_view name, model::ProtectionSet& included)
   return {};
 }
 
-std::string protection_objection(const model::ProtectionSet& found, const model::ProtectionSet& included) {
+std::string protection_skip_reason(const model::ProtectionSet& found, const model::ProtectionSet& included) {
   std::string waivable;
   for (const auto protection : found) {
     const auto& descriptor = descriptor_of(protection);
@@ -35,14 +35,14 @@ std::string protection_objection(const model::ProtectionSet& found, const model:
   return waivable;
 }
 
-std::string silence_objection(const detect::Silences& silences, const model::TopicView& topic,
-                              const model::CursorView& cursor, TimeMs now) {
+std::string silence_skip_reason(const detect::Silences& silences, const model::TopicView& topic,
+                                const model::CursorView& cursor, TimeMs now) {
   const auto silence =
       silences.find(detect::Silences::keep_reason(cursor.properties), detect::Subject(topic.name, cursor.name), now);
   return silence ? "silenced: " + silence->reason : "";
 }
 
-bool is_addressable(std::string_view topic, std::string_view subscription) {
+bool are_names_safe_in_url(std::string_view topic, std::string_view subscription) {
   for (const auto text : {topic, subscription}) {
     if (text.empty() || text.find('\0') != std::string_view::npos || !formats::is_utf8(text)) return false;
   }

@@ -15,17 +15,17 @@ namespace tidemark::cleanup {
 
 // Parses a value of `plan --include`, such as "dead-letter", and adds the protections that it waives to `included`.
 // Returns kConfig, listing the valid values, if `name` is unknown.
-Result<void> add_included(std::string_view name, model::ProtectionSet& included);
+Result<void> add_waived_protections(std::string_view name, model::ProtectionSet& included);
 
 // Returns why a subscription with these protections must be skipped, or an empty string if all are `included`.
-std::string protection_objection(const model::ProtectionSet& found, const model::ProtectionSet& included);
+std::string protection_skip_reason(const model::ProtectionSet& found, const model::ProtectionSet& included);
 
 // Returns why a silence or the `tidemark.keep` property keeps the subscription, or an empty string.
-std::string silence_objection(const detect::Silences& silences, const model::TopicView& topic,
-                              const model::CursorView& cursor, TimeMs now);
+std::string silence_skip_reason(const detect::Silences& silences, const model::TopicView& topic,
+                                const model::CursorView& cursor, TimeMs now);
 
 // True if the names can be written to a plan, and cannot address another resource when they are part of a URL.
-bool is_addressable(std::string_view topic, std::string_view subscription);
+bool are_names_safe_in_url(std::string_view topic, std::string_view subscription);
 
 // What happens to a topic that loses its last subscription, or the last backlog that keeps it from being deleted.
 struct EmptiedTopic {

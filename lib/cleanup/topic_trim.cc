@@ -45,7 +45,7 @@ std::vector<Freed> freed_in_order(const model::Snapshot& snapshot, const model::
   if (view->scalable) {
     cursor_of.resize(view->cursors.size());
     std::iota(cursor_of.begin(), cursor_of.end(), 0);
-  } else if (!retention::fill_topic(snapshot, *view, trimmed, cursor_of)) {
+  } else if (!retention::fill_trim_inputs(snapshot, *view, trimmed, cursor_of)) {
     return freed;
   }
   std::map<std::string_view, std::size_t> index;

@@ -27,7 +27,7 @@ constexpr std::array<PreviewSection, 6> kPreviewSections{{
     {Expiry::kLater, "later", "Expire later, unless a consumer connects first"},
     {Expiry::kOnceLoaded, "unloaded", "Expire only after a broker loads the topic"},
     {Expiry::kUnknown, "unknown", "Could not be evaluated, and may have no consumer"},
-    {Expiry::kInPause, "resumed", "Connected now, but would have expired during an earlier pause"},
+    {Expiry::kWouldHaveExpiredInPause, "resumed", "Connected now, but would have expired during an earlier pause"},
     {Expiry::kReplicated, "replicated", "Have no consumer, but never expire while they are replicated"},
 }};
 
@@ -41,7 +41,7 @@ struct ExpirationPolicy {
   std::pair<Expiry, std::optional<TimeMs>> apply(const model::CursorVerdict& cursor, model::Loaded loaded) const {
     if (cursor.connection == model::Connection::kConnected) {
       const bool paused_too_long = !cursor.replicated && cursor.longest_pause_ms.value_or(0) > expire.count();
-      return {paused_too_long ? Expiry::kInPause : Expiry::kConnected, std::nullopt};
+      return {paused_too_long ? Expiry::kWouldHaveExpiredInPause : Expiry::kConnected, std::nullopt};
     }
     if (cursor.replicated) return {Expiry::kReplicated, std::nullopt};
     const auto at =

@@ -18,13 +18,13 @@ namespace tidemark::cleanup {
 
 // What the policy does to a subscription, most urgent first. Brokers apply it to each partition separately.
 enum class Expiry {
-  kNow,         // no consumer, and the expiration time may already have passed
-  kLater,       // no consumer, but the expiration time has not passed yet
-  kOnceLoaded,  // no consumer, but it can expire only after a broker loads the topic
-  kUnknown,     // it is not known whether a consumer is connected
-  kInPause,     // connected, but an earlier pause was longer than the expiration time
-  kReplicated,  // no consumer, but brokers never expire replicated subscriptions
-  kConnected,   // a consumer is connected; the preview omits it
+  kNow,                      // no consumer, and the expiration time may already have passed
+  kLater,                    // no consumer, but the expiration time has not passed yet
+  kOnceLoaded,               // no consumer, but it can expire only after a broker loads the topic
+  kUnknown,                  // it is not known whether a consumer is connected
+  kWouldHaveExpiredInPause,  // connected, but an earlier pause was longer than the expiration time
+  kReplicated,               // no consumer, but brokers never expire replicated subscriptions
+  kConnected,                // a consumer is connected; the preview omits it
 };
 
 struct ExpiringSubscription {

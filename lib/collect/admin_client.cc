@@ -55,17 +55,17 @@ bool can_block_bookie(const inventory::Request& request) {
   return request.endpoint == Endpoint::kLedgerList || request.endpoint == Endpoint::kBookiesRegistered;
 }
 
-bool postpones(Pass pass) { return pass == Pass::kFirst || pass == Pass::kUntried; }
+bool can_postpone_in(Pass pass) { return pass == Pass::kFirst || pass == Pass::kUntried; }
 
-Error not_sent(Blame blame, const std::string& cause) {
+Error skipped_request_error(FailureScope blame, const std::string& cause) {
   switch (blame) {
-    case Blame::kTopic:
+    case FailureScope::kTopic:
       return {Errc::kNetwork, "not requested, because other requests about the topic failed: " + cause};
-    case Blame::kNamespace:
+    case FailureScope::kNamespace:
       return {Errc::kNetwork, "not requested, because other requests about the namespace failed: " + cause};
-    case Blame::kServer:
+    case FailureScope::kServer:
       return {Errc::kCancelled, "not requested, because other requests to the server failed: " + cause};
-    case Blame::kNothing:
+    case FailureScope::kNothing:
       break;
   }
   return {Errc::kNetwork, "not requested, because the poll ran out of time after a failure: " + cause};
@@ -75,7 +75,7 @@ Error not_sent(Blame blame, const std::string& cause) {
 
 namespace asio = boost::asio;
 
-AdminClient::AdminClient(Transport& transport, Observer& observer, Duration timeout, PaceLimits limits)
+AdminClient::AdminClient(Transport& transport, Observer& observer, Duration timeout, RequestLimits limits)
     : transport_(transport), observer_(observer), timeout_(timeout), limits_(limits) {}
 
 void AdminClient::begin_poll() {
@@ -146,35 +146,36 @@ Duration AdminClient::short_timeout(const urls::Origin& origin) {
 }
 
 // Returns the timeout for a health check or an optional request.
-Duration AdminClient::check_timeout(const urls::Origin& origin) {
+Duration AdminClient::health_check_timeout(const urls::Origin& origin) {
   return std::max(timeout_ / 10, short_timeout(origin));
 }
 
 std::optional<Duration> AdminClient::timeout_of(const Call& call) {
   if (call.method != http::Method::kGet || call.request.target == model::Target::kBookie) return std::nullopt;
   const auto origin = transport_.origin_of(call.request);
-  if (call.request.is_optional || is_ejected(call.request)) return check_timeout(origin);
+  if (call.request.is_optional || is_ejected(call.request)) return health_check_timeout(origin);
   const auto& breakers = queue_of(call.queue).breakers;
   if (!breakers.has_timeouts({call.request, call.method})) return std::nullopt;
-  return postpones(breakers.pass()) ? short_timeout(origin) : std::max(timeout_ / 3, short_timeout(origin));
+  return can_postpone_in(breakers.pass()) ? short_timeout(origin) : std::max(timeout_ / 3, short_timeout(origin));
 }
 
 // Returns a failed or postponed response if the request must not be sent now, and otherwise nullopt.
-std::optional<Response> AdminClient::refusal_of(const Call& call, const Failures& failures) {
-  const auto give_up = [&](Blame blame, const std::string& cause) {
+std::optional<Response> AdminClient::response_if_blocked(const Call& call, const Failures& failures) {
+  const auto give_up = [&](FailureScope blame, const std::string& cause) {
     if (failures.last) return Response{Delivery::kFinal, *failures.last};
-    return Response{Delivery::kSkipped, {not_sent(blame, cause)}};
+    return Response{Delivery::kSkipped, {skipped_request_error(blame, cause)}};
   };
   // Refuse only topic requests to an ejected server. Other requests, such as for broker stats, detect its recovery.
   if (!call.request.topic.empty() && is_ejected(call.request))
-    return give_up(Blame::kServer, ejection_reason(transport_.origin_of(call.request)));
+    return give_up(FailureScope::kServer, ejection_reason(transport_.origin_of(call.request)));
   const auto& queue = queue_of(call.queue);
   const auto pass = queue.breakers.pass();
   const bool lacks_time = pass == Pass::kEnded || (failures.last && now() + failures.last->took >= deadline_);
-  if (lacks_time) return give_up(Blame::kNothing, queue.last_error);
+  if (lacks_time) return give_up(FailureScope::kNothing, queue.last_error);
   const auto blame = queue.breakers.blame({call.request, call.method}, now());
-  if (postpones(pass) && (blame != Blame::kNothing || failures.was_postponed)) return Response{Delivery::kPostponed};
-  if (blame != Blame::kNothing) return give_up(blame, queue.last_error);
+  if (can_postpone_in(pass) && (blame != FailureScope::kNothing || failures.was_postponed))
+    return Response{Delivery::kPostponed};
+  if (blame != FailureScope::kNothing) return give_up(blame, queue.last_error);
   return std::nullopt;
 }
 
@@ -206,7 +207,7 @@ asio::awaitable<Response> AdminClient::send_with_retries(const Call* call, Failu
       const QueueId metadata{call->queue.server, QueueKind::kMetadata};
       co_await wait_while(&queue_of(metadata).health.is_failing);
     }
-    if (auto refusal = refusal_of(*call, *failures)) co_return std::move(*refusal);
+    if (auto refusal = response_if_blocked(*call, *failures)) co_return std::move(*refusal);
     if (!failures->last) retries_.on_first_attempt();
     if (failures->last && call->method == http::Method::kGet) co_await back_off(failures->count);
     co_await wait_for_slot(call);
@@ -366,7 +367,7 @@ asio::awaitable<AdminClient::Next> AdminClient::on_failure(const Call* call, Fai
   if (fault == Fault::kBusy) {
     // HTTP 503 may affect only this topic. If the request can be postponed, retry it just once, so that the queue moves
     // on.
-    const bool is_brief = attempt.status() == 503 && postpones(queue.breakers.pass());
+    const bool is_brief = attempt.status() == 503 && can_postpone_in(queue.breakers.pass());
     if (retries_help && failures->count < (is_brief ? 2 : kMaxBusyAttempts)) co_return Next::kRetry;
   }
   if (call->request.target == model::Target::kBookie) co_return Next::kGiveUp;
@@ -380,7 +381,7 @@ asio::awaitable<AdminClient::Next> AdminClient::on_failure(const Call* call, Fai
   if (fault == Fault::kMaybeMissing) co_return Next::kGiveUp;
   const bool server_is_down = !ejection_reason(*attempt.server).empty();
   if (server_is_down && !call->request.topic.empty()) co_return Next::kGiveUp;
-  const bool may_postpone = retries_help && postpones(queue.breakers.pass());
+  const bool may_postpone = retries_help && can_postpone_in(queue.breakers.pass());
   const bool is_refused_removal = call->method != http::Method::kGet && fault == Fault::kError;
   if (is_first && retries_help && !may_postpone && !server_is_down && !is_refused_removal) co_return Next::kRetry;
 
@@ -400,7 +401,7 @@ std::vector<AdminClient::Probe> AdminClient::canaries_for(const Call& call) {
     if (!canary || is_ejected(canary->request)) continue;
     if (model::without_partition(canary->request.topic) == model::without_partition(call.request.topic)) continue;
     const auto origin = transport_.origin_of(canary->request);
-    probes.push_back({canary->request, origin, check_timeout(origin) + 2 * canary->took});
+    probes.push_back({canary->request, origin, health_check_timeout(origin) + 2 * canary->took});
   }
   return probes;
 }
@@ -422,7 +423,7 @@ asio::awaitable<bool> AdminClient::wait_out_outage(const Call* call, const Attem
     if (!server.has_responded) until = now();
     const inventory::Request version{
         {Endpoint::kVersion}, model::Target::kBroker, call->request.name, pulsar::fixed_path(Endpoint::kVersion)};
-    const std::vector<Probe> liveness{{version, *failed->server, check_timeout(*failed->server)}};
+    const std::vector<Probe> liveness{{version, *failed->server, health_check_timeout(*failed->server)}};
     bool is_alive = false;
     if (server.has_responded || !failed->connect_failed)
       is_alive = co_await check_health(&server.health, liveness, until);

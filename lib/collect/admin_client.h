@@ -34,7 +34,7 @@ struct QueueId {
   std::strong_ordering operator<=>(const QueueId&) const = default;
 };
 
-struct PaceLimits {
+struct RequestLimits {
   int stats_in_flight = 1;         // per broker; also the initial concurrency of its metadata requests
   double stats_per_second = 1;     // per broker
   double metadata_per_second = 1;  // for the cluster
@@ -69,7 +69,7 @@ struct Response {
 class AdminClient {
  public:
   // The references must outlive the client. `timeout` is poll.request_timeout.
-  AdminClient(Transport& transport, Observer& observer, Duration timeout, PaceLimits limits);
+  AdminClient(Transport& transport, Observer& observer, Duration timeout, RequestLimits limits);
 
   // Sends a request, with retries. The result can be Delivery::kPostponed only while a Dispatcher runs the request's
   // queue.
@@ -79,7 +79,7 @@ class AdminClient {
   void begin_poll();
   // After this time, requests get no retry and do not wait for the end of an outage.
   void set_deadline(Instant deadline) { deadline_ = deadline; }
-  void set_limits(PaceLimits limits) { limits_ = limits; }
+  void set_limits(RequestLimits limits) { limits_ = limits; }
   // retain_canaries() drops the saved health check requests that `keep` rejects, such as those that could now load a
   // topic. retain_servers() drops the servers that have left the cluster. Call both only while no request is in flight.
   void retain_canaries(const std::function<bool(const inventory::Request&)>& keep);
@@ -150,9 +150,9 @@ class AdminClient {
   std::string ejection_reason(const urls::Origin& origin) const;
   void eject(const Attempt& attempt);
   Duration short_timeout(const urls::Origin& origin);
-  Duration check_timeout(const urls::Origin& origin);
+  Duration health_check_timeout(const urls::Origin& origin);
   std::optional<Duration> timeout_of(const Call& call);
-  std::optional<Response> refusal_of(const Call& call, const Failures& failures);
+  std::optional<Response> response_if_blocked(const Call& call, const Failures& failures);
   std::vector<Probe> canaries_for(const Call& call);
 
   // The pointer arguments of these coroutines stay valid across suspensions, because they point to members or into the
@@ -173,7 +173,7 @@ class AdminClient {
   Transport& transport_;
   Observer& observer_;
   Duration timeout_;
-  PaceLimits limits_;
+  RequestLimits limits_;
   Instant deadline_ = Instant::max();
   std::map<QueueId, Queue> queues_;
   std::map<urls::Origin, Server> servers_;

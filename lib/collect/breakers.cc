@@ -32,7 +32,7 @@ Scope::Scope(const inventory::Request& request, http::Method method)
 }
 
 void Breakers::begin(Pass pass) {
-  const auto restart = [&](Streak& streak) {
+  const auto restart = [&](FailureStreak& streak) {
     streak = {.was_lasting = pass == Pass::kLast && is_lasting(streak, kMaxFailures)};
   };
   for (auto& [name, topic] : topics_) restart(topic);
@@ -41,7 +41,7 @@ void Breakers::begin(Pass pass) {
       if (operation.readable.contains(name)) ns = {};
       restart(ns);
     }
-    operation.in_readable = operation.in_others = {};
+    operation.failures_in_readable = operation.failures_in_unreadable = {};
     operation.earlier_timeouts += std::exchange(operation.timeouts, 0);
   }
   pass_ = pass;
@@ -55,13 +55,13 @@ void Breakers::on_success(const Scope& scope) {
   auto& operation = operations_[scope.operation];
   operation.namespaces.erase(scope.ns);
   const bool is_new = operation.readable.insert(scope.ns).second;
-  if (is_new) operation.in_others = {};
-  operation.in_readable = {};
+  if (is_new) operation.failures_in_unreadable = {};
+  operation.failures_in_readable = {};
   operation.timeouts = 0;
 }
 
 void Breakers::on_failure(const Scope& scope, Instant sent, Instant now, bool timed_out) {
-  const auto extend = [&](Streak& streak, const std::string& member) {
+  const auto extend = [&](FailureStreak& streak, const std::string& member) {
     if (streak.members.empty()) streak.first = sent;
     streak.members.insert(member);
     streak.last = now;
@@ -72,43 +72,44 @@ void Breakers::on_failure(const Scope& scope, Instant sent, Instant now, bool ti
   extend(topics_[scope.topic], scope.path);
   extend(operation.namespaces[scope.ns], scope.topic);
   if (operation.readable.contains(scope.ns)) {
-    extend(operation.in_readable, scope.topic);
+    extend(operation.failures_in_readable, scope.topic);
   } else {
-    extend(operation.in_others, scope.ns);
+    extend(operation.failures_in_unreadable, scope.ns);
   }
 }
 
 // True if the failures are numerous and have lasted long enough to open a circuit breaker. Requests that fail quickly
 // need no breaker, because they do not delay the poll.
-bool Breakers::is_lasting(const Streak& streak, std::size_t min_failures) const {
+bool Breakers::is_lasting(const FailureStreak& streak, std::size_t min_failures) const {
   return (streak.was_lasting || streak.members.size() >= min_failures) && streak.last - streak.first >= timeout_ / 3;
 }
 
-Blame Breakers::blame(const Scope& scope, Instant now) const {
+FailureScope Breakers::blame(const Scope& scope, Instant now) const {
   const auto& operation = find_or_empty(operations_, scope.operation);
   const bool is_readable = operation.readable.contains(scope.ns);
   const auto& topic = find_or_empty(topics_, scope.topic);
   const auto& ns = find_or_empty(operation.namespaces, scope.ns);
   // The first pass needs fewer failures, because it only postpones requests and skips none.
-  if (pass_ == Pass::kFirst && !topic.members.empty()) return Blame::kTopic;
-  if (pass_ == Pass::kFirst && !is_readable && ns.members.size() >= kSuspiciousFailures) return Blame::kNamespace;
+  if (pass_ == Pass::kFirst && !topic.members.empty()) return FailureScope::kTopic;
+  if (pass_ == Pass::kFirst && !is_readable && ns.members.size() >= kSuspiciousFailures)
+    return FailureScope::kNamespace;
 
   // Give up on the server if this operation has never succeeded and still times out in the last pass, as during a
   // metadata store outage.
   if (pass_ == Pass::kLast && operation.readable.empty() && operation.earlier_timeouts >= kMaxFailures &&
       operation.timeouts > 0)
-    return Blame::kServer;
+    return FailureScope::kServer;
 
-  const auto is_open = [&](const Streak& streak, std::size_t min_failures) {
+  const auto is_open = [&](const FailureStreak& streak, std::size_t min_failures) {
     return is_lasting(streak, min_failures) && now - streak.last < 2 * timeout_;
   };
   const auto min_failures = is_readable ? kMaxFailuresInReadable : kMaxFailures;
-  if (is_open(topic, kMaxFailures)) return Blame::kTopic;
-  if (is_open(ns, min_failures)) return Blame::kNamespace;
+  if (is_open(topic, kMaxFailures)) return FailureScope::kTopic;
+  if (is_open(ns, min_failures)) return FailureScope::kNamespace;
   // The server's breaker needs more failures than one broken namespace can cause.
-  const bool is_server_open = is_readable ? is_open(operation.in_readable, 2 * kMaxFailuresInReadable)
-                                          : is_open(operation.in_others, kMaxFailures);
-  return is_server_open ? Blame::kServer : Blame::kNothing;
+  const bool is_server_open = is_readable ? is_open(operation.failures_in_readable, 2 * kMaxFailuresInReadable)
+                                          : is_open(operation.failures_in_unreadable, kMaxFailures);
+  return is_server_open ? FailureScope::kServer : FailureScope::kNothing;
 }
 
 bool Breakers::has_timeouts(const Scope& scope) const {

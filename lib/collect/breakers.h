@@ -22,7 +22,7 @@ enum class Pass : std::uint8_t {
 };
 
 // What a series of failures is attributed to.
-enum class Blame : std::uint8_t { kNothing, kTopic, kNamespace, kServer };
+enum class FailureScope : std::uint8_t { kNothing, kTopic, kNamespace, kServer };
 
 // The operation, namespace and topic of a request. Failures are counted for each of them.
 struct Scope {
@@ -53,7 +53,7 @@ class Breakers {
 
   // Returns which open circuit breaker blocks a request. The topic is checked first, then the namespace, then the
   // server.
-  Blame blame(const Scope& scope, Instant now) const;
+  FailureScope blame(const Scope& scope, Instant now) const;
   // True if requests have timed out, so that the next ones get a shorter timeout. The last pass counts only the
   // timeouts since the operation last succeeded.
   bool has_timeouts(const Scope& scope) const;
@@ -62,7 +62,7 @@ class Breakers {
 
  private:
   // The consecutive failures of a topic, namespace or server since its last successful request.
-  struct Streak {
+  struct FailureStreak {
     std::set<std::string> members = {};
     Instant first = {};
     Instant last = {};
@@ -71,23 +71,23 @@ class Breakers {
   // The failures of one HTTP method and endpoint. They are counted separately because one endpoint can fail while
   // others work, as when topics can be listed but not loaded.
   struct Operation {
-    std::set<std::string> readable;            // the namespaces in which the operation has succeeded
-    std::map<std::string, Streak> namespaces;  // the failed topics of each namespace
+    std::set<std::string> readable;                   // the namespaces in which the operation has succeeded
+    std::map<std::string, FailureStreak> namespaces;  // the failed topics of each namespace
     // The server's failures are counted separately for `readable` and other namespaces. While the bookies are full,
     // requests hang for every namespace without loaded topics. Those failures must not block the requests for other
     // namespaces.
-    Streak in_readable;                // failed topics in the `readable` namespaces
-    Streak in_others;                  // failed namespaces that are not `readable`
-    std::size_t timeouts = 0;          // timeouts in this pass since the operation last succeeded
-    std::size_t earlier_timeouts = 0;  // `timeouts` summed over the earlier passes
+    FailureStreak failures_in_readable;    // failed topics in the `readable` namespaces
+    FailureStreak failures_in_unreadable;  // failed namespaces that are not `readable`
+    std::size_t timeouts = 0;              // timeouts in this pass since the operation last succeeded
+    std::size_t earlier_timeouts = 0;      // `timeouts` summed over the earlier passes
   };
 
-  bool is_lasting(const Streak& streak, std::size_t min_failures) const;
+  bool is_lasting(const FailureStreak& streak, std::size_t min_failures) const;
 
   Duration timeout_;
   Pass pass_ = Pass::kLast;
   bool has_timeouts_ = false;
-  std::map<std::string, Streak> topics_;  // the failed request paths of each topic
+  std::map<std::string, FailureStreak> topics_;  // the failed request paths of each topic
   std::map<std::pair<http::Method, pulsar::Endpoint>, Operation> operations_;
 };
 

@@ -10,7 +10,7 @@ namespace tidemark::collect {
 namespace {
 
 // Returns `name` if it is safe inside shell and jq quotes, and otherwise the placeholder.
-std::string quotable_or(const std::string& name, const char* placeholder) {
+std::string shell_safe_name_or(const std::string& name, const char* placeholder) {
   static const Syntax safe("[[:alnum:]_.:=@/-]{1,200}");
   return safe.matches(name) && !name.starts_with('-') ? name : placeholder;
 }
@@ -33,7 +33,7 @@ std::string explain_permission(std::string_view path, const std::string& role) {
   return fmt::format(
       "permission denied: {0} is not an admin of tenant '{1}'; a super-user can add it with `pulsar-admin tenants "
       "update {1} --admin-roles \"$(pulsar-admin tenants get {1} | jq -r '.adminRoles + [\"{2}\"] | join(\",\")')\"`",
-      subject, quotable_or(tenant, "TENANT"), role);
+      subject, shell_safe_name_or(tenant, "TENANT"), role);
 }
 
 }  // namespace
@@ -49,7 +49,7 @@ bool is_missing_permission(const http::Head& response) {
 std::string explain_denial(std::string_view path, const http::Head& response, const http::Identity& identity,
                            TimeMs now_ms) {
   using Kind = http::Identity::Kind;
-  const auto role = quotable_or(identity.claims.subject, "ROLE");
+  const auto role = shell_safe_name_or(identity.claims.subject, "ROLE");
   if (is_missing_permission(response)) return explain_permission(path, role);
   switch (identity.kind) {
     case Kind::kNone:

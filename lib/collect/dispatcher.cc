@@ -74,7 +74,7 @@ class Dispatcher::Run {
       if (std::ranges::any_of(order, [&](auto* queue) { return has_room(*queue, store) && start_job(*queue); }))
         continue;
       if (tasks_.running() == 0) break;
-      co_await tasks_.next_end(std::chrono::hours{1});
+      co_await tasks_.wait_for_any_task(std::chrono::hours{1});
     }
     // Leave the queues in the last pass, which postpones nothing. A request that is later sent without a Dispatcher
     // could not be resumed.
@@ -126,7 +126,7 @@ class Dispatcher::Run {
   std::optional<Job> next_job(Queue& queue) {
     // In the daemon, a queue may never become empty. End the first pass halfway to the deadline, so that postponed jobs
     // still run.
-    if (queue.pass == Pass::kFirst && client_.now() >= halfway_) begin_pass(queue, Pass::kUntried);
+    if (queue.pass == Pass::kFirst && client_.now() >= first_pass_deadline_) begin_pass(queue, Pass::kUntried);
     const bool is_late = client_.now() >= client_.deadline();
     if (queue.resumed.empty() || is_late) {
       if (auto job = source_.next_job(queue.id)) return job;
@@ -171,7 +171,7 @@ class Dispatcher::Run {
   Observer& observer_;
   JobSource& source_;
   async::Tasks tasks_{executor_};
-  Instant halfway_ = client_.now() + (client_.deadline() - client_.now()) / 2;
+  Instant first_pass_deadline_ = client_.now() + (client_.deadline() - client_.now()) / 2;
   std::vector<Queue> queues_;
   std::int64_t jobs_started_ = 0;
   // Shuffles postponed jobs. It is seeded with the time, so that polls that run out of time do not always skip the same

@@ -93,7 +93,7 @@ Result<urls::Url> Fetcher::redirect_target(const inventory::Request& request, co
   };
   if (from.tls && !url->origin.tls) return reject("it would downgrade HTTPS to HTTP");
   if (!brokers_.contains(url->origin)) {
-    const bool may_be_broker = unlisted_owners_ || brokers_.may_be_tls_port(url->origin);
+    const bool may_be_broker = allows_unlisted_brokers_ || brokers_.may_be_tls_port(url->origin);
     if (!may_be_broker) return reject("not a broker of this cluster, or not one that this instance monitors");
     if (!keeps_path(request, *url)) return reject("it changes the path, which a redirect to a topic's owner does not");
   }
@@ -107,7 +107,7 @@ Error Fetcher::status_error(const inventory::Request& request, const http::Head&
     constexpr auto kAdvice =
         ". If the URL leads to only one broker, as kubectl port-forward does, use the Pulsar proxy's URL instead";
     return {Errc::kHttpStatus,
-            "the broker that owns a topic is unreachable: " + head.reason + (through_seed_ ? kAdvice : "")};
+            "the broker that owns a topic is unreachable: " + head.reason + (uses_configured_url_ ? kAdvice : "")};
   }
   auto text = name_of(method) + " " + url_of(request) + ": " + std::to_string(head.status);
   if (head.status != 401 && head.status != 403) {

@@ -38,9 +38,9 @@ class Fetcher final : public Transport {
 
   // Sets whether requests go to the configured URL instead of each topic's owner. `has_broker_list` is true if the IDs
   // passed to update_brokers() came from the cluster's broker list.
-  void route_through_seed(bool enabled, bool has_broker_list) {
-    through_seed_ = enabled;
-    unlisted_owners_ = enabled && !has_broker_list;
+  void route_through_configured_url(bool enabled, bool has_broker_list) {
+    uses_configured_url_ = enabled;
+    allows_unlisted_brokers_ = enabled && !has_broker_list;
   }
 
   urls::Origin origin_of(const inventory::Request& request) const override;
@@ -63,7 +63,7 @@ class Fetcher final : public Transport {
   boost::asio::awaitable<Attempt> send(inventory::Request request, AttemptOptions options,
                                        http::BodySink sink) override;
   std::optional<std::size_t> brokers_behind_url() const override {
-    return through_seed_ ? std::optional(brokers_.size()) : std::nullopt;
+    return uses_configured_url_ ? std::optional(brokers_.size()) : std::nullopt;
   }
   Instant now() const override { return steady_now(); }
   boost::asio::awaitable<bool> sleep_for(Duration length) override { return timers_.sleep_for(length); }
@@ -78,8 +78,8 @@ class Fetcher final : public Transport {
   BrokerDirectory brokers_;
   std::map<std::string, urls::Origin> bookies_;
   settings::Poll options_;
-  bool through_seed_ = false;
-  bool unlisted_owners_ = false;
+  bool uses_configured_url_ = false;
+  bool allows_unlisted_brokers_ = false;
   async::Timers timers_;
 };
 

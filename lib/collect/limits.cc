@@ -34,8 +34,8 @@ Spacing ConcurrencyLimit::spacing() const {
 void ConcurrencyLimit::on_success(Duration took) {
   constexpr double kIncrease = 1.0 / 8;
   latency_ = took;
-  if (held_responses_ > 0) {
-    --held_responses_;
+  if (responses_until_increase_ > 0) {
+    --responses_until_increase_;
   } else {
     limit_ = std::min<double>(limit_ + kIncrease, max_);
   }
@@ -46,7 +46,7 @@ void ConcurrencyLimit::on_error(Instant sent, Instant now) {
   // The lowest limit (1/16) and the assumed latency (10 ms) still allow about six requests per second.
   limit_ = std::max(limit_ / 2, 1.0 / 16);
   latency_ = Duration{10};
-  decreased_ = now;
+  last_decrease_time_ = now;
 }
 
 // If Tidemark's own requests queue up in the server, latency is proportional to their number (Little's law). Dividing
@@ -54,16 +54,16 @@ void ConcurrencyLimit::on_error(Instant sent, Instant now) {
 void ConcurrencyLimit::on_high_latency(double excess, Instant now) {
   constexpr double kHeadroom = 0.75;
   limit_ = std::max(limit_ * kHeadroom / excess, 0.5);
-  held_responses_ = 100;
-  decreased_ = now;
+  responses_until_increase_ = 100;
+  last_decrease_time_ = now;
 }
 
-void RetryBudget::on_first_attempt() { balance_ = std::min(balance_ + kShareOfRequests, kMaxSaved); }
+void RetryBudget::on_first_attempt() { balance_ = std::min(balance_ + kShareOfRequests, kMaxSavedRetries); }
 
 Instant RetryBudget::reserve(Instant now) {
   using Seconds = std::chrono::duration<double>;
   const Seconds elapsed = now - std::exchange(updated_, now);
-  balance_ = std::min(balance_ + elapsed.count() * kPerSecond, kMaxSaved) - 1;
+  balance_ = std::min(balance_ + elapsed.count() * kPerSecond, kMaxSavedRetries) - 1;
   return now + std::chrono::ceil<Duration>(Seconds{std::max(0.0, -balance_) / kPerSecond});
 }
 

@@ -45,7 +45,7 @@ class ConcurrencyLimit {
   int in_flight() const;
   Spacing spacing() const;
   // True if a request was sent after the latest decrease of the limit, so that its result reflects that decrease.
-  bool is_current(Instant sent) const { return sent >= decreased_; }
+  bool is_current(Instant sent) const { return sent >= last_decrease_time_; }
 
   void on_success(Duration took);
   // Halves the limit after a failed request, unless the request was sent before the previous decrease.
@@ -53,14 +53,14 @@ class ConcurrencyLimit {
   // Lowers the limit because the server's latency is `excess` times the tolerated latency. The limit does not rise
   // again until on_normal_latency() is called or 100 requests have succeeded.
   void on_high_latency(double excess, Instant now);
-  void on_normal_latency() { held_responses_ = 0; }
+  void on_normal_latency() { responses_until_increase_ = 0; }
 
  private:
   double limit_;
   int max_ = 1;
-  int held_responses_ = 0;
+  int responses_until_increase_ = 0;
   Duration latency_{0};
-  Instant decreased_;
+  Instant last_decrease_time_;
 };
 
 // Limits retries to a share of all requests, so that they do not multiply the load on a failing cluster. The share,
@@ -69,14 +69,14 @@ class RetryBudget {
  public:
   static constexpr double kShareOfRequests = 0.2;
   static constexpr double kPerSecond = 10;  // retries allowed per second in addition to the share
-  static constexpr double kMaxSaved = 20;
+  static constexpr double kMaxSavedRetries = 20;
 
   void on_first_attempt();
   // Returns when a retry may be sent, which is `now` unless the budget is exhausted.
   Instant reserve(Instant now);
 
  private:
-  double balance_ = kMaxSaved;  // negative while retries are waiting
+  double balance_ = kMaxSavedRetries;  // negative while retries are waiting
   Instant updated_;
 };
 

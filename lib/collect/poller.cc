@@ -58,7 +58,7 @@ Poller::Poller(const asio::any_io_executor& executor, Fetcher& fetcher, inventor
       inventory_(inventory),
       observer_(observer),
       options_(std::move(options)),
-      client_(fetcher, observer, inventory.options().request_timeout, pace_limits()),
+      client_(fetcher, observer, inventory.options().request_timeout, request_limits()),
       dispatcher_(executor, client_, observer) {}
 
 void Poller::stop() {
@@ -85,7 +85,7 @@ asio::awaitable<std::shared_ptr<const model::Snapshot>> Poller::poll(TimeMs at) 
   co_await async::offload(options_.worker, reconcile);
   apply_access_mode();
   // As a broker sidecar, Tidemark learns the namespaces from broker stats, so it requests their policies afterward.
-  if (!inventory_.options().scope.discovers()) co_await poll_topology();
+  if (!inventory_.options().scope.discovers_topology()) co_await poll_topology();
   co_await poll_bookies();
   co_await poll_topics();
   update_problems();
@@ -99,7 +99,7 @@ asio::awaitable<std::shared_ptr<const model::Snapshot>> Poller::poll(TimeMs at) 
 // and drops the errors that are expected in that case.
 void Poller::apply_access_mode() {
   const auto& state = inventory_.state();
-  fetcher_.route_through_seed(state.access.is_per_topic(), state.topology.has_broker_list());
+  fetcher_.route_through_configured_url(state.access.is_per_topic(), state.topology.has_broker_list());
   if (!state.access.is_per_topic()) return;
   const auto is_normal = [&](const auto& problem) {
     const auto& [server, endpoint] = problem.first;
@@ -225,12 +225,12 @@ asio::awaitable<void> Poller::poll_topics() {
   std::set<QueueId> queues{{inventory_.options().seed, QueueKind::kMetadata}};
   for (const auto& broker : inventory_.scheduler().direct_brokers())
     queues.insert({{broker, QueueKind::kStats}, {broker, QueueKind::kMetadata}});
-  client_.set_limits(pace_limits());
+  client_.set_limits(request_limits());
   client_.retain_canaries([this](const Request& request) { return inventory_.scheduler().is_safe_to_repeat(request); });
   co_await dispatcher_.run(std::move(queues), this);
 }
 
-PaceLimits Poller::pace_limits() const {
+RequestLimits Poller::request_limits() const {
   const auto& options = inventory_.options();
   const auto backlog = options.single_scan ? SIZE_MAX : inventory_.scheduler().scheduled_reads();
   const auto topic_rate = options.topic_rate(backlog);

@@ -80,7 +80,7 @@ class Poller : private JobSource {
 
   std::optional<Job> next_job(const QueueId& queue) override;
   std::size_t length(const QueueId& queue) const override;
-  PaceLimits pace_limits() const;
+  RequestLimits request_limits() const;
 
   boost::asio::awaitable<void> poll_topology();
   boost::asio::awaitable<void> poll_broker_stats();

@@ -81,7 +81,7 @@ class TopicPass {
       const auto* before = builder_.start(name);
       const bool comparable =
           before != nullptr && topics_.change(i) != model::TopicChange::kOther && reuse_.has_same_context(name);
-      if (!comparable || !keep_verdicts(i, *before)) evaluate(i, comparable);
+      if (!comparable || !try_reuse_verdicts(i, *before)) evaluate(i, comparable);
     }
     std::move(builder_).finish(context_.snapshot);
     return std::move(growth_).finish(context_.snapshot, context_.evaluation, context_.thresholds, context_.store);
@@ -91,7 +91,7 @@ class TopicPass {
   using Change = history::PackedTopic::Change;
 
   // Adds the topic with the verdicts of the previous poll. Returns false if it must be evaluated instead.
-  bool keep_verdicts(std::size_t index, results::ReuseHints hints) {
+  bool try_reuse_verdicts(std::size_t index, results::ReuseHints hints) {
     const auto name = topics_.name(index);
     const auto previous_ms = options_.previous_snapshot->at_ms;
     if (topics_.change(index) == model::TopicChange::kNone && context_.snapshot.at_ms < hints.valid_until_ms &&
@@ -137,7 +137,7 @@ class TopicPass {
                reuse_.has_steady_cursors(topic, unpacked.topic)) {
       const auto change = walk_.store_current();
       builder_.set_hints({change == Change::kNone ? reuse_.valid_until(unpacked.topic.topic_level) : 0,
-                          change != Change::kCursors && reuse_.has_plain_traffic(topic)});
+                          change != Change::kCursors && reuse_.broker_stats_determine_totals(topic)});
     }
     topic.view.reset();  // lets the TopicSource reuse the view's memory for the next topic
   }

@@ -6,7 +6,7 @@ namespace tidemark::detect {
 
 void add_removed(std::string_view topic, const history::Topic& topic_history, TimeMs now, results::Evaluation& out) {
   for (const auto& [name, history] : topic_history.cursors) {
-    const bool shown = history.lifetime.removed_ms && now - *history.lifetime.removed_ms < kShowRemoved.count();
+    const bool shown = history.lifetime.removed_ms && now - *history.lifetime.removed_ms < kReportRemovedFor.count();
     if (!shown || !is_finding(history.verdict.state)) continue;
     model::RemovedCursor removed;
     removed.topic = topic;

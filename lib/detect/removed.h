@@ -10,7 +10,7 @@
 
 namespace tidemark::detect {
 
-using history::kShowRemoved;
+using history::kReportRemovedFor;
 
 // Appends the recently deleted cursors that had a finding to `out.removed`.
 void add_removed(std::string_view topic, const history::Topic& topic_history, TimeMs now, results::Evaluation& out);

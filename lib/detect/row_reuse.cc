@@ -13,7 +13,7 @@ using model::namespace_of;
 // Clears the members that change regularly but cannot affect a healthy topic.
 model::NamespaceView policies_of(model::NamespaceView ns) {
   ns.policies_at_ms = 0;
-  ns.lists = ns.lists_before = nullptr;
+  ns.latest_list_check = ns.previous_list_check = nullptr;
   return ns;
 }
 
@@ -32,9 +32,9 @@ RowReuse::RowReuse(const model::Snapshot& snapshot, const model::Snapshot* befor
   // Reuse rows only after a short interval. After a longer one, every topic's history must record the gap.
   const Duration elapsed{snapshot.at_ms - before->at_ms};
   const bool continuous = elapsed.count() > 0 && elapsed <= std::min(2 * snapshot.interval, options.rhythm_merge);
-  same_cluster_ = continuous && snapshot.interval == before->interval && snapshot.version == before->version &&
-                  snapshot.defaults == before->defaults;
-  if (same_cluster_) find_changed_namespaces(*before);
+  previous_poll_is_comparable_ = continuous && snapshot.interval == before->interval &&
+                                 snapshot.version == before->version && snapshot.defaults == before->defaults;
+  if (previous_poll_is_comparable_) find_changed_namespaces(*before);
 }
 
 void RowReuse::find_changed_namespaces(const model::Snapshot& before) {
@@ -58,7 +58,8 @@ void RowReuse::find_changed_namespaces(const model::Snapshot& before) {
 }
 
 bool RowReuse::has_same_context(std::string_view topic) const {
-  return same_cluster_ && (changed_namespaces_.empty() || !changed_namespaces_.contains(namespace_of(topic)));
+  return previous_poll_is_comparable_ &&
+         (changed_namespaces_.empty() || !changed_namespaces_.contains(namespace_of(topic)));
 }
 
 bool RowReuse::has_steady_cursors(const results::Topic& topic, const history::Topic& history) const {
@@ -72,7 +73,7 @@ bool RowReuse::has_steady_cursors(const results::Topic& topic, const history::To
          std::ranges::all_of(topic.view->cursors, is_caught_up) && std::ranges::all_of(history.cursors, is_live);
 }
 
-bool RowReuse::has_plain_traffic(const results::Topic& result) const {
+bool RowReuse::broker_stats_determine_totals(const results::Topic& result) const {
   const auto& topic = *result.view;
   // A cursor that the broker stats do not list keeps the rate from its last topic stats.
   const auto has_old_rate = [&](const auto& cursor) {

@@ -34,7 +34,7 @@ class RowReuse {
   bool has_steady_cursors(const results::Topic& topic, const history::Topic& history) const;
 
   // True if traffic_of() can compute the topic's size and rates from broker stats alone, without a full evaluation.
-  bool has_plain_traffic(const results::Topic& result) const;
+  bool broker_stats_determine_totals(const results::Topic& result) const;
 
   // True if the topic's storage grows in a way that the rules must check. This is the only finding that traffic alone
   // can cause on a topic with steady cursors.
@@ -51,7 +51,7 @@ class RowReuse {
 
   const model::Snapshot& snapshot_;
   Duration growth_window_;
-  bool same_cluster_ = false;
+  bool previous_poll_is_comparable_ = false;
   std::set<std::string, std::less<>> changed_namespaces_;
 };
 

@@ -34,8 +34,8 @@ const history::CursorHistory kNoHistory;
 
 bool build_trim_view(const model::Snapshot& snapshot, const model::TopicView& topic,
                      const history::TopicHistory& topic_history, TrimView& view) {
-  if (!retention::fill_topic(snapshot, topic, view.topic, view.cursor_of)) return false;
-  if (!topic_history.saw_closings()) return true;
+  if (!retention::fill_trim_inputs(snapshot, topic, view.topic, view.cursor_of)) return false;
+  if (!topic_history.has_observed_close_times()) return true;
   auto list = topic.ledgers.list();
   for (auto& ledger : list) {
     if (!ledger.closed_ms) ledger.closed_ms = topic_history.closed_ms(ledger.id);
@@ -168,7 +168,7 @@ TopicEvaluator::TopicEvaluator(const model::Snapshot& snapshot, const history::T
       growth_(growth),
       out_(out),
       protections_(snapshot) {
-  disk_full_ms_ = last_warning_ms(store, snapshot);
+  disk_full_ms_ = earliest_warned_fill_ms(store, snapshot);
   trim_.topic.behavior = retention::trim_behavior_of(snapshot.version);
 }
 
@@ -276,7 +276,7 @@ history::SubscriptionAnnotations TopicEvaluator::annotations_of(const model::Cur
   if (cursor.stats_at_ms == 0 && history != nullptr && history->verdict.annotations)
     return *history->verdict.annotations;
   return {Silences::keep_reason(cursor.properties),
-          Owners::by_property(&cursor.properties, ns_properties_).value_or("")};
+          OwnerMatcher::by_property(&cursor.properties, ns_properties_).value_or("")};
 }
 
 void TopicEvaluator::classify(const CursorContext& c, model::CursorVerdict& verdict) {
@@ -364,7 +364,7 @@ void TopicEvaluator::fill_storage_owners() {
   auto& owners = result_.owners;
   owners = {};
   if (stored.total() == 0) return;
-  auto of_topic = Owners::by_property(nullptr, ns_properties_);
+  auto of_topic = OwnerMatcher::by_property(nullptr, ns_properties_);
   if (!of_topic) of_topic = by_pattern({});
   owners.acknowledged = of_topic.value_or("");
   if (stored.total() == stored.acknowledged()) return;
@@ -401,7 +401,7 @@ void TopicEvaluator::fill_growth(const EvaluatedTopic& evaluated) {
         (backlog.permanence == results::Permanence::kLasting && backlog.period_days > 0))
       continue;
     const auto bytes =
-        backlog_bytes(backlog, mean, results::Scenario::kYoungContinue, {0, kOutlookDays}) - backlog.bytes;
+        backlog_bytes(backlog, mean, results::Scenario::kYoungBacklogsGrow, {0, kOutlookDays}) - backlog.bytes;
     verdict.growth_bytes_per_day = std::min(rounded(bytes / kOutlookDays), kMaxTopicBytes);
   }
 }

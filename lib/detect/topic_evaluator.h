@@ -62,7 +62,7 @@ class TopicEvaluator {
   std::vector<model::Severity> unmuted_severities_;
   TrimView trim_;
   // The topic's slowest cursors. If any cursor position is unknown, this is empty and `trim_` must not be used.
-  std::optional<retention::Slowest> slowest_;
+  std::optional<retention::SlowestCursors> slowest_;
   std::vector<model::Finding> findings_;  // the rules' findings; commit() adds the findings for cursor states
 };
 

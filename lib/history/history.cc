@@ -13,7 +13,7 @@
 namespace tidemark::history {
 namespace {
 
-DrainPolicies drains_of(const model::Snapshot& snapshot, const model::TopicView& topic) {
+DrainPolicies drain_policies_of(const model::Snapshot& snapshot, const model::TopicView& topic) {
   DrainPolicies drains{model::ttl_seconds_of(snapshot, topic).value.value_or(0),
                        model::quota_of(snapshot, topic).limits};
   if (!drains.quota.evicts_by_size && !drains.quota.evicts_by_age) return drains;
@@ -32,9 +32,9 @@ const typename Map::mapped_type* find_in(const Map* map, const std::string& key)
   return find_value(*map, key);
 }
 
-using Named = std::pair<std::string, CursorHistory>;
+using NamedCursorHistory = std::pair<std::string, CursorHistory>;
 
-bool by_name(const Named& a, const Named& b) { return a.first < b.first; }
+bool by_name(const NamedCursorHistory& a, const NamedCursorHistory& b) { return a.first < b.first; }
 
 // Estimated packed size of a new topic or cursor, in bytes.
 std::size_t estimated_size(std::string_view name) { return 64 + name.size(); }
@@ -66,14 +66,14 @@ PackedTopic* History::Walk::seek(std::string_view topic) {
   return at_ < topics.size() && topics[at_].name() == topic ? &topics[at_] : nullptr;
 }
 
-PackedTopic* History::Walk::seek_repeatable(std::string_view topic, TimeMs previous_ms) {
+PackedTopic* History::Walk::find_if_seen_in_previous_poll(std::string_view topic, TimeMs previous_ms) {
   auto* known = seek(topic);
   if (known == nullptr || known->seen_ms() != previous_ms || history_.exported_.topics.contains(topic)) return nullptr;
   return known;
 }
 
 bool History::Walk::repeat(std::string_view topic, TimeMs previous_ms) {
-  auto* known = seek_repeatable(topic, previous_ms);
+  auto* known = find_if_seen_in_previous_poll(topic, previous_ms);
   if (known != nullptr) known->seen_again(snapshot_.at_ms);
   return known != nullptr;
 }
@@ -82,7 +82,7 @@ std::optional<History::Walk::TrafficUpdate> History::Walk::observe_traffic(std::
                                                                            const model::TopicView& traffic,
                                                                            TimeMs previous_ms) {
   store_current();
-  auto* known = seek_repeatable(topic, previous_ms);
+  auto* known = find_if_seen_in_previous_poll(topic, previous_ms);
   if (known == nullptr) return std::nullopt;
   const auto cursors = known->unpack_topic_level(open_.topic_level);
   observe_topic_level(traffic);
@@ -143,7 +143,7 @@ void History::Walk::find_cursors(const model::TopicView& topic) {
     }
     while (at != open_.cursors.end() && at->first < cursor.name) ++at;
     if (at == open_.cursors.end() || at->first != cursor.name)
-      at = std::ranges::lower_bound(open_.cursors, cursor.name, {}, &Named::first);
+      at = std::ranges::lower_bound(open_.cursors, cursor.name, {}, &NamedCursorHistory::first);
     seen_.push_back(at != open_.cursors.end() && at->first == cursor.name ? &at->second : nullptr);
   }
 }
@@ -245,7 +245,7 @@ History::OpenTopic History::Walk::observe(const model::TopicView& topic) {
   add_missing(topic);
   const bool had_gap = follows_gap();
   observe_topic_level(topic);
-  const auto drains = drains_of(snapshot_, topic);
+  const auto drains = drain_policies_of(snapshot_, topic);
   for (std::size_t i = 0; i < topic.cursors.size(); ++i) {
     if (seen_[i] == nullptr) continue;
     auto& history = *seen_[i];
@@ -258,7 +258,7 @@ History::OpenTopic History::Walk::observe(const model::TopicView& topic) {
     if (!seen.exports.empty()) {
       finish_restore(seen, history);
     } else if (awaits_position && history.position.mark_delete && !has_consumer(seen.cursor)) {
-      ++history_.unrestored_;
+      ++history_.unrestored_cursor_count_;
     }
     if (topic.segment_of.empty()) continue;
     legacy_.add(seen, history);
@@ -324,7 +324,7 @@ std::optional<Topic> History::all_of(std::string_view topic) const {
   return open;
 }
 
-void History::drop_cursors(std::vector<Named>& cursors, TimeMs now) {
+void History::drop_cursors(std::vector<NamedCursorHistory>& cursors, TimeMs now) {
   std::erase_if(cursors, [&](const auto& cursor) {
     const auto& [name, history] = cursor;
     if (!history.lifetime.removed_ms) return history.lifetime.untracked;
@@ -336,7 +336,7 @@ void History::drop_cursors(std::vector<Named>& cursors, TimeMs now) {
 void History::for_each_missing(TimeMs now, const std::function<void(std::string_view, Topic&)>& visit) {
   Topic open;
   for (auto& topic : topics_) {
-    if (topic.seen_ms() == now || now - topic.seen_ms() >= kShowRemoved.count()) continue;
+    if (topic.seen_ms() == now || now - topic.seen_ms() >= kReportRemovedFor.count()) continue;
     topic.unpack(open);
     visit(topic.name(), open);
     drop_cursors(open.cursors, now);
@@ -358,7 +358,7 @@ void History::evict_expired(TimeMs now) {
 bool History::should_evict(const PackedTopic& topic, TimeMs now) {
   const auto missing_ms = now - topic.seen_ms();
   if (missing_ms > options_.keep_removed.count()) return true;
-  if (missing_ms < kShowRemoved.count() && topic.cursors() != 0) return false;
+  if (missing_ms < kReportRemovedFor.count() && topic.cursors() != 0) return false;
   return !evictor_.retain({TombstoneEvictor::Rank::Priority::kNone, topic.seen_ms()},
                           topic.cursors() + TombstoneEvictor::weight_of(topic.name()));
 }

@@ -86,7 +86,7 @@ class History {
                                                  TimeMs previous_ms);
 
    private:
-    PackedTopic* seek_repeatable(std::string_view topic, TimeMs previous_ms);
+    PackedTopic* find_if_seen_in_previous_poll(std::string_view topic, TimeMs previous_ms);
     void observe_topic_level(const model::TopicView& topic);
     void open(const model::TopicView& topic);
     PackedTopic* seek(std::string_view topic);
@@ -117,7 +117,7 @@ class History {
   void set_backfill(Backfill backfill) { backfill_ = std::move(backfill); }
   Backfill release_backfill() { return std::exchange(backfill_, {}); }
   // Returns and resets the number of new cursors that have no consumer and no values restored from Prometheus.
-  std::size_t release_unrestored_count() { return std::exchange(unrestored_, 0); }
+  std::size_t release_unrestored_count() { return std::exchange(unrestored_cursor_count_, 0); }
 
   // Returns whether saved consumer identities were erased since the last call, because
   // HistoryOptions::remember_consumers is off.
@@ -174,7 +174,7 @@ class History {
   std::vector<PackedTopic> topics_;  // sorted by name
   ExportedCursors exported_;
   Backfill backfill_;
-  std::size_t unrestored_ = 0;
+  std::size_t unrestored_cursor_count_ = 0;
   Overflow overflow_;
   bool memory_full_ = false;        // the memory limit rejected a topic or cursor in this poll
   bool may_have_consumers_ = true;  // false once erase_consumers() has run

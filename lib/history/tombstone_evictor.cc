@@ -6,7 +6,7 @@ namespace tidemark::history {
 
 TombstoneEvictor::Rank TombstoneEvictor::rank_of(const CursorHistory& removed, TimeMs now) {
   const auto at = removed.lifetime.removed_ms.value_or(now);
-  if (now - at >= kShowRemoved.count()) return {Rank::Priority::kNone, at};
+  if (now - at >= kReportRemovedFor.count()) return {Rank::Priority::kNone, at};
   const bool finding = is_finding(removed.verdict.state);
   return {finding ? Rank::Priority::kFinding : Rank::Priority::kNone, at};
 }

@@ -16,7 +16,7 @@
 namespace tidemark::history {
 
 // Maximum time for which a cursor that had a finding is still reported after its deletion.
-inline constexpr Duration kShowRemoved{24LL * 3600000};
+inline constexpr Duration kReportRemovedFor{24LL * 3600000};
 
 class TombstoneEvictor {
  public:

@@ -20,11 +20,11 @@ using pulsar::Endpoint;
 
 constexpr Duration kAdminApiInterval{3600000};
 // Time allowed for a bookie's first disk check after it starts. The default diskCheckInterval is 10 seconds.
-constexpr Duration kFirstDiskCheck{60000};
+constexpr Duration kFirstDiskCheckTimeout{60000};
 constexpr Duration kPauseAfterTimeout = std::chrono::minutes{10};
 constexpr int kWritable = 1;
 constexpr int kUnregistered = -1;
-constexpr double kNearlyFull = 0.8;
+constexpr double kNearlyFullRatio = 0.8;
 
 // Whether compaction is suspended, or could be because a disk is nearly full. False if the bookie does not report it.
 bool may_be_suspended(const model::BookieView& view) {
@@ -34,7 +34,7 @@ bool may_be_suspended(const model::BookieView& view) {
   if (major.value_or(false) || minor.value_or(false)) return true;
   const auto& dirs = view.dir_usage_ratio;
   return view.status == 0 ||
-         std::any_of(dirs.begin(), dirs.end(), [](const auto& dir) { return dir.second >= kNearlyFull; });
+         std::any_of(dirs.begin(), dirs.end(), [](const auto& dir) { return dir.second >= kNearlyFullRatio; });
 }
 
 bool reports_unregistered(const model::BookieView& view) { return view.reachable && view.status == kUnregistered; }
@@ -53,7 +53,7 @@ Result<void> check_metrics(const bookie::Metrics& metrics) {
     const auto others = metrics.invalid_values > 1 ? fmt::format(" ({} more ignored)", metrics.invalid_values - 1) : "";
     return Error{Errc::kMalformed,
                  fmt::format("{}, which is invalid and was ignored{}; check the bookie's log and disks",
-                             metrics.first_bad, others)};
+                             metrics.first_invalid_sample, others)};
   }
   if (metrics.ignored_dirs == 0) return {};
   return Error{Errc::kTooLarge,
@@ -72,7 +72,7 @@ void Bookies::begin_poll(TimeMs now) {
   now_ = now;
   for (auto& [name, bookie] : bookies_) {
     bookie.view.reachable = false;
-    bookie.blank_dirs.clear();
+    bookie.unmeasured_dirs.clear();
   }
 }
 
@@ -121,7 +121,7 @@ bool Bookies::is_due(const Bookie& bookie, Endpoint endpoint) const {
   if (requested == bookie.requested_ms.end()) return true;
   if (requested->second == now_) return false;
   // A bookie that just started has no disk usage metrics yet, but its admin API already reports free space.
-  if (endpoint == Endpoint::kBookieInfo && bookie.info && !bookie.blank_dirs.empty()) return true;
+  if (endpoint == Endpoint::kBookieInfo && bookie.info && !bookie.unmeasured_dirs.empty()) return true;
   // Repeat the request after the bookie's status changes: the operator may have raised the usage threshold or enlarged
   // the disk.
   if (requested->second < bookie.view.status_since_ms) return true;
@@ -144,13 +144,13 @@ std::vector<Request> Bookies::due(const std::vector<std::string>& names) {
       requests.push_back({{endpoint}, model::Target::kBookie, name, pulsar::fixed_path(endpoint)});
     }
   }
-  if (requests.empty()) add_registrations(requests, names);
+  if (requests.empty()) add_bookie_list_requests(requests, names);
   return requests;
 }
 
 // Asks one bookie's admin API which bookies are registered in the cluster. The request can block that bookie, so
 // it is sent only while another bookie is unreachable for an unknown reason.
-void Bookies::add_registrations(std::vector<Request>& requests, const std::vector<std::string>& names) {
+void Bookies::add_bookie_list_requests(std::vector<Request>& requests, const std::vector<std::string>& names) {
   if (registrations_requested_ms_ == now_) return;
   const auto is_unreachable = [&](const std::string& name) { return !bookies_.at(name).view.reachable; };
   const auto is_unexplained = [&](const std::string& name) {
@@ -170,7 +170,7 @@ void Bookies::add_registrations(std::vector<Request>& requests, const std::vecto
 
 Result<void> Bookies::ingest_registered(const model::Exchange& exchange) {
   if (exchange.status != 200) return {};
-  const auto decoded = bookie::decode_registered(exchange.body);
+  const auto decoded = bookie::decode_registered_bookies(exchange.body);
   if (!decoded) return decoded.error();
   registrations_.ingest(now_, exchange.name, pulsar::requests_read_only(exchange.path), *decoded);
   return {};
@@ -219,7 +219,7 @@ Result<void> Bookies::ingest_metrics(Bookie& bookie, const model::Exchange& exch
       decoded->unchecked() && view.status == kWritable && before.status.value_or(kWritable) != kWritable;
   if (!before_disk_check) bookie.unchecked_since_ms = 0;
   if (before_disk_check && bookie.unchecked_since_ms == 0) bookie.unchecked_since_ms = now_;
-  if (before_disk_check && now_ - bookie.unchecked_since_ms < kFirstDiskCheck.count()) {
+  if (before_disk_check && now_ - bookie.unchecked_since_ms < kFirstDiskCheckTimeout.count()) {
     view.status = before.status;
     view.writable_dirs = before.writable_dirs;
     view.writable_index_dirs = before.writable_index_dirs;
@@ -233,7 +233,8 @@ Result<void> Bookies::ingest_metrics(Bookie& bookie, const model::Exchange& exch
   view.compaction = before.compaction;
   view.collector = before.collector;
   // Keep the ledger directory names only if all of the bookie's metrics were valid. Otherwise some may be missing.
-  if (decoded->unchecked() && decoded->invalid_values == 0) bookie.blank_dirs = std::move(decoded->blank_dirs);
+  if (decoded->unchecked() && decoded->invalid_values == 0)
+    bookie.unmeasured_dirs = std::move(decoded->unmeasured_dirs);
   before = std::move(view);
   return check_metrics(*decoded);
 }
@@ -311,8 +312,8 @@ model::BookieView Bookies::view_of(const Bookie& bookie) const {
   if (bookie.info_ms == now_) view.free_bytes = bookie.info->free_bytes;
   // The bookie's admin API sums disk usage over all ledger directories, so use it only if there is just one directory.
   const auto usage = bookie.info->usage_ratio();
-  if (bookie.blank_dirs.size() == 1 && bookie.info_ms == now_ && usage > 0) {
-    view.dir_usage_ratio.emplace(bookie.blank_dirs.front(), usage);
+  if (bookie.unmeasured_dirs.size() == 1 && bookie.info_ms == now_ && usage > 0) {
+    view.dir_usage_ratio.emplace(bookie.unmeasured_dirs.front(), usage);
   }
   return view;
 }

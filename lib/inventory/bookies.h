@@ -32,7 +32,7 @@ class Bookies {
   // Sets the bookie IDs that the brokers list, and drops the bookies that have left the list.
   void expect(const std::vector<std::string>& ids);
   // Whether views() has one entry for each bookie that the brokers list.
-  bool has_all() const { return !bookies_.empty() && bookies_.size() == listed_hosts_.size(); }
+  bool has_all_listed_bookies() const { return !bookies_.empty() && bookies_.size() == listed_hosts_.size(); }
 
   // Call after begin_poll() if the brokers cannot read the metadata store.
   void suspect_metadata_store() { store_suspected_ms_ = now_; }
@@ -66,7 +66,7 @@ class Bookies {
     // that state.
     TimeMs unchecked_since_ms = 0;
     // The ledger directories of a bookie that has not measured its disk usage yet.
-    std::vector<std::string> blank_dirs;
+    std::vector<std::string> unmeasured_dirs;
 
     // Disk space reported by the bookie's admin API. Empty if that API is disabled.
     std::optional<bookie::Info> info;
@@ -74,7 +74,7 @@ class Bookies {
   };
 
   bool is_due(const Bookie& bookie, pulsar::Endpoint endpoint) const;
-  void add_registrations(std::vector<Request>& requests, const std::vector<std::string>& names);
+  void add_bookie_list_requests(std::vector<Request>& requests, const std::vector<std::string>& names);
   bool is_only_bookie_on_host(std::string_view name) const;
   Result<void> ingest_registered(const model::Exchange& exchange);
   Result<void> ingest_metrics(Bookie& bookie, const model::Exchange& exchange);
@@ -86,7 +86,7 @@ class Bookies {
 
   TimeMs now_ = 0;
   std::map<std::string, Bookie> bookies_;
-  Registrations registrations_;
+  BookieRegistrations registrations_;
   TimeMs registrations_requested_ms_ = 0;
   std::multiset<std::string, std::less<>> listed_hosts_;
   bool any_responded_ = false;  // some bookie has responded, in this run or according to the state file

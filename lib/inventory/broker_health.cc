@@ -56,15 +56,16 @@ void BrokerHealth::end_stats(const std::string& name, const std::optional<Error>
   // A restart can look like mass topic deletion: a broker unloads its topics before it stops, and its stats are empty
   // for up to a minute after it starts.
   const bool depleted = poll.topics == 0 || 2 * poll.topics < broker.trusted_topics;
-  broker.depleted_since_ms = depleted ? std::optional(broker.depleted_since_ms.value_or(now_)) : std::nullopt;
-  poll.trusted = !depleted || now_ - *broker.depleted_since_ms >= settle_time.count();
+  broker.lacks_most_topics_since_ms =
+      depleted ? std::optional(broker.lacks_most_topics_since_ms.value_or(now_)) : std::nullopt;
+  poll.trusted = !depleted || now_ - *broker.lacks_most_topics_since_ms >= settle_time.count();
   poll.complete = poll.trusted && skipped.all_named();
   poll.shrunk = exceeds_percent(broker.trusted_topics - poll.topics, broker.trusted_topics, 10);
   if (poll.trusted) broker.trusted_topics = poll.topics;
   if (!poll.trusted) poll.problem = "broker stats are empty or lack most topics; the broker may be restarting";
 }
 
-void BrokerHealth::assess() {
+void BrokerHealth::pause_unstable_brokers() {
   for (auto& [name, broker] : brokers_) {
     const auto& poll = broker.poll;
     if (poll.trusted != (broker.degraded_since_ms == 0)) log_change(name, poll.trusted ? "healthy" : "degraded");

@@ -30,7 +30,7 @@ class BrokerHealth {
 
   // Pauses per-topic requests to brokers that are unloading or reloading many topics. Call after the last broker stats
   // response of a poll.
-  void assess();
+  void pause_unstable_brokers();
 
   // Records a request's timeout or latency. The latency of a response that `may_be_large` is ignored.
   void record_timing(const model::Exchange& exchange, bool may_be_large);
@@ -76,7 +76,7 @@ class BrokerHealth {
   struct Broker {
     PollStatus poll;
     std::int64_t trusted_topics = 0;  // topic count in the broker's last plausible stats response
-    std::optional<TimeMs> depleted_since_ms;
+    std::optional<TimeMs> lacks_most_topics_since_ms;
     TimeMs degraded_since_ms = 0;
     // Number of polls, including the current one, for which per-topic requests to the broker stay paused.
     int backoff_polls = 0;

@@ -57,7 +57,7 @@ Result<void> ingest_buffered_topic_list(Inventory& inventory, const model::Excha
 }
 
 // Estimates from its JSON how much memory a topology response takes, including what is kept for each listed name.
-std::size_t bytes_of_topology(Endpoint endpoint, std::string_view body) {
+std::size_t estimate_topology_bytes(Endpoint endpoint, std::string_view body) {
   const auto strings = static_cast<std::size_t>(std::ranges::count(body, '"')) / 2;
   if (endpoint == Endpoint::kBrokers || endpoint == Endpoint::kBookies) return 8 * body.size() + 16384 * strings;
   if (endpoint == Endpoint::kTenants || endpoint == Endpoint::kNamespaces) return 8 * body.size() + 1024 * strings;
@@ -77,7 +77,7 @@ Result<std::vector<std::string>> checked(Result<std::vector<std::string>> names)
 
 Result<void> ingest_topology(ClusterState& state, const model::Exchange& exchange, const pulsar::Route& route) {
   if (exchange.status != 200) return {};
-  const auto bytes = bytes_of_topology(route.endpoint, exchange.body);
+  const auto bytes = estimate_topology_bytes(route.endpoint, exchange.body);
   const auto& subject = route.ns.empty() ? route.tenant : route.ns;
   if (auto fits = state.reserve_response(route.endpoint, subject, bytes); !fits) return fits;
   auto& topology = state.topology;
@@ -239,7 +239,7 @@ void Inventory::reconcile() {
     log::debug("poll", std::string("Access mode changed. mode=") + name_of(state_.access.mode()));
   state_.topology.add_implicit_namespaces();
   ingester_.resolve_owners();
-  state_.brokers.assess();
+  state_.brokers.pause_unstable_brokers();
   if (state_.brokers.stats_complete() || state_.infers_unloaded_topics()) state_.topics.mark_missing();
   if (scheduler_) ingester_.schedule_largest_topics();
   state_.scalable.update(state_.access.is_per_topic());
@@ -251,7 +251,7 @@ void Inventory::reconcile() {
 
 std::shared_ptr<const model::Snapshot> Inventory::end_poll() {
   reconcile();
-  state_.topology.pin_label();
+  state_.topology.freeze_cluster_label();
   compare_topic_lists(state_);
   finish_ledger_audit(state_);
   if (!scheduler_) return build_snapshot(state_);

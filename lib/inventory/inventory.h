@@ -49,7 +49,7 @@ class Inventory {
   // invalid or too large.
   void begin_broker_stats(const std::string& broker) { state_.brokers.begin_stats(broker); }
   void ingest_loaded_topic(const std::string& broker, pulsar::BrokerStatsTopic&& topic, std::string_view json) {
-    ingester_.ingest_summary(broker, std::move(topic), json);
+    ingester_.ingest_broker_stats_topic(broker, std::move(topic), json);
   }
   // Ingests a topic without decoding it if its JSON is unchanged; see pulsar::BrokerStatsReader::UnchangedFilter.
   std::size_t ingest_unchanged_topic(const std::string& broker, std::string_view topic, std::string_view text) {

@@ -4,12 +4,12 @@ namespace tidemark::inventory {
 
 std::string_view host_of(std::string_view name) { return name.substr(0, name.rfind(':')); }
 
-void Registrations::expect(const std::vector<std::string>& names) {
+void BookieRegistrations::expect(const std::vector<std::string>& names) {
   for (const auto& name : names) known_.emplace(host_of(name));
 }
 
-void Registrations::ingest(TimeMs now, std::string_view reporter, bool read_only,
-                           const std::vector<std::string>& registered) {
+void BookieRegistrations::ingest(TimeMs now, std::string_view reporter, bool read_only,
+                                 const std::vector<std::string>& registered) {
   if (reporter != reporter_ || now != at_ms_) hosts_.clear();
   reporter_ = reporter;
   at_ms_ = now;
@@ -19,7 +19,7 @@ void Registrations::ingest(TimeMs now, std::string_view reporter, bool read_only
   if (hosts_.size() == 2) update_missing(now);
 }
 
-void Registrations::update_missing(TimeMs now) {
+void BookieRegistrations::update_missing(TimeMs now) {
   std::set<std::string> all = hosts_[false];
   all.insert(hosts_[true].begin(), hosts_[true].end());
   if (!all.contains(std::string(host_of(reporter_)))) return;
@@ -30,12 +30,12 @@ void Registrations::update_missing(TimeMs now) {
   known_.merge(all);
 }
 
-void Registrations::mark_registered(std::string_view name) {
+void BookieRegistrations::mark_registered(std::string_view name) {
   known_.emplace(host_of(name));
   missing_.erase(std::string(host_of(name)));
 }
 
-TimeMs Registrations::missing_since_ms(std::string_view name) const {
+TimeMs BookieRegistrations::missing_since_ms(std::string_view name) const {
   const auto found = missing_.find(host_of(name));
   return found == missing_.end() ? 0 : found->second;
 }

@@ -12,7 +12,7 @@
 
 namespace tidemark::inventory {
 
-class Registrations {
+class BookieRegistrations {
  public:
   // Adds the bookie IDs that the brokers list, whether or not they are registered.
   void expect(const std::vector<std::string>& names);

@@ -64,7 +64,7 @@ void add_topics(ClusterState& state, model::Snapshot& snapshot) {
   auto found = snapshot.namespaces.end();
   InternedName current_ns;  // the key of `found`; interned names are compared without reading their text
   for (auto* entry : state.topics.entries()) {
-    const bool is_segment = !state.scalable.topic_of_legacy(entry->name).empty();
+    const bool is_segment = !state.scalable.scalable_topic_containing(entry->name).empty();
     if (only_scalable && !is_segment) continue;
     if (clocks_changed || is_segment) entry->changed = true;
     if (entry->ns != current_ns) {
@@ -103,7 +103,7 @@ void apply_per_topic_access(const ClusterState& state, model::Snapshot& snapshot
 
 void add_bookies(const ClusterState& state, model::Snapshot& snapshot) {
   snapshot.bookies = state.bookies.views();
-  snapshot.has_all_bookies = state.bookies.has_all();
+  snapshot.has_all_bookies = state.bookies.has_all_listed_bookies();
   // Do not report the bookies as down if no broker or bookie responds, because Tidemark's own network is the likelier
   // cause. A scan also needs a response from some bookie, because its state file may come from a daemon in another
   // network.
@@ -149,7 +149,7 @@ std::shared_ptr<model::Snapshot> build_snapshot(ClusterState& state) {
   snapshot->metadata_store_symptom = metadata_store_symptom(state, *snapshot);
   snapshot->largest_by_ledgers = state.ledger_scan.largest_topics();
   snapshot->ledgers = state.ledger_scan.result();
-  snapshot->ledgers_before = state.ledger_scan.previous_result();
+  snapshot->previous_ledger_scan = state.ledger_scan.previous_result();
   snapshot->triggered_topic_loads = state.triggered_topic_loads;
   state.list_check.add_results(snapshot->namespaces);
   add_topics(state, *snapshot);

@@ -57,9 +57,9 @@ Topology::Topology(const Options& options) : options_(options), brokers_{options
 
 void Topology::begin_poll(TimeMs now) {
   const auto seconds = static_cast<double>(options_.interval.count()) / 1000;
-  const auto per_poll = static_cast<std::size_t>(options_.metadata_rate(first_round_backlog_) * seconds);
+  const auto per_poll = static_cast<std::size_t>(options_.metadata_rate(first_round_extra_rate_) * seconds);
   budget_ = options_.single_scan ? std::numeric_limits<std::size_t>::max() : std::max(kMinRequestsPerPoll, per_poll);
-  probing_ = false;
+  is_retrying_failed_request_ = false;
   if (in_round_) return;
   if (now >= next_round_ms_) {
     in_round_ = true;
@@ -67,8 +67,8 @@ void Topology::begin_poll(TimeMs now) {
     // Partitioned topics are listed only to check a whole namespace for stale metadata (see ListCheck), so narrower
     // scans skip them.
     const bool compares_lists = options_.filter.topic.empty() && !options_.filter.current_consumers;
-    with_partitioned_ = compares_lists && options_.scope.discovers() && now >= next_partitioned_ms_;
-    if (with_partitioned_) next_partitioned_ms_ = now + kPartitionedListInterval.count();
+    lists_partitioned_topics_ = compares_lists && options_.scope.discovers_topology() && now >= next_partitioned_ms_;
+    if (lists_partitioned_topics_) next_partitioned_ms_ = now + kPartitionedListInterval.count();
     requested_.clear();
     unread_lists_.clear();
     failed_.clear();
@@ -76,11 +76,11 @@ void Topology::begin_poll(TimeMs now) {
   }
   if (failed_.empty()) return;
   // Retry a single failed topology request first. Retry the remaining ones only if it succeeds.
-  auto probe = failed_.upper_bound(probed_);
+  auto probe = failed_.upper_bound(last_retried_path_);
   if (probe == failed_.end()) probe = failed_.begin();
-  in_round_ = probing_ = true;
-  probed_ = *probe;
-  requested_.erase(probed_);
+  in_round_ = is_retrying_failed_request_ = true;
+  last_retried_path_ = *probe;
+  requested_.erase(last_retried_path_);
   failed_.erase(probe);
 }
 
@@ -99,7 +99,7 @@ void Topology::on_result(const model::Exchange& exchange, const pulsar::Route& r
     ingest_policies(route.ns, {});
   if (status == 0 || status == 429 || status >= 500 || (status == 200 && !valid)) {
     failed_.insert(exchange.path);
-  } else if (std::exchange(probing_, false)) {
+  } else if (std::exchange(is_retrying_failed_request_, false)) {
     for (const auto& other : failed_) requested_.erase(other);
     failed_.clear();
   }
@@ -123,7 +123,7 @@ void Topology::add_namespace_requests(std::vector<Request>& requests, const std:
   // The instance that reports cluster-wide findings needs every namespace policy to find the largest ensemble size.
   const bool owned = scope.owns_namespace(ns);
   if (owned || scope.reports_cluster()) add_request(requests, {Endpoint::kPolicies, {}, ns}, pulsar::policies_path(ns));
-  if (!owned || !scope.discovers()) return;
+  if (!owned || !scope.discovers_topology()) return;
   add_request(requests, {Endpoint::kTopics, {}, ns}, pulsar::topics_path(ns));
   if (has_scalable_topics())
     add_request(requests, {Endpoint::kScalableTopics, {}, ns}, pulsar::scalable_topics_path(ns));
@@ -144,7 +144,7 @@ std::vector<Request> Topology::due() {
   // If this poll has reached its request limit, the topology refresh continues in the next poll.
   if (requests.empty() && budget_ > 0) {
     in_round_ = false;
-    first_round_backlog_ = 0;
+    first_round_extra_rate_ = 0;
   }
   return requests;
 }
@@ -158,11 +158,12 @@ std::vector<Request> Topology::next_requests() {
   const auto& scope = options_.scope;
   // With authorization enabled, the path must contain the real cluster name. The configured label is a last resort.
   const auto& name = reported_name_.empty() && name_requested ? options_.cluster : reported_name_;
-  if (scope.discovers() && !name.empty()) add_request(requests, {Endpoint::kBrokers}, pulsar::brokers_path(name));
+  if (scope.discovers_topology() && !name.empty())
+    add_request(requests, {Endpoint::kBrokers}, pulsar::brokers_path(name));
   if (options_.bookies.empty() && scope.reports_cluster()) {
     add_request(requests, {Endpoint::kBookies});
   }
-  if (!scope.discovers()) {
+  if (!scope.discovers_topology()) {
     for (const auto& ns : active_namespaces_) add_namespace_requests(requests, ns);
     return requests;
   }
@@ -177,7 +178,7 @@ std::vector<Request> Topology::next_requests() {
   for (const auto& [tenant, namespaces] : namespaces_of_) {
     for (const auto& ns : namespaces) add_namespace_requests(requests, ns);
   }
-  if (with_partitioned_) add_partitioned_requests(requests);
+  if (lists_partitioned_topics_) add_partitioned_requests(requests);
   return requests;
 }
 

@@ -86,9 +86,9 @@ class Topology {
   bool reports_backlog_age() const { return model::parse_version(version_) >= model::Version{2, 10, 0}; }
   bool has_scalable_topics() const { return model::parse_version(version_) >= model::Version{5, 0, 0}; }
   // The cluster label for metrics: the configured name, else the name that Pulsar reports, else "host:port". Once a
-  // name is known, pin_label() freezes it so that time series keep their labels.
+  // name is known, freeze_cluster_label() freezes it so that time series keep their labels.
   std::string cluster() const;
-  void pin_label() {
+  void freeze_cluster_label() {
     if (label_.empty()) label_ = reported_name_;
   }
   // The cluster name to use in admin API paths.
@@ -104,17 +104,17 @@ class Topology {
   const Options& options_;
   TimeMs next_round_ms_ = 0;
   bool in_round_ = false;
-  TimeMs next_partitioned_ms_ = 0;  // when to list partitioned topics again
-  bool with_partitioned_ = false;   // whether this topology refresh lists partitioned topics
+  TimeMs next_partitioned_ms_ = 0;         // when to list partitioned topics again
+  bool lists_partitioned_topics_ = false;  // whether this topology refresh lists partitioned topics
   // Requests per second that are added to the automatic rate limit until all topics have been listed once.
-  std::size_t first_round_backlog_ = 80;
+  std::size_t first_round_extra_rate_ = 80;
   std::size_t budget_ = 0;           // topology requests that may still be sent in this poll
   std::set<std::string> requested_;  // admin API paths already requested in this topology refresh
   std::set<std::string> failed_;
-  std::set<std::string> unread_lists_;  // the request paths of the lists that could not be read
-  std::string probed_;                  // path of the failed request that was retried last
-  bool probing_ = false;                // whether this poll retries a failed topology request
-  std::string reported_name_;           // the cluster name that Pulsar reports; empty until known
+  std::set<std::string> unread_lists_;       // the request paths of the lists that could not be read
+  std::string last_retried_path_;            // path of the failed request that was retried last
+  bool is_retrying_failed_request_ = false;  // whether this poll retries a failed topology request
+  std::string reported_name_;                // the cluster name that Pulsar reports; empty until known
   std::string label_;
   bool has_broker_list_ = false;
   bool tenants_denied_ = false;

@@ -27,7 +27,7 @@
 namespace tidemark::model {
 
 // An acknowledgment hole: unacknowledged entries that are followed by acknowledged ones.
-struct Hole {
+struct AckHoleDetails {
   Position first;  // start of the first acknowledgment hole
   Position last;   // end of the first acknowledgment hole
   std::int64_t entries = 0;
@@ -111,7 +111,7 @@ struct CursorVerdict {
   // reconnecting. Always true for an abandoned or unused cursor. A cursor in the state `unknown` keeps the last known
   // value. For a partitioned subscription, true only if it is true on every partition.
   bool consumer_gone = false;
-  bool may_pause_longer = false;  // detect.overrides allows more inactivity than detect.abandoned_after
+  bool has_longer_threshold = false;  // detect.overrides allows more inactivity than detect.abandoned_after
   std::optional<int> consumers;
   std::shared_ptr<const ConsumerIdentity> last_consumer;  // null if no consumer was seen
   // The connected consumer that holds the unacknowledged messages. Null if the topic stats do not identify a single
@@ -161,7 +161,7 @@ struct CursorVerdict {
   SharedOptional<OffloadedBytes> offloaded;
   // The topic's slowest cursors, if there are several and this cursor is one of them. Otherwise null.
   std::shared_ptr<const Tie> tie;
-  SharedOptional<Hole> hole;
+  SharedOptional<AckHoleDetails> hole;
   Details details;  // values that justify the cursor state; empty for a healthy cursor
 };
 
@@ -205,7 +205,7 @@ inline bool is_plan_candidate(const CursorVerdict& verdict) {
 // True if detect.overrides gives the subscription a longer inactivity threshold, and the subscription is not known to
 // have exceeded that threshold.
 inline bool is_in_allowed_pause(const CursorVerdict& verdict) {
-  return verdict.may_pause_longer && !is_abandoned_unused_or_suspect(last_known_state(verdict));
+  return verdict.has_longer_threshold && !is_abandoned_unused_or_suspect(last_known_state(verdict));
 }
 
 // True if the default cleanup plan lists the subscription, unless one of the plan's own checks fails. Every reclaimable

@@ -66,7 +66,7 @@ Position Ledgers::normalise(const Position& position) const {
   return result;
 }
 
-const Ledger* Ledgers::of_next_entry(const Position& position) const {
+const Ledger* Ledgers::ledger_of_next_entry(const Position& position) const {
   const auto from = normalise(position);
   const auto* ledger = find(from.ledger_id);
   return ledger != nullptr && ledger->entries > from.entry_id + 1 ? ledger : nullptr;

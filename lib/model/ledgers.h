@@ -59,7 +59,7 @@ class Ledgers {
   // -1 of the next ledger, if there is one.
   Position normalise(const Position& position) const;
   // Returns the ledger that holds the first entry after `position`, or nullptr if no such entry is known to exist.
-  const Ledger* of_next_entry(const Position& position) const;
+  const Ledger* ledger_of_next_entry(const Position& position) const;
 
  private:
   std::vector<Ledger> list_;

@@ -34,12 +34,12 @@ struct MonitoringScope {
   bool owns_namespace(std::string_view ns) const { return shard.owns(ns); }
   bool sees_loaded_topics() const { return mode != DeploymentMode::kSidecarCompanion; }
   // True if this process lists the cluster's brokers, namespaces and topics. A sidecar knows only its own broker.
-  bool discovers() const { return mode != DeploymentMode::kSidecar; }
+  bool discovers_topology() const { return mode != DeploymentMode::kSidecar; }
   // True if this process reports on bookies and other cluster-wide objects.
-  bool reports_cluster() const { return discovers() && shard.index == 0; }
+  bool reports_cluster() const { return discovers_topology() && shard.index == 0; }
   // True if this process reports on broker health.
   bool reports_brokers() const { return sees_loaded_topics() && shard.index == 0; }
-  bool reports_policies() const { return discovers(); }
+  bool reports_policies() const { return discovers_topology(); }
   // True if this process can conclude that `topic` was deleted when it disappears. False if another Tidemark instance
   // could be monitoring the topic instead.
   bool can_confirm_deletion(std::string_view topic) const;

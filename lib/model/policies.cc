@@ -57,7 +57,7 @@ void inherit(Quota& quota, const std::optional<BacklogQuota>& given, PolicySourc
   }
 }
 
-Quota first_quotas(const std::optional<BacklogQuota>& topic, const NamespaceView& ns, const BrokerDefaults& broker) {
+Quota resolve_quota(const std::optional<BacklogQuota>& topic, const NamespaceView& ns, const BrokerDefaults& broker) {
   Quota quota;
   inherit(quota, topic, PolicySource::kTopic);
   if (!ns.policies_known) return quota;
@@ -106,7 +106,7 @@ Policy<std::int64_t> ttl_seconds_of(const Snapshot& snapshot, const TopicView& t
       first_of(topic_policies_of(snapshot, topic).ttl_seconds, ns, ns.ttl_seconds, snapshot.defaults.ttl_seconds));
 }
 
-Duration expiry_check(const BrokerDefaults& broker) {
+Duration expiry_check_interval(const BrokerDefaults& broker) {
   constexpr std::int64_t kMinutes = 5;  // default of messageExpiryCheckIntervalInMinutes
   return std::chrono::minutes{broker.expiry_check_minutes.value_or(kMinutes)};
 }
@@ -133,7 +133,7 @@ Policy<InactiveTopicPolicy> inactive_topic_policy_of(const Snapshot& snapshot, c
 
 Quota quota_of(const Snapshot& snapshot, const TopicView& topic) {
   const auto& ns = namespace_of(snapshot, topic);
-  auto quota = first_quotas(topic_policies_of(snapshot, topic).quota, ns, snapshot.defaults);
+  auto quota = resolve_quota(topic_policies_of(snapshot, topic).quota, ns, snapshot.defaults);
   if (topic.stats_at_ms < ns.quota_since_ms) return quota;
   override_from_stats(quota.limits.bytes, quota.size_source, topic.quota_bytes);
   override_from_stats(quota.limits.seconds, quota.age_source, topic.quota_seconds);
@@ -148,7 +148,7 @@ Policy<std::int64_t> ttl_seconds_of(const NamespaceView& ns, const BrokerDefault
   return non_negative(first_of({}, ns, ns.ttl_seconds, broker.ttl_seconds));
 }
 
-Quota quota_of(const NamespaceView& ns, const BrokerDefaults& broker) { return first_quotas({}, ns, broker); }
+Quota quota_of(const NamespaceView& ns, const BrokerDefaults& broker) { return resolve_quota({}, ns, broker); }
 
 Policy<InactiveTopicPolicy> inactive_topic_policy_of(const NamespaceView& ns, const BrokerDefaults& broker) {
   return first_of({}, ns, ns.inactive_topics, broker.inactive_topics);

@@ -24,7 +24,7 @@ Policy<Retention> retention_of(const Snapshot& snapshot, const TopicView& topic)
 // Returns the topic's effective message TTL in seconds. 0 means that there is no TTL.
 Policy<std::int64_t> ttl_seconds_of(const Snapshot& snapshot, const TopicView& topic);
 // Returns the interval between the broker's message expiry checks.
-Duration expiry_check(const BrokerDefaults& broker);
+Duration expiry_check_interval(const BrokerDefaults& broker);
 Policy<std::int64_t> compaction_threshold_of(const Snapshot& snapshot, const TopicView& topic);
 Policy<std::int64_t> write_quorum_of(const Snapshot& snapshot, const TopicView& topic);
 // Returns whether and when the broker deletes the topic once it is inactive. As in Pulsar's PersistentTopic.checkGC, a

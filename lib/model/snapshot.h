@@ -290,8 +290,8 @@ struct NamespaceView {
   std::map<std::string, std::string> properties;
   // Results of the last two checks that the namespace's topic list agrees with its partitioned topics, stored metadata
   // and loaded topics. `lists` is newer by at least a minute. Either may be null.
-  std::shared_ptr<const ListCheckResult> lists;
-  std::shared_ptr<const ListCheckResult> lists_before;
+  std::shared_ptr<const ListCheckResult> latest_list_check;
+  std::shared_ptr<const ListCheckResult> previous_list_check;
 
   bool operator==(const NamespaceView&) const = default;
 };
@@ -487,8 +487,8 @@ struct Snapshot {
   std::string metadata_store_symptom;  // why the metadata store appears to be down, as a clause; otherwise empty
   // The largest topics according to BookKeeper's ledger list, largest first. Empty if no list has been read.
   std::vector<TopicLedgers> largest_by_ledgers;
-  std::shared_ptr<const LedgerScanResult> ledgers;         // latest scan of all BookKeeper ledgers; may be null
-  std::shared_ptr<const LedgerScanResult> ledgers_before;  // previous ledger scan; may be null
+  std::shared_ptr<const LedgerScanResult> ledgers;               // latest scan of all BookKeeper ledgers; may be null
+  std::shared_ptr<const LedgerScanResult> previous_ledger_scan;  // previous ledger scan; may be null
 
   Duration clock_offset{0};     // median broker clock minus local clock
   bool clock_measured = false;  // true if the brokers' clock offset has been measured since Tidemark started

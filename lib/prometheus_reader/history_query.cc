@@ -111,7 +111,7 @@ history::ExportedCursors ExportResponses::cursors(TimeMs now) const {
     const auto has = [&](ExportQuery query) { return part.values.contains(query); };
     if (!has(ExportQuery::kActivity) || !has(ExportQuery::kActivityTime)) continue;
     const auto value = [&](ExportQuery query) { return part.values.at(query); };
-    history::Exported exported;
+    history::ExportedCursorValues exported;
     exported.at = std::min(now, time_of(value(ExportQuery::kActivityTime)));
     exported.latest = std::min(exported.at, time_of(value(ExportQuery::kActivity)));
     if (part.earliest) exported.earliest = std::min(exported.latest, time_of(*part.earliest));
@@ -125,7 +125,9 @@ history::ExportedCursors ExportResponses::cursors(TimeMs now) const {
     topic.queried_ms = now;
     topic.cursors[part.cursor].push_back(exported);
   }
-  const auto newer = [](const history::Exported& a, const history::Exported& b) { return a.at > b.at; };
+  const auto newer = [](const history::ExportedCursorValues& a, const history::ExportedCursorValues& b) {
+    return a.at > b.at;
+  };
   for (auto& [name, topic] : found.topics) {
     for (auto& [cursor, exporters] : topic.cursors) std::stable_sort(exporters.begin(), exporters.end(), newer);
   }

@@ -87,7 +87,7 @@ InactivitySearch::InactivitySearch(ClusterLabels labels, std::span<const IdleSub
     : labels_(std::move(labels)),
       now_(now),
       step_(std::chrono::floor<std::chrono::hours>(lookback / kMaxWindows) + std::chrono::hours{1}),
-      first_end_((now - lookback.count()) / step_.count() * step_.count()),
+      oldest_window_end_((now - lookback.count()) / step_.count() * step_.count()),
       end_((now / step_.count() + 1) * step_.count()) {
   for (const auto& [key, current, abandoned_after] : subscriptions) {
     requested_.push_back(key);
@@ -120,14 +120,14 @@ Query InactivitySearch::summary_query() const {
       "or {0} (count_over_time({3}{1}))",
       "max by (topic,partition,subscription)", range, kBacklogMetric, labels_.consumer_metric(), kFlowMetric,
       kAdvanceMetric);
-  return {std::move(promql), first_end_, end_ - step_.count(), step_};
+  return {std::move(promql), oldest_window_end_, end_ - step_.count(), step_};
 }
 
 std::optional<Query> InactivitySearch::next_query() {
   if (!summarized_) return summary_query();
   const auto length = step_ + kWindowOverlap;
   requested_.clear();
-  for (; end_ >= first_end_; end_ -= step_.count()) {
+  for (; end_ >= oldest_window_end_; end_ -= step_.count()) {
     for (auto& [key, trace] : traces_) {
       const auto window = trace.windows.find(end_);
       if (trace.tracer.finished() || window == trace.windows.end()) continue;

@@ -64,9 +64,9 @@ class InactivitySearch {
 
   ClusterLabels labels_;
   TimeMs now_;
-  Duration step_;     // time between the ends of two consecutive query windows
-  TimeMs first_end_;  // end of the oldest window
-  TimeMs end_;        // end of the window to examine next
+  Duration step_;             // time between the ends of two consecutive query windows
+  TimeMs oldest_window_end_;  // end of the oldest window
+  TimeMs end_;                // end of the window to examine next
   bool summarized_ = false;
   std::map<SubscriptionKey, Trace> traces_;
   std::vector<SubscriptionKey> requested_;  // the subscriptions of the current query

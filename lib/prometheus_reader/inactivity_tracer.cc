@@ -24,11 +24,11 @@ InactivityTracer::InactivityTracer(const CurrentState& current)
 }
 
 bool InactivityTracer::skip_quiet_window(TimeMs from, TimeMs to, double count) {
-  if (scrape_ms_ == 0 || has_reload(from, to)) return false;
+  if (scrape_interval_ms_ == 0 || has_reload(from, to)) return false;
   // The check below tolerates one missing sample, which could be the window's first or last. So do not count two scrape
   // intervals at each end of the window as observed.
-  const auto margin = 2 * scrape_ms_;
-  const auto expected = static_cast<double>(to - from) / static_cast<double>(scrape_ms_);
+  const auto margin = 2 * scrape_interval_ms_;
+  const auto expected = static_cast<double>(to - from) / static_cast<double>(scrape_interval_ms_);
   if (std::abs(count - expected) > 1 || since_ms_ > to - margin) return false;
   since_ms_ = std::min(since_ms_, from + margin);
   return true;
@@ -62,8 +62,9 @@ void InactivityTracer::add_samples(std::span<const TimeSeries* const> window) {
     if (finished() || first.at > since_ms_) continue;
     // Stop the search if the backlog shrank from this series to a newer, overlapping series. Samples less than one
     // scrape interval apart are not compared, because Prometheus replicas scrape at slightly different times.
-    const bool fell = first.at + scrape_ms_ < since_ms_ && first.value > backlog_ && last_change_ms_ <= first.at;
-    blocked_ = last.at < since_ms_ ? !cross_gap(last) : fell;
+    const bool fell =
+        first.at + scrape_interval_ms_ < since_ms_ && first.value > backlog_ && last_change_ms_ <= first.at;
+    blocked_ = last.at < since_ms_ ? !try_bridge_gap(last) : fell;
     if (blocked_) return;
     since_ms_ = first.at;
     backlog_ = first.value;
@@ -85,7 +86,7 @@ void InactivityTracer::measure_scrape_interval(const TimeSeries& series) {
     intervals.push_back(series.samples[i].at - series.samples[i - 1].at);
   if (intervals.empty()) return;
   std::ranges::sort(intervals);
-  scrape_ms_ = std::min(kMaxScrapeMs, intervals[(intervals.size() - 1) / 2]);
+  scrape_interval_ms_ = std::min(kMaxScrapeMs, intervals[(intervals.size() - 1) / 2]);
 }
 
 // Reads a metric whose values are timestamps, such as the last flow request. Such a value gives the exact time of an
@@ -106,7 +107,7 @@ void InactivityTracer::add_consumers(const TimeSeries& series) {
   for (const auto& sample : series.samples) {
     if (sample.value <= 0) continue;
     connected_ms_ = std::max(connected_ms_, sample.at);
-    last_change_ms_ = std::max(last_change_ms_, sample.at + scrape_ms_);
+    last_change_ms_ = std::max(last_change_ms_, sample.at + scrape_interval_ms_);
   }
 }
 
@@ -131,18 +132,18 @@ bool InactivityTracer::has_reload(TimeMs from, TimeMs to) const {
 // True if neither a gap nor a topic reload lies between two sample times. One missed scrape is tolerated, because the
 // next sample of the last-activity timestamps would reveal any activity during it.
 bool InactivityTracer::is_continuous(TimeMs from, TimeMs to) const {
-  return to - from <= scrape_ms_ * 5 / 2 && !has_reload(from, to);
+  return to - from <= scrape_interval_ms_ * 5 / 2 && !has_reload(from, to);
 }
 
 // Returns true if the subscription counts as inactive from the backlog sample `before` to `since_ms_`.
-bool InactivityTracer::cross_gap(const Sample& before) {
+bool InactivityTracer::try_bridge_gap(const Sample& before) {
   const bool is_newest = since_ms_ == current_.at;
   // The exact backlog of an unloaded topic may be unknown, but it cannot have changed since the unload. If Prometheus
   // scraped the topic until then, compare the last sample with the upper bound of the backlog instead of the lower.
   const bool scraped_until_unload = is_newest && current_.max_backlog && current_.reload_ms &&
-                                    *current_.reload_ms - before.at <= scrape_ms_ + kShutdownMs;
+                                    *current_.reload_ms - before.at <= scrape_interval_ms_ + kShutdownMs;
   const auto after = scraped_until_unload ? static_cast<double>(*current_.max_backlog) : backlog_;
-  const bool had_consumer = connected_ms_ >= before.at - scrape_ms_ / 2;
+  const bool had_consumer = connected_ms_ >= before.at - scrape_interval_ms_ / 2;
   if (had_consumer || before.value > after) return false;
   if (is_newest && !current_.max_backlog && is_continuous(before.at, since_ms_)) return true;
   // If the backlog was empty, a consumer could have come and gone during the gap without changing it.

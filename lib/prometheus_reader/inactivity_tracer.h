@@ -55,17 +55,17 @@ class InactivityTracer {
   void add_backlog(const TimeSeries& series, std::vector<Run>& runs);
   bool has_reload(TimeMs from, TimeMs to) const;
   bool is_continuous(TimeMs from, TimeMs to) const;
-  bool cross_gap(const Sample& before);
+  bool try_bridge_gap(const Sample& before);
 
   CurrentState current_;
   TimeMs since_ms_;  // how far back in time the search has reached
   double backlog_;   // backlog at `since_ms_`; an upper bound after skip_quiet_window()
   // End of the newest gap in the samples during which the subscription is assumed to have been inactive.
   std::optional<TimeMs> bridged_gap_ms_;
-  TimeMs last_change_ms_ = 0;   // latest time with any sign of activity
-  TimeMs connected_ms_ = 0;     // latest sample with a consumer
-  TimeMs flow_ms_ = 0;          // latest request for messages by a consumer
-  std::int64_t scrape_ms_ = 0;  // scrape interval; 0 until it is known
+  TimeMs last_change_ms_ = 0;            // latest time with any sign of activity
+  TimeMs connected_ms_ = 0;              // latest sample with a consumer
+  TimeMs flow_ms_ = 0;                   // latest request for messages by a consumer
+  std::int64_t scrape_interval_ms_ = 0;  // scrape interval; 0 until it is known
   std::set<TimeMs> reloads_;
   bool has_samples_ = false;
   bool blocked_ = false;  // true if the search stopped because older samples cannot prove inactivity

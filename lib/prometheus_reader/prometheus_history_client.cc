@@ -81,13 +81,13 @@ Error status_error(const std::string& url, const http::Head& head) {
 }  // namespace
 
 Result<std::unique_ptr<PrometheusHistoryClient>> PrometheusHistoryClient::create(asio::any_io_executor io,
-                                                                                 ExportOptions options) {
+                                                                                 PrometheusClientOptions options) {
   auto client = http::Client::create(std::move(io), options.tls, options.proxy);
   if (!client) return client.error().at("restore");
   return std::unique_ptr<PrometheusHistoryClient>(new PrometheusHistoryClient(std::move(options), std::move(*client)));
 }
 
-PrometheusHistoryClient::PrometheusHistoryClient(ExportOptions options, std::unique_ptr<http::Client> client)
+PrometheusHistoryClient::PrometheusHistoryClient(PrometheusClientOptions options, std::unique_ptr<http::Client> client)
     : options_(std::move(options)), path_(options_.base.path), client_(std::move(client)) {
   if (path_.ends_with('/')) path_.pop_back();
 }

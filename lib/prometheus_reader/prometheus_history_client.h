@@ -24,7 +24,7 @@ using Deadline = std::chrono::steady_clock::time_point;
 // The maximum age of the samples that are read from Tidemark's own metrics.
 inline constexpr Duration kLookback = std::chrono::days{7};
 
-struct ExportOptions {
+struct PrometheusClientOptions {
   urls::Url base;  // Prometheus base URL, without "/api/v1/query"
   http::Credentials credentials;
   settings::HttpHeaders headers;
@@ -37,7 +37,7 @@ class PrometheusHistoryClient {
  public:
   // Returns kConfig if a TLS file cannot be loaded.
   static Result<std::unique_ptr<PrometheusHistoryClient>> create(boost::asio::any_io_executor io,
-                                                                 ExportOptions options);
+                                                                 PrometheusClientOptions options);
 
   struct Response {
     history::ExportedCursors exported;
@@ -60,7 +60,7 @@ class PrometheusHistoryClient {
   void stop() { client_->close(); }
 
  private:
-  PrometheusHistoryClient(ExportOptions options, std::unique_ptr<http::Client> client);
+  PrometheusHistoryClient(PrometheusClientOptions options, std::unique_ptr<http::Client> client);
 
   // Parameters and deadline shared by the queries of one fetch().
   struct Task {
@@ -79,7 +79,7 @@ class PrometheusHistoryClient {
   boost::asio::awaitable<Result<history::ExportedCursors>> fetch_at(Task task, TimeMs moment);
   boost::asio::awaitable<Result<std::string>> send_query(Query request, Deadline deadline);
 
-  ExportOptions options_;
+  PrometheusClientOptions options_;
   http::Headers headers_;  // the configured headers as last sent, kept to remove their values from error messages
   std::string path_;       // path of the base URL, without a trailing slash
   std::unique_ptr<http::Client> client_;

@@ -37,22 +37,23 @@ void set_type(BrokerStatsSubscription& self, const Scalar& value) {
   self.type = subscription_type_named(value.as_text().value_or(""));
 }
 
-void or_blocked(BrokerStatsSubscription& self, const Scalar& value) {
+void set_blocked_if_true(BrokerStatsSubscription& self, const Scalar& value) {
   self.blocked_on_unacked = value.as_bool().value_or(false) || self.blocked_on_unacked;
 }
 
 void set_expired(BrokerStatsSubscription& self, const Scalar& value) { self.has_expired = value.as_real() > 0; }
 
-void earliest_connected(BrokerStatsSubscription& self, const Scalar& value) {
+void keep_earliest_connect_time(BrokerStatsSubscription& self, const Scalar& value) {
   const auto text = value.as_text();
   const auto at = text ? parse_iso8601(*text) : std::nullopt;
   if (at) self.connected_ms = std::min(self.connected_ms.value_or(*at), *at);
 }
 
-const Shape<BrokerStatsSubscription>& bulk_subscription_shape() {
+const Shape<BrokerStatsSubscription>& broker_stats_subscription_shape() {
   using S = BrokerStatsSubscription;
-  static const auto consumer =
-      Shape<S>().set<or_blocked>("blockedConsumerOnUnackedMsgs").set<earliest_connected>("connectedSince");
+  static const auto consumer = Shape<S>()
+                                   .set<set_blocked_if_true>("blockedConsumerOnUnackedMsgs")
+                                   .set<keep_earliest_connect_time>("connectedSince");
   static const auto shape = Shape<S>()
                                 .set<set_type>("type")
                                 .for_each<&S::consumers>("consumers", consumer)
@@ -60,13 +61,13 @@ const Shape<BrokerStatsSubscription>& bulk_subscription_shape() {
                                 .value<&S::acked_ranges>("totalNonContiguousDeletedMessagesRange")
                                 .value<&S::read_ahead>("numberOfEntriesSinceFirstNotAckedMessage")
                                 .value<&S::unacked_messages>("unackedMessages")
-                                .set<or_blocked>("blockedSubscriptionOnUnackedMsgs")
+                                .set<set_blocked_if_true>("blockedSubscriptionOnUnackedMsgs")
                                 .set<set_expired>("msgRateExpired")
                                 .value<&S::rate_out>("msgRateOut");
   return shape;
 }
 
-const Shape<PartialTopic>& bulk_topic_shape() {
+const Shape<PartialTopic>& broker_stats_topic_shape() {
   static const Shape<PartialTopic> no_fields;
   using T = PartialTopic;
   // Reject the topic if `subscriptions` contains a value that is not an object. This happens when the broker omits a
@@ -81,7 +82,7 @@ const Shape<PartialTopic>& bulk_topic_shape() {
           .for_each<&T::listed_publishers>("publishers", no_fields)
           .value<&T::producer_count>("producerCount")
           .value<&T::rate_in>("msgRateIn")
-          .named<&T::subscriptions, &BrokerStatsSubscription::name>("subscriptions", bulk_subscription_shape(),
+          .named<&T::subscriptions, &BrokerStatsSubscription::name>("subscriptions", broker_stats_subscription_shape(),
                                                                     kObjectsOnly)
           .required()
           .named<&T::replicators, &Replicator::cluster>("replication", replicator_shape(), kObjectsOnly);
@@ -113,7 +114,7 @@ Result<BrokerStatsTopic> decode_broker_stats_topic(std::string_view raw_name, st
   if (name.has_error()) return name.error().at("broker-stats topic name");
   PartialTopic topic;
   topic.name = std::move(*name);
-  if (auto done = read_shape("broker-stats", object, bulk_topic_shape(), topic); done.has_error()) {
+  if (auto done = read_shape("broker-stats", object, broker_stats_topic_shape(), topic); done.has_error()) {
     return done.error().at(topic.name);
   }
   return std::move(topic).finish();
@@ -123,7 +124,7 @@ std::optional<BrokerStatsTopic> try_decode_broker_stats_topic_fast(std::string_v
   auto name = formats::unescape_json(raw_name);
   PartialTopic topic;
   topic.subscriptions.reserve(8);  // avoids reallocations for a typical topic
-  if (name.has_error() || !try_read_shape_fast(object, bulk_topic_shape(), topic)) return std::nullopt;
+  if (name.has_error() || !try_read_shape_fast(object, broker_stats_topic_shape(), topic)) return std::nullopt;
   topic.name = std::move(*name);
   return std::move(topic).finish();
 }

@@ -11,7 +11,7 @@ namespace tidemark::pulsar {
 namespace {
 
 constexpr std::uint64_t kMaxGapFactor = 64;
-constexpr std::uint64_t kLargeTopic = std::uint64_t{8} << 20;
+constexpr std::uint64_t kAssumedMaxTopicBytes = std::uint64_t{8} << 20;
 // Every topic name contains "//". Slashes are otherwise rare in broker stats, so searching for them is fast.
 constexpr std::string_view kSlashes = "//";
 
@@ -23,7 +23,7 @@ formats::MemberSplitter splitter_of(BrokerStatsContent content, std::size_t max_
 
 // Guesses the topic's JSON object at the start of `text` from the position of the next topic's key. The guess can be
 // wrong if the JSON is malformed, so the caller must validate it. Returns an empty view if no topic follows in `text`.
-std::string_view until_next_topic(std::string_view text) {
+std::string_view guess_topic_json(std::string_view text) {
   constexpr std::string_view kKeyStart = R"("persistent:)";
   const auto slashes = text.find(kSlashes);
   if (slashes == std::string_view::npos || !text.substr(0, slashes).ends_with(kKeyStart)) return {};
@@ -50,7 +50,7 @@ std::size_t after_last_slashes(std::string_view text) {
 BrokerStatsReader::BrokerStatsReader(std::size_t max_topic_bytes, Sink sink, RawSink raw, BrokerStatsContent content)
     : content_(content),
       max_gap_bytes_(kMaxGapFactor *
-                     (content == BrokerStatsContent::kNames ? kLargeTopic : std::uint64_t{max_topic_bytes})),
+                     (content == BrokerStatsContent::kNames ? kAssumedMaxTopicBytes : std::uint64_t{max_topic_bytes})),
       sink_(std::move(sink)),
       raw_(std::move(raw)),
       splitter_(splitter_of(content, max_topic_bytes, [this](std::span<const std::string> path, std::string_view item) {
@@ -60,7 +60,7 @@ BrokerStatsReader::BrokerStatsReader(std::size_t max_topic_bytes, Sink sink, Raw
   splitter_.set_fast_path([this](std::span<const std::string> path, std::string_view rest) -> std::size_t {
     if (!path.back().starts_with("persistent://")) return 0;
     if (const auto bytes = skip_if_unchanged(path, rest); bytes > 0) return bytes;
-    const auto item = until_next_topic(rest);
+    const auto item = guess_topic_json(rest);
     return !item.empty() && try_ingest_fast(path, item) ? item.size() : 0;
   });
 }
@@ -79,15 +79,16 @@ Result<void> BrokerStatsReader::feed_whole_topics(std::string_view chunk) {
 }
 
 Result<void> BrokerStatsReader::feed(std::string_view chunk) {
-  since_topic_ += chunk.size();
+  bytes_since_last_topic_ += chunk.size();
   if (auto fed = feed_whole_topics(chunk); !fed) return fed;
-  if (since_topic_ <= max_gap_bytes_) return {};
-  return Error{Errc::kTooLarge, "no topic found in " + format_bytes(static_cast<std::int64_t>(since_topic_)) +
+  if (bytes_since_last_topic_ <= max_gap_bytes_) return {};
+  return Error{Errc::kTooLarge, "no topic found in " +
+                                    format_bytes(static_cast<std::int64_t>(bytes_since_last_topic_)) +
                                     "; the response is not broker stats"};
 }
 
 Result<void> BrokerStatsReader::ingest(std::span<const std::string> path, std::string_view item) {
-  since_topic_ = 0;
+  bytes_since_last_topic_ = 0;
   // Skip non-persistent topics. Check the topic name rather than the enclosing "non-persistent" JSON key, which can be
   // lost if an earlier part of the response was malformed.
   if (path.back().starts_with("non-persistent://")) return {};
@@ -132,7 +133,7 @@ bool BrokerStatsReader::try_ingest_fast(std::span<const std::string> path, std::
 
 void BrokerStatsReader::note_accepted(std::span<const std::string> path, std::string_view item,
                                       const std::string& name) {
-  since_topic_ = 0;
+  bytes_since_last_topic_ = 0;
   topic_json_ = item;
   if (raw_ && content_ == BrokerStatsContent::kStatistics) raw_(path, item, name);
   ++topics_;

@@ -69,7 +69,7 @@ class BrokerStatsReader {
 
   BrokerStatsContent content_;
   std::uint64_t max_gap_bytes_;  // decoding fails if more bytes than this arrive without a topic
-  std::uint64_t since_topic_ = 0;
+  std::uint64_t bytes_since_last_topic_ = 0;
   Sink sink_;
   RawSink raw_;
   UnchangedFilter unchanged_;

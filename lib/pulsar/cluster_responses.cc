@@ -30,8 +30,8 @@ struct QuotaRow {
   std::string policy;
 };
 
-constexpr std::string_view kEvicts = "consumer_backlog_eviction";
-constexpr std::string_view kRejects = "producer_exception";
+constexpr std::string_view kEvictionPolicyName = "consumer_backlog_eviction";
+constexpr std::string_view kExceptionPolicyName = "producer_exception";
 
 struct QuotaMap {
   std::optional<QuotaRow> by_size;
@@ -63,13 +63,13 @@ std::optional<model::BacklogQuota> quota_of(const QuotaMap& read) {
   quota.age_configured = read.by_age.has_value();
   if (read.by_size) {
     quota.bytes = limit_of(read.by_size->bytes ? read.by_size->bytes : read.by_size->bytes_before_2_9);
-    quota.evicts_by_size = read.by_size->policy == kEvicts;
-    quota.rejects_by_size = read.by_size->policy == kRejects;
+    quota.evicts_by_size = read.by_size->policy == kEvictionPolicyName;
+    quota.rejects_by_size = read.by_size->policy == kExceptionPolicyName;
   }
   if (read.by_age) {
     quota.seconds = limit_of(read.by_age->seconds);
-    quota.evicts_by_age = read.by_age->policy == kEvicts;
-    quota.rejects_by_age = read.by_age->policy == kRejects;
+    quota.evicts_by_age = read.by_age->policy == kEvictionPolicyName;
+    quota.rejects_by_age = read.by_age->policy == kExceptionPolicyName;
   }
   return quota;
 }
@@ -114,8 +114,8 @@ std::optional<model::BacklogQuota> quota_of(const RuntimeConfiguration& read) {
     quota.bytes = static_cast<std::int64_t>(std::min(bytes, static_cast<double>(Scalar::kMaxInteger)));
   }
   quota.seconds = limit_of(read.quota_seconds);
-  quota.evicts_by_size = quota.evicts_by_age = read.quota_policy == kEvicts;
-  quota.rejects_by_size = quota.rejects_by_age = read.quota_policy == kRejects;
+  quota.evicts_by_size = quota.evicts_by_age = read.quota_policy == kEvictionPolicyName;
+  quota.rejects_by_size = quota.rejects_by_age = read.quota_policy == kExceptionPolicyName;
   return quota;
 }
 

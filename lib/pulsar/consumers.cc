@@ -31,7 +31,7 @@ const formats::Shape<TopicConsumers>& topic_consumers_shape() {
                                    .value<&C::client_version>("clientVersion")
                                    .value<&C::role>("appId")
                                    .texts<&C::metadata>("metadata")
-                                   .set<set_iso<&C::connected_ms, C>>("connectedSince");
+                                   .set<set_iso8601_time<&C::connected_ms, C>>("connectedSince");
   static const auto subscription = formats::Shape<S>().list<&S::consumers>("consumers", consumer);
   static const auto topic =
       formats::Shape<TopicConsumers>().named<&TopicConsumers::subscriptions, &S::name>("subscriptions", subscription);

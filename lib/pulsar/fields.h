@@ -15,14 +15,14 @@ namespace tidemark::pulsar {
 
 // Sets a timestamp from Unix milliseconds. Zero and negative values mean "never" and clear it.
 template <auto Member, class T>
-void set_ms(T& self, const formats::Scalar& value) {
+void set_epoch_ms(T& self, const formats::Scalar& value) {
   const auto at = value.as_integer();
   self.*Member = at && *at > 0 ? at : std::nullopt;
 }
 
 // Sets a timestamp from an ISO 8601 string with a UTC offset.
 template <auto Member, class T>
-void set_iso(T& self, const formats::Scalar& value) {
+void set_iso8601_time(T& self, const formats::Scalar& value) {
   const auto text = value.as_text();
   self.*Member = text ? parse_iso8601(*text) : std::nullopt;
 }

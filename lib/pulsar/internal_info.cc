@@ -52,7 +52,7 @@ bool is_unmodified_copy(const Record& record) {
 
 // Finds the cursors that a metadata store migration copied together with their topic. Their creation date is only the
 // time of the copy, so it is moved to `copied_ms`.
-void mark_copies(PartialInfo& info) {
+void mark_migrated_cursors(PartialInfo& info) {
   constexpr Duration kSameMoment{5000};
   // A cursor created more than this long after its topic was copied counts as a new subscription.
   constexpr Duration kMaxMigrationTime = std::chrono::minutes{5};
@@ -85,16 +85,16 @@ const Shape<PartialInfo>& info_shape() {
                                  .value<&C::cursor_ledger>("cursorsLedgerId")
                                  .list<&C::ranges>("individualDeletedMessages", range)
                                  .flat("properties", cursor_properties)
-                                 .set<set_iso<&C::created_ms, C>>("creationDate")
-                                 .set<set_iso<&C::modified_ms, C>>("modificationDate");
+                                 .set<set_iso8601_time<&C::created_ms, C>>("creationDate")
+                                 .set<set_iso8601_time<&C::modified_ms, C>>("modificationDate");
   static const auto ledger =
-      ledger_shape().set<set_ms<&L::closed_ms, L>>("timestamp").value<&L::offloaded>("isOffloaded");
+      ledger_shape().set<set_epoch_ms<&L::closed_ms, L>>("timestamp").value<&L::offloaded>("isOffloaded");
   static const auto properties = Shape<I>().value<&I::shadow_source>("PULSAR.SHADOW_SOURCE");
   static const Shape<Partition> no_fields;
   static const auto shape = Shape<I>()
                                 .value<&I::version>("version")
-                                .set<set_iso<&I::created_ms, I>>("creationDate")
-                                .set<set_iso<&I::modified_ms, I>>("modificationDate")
+                                .set<set_iso8601_time<&I::created_ms, I>>("creationDate")
+                                .set<set_iso8601_time<&I::modified_ms, I>>("modificationDate")
                                 .list<&I::ledgers>("ledgers", ledger)
                                 .required()
                                 .named<&I::read, &InfoCursor::name>("cursors", cursor)
@@ -129,7 +129,7 @@ Result<InternalInfo> decode_internal_info(std::string_view body) {
   if (done.has_error()) return done.error();
   if (!info.ledgers.empty() && !info.ledgers.back().entries) info.ledgers.back().closed_ms.reset();
   info.terminated = info.terminated_at.has_value();
-  mark_copies(info);
+  mark_migrated_cursors(info);
   for (auto& cursor : info.read) info.cursors.push_back(finished(std::move(cursor)));
   decode_names(info.cursors);
   return InternalInfo(std::move(info));

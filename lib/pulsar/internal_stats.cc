@@ -28,12 +28,12 @@ const Shape<InternalCursor>& internal_cursor_shape() {
                                 .value<&C::cursor_ledger_last_entry>("cursorLedgerLastEntry")
                                 .value<&C::state>("state")
                                 .flat("properties", properties)
-                                .set<set_iso<&C::ledger_switched_ms, C>>("lastLedgerSwitchTimestamp");
+                                .set<set_iso8601_time<&C::ledger_switched_ms, C>>("lastLedgerSwitchTimestamp");
   return shape;
 }
 
 // Range separators: two dots, or U+2025 or U+2026 in UTF-8 from older Guava versions.
-constexpr std::string_view kDots[] = {"..", "\xE2\x80\xA5", "\xE2\x80\xA6"};
+constexpr std::string_view kRangeSeparators[] = {"..", "\xE2\x80\xA5", "\xE2\x80\xA6"};
 
 // The consume functions parse a token at the start of `text` and remove it. They return false if it is not there.
 bool consume(std::string_view& text, std::string_view prefix) {
@@ -57,20 +57,21 @@ bool consume_position(std::string_view& text, model::Position& position) {
 Result<InternalStats> decode_internal_stats(std::string_view body) {
   static const auto ledger = ledger_shape().value<&model::Ledger::offloaded>("offloaded");
   using S = InternalStats;
-  static const auto shape = Shape<S>()
-                                .value<&S::entries_added>("entriesAddedCounter")
-                                .value<&S::entries>("numberOfEntries")
-                                .value<&S::total_bytes>("totalSize")
-                                .set<set_position<&S::last_confirmed, S>>("lastConfirmedEntry")
-                                .value<&S::state>("state")
-                                .set<set_iso<&S::last_ledger_created_ms, S>>("lastLedgerCreatedTimestamp")
-                                .set<set_iso<&S::last_ledger_failed_ms, S>>("lastLedgerCreationFailureTimestamp")
-                                .list<&S::ledgers>("ledgers", ledger)
-                                .required()
-                                .list<&S::schema_ledgers>("schemaLedgers", ledger)
-                                .object<&S::compacted_ledger>("compactedLedger", ledger)
-                                .named<&S::cursors, &InternalCursor::name>("cursors", internal_cursor_shape())
-                                .required();
+  static const auto shape =
+      Shape<S>()
+          .value<&S::entries_added>("entriesAddedCounter")
+          .value<&S::entries>("numberOfEntries")
+          .value<&S::total_bytes>("totalSize")
+          .set<set_position<&S::last_confirmed, S>>("lastConfirmedEntry")
+          .value<&S::state>("state")
+          .set<set_iso8601_time<&S::last_ledger_created_ms, S>>("lastLedgerCreatedTimestamp")
+          .set<set_iso8601_time<&S::last_ledger_failed_ms, S>>("lastLedgerCreationFailureTimestamp")
+          .list<&S::ledgers>("ledgers", ledger)
+          .required()
+          .list<&S::schema_ledgers>("schemaLedgers", ledger)
+          .object<&S::compacted_ledger>("compactedLedger", ledger)
+          .named<&S::cursors, &InternalCursor::name>("cursors", internal_cursor_shape())
+          .required();
   InternalStats stats;
   if (auto done = read_shape("internalStats", body, shape, stats); done.has_error()) return done.error();
   // Accepting an empty ledger list would make every cursor look caught up.
@@ -100,7 +101,7 @@ std::vector<model::AckRange> parse_ack_ranges(std::string_view text, std::size_t
     const bool closed_below = text[start] == '[';
     text.remove_prefix(start + 1);
     model::AckRange range;
-    if (!consume_position(text, range.after) || std::ranges::none_of(kDots, consume_dots)) continue;
+    if (!consume_position(text, range.after) || std::ranges::none_of(kRangeSeparators, consume_dots)) continue;
     if (!consume_position(text, range.through) || !(text.starts_with(']') || text.starts_with(')'))) continue;
     range = {model::with_bounded_entry(range.after), model::with_bounded_entry(range.through)};
     if (closed_below) --range.after.entry_id;

@@ -51,7 +51,7 @@ std::string namespace_path(std::string_view kind, std::string_view ns) {
   return path;
 }
 
-std::string path_under(std::string_view topic, std::string_view kind, std::string_view resource) {
+std::string topic_path_under_api(std::string_view topic, std::string_view kind, std::string_view resource) {
   const auto name = model::parse_topic(topic);
   if (!name) return {};
   std::string path(kV2);
@@ -116,7 +116,7 @@ const EndpointNames& names_of(Endpoint endpoint) {
 // Each of the following functions builds a route from the URL-encoded names in a path, or returns Route{} if they are
 // invalid.
 
-Route without_names(Endpoint endpoint, std::string_view /*names*/) { return {endpoint}; }
+Route route_without_names(Endpoint endpoint, std::string_view /*names*/) { return {endpoint}; }
 
 Route of_tenant(Endpoint endpoint, std::string_view tenant) { return {endpoint, urls::form_decode(tenant)}; }
 
@@ -161,7 +161,7 @@ Syntax path_like(const std::string& expression) { return Syntax(replace_all(expr
 struct PathPattern {
   Syntax syntax;  // matches the path; its first group captures the tenant, namespace or topic for `route`
   Endpoint endpoint;
-  Route (*route)(Endpoint endpoint, std::string_view names) = without_names;
+  Route (*route)(Endpoint endpoint, std::string_view names) = route_without_names;
 };
 
 // Returns the patterns for request paths that have no fixed_path in kEndpoints. parse_path() uses the first match.
@@ -258,10 +258,10 @@ std::string functions_path(std::string_view ns, bool sinks) {
   return std::string(sinks ? kSinks : kFunctions) + encode(ns.substr(0, slash)) + "/" + encode(ns.substr(slash + 1));
 }
 bool requests_sinks(std::string_view functions_path) { return functions_path.starts_with(kSinks); }
-std::string schema_metadata_path(std::string_view topic) { return path_under(topic, "schemas", "metadata"); }
+std::string schema_metadata_path(std::string_view topic) { return topic_path_under_api(topic, "schemas", "metadata"); }
 std::string topic_resource_path(std::string_view topic, std::string_view resource) {
-  if (model::is_scalable(topic)) return path_under(topic, "scalable", resource);
-  return path_under(topic, topic.starts_with("non-") ? "non-persistent" : "persistent", resource);
+  if (model::is_scalable(topic)) return topic_path_under_api(topic, "scalable", resource);
+  return topic_path_under_api(topic, topic.starts_with("non-") ? "non-persistent" : "persistent", resource);
 }
 std::string ledger_list_path() { return std::string(kLedgerList) + "?print_metadata=true&decode_meta=true"; }
 std::string ledger_list_path(int page) { return ledger_list_path() + "&page=" + std::to_string(page); }

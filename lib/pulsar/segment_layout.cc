@@ -21,8 +21,8 @@ Result<std::vector<Segment>> decode_segment_layout(std::string_view body) {
   using S = ListedSegment;
   static const auto segment = formats::Shape<S>()
                                   .value<&S::id>("segmentId")
-                                  .set<set_ms<&S::created_ms, S>>("createdAtMs")
-                                  .set<set_ms<&S::sealed_ms, S>>("sealedAtMs")
+                                  .set<set_epoch_ms<&S::created_ms, S>>("createdAtMs")
+                                  .set<set_epoch_ms<&S::sealed_ms, S>>("sealedAtMs")
                                   .value<&S::legacy_topic>("legacyTopicName");
   static const auto shape = formats::Shape<Layout>().named<&Layout::segments, &S::key>("segments", segment);
   Layout layout;

@@ -17,11 +17,11 @@ const Shape<StatsSubscription>& subscription_shape() {
   static const auto consumer = Shape<C>()
                                    .value<&C::name>("consumerName")
                                    .value<&C::address>("address")
-                                   .set<set_ms<&C::acked_ms, C>>("lastAckedTimestamp")
+                                   .set<set_epoch_ms<&C::acked_ms, C>>("lastAckedTimestamp")
                                    .value<&C::available_permits>("availablePermits")
                                    .value<&C::unacked_messages>("unackedMessages")
                                    .value<&C::blocked>("blockedConsumerOnUnackedMsgs")
-                                   .set<set_iso<&C::connected_ms, C>>("connectedSince");
+                                   .set<set_iso8601_time<&C::connected_ms, C>>("connectedSince");
   using S = StatsSubscription;
   static const auto shape = Shape<S>()
                                 .value<&S::durable>("durable")
@@ -38,10 +38,10 @@ const Shape<StatsSubscription>& subscription_shape() {
                                 .value<&S::messages_out>("msgOutCounter")
                                 .value<&S::active_consumer>("activeConsumerName")
                                 .value<&S::dispatched_ms>("lastConsumedTimestamp")
-                                .set<set_ms<&S::flow_ms, S>>("lastConsumedFlowTimestamp")
-                                .set<set_ms<&S::mark_delete_advanced_ms, S>>("lastMarkDeleteAdvancedTimestamp")
-                                .set<set_ms<&S::expired_ms, S>>("lastExpireTimestamp")
-                                .set<set_ms<&S::earliest_publish_ms, S>>("earliestMsgPublishTimeInBacklog")
+                                .set<set_epoch_ms<&S::flow_ms, S>>("lastConsumedFlowTimestamp")
+                                .set<set_epoch_ms<&S::mark_delete_advanced_ms, S>>("lastMarkDeleteAdvancedTimestamp")
+                                .set<set_epoch_ms<&S::expired_ms, S>>("lastExpireTimestamp")
+                                .set<set_epoch_ms<&S::earliest_publish_ms, S>>("earliestMsgPublishTimeInBacklog")
                                 .value<&S::expired_total>("totalMsgExpired")
                                 .set<add_throttle_events>("dispatchThrottledMsgEventsBySubscriptionLimit")
                                 .set<add_throttle_events>("dispatchThrottledBytesEventsBySubscriptionLimit")
@@ -68,7 +68,7 @@ Result<TopicStats> decode_topic_stats(std::string_view body) {
   using T = TopicStats;
   static const auto compaction = Shape<T>()
                                      .value<&T::compacted_ms>("lastCompactionSucceedTimestamp")
-                                     .set<set_ms<&T::compaction_failed_ms, T>>("lastCompactionFailedTimestamp");
+                                     .set<set_epoch_ms<&T::compaction_failed_ms, T>>("lastCompactionFailedTimestamp");
   static const auto shape =
       Shape<T>()
           .value<&T::storage_bytes>("storageSize")

@@ -55,9 +55,9 @@ bool is_number_or_boolean(std::string_view text) {
   return text == "true" || text == "false" || parse_number<double>(text).has_value();
 }
 
-class Renamer final : public formats::SaxHandler {
+class JsonAnonymizer final : public formats::SaxHandler {
  public:
-  Renamer(FieldRule root, AnonymousNames& names) : names_(names), rule_(root) {}
+  JsonAnonymizer(FieldRule root, AnonymousNames& names) : names_(names), rule_(root) {}
 
   std::string release() { return writer_.take(); }
 
@@ -163,7 +163,7 @@ bool is_bundle(std::string_view key) {
 bool is_domain(std::string_view key) { return key == "persistent" || key == "non-persistent"; }
 
 AnonymousJson anonymous_json(Endpoint endpoint, std::string_view json, AnonymousNames& names) {
-  Renamer renamer(rule_for_response(endpoint), names);
+  JsonAnonymizer renamer(rule_for_response(endpoint), names);
   const auto done = formats::read_json(pulsar::name_of(endpoint), json, renamer);
   AnonymousJson result{renamer.release(), done.has_value()};
   // Discard a malformed configuration response. scrub() cannot filter it, so it may still contain secrets.

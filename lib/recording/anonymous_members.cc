@@ -32,7 +32,7 @@ constexpr std::array<std::pair<std::string_view, FieldRule>, 18> kNamed{{
 }};
 
 // Fields that are copied unchanged because they hold only numbers, times, positions or Pulsar's enum values.
-constexpr std::string_view kCopied =
+constexpr std::string_view kUnchangedFields =
     "abortedTxnCount accessMode active allowOutOfOrderDelivery availablePermits averageMsgSize avgMessagesPerEntry "
     "backlogQuotaLimitSize backlogQuotaLimitTime backlogSize backlog_quota_map blockedConsumerOnUnackedMsgs "
     "blockedSubscriptionOnUnackedMsgs bookies bookkeeperAckQuorum bookkeeperEnsemble bookkeeperWriteQuorum "
@@ -91,7 +91,7 @@ std::set<std::string_view> words_of(std::string_view text) {
 FieldRule rule_for_field(std::string_view name) {
   const auto* at = std::ranges::find(kNamed, name, [](const auto& entry) { return entry.first; });
   if (at != kNamed.end()) return at->second;
-  static const auto copied = words_of(kCopied);
+  static const auto copied = words_of(kUnchangedFields);
   return copied.contains(name) ? kUnchanged : kDropped;
 }
 

@@ -106,7 +106,7 @@ void RecordingWriter::begin_broker_stats(const model::Exchange& exchange) {
   first_in_level_ = true;
 }
 
-void RecordingWriter::ascend(std::size_t depth) {
+void RecordingWriter::close_objects_to_depth(std::size_t depth) {
   while (open_.size() > depth) {
     out_ << '}';
     open_.pop_back();
@@ -117,7 +117,7 @@ void RecordingWriter::ascend(std::size_t depth) {
 void RecordingWriter::descend(std::span<const std::string> path) {
   std::size_t same = 0;
   while (same < open_.size() && same + 1 < path.size() && open_[same] == path[same]) ++same;
-  ascend(same);
+  close_objects_to_depth(same);
   for (std::size_t i = same; i + 1 < path.size(); ++i) {
     out_ << (first_in_level_ ? "" : ",") << '"' << formats::escape_json(path[i]) << "\":{";
     open_.push_back(path[i]);
@@ -142,7 +142,7 @@ void RecordingWriter::append_topic(std::span<const std::string> path, std::strin
 }
 
 void RecordingWriter::end_broker_stats() {
-  ascend(0);
+  close_objects_to_depth(0);
   out_ << "}}\n";
 }
 

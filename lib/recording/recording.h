@@ -37,7 +37,7 @@ class RecordingWriter {
   std::string body_of(const model::Exchange& exchange);
   void append_topic(std::span<const std::string> path, std::string_view json);
   void descend(std::span<const std::string> path);
-  void ascend(std::size_t depth);
+  void close_objects_to_depth(std::size_t depth);
 
   std::ostream& out_;
   Anonymizer* anonymizer_;

@@ -56,7 +56,7 @@ std::string names_text(const std::vector<Name>& names, std::size_t count) {
 }
 
 std::vector<std::string> details_of(const results::Subscription& subscription, TimeMs now) {
-  constexpr Duration kOldSize = std::chrono::minutes{2};
+  constexpr Duration kMinSizeAgeToMention = std::chrono::minutes{2};
   std::vector<std::string> details;
   if (subscription.drain == model::Drain::kTtl) details.emplace_back("only message TTL advances the cursor");
   if (subscription.drain == model::Drain::kEviction)
@@ -75,7 +75,7 @@ std::vector<std::string> details_of(const results::Subscription& subscription, T
     details.push_back(fmt::format("{} on {} of {} partitions", model::name_of(last_known_state(subscription)),
                                   partitions.in_state, partitions.count));
   }
-  if (const Duration age{now - subscription.measured_ms.value_or(now)}; age >= kOldSize)
+  if (const Duration age{now - subscription.measured_ms.value_or(now)}; age >= kMinSizeAgeToMention)
     details.push_back(fmt::format("sizes measured {} ago", coarse_duration(age)));
   if (is_held_by_consumer(subscription)) details.push_back("held by " + advice::holder_text(*subscription.holder));
   if (subscription.owner) {

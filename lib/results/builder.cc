@@ -47,7 +47,7 @@ bool differs_by_partition(const Subscription& subscription) {
 }
 
 // Repoints the string_views in `topic` to the names stored in `row`, so that they stay valid without the TopicView.
-void take_names_from(const TopicRow& row, Topic& topic) {
+void repoint_names_to_row(const TopicRow& row, Topic& topic) {
   Totals totals;
   StorageOwners owners;
   std::vector<std::string_view> names;
@@ -87,11 +87,12 @@ const ReuseHints* Builder::start(std::string_view name) {
   assert(rows_->empty() || rows_->back().name() < name);
   previous_row_ = nullptr;
   const auto rows = previous_ != nullptr ? previous_->rows() : std::span<const TopicRow>();
-  if (next_previous_ + kPrefetchDistance < rows.size()) rows[next_previous_ + kPrefetchDistance].prefetch();
-  for (; next_previous_ < rows.size() && previous_row_ == nullptr; ++next_previous_) {
-    const auto order = rows[next_previous_].name().compare(name);
+  if (next_previous_row_index_ + kPrefetchDistance < rows.size())
+    rows[next_previous_row_index_ + kPrefetchDistance].prefetch();
+  for (; next_previous_row_index_ < rows.size() && previous_row_ == nullptr; ++next_previous_row_index_) {
+    const auto order = rows[next_previous_row_index_].name().compare(name);
     if (order > 0) break;
-    if (order == 0) previous_row_ = &rows[next_previous_];
+    if (order == 0) previous_row_ = &rows[next_previous_row_index_];
   }
   return previous_row_ != nullptr ? &previous_row_->hints : nullptr;
 }
@@ -101,7 +102,7 @@ void Builder::repeat(const TopicTraffic* traffic, ReuseHints hints) {
   auto& row = rows_->emplace_back(*previous_row_);
   row.hints = hints;
   if (traffic != nullptr) row.traffic = *traffic;
-  ++(traffic != nullptr ? out_.traffic_topics : out_.reused_topics);
+  ++(traffic != nullptr ? out_.traffic_only_topics : out_.reused_topics);
 }
 
 bool Builder::add(Topic& topic) {
@@ -150,7 +151,7 @@ void Builder::keep_details(Topic topic, std::vector<model::Finding> findings) {
 
 void Builder::keep_without_limit(Topic topic, std::vector<model::Finding> findings) {
   assert(detailed_topics_.empty() && topic.name == rows_->back().name());
-  take_names_from(rows_->back(), topic);
+  repoint_names_to_row(rows_->back(), topic);
   store(rows_->size() - 1, std::make_shared<const Topic>(std::move(topic)), std::move(findings));
 }
 
@@ -207,7 +208,7 @@ std::size_t Builder::add_folder(std::size_t first, std::vector<bool>& added) {
   const auto first_name = rows[first].name();
   const auto folder = first_name.substr(0, first_name.rfind('/') + 1);
   auto& sum = out_.namespaces_[std::string(model::namespace_of(first_name))];
-  std::map<std::string_view, AlikeRows> by_summary;
+  std::map<std::string_view, SameSummaryRows> by_summary;
   Totals totals;
   StorageOwners owners;
   auto i = first;
@@ -237,7 +238,7 @@ std::size_t Builder::add_folder(std::size_t first, std::vector<bool>& added) {
   return i;
 }
 
-void Builder::add_up() {
+void Builder::compute_totals() {
   std::vector<bool> added(rows_->size());
   for (std::size_t next = 0; next < rows_->size();) next = add_folder(next, added);
   for (const auto& [name, ns] : out_.namespaces_) out_.totals_ += ns;
@@ -247,7 +248,7 @@ void Builder::finish(const model::Snapshot& snapshot) && {
   std::ranges::sort(detailed_topics_, {}, &DetailedTopic::row);
   for (auto& details : detailed_topics_) store(details.row, std::move(details.topic), std::move(details.findings));
   out_.rows_ = rows_;
-  add_up();
+  compute_totals();
   const auto add_coverage = [&](const std::string& ns, std::int64_t topics, std::int64_t evaluated) {
     const model::Coverage coverage{topics, evaluated, topics - evaluated};
     out_.coverage += coverage;

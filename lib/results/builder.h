@@ -63,13 +63,13 @@ class Builder {
   // Adds row `first` and the following rows of its folder (see model::is_in_folder) to their namespace's totals.
   // `added` marks the partitions that are already counted. Returns the index of the next row.
   std::size_t add_folder(std::size_t first, std::vector<bool>& added);
-  void add_up();
+  void compute_totals();
 
   Evaluation& out_;
   std::shared_ptr<std::vector<TopicRow>> rows_;
   const Evaluation* previous_;
-  std::size_t next_previous_ = 0;           // index of the first row of `previous_` that start() has not passed
-  const TopicRow* previous_row_ = nullptr;  // the current topic's row in the previous poll
+  std::size_t next_previous_row_index_ = 0;  // index of the first row of `previous_` that start() has not passed
+  const TopicRow* previous_row_ = nullptr;   // the current topic's row in the previous poll
   std::size_t max_detail_bytes_;
   std::size_t detail_bytes_ = 0;
   std::vector<DetailedTopic> detailed_topics_;  // a heap with the lowest-ranking topic on top

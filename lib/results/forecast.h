@@ -61,14 +61,14 @@ enum class Permanence : std::uint8_t {
 // What a forecast assumes about recent backlogs (Permanence::kYoung and kSameDay), whose consumers may still return.
 // Ordered from the slowest to the fastest disk growth.
 enum class Scenario : std::uint8_t {
-  kNone,           // recent backlogs, and those of jobs with a known schedule, keep their size
-  kJobsReturn,     // weekly and nightly jobs return and consume the recent backlogs
-  kYoungLevelOff,  // kYoung backlogs grow until they are as old as detect.abandoned_after
-  kYoungContinue,  // kYoung backlogs keep growing
-  kAllContinue,    // kYoung and kSameDay backlogs keep growing
+  kNone,                   // recent backlogs, and those of jobs with a known schedule, keep their size
+  kJobsReturn,             // weekly and nightly jobs return and consume the recent backlogs
+  kYoungBacklogsLevelOff,  // kYoung backlogs grow until they are as old as detect.abandoned_after
+  kYoungBacklogsGrow,      // kYoung backlogs keep growing
+  kAllBacklogsGrow,        // kYoung and kSameDay backlogs keep growing
 };
-inline constexpr std::array kScenarios{Scenario::kNone, Scenario::kJobsReturn, Scenario::kYoungLevelOff,
-                                       Scenario::kYoungContinue, Scenario::kAllContinue};
+inline constexpr std::array kScenarios{Scenario::kNone, Scenario::kJobsReturn, Scenario::kYoungBacklogsLevelOff,
+                                       Scenario::kYoungBacklogsGrow, Scenario::kAllBacklogsGrow};
 
 // The backlog of one durable cursor. Sizes are logical (one replica).
 struct BacklogProjection {
@@ -164,7 +164,7 @@ struct DiskForecast : Disk {
   Scenario scenario = Scenario::kJobsReturn;  // the assumption about recent backlogs behind `full_ms`
   // When the disk fills in the more pessimistic `earlier_scenario`. Set only if noticeably earlier than `full_ms`.
   std::optional<TimeMs> earlier_ms = {};
-  Scenario earlier_scenario = Scenario::kYoungContinue;
+  Scenario earlier_scenario = Scenario::kYoungBacklogsGrow;
   // When the disk fills even if recent backlogs stop growing. Set only if that is within 30 days and `full_ms` assumes
   // that they keep growing.
   std::optional<TimeMs> later_ms = {};

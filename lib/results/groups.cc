@@ -46,7 +46,7 @@ std::optional<std::int64_t> freed_by_plan(const TrimOrder& order, const Members&
 }
 
 // Returns what the members pin on one partition, and what deleting them frees.
-PinnedTotals sizes_on(const Topic& partition, const TrimOrder& order, const Members& members) {
+PinnedTotals sizes_on_partition(const Topic& partition, const TrimOrder& order, const Members& members) {
   PinnedTotals sizes;
   for (const auto& [name, member] : members) {
     const auto* cursor = partition.find(name);
@@ -67,7 +67,7 @@ void add_topic(const Evaluation& evaluation, std::string_view topic, const std::
   for (const auto name : evaluation.partitions_of(topic)) {
     const auto partition = evaluation.find_topic(name);
     const TrimOrder order(*partition);
-    for (const auto& [group, members] : groups) on_topic[group] += sizes_on(*partition, order, members);
+    for (const auto& [group, members] : groups) on_topic[group] += sizes_on_partition(*partition, order, members);
   }
   for (const auto& [group, sizes] : on_topic) {
     group->pinned += sizes;
@@ -96,7 +96,7 @@ class JointRemoval {
       auto& stake = stakes[leaving.at(cursor.cursor)];
       stake = std::max(stake, joint ? *joint - cursor.freed_if_kept_bytes.value_or(0) : known_pinned_bytes(cursor));
     }
-    std::shared_ptr<Overlapping> merged;
+    std::shared_ptr<OverlappingGroups> merged;
     for (const auto& [group, stake] : stakes) {
       dependent_bytes_[group] += stake;
       if (joint && stake > 0) merged = merge(merged, set_of(group));
@@ -119,19 +119,20 @@ class JointRemoval {
   }
 
  private:
-  struct Overlapping {
+  struct OverlappingGroups {
     std::multimap<std::string_view, const Group*> groups;  // by name
     std::int64_t joint_bytes = 0;
   };
 
-  std::shared_ptr<Overlapping> set_of(const Group* group) {
+  std::shared_ptr<OverlappingGroups> set_of(const Group* group) {
     auto& set = sets_[group];
-    if (!set) set = std::make_shared<Overlapping>(Overlapping{{{group->name(), group}}});
+    if (!set) set = std::make_shared<OverlappingGroups>(OverlappingGroups{{{group->name(), group}}});
     return set;
   }
 
   // Merges two sets of overlapping groups and returns the combined set. `into` may be null.
-  std::shared_ptr<Overlapping> merge(std::shared_ptr<Overlapping> into, std::shared_ptr<Overlapping> from) {
+  std::shared_ptr<OverlappingGroups> merge(std::shared_ptr<OverlappingGroups> into,
+                                           std::shared_ptr<OverlappingGroups> from) {
     if (!into || into == from) return from;
     if (into->groups.size() < from->groups.size()) into.swap(from);
     for (const auto& [name, group] : from->groups) sets_[group] = into;
@@ -141,11 +142,11 @@ class JointRemoval {
   }
 
   std::map<const Group*, std::int64_t> dependent_bytes_;
-  std::map<const Group*, std::shared_ptr<Overlapping>> sets_;
+  std::map<const Group*, std::shared_ptr<OverlappingGroups>> sets_;
 };
 
 // Adds to each group what removing only its own members frees on one partition.
-void add_own_sizes(const TrimOrder& order, const RemovedSubscriptions& leaving) {
+void add_bytes_freed_per_group(const TrimOrder& order, const RemovedSubscriptions& leaving) {
   std::map<Group*, std::set<std::string_view>> members;
   for (const auto& [name, group] : leaving) members[group].insert(name);
   for (const auto& entry : members) {
@@ -206,7 +207,7 @@ std::vector<Group> ranked_groups(const Evaluation& evaluation, const GroupQuery&
     for (const auto name : evaluation.partitions_of(subscriptions.front().topic)) {
       const auto partition = evaluation.find_topic(name);
       const TrimOrder order(*partition);
-      add_own_sizes(order, leaving);
+      add_bytes_freed_per_group(order, leaving);
       of_listed.add(*partition, order, listed);
       with_idle.add(*partition, order, leaving);
     }

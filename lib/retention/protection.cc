@@ -54,7 +54,7 @@ void protect_readers(const model::Snapshot& snapshot, const model::TopicView& vi
   }
   Topic topic;
   std::vector<std::size_t> cursor_of;
-  if (!slowest_reader || !fill_topic(snapshot, view, topic, cursor_of)) return;
+  if (!slowest_reader || !fill_trim_inputs(snapshot, view, topic, cursor_of)) return;
   topic.behavior = trim_behavior_of(snapshot.version);
   std::vector<std::size_t> removed;
   for (std::size_t i = 0; i < cursor_of.size(); ++i) {
@@ -62,12 +62,13 @@ void protect_readers(const model::Snapshot& snapshot, const model::TopicView& vi
   }
   // Predict the deletion again as if the slowest reader were durable. If less is freed, the reader would lose messages.
   const auto freed = reclaimable_together(topic, removed);
-  const auto bound = bound_without(topic, removed);
+  const auto bound = first_needed_ledger_without(topic, removed);
   topic.durable.push_back(view.ledgers.normalise(*slowest_reader));
-  const bool passed = bound_of(topic, topic.durable.back()) >= std::min(bound, view.ledgers.list().back().id);
+  const bool passed =
+      first_needed_ledger(topic, topic.durable.back()) >= std::min(bound, view.ledgers.list().back().id);
   if (passed || (freed && freed == reclaimable_together(topic, removed))) return;
   for (const auto i : removed) {
-    if (bound_of(topic, topic.durable[i]) < std::min(bound, view.ledgers.list().back().id))
+    if (first_needed_ledger(topic, topic.durable[i]) < std::min(bound, view.ledgers.list().back().id))
       protections[cursor_of[i]].insert(Protection::kReader);
   }
 }
@@ -86,8 +87,8 @@ void protect_segment_readers(const model::TopicView& topic, const std::vector<bo
 // Protects the subscriptions marked in `leaving` if their removal would let the broker delete the whole topic along
 // with its other subscriptions. In the mode delete_when_subscriptions_caught_up, only a backlog or a producer keeps a
 // topic (PersistentTopic.isActive).
-void protect_topic(const model::Snapshot& snapshot, const model::TopicView& topic, const std::vector<bool>& leaving,
-                   std::vector<model::ProtectionSet>& protections) {
+void protect_against_topic_deletion(const model::Snapshot& snapshot, const model::TopicView& topic,
+                                    const std::vector<bool>& leaving, std::vector<model::ProtectionSet>& protections) {
   if (topic.loaded != model::Loaded::kNo && topic.publishers > 0) return;
   if (model::inactive_topic_policy_of(snapshot, topic).value != model::InactiveTopicPolicy{true, true}) return;
   std::vector<std::size_t> last_backlogs;
@@ -151,7 +152,7 @@ std::vector<model::ProtectionSet> Protections::classify(const model::TopicView& 
     protect_segment_readers(topic, leaving, protections);
   } else if (std::ranges::count(leaving, true) > 0) {
     protect_readers(snapshot_, topic, leaving, protections);
-    protect_topic(snapshot_, topic, leaving, protections);
+    protect_against_topic_deletion(snapshot_, topic, leaving, protections);
   }
   return protections;
 }

@@ -44,7 +44,7 @@ std::optional<bool> exceeds_retention_size(const Topic& topic, std::int64_t tota
 }
 
 // Returns the lowest ledger ID that the broker keeps even without any cursor.
-std::int64_t first_undeletable(const Topic& topic) {
+std::int64_t first_undeletable_ledger(const Topic& topic) {
   const auto& last = topic.ledgers->list().back();
   return last.id + (topic.unloaded && last.entries && last.bytes ? 1 : 0);
 }
@@ -74,7 +74,7 @@ void for_each_closed_ledger(const Topic& topic, std::int64_t bound, Visitor visi
   const auto total = total_bytes(topic);
   const bool sizes_known =
       std::ranges::all_of(topic.ledgers->list(), [](const auto& ledger) { return ledger.bytes.has_value(); });
-  const auto end = std::min(bound, first_undeletable(topic));
+  const auto end = std::min(bound, first_undeletable_ledger(topic));
   std::int64_t passed = 0;
   bool ended = false;
   for (const auto& ledger : topic.ledgers->list()) {
@@ -101,7 +101,7 @@ class TrimForecast {
     const auto& ledgers = *topic_.ledgers;
     if (ledgers.empty()) return std::nullopt;
     const auto first = ledgers.list().size() - ledgers.from(from).size();
-    const auto end = ledgers.list().size() - ledgers.from(std::min(to, first_undeletable(topic_))).size();
+    const auto end = ledgers.list().size() - ledgers.from(std::min(to, first_undeletable_ledger(topic_))).size();
     if (first >= end) return 0;
     if (deleted_.empty()) fill();
     return end < deleted_.size() ? std::optional(deleted_[end] - deleted_[first]) : std::nullopt;
@@ -133,13 +133,13 @@ bool all_caught_up(const Topic& topic) {
 // Returns the ID of the ledger that holds, or will hold, the cursor's next entry.
 std::int64_t needed_by(const Topic& topic, const model::Position& mark_delete) {
   const auto next = topic.ledgers->normalise(mark_delete);
-  const auto undeletable = topic.ledgers->empty() ? kNoCursor : first_undeletable(topic);
+  const auto undeletable = topic.ledgers->empty() ? kNoCursor : first_undeletable_ledger(topic);
   const auto* own = topic.ledgers->find(next.ledger_id);
   const bool used_up = own != nullptr && own->id < undeletable && next.entry_id + 1 >= own->entries.value_or(kNoCursor);
   return used_up ? undeletable : next.ledger_id;
 }
 
-std::int64_t needed_from(const Topic& topic) {
+std::int64_t oldest_unconsumed_ledger(const Topic& topic) {
   auto needed = kNoCursor;
   for (const auto& position : topic.durable) needed = std::min(needed, needed_by(topic, position));
   return needed;
@@ -151,7 +151,7 @@ TrimBehavior trim_behavior_of(std::string_view text) {
   const auto version = model::parse_version(text);
   TrimBehavior behavior;
   if (!version) return behavior;
-  behavior.boundary_pins = version->major < 3;
+  behavior.last_entry_pins_ledger = version->major < 3;
   behavior.readers_pin = *version < Version{2, 8, 2};
   behavior.compares_whole_size = *version < Version{2, 8, 1};
   behavior.skips_retained = within(*version, {2, 8, 1}, {2, 10, 6}) || within(*version, {2, 11, 0}, {2, 11, 3}) ||
@@ -159,20 +159,20 @@ TrimBehavior trim_behavior_of(std::string_view text) {
   return behavior;
 }
 
-std::int64_t bound_of(const Topic& topic, const model::Position& mark_delete) {
-  const bool boundary_pins = topic.behavior.boundary_pins && !topic.unloaded;
-  if (boundary_pins && topic.ledgers->find(mark_delete.ledger_id) != nullptr) return mark_delete.ledger_id;
+std::int64_t first_needed_ledger(const Topic& topic, const model::Position& mark_delete) {
+  const bool last_entry_pins_ledger = topic.behavior.last_entry_pins_ledger && !topic.unloaded;
+  if (last_entry_pins_ledger && topic.ledgers->find(mark_delete.ledger_id) != nullptr) return mark_delete.ledger_id;
   return needed_by(topic, mark_delete);
 }
 
-std::int64_t slowest_bound(const Topic& topic) { return bound_without(topic, {}); }
+std::int64_t oldest_needed_ledger(const Topic& topic) { return first_needed_ledger_without(topic, {}); }
 
-Slowest slowest(const Topic& topic) {
-  Slowest found;
+SlowestCursors slowest(const Topic& topic) {
+  SlowestCursors found;
   auto lowest = kNoCursor;
   auto next = kNoCursor;
   for (std::size_t i = 0; i < topic.durable.size(); ++i) {
-    const auto bound = bound_of(topic, topic.durable[i]);
+    const auto bound = first_needed_ledger(topic, topic.durable[i]);
     if (bound < lowest) {
       next = std::exchange(lowest, bound);
       found.cursors.clear();
@@ -186,11 +186,12 @@ Slowest slowest(const Topic& topic) {
   return found;
 }
 
-std::int64_t bound_without(const Topic& topic, const std::vector<std::size_t>& removed) {
+std::int64_t first_needed_ledger_without(const Topic& topic, const std::vector<std::size_t>& removed) {
   assert(std::ranges::is_sorted(removed));
   auto remaining = kNoCursor;
   for (std::size_t i = 0; i < topic.durable.size(); ++i) {
-    if (!std::ranges::binary_search(removed, i)) remaining = std::min(remaining, bound_of(topic, topic.durable[i]));
+    if (!std::ranges::binary_search(removed, i))
+      remaining = std::min(remaining, first_needed_ledger(topic, topic.durable[i]));
   }
   return remaining;
 }
@@ -198,18 +199,18 @@ std::int64_t bound_without(const Topic& topic, const std::vector<std::size_t>& r
 std::optional<std::int64_t> reclaimable_together(const Topic& topic, const std::vector<std::size_t>& removed,
                                                  std::int64_t copies) {
   if (removed.empty() && !topic.ledgers->empty()) return 0;
-  return TrimForecast(topic, copies).freed(slowest_bound(topic), bound_without(topic, removed));
+  return TrimForecast(topic, copies).freed(oldest_needed_ledger(topic), first_needed_ledger_without(topic, removed));
 }
 
 std::vector<std::optional<std::int64_t>> freed_in_order(const Topic& topic, const std::vector<std::size_t>& order) {
   std::multiset<std::int64_t> bounds;
-  for (const auto& position : topic.durable) bounds.insert(bound_of(topic, position));
+  for (const auto& position : topic.durable) bounds.insert(first_needed_ledger(topic, position));
   const auto bound = [&bounds] { return bounds.empty() ? kNoCursor : *bounds.begin(); };
   TrimForecast forecast(topic);
   std::vector<std::optional<std::int64_t>> sizes;
   for (const auto index : order) {
     const auto before = bound();
-    bounds.erase(bounds.find(bound_of(topic, topic.durable[index])));
+    bounds.erase(bounds.find(first_needed_ledger(topic, topic.durable[index])));
     sizes.push_back(forecast.freed(before, bound()));
   }
   return sizes;
@@ -217,20 +218,21 @@ std::vector<std::optional<std::int64_t>> freed_in_order(const Topic& topic, cons
 
 std::vector<std::optional<std::int64_t>> freed_by_slower_cursors(const Topic& topic,
                                                                  const std::vector<std::size_t>& cursors) {
-  const auto slowest = slowest_bound(topic);
+  const auto slowest = oldest_needed_ledger(topic);
   TrimForecast forecast(topic);
   std::vector<std::optional<std::int64_t>> sizes;
   sizes.reserve(cursors.size());
-  for (const auto index : cursors) sizes.push_back(forecast.freed(slowest, bound_of(topic, topic.durable[index])));
+  for (const auto index : cursors)
+    sizes.push_back(forecast.freed(slowest, first_needed_ledger(topic, topic.durable[index])));
   return sizes;
 }
 
-Unpinned unpinned(const Topic& topic) {
-  Unpinned held;
+UnpinnedBytes unpinned(const Topic& topic) {
+  UnpinnedBytes held;
   if (topic.ledgers->empty()) return held;
-  const auto bound = slowest_bound(topic);
-  const auto needed = needed_from(topic);
-  const auto undeletable = std::min(needed, first_undeletable(topic));
+  const auto bound = oldest_needed_ledger(topic);
+  const auto needed = oldest_unconsumed_ledger(topic);
+  const auto undeletable = std::min(needed, first_undeletable_ledger(topic));
   for (const auto& ledger : topic.ledgers->list()) {
     if (ledger.id >= bound && ledger.id < undeletable) held.boundary += ledger.bytes.value_or(0);
   }

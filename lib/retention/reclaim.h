@@ -20,7 +20,7 @@ namespace tidemark::retention {
 // Differences in ledger trimming between Pulsar versions. An unknown version is treated as a recent one.
 struct TrimBehavior {
   // In Pulsar 2.x, a cursor on the last entry of a closed ledger still pins that ledger.
-  bool boundary_pins = false;
+  bool last_entry_pins_ledger = false;
   // Trimming continues past a retained ledger in Pulsar 2.8.1 to 2.10.5, 2.11.0 to 2.11.2, 3.0.0, 3.0.1 and 3.1.
   bool skips_retained = false;
   // Pulsar 2.8.0 compares the retention size limit with the total size, without subtracting the ledgers it deletes.
@@ -52,12 +52,12 @@ inline Topic offloaded_part(Topic topic) {
 }
 
 // A topic's slowest cursors, which all need the same oldest ledger. No storage is freed until all of them are removed.
-struct Slowest {
+struct SlowestCursors {
   std::vector<std::size_t> cursors;   // the slowest cursors, as ascending indices into Topic::durable
   std::optional<std::int64_t> bytes;  // bytes freed by removing all of the slowest cursors; empty if unknown
   std::int64_t bound = 0;             // ID of the first ledger that the slowest cursors need
 };
-Slowest slowest(const Topic& topic);
+SlowestCursors slowest(const Topic& topic);
 
 // Returns the bytes freed by removing all cursors in `removed`, which must be sorted. Pass the write quorum as `copies`
 // to get physical bytes; offloaded ledgers always count once.
@@ -73,16 +73,16 @@ std::vector<std::optional<std::int64_t>> freed_by_slower_cursors(const Topic& to
 
 // Returns the first ledger ID still needed after removing the cursors in `removed` (sorted), or INT64_MAX if no cursor
 // remains.
-std::int64_t bound_without(const Topic& topic, const std::vector<std::size_t>& removed);
+std::int64_t first_needed_ledger_without(const Topic& topic, const std::vector<std::size_t>& removed);
 
 // Returns the first ledger ID that any durable cursor needs, or INT64_MAX if there are no cursors.
-std::int64_t slowest_bound(const Topic& topic);
+std::int64_t oldest_needed_ledger(const Topic& topic);
 
 // Returns the first ledger ID that a cursor at `mark_delete` needs.
-std::int64_t bound_of(const Topic& topic, const model::Position& mark_delete);
+std::int64_t first_needed_ledger(const Topic& topic, const model::Position& mark_delete);
 
 // Stored bytes that no durable cursor needs, split by the reason why they are not deleted yet.
-struct Unpinned {
+struct UnpinnedBytes {
   std::int64_t retained = 0;                // bytes of closed ledgers kept by the retention policy
   std::int64_t deletable = 0;               // bytes of closed ledgers that the next trim will delete
   std::int64_t retained_offloaded = 0;      // the part of `retained` that is in tiered storage
@@ -95,6 +95,6 @@ struct Unpinned {
 
 // Returns the topic's stored bytes that no durable cursor needs, split by why they are still stored. Omits ledgers that
 // cannot be classified because a size, close time or retention policy is unknown.
-Unpinned unpinned(const Topic& topic);
+UnpinnedBytes unpinned(const Topic& topic);
 
 }  // namespace tidemark::retention

@@ -4,8 +4,8 @@
 
 namespace tidemark::retention {
 
-bool fill_topic(const model::Snapshot& snapshot, const model::TopicView& view, Topic& topic,
-                std::vector<std::size_t>& cursor_of) {
+bool fill_trim_inputs(const model::Snapshot& snapshot, const model::TopicView& view, Topic& topic,
+                      std::vector<std::size_t>& cursor_of) {
   topic.durable.clear();
   cursor_of.clear();
   for (std::size_t i = 0; i < view.cursors.size(); ++i) {

@@ -12,7 +12,7 @@ namespace tidemark::retention {
 // Prepares `topic` for predicting ledger deletion from the polled data in `view`, which must outlive it. Returns false
 // if the ledgers or a durable cursor's exact position are unknown. `cursor_of` receives each durable cursor's index in
 // `view.cursors`. The caller sets `topic.behavior`.
-bool fill_topic(const model::Snapshot& snapshot, const model::TopicView& view, Topic& topic,
-                std::vector<std::size_t>& cursor_of);
+bool fill_trim_inputs(const model::Snapshot& snapshot, const model::TopicView& view, Topic& topic,
+                      std::vector<std::size_t>& cursor_of);
 
 }  // namespace tidemark::retention

@@ -83,7 +83,7 @@ std::string path_of_file_url(const std::string& text) {
   return urls::percent_decode(text.substr(text.starts_with("file://") ? 7 : 5));
 }
 
-Error expected_params(const std::string& form) { return {Errc::kConfig, "expected " + form}; }
+Error auth_params_error(const std::string& form) { return {Errc::kConfig, "expected " + form}; }
 
 Result<void> read_oauth2_params(const std::string& text, Cluster& cluster) {
   auto params = parse_auth_params(text);
@@ -105,7 +105,7 @@ Result<void> read_oauth2_params(const std::string& text, Cluster& cluster) {
     auth.oauth2.key_file = path_of_file_url(key);
   }
   if (auth.uses_oauth2()) return {};
-  return expected_params(R"({"privateKey":"file:///PATH","issuerUrl":"URL","audience":"AUDIENCE"})");
+  return auth_params_error(R"({"privateKey":"file:///PATH","issuerUrl":"URL","audience":"AUDIENCE"})");
 }
 
 Result<void> read_token_params(const std::string& text, Cluster& cluster) {
@@ -116,7 +116,7 @@ Result<void> read_token_params(const std::string& text, Cluster& cluster) {
   } else {
     auth.inline_secrets.token = text.starts_with('{') || text.starts_with("token:") ? params["token"] : text;
   }
-  if (auth == Auth{}) return expected_params("token:TOKEN or file:///PATH");
+  if (auth == Auth{}) return auth_params_error("token:TOKEN or file:///PATH");
   return {};
 }
 
@@ -125,7 +125,7 @@ Result<void> read_basic_params(const std::string& text, Cluster& cluster) {
   cluster.auth.basic.user = params["userId"];
   cluster.auth.inline_secrets.password = params["password"];
   if (!params["userId"].empty() && !params["password"].empty()) return {};
-  return expected_params(R"({"userId":"USER","password":"PASSWORD"})");
+  return auth_params_error(R"({"userId":"USER","password":"PASSWORD"})");
 }
 
 Result<void> read_tls_params(const std::string& text, Cluster& cluster) {
@@ -135,7 +135,7 @@ Result<void> read_tls_params(const std::string& text, Cluster& cluster) {
     cluster.tls.key_file = path_of_file_url(params["tlsKeyFile"]);
   }
   if (!cluster.tls.cert_file.empty() && !cluster.tls.key_file.empty()) return {};
-  return expected_params("tlsCertFile:PATH,tlsKeyFile:PATH");
+  return auth_params_error("tlsCertFile:PATH,tlsKeyFile:PATH");
 }
 
 struct AuthPlugin {
@@ -164,7 +164,7 @@ Result<Cluster> parse_client_conf(std::string_view text, const std::string& path
   // Use only the first of several comma-separated hosts. Do not cut a URL with '@': the comma could be in a password,
   // and validation needs the '@' to keep that password out of its error message.
   if (cluster.url.find('@') == std::string::npos) cluster.url = cluster.url.substr(0, cluster.url.find(','));
-  if (const auto valid = is_broker_url(cluster.url); !valid && !cluster.url.empty())
+  if (const auto valid = check_broker_url(cluster.url); !valid && !cluster.url.empty())
     return invalid(url_key, valid.error().text());
 
   if (properties["useKeyStoreTls"].is("true")) {
@@ -200,7 +200,7 @@ Result<Cluster> parse_client_conf(std::string_view text, const std::string& path
   if (auto read = supported->read_params(properties["authParams"].value, cluster); !read)
     return invalid("authParams", read.error().text());
   for (const auto& file : {cluster.auth.token_file, cluster.auth.oauth2.key_file}) {
-    if (const auto valid = is_file_name(file); !valid) return invalid("authParams", valid.error().text());
+    if (const auto valid = check_file_path(file); !valid) return invalid("authParams", valid.error().text());
   }
   cluster.auth.inline_secrets.source = path;
   return cluster;

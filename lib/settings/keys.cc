@@ -11,12 +11,12 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr DurationRange kDeadline{100ms, 1h};
+constexpr DurationRange kTimeoutRange{100ms, 1h};
 constexpr DurationRange kPeriod{100ms, 24h};
 constexpr DurationRange kWindow{1s, 24h * 3650};
 constexpr Real kRequestRate{0.01, 10000};
-constexpr Text kFile{is_file_name};
-constexpr Text kOptionalText{is_any_text};
+constexpr Text kFile{check_file_path};
+constexpr Text kOptionalText{check_no_control_characters};
 
 const Choice<Mode> kMode{
     {{"cluster", Mode::kCluster}, {"sidecar", Mode::kSidecar}, {"sidecar_companion", Mode::kSidecarCompanion}}};
@@ -27,7 +27,7 @@ const Choice<log::Level> kLevel{{{"debug", log::Level::kDebug},
                                  {"error", log::Level::kError},
                                  {"off", log::Level::kOff}}};
 
-Key with_secret_login(Key url) {
+Key mark_url_credentials_secret(Key url) {
   url.is_secret = [](std::string_view text) { return text.find('@') != std::string_view::npos; };
   return url;
 }
@@ -66,7 +66,7 @@ std::vector<Key> access_rows(const std::string& path, In in) {
       row(name(".tls.verify_hostname"), in(&Peer::tls, &Tls::verify_hostname), Flag{}, "Verify that the certificate names the host; `false` is meant for a port forward with a private CA."),
       row(name(".tls.cert_file"), in(&Peer::tls, &Tls::cert_file), kFile, "PEM client certificate for mutual TLS."),
       row(name(".tls.key_file"), in(&Peer::tls, &Tls::key_file), kFile, "PEM private key of the client certificate."),
-      with_secret_login(row(name(".proxy_url"), in(&Peer::proxy_url), Text{is_proxy_url}, "HTTP or SOCKS5 [proxy](reach-and-select.md#proxies) for all connections of this section, such as `socks5://localhost:1080` for `ssh -D 1080`.")),
+      mark_url_credentials_secret(row(name(".proxy_url"), in(&Peer::proxy_url), Text{check_proxy_url}, "HTTP or SOCKS5 [proxy](reach-and-select.md#proxies) for all connections of this section, such as `socks5://localhost:1080` for `ssh -D 1080`.")),
   };
 }
 
@@ -76,16 +76,16 @@ constexpr auto kInRestore = [](auto... members) { return at(&Settings::restore, 
 std::vector<Key> cluster_rows() {
   const auto in = kInCluster;
   return {
-      row("clusters[].url", in(&Cluster::url), Text{is_broker_url, true}, "Admin URL of a broker or of a service in front of the brokers."),
+      row("clusters[].url", in(&Cluster::url), Text{check_broker_url, true}, "Admin URL of a broker or of a service in front of the brokers."),
       row("clusters[].name", in(&Cluster::name), kOptionalText, "Value of the `pulsar_cluster` label; required for multiple clusters, otherwise read from the cluster."),
       row("clusters[].tenant", in(&Cluster::tenant), kOptionalText, "Monitor only this tenant; required with a tenant admin's credentials."),
-      row("clusters[].namespaces.include[]", in(&Cluster::namespaces, &NamespaceSelection::include), WholeName{true}, "RE2 patterns for the whole `tenant/namespace`; if any is given, only the [matching namespaces](reach-and-select.md#namespaces) are monitored."),
-      row("clusters[].namespaces.exclude[]", in(&Cluster::namespaces, &NamespaceSelection::exclude), WholeName{true}, "RE2 patterns for the whole `tenant/namespace`; matching namespaces are neither monitored nor cleaned up, even if they are included."),
+      row("clusters[].namespaces.include[]", in(&Cluster::namespaces, &NamespaceSelection::include), WholeNamePattern{true}, "RE2 patterns for the whole `tenant/namespace`; if any is given, only the [matching namespaces](reach-and-select.md#namespaces) are monitored."),
+      row("clusters[].namespaces.exclude[]", in(&Cluster::namespaces, &NamespaceSelection::exclude), WholeNamePattern{true}, "RE2 patterns for the whole `tenant/namespace`; matching namespaces are neither monitored nor cleaned up, even if they are included."),
       row("clusters[].mode", in(&Cluster::mode), kMode, "What to monitor: everything (`cluster`), the topics loaded on the broker at `url` (`sidecar`), or unloaded topics, bookies and policies (`sidecar_companion`)."),
       row("clusters[].shards", in(&Cluster::shards), IntegerRange{1, 1000}, "Number of Tidemark instances that divide the cluster's namespaces between them."),
-      row("clusters[].shard", in(&Cluster::shard), Text{is_shard}, "Zero-based shard index of this instance; defaults to the number at the end of the host name, as in a StatefulSet."),
+      row("clusters[].shard", in(&Cluster::shard), Text{check_shard_index}, "Zero-based shard index of this instance; defaults to the number at the end of the host name, as in a StatefulSet."),
       row("clusters[].prometheus_selector", in(&Cluster::prometheus_selector), kOptionalText, "Label matchers, such as `env=\"prod\"`, that select this cluster's brokers and bookies in Prometheus if the cluster name is not enough."),
-      row("clusters[].bookies.urls[]", in(&Cluster::bookies, &Bookies::urls), Text{is_bookie_url, true}, "HTTP URLs of the bookies; if omitted, bookies are discovered through the broker."),
+      row("clusters[].bookies.urls[]", in(&Cluster::bookies, &Bookies::urls), Text{check_bookie_url, true}, "HTTP URLs of the bookies; if omitted, bookies are discovered through the broker."),
       row("clusters[].bookies.metrics_port", in(&Cluster::bookies, &Bookies::metrics_port), IntegerRange{1, 65535}, "HTTP port (`prometheusStatsHttpPort`) of discovered bookies; use `urls` if a host runs several bookies."),
   };
 }
@@ -94,7 +94,7 @@ std::vector<Key> oauth2_rows() {
   const auto in = kInCluster;
   return {
       row("clusters[].auth.oauth2.key_file", in(&Cluster::auth, &Auth::oauth2, &OAuth2::key_file), kFile, "Pulsar's OAuth2 key file: JSON with `client_id`, `client_secret` and `issuer_url`."),
-      row("clusters[].auth.oauth2.issuer_url", in(&Cluster::auth, &Auth::oauth2, &OAuth2::issuer_url), Text{is_issuer_url}, "URL of the OpenID Connect issuer; overrides the URL in the key file."),
+      row("clusters[].auth.oauth2.issuer_url", in(&Cluster::auth, &Auth::oauth2, &OAuth2::issuer_url), Text{check_issuer_url}, "URL of the OpenID Connect issuer; overrides the URL in the key file."),
       row("clusters[].auth.oauth2.audience", in(&Cluster::auth, &Auth::oauth2, &OAuth2::audience), kOptionalText, "Audience of the requested access token."),
       row("clusters[].auth.oauth2.scope", in(&Cluster::auth, &Auth::oauth2, &OAuth2::scope), kOptionalText, "Space-separated scopes of the requested access token."),
       row("clusters[].auth.oauth2.ca_file", in(&Cluster::auth, &Auth::oauth2, &OAuth2::ca_file), kFile, "PEM file of CAs to trust for the issuer in addition to the system trust store; defaults to `tls.ca_file`."),
@@ -104,12 +104,12 @@ std::vector<Key> oauth2_rows() {
 std::vector<Key> restore_rows() {
   const auto in = kInRestore;
   return {
-      row("restore.prometheus_url", in(&Restore::prometheus_url), Text{is_prometheus_url}, "Base URL, without `/api/v1/query`, of a Prometheus-compatible server from which to read idle times and trends; same as `--prometheus`."),
-      row("restore.timeout", in(&Restore::timeout), kDeadline, "Timeout for all queries of one restore attempt, after which the poll continues without them."),
+      row("restore.prometheus_url", in(&Restore::prometheus_url), Text{check_prometheus_url}, "Base URL, without `/api/v1/query`, of a Prometheus-compatible server from which to read idle times and trends; same as `--prometheus`."),
+      row("restore.timeout", in(&Restore::timeout), kTimeoutRange, "Timeout for all queries of one restore attempt, after which the poll continues without them."),
       row("restore.interval", in(&Restore::interval), kPeriod, "Minimum time between restore attempts."),
-      header_row("values", &HttpHeader::values, Text{is_any_text, true}, "Values of a [request header](reach-and-select.md#headers-for-prometheus), such as Mimir's `X-Scope-OrgID`; they are secrets, so `--set` refuses them."),
-      header_row("secrets", &HttpHeader::secrets, Text{is_any_text, true}, "Same as `values`, for a section that is copied from a Prometheus configuration."),
-      header_row("files", &HttpHeader::files, Text{is_file_name, true}, "Files that each contain one value of the header, read before each request."),
+      header_row("values", &HttpHeader::values, Text{check_no_control_characters, true}, "Values of a [request header](reach-and-select.md#headers-for-prometheus), such as Mimir's `X-Scope-OrgID`; they are secrets, so `--set` refuses them."),
+      header_row("secrets", &HttpHeader::secrets, Text{check_no_control_characters, true}, "Same as `values`, for a section that is copied from a Prometheus configuration."),
+      header_row("files", &HttpHeader::files, Text{check_file_path, true}, "Files that each contain one value of the header, read before each request."),
   };
 }
 
@@ -121,9 +121,9 @@ std::vector<Key> poll_rows() {
       row("poll.topic_requests_per_second", in(&Poll::topic_requests_per_second), RealOrAuto{kRequestRate}, "Rate limit per broker for detailed stats requests about individual topics; `auto` starts at 5 and rises to 500 as requests queue up."),
       row("poll.metadata_requests_per_second", in(&Poll::metadata_requests_per_second), RealOrAuto{kRequestRate}, "Rate limit per cluster for `internal-info` requests, which read unloaded topics from the metadata store; `auto` starts at 20 and rises to 500 as requests queue up."),
       row("poll.requests_in_flight", in(&Poll::requests_in_flight), IntegerRange{1, 64}, "Maximum number of concurrent stats requests per broker."),
-      row("poll.request_timeout", in(&Poll::request_timeout), kDeadline, "Timeout for each request other than broker stats."),
-      row("poll.broker_stats_idle_timeout", in(&Poll::broker_stats_idle_timeout), kDeadline, "Maximum time without receiving data during a broker stats request."),
-      row("poll.broker_stats_timeout", in(&Poll::broker_stats_timeout), kDeadline, "Timeout for a complete broker stats request."),
+      row("poll.request_timeout", in(&Poll::request_timeout), kTimeoutRange, "Timeout for each request other than broker stats."),
+      row("poll.broker_stats_idle_timeout", in(&Poll::broker_stats_idle_timeout), kTimeoutRange, "Maximum time without receiving data during a broker stats request."),
+      row("poll.broker_stats_timeout", in(&Poll::broker_stats_timeout), kTimeoutRange, "Timeout for a complete broker stats request."),
       row("poll.max_response_bytes", in(&Poll::max_response_bytes), Size{64LL << 10, 8LL << 30}, "Maximum size of a response other than broker stats; each topic in broker stats may use an eighth of this size."),
       row("poll.compression", in(&Poll::compression), kCompression, "Compression of broker stats; `gzip` (Pulsar 3.0 or later) saves bandwidth but costs broker CPU."),
       row("poll.load_topics", in(&Poll::load_topics), Flag{}, "Load unloaded topics to get exact stats, which writes metadata and resets their last-activity timestamps."),
@@ -136,12 +136,12 @@ std::vector<Key> poll_rows() {
 
 std::vector<Key> other_rows() {
   return {
-      row("listen", at(&Settings::listen), Text{is_listen_address, true}, "IP address and port for metrics, the API and the web page; use `[::]:10920` for IPv6 or port 0 for any free port."),
+      row("listen", at(&Settings::listen), Text{check_listen_address, true}, "IP address and port for metrics, the API and the web page; use `[::]:10920` for IPv6 or port 0 for any free port."),
       row("web.config_file", at(&Settings::web, &Web::config_file), kFile, "Prometheus web configuration file that enables TLS and authentication on `listen`, reloaded when it changes."),
-      row("web.probe_listen", at(&Settings::web, &Web::probe_listen), Text{is_listen_address}, "Additional IP address and port that serves only `/-/healthy` and `/-/ready`, without TLS or authentication."),
+      row("web.probe_listen", at(&Settings::web, &Web::probe_listen), Text{check_listen_address}, "Additional IP address and port that serves only `/-/healthy` and `/-/ready`, without TLS or authentication."),
       row("detect.abandoned_after", at(&Settings::detect, &Detect::abandoned_after), kWindow, "Time without consumers or activity after which a subscription is abandoned; the default allows for weekly jobs."),
-      row("detect.overrides[].namespace", at(&Settings::detect, &Detect::overrides, &Override::ns), WholeName{}, "RE2 pattern for the whole `tenant/namespace`; if omitted, the [override](reach-and-select.md#thresholds-by-pattern) applies in every namespace."),
-      row("detect.overrides[].subscription", at(&Settings::detect, &Detect::overrides, &Override::subscription), WholeName{}, "RE2 pattern for the whole subscription name; if omitted, the override applies to every subscription."),
+      row("detect.overrides[].namespace", at(&Settings::detect, &Detect::overrides, &Override::ns), WholeNamePattern{}, "RE2 pattern for the whole `tenant/namespace`; if omitted, the [override](reach-and-select.md#thresholds-by-pattern) applies in every namespace."),
+      row("detect.overrides[].subscription", at(&Settings::detect, &Detect::overrides, &Override::subscription), WholeNamePattern{}, "RE2 pattern for the whole subscription name; if omitted, the override applies to every subscription."),
       row("detect.overrides[].abandoned_after", at(&Settings::detect, &Detect::overrides, &Override::abandoned_after), RequiredDuration{kWindow}, "Replaces `detect.abandoned_after` for the matching subscriptions; the first matching override wins."),
       row("detect.stuck_after", at(&Settings::detect, &Detect::stuck_after), kWindow, "Time without progress after which a cursor with a backlog is considered stuck."),
       row("detect.internal_stuck_after", at(&Settings::detect, &Detect::internal_stuck_after), kWindow, "Time without progress after which an internal cursor with a backlog is stalled, unless a more specific check applies."),
@@ -152,13 +152,13 @@ std::vector<Key> other_rows() {
       row("detect.disk_window", at(&Settings::detect, &Detect::disk_window), kWindow, "Period of the stored disk usage history. Publish rates are the mean of half of it, and of at most a week."),
       row("detect.disk_min_history", at(&Settings::detect, &Detect::disk_min_history), kWindow, "Period over which the disk growth that no topic explains is measured; at least 1/20 of `detect.disk_window`."),
       row("detect.held_min_bytes", at(&Settings::detect, &Detect::held_min_bytes), Size{0, 1LL << 60}, "Minimum size at which to report topic storage that no cursor pins."),
-      row("origins[].pattern", at(&Settings::origins, &Origin::pattern), Text{is_regex, true}, "RE2 pattern searched for in subscription names; the first match wins and overrides the built-in patterns."),
+      row("origins[].pattern", at(&Settings::origins, &Origin::pattern), Text{check_regex_syntax, true}, "RE2 pattern searched for in subscription names; the first match wins and overrides the built-in patterns."),
       row("origins[].origin", at(&Settings::origins, &Origin::origin), one_of({"per_instance", "batch_job", "test_or_dev", "function_or_sink", "reader_like", "named"}), "Kind of client that creates the matching subscriptions."),
-      row("owners[].pattern", at(&Settings::owners, &Owner::pattern), Text{is_regex, true}, "RE2 pattern searched for in `persistent://tenant/namespace/topic [subscription]` and in each field of the last consumer, such as `role=billing`; the first match wins."),
-      row("owners[].owner", at(&Settings::owners, &Owner::owner), Text{is_any_text, true}, "Team or person to contact, unless the subscription or namespace has an `owner` property."),
-      row("silences[].pattern", at(&Settings::silences, &Silence::pattern), Text{is_regex, true}, "RE2 pattern searched for in `persistent://tenant/namespace/topic [subscription]`; matching findings get severity `info`."),
-      row("silences[].until", at(&Settings::silences, &Silence::until), Text{is_date}, "Last day of the silence (YYYY-MM-DD, UTC); if omitted, it never expires."),
-      row("silences[].reason", at(&Settings::silences, &Silence::reason), Text{is_any_text, true}, "Explanation shown with each silenced finding."),
+      row("owners[].pattern", at(&Settings::owners, &Owner::pattern), Text{check_regex_syntax, true}, "RE2 pattern searched for in `persistent://tenant/namespace/topic [subscription]` and in each field of the last consumer, such as `role=billing`; the first match wins."),
+      row("owners[].owner", at(&Settings::owners, &Owner::owner), Text{check_no_control_characters, true}, "Team or person to contact, unless the subscription or namespace has an `owner` property."),
+      row("silences[].pattern", at(&Settings::silences, &Silence::pattern), Text{check_regex_syntax, true}, "RE2 pattern searched for in `persistent://tenant/namespace/topic [subscription]`; matching findings get severity `info`."),
+      row("silences[].until", at(&Settings::silences, &Silence::until), Text{check_date_format}, "Last day of the silence (YYYY-MM-DD, UTC); if omitted, it never expires."),
+      row("silences[].reason", at(&Settings::silences, &Silence::reason), Text{check_no_control_characters, true}, "Explanation shown with each silenced finding."),
       row("metrics.max_cursor_series", at(&Settings::metrics, &Metrics::max_cursor_series), IntegerRange{0, 1000000}, "Maximum number of cursors exported as individual series; topics with the most reclaimable storage come first."),
       row("metrics.max_finding_series", at(&Settings::metrics, &Metrics::max_finding_series), IntegerRange{0, 1000000}, "Maximum number of findings per rule exported as individual series; the most severe come first."),
       row("memory.max_bytes", at(&Settings::memory, &Memory::max_bytes), Size{41LL << 20, 1LL << 50}, "Approximate memory limit of the daemon, from which the limits on topics, findings, history and the state file are derived."),

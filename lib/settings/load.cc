@@ -54,7 +54,7 @@ class Reader {
   Reader(const std::string& name, ValidationErrors& errors) : name_(name), errors_(errors) {}
 
   Result<Settings> read_document(const YAML::Node& top) {
-    if (!top.IsMap()) return error(top.Mark(), no_mapping(top, Location{}));
+    if (!top.IsMap()) return error(top.Mark(), expected_mapping_message(top, Location{}));
     read_group(top, Location{});
     return std::move(settings_);
   }
@@ -97,7 +97,7 @@ class Reader {
   // configuration comes from a pipe, or if the path is invalid, so that validation reports it.
   std::string resolved(const Key& key, const std::string& value) const {
     const bool is_path =
-        (key.path.ends_with("_file") || key.path.ends_with(".files[]")) && !value.empty() && is_file_name(value);
+        (key.path.ends_with("_file") || key.path.ends_with(".files[]")) && !value.empty() && check_file_path(value);
     if (std::error_code ignored; !is_path || !std::filesystem::is_regular_file(name_, ignored)) return value;
     return std::filesystem::path(name_).parent_path() / value;
   }
@@ -122,13 +122,13 @@ class Reader {
     }
   }
 
-  static std::string no_mapping(const YAML::Node& node, const Location& location) {
+  static std::string expected_mapping_message(const YAML::Node& node, const Location& location) {
     return fmt::format("{} must be a mapping of keys (such as '{}: ...'), not {}", location.text(),
                        children(location.path).front(), kind_of(node));
   }
 
   void read_group(const YAML::Node& node, const Location& location) {
-    if (!node.IsMap()) return add_error(node.Mark(), location.text(), no_mapping(node, location));
+    if (!node.IsMap()) return add_error(node.Mark(), location.text(), expected_mapping_message(node, location));
     const auto names = children(location.path);
     std::map<std::string, int> lines;  // Line number of each key, for reporting duplicates.
     for (const auto& member : node) read_member(member.first, member.second, location, names, lines);
@@ -141,7 +141,7 @@ class Reader {
                        "a key must be a string, not " + std::string(kind_of(key)));
     const auto& name = key.Scalar();
     const bool is_header = names.front() == kAnyHeader;
-    if (const auto valid = is_header ? is_header_name(name) : Result<void>{}; !valid)
+    if (const auto valid = is_header ? check_header_name(name) : Result<void>{}; !valid)
       return add_error(key.Mark(), location.text(), valid.error().at(location.text()).text());
     const bool known = is_header || (name != "[]" && std::find(names.begin(), names.end(), name) != names.end());
     // An unknown key may be a misspelled required key, so suppress further errors for this section.
@@ -193,7 +193,7 @@ std::vector<YAML::Mark> find_documents(const std::string& text) {
 }
 
 // Removes the part of a yaml-cpp error after the colon, which quotes the file and may contain a secret.
-std::string without_quote(const std::string& message) { return message.substr(0, message.find(':')); }
+std::string without_file_excerpt(const std::string& message) { return message.substr(0, message.find(':')); }
 
 // Finds the first tab used as indentation. This mistake is common, and yaml-cpp's error for it is misleading.
 YAML::Mark find_tab(const std::string& text) {
@@ -225,7 +225,7 @@ Result<Settings> read_yaml(const std::string& text, const std::string& name, Val
   } catch (const YAML::Exception& failure) {
     const auto tab = find_tab(text);
     if (!tab.is_null()) return reader.error(tab, "invalid YAML: indent with spaces, not tabs");
-    return reader.error(failure.mark, "invalid YAML: " + without_quote(failure.msg));
+    return reader.error(failure.mark, "invalid YAML: " + without_file_excerpt(failure.msg));
   }
 }
 

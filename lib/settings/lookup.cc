@@ -26,7 +26,7 @@ std::vector<std::string_view> parts_of(std::string_view path) {
 }
 
 // If `name` looks like an inline secret, such as "token", returns the file-based key to use instead.
-std::string secret_advice(std::string_view name) {
+std::string file_key_for_secret(std::string_view name) {
   if (equals_any(name, {"token", "jwt", "secret", "api_key", "auth_params", "authParams", "bearer"}))
     return "auth.token_file";
   if (name == "client_secret") return "auth.oauth2.key_file";
@@ -93,7 +93,7 @@ Error unknown_key(std::string_view group, const Index& index, std::string_view n
             fmt::format("unknown key in '{}' (not shown because it may be a secret); {}", location, list)};
   }
   auto line = "unknown key " + in_quotes(location.empty() ? std::string(name) : fmt::format("{}.{}", location, name));
-  if (const auto file = secret_advice(name); !file.empty()) {
+  if (const auto file = file_key_for_secret(name); !file.empty()) {
     line += fmt::format("; store the secret in a file and set '{}' to its path", file);
   } else if (const auto near = nearest(name, known)) {
     line += fmt::format("; did you mean '{}'?", *near);

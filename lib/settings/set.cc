@@ -41,7 +41,7 @@ Result<void> descend(Target& target, std::size_t& depth, std::string_view part) 
     return {};
   }
   if (!known.empty() && known.front() == kAnyHeader) {
-    if (const auto valid = is_header_name(part); !valid) return set_error(valid.error().at(target.path).text());
+    if (const auto valid = check_header_name(part); !valid) return set_error(valid.error().at(target.path).text());
     target.index.header = part;
     part = kAnyHeader;
   }

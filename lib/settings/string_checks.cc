@@ -19,11 +19,11 @@ constexpr std::size_t kMaxPathLength = 1024;
 Error invalid_string(std::string text) { return {Errc::kConfig, std::move(text)}; }
 
 // Returns true if `text` looks like a token, a key or PEM data rather than a file path.
-bool looks_like_content(std::string_view text) {
+bool looks_like_inline_secret(std::string_view text) {
   for (const std::string_view start : {"eyJ", "token:", "-----", "{", "data:"}) {
     if (text.substr(0, start.size()) == start) return true;
   }
-  return text.size() > kMaxPathLength || !is_any_text(text);
+  return text.size() > kMaxPathLength || !check_no_control_characters(text);
 }
 
 // Returns the URL with Pulsar's default web service port for the first host of a pulsar:// or pulsar+ssl:// URL.
@@ -35,7 +35,7 @@ std::string default_admin_url(std::string_view binary_url) {
 }
 
 // Accepts http[s]://host[:port][/path]. `example` is suggested if the scheme is wrong.
-Result<void> is_base_url(std::string_view text, std::string_view example) {
+Result<void> check_base_url(std::string_view text, std::string_view example) {
   const auto invalid = [text](const std::string& problem) { return invalid_string(urls::redact(text) + problem); };
   // Reject '@' anywhere in the URL. The URL parser would mistake a password that contains '/' for a port and a path.
   if (text.find('@') != std::string_view::npos)
@@ -50,40 +50,40 @@ Result<void> is_base_url(std::string_view text, std::string_view example) {
   return {};
 }
 
-// Like is_base_url(), but rejects a path.
-Result<void> is_server_url(std::string_view text, std::string_view example) {
-  if (auto valid = is_base_url(text, example); !valid) return valid;
+// Like check_base_url(), but rejects a path.
+Result<void> check_server_url(std::string_view text, std::string_view example) {
+  if (auto valid = check_base_url(text, example); !valid) return valid;
   if (urls::parse_url(text)->path == "/") return {};
   return invalid_string(urls::redact(text) + " must not contain a path; use only the scheme, host and port");
 }
 
 }  // namespace
 
-Result<void> is_any_text(std::string_view text) {
+Result<void> check_no_control_characters(std::string_view text) {
   if (has_control_character(text)) return invalid_string("must be a single line without control characters");
   return {};
 }
 
-Result<void> is_broker_url(std::string_view text) {
+Result<void> check_broker_url(std::string_view text) {
   const bool binary = text.starts_with("pulsar://") || text.starts_with("pulsar+ssl://");
-  if (!binary || text.find('@') != std::string_view::npos) return is_server_url(text, "http://HOST:8080");
+  if (!binary || text.find('@') != std::string_view::npos) return check_server_url(text, "http://HOST:8080");
   return invalid_string(urls::redact(text) +
                         " uses the Pulsar binary protocol; use the admin (web service) URL, by default " +
                         default_admin_url(text));
 }
 
-Result<void> is_bookie_url(std::string_view text) { return is_server_url(text, "http://HOST:8000"); }
+Result<void> check_bookie_url(std::string_view text) { return check_server_url(text, "http://HOST:8000"); }
 
-Result<void> is_prometheus_url(std::string_view text) { return is_base_url(text, "http://HOST:9090"); }
+Result<void> check_prometheus_url(std::string_view text) { return check_base_url(text, "http://HOST:9090"); }
 
-Result<void> is_issuer_url(std::string_view text) { return is_base_url(text, "https://HOST"); }
+Result<void> check_issuer_url(std::string_view text) { return check_base_url(text, "https://HOST"); }
 
-Result<void> is_proxy_url(std::string_view text) {
+Result<void> check_proxy_url(std::string_view text) {
   if (const auto proxy = urls::parse_proxy_url(text); !proxy) return proxy.error();
   return {};
 }
 
-Result<void> is_header_name(std::string_view text) {
+Result<void> check_header_name(std::string_view text) {
   static const Syntax name("[A-Za-z0-9_-]{1,128}");
   static const Syntax reserved(
       "(?i)(proxy-)?authorization|host|user-agent|connection|keep-alive|content-(length|type)|(accept|content|transfer)"
@@ -94,13 +94,13 @@ Result<void> is_header_name(std::string_view text) {
       fmt::format("the header {} is reserved; set credentials under 'auth' or in 'proxy_url'", in_quotes(text)));
 }
 
-Result<void> is_listen_address(std::string_view text) {
+Result<void> check_listen_address(std::string_view text) {
   if (const auto address = urls::parse_host_port(text); address && address->port) return {};
   return invalid_string(in_quotes(text) + " is not a valid listen address; use IP:PORT, e.g. 0.0.0.0:10920");
 }
 
-Result<void> is_file_name(std::string_view text) {
-  if (looks_like_content(text)) {
+Result<void> check_file_path(std::string_view text) {
+  if (looks_like_inline_secret(text)) {
     return invalid_string(
         "expected a file path, but the value looks like a token or certificate; save it to a file and use that path");
   }
@@ -110,18 +110,18 @@ Result<void> is_file_name(std::string_view text) {
   return {};
 }
 
-Result<void> is_date(std::string_view text) {
+Result<void> check_date_format(std::string_view text) {
   if (text.size() == 10 && parse_iso8601(std::string(text) + "T00:00:00Z")) return {};
   return invalid_string(fmt::format("{} is not a valid date; use YYYY-MM-DD, e.g. 2026-12-31", in_quotes(text)));
 }
 
-Result<void> is_shard(std::string_view text) {
+Result<void> check_shard_index(std::string_view text) {
   static const Syntax index("[0-9]{1,3}");
   if (index.matches(text)) return {};
   return invalid_string(fmt::format("{} is not a valid shard index; use an integer from 0 to 999", in_quotes(text)));
 }
 
-Result<void> is_regex(std::string_view text) {
+Result<void> check_regex_syntax(std::string_view text) {
   if (const auto pattern = Pattern::compile(text); !pattern) {
     return invalid_string(fmt::format("{} is {}", in_quotes(text), pattern.error().text()));
   }

@@ -8,35 +8,35 @@
 namespace tidemark::settings {
 
 // Accepts any text without control characters.
-Result<void> is_any_text(std::string_view text);
+Result<void> check_no_control_characters(std::string_view text);
 
 // These validators accept http[s]://host[:port] with an optional trailing slash. Their errors suggest a broker URL or a
 // bookie URL, respectively.
-Result<void> is_broker_url(std::string_view text);
-Result<void> is_bookie_url(std::string_view text);
+Result<void> check_broker_url(std::string_view text);
+Result<void> check_bookie_url(std::string_view text);
 // These validators accept http[s]://host[:port] with an optional path.
-Result<void> is_prometheus_url(std::string_view text);
-Result<void> is_issuer_url(std::string_view text);
+Result<void> check_prometheus_url(std::string_view text);
+Result<void> check_issuer_url(std::string_view text);
 
 // Accepts SCHEME://[USER[:PASSWORD]@]HOST[:PORT], where SCHEME is http, socks5 or socks5h.
-Result<void> is_proxy_url(std::string_view text);
+Result<void> check_proxy_url(std::string_view text);
 
 // Accepts an HTTP header name. Rejects headers that the HTTP client manages itself, such as Host and Authorization.
-Result<void> is_header_name(std::string_view text);
+Result<void> check_header_name(std::string_view text);
 
 // Accepts host:port or [IPv6]:port with a port from 0 to 65535.
-Result<void> is_listen_address(std::string_view text);
+Result<void> check_listen_address(std::string_view text);
 
 // Accepts a file path. Rejects URLs and inline secrets.
-Result<void> is_file_name(std::string_view text);
+Result<void> check_file_path(std::string_view text);
 
 // Accepts a date in the form YYYY-MM-DD.
-Result<void> is_date(std::string_view text);
+Result<void> check_date_format(std::string_view text);
 
 // Accepts a shard index from 0 to 999.
-Result<void> is_shard(std::string_view text);
+Result<void> check_shard_index(std::string_view text);
 
 // Accepts an RE2 regular expression.
-Result<void> is_regex(std::string_view text);
+Result<void> check_regex_syntax(std::string_view text);
 
 }  // namespace tidemark::settings

@@ -63,7 +63,7 @@ void check_credentials(const Auth& auth, const Tls& tls, const std::string& loca
   }
 }
 
-std::string without_slashes(const std::string& url) { return url.substr(0, url.find_last_not_of('/') + 1); }
+std::string without_trailing_slashes(const std::string& url) { return url.substr(0, url.find_last_not_of('/') + 1); }
 
 void check_scope(const Cluster& cluster, const std::string& location, Validator& validator) {
   if (cluster.mode == Mode::kSidecar && !cluster.bookies.urls.empty()) {
@@ -75,7 +75,7 @@ void check_scope(const Cluster& cluster, const std::string& location, Validator&
     validator.reject({location + ".mode", location + ".shards"},
                      location + ".shards: sharding requires 'mode: cluster'");
   }
-  if (is_shard(cluster.shard) && std::stoi(cluster.shard) >= cluster.shards) {
+  if (check_shard_index(cluster.shard) && std::stoi(cluster.shard) >= cluster.shards) {
     validator.reject(
         {location + ".shard", location + ".shards"},
         fmt::format("{}.shard: must be between 0 and {}, got {}", location, cluster.shards - 1, cluster.shard));
@@ -95,7 +95,7 @@ void check_clusters(const Settings& settings, Validator& validator) {
     const auto location = fmt::format("clusters.{}", i);
     check_credentials(cluster.auth, cluster.tls, location, validator);
     check_scope(cluster, location, validator);
-    const auto [same_url, new_url] = urls.emplace(without_slashes(cluster.url), location);
+    const auto [same_url, new_url] = urls.emplace(without_trailing_slashes(cluster.url), location);
     if (!new_url && !cluster.url.empty()) {
       validator.reject({location + ".url"},
                        fmt::format("{}.url: duplicates the URL of {}", location, same_url->second));

@@ -43,7 +43,7 @@ struct Text {
 };
 
 // A regular expression that must match a whole name. An empty pattern is accepted unless the key is required.
-struct WholeName {
+struct WholeNamePattern {
   bool required = false;
 
   Result<NamePattern> parse(std::string_view text) const {

@@ -36,7 +36,7 @@ boost::asio::awaitable<bool> send_reply(Reply reply, HttpServer::Socket* socket)
 }  // namespace
 
 Result<std::unique_ptr<HttpFront>> HttpFront::open(boost::asio::any_io_executor executor, SimulatedCluster& cluster,
-                                                   FrontOptions options) {
+                                                   HttpFrontOptions options) {
   std::unique_ptr<HttpFront> front(new HttpFront(std::move(executor), cluster, options));
   auto& brokers = cluster.world().brokers();
   auto& bookies = cluster.world().bookies().list();
@@ -57,7 +57,7 @@ Result<std::unique_ptr<HttpFront>> HttpFront::open(boost::asio::any_io_executor 
   return front;
 }
 
-HttpFront::HttpFront(boost::asio::any_io_executor executor, SimulatedCluster& cluster, FrontOptions options)
+HttpFront::HttpFront(boost::asio::any_io_executor executor, SimulatedCluster& cluster, HttpFrontOptions options)
     : executor_(std::move(executor)), cluster_(cluster), options_(options) {}
 
 std::string HttpFront::name_of(const Node& node) { return node.host + ':' + std::to_string(node.port); }

@@ -15,7 +15,7 @@
 
 namespace tidemark::sim {
 
-struct FrontOptions {
+struct HttpFrontOptions {
   ScaledClock* clock_to_pause = nullptr;  // Optional clock to pause while the simulation catches up. Not owned.
 };
 
@@ -24,7 +24,7 @@ class HttpFront {
   // Listens on one port per simulated broker and bookie, and updates their addresses to match. Fails if a port cannot
   // be opened. `cluster` must outlive the result.
   static Result<std::unique_ptr<HttpFront>> open(boost::asio::any_io_executor executor, SimulatedCluster& cluster,
-                                                 FrontOptions options = {});
+                                                 HttpFrontOptions options = {});
   HttpFront(const HttpFront&) = delete;
   HttpFront& operator=(const HttpFront&) = delete;
 
@@ -48,7 +48,7 @@ class HttpFront {
     std::unique_ptr<HttpServer> server;
   };
 
-  HttpFront(boost::asio::any_io_executor executor, SimulatedCluster& cluster, FrontOptions options);
+  HttpFront(boost::asio::any_io_executor executor, SimulatedCluster& cluster, HttpFrontOptions options);
   Result<void> listen(Node& node, model::Target target, std::size_t index);
   Reply handle(model::Target target, std::size_t index, const HttpServer::Request& request);
   void sync_broker_ports(std::size_t except);
@@ -57,7 +57,7 @@ class HttpFront {
 
   boost::asio::any_io_executor executor_;
   SimulatedCluster& cluster_;
-  FrontOptions options_;
+  HttpFrontOptions options_;
   std::vector<Node> brokers_;
   std::vector<Node> bookies_;
   std::uint64_t requests_ = 0;

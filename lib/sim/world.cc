@@ -13,7 +13,7 @@ namespace {
 constexpr TimeMs kDayMs = 86'400'000;
 
 // Returns the daily traffic curve: a triangle wave from -1 at midnight to 1 at noon.
-double day_shape_at(TimeMs now) {
+double daily_traffic_level_at(TimeMs now) {
   const TimeMs from_noon = std::abs(now % kDayMs - kDayMs / 2);
   return 1 - static_cast<double>(from_noon) * 4 / static_cast<double>(kDayMs);
 }
@@ -130,12 +130,12 @@ void World::load_for_get(Topic& topic, TimeMs now) {
   topic.load(now);
   topic.trim(policies_of(topic), now);
   ++loads_by_get_;
-  if (now - topic.unloaded_ms() > options_.settings.stats_period.count()) ++loads_of_unlisted_;
+  if (now - topic.unloaded_ms() > options_.settings.stats_period.count()) ++avoidable_topic_loads_;
 }
 
 void World::add_client(Client client) {
   clients_.push_back(std::move(client));
-  wakes_.push({now_, clients_.size() - 1});
+  scheduled_runs_.push({now_, clients_.size() - 1});
 }
 
 void World::advance_to(TimeMs target) {
@@ -150,22 +150,22 @@ void World::advance_to(TimeMs target) {
 }
 
 void World::step() {
-  wake_clients();
-  const double shape = day_shape_at(now_);
+  run_due_clients();
+  const double shape = daily_traffic_level_at(now_);
   for (auto& [name, slot] : topics_) step_topic(slot, shape);
   bookies_.step(storage_, now_);
 }
 
-void World::wake_clients() {
-  while (!wakes_.empty() && wakes_.top().at <= now_) {
-    const auto due = wakes_.top();
-    wakes_.pop();
+void World::run_due_clients() {
+  while (!scheduled_runs_.empty() && scheduled_runs_.top().at <= now_) {
+    const auto due = scheduled_runs_.top();
+    scheduled_runs_.pop();
     const TimeMs next = clients_[due.client](*this);
-    if (next != kNever) wakes_.push({std::max(next, now_ + 1), due.client});
+    if (next != kNever) scheduled_runs_.push({std::max(next, now_ + 1), due.client});
   }
 }
 
-void World::step_topic(Slot& slot, double day_shape) {
+void World::step_topic(Slot& slot, double daily_traffic_level) {
   auto& topic = *slot.topic;
   if (!topic.loaded()) {
     if (!topic.has_clients() || !brokers_[owner_of(topic)].up()) return;
@@ -177,7 +177,7 @@ void World::step_topic(Slot& slot, double day_shape) {
   const TimeMs now = at(slot);
   // If a client loaded the topic since the last step, publishing starts at the load time.
   const TimeMs from = std::clamp(topic.loaded_ms(), slot.last_ms, now - 1);
-  topic.step(effective(options_.settings, *slot.policies), from, now, day_shape);
+  topic.step(effective(options_.settings, *slot.policies), from, now, daily_traffic_level);
   slot.last_ms = now;
 }
 

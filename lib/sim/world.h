@@ -79,7 +79,7 @@ class World {
   std::int64_t loads_by_get() const { return loads_by_get_; }
   // Returns how many GET requests loaded a topic that had been unloaded for more than one stats period. These loads
   // were avoidable, because the broker stats no longer listed the topic.
-  std::int64_t loads_of_unlisted() const { return loads_of_unlisted_; }
+  std::int64_t avoidable_topic_loads() const { return avoidable_topic_loads_; }
 
   Bookies& bookies() { return bookies_; }
   const Bookies& bookies() const { return bookies_; }
@@ -99,15 +99,17 @@ class World {
     const NamespacePolicies* policies = nullptr;
     TimeMs last_ms = 0;  // When the topic was last simulated or loaded.
   };
-  struct Wake {
+  struct ScheduledClientRun {
     TimeMs at;
     std::size_t client;
-    bool operator>(const Wake& other) const { return at != other.at ? at > other.at : client > other.client; }
+    bool operator>(const ScheduledClientRun& other) const {
+      return at != other.at ? at > other.at : client > other.client;
+    }
   };
 
   void step();
-  void wake_clients();
-  void step_topic(Slot& slot, double day_shape);
+  void run_due_clients();
+  void step_topic(Slot& slot, double daily_traffic_level);
   TimeMs at(const Slot& slot) const;
   void cache_stats(std::size_t broker, TimeMs refreshed_ms);
   void cache_stats_before_step(TimeMs target, TimeMs before);
@@ -125,10 +127,10 @@ class World {
   Bookies bookies_;
   // A deque is used so that a running client callback can add a client without invalidating itself.
   std::deque<Client> clients_;
-  std::priority_queue<Wake, std::vector<Wake>, std::greater<>> wakes_;
+  std::priority_queue<ScheduledClientRun, std::vector<ScheduledClientRun>, std::greater<>> scheduled_runs_;
   std::map<std::pair<std::string, std::string>, GroundTruth> truth_;
   std::int64_t loads_by_get_ = 0;
-  std::int64_t loads_of_unlisted_ = 0;
+  std::int64_t avoidable_topic_loads_ = 0;
 };
 
 }  // namespace tidemark::sim

@@ -54,7 +54,7 @@ class Restorer final : public StateVisitor {
   // for them, because a topic is written only when it changes.
   void finish_restore() {
     std::vector<history::PackedTopic> later;
-    for (auto& [name, topic] : std::exchange(later_, {})) later.push_back(std::move(topic));
+    for (auto& [name, topic] : std::exchange(topics_to_add_, {})) later.push_back(std::move(topic));
     history_.add_packed(std::move(later));
     history_.for_each_packed([this](history::PackedTopic& topic) {
       if (topic.saved() != history::PackedTopic::Saved::kSeen) return;
@@ -77,7 +77,7 @@ class Restorer final : public StateVisitor {
     }
     if (head.seen_ms == info.at_ms) topic.mark(history::PackedTopic::Saved::kSeen);
     if (last_ms_ == 0 || history_.contains(record.key)) return history_.put_packed(std::move(topic));
-    later_.insert_or_assign(std::string(record.key), std::move(topic));
+    topics_to_add_.insert_or_assign(std::string(record.key), std::move(topic));
   }
 
   void put_clock(const Record& record) {
@@ -95,7 +95,7 @@ class Restorer final : public StateVisitor {
   history::History& history_;
   const TopicFilter& wanted_;
   // Topics that first appear after the state file's first poll. finish_restore() adds them to `history_` in one batch.
-  std::map<std::string, history::PackedTopic> later_;
+  std::map<std::string, history::PackedTopic> topics_to_add_;
   // Scratch space for checking that a topic's record can be decoded.
   history::Topic open_;
   TimeMs last_ms_ = 0;

@@ -18,7 +18,7 @@ namespace {
 
 // Records are compressed in blocks (frames) of about this size, which limits the data lost if one is corrupt.
 constexpr std::size_t kRecordBytesPerFrame = 512 << 10;
-constexpr std::size_t kStride = 1 << 20;  // read size when searching for the next frame
+constexpr std::size_t kFrameSearchBytes = 1 << 20;  // read size when searching for the next frame
 constexpr std::int64_t kMinAppendedBytes = 1 << 20;
 
 std::string last_error() { return std::generic_category().message(errno); }
@@ -112,7 +112,7 @@ struct StateFile::Reader {
   std::int64_t good = 0;   // end offset of the last complete poll before any corruption
   std::int64_t first = 0;  // file offset at which the data of the first poll ends
   std::uint64_t next = 0;  // expected sequence number of the next frame
-  std::uint64_t next_good = 0;
+  std::uint64_t intact_frame_count = 0;
   // Format version of the last frame read; reading stops unless it is kStateFormat.
   std::uint32_t format = kStateFormat;
   int damaged = 0;    // number of corrupt regions
@@ -138,8 +138,8 @@ struct StateFile::Reader {
     note_gap();
     skipped_ = true;
     torn = truncated;
-    for (auto from = at + 1; from < size; from += static_cast<std::int64_t>(kStride)) {
-      const auto bytes = read(from, kStride + kFrameMark.size() - 1);
+    for (auto from = at + 1; from < size; from += static_cast<std::int64_t>(kFrameSearchBytes)) {
+      const auto bytes = read(from, kFrameSearchBytes + kFrameMark.size() - 1);
       if (!bytes) return false;
       const auto mark = bytes->find(kFrameMark);
       if (mark == std::string::npos) continue;
@@ -172,7 +172,7 @@ struct StateFile::Reader {
     visitor.end_of_poll(info);
     if (damaged != 0) return;
     good = at;
-    next_good = next;
+    intact_frame_count = next;
     if (first == 0) first = at;
   }
 };
@@ -221,7 +221,7 @@ Result<StateFile::ReadResult> StateFile::read(StateVisitor& visitor) {
     file_size_ = info.st_size;
     end_ = reader.good;
     base_bytes_ = reader.first;
-    frames_ = reader.next_good;
+    frames_ = reader.intact_frame_count;
     last_ms_ = found.written_ms;
   }
   return found;

@@ -34,8 +34,9 @@ Result<StateFolder> StateFolder::open(const std::string& path) {
   std::filesystem::create_directories(path, failed);
   const int folder = ::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
   // A full or read-only disk must not prevent startup. Each failed write reports the problem instead.
-  const bool by_disk = failed == std::errc::read_only_file_system || failed == std::errc::no_space_on_device;
-  if (folder < 0 && by_disk) return StateFolder(path, -1, false);
+  const bool disk_full_or_read_only =
+      failed == std::errc::read_only_file_system || failed == std::errc::no_space_on_device;
+  if (folder < 0 && disk_full_or_read_only) return StateFolder(path, -1, false);
   if (folder < 0) {
     const auto why = failed ? failed.message() : std::generic_category().message(errno);
     return Error{Errc::kIo,

@@ -52,7 +52,7 @@ void decode_bookie_responses(std::string_view text) {
   check(bookie::decode_configuration(text));
   check(bookie::decode_info(text));
   check(bookie::decode_ledger_list(text));
-  check(bookie::decode_registered(text));
+  check(bookie::decode_registered_bookies(text));
   check(bookie::decode_suspension(text));
 }
 

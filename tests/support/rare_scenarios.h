@@ -62,7 +62,7 @@ inline Client transaction_owner(const std::string& topic, Duration every, Durati
   return on_topic({topic}, seed, [=](const ClientContext& c) {
     if (c.topic.open_transaction()) {
       c.topic.end_transaction();
-      return c.after_about(every);
+      return c.next_time_with_jitter(every);
     }
     c.topic.begin_transaction();
     return c.now + duration.count();

@@ -37,7 +37,7 @@ struct BookieEntry {
 void add_entry(const BookieEntry& entry, BookieRecords& records) {
   // Ignore an `other_bytes` value that is more than a day old, because the files outside the entry logs may have grown.
   constexpr Duration kMaxAge = std::chrono::days{1};
-  if (entry.event == kFullDiskEvent) records[entry.bookie].full_starts.insert(entry.started_ms);
+  if (entry.event == kFullDiskEvent) records[entry.bookie].start_times_with_full_disk.insert(entry.started_ms);
   const bool is_recent = parse_iso8601(entry.time) > SystemClock{}.now() - kMaxAge.count();
   if (entry.event != kDiskUseEvent || !is_recent || entry.other_bytes < 0) return;
   auto& bytes = records[entry.bookie].other_bytes;

@@ -17,7 +17,7 @@ namespace tidemark::cleanup {
 // What earlier runs have recorded about a bookie.
 struct BookieRecord {
   // The start time of each bookie process whose disk was full, in Unix milliseconds on its clock, or 0 if unknown.
-  std::set<TimeMs> full_starts;
+  std::set<TimeMs> start_times_with_full_disk;
   // The used disk space outside the closed entry logs: the smallest value recorded within the last day.
   std::optional<std::int64_t> other_bytes;
 };

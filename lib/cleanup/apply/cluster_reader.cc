@@ -30,12 +30,13 @@ Result<void> ClusterReader::connect(const Plan& plan, const NamespaceSelection& 
             "the plan was written for cluster '{}', but this is cluster '{}'. Pass the right --url or --config.",
             plan.cluster, name)};
   }
-  return compare_topics(plan, namespaces, names_known);
+  return verify_cluster_by_topic_creation(plan, namespaces, names_known);
 }
 
 // Verifies that this is the plan's cluster by finding one planned topic with the same creation time, to the
 // millisecond. The cluster name is not enough: a tenant admin cannot read it, and clusters often share a default name.
-Result<void> ClusterReader::compare_topics(const Plan& plan, const NamespaceSelection& namespaces, bool name_matches) {
+Result<void> ClusterReader::verify_cluster_by_topic_creation(const Plan& plan, const NamespaceSelection& namespaces,
+                                                             bool name_matches) {
   std::set<std::string_view> seen;
   std::optional<Error> doubt;
   for (const auto* removal : plan.removals()) {
@@ -90,7 +91,7 @@ Result<std::optional<pulsar::InternalInfo>> ClusterReader::metadata(const std::s
   const std::string ns(model::namespace_of(topic));
   // On Pulsar 4, internal-info loads a whole bundle unless __change_events is loaded first (see
   // inventory::NamespaceLoads). This request loads all its partitions, and fails harmlessly if it does not exist.
-  if (prepared_namespaces_.insert(ns).second)
+  if (namespaces_with_change_events_loaded_.insert(ns).second)
     api_.get(pulsar::topic_resource_path("persistent://" + ns + "/__change_events", "subscriptions"));
   const auto reply = api_.get(pulsar::internal_info_path(topic));
   if (reply.ok()) {

@@ -39,14 +39,15 @@ class ClusterReader {
   FunctionRegistry& functions() { return functions_; }
 
  private:
-  Result<void> compare_topics(const Plan& plan, const NamespaceSelection& namespaces, bool name_matches);
+  Result<void> verify_cluster_by_topic_creation(const Plan& plan, const NamespaceSelection& namespaces,
+                                                bool name_matches);
   Result<std::vector<std::optional<TimeMs>>> creation_times(const std::string& topic);
 
   AdminApi& api_;
   FunctionRegistry functions_;
   model::Snapshot settings_;
   bool is_identified_ = false;
-  std::set<std::string> prepared_namespaces_;
+  std::set<std::string> namespaces_with_change_events_loaded_;
   std::map<std::string, std::set<std::string>> topics_by_namespace_;
 };
 

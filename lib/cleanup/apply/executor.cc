@@ -125,12 +125,12 @@ class TopicCleanup {
 
  private:
   void process_all(std::span<const PlannedRemoval* const> removals) {
-    for (const auto* removal : removals) removing_.expect(removal->subscription);
+    for (const auto* removal : removals) removal_tracker_.expect(removal->subscription);
     for (const auto* removal : removals) {
       if (!run_.may_continue()) break;
-      removing_.removed.insert(removal->subscription);
+      removal_tracker_.removed.insert(removal->subscription);
       auto outcome = process(*removal);
-      if (!outcome.passed_checks()) removing_.keep(removal->subscription);
+      if (!outcome.passed_checks()) removal_tracker_.keep(removal->subscription);
       batch_.emplace_back(removal, std::move(outcome));
       if (batch_.size() == kMaxBatchSize) finish_batch();
     }
@@ -146,8 +146,8 @@ class TopicCleanup {
     if (!exists(removal)) return run_.reject(removal, {Outcome::kGone});
     if (const auto read = topic_.check_functions(removal.subscription); !read)
       return run_.reject(removal, run_.fail(read.error()));
-    if (SteadyClock::now() >= checked_until_) finish_batch();
-    if (SteadyClock::now() >= checked_until_) read_topic();  // unless finish_batch() has just read it
+    if (SteadyClock::now() >= checks_valid_until_) finish_batch();
+    if (SteadyClock::now() >= checks_valid_until_) read_topic();  // unless finish_batch() has just read it
     if (read_error_) return run_.reject(removal, run_.fail(*read_error_));
     if (!exists(removal)) return run_.reject(removal, {Outcome::kGone});
     auto [skip_reason, warnings] = check(removal);
@@ -159,7 +159,8 @@ class TopicCleanup {
   }
 
   Recheck check(const PlannedRemoval& removal) {
-    return recheck(run_.plan, removal, topic_, removing_, run_.options.silences, run_.options.overrides, *run_.history);
+    return recheck(run_.plan, removal, topic_, removal_tracker_, run_.options.silences, run_.options.overrides,
+                   *run_.history);
   }
 
   // A topic counts as loaded only if the plan also saw it loaded, because a crashed broker's topics still look loaded.
@@ -175,8 +176,8 @@ class TopicCleanup {
   // remaining removals, because the client has already retried the request.
   void read_topic() {
     read_error_.reset();
-    checked_delays_ = run_.api.delays();
-    checked_until_ = SteadyClock::time_point::max();
+    delay_count_at_last_check_ = run_.api.delays();
+    checks_valid_until_ = SteadyClock::time_point::max();
     for (const auto& [name, partition] : topic_.partitions()) {
       const bool must_stay_unloaded = run_.is_dry() && !is_loaded(name, partition);
       if (const auto read = must_stay_unloaded ? Result<void>{} : topic_.refresh(name); !read) {
@@ -191,7 +192,7 @@ class TopicCleanup {
     // Check a scalable topic before every removal, because the broker removes its subscription even if a consumer is
     // connected.
     const auto batch_time = model::is_scalable(removals_.front()->topic) ? Duration{0} : kMaxBatchTime;
-    if (!run_.is_dry()) checked_until_ = SteadyClock::now() + batch_time;
+    if (!run_.is_dry()) checks_valid_until_ = SteadyClock::now() + batch_time;
   }
 
   // Confirms the deletions of the batch, and reports its outcomes with their sizes.
@@ -202,7 +203,7 @@ class TopicCleanup {
     for (const auto& [name, view] : views_before) predict(snapshot, *view);
     for (const auto& [removal, outcome] : std::exchange(batch_, {})) {
       const bool is_deleted = removal->approved && !run_.is_dry();
-      if (outcome.passed_checks() && !is_deleted) simulated_.push_back(removal->subscription);
+      if (outcome.passed_checks() && !is_deleted) assumed_removed_.push_back(removal->subscription);
       run_.report(*removal, outcome);
     }
   }
@@ -214,7 +215,7 @@ class TopicCleanup {
     for (auto& [removal, outcome] : batch_) {
       if (outcome.kind != Outcome::kRemoved || !exists(*removal)) continue;
       outcome = run_.reject(*removal, {Outcome::kFailed, kStillExists});
-      removing_.keep(removal->subscription);
+      removal_tracker_.keep(removal->subscription);
     }
   }
 
@@ -222,7 +223,7 @@ class TopicCleanup {
   // sizes in the plan are out of date if a subscription was kept or the topic has grown.
   void predict(const model::Snapshot& snapshot, const model::TopicView& view) {
     std::vector<std::string_view> order;
-    for (const auto name : simulated_) {
+    for (const auto name : assumed_removed_) {
       if (model::find_cursor(view, name) != nullptr) order.push_back(name);
     }
     std::map<std::size_t, Outcome*> outcomes;  // by index in `order`
@@ -288,12 +289,12 @@ class TopicCleanup {
     }
     // If retries have delayed a request since the last check, check all remaining partitions again, because a consumer
     // may have reconnected meanwhile.
-    for (int checks = 0; checked_delays_ != run_.api.delays(); ++checks) {
-      checked_until_ = SteadyClock::now();
+    for (int checks = 0; delay_count_at_last_check_ != run_.api.delays(); ++checks) {
+      checks_valid_until_ = SteadyClock::now();
       if (checks == kMaxDelayedChecks)
         return {Outcome::kFailed,
                 "failing requests keep delaying the check; repeat the command when the broker is stable"};
-      checked_delays_ = run_.api.delays();
+      delay_count_at_last_check_ = run_.api.delays();
       if (auto outcome = check_again(removal, remaining)) return *outcome;
     }
     run_.audit("removing", removal, cursor, {});
@@ -306,7 +307,7 @@ class TopicCleanup {
                          "; the broker may still carry out the removal, so repeat the command to check the result"};
     if (reply.status == 412) {
       // Check the topic's other subscriptions again, because their consumers may be returning too.
-      checked_until_ = SteadyClock::now();
+      checks_valid_until_ = SteadyClock::now();
       return {Outcome::kSkipped, "the broker refused (HTTP 412), which means that a consumer has just connected"};
     }
     // Stop if the removal is denied. Continuing would load every remaining topic without removing anything.
@@ -340,15 +341,15 @@ class TopicCleanup {
   Run& run_;
   LiveTopic topic_;
   const Removals& removals_;
-  RemovalTracker removing_;
+  RemovalTracker removal_tracker_;
   std::vector<std::pair<const PlannedRemoval*, Outcome>> batch_;  // outcomes that are not reported yet
   // Subscriptions of earlier batches that passed the checks but were not deleted, as in a dry run. The size predictions
   // treat them as removed.
-  std::vector<std::string_view> simulated_;
+  std::vector<std::string_view> assumed_removed_;
   // The state of each partition at the last read_topic(), by partition name.
   std::map<std::string, std::shared_ptr<const model::TopicView>> checked_views_;
-  SteadyClock::time_point checked_until_;  // after this time, a removal must call read_topic() again
-  std::int64_t checked_delays_ = 0;        // AdminApi::delays() when the latest read of the partitions began
+  SteadyClock::time_point checks_valid_until_;  // after this time, a removal must call read_topic() again
+  std::int64_t delay_count_at_last_check_ = 0;  // AdminApi::delays() when the latest read of the partitions began
   std::optional<Error> read_error_;
   bool has_unconfirmed_deletions_ = false;
 };

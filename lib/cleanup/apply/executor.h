@@ -55,7 +55,7 @@ struct ExecuteSummary {
   std::size_t skipped = 0;
   std::size_t gone = 0;
   std::size_t failed = 0;
-  Tally waiting;  // the removals that are not approved
+  RemovalTotals waiting;  // the removals that are not approved
   StorageMeter storage;
   std::set<std::string> connected;  // the names of the subscriptions that had a consumer on the topics that were read
   std::optional<Error> stopped;     // why the run ended early

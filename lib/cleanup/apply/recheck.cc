@@ -34,7 +34,8 @@ bool has_moved(const PlannedCursor& planned, const LiveTopic::Partition& partiti
 // True if message expiry (TTL) alone explains why the cursor has moved since the plan. The caller has ruled out a
 // consumer. A cursor reset sets no timestamp, so it is recognized by a move without a newer mark-delete advance time,
 // or by a move past messages that were too young to expire.
-bool has_only_expired(const PlannedCursor& planned, const model::TopicView& topic, const model::CursorView& cursor) {
+bool has_moved_only_by_ttl(const PlannedCursor& planned, const model::TopicView& topic,
+                           const model::CursorView& cursor) {
   constexpr Duration kMaxExpiryDelay = std::chrono::minutes{10};  // twice the broker's default expiry check interval
   const auto position = *cursor.mark_delete;
   const OptionalTime advanced_ms = cursor.mark_delete_advanced_ms;
@@ -50,8 +51,8 @@ bool has_only_expired(const PlannedCursor& planned, const model::TopicView& topi
   return !is_after(written_ms + std::max(Duration{0}, (age - kMaxExpiryDelay) / 2), advanced_ms);
 }
 
-std::string change_of_segments(Duration plan_age, const PlannedCursor& planned, const LiveTopic::Partition& partition,
-                               std::vector<model::SegmentCursor> segments) {
+std::string describe_segment_change(Duration plan_age, const PlannedCursor& planned,
+                                    const LiveTopic::Partition& partition, std::vector<model::SegmentCursor> segments) {
   if (std::ranges::count(partition.segments, planned.topic_created_ms, &pulsar::Segment::created_ms) == 0)
     return "the topic's segments have been replaced; write a new plan";
   bool unverified = false;
@@ -73,13 +74,13 @@ std::string change_of_segments(Duration plan_age, const PlannedCursor& planned, 
 }
 
 // Describes how the cursor differs from the plan, or returns an empty string.
-std::string change_since(TimeMs inactive_ms, Duration plan_age, const PlannedCursor& planned,
-                         const LiveTopic::Partition& partition, const model::CursorView& cursor) {
+std::string describe_change_since_plan(TimeMs inactive_ms, Duration plan_age, const PlannedCursor& planned,
+                                       const LiveTopic::Partition& partition, const model::CursorView& cursor) {
   if (cursor.kind != model::CursorKind::kSubscription)
     return fmt::format("it is a {} cursor", model::name_of(cursor.kind));
   if (cursor.consumers > 0) return counted(*cursor.consumers, "consumer is", "consumers are") + " connected";
   if (is_after(cursor.flow_ms, inactive_ms)) return "a consumer was connected at " + format_iso8601(*cursor.flow_ms);
-  if (partition.view->scalable) return change_of_segments(plan_age, planned, partition, cursor.segments);
+  if (partition.view->scalable) return describe_segment_change(plan_age, planned, partition, cursor.segments);
   if (planned.topic_created_ms && planned.topic_created_ms != partition.stored.created_ms)
     return "the topic was deleted and created again";
   if (is_after(cursor.created_ms, inactive_ms)) return "the subscription was deleted and created again";
@@ -95,7 +96,7 @@ std::string change_since(TimeMs inactive_ms, Duration plan_age, const PlannedCur
                          history::wrote_to_cursor_ledger(cursor, before, planned.position_ms);
     return written ? "the cursor was probably reset to the same position; write a new plan" : "";
   }
-  if (has_only_expired(planned, *partition.view, cursor)) {
+  if (has_moved_only_by_ttl(planned, *partition.view, cursor)) {
     const auto loaded_ms = partition.view->epoch_started_ms;
     if (is_at_or_before(loaded_ms, planned.position_ms)) return {};
     return "the TTL moved the position and the topic may have been loaded again, which would hide a consumer; write a "
@@ -107,8 +108,8 @@ std::string change_since(TimeMs inactive_ms, Duration plan_age, const PlannedCur
 
 // Describes activity after `inactive_ms` that the daemon recorded, or returns an empty string. The broker's timestamps
 // no longer show it once the topic has been unloaded.
-std::string activity_since(TimeMs inactive_ms, const history::History& history, std::string_view partition,
-                           std::string_view subscription) {
+std::string describe_recorded_activity(TimeMs inactive_ms, const history::History& history, std::string_view partition,
+                                       std::string_view subscription) {
   const auto topic = history.all_of(partition);
   const auto* cursor = topic ? topic->find(subscription) : nullptr;
   if (cursor == nullptr) return {};
@@ -166,13 +167,14 @@ Recheck recheck(const Plan& plan, const PlannedRemoval& removal, const LiveTopic
     const auto planned = std::ranges::find(removal.cursors, name, &PlannedCursor::topic);
     if (planned == removal.cursors.end())
       return {"the subscription also exists on " + name + ", which is not in the plan", {}};
-    auto change = change_since(inactive_ms, Duration{snapshot.at_ms - plan.created_ms}, *planned, partition, *cursor);
-    if (change.empty()) change = activity_since(inactive_ms, history, name, removal.subscription);
+    auto change = describe_change_since_plan(inactive_ms, Duration{snapshot.at_ms - plan.created_ms}, *planned,
+                                             partition, *cursor);
+    if (change.empty()) change = describe_recorded_activity(inactive_ms, history, name, removal.subscription);
     if (!change.empty())
       return {name == removal.topic ? change : fmt::format("{} ({})", change, name.substr(removal.topic.size() + 1)),
               {}};
     const auto& view = *partition.view;
-    if (auto silence = silence_objection(silences, view, *cursor, snapshot.at_ms); !silence.empty())
+    if (auto silence = silence_skip_reason(silences, view, *cursor, snapshot.at_ms); !silence.empty())
       return {silence, {}};
     auto found =
         removing.protections(plan, snapshot, partition.view)[static_cast<std::size_t>(cursor - view.cursors.data())];
@@ -180,7 +182,7 @@ Recheck recheck(const Plan& plan, const PlannedRemoval& removal, const LiveTopic
     if (const auto emptied = emptied_topic(snapshot, view, removing.removed)) result.warnings.insert(emptied->warning);
     if (cursor->delayed_entries > 0 || partition.last_delayed > cursor->mark_delete) has_delayed_messages = true;
   }
-  result.skip_reason = protection_objection(protections, plan.include);
+  result.skip_reason = protection_skip_reason(protections, plan.include);
   if (removal.may_be_in_use) result.warnings.insert(in_use_warning(removal.subscription));
   if (!has_delayed_messages) return result;
   result.warnings.emplace(kDelayedMessagesRisk);

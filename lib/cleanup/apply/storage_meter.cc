@@ -14,13 +14,13 @@ std::vector<model::Ledger> released_ledgers(const model::Snapshot& snapshot, con
   retention::Topic topic;
   topic.behavior = retention::trim_behavior_of(snapshot.version);
   std::vector<std::size_t> cursor_of;
-  if (!retention::fill_topic(snapshot, view, topic, cursor_of)) return {};
+  if (!retention::fill_trim_inputs(snapshot, view, topic, cursor_of)) return {};
   std::vector<std::size_t> removed;
   for (std::size_t i = 0; i < cursor_of.size(); ++i) {
     if (subscriptions.contains(view.cursors[cursor_of[i]].name)) removed.push_back(i);
   }
-  const auto from = retention::slowest_bound(topic);
-  const auto to = retention::bound_without(topic, removed);
+  const auto from = retention::oldest_needed_ledger(topic);
+  const auto to = retention::first_needed_ledger_without(topic, removed);
   auto ledgers = view.ledgers.list();
   ledgers.pop_back();
   std::erase_if(ledgers, [&](const auto& ledger) { return ledger.id < from || ledger.id >= to; });

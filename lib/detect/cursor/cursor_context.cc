@@ -73,7 +73,7 @@ OptionalTime waiting_since(const CursorContext& c) {
   return history::has_consumer(cursor) || cursor.kind == model::CursorKind::kDedup ? waiting_ms : std::nullopt;
 }
 
-void pin_by_segments(CursorContext& c) {
+void set_pinned_from_segments(CursorContext& c) {
   // Leave the pinned size unknown, because an unread segment of the scalable topic may hold a backlog.
   if (c.cursor.backlog_entries == 0 && c.topic.has_unseen_segments) return;
   c.pin = {c.cursor.backlog_entries, 0};
@@ -145,7 +145,7 @@ CursorContext make_cursor_context(const model::Snapshot& snapshot, const model::
       is_fresh_response(cursor.stats_at_ms, snapshot.at_ms, topic.refresh_interval + 2 * snapshot.interval);
   context.position_fresh = position_is_fresh(context);
   context.pins_fresh = context.position_fresh;
-  if (!cursor.segments.empty()) pin_by_segments(context);
+  if (!cursor.segments.empty()) set_pinned_from_segments(context);
   context.oldest = earliest_sign_of_backlog(context, topic_history);
   auto& unchanged_ms = context.position_age.unchanged_since_ms;
   unchanged_ms = earlier_of(unchanged_ms, not_before(waiting_since(context), possible_seek_ms(context)));

@@ -28,7 +28,7 @@ struct CursorContext {
   history::SourcedInactivity inactivity = {};
   model::PositionAge position_age = {};
   retention::Pin pin = {};
-  std::optional<model::Hole> hole = {};
+  std::optional<model::AckHoleDetails> hole = {};
   // Whether the cursor keeps any entries from being deleted. Empty if unknown.
   std::optional<bool> pins = {};
   // True if the consumer count was confirmed within the last two poll intervals.

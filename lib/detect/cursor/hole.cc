@@ -13,7 +13,7 @@ std::int64_t entries_before(const model::Ledgers& ledgers, std::int64_t id) {
 
 // Returns the index of the entry at `position` among the entries of all ledgers. A position in a deleted ledger maps to
 // the index just before the next ledger.
-std::int64_t entry_number(const model::Ledgers& ledgers, const model::Position& position) {
+std::int64_t topic_entry_index(const model::Ledgers& ledgers, const model::Position& position) {
   if (ledgers.empty()) return -1;
   const auto start = entries_before(ledgers, std::min(position.ledger_id, ledgers.list().back().id));
   return start + (ledgers.find(position.ledger_id) != nullptr ? position.entry_id : -1);
@@ -36,7 +36,8 @@ std::vector<Run> acked_runs_after(const model::Ledgers& ledgers, std::int64_t ma
                                   const std::vector<model::AckRange>& acked) {
   std::vector<Run> runs;
   for (const auto& range : acked) {
-    const Run run{std::max(entry_number(ledgers, range.after), mark) + 1, entry_number(ledgers, range.through)};
+    const Run run{std::max(topic_entry_index(ledgers, range.after), mark) + 1,
+                  topic_entry_index(ledgers, range.through)};
     if (run.last >= run.first) runs.push_back(run);
   }
   std::ranges::sort(runs, {}, &Run::first);
@@ -45,11 +46,11 @@ std::vector<Run> acked_runs_after(const model::Ledgers& ledgers, std::int64_t ma
 
 }  // namespace
 
-std::optional<model::Hole> find_hole(const model::Ledgers& ledgers, const model::Position& mark_delete,
-                                     const std::vector<model::AckRange>& acked) {
+std::optional<model::AckHoleDetails> find_hole(const model::Ledgers& ledgers, const model::Position& mark_delete,
+                                               const std::vector<model::AckRange>& acked) {
   if (acked.empty()) return std::nullopt;
-  const auto mark = entry_number(ledgers, mark_delete);
-  model::Hole hole;
+  const auto mark = topic_entry_index(ledgers, mark_delete);
+  model::AckHoleDetails hole;
   auto reached = mark;
   for (const auto& run : acked_runs_after(ledgers, mark, acked)) {
     if (run.last <= reached) continue;

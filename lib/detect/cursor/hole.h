@@ -13,7 +13,7 @@ namespace tidemark::detect {
 
 // Returns the bounds of the first hole and the totals of all holes, or nullopt if there is no hole. Ignores ranges
 // before `mark_delete`.
-std::optional<model::Hole> find_hole(const model::Ledgers& ledgers, const model::Position& mark_delete,
-                                     const std::vector<model::AckRange>& acked);
+std::optional<model::AckHoleDetails> find_hole(const model::Ledgers& ledgers, const model::Position& mark_delete,
+                                               const std::vector<model::AckRange>& acked);
 
 }  // namespace tidemark::detect

@@ -94,7 +94,7 @@ Duration backlog_age(const CursorContext& c, model::State state) {
 Duration expiry_grace(const CursorContext& c, std::chrono::seconds ttl, TimeMs until) {
   constexpr std::int64_t kSmallBacklogEntries = 1000;
   const auto left_ms = not_before(c.history.consumers.connected_ms, c.history.coverage.use_end_ms);
-  const bool in_use = !c.consumerless() || is_after(left_ms + model::expiry_check(c.snapshot.defaults), until);
+  const bool in_use = !c.consumerless() || is_after(left_ms + model::expiry_check_interval(c.snapshot.defaults), until);
   const bool deferred = in_use && c.cursor.backlog_entries.value_or(0) < kSmallBacklogEntries;
   return deferred ? Duration{ttl} / 2 : Duration{0};
 }

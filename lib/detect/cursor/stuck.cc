@@ -8,12 +8,14 @@ namespace tidemark::detect::states {
 namespace {
 
 bool is_stopped(const model::Consumer& consumer) { return consumer.blocked || consumer.available_permits <= 0; }
-bool holds_unacked(const model::Consumer& consumer) { return consumer.unacked_messages > 0 && is_stopped(consumer); }
+bool is_stopped_with_unacked(const model::Consumer& consumer) {
+  return consumer.unacked_messages > 0 && is_stopped(consumer);
+}
 
 // In a Key_Shared subscription one blocked consumer is enough, because no other consumer receives its keys.
 bool consumers_are_blocked(const model::CursorView& cursor) {
   const auto& list = cursor.consumer_list;
-  return std::ranges::any_of(list, holds_unacked) &&
+  return std::ranges::any_of(list, is_stopped_with_unacked) &&
          (cursor.type == "Key_Shared" || std::ranges::all_of(list, is_stopped));
 }
 

@@ -81,7 +81,7 @@ std::string blocked_summary(const model::CursorVerdict& verdict) {
 }
 
 std::string hole_summary(const model::CursorVerdict& verdict) {
-  const auto hole = verdict.hole.value_or(model::Hole{});
+  const auto hole = verdict.hole.value_or(model::AckHoleDetails{});
   return fmt::format(
       "{} back {}. {}", counted(hole.entries, "unacknowledged entry holds", "unacknowledged entries hold"),
       counted(hole.acked_entries_behind, "acknowledged entry", "acknowledged entries"), no_advance_text(verdict));

@@ -23,7 +23,8 @@ using model::Symptom;
 bool was_moved_by_ttl(const CursorContext& c) {
   if (!history::last_advance_may_be_expiry(c.cursor)) return false;
   const history::DrainPolicies drains{model::ttl_seconds_of(c.snapshot, c.topic).value.value_or(0)};
-  return history::last_advance_was_expiry(c.cursor) || history::is_left_to_ttl({c.topic, c.cursor, c.now, drains});
+  return history::last_advance_was_expiry(c.cursor) ||
+         history::is_advanced_only_by_ttl({c.topic, c.cursor, c.now, drains});
 }
 
 model::Drain drain_of(const CursorContext& c) {
@@ -49,7 +50,7 @@ model::DisplayedAge displayed_age(const CursorContext& c, OptionalTime earliest,
           is_observed ? model::EvidenceKind::kObserved : model::EvidenceKind::kBounded};
 }
 
-void show_position_age(const CursorContext& c, model::CursorVerdict& verdict) {
+void set_age_from_position(const CursorContext& c, model::CursorVerdict& verdict) {
   const auto& [moved_ms, unchanged_ms] = c.position_age;
   const auto unacknowledged_ms = verdict.state != State::kStalled ? states::unacknowledged_since(c) : std::nullopt;
   verdict.age = displayed_age(c, moved_ms, earlier_of(unchanged_ms, unacknowledged_ms));
@@ -58,7 +59,7 @@ void show_position_age(const CursorContext& c, model::CursorVerdict& verdict) {
   if (is_lower_bound) verdict.age.evidence_kind = model::EvidenceKind::kBounded;
 }
 
-void show_inactivity(const CursorContext& c, model::CursorVerdict& verdict) {
+void set_age_from_inactivity(const CursorContext& c, model::CursorVerdict& verdict) {
   verdict.age = displayed_age(c, c.inactivity.used_ms, c.inactivity.since_ms);
   const auto confirmed_ms = c.inactivity.confirmed_since_ms.value_or(c.now);
   if (is_before(c.inactivity.since_ms, confirmed_ms)) {
@@ -152,7 +153,7 @@ void describe_unknown(const CursorContext& c, model::CursorVerdict& verdict) {
   verdict.consumer_gone = false;
   verdict.assumes_inactivity =
       !c.consumers_fresh && is_at_or_before(c.inactivity.confirmed_since_ms, c.history.consumers.counted_ms);
-  if (states::is_stuck(c.history.verdict.state)) show_position_age(c, verdict);
+  if (states::is_stuck(c.history.verdict.state)) set_age_from_position(c, verdict);
 }
 
 // True if the topic's broker is unreachable, and only the stored position is known. Any broker can read that position.
@@ -167,7 +168,7 @@ void describe_unverified(const CursorContext& c, model::CursorVerdict& verdict) 
   const auto& ledgers = c.topic.ledgers;
   verdict.pinned_bytes = {};
   verdict.min_pinned_bytes = retention::pinned_at_least(ledgers, *c.cursor.mark_delete).bytes;
-  if (const auto* oldest = ledgers.of_next_entry(*c.cursor.mark_delete))
+  if (const auto* oldest = ledgers.ledger_of_next_entry(*c.cursor.mark_delete))
     verdict.backlog_age_ms = elapsed_ms(oldest->closed_ms, c.now);
   verdict.details.emplace_back("unverified", true);
   verdict.details.add_known("stored_backlog_bytes", verdict.min_pinned_bytes);
@@ -255,22 +256,22 @@ struct StateRule {
 
 // A cursor gets the state of the first entry whose `holds` function returns true.
 constexpr auto kStateRules = std::to_array<StateRule>({
-    {State::kOk, [](const CursorContext& c) { return c.cursor.kind == model::CursorKind::kReader; }, show_inactivity,
-     describe_reader},
-    {State::kUnknown, has_only_stored_position, show_inactivity, describe_unverified},
-    {State::kUnknown, states::is_unknown, show_inactivity, describe_unknown},
-    {State::kRewound, states::is_rewound, show_inactivity, describe_nothing},
-    {State::kDelayed, states::is_delayed, show_inactivity, describe_nothing},
-    {State::kAbandoned, states::is_abandoned, show_inactivity, describe_abandoned},
-    {State::kSuspect, states::is_suspect, show_inactivity, describe_threshold},
-    {State::kIdle, states::is_idle, show_inactivity, describe_threshold},
-    {State::kUnused, states::is_unused, show_inactivity, describe_unused},
-    {State::kUnackedBlocked, states::is_unacked_blocked, show_position_age, describe_blocked},
-    {State::kAckHole, states::is_ack_hole, show_position_age, describe_nothing},
-    {State::kStalled, states::is_stalled, show_position_age, describe_stall},
-    {State::kLagging, states::is_lagging, show_inactivity, describe_lag},
-    {State::kOk, states::needs_more_history, show_inactivity, describe_old_backlog},
-    {State::kOk, [](const CursorContext&) { return true; }, show_inactivity, describe_nothing},
+    {State::kOk, [](const CursorContext& c) { return c.cursor.kind == model::CursorKind::kReader; },
+     set_age_from_inactivity, describe_reader},
+    {State::kUnknown, has_only_stored_position, set_age_from_inactivity, describe_unverified},
+    {State::kUnknown, states::is_unknown, set_age_from_inactivity, describe_unknown},
+    {State::kRewound, states::is_rewound, set_age_from_inactivity, describe_nothing},
+    {State::kDelayed, states::is_delayed, set_age_from_inactivity, describe_nothing},
+    {State::kAbandoned, states::is_abandoned, set_age_from_inactivity, describe_abandoned},
+    {State::kSuspect, states::is_suspect, set_age_from_inactivity, describe_threshold},
+    {State::kIdle, states::is_idle, set_age_from_inactivity, describe_threshold},
+    {State::kUnused, states::is_unused, set_age_from_inactivity, describe_unused},
+    {State::kUnackedBlocked, states::is_unacked_blocked, set_age_from_position, describe_blocked},
+    {State::kAckHole, states::is_ack_hole, set_age_from_position, describe_nothing},
+    {State::kStalled, states::is_stalled, set_age_from_position, describe_stall},
+    {State::kLagging, states::is_lagging, set_age_from_inactivity, describe_lag},
+    {State::kOk, states::needs_more_history, set_age_from_inactivity, describe_old_backlog},
+    {State::kOk, [](const CursorContext&) { return true; }, set_age_from_inactivity, describe_nothing},
 });
 
 void fill_consumers(const CursorContext& c, model::CursorVerdict& verdict) {
@@ -281,7 +282,7 @@ void fill_consumers(const CursorContext& c, model::CursorVerdict& verdict) {
   if (const auto pause = c.history.pauses.longest()) verdict.longest_pause_ms = pause->count();
   verdict.no_consumer_since_ms = states::no_consumer_since(c).get();
   verdict.consumer_gone = is_abandoned_or_unused(verdict.state) || states::is_consumer_gone(c);
-  verdict.may_pause_longer = c.abandoned_after > c.thresholds.abandoned_after;
+  verdict.has_longer_threshold = c.abandoned_after > c.thresholds.abandoned_after;
   // Internal cursors, such as the compactor's, have no consumer count.
   const bool has_count = c.cursor.consumers || c.is_subscription();
   verdict.stale = has_count ? !c.consumers_fresh : !c.topic_fresh;

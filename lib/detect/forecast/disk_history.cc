@@ -25,7 +25,7 @@ constexpr const char* kProjectedBytes = "projected topics";
 constexpr Duration kFastRiseWindow = std::chrono::hours{6};
 constexpr double kMinRise = 0.02;  // fraction of the disk size; a smaller rise can be a single entry log
 
-std::vector<history::Point> with_latest(const history::TimeSeriesStore& store, std::string_view name) {
+std::vector<history::Point> samples_including_latest(const history::TimeSeriesStore& store, std::string_view name) {
   const auto* series = store.find(name);
   return series != nullptr ? series->points_with_latest() : std::vector<history::Point>{};
 }
@@ -145,18 +145,18 @@ void backfill_disks(const model::Snapshot& snapshot, const history::TrendBackfil
 
 std::vector<history::Point> usage_history(const results::Disk& disk, const history::TimeSeriesStore& store) {
   const auto name = disk_series(disk.bookie, disk.dir);
-  if (disk.size_bytes == 0 || disk.size_estimated) return with_latest(store, name);
-  return scaled(with_latest(store, kUsedBytes.name(name)), kMillion / disk.size_bytes);
+  if (disk.size_bytes == 0 || disk.size_estimated) return samples_including_latest(store, name);
+  return scaled(samples_including_latest(store, kUsedBytes.name(name)), kMillion / disk.size_bytes);
 }
 
 std::vector<history::Point> topic_history(const history::TimeSeriesStore& store) {
-  return with_latest(store, kProjectedBytes);
+  return samples_including_latest(store, kProjectedBytes);
 }
 
-std::optional<double> fast_rise(const results::Disk& disk, const history::TimeSeriesStore& store) {
+std::optional<double> fast_rise_per_day(const results::Disk& disk, const history::TimeSeriesStore& store) {
   const auto room = disk.limit - disk.usage;
-  if (room > 2 * kNearLimit || is_daily_peak(disk, store)) return std::nullopt;
-  const auto usage = with_latest(store, kLatestUsage.name(disk_series(disk.bookie, disk.dir)));
+  if (room > 2 * kNearLimitMargin || is_daily_peak(disk, store)) return std::nullopt;
+  const auto usage = samples_including_latest(store, kLatestUsage.name(disk_series(disk.bookie, disk.dir)));
   const auto start_value = rounded((disk.usage - std::max(room, kMinRise)) * kMillion);
   const auto start =
       std::find_if(usage.rbegin(), usage.rend(), [&](const auto& point) { return point.value <= start_value; });

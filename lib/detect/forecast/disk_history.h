@@ -40,6 +40,6 @@ std::vector<history::Point> topic_history(const history::TimeSeriesStore& store)
 // last hours than it has left, and is still rising above its usual daily peak. Otherwise returns nullopt. As in
 // node_exporter's mixin, a fast rise counts only if little space is free, because most such rises are backfills that
 // end.
-std::optional<double> fast_rise(const results::Disk& disk, const history::TimeSeriesStore& store);
+std::optional<double> fast_rise_per_day(const results::Disk& disk, const history::TimeSeriesStore& store);
 
 }  // namespace tidemark::detect

@@ -42,7 +42,7 @@ double share_of_old_data(const model::BookieView& bookie, std::span<const model:
 
 // Returns a lower bound on the size of each of the bookie's ledger disks, given that the bookie stores `bytes` of topic
 // data. Returns 0 if `bytes` is too small for an estimate.
-double smallest_size(const model::BookieView& bookie, double bytes) {
+double min_ledger_disk_bytes(const model::BookieView& bookie, double bytes) {
   constexpr double kMinBytes = 200e6;  // An empty bookie already uses 140 MB for its indexes.
   constexpr double kMinUsage = 0.01;
   if (bytes < kMinBytes) return 0;
@@ -131,8 +131,9 @@ std::vector<results::Disk> disks_of(std::span<const model::BookieView> bookies, 
       auto& disk = disks.emplace_back(results::Disk{bookie.name, std::string(dir), usage, usage_limit_of(bookie)});
       if (is_index(disk)) continue;
       const bool is_reported = bookie.capacity_bytes > 0;
-      disk.size_bytes = is_reported ? static_cast<double>(*bookie.capacity_bytes) / dirs
-                                    : smallest_size(bookie, old_share * static_cast<double>(topic_bytes.value_or(0)));
+      disk.size_bytes = is_reported
+                            ? static_cast<double>(*bookie.capacity_bytes) / dirs
+                            : min_ledger_disk_bytes(bookie, old_share * static_cast<double>(topic_bytes.value_or(0)));
       if (disk.size_bytes == 0) continue;
       disk.size_estimated = !is_reported;
       disk.usage_per_new_byte = new_share / dirs / disk.size_bytes;

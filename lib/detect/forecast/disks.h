@@ -15,7 +15,7 @@ namespace tidemark::detect {
 
 // A disk is near its usage limit when it is within this fraction of the disk size. With default settings, BookKeeper
 // suspends major compaction at the same point.
-inline constexpr double kNearLimit = 0.05;
+inline constexpr double kNearLimitMargin = 0.05;
 
 // Returns the name and usage of each ledger directory, followed by the index directories. The names refer to `bookie`.
 std::vector<std::pair<std::string_view, double>> all_directories(const model::BookieView& bookie);

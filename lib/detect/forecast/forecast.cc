@@ -27,23 +27,24 @@ using results::DiskForecast;
 using results::Scenario;
 
 // The severity thresholds of one scenario, in days until the disk is full.
-struct Notice {
+struct SeverityThresholds {
   Scenario scenario;
   double warning;
   double critical;
 };
 // The less likely a scenario is, the sooner the disk must fill in it to raise the severity.
-constexpr auto kNotices = std::to_array<Notice>({{Scenario::kJobsReturn, kOutlookDays, 3},
-                                                 {Scenario::kYoungLevelOff, kOutlookDays, 0},
-                                                 {Scenario::kYoungContinue, 5, 1.25},
-                                                 {Scenario::kAllContinue, 2, 0.5}});
+constexpr auto kSeverityThresholds =
+    std::to_array<SeverityThresholds>({{Scenario::kJobsReturn, kOutlookDays, 3},
+                                       {Scenario::kYoungBacklogsLevelOff, kOutlookDays, 0},
+                                       {Scenario::kYoungBacklogsGrow, 5, 1.25},
+                                       {Scenario::kAllBacklogsGrow, 2, 0.5}});
 // To avoid flapping, a severity is lowered only when the days left exceed its threshold by this factor.
 constexpr double kHysteresis = 1.5;
 
 // One forecast is noticeably earlier than another if it leaves less than this fraction of the other's time.
-constexpr double kNoticeablyEarlier = 0.8;
+constexpr double kNoticeablyEarlierRatio = 0.8;
 // If one plausible forecast leaves over this many times as many days as another, the earlier forecast is shown.
-constexpr double kFarLater = 3;
+constexpr double kFarLaterFactor = 3;
 
 struct LastForecast : RuleState {
   std::int64_t severity = 0;
@@ -54,7 +55,7 @@ struct LastForecast : RuleState {
 // Each disk's forecast from the previous poll, keyed by disk_series().
 constexpr StateTable<LastForecast> kLastForecast{"forecast"};
 
-const std::vector<double>& gained_in(Scenario scenario, const results::Growth& growth) {
+const std::vector<double>& gained_bytes_in_scenario(Scenario scenario, const results::Growth& growth) {
   return growth.gained_bytes.at(static_cast<std::size_t>(scenario));
 }
 
@@ -64,7 +65,8 @@ double usage_after(const DiskForecast& disk, double gained_bytes, double days) {
 
 // Returns the usage that temporary peaks add to the trend at forecast_days()[step]. Until peaks have been measured,
 // estimates them as at most a tenth of the growth, so that a disk without growth is never forecast to fill.
-double peak_of(const DiskForecast& disk, const results::Growth& growth, double gained_bytes, std::size_t step) {
+double peak_above_trend(const DiskForecast& disk, const results::Growth& growth, double gained_bytes,
+                        std::size_t step) {
   if (!disk.peaks.empty()) return disk.peaks[step];
   return std::clamp(gained_bytes / 10, 0.0, growth.fluctuation_bytes) * disk.usage_per_new_byte;
 }
@@ -73,9 +75,11 @@ double peak_of(const DiskForecast& disk, const results::Growth& growth, double g
 double days_until(double level, const DiskForecast& disk, const results::Growth& growth, Scenario scenario) {
   constexpr double kMaxDays = 3650;
   const auto days = forecast_days();
-  const auto& gained_bytes = gained_in(scenario, growth);
+  const auto& gained_bytes = gained_bytes_in_scenario(scenario, growth);
   const auto trend = [&](std::size_t step) { return usage_after(disk, gained_bytes[step], days[step]); };
-  const auto usage = [&](std::size_t step) { return trend(step) + peak_of(disk, growth, gained_bytes[step], step); };
+  const auto usage = [&](std::size_t step) {
+    return trend(step) + peak_above_trend(disk, growth, gained_bytes[step], step);
+  };
   std::size_t step = 1;
   while (step + 1 < days.size() && usage(step) < level) ++step;
   // Interpolate within the step that reaches `level`. If no step does, extrapolate the trend of the last step.
@@ -94,16 +98,16 @@ double days_left(const DiskForecast& disk, const results::Growth& growth, Scenar
   const auto near_limit = std::max(disk.limit - kMaxGap, std::lerp(disk.usage, disk.limit, kNearlyAll));
   const auto full = days_until(disk.limit, disk, growth, scenario);
   const auto nearly_full = days_until(near_limit, disk, growth, scenario);
-  return nearly_full <= in_days(kForecastHorizon) && full > kFarLater * nearly_full ? nearly_full : full;
+  return nearly_full <= in_days(kForecastHorizon) && full > kFarLaterFactor * nearly_full ? nearly_full : full;
 }
 
-Severity severity_of(double days, const Notice& notice, Severity before) {
+Severity severity_of(double days, const SeverityThresholds& notice, Severity before) {
   if (days < notice.critical * (before >= Severity::kCritical ? kHysteresis : 1)) return Severity::kCritical;
   if (days <= notice.warning * (before >= Severity::kWarning ? kHysteresis : 1)) return Severity::kWarning;
   return Severity::kInfo;
 }
 
-void set_date(DiskForecast& disk, double days, TimeMs now) {
+void set_fill_date(DiskForecast& disk, double days, TimeMs now) {
   disk.full_ms = now + rounded(days * kDayMs);
   if (days > 0) disk.per_day = (disk.limit - disk.usage) / days;
 }
@@ -142,20 +146,21 @@ bool clearly_fills(const DiskForecast& disk, const results::Growth& growth) {
 
 // Returns the number of days left below which a scenario is critical. While the disk is not near its limit, the
 // threshold is lowered if a periodic job may still return and consume the backlog.
-double critical_days(const Notice& notice, const DiskForecast& disk, const results::Growth& growth, Severity before) {
-  if (disk.limit - disk.usage <= 2 * kNearLimit) return notice.critical;
+double critical_days(const SeverityThresholds& notice, const DiskForecast& disk, const results::Growth& growth,
+                     Severity before) {
+  if (disk.limit - disk.usage <= 2 * kNearLimitMargin) return notice.critical;
   // Waiting is pointless if the other growth alone is critical.
   const bool awaits_job = before != Severity::kCritical && may_be_unknown_job(growth) &&
                           days_left(disk, growth, Scenario::kNone) > notice.critical;
   switch (notice.scenario) {
     case Scenario::kJobsReturn:
       return awaits_job && !clearly_fills(disk, growth) ? 0 : notice.critical;
-    case Scenario::kYoungContinue:
+    case Scenario::kYoungBacklogsGrow:
       return awaits_job ? notice.critical / 2 : notice.critical;
-    case Scenario::kAllContinue:
+    case Scenario::kAllBacklogsGrow:
       return may_be_nightly_job(growth) ? notice.critical / 2 : notice.critical;
     case Scenario::kNone:
-    case Scenario::kYoungLevelOff:
+    case Scenario::kYoungBacklogsLevelOff:
       break;
   }
   return notice.critical;
@@ -170,16 +175,16 @@ struct Outcome {
 
 // True if the `jobs` outcome should be shown although `young` fills the disk sooner. Most recent backlogs belong to
 // periodic jobs, so `jobs` is preferred if it also fills the disk soon, unless `young` is critical or far earlier.
-bool is_likely(const Outcome& jobs, const Outcome& young) {
-  const bool fills_anyway = jobs.days <= std::min(kHysteresis * kOutlookDays, kFarLater * young.days);
-  return fills_anyway && young.days < kNoticeablyEarlier * jobs.days && young.severity != Severity::kCritical;
+bool prefers_jobs_return_outcome(const Outcome& jobs, const Outcome& young) {
+  const bool fills_anyway = jobs.days <= std::min(kHysteresis * kOutlookDays, kFarLaterFactor * young.days);
+  return fills_anyway && young.days < kNoticeablyEarlierRatio * jobs.days && young.severity != Severity::kCritical;
 }
 
 // Chooses the scenario to show, and sets the disk's fill dates, growth rate and severity. `before` is the disk's
 // severity in the previous poll.
-void date_disk(DiskForecast& disk, const results::Growth& growth, TimeMs now, Severity before) {
-  std::array<Outcome, kNotices.size()> outcomes{};
-  std::ranges::transform(kNotices, outcomes.begin(), [&](Notice notice) {
+void forecast_fill_date(DiskForecast& disk, const results::Growth& growth, TimeMs now, Severity before) {
+  std::array<Outcome, kSeverityThresholds.size()> outcomes{};
+  std::ranges::transform(kSeverityThresholds, outcomes.begin(), [&](SeverityThresholds notice) {
     notice.critical = critical_days(notice, disk, growth, before);
     const auto days = days_left(disk, growth, notice.scenario);
     return Outcome{notice.scenario, days, severity_of(days, notice, before)};
@@ -187,18 +192,18 @@ void date_disk(DiskForecast& disk, const results::Growth& growth, TimeMs now, Se
   const auto [jobs, level_off, young, all] = outcomes;
   disk.severity = std::ranges::max(outcomes, {}, &Outcome::severity).severity;
 
-  auto shown = is_likely(jobs, young) ? jobs : young;
-  if (!depends_on_young_backlogs(growth) && shown.days >= kNoticeablyEarlier * jobs.days) shown = jobs;
+  auto shown = prefers_jobs_return_outcome(jobs, young) ? jobs : young;
+  if (!depends_on_young_backlogs(growth) && shown.days >= kNoticeablyEarlierRatio * jobs.days) shown = jobs;
   // Backlogs up to a day old nearly always belong to nightly jobs. Show the scenario in which they keep growing only if
   // it alone is critical, or if it fills the disk soon while the chosen scenario looks safe.
-  const bool pages_alone =
+  const bool only_worst_case_is_critical =
       all.severity == Severity::kCritical && std::max(jobs.severity, young.severity) < all.severity;
-  if (pages_alone || (all.days <= kOutlookDays && shown.days > in_days(kForecastHorizon))) shown = all;
+  if (only_worst_case_is_critical || (all.days <= kOutlookDays && shown.days > in_days(kForecastHorizon))) shown = all;
   disk.scenario = shown.scenario;
   const auto earlier = all.severity > std::max(shown.severity, young.severity) ? all : young;
   disk.earlier_scenario = earlier.scenario;
   disk.earlier_ms.reset();
-  if (earlier.days < kNoticeablyEarlier * shown.days) disk.earlier_ms = now + rounded(earlier.days * kDayMs);
+  if (earlier.days < kNoticeablyEarlierRatio * shown.days) disk.earlier_ms = now + rounded(earlier.days * kDayMs);
   const auto later = std::max(shown.days, days_left(disk, growth, Scenario::kNone));
   disk.later_ms.reset();
   if (shown.scenario != Scenario::kJobsReturn && later <= in_days(kForecastHorizon))
@@ -208,18 +213,19 @@ void date_disk(DiskForecast& disk, const results::Growth& growth, TimeMs now, Se
       static_cast<std::size_t>(std::ranges::lower_bound(forecast_days(), kOutlookDays) - forecast_days().begin());
   const auto outlook_days = forecast_days()[outlook];
   disk.per_day =
-      (usage_after(disk, gained_in(shown.scenario, growth)[outlook], outlook_days) - disk.usage) / outlook_days;
+      (usage_after(disk, gained_bytes_in_scenario(shown.scenario, growth)[outlook], outlook_days) - disk.usage) /
+      outlook_days;
   disk.full_ms.reset();
-  const bool would_reassure = !growth.caveat.empty() && shown.days > in_days(kForecastHorizon);
-  if (shown.days != results::kUnlimited && !would_reassure) set_date(disk, shown.days, now);
+  const bool is_misleadingly_distant = !growth.caveat.empty() && shown.days > in_days(kForecastHorizon);
+  if (shown.days != results::kUnlimited && !is_misleadingly_distant) set_fill_date(disk, shown.days, now);
 }
 
 void add_fast_rise(DiskForecast& disk, const history::TimeSeriesStore& store, TimeMs now) {
-  const auto per_day = fast_rise(disk, store);
+  const auto per_day = fast_rise_per_day(disk, store);
   if (!per_day) return;
   const auto days = std::max(0.0, disk.limit - disk.usage) / *per_day;
   if (disk.full_ms && *disk.full_ms <= now + rounded(days * kDayMs)) return;
-  set_date(disk, days, now);
+  set_fill_date(disk, days, now);
   disk.per_day = *per_day;
   disk.scenario = Scenario::kJobsReturn;
   disk.earlier_ms.reset();
@@ -265,8 +271,9 @@ void forecast_disks(const model::Snapshot& snapshot, const Thresholds& threshold
   for (auto& disk : evaluation.disks) {
     const auto key = disk_series(disk.bookie, disk.dir);
     auto last = kLastForecast.load(store, key);
-    disk.peaks = daily_peaks(disk, gained_in(Scenario::kJobsReturn, evaluation.growth), store, traffic_day(thresholds));
-    date_disk(disk, evaluation.growth, now, static_cast<Severity>(last.severity));
+    disk.peaks = daily_peaks(disk, gained_bytes_in_scenario(Scenario::kJobsReturn, evaluation.growth), store,
+                             daily_cycle_length(thresholds));
+    forecast_fill_date(disk, evaluation.growth, now, static_cast<Severity>(last.severity));
     add_fast_rise(disk, store, now);
     last.severity = static_cast<std::int64_t>(disk.severity);
     last.full = {disk.full_ms.value_or(0)};
@@ -274,7 +281,7 @@ void forecast_disks(const model::Snapshot& snapshot, const Thresholds& threshold
   }
 }
 
-std::optional<TimeMs> last_warning_ms(const history::TimeSeriesStore& store, const model::Snapshot& snapshot) {
+std::optional<TimeMs> earliest_warned_fill_ms(const history::TimeSeriesStore& store, const model::Snapshot& snapshot) {
   OptionalTime first;
   for (const auto& bookie : snapshot.bookies) {
     for (const auto& [dir, usage] : all_directories(bookie)) {
@@ -285,7 +292,7 @@ std::optional<TimeMs> last_warning_ms(const history::TimeSeriesStore& store, con
   return first.get();
 }
 
-std::vector<DiskForecast> forecast_without(const results::Evaluation& evaluation, const Relief& relief) {
+std::vector<DiskForecast> forecast_without(const results::Evaluation& evaluation, const AssumedCleanup& relief) {
   auto growth = evaluation.growth;
   double freed = 0;
   for (const auto& topic : evaluation.detailed_topics()) {
@@ -296,8 +303,8 @@ std::vector<DiskForecast> forecast_without(const results::Evaluation& evaluation
     auto after = before;
     std::erase_if(after.backlogs, is_removed);
     freed += disk_bytes(before, Scenario::kNone, {}) - disk_bytes(after, Scenario::kNone, {});
-    add_gains(before, -1, growth);
-    add_gains(after, 1, growth);
+    add_projected_growth(before, -1, growth);
+    add_projected_growth(after, 1, growth);
   }
   if (relief.freed_bytes) freed = static_cast<double>(*relief.freed_bytes);
   if (const auto* source = relief.stopped_retention) {
@@ -314,21 +321,21 @@ std::vector<DiskForecast> forecast_without(const results::Evaluation& evaluation
     if (relief.stops_unexplained && disk.unexplained_per_day) disk.unexplained_per_day = 0;
     if (disk.rises_fast) {
       // The topics' projections do not explain the fast rise, so assume that it continues after the cleanup.
-      set_date(disk, std::max(0.0, disk.limit - disk.usage) / disk.per_day, evaluation.at_ms);
+      set_fill_date(disk, std::max(0.0, disk.limit - disk.usage) / disk.per_day, evaluation.at_ms);
     } else {
-      date_disk(disk, growth, evaluation.at_ms, Severity::kInfo);
+      forecast_fill_date(disk, growth, evaluation.at_ms, Severity::kInfo);
     }
   }
   return disks;
 }
 
-bool has_near_date(const DiskForecast& disk, TimeMs now) {
+bool fills_within_horizon(const DiskForecast& disk, TimeMs now) {
   return disk.full_ms && Duration{*disk.full_ms - now} <= kForecastHorizon;
 }
 
 bool is_more_urgent(const DiskForecast& a, const DiskForecast& b, TimeMs now) {
   const auto rank = [&](const DiskForecast& disk) {
-    return std::tuple(-static_cast<int>(disk.severity), has_near_date(disk, now) ? *disk.full_ms : INT64_MAX,
+    return std::tuple(-static_cast<int>(disk.severity), fills_within_horizon(disk, now) ? *disk.full_ms : INT64_MAX,
                       disk.limit - disk.usage);
   };
   return rank(a) < rank(b);

@@ -21,10 +21,10 @@ void forecast_disks(const model::Snapshot& snapshot, const Thresholds& threshold
                     results::Evaluation& evaluation);
 
 // Returns the earliest fill date among the disks whose last forecast was a warning or critical, or nullopt if none was.
-std::optional<TimeMs> last_warning_ms(const history::TimeSeriesStore& store, const model::Snapshot& snapshot);
+std::optional<TimeMs> earliest_warned_fill_ms(const history::TimeSeriesStore& store, const model::Snapshot& snapshot);
 
 // A hypothetical cleanup for forecast_without(): the data that it frees and the growth that it stops.
-struct Relief {
+struct AssumedCleanup {
   // Selects the cursors that are deleted or catch up. Only those of Evaluation::detailed_topics() can be selected.
   std::function<bool(const model::CursorVerdict&)> is_removed = {};
   // The bytes freed immediately, with all copies. If empty, they are computed from the selected cursors' backlogs.
@@ -34,10 +34,11 @@ struct Relief {
 };
 
 // Returns the disk forecasts as they would be after the given cleanup and a bookie compaction.
-std::vector<results::DiskForecast> forecast_without(const results::Evaluation& evaluation, const Relief& relief);
+std::vector<results::DiskForecast> forecast_without(const results::Evaluation& evaluation,
+                                                    const AssumedCleanup& relief);
 
 // Returns true if the disk is forecast to fill within kForecastHorizon.
-bool has_near_date(const results::DiskForecast& disk, TimeMs now);
+bool fills_within_horizon(const results::DiskForecast& disk, TimeMs now);
 
 // Orders disks by urgency: by severity, then by a date within kForecastHorizon, and then by the space that is left.
 bool is_more_urgent(const results::DiskForecast& a, const results::DiskForecast& b, TimeMs now);

@@ -35,8 +35,8 @@ std::string date_text(const model::Snapshot& snapshot, const results::DiskForeca
   return fmt::format("{} {}", effect, time_left_text(Duration{disk.full_ms.value() - snapshot.at_ms}));
 }
 
-std::string undated_text(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
-                         const results::DiskForecast& disk) {
+std::string no_fill_date_text(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
+                              const results::DiskForecast& disk) {
   if (!disk.is_known()) {
     const auto per_day = rounded(lasting_bytes_per_day(evaluation.growth));
     if (is_index(disk) || disk.size_bytes > 0 || per_day <= 0) return "There is not enough history for a forecast.";
@@ -79,7 +79,7 @@ std::string source_text(const results::GrowthSource& source) {
 std::string condition_text(const results::Evaluation& evaluation, results::Scenario scenario) {
   constexpr std::size_t kMaxNames = 2;
   if (scenario == results::Scenario::kJobsReturn) return {};
-  const auto newest = scenario == results::Scenario::kAllContinue ? Permanence::kSameDay : Permanence::kYoung;
+  const auto newest = scenario == results::Scenario::kAllBacklogsGrow ? Permanence::kSameDay : Permanence::kYoung;
   const auto is_conditional = [&](const auto& one) {
     return one.permanence != Permanence::kLasting && one.permanence <= newest;
   };
@@ -102,7 +102,7 @@ std::string condition_text(const results::Evaluation& evaluation, results::Scena
 
 std::string outlook_text(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
                          const results::DiskForecast& disk) {
-  if (!disk.full_ms) return undated_text(snapshot, evaluation, disk);
+  if (!disk.full_ms) return no_fill_date_text(snapshot, evaluation, disk);
   auto condition = condition_text(evaluation, disk.scenario);
   if (condition.empty())
     condition = disk.rises_fast ? "If it keeps rising as in the last hours" : "At the current traffic";

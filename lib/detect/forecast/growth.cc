@@ -46,7 +46,7 @@ std::optional<double> mean_rate_of(const std::string& ns, const history::TimeSer
                                    const Thresholds& thresholds) {
   const auto rates = points_in(store, kNamespaceRate.name(ns));
   const auto sizes = points_in(store, kNamespaceSize.name(ns));
-  const auto day = traffic_day(thresholds);
+  const auto day = daily_cycle_length(thresholds);
   if (rates.empty() || Duration{rates.back().at - rates.front().at} < day) return std::nullopt;
   const auto rate_of = [&](const auto& bytes) {
     return predict_traffic(bytes, day).value_or(results::Traffic{}).bytes_per_day;
@@ -78,7 +78,7 @@ std::span<const double> forecast_days() {
   return kDays;
 }
 
-void add_gains(const results::TopicProjection& topic, double factor, results::Growth& growth) {
+void add_projected_growth(const results::TopicProjection& topic, double factor, results::Growth& growth) {
   const auto grows = [](const auto& backlog) { return backlog.bytes_per_day > 0; };
   if (topic.max_retained_bytes == 0 && std::ranges::none_of(topic.backlogs, grows)) return;
   const auto days = forecast_days();
@@ -87,7 +87,7 @@ void add_gains(const results::TopicProjection& topic, double factor, results::Gr
   std::ranges::transform(days, retained.begin(), [&](double day) { return retained_bytes(topic, day); });
   std::vector<double> gains(days.size());
   for (const auto scenario : results::kScenarios) {
-    const auto changes = [&](const auto& backlog) { return differs_from_previous(backlog, scenario); };
+    const auto changes = [&](const auto& backlog) { return differs_from_previous_scenario(backlog, scenario); };
     if (scenario == Scenario::kNone || std::ranges::any_of(topic.backlogs, changes)) {
       for (std::size_t i = 1; i < days.size(); ++i)
         gains[i] = factor * (disk_bytes(topic, scenario, {days[i - 1], days[i]}, retained[i]) - now);
@@ -116,11 +116,11 @@ void GrowthSum::add(const results::Topic& topic) {
 // the extra growth of each to the largest backlog in that scenario, or to retention.
 void GrowthSum::add_projection(results::TopicProjection topic, const std::string& ns, std::string_view name,
                                std::span<const model::CursorVerdict> cursors) {
-  if (has_bookies_) add_gains(topic, 1, growth_);
+  if (has_bookies_) add_projected_growth(topic, 1, growth_);
   auto before = disk_bytes(topic, Scenario::kNone, {});
   growth_.projected_bytes += before;
   topic.traffic.cycle.clear();  // The rate of a source must not depend on the day of the week.
-  for (const auto scenario : {Scenario::kNone, Scenario::kYoungContinue, Scenario::kAllContinue}) {
+  for (const auto scenario : {Scenario::kNone, Scenario::kYoungBacklogsGrow, Scenario::kAllBacklogsGrow}) {
     const auto bytes = disk_bytes(topic, scenario, {0, kOutlookDays});
     const auto per_day = (bytes - std::exchange(before, bytes)) / kOutlookDays;
     if (per_day == 0) continue;
@@ -141,12 +141,13 @@ void GrowthSum::add_projection(results::TopicProjection topic, const std::string
   }
 }
 
-void GrowthSum::add_remaining(const std::string& ns, const results::TopicTotals& all, const model::Retention& retention,
-                              const history::TimeSeriesStore& store, const Thresholds& thresholds) {
+void GrowthSum::add_unprojected_topics(const std::string& ns, const results::TopicTotals& all,
+                                       const model::Retention& retention, const history::TimeSeriesStore& store,
+                                       const Thresholds& thresholds) {
   const auto added = value_or_default(added_, ns);
   const auto stored = static_cast<double>(all.stored.total());
   if (stored <= added.bytes) return;
-  const auto day = traffic_day(thresholds);
+  const auto day = daily_cycle_length(thresholds);
   const auto mean_rate = mean_rate_of(ns, store, thresholds);
   const bool is_mean = mean_rate.has_value();
   const auto per_day = mean_rate.value_or(current_rate(all, thresholds));
@@ -177,9 +178,9 @@ results::Growth GrowthSum::finish(const model::Snapshot& snapshot, const results
   for (const auto& [name, ns] : snapshot.namespaces) {
     const auto* totals = find_value(evaluation.namespaces(), name);
     const auto retention = model::retention_of(ns, snapshot.defaults).value.value_or(model::Retention{});
-    if (totals == nullptr || !keeps_data(retention)) continue;
+    if (totals == nullptr || !retains_acknowledged_data(retention)) continue;
     observe_namespace(name, totals->topics, snapshot.at_ms, thresholds.disk_window, store);
-    add_remaining(name, totals->topics, retention, store, thresholds);
+    add_unprojected_topics(name, totals->topics, retention, store, thresholds);
   }
   // Topics with neither projected nor unknown growth hold little more than their open ledgers. Allow for twice their
   // size, because open ledgers are half full on average and stay on the disks for a while after deletion.

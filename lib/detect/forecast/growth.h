@@ -20,7 +20,7 @@ inline constexpr double kOutlookDays = 10;
 std::span<const double> forecast_days();
 
 // Adds `factor` times the topic's growth to `growth.gained_bytes`.
-void add_gains(const results::TopicProjection& topic, double factor, results::Growth& growth);
+void add_projected_growth(const results::TopicProjection& topic, double factor, results::Growth& growth);
 
 // Accumulates the expected growth of all topics in one poll, without storing each topic. Not thread-safe.
 class GrowthSum {
@@ -46,8 +46,8 @@ class GrowthSum {
   using SourceKey = std::tuple<results::GrowthCause, results::Permanence, std::string, std::string, std::string>;
 
   // Adds the estimated growth of the namespace's topics that were not passed to add().
-  void add_remaining(const std::string& ns, const results::TopicTotals& all, const model::Retention& retention,
-                     const history::TimeSeriesStore& store, const Thresholds& thresholds);
+  void add_unprojected_topics(const std::string& ns, const results::TopicTotals& all, const model::Retention& retention,
+                              const history::TimeSeriesStore& store, const Thresholds& thresholds);
   void add_projection(results::TopicProjection topic, const std::string& ns, std::string_view name,
                       std::span<const model::CursorVerdict> cursors);
 

@@ -36,7 +36,7 @@ void observe_published(const model::Snapshot& snapshot, const model::TopicView& 
     store.add(kSummedBytesIn.name(topic.name), snapshot.at_ms, bytes, window, kLow);
 }
 
-bool is_recorded(const history::TimeSeriesStore& store, std::string_view topic, TimeMs now) {
+bool has_current_publish_sample(const history::TimeSeriesStore& store, std::string_view topic, TimeMs now) {
   const auto* sum = store.find(kSummedBytesIn.name(topic));
   return sum != nullptr && sum->last_ms() == now;
 }

@@ -18,7 +18,7 @@ void observe_published(const model::Snapshot& snapshot, const model::TopicView& 
                        Duration window, history::TimeSeriesStore& store);
 
 // True if observe_published() recorded the topic in the poll at `now`. Thread-safe.
-bool is_recorded(const history::TimeSeriesStore& store, std::string_view topic, TimeMs now);
+bool has_current_publish_sample(const history::TimeSeriesStore& store, std::string_view topic, TimeMs now);
 
 // Returns the topic's cumulative published bytes up to `until_ms`. Only differences between points are meaningful. The
 // result is empty if the recorded samples do not cover `until_ms`. Thread-safe.

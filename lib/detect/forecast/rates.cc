@@ -51,7 +51,7 @@ std::optional<double> median_rate(Samples points, Duration length) {
   return (*rates)[1];
 }
 
-double clear_rate(Samples points, Duration length) {
+double growth_rate_above_noise(Samples points, Duration length) {
   constexpr int kSamples = 12;
   const auto rate = median_rate(points, length).value_or(0);
   if (rate <= 0) return 0;

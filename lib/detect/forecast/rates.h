@@ -37,7 +37,7 @@ std::optional<double> median_rate(std::span<const history::Point> points, Durati
 
 // Returns the growth per day that stands out from noise, or 0. This is median_rate(), capped at (minimum of the last
 // third of `length` - mean of the first third) / days in one third.
-double clear_rate(std::span<const history::Point> points, Duration length);
+double growth_rate_above_noise(std::span<const history::Point> points, Duration length);
 
 // Returns the points that are at most `length` older than the last point. `points` must not be empty.
 std::span<const history::Point> last_points(std::span<const history::Point> points, Duration length);

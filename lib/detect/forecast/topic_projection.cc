@@ -37,23 +37,24 @@ double unexpired_bytes(const results::Traffic& traffic, double max_days, double 
   return max_days == kUnlimited ? kUnlimited : published_by(traffic, days) - closed_by(traffic, days - max_days);
 }
 
-bool stands_still(const CursorVerdict& cursor) {
+bool is_not_advancing(const CursorVerdict& cursor) {
   using enum model::State;
-  constexpr std::array kStanding{kAbandoned, kSuspect, kIdle, kAckHole, kUnackedBlocked, kStalled};
-  return std::ranges::count(kStanding, last_known_state(cursor)) > 0;
+  constexpr std::array kNotAdvancingStates{kAbandoned, kSuspect, kIdle, kAckHole, kUnackedBlocked, kStalled};
+  return std::ranges::count(kNotAdvancingStates, last_known_state(cursor)) > 0;
 }
 
 bool may_be_slow(const CursorVerdict& cursor) {
   return last_known_state(cursor) == model::State::kLagging || needs_more_history(cursor);
 }
 
-bool may_grow(const CursorVerdict& cursor) { return stands_still(cursor) || may_be_slow(cursor); }
+bool may_grow(const CursorVerdict& cursor) { return is_not_advancing(cursor) || may_be_slow(cursor); }
 
 // Returns the last use of a stopped cursor as the start of its backlog. Returns nullopt if that use is unknown, or more
 // than twice as old as the oldest backlog message.
 std::optional<TimeMs> backlog_start(const CursorVerdict& cursor, TimeMs now) {
   const auto used_ms = cursor.inactivity.used_ms.get();
-  if (!stands_still(cursor) || !used_ms || now - *used_ms > 2 * cursor.backlog_age_ms.value_or(0)) return std::nullopt;
+  if (!is_not_advancing(cursor) || !used_ms || now - *used_ms > 2 * cursor.backlog_age_ms.value_or(0))
+    return std::nullopt;
   return used_ms;
 }
 
@@ -61,7 +62,7 @@ std::optional<TimeMs> backlog_start(const CursorVerdict& cursor, TimeMs now) {
 double age_days_of(const CursorVerdict& cursor, const BacklogProjection& backlog, TimeMs now) {
   const auto by_size = backlog.bytes / backlog.bytes_per_day;
   // Use the oldest message's age only for a stopped cursor. A slow consumer has been falling behind for longer.
-  if (stands_still(cursor) && cursor.backlog_age_ms > 0) return in_days(Duration{*cursor.backlog_age_ms});
+  if (is_not_advancing(cursor) && cursor.backlog_age_ms > 0) return in_days(Duration{*cursor.backlog_age_ms});
   if (!is_consumerless(last_known_state(cursor))) return by_size;
   // `by_size` is too high after a burst, or if the rate was measured on a weekend, so cap it at the time since the last
   // use. But if `by_size` is far higher, the last consumer did not clear the backlog, and the cap does not apply.
@@ -98,7 +99,7 @@ double grown_bytes(const BacklogProjection& backlog, const results::Traffic& tra
 }
 
 // Returns a periodic job's backlog size just before its last run within `days`, or at `days.until` if it does not run.
-double job_bytes(const BacklogProjection& job, const results::Traffic& traffic, DayRange days) {
+double job_backlog_bytes(const BacklogProjection& job, const results::Traffic& traffic, DayRange days) {
   const auto run = [&](double index) { return job.days_until_run + index * job.period_days; };
   auto last = std::ceil((days.until - job.days_until_run) / job.period_days) - 1;
   const auto end = last >= 0 && run(last) >= days.after ? run(last--) : days.until;
@@ -106,20 +107,20 @@ double job_bytes(const BacklogProjection& job, const results::Traffic& traffic, 
 }
 
 // Returns backlog_bytes() without a TTL or quota.
-double unlimited_bytes(const BacklogProjection& backlog, const results::Traffic& traffic, results::Scenario scenario,
-                       DayRange days) {
+double uncapped_backlog_bytes(const BacklogProjection& backlog, const results::Traffic& traffic,
+                              results::Scenario scenario, DayRange days) {
   using enum results::Scenario;
   const auto after = [&](double growing_days) { return grown_bytes(backlog, traffic, growing_days); };
   const auto as_job = [&](double otherwise) {
-    return backlog.period_days > 0 ? job_bytes(backlog, traffic, days) : after(otherwise);
+    return backlog.period_days > 0 ? job_backlog_bytes(backlog, traffic, days) : after(otherwise);
   };
   const bool is_lasting = backlog.permanence == Permanence::kLasting;
   if (scenario == kNone) return is_lasting && backlog.period_days == 0 ? after(days.until) : backlog.bytes;
   if (is_lasting) return as_job(days.until);
-  if (scenario == kAllContinue) return after(days.until);
+  if (scenario == kAllBacklogsGrow) return after(days.until);
   if (backlog.permanence == Permanence::kSameDay) return as_job(0);
   if (scenario == kJobsReturn) return as_job(days.until);
-  return after(scenario == kYoungLevelOff ? std::min(days.until, backlog.days_until_old) : days.until);
+  return after(scenario == kYoungBacklogsLevelOff ? std::min(days.until, backlog.days_until_old) : days.until);
 }
 
 // Returns the topic's ledgers. Prefers those in `c.trim`, which also have the close times that Tidemark has observed.
@@ -142,7 +143,7 @@ class TopicProjector {
   std::optional<results::TopicProjection> project() const {
     const auto retention = model::retention_of(c_.snapshot, c_.topic).value;
     const bool has_backlog = std::ranges::any_of(c_.verdicts, may_grow);
-    const bool needs_rate = has_backlog || (retention && keeps_data(*retention));
+    const bool needs_rate = has_backlog || (retention && retains_acknowledged_data(*retention));
     if ((needs_rate && !traffic_) || is_offloading()) return std::nullopt;
     if (!has_backlog && (!retention || has_unknown_cursor())) return std::nullopt;
     results::TopicProjection topic;
@@ -156,7 +157,7 @@ class TopicProjector {
       const auto backlog = project_backlog(i);
       if (backlog.bytes > 0 || backlog.bytes_per_day > 0) topic.backlogs.push_back(backlog);
     }
-    add_past(topic);
+    add_past_traffic(topic);
     topic.retained_bytes = retained_bytes(topic, 0);
     return topic;
   }
@@ -194,10 +195,10 @@ class TopicProjector {
 
   // Returns the recorded publish history if the ledgers cover less than eight days, and the history covers more time
   // and more bytes. Otherwise returns no points.
-  std::vector<history::Point> longer_history() const {
+  std::vector<history::Point> publish_history_if_longer() const {
     const auto first = published_.empty() ? history::Point{c_.snapshot.at_ms, 0} : published_.front();
     const auto last = published_.empty() ? first : published_.back();
-    if (Duration{last.at - first.at} >= 8 * traffic_day(thresholds_)) return {};
+    if (Duration{last.at - first.at} >= 8 * daily_cycle_length(thresholds_)) return {};
     auto points = publish_history(store_, c_.topic.name, std::min(last.at, c_.snapshot.at_ms));
     const bool shows_more = !points.empty() && points.front().at < first.at &&
                             points.back().value - points.front().value > last.value - first.value;
@@ -209,15 +210,15 @@ class TopicProjector {
   // current rate of 0 counts as unknown, because a producer may still publish now and then.
   std::optional<results::Traffic> estimate_traffic() const {
     if (c_.topic.terminated) return results::Traffic{};
-    if (auto traffic = predict_traffic(longer_history(), traffic_day(thresholds_))) return traffic;
-    if (auto traffic = predict_traffic(published_, traffic_day(thresholds_))) return traffic;
+    if (auto traffic = predict_traffic(publish_history_if_longer(), daily_cycle_length(thresholds_))) return traffic;
+    if (auto traffic = predict_traffic(published_, daily_cycle_length(thresholds_))) return traffic;
     const auto current = current_rate(totals_, thresholds_);
     if (current <= 0) return std::nullopt;
     return results::Traffic{.bytes_per_day = current};
   }
 
   // Stores the past traffic in the projection if data expires by age, to predict how much expires on each day.
-  void add_past(results::TopicProjection& topic) const {
+  void add_past_traffic(results::TopicProjection& topic) const {
     if (published_.empty()) return;
     const auto [read_ms, total] = published_.back();
     topic.traffic.age_days = std::max(0.0, in_days(Duration{c_.snapshot.at_ms - read_ms}));
@@ -238,11 +239,11 @@ class TopicProjector {
 
   // True if data that is `age_days` old is within the time limit, allowing for late enforcement by the broker.
   bool is_kept(double limit_days, double age_days) const {
-    return age_days <= kTolerance * limit_days + in_days(traffic_day(thresholds_));
+    return age_days <= kTolerance * limit_days + in_days(daily_cycle_length(thresholds_));
   }
 
   void add_retention(const model::Retention& retention, double size, results::TopicProjection& topic) const {
-    if (!keeps_data(retention)) return;
+    if (!retains_acknowledged_data(retention)) return;
     const auto overdue = static_cast<double>(totals_.stored[results::StorageCause::kAwaitingTrim]);
     // Overdue bytes alone do not prove that retention is not enforced. When a burst expires, much of the topic briefly
     // awaits deletion, although its ledgers are barely older than the limit.
@@ -259,7 +260,7 @@ class TopicProjector {
   // current ledger, because brokers delete only whole ledgers.
   double held_bytes(const CursorVerdict& cursor) const {
     auto bytes = known_pinned_bytes(cursor);
-    if (cursor.mark_delete && stands_still(cursor))
+    if (cursor.mark_delete && is_not_advancing(cursor))
       bytes = std::max(bytes, ledgers_.sums_from(cursor.mark_delete->ledger_id).bytes);
     if ((!cursor.mark_delete || cursor.measured_ms) && &cursor == slowest_)
       bytes = std::max(bytes, c_.topic.backlog_bytes.value_or(0));
@@ -282,7 +283,7 @@ class TopicProjector {
     if (c_.topic.backlog_bytes && has_advanced(index))
       backlog.bytes = std::min(backlog.bytes, static_cast<double>(*c_.topic.backlog_bytes));
     if (!may_grow(cursor)) return backlog;
-    backlog.bytes_per_day = rate_ * (stands_still(cursor) ? 1 : unread_share(c_.topic.cursors[index]));
+    backlog.bytes_per_day = rate_ * (is_not_advancing(cursor) ? 1 : unread_share(c_.topic.cursors[index]));
     if (backlog.bytes_per_day <= 0) return backlog;
     add_limits(cursor, backlog);
     add_permanence(cursor, backlog);
@@ -323,7 +324,7 @@ class TopicProjector {
   void add_permanence(const CursorVerdict& cursor, BacklogProjection& backlog) const {
     const auto now = c_.snapshot.at_ms;
     const auto& context = cursors_[backlog.cursor];
-    const auto day = in_days(traffic_day(thresholds_));
+    const auto day = in_days(daily_cycle_length(thresholds_));
     const auto pause_days = learned_period_days(context, 7 * day);
     const auto idle_days = in_days(Duration{now - cursor.inactivity.since_ms.value_or(now)});
     const auto state = last_known_state(cursor);
@@ -352,7 +353,7 @@ class TopicProjector {
 
   static GrowthCause cause_of(const CursorVerdict& cursor, const BacklogProjection& backlog) {
     if (cursor.kind == model::CursorKind::kReplicator) return GrowthCause::kReplication;
-    if (stands_still(cursor) && backlog.permanence == Permanence::kLasting && backlog.period_days == 0)
+    if (is_not_advancing(cursor) && backlog.permanence == Permanence::kLasting && backlog.period_days == 0)
       return GrowthCause::kPinned;
     return is_consumerless(last_known_state(cursor)) ? GrowthCause::kIdle : GrowthCause::kLagging;
   }
@@ -373,7 +374,7 @@ class TopicProjector {
 
 double current_rate(const results::TopicTotals& totals, const Thresholds& thresholds) {
   return std::min(totals.published_bytes_per_second * kSecondsPerDay,
-                  static_cast<double>(totals.stored.total()) / in_days(traffic_day(thresholds)));
+                  static_cast<double>(totals.stored.total()) / in_days(daily_cycle_length(thresholds)));
 }
 
 bool is_within_schedule(const results::Topic& topic, const CursorVerdict& cursor, TimeMs now) {
@@ -391,11 +392,11 @@ bool needs_own_projection(const EvaluatedTopic& c, const history::TimeSeriesStor
   if (totals.stored.total() == 0) return false;
   if (std::ranges::any_of(c.verdicts, may_grow)) return true;
   if (has_only_broker_stats(c.snapshot, c.topic)) {
-    const bool is_recent = Duration{c.snapshot.at_ms - c.topic.internal_at_ms} < traffic_day(thresholds);
+    const bool is_recent = Duration{c.snapshot.at_ms - c.topic.internal_at_ms} < daily_cycle_length(thresholds);
     if (!is_recent || totals.stored[results::StorageCause::kRetention] == 0) return false;
     // Unless the topic's publish history is being recorded, RowReuse may skip the topic in the next poll. The forecast
     // must not depend on whether it is skipped.
-    if (!is_recorded(store, c.topic.name, c.snapshot.at_ms)) return false;
+    if (!has_current_publish_sample(store, c.topic.name, c.snapshot.at_ms)) return false;
   }
   const auto is_dated = [](const model::Ledger& ledger) { return ledger.closed_ms > 0; };
   return totals.stored[results::StorageCause::kUnknown] > 0 || std::ranges::any_of(ledgers_of(c).list(), is_dated);
@@ -425,21 +426,21 @@ results::TopicProjection project_namespace(const RemainingTopics& topics, const 
 double backlog_bytes(const BacklogProjection& backlog, const results::Traffic& traffic, results::Scenario scenario,
                      DayRange days) {
   if (backlog.bytes_per_day <= 0) return backlog.bytes;
-  const auto bytes = std::min(unlimited_bytes(backlog, traffic, scenario, days), backlog.max_bytes);
+  const auto bytes = std::min(uncapped_backlog_bytes(backlog, traffic, scenario, days), backlog.max_bytes);
   if (backlog.max_days == kUnlimited) return bytes;
   const auto overdue = std::max(0.0, backlog.bytes - unexpired_bytes(traffic, backlog.max_days, 0));
   return std::min(bytes, unexpired_bytes(traffic, backlog.max_days, days.until) + overdue);
 }
 
-bool differs_from_previous(const BacklogProjection& backlog, results::Scenario scenario) {
+bool differs_from_previous_scenario(const BacklogProjection& backlog, results::Scenario scenario) {
   using enum results::Scenario;
   switch (backlog.permanence) {
     case Permanence::kLasting:
       return scenario == kJobsReturn && backlog.period_days > 0;
     case Permanence::kYoung:
-      return scenario != kAllContinue;
+      return scenario != kAllBacklogsGrow;
     case Permanence::kSameDay:
-      return scenario == kJobsReturn || scenario == kAllContinue;
+      return scenario == kJobsReturn || scenario == kAllBacklogsGrow;
   }
   return true;
 }

@@ -15,11 +15,13 @@
 namespace tidemark::detect {
 
 // Returns the length of the daily traffic cycle. It is a day, unless a test shortens detect.disk_window.
-inline Duration traffic_day(const Thresholds& thresholds) {
+inline Duration daily_cycle_length(const Thresholds& thresholds) {
   return std::clamp<Duration>(thresholds.disk_window / 14, Duration{1}, std::chrono::days{1});
 }
 
-inline bool keeps_data(const model::Retention& retention) { return retention.minutes != 0 && retention.megabytes != 0; }
+inline bool retains_acknowledged_data(const model::Retention& retention) {
+  return retention.minutes != 0 && retention.megabytes != 0;
+}
 
 // Returns the publish rate that the brokers currently report, in bytes per day. The sample may fall within a burst, so
 // a day's traffic is capped at the stored size.
@@ -62,7 +64,7 @@ double backlog_bytes(const results::BacklogProjection& backlog, const results::T
                      results::Scenario scenario, DayRange days);
 // True if backlog_bytes() may differ between `scenario` and its predecessor in results::kScenarios. Lets callers skip
 // recomputing it.
-bool differs_from_previous(const results::BacklogProjection& backlog, results::Scenario scenario);
+bool differs_from_previous_scenario(const results::BacklogProjection& backlog, results::Scenario scenario);
 // Returns the size of the data that retention alone keeps after `days`.
 double retained_bytes(const results::TopicProjection& topic, double days);
 // Returns the topic's size on the bookies, with all copies: the larger of its retained data and its largest

@@ -45,7 +45,7 @@ double weekly_mean(const Slots& slots) {
 
 // True if the points of the last day are at most half a day apart. Interpolating across a longer gap would make a
 // single batch look like steady traffic.
-bool resolves_last_day(std::span<const history::Point> published, Duration day) {
+bool last_day_has_no_long_gap(std::span<const history::Point> published, Duration day) {
   const auto points = published.last(std::min(published.size(), last_points(published, day).size() + 1));
   const auto start_ms = published.back().at - day.count();
   const auto is_gap = [&](const auto& a, const auto& b) { return Duration{b.at - std::max(a.at, start_ms)} > day / 2; };
@@ -159,7 +159,7 @@ void complete_week(Slots& slots, TimeMs end_ms, Duration slot) {
 }
 
 // If every day was busier than a week before, raises the last week to the present level.
-void follow_growth(Slots& slots) {
+void apply_weekly_growth(Slots& slots) {
   if (slots.size() < 2 * kWeekSlots) return;
   double factor = 2;
   for (std::size_t age = 0; age < kWeekSlots; age += kDaySlots)
@@ -182,7 +182,7 @@ Slots cycle_of(Slots slots, TimeMs end_ms, Duration slot, bool is_last_day_dated
     if (!surged) {
       remove_burst(slots, kDaySlots);
       remove_burst(slots, kLullSlots);
-      follow_growth(slots);
+      apply_weekly_growth(slots);
     }
     complete_week(slots, end_ms, slot);
     slots.resize(kWeekSlots);
@@ -215,7 +215,7 @@ std::optional<results::Traffic> predict_traffic(std::span<const history::Point> 
     return results::Traffic{.bytes_per_day =
                                 std::min(std::reduce(rates->begin(), rates->end()) / 3, 3 * std::ranges::min(*rates))};
   }
-  slots = cycle_of(std::move(slots), published.back().at, slot, resolves_last_day(published, day));
+  slots = cycle_of(std::move(slots), published.back().at, slot, last_day_has_no_long_gap(published, day));
   const auto count = static_cast<double>(slots.size());
   const auto mean = bytes_in(slots, 0, slots.size()) / count;
   results::Traffic traffic{.bytes_per_day = mean / in_days(slot), .cycle_days = count * in_days(slot)};

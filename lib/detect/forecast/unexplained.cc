@@ -25,7 +25,7 @@ Duration length_of(const Usage& usage) { return Duration{usage.empty() ? 0 : usa
 
 // Returns how much usage history is needed to measure growth (two days by default). In a shorter history, the deleted
 // data that builds up between two daily bookie compactions would look like lasting growth.
-Duration shortest_history(const Thresholds& thresholds) { return thresholds.disk_min_history * 2 / 3; }
+Duration min_history_for_growth(const Thresholds& thresholds) { return thresholds.disk_min_history * 2 / 3; }
 
 // Subtracts the topics' data from a disk's `usage`, and drops the points that predate `topics`. Clamps the result at 0,
 // so that a new bookie that is still catching up with the others shows no unexplained growth.
@@ -76,20 +76,21 @@ MeanDisk mean_disk(std::span<const DiskForecast> disks, std::span<const Usage> h
   return mean;
 }
 
-// Like clear_rate(), but capped at the slowest growth in any third of `length`, so that only continuous growth counts.
-double steady_rate(std::span<const history::Point> usage, Duration length) {
+// Like growth_rate_above_noise(), but capped at the slowest growth in any third of `length`, so that only continuous
+// growth counts.
+double continuous_growth_rate(std::span<const history::Point> usage, Duration length) {
   const auto rates = rates_by_third(usage, length);
-  return rates ? std::clamp(std::ranges::min(*rates), 0.0, clear_rate(usage, length)) : 0;
+  return rates ? std::clamp(std::ranges::min(*rates), 0.0, growth_rate_above_noise(usage, length)) : 0;
 }
 
 // Returns the growth rate if it is too high to come from random ledger placement, or else 0. The usage must have risen
 // by 5% of the disk in each third of `length`, and be 5% above any earlier peak. The rate is that of the slowest third.
-double rate_beyond_chance(std::span<const history::Point> usage, Duration length) {
-  constexpr double kChance = 0.05 * kMillion;
+double rate_beyond_placement_noise(std::span<const history::Point> usage, Duration length) {
+  constexpr double kPlacementNoise = 0.05 * kMillion;
   const auto rates = rates_by_third(usage, length);
-  if (!rates || std::ranges::min(*rates) * in_days(length / 3) < kChance) return 0;
+  if (!rates || std::ranges::min(*rates) * in_days(length / 3) < kPlacementNoise) return 0;
   const auto is_as_high = [&](const auto& point) {
-    return static_cast<double>(usage.back().value - point.value) < kChance;
+    return static_cast<double>(usage.back().value - point.value) < kPlacementNoise;
   };
   const auto earlier = usage.first(usage.size() - last_points(usage, length).size());
   return std::ranges::any_of(earlier, is_as_high) ? 0 : std::ranges::min(*rates);
@@ -98,7 +99,7 @@ double rate_beyond_chance(std::span<const history::Point> usage, Duration length
 // Returns the higher of the growth rates over the last days and over the whole history, which reveals slow growth. The
 // long-term rate is capped by the usage range of the last days, so that growth that has ended does not count.
 double measured_rate(const Usage& usage, Estimator estimate, const Thresholds& thresholds) {
-  if (length_of(usage) < shortest_history(thresholds)) return 0;
+  if (length_of(usage) < min_history_for_growth(thresholds)) return 0;
   const auto recent = std::min(length_of(usage), thresholds.disk_min_history);
   const auto [low, high] = std::ranges::minmax(last_points(usage, recent), {}, &history::Point::value);
   const auto highest_rate = static_cast<double>(high.value - low.value) / in_days(recent);
@@ -117,13 +118,13 @@ double largest_rise(std::span<const history::Point> usage) {
 }
 
 // Returns the largest rise in usage within the last `length`, divided by `length` in days.
-double highest_gain(const Usage& usage, Duration length) {
+double largest_rise_per_day(const Usage& usage, Duration length) {
   return largest_rise(last_points(usage, length)) / in_days(length);
 }
 
 // Applies `value` to each day of the last week, and returns the highest result that two non-adjacent days both reach,
 // or 0. Adjacent days do not count, because a single burst can span both.
-double reached_twice(std::span<const history::Point> usage, Duration day, const auto& value) {
+double highest_reached_on_two_days(std::span<const history::Point> usage, Duration day, const auto& value) {
   std::vector<double> values;
   double highest = 0;
   while (usage.size() > 1 && values.size() < 7) {
@@ -149,8 +150,9 @@ double highest_level(std::span<const history::Point> usage) {
 // Returns the height of the recurring peaks in the `unexplained` usage. Caps it at the rise that the disk has
 // repeatedly shown within one day, so that the higher usage before a cleanup is not mistaken for a peak.
 double recurring_peak(const Usage& unexplained, const Usage& measured, Duration day) {
-  return std::min({reached_twice(unexplained, day, highest_level), reached_twice(unexplained, day, largest_rise),
-                   reached_twice(measured, day, largest_rise)});
+  return std::min({highest_reached_on_two_days(unexplained, day, highest_level),
+                   highest_reached_on_two_days(unexplained, day, largest_rise),
+                   highest_reached_on_two_days(measured, day, largest_rise)});
 }
 
 // Returns the rolling one-day maximum of `points`. Omits the first day, and covers at most the last week.
@@ -169,7 +171,7 @@ std::vector<history::Point> daily_highs(std::span<const history::Point> points, 
 
 // Returns how far the projected topic size at forecast_days()[step] is below its maximum over the preceding day. For a
 // step within the first day, uses the maximum of that whole day.
-double bytes_below_high(std::span<const double> gained_bytes, std::size_t step, double day) {
+double bytes_below_daily_max(std::span<const double> gained_bytes, std::size_t step, double day) {
   const auto days = forecast_days();
   auto high = gained_bytes[step];
   for (auto i = step; i > 0 && days[i] > days[step] - day; --i) high = std::max(high, gained_bytes[i - 1]);
@@ -232,30 +234,31 @@ void measure_unexplained(std::span<DiskForecast> disks, const history::TimeSerie
   double claimed = 0;
   for (std::size_t i = 0; i < disks.size(); ++i) {
     const auto& usage = unexplained.emplace_back(without_topics(histories[i], disks[i].usage_per_new_byte, topics));
-    claimed += weights[i] * own_rates.emplace_back(measured_rate(usage, steady_rate, thresholds));
+    claimed += weights[i] * own_rates.emplace_back(measured_rate(usage, continuous_growth_rate, thresholds));
   }
   const auto mean = mean_disk(disks, histories);
   const auto all = without_topics(mean.usage, mean.usage_per_byte, topics);
-  const auto total = measured_rate(all, clear_rate, thresholds);
-  const auto day = traffic_day(thresholds);
+  const auto total = measured_rate(all, growth_rate_above_noise, thresholds);
+  const auto day = daily_cycle_length(thresholds);
   for (std::size_t i = 0; i < disks.size(); ++i) {
     const auto& usage = unexplained[i];
-    if (length_of(usage) < shortest_history(thresholds)) continue;
+    if (length_of(usage) < min_history_for_growth(thresholds)) continue;
     // Distribute the cluster's unexplained growth (`total`). Steadily growing disks get their own rates, scaled down if
     // those exceed the total. Any remainder is added to every disk that has grown at all.
     auto rate = own_rates[i];
     if (!is_index(disks[i]) && claimed > total) rate *= total / claimed;
     if (!is_index(disks[i]) && claimed < total && usage.back().value > usage.front().value) rate += total - claimed;
-    rate = std::max(rate, measured_rate(usage, rate_beyond_chance, thresholds));
+    rate = std::max(rate, measured_rate(usage, rate_beyond_placement_noise, thresholds));
     // Cap the rate at the disk's actual growth. The unexplained usage also rises when a topic shrinks or can no longer
     // be projected, although the disk gains nothing.
     const auto& measured = histories[i];
     const auto recent = std::min(length_of(usage), thresholds.disk_min_history);
-    rate = std::min(rate, highest_gain(measured, recent));
+    rate = std::min(rate, largest_rise_per_day(measured, recent));
     // Accept a steep rise after only one day, if the mean of all disks shows it too. That excludes a burst of topic
     // data that happened to land on this disk.
-    if (const auto steep = rate_beyond_chance(usage, day); steady_rate(all, day) >= weights[i] * steep / 2)
-      rate = std::max(rate, std::min(steep / kMillion, highest_gain(measured, day)));
+    if (const auto steep = rate_beyond_placement_noise(usage, day);
+        continuous_growth_rate(all, day) >= weights[i] * steep / 2)
+      rate = std::max(rate, std::min(steep / kMillion, largest_rise_per_day(measured, day)));
     // Negative rates are normally ignored, because they mostly come from a one-time compaction. If the disk size is
     // only estimated, a negative rate is kept to compensate for the error of that estimate.
     if (disks[i].size_estimated && rate == 0) rate = std::min(0.0, median_rate(usage, recent).value_or(0) / kMillion);
@@ -271,7 +274,7 @@ double lasting_unexplained_rate(std::span<const DiskForecast> disks, const histo
   const auto mean = mean_disk(disks, usage_histories(disks, store));
   const auto usage = without_topics(mean.usage, mean.usage_per_byte, topics);
   if (topics.empty()) return 0;
-  const auto rate = steady_rate(usage, length) / kMillion;
+  const auto rate = continuous_growth_rate(usage, length) / kMillion;
   const auto recent_topics = last_points(topics, length);
   const auto topics_rise =
       std::ranges::max(recent_topics, {}, &history::Point::value).value - recent_topics.front().value;
@@ -317,7 +320,7 @@ std::vector<double> daily_peaks(const DiskForecast& disk, std::span<const double
     peaks[step] = spans_day ? daily_high : highest_between(cycle, hour_of(step - 1), hour_of(step));
     peaks[step] += irregular * std::min(1.0, days[step] / in_days(3 * day));
     if (peaks[step] <= max_excess) continue;
-    const auto below_high = bytes_below_high(gained_bytes, step, in_days(day)) * disk.usage_per_new_byte;
+    const auto below_high = bytes_below_daily_max(gained_bytes, step, in_days(day)) * disk.usage_per_new_byte;
     peaks[step] = std::min(peaks[step], max_excess + below_high);
   }
   return peaks;

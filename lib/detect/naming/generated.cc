@@ -8,7 +8,7 @@ namespace {
 
 // Matches a machine-generated part of a subscription name, trying the most specific formats first.
 Part part_at(const NameScanner& scanner, bool after_part) {
-  for (const auto find : {anonymous_at, uuid_at, timestamp_at, address_at, machine_at, allocated_id_at}) {
+  for (const auto find : {spring_anonymous_id_at, uuid_at, timestamp_at, address_at, machine_at, allocated_id_at}) {
     if (const auto part = find(scanner); part.length > 0) return part;
   }
   if (const auto part = pod_at(scanner, after_part); part.length > 0) return part;

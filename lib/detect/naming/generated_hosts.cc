@@ -63,7 +63,7 @@ std::size_t leading_hex_digits(std::string_view text) {
   return static_cast<std::size_t>(std::ranges::find_if_not(text, is_hex) - text.begin());
 }
 
-constexpr std::array<std::string_view, 4> kMachines{"instance", "host", "vm", "node"};
+constexpr std::array<std::string_view, 4> kMachineWords{"instance", "host", "vm", "node"};
 
 }  // namespace
 
@@ -92,7 +92,7 @@ Part address_at(const NameScanner& scanner) {
 Part timestamp_at(const NameScanner& scanner) {
   const auto date = date_length(scanner.rest());
   if (date == 0) return {};
-  const auto kind = is_one_of(scanner.token_before(), kMachines) ? PartKind::kInstance : PartKind::kDate;
+  const auto kind = is_one_of(scanner.token_before(), kMachineWords) ? PartKind::kInstance : PartKind::kDate;
   const auto time = time_length(scanner.rest().substr(date));
   if (scanner.ends_token(date + time)) return {date + time, kind, 0};
   return scanner.ends_token(date) ? Part{date, kind, 0} : Part{};

@@ -33,6 +33,6 @@ Part allocated_id_at(const NameScanner& scanner);
 // Matches any number that is not part of a version, a region or a term such as "phase-2".
 Part any_number_at(const NameScanner& scanner);
 Part hash_at(const NameScanner& scanner);
-Part anonymous_at(const NameScanner& scanner);
+Part spring_anonymous_id_at(const NameScanner& scanner);
 
 }  // namespace tidemark::detect

@@ -19,8 +19,8 @@ std::string_view pod_suffix_after(const NameScanner& scanner, std::size_t length
 }
 
 // Common words without vowels. With a version number ("http2") they could be mistaken for a pod suffix.
-constexpr std::array<std::string_view, 14> kVowelless{"http", "https", "mqtt",  "mqtts", "grpc", "sftp", "smtp",
-                                                      "tcpv", "mssql", "pgsql", "xhtml", "html", "mp",   "ctrl"};
+constexpr std::array<std::string_view, 14> kWordsWithoutVowels{
+    "http", "https", "mqtt", "mqtts", "grpc", "sftp", "smtp", "tcpv", "mssql", "pgsql", "xhtml", "html", "mp", "ctrl"};
 
 // A number after one of these words, as in "phase-2", is not treated as generated.
 constexpr std::array<std::string_view, 31> kNumberedWords{
@@ -33,13 +33,13 @@ constexpr std::array<std::string_view, 9> kDirections{"east",      "west",      
                                                       "northeast", "northwest", "southeast", "southwest"};
 
 // A number after one of these words is an instance number, as in "worker12" or "worker-3-orders".
-constexpr std::array<std::string_view, 13> kInstances{"worker", "host",         "node",  "server", "instance",
-                                                      "pod",    "replica",      "vm",    "thread", "executor",
-                                                      "shard",  "streamthread", "runner"};
+constexpr std::array<std::string_view, 13> kInstanceWords{"worker", "host",         "node",  "server", "instance",
+                                                          "pod",    "replica",      "vm",    "thread", "executor",
+                                                          "shard",  "streamthread", "runner"};
 
-// True for kInstances and for node roles such as "datanode" and "queryNode".
+// True for kInstanceWords and for node roles such as "datanode" and "queryNode".
 bool is_instance_word(std::string_view word) {
-  return is_one_of(word, kInstances) || (word.size() >= 7 && same_word(word.substr(word.size() - 4), "node"));
+  return is_one_of(word, kInstanceWords) || (word.size() >= 7 && same_word(word.substr(word.size() - 4), "node"));
 }
 
 // A Kubernetes CronJob appends the scheduled time in Unix minutes to job names. Accepts the years 2019 to 2034.
@@ -85,7 +85,7 @@ bool is_pod_suffix(std::string_view token) {
   const auto letters = leading_letters(token);
   auto stem = token.substr(0, letters);
   if (stem.size() < 5 && stem.ends_with('v')) stem.remove_suffix(1);
-  if (is_one_of(token.substr(0, letters), kVowelless) || is_one_of(stem, kVowelless)) return false;
+  if (is_one_of(token.substr(0, letters), kWordsWithoutVowels) || is_one_of(stem, kWordsWithoutVowels)) return false;
   if (letters == 5) return token.find_first_of("jqxzvw") != std::string_view::npos;
   return letters != 1 || !all<is_digit>(token.substr(1));  // v2459 or t4545 is more likely a version or model number
 }
@@ -157,7 +157,7 @@ Part number_at(const NameScanner& scanner) {
 }
 
 // Matches Spring's anonymous consumer groups: "anonymous." followed by 22 characters of URL-safe base64.
-Part anonymous_at(const NameScanner& scanner) {
+Part spring_anonymous_id_at(const NameScanner& scanner) {
   if (scanner.before() != '.' || !same_word(scanner.token_before(), "anonymous")) return {};
   static const Syntax id(R"([-\w\x80-\xff]{22})");
   return id.matches(scanner.rest()) ? Part{22, PartKind::kInstance, 0} : Part{};

@@ -15,9 +15,9 @@ namespace {
 using model::Origin;
 
 // Names of batch processing engines. All word lists match whole words only, so "contest" does not match "test".
-constexpr std::array<std::string_view, 12> kEngines{"spark",    "pyspark",  "flink",      "airflow",
-                                                    "dagrun",   "dagster",  "databricks", "beam",
-                                                    "dataflow", "dataproc", "cronjob",    "oozie"};
+constexpr std::array<std::string_view, 12> kBatchEngineWords{"spark",    "pyspark",  "flink",      "airflow",
+                                                             "dagrun",   "dagster",  "databricks", "beam",
+                                                             "dataflow", "dataproc", "cronjob",    "oozie"};
 
 // Words that indicate a test or development subscription.
 constexpr std::array<std::string_view, 19> kTestWords{
@@ -29,12 +29,12 @@ constexpr std::array<std::string_view, 3> kTestPhrases{"console-consumer", "perf
 // These words indicate a test only if the name has no other meaningful word: "my-sub" is a test, "my-account" is not.
 constexpr std::array<std::string_view, 9> kPlaceholderWords{"temp",  "foo",    "bar",     "baz",  "my",
                                                             "first", "sample", "example", "hello"};
-constexpr std::array<std::string_view, 12> kFillers{"sub",      "subs",   "subscription", "subscriber",
-                                                    "consumer", "reader", "name",         "client",
-                                                    "the",      "world",  "topic",        "pulsar"};
+constexpr std::array<std::string_view, 12> kFillerWords{"sub",      "subs",   "subscription", "subscriber",
+                                                        "consumer", "reader", "name",         "client",
+                                                        "the",      "world",  "topic",        "pulsar"};
 
 // Words that indicate a batch job if the name also contains a run ID.
-constexpr std::array<std::string_view, 28> kRuns{
+constexpr std::array<std::string_view, 28> kBatchJobWords{
     "job",     "jobs",     "run",    "batch",     "backfill", "etl",    "cron",    "task",      "dag",    "build",
     "builds",  "pipeline", "hourly", "nightly",   "daily",    "weekly", "monthly", "scheduled", "manual", "ci",
     "jenkins", "gitlab",   "github", "buildkite", "circleci", "gha",    "pr",      "workflow"};
@@ -59,7 +59,7 @@ std::vector<std::string_view> words_of(std::string_view name) {
 }
 
 // If `name` is a generated reader name ([prefix-]reader-0a1b2c3d4e), returns the offset of its hash.
-std::optional<std::size_t> reader_hash(std::string_view name) {
+std::optional<std::size_t> reader_hash_offset(std::string_view name) {
   const auto dash = name.rfind('-');
   if (dash == std::string_view::npos) return std::nullopt;
   const auto hash = name.substr(dash + 1);
@@ -83,7 +83,7 @@ std::string without_milvus_prefix(std::string group) {
 
 // Keywords such as "spark" or "test" take precedence over generated parts when classifying a name.
 NameOrigin builtin_origin(std::string_view name) {
-  if (const auto hash = reader_hash(name))
+  if (const auto hash = reader_hash_offset(name))
     return {Origin::kReaderLike, find_generated(name.substr(0, *hash)).group + "*"};
   auto generated = find_generated(name);
   const auto text = without_milvus_prefix(generated.group);
@@ -96,12 +96,12 @@ NameOrigin builtin_origin(std::string_view name) {
   auto origin = generated.any ? Origin::kPerInstance : Origin::kNamed;
   if (!model::function_namespace(name).empty()) {
     origin = Origin::kFunctionOrSink;
-  } else if (words_in(kEngines) > 0) {
+  } else if (words_in(kBatchEngineWords) > 0) {
     origin = Origin::kBatchJob;
   } else if (words_in(kTestWords) > 0 || std::ranges::any_of(kTestPhrases, contains) ||
-             (placeholders > 0 && placeholders + words_in(kFillers) == std::ssize(words))) {
+             (placeholders > 0 && placeholders + words_in(kFillerWords) == std::ssize(words))) {
     origin = Origin::kTestOrDev;
-  } else if (generated.dated || (words_in(kRuns) > 0 && generated.run_id)) {
+  } else if (generated.dated || (words_in(kBatchJobWords) > 0 && generated.run_id)) {
     origin = Origin::kBatchJob;
   }
   if (generated.group == "*") generated.group = kGeneratedPart;  // As a glob, "*" would select every subscription.

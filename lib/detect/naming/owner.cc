@@ -11,8 +11,8 @@ constexpr std::size_t kMaxOwnerLength = 200;  // longer `owner` properties are t
 
 }  // namespace
 
-Result<Owners> Owners::compile(const std::vector<settings::Owner>& patterns) {
-  Owners owners;
+Result<OwnerMatcher> OwnerMatcher::compile(const std::vector<settings::Owner>& patterns) {
+  OwnerMatcher owners;
   for (const auto& [text, owner] : patterns) {
     auto pattern = CursorPattern::compile(text);
     if (!pattern) return pattern.error().at("owners");
@@ -21,7 +21,7 @@ Result<Owners> Owners::compile(const std::vector<settings::Owner>& patterns) {
   return owners;
 }
 
-std::optional<std::string> Owners::by_property(const Properties* subscription, const Properties* ns) {
+std::optional<std::string> OwnerMatcher::by_property(const Properties* subscription, const Properties* ns) {
   for (const auto* properties : {subscription, ns}) {
     if (properties == nullptr) continue;
     const auto owner = properties->find("owner");
@@ -30,7 +30,8 @@ std::optional<std::string> Owners::by_property(const Properties* subscription, c
   return std::nullopt;
 }
 
-std::optional<std::string> Owners::by_pattern(const Subject& subject, const model::ConsumerIdentity* consumer) const {
+std::optional<std::string> OwnerMatcher::by_pattern(const Subject& subject,
+                                                    const model::ConsumerIdentity* consumer) const {
   const auto fields = consumer != nullptr && !patterns_.empty() ? fields_of(*consumer) : std::vector<std::string>();
   for (const auto& rule : patterns_) {
     const auto matches = [&](const std::string& field) { return rule.first.found_in(field); };

@@ -16,10 +16,10 @@ namespace tidemark::detect {
 
 using Properties = std::map<std::string, std::string>;
 
-class Owners {
+class OwnerMatcher {
  public:
   // Compiles the patterns that assign owners to cursors and topics. Returns a kConfig error if one is invalid.
-  static Result<Owners> compile(const std::vector<settings::Owner>& patterns);
+  static Result<OwnerMatcher> compile(const std::vector<settings::Owner>& patterns);
 
   // Returns the first non-empty `owner` property. Either argument may be null.
   static std::optional<std::string> by_property(const Properties* subscription, const Properties* ns);

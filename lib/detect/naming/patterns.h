@@ -13,14 +13,14 @@ namespace tidemark::detect {
 
 struct Patterns {
   OriginPatterns origins;
-  Owners owners;
+  OwnerMatcher owners;
   Silences silences;
 
   // Compiles the configured regular expressions. If one is invalid, returns a kConfig error that names it and its key.
   static Result<Patterns> compile(const Thresholds& limits) {
     auto origins = OriginPatterns::compile(limits.origins);
     if (!origins) return origins.error();
-    auto owners = Owners::compile(limits.owners);
+    auto owners = OwnerMatcher::compile(limits.owners);
     if (!owners) return owners.error();
     auto silences = Silences::compile(limits.silences);
     if (!silences) return silences.error();

@@ -19,6 +19,6 @@ inline constexpr int kReadOnly = 0;
 inline constexpr int kUnregistered = -1;
 
 // A backlog above this share of its quota counts as limited by the quota. An eviction trims a backlog to about 90%.
-inline constexpr double kHeldAtQuota = 0.85;
+inline constexpr double kAtQuotaRatio = 0.85;
 
 }  // namespace tidemark::detect

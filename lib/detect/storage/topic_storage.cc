@@ -71,7 +71,7 @@ struct UnassignedBytes {
 
 // Assigns the topic's acknowledged bytes to storage causes, using its ledger list. `slowest` describes the position of
 // the slowest cursor, or the end of the topic if it has no cursor.
-void divide_by_ledgers(const EvaluatedTopic& c, const BytesAroundPosition& slowest, UnassignedBytes& bytes) {
+void assign_causes_from_ledgers(const EvaluatedTopic& c, const BytesAroundPosition& slowest, UnassignedBytes& bytes) {
   const auto held = retention::unpinned(*c.trim);
   const auto retained = held.retained - held.retained_offloaded;
   const auto deletable = held.deletable - held.deletable_offloaded + held.boundary;
@@ -136,7 +136,7 @@ results::StoredBytes divide(const EvaluatedTopic& c, std::int64_t total, std::op
   // The oldest ledgers are offloaded first, so a backlog that is larger than `total` covers all of it.
   bytes.take(holder != nullptr ? backlog_cause(*holder) : StorageCause::kLagging, backlog.value_or(0),
              c.topic.scalable);
-  if (slowest && c.trim != nullptr) divide_by_ledgers(c, *slowest, bytes);
+  if (slowest && c.trim != nullptr) assign_causes_from_ledgers(c, *slowest, bytes);
   if (exact) {
     // Any remaining bytes were written between reading the ledger list and reading the topic's size.
     bytes.take(StorageCause::kOpenLedger, bytes.left);

@@ -8,7 +8,7 @@ namespace tidemark::formats {
 namespace {
 
 constexpr std::size_t kMaxKeyBytes = 65536;
-constexpr int kMaxNest = 64;  // Matches kMaxJsonDepth, the nesting limit of the JSON parser.
+constexpr int kMaxValueDepth = 64;  // Matches kMaxJsonDepth, the nesting limit of the JSON parser.
 
 constexpr std::array<bool, 256> table_of(std::string_view chars) {
   std::array<bool, 256> table{};
@@ -24,7 +24,7 @@ bool is(const std::array<bool, 256>& table, char c) { return table[static_cast<u
 
 // Appends `part` to the string `to`, truncating the result at `limit` bytes. A capacity above half of the limit is
 // rounded up to the limit, because std::string would exceed the limit by doubling it later.
-void append_within(std::string& to, std::string_view part, std::size_t limit) {
+void append_up_to_limit(std::string& to, std::string_view part, std::size_t limit) {
   part = part.substr(0, limit - std::min(limit, to.size()));
   const std::size_t needed = to.size() + part.size();
   if (needed > to.capacity()) {
@@ -139,7 +139,7 @@ std::size_t MemberSplitter::skip_string(std::string_view chunk, std::size_t i) {
 std::string_view MemberSplitter::string_text(std::string_view chunk, std::size_t end) {
   const auto part = chunk.substr(string_from_, end - string_from_);
   if (!string_split_) return part;
-  append_within(key_, part, kMaxKeyBytes);
+  append_up_to_limit(key_, part, kMaxKeyBytes);
   return key_;
 }
 
@@ -188,12 +188,12 @@ void MemberSplitter::begin_item(std::size_t i, Action action) {
   state_ = State::kItem;
   action_ = action;
   scalar_ = false;
-  nest_ = 0;
+  value_depth_ = 0;
   last_key_is_name_map_ = false;
   in_name_map_ = false;
-  carry_.clear();
+  partial_item_.clear();
   from_ = i;
-  key_end_ = -1;
+  recovery_key_end_ = -1;
 }
 
 std::size_t MemberSplitter::read_value(std::string_view chunk, std::size_t i) {
@@ -203,7 +203,7 @@ std::size_t MemberSplitter::read_value(std::string_view chunk, std::size_t i) {
       i = skip_string(chunk, i);
       if (in_string_) return i;
       note_string(chunk, i - 1);
-      if (state_ == State::kItem && nest_ == 0) {
+      if (state_ == State::kItem && value_depth_ == 0) {
         end_value(chunk, i);
         return i;
       }
@@ -221,7 +221,7 @@ std::size_t MemberSplitter::read_value(std::string_view chunk, std::size_t i) {
         open(c == '[');
       } else if (!close(c == ']', i)) {
         return i;
-      } else if (nest_ == 0) {
+      } else if (value_depth_ == 0) {
         end_value(chunk, i + 1);
         return i + 1;
       }
@@ -243,31 +243,31 @@ void MemberSplitter::end_value(std::string_view chunk, std::size_t end) {
   if (action_ == Action::kDiscard) return report_skipped();
   if (action_ != Action::kDeliver) return;
   auto item = chunk.substr(from_, end - from_);
-  if (carry_.size() + item.size() > max_item_bytes_) {
+  if (partial_item_.size() + item.size() > max_item_bytes_) {
     ++skipped_;
     return report_skipped();
   }
-  if (!carry_.empty()) {
-    append_within(carry_, item, max_item_bytes_);
-    item = carry_;
+  if (!partial_item_.empty()) {
+    append_up_to_limit(partial_item_, item, max_item_bytes_);
+    item = partial_item_;
   }
   if (auto result = sink_(path_, item); result.has_error()) failed_ = result.error();
 }
 
 void MemberSplitter::open(bool array) {
-  if (nest_ < kMaxNest) {
-    const auto bit = std::uint64_t{1} << nest_;
+  if (value_depth_ < kMaxValueDepth) {
+    const auto bit = std::uint64_t{1} << value_depth_;
     arrays_ = array ? arrays_ | bit : arrays_ & ~bit;
   } else if (action_ == Action::kDeliver) {  // Skip a JSON member that is nested too deeply to parse.
     action_ = Action::kDiscard;
     ++skipped_;
   }
-  if (++nest_ == 2) in_name_map_ = last_key_is_name_map_;
+  if (++value_depth_ == 2) in_name_map_ = last_key_is_name_map_;
 }
 
 bool MemberSplitter::close(bool array, std::size_t i) {
-  --nest_;
-  if (nest_ >= kMaxNest || ((arrays_ >> nest_) & 1) == (array ? 1U : 0U)) return true;
+  --value_depth_;
+  if (value_depth_ >= kMaxValueDepth || ((arrays_ >> value_depth_) & 1) == (array ? 1U : 0U)) return true;
   syntax_error(i, array ? "']' closes an object" : "'}' closes an array");
   return false;
 }
@@ -283,18 +283,19 @@ void MemberSplitter::report_skipped() {
 void MemberSplitter::note_string(std::string_view chunk, std::size_t end) {
   if (resync_.key_prefixes.empty()) return;
   const auto text = string_text(chunk, end);
-  if (nest_ == 1) last_key_is_name_map_ = text == resync_.name_map_member;
+  if (value_depth_ == 1) last_key_is_name_map_ = text == resync_.name_map_member;
   if (text.size() >= kMaxKeyBytes || !has_prefix(text)) return;
   if (!string_split_) key_.assign(text);
-  key_end_ = offset_ + static_cast<std::int64_t>(end);
+  recovery_key_end_ = offset_ + static_cast<std::int64_t>(end);
 }
 
 // Returns true if the '{' at offset `i` follows a key, such as a topic name, at which parsing can resume after
 // malformed JSON.
 bool MemberSplitter::starts_member(std::string_view chunk, std::size_t i) const {
-  if (key_end_ < 0 || key_end_ + 2 != offset_ + static_cast<std::int64_t>(i)) return false;
+  if (recovery_key_end_ < 0 || recovery_key_end_ + 2 != offset_ + static_cast<std::int64_t>(i)) return false;
   if ((i > 0 ? chunk[i - 1] : last_byte_) != ':') return false;
-  const bool is_user_chosen_key = state_ == State::kItem && nest_ == 2 && in_name_map_ && has_prefix(path_.back());
+  const bool is_user_chosen_key =
+      state_ == State::kItem && value_depth_ == 2 && in_name_map_ && has_prefix(path_.back());
   return !is_user_chosen_key;
 }
 
@@ -319,16 +320,16 @@ void MemberSplitter::buffer_remainder(std::string_view chunk) {
   if (in_string_) {
     if (!string_split_) key_.clear();
     string_split_ = true;
-    append_within(key_, chunk.substr(std::min(string_from_, chunk.size())), kMaxKeyBytes);
+    append_up_to_limit(key_, chunk.substr(std::min(string_from_, chunk.size())), kMaxKeyBytes);
   }
   if (state_ != State::kItem || action_ != Action::kDeliver) return;
   const auto part = chunk.substr(from_);
-  if (carry_.size() + part.size() > max_item_bytes_) {
+  if (partial_item_.size() + part.size() > max_item_bytes_) {
     action_ = Action::kDiscard;
     ++skipped_;
-    carry_.clear();
+    partial_item_.clear();
   } else {
-    append_within(carry_, part, max_item_bytes_);
+    append_up_to_limit(partial_item_, part, max_item_bytes_);
   }
 }
 
@@ -342,7 +343,7 @@ std::size_t MemberSplitter::syntax_error(std::size_t i, const char* what) {
   }
   resync_reason_ = std::move(text);
   state_ = State::kResyncing;
-  nest_ = 0;
+  value_depth_ = 0;
   return i;
 }
 

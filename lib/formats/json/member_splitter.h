@@ -58,7 +58,7 @@ class MemberSplitter {
   // Returns the number of JSON members skipped because they were too large or malformed.
   std::int64_t skipped_items() const { return skipped_; }
   // Returns the bytes allocated to buffer a JSON member that spans input chunks. Never exceeds `max_item_bytes`.
-  std::size_t carry_capacity() const { return carry_.capacity(); }
+  std::size_t item_buffer_capacity() const { return partial_item_.capacity(); }
 
  private:
   enum class State : std::uint8_t { kStart, kFirstKey, kKey, kInKey, kColon, kValue, kItem, kAfter, kResyncing, kDone };
@@ -109,12 +109,12 @@ class MemberSplitter {
   // Parser state for the JSON value being read.
   Action action_ = Action::kDeliver;
   bool scalar_ = false;
-  int nest_ = 0;
+  int value_depth_ = 0;
   std::uint64_t arrays_ = 0;  // Bit N is set if nesting level N is an array.
   // True if the last key read names the JSON object with user-chosen keys, e.g. "subscriptions".
   bool last_key_is_name_map_ = false;
   bool in_name_map_ = false;  // True while reading the JSON object with user-chosen keys, e.g. "subscriptions".
-  std::string carry_;         // The part of the current JSON value that arrived in earlier input chunks.
+  std::string partial_item_;  // The part of the current JSON value that arrived in earlier input chunks.
   std::size_t from_ = 0;      // Offset at which the current JSON value starts in this input chunk.
 
   // State of the string being read, which may be a key or a value.
@@ -125,7 +125,7 @@ class MemberSplitter {
   std::string key_;              // The buffered text of a JSON key, truncated to kMaxKeyBytes.
   // The input offset at which the last possible recovery key ends. A recovery key is a JSON key, such as a topic name,
   // at which parsing can resume after a syntax error.
-  std::int64_t key_end_ = -1;
+  std::int64_t recovery_key_end_ = -1;
 };
 
 }  // namespace tidemark::formats

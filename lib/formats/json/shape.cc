@@ -89,12 +89,12 @@ class ShapeReader {
     Frame& top = frames_.back();
     const Field* field = current();
     if (!field) return skip_container();
-    if (in_members(top) && field->kind == Kind::kMap) {
+    if (is_decoding_struct(top) && field->kind == Kind::kMap) {
       top.missing &= ~field->bit;
       field->clear(top.self);
       return push({nullptr, field, top.self});
     }
-    const bool expected = in_members(top) ? field->kind == Kind::kObject : field->inner != nullptr;
+    const bool expected = is_decoding_struct(top) ? field->kind == Kind::kObject : field->inner != nullptr;
     if (!expected) return skip_container();
     top.missing &= ~field->bit;
     return push({field->inner, nullptr, field->element(top.self, key_), field->inner->required_bits()});
@@ -105,8 +105,8 @@ class ShapeReader {
     if (frames_.empty()) return fail("expected an object");
     Frame& top = frames_.back();
     const Field* field = current();
-    if (misplaced(top)) return fail("expected an object, got an array");
-    if (!field || !in_members(top) || field->kind != Kind::kList) return skip_container();
+    if (requires_object_elements(top)) return fail("expected an object, got an array");
+    if (!field || !is_decoding_struct(top) || field->kind != Kind::kList) return skip_container();
     top.missing &= ~field->bit;
     field->clear(top.self);
     return push({nullptr, field, top.self});
@@ -118,7 +118,7 @@ class ShapeReader {
   bool key(std::string_view text) {
     if (skip_depth_ > 0) return true;
     Frame& top = frames_.back();
-    if (in_members(top)) {
+    if (is_decoding_struct(top)) {
       top.field = top.table->find(text);
     } else {
       key_ = text;
@@ -128,7 +128,7 @@ class ShapeReader {
 
   // Returns true if the string value of the current key should be passed without copying.
   bool wants_text_in_place() const {
-    return skip_depth_ == 0 && in_members(frames_.back()) && current() != nullptr && current()->in_place;
+    return skip_depth_ == 0 && is_decoding_struct(frames_.back()) && current() != nullptr && current()->in_place;
   }
 
   bool integer(std::int64_t value) { return scalar({.kind = Scalar::Kind::kInteger, .integer = value}); }
@@ -149,8 +149,10 @@ class ShapeReader {
     std::uint32_t missing = 0;  // Bit mask of the required JSON members not yet seen in this object.
   };
 
-  static bool in_members(const Frame& frame) { return frame.table != nullptr; }
-  static bool misplaced(const Frame& frame) { return !in_members(frame) && frame.field->objects_only; }
+  static bool is_decoding_struct(const Frame& frame) { return frame.table != nullptr; }
+  static bool requires_object_elements(const Frame& frame) {
+    return !is_decoding_struct(frame) && frame.field->objects_only;
+  }
   const Field* current() const { return frames_.back().field; }
 
   bool push(const Frame& frame) {
@@ -172,7 +174,7 @@ class ShapeReader {
     const Frame top = frames_.back();
     frames_.pop_back();
     if (top.missing != 0) return fail("missing required field '" + std::string(top.table->key_of(top.missing)) + "'");
-    if (!in_members(top) && top.field->done) top.field->done(top.self);
+    if (!is_decoding_struct(top) && top.field->done) top.field->done(top.self);
     return true;
   }
 
@@ -182,7 +184,7 @@ class ShapeReader {
     const Frame& top = frames_.back();
     const Field* field = top.field;
     if (!field) return true;
-    if (in_members(top)) {
+    if (is_decoding_struct(top)) {
       if (field->scalar && field->kind == Kind::kScalar) field->scalar(top.self, value);
       return true;
     }

@@ -42,7 +42,7 @@ void CursorHistory::observe(const Observation& seen, const HistoryOptions& optio
     // consumers were next counted.
     if (!is_before(use.latest, visit.previous_count_ms)) use.latest = later_of(use.latest, consumers.counted_ms);
   }
-  const Changes changes{use, move, coverage.observe(seen, move.read_ms, use), has_new_creation_date};
+  const CursorChanges changes{use, move, coverage.observe(seen, move.read_ms, use), has_new_creation_date};
   for (const auto& source : all_sources()) evidence.add(source.facts({seen, changes, *this}), source.id, seen.now);
 }
 

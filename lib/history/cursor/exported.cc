@@ -18,7 +18,8 @@ void ExportedCursors::add(ExportedCursors others) {
     for (auto& [cursor, exports] : topic.cursors) {
       auto& all = known.cursors[cursor];
       all.insert(all.end(), exports.begin(), exports.end());
-      std::stable_sort(all.begin(), all.end(), [](const Exported& a, const Exported& b) { return a.at > b.at; });
+      std::stable_sort(all.begin(), all.end(),
+                       [](const ExportedCursorValues& a, const ExportedCursorValues& b) { return a.at > b.at; });
     }
   }
 }

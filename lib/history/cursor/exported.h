@@ -15,7 +15,7 @@
 namespace tidemark::history {
 
 // The last values that one Tidemark instance exported for one cursor.
-struct Exported {
+struct ExportedCursorValues {
   TimeMs at = 0;                                // approximate time of the last Prometheus sample
   std::optional<model::Position> mark_delete;   // mark-delete position; usually not exported for healthy cursors
   OptionalTime earliest;                        // the cursor was last active at or after this time
@@ -24,13 +24,13 @@ struct Exported {
   OptionalTime state_since_ms = {};
   std::int64_t acked_entries = 0;  // individually acknowledged entries after `mark_delete`
 
-  bool operator==(const Exported&) const = default;
+  bool operator==(const ExportedCursorValues&) const = default;
 };
 
 // One topic's cursor metrics read back from Prometheus, keyed by cursor name and sorted newest first.
 struct ExportedTopic {
   TimeMs queried_ms = 0;
-  std::map<std::string, std::vector<Exported>, std::less<>> cursors;
+  std::map<std::string, std::vector<ExportedCursorValues>, std::less<>> cursors;
   // When this instance began to monitor the topic: the first poll after the Prometheus query that knew whether the
   // topic is loaded.
   OptionalTime taken_over_ms = {};

@@ -7,22 +7,22 @@ namespace {
 
 // Tolerance for matching the timestamp of an expiry with that of the cursor advance it caused. They usually differ by
 // about 100 ms.
-constexpr Duration kSameAdvance{1000};
+constexpr Duration kExpiryTimeTolerance{1000};
 
 }  // namespace
 
 bool last_advance_was_expiry(const model::CursorView& cursor) {
   const OptionalTime advanced = cursor.mark_delete_advanced_ms;
-  return is_at_or_before(advanced - kSameAdvance, cursor.expired_ms) &&
-         is_at_or_before(cursor.expired_ms, advanced + kSameAdvance);
+  return is_at_or_before(advanced - kExpiryTimeTolerance, cursor.expired_ms) &&
+         is_at_or_before(cursor.expired_ms, advanced + kExpiryTimeTolerance);
 }
 
 bool last_advance_may_be_expiry(const model::CursorView& cursor) {
   return cursor.expired_total > 0 &&
-         is_at_or_before(OptionalTime(cursor.mark_delete_advanced_ms) - kSameAdvance, cursor.expired_ms);
+         is_at_or_before(OptionalTime(cursor.mark_delete_advanced_ms) - kExpiryTimeTolerance, cursor.expired_ms);
 }
 
-bool is_left_to_ttl(const Observation& seen) {
+bool is_advanced_only_by_ttl(const Observation& seen) {
   constexpr Duration kMaxPublishPause = std::chrono::days{3};  // a long weekend
   const auto& cursor = seen.cursor;
   if (!last_advance_may_be_expiry(cursor) || !has_matching_stats(cursor) || seen.is_unloaded()) return false;
@@ -88,7 +88,7 @@ OptionalTime clean_unload_ms(const model::TopicView& topic, const model::CursorV
 }
 
 BacklogStart backlog_start(const model::TopicView& topic, const model::CursorView& cursor) {
-  const auto* ledger = has_exact_position(cursor) ? topic.ledgers.of_next_entry(*cursor.mark_delete) : nullptr;
+  const auto* ledger = has_exact_position(cursor) ? topic.ledgers.ledger_of_next_entry(*cursor.mark_delete) : nullptr;
   if (ledger == nullptr) return {};
   auto opened = previous_ledger_close(topic.ledgers, {ledger->id, 0});
   if (topic.ledger_open && ledger == &topic.ledgers.list().back())

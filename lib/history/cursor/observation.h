@@ -29,7 +29,7 @@ struct Observation {
   bool follows_gap = false;  // the topic was not monitored for longer than kMaxMonitoringGap before this poll
 
   // What Tidemark instances exported to Prometheus, newest first.
-  std::span<const Exported> exports = {};
+  std::span<const ExportedCursorValues> exports = {};
   OptionalTime taken_over_ms = {};            // when this instance began to monitor the topic; see ExportedTopic
   model::Inactivity by_broker_metrics = {};   // according to the brokers' metrics in Prometheus
   model::Inactivity on_legacy_segments = {};  // on the partitions that were migrated to this scalable topic
@@ -63,7 +63,7 @@ bool last_advance_was_expiry(const model::CursorView& cursor);
 bool last_advance_may_be_expiry(const model::CursorView& cursor);
 // True if TTL expiry moved the cursor to its current position, and no consumer has requested or received any of its
 // backlog.
-bool is_left_to_ttl(const Observation& seen);
+bool is_advanced_only_by_ttl(const Observation& seen);
 // Returns the broker's time of the cursor's last advance, unless message expiry caused it.
 OptionalTime last_acknowledgment_ms(const model::CursorView& cursor);
 

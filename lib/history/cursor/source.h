@@ -11,7 +11,7 @@
 namespace tidemark::history {
 
 // What has changed about a cursor since the previous poll.
-struct Changes {
+struct CursorChanges {
   Use use;  // the latest client activity shown by the consumers, the position or the cursor ledger
   PositionChange position;
   PositionCheck check;
@@ -21,7 +21,7 @@ struct Changes {
 // The input of a Source. It holds references, and must not outlive the poll.
 struct SourceInput {
   const Observation& seen;
-  const Changes& changes;
+  const CursorChanges& changes;
   const CursorHistory& history;  // includes this poll's responses, and the facts of the sources with a lower ID
 };
 

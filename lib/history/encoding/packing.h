@@ -99,7 +99,7 @@ class Packer {
     if (presence(value != other)) signed_number(wrapping_add(value, -1, other));
   }
   void near(const std::optional<std::int64_t>& value, std::int64_t other) {
-    if (presence(value.has_value())) next_to(*value, other);
+    if (presence(value.has_value())) next_delta(*value, other);
   }
   void time(TimeMs value) {
     if (presence(value != 0)) next_time(value);
@@ -143,8 +143,8 @@ class Packer {
     varint(swap_poll_code(zigzag_encode(wrapping_add(value, -1, last_time_)), poll_code(poll_ms_, last_time_)));
     if (value != poll_ms_) last_time_ = value;
   }
-  void next_to(std::int64_t value, std::int64_t other) { signed_number(wrapping_add(value, -1, other)); }
-  void next_to(Duration value, Duration other) { next_to(value.count(), other.count()); }
+  void next_delta(std::int64_t value, std::int64_t other) { signed_number(wrapping_add(value, -1, other)); }
+  void next_delta(Duration value, Duration other) { next_delta(value.count(), other.count()); }
   void next_text(std::string_view text);
   template <class Enum>
   void next_enum(Enum value, Enum /*last*/) {
@@ -216,7 +216,7 @@ class Unpacker {
     value = presence() ? wrapping_add(other, 1, signed_number()) : other;
   }
   void near(std::optional<std::int64_t>& value, std::int64_t other) {
-    if (presence()) next_to(value.emplace(), other);
+    if (presence()) next_delta(value.emplace(), other);
   }
   void time(TimeMs& value) {
     if (presence()) next_time(value);
@@ -263,8 +263,10 @@ class Unpacker {
     if (value != poll_ms_) last_time_ = value;
     if (value != 0) value = wrapping_add(value, 1, shift_.count());
   }
-  void next_to(std::int64_t& value, std::int64_t other) { value = wrapping_add(other, 1, signed_number()); }
-  void next_to(Duration& value, Duration other) { value = Duration{wrapping_add(other.count(), 1, signed_number())}; }
+  void next_delta(std::int64_t& value, std::int64_t other) { value = wrapping_add(other, 1, signed_number()); }
+  void next_delta(Duration& value, Duration other) {
+    value = Duration{wrapping_add(other.count(), 1, signed_number())};
+  }
   void next_text(std::string& value) { value = text(); }
   template <class Enum>
   void next_enum(Enum& value, Enum last) {

@@ -35,8 +35,8 @@ class SampleWindow {
   void fields(Archive& archive) {
     archive.list(samples_, [](Archive& nested, Sample& sample, const Sample& before) {
       nested.next_time(sample.at);
-      nested.next_to(sample.value, before.value);
-      nested.next_to(sample.counter, before.counter);
+      nested.next_delta(sample.value, before.value);
+      nested.next_delta(sample.counter, before.counter);
     });
   }
 

@@ -43,7 +43,7 @@ void Series::prepend(std::span<const Point> older, Duration window) {
 
 Point Series::first() const {
   if (!runs_.empty()) return {runs_.front().first, runs_.front().value};
-  return seen_ms_ != 0 ? open_point() : last_;
+  return seen_ms_ != 0 ? current_slot_point() : last_;
 }
 
 // Treats the last sample's value as constant from `from` to `to`, and adds it to the time-weighted mean of each
@@ -65,11 +65,11 @@ void Series::spread(TimeMs from, TimeMs to) {
   }
 }
 
-Point Series::open_point() const { return {slot_end_ - rounded(middle_ms_), rounded(mean_)}; }
+Point Series::current_slot_point() const { return {slot_end_ - rounded(middle_ms_), rounded(mean_)}; }
 
 void Series::close() {
   if (seen_ms_ == 0) return;
-  const auto [at, value] = open_point();
+  const auto [at, value] = current_slot_point();
   const bool continues = !runs_.empty() && runs_.back().value == value && at - runs_.back().last <= slot_ms_ * 3 / 2;
   if (continues) {
     runs_.back().last = at;
@@ -109,7 +109,7 @@ std::vector<Point> Series::points() const {
     }
     points.push_back({run.last, run.value});
   }
-  if (seen_ms_ != 0) points.push_back(open_point());
+  if (seen_ms_ != 0) points.push_back(current_slot_point());
   return points;
 }
 
@@ -127,7 +127,7 @@ void Series::fields(Archive& archive) {
   archive.list(runs_, [](Archive& nested, Run& run, const Run& before) {
     nested.next_time(run.first);
     nested.next_time(run.last);
-    nested.next_to(run.value, before.value);
+    nested.next_delta(run.value, before.value);
   });
   archive.near(slot_end_, last_.at);
   archive.number(seen_ms_);

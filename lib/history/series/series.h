@@ -77,7 +77,7 @@ class Series {
   void spread(TimeMs from, TimeMs to);
   void close();
   void drop_before(TimeMs before);
-  Point open_point() const;
+  Point current_slot_point() const;
 
   std::int64_t slot_ms_ = 0;
   std::vector<Run> runs_;

@@ -53,9 +53,9 @@ void TimeSeriesStore::shift(Duration by) {
 }
 
 std::size_t TimeSeriesStore::bytes() const {
-  constexpr std::size_t kNode = 64;  // estimated map node and allocator overhead in bytes
+  constexpr std::size_t kNodeOverheadBytes = 64;  // estimated map node and allocator overhead in bytes
   std::size_t sum = 0;
-  for (const auto& [name, series] : all_) sum += kNode + name.size() + sizeof(Series) + series.bytes();
+  for (const auto& [name, series] : all_) sum += kNodeOverheadBytes + name.size() + sizeof(Series) + series.bytes();
   return sum;
 }
 

@@ -11,11 +11,11 @@ namespace {
 constexpr double kMaxGrowthPerPublishedByte = 1.1;
 
 // Maximum bytes that brokerEntryMetadataInterceptors add per entry: 6 for framing, 7 for the time and 7 for the index.
-constexpr std::int64_t kEntryMetadata = 20;
+constexpr std::int64_t kMaxEntryMetadataBytes = 20;
 
 // Returns an upper bound on the storage used by the messages published since the topic was loaded.
 std::int64_t stored_bytes(const model::TopicView& topic) {
-  return wrapping_add(*topic.bytes_in, kEntryMetadata, topic.messages_in.value_or(0));
+  return wrapping_add(*topic.bytes_in, kMaxEntryMetadataBytes, topic.messages_in.value_or(0));
 }
 
 bool exceed(std::int64_t grown, std::int64_t published) {
@@ -46,7 +46,7 @@ bool Growth::exceeds() const { return exceed(grown(), published()); }
 void Growth::skip_interval(const Sample& now) {
   first_.total = wrapping_add(now.total, -1, grown());
   first_.published = wrapping_add(now.published, -1, published());
-  risen_ms_ += now.at - newest_.at;
+  last_excess_growth_ms_ += now.at - newest_.at;
 }
 
 // Compares storage growth with published bytes. The comparison starts again if storage shrinks, or if publishing
@@ -63,19 +63,19 @@ void Growth::observe(const model::TopicView& topic, Duration window, Duration ma
   const bool restart = now.total < newest_.total || (!comparable && !unexplained(window));
   const bool rises =
       exceed(wrapping_add(now.total, -1, newest_.total), wrapping_add(now.published, -1, newest_.published));
-  if (comparable && rises) risen_ms_ = at;
+  if (comparable && rises) last_excess_growth_ms_ = at;
   if (!comparable && !restart) skip_interval(now);
   newest_ = now;
   epoch_ = topic.epoch;
   const bool explained = at - first_.at >= window.count() && !exceeds();
-  if (!restart && !explained && at - risen_ms_ < window.count()) return;
+  if (!restart && !explained && at - last_excess_growth_ms_ < window.count()) return;
   first_ = newest_;
-  risen_ms_ = at;
+  last_excess_growth_ms_ = at;
 }
 
-std::optional<Growth::Unexplained> Growth::unexplained(Duration window) const {
+std::optional<Growth::UnexplainedGrowth> Growth::unexplained(Duration window) const {
   if (newest_.at - first_.at < window.count() || !exceeds()) return std::nullopt;
-  return Unexplained{first_.at, grown(), published()};
+  return UnexplainedGrowth{first_.at, grown(), published()};
 }
 
 }  // namespace tidemark::history

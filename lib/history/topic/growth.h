@@ -16,18 +16,20 @@ class Growth {
   void observe(const model::TopicView& topic, Duration window, Duration max_gap);
 
   // Storage growth and published bytes since `since_ms`.
-  struct Unexplained {
+  struct UnexplainedGrowth {
     TimeMs since_ms = 0;
     std::int64_t grown_bytes = 0;
     std::int64_t published_bytes = 0;
   };
   // Returns the topic's storage growth and published bytes if storage keeps growing faster than publishing explains.
   // Returns nullopt until that has lasted for `window`.
-  std::optional<Unexplained> unexplained(Duration window) const;
+  std::optional<UnexplainedGrowth> unexplained(Duration window) const;
 
   // Returns the time until which unexplained() keeps its result if the topic's stats stay the same. Returns 0 if the
   // next poll can change the result.
-  TimeMs steady_until(Duration window) const { return risen_ms_ == newest_.at ? 0 : first_.at + window.count(); }
+  TimeMs steady_until(Duration window) const {
+    return last_excess_growth_ms_ == newest_.at ? 0 : first_.at + window.count();
+  }
 
   // When a broker last reported the topic's size; 0 if never.
   TimeMs sampled_ms() const { return newest_.at; }
@@ -41,11 +43,11 @@ class Growth {
     if (!archive.presence(newest_.at != 0)) return;
     archive.next_time(newest_.at);
     archive.next_time(first_.at);
-    archive.next_time(risen_ms_);
-    archive.next_to(newest_.total, 0);
-    archive.next_to(first_.total, newest_.total);
-    archive.next_to(newest_.published, 0);
-    archive.next_to(first_.published, newest_.published);
+    archive.next_time(last_excess_growth_ms_);
+    archive.next_delta(newest_.total, 0);
+    archive.next_delta(first_.total, newest_.total);
+    archive.next_delta(newest_.published, 0);
+    archive.next_delta(first_.published, newest_.published);
   }
 
  private:
@@ -65,7 +67,7 @@ class Growth {
   std::uint64_t epoch_ = 0;
   Sample first_;  // baseline from which the topic's storage growth is measured
   Sample newest_;
-  TimeMs risen_ms_ = 0;  // last time storage grew by more than the published bytes
+  TimeMs last_excess_growth_ms_ = 0;  // last time storage grew by more than the published bytes
 };
 
 }  // namespace tidemark::history

@@ -26,13 +26,13 @@ void TopicHistory::observe(const model::TopicView& topic, Duration growth_window
 void TopicHistory::observe_producers(const model::TopicView& topic) {
   if (topic.loaded == model::Loaded::kNo) {
     // An unloaded topic has no producers.
-    if (topic.absent_at_ms <= producers_ms_) return;
-    producers_ms_ = topic.absent_at_ms;
-    if (!no_producer_since_ms_) no_producer_since_ms_ = producers_ms_;
+    if (topic.absent_at_ms <= producers_read_ms_) return;
+    producers_read_ms_ = topic.absent_at_ms;
+    if (!no_producer_since_ms_) no_producer_since_ms_ = producers_read_ms_;
     return;
   }
   const auto at = std::max(topic.broker_stats_at_ms, topic.stats_at_ms);
-  if (!topic.publishers || at <= producers_ms_) return;
+  if (!topic.publishers || at <= producers_read_ms_) return;
   const auto published = topic.messages_in.value_or(0);
   const bool no_new_messages = topic.epoch == epoch_ ? published == messages_in_ : published == 0;
   const bool no_producers = *topic.publishers == 0;
@@ -41,7 +41,7 @@ void TopicHistory::observe_producers(const model::TopicView& topic) {
   } else if (!no_producer_since_ms_ || !no_new_messages) {
     no_producer_since_ms_ = at;
   }
-  producers_ms_ = at;
+  producers_read_ms_ = at;
   messages_in_ = published;
   epoch_ = topic.epoch;
 }
@@ -49,7 +49,7 @@ void TopicHistory::observe_producers(const model::TopicView& topic) {
 void TopicHistory::observe_ledgers(const model::TopicView& topic) {
   const auto& list = topic.ledgers.list();
   const auto at = topic.loaded == model::Loaded::kNo ? topic.info_at_ms : topic.internal_at_ms;
-  if (list.empty() || at <= ledgers_ms_) return;
+  if (list.empty() || at <= ledgers_read_ms_) return;
   std::vector<std::pair<std::int64_t, TimeMs>> closings;
   for (const auto& ledger : list) {
     if (ledger.closed_ms || ledger.id == list.back().id) continue;
@@ -59,9 +59,9 @@ void TopicHistory::observe_ledgers(const model::TopicView& topic) {
       closings.emplace_back(ledger.id, at);
     }
   }
-  closings_ = std::move(closings);
+  ledger_close_times_ = std::move(closings);
   observe_last_ledger(list.back());
-  ledgers_ms_ = at;
+  ledgers_read_ms_ = at;
   observe_first_ledger(topic);
 }
 
@@ -87,17 +87,17 @@ void TopicHistory::observe_first_ledger(const model::TopicView& topic) {
   if (needed) {
     first_unneeded_since_ms_ = 0;
   } else if (first_unneeded_since_ms_ == 0 || before != first_ledger_) {
-    first_unneeded_since_ms_ = ledgers_ms_;
+    first_unneeded_since_ms_ = ledgers_read_ms_;
   }
 }
 
-std::optional<TopicHistory::Unneeded> TopicHistory::first_unneeded() const {
+std::optional<TopicHistory::UnneededPeriod> TopicHistory::oldest_ledger_unneeded_period() const {
   if (first_unneeded_since_ms_ == 0) return std::nullopt;
-  return Unneeded{first_unneeded_since_ms_, ledgers_ms_};
+  return UnneededPeriod{first_unneeded_since_ms_, ledgers_read_ms_};
 }
 
 std::optional<TimeMs> TopicHistory::closed_ms(std::int64_t ledger) const {
-  const auto* closing = find_sorted(closings_, ledger, &std::pair<std::int64_t, TimeMs>::first);
+  const auto* closing = find_sorted(ledger_close_times_, ledger, &std::pair<std::int64_t, TimeMs>::first);
   return closing != nullptr ? std::optional(closing->second) : std::nullopt;
 }
 

@@ -32,7 +32,7 @@ class TopicHistory {
   std::optional<TimeMs> no_producer_since() const { return no_producer_since_ms_; }
 
   // Last time the producer count was read or the topic was confirmed unloaded; 0 if never.
-  TimeMs monitored_ms() const { return producers_ms_; }
+  TimeMs monitored_ms() const { return producers_read_ms_; }
 
   // Returns the time at which Tidemark first saw the ledger closed, or nullopt if it missed the rollover. Used for
   // brokers that do not report close times.
@@ -45,14 +45,14 @@ class TopicHistory {
   // Returns the topic's newest ledger with its last known size, because Pulsar omits that size for unloaded topics.
   std::optional<model::Ledger> last_ledger() const;
 
-  bool saw_closings() const { return !closings_.empty(); }
+  bool has_observed_close_times() const { return !ledger_close_times_.empty(); }
 
   // The period during which the topic's oldest ledger was seen to be closed and not needed by any durable cursor.
-  struct Unneeded {
+  struct UnneededPeriod {
     TimeMs since_ms = 0;
     TimeMs seen_ms = 0;
   };
-  std::optional<Unneeded> first_unneeded() const;
+  std::optional<UnneededPeriod> oldest_ledger_unneeded_period() const;
 
   Growth growth;
   // The topic's last known size. After Tidemark restarts, it is used until the topic is read again.
@@ -68,8 +68,8 @@ class TopicHistory {
   // Serializes all members except seen_ms; see history/encoding/packing.h.
   template <class Archive>
   void fields(Archive& archive) {
-    archive.time(producers_ms_);
-    archive.time(ledgers_ms_);
+    archive.time(producers_read_ms_);
+    archive.time(ledgers_read_ms_);
     archive.time(no_producer_since_ms_);
     archive.number(messages_in_);
     archive.count(epoch_);
@@ -78,8 +78,8 @@ class TopicHistory {
     archive.time(first_unneeded_since_ms_);
     growth.fields(archive);
     bound.fields(archive);
-    archive.list(closings_, [](Archive& nested, auto& closing, const auto& before) {
-      nested.next_to(closing.first, before.first);
+    archive.list(ledger_close_times_, [](Archive& nested, auto& closing, const auto& before) {
+      nested.next_delta(closing.first, before.first);
       nested.next_time(closing.second);
     });
     archive.number(last_entries_);
@@ -100,19 +100,19 @@ class TopicHistory {
   void observe_last_ledger(const model::Ledger& last);
   void observe_first_ledger(const model::TopicView& topic);
 
-  TimeMs producers_ms_ = 0;
+  TimeMs producers_read_ms_ = 0;
   std::int64_t messages_in_ = 0;
   std::uint64_t epoch_ = 0;
   std::optional<TimeMs> no_producer_since_ms_;
 
-  TimeMs ledgers_ms_ = 0;
+  TimeMs ledgers_read_ms_ = 0;
   std::int64_t last_ledger_ = -1;
   std::optional<std::int64_t> last_entries_;  // entry count of the last ledger
   std::optional<std::int64_t> last_bytes_;
   std::int64_t first_ledger_ = -1;
   // Since when no durable cursor has needed the topic's oldest ledger; 0 while one needs it.
   TimeMs first_unneeded_since_ms_ = 0;
-  std::vector<std::pair<std::int64_t, TimeMs>> closings_;  // (ledger ID, observed close time), sorted by ID
+  std::vector<std::pair<std::int64_t, TimeMs>> ledger_close_times_;  // (ledger ID, observed close time), sorted by ID
 };
 
 }  // namespace tidemark::history

@@ -10,12 +10,12 @@ namespace {
 using Clock = std::chrono::steady_clock;
 
 constexpr std::size_t kMaxIdlePerOrigin = 20;  // enough for the requests that a scan keeps in flight
-constexpr auto kMaxIdle = std::chrono::seconds(25);
+constexpr auto kMaxConnectionIdleTime = std::chrono::seconds(25);
 constexpr auto kEvictionInterval = std::chrono::seconds(5);
 
 }  // namespace
 
-bool ConnectionPool::Idle::is_expired() const { return Clock::now() - since >= kMaxIdle; }
+bool ConnectionPool::Idle::is_expired() const { return Clock::now() - since >= kMaxConnectionIdleTime; }
 
 void ConnectionPool::schedule_eviction() {
   if (eviction_scheduled_ || closed_) return;

@@ -20,12 +20,13 @@ std::string_view secret_of(std::string_view authorization) {
   return secret.size() < kMinSecretLength ? std::string_view{} : secret;
 }
 
-class Guard {
+class CredentialEchoGuard {
  public:
-  Guard(std::string_view secret, BodySink sink)
+  CredentialEchoGuard(std::string_view secret, BodySink sink)
       : secret_(secret), searcher_(secret_.begin(), secret_.end()), sink_(std::move(sink)) {}
-  Guard(const Guard&) = delete;  // Not copyable, because searcher_ holds iterators into secret_.
-  Guard& operator=(const Guard&) = delete;
+  CredentialEchoGuard(const CredentialEchoGuard&) =
+      delete;  // Not copyable, because searcher_ holds iterators into secret_.
+  CredentialEchoGuard& operator=(const CredentialEchoGuard&) = delete;
 
   Result<void> feed(std::string_view bytes) {
     const auto overlap = secret_.size() - 1;
@@ -57,7 +58,7 @@ class Guard {
 BodySink with_echo_guard(std::string_view authorization, BodySink sink) {
   const auto secret = secret_of(authorization);
   if (secret.empty()) return sink;
-  auto guard = std::make_shared<Guard>(secret, std::move(sink));
+  auto guard = std::make_shared<CredentialEchoGuard>(secret, std::move(sink));
   return [guard](std::string_view bytes) { return guard->feed(bytes); };
 }
 

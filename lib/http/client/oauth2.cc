@@ -54,7 +54,7 @@ Result<urls::Url> token_endpoint(const urls::Url& discovery, const Response& res
 
 }  // namespace
 
-struct OAuth2Client::Grant {
+struct OAuth2Client::TokenRequest {
   urls::Url discovery;
   std::string form;  // The body of the token request. Contains the client secret.
 };
@@ -62,7 +62,7 @@ struct OAuth2Client::Grant {
 OAuth2Client::OAuth2Client(OAuth2Options options, const tidemark::Clock& clock)
     : options_(std::move(options)), clock_(clock) {}
 
-Result<OAuth2Client::Grant> OAuth2Client::read_grant() const {
+Result<OAuth2Client::TokenRequest> OAuth2Client::build_token_request() const {
   Result<std::string> text = options_.key;
   if (options_.key.empty()) text = read_small_file(options_.key_file, "OAuth2 key file");
   if (!text) return text.error();
@@ -80,7 +80,7 @@ Result<OAuth2Client::Grant> OAuth2Client::read_grant() const {
                                     ": the OAuth2 key has no valid issuer_url; pass --oauth2-issuer-url URL "
                                     "(auth.oauth2.issuer_url)"};
   }
-  Grant grant{std::move(*discovery), "grant_type=client_credentials"};
+  TokenRequest grant{std::move(*discovery), "grant_type=client_credentials"};
   for (const auto* name : {"client_id", "client_secret", "audience", "scope"}) {
     if (!key[name].empty()) grant.form += fmt::format("&{}={}", name, urls::form_encode(key[name]));
   }
@@ -88,7 +88,7 @@ Result<OAuth2Client::Grant> OAuth2Client::read_grant() const {
 }
 
 Result<void> OAuth2Client::check() const {
-  if (const auto grant = read_grant(); !grant) return grant.error();
+  if (const auto grant = build_token_request(); !grant) return grant.error();
   return {};
 }
 
@@ -110,7 +110,7 @@ Result<void> OAuth2Client::store(const std::string& response, TimeMs requested_m
 }
 
 boost::asio::awaitable<Result<void>> OAuth2Client::renew() {
-  const auto grant = read_grant();
+  const auto grant = build_token_request();
   if (!grant) co_return grant.error();
   // Use a separate HTTP client for the issuer. It must not send Pulsar's client certificate, and must verify the
   // issuer's certificate even if tls.verify is false.

@@ -48,9 +48,9 @@ class OAuth2Client {
   void close();
 
  private:
-  struct Grant;
+  struct TokenRequest;
 
-  Result<Grant> read_grant() const;
+  Result<TokenRequest> build_token_request() const;
   boost::asio::awaitable<Result<void>> renew();
   Result<void> store(const std::string& response, TimeMs requested_ms);
 

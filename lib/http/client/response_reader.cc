@@ -18,9 +18,9 @@ namespace {
 
 namespace beast = boost::beast;
 
-constexpr std::uint32_t kMaxHead = 32 * 1024;
+constexpr std::uint32_t kMaxResponseHeaderBytes = 32 * 1024;
 constexpr std::size_t kMaxErrorPage = std::size_t{64} * 1024;
-constexpr std::size_t kMaxReason = std::size_t{2} * 1024;
+constexpr std::size_t kMaxErrorExcerptBytes = std::size_t{2} * 1024;
 
 }  // namespace
 
@@ -28,7 +28,7 @@ class ResponseReader::Parser final : public beast::http::basic_parser<false> {
  public:
   Parser(std::size_t max_body, BodySink sink) : max_body_(max_body), sink_(std::move(sink)) {
     body_limit(boost::none);  // Disable Beast's body size limit. deliver() limits the size after decompression instead.
-    header_limit(kMaxHead);
+    header_limit(kMaxResponseHeaderBytes);
   }
 
   Result<std::size_t> feed(std::string_view bytes) {
@@ -91,7 +91,7 @@ class ResponseReader::Parser final : public beast::http::basic_parser<false> {
       if (head_.body_bytes > max_body_) return too_large();
       return sink_(bytes);
     }
-    head_.reason.append(bytes.substr(0, kMaxReason - head_.reason.size()));
+    head_.reason.append(bytes.substr(0, kMaxErrorExcerptBytes - head_.reason.size()));
     abandoned_ = head_.body_bytes > kMaxErrorPage;
     return {};
   }

@@ -44,14 +44,15 @@ using boost::system::error_code;
 using std::chrono::steady_clock;
 using RequestParser = beast::http::request_parser<beast::http::string_body>;
 
-constexpr std::size_t kMinBuffer = std::size_t{16} * 1024;
+constexpr std::size_t kMinReadBufferBytes = std::size_t{16} * 1024;
 constexpr Duration kAcceptPause{100};  // Delay before retrying a failed accept, e.g. when out of file descriptors.
 constexpr Duration kHandshakeTimeout{10'000};
 constexpr Duration kLinger{1'000};
 constexpr Duration kCloseGrace{1'000};
-constexpr std::size_t kMaxDropped = std::size_t{1} << 20;
-constexpr std::size_t kMaxWrite = std::size_t{64} * 1024;
-constexpr std::size_t kStreamBytes = 8 * kMaxWrite;  // Estimated memory of a response that uses next_piece.
+constexpr std::size_t kMaxDiscardedRequestBytes = std::size_t{1} << 20;
+constexpr std::size_t kMaxBytesPerWrite = std::size_t{64} * 1024;
+constexpr std::size_t kStreamedResponseBytes =
+    8 * kMaxBytesPerWrite;  // Estimated memory of a response that uses next_piece.
 // Limits the unsent bytes in each socket's kernel buffer (TCP_NOTSENT_LOWAT). The kernel would otherwise buffer
 // megabytes for a client that does not read, which count toward the container's memory limit.
 constexpr int kMaxKernelBytes = 64 * 1024;
@@ -61,7 +62,7 @@ struct Session {
   Session(tcp::socket socket, const ServerLimits& limits_in, std::shared_ptr<AccessPolicy> policy_in)
       : limits(limits_in),
         policy(std::move(policy_in)),
-        stream(std::move(socket), std::max(limits.head_bytes, kMinBuffer)) {}
+        stream(std::move(socket), std::max(limits.head_bytes, kMinReadBufferBytes)) {}
 
   asio::awaitable<bool> handshake();
   asio::awaitable<bool> write(std::string_view bytes);
@@ -160,10 +161,10 @@ asio::awaitable<bool> Session::handshake() {
 
 asio::awaitable<bool> Session::write(std::string_view bytes) {
   error_code ec;
-  for (std::size_t offset = 0; offset < bytes.size() && !ec; offset += kMaxWrite) {
+  for (std::size_t offset = 0; offset < bytes.size() && !ec; offset += kMaxBytesPerWrite) {
     waiting_since = steady_clock::now();
     stream.expires_after(limits.idle);
-    ec = co_await stream.write(bytes.substr(offset, kMaxWrite));
+    ec = co_await stream.write(bytes.substr(offset, kMaxBytesPerWrite));
   }
   co_return !ec;
 }
@@ -273,7 +274,7 @@ asio::awaitable<void> Session::linger() {
   stream.socket().shutdown(tcp::socket::shutdown_send, ec);
   stream.expires_after(kLinger);
   std::size_t dropped = 0;
-  while (!ec && dropped < kMaxDropped) {
+  while (!ec && dropped < kMaxDiscardedRequestBytes) {
     dropped += stream.buffered().size();
     stream.consume(stream.buffered().size());
     ec = co_await stream.read();
@@ -333,7 +334,7 @@ struct Server::State : std::enable_shared_from_this<Server::State> {
   void close_idle();
   void close_all();
   void close_longest_waiting();
-  void close_outdated();
+  void abort_outdated_responses();
   bool reserve(Session& session, const ServerResponse& response);
   asio::awaitable<ServerResponse> respond(Session* session, ServerRequest request);
 
@@ -369,7 +370,7 @@ void Server::State::close_longest_waiting() {
 
 // If responses for more than two poll results are being sent, closes the connections that use the oldest result. Slow
 // clients could otherwise keep any number of poll results in memory.
-void Server::State::close_outdated() {
+void Server::State::abort_outdated_responses() {
   std::set<std::int64_t> versions;
   for (const auto& session : sessions) versions.insert(session->data_version);
   versions.erase(0);
@@ -383,8 +384,8 @@ void Server::State::close_outdated() {
 
 // Counts `response` toward ServerLimits::unsent_bytes. Returns false if it does not fit.
 bool Server::State::reserve(Session& session, const ServerResponse& response) {
-  const auto bytes = response.next_piece ? kStreamBytes : response.payload().size();
-  if (bytes <= kMaxWrite) return true;
+  const auto bytes = response.next_piece ? kStreamedResponseBytes : response.payload().size();
+  if (bytes <= kMaxBytesPerWrite) return true;
   std::size_t others = 0;
   for (const auto& other : sessions) others += other->unsent_bytes;
   if (others > 0 && others + bytes > limits.unsent_bytes) return false;
@@ -422,7 +423,7 @@ asio::awaitable<void> Server::State::serve(std::shared_ptr<State> self, std::sha
     session->waiting_since = steady_clock::time_point::max();
     auto response = co_await self->respond(session.get(), std::move(*request));
     session->data_version = response.data_version;
-    self->close_outdated();
+    self->abort_outdated_responses();
     const auto must_close = [&] { return self->stopping || session->policy != self->policy; };
     if (must_close()) session->keep_alive = false;
     const bool sent = co_await session->send(std::move(response), header_only);

@@ -29,8 +29,8 @@ void AccessDetector::decide(TimeMs now, bool succeeded, bool all_empty) {
     // topics one by one is useful only if Prometheus has the history.
     const bool restarted = all_empty && options_.single_scan && options_.has_prometheus;
     mode_ = restarted ? AccessMode::kRestarted : AccessMode::kDirect;
-    was_permitted_ = true;
-    had_route_ = had_route_ || advertised;
+    has_read_broker_stats_ = true;
+    has_reached_broker_directly_ = has_reached_broker_directly_ || advertised;
     retry_interval_ = Duration{0};
     return;
   }
@@ -39,8 +39,8 @@ void AccessDetector::decide(TimeMs now, bool succeeded, bool all_empty) {
   // expected to be a super-user, so a denial is reported as an error.
   const bool limited_role = !topology_.has_broker_list() || !options_.filter.tenant_name().empty();
   const bool url_is_broker = std::ranges::count(brokers, options_.seed) > 0;
-  if (results.denied == results.requests && limited_role && !was_permitted_) mode_ = AccessMode::kTenantAdmin;
-  if (results.unreachable == results.requests && advertised && !url_is_broker && !had_route_)
+  if (results.denied == results.requests && limited_role && !has_read_broker_stats_) mode_ = AccessMode::kTenantAdmin;
+  if (results.unreachable == results.requests && advertised && !url_is_broker && !has_reached_broker_directly_)
     mode_ = AccessMode::kProxy;
   if (!is_per_topic()) return;
   retry_ms_ = now + retry_interval_.count();

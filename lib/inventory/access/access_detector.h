@@ -52,8 +52,8 @@ class AccessDetector {
   const Topology& topology_;
   AccessMode mode_ = AccessMode::kDirect;
   Results results_;
-  bool was_permitted_ = false;  // broker stats have been read at least once
-  bool had_route_ = false;      // a broker has been reached at its advertised address
+  bool has_read_broker_stats_ = false;        // broker stats have been read at least once
+  bool has_reached_broker_directly_ = false;  // a broker has been reached at its advertised address
   Duration retry_interval_{0};
   TimeMs retry_ms_ = 0;
 };

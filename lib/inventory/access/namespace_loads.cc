@@ -44,7 +44,7 @@ void NamespaceLoads::avoid_owner(const std::string& ns, const std::string& broke
 }
 
 void NamespaceLoads::on_info(const std::string& ns, const std::string& topic, const pulsar::InternalInfo& info) {
-  if (topic != events_topic(ns)) return;
+  if (topic != change_events_topic(ns)) return;
   namespaces_[ns].events_unloaded = pulsar::infer_load_state(info) == pulsar::LoadHint::kUnloaded;
 }
 
@@ -58,7 +58,7 @@ const NamespaceLoads::Namespace& NamespaceLoads::find(const std::string& ns) con
   return known == namespaces_.end() ? kUnlisted : known->second;
 }
 
-std::string NamespaceLoads::events_topic(const std::string& ns) const {
+std::string NamespaceLoads::change_events_topic(const std::string& ns) const {
   const auto& events = find(ns).events;
   return events.empty() ? std::string{} : events.begin()->first;
 }

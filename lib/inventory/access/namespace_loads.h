@@ -34,12 +34,12 @@ class NamespaceLoads {
   void retain(const std::function<bool(const std::string& ns)>& keep);
 
   // The namespace's __change_events topic, or its first partition. Empty if the namespace has none.
-  std::string events_topic(const std::string& ns) const;
-  // Whether the internal-info of events_topic() has been requested in this poll.
+  std::string change_events_topic(const std::string& ns) const;
+  // Whether the internal-info of change_events_topic() has been requested in this poll.
   bool has_requested_events(const std::string& ns) const { return find(ns).events_requested_ms == now_; }
   void on_events_requested(const std::string& ns) { namespaces_[ns].events_requested_ms = now_; }
   void on_events_postponed(const std::string& ns) { namespaces_[ns].events_requested_ms = 0; }
-  // Whether no topic of the namespace is loaded. In `per_topic` mode, this is inferred from events_topic().
+  // Whether no topic of the namespace is loaded. In `per_topic` mode, this is inferred from change_events_topic().
   bool is_unloaded(const std::string& ns, bool per_topic) const;
 
   // The brokers that are known to own a bundle of the namespace in this poll. A failed lookup adds an empty name.

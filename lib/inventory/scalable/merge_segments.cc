@@ -61,7 +61,8 @@ model::SegmentCursor segment_cursor(const SegmentView& part, const CursorView& c
   own.backlog_bytes = std::min(rounded(entry_bytes * static_cast<double>(own.backlog_entries)),
                                std::max<std::int64_t>(0, segment.backlog_bytes.value_or(0)));
   if (!cursor.mark_delete || cursor.position_is_lower_bound || cursor.position_outdated) return own;
-  if (const auto* ledger = segment.ledgers.of_next_entry(*cursor.mark_delete); ledger != nullptr && ledger->closed_ms)
+  if (const auto* ledger = segment.ledgers.ledger_of_next_entry(*cursor.mark_delete);
+      ledger != nullptr && ledger->closed_ms)
     own.published_by_ms = std::min(*ledger->closed_ms, part.segment.sealed_ms.value_or(*ledger->closed_ms));
   if (cursor.backlog_entries) return own;
   const auto pin = retention::pinned_at_least(segment.ledgers, *cursor.mark_delete);

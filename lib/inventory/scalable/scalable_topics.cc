@@ -21,7 +21,7 @@ bool has_segment(const std::vector<pulsar::Segment>& layout, std::int64_t id) {
   return std::ranges::binary_search(layout, id, {}, &pulsar::Segment::id);
 }
 
-TimeMs statistics_ms(const TopicCacheEntry* entry) {
+TimeMs last_stats_read_ms(const TopicCacheEntry* entry) {
   return entry != nullptr ? std::max(entry->broker_stats.at_ms, entry->stats.at_ms) : 0;
 }
 
@@ -49,8 +49,8 @@ TopicCacheEntry* ScalableTopics::entry_of(const Topic& topic, const pulsar::Segm
   const auto name = topic.entries.find(segment.id);
   auto* own = name != topic.entries.end() ? cache_.find(name->second) : nullptr;
   auto* classic = segment.legacy_topic.empty() ? nullptr : cache_.find(segment.legacy_topic);
-  if (statistics_ms(own) > statistics_ms(classic)) return own;
-  return classic != nullptr && (statistics_ms(classic) != 0 || classic->info.response) ? classic : nullptr;
+  if (last_stats_read_ms(own) > last_stats_read_ms(classic)) return own;
+  return classic != nullptr && (last_stats_read_ms(classic) != 0 || classic->info.response) ? classic : nullptr;
 }
 
 // Returns the segments of the layout, and those that the brokers have reported since it was read.
@@ -104,12 +104,12 @@ void ScalableTopics::update(bool per_topic) {
 }
 
 void ScalableTopics::queue_segment_stats(const std::string& name, const Topic& topic) {
-  if (!options_.scope.discovers() || (options_.scope.sees_loaded_topics() && !options_.load_topics)) return;
+  if (!options_.scope.discovers_topology() || (options_.scope.sees_loaded_topics() && !options_.load_topics)) return;
   for (const auto& segment : segments_of(topic)) {
     const auto linked = topic.entries.find(segment.id);
     const bool loaded = is_reported(cache_.find(segment.legacy_topic)) ||
                         (linked != topic.entries.end() && is_reported(cache_.find(linked->second)));
-    const auto read_ms = statistics_ms(entry_of(topic, segment));
+    const auto read_ms = last_stats_read_ms(entry_of(topic, segment));
     if (read_ms == now_ || !(loaded || (options_.load_topics && (per_topic_ || read_ms == 0)))) continue;
     auto& request = requests_.emplace_back(topic_request(Endpoint::kSegmentStats, options_.seed, name));
     request.segment = segment.id;
@@ -195,19 +195,19 @@ std::vector<std::string_view> ScalableTopics::finish_poll() {
       legacy_[segment.legacy_topic] = name;
       selected = true;  // a filter for a classic topic also selects the scalable topic it was migrated to
     }
-    if (selected && !topic.absent && options_.scope.discovers()) names.push_back(name);
+    if (selected && !topic.absent && options_.scope.discovers_topology()) names.push_back(name);
   }
   return names;
 }
 
-std::string_view ScalableTopics::topic_of_legacy(std::string_view classic) const {
+std::string_view ScalableTopics::scalable_topic_containing(std::string_view classic) const {
   const auto found = legacy_.find(classic);
   return found != legacy_.end() ? found->second : std::string_view();
 }
 
 bool ScalableTopics::has_unseen_segments(std::string_view name) const {
   const auto& topic = topics_.find(name)->second;
-  const auto is_unseen = [&](const auto& segment) { return statistics_ms(entry_of(topic, segment)) == 0; };
+  const auto is_unseen = [&](const auto& segment) { return last_stats_read_ms(entry_of(topic, segment)) == 0; };
   return !topic.layout || std::ranges::any_of(segments_of(topic), is_unseen);
 }
 

@@ -49,7 +49,7 @@ class ScalableTopics {
   // the next update().
   std::vector<std::string_view> finish_poll();
   // Returns the scalable topic that a classic topic or partition is a segment of, or an empty string.
-  std::string_view topic_of_legacy(std::string_view classic) const;
+  std::string_view scalable_topic_containing(std::string_view classic) const;
   // Whether the topic's layout, or the stats of any segment, are unknown. Here and in view(), `name` must come from
   // finish_poll().
   bool has_unseen_segments(std::string_view name) const;

@@ -62,7 +62,7 @@ bool lacks_backlog_age(const TopicCacheEntry& entry, TimeMs now, const Options& 
     const auto* cursor = find_named(responses.internal->cursors, item.name);
     if (!item.durable || cursor == nullptr || !cursor->mark_delete) return false;
     if (model::kind_of_cursor(item.name, entry.system, {}) != model::CursorKind::kSubscription) return false;
-    const auto* ledger = ledgers.of_next_entry(*cursor->mark_delete);
+    const auto* ledger = ledgers.ledger_of_next_entry(*cursor->mark_delete);
     if (ledger == nullptr) return false;
     const auto abandoned_after =
         find_override(options.overrides, entry.ns.get(), item.name).value_or(options.abandoned_after);
@@ -133,7 +133,7 @@ bool PolicyRequests::should_request(const model::TopicName& name, bool loaded) {
   if (std::ranges::count(name.parent, '/') > 4) return false;
   // A sidecar skips partitions. It contacts only its own broker, but the policy request is redirected to the broker
   // that owns the partitioned topic's name.
-  if (name.partition && !state_.options.scope.discovers()) return false;
+  if (name.partition && !state_.options.scope.discovers_topology()) return false;
   if (can_skip_namespace(std::string(name.ns))) {
     forget(std::string(name.parent));
     return false;

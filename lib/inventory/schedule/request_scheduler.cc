@@ -117,7 +117,7 @@ std::optional<Request> RequestScheduler::next_ledger_page() {
 void RequestScheduler::rebuild_queues() {
   policies_.begin_poll();
   inspections_.clear();
-  infos_.clear();
+  internal_info_queues_.clear();
   ledger_scan_infos_.clear();
   schemas_.clear();
   partitions_.clear();
@@ -126,8 +126,8 @@ void RequestScheduler::rebuild_queues() {
   sweep_.rebuild();
   std::vector<TopicCacheEntry*> infos(sweep_.queue().begin(), sweep_.queue().end());
   if (!state_.access.is_per_topic()) {
-    queue_candidates();
-    infos = queue_infos();
+    queue_due_inspections();
+    infos = queue_internal_info_requests();
   }
   pending_before_ = count_pending();
   scheduled_reads_ += static_cast<std::size_t>(pending_before_);
@@ -155,7 +155,7 @@ void RequestScheduler::rebuild_queues() {
   queue_ledger_references();
 }
 
-void RequestScheduler::queue_candidates() {
+void RequestScheduler::queue_due_inspections() {
   const auto& brokers = state_.topology.brokers();
   for (auto* entry : state_.topics.entries()) {
     const bool due = entry->schedule.due_ms != 0 && !entry->inspection_deferred;
@@ -191,7 +191,7 @@ void RequestScheduler::queue_healthy_samples() {
   // If the metadata store has not been read recently, request internal-info instead of stats for one sampled topic.
   // Otherwise a store outage could go unnoticed, because brokers answer the other requests from memory.
   const Duration without_metadata{state_.now - state_.metadata_read_ms};
-  bool tests_store = total_length(infos_) == 0 && state_.metadata_read_ms != 0 &&
+  bool tests_store = total_length(internal_info_queues_) == 0 && state_.metadata_read_ms != 0 &&
                      without_metadata > std::max<Duration>(options.interval, std::chrono::minutes{1}) * 3 / 2;
   auto it = std::ranges::upper_bound(entries, last_sampled_topic_, {}, &TopicCacheEntry::name);
   for (std::size_t visited = 0; visited < entries.size() && budget > 0; ++visited, ++it) {
@@ -200,7 +200,7 @@ void RequestScheduler::queue_healthy_samples() {
     if (entry.is_candidate() || entry.schedule.due_ms != 0) continue;
     if (entry.broker_stats.at_ms != state_.now || entry.stats.at_ms == state_.now) continue;
     if (tests_store && !entry.system && !is_paused(entry.owner)) {
-      infos_[info_server(entry.ns, entry.name)].push_back(&entry);
+      internal_info_queues_[internal_info_server(entry.ns, entry.name)].push_back(&entry);
       tests_store = false;
     } else {
       inspections_[entry.owner].push_back(&entry);
@@ -225,12 +225,12 @@ void RequestScheduler::queue_metadata_store_probe() {
     if (entry->rare().info_schedule.requested_ms < state_.previous_poll_ms) break;
   }
   if (probe == nullptr) return;
-  auto& queue = infos_[info_server(probe->ns, probe->name)];
+  auto& queue = internal_info_queues_[internal_info_server(probe->ns, probe->name)];
   std::erase(queue, probe);
   queue.push_front(probe);
 }
 
-std::vector<TopicCacheEntry*> RequestScheduler::queue_infos() {
+std::vector<TopicCacheEntry*> RequestScheduler::queue_internal_info_requests() {
   const IntervalsByNamespace intervals(state_.options);
   const bool reads_unreported = lacks_some_stats(state_);
   std::vector<TopicCacheEntry*> due;
@@ -240,7 +240,7 @@ std::vector<TopicCacheEntry*> RequestScheduler::queue_infos() {
     if (is_loaded_and_healthy) continue;
     // A sidecar skips unloaded topics. It can ask only its own broker, which would then keep a reader on the
     // namespace's __change_events topic; see NamespaceLoads.
-    if (entry->missing_since_ms && !state_.options.scope.discovers()) continue;
+    if (entry->missing_since_ms && !state_.options.scope.discovers_topology()) continue;
     const auto& schedule = entry->rare().info_schedule;
     // Use the long interval only after the topic list has confirmed that the unloaded topic still exists. Until then,
     // only internal-info can show a deletion.
@@ -264,7 +264,7 @@ std::vector<TopicCacheEntry*> RequestScheduler::queue_infos() {
     return std::pair(entry->rare().info_schedule.requested_ms, -entry->backlog_bytes);
   });
   for (auto* entry : interleaved(due)) {
-    infos_[info_server(entry->ns, entry->name)].push_back(entry);
+    internal_info_queues_[internal_info_server(entry->ns, entry->name)].push_back(entry);
     entry->first_reads.on_queued(FirstReads::kInfo);
   }
   const auto is_daily = [&](const auto* entry) {
@@ -278,7 +278,7 @@ void RequestScheduler::queue_ledger_references() {
   if (!state_.ledger_scan.has_list()) return;
   auto& pending = state_.ledger_scan.pending();
   std::set<std::string_view> queued(ledger_scan_infos_.begin(), ledger_scan_infos_.end());
-  for (const auto& [server, queue] : infos_)
+  for (const auto& [server, queue] : internal_info_queues_)
     std::ranges::transform(queue, std::inserter(queued, queued.end()), &TopicCacheEntry::name);
   std::ranges::copy_if(pending.infos, std::back_inserter(ledger_scan_infos_),
                        [&](const auto& topic) { return !queued.contains(topic); });
@@ -318,14 +318,14 @@ std::vector<Request> RequestScheduler::next_inspection(const std::string& broker
   if (queue.empty() || is_paused(broker)) return {};
   const auto& entry = dequeue(queue, FirstReads::kInspection);
   log_inspection(entry.name, queue_reason(entry));
-  return inspection_of(entry, broker);
+  return inspection_requests_for(entry, broker);
 }
 
 // Returns all requests for the next topic in the rotation. should_send() later drops the unnecessary ones.
 std::vector<Request> RequestScheduler::next_in_sweep() {
   const auto& entry = sweep_.next();
   log_inspection(entry.name, "rotation");
-  auto requests = inspection_of(entry, state_.options.seed);
+  auto requests = inspection_requests_for(entry, state_.options.seed);
   requests.insert(requests.begin(), topic_request(Endpoint::kInternalInfo, state_.options.seed, entry.name));
   return requests;
 }
@@ -340,7 +340,7 @@ bool RequestScheduler::should_send(const Request& request) const {
   const bool skips = state_.options.skip_unloaded_namespaces || loads.preload_failed(request.ns);
   // Request the internal-info of __change_events only once per poll. events_request_before() may already have returned
   // that request.
-  if (request.endpoint == Endpoint::kInternalInfo && request.topic == loads.events_topic(request.ns))
+  if (request.endpoint == Endpoint::kInternalInfo && request.topic == loads.change_events_topic(request.ns))
     return !loads.has_requested_events(request.ns);
   if (skips && loads.is_unloaded(request.ns, per_topic || reaches_only_some_brokers(state_))) return false;
   const bool loads_topic = request.endpoint == Endpoint::kStats || request.endpoint == Endpoint::kInternalStats;
@@ -364,7 +364,7 @@ bool RequestScheduler::may_be_unloaded(const std::string& ns) const {
 // the metadata no longer shows that the topic was unloaded.
 std::optional<Request> RequestScheduler::events_request_before(const Request& request) {
   auto& loads = state_.namespace_loads;
-  const auto events = loads.events_topic(request.ns);
+  const auto events = loads.change_events_topic(request.ns);
   if (events.empty() || loads.has_requested_events(request.ns) || !may_be_unloaded(request.ns)) return std::nullopt;
   loads.on_events_requested(request.ns);
   return topic_request(Endpoint::kInternalInfo, request.name, events);
@@ -382,7 +382,7 @@ std::vector<Request> RequestScheduler::preloads_before(const Request& request) c
   // with a short timeout.
   const bool is_precaution = state_.access.is_per_topic() && !loads.is_unloaded(request.ns, /*per_topic=*/true);
   for (auto& preload : requests) preload.is_optional = is_precaution;
-  const auto events = loads.events_topic(request.ns);
+  const auto events = loads.change_events_topic(request.ns);
   if (can_choose_broker() && !events.empty() && loads.owners(request.ns).empty())
     requests.push_back(topic_request(Endpoint::kStats, request.name, events));
   return requests;
@@ -394,7 +394,7 @@ bool RequestScheduler::can_choose_broker() const {
 
 // Returns the server for a topic's internal-info request. Requests are spread over the brokers that own a bundle of the
 // namespace.
-const std::string& RequestScheduler::info_server(const std::string& ns, const std::string& topic) const {
+const std::string& RequestScheduler::internal_info_server(const std::string& ns, const std::string& topic) const {
   const auto& owners = state_.namespace_loads.owners(ns);
   if (owners.empty() || !can_choose_broker()) return state_.options.seed;
   // Ask a loaded topic's own broker, so that the failure of another broker cannot affect the topic.
@@ -406,7 +406,7 @@ const std::string& RequestScheduler::info_server(const std::string& ns, const st
 }
 
 std::string RequestScheduler::server_for(const Request& request) const {
-  return request.endpoint == Endpoint::kInternalInfo ? info_server(request.ns, request.topic) : request.name;
+  return request.endpoint == Endpoint::kInternalInfo ? internal_info_server(request.ns, request.topic) : request.name;
 }
 
 std::string RequestScheduler::other_server_for(const Request& request) {
@@ -414,7 +414,8 @@ std::string RequestScheduler::other_server_for(const Request& request) {
   return server_for(request);
 }
 
-std::vector<Request> RequestScheduler::inspection_of(const TopicCacheEntry& entry, const std::string& server) const {
+std::vector<Request> RequestScheduler::inspection_requests_for(const TopicCacheEntry& entry,
+                                                               const std::string& server) const {
   auto stats = topic_request(Endpoint::kStats, server, entry.name);
   if (ttl_needs_backlog_age(entry)) stats.path = pulsar::stats_with_earliest_path(entry.name);
   return {topic_request(Endpoint::kInternalStats, server, entry.name), std::move(stats)};
@@ -427,7 +428,7 @@ std::vector<Request> RequestScheduler::next_metadata_requests(const std::string&
   const bool is_seed = server == state_.options.seed;
   if (policies_.queued_for_any_broker() > (is_seed ? 0 : kMaxQueuedPolicies)) return {policies_.take_for_any_broker()};
   if (auto request = is_seed ? state_.scalable.next_request() : std::nullopt) return {std::move(*request)};
-  auto& queue = infos_[server];
+  auto& queue = internal_info_queues_[server];
   if (queue.empty()) return is_seed ? next_for_any_broker() : std::vector<Request>{};
   const auto& entry = dequeue(queue, FirstReads::kInfo);
   if (entry.missing_since_ms) log_inspection(entry.name, "unloaded");
@@ -451,7 +452,7 @@ std::vector<Request> RequestScheduler::next_for_any_broker() {
 }
 
 std::size_t RequestScheduler::inspection_queue_length() const {
-  return sweep_.queue().size() + total_length(inspections_) + total_length(infos_);
+  return sweep_.queue().size() + total_length(inspections_) + total_length(internal_info_queues_);
 }
 
 std::size_t RequestScheduler::inspection_queue_length(const std::string& broker) const {
@@ -459,9 +460,9 @@ std::size_t RequestScheduler::inspection_queue_length(const std::string& broker)
 }
 
 std::size_t RequestScheduler::metadata_queue_length(const std::string& server) const {
-  if (server != state_.options.seed) return length_of(infos_, server);
-  return length_of(infos_, server) + sweep_.queue().size() + ledger_scan_infos_.size() + schemas_.size() +
-         partitions_.size() + state_.scalable.queue_length();
+  if (server != state_.options.seed) return length_of(internal_info_queues_, server);
+  return length_of(internal_info_queues_, server) + sweep_.queue().size() + ledger_scan_infos_.size() +
+         schemas_.size() + partitions_.size() + state_.scalable.queue_length();
 }
 
 std::int64_t RequestScheduler::count_pending() const {

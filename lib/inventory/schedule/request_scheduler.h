@@ -88,17 +88,17 @@ class RequestScheduler {
   using Queues = std::map<std::string, std::deque<TopicCacheEntry*>>;
 
   std::int64_t count_pending() const;
-  const std::string& info_server(const std::string& ns, const std::string& topic) const;
+  const std::string& internal_info_server(const std::string& ns, const std::string& topic) const;
   bool may_be_unloaded(const std::string& ns) const;
   std::vector<Request> next_for_any_broker();
-  void queue_candidates();
+  void queue_due_inspections();
   void queue_healthy_samples();
   void queue_metadata_store_probe();
   bool can_choose_broker() const;
   // Queues the internal-info requests that are due, and returns their topics.
-  std::vector<TopicCacheEntry*> queue_infos();
+  std::vector<TopicCacheEntry*> queue_internal_info_requests();
   std::vector<Request> next_in_sweep();
-  std::vector<Request> inspection_of(const TopicCacheEntry& entry, const std::string& server) const;
+  std::vector<Request> inspection_requests_for(const TopicCacheEntry& entry, const std::string& server) const;
   bool is_paused(const std::string& broker) const {
     return !state_.options.single_scan && state_.brokers.is_backing_off(broker);
   }
@@ -107,7 +107,7 @@ class RequestScheduler {
   ClusterState& state_;
   PolicyRequests policies_{state_};
   Queues inspections_;  // for stats and internalStats
-  Queues infos_;
+  Queues internal_info_queues_;
   std::deque<std::string> ledger_scan_infos_;  // topics whose internal-info the ledger scan needs; may be uncached
   std::deque<std::string> schemas_;
   std::deque<std::string> partitions_;

@@ -70,13 +70,14 @@ InspectionReason inspection_reason(const pulsar::BrokerStatsTopic& topic) {
 namespace {
 
 // Whether a subscription with consumers has a backlog that has not shrunk for at least `intervals.anomaly`.
-bool not_draining(const TopicCacheEntry& entry, TimeMs now, const RefreshIntervals& intervals) {
+bool backlog_is_not_shrinking(const TopicCacheEntry& entry, TimeMs now, const RefreshIntervals& intervals) {
   return entry.backlog_since_ms && now - *entry.backlog_since_ms >= intervals.anomaly.count();
 }
 
-// Whether a subscription's backlog exceeds what its consumers receive in `intervals.anomaly`. Unlike not_draining(),
-// this needs only one poll to find consumers that keep receiving messages without acknowledging them.
-bool exceeds_dispatch(const TopicCacheEntry& entry, const RefreshIntervals& intervals) {
+// Whether a subscription's backlog exceeds what its consumers receive in `intervals.anomaly`. Unlike
+// backlog_is_not_shrinking(), this needs only one poll to find consumers that keep receiving messages without
+// acknowledging them.
+bool backlog_exceeds_dispatch(const TopicCacheEntry& entry, const RefreshIntervals& intervals) {
   if (!entry.backlog_since_ms) return false;
   const auto topic = entry.broker_stats.response.unpack();
   const auto largest =
@@ -99,8 +100,8 @@ bool may_be_delayed(const TopicCacheEntry& entry) { return entry.backlog_since_m
 
 InspectionReason current_reason(const TopicCacheEntry& entry, TimeMs now, const RefreshIntervals& intervals) {
   if (!entry.broker_stats.response) return InspectionReason::kUnconsumedBacklog;
-  const bool needs_stats =
-      not_draining(entry, now, intervals) || may_be_delayed(entry) || exceeds_dispatch(entry, intervals);
+  const bool needs_stats = backlog_is_not_shrinking(entry, now, intervals) || may_be_delayed(entry) ||
+                           backlog_exceeds_dispatch(entry, intervals);
   const bool only_large = entry.among_largest && entry.broker_stats_reason == InspectionReason::kNone;
   return needs_stats || only_large ? InspectionReason::kAnomaly : entry.broker_stats_reason;
 }
@@ -108,12 +109,12 @@ InspectionReason current_reason(const TopicCacheEntry& entry, TimeMs now, const 
 }  // namespace
 
 IntervalsByNamespace::IntervalsByNamespace(const Options& options)
-    : usual_(options.abandoned_after, options.stuck_after) {
+    : default_intervals_(options.abandoned_after, options.stuck_after) {
   for (const auto& entry : options.overrides) {
     if (const auto threshold = entry.abandoned_after.value(); threshold < options.abandoned_after)
-      shorter_.emplace_back(entry.ns, RefreshIntervals(threshold, options.stuck_after));
+      override_intervals_.emplace_back(entry.ns, RefreshIntervals(threshold, options.stuck_after));
   }
-  std::ranges::sort(shorter_, {}, [](const auto& item) { return item.second.no_consumer; });
+  std::ranges::sort(override_intervals_, {}, [](const auto& item) { return item.second.no_consumer; });
 }
 
 void schedule_after_broker_stats(TopicCacheEntry& entry, bool force, TimeMs now, const RefreshIntervals& intervals) {

@@ -37,15 +37,15 @@ class IntervalsByNamespace {
   explicit IntervalsByNamespace(const Options& options);
 
   const RefreshIntervals& of(const TopicCacheEntry& entry) const {
-    for (const auto& [pattern, intervals] : shorter_) {
+    for (const auto& [pattern, intervals] : override_intervals_) {
       if (pattern.matches_namespace(entry.ns.get())) return intervals;
     }
-    return usual_;
+    return default_intervals_;
   }
 
  private:
-  RefreshIntervals usual_;
-  std::vector<std::pair<NamePattern, RefreshIntervals>> shorter_;  // for lowered thresholds, shortest first
+  RefreshIntervals default_intervals_;
+  std::vector<std::pair<NamePattern, RefreshIntervals>> override_intervals_;  // for lowered thresholds, shortest first
 };
 
 // Schedules the topic's stats and internalStats requests if `force` is set. For a topic that looks unhealthy, also

@@ -18,8 +18,8 @@ using model::ListFault;
 constexpr Duration kPartitionCountInterval{24LL * 3600000};
 // The minimum time between two checks of a namespace. It outlasts the brief mismatch of the lists while a topic is
 // created or deleted.
-constexpr Duration kComparisonGap = std::chrono::minutes{1};
-constexpr std::size_t kMaxRepeatsPerPoll = 100;
+constexpr Duration kMinListCheckInterval = std::chrono::minutes{1};
+constexpr std::size_t kMaxRechecksPerPoll = 100;
 
 void add(ListCheckResult& pass, ListFault fault, std::string name) {
   auto& names = pass.of(fault);
@@ -41,7 +41,7 @@ void add_missing(ListCheckResult& pass, const std::string& topic, const std::set
   }
 }
 
-void add_excess(ListCheckResult& pass, const std::string& topic, const std::set<int>& listed, int count) {
+void add_excess_partitions(ListCheckResult& pass, const std::string& topic, const std::set<int>& listed, int count) {
   for (const int index : listed) {
     if (index >= count) add(pass, ListFault::kExcessPartition, fmt::format("{}-partition-{}", topic, index));
   }
@@ -81,29 +81,30 @@ void ListCheck::ingest_count(const std::string& ns, const std::string& topic, st
   count.partitions = *partitions;
   count.disputed = false;
   // In a large cluster, a count can arrive after the first comparison. If it disagrees with the list, compare again.
-  if (count.listed != 0 && count.listed != count.partitions && !known.repeat_ms)
-    known.repeat_ms = at + kComparisonGap.count();
+  if (count.listed != 0 && count.listed != count.partitions && !known.recheck_due_ms)
+    known.recheck_due_ms = at + kMinListCheckInterval.count();
 }
 
 std::vector<std::string> ListCheck::due() const {
   std::vector<std::string> names;
   for (const auto& [ns, known] : namespaces_) {
     const auto compared_ms = known.now ? known.now->at_ms : 0;
-    if (Duration{std::min(known.topics_ms, known.partitioned_ms) - compared_ms} >= kComparisonGap) names.push_back(ns);
+    if (Duration{std::min(known.topics_ms, known.partitioned_ms) - compared_ms} >= kMinListCheckInterval)
+      names.push_back(ns);
   }
   return names;
 }
 
 std::vector<std::string> ListCheck::take_due_rechecks(TimeMs now) {
-  if (std::exchange(repeats_taken_ms_, now) == now) return {};
+  if (std::exchange(rechecks_taken_ms_, now) == now) return {};
   std::vector<std::string> names;
   for (const auto& [ns, known] : namespaces_) {
     const bool was_read = std::min(known.topics_ms, known.partitioned_ms) == now;
-    if (known.repeat_ms && now >= *known.repeat_ms && !was_read) names.push_back(ns);
+    if (known.recheck_due_ms && now >= *known.recheck_due_ms && !was_read) names.push_back(ns);
   }
-  std::ranges::stable_sort(names, {}, [&](const auto& ns) { return namespaces_.at(ns).repeat_ms; });
-  names.resize(std::min(names.size(), kMaxRepeatsPerPoll));
-  for (const auto& ns : names) namespaces_.at(ns).repeat_ms = now + kComparisonGap.count();
+  std::ranges::stable_sort(names, {}, [&](const auto& ns) { return namespaces_.at(ns).recheck_due_ms; });
+  names.resize(std::min(names.size(), kMaxRechecksPerPoll));
+  for (const auto& ns : names) namespaces_.at(ns).recheck_due_ms = now + kMinListCheckInterval.count();
   return names;
 }
 
@@ -129,8 +130,8 @@ void ListCheck::compare(const std::string& ns, std::span<TopicCacheEntry* const>
       add(*pass, ListFault::kNoPartitionedTopic, topic->name);
     }
   }
-  const TimeMs next_ms = at + kComparisonGap.count();
-  known.repeat_ms.reset();
+  const TimeMs next_ms = at + kMinListCheckInterval.count();
+  known.recheck_due_ms.reset();
   for (const auto& topic : known.partitioned) {
     auto& count = known.counts[topic];
     const auto& indices = listed[topic];
@@ -138,13 +139,13 @@ void ListCheck::compare(const std::string& ns, std::span<TopicCacheEntry* const>
     count.listed = indices.empty() ? 0 : std::int64_t{*indices.rbegin()} + 1;
     if (count.partitions <= 0 || count.listed == 0 || count.listed == count.partitions) continue;
     // Report excess partitions only once per count response, because partitions may have been added since it was read.
-    if (!std::exchange(count.disputed, true)) add_excess(*pass, topic, indices, count.partitions);
+    if (!std::exchange(count.disputed, true)) add_excess_partitions(*pass, topic, indices, count.partitions);
     count.due_ms = std::min(count.due_ms, next_ms);
-    known.repeat_ms = next_ms;
+    known.recheck_due_ms = next_ms;
   }
   for (auto& names : pass->names) {
     std::ranges::sort(names);
-    if (!names.empty()) known.repeat_ms = next_ms;
+    if (!names.empty()) known.recheck_due_ms = next_ms;
   }
   known.before = std::exchange(known.now, std::move(pass));
 }
@@ -157,8 +158,8 @@ void ListCheck::add_results(std::map<std::string, model::NamespaceView>& namespa
   for (const auto& [ns, known] : namespaces_) {
     const auto view = namespaces.find(ns);
     if (view == namespaces.end()) continue;
-    view->second.lists = known.now;
-    view->second.lists_before = known.before;
+    view->second.latest_list_check = known.now;
+    view->second.previous_list_check = known.before;
   }
 }
 

@@ -57,7 +57,7 @@ class ListCheck {
   struct Namespace {
     TimeMs topics_ms = 0;
     TimeMs partitioned_ms = 0;
-    std::optional<TimeMs> repeat_ms;  // when to request both lists again
+    std::optional<TimeMs> recheck_due_ms;  // when to request both lists again
     std::set<std::string, std::less<>> partitioned;
     // Partition counts by topic. Separate from `partitioned`, because a count can arrive before the partitioned topic
     // list.
@@ -67,7 +67,7 @@ class ListCheck {
   };
 
   std::map<std::string, Namespace> namespaces_;
-  TimeMs repeats_taken_ms_ = 0;
+  TimeMs rechecks_taken_ms_ = 0;
 };
 
 }  // namespace tidemark::inventory

@@ -22,7 +22,7 @@ TopicCacheEntry* TopicCache::admit(const std::string& topic, Source source) {
   if (auto* found = find(topic)) return found;
   const auto name = model::parse_topic(topic);
   if (!is_supported(topic) || model::is_excluded_topic(*name) || !options_.filter.matches_topic(topic)) return nullptr;
-  if (name->domain == model::Domain::kSegment && !options_.scope.discovers()) return nullptr;
+  if (name->domain == model::Domain::kSegment && !options_.scope.discovers_topology()) return nullptr;
   if (!options_.scope.owns_namespace(name->ns)) return nullptr;
   std::string ns{name->ns};
   const bool ns_fits = topology_.add_active_namespace(ns);
@@ -102,7 +102,7 @@ bool TopicCache::should_evict(const TopicCacheEntry& entry, TimeMs metadata_read
   // needs.
   if (entry.name.starts_with("segment://")) return entry.listed_ms != now_;
   const auto& missing_since = entry.missing_since_ms;
-  if (!options_.scope.discovers()) return missing_since && hand_over_elapsed(*missing_since);
+  if (!options_.scope.discovers_topology()) return missing_since && hand_over_elapsed(*missing_since);
   const auto seen_ms = std::max({entry.listed_ms, entry.broker_stats.at_ms, entry.stats.at_ms, entry.internal.at_ms,
                                  entry.rare().seen_loaded_ms});
   if (seen_ms < listed_ms(entry.ns)) return true;
@@ -117,7 +117,7 @@ void TopicCache::evict(TimeMs metadata_read_ms) {
   // Treat a deleted namespace as having an empty topic list, so that its topics are evicted. A replay skips this,
   // because a recording may lack the tenants' namespace lists.
   for (auto& [ns, at] : listed_ms_) {
-    if (options_.scope.discovers() && !options_.replay && !topology_.lists(ns)) at = now_;
+    if (options_.scope.discovers_topology() && !options_.replay && !topology_.lists(ns)) at = now_;
   }
   entries_.erase_if([&](const TopicCacheEntry& entry) {
     if (!should_evict(entry, metadata_read_ms)) return false;

@@ -55,8 +55,8 @@ void schedule_after_failed_info(TopicCacheEntry& entry, TimeMs now, const Refres
 }
 
 // Reserves memory for the part of a topic's decoded `response` that exceeds the usual size.
-Result<void> reserve_excess(ClusterState& state, const TopicCacheEntry& entry, pulsar::Endpoint endpoint,
-                            const auto& response) {
+Result<void> reserve_excess_memory(ClusterState& state, const TopicCacheEntry& entry, pulsar::Endpoint endpoint,
+                                   const auto& response) {
   constexpr std::size_t kUsualBytesPerObject = 512;
   model::ByteWriter packed;
   packed.write(response);
@@ -67,14 +67,15 @@ Result<void> reserve_excess(ClusterState& state, const TopicCacheEntry& entry, p
 
 }  // namespace
 
-void TopicIngester::ingest_summary(const std::string& broker, pulsar::BrokerStatsTopic&& topic, std::string_view json) {
+void TopicIngester::ingest_broker_stats_topic(const std::string& broker, pulsar::BrokerStatsTopic&& topic,
+                                              std::string_view json) {
   state_.brokers.count_topic(broker);
   state_.namespace_loads.on_loaded(topic.name, broker);
   auto* entry = state_.topics.admit(topic.name, TopicCache::Source::kBrokerStats);
   if (entry == nullptr) return count_if_unanalyzed(topic.name);
   if (!state_.options.scope.sees_loaded_topics()) return entry->mark_loaded(broker, state_.now);
   if (!entry->may_be_stale_owner(broker, state_.previous_poll_ms))
-    return apply_summary(*entry, broker, std::move(topic), json);
+    return store_broker_stats_topic(*entry, broker, std::move(topic), json);
   from_previous_owners_.push_back({entry, broker, std::move(topic), std::string(json)});
 }
 
@@ -118,7 +119,7 @@ std::size_t TopicIngester::ingest_unchanged(const std::string& broker, std::stri
 void TopicIngester::resolve_owners() {
   // If the current owner no longer reports the topic, the topic has moved back to its previous owner.
   for (auto& [entry, broker, topic, json] : std::exchange(from_previous_owners_, {})) {
-    if (entry->broker_stats.at_ms != state_.now) apply_summary(*entry, broker, std::move(topic), json);
+    if (entry->broker_stats.at_ms != state_.now) store_broker_stats_topic(*entry, broker, std::move(topic), json);
   }
 }
 
@@ -149,13 +150,14 @@ void TopicIngester::schedule_largest_topics() {
   }
 }
 
-void TopicIngester::apply_summary(TopicCacheEntry& entry, const std::string& broker, pulsar::BrokerStatsTopic&& topic,
-                                  std::string_view json) {
+void TopicIngester::store_broker_stats_topic(TopicCacheEntry& entry, const std::string& broker,
+                                             pulsar::BrokerStatsTopic&& topic, std::string_view json) {
   const auto now = state_.now;
   if (!state_.topics.reserve(entry, topic.subscriptions, &pulsar::BrokerStatsSubscription::name))
     return entry.mark_loaded(broker, now);
   // reserve() covers only subscriptions, so reserve memory for the replicators separately.
-  if (!topic.replicators.empty() && !reserve_excess(state_, entry, pulsar::Endpoint::kBrokerStats, topic.replicators)) {
+  if (!topic.replicators.empty() &&
+      !reserve_excess_memory(state_, entry, pulsar::Endpoint::kBrokerStats, topic.replicators)) {
     entry.oversized = true;
     return entry.mark_loaded(broker, now);
   }
@@ -171,7 +173,7 @@ void TopicIngester::apply_summary(TopicCacheEntry& entry, const std::string& bro
   schedule_after_broker_stats(entry, changed || after_gap, now, intervals_.of(entry));
   // Count the new topics whose history should be restored from Prometheus. A sidecar includes healthy topics, because
   // the sidecar of the topic's previous broker may have exported findings that are now outdated.
-  if (is_new && (entry.is_candidate() || !state_.options.scope.discovers())) ++state_.new_topics;
+  if (is_new && (entry.is_candidate() || !state_.options.scope.discovers_topology())) ++state_.new_topics;
 }
 
 Result<void> TopicIngester::ingest(const model::Exchange& exchange, const pulsar::Route& route) {
@@ -182,7 +184,7 @@ Result<void> TopicIngester::ingest(const model::Exchange& exchange, const pulsar
   if (entry == nullptr) {
     // __change_events shows whether its namespace is loaded, even if a filter excludes it.
     const bool is_events =
-        is_info && exchange.status == 200 && route.topic == state_.namespace_loads.events_topic(route.ns);
+        is_info && exchange.status == 200 && route.topic == state_.namespace_loads.change_events_topic(route.ns);
     return is_events ? ingest_info(nullptr, exchange, route) : Result<void>{};
   }
   entry->changed = true;  // even a failure changes the refresh interval
@@ -201,7 +203,7 @@ Result<void> TopicIngester::ingest_stats(TopicCacheEntry& entry, const model::Ex
   // Skip a second stats response in the same poll, which only adds the age of the backlog.
   if (entry.stats.at_ms != state_.now) schedule_after_inspection(entry, state_.now, intervals_.of(entry));
   if (!stats) return stats.error();
-  if (auto fits = reserve_excess(state_, entry, pulsar::Endpoint::kStats, *stats); !fits) return fits;
+  if (auto fits = reserve_excess_memory(state_, entry, pulsar::Endpoint::kStats, *stats); !fits) return fits;
   if (pulsar::requests_earliest_time(exchange.path)) entry.mutable_rare().backlog_age_read_ms = state_.now;
   if (state_.options.remember_consumers && has_durable_consumer(*stats)) {
     // Keep the consumers that only the broker stats list. They have just disconnected.
@@ -219,13 +221,14 @@ Result<void> TopicIngester::ingest_internal(TopicCacheEntry& entry, const model:
   auto internal = pulsar::decode_internal_stats(exchange.body);
   entry.schedule.failures = internal ? 0 : entry.schedule.failures + 1;
   if (!internal) return internal.error();
-  if (auto fits = reserve_excess(state_, entry, pulsar::Endpoint::kInternalStats, *internal); !fits) return fits;
+  if (auto fits = reserve_excess_memory(state_, entry, pulsar::Endpoint::kInternalStats, *internal); !fits) return fits;
   const bool per_topic = state_.access.is_per_topic();
   entry.may_need_protection |=
       !pulsar::shadow_topics(*internal, state_.topology.defaults().cursor_names.replicator_prefix).empty();
   // A terminated topic may have been migrated to a scalable topic. A sidecar reads no topic lists, so this is its only
   // sign of a migration.
-  if (internal->state == "Terminated" && !state_.options.scope.discovers() && state_.topology.has_scalable_topics())
+  if (internal->state == "Terminated" && !state_.options.scope.discovers_topology() &&
+      state_.topology.has_scalable_topics())
     state_.scalable.expect(model::scalable_name_of(entry.name));
   entry.ingest_internal(std::move(*internal), state_.now);
   if (state_.options.replay || (!per_topic && entry.broker_stats.at_ms != state_.now)) return {};
@@ -251,7 +254,7 @@ Result<void> TopicIngester::ingest_info(TopicCacheEntry* entry, const model::Exc
   state_.metadata_read_ms = state_.now;
   state_.namespace_loads.on_info(route.ns, route.topic, *info);
   if (entry == nullptr || !state_.topics.reserve(*entry, info->cursors, &pulsar::InfoCursor::name)) return {};
-  if (auto fits = reserve_excess(state_, *entry, route.endpoint, *info); !fits) return fits;
+  if (auto fits = reserve_excess_memory(state_, *entry, route.endpoint, *info); !fits) return fits;
   if (state_.access.is_per_topic()) update_load_hint(*entry, *info);
   if (entry->missing_since_ms) entry->mutable_rare().info_schedule.interval = intervals_.of(*entry).unloaded;
   entry->ingest_info(std::move(*info), state_.now);

@@ -15,7 +15,7 @@ class TopicIngester {
   explicit TopicIngester(ClusterState& state) : state_(state), intervals_(state.options) {}
 
   // Ingests one topic from the broker stats of `broker`. `json` is the text that it was decoded from.
-  void ingest_summary(const std::string& broker, pulsar::BrokerStatsTopic&& topic, std::string_view json);
+  void ingest_broker_stats_topic(const std::string& broker, pulsar::BrokerStatsTopic&& topic, std::string_view json);
   // Ingests a topic without decoding it if its JSON is unchanged; see pulsar::BrokerStatsReader::UnchangedFilter.
   std::size_t ingest_unchanged(const std::string& broker, std::string_view topic, std::string_view text);
   // Call after all broker stats of a poll are ingested. Decides which broker owns each topic that moved but is still
@@ -37,8 +37,8 @@ class TopicIngester {
     std::string json;
   };
 
-  void apply_summary(TopicCacheEntry& entry, const std::string& broker, pulsar::BrokerStatsTopic&& topic,
-                     std::string_view json);
+  void store_broker_stats_topic(TopicCacheEntry& entry, const std::string& broker, pulsar::BrokerStatsTopic&& topic,
+                                std::string_view json);
   void count_if_unanalyzed(const std::string& topic);
   bool is_after_gap(const TopicCacheEntry& entry) const;
   Result<void> ingest_stats(TopicCacheEntry& entry, const model::Exchange& exchange);

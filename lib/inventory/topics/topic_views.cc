@@ -65,7 +65,7 @@ std::shared_ptr<const model::TopicView> TopicViews::peek(std::size_t index) {
   if (last_view_.use_count() != 1) last_view_ = std::make_shared<model::TopicView>();
   responses_.unpack(*entries_[index]);
   assemble_into(*last_view_, *entries_[index], responses_, context_);
-  last_view_->segment_of = scalable_.topic_of_legacy(last_view_->name);
+  last_view_->segment_of = scalable_.scalable_topic_containing(last_view_->name);
   // The reused cursor list may have the capacity of a much larger topic. Shrink it, because the caller may keep the
   // view.
   auto& cursors = last_view_->cursors;

@@ -50,7 +50,7 @@ void select_groups(MetricSource& source) {
     source.groups[key] = {sizes, source.namespace_labels(key.first).with("group", key.second)};
 }
 
-MetricSource make_source(const ClusterPart& part, MetricLimits limits) {
+MetricSource make_source(const ClusterMetricsInput& part, MetricLimits limits) {
   MetricSource source;
   source.snapshot = part.snapshot;
   source.evaluation = part.evaluation;
@@ -147,11 +147,11 @@ LabelSet MetricSource::namespace_labels(std::string_view ns) const {
   return cluster.with("tenant", ns.substr(0, ns.find('/'))).with("pulsar_namespace", ns);
 }
 
-std::string render_cluster_metrics(const std::vector<ClusterPart>& parts, MetricLimits limits) {
+std::string render_cluster_metrics(const std::vector<ClusterMetricsInput>& parts, MetricLimits limits) {
   return update_cluster_metrics(parts, limits, {}).text;
 }
 
-RenderedMetrics update_cluster_metrics(const std::vector<ClusterPart>& parts, MetricLimits limits,
+RenderedMetrics update_cluster_metrics(const std::vector<ClusterMetricsInput>& parts, MetricLimits limits,
                                        const RenderedMetrics& previous) {
   std::vector<MetricSource> sources;
   sources.reserve(parts.size());

@@ -22,7 +22,7 @@ struct MetricLimits {
 };
 
 // One cluster's input to render_cluster_metrics(). The pointers must stay valid until that function returns.
-struct ClusterPart {
+struct ClusterMetricsInput {
   const model::Snapshot* snapshot = nullptr;
   // The findings of the last poll, or null if that poll is too old. If null, only metrics about its age are exported.
   const results::Evaluation* evaluation = nullptr;
@@ -41,12 +41,12 @@ struct RenderedMetrics {
 };
 
 // Returns the metrics of all clusters in the Prometheus text format, which allows each metric family only once. Each
-// ClusterPart::limiter records which cursors were exported, to keep their series stable across polls.
-std::string render_cluster_metrics(const std::vector<ClusterPart>& parts, MetricLimits limits);
+// ClusterMetricsInput::limiter records which cursors were exported, to keep their series stable across polls.
+std::string render_cluster_metrics(const std::vector<ClusterMetricsInput>& parts, MetricLimits limits);
 
 // Produces the same text as render_cluster_metrics(), but copies each unchanged family from `previous`. Serializing
 // a family takes several times as long as building it.
-RenderedMetrics update_cluster_metrics(const std::vector<ClusterPart>& parts, MetricLimits limits,
+RenderedMetrics update_cluster_metrics(const std::vector<ClusterMetricsInput>& parts, MetricLimits limits,
                                        const RenderedMetrics& previous);
 
 }  // namespace tidemark::report

@@ -31,7 +31,7 @@ LabelSet object_labels(const model::Finding& finding, const MetricSource& source
 }
 
 // Exports tidemark_finding. Findings are sorted by severity, so the series limit per rule drops the least severe ones.
-void single_findings(Samples& out, const MetricSource& source) {
+void export_each_finding(Samples& out, const MetricSource& source) {
   std::map<std::string_view, std::size_t> per_rule;
   // Findings with identical labels share one series, because Prometheus rejects duplicate series.
   std::map<LabelSet, int> series;
@@ -62,7 +62,7 @@ void count_findings(Samples& out, const MetricSource& source, std::size_t skip) 
 
 constexpr auto kFindingFamilies = std::to_array<FamilyDefinition>({
     {"tidemark_finding", "1 for each current finding. Only the labels that apply to the affected object are set.",
-     single_findings},
+     export_each_finding},
     {"tidemark_findings", "Number of current findings, including those that have no tidemark_finding series.",
      [](auto& out, const auto& source) { count_findings(out, source, 0); }},
     {"tidemark_findings_overflow",

@@ -85,7 +85,7 @@ struct SelfMetrics::Impl {
                                          "1 if the last configuration load succeeded, 0 if it failed.");
 
   // Creates the error counters at zero. Otherwise PromQL's rate() would miss the first error.
-  void start_decode_errors(Labels labels) {
+  void initialize_decode_error_counters(Labels labels) {
     for (const auto reason : {Errc::kMalformed, Errc::kTruncated, Errc::kTooLarge}) {
       labels["reason"] = name_of(reason);
       decode_errors.Add(labels);
@@ -94,7 +94,7 @@ struct SelfMetrics::Impl {
 
   void count_request(const std::string& cluster, const std::string& endpoint, std::string code, Duration duration) {
     auto labels = endpoint_labels(cluster, endpoint);
-    if (!request_duration.Has(labels)) start_decode_errors(labels);
+    if (!request_duration.Has(labels)) initialize_decode_error_counters(labels);
     request_duration.Add(labels, kRequestBounds).Observe(seconds(duration.count()));
     labels.emplace("code", std::move(code));
     requests.Add(labels).Increment();
@@ -155,7 +155,7 @@ void SelfMetrics::decode_failed(const std::string& cluster, const std::string& e
   impl_->decode_errors.Add(labels).Increment(static_cast<double>(count));
 }
 
-void SelfMetrics::history_used(const std::string& cluster, const HistoryUsage& use) {
+void SelfMetrics::record_history_usage(const std::string& cluster, const HistoryUsage& use) {
   const auto labels = cluster_labels(cluster);
   impl_->history_bytes.Add(labels).Set(static_cast<double>(use.bytes));
   const auto set_untracked = [&](const char* kind, std::int64_t count) {
@@ -168,11 +168,11 @@ void SelfMetrics::history_used(const std::string& cluster, const HistoryUsage& u
   set_untracked("series", use.untracked_series);
 }
 
-void SelfMetrics::state_written(const std::string& cluster, TimeMs now) {
+void SelfMetrics::record_state_write(const std::string& cluster, TimeMs now) {
   impl_->state_time.Add(cluster_labels(cluster)).Set(seconds(now));
 }
 
-void SelfMetrics::state_failed(const std::string& cluster) {
+void SelfMetrics::record_state_write_failure(const std::string& cluster) {
   impl_->state_errors.Add(cluster_labels(cluster)).Increment();
 }
 

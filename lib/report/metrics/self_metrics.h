@@ -46,11 +46,11 @@ class SelfMetrics {
   // Removes the series of all clusters that are not in `clusters`. Must not run concurrently with updates.
   void retain_clusters(const std::set<std::string>& clusters);
 
-  void history_used(const std::string& cluster, const HistoryUsage& use);
+  void record_history_usage(const std::string& cluster, const HistoryUsage& use);
 
   // Record a successful or a failed write of the state file.
-  void state_written(const std::string& cluster, TimeMs now);
-  void state_failed(const std::string& cluster);
+  void record_state_write(const std::string& cluster, TimeMs now);
+  void record_state_write_failure(const std::string& cluster);
 
   // Records the result of loading the configuration, at startup and on every reload.
   void config_loaded(bool succeeded);

@@ -80,7 +80,9 @@ TableRow full_row(const results::Group& group, TimeMs now) {
 }
 
 // True if removing the group frees at least half of what it pins.
-bool frees_most(const results::Group& group) { return group.frees_bytes >= group.pinned.pinned_bytes.value_or(0) / 2; }
+bool frees_half_of_pinned_bytes(const results::Group& group) {
+  return group.frees_bytes >= group.pinned.pinned_bytes.value_or(0) / 2;
+}
 
 // Returns the compact row that is shown without --all. It has notes only if the sizes alone would mislead, or to name
 // the consumer that blocks the cursor.
@@ -96,14 +98,14 @@ TableRow short_row(const results::Group& group, TimeMs now) {
   if (worst.kept_by_retention) row.notes.emplace_back(kKeptByRetention);
   if (const auto offloaded = std::max(group.pinned.offloaded.pinned, offloaded_of(worst).pinned))
     row.notes.push_back("pins " + bytes_text(group.pinned.pinned_bytes, offloaded));
-  if (group.overlap && !frees_most(group)) row.notes.push_back(cleanup::overlap_text(*group.overlap));
+  if (group.overlap && !frees_half_of_pinned_bytes(group)) row.notes.push_back(cleanup::overlap_text(*group.overlap));
   return row;
 }
 
 // Returns the priority of each row. Besides the largest groups, two kinds are always shown: the group that pins the
 // most, even if retention keeps its data, and the first group with each kind of warning, even if it is small.
 std::vector<Priority> priorities_of(const std::vector<results::Group>& groups, std::int64_t stored_bytes) {
-  constexpr std::size_t kLargest = 8;
+  constexpr std::size_t kMaxAlwaysShownLeaks = 8;
   const auto pins_most = std::ranges::max_element(groups, {}, [](const auto& one) { return one.pinned.pinned_bytes; });
   std::set<std::pair<model::State, model::CursorKind>> kinds;
   std::vector<Priority> priorities;
@@ -112,7 +114,7 @@ std::vector<Priority> priorities_of(const std::vector<results::Group>& groups, s
                                 kinds.emplace(last_known_state(group.worst), group.worst.kind).second;
     const bool may_be_leak =
         group.listed > 0 || group.members[model::State::kSuspect] > 0 || is_unverified(group.worst);
-    const bool is_among_largest = priorities.size() < (may_be_leak ? kLargest : 3);
+    const bool is_among_largest = priorities.size() < (may_be_leak ? kMaxAlwaysShownLeaks : 3);
     const bool is_essential = is_new_warning || is_among_largest || &group == &*pins_most;
     priorities.push_back(is_essential ? Priority::kAlways : Priority::kNormal);
     const bool is_small = advice::is_minor(group.pinned.pinned_bytes.value_or(stored_bytes), stored_bytes);
@@ -134,7 +136,7 @@ Section subscriptions_section(const results::Evaluation& evaluation, const Table
                        {"TOPIC", "SUBSCRIPTION"},
                        {"OWNER", "AGE", "BACKLOG", "BACKLOG AGE", "PER DAY", "PINNED", "RECLAIMABLE"},
                        {"BACKLOG", "AGE", "PER DAY", "OWNER", "RECLAIMABLE"}};
-    if (std::ranges::all_of(shown, [&](auto index) { return frees_most(groups[index]); }))
+    if (std::ranges::all_of(shown, [&](auto index) { return frees_half_of_pinned_bytes(groups[index]); }))
       header.optional = {"BACKLOG", "PINNED", "AGE", "PER DAY", "OWNER"};
     std::vector<TableRow> rows;
     rows.reserve(shown.size());
@@ -142,7 +144,7 @@ Section subscriptions_section(const results::Evaluation& evaluation, const Table
       rows.push_back(
           (options.all ? full_row : short_row)(with_all_copies(groups[index], evaluation), evaluation.at_ms));
     return title(counts + " Sizes count all copies." + more, options) +
-           lay_out(header, std::move(rows), options.width, options.color);
+           render_table(header, std::move(rows), options.width, options.color);
   };
   return section;
 }

@@ -99,7 +99,7 @@ std::string colored(std::string line, std::size_t head_bytes, model::Severity se
 }
 
 // Removes the optional columns that are empty, and then more of them until the table fits. The first row is the header.
-void omit_columns(std::vector<TableRow>& rows, const std::vector<std::string>& optional, std::size_t width) {
+void omit_optional_columns(std::vector<TableRow>& rows, const std::vector<std::string>& optional, std::size_t width) {
   const auto omit_if = [&](auto is_dispensable) {
     for (const auto& title : optional) {
       const auto& titles = rows.front().values;
@@ -119,10 +119,10 @@ void omit_columns(std::vector<TableRow>& rows, const std::vector<std::string>& o
 
 }  // namespace
 
-std::string lay_out(const TableHeader& header, std::vector<TableRow> rows, std::size_t width, bool color) {
+std::string render_table(const TableHeader& header, std::vector<TableRow> rows, std::size_t width, bool color) {
   rows.insert(rows.begin(), TableRow{header.head, model::Severity::kInfo, header.names, header.values, {}});
   for (auto& row : rows) escape(row);
-  omit_columns(rows, header.optional, width);
+  omit_optional_columns(rows, header.optional, width);
   auto widths = measure(rows);
   const auto fixed = widths.head + sum_of(widths.values);
   const bool in_one_line =

@@ -29,7 +29,7 @@ struct TableHeader {
 };
 
 // Renders a table at most `width` characters wide, where 0 means unlimited. Each row needs as many cells as the header.
-std::string lay_out(const TableHeader& header, std::vector<TableRow> rows, std::size_t width, bool color);
+std::string render_table(const TableHeader& header, std::vector<TableRow> rows, std::size_t width, bool color);
 
 // Word-wraps escaped text at `width` columns and indents every line by `indent` spaces.
 std::string wrap(std::string_view escaped_text, std::size_t width, std::size_t indent = 0);

@@ -47,7 +47,8 @@ std::string causes_table(const results::Evaluation& evaluation, const TableOptio
                     .values = {format_bytes(bytes), advice::share_text(bytes, total)},
                     .notes = {}});
   }
-  return "\n" + lay_out({"CAUSE", {"MEANING"}, {"ALL COPIES", "SHARE"}, {"SHARE"}}, rows, options.width, options.color);
+  return "\n" +
+         render_table({"CAUSE", {"MEANING"}, {"ALL COPIES", "SHARE"}, {"SHARE"}}, rows, options.width, options.color);
 }
 
 std::string largest_text(std::string_view noun, const std::vector<results::StorageShare>& shares,
@@ -96,15 +97,16 @@ Section caveats_section(const advice::Situation& situation, const TableOptions& 
     sentences.push_back(fmt::format("These figures exceed the used space by {}.", format_bytes(excess)));
   // Hide the notes on unexplained disk space if it is below 5%, because indexes and entry headers take a few percent.
   const auto unexplained = disks.remainder_bytes.value_or(disks.used_bytes) + disks.unreferenced_bytes.value_or(0);
-  const auto of_remainder = unexplained < disks.used_bytes / 20 ? Priority::kHidden : Priority::kLow;
-  const auto of_others = storage.lacks_topics() ? Priority::kAlways : Priority::kNormal;
+  const auto remainder_note_priority = unexplained < disks.used_bytes / 20 ? Priority::kHidden : Priority::kLow;
+  const auto other_note_priority = storage.lacks_topics() ? Priority::kAlways : Priority::kNormal;
   Section section{{}, [&options, sentences](const std::vector<std::size_t>& shown) {
                     std::string text;
                     for (const auto index : shown) text += paragraph(sentences[index], options);
                     return text;
                   }};
   for (const auto& sentence : sentences)
-    section.priorities.push_back(std::ranges::count(storage.remainder_notes, sentence) > 0 ? of_remainder : of_others);
+    section.priorities.push_back(std::ranges::count(storage.remainder_notes, sentence) > 0 ? remainder_note_priority
+                                                                                           : other_note_priority);
   return section;
 }
 
@@ -143,13 +145,14 @@ std::vector<SimilarFindings> other_findings(const results::Evaluation& evaluatio
 Section findings_section(const results::Evaluation& evaluation, const TableOptions& options) {
   constexpr std::size_t kAlwaysShown = 2;
   // These warnings get a lower priority, because they mostly repeat the headline and the table of subscriptions.
-  static const std::set<std::string_view> kTrends{"disk_growth_flat_traffic", "subscription_count_growth",
-                                                  "writable_bookies_low"};
+  static const std::set<std::string_view> kRedundantWarningRules{"disk_growth_flat_traffic",
+                                                                 "subscription_count_growth", "writable_bookies_low"};
   auto findings = other_findings(evaluation, !options.all);
   Section section;
   std::size_t urgent = 0;
   for (const auto& [finding, others] : findings) {
-    const auto min_severity = kTrends.contains(finding->rule) ? model::Severity::kCritical : model::Severity::kWarning;
+    const auto min_severity =
+        kRedundantWarningRules.contains(finding->rule) ? model::Severity::kCritical : model::Severity::kWarning;
     auto& priority = section.priorities.emplace_back(Priority::kLow);
     // The headline and the next steps already show these findings.
     if (finding->rule == "disk_full_forecast" || advice::blocks_producers(*finding)) continue;
@@ -174,7 +177,7 @@ Section findings_section(const results::Evaluation& evaluation, const TableOptio
     std::string text = "\n";
     if (!rows.empty())
       text = title(has_topic_sizes ? "Other findings. Their topic sizes count one copy." : "Other findings", options) +
-             lay_out({"RULE", {"SUBJECT"}, {"SEVERITY"}}, rows, options.width, options.color);
+             render_table({"RULE", {"SUBJECT"}, {"SEVERITY"}}, rows, options.width, options.color);
     if (!hidden_warnings.empty())
       return text + paragraph(fmt::format("More warnings (see --all): {}.", fmt::join(hidden_warnings, ", ")), options);
     return rows.empty() ? "" : text;
@@ -196,7 +199,7 @@ Section removed_section(const std::vector<model::RemovedCursor>& removed, const 
     const TableHeader header{"LAST STATE", {"TOPIC", "SUBSCRIPTION"}, {"PINNED"}};
     const auto rows = shown | std::views::transform([&](auto index) { return removed_row(removed[index]); });
     return title("Deleted in the last 24 hours: " + counted(removed.size(), "cursor"), options) +
-           lay_out(header, {rows.begin(), rows.end()}, options.width, options.color);
+           render_table(header, {rows.begin(), rows.end()}, options.width, options.color);
   };
   return {std::vector(removed.size(), Priority::kNormal), text};
 }

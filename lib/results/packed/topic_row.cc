@@ -163,7 +163,7 @@ void TopicRow::unpack(TimeMs now, Topic& topic) const {
   }
 }
 
-void AlikeRows::add(const TopicRow& row) {
+void SameSummaryRows::add(const TopicRow& row) {
   assert(row.traffic.stored_bytes > 0);
   if (count_++ == 0) summary_ = row.summary();
   traffic_.stored_bytes += row.traffic.stored_bytes;
@@ -171,7 +171,7 @@ void AlikeRows::add(const TopicRow& row) {
   traffic_.dispatched_bytes_per_second += row.traffic.dispatched_bytes_per_second;
 }
 
-void AlikeRows::read_totals(Totals& sum, StorageOwners& owners) const {
+void SameSummaryRows::read_totals(Totals& sum, StorageOwners& owners) const {
   Totals each;
   read_summary(summary_, each, owners);
   sum = multiplied(each, count_);

@@ -49,7 +49,7 @@ class TopicRow {
 
 // Adds up rows with an equal summary(), which it then unpacks only once. Most healthy topics of a namespace share a few
 // summaries. The rows must outlive this object.
-class AlikeRows {
+class SameSummaryRows {
  public:
   // Adds a row to the sum. `row.traffic.stored_bytes` must be positive.
   void add(const TopicRow& row);

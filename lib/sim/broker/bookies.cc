@@ -10,7 +10,8 @@ SimBookie::SimBookie(std::string address, const BookieOptions& options, const Bo
     : address_(std::move(address)),
       options_(options),
       settings_(settings),
-      other_bytes_(static_cast<std::int64_t>(settings.base_share * static_cast<double>(options.capacity_bytes))),
+      other_bytes_(
+          static_cast<std::int64_t>(settings.overhead_disk_share * static_cast<double>(options.capacity_bytes))),
       started_ms_(now),
       // Delays the bookie's first garbage collection until twice `gc_wait` after it starts.
       last_gc_ms_(now + settings.gc_wait.count()),
@@ -29,19 +30,20 @@ double SimBookie::usage_percent() const {
 void SimBookie::restart(TimeMs now) {
   started_ms_ = last_minor_ms_ = last_major_ms_ = now;
   last_gc_ms_ = now + settings_.gc_wait.count();
-  written_total_ = recovered_total_ = entries_total_ = reclaimed_deletion_ = reclaimed_compaction_ = active_seen_ = 0;
+  written_total_ = recovered_total_ = entries_total_ = reclaimed_deletion_ = reclaimed_compaction_ =
+      live_bytes_at_last_gc_ = 0;
   gc_runs_ = minor_runs_ = major_runs_ = 0;
-  fills_ = cache_hits_ = 0;
+  read_ahead_batches_ = cache_hits_ = 0;
 }
 
 void SimBookie::force_compaction() {
   ++major_runs_;
   reclaimed_compaction_ += garbage_ + deleted_;
   garbage_ = deleted_ = 0;
-  active_seen_ = live_;
+  live_bytes_at_last_gc_ = live_;
 }
 
-void SimBookie::serve_catch_up(double fills_per_second, double hits_per_fill) {
+void SimBookie::simulate_backlog_reads(double fills_per_second, double hits_per_fill) {
   fills_per_second_ = fills_per_second;
   hits_per_fill_ = hits_per_fill;
 }
@@ -49,38 +51,38 @@ void SimBookie::serve_catch_up(double fills_per_second, double hits_per_fill) {
 void SimBookie::read_ahead(TimeMs now) {
   const auto fills = fills_per_second_ * static_cast<double>(now - read_ms_) / 1000;
   read_ms_ = now;
-  fills_ += fills;
+  read_ahead_batches_ += fills;
   cache_hits_ += fills * hits_per_fill_;
 }
 
 void SimBookie::replace(std::string address, TimeMs now) {
   restart(now);
   address_ = std::move(address);
-  to_copy_ += live_;
+  bytes_to_recover_ += live_;
   live_ = deleted_ = garbage_ = 0;
-  copied_ms_ = now;
+  last_recovery_ms_ = now;
   writable_ = true;
   manual_read_only_ = false;
 }
 
 void SimBookie::copy(TimeMs now) {
-  if (to_copy_ == 0) return;
+  if (bytes_to_recover_ == 0) return;
   constexpr double kDayMs = 86'400'000;
   const auto bytes_per_ms = settings_.recovery_per_day * static_cast<double>(options_.capacity_bytes) / kDayMs;
-  const auto copied =
-      std::min(to_copy_, static_cast<std::int64_t>(bytes_per_ms * static_cast<double>(now - copied_ms_)));
-  copied_ms_ = now;
-  to_copy_ -= copied;
+  const auto copied = std::min(bytes_to_recover_,
+                               static_cast<std::int64_t>(bytes_per_ms * static_cast<double>(now - last_recovery_ms_)));
+  last_recovery_ms_ = now;
+  bytes_to_recover_ -= copied;
   live_ += copied;
   written_total_ += copied;
   recovered_total_ += copied;
 }
 
 void SimBookie::add(std::int64_t written, std::int64_t deleted, std::int64_t entries) {
-  if (to_copy_ > 0) {
-    const auto all = static_cast<double>(to_copy_) + static_cast<double>(live_);
-    const auto not_copied = std::llround(static_cast<double>(deleted) * static_cast<double>(to_copy_) / all);
-    to_copy_ = std::max<std::int64_t>(0, to_copy_ - not_copied);
+  if (bytes_to_recover_ > 0) {
+    const auto all = static_cast<double>(bytes_to_recover_) + static_cast<double>(live_);
+    const auto not_copied = std::llround(static_cast<double>(deleted) * static_cast<double>(bytes_to_recover_) / all);
+    bytes_to_recover_ = std::max<std::int64_t>(0, bytes_to_recover_ - not_copied);
     deleted -= not_copied;
   }
   live_ += written - deleted;
@@ -100,19 +102,19 @@ void SimBookie::collect(TimeMs now) {
   read_ahead(now);
   if (interval_elapsed(settings_.gc_wait, last_gc_ms_, now)) {
     ++gc_runs_;
-    const auto dead_logs = options_.mixed_logs ? 0 : settings_.dead_logs_share;
+    const auto dead_logs = options_.mixed_logs ? 0 : settings_.share_freed_by_gc;
     const auto dead = static_cast<std::int64_t>(dead_logs * static_cast<double>(deleted_));
     reclaimed_deletion_ += dead;
     garbage_ += deleted_ - dead;
     deleted_ = 0;
-    active_seen_ = live_;
+    live_bytes_at_last_gc_ = live_;
     if (compacts() && interval_elapsed(settings_.major_compaction, last_major_ms_, now)) {
       ++major_runs_;
       reclaimed_compaction_ += garbage_;
       garbage_ = 0;
     } else if (compacts() && interval_elapsed(settings_.minor_compaction, last_minor_ms_, now)) {
       ++minor_runs_;
-      const auto freed = static_cast<std::int64_t>(settings_.minor_share * static_cast<double>(garbage_));
+      const auto freed = static_cast<std::int64_t>(settings_.share_freed_by_minor * static_cast<double>(garbage_));
       reclaimed_compaction_ += freed;
       garbage_ -= freed;
     }
@@ -138,12 +140,12 @@ Bookies::Bookies(const std::vector<BookieOptions>& options, const BookieSettings
 
 void Bookies::step(Storage& storage, TimeMs now) {
   for (std::size_t i = 0; i < list_.size(); ++i) {
-    const auto& total = storage.on_bookie[i];
+    const auto& total = storage.bookie_totals[i];
     list_[i].add(total.written - seen_[i].written, total.deleted - seen_[i].deleted, total.entries - seen_[i].entries);
     list_[i].collect(now);
     storage.set_writable(i, list_[i].writable());
   }
-  seen_ = storage.on_bookie;
+  seen_ = storage.bookie_totals;
 }
 
 }  // namespace tidemark::sim

@@ -22,10 +22,10 @@ struct BookieSettings {
   Duration gc_wait{std::chrono::minutes{15}};
   Duration minor_compaction{std::chrono::hours{1}};
   Duration major_compaction{std::chrono::hours{24}};
-  double base_share = 0.04;       // Fraction of the disk used by the index, journal and open entry log.
-  double dead_logs_share = 0.5;   // Fraction of deleted bytes that is freed without compaction.
-  double minor_share = 0.5;       // Fraction of the deleted data left in entry logs that a minor compaction frees.
-  double recovery_per_day = 0.5;  // Fraction of the disk that autorecovery fills per day.
+  double overhead_disk_share = 0.04;  // Fraction of the disk used by the index, journal and open entry log.
+  double share_freed_by_gc = 0.5;     // Fraction of deleted bytes that is freed without compaction.
+  double share_freed_by_minor = 0.5;  // Fraction of the deleted data left in entry logs that a minor compaction frees.
+  double recovery_per_day = 0.5;      // Fraction of the disk that autorecovery fills per day.
   // Whether /metrics includes the Prometheus summaries. They are most of its text, so long simulations run faster
   // without them.
   bool exports_summaries = true;
@@ -51,7 +51,7 @@ class SimBookie {
   void set_registered(bool registered) { registered_ = registered; }
   // Simulates consumers that read old backlog. The bookie loads `fills_per_second` read-ahead batches from disk into
   // its read cache, and each batch causes `hits_per_fill` cache hits.
-  void serve_catch_up(double fills_per_second, double hits_per_fill);
+  void simulate_backlog_reads(double fills_per_second, double hits_per_fill);
   void restart(TimeMs now);
   // Replaces this bookie with an empty one at `address`. Autorecovery then gradually restores its ledgers.
   void replace(std::string address, TimeMs now);
@@ -72,7 +72,7 @@ class SimBookie {
   std::int64_t garbage_bytes() const { return garbage_; }
   std::int64_t used_bytes() const;
   // Values that the bookie exports as metrics. A restart resets them. Garbage collection updates active_bytes().
-  std::int64_t active_bytes() const { return active_seen_; }
+  std::int64_t active_bytes() const { return live_bytes_at_last_gc_; }
   std::int64_t recovered_bytes() const { return recovered_total_; }
   std::int64_t reclaimed_bytes() const { return reclaimed_deletion_ + reclaimed_compaction_; }
   std::int64_t collections() const { return gc_runs_; }
@@ -111,19 +111,19 @@ class SimBookie {
   double fills_per_second_ = 0;
   double hits_per_fill_ = 0;
   TimeMs read_ms_ = 0;
-  double fills_ = 0;
+  double read_ahead_batches_ = 0;
   double cache_hits_ = 0;
-  TimeMs copied_ms_ = 0;
-  std::int64_t to_copy_ = 0;  // Bytes that autorecovery still has to copy.
-  std::int64_t live_ = 0;     // Bytes of this bookie's ledgers that have not been deleted.
-  std::int64_t deleted_ = 0;  // Bytes deleted since the last garbage collection.
-  std::int64_t garbage_ = 0;  // Deleted bytes in entry logs that also contain live data.
+  TimeMs last_recovery_ms_ = 0;
+  std::int64_t bytes_to_recover_ = 0;  // Bytes that autorecovery still has to copy.
+  std::int64_t live_ = 0;              // Bytes of this bookie's ledgers that have not been deleted.
+  std::int64_t deleted_ = 0;           // Bytes deleted since the last garbage collection.
+  std::int64_t garbage_ = 0;           // Deleted bytes in entry logs that also contain live data.
   std::int64_t written_total_ = 0;
   std::int64_t recovered_total_ = 0;
   std::int64_t entries_total_ = 0;
   std::int64_t reclaimed_deletion_ = 0;
   std::int64_t reclaimed_compaction_ = 0;
-  std::int64_t active_seen_ = 0;  // Bytes of undeleted ledgers as of the last garbage collection.
+  std::int64_t live_bytes_at_last_gc_ = 0;  // Bytes of undeleted ledgers as of the last garbage collection.
   std::int64_t gc_runs_ = 0;
   std::int64_t minor_runs_ = 0;
   std::int64_t major_runs_ = 0;
@@ -142,7 +142,7 @@ class Bookies {
  private:
   std::vector<SimBookie> list_;
   // Each bookie's write and delete totals at the previous step().
-  std::vector<Storage::OnBookie> seen_;
+  std::vector<Storage::BookieTotals> seen_;
 };
 
 }  // namespace tidemark::sim

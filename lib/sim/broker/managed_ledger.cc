@@ -30,19 +30,19 @@ Storage::Placement Storage::placement(std::int64_t ledger_id, std::optional<int>
 }
 
 void Storage::record_write(Placement placement, std::int64_t entries, std::int64_t bytes) {
-  for (std::size_t i = 0; i < on_bookie.size(); ++i) {
+  for (std::size_t i = 0; i < bookie_totals.size(); ++i) {
     if ((placement.bookies >> i & 1U) == 0) continue;
-    on_bookie[i].written += bytes * placement.copies / std::popcount(placement.bookies);
-    on_bookie[i].entries += entries * placement.copies / std::popcount(placement.bookies);
+    bookie_totals[i].written += bytes * placement.copies / std::popcount(placement.bookies);
+    bookie_totals[i].entries += entries * placement.copies / std::popcount(placement.bookies);
   }
 }
 
 void Storage::deleted(Placement placement, std::int64_t bytes) {
   deleted_bytes += bytes;
   ++ledgers_deleted;
-  for (std::size_t i = 0; i < on_bookie.size(); ++i) {
+  for (std::size_t i = 0; i < bookie_totals.size(); ++i) {
     if ((placement.bookies >> i & 1U) != 0)
-      on_bookie[i].deleted += bytes * placement.copies / std::popcount(placement.bookies);
+      bookie_totals[i].deleted += bytes * placement.copies / std::popcount(placement.bookies);
   }
 }
 
@@ -58,7 +58,7 @@ std::int64_t ManagedLedger::total_bytes() const {
 }
 
 Position ManagedLedger::last_confirmed() const {
-  if (ledgers_.back().entries == 0 && lac_) return *lac_;
+  if (ledgers_.back().entries == 0 && last_confirmed_override_) return *last_confirmed_override_;
   if (ledgers_.back().entries == 0 && ledgers_.size() > 1) {
     const auto& before = ledgers_[ledgers_.size() - 2];
     return {before.id, before.entries - 1};
@@ -153,7 +153,7 @@ void ManagedLedger::publish(std::int64_t count, std::int64_t entry_bytes, TimeMs
     // The broker rolls over a full ledger immediately, without waiting for the next entry.
     if (batch == capacity) close_last(last_ms);
   }
-  lac_.reset();
+  last_confirmed_override_.reset();
   added_since_load_ += count;
   bytes_since_load_ += count * entry_bytes;
 }
@@ -203,7 +203,7 @@ bool ManagedLedger::trim(std::int64_t slowest, const RetentionPolicy& retention,
     const bool by_size = retention.megabytes >= 0 && total_bytes() - oldest.bytes >= limit;
     const bool by_time = retention.minutes >= 0 && now - oldest.closed_ms > retention.minutes * 60'000;
     if (!by_size && !by_time) break;
-    if (ledgers_.back().entries == 0 && !lac_) lac_ = last_confirmed();
+    if (ledgers_.back().entries == 0 && !last_confirmed_override_) last_confirmed_override_ = last_confirmed();
     last_deleted_ = {oldest.id, oldest.entries - 1};
     if (!oldest.offloaded) storage_.deleted(oldest.placement, oldest.bytes);
     ledgers_.pop_front();
@@ -237,13 +237,13 @@ void ManagedLedger::load(TimeMs now) {
     ledgers_.pop_back();
   }
   const bool nothing_left = ledgers_.empty();
-  lac_.reset();
-  if (!nothing_left) lac_ = Position{ledgers_.back().id, ledgers_.back().entries - 1};
+  last_confirmed_override_.reset();
+  if (!nothing_left) last_confirmed_override_ = Position{ledgers_.back().id, ledgers_.back().entries - 1};
   open_ledger(now);
   if (nothing_left) {
     ledgers_.back().first_index = before.end_index();
     ledgers_.back().bytes_before = before.bytes_before;
-    lac_ = Position{ledgers_.back().id, -1};
+    last_confirmed_override_ = Position{ledgers_.back().id, -1};
   }
   added_since_load_ = 0;
   bytes_since_load_ = 0;

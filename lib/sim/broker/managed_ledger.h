@@ -27,7 +27,7 @@ class Storage {
 
   Storage() = default;
   Storage(std::size_t bookies, int write_quorum)
-      : on_bookie(bookies), writable_(bookies, true), write_quorum_(write_quorum) {}
+      : bookie_totals(bookies), writable_(bookies, true), write_quorum_(write_quorum) {}
 
   std::int64_t allocate_id() {
     ++ledgers_created;
@@ -46,12 +46,12 @@ class Storage {
   std::int64_t ledgers_deleted = 0;
 
   // Cumulative bytes written, entries written and bytes deleted on one bookie.
-  struct OnBookie {
+  struct BookieTotals {
     std::int64_t written = 0;
     std::int64_t entries = 0;
     std::int64_t deleted = 0;
   };
-  std::vector<OnBookie> on_bookie;
+  std::vector<BookieTotals> bookie_totals;
 
  private:
   std::int64_t next_id_ = 1;
@@ -161,7 +161,8 @@ class ManagedLedger {
   std::deque<Batch> batches_;      // The publish times of the stored entries, oldest first.
   std::int64_t added_since_load_ = 0;
   std::int64_t bytes_since_load_ = 0;
-  std::optional<Position> lac_;  // The position to report as lastConfirmedEntry while the current ledger is empty.
+  std::optional<Position>
+      last_confirmed_override_;  // The position to report as lastConfirmedEntry while the current ledger is empty.
   Position last_deleted_;
   std::int64_t version_ = 0;
   TimeMs created_ms_ = 0;

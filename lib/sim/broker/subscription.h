@@ -80,7 +80,7 @@ struct SimSubscription {
   std::int64_t held_back = 0;  // Delayed entries that were read but not yet dispatched.
 
   // Traffic in the topic's last simulation step, used to compute the subscription's rates.
-  std::int64_t out_in_period = 0;
+  std::int64_t sent_in_period = 0;
   std::int64_t bytes_in_period = 0;
   std::int64_t acked_in_period = 0;
   std::int64_t expired_in_period = 0;

@@ -75,7 +75,7 @@ void Topic::load(TimeMs now) {
   ledger_.load(std::max(now, unloaded_ms_ + 1));
   messages_out_ = 0;
   bytes_out_ = 0;
-  in_period_ = 0;
+  published_in_period_ = 0;
   bytes_in_period_ = 0;
   markers_ = marker_bytes_ = 0;
   for (auto& sub : subscriptions_) {
@@ -84,7 +84,7 @@ void Topic::load(TimeMs now) {
     s.dispatcher = false;
     s.flow_ms = s.mark_delete_advanced_ms = s.expire_ms = 0;
     s.expired_total = s.messages_out = s.bytes_out = s.held_back = 0;
-    s.out_in_period = s.bytes_in_period = s.acked_in_period = s.expired_in_period = 0;
+    s.sent_in_period = s.bytes_in_period = s.acked_in_period = s.expired_in_period = 0;
     if (!settings_.expiration_survives_load) s.last_active_ms = now;
     for (auto& consumer : s.consumers) attach(s, consumer, now);
     trim_pending_ = trim_pending_ || s.durable();
@@ -114,7 +114,7 @@ void Topic::publish(std::int64_t entries, std::int64_t entry_bytes, TimeMs from,
   const std::int64_t begin = ledger_.end_index();
   const std::int64_t last = ledger_.last().id;
   ledger_.publish(entries, entry_bytes, from, now);
-  in_period_ += entries;
+  published_in_period_ += entries;
   bytes_in_period_ += entries * entry_bytes;
   if (ledger_.last().id != last) trim_pending_ = true;
   if (deliver_after.count() > 0) delayed_.push_back({begin + entries, begin, now + deliver_after.count()});
@@ -178,12 +178,12 @@ void Topic::disconnect(std::string_view subscription, std::string_view consumer,
   }
 }
 
-void Topic::count_out(SimSubscription& subscription, std::int64_t entries, TimeMs now) {
+void Topic::record_dispatch(SimSubscription& subscription, std::int64_t entries, TimeMs now) {
   if (entries <= 0) return;
   const std::int64_t bytes = entries * average_bytes(ledger_);
   subscription.messages_out += entries;
   subscription.bytes_out += bytes;
-  subscription.out_in_period += entries;
+  subscription.sent_in_period += entries;
   subscription.bytes_in_period += bytes;
   messages_out_ += entries;
   bytes_out_ += bytes;
@@ -226,7 +226,7 @@ void Topic::ack_range(std::string_view subscription, std::int64_t from, std::int
   const std::int64_t before = s.cursor.backlog(ledger_);
   const std::int64_t sent = std::max<std::int64_t>(std::min(to, ledger_.end_index()) - s.cursor.read_index(), 0);
   const bool moved = s.cursor.ack(ledger_, from, to);
-  count_out(s, sent, now);
+  record_dispatch(s, sent, now);
   acked(s, before - s.cursor.backlog(ledger_), 1, moved, now);
 }
 

@@ -34,7 +34,7 @@ struct Publisher {
   TimeMs connected_ms = 0;
   // The fraction of an entry left over after rounding. It is added to the next simulation step's publish count.
   double carry = 0;
-  std::int64_t in_period = 0;
+  std::int64_t published_in_period = 0;
 };
 
 // The initial position of a new subscription.
@@ -88,9 +88,9 @@ class Topic {
   void expire(std::string_view subscription, std::int64_t older_than_seconds, TimeMs now);
 
   // An open transaction blocks the dispatch of all later entries. Only one transaction can be open.
-  void begin_transaction() { transaction_at_ = ledger_.end_index(); }
-  void end_transaction() { transaction_at_.reset(); }
-  bool open_transaction() const { return transaction_at_.has_value(); }
+  void begin_transaction() { transaction_start_index_ = ledger_.end_index(); }
+  void end_transaction() { transaction_start_index_.reset(); }
+  bool open_transaction() const { return transaction_start_index_.has_value(); }
   void offload(TimeMs closed_until) { ledger_.offload(closed_until); }
 
   // Appends replicated-subscription markers, which use storage but are not counted as published messages.
@@ -99,7 +99,7 @@ class Topic {
   void suspend_expiry(bool suspended) { expiry_suspended_ = suspended; }
 
   // Simulates publishing, consumption, expiry, the quota, rollover and trimming for the time (from, now].
-  void step(const EffectivePolicies& policies, TimeMs from, TimeMs now, double day_shape);
+  void step(const EffectivePolicies& policies, TimeMs from, TimeMs now, double daily_traffic_level);
   void trim(const EffectivePolicies& policies, TimeMs now);
 
   // Values that appear in admin API responses.
@@ -109,7 +109,7 @@ class Topic {
   // Returns how many entries the subscription has read whose delivery time is still in the future (msgDelayed).
   std::int64_t delayed(const SimSubscription& subscription, TimeMs now) const;
   double seconds_in_period() const { return period_seconds_; }
-  std::int64_t in_period() const { return in_period_; }
+  std::int64_t published_in_period() const { return published_in_period_; }
   std::int64_t messages_in() const { return ledger_.added_since_load() - markers_; }
   std::int64_t bytes_in() const { return ledger_.bytes_since_load() - marker_bytes_; }
   std::int64_t bytes_in_period() const { return bytes_in_period_; }
@@ -124,12 +124,12 @@ class Topic {
   };
 
   SimSubscription& must_find(std::string_view subscription);
-  void count_out(SimSubscription& subscription, std::int64_t entries, TimeMs now);
+  void record_dispatch(SimSubscription& subscription, std::int64_t entries, TimeMs now);
   // Updates counters and timestamps after `entries` were acknowledged, and persists the cursor `writes` times. `moved`
   // is true if the mark-delete position advanced.
   void acked(SimSubscription& subscription, std::int64_t entries, std::int64_t writes, bool moved, TimeMs now);
   void consume(SimSubscription& subscription, std::int64_t fresh, TimeMs from, TimeMs now);
-  void run_publishers(TimeMs from, TimeMs now, double day_shape);
+  void run_publishers(TimeMs from, TimeMs now, double daily_traffic_level);
   void run_expiry(const EffectivePolicies& policies, TimeMs from, TimeMs now);
   void enforce_quota(const EffectivePolicies& policies, TimeMs now);
   void attach(SimSubscription& subscription, SimConsumer& consumer, TimeMs now);
@@ -145,7 +145,7 @@ class Topic {
   std::vector<std::unique_ptr<SimSubscription>> subscriptions_;
   std::vector<Publisher> publishers_;
   std::deque<Delayed> delayed_;
-  std::optional<std::int64_t> transaction_at_;
+  std::optional<std::int64_t> transaction_start_index_;
   bool loaded_ = true;
   bool trim_pending_ = false;
   bool expiry_suspended_ = false;
@@ -158,7 +158,7 @@ class Topic {
   std::int64_t bytes_out_ = 0;
   std::int64_t next_producer_id_ = 0;
   double period_seconds_ = 60;
-  std::int64_t in_period_ = 0;
+  std::int64_t published_in_period_ = 0;
   std::int64_t bytes_in_period_ = 0;
 };
 

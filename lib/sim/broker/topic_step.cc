@@ -22,19 +22,19 @@ constexpr std::int64_t kMinExpiryBacklog = 1000;  // Pulsar's MINIMUM_BACKLOG_FO
 
 void Topic::begin_period(TimeMs from, TimeMs now) {
   period_seconds_ = std::max(static_cast<double>(now - from) / 1000, 1.0);
-  in_period_ = 0;
+  published_in_period_ = 0;
   bytes_in_period_ = 0;
   for (auto& sub : subscriptions_) {
-    sub->out_in_period = sub->bytes_in_period = sub->acked_in_period = sub->expired_in_period = 0;
+    sub->sent_in_period = sub->bytes_in_period = sub->acked_in_period = sub->expired_in_period = 0;
   }
 }
 
-void Topic::step(const EffectivePolicies& policies, TimeMs from, TimeMs now, double day_shape) {
+void Topic::step(const EffectivePolicies& policies, TimeMs from, TimeMs now, double daily_traffic_level) {
   if (!loaded_) return;
   begin_period(from, now);
-  run_publishers(from, now, day_shape);
+  run_publishers(from, now, daily_traffic_level);
   while (!delayed_.empty() && delayed_.front().due_ms <= now) delayed_.pop_front();
-  const std::int64_t fresh = in_period_;
+  const std::int64_t fresh = published_in_period_;
   for (auto& sub : subscriptions_) {
     if (!sub->consumers.empty()) consume(*sub, fresh, from, now);
   }
@@ -47,18 +47,18 @@ void Topic::step(const EffectivePolicies& policies, TimeMs from, TimeMs now, dou
   for (auto& sub : subscriptions_) sub->cursor.roll_over_if_due(storage_, settings_.cursors, now);
 }
 
-void Topic::run_publishers(TimeMs from, TimeMs now, double day_shape) {
+void Topic::run_publishers(TimeMs from, TimeMs now, double daily_traffic_level) {
   const double minutes = static_cast<double>(now - from) / 60'000;
   for (auto& publisher : publishers_) {
-    publisher.in_period = 0;
+    publisher.published_in_period = 0;
     if (publisher.rate.per_minute <= 0 || holds_producers_) continue;
     const auto noise = mix(static_cast<std::uint64_t>(now) ^ seed_) % 201;
     const double jitter = 0.9 + static_cast<double>(noise) / 1000;
-    publisher.carry += publisher.rate.per_minute * minutes * jitter * (1 + publisher.rate.swing * day_shape);
+    publisher.carry += publisher.rate.per_minute * minutes * jitter * (1 + publisher.rate.swing * daily_traffic_level);
     const auto entries = static_cast<std::int64_t>(publisher.carry);
     if (entries <= 0) continue;
     publisher.carry -= static_cast<double>(entries);
-    publisher.in_period = entries;
+    publisher.published_in_period = entries;
     publish(entries, publisher.rate.bytes, from, now, publisher.rate.deliver_after);
   }
 }
@@ -66,12 +66,12 @@ void Topic::run_publishers(TimeMs from, TimeMs now, double day_shape) {
 void Topic::consume(SimSubscription& subscription, std::int64_t fresh, TimeMs from, TimeMs now) {
   auto& cursor = subscription.cursor;
   const auto& first = subscription.consumers.front();
-  const std::int64_t end = std::min(ledger_.end_index(), transaction_at_.value_or(INT64_MAX));
+  const std::int64_t end = std::min(ledger_.end_index(), transaction_start_index_.value_or(INT64_MAX));
   if (first.ack_mode == AckMode::kNone) {
     const std::int64_t until = std::min(end, cursor.index() + first.receiver_queue);
     const std::int64_t sent = until - cursor.read_index();
     cursor.read_up_to(until);
-    count_out(subscription, sent, now);
+    record_dispatch(subscription, sent, now);
     subscription.consumers.front().unacked += std::max<std::int64_t>(sent, 0);
     return;
   }
@@ -100,7 +100,7 @@ void Topic::consume(SimSubscription& subscription, std::int64_t fresh, TimeMs fr
   const std::int64_t sent = std::max<std::int64_t>(until - read_before, 0);
   cursor.read_up_to(until);
   const std::int64_t held_before = std::exchange(subscription.held_back, delayed(subscription, now));
-  count_out(subscription, sent - subscription.held_back + held_before, now);
+  record_dispatch(subscription, sent - subscription.held_back + held_before, now);
   const std::int64_t entries = before - cursor.backlog(ledger_);
   // The broker persists a cursor position at most once per second.
   acked(subscription, entries, std::min(entries, std::max<std::int64_t>((now - from) / 1000, 1)), moved, now);

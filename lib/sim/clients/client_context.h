@@ -31,7 +31,7 @@ struct ClientContext {
   bool connected() const { return subscription() != nullptr && !subscription()->consumers.empty(); }
 
   // Returns a random time between 0.5 and 1.5 intervals from now.
-  TimeMs after_about(Duration interval) const {
+  TimeMs next_time_with_jitter(Duration interval) const {
     return now + interval.count() / 2 + random.between(0, interval.count());
   }
 
@@ -70,7 +70,7 @@ struct ClientContext {
 
   // Disconnects all consumers and returns `next` as the client's next run time. If `next` is at or after the client's
   // end time `stops`, abandons the subscription and returns kNever.
-  TimeMs return_at(TimeMs next, std::optional<TimeMs> stops = {}) const {
+  TimeMs disconnect_until(TimeMs next, std::optional<TimeMs> stops = {}) const {
     if (next >= stops.value_or(kNever)) return abandon();
     disconnect();
     truth().next_run_ms = next;

@@ -19,7 +19,7 @@ Client run_once(TimeMs at, const std::function<void(World&)>& action) {
 Client steady_service(const SubscriptionSpec& spec, int consumers, Duration restart_every, std::uint64_t seed,
                       bool durable) {
   return on_topic(spec, seed, [=](const ClientContext& c) -> TimeMs {
-    if (c.connected()) return c.return_at(c.now + c.random.between(60'000, 300'000));
+    if (c.connected()) return c.disconnect_until(c.now + c.random.between(60'000, 300'000));
     if (!durable) c.spec.subscription = spec.subscription + c.random.letters(10, kHexDigits);
     c.subscribe(Start::kLatest, CreatedBy::kClient, durable);
     c.connect_many(consumers, kServiceSubnet);
@@ -41,7 +41,7 @@ Client pod_deployment(const std::string& topic, const std::string& app, int repl
                       c.spec.subscription = pods.emplace_back(prefix + c.random.letters(5, kPodLetters));
                       c.connect(pods.back(), kTemporarySubnet);
                     }
-                    return c.after_about(deploy_every);
+                    return c.next_time_with_jitter(deploy_every);
                   });
 }
 
@@ -53,7 +53,7 @@ Client reset_committer(const SubscriptionSpec& spec, Duration every, std::option
       c.topic.reset(c.spec.subscription, std::max(subscription->cursor.index(), read), c.at);
     }
     c.subscribe(Start::kLatest, CreatedBy::kAdmin);
-    return c.return_at(c.now + every.count(), stops);
+    return c.disconnect_until(c.now + every.count(), stops);
   });
 }
 
@@ -72,7 +72,8 @@ Client periodic_job(const SubscriptionSpec& spec, Duration period, Duration offs
     }
     last_end = c.at;
     const Duration next = ((Duration{c.now} - offset) / period + 1) * period + offset;
-    return c.return_at(next.count() + c.random.between(0, std::min<TimeMs>(period.count() / 48, 1'800'000)), stops);
+    return c.disconnect_until(next.count() + c.random.between(0, std::min<TimeMs>(period.count() / 48, 1'800'000)),
+                              stops);
   });
 }
 
@@ -123,9 +124,9 @@ Client geo_replicator(const std::string& topic, const std::string& remote_cluste
   const auto cursor = std::string(SimSubscription::kReplicatorPrefix) + remote_cluster;
   return on_topic({topic, cursor, "replicator"}, seed, [=](const ClientContext& c) -> TimeMs {
     c.subscribe();
-    if (c.connected()) return c.return_at(c.now + down_for.count());
+    if (c.connected()) return c.disconnect_until(c.now + down_for.count());
     c.connect("remote", kRemoteSubnet);
-    return c.after_about(up_for);
+    return c.next_time_with_jitter(up_for);
   });
 }
 

@@ -29,7 +29,7 @@ std::string java_double(double value) {
   return with_decimal_point(value / std::pow(10, exponent)) + "E" + std::to_string(exponent);
 }
 
-constexpr double kReadAhead = 100;  // BookKeeper setting dbStorage_readAheadCacheBatchSize.
+constexpr double kReadAheadBatchEntries = 100;  // BookKeeper setting dbStorage_readAheadCacheBatchSize.
 
 std::int64_t to_integer(double value) { return static_cast<std::int64_t>(value); }
 
@@ -82,7 +82,7 @@ std::string SimBookie::metrics(TimeMs now, std::int64_t ledgers, std::int64_t le
   const bool checked = now - started_ms_ >= 10'000;
   text.plain("bookie_ledger_dir_" + sanitize_metric_name(options_.directory) + "_usage", "gauge",
              checked ? java_double(static_cast<double>(std::lround(usage_percent() * 1e5)) / 1e5) : "0.0");
-  text.per_directory("bookie_ACTIVE_ENTRY_LOG_SPACE_BYTES", "gauge", active_seen_);
+  text.per_directory("bookie_ACTIVE_ENTRY_LOG_SPACE_BYTES", "gauge", live_bytes_at_last_gc_);
   text.plain("bookie_SERVER_STATUS", "gauge", !registered_ ? -1 : writable_ ? 1 : 0);
   text.plain("bookie_ledger_writable_dirs", "gauge", writable_ ? 1 : 0);
   if (settings_.exports_only_disk_usage) return text.take();
@@ -94,7 +94,7 @@ std::string SimBookie::metrics(TimeMs now, std::int64_t ledgers, std::int64_t le
   text.per_directory("bookie_read_cache_size", "gauge", 0);
   text.plain("bookie_ledger_num_dirs", "gauge", 1);
   text.plain("bookie_JOURNAL_DIRS", "gauge", 1);
-  text.per_directory("bookie_ACTIVE_ENTRY_LOG_TOTAL", "gauge", (active_seen_ + garbage_) >> 30);
+  text.per_directory("bookie_ACTIVE_ENTRY_LOG_TOTAL", "gauge", (live_bytes_at_last_gc_ + garbage_) >> 30);
   text.per_directory("bookie_entries_count", "gauge", entries_total_);
   text.per_directory("bookie_ACTIVE_LEDGER_TOTAL", "gauge", gc_runs_ > 0 ? ledgers : 0);
   text.plain("bookie_READ_BYTES", "counter", written_total_);
@@ -108,9 +108,9 @@ std::string SimBookie::metrics(TimeMs now, std::int64_t ledgers, std::int64_t le
   text.per_directory("bookie_MAJOR_COMPACTION_TOTAL", "counter", major_runs_);
   text.per_directory("bookie_DELETED_LEDGER_TOTAL", "counter", ledgers_deleted);
   text.plain("bookkeeper_server_ADD_ENTRY_REJECTED", "counter", 0);
-  text.per_directory("bookie_read_cache_misses", "counter", entries_total_ / 500 + to_integer(fills_));
+  text.per_directory("bookie_read_cache_misses", "counter", entries_total_ / 500 + to_integer(read_ahead_batches_));
   if (!settings_.exports_summaries) return text.take();
-  text.summary("bookie_readahead_batch_count", false, to_integer(fills_), kReadAhead);
+  text.summary("bookie_readahead_batch_count", false, to_integer(read_ahead_batches_), kReadAheadBatchEntries);
   text.summary("bookkeeper_server_ADD_ENTRY_REQUEST", false, entries_total_, 0.431);
   text.summary("bookkeeper_server_READ_ENTRY_REQUEST", false, entries_total_ / 40, 0.598);
   text.summary("bookie_flush", true, (now - started_ms_) / 60'000, 15.731);

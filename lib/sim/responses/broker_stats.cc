@@ -11,8 +11,8 @@ namespace {
 
 bool shared(const SimSubscription& subscription) { return subscription.dispatcher && subscription.shared(); }
 
-void write_bulk_publisher(JavaJson& json, const Topic& topic, const Publisher& publisher) {
-  const double rate = static_cast<double>(publisher.in_period) / topic.seconds_in_period();
+void write_broker_stats_publisher(JavaJson& json, const Topic& topic, const Publisher& publisher) {
+  const double rate = static_cast<double>(publisher.published_in_period) / topic.seconds_in_period();
   json.begin_object();
   json.member("msgRateIn", rate);
   json.member("msgThroughputIn", rate * static_cast<double>(publisher.rate.bytes));
@@ -26,10 +26,10 @@ void write_bulk_publisher(JavaJson& json, const Topic& topic, const Publisher& p
   json.end_object();
 }
 
-void write_bulk_consumer(JavaJson& json, const Topic& topic, const SimSubscription& subscription,
-                         const SimConsumer& consumer) {
+void write_broker_stats_consumer(JavaJson& json, const Topic& topic, const SimSubscription& subscription,
+                                 const SimConsumer& consumer) {
   const double sharing = shared(subscription) ? static_cast<double>(subscription.consumers.size()) : 1;
-  const double rate = static_cast<double>(subscription.out_in_period) / topic.seconds_in_period() / sharing;
+  const double rate = static_cast<double>(subscription.sent_in_period) / topic.seconds_in_period() / sharing;
   json.begin_object();
   json.member("address", consumer.address);
   json.member("consumerName", consumer.name);
@@ -55,11 +55,11 @@ void write_subscription(JavaJson& json, const Topic& topic, const SimSubscriptio
   const auto& cursor = subscription.cursor;
   json.key(subscription.name()).begin_object();
   json.key("consumers").array(subscription.consumers, [&](const auto& consumer) {
-    write_bulk_consumer(json, topic, subscription, consumer);
+    write_broker_stats_consumer(json, topic, subscription, consumer);
   });
   json.member("msgBacklog", cursor.backlog(topic.ledger()));
   json.member("msgRateExpired", static_cast<double>(subscription.expired_in_period) / topic.seconds_in_period());
-  json.member("msgRateOut", static_cast<double>(subscription.out_in_period) / topic.seconds_in_period());
+  json.member("msgRateOut", static_cast<double>(subscription.sent_in_period) / topic.seconds_in_period());
   json.member("messageAckRate", static_cast<double>(subscription.acked_in_period) / topic.seconds_in_period());
   json.member("msgThroughputOut", static_cast<double>(subscription.bytes_in_period) / topic.seconds_in_period());
   json.member("msgRateRedeliver", 0.0);
@@ -83,14 +83,16 @@ void write_topic(JavaJson& json, const Topic& topic) {
   const auto [out, bytes_out] = dispatched_in_period(topic);
   const auto& ledger = topic.ledger();
   json.key(topic.name()).begin_object();
-  json.key("publishers").array(topic.publishers(), [&](const auto& one) { write_bulk_publisher(json, topic, one); });
+  json.key("publishers").array(topic.publishers(), [&](const auto& one) {
+    write_broker_stats_publisher(json, topic, one);
+  });
   write_replication(json, topic);
   json.key("subscriptions").object(topic.subscriptions(), [&](const auto& sub) {
     if (!sub->internal()) write_subscription(json, topic, *sub);
   });
   json.member("producerCount", static_cast<std::int64_t>(topic.publishers().size()));
   json.member("averageMsgSize", average_message_size(topic));
-  json.member("msgRateIn", static_cast<double>(topic.in_period()) / seconds);
+  json.member("msgRateIn", static_cast<double>(topic.published_in_period()) / seconds);
   json.member("msgRateOut", out / seconds);
   json.member("msgInCount", topic.messages_in());
   json.member("bytesInCount", topic.bytes_in());

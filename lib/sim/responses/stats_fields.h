@@ -11,11 +11,11 @@ namespace tidemark::sim {
 
 // Both overloads return the average message size in the last simulation step, or 0 if nothing was published.
 inline double average_message_size(const Publisher& publisher) {
-  return publisher.in_period > 0 ? static_cast<double>(publisher.rate.bytes) : 0.0;
+  return publisher.published_in_period > 0 ? static_cast<double>(publisher.rate.bytes) : 0.0;
 }
 inline double average_message_size(const Topic& topic) {
-  if (topic.in_period() <= 0) return 0;
-  return static_cast<double>(topic.bytes_in_period()) / static_cast<double>(topic.in_period());
+  if (topic.published_in_period() <= 0) return 0;
+  return static_cast<double>(topic.bytes_in_period()) / static_cast<double>(topic.published_in_period());
 }
 
 // Returns the subscription's `type` field, which is "None" until a consumer connects after the topic was loaded.
@@ -32,7 +32,7 @@ struct Dispatched {
 inline Dispatched dispatched_in_period(const Topic& topic) {
   Dispatched total;
   for (const auto& sub : topic.subscriptions()) {
-    total.messages += static_cast<double>(sub->out_in_period);
+    total.messages += static_cast<double>(sub->sent_in_period);
     total.bytes += static_cast<double>(sub->bytes_in_period);
   }
   return total;

@@ -9,7 +9,7 @@ namespace tidemark::sim {
 namespace {
 
 void write_publisher(JavaJson& json, const Topic& topic, const Publisher& publisher) {
-  const double rate = static_cast<double>(publisher.in_period) / topic.seconds_in_period();
+  const double rate = static_cast<double>(publisher.published_in_period) / topic.seconds_in_period();
   json.begin_object();
   json.member("accessMode", "Shared");
   json.member("msgRateIn", rate);
@@ -30,7 +30,7 @@ void write_consumer(JavaJson& json, const Topic& topic, const SimSubscription& s
                     const SimConsumer& consumer) {
   const double seconds = topic.seconds_in_period() * static_cast<double>(subscription.receivers());
   json.begin_object();
-  json.member("msgRateOut", static_cast<double>(subscription.out_in_period) / seconds);
+  json.member("msgRateOut", static_cast<double>(subscription.sent_in_period) / seconds);
   json.member("msgThroughputOut", static_cast<double>(subscription.bytes_in_period) / seconds);
   json.member("bytesOutCounter", consumer.bytes_out);
   json.member("msgOutCounter", consumer.messages_out);
@@ -68,7 +68,7 @@ void write_subscription_head(JavaJson& json, const Topic& topic, const SimSubscr
   const std::int64_t delayed = topic.delayed(subscription, now);
   const bool shared = subscription.receivers() > 1 || subscription.requested_type == SubscriptionType::kShared;
   const auto [unacked, consumed, acked] = consumer_totals(subscription);
-  json.member("msgRateOut", static_cast<double>(subscription.out_in_period) / seconds);
+  json.member("msgRateOut", static_cast<double>(subscription.sent_in_period) / seconds);
   json.member("msgThroughputOut", static_cast<double>(subscription.bytes_in_period) / seconds);
   json.member("bytesOutCounter", subscription.bytes_out);
   json.member("msgOutCounter", subscription.messages_out);
@@ -126,7 +126,7 @@ void write_subscription(JavaJson& json, const Topic& topic, const SimSubscriptio
 void write_rates(JavaJson& json, const Topic& topic) {
   const double seconds = topic.seconds_in_period();
   const auto [out, bytes_out] = dispatched_in_period(topic);
-  json.member("msgRateIn", static_cast<double>(topic.in_period()) / seconds);
+  json.member("msgRateIn", static_cast<double>(topic.published_in_period()) / seconds);
   json.member("msgThroughputIn", static_cast<double>(topic.bytes_in_period()) / seconds);
   json.member("msgRateOut", out / seconds);
   json.member("msgThroughputOut", bytes_out / seconds);
@@ -160,7 +160,7 @@ void write_replication(JavaJson& json, const Topic& topic) {
     json.key(sub->remote_cluster()).begin_object();
     json.member("msgRateIn", 0.0);
     json.member("msgThroughputIn", 0.0);
-    json.member("msgRateOut", static_cast<double>(sub->out_in_period) / seconds);
+    json.member("msgRateOut", static_cast<double>(sub->sent_in_period) / seconds);
     json.member("msgThroughputOut", static_cast<double>(sub->bytes_in_period) / seconds);
     json.member("msgRateExpired", static_cast<double>(sub->expired_in_period) / seconds);
     json.member("replicationBacklog", sub->cursor.backlog(topic.ledger()));

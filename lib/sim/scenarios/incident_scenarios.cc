@@ -73,11 +73,11 @@ class IncidentScenarios : private ScenarioBuilder {
     });
     at(12, [](World& world) { world.bookies().list()[kSecond].set_registered(true); });
     at(14, [](World& world) {
-      world.bookies().list()[kFirst].serve_catch_up(400, 0.8);
-      world.bookies().list()[kSecond].serve_catch_up(400, 97);
+      world.bookies().list()[kFirst].simulate_backlog_reads(400, 0.8);
+      world.bookies().list()[kSecond].simulate_backlog_reads(400, 97);
     });
     at(17, [](World& world) {
-      for (const auto bookie : {kFirst, kSecond}) world.bookies().list()[bookie].serve_catch_up(0, 0);
+      for (const auto bookie : {kFirst, kSecond}) world.bookies().list()[bookie].simulate_backlog_reads(0, 0);
     });
   }
 

@@ -59,7 +59,7 @@ class Simulation {
       twins_.require_same_results();
       if (poll % 10 == 0) twins_.require_same_scan();
       reused += twins_.compact.evaluation.reused_topics;
-      traffic_only += twins_.compact.evaluation.traffic_topics;
+      traffic_only += twins_.compact.evaluation.traffic_only_topics;
       with_findings += twins_.compact.evaluation.detailed_topics().size();
     }
     // The comparison proves nothing unless all paths were taken often.
@@ -270,7 +270,7 @@ TEST_CASE("a topic is evaluated again if its storage falls to zero or outgrows i
     twins.ingest({now, model::Target::kBroker, "broker", "/admin/v2/broker-stats/topics", 200, stats});
     twins.end_poll();
     twins.require_same_results();
-    traffic_only += twins.compact.evaluation.traffic_topics;
+    traffic_only += twins.compact.evaluation.traffic_only_topics;
   }
   CHECK(traffic_only >= 20);
   CHECK(twins.compact.evaluation.detailed_topics().empty() != expect_finding);

@@ -22,14 +22,14 @@ TEST_CASE("traffic is updated without evaluation only if the broker stats determ
   auto& acknowledged = result.totals.topics.stored[results::StorageCause::kOpenLedger];
   acknowledged = 1000;
   const detect::RowReuse reuse(snapshot, {}, {});
-  REQUIRE(reuse.has_plain_traffic(result));
+  REQUIRE(reuse.broker_stats_determine_totals(result));
 
   SECTION("some ledgers are offloaded") { acknowledged = 400; }
   SECTION("the topic is a shadow topic") { acknowledged = 0; }
   SECTION("the topic is empty") { topic.total_bytes = acknowledged = 0; }
   SECTION("the backlog size is unknown") { topic.backlog_bytes.reset(); }
   SECTION("a cursor has a rate from older topic stats") { cursor.backlog_at_ms -= 60'000; }
-  CHECK_FALSE(reuse.has_plain_traffic(result));
+  CHECK_FALSE(reuse.broker_stats_determine_totals(result));
 }
 
 }  // namespace row_reuse_test

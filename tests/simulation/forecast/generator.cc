@@ -27,7 +27,7 @@ class Generator {
     plan_.created_ms = plan_.daemon_start_ms - time_between(14 * kDay, 28 * kDay);
     plan_.brokers = one_of({2, 2, 3});
     plan_.disk_bytes.resize(one_of<std::size_t>({2, 3, 3, 3, 4, 4, 5}));
-    plan_.bookie_settings.minor_share = uniform(0.1, 0.5);
+    plan_.bookie_settings.share_freed_by_minor = uniform(0.1, 0.5);
     has_faults_ = chance(0.8);
     const double highest_rate = log_uniform(3, 20) * kGigabyte;
     for (auto left = random_.between(6, 14); left > 0; --left) add_topic(highest_rate * log_uniform(0.02, 1));
@@ -161,7 +161,7 @@ class Generator {
       for (TimeMs at = plan_.created_ms; at <= end; at += kStep) highest = std::max(highest, level_at(at));
       return highest;
     };
-    const double base = plan_.bookie_settings.base_share;
+    const double base = plan_.bookie_settings.overhead_disk_share;
     const double early = highest_until(plan_.daemon_start_ms + 2 * kDay);
     const double peak = highest_until(plan_.end_ms());
     // Choosing the level at which a disk is full, and not the day, avoids a bias toward levels where growth pauses.

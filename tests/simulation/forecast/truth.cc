@@ -17,7 +17,7 @@ double DiskData::total_at(TimeMs time) const {
 
 DiskData measure_data(ClusterPlan plan) {
   std::ranges::fill(plan.disk_bytes, std::int64_t{1} << 60);
-  plan.bookie_settings.base_share = 0;
+  plan.bookie_settings.overhead_disk_share = 0;
   plan.enlargement.reset();
   sim::World world(world_options(plan));
   populate(world, plan);
@@ -73,7 +73,7 @@ void Truth::add_causes(const TopicPlan& topic) {
 }
 
 double Truth::usage(std::size_t bookie, TimeMs at, TimeMs sized_at) const {
-  const double base = plan_.bookie_settings.base_share * static_cast<double>(plan_.disk_bytes.at(bookie));
+  const double base = plan_.bookie_settings.overhead_disk_share * static_cast<double>(plan_.disk_bytes.at(bookie));
   return (base + data_.at(bookie, at)) / static_cast<double>(plan_.capacity_at(bookie, sized_at));
 }
 

@@ -14,7 +14,7 @@ namespace tidemark::generated {
 // The truth extends this far beyond the end of a run, so that the last polls can be scored too.
 inline constexpr TimeMs kHorizon = 14 * kDay;
 
-// The bytes on each bookie after each simulation step, without sim::BookieSettings::base_share.
+// The bytes on each bookie after each simulation step, without sim::BookieSettings::overhead_disk_share.
 struct DiskData {
   TimeMs first_ms = 0;
   std::vector<std::vector<double>> by_bookie;

@@ -146,7 +146,7 @@ int run_cluster(std::uint64_t seed, TimeMs start) {
       churn.advance();
       std::cout << fmt::format("{} {} {} {} {}\n", cluster.world().topics().size(), subscriptions_in(cluster.world()),
                                (*front)->requests(), cluster.world().loads_by_get(),
-                               cluster.world().loads_of_unlisted())
+                               cluster.world().avoidable_topic_loads())
                 << true_activity(cluster.world()) << std::endl;
       read();
     });

@@ -310,7 +310,7 @@ sim::WorldOptions world_options(std::uint64_t seed, Leak leak) {
   bookie.capacity_bytes = std::int64_t{20} << 30;
   result.bookies.assign(4, bookie);
   // With Leak::kFull, nearly every entry log contains live data, so deleting ledgers frees little space.
-  result.bookie_settings.dead_logs_share = leak == Leak::kFull ? 0.02 : 0.9;
+  result.bookie_settings.share_freed_by_gc = leak == Leak::kFull ? 0.02 : 0.9;
   return result;
 }
 

@@ -32,9 +32,9 @@ TEST_CASE("status and disk usage are decoded from the metrics of three real Book
     const char* bookkeeper;
     int status, writable;
     double percent;
-  } kWants[] = {
+  } kExpectedByVersion[] = {
       {"2.8.2", "4.14.3", 1, 1, 74.72548}, {"4.0.7", "4.17.2", 0, 0, 91.69922}, {"5.0.1", "4.18.2", 1, 1, 37.015205}};
-  for (const auto& want : kWants) {
+  for (const auto& want : kExpectedByVersion) {
     INFO(want.bookkeeper);
     const auto text = sample(want.pulsar);
     const auto metrics = decode_metrics(text).value();
@@ -88,10 +88,11 @@ TEST_CASE("disk usage outside 0 to 100 percent is rejected") {
     CHECK(decoded.view.dir_usage_ratio == std::map<std::string, double>{{"_b", 0.5}, {"_c", 1.0}});
     CHECK(decoded.view.status == 1);
     CHECK(decoded.invalid_values == 1);
-    CHECK(decoded.blank_dirs.empty());
-    CHECK(decoded.first_bad.starts_with("bookie_ledger_dir__a_usage is "));
+    CHECK(decoded.unmeasured_dirs.empty());
+    CHECK(decoded.first_invalid_sample.starts_with("bookie_ledger_dir__a_usage is "));
   }
-  CHECK(decode_metrics("bookie_ledger_dir__a_usage 5000\n").value().first_bad == "bookie_ledger_dir__a_usage is 5000");
+  CHECK(decode_metrics("bookie_ledger_dir__a_usage 5000\n").value().first_invalid_sample ==
+        "bookie_ledger_dir__a_usage is 5000");
 }
 
 TEST_CASE("an invalid sample makes the sum that includes it unknown") {
@@ -137,7 +138,7 @@ bookie_BOOKIE_RECOVERY_ADD_ENTRY_count{success="true"} 10
       const auto line = row.name + "{success=\"true\"} " + value + '\n';
       const auto decoded = decode_metrics(good + line).value();
       CHECK(decoded.invalid_values == 1);
-      CHECK(decoded.first_bad.starts_with(row.name + " is "));
+      CHECK(decoded.first_invalid_sample.starts_with(row.name + " is "));
       // Metrics that are not summed keep their earlier valid value.
       const bool summed = row.name != "bookie_SERVER_STATUS" && row.name != "bookie_ledger_writable_dirs";
       CHECK(row.known(decoded.view) != summed);
@@ -244,7 +245,7 @@ TEST_CASE("ledger directories beyond the limit are counted and ignored") {
     text += "bookie_ledger_dir_0_usage 75.0\nbookie_ledger_writable_dirs 3\n";
     const auto metrics = decode_metrics(text).value();
     CHECK(metrics.view.dir_usage_ratio.size() == (blank ? 0 : bookie::kMaxDirs));
-    CHECK(metrics.blank_dirs.size() == (blank ? bookie::kMaxDirs : 0));
+    CHECK(metrics.unmeasured_dirs.size() == (blank ? bookie::kMaxDirs : 0));
     CHECK(metrics.ignored_dirs == (blank ? 1001 : 1000));
     if (!blank) CHECK(metrics.view.dir_usage_ratio.at("0") == 0.75);  // a tracked directory is still updated
     CHECK(metrics.view.writable_dirs == 3);

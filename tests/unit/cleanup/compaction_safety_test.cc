@@ -127,7 +127,7 @@ TEST_CASE("a refused compaction no longer risks data after the operator provides
     std::mt19937 rng(seed);
     auto bookie = BookieModel::random(rng);
     const auto check = check_compaction(bookie.view());
-    if (bookie.disks.size() > 1 || !check.risks_data()) continue;
+    if (bookie.disks.size() > 1 || !check.risks_data_loss()) continue;
     auto& disk = bookie.disks.front();
     // The advice gives bytes per ledger directory, and the model counts entry logs per disk.
     const auto free = static_cast<double>(advised_bytes(check.advice)) / BookieModel::kLogBytes *
@@ -141,7 +141,8 @@ TEST_CASE("a refused compaction no longer risks data after the operator provides
     }
     bookie.has_written = false;  // The advice also asks for a restart of the bookie.
     ++followed;
-    if (check_compaction(bookie.view()).risks_data() || check.advice.find("restart the bookie.") == std::string::npos)
+    if (check_compaction(bookie.view()).risks_data_loss() ||
+        check.advice.find("restart the bookie.") == std::string::npos)
       FAIL("seed " << seed << ": " << check.advice);
   }
   // Enough of the random bookies must have been refused for the test to be meaningful.
@@ -238,19 +239,19 @@ TEST_CASE("with Helm chart settings, compaction near the limit is safe only if i
   const auto view = with_helm_settings({.gib = 50, .usage = 0.942});
   const auto small = check_after_freeing(view, kGib);
   REQUIRE(small.verdict == kStaysReadOnly);
-  CHECK(small.starts_by_itself);
+  CHECK(small.compacts_automatically);
   const auto enough = kGib + advised_bytes(small.advice);
   CHECK(check_after_freeing(view, enough * 99 / 100).verdict == kStaysReadOnly);
   CHECK(check_after_freeing(view, enough * 101 / 100).is_safe());
 }
 
 TEST_CASE("a bookie starts compacting by itself above 90% usage, unless both kinds of compaction are suspended") {
-  CHECK_FALSE(check_compaction(with_helm_settings({.gib = 50, .usage = 0.89})).starts_by_itself);
+  CHECK_FALSE(check_compaction(with_helm_settings({.gib = 50, .usage = 0.89})).compacts_automatically);
   auto view = with_helm_settings({.gib = 50, .usage = 0.91});
   view.compaction.major_suspended = true;
-  CHECK(check_compaction(view).starts_by_itself);
+  CHECK(check_compaction(view).compacts_automatically);
   view.compaction.minor_suspended = true;
-  CHECK_FALSE(check_compaction(view).starts_by_itself);
+  CHECK_FALSE(check_compaction(view).compacts_automatically);
 }
 
 }  // namespace compaction_safety_test

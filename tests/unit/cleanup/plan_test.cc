@@ -81,7 +81,7 @@ Names names_of(const Plan& plan) {
 const Names kPods{"web-6tqg7r5tvm-blgsd", "web-6tqg7r5tvm-x2k9p", "web-7f9c8d6b5d-m4wzq"};
 
 // Adds a topic with the abandoned subscriptions `names`, slowest first, and one healthy subscription.
-model::TopicView& add_leftovers(Cluster& cluster, const Names& names) {
+model::TopicView& add_abandoned_subscriptions(Cluster& cluster, const Names& names) {
   std::vector<model::CursorVerdict> cursors;
   for (const auto& name : names) {
     cursors.push_back(leftover(kTopic, name, std::ssize(cursors)));
@@ -96,7 +96,7 @@ model::TopicView& add_leftovers(Cluster& cluster, const Names& names) {
 
 TEST_CASE("the plan shows a risk for a group if removing any of its subscriptions has that risk") {
   Cluster cluster;
-  auto& topic = add_leftovers(cluster, kPods);
+  auto& topic = add_abandoned_subscriptions(cluster, kPods);
   auto& last = cluster.verdicts[2];
   std::string risk;
   SECTION("unconfirmed age") {
@@ -125,7 +125,7 @@ TEST_CASE("the plan shows a risk for a group if removing any of its subscription
 
 TEST_CASE("a subscription with delayed messages is split from its group into a separate plan entry") {
   Cluster cluster;
-  add_leftovers(cluster, kPods);
+  add_abandoned_subscriptions(cluster, kPods);
   cluster.verdicts[2].has_delayed_messages = true;
   const auto plan = parse_plan(plan_yaml(cluster.plan()), "plan").value();
   REQUIRE(plan.groups.size() == 2);
@@ -138,7 +138,7 @@ TEST_CASE("a subscription with delayed messages is split from its group into a s
 // The plan frees two copies of 300 bytes. The fuller bookie holds two thirds of the data, so it loses 400 bytes.
 TEST_CASE("the plan estimates disk usage after a removal by dividing the freed bytes among the bookies") {
   Cluster cluster;
-  add_leftovers(cluster, kPods);
+  add_abandoned_subscriptions(cluster, kPods);
   cluster.snapshot.defaults.write_quorum = 2;
   const auto estimate = [&] { return plan_summary(cluster.plan()).at(1); };
   CHECK(contains(estimate(), "cannot be estimated"));
@@ -269,7 +269,7 @@ TEST_CASE("the plan skips a subscription on a geo-replicated topic if an unload 
   CHECK(cluster.plan().groups.empty());
   SECTION("a consumer connected since the load") { topic.cursors[0].flow_ms = 3000; }
   SECTION("created since the load") { topic.cursors[0].created_ms = 3000; }
-  SECTION("included") { REQUIRE(add_included("replicated", cluster.options.include).has_value()); }
+  SECTION("included") { REQUIRE(add_waived_protections("replicated", cluster.options.include).has_value()); }
   CHECK(names_of(cluster.plan()) == Names{"billing"});
 }
 

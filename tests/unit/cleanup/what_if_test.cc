@@ -148,7 +148,7 @@ TEST_CASE("the expiration preview lists a connected subscription that once pause
   Cluster cluster;
   cluster.add("weekly", {.state = State::kOk, .inactive_days = 0, .ledger = 3, .consumers = 1});
   cluster.pause("weekly", /*days=*/7);
-  CHECK(only(cluster.expire_after_days(6), Expiry::kInPause).longest_pause_seconds == 7 * kDay / 1000);
+  CHECK(only(cluster.expire_after_days(6), Expiry::kWouldHaveExpiredInPause).longest_pause_seconds == 7 * kDay / 1000);
   CHECK(cluster.expire_after_days(7).expiring == 0);
 }
 

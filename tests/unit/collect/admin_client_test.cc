@@ -14,7 +14,7 @@ using namespace tidemark::testing;
 // means that it stayed within the budget.
 double retries_beyond_budget(const SimulatedCluster& cluster) {
   using Budget = collect::RetryBudget;
-  double spent = -Budget::kMaxSaved;
+  double spent = -Budget::kMaxSavedRetries;
   double worst = spent;
   for (const auto& attempt : cluster.attempts) {
     spent += attempt.is_retry ? 1 : -Budget::kShareOfRequests;

@@ -11,8 +11,8 @@ namespace {
 
 // A subscription without consumers whose backlog starts in a ledger that was closed 20 days ago. The topic was loaded a
 // minute ago.
-struct Restarted : ClusterBuilder {
-  Restarted() {
+struct JustLoadedTopic : ClusterBuilder {
+  JustLoadedTopic() {
     topic.ledgers = model::Ledgers{{{.id = 101, .entries = 100, .bytes = 1000, .closed_ms = kStart - 20 * kDay},
                                     {.id = 102, .entries = 100, .bytes = 1000, .closed_ms = kStart - kDay},
                                     {.id = 103, .entries = 50, .bytes = 500}}};
@@ -32,7 +32,7 @@ struct Restarted : ClusterBuilder {
 }  // namespace
 
 TEST_CASE("the backlog age comes from the publish time, a ledger timestamp or the first poll") {
-  Restarted cluster;
+  JustLoadedTopic cluster;
   SECTION("the close time of the ledger") { CHECK(cluster.verdict().backlog_age_ms == 20 * kDay); }
   SECTION("an unloaded topic") {
     cluster.topic.loaded = model::Loaded::kNo;
@@ -71,7 +71,7 @@ TEST_CASE("the backlog age comes from the publish time, a ledger timestamp or th
 }
 
 TEST_CASE("a partitioned subscription has the age of its oldest backlog") {
-  Restarted cluster;
+  JustLoadedTopic cluster;
   const auto evaluation = cluster.poll_partitions(kStart, 3, [](int partition, model::TopicView& topic) {
     topic.cursors.front().mark_delete = model::Position{102, 0};
     if (partition != 1) return;
@@ -85,7 +85,7 @@ TEST_CASE("a partitioned subscription has the age of its oldest backlog") {
 }
 
 TEST_CASE("a subscription with an old backlog is suspect, but not yet reclaimable, just after a topic load") {
-  Restarted cluster;
+  JustLoadedTopic cluster;
   const auto evaluation = cluster.poll(kStart);
   const auto& verdict = evaluation.cursors.at(0);
   CHECK(verdict.state == State::kSuspect);
@@ -102,7 +102,7 @@ TEST_CASE("a subscription with an old backlog is suspect, but not yet reclaimabl
 }
 
 TEST_CASE("a suspect with no consumer for two hours is reclaimable in the first poll and during an outage") {
-  Restarted cluster;
+  JustLoadedTopic cluster;
   // The topic was loaded two hours ago, and no consumer has connected since.
   cluster.cursor().ledger_switched_ms = kStart - 2 * kHour;
   const auto evaluation = cluster.poll(kStart);
@@ -112,7 +112,7 @@ TEST_CASE("a suspect with no consumer for two hours is reclaimable in the first 
 }
 
 TEST_CASE("a silenced suspect has info severity and adds no reclaimable bytes") {
-  Restarted cluster;
+  JustLoadedTopic cluster;
   cluster.cursor().ledger_switched_ms = kStart - 2 * kHour;
   cluster.cursor().properties["tidemark.keep"] = "audit";
   const auto evaluation = cluster.poll(kStart);
@@ -121,7 +121,7 @@ TEST_CASE("a silenced suspect has info severity and adds no reclaimable bytes") 
 }
 
 TEST_CASE("a subscription is idle instead of suspect if it was used recently or its backlog is young") {
-  Restarted cluster;
+  JustLoadedTopic cluster;
   auto& cursor = cluster.cursor();
   SECTION("the backlog is young") { cursor.mark_delete = model::Position{102, 0}; }
   SECTION("created at the earliest position") { cursor.created_ms = kStart - 7 * kDay; }
@@ -142,7 +142,7 @@ TEST_CASE("a subscription is idle instead of suspect if it was used recently or 
 }
 
 TEST_CASE("measured_ms gives the time of the last inspection only if the topic's size has changed since") {
-  Restarted cluster;
+  JustLoadedTopic cluster;
   CHECK(!cluster.verdict().measured_ms);
   cluster.broker_stats_only = true;
   CHECK(!cluster.verdict(kStart + 2 * kMinute).measured_ms);

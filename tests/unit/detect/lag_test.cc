@@ -10,7 +10,7 @@ using namespace tidemark::testing;
 namespace {
 
 // A topic with enough entries for any backlog that the lag tests report.
-SubscriptionBuilder long_topic() {
+SubscriptionBuilder subscription_on_large_topic() {
   SubscriptionBuilder sub;
   sub.topic.ledgers = model::Ledgers{{{.id = 101, .entries = 100000, .bytes = 1000000}}};
   return sub;
@@ -48,7 +48,7 @@ TEST_CASE("a subscription does not become lagging while its count of delayed mes
 
 // By default, lag is measured over 30 minutes. lag_floor is ten minutes of traffic, which is 600 entries here.
 TEST_CASE("consumers that do not keep up are reported as lagging") {
-  auto sub = long_topic();
+  auto sub = subscription_on_large_topic();
   auto& cursor = sub.cursor;
   sub.topic.messages_in = 1000;
   cursor.backlog_entries = 600;
@@ -121,7 +121,7 @@ TEST_CASE("consumers that do not keep up are reported as lagging") {
 
 // Broker stats report the backlog every minute, but the delayed count is fetched less often.
 TEST_CASE("delayed messages published since the last topic stats do not count as lag") {
-  auto sub = long_topic();
+  auto sub = subscription_on_large_topic();
   auto& cursor = sub.cursor;
   const auto broker_stats = [&](int minute, std::int64_t backlog) {
     cursor.backlog_entries = backlog;

@@ -7,8 +7,8 @@ using namespace tidemark::testing;
 
 namespace {
 
-struct Dangling : ClusterBuilder {
-  Dangling() {
+struct ClusterWithDanglingCursor : ClusterBuilder {
+  ClusterWithDanglingCursor() {
     add_cursor({.name = "sub", .mark_delete = {102, 5}});
     add_cursor({.name = "zombie", .mark_delete = {101, 5}});
     poll(kStart);
@@ -39,9 +39,9 @@ std::vector<model::Finding> of_topic(const results::Evaluation& evaluation) {
 }  // namespace
 
 TEST_CASE("a cursor finding is retained as stale while the stats are outdated") {
-  Dangling cluster;
+  ClusterWithDanglingCursor cluster;
   for (const auto at : {kStart + kDay, kStart + 2 * kDay}) {
-    const auto found = findings_of(cluster.poll_without_data(at), Dangling::kRule);
+    const auto found = findings_of(cluster.poll_without_data(at), ClusterWithDanglingCursor::kRule);
     REQUIRE(found.size() == 1);
     CHECK(found[0].severity == model::Severity::kWarning);
     CHECK(found[0].cursor == "sub");
@@ -50,42 +50,42 @@ TEST_CASE("a cursor finding is retained as stale while the stats are outdated") 
     CHECK(detail_of<bool>(found[0], "stale") == true);
   }
   SECTION("new stats confirm the finding") {
-    const auto found = findings_of(cluster.poll(kStart + 3 * kDay), Dangling::kRule);
+    const auto found = findings_of(cluster.poll(kStart + 3 * kDay), ClusterWithDanglingCursor::kRule);
     REQUIRE(found.size() == 1);
     CHECK_FALSE(detail_of<bool>(found[0], "stale").has_value());
   }
   SECTION("new stats resolve the finding") {
     cluster.topic.cursors[0].mark_delete = model::Position{102, 7};
-    CHECK(findings_of(cluster.poll(kStart + 3 * kDay), Dangling::kRule).empty());
-    CHECK(findings_of(cluster.poll_without_data(kStart + 4 * kDay), Dangling::kRule).empty());
+    CHECK(findings_of(cluster.poll(kStart + 3 * kDay), ClusterWithDanglingCursor::kRule).empty());
+    CHECK(findings_of(cluster.poll_without_data(kStart + 4 * kDay), ClusterWithDanglingCursor::kRule).empty());
   }
   SECTION("the cursor is deleted") {
     cluster.topic.cursors.erase(cluster.topic.cursors.begin());
-    CHECK(findings_of(cluster.poll(kStart + 3 * kDay), Dangling::kRule).empty());
+    CHECK(findings_of(cluster.poll(kStart + 3 * kDay), ClusterWithDanglingCursor::kRule).empty());
   }
 }
 
 TEST_CASE("a finding is retained after a restart until the topic is read") {
-  Dangling cluster;
+  ClusterWithDanglingCursor cluster;
   cluster.clear_stats();
-  const auto found = findings_of(cluster.poll_without_data(kStart + kHour), Dangling::kRule);
+  const auto found = findings_of(cluster.poll_without_data(kStart + kHour), ClusterWithDanglingCursor::kRule);
   REQUIRE(found.size() == 1);
   CHECK(detail_of<bool>(found[0], "stale") == true);
 }
 
 TEST_CASE("a finding is not retained after the topic is unloaded") {
-  Dangling cluster;
+  ClusterWithDanglingCursor cluster;
   cluster.topic.loaded = model::Loaded::kNo;
   for (auto& cursor : cluster.topic.cursors) cursor.position_is_lower_bound = true;
   const auto evaluation = cluster.poll(kStart + kHour);
   CHECK(evaluation.cursors.at(0).state == model::State::kUnknown);
-  CHECK(findings_of(evaluation, Dangling::kRule).empty());
+  CHECK(findings_of(evaluation, ClusterWithDanglingCursor::kRule).empty());
 }
 
 TEST_CASE("silences apply to retained findings") {
-  Dangling cluster;
+  ClusterWithDanglingCursor cluster;
   cluster.thresholds.silences = {{.pattern = " \\[sub\\]$", .silence = {.reason = "known"}}};
-  const auto found = findings_of(cluster.poll_without_data(kStart + kDay), Dangling::kRule);
+  const auto found = findings_of(cluster.poll_without_data(kStart + kDay), ClusterWithDanglingCursor::kRule);
   REQUIRE(found.size() == 1);
   CHECK(found[0].severity == model::Severity::kInfo);
 }

@@ -125,7 +125,7 @@ TEST_CASE("a 100 MB item is skipped with bounded memory") {
   CHECK(splitter.finish().has_value());
   CHECK(names == Items{"before", "after"});
   CHECK(splitter.skipped_items() == 1);
-  CHECK(splitter.carry_capacity() <= kCap);
+  CHECK(splitter.item_buffer_capacity() <= kCap);
 }
 
 TEST_CASE("the item buffer never grows beyond the size limit") {
@@ -143,7 +143,7 @@ TEST_CASE("the item buffer never grows beyond the size limit") {
   }
   CHECK(splitter.finish().has_value());
   CHECK(items == 301);
-  CHECK(splitter.carry_capacity() <= 4096);
+  CHECK(splitter.item_buffer_capacity() <= 4096);
 }
 
 TEST_CASE("without resync a syntax error stops the splitter after the valid items") {

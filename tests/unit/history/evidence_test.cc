@@ -61,7 +61,7 @@ struct RandomFacts {
 
   // Computes the inactivity age by brute force. Steps back from kNow while a quiet period of at least the certainty
   // `weakest` covers the millisecond, and no use may have happened in or after it.
-  TimeMs age_by_definition(Certainty weakest, TimeMs limit = 0) const {
+  TimeMs brute_force_age(Certainty weakest, TimeMs limit = 0) const {
     for (auto at = kNow;; --at) {
       bool is_quiet = false;
       bool may_be_used = false;
@@ -73,15 +73,15 @@ struct RandomFacts {
       if (!is_quiet || may_be_used || at <= limit) return kNow - at;
     }
   }
-  TimeMs estimate_by_definition() const {
-    return std::max(age_by_definition(Certainty::kLikely),
-                    age_by_definition(Certainty::kNoTraffic, backlog_ms.value_or(0)));
+  TimeMs brute_force_estimated_age() const {
+    return std::max(brute_force_age(Certainty::kLikely),
+                    brute_force_age(Certainty::kNoTraffic, backlog_ms.value_or(0)));
   }
 };
 
 TimeMs age(OptionalTime since) { return kNow - since.value_or(kNow); }
 
-void require_no_higher(const model::Inactivity& after, const model::Inactivity& before) {
+void require_ages_not_increased(const model::Inactivity& after, const model::Inactivity& before) {
   REQUIRE(age(after.since_ms) <= age(before.since_ms));
   REQUIRE(age(after.confirmed_since_ms) <= age(before.confirmed_since_ms));
 }
@@ -94,8 +94,8 @@ TEST_CASE("for random facts, the inactivity age equals a brute-force search for 
     CAPTURE(seed);
     const RandomFacts facts(seed);
     const auto found = facts.inactivity();
-    REQUIRE(age(found.confirmed_since_ms) == facts.age_by_definition(Certainty::kProven));
-    REQUIRE(age(found.since_ms) == facts.estimate_by_definition());
+    REQUIRE(age(found.confirmed_since_ms) == facts.brute_force_age(Certainty::kProven));
+    REQUIRE(age(found.since_ms) == facts.brute_force_estimated_age());
     if (is_before(found.since_ms, found.confirmed_since_ms)) ++estimates;
   }
   CHECK(estimates > kSeeds / 20);
@@ -119,7 +119,7 @@ TEST_CASE("removing a known period without client activity never increases the i
     for (auto& one : facts.all) {
       const auto before = facts.inactivity();
       one.facts.quiet.clear();
-      require_no_higher(facts.inactivity(), before);
+      require_ages_not_increased(facts.inactivity(), before);
     }
   }
 }
@@ -131,7 +131,7 @@ TEST_CASE("adding a use by a client never increases the inactivity age") {
     const auto before = facts.inactivity();
     const auto place = facts.roll(0, std::ssize(facts.all));
     facts.all.insert(facts.all.begin() + place, facts.use());
-    require_no_higher(facts.inactivity(), before);
+    require_ages_not_increased(facts.inactivity(), before);
   }
 }
 
@@ -139,8 +139,8 @@ TEST_CASE("the inactivity age is never overstated when there are too many quiet 
   for (unsigned seed = 0; seed < kSeeds; ++seed) {
     CAPTURE(seed);
     const RandomFacts facts(seed, /*min_length=*/2);
-    REQUIRE(age(facts.inactivity().confirmed_since_ms) <= facts.age_by_definition(Certainty::kProven));
-    REQUIRE(age(facts.inactivity().since_ms) <= facts.estimate_by_definition());
+    REQUIRE(age(facts.inactivity().confirmed_since_ms) <= facts.brute_force_age(Certainty::kProven));
+    REQUIRE(age(facts.inactivity().since_ms) <= facts.brute_force_estimated_age());
   }
 }
 

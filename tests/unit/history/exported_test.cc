@@ -13,13 +13,13 @@ namespace exported_test {
 
 using namespace tidemark;
 using namespace tidemark::testing;
-using history::Exported;
+using history::ExportedCursorValues;
 
 namespace {
 
 constexpr model::Position kPosition{101, 19};
 
-history::ExportedCursors exports_of(std::vector<Exported> exports, TimeMs queried_ms) {
+history::ExportedCursors exports_of(std::vector<ExportedCursorValues> exports, TimeMs queried_ms) {
   history::ExportedCursors exported;
   exported.topics["persistent://acme/shop/orders"] = {queried_ms, {{"sub", std::move(exports)}}};
   return exported;
@@ -31,7 +31,8 @@ history::SourcedInactivity activity_of(const history::History& history, const Cu
 
 // Returns the inactivity of a newly seen cursor after restoring `exports`. An export is a sample of the cursor's
 // metrics that a Tidemark instance left in Prometheus. Its `earliest` and `latest` bound the last client activity.
-history::SourcedInactivity restored_from(const CursorBuilder& seen, std::vector<Exported> exports) {
+history::SourcedInactivity inactivity_restored_from(const CursorBuilder& seen,
+                                                    std::vector<ExportedCursorValues> exports) {
   history::History history;
   history.expect(exports_of(std::move(exports), kStart));
   testing::observe_poll(history, snapshot_of(seen, seen.cursor.position_at_ms));
@@ -48,29 +49,30 @@ CursorBuilder idle_cursor() {
 }  // namespace
 
 TEST_CASE("a cursor's age is restored from Prometheus if its position is unchanged") {
-  const auto known = restored_from(idle_cursor(), {{.at = kStart - kMinute,
-                                                    .mark_delete = kPosition,
-                                                    .earliest = kStart - 21 * kDay,
-                                                    .latest = kStart - 20 * kDay}});
+  const auto known = inactivity_restored_from(idle_cursor(), {{.at = kStart - kMinute,
+                                                               .mark_delete = kPosition,
+                                                               .earliest = kStart - 21 * kDay,
+                                                               .latest = kStart - 20 * kDay}});
   CHECK(known.since_ms == kStart - 20 * kDay);
   CHECK(history::source_name(known.since_source) == "Prometheus history");
   CHECK(known.used_ms == kStart - 21 * kDay);
 }
 
 TEST_CASE("an age is restored from Prometheus if the cursor only moved from a ledger's end to the next one's start") {
-  const auto known = restored_from(idle_cursor().at(kStart, {.mark_delete = {102, -1}}),
-                                   {{.at = kStart, .mark_delete = {{101, 99}}, .latest = kStart - 20 * kDay}});
+  const auto known =
+      inactivity_restored_from(idle_cursor().at(kStart, {.mark_delete = {102, -1}}),
+                               {{.at = kStart, .mark_delete = {{101, 99}}, .latest = kStart - 20 * kDay}});
   CHECK(known.since_ms == kStart - 20 * kDay);
 }
 
 TEST_CASE("two simultaneous Prometheus samples with different cursor positions are both ignored") {
-  const Exported here{
+  const ExportedCursorValues here{
       .at = kStart - kMinute, .mark_delete = kPosition, .earliest = kStart - 21 * kDay, .latest = kStart - 20 * kDay};
   auto there = here;
   there.mark_delete->entry_id += 1;
-  const auto alone = restored_from(idle_cursor(), {});
-  CHECK(restored_from(idle_cursor(), {here, there}).since_ms == alone.since_ms);
-  CHECK(restored_from(idle_cursor(), {there, here}).since_ms == alone.since_ms);
+  const auto alone = inactivity_restored_from(idle_cursor(), {});
+  CHECK(inactivity_restored_from(idle_cursor(), {here, there}).since_ms == alone.since_ms);
+  CHECK(inactivity_restored_from(idle_cursor(), {there, here}).since_ms == alone.since_ms);
 }
 
 TEST_CASE("ExportedCursors::shift moves all timestamps by the same duration") {
@@ -89,104 +91,108 @@ TEST_CASE("ExportedCursors::shift moves all timestamps by the same duration") {
 }
 
 TEST_CASE("a Prometheus sample with another cursor position is ignored, together with all older samples") {
-  CHECK(
-      restored_from(idle_cursor(), {{.at = kStart - kMinute, .mark_delete = {{101, 18}}, .latest = kStart - 20 * kDay}})
-          .since_ms == kStart);
-  CHECK(restored_from(idle_cursor(),
-                      {{.at = kStart - kMinute, .mark_delete = {{101, 18}}, .latest = kStart - kDay},
-                       {.at = kStart - 2 * kMinute, .mark_delete = kPosition, .latest = kStart - 20 * kDay}})
+  CHECK(inactivity_restored_from(idle_cursor(),
+                                 {{.at = kStart - kMinute, .mark_delete = {{101, 18}}, .latest = kStart - 20 * kDay}})
+            .since_ms == kStart);
+  CHECK(inactivity_restored_from(idle_cursor(),
+                                 {{.at = kStart - kMinute, .mark_delete = {{101, 18}}, .latest = kStart - kDay},
+                                  {.at = kStart - 2 * kMinute, .mark_delete = kPosition, .latest = kStart - 20 * kDay}})
             .since_ms == kStart);
 }
 
 TEST_CASE("a Prometheus sample is ignored if a write to the cursor ledger shows a reset that it may have missed") {
-  const std::vector<Exported> exports{{.at = kStart - kMinute, .mark_delete = kPosition, .latest = kStart - 20 * kDay}};
+  const std::vector<ExportedCursorValues> exports{
+      {.at = kStart - kMinute, .mark_delete = kPosition, .latest = kStart - 20 * kDay}};
   auto seen = idle_cursor();
   seen.cursor.ledger_switched_ms = kStart - 2 * kMinute;
   seen.cursor.cursor_ledger_last_entry = 0;  // the cursor ledger rolled over and was not written again
-  CHECK(restored_from(seen, exports).since_ms == kStart - 20 * kDay);
+  CHECK(inactivity_restored_from(seen, exports).since_ms == kStart - 20 * kDay);
   seen.cursor.cursor_ledger_last_entry = 1;
-  CHECK(restored_from(seen, exports).since_ms == restored_from(seen, {}).since_ms);
+  CHECK(inactivity_restored_from(seen, exports).since_ms == inactivity_restored_from(seen, {}).since_ms);
 }
 
 TEST_CASE("a position that differs from the last Prometheus sample is recorded as possible client activity") {
-  const auto known = restored_from(
+  const auto known = inactivity_restored_from(
       idle_cursor(), {{.at = kStart - kMinute, .mark_delete = {{101, 18}}, .latest = kStart - 20 * kDay}});
   CHECK(known.possible_use_ms == kStart - kMinute);
 }
 
 TEST_CASE("a Prometheus sample without a cursor position can prove activity, but not inactivity") {
-  const Exported before{.at = kStart - 10 * kMinute, .mark_delete = kPosition, .latest = kStart - 20 * kDay};
+  const ExportedCursorValues before{
+      .at = kStart - 10 * kMinute, .mark_delete = kPosition, .latest = kStart - 20 * kDay};
   SECTION("the exporter saw a client") {
-    const Exported between{.at = kStart - kMinute, .earliest = kStart - 2 * kMinute, .latest = kStart - 2 * kMinute};
-    CHECK(restored_from(idle_cursor(), {between, before}).since_ms == kStart);
+    const ExportedCursorValues between{
+        .at = kStart - kMinute, .earliest = kStart - 2 * kMinute, .latest = kStart - 2 * kMinute};
+    CHECK(inactivity_restored_from(idle_cursor(), {between, before}).since_ms == kStart);
   }
   SECTION("the exporter saw no client") {
-    const Exported between{.at = kStart - kMinute, .latest = kStart - 9 * kMinute};
-    CHECK(restored_from(idle_cursor(), {between, before}).since_ms == kStart - 20 * kDay);
-    CHECK(restored_from(idle_cursor(), {between}).since_ms == kStart);
+    const ExportedCursorValues between{.at = kStart - kMinute, .latest = kStart - 9 * kMinute};
+    CHECK(inactivity_restored_from(idle_cursor(), {between, before}).since_ms == kStart - 20 * kDay);
+    CHECK(inactivity_restored_from(idle_cursor(), {between}).since_ms == kStart);
   }
 }
 
 TEST_CASE("a three-day-old Prometheus sample restores an age only if broker timestamps cover the time since") {
-  const std::vector<Exported> exports{
+  const std::vector<ExportedCursorValues> exports{
       {.at = kStart - 3 * kDay, .mark_delete = kPosition, .latest = kStart - 20 * kDay}};
   auto seen = idle_cursor();
-  CHECK(restored_from(seen, exports).since_ms == kStart);
+  CHECK(inactivity_restored_from(seen, exports).since_ms == kStart);
   SECTION("no consumer flow since the export") {
     seen.cursor.flow_ms = kStart - 20 * kDay;
-    CHECK(restored_from(seen, exports).since_ms == kStart - 20 * kDay);
+    CHECK(inactivity_restored_from(seen, exports).since_ms == kStart - 20 * kDay);
   }
   SECTION("consumer flow after the export") {
     seen.cursor.flow_ms = kStart - kDay;
-    CHECK(restored_from(seen, exports).since_ms == kStart - kDay);
+    CHECK(inactivity_restored_from(seen, exports).since_ms == kStart - kDay);
   }
   SECTION("topic loaded before the export") {
     seen.cursor.cursor_state = "NoLedger";
     seen.topic.epoch_started_ms = kStart - 4 * kDay;
-    CHECK(restored_from(seen, exports).since_ms == kStart - 20 * kDay);
-    CHECK(restored_from(seen, exports).confirmed_since_ms == kStart);  // the age of the backlog is unknown
+    CHECK(inactivity_restored_from(seen, exports).since_ms == kStart - 20 * kDay);
+    CHECK(inactivity_restored_from(seen, exports).confirmed_since_ms == kStart);  // the age of the backlog is unknown
   }
   SECTION("topic loaded after the export") {
     seen.cursor.cursor_state = "NoLedger";
     seen.topic.epoch_started_ms = kStart - 2 * kDay;
-    CHECK(restored_from(seen, exports).since_ms == kStart - 2 * kDay);
+    CHECK(inactivity_restored_from(seen, exports).since_ms == kStart - 2 * kDay);
   }
 }
 
 TEST_CASE("adjacent idle periods that two Tidemark instances exported to Prometheus are joined") {
-  const std::vector<Exported> exports{
+  const std::vector<ExportedCursorValues> exports{
       {.at = kStart, .mark_delete = kPosition, .latest = kStart - 2 * kDay},
       {.at = kStart - 2 * kDay, .mark_delete = kPosition, .latest = kStart - 20 * kDay}};
-  CHECK(restored_from(idle_cursor(), exports).since_ms == kStart - 20 * kDay);
+  CHECK(inactivity_restored_from(idle_cursor(), exports).since_ms == kStart - 20 * kDay);
 }
 
 TEST_CASE("client activity in a newer Prometheus sample ends the idle period of an older sample") {
   const auto activity_ms = kStart - 2 * kDay + 5 * kMinute;
-  const std::vector<Exported> exports{
+  const std::vector<ExportedCursorValues> exports{
       {.at = kStart, .mark_delete = kPosition, .earliest = activity_ms, .latest = activity_ms},
       {.at = kStart - 2 * kDay, .mark_delete = kPosition, .latest = kStart - 20 * kDay}};
-  CHECK(restored_from(idle_cursor(), exports).since_ms == activity_ms);
+  CHECK(inactivity_restored_from(idle_cursor(), exports).since_ms == activity_ms);
 }
 
 TEST_CASE("an older Prometheus sample does not override the last activity in a newer sample") {
-  const std::vector<Exported> exports{
+  const std::vector<ExportedCursorValues> exports{
       {.at = kStart, .mark_delete = kPosition, .latest = kStart - kDay},
       {.at = kStart - 2 * kDay, .mark_delete = kPosition, .latest = kStart - 20 * kDay}};
-  CHECK(restored_from(idle_cursor(), exports).since_ms == kStart - kDay);
+  CHECK(inactivity_restored_from(idle_cursor(), exports).since_ms == kStart - kDay);
 }
 
 TEST_CASE("a recreated subscription does not inherit its predecessor's age from Prometheus") {
   auto seen = idle_cursor();
   seen.cursor.created_ms = kStart - kDay;
-  CHECK(restored_from(seen, {{.at = kStart, .mark_delete = kPosition, .latest = kStart - 20 * kDay}}).since_ms ==
-        kStart);
+  CHECK(inactivity_restored_from(seen, {{.at = kStart, .mark_delete = kPosition, .latest = kStart - 20 * kDay}})
+            .since_ms == kStart);
 }
 
 TEST_CASE("a Prometheus sample is used even if its last activity is milliseconds before the cursor's creation") {
   auto seen = idle_cursor();
   seen.cursor.created_ms = kStart - 20 * kDay + 6;
-  CHECK(restored_from(seen, {{.at = kStart - kMinute, .mark_delete = kPosition, .latest = kStart - 20 * kDay}})
-            .since_ms == seen.cursor.created_ms);
+  CHECK(
+      inactivity_restored_from(seen, {{.at = kStart - kMinute, .mark_delete = kPosition, .latest = kStart - 20 * kDay}})
+          .since_ms == seen.cursor.created_ms);
 }
 
 TEST_CASE("when a topic returns to this instance, activity that another instance saw is restored from Prometheus") {
@@ -212,27 +218,28 @@ TEST_CASE("when a topic returns to this instance, activity that another instance
 
 TEST_CASE("if the last Prometheus sample shows a connected consumer, inactivity starts at the first poll") {
   const auto scraped_ms = kStart - 10 * kMinute;
-  const Exported stuck{.at = scraped_ms,
-                       .mark_delete = kPosition,
-                       .earliest = scraped_ms,
-                       .latest = scraped_ms,
-                       .state = model::State::kUnackedBlocked};
+  const ExportedCursorValues stuck{.at = scraped_ms,
+                                   .mark_delete = kPosition,
+                                   .earliest = scraped_ms,
+                                   .latest = scraped_ms,
+                                   .state = model::State::kUnackedBlocked};
   auto seen = idle_cursor();
   SECTION("without timestamps") {}
   SECTION("with timestamps that do not show the consumer") { seen.cursor.flow_ms = kStart - 30 * kDay; }
-  CHECK(restored_from(seen, {stuck}).since_ms == kStart);
+  CHECK(inactivity_restored_from(seen, {stuck}).since_ms == kStart);
 }
 
 TEST_CASE("a consumer that came and left during the first poll overrides the age from Prometheus") {
   auto seen = idle_cursor();
   seen.cursor.flow_ms = kStart + kMinute;
-  CHECK(restored_from(seen, {{.at = kStart - kMinute, .mark_delete = kPosition, .latest = kStart - 20 * kDay}})
-            .since_ms == kStart);
+  CHECK(
+      inactivity_restored_from(seen, {{.at = kStart - kMinute, .mark_delete = kPosition, .latest = kStart - 20 * kDay}})
+          .since_ms == kStart);
 }
 
 TEST_CASE("a connected consumer overrides the age from Prometheus") {
-  CHECK(restored_from(idle_cursor().at(kStart, {.mark_delete = kPosition, .consumers = 1}),
-                      {{.at = kStart, .mark_delete = kPosition, .latest = kStart - 20 * kDay}})
+  CHECK(inactivity_restored_from(idle_cursor().at(kStart, {.mark_delete = kPosition, .consumers = 1}),
+                                 {{.at = kStart, .mark_delete = kPosition, .latest = kStart - 20 * kDay}})
             .since_ms == kStart);
 }
 
@@ -252,17 +259,17 @@ TEST_CASE("Prometheus supplies the time of a cursor advance that happened while 
 TEST_CASE("an age is not restored if the topic is first seen an hour after the Prometheus query") {
   auto seen = idle_cursor().at(kStart + kHour, {.mark_delete = kPosition});
   seen.topic.broker_stats_at_ms = kStart + kHour;
-  CHECK(restored_from(seen, {{.at = kStart, .mark_delete = kPosition, .latest = kStart - 20 * kDay}}).since_ms ==
-        kStart + kHour);
+  CHECK(inactivity_restored_from(seen, {{.at = kStart, .mark_delete = kPosition, .latest = kStart - 20 * kDay}})
+            .since_ms == kStart + kHour);
 }
 
 TEST_CASE("an age is not restored from Prometheus if the cursor has since advanced through now deleted ledgers") {
-  const Exported exported{.at = kStart - kMinute,
-                          .mark_delete = {{90, 9}},
-                          .latest = kStart - 20 * kDay,
-                          .state = model::State::kAbandoned};
+  const ExportedCursorValues exported{.at = kStart - kMinute,
+                                      .mark_delete = {{90, 9}},
+                                      .latest = kStart - 20 * kDay,
+                                      .state = model::State::kAbandoned};
   const auto position = GENERATE(model::Position{90, 99}, model::Position{95, 99}, model::Position{101, -1});
-  CHECK(restored_from(idle_cursor().at(kStart, {.mark_delete = position}), {exported}).since_ms == kStart);
+  CHECK(inactivity_restored_from(idle_cursor().at(kStart, {.mark_delete = position}), {exported}).since_ms == kStart);
 }
 
 TEST_CASE("Prometheus samples that were fetched before a topic moved to this instance are discarded") {

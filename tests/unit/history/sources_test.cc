@@ -9,7 +9,7 @@ using namespace tidemark::testing;
 
 namespace {
 
-history::SourcedInactivity without_history(const CursorBuilder& seen) {
+history::SourcedInactivity inactivity_in_first_poll(const CursorBuilder& seen) {
   history::CursorHistory history;
   history.observe({seen.topic, seen.cursor, kStart}, {});
   return history.inactivity(history::backlog_start(seen.topic, seen.cursor));
@@ -68,7 +68,7 @@ TEST_CASE("in the first poll, inactivity starts at the later of the broker's flo
   seen.at(kStart);
   seen.cursor.flow_ms = kStart - 2 * kDay;
   seen.cursor.mark_delete_advanced_ms = kStart - kDay;
-  const auto bounds = without_history(seen);
+  const auto bounds = inactivity_in_first_poll(seen);
   CHECK(bounds.since_ms == kStart - kDay);
   CHECK(history::source_name(bounds.since_source) == "broker timestamps");
   CHECK(bounds.used_ms == kStart - kDay);
@@ -78,9 +78,9 @@ TEST_CASE("missing activity timestamps confirm inactivity only if internalStats 
   StoppedConsumer seen;
   seen.cursor.flow_ms = seen.cursor.mark_delete_advanced_ms = std::nullopt;
   seen.cursor.cursor_state = "NoLedger";
-  CHECK(without_history(seen).confirmed_since_ms == kBacklogBegan);
+  CHECK(inactivity_in_first_poll(seen).confirmed_since_ms == kBacklogBegan);
   seen.cursor.position_at_ms = kStart - kMinute;
-  CHECK(without_history(seen).confirmed_since_ms == kStart - kMinute);
+  CHECK(inactivity_in_first_poll(seen).confirmed_since_ms == kStart - kMinute);
 }
 
 TEST_CASE("an advance caused by expiry does not prove client activity") {
@@ -89,7 +89,7 @@ TEST_CASE("an advance caused by expiry does not prove client activity") {
   seen.cursor.flow_ms = kStart - 9 * kDay;
   seen.cursor.mark_delete_advanced_ms = kStart - kDay;
   seen.cursor.expired_ms = kStart - kDay + 80;
-  const auto bounds = without_history(seen);
+  const auto bounds = inactivity_in_first_poll(seen);
   CHECK(bounds.since_ms == kStart - kDay);
   CHECK(bounds.used_ms == kStart - 9 * kDay);
 }
@@ -100,15 +100,15 @@ TEST_CASE("without activity timestamps, inactivity starts at the topic load unle
   seen.topic.epoch_started_ms = kStart - 3 * kDay;
   SECTION("the cursor never moved") {
     seen.cursor.cursor_state = "NoLedger";
-    CHECK(without_history(seen).since_ms == kStart - 3 * kDay);
+    CHECK(inactivity_in_first_poll(seen).since_ms == kStart - 3 * kDay);
   }
   SECTION("the cursor ledger has only its initial write") {
     seen.cursor.cursor_ledger_last_entry = 1;
-    CHECK(without_history(seen).since_ms == kStart - 3 * kDay);
+    CHECK(inactivity_in_first_poll(seen).since_ms == kStart - 3 * kDay);
   }
   SECTION("later cursor ledger writes remove the bound") {
     seen.cursor.cursor_ledger_last_entry = 2;
-    CHECK(without_history(seen).since_ms == kStart);
+    CHECK(inactivity_in_first_poll(seen).since_ms == kStart);
   }
 }
 
@@ -119,7 +119,7 @@ TEST_CASE("a subscription that was never used is idle since its creation") {
   seen.cursor.cursor_ledger_last_entry = 0;
   seen.cursor.ledger_switched_ms = kStart - kHour;
   seen.cursor.created_ms = kStart - kHour + 5;  // the two creation timestamps differ slightly
-  const auto bounds = without_history(seen);
+  const auto bounds = inactivity_in_first_poll(seen);
   CHECK(bounds.since_ms == kStart - kHour + 5);
   CHECK(bounds.used_ms == kStart - kHour + 5);
 }
@@ -131,11 +131,11 @@ TEST_CASE("on a cleanly unloaded topic, inactivity starts when the cursor's meta
   seen.cursor.stats_at_ms = 0;
   seen.cursor.modified_ms = kStart - 20 * kDay;
   seen.cursor.created_ms = kStart - 90 * kDay;
-  auto bounds = without_history(seen);
+  auto bounds = inactivity_in_first_poll(seen);
   CHECK(bounds.since_ms == kStart - 20 * kDay);
   CHECK(bounds.used_ms == kStart - 90 * kDay);
   seen.cursor.cursor_ledger = 7;
-  CHECK(without_history(seen).since_ms == kStart);
+  CHECK(inactivity_in_first_poll(seen).since_ms == kStart);
 }
 
 TEST_CASE("on an unloaded topic, cursor metadata that is unchanged since its creation proves no inactivity") {
@@ -144,7 +144,7 @@ TEST_CASE("on an unloaded topic, cursor metadata that is unchanged since its cre
   seen.at(kStart, {.mark_delete = {101, -1}});
   seen.cursor.stats_at_ms = 0;
   seen.cursor.modified_ms = seen.cursor.created_ms = kStart - 90 * kDay;
-  const auto bounds = without_history(seen);
+  const auto bounds = inactivity_in_first_poll(seen);
   CHECK(bounds.since_ms == kStart);
   CHECK(bounds.used_ms == kStart - 90 * kDay);
 }
@@ -154,9 +154,9 @@ TEST_CASE("a cursor that has acknowledged entries of a ledger was used after the
   seen.topic.ledgers = model::Ledgers{{{.id = 101, .entries = 100, .bytes = 1000, .closed_ms = kStart - 5 * kDay},
                                        {.id = 102, .entries = 50, .bytes = 500}}};
   seen.at(kStart, {.mark_delete = {102, 3}});
-  CHECK(without_history(seen).used_ms == kStart - 5 * kDay);
+  CHECK(inactivity_in_first_poll(seen).used_ms == kStart - 5 * kDay);
   seen.at(kStart, {.mark_delete = {102, -1}});
-  CHECK_FALSE(without_history(seen).used_ms);
+  CHECK_FALSE(inactivity_in_first_poll(seen).used_ms);
 }
 
 TEST_CASE("the start of inactivity is remembered when a topic reload resets the broker's timestamps") {
@@ -200,7 +200,7 @@ TEST_CASE("an advance timestamp is ignored if it is older than the ledger that t
                                        {.id = 102, .entries = 50, .bytes = 500}}};
   seen.at(kStart, {.mark_delete = {102, 3}});
   seen.cursor.mark_delete_advanced_ms = kStart - 9 * kDay;
-  const auto bounds = without_history(seen);
+  const auto bounds = inactivity_in_first_poll(seen);
   CHECK(bounds.since_ms == kStart);
   CHECK(bounds.used_ms == kStart - kMinute);
 }
@@ -221,8 +221,8 @@ TEST_CASE("inactivity from broker timestamps starts no earlier than the oldest u
     seen.cursor.read_position = {102, 0};
     seen.cursor.earliest_publish_ms = kStart - 15 * kDay;
   }
-  CHECK(without_history(seen).since_ms == expected);
-  CHECK(without_history(seen).confirmed_since_ms == expected);
+  CHECK(inactivity_in_first_poll(seen).since_ms == expected);
+  CHECK(inactivity_in_first_poll(seen).confirmed_since_ms == expected);
 }
 
 // A confirmed_since_ms of kStart, the time of the poll, means that no inactivity is proven.
@@ -238,8 +238,8 @@ TEST_CASE("inactivity from broker timestamps is only an estimate if the age of t
     seen.close_first_ledger(expected = kStart - kHour);
     seen.at(kStart, {.mark_delete = {101, 99}});
   }
-  CHECK(without_history(seen).since_ms == expected);
-  CHECK(without_history(seen).confirmed_since_ms == kStart);
+  CHECK(inactivity_in_first_poll(seen).since_ms == expected);
+  CHECK(inactivity_in_first_poll(seen).confirmed_since_ms == kStart);
 }
 
 // A confirmed_since_ms of kStart, the time of the poll, means that no inactivity is proven.
@@ -247,7 +247,7 @@ TEST_CASE("inactivity from broker timestamps is only an estimate if there are si
   StoppedConsumer seen;
   seen.close_first_ledger(kStart - 21 * kDay);
   seen.cursor.read_position = {102, 50};
-  REQUIRE(without_history(seen).confirmed_since_ms == kLastAcknowledged);
+  REQUIRE(inactivity_in_first_poll(seen).confirmed_since_ms == kLastAcknowledged);
   SECTION("an old message is marked as never dispatched") { seen.cursor.read_position = {101, 20}; }
   SECTION("the cursor ledger was written without an acknowledgment") { seen.cursor.mark_delete_advanced_ms.reset(); }
   SECTION("the cursor advanced without a consumer") { seen.cursor.flow_ms.reset(); }
@@ -261,8 +261,8 @@ TEST_CASE("inactivity from broker timestamps is only an estimate if there are si
     seen.cursor.ledger_switched_ms = kStart - 2 * kDay;
     seen.cursor.cursor_ledger_last_entry = 0;
   }
-  CHECK(without_history(seen).since_ms == kLastAcknowledged);
-  CHECK(without_history(seen).confirmed_since_ms == kStart);
+  CHECK(inactivity_in_first_poll(seen).since_ms == kLastAcknowledged);
+  CHECK(inactivity_in_first_poll(seen).confirmed_since_ms == kStart);
 }
 
 TEST_CASE("if a consumer left messages unacknowledged, inactivity is proven only from the first undelivered one") {
@@ -271,14 +271,14 @@ TEST_CASE("if a consumer left messages unacknowledged, inactivity is proven only
                                        {.id = 102, .entries = 100, .bytes = 1000, .closed_ms = kStart - kDay},
                                        {.id = 103, .entries = 50, .bytes = 500}}};
   seen.cursor.read_position = {102, 50};
-  REQUIRE(without_history(seen).confirmed_since_ms == kLastAcknowledged);
+  REQUIRE(inactivity_in_first_poll(seen).confirmed_since_ms == kLastAcknowledged);
   SECTION("it acknowledged later messages") {
     seen.cursor.acked_ranges = 1;
-    CHECK(without_history(seen).confirmed_since_ms == kStart - kDay);
+    CHECK(inactivity_in_first_poll(seen).confirmed_since_ms == kStart - kDay);
   }
   SECTION("it received messages long after its last request") {
     seen.cursor.read_position = {103, 5};
-    CHECK(without_history(seen).confirmed_since_ms == kStart);
+    CHECK(inactivity_in_first_poll(seen).confirmed_since_ms == kStart);
   }
 }
 
@@ -288,10 +288,10 @@ TEST_CASE("inactivity is only an estimate if a consumer received messages but ne
   seen.cursor.mark_delete_advanced_ms.reset();
   seen.cursor.cursor_ledger_last_entry = 1;
   seen.cursor.messages_out = 0;
-  REQUIRE(without_history(seen).confirmed_since_ms == kBacklogBegan);
+  REQUIRE(inactivity_in_first_poll(seen).confirmed_since_ms == kBacklogBegan);
   seen.cursor.messages_out = 2;
-  CHECK(without_history(seen).since_ms == kBacklogBegan);
-  CHECK(without_history(seen).confirmed_since_ms == kStart);
+  CHECK(inactivity_in_first_poll(seen).since_ms == kBacklogBegan);
+  CHECK(inactivity_in_first_poll(seen).confirmed_since_ms == kStart);
 }
 
 TEST_CASE("the rollover of an idle cursor ledger is not activity") {
@@ -301,12 +301,12 @@ TEST_CASE("the rollover of an idle cursor ledger is not activity") {
   seen.cursor.cursor_ledger = 8;
   seen.cursor.cursor_ledger_last_entry = 0;
   CHECK(seen.poll(kStart).confirmed_since_ms == kBacklogBegan);
-  CHECK(without_history(seen).confirmed_since_ms == kBacklogBegan);
+  CHECK(inactivity_in_first_poll(seen).confirmed_since_ms == kBacklogBegan);
   // No consumer has connected since the topic was loaded.
   seen.cursor.flow_ms = seen.cursor.mark_delete_advanced_ms = std::nullopt;
   seen.topic.epoch_started_ms = kStart - 40 * kDay;
-  CHECK(without_history(seen).since_ms == kBacklogBegan);
-  CHECK(without_history(seen).confirmed_since_ms == kStart);
+  CHECK(inactivity_in_first_poll(seen).since_ms == kBacklogBegan);
+  CHECK(inactivity_in_first_poll(seen).confirmed_since_ms == kStart);
 }
 
 TEST_CASE("a cursor's modification date proves no inactivity if the topic was loaded after that date") {
@@ -315,9 +315,9 @@ TEST_CASE("a cursor's modification date proves no inactivity if the topic was lo
   seen.cursor.cursor_ledger = -1;
   seen.cursor.modified_ms = kStart - 10 * kDay;
   seen.topic.modified_ms = kStart - 11 * kDay;
-  CHECK(without_history(seen).confirmed_since_ms == kStart - 10 * kDay);
+  CHECK(inactivity_in_first_poll(seen).confirmed_since_ms == kStart - 10 * kDay);
   seen.topic.modified_ms = kStart - 9 * kDay;
-  CHECK(without_history(seen).since_ms == kStart);
+  CHECK(inactivity_in_first_poll(seen).since_ms == kStart);
 }
 
 TEST_CASE("watching a topic stay unloaded after a crash counts as inactivity") {

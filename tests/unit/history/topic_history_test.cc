@@ -62,7 +62,7 @@ TEST_CASE("producer inactivity starts at the first poll without producers") {
 TEST_CASE("close times are recorded for ledgers that do not report one") {
   ObservedTopic observed;
   observed.read_ledgers(kStart, {{.id = 1, .entries = 10, .bytes = 100}, {.id = 2, .entries = 5, .bytes = 50}});
-  CHECK_FALSE(observed.history.saw_closings());
+  CHECK_FALSE(observed.history.has_observed_close_times());
   observed.read_ledgers(kStart + kMinute, {{.id = 1, .entries = 10, .bytes = 100},
                                            {.id = 2, .entries = 10, .bytes = 100},
                                            {.id = 4, .entries = 1, .bytes = 10}});
@@ -77,7 +77,7 @@ TEST_CASE("close times are recorded for ledgers that do not report one") {
   CHECK(observed.history.closed_ms(4) == kStart + 2 * kMinute);
   CHECK(observed.history.closed_ms(5) == kStart + 2 * kMinute);
   observed.read_ledgers(kStart + 3 * kMinute, {{.id = 6, .entries = 1, .bytes = 10}});
-  CHECK_FALSE(observed.history.saw_closings());
+  CHECK_FALSE(observed.history.has_observed_close_times());
 }
 
 TEST_CASE("the size of the last ledger is remembered until the next rollover") {

@@ -56,7 +56,7 @@ ParseResult read(const std::vector<std::string_view>& chunks, bool close, std::s
   return got;
 }
 
-ParseResult read_every_way(const std::string& text, bool close = true, std::size_t max_body = 1 << 20) {
+ParseResult read_with_every_split(const std::string& text, bool close = true, std::size_t max_body = 1 << 20) {
   const auto whole = read({text}, close, max_body);
   std::vector<std::string_view> bytes;
   for (std::size_t i = 0; i < text.size(); ++i) bytes.push_back(std::string_view(text).substr(i, 1));
@@ -88,7 +88,7 @@ std::string with_length(const std::string& headers, const std::string& body) {
 }  // namespace
 
 TEST_CASE("a response with Content-Length is parsed") {
-  const auto got = read_every_way(with_length(
+  const auto got = read_with_every_split(with_length(
       "Content-Type: application/json\r\nDate: Fri, 10 Jan 2025 00:00:00 GMT\r\nLocation: /x\r\n", "{\"a\":1}"));
   CHECK(got.code == Errc::kNone);
   CHECK(got.body == "{\"a\":1}");
@@ -100,25 +100,25 @@ TEST_CASE("a response with Content-Length is parsed") {
 
 TEST_CASE("a chunked response is decoded, including chunk extensions and trailers") {
   const std::string chunked = "Transfer-Encoding: chunked\r\n";
-  CHECK(read_every_way(ok(chunked, "3\r\nabc\r\nA;x=y\r\n0123456789\r\n0\r\n\r\n")).body == "abc0123456789");
-  CHECK(read_every_way(ok(chunked, "1\r\na\r\n0\r\nTrailer: x\r\n\r\n")).body == "a");
-  const auto empty = read_every_way(ok(chunked, "0\r\n\r\n"));
+  CHECK(read_with_every_split(ok(chunked, "3\r\nabc\r\nA;x=y\r\n0123456789\r\n0\r\n\r\n")).body == "abc0123456789");
+  CHECK(read_with_every_split(ok(chunked, "1\r\na\r\n0\r\nTrailer: x\r\n\r\n")).body == "a");
+  const auto empty = read_with_every_split(ok(chunked, "0\r\n\r\n"));
   CHECK(empty.code == Errc::kNone);
   CHECK(empty.keep_alive);
-  CHECK(read_every_way(ok(chunked, "0\r\nTrailer: x\r\n\r\n")).code == Errc::kNone);
+  CHECK(read_with_every_split(ok(chunked, "0\r\nTrailer: x\r\n\r\n")).code == Errc::kNone);
 }
 
 TEST_CASE("a response without a body ends at its headers, and one without a length ends with the connection") {
   for (const auto* text : {"HTTP/1.1 204 No Content\r\n\r\n", "HTTP/1.1 304 Not Modified\r\nContent-Length: 5\r\n\r\n",
                            "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n"}) {
     INFO(text);
-    CHECK(read_every_way(text, /*close=*/false).code == Errc::kNone);
+    CHECK(read_with_every_split(text, /*close=*/false).code == Errc::kNone);
   }
-  const auto to_end = read_every_way("HTTP/1.0 200 OK\r\n\r\nuntil the end");
+  const auto to_end = read_with_every_split("HTTP/1.0 200 OK\r\n\r\nuntil the end");
   CHECK(to_end.code == Errc::kNone);
   CHECK(to_end.body == "until the end");
   CHECK_FALSE(to_end.keep_alive);
-  CHECK_FALSE(read_every_way(with_length("Connection: close\r\n", "x")).keep_alive);
+  CHECK_FALSE(read_with_every_split(with_length("Connection: close\r\n", "x")).keep_alive);
 }
 
 TEST_CASE("an incomplete response fails with kTruncated") {
@@ -134,8 +134,8 @@ TEST_CASE("an incomplete response fails with kTruncated") {
   };
   for (const auto& text : texts) {
     INFO(text);
-    CHECK(read_every_way(text).code == Errc::kTruncated);
-    CHECK(read_every_way(text, /*close=*/false).code == Errc::kTimeout);
+    CHECK(read_with_every_split(text).code == Errc::kTruncated);
+    CHECK(read_with_every_split(text, /*close=*/false).code == Errc::kTimeout);
   }
   CHECK(read({}, /*close=*/true, /*max_body=*/10).code == Errc::kNetwork);
 }
@@ -162,21 +162,21 @@ TEST_CASE("gzip bodies are decompressed, and truncated or corrupt ones are rejec
   const auto text = sample_text(3000);
   const auto packed = gzip(text);
   const std::string header = "Content-Encoding: gzip\r\n";
-  const auto got = read_every_way(with_length(header, packed));
+  const auto got = read_with_every_split(with_length(header, packed));
   CHECK(got.body == text);
   CHECK(got.head.body_bytes == text.size());
-  CHECK(read_every_way(with_length(header, packed + gzip("and more"))).body == text + "and more");
-  CHECK(read_every_way(with_length(header, "")).code == Errc::kNone);
-  CHECK(read_every_way(with_length(header, packed.substr(0, packed.size() - 1))).code == Errc::kTruncated);
-  CHECK(read_every_way(with_length(header, packed + gzip("x").substr(0, 5))).code == Errc::kTruncated);
-  CHECK(read_every_way(with_length(header, "not gzip at all")).code == Errc::kMalformed);
-  CHECK(read_every_way(with_length(header, packed + "garbage behind it")).code == Errc::kMalformed);
+  CHECK(read_with_every_split(with_length(header, packed + gzip("and more"))).body == text + "and more");
+  CHECK(read_with_every_split(with_length(header, "")).code == Errc::kNone);
+  CHECK(read_with_every_split(with_length(header, packed.substr(0, packed.size() - 1))).code == Errc::kTruncated);
+  CHECK(read_with_every_split(with_length(header, packed + gzip("x").substr(0, 5))).code == Errc::kTruncated);
+  CHECK(read_with_every_split(with_length(header, "not gzip at all")).code == Errc::kMalformed);
+  CHECK(read_with_every_split(with_length(header, packed + "garbage behind it")).code == Errc::kMalformed);
   auto damaged = packed;
   damaged.back() = static_cast<char>(damaged.back() ^ 1);  // Corrupts the length in the gzip trailer.
-  CHECK(read_every_way(with_length(header, damaged)).code == Errc::kMalformed);
+  CHECK(read_with_every_split(with_length(header, damaged)).code == Errc::kMalformed);
   const auto page =
       "HTTP/1.1 503 No\r\nContent-Length: " + std::to_string(packed.size()) + "\r\n" + header + "\r\n" + packed;
-  CHECK(read_every_way(page).head.reason == text.substr(0, 2048));
+  CHECK(read_with_every_split(page).head.reason == text.substr(0, 2048));
 }
 
 TEST_CASE("the body limit applies to decompressed bytes") {
@@ -185,11 +185,12 @@ TEST_CASE("the body limit applies to decompressed bytes") {
   const auto got = read({with_length("Content-Encoding: gzip\r\n", bomb)}, /*close=*/true, /*max_body=*/100'000);
   CHECK(got.code == Errc::kTooLarge);
   CHECK(got.body.size() <= 100'000);
-  CHECK(read_every_way(with_length("", "12345"), /*close=*/true, /*max_body=*/5).code == Errc::kNone);
-  CHECK(read_every_way(with_length("", "123456"), /*close=*/true, /*max_body=*/5).code == Errc::kTooLarge);
+  CHECK(read_with_every_split(with_length("", "12345"), /*close=*/true, /*max_body=*/5).code == Errc::kNone);
+  CHECK(read_with_every_split(with_length("", "123456"), /*close=*/true, /*max_body=*/5).code == Errc::kTooLarge);
   CHECK(read({ok("Content-Length: 6\r\n", "1")}, /*close=*/false, /*max_body=*/5).code ==
         Errc::kTooLarge);  // Content-Length exceeds the limit.
-  CHECK(read_every_way(ok("Transfer-Encoding: chunked\r\n", "3\r\nabc\r\n3\r\ndef\r\n"), /*close=*/true, /*max_body=*/5)
+  CHECK(read_with_every_split(ok("Transfer-Encoding: chunked\r\n", "3\r\nabc\r\n3\r\ndef\r\n"), /*close=*/true,
+                              /*max_body=*/5)
             .code == Errc::kTooLarge);
 }
 
@@ -197,7 +198,7 @@ TEST_CASE("error pages are truncated to 2 KiB") {
   const auto page = [](std::size_t size) {
     return "HTTP/1.1 404 Not Found\r\nContent-Length: " + std::to_string(size) + "\r\n\r\n" + std::string(size, 'e');
   };
-  const auto brief = read_every_way(page(100), /*close=*/true, /*max_body=*/10);
+  const auto brief = read_with_every_split(page(100), /*close=*/true, /*max_body=*/10);
   CHECK(brief.code == Errc::kNone);
   CHECK(brief.head.reason == std::string(100, 'e'));
   CHECK(brief.body.empty());

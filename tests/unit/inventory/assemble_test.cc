@@ -43,10 +43,10 @@ inventory::AssembleContext at(TimeMs now) {
 
 void ingest_all(TopicCacheEntry& entry, TimeMs now) {
   entry.ingest_broker_stats(summary_of({{.name = "sub", .backlog = 80, .consumers = 0}}), "broker-0:8080", now);
-  entry.ingest_internal(pulsar::decode_internal_stats(internal_of("7:19")).value(), now);
+  entry.ingest_internal(pulsar::decode_internal_stats(internal_stats_json("7:19")).value(), now);
   entry.ingest_stats(pulsar::decode_topic_stats(stats_of({.name = "sub", .backlog = 130, .consumers = 0})).value(),
                      now);
-  entry.ingest_info(pulsar::decode_internal_info(info_of(/*cursor_ledger=*/9)).value(), now);
+  entry.ingest_info(pulsar::decode_internal_info(internal_info_json(/*cursor_ledger=*/9)).value(), now);
 }
 
 }  // namespace
@@ -118,7 +118,7 @@ TEST_CASE("a subscription is removed when a newer response omits it") {
 
 TEST_CASE("a removed subscription is not brought back by older metadata") {
   auto entry = orders();
-  entry.ingest_info(pulsar::decode_internal_info(info_of(/*cursor_ledger=*/9, "removed")).value(), kStart);
+  entry.ingest_info(pulsar::decode_internal_info(internal_info_json(/*cursor_ledger=*/9, "removed")).value(), kStart);
   const auto names = [&](TimeMs now) {
     std::vector<std::string> found;
     const auto view = inventory::assemble(entry, at(now));
@@ -126,7 +126,7 @@ TEST_CASE("a removed subscription is not brought back by older metadata") {
     return found;
   };
   SECTION("newer topic stats omit the subscription") {
-    entry.ingest_internal(pulsar::decode_internal_stats(internal_of("7:19")).value(), kStart + 1000);
+    entry.ingest_internal(pulsar::decode_internal_stats(internal_stats_json("7:19")).value(), kStart + 1000);
     entry.ingest_stats(pulsar::decode_topic_stats(stats_of({.name = "sub", .backlog = 130, .consumers = 0})).value(),
                        kStart + 1000);
     CHECK(names(kStart + 1000) == std::vector<std::string>{"sub"});
@@ -165,7 +165,7 @@ TEST_CASE("a shrinking backlog marks only that subscription's position as outdat
   entry.ingest_broker_stats(
       summary_of({{.name = "a", .backlog = 80, .consumers = 0}, {.name = "b", .backlog = 80, .consumers = 0}}),
       "broker-0:8080", kStart);
-  auto internal = pulsar::decode_internal_stats(internal_of("7:19", "2025-01-01T00:00:00Z", "a")).value();
+  auto internal = pulsar::decode_internal_stats(internal_stats_json("7:19", "2025-01-01T00:00:00Z", "a")).value();
   internal.cursors.push_back(internal.cursors[0]);
   internal.cursors[1].name = "b";
   entry.ingest_internal(internal, kStart);
@@ -205,7 +205,7 @@ TEST_CASE("a topic missing from the broker stats is unloaded after one stats per
   CHECK(inventory::assemble(entry, at(kStart + kMinute))->loaded == Loaded::kUnknown);
   CHECK(inventory::assemble(entry, at(kStart + 3 * kMinute))->loaded == Loaded::kNo);
 
-  entry.ingest_info(pulsar::decode_internal_info(info_of(/*cursor_ledger=*/-1)).value(), kStart + kMinute);
+  entry.ingest_info(pulsar::decode_internal_info(internal_info_json(/*cursor_ledger=*/-1)).value(), kStart + kMinute);
   const auto view = inventory::assemble(entry, at(kStart + kMinute));
   CHECK(view->loaded == Loaded::kNo);
   CHECK(view->cursors.at(0).position_at_ms == kStart + kMinute);
@@ -215,7 +215,7 @@ TEST_CASE("a topic missing from the broker stats is unloaded after one stats per
 
 TEST_CASE("a topic that was just loaded does not become unloaded while the broker stats fail") {
   auto entry = orders();
-  auto info = pulsar::decode_internal_info(info_of(/*cursor_ledger=*/-1)).value();
+  auto info = pulsar::decode_internal_info(internal_info_json(/*cursor_ledger=*/-1)).value();
   info.modified_ms = kStart - 1000;
   entry.ingest_info(info, kStart);
   entry.missing_since_ms = entry.mutable_rare().missing_ms = kStart;
@@ -228,7 +228,7 @@ TEST_CASE("an unloaded topic has no consumers, even if its last stats listed one
   auto entry = orders();
   entry.ingest_broker_stats(summary_of({{.name = "sub", .backlog = 80, .consumers = 1}}), "broker-0:8080", kStart);
   entry.missing_since_ms = entry.mutable_rare().missing_ms = kStart + kMinute;
-  entry.ingest_info(pulsar::decode_internal_info(info_of(/*cursor_ledger=*/-1)).value(), kStart + kMinute);
+  entry.ingest_info(pulsar::decode_internal_info(internal_info_json(/*cursor_ledger=*/-1)).value(), kStart + kMinute);
   const auto view = inventory::assemble(entry, at(kStart + kMinute));
   REQUIRE(view->loaded == Loaded::kNo);
   CHECK(view->cursors.at(0).consumers == 0);
@@ -237,8 +237,8 @@ TEST_CASE("an unloaded topic has no consumers, even if its last stats listed one
 
 TEST_CASE("an unloaded topic uses internalStats if internal-info is older") {
   auto entry = orders();
-  entry.ingest_info(pulsar::decode_internal_info(info_of(/*cursor_ledger=*/-1)).value(), kStart - kMinute);
-  auto internal = pulsar::decode_internal_stats(internal_of("8:19")).value();
+  entry.ingest_info(pulsar::decode_internal_info(internal_info_json(/*cursor_ledger=*/-1)).value(), kStart - kMinute);
+  auto internal = pulsar::decode_internal_stats(internal_stats_json("8:19")).value();
   internal.last_confirmed = model::Position{9, 4};
   internal.total_bytes += 70;
   internal.ledgers.back().entries = 50;
@@ -255,7 +255,7 @@ TEST_CASE("an unloaded topic uses internalStats if internal-info is older") {
 
 TEST_CASE("the stored position of a topic that is loaded, or was closed uncleanly, is only a lower bound") {
   auto entry = orders();
-  entry.ingest_info(pulsar::decode_internal_info(info_of(/*cursor_ledger=*/9)).value(), kStart);
+  entry.ingest_info(pulsar::decode_internal_info(internal_info_json(/*cursor_ledger=*/9)).value(), kStart);
   entry.missing_since_ms = kStart - 2 * kMinute;
   const auto view = inventory::assemble(entry, at(kStart));
   CHECK(view->loaded == Loaded::kNo);
@@ -287,7 +287,7 @@ TEST_CASE("consumer details are kept while broker stats show the same consumers"
 
 // Returns internalStats in which the cursor is unchanged, apart from its state and its ledger switch time.
 pulsar::InternalStats switched_on_day_3(const std::string& state) {
-  auto internal = pulsar::decode_internal_stats(internal_of("7:19", "2025-01-03T00:00:00Z")).value();
+  auto internal = pulsar::decode_internal_stats(internal_stats_json("7:19", "2025-01-03T00:00:00Z")).value();
   internal.cursors.at(0).state = state;
   internal.cursors.at(0).cursor_ledger_last_entry = state == "Open" ? 0 : -1;
   return internal;
@@ -316,7 +316,7 @@ TEST_CASE("a topic load counts once even if several endpoints show it") {
   reloaded.messages_in = -1;
   entry.ingest_broker_stats(reloaded, "broker-0:8080", kStart + kMinute);
   CHECK(entry.epoch == 1);
-  entry.ingest_internal(pulsar::decode_internal_stats(internal_of("7:19", "2025-01-02T00:00:00Z")).value(),
+  entry.ingest_internal(pulsar::decode_internal_stats(internal_stats_json("7:19", "2025-01-02T00:00:00Z")).value(),
                         kStart + 2 * kMinute);
   CHECK(entry.epoch == 1);
   entry.ingest_stats(pulsar::decode_topic_stats(
@@ -337,7 +337,7 @@ TEST_CASE("topic loads are detected across a Tidemark restart") {
     return entry;
   };
   const auto loaded_ms = parse_iso8601("2025-01-02T00:00:00Z").value();
-  const auto internal = pulsar::decode_internal_stats(internal_of("7:19", "2025-01-02T00:00:00Z")).value();
+  const auto internal = pulsar::decode_internal_stats(internal_stats_json("7:19", "2025-01-02T00:00:00Z")).value();
   auto broker_stats = summary_of({{.name = "sub", .backlog = 80, .consumers = 0}});
   broker_stats.messages_in = 100;
 
@@ -370,7 +370,7 @@ TEST_CASE("internalStats reveals a second topic load even if only the broker sta
   entry.ingest_broker_stats(reloaded, "broker-0:8080", kStart + 2 * kMinute);
   REQUIRE(entry.epoch == 1);
   // This response shows no decreased counter, so it does not reveal the first load.
-  entry.ingest_internal(pulsar::decode_internal_stats(internal_of("7:19")).value(), kStart + 5 * kMinute);
+  entry.ingest_internal(pulsar::decode_internal_stats(internal_stats_json("7:19")).value(), kStart + 5 * kMinute);
   entry.ingest_internal(switched_on_day_3("NoLedger"), kStart + 9 * kMinute);
   CHECK(entry.epoch == 2);
 }
@@ -381,7 +381,7 @@ TEST_CASE("a backlog that shrinks without consumers marks the position as outdat
   entry.ingest_broker_stats(summary_of({{.name = "sub", .backlog = 60, .consumers = 0}}), "broker-0:8080",
                             kStart + kMinute);
   CHECK(inventory::assemble(entry, at(kStart + kMinute))->cursors.at(0).position_outdated);
-  entry.ingest_internal(pulsar::decode_internal_stats(internal_of("7:39")).value(), kStart + kMinute);
+  entry.ingest_internal(pulsar::decode_internal_stats(internal_stats_json("7:39")).value(), kStart + kMinute);
   CHECK_FALSE(inventory::assemble(entry, at(kStart + kMinute))->cursors.at(0).position_outdated);
 }
 
@@ -390,7 +390,8 @@ TEST_CASE("a reader can have an empty name") {
   entry.ingest_stats(
       pulsar::decode_topic_stats(stats_of({.name = "", .backlog = 5, .consumers = 1}, /*durable=*/false)).value(),
       kStart);
-  entry.ingest_internal(pulsar::decode_internal_stats(internal_of("7:19", "2025-01-01T00:00:00Z", "")).value(), kStart);
+  entry.ingest_internal(pulsar::decode_internal_stats(internal_stats_json("7:19", "2025-01-01T00:00:00Z", "")).value(),
+                        kStart);
   const auto view = inventory::assemble(entry, at(kStart));
   REQUIRE(view->cursors.size() == 1);
   CHECK(view->cursors[0].kind == model::CursorKind::kReader);
@@ -400,7 +401,8 @@ TEST_CASE("a reader can have an empty name") {
 TEST_CASE("without the durable flag, the cursor state identifies a reader") {
   auto entry = orders();
   entry.ingest_broker_stats(summary_of({{.name = "dashboard", .backlog = 5, .consumers = 1}}), "broker-0:8080", kStart);
-  auto internal = pulsar::decode_internal_stats(internal_of("7:19", "2025-01-01T00:00:00Z", "dashboard")).value();
+  auto internal =
+      pulsar::decode_internal_stats(internal_stats_json("7:19", "2025-01-01T00:00:00Z", "dashboard")).value();
   const auto kind = [&](const std::string& state, std::optional<std::int64_t> ledger) {
     internal.cursors[0].state = state;
     internal.cursors[0].cursor_ledger = ledger;
@@ -413,7 +415,8 @@ TEST_CASE("without the durable flag, the cursor state identifies a reader") {
   CHECK(kind("NoLedger", /*ledger=*/-1) == model::CursorKind::kSubscription);
   CHECK(kind("Open", std::nullopt) == model::CursorKind::kSubscription);
   // A cursor in the metadata store is durable, unless the durable flag in the topic stats says otherwise.
-  entry.ingest_info(pulsar::decode_internal_info(info_of(/*cursor_ledger=*/9, "dashboard")).value(), kStart - kHour);
+  entry.ingest_info(pulsar::decode_internal_info(internal_info_json(/*cursor_ledger=*/9, "dashboard")).value(),
+                    kStart - kHour);
   CHECK(kind("Open", /*ledger=*/-1) == model::CursorKind::kSubscription);
   entry.ingest_stats(
       pulsar::decode_topic_stats(stats_of({.name = "dashboard", .backlog = 5, .consumers = 1}, /*durable=*/false))
@@ -441,7 +444,8 @@ TEST_CASE("cursor kinds follow the broker's replicator prefix and system cursor 
   auto broker_stats = summary_of({{.name = "auditor", .backlog = 40, .consumers = 0}});
   broker_stats.replicators.push_back({.cluster = "west", .connected = true, .backlog_entries = 7});
   entry.ingest_broker_stats(broker_stats, "broker-0:8080", kStart);
-  auto internal = pulsar::decode_internal_stats(internal_of("7:19", "2025-01-01T00:00:00Z", "geo.west")).value();
+  auto internal =
+      pulsar::decode_internal_stats(internal_stats_json("7:19", "2025-01-01T00:00:00Z", "geo.west")).value();
   internal.cursors.push_back(internal.cursors[0]);
   internal.cursors[1].name = "auditor";
   entry.ingest_internal(internal, kStart);
@@ -459,7 +463,7 @@ TEST_CASE("cursor kinds follow the broker's replicator prefix and system cursor 
 
 TEST_CASE("during a ledger rollover the last listed ledger keeps its reported size") {
   auto entry = orders();
-  auto internal = pulsar::decode_internal_stats(internal_of("7:19")).value();
+  auto internal = pulsar::decode_internal_stats(internal_stats_json("7:19")).value();
   internal.ledgers.back() = {.id = 8, .entries = 50, .bytes = 500};  // this ledger is already closed
   internal.last_confirmed = model::Position{9, 3};                   // ledger 9 is not listed yet
   entry.ingest_internal(internal, kStart);
@@ -470,7 +474,7 @@ TEST_CASE("during a ledger rollover the last listed ledger keeps its reported si
 
 TEST_CASE("extreme ledger sizes do not overflow") {
   auto entry = orders();
-  auto internal = pulsar::decode_internal_stats(internal_of("7:19")).value();
+  auto internal = pulsar::decode_internal_stats(internal_stats_json("7:19")).value();
   internal.ledgers.assign(5000, {.id = 7, .entries = std::int64_t{1} << 53, .bytes = std::int64_t{1} << 53});
   for (const auto total : {-5LL, 1LL << 53}) {
     internal.total_bytes = total;
@@ -482,7 +486,7 @@ TEST_CASE("extreme ledger sizes do not overflow") {
 TEST_CASE("broker stats do not mark a position from the same poll as outdated") {
   auto entry = orders();
   ingest_all(entry, kStart);
-  entry.ingest_internal(pulsar::decode_internal_stats(internal_of("7:39")).value(), kStart + kMinute);
+  entry.ingest_internal(pulsar::decode_internal_stats(internal_stats_json("7:39")).value(), kStart + kMinute);
   entry.ingest_broker_stats(summary_of({{.name = "sub", .backlog = 60, .consumers = 0}}), "broker-0:8080",
                             kStart + kMinute);
   CHECK_FALSE(inventory::assemble(entry, at(kStart + kMinute))->cursors.at(0).position_outdated);

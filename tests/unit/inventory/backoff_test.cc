@@ -33,7 +33,7 @@ std::set<std::string> poll(inventory::Inventory& inventory, TimeMs at, const Lis
     const auto topic = pulsar::parse_path(requests[0].path).topic;
     const int status = broken(topic) ? 500 : 200;
     requested.insert(topic);
-    CHECK(inventory.ingest(from_broker(at, requests[0].path, internal_of("7:19"), status)).has_value());
+    CHECK(inventory.ingest(from_broker(at, requests[0].path, internal_stats_json("7:19"), status)).has_value());
     CHECK(inventory
               .ingest(
                   from_broker(at, requests[1].path, stats_of({.name = "gone", .backlog = 40, .consumers = 0}), status))

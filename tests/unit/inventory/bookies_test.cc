@@ -238,7 +238,7 @@ TEST_CASE("a host with several bookies is reported by shared_bookie_host and pol
 }
 
 TEST_CASE("a bookie is missing only if it was known and both bookie lists omit it") {
-  inventory::Registrations registrations;
+  inventory::BookieRegistrations registrations;
   registrations.ingest(kStart, "a:8000", /*read_only=*/false, {"a:3181", "b:3181"});
   registrations.ingest(kStart, "a:8000", /*read_only=*/true, {});
   registrations.ingest(kStart + 1, "a:8000", /*read_only=*/false, {"a:3181"});

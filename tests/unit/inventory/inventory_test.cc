@@ -133,7 +133,7 @@ TEST_CASE("an unloaded topic is read daily, and again after a load or a gap in m
         broker_stats_of({{hour == 30 ? kOrders : kOther, {{.name = "live", .backlog = 0, .consumers = 1}}}}));
     inventory.reconcile();
     while (const auto info = testing::next_metadata_request(inventory)) {
-      CHECK(inventory.ingest(from_broker(at, info->path, info_of(/*cursor_ledger=*/9))).has_value());
+      CHECK(inventory.ingest(from_broker(at, info->path, internal_info_json(/*cursor_ledger=*/9))).has_value());
       if (info->topic == kOrders) hours.push_back(hour);
     }
     inventory.end_poll();
@@ -148,7 +148,8 @@ TEST_CASE("successive calls of preview() return each completely read topic exact
   feed_broker_stats(inventory, kStart, broker_stats_of({{kOther, {{.name = "gone", .backlog = 9, .consumers = 0}}}}));
   inventory.reconcile();
   for (const auto& topic : {kOther, kOrders, kOrders + "2"})
-    CHECK(inventory.ingest(from_broker(kStart, pulsar::internal_info_path(topic), info_of(/*cursor_ledger=*/9)))
+    CHECK(inventory
+              .ingest(from_broker(kStart, pulsar::internal_info_path(topic), internal_info_json(/*cursor_ledger=*/9)))
               .has_value());
   for (const auto& topic : {kOrders, kOrders + "2"}) {
     inventory.preview(/*max_topics=*/1);
@@ -176,12 +177,13 @@ TEST_CASE("internal-info is refreshed for a new subscription at most once an hou
     feed_broker_stats(inventory, at, broker_stats_of({{kOrders, {{.name = name, .backlog = 40, .consumers = 0}}}}));
     inventory.reconcile();
     if (const auto requests = inventory.scheduler().next_inspection(kBroker); !requests.empty()) {
-      CHECK(inventory.ingest(from_broker(at, requests[0].path, internal_of("7:19"))).has_value());
+      CHECK(inventory.ingest(from_broker(at, requests[0].path, internal_stats_json("7:19"))).has_value());
       CHECK(inventory.ingest(from_broker(at, requests[1].path, stats_of({.name = name, .backlog = 40, .consumers = 0})))
                 .has_value());
     }
     const auto info = testing::next_metadata_request(inventory);
-    if (info) CHECK(inventory.ingest(from_broker(at, info->path, info_of(/*cursor_ledger=*/9, name))).has_value());
+    if (info)
+      CHECK(inventory.ingest(from_broker(at, info->path, internal_info_json(/*cursor_ledger=*/9, name))).has_value());
     inventory.end_poll();
     return info.has_value();
   };
@@ -221,13 +223,13 @@ TEST_CASE("internal-info is read at once for a subscription that may have been c
     inventory.reconcile();
     if (inspected_topics(inventory).contains(kOrders)) {
       const auto opened = format_iso8601(recreated ? recreated_ms : kStart - kHour);
-      CHECK(inventory.ingest(from_broker(at, pulsar::internal_stats_path(kOrders), internal_of("7:19", opened)))
+      CHECK(inventory.ingest(from_broker(at, pulsar::internal_stats_path(kOrders), internal_stats_json("7:19", opened)))
                 .has_value());
       CHECK(inventory.ingest(from_broker(at, pulsar::stats_path(kOrders), stats_of(sub))).has_value());
     }
     while (const auto info = testing::next_metadata_request(inventory)) {
       const int status = minute == failing_minute ? 500 : 200;
-      CHECK(inventory.ingest(from_broker(at, info->path, info_of(/*cursor_ledger=*/9), status)).has_value());
+      CHECK(inventory.ingest(from_broker(at, info->path, internal_info_json(/*cursor_ledger=*/9), status)).has_value());
       if (info->topic == kOrders) minutes.push_back(minute);
     }
     testing::end_poll(inventory);
@@ -258,7 +260,7 @@ TEST_CASE("only topic loads caused by Tidemark's requests are counted") {
   SECTION("the topic was loaded long before the poll") {
     REQUIRE(inventory
                 .ingest(from_broker(kStart, pulsar::internal_stats_path(kOrders),
-                                    internal_of("7:19", "2025-01-01T00:00:00Z")))
+                                    internal_stats_json("7:19", "2025-01-01T00:00:00Z")))
                 .has_value());
     CHECK(testing::end_poll(inventory)->triggered_topic_loads == 0);
   }
@@ -267,7 +269,7 @@ TEST_CASE("only topic loads caused by Tidemark's requests are counted") {
     inventory.on_request_sent(inventory::topic_request(pulsar::Endpoint::kStats, kBroker, kOrders), kStart + 1000);
     REQUIRE(inventory
                 .ingest(from_broker(kStart, pulsar::internal_stats_path(kOrders),
-                                    internal_of("7:19", "2025-01-01T23:59:59.500Z")))
+                                    internal_stats_json("7:19", "2025-01-01T23:59:59.500Z")))
                 .has_value());
     CHECK(testing::end_poll(inventory)->triggered_topic_loads == 0);
   }
@@ -279,7 +281,7 @@ TEST_CASE("only topic loads caused by Tidemark's requests are counted") {
     inventory.on_request_sent(request, kStart + 50'000);  // the second request of the inspection
     REQUIRE(inventory
                 .ingest(from_broker(kStart, pulsar::internal_stats_path(kOrders),
-                                    internal_of("7:19", "2025-01-02T00:00:30Z")))
+                                    internal_stats_json("7:19", "2025-01-02T00:00:30Z")))
                 .has_value());
     CHECK(testing::end_poll(inventory)->triggered_topic_loads == (caused_by_request ? 1 : 0));
   }
@@ -292,7 +294,7 @@ TEST_CASE("only topic loads caused by Tidemark's requests are counted") {
       inventory.on_request_sent(request, now);
       REQUIRE(inventory
                   .ingest(from_broker(now, pulsar::internal_stats_path(kOrders),
-                                      internal_of("7:19", "2025-01-02T00:00:00.500Z")))
+                                      internal_stats_json("7:19", "2025-01-02T00:00:00.500Z")))
                   .has_value());
       CHECK(testing::end_poll(inventory)->triggered_topic_loads == 1);
     }
@@ -300,7 +302,7 @@ TEST_CASE("only topic loads caused by Tidemark's requests are counted") {
   SECTION("the topic was loaded during the poll") {
     REQUIRE(inventory
                 .ingest(from_broker(kStart, pulsar::internal_stats_path(kOrders),
-                                    internal_of("7:19", "2025-01-02T00:00:01Z")))
+                                    internal_stats_json("7:19", "2025-01-02T00:00:01Z")))
                 .has_value());
     CHECK(testing::end_poll(inventory)->triggered_topic_loads == 1);
   }
@@ -342,7 +344,8 @@ TEST_CASE("replay uses the same refresh interval as live polling") {
     feed_broker_stats(inventory, kStart,
                       broker_stats_of({{kOrders, {{.name = "gone", .backlog = 40, .consumers = 0}}}}));
     inventory.reconcile();
-    CHECK(inventory.ingest(from_broker(kStart, pulsar::internal_stats_path(kOrders), internal_of("7:19"))).has_value());
+    CHECK(inventory.ingest(from_broker(kStart, pulsar::internal_stats_path(kOrders), internal_stats_json("7:19")))
+              .has_value());
     CHECK(inventory
               .ingest(from_broker(kStart, pulsar::stats_path(kOrders),
                                   stats_of({.name = "gone", .backlog = 40, .consumers = 0})))
@@ -362,7 +365,7 @@ TEST_CASE("after a rewind the topic is inspected until the cursor advances") {
     inventory.reconcile();
     const bool requested = inspected_topics(inventory).contains(kOrders);
     if (requested) {
-      (void)inventory.ingest(from_broker(now, pulsar::internal_stats_path(kOrders), internal_of(mark_delete)));
+      (void)inventory.ingest(from_broker(now, pulsar::internal_stats_path(kOrders), internal_stats_json(mark_delete)));
       (void)inventory.ingest(
           from_broker(now, pulsar::stats_path(kOrders), stats_of({.name = "sub", .backlog = backlog, .consumers = 1})));
     }
@@ -526,7 +529,7 @@ TEST_CASE("the backlog age is requested once a day if a TTL applies") {
       inventory.reconcile();
       const auto requests = inventory.scheduler().next_inspection(kBroker);
       REQUIRE(requests.size() == 2);
-      REQUIRE(inventory.ingest(from_broker(at, requests[0].path, internal_of("7:19"))).has_value());
+      REQUIRE(inventory.ingest(from_broker(at, requests[0].path, internal_stats_json("7:19"))).has_value());
       REQUIRE(inventory.ingest(from_broker(at, requests[1].path, stats_of({.name = "sub", .backlog = 5}))).has_value());
       (void)inventory.end_poll();
       return pulsar::requests_earliest_time(requests[1].path);
@@ -556,7 +559,7 @@ TEST_CASE("the backlog age is requested again for a new backlog of delayed messa
       feed_broker_stats(inventory, now, broker_stats_of({{kOrders, {sub}}}));
       inventory.reconcile();
       for (const auto& request : inventory.scheduler().next_inspection(kBroker)) {
-        const auto body = request.endpoint == pulsar::Endpoint::kStats ? stats : internal_of("7:19");
+        const auto body = request.endpoint == pulsar::Endpoint::kStats ? stats : internal_stats_json("7:19");
         (void)inventory.ingest(from_broker(now, request.path, body));
         if (pulsar::requests_earliest_time(request.path)) ++count;
       }

@@ -66,7 +66,7 @@ struct Cluster {
         {"/admin/v2/persistent/acme/shop?includeSystemTopic=true", {200, "[\"" + kOrders + "\"]"}},
         {pulsar::fixed_path(pulsar::Endpoint::kBrokerStats),
          {200, broker_stats_of({{kOrders, {{.name = "sub", .backlog = 0, .consumers = 1}}}})}},
-        {pulsar::internal_info_path(kOrders), {200, info_of(/*cursor_ledger=*/9)}},
+        {pulsar::internal_info_path(kOrders), {200, internal_info_json(/*cursor_ledger=*/9)}},
         {pulsar::internal_info_path(kLost), {500, "<html>"}},
         {pulsar::schema_metadata_path(kOrders), {200, R"({"info":{"ledgerId":30},"index":[{"ledgerId":30}]})"}}};
   }
@@ -168,8 +168,9 @@ TEST_CASE("compacted ledgers are checked against internalStats, delayed indexes 
   };
   cluster.list(
       {compacted_ledger(40, "orders"), compacted_ledger(42, "orders"), bucket(50, "__compaction"), bucket(51, "left")});
-  cluster.responses[pulsar::internal_info_path(kOrders)] = {200, info_of(/*cursor_ledger=*/9, "__compaction")};
-  auto internal = internal_of("8:49");
+  cluster.responses[pulsar::internal_info_path(kOrders)] = {200,
+                                                            internal_info_json(/*cursor_ledger=*/9, "__compaction")};
+  auto internal = internal_stats_json("8:49");
   internal.insert(1, R"("compactedLedger":{"ledgerId":42,"entries":1,"size":5},)");
   cluster.responses[pulsar::internal_stats_path(kOrders)] = {200, internal};
   cluster.responses[pulsar::stats_path(kOrders)] = {200, stats_of({.name = "sub", .backlog = 0, .consumers = 1})};
@@ -214,7 +215,7 @@ TEST_CASE("before Pulsar 4.0, schema ledgers are read from internalStats") {
   Cluster cluster(options());
   cluster.responses["/admin/v2/brokers/version"] = {200, "3.0.7"};
   cluster.list({schema_ledger(30), schema_ledger(31)});
-  auto internal = internal_of("8:49");
+  auto internal = internal_stats_json("8:49");
   internal.insert(1, R"("schemaLedgers":[{"ledgerId":30,"entries":1,"size":5}],)");
   cluster.responses[pulsar::internal_stats_path(kOrders)] = {200, internal};
   cluster.responses[pulsar::stats_path(kOrders)] = {200, stats_of({.name = "sub", .backlog = 0, .consumers = 1})};
@@ -240,7 +241,7 @@ TEST_CASE("the ledger list is read once per interval, and only if enabled") {
   CHECK_FALSE(cluster.was_requested(pulsar::ledger_list_path(1)));
   const auto snapshot = cluster.poll(kStart + kDay);
   CHECK(snapshot->ledgers->at_ms == kStart + kDay);
-  CHECK(snapshot->ledgers_before == first);
+  CHECK(snapshot->previous_ledger_scan == first);
 }
 
 TEST_CASE("a failed page is retried, and five failures abort the scan") {
@@ -285,7 +286,7 @@ TEST_CASE("the ledger scan does not add unlisted topics to the snapshot") {
   Cluster cluster(options());
   cluster.list({data_ledger(11, "lost")});
   // The topic exists but is not listed.
-  cluster.responses[pulsar::internal_info_path(kLost)] = {200, info_of(/*cursor_ledger=*/-1)};
+  cluster.responses[pulsar::internal_info_path(kLost)] = {200, internal_info_json(/*cursor_ledger=*/-1)};
   const auto snapshot = cluster.poll(kStart);
   CHECK(snapshot->topics.size() == 1);
   REQUIRE(snapshot->ledgers);

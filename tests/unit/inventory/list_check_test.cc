@@ -48,7 +48,7 @@ auto faults(const std::vector<Topic>& topics, const std::map<std::string, int>& 
   check.compare(kNs, compared, kStart, kStart);
   std::map<std::string, model::NamespaceView> views{{kNs, {}}};
   check.add_results(views);
-  auto found = views.at(kNs).lists->names;
+  auto found = views.at(kNs).latest_list_check->names;
   for (auto& list : found) {
     for (auto& name : list) name = name.substr(full("").size());
   }
@@ -162,13 +162,13 @@ TEST_CASE("a namespace's list check is due once both its topic list and its part
   check.compare(kNs, {}, kStart + kHour, kStart);
   std::map<std::string, model::NamespaceView> views{{kNs, {}}, {"other/one", {}}};
   check.add_results(views);
-  CHECK(views.at(kNs).lists->at_ms == kStart + kHour);
-  CHECK(views.at(kNs).lists_before->at_ms == kStart + kMinute);
-  CHECK(views.at("other/one").lists == nullptr);
+  CHECK(views.at(kNs).latest_list_check->at_ms == kStart + kHour);
+  CHECK(views.at(kNs).previous_list_check->at_ms == kStart + kMinute);
+  CHECK(views.at("other/one").latest_list_check == nullptr);
   check.retain([](const std::string&) { return false; });
   views.at(kNs) = {};
   check.add_results(views);
-  CHECK(views.at(kNs).lists == nullptr);
+  CHECK(views.at(kNs).latest_list_check == nullptr);
 }
 
 TEST_CASE("a list check that finds an excess partition is repeated after a minute with a new partition count") {
@@ -187,7 +187,7 @@ TEST_CASE("a list check that finds an excess partition is repeated after a minut
     check.compare(kNs, std::vector{&first, &second}, at, at);
     std::map<std::string, model::NamespaceView> views{{kNs, {}}};
     check.add_results(views);
-    return !views.at(kNs).lists->of(ListFault::kExcessPartition).empty();
+    return !views.at(kNs).latest_list_check->of(ListFault::kExcessPartition).empty();
   };
   CHECK(has_excess(kStart, /*count=*/1));
   CHECK(check.take_due_rechecks(kStart + kMinute - 1).empty());

@@ -48,14 +48,15 @@ inline std::string stats_of(const SubscriptionSpec& sub, bool durable = true, st
       messages_in, messages_in * 10, sub.name, durable, consumers, sub.backlog, sub.type);
 }
 
-inline std::string internal_of(const std::string& mark_delete, const std::string& switched = "2025-01-01T00:00:00Z",
-                               const std::string& cursor = "sub") {
+inline std::string internal_stats_json(const std::string& mark_delete,
+                                       const std::string& switched = "2025-01-01T00:00:00Z",
+                                       const std::string& cursor = "sub") {
   return fmt::format(
       R"({{"entriesAddedCounter":100,"numberOfEntries":150,"totalSize":1500,"currentLedgerEntries":50,"currentLedgerSize":500,"lastConfirmedEntry":"8:49","state":"LedgerOpened","ledgers":[{{"ledgerId":7,"entries":100,"size":1000}},{{"ledgerId":8,"entries":0,"size":0}}],"cursors":{{"{}":{{"markDeletePosition":"{}","cursorLedger":9,"cursorLedgerLastEntry":3,"state":"Open","lastLedgerSwitchTimestamp":"{}"}}}}}})",
       cursor, mark_delete, switched);
 }
 
-inline std::string info_of(std::int64_t cursor_ledger, const std::string& cursor = "sub") {
+inline std::string internal_info_json(std::int64_t cursor_ledger, const std::string& cursor = "sub") {
   return fmt::format(
       R"({{"version":3,"creationDate":"2024-01-01T00:00:00Z","modificationDate":"2025-01-01T00:00:00Z","ledgers":[{{"ledgerId":7,"entries":100,"size":1000,"timestamp":1735689600000}},{{"ledgerId":8,"timestamp":1735776000000}}],"cursors":{{"{}":{{"version":1,"creationDate":"2024-06-01T00:00:00Z","modificationDate":"2025-01-01T00:00:00Z","cursorsLedgerId":{},"markDelete":{{"ledgerId":7,"entryId":19}}}}}}}})",
       cursor, cursor_ledger);

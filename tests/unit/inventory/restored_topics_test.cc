@@ -47,7 +47,8 @@ TEST_CASE("a cursor restored from saved state is dropped once a newer response t
   const auto now = kStart + 2 * kMinute;
   inventory.begin_poll(now);
   feed_broker_stats(inventory, now, broker_stats_of({{kOrders, {{"sub"}}}}));
-  REQUIRE(inventory.ingest(from_broker(now, pulsar::internal_stats_path(kOrders), internal_of("7:19"))).has_value());
+  REQUIRE(inventory.ingest(from_broker(now, pulsar::internal_stats_path(kOrders), internal_stats_json("7:19")))
+              .has_value());
   const auto snapshot = testing::end_poll(inventory);
   REQUIRE(find(*snapshot, kOrders)->cursors.size() == 1);
   CHECK(find(*snapshot, kOrders)->cursors[0].name == "sub");
@@ -77,8 +78,10 @@ TEST_CASE("a restored unloaded topic keeps the size of its last ledger") {
   inventory.begin_poll(kStart);
   feed_topology(inventory, kStart, "[\"" + kOrders + "\"]");
   feed_broker_stats(inventory, kStart, broker_stats_of({{kOther, {{"sub"}}}}));
-  REQUIRE(inventory.ingest(from_broker(kStart, pulsar::internal_info_path(kOrders), info_of(/*cursor_ledger=*/-1)))
-              .has_value());
+  REQUIRE(
+      inventory
+          .ingest(from_broker(kStart, pulsar::internal_info_path(kOrders), internal_info_json(/*cursor_ledger=*/-1)))
+          .has_value());
   const auto snapshot = testing::end_poll(inventory);
   REQUIRE(find(*snapshot, kOrders) != nullptr);
   CHECK(find(*snapshot, kOrders)->loaded == model::Loaded::kNo);
@@ -99,7 +102,7 @@ TEST_CASE("without topic lists, an unloaded topic is evicted when its metadata d
          request = testing::next_metadata_request(inventory)) {
       const bool orders = pulsar::parse_path(request->path).topic == kOrders;
       (void)inventory.ingest(
-          from_broker(now, request->path, info_of(/*cursor_ledger=*/-1), orders ? info_status : 200));
+          from_broker(now, request->path, internal_info_json(/*cursor_ledger=*/-1), orders ? info_status : 200));
     }
     const auto snapshot = testing::end_poll(inventory);
     CHECK(find(*snapshot, kOther) != nullptr);

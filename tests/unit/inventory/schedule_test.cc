@@ -236,7 +236,7 @@ TEST_CASE("an unchanged backlog is inspected after 1, 2, 4, 6 and 6 hours") {
   }
   // A cursor movement resets the interval.
   for (const auto* position : {"7:19", "7:20"})
-    entry.ingest_internal(pulsar::decode_internal_stats(internal_of(position)).value(), now);
+    entry.ingest_internal(pulsar::decode_internal_stats(internal_stats_json(position)).value(), now);
   inventory::schedule_after_inspection(entry, now, kIntervals);
   CHECK(entry.schedule.interval == Duration{kHour});
 }
@@ -290,7 +290,7 @@ TEST_CASE("a new consumer or an unexplained backlog change in the broker stats t
     first.messages_in = 100;
     now.messages_in += 100;
     entry.ingest_broker_stats(first, "b", kStart);
-    if (read_before) entry.ingest_internal(pulsar::decode_internal_stats(internal_of("7:19")).value(), kStart);
+    if (read_before) entry.ingest_internal(pulsar::decode_internal_stats(internal_stats_json("7:19")).value(), kStart);
     return entry.ingest_broker_stats(now, "b", kStart + kMinute);
   };
   CHECK_FALSE(

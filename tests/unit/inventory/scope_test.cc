@@ -101,7 +101,7 @@ std::shared_ptr<const testing::Poll> poll_companion(inventory::Inventory& invent
   inventory.reconcile();
   CHECK(inspected_topics(inventory).empty());
   for (auto info = testing::next_metadata_request(inventory); info; info = testing::next_metadata_request(inventory)) {
-    REQUIRE(inventory.ingest(from_broker(now, info->path, info_of(/*cursor_ledger=*/-1))).has_value());
+    REQUIRE(inventory.ingest(from_broker(now, info->path, internal_info_json(/*cursor_ledger=*/-1))).has_value());
   }
   return testing::end_poll(inventory);
 }

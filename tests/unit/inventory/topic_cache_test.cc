@@ -113,7 +113,7 @@ TEST_CASE("a full cache keeps its topics and counts the rejected ones") {
   REQUIRE(full->topics.size() == 2);
   CHECK(find(*full, kOrders) != nullptr);
   // Rejected topics must not be reported as missing from the topic list.
-  CHECK(full->namespaces.at("acme/shop").lists == first->namespaces.at("acme/shop").lists);
+  CHECK(full->namespaces.at("acme/shop").latest_list_check == first->namespaces.at("acme/shop").latest_list_check);
   // Freed capacity is reused.
   const auto later = poll(kStart + 20 * kMinute, {kOrders, kOrders + "-1"}, {kOrders, kOrders + "-1"});
   CHECK(later->namespaces.at("acme/shop").untracked_topics == 1);

@@ -11,7 +11,7 @@ namespace history_query_test {
 
 using namespace tidemark;
 using namespace tidemark::testing;
-using history::Exported;
+using history::ExportedCursorValues;
 
 namespace {
 
@@ -66,7 +66,7 @@ TEST_CASE("real Prometheus responses yield one sample per cursor and exporter") 
   REQUIRE(cursors.size() == 1);
   const model::Position position{10, 79};
   CHECK(cursors.at("gone") ==
-        std::vector<Exported>{
+        std::vector<ExportedCursorValues>{
             {.at = 1796031239889, .mark_delete = position, .earliest = 1793439225591, .latest = 1793439225591},
             {.at = 1796031239545, .mark_delete = position, .earliest = 1793439225542, .latest = 1793439225542}});
 }

@@ -58,11 +58,11 @@ TEST_CASE("broker stats: a subscription with a blocked consumer is decoded for e
     std::int64_t storage;
     double rate_in, rate_out;
     std::size_t topics;
-  } kWants[] = {{.version = "2.10.5", .storage = 13799, .rate_in = 0.701, .rate_out = 0, .topics = 1},
-                {.version = "3.0.7", .storage = 13817, .rate_in = 0.894, .rate_out = 0, .topics = 2},
-                {.version = "4.0.7", .storage = 13799, .rate_in = 4.83, .rate_out = 1.511, .topics = 2},
-                {.version = "5.0.1", .storage = 13747, .rate_in = 3.916, .rate_out = 1.276, .topics = 2}};
-  for (const auto& want : kWants) {
+  } kExpectedByVersion[] = {{.version = "2.10.5", .storage = 13799, .rate_in = 0.701, .rate_out = 0, .topics = 1},
+                            {.version = "3.0.7", .storage = 13817, .rate_in = 0.894, .rate_out = 0, .topics = 2},
+                            {.version = "4.0.7", .storage = 13799, .rate_in = 4.83, .rate_out = 1.511, .topics = 2},
+                            {.version = "5.0.1", .storage = 13747, .rate_in = 3.916, .rate_out = 1.276, .topics = 2}};
+  for (const auto& want : kExpectedByVersion) {
     INFO(want.version);
     auto stats = read(sample(want.version, "sweep-blocked.json"));
     CHECK(stats.code == Errc::kNone);

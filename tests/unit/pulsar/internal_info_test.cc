@@ -31,7 +31,7 @@ TEST_CASE("internal-info: the ledgers, position and acknowledged ranges of an un
     std::optional<TimeMs> first_closed;  // not reported by Pulsar 2.x
     TimeMs cursor_created, cursor_modified;
   };
-  const Want kWants[] = {
+  const Want kExpectedByVersion[] = {
       {.version = "2.10.5",
        .created = 1795989325335,
        .modified = 1795989367038,
@@ -73,7 +73,7 @@ TEST_CASE("internal-info: the ledgers, position and acknowledged ranges of an un
        .cursor_created = 1795988744879,
        .cursor_modified = 1795988785264},
   };
-  for (const auto& want : kWants) {
+  for (const auto& want : kExpectedByVersion) {
     INFO(want.version);
     const auto info = read(want.version, "internal-info-holes.json");
     CHECK(info.created_ms == want.created);
@@ -106,9 +106,9 @@ TEST_CASE("internal-info: the ledgers, position and acknowledged ranges of an un
 }
 
 TEST_CASE("internal-info of a loaded topic has an outdated cursor position") {
-  const std::pair<const char*, std::pair<std::int64_t, std::int64_t>> kWants[] = {
+  const std::pair<const char*, std::pair<std::int64_t, std::int64_t>> kExpectedByVersion[] = {
       {"2.10.5", {145, 140}}, {"4.0.7", {338, 326}}, {"5.0.1", {326, 313}}};
-  for (const auto& [version, want] : kWants) {
+  for (const auto& [version, want] : kExpectedByVersion) {
     INFO(version);
     const auto info = read(version, "internal-info-loaded.json");
     REQUIRE(info.cursors.size() == 1);

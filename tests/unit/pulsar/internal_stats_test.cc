@@ -48,7 +48,7 @@ TEST_CASE("internalStats: ledgers, positions and acknowledged ranges are decoded
     std::int64_t cursor_ledger;
     TimeMs switched;
   };
-  const Want kWants[] = {
+  const Want kExpectedByVersion[] = {
       {.version = "2.10.5",
        .total = 24986,
        .last_confirmed = {172, 19},
@@ -90,7 +90,7 @@ TEST_CASE("internalStats: ledgers, positions and acknowledged ranges are decoded
        .cursor_ledger = 326,
        .switched = 1795988743693},
   };
-  for (const auto& want : kWants) {
+  for (const auto& want : kExpectedByVersion) {
     INFO(want.version);
     const auto stats = read(want.version, "internal-stats-holes.json");
     CHECK(stats.entries_added == 100);
@@ -131,11 +131,12 @@ TEST_CASE("internalStats: a topic that was just loaded has an empty open ledger 
     const char* version;
     std::int64_t total, mark_ledger, open_ledger;
     Position last_confirmed;
-  } kWants[] = {{.version = "2.10.5", .total = 11305, .mark_ledger = 28, .open_ledger = 231, .last_confirmed = {79, 9}},
-                {.version = "3.0.7", .total = 11713, .mark_ledger = 43, .open_ledger = 264, .last_confirmed = {90, 9}},
-                {.version = "4.0.7", .total = 12135, .mark_ledger = 37, .open_ledger = 246, .last_confirmed = {79, 9}},
-                {.version = "5.0.1", .total = 11492, .mark_ledger = 52, .open_ledger = 243, .last_confirmed = {96, 9}}};
-  for (const auto& want : kWants) {
+  } kExpectedByVersion[] = {
+      {.version = "2.10.5", .total = 11305, .mark_ledger = 28, .open_ledger = 231, .last_confirmed = {79, 9}},
+      {.version = "3.0.7", .total = 11713, .mark_ledger = 43, .open_ledger = 264, .last_confirmed = {90, 9}},
+      {.version = "4.0.7", .total = 12135, .mark_ledger = 37, .open_ledger = 246, .last_confirmed = {79, 9}},
+      {.version = "5.0.1", .total = 11492, .mark_ledger = 52, .open_ledger = 243, .last_confirmed = {96, 9}}};
+  for (const auto& want : kExpectedByVersion) {
     INFO(want.version);
     const auto stats = read(want.version, "internal-stats-noledger.json");
     CHECK(stats.entries_added == 0);

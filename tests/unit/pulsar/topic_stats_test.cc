@@ -34,7 +34,7 @@ TEST_CASE("stats: a live and an abandoned subscription are decoded for each Puls
     TimeMs live_flow, live_advanced, abandoned_flow, abandoned_advanced;
     const char* consumer;
   };
-  const Want kWants[] = {
+  const Want kExpectedByVersion[] = {
       {.version = "2.10.5",
        .storage = 25492,
        .backlog = 23342,
@@ -80,7 +80,7 @@ TEST_CASE("stats: a live and an abandoned subscription are decoded for each Puls
        .abandoned_advanced = 1795988597144,
        .consumer = "27d3d0c8d2"},
   };
-  for (const auto& want : kWants) {
+  for (const auto& want : kExpectedByVersion) {
     INFO(want.version);
     auto stats = read(want.version, "stats-live.json");
     CHECK(stats.storage_bytes == want.storage);
@@ -130,11 +130,11 @@ TEST_CASE("stats: a subscription that only the TTL advances has expiry timestamp
     const char* version;
     TimeMs advanced, expired;
     std::int64_t total;
-  } kWants[] = {{.version = "2.10.5", .advanced = 1795989337838, .expired = 1795989337725, .total = 70},
-                {.version = "3.0.7", .advanced = 1795989263194, .expired = 1795989263055, .total = 80},
-                {.version = "4.0.7", .advanced = 1795988611100, .expired = 1795988611095, .total = 70},
-                {.version = "5.0.1", .advanced = 1795988610729, .expired = 1795988610673, .total = 70}};
-  for (const auto& want : kWants) {
+  } kExpectedByVersion[] = {{.version = "2.10.5", .advanced = 1795989337838, .expired = 1795989337725, .total = 70},
+                            {.version = "3.0.7", .advanced = 1795989263194, .expired = 1795989263055, .total = 80},
+                            {.version = "4.0.7", .advanced = 1795988611100, .expired = 1795988611095, .total = 70},
+                            {.version = "5.0.1", .advanced = 1795988610729, .expired = 1795988610673, .total = 70}};
+  for (const auto& want : kExpectedByVersion) {
     INFO(want.version);
     auto stats = read(want.version, "stats-ttl.json");
     const auto& abandoned = named(stats.subscriptions, "gone");

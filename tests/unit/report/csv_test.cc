@@ -58,8 +58,8 @@ TEST_CASE("CSV fields are quoted and protected against formula injection") {
 TEST_CASE("CSV has one CRLF-terminated row per cursor") {
   auto cursor = report_samples::cursor("persistent://t/n/x", "s", model::State::kAckHole);
   cursor.mark_delete = model::Position{101, -1};
-  cursor.hole =
-      model::Hole{.first = {100, 15}, .last = {100, 19}, .entries = 5, .holes = 1, .acked_entries_behind = 90};
+  cursor.hole = model::AckHoleDetails{
+      .first = {100, 15}, .last = {100, 19}, .entries = 5, .holes = 1, .acked_entries_behind = 90};
   cursor.holder = std::make_shared<model::ConsumerIdentity>(model::ConsumerIdentity{"-consumer", "", "", "", {}});
   cursor.tie = report_samples::tie({"a", "b", "s"});
   cursor.created_ms = std::nullopt;

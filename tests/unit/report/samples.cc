@@ -67,8 +67,8 @@ void add_edge_cases(std::vector<CursorVerdict>& out) {
   auto hostile = cursor(hostile_topic(), hostile_name(), State::kIdle);
   hostile.details.emplace_back("note", hostile_name());
   hostile.group = hostile_name();
-  hostile.hole =
-      model::Hole{.first = {100, 15}, .last = {100, 19}, .entries = 5, .holes = 1, .acked_entries_behind = 90};
+  hostile.hole = model::AckHoleDetails{
+      .first = {100, 15}, .last = {100, 19}, .entries = 5, .holes = 1, .acked_entries_behind = 90};
   out.push_back(std::move(hostile));
 
   const std::string kept_topic = "persistent://beta/jobs/kept";
@@ -279,9 +279,9 @@ std::string self_metrics() {
   metrics.poll_done(cluster, Duration{1500}, /*reached=*/true);
   metrics.request_done(cluster, "stats", 200, Duration{30});
   metrics.decode_failed(cluster, "stats", Errc::kMalformed);
-  metrics.history_used(
+  metrics.record_history_usage(
       cluster, {.bytes = 4096, .untracked_topics = 1, .untracked_cursors = 2, .untracked_series = 3, .evicted = 4});
-  metrics.state_written(cluster, kNow);
+  metrics.record_state_write(cluster, kNow);
   metrics.config_loaded(/*succeeded=*/true);
   return metrics.serialize();
 }

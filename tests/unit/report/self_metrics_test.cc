@@ -28,13 +28,13 @@ TEST_CASE("self metrics record polls, requests, decode errors, state writes and 
   metrics.request_failed("c", "stats", Errc::kTimeout, Duration{30000});
   metrics.decode_failed("c", "broker-stats/topics", Errc::kTooLarge, /*count=*/3);
   metrics.decode_failed("c", "broker-stats/topics", Errc::kMalformed);
-  metrics.history_used(
+  metrics.record_history_usage(
       "c", {.bytes = 4000, .untracked_topics = 7, .untracked_cursors = 8, .untracked_series = 9, .evicted = 10});
-  metrics.history_used(
+  metrics.record_history_usage(
       "c", {.bytes = 4096, .untracked_topics = 2, .untracked_cursors = 3, .untracked_series = 0, .evicted = 5});
-  metrics.state_written("c", /*now=*/1736467200000);
-  metrics.state_failed("c");
-  metrics.state_failed("c");
+  metrics.record_state_write("c", /*now=*/1736467200000);
+  metrics.record_state_write_failure("c");
+  metrics.record_state_write_failure("c");
   metrics.config_loaded(/*succeeded=*/true);
   metrics.config_loaded(/*succeeded=*/false);
   const MetricsText text(metrics.serialize());

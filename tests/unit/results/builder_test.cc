@@ -28,7 +28,7 @@ results::Topic leak(const std::string& name, std::int64_t reclaimable) {
 }
 
 // Five topics of equal size in memory. "b" and "d" free the same bytes, and only "e" has a critical finding.
-results::Evaluation with_budget(std::size_t max_detail_bytes) {
+results::Evaluation evaluation_with_detail_limit(std::size_t max_detail_bytes) {
   results::Evaluation evaluation;
   results::Builder builder(evaluation, nullptr, /*topics=*/5, max_detail_bytes);
   for (auto topic : {leak("a", /*reclaimable=*/10), leak("b", /*reclaimable=*/20), leak("c", /*reclaimable=*/30),
@@ -50,7 +50,7 @@ results::Evaluation with_budget(std::size_t max_detail_bytes) {
 TEST_CASE("under a memory limit, critical and then large topics keep their details, and totals include all topics") {
   std::vector<std::string> steps;
   for (std::size_t budget = 0; budget < 50'000; budget += 500) {
-    const auto evaluation = with_budget(budget);
+    const auto evaluation = evaluation_with_detail_limit(budget);
     std::string kept;
     std::int64_t kept_bytes = 0;
     for (const auto& topic : evaluation.detailed_topics()) {
@@ -136,7 +136,7 @@ TEST_CASE("a topic reused from the previous evaluation gets updated ages and sta
   previous.reset();
 
   CHECK(subscriptions_of(evaluation) == "b:s c:s d:s e:s f:s");
-  CHECK((evaluation.reused_topics == 1 && evaluation.traffic_topics == 1));
+  CHECK((evaluation.reused_topics == 1 && evaluation.traffic_only_topics == 1));
   const auto repeated = evaluation.find_subscription(topic_name("c"), "s").value();
   CHECK((repeated.age.since_ms == evaluation.at_ms && repeated.age.high_ms == 1500));
   const auto& totals = evaluation.totals().topics;

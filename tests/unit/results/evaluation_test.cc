@@ -46,7 +46,7 @@ TEST_CASE("an empty evaluation has no topics and no totals") {
 }
 
 TEST_CASE("partitions are merged although other topics sort between them") {
-  const auto evaluation = build(interleaved(), every_storage());
+  const auto evaluation = build(interleaved(), generate_detail_modes());
   CHECK(subscriptions_of(evaluation) ==
         "a:only a:s a-partition-1-DLQ:s a-partition-1-DLQ-RETRY:s a-partition-archive:s");
   CHECK(evaluation.totals().subscriptions.by_state.total() == 5);
@@ -72,7 +72,7 @@ TEST_CASE("partitions are merged although other topics sort between them") {
 }
 
 TEST_CASE("topics are found by their exact name") {
-  const auto is_detailed = every_storage();
+  const auto is_detailed = generate_detail_modes();
   const auto evaluation = build(interleaved(), is_detailed);
   for (const auto& cursor : interleaved()) {
     const auto topic = evaluation.find_topic(cursor.topic);
@@ -101,7 +101,7 @@ TEST_CASE("each field of results::Filter selects the matching subscriptions and 
   cursors[3].protection = model::Protection::kFunction;
   cursors[4].kind = model::CursorKind::kReplicator;
   cursors[5].kind = model::CursorKind::kReader;
-  const auto evaluation = build(cursors, every_storage());
+  const auto evaluation = build(cursors, generate_detail_modes());
   const auto check = [&](const results::Filter& filter, const std::string& subscriptions, const char* read = nullptr) {
     CHECK(subscriptions_of(evaluation, filter) == subscriptions);
     CHECK(cursors_of(evaluation, filter) == (read != nullptr ? read : subscriptions));
@@ -168,7 +168,7 @@ TEST_CASE("a cursor reader skips topics without cursors and can be moved") {
     poll.topics.push_back(view);
   }
   const auto evaluation =
-      build_evaluation({verdict("b", "1"), verdict("b", "2"), verdict("d", "3")}, poll, every_storage());
+      build_evaluation({verdict("b", "1"), verdict("b", "2"), verdict("d", "3")}, poll, generate_detail_modes());
   auto first = std::make_unique<results::CursorReader>(evaluation);
   CHECK(first->next()->cursor == "1");
   auto second = std::move(*first);
@@ -192,7 +192,8 @@ TEST_CASE("CursorReader returns each verdict unchanged, whether its topic is sto
   full.longest_pause_ms = kDay;
   full.mark_delete = model::Position{101, -1};
   full.offloaded = model::OffloadedBytes{.pinned = 3, .reclaimable = 2, .topic_reclaimable = 1};
-  full.hole = model::Hole{.first = {100, 15}, .last = {100, 19}, .entries = 5, .holes = 1, .acked_entries_behind = 90};
+  full.hole = model::AckHoleDetails{
+      .first = {100, 15}, .last = {100, 19}, .entries = 5, .holes = 1, .acked_entries_behind = 90};
   full.holder = std::make_shared<model::ConsumerIdentity>(model::ConsumerIdentity{"consumer", "", "", "", {}});
   // The members of "b" must not keep values from the topic that was unpacked before it.
   std::vector cursors{full,
@@ -210,7 +211,7 @@ TEST_CASE("CursorReader returns each verdict unchanged, whether its topic is sto
     cursor.inactivity = {time, time, time};
     cursor.age.since_ms = cursor.age.low_ms = cursor.age.high_ms = time;
   }
-  const auto evaluation = build(cursors, every_storage());
+  const auto evaluation = build(cursors, generate_detail_modes());
   results::CursorReader reader(evaluation);
   for (const auto& expected : cursors) {
     INFO(expected.cursor);
@@ -244,7 +245,7 @@ TEST_CASE("totals count the bytes that several cursors pin once, and a partition
   cursors[6].on_shadow_topic = true;
   cursors[7].pinned_bytes = std::nullopt;
   cursors[7].stale = true;
-  const auto evaluation = build(cursors, every_storage());
+  const auto evaluation = build(cursors, generate_detail_modes());
 
   REQUIRE(evaluation.namespaces().size() == 2);
   const auto& ns = evaluation.namespaces().at("t/n");
@@ -268,7 +269,7 @@ TEST_CASE("totals count the bytes that several cursors pin once, and a partition
 
 TEST_CASE("namespace totals are correct if a topic of another namespace sorts between its topics") {
   const auto evaluation =
-      build({verdict("a/b/a", "s"), verdict("a/b/c/d", "s"), verdict("a/b/e", "s")}, every_storage());
+      build({verdict("a/b/a", "s"), verdict("a/b/c/d", "s"), verdict("a/b/e", "s")}, generate_detail_modes());
   CHECK(evaluation.namespaces().at("a/b").subscriptions.by_state.total() == 2);
   CHECK(evaluation.namespaces().at("a/b/c").subscriptions.by_state.total() == 1);
   CHECK(subscriptions_of(evaluation, {.ns = "a/b"}) == "a:s e:s");

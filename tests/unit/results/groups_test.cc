@@ -44,7 +44,7 @@ std::string ranking_of(const std::vector<CursorVerdict>& cursors, const IsDetail
 
 // "g=900+h=1000" means that removing group g frees 900 bytes, and removing it together with h frees 1000.
 TEST_CASE("removing a subscription group frees the ledgers before the slowest remaining cursor") {
-  const auto storage = every_storage();
+  const auto storage = generate_detail_modes();
   const auto ranking = [&](const std::vector<CursorVerdict>& cursors) { return ranking_of(cursors, storage); };
   CHECK(ranking({leftover("a", "g", /*passed_bytes=*/0), leftover("b", "g", /*passed_bytes=*/100)}) == "g=1000");
   CHECK(ranking({leftover("a", "g", /*passed_bytes=*/0), leftover("b", "g", /*passed_bytes=*/100),
@@ -67,12 +67,12 @@ TEST_CASE("groups that free nothing alone are ranked by the bytes that they free
   small.freed_by_all_bytes = 10;
   CHECK(ranking_of({small, leftover("f", "f", /*passed_bytes=*/0), leftover("g", "g", /*passed_bytes=*/0),
                     leftover("g", "g", /*passed_bytes=*/0, "y"), leftover("h", "h", /*passed_bytes=*/0, "y")},
-                   every_storage()) == "g=0+f+h=2000 f=0+g+h=2000 h=0+f+g=2000 a=10");
+                   generate_detail_modes()) == "g=0+f+h=2000 f=0+g+h=2000 h=0+f+g=2000 a=10");
 }
 
 // "g=10+h=1000" means that removing group g frees 10 bytes, and removing it together with h frees 1000.
 TEST_CASE("an abandoned group lists an idle group as overlapping only if that group pins most of the same bytes") {
-  const auto storage = every_storage();
+  const auto storage = generate_detail_modes();
   CHECK(ranking_of({leftover("g", "g", /*passed_bytes=*/0), idle(leftover("h", "h", /*passed_bytes=*/990))}, storage) ==
         "g=990 h=0+g=1000");
   CHECK(ranking_of({leftover("g", "g", /*passed_bytes=*/0), idle(leftover("h", "h", /*passed_bytes=*/10))}, storage) ==
@@ -95,7 +95,7 @@ TEST_CASE("a group counts each subscription and each topic once") {
   cursors[3].pinned_bytes = 5000;
   cursors[4].protection = model::Protection::kDeadLetter;
   cursors[4].age.evidence_kind = model::EvidenceKind::kBounded;
-  const auto evaluation = build(cursors, every_storage());
+  const auto evaluation = build(cursors, generate_detail_modes());
 
   const auto groups = find_groups(evaluation, {});
   REQUIRE(groups.size() == 2);
@@ -137,14 +137,15 @@ TEST_CASE("a partitioned subscription adds to the reclaimable total only if its 
   other.state = GENERATE(State::kSuspect, State::kIdle);
   other.consumer_gone = GENERATE(true, false);
   other.topic_reclaimable_bytes = is_plannable(other) ? 1000 : 0;
-  CHECK(build({old, other}, every_storage()).totals().pinned.reclaimable_bytes == (other.consumer_gone ? 2000 : 0));
+  CHECK(build({old, other}, generate_detail_modes()).totals().pinned.reclaimable_bytes ==
+        (other.consumer_gone ? 2000 : 0));
 }
 
 TEST_CASE("a group counts all its topics but lists only the five largest") {
   std::vector<CursorVerdict> cursors;
   for (const int size : {3, 7, 1, 5, 2, 6, 4})
     cursors.emplace_back(verdict(std::to_string(cursors.size()), "s")).pinned_bytes = size;
-  const auto evaluation = build(cursors, every_storage());
+  const auto evaluation = build(cursors, generate_detail_modes());
   const auto group = find_groups(evaluation, {}).at({"t/n", "s"});
   CHECK(group.topics == 7);
   std::vector<std::int64_t> sizes;
@@ -160,7 +161,7 @@ TEST_CASE("subscriptions that have a consumer or exceed the limit on groups are 
                       leftover("w-1", "w-*", /*passed_bytes=*/0),
                       verdict("y", "named-1"),
                       leftover("v-2", "v-*", /*passed_bytes=*/0, "y")};
-  const auto evaluation = build(cursors, every_storage());
+  const auto evaluation = build(cursors, generate_detail_modes());
   std::string ungrouped;
   const auto add = [&](const auto& one) { append_name(ungrouped, one.topic, one.cursor); };
   CHECK(find_groups(evaluation, {.ungrouped = add}).size() == 4);

@@ -51,7 +51,7 @@ inline results::Evaluation build(const std::vector<CursorVerdict>& cursors, cons
 }
 
 // Runs the test case three times: with all topics detailed, all packed, and both mixed among partitions.
-inline IsDetailed every_storage() {
+inline IsDetailed generate_detail_modes() {
   const auto storage = GENERATE(0, 1, 2);
   return [storage](std::string_view topic) { return storage == 2 ? topic.back() % 2 == 0 : storage == 1; };
 }

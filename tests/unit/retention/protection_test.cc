@@ -44,7 +44,7 @@ struct Topic {
     return cursor;
   }
 
-  ProtectionSet of_old() const {
+  ProtectionSet protections_of_old_cursor() const {
     return retention::Protections(snapshot.with_marks())
         .classify(*view, [&](auto i) { return view->cursors[i].name.starts_with("old"); })
         .at(0);
@@ -60,20 +60,20 @@ struct Topic {
 TEST_CASE("a subscription is protected if its removal would delete ledgers that a connected reader still needs") {
   Topic topic;
   topic.add("reader-1", model::Position{2, 5}, /*consumers=*/1).kind = model::CursorKind::kReader;
-  REQUIRE(topic.of_old() == ProtectionSet{Protection::kReader});
+  REQUIRE(topic.protections_of_old_cursor() == ProtectionSet{Protection::kReader});
   SECTION("it has passed the closed ledgers") { topic.view->cursors[1].mark_delete = {3, 9}; }
   SECTION("another subscription keeps them") { topic.add("stays", model::Position{2, 0}); }
   SECTION("retention keeps them") {
     topic.snapshot.defaults.retention = model::Retention{.minutes = -1, .megabytes = -1};
   }
   SECTION("the topic was unloaded") { topic.view->loaded = model::Loaded::kNo; }
-  CHECK(topic.of_old().empty());
+  CHECK(topic.protections_of_old_cursor().empty());
 }
 
 TEST_CASE("a subscription is protected if removing its backlog would let the broker delete the caught-up topic") {
   Topic topic;
   topic.add("billing", model::Position{4, 4});
-  REQUIRE(topic.of_old().empty());
+  REQUIRE(topic.protections_of_old_cursor().empty());
   const model::InactiveTopicPolicy caught_up{.deletes = true, .when_caught_up = true};
   SECTION("broker") { topic.snapshot.defaults.inactive_topics = caught_up; }
   SECTION("namespace") { topic.snapshot.namespaces["acme/shop"].inactive_topics = caught_up; }
@@ -83,7 +83,7 @@ TEST_CASE("a subscription is protected if removing its backlog would let the bro
     topic.add("old-2", model::Position{2, 0});
     topic.add("live", model::Position{3, 0}, /*consumers=*/1);
   }
-  CHECK(topic.of_old() == ProtectionSet{Protection::kTopicDeletion});
+  CHECK(topic.protections_of_old_cursor() == ProtectionSet{Protection::kTopicDeletion});
 }
 
 TEST_CASE("a subscription is not protected if the broker would keep the caught-up topic for another reason") {
@@ -98,15 +98,15 @@ TEST_CASE("a subscription is not protected if the broker would keep the caught-u
   SECTION("the topic's own policy") {
     topic.snapshot.topic_policies[topic.view->name].inactive_topics = {.deletes = false, .when_caught_up = true};
   }
-  CHECK(topic.of_old().empty());
+  CHECK(topic.protections_of_old_cursor().empty());
 }
 
 TEST_CASE("on Pulsar 5, the subscriptions of a terminated topic are protected as migrated") {
   Topic topic;
   topic.view->terminated = true;
-  CHECK(topic.of_old().empty());
+  CHECK(topic.protections_of_old_cursor().empty());
   topic.snapshot.version = "5.0.1";
-  CHECK(topic.of_old() == ProtectionSet{Protection::kMigrated});
+  CHECK(topic.protections_of_old_cursor() == ProtectionSet{Protection::kMigrated});
 }
 
 TEST_CASE("subscriptions on dead-letter topics are protected against both cleanup and expiration") {
@@ -114,7 +114,7 @@ TEST_CASE("subscriptions on dead-letter topics are protected against both cleanu
   CHECK(topic.against_expiration() == Protection::kNone);
   for (const std::string name : {"orders-DLQ", "orders-dead-letter", "orders.dlq"}) {
     topic.view->name = "persistent://acme/shop/" + name;
-    CHECK(topic.of_old() == ProtectionSet{Protection::kDeadLetter});
+    CHECK(topic.protections_of_old_cursor() == ProtectionSet{Protection::kDeadLetter});
     CHECK(topic.against_expiration() == Protection::kDeadLetter);
   }
   topic.view->cursors[0].replicated = true;  // never expires

@@ -69,7 +69,7 @@ TEST_CASE("cursors that need the same ledger share their reclaimable bytes") {
 
 TEST_CASE("on 2.x a cursor on the last entry of a closed ledger still pins it") {
   auto topic = with_cursors_at({Position{1, 9}, Position{2, 4}});
-  topic.behavior.boundary_pins = true;
+  topic.behavior.last_entry_pins_ledger = true;
   CHECK(reclaimable_by(topic, /*cursor=*/0).bytes == kMb);
 }
 
@@ -207,9 +207,9 @@ TEST_CASE("on Pulsar 2.x a cursor on the last entry keeps a fully acknowledged l
 }
 
 TEST_CASE("trim behavior is derived from the broker version") {
-  CHECK(retention::trim_behavior_of("2.8.2").boundary_pins);
-  CHECK_FALSE(retention::trim_behavior_of("3.0.0").boundary_pins);
-  CHECK_FALSE(retention::trim_behavior_of("").boundary_pins);
+  CHECK(retention::trim_behavior_of("2.8.2").last_entry_pins_ledger);
+  CHECK_FALSE(retention::trim_behavior_of("3.0.0").last_entry_pins_ledger);
+  CHECK_FALSE(retention::trim_behavior_of("").last_entry_pins_ledger);
   CHECK(retention::trim_behavior_of("2.8.1").readers_pin);
   CHECK_FALSE(retention::trim_behavior_of("2.8.2").readers_pin);
   CHECK(retention::trim_behavior_of("2.8.0").compares_whole_size);

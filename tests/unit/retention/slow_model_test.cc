@@ -21,15 +21,15 @@ namespace {
 constexpr std::int64_t kMb = 1048576;
 constexpr TimeMs kNow = 3600000;
 
-struct SlowLedger {
+struct NaiveLedger {
   std::int64_t id;
   std::int64_t entries;
   std::int64_t bytes;
   TimeMs closed;
 };
 
-struct SlowBroker {
-  std::vector<SlowLedger> ledgers;
+struct NaiveBroker {
+  std::vector<NaiveLedger> ledgers;
   std::vector<std::pair<std::int64_t, std::int64_t>> cursors;  // mark-delete positions as ledger ID and entry ID
   std::int64_t minutes = 0;
   std::int64_t megabytes = 0;
@@ -118,8 +118,8 @@ class Dice {
   std::mt19937_64 engine_;
 };
 
-SlowBroker random_broker(Dice& dice) {
-  SlowBroker broker;
+NaiveBroker random_broker(Dice& dice) {
+  NaiveBroker broker;
   broker.pulsar_2 = dice.roll(0, 1) == 1;
   broker.skips_retained = dice.roll(0, 1) == 1;
   broker.unloaded = dice.roll(0, 2) == 0;
@@ -146,7 +146,7 @@ SlowBroker random_broker(Dice& dice) {
   return broker;
 }
 
-model::Ledgers ledgers_of(const SlowBroker& broker) {
+model::Ledgers ledgers_of(const NaiveBroker& broker) {
   std::vector<model::Ledger> list;
   for (const auto& ledger : broker.ledgers) {
     list.push_back({.id = ledger.id, .entries = ledger.entries, .bytes = ledger.bytes, .closed_ms = ledger.closed});
@@ -154,12 +154,12 @@ model::Ledgers ledgers_of(const SlowBroker& broker) {
   return model::Ledgers(std::move(list));
 }
 
-retention::Topic topic_of(const SlowBroker& broker, const model::Ledgers& ledgers) {
+retention::Topic topic_of(const NaiveBroker& broker, const model::Ledgers& ledgers) {
   retention::Topic topic{.ledgers = &ledgers,
                          .retention = model::Retention{.minutes = broker.minutes, .megabytes = broker.megabytes},
                          .now = kNow};
   for (const auto& [ledger, entry] : broker.cursors) topic.durable.push_back({ledger, entry});
-  topic.behavior.boundary_pins = broker.pulsar_2;
+  topic.behavior.last_entry_pins_ledger = broker.pulsar_2;
   topic.behavior.skips_retained = broker.skips_retained;
   topic.unloaded = broker.unloaded;
   return topic;

@@ -18,7 +18,7 @@ SimBookie make_bookie() {
   BookieOptions options;
   options.capacity_bytes = 1'000'000;
   BookieSettings settings;
-  settings.base_share = 0;
+  settings.overhead_disk_share = 0;
   return {"b:8000", options, settings, kStart};
 }
 
@@ -74,7 +74,7 @@ TEST_CASE("a full disk with live data in every entry log frees space only after 
   options.capacity_bytes = 1'000'000;
   options.mixed_logs = true;
   BookieSettings settings;
-  settings.base_share = 0;
+  settings.overhead_disk_share = 0;
   SimBookie bookie("b:8000", options, settings, kStart);
   bookie.add(/*written=*/960'000, /*deleted=*/0, /*entries=*/10);
   collect_until(bookie, kStart, kStart + kHour);
@@ -102,7 +102,7 @@ TEST_CASE("an unregistered bookie reports status -1 and is not writable") {
 
 TEST_CASE("backlog reads count as cache misses and read-ahead batches") {
   auto bookie = make_bookie();
-  bookie.serve_catch_up(/*fills_per_second=*/10, /*hits_per_fill=*/3);
+  bookie.simulate_backlog_reads(/*fills_per_second=*/10, /*hits_per_fill=*/3);
   bookie.collect(kStart + kMinute);
   const auto text = bookie.metrics(kStart + kMinute, /*ledgers=*/1, /*ledgers_deleted=*/0);
   CHECK(text.find("bookie_read_cache_misses{indexDir=\"/pulsar/data/bookkeeper/ledgers/current\",ledgerDir=\"/pulsar/"

@@ -139,7 +139,7 @@ TEST_CASE("the demo's accelerated clock is paused while overdue simulation steps
     paused = clock.now() == before;
     return kNever;
   });
-  FrontOptions options;
+  HttpFrontOptions options;
   options.clock_to_pause = &clock;
   const auto front = HttpFront::open(io.executor(), cluster, options).value();
   const auto client = http::Client::create(io.executor(), {}).value();

@@ -208,13 +208,13 @@ TEST_CASE("ledger writes and deletions apply to every bookie of the write quorum
   ManagedLedger ledger(storage, twenty_entries_per_ledger(), kStart);
   ledger.publish(/*count=*/200, /*entry_bytes=*/100, kStart, kStart + kMinute);
   std::int64_t written = 0;
-  for (const auto& bookie : storage.on_bookie) {
+  for (const auto& bookie : storage.bookie_totals) {
     CHECK(bookie.written > 0);
     written += bookie.written;
   }
   CHECK(written == 2 * 20'000);
   ledger.trim(INT64_MAX, kNoRetention, kStart + kMinute);
-  for (const auto& bookie : storage.on_bookie) CHECK(bookie.written == bookie.deleted);
+  for (const auto& bookie : storage.bookie_totals) CHECK(bookie.written == bookie.deleted);
 
   SECTION("a read-only bookie receives no new ledgers") {
     storage.set_writable(/*bookie=*/1, /*writable=*/false);

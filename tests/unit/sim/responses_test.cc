@@ -95,7 +95,7 @@ TEST_CASE_METHOD(EmptyWorld, "a stats request is redirected to the owner and loa
   CHECK(get(stats, owner).status == 200);
   CHECK(topic.loaded());
   CHECK(world.loads_by_get() == 1);
-  CHECK(world.loads_of_unlisted() == 1);
+  CHECK(world.avoidable_topic_loads() == 1);
   CHECK(get(stats, owner).status == 200);
   CHECK(world.loads_by_get() == 1);
   CHECK(topic.ledger().ledgers().size() == 2);  // The load created a second ledger.

@@ -25,7 +25,7 @@ struct EmptyTopic {
 
   // Advances the topic by one minute.
   void run_minute() {
-    topic->step(policies, now, now + kMinute, /*day_shape=*/0);
+    topic->step(policies, now, now + kMinute, /*daily_traffic_level=*/0);
     now += kMinute;
   }
   void run_minutes(int count) {

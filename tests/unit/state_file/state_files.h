@@ -139,7 +139,7 @@ struct Recorded {
 };
 
 // Checks that each restored topic equals its state after one of the recorded polls.
-inline void check_is_past(const std::vector<history::History>& after, history::History& history) {
+inline void check_matches_recorded_poll(const std::vector<history::History>& after, history::History& history) {
   for (const auto& [name, topic] : all_of(history)) {
     bool found = false;
     for (const auto& then : after) {
@@ -158,7 +158,7 @@ inline state_file::Restored check_recovery(const Recorded& recorded, bool write 
   state_file::StateFile file(options(recorded.path));
   const auto restored = state_file::restore(file, history);
   REQUIRE(restored.has_value());
-  check_is_past(recorded.after, history);
+  check_matches_recorded_poll(recorded.after, history);
   if (!write) return *restored;
   const auto now = kStart + 1000 * kMinute;
   Cluster cluster(/*seed=*/8);

@@ -42,7 +42,7 @@ bool is_most_of_used_space(const model::BookieView& bookie, double bytes) {
 
 // Returns the size that the closed entry logs have if all of them are full.
 double max_logs_bytes(const model::BookieView& bookie) {
-  return static_cast<double>(bookie.logs.count.value_or(0)) * static_cast<double>(log_bytes_of(bookie));
+  return static_cast<double>(bookie.logs.count.value_or(0)) * static_cast<double>(entry_log_size_limit(bookie));
 }
 
 // Estimates the size of the closed entry logs from one sample. The used disk space is only an upper bound, because it
@@ -120,7 +120,7 @@ std::optional<DeletedBytes> deleted_bytes(const model::BookieView& bookie, const
 
 // Tracks how long a bookie's entry logs have been at least half garbage. The timer restarts when the bookie restarts or
 // reclaims 10% of the garbage. Less does not count, because a bookie reclaims a little even with compaction suspended.
-void update_timer(const model::BookieView& bookie, TimeMs now, GarbageState& state) {
+void update_garbage_timer(const model::BookieView& bookie, TimeMs now, GarbageState& state) {
   constexpr std::int64_t kDefaultMinBytes = 1LL << 30;
   const auto min_bytes = bookie.capacity_bytes ? *bookie.capacity_bytes / 20 : kDefaultMinBytes;
   const auto garbage = deleted_bytes(bookie, state).value_or(DeletedBytes{}).bytes;
@@ -212,7 +212,7 @@ void add_remedy(const model::Snapshot& snapshot, Garbage& garbage) {
   }
 }
 
-Garbage garbage_of_stopped(const model::BookieView& bookie, const StoppedCollector& collector, TimeMs now) {
+Garbage garbage_of_stopped_collector(const model::BookieView& bookie, const StoppedCollector& collector, TimeMs now) {
   Garbage garbage{
       .bookie = bookie, .deleted = {}, .stuck = true, .cause = "collector_stopped", .since_ms = collector.since_ms};
   if (collector.deleted_bytes) garbage.deleted = {*collector.deleted_bytes, true};
@@ -230,7 +230,7 @@ double suspends_at(const model::BookieView& bookie) {
   return std::min(bookie.compaction.suspends_at.value_or(kDefaultSuspendsAt), usage_limit_of(bookie));
 }
 
-std::int64_t log_bytes_of(const model::BookieView& bookie) {
+std::int64_t entry_log_size_limit(const model::BookieView& bookie) {
   constexpr std::int64_t kDefaultLogBytes = 1LL << 30;
   return bookie.compaction.max_log_bytes.value_or(kDefaultLogBytes);
 }
@@ -240,7 +240,7 @@ void observe_garbage(const model::Snapshot& snapshot, history::TimeSeriesStore& 
     if (!bookie.reachable || !bookie.logs.reclaimed_bytes) continue;
     auto state = kGarbage.load(store, bookie.name);
     update_stored_bytes(bookie, state);
-    update_timer(bookie, snapshot.at_ms, state);
+    update_garbage_timer(bookie, snapshot.at_ms, state);
     kGarbage.save(store, bookie.name, snapshot.at_ms, state);
   }
 }
@@ -291,7 +291,7 @@ std::vector<Garbage> find_garbage(const ClusterContext& c) {
     const auto state = kGarbage.load(c.store, bookie.name);
     Garbage garbage{bookie, deleted_bytes_of(bookie, c.store, uncounted)};
     if (const auto collector = stopped.find(bookie.name); collector != stopped.end()) {
-      found.push_back(garbage_of_stopped(bookie, collector->second, c.snapshot.at_ms));
+      found.push_back(garbage_of_stopped_collector(bookie, collector->second, c.snapshot.at_ms));
       continue;
     }
     if (is_half_garbage(garbage, state)) {

@@ -35,7 +35,7 @@ std::string compaction_hint(const model::BookieView& bookie, const ClusterContex
 // Returns the disk usage above which the bookie suspends major compaction, or forces it with isForceGCAllowWhenNoSpace.
 double suspends_at(const model::BookieView& bookie);
 // Returns the size at which the bookie closes an entry log, or BookKeeper's default if it is not reported.
-std::int64_t log_bytes_of(const model::BookieView& bookie);
+std::int64_t entry_log_size_limit(const model::BookieView& bookie);
 
 // Updates the garbage estimate of every reachable bookie.
 void observe_garbage(const model::Snapshot& snapshot, history::TimeSeriesStore& store);

@@ -29,7 +29,7 @@ constexpr std::size_t kMaxListed = 100;  // maximum number of ledger IDs in a fi
 // duplicate schema ledgers behind, and deleting them is not worth the risk.
 constexpr std::int64_t kHarmlessSchemaBytes = 100'000'000;
 
-bool is_proven(const UnreferencedLedger& unreferenced, TimeMs at_ms) {
+bool is_proven_orphan(const UnreferencedLedger& unreferenced, TimeMs at_ms) {
   return unreferenced.why != Unreferenced::kUnproven && model::is_at_least_a_day_old(unreferenced.ledger, at_ms);
 }
 
@@ -39,7 +39,7 @@ using Orphans = std::vector<const UnreferencedLedger*>;
 Orphans orphans_of(const model::LedgerScanResult& scan) {
   Orphans orphans;
   for (const auto& unreferenced : scan.unreferenced) {
-    if (is_proven(unreferenced, scan.at_ms)) orphans.push_back(&unreferenced);
+    if (is_proven_orphan(unreferenced, scan.at_ms)) orphans.push_back(&unreferenced);
   }
   return orphans;
 }
@@ -115,7 +115,7 @@ PossibleOrphans possible_orphans(const model::LedgerScanResult& scan) {
 
 void report_orphans(const ClusterContext& c, Orphans orphans, RuleOutput& out) {
   const auto& now = c.snapshot.ledgers;
-  const auto& before = c.snapshot.ledgers_before;
+  const auto& before = c.snapshot.previous_ledger_scan;
   const bool confirmed = before && now->at_ms - before->at_ms >= kMinScanGap.count();
   if (confirmed) orphans = in_both(orphans, orphans_of(*before));
   if (orphans.empty()) return;

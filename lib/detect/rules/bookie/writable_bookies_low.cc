@@ -13,7 +13,7 @@ namespace tidemark::detect::rules::writable_bookies_low {
 namespace {
 
 // Counts the bookies that may be writable, but whose writes are forecast to stop.
-std::int64_t count_filling(const ClusterContext& c) {
+std::int64_t count_filling_bookies(const ClusterContext& c) {
   return std::ranges::count_if(c.snapshot.bookies, [&](const auto& bookie) {
     const auto fills = [&](std::string_view dir) {
       return std::ranges::any_of(c.evaluation.disks, [&](const results::DiskForecast& disk) {
@@ -54,7 +54,7 @@ std::string summary_of(const WriteCapacity& bookies, std::int64_t filling, std::
 
 void check(const ClusterContext& c, RuleOutput& out) {
   const WriteCapacity bookies(c.snapshot);
-  const auto filling = count_filling(c);
+  const auto filling = count_filling_bookies(c);
   const auto failing = failing_topics(c.snapshot, c.evaluation);
   const bool low = !failing.empty() || bookies.is_short();
   // A small cluster may have no spare bookie by design, so warn only after one has been lost.

@@ -28,12 +28,12 @@ struct State : RuleState {
 constexpr StateTable<State> kState{"admin_api_stall"};
 constexpr SeriesTable kLatency{"calls p90"};
 
-struct StoreState : RuleState {
+struct MetadataStoreState : RuleState {
   Timestamp down_since;
 
   auto fields() { return std::tie(down_since); }
 };
-constexpr StateTable<StoreState> kStoreState{"metadata_store"};
+constexpr StateTable<MetadataStoreState> kMetadataStoreState{"metadata_store"};
 
 // Returns the median latency of the last day, or nullopt if the samples cover less than half of the day.
 std::optional<std::int64_t> daily_median(std::vector<history::Point> points, const model::Snapshot& snapshot) {
@@ -56,16 +56,16 @@ std::int64_t limit_ms(const State& state) {
 
 // Returns the latency to compare with the threshold. Without a baseline, it uses only this poll's median, because the
 // 90th percentile may just reflect large topics.
-std::optional<std::int64_t> judged_latency_ms(const model::BrokerView& broker, const State& state) {
+std::optional<std::int64_t> latency_to_compare_ms(const model::BrokerView& broker, const State& state) {
   return state.baseline_ms ? std::max(broker.latency_p90_ms, broker.poll_latency_ms) : broker.poll_latency_ms;
 }
 
 void update_metadata_store(const UpdateContext& c) {
-  auto state = kStoreState.load(c.store, "");
+  auto state = kMetadataStoreState.load(c.store, "");
   const bool is_down = !c.snapshot.metadata_store_symptom.empty();
   if (!is_down && state.down_since.ms == 0) return;
   state.down_since.track(is_down, c.snapshot.at_ms);
-  kStoreState.save(c.store, "", c.snapshot.at_ms, state);
+  kMetadataStoreState.save(c.store, "", c.snapshot.at_ms, state);
 }
 
 void update(const UpdateContext& c) {
@@ -77,7 +77,7 @@ void update(const UpdateContext& c) {
     if (const auto median = daily_median(points_in(c.store, kLatency.name(broker.name)), c.snapshot))
       state.baseline_ms = median;
     if (p90) c.store.add(kLatency.name(broker.name), now, *p90, kOneDay);
-    const auto latency_ms = judged_latency_ms(broker, state);
+    const auto latency_ms = latency_to_compare_ms(broker, state);
     // A poll without latency samples or timeouts says nothing about the broker's speed. It leaves `slow_polls`
     // unchanged, unless the broker has just recovered from timeouts.
     if (latency_ms || broker.request_timeouts > 0 || (state.timeouts > 0 && broker.reachable)) {
@@ -106,7 +106,7 @@ std::string summary_of(const model::BrokerView& broker, const State& state) {
 // Reports a metadata store outage from its second poll on, because one broken topic can look like an outage for one
 // poll. A scan reports it in the headline instead.
 void check_metadata_store(const ClusterContext& c, RuleOutput& out) {
-  const auto since_ms = kStoreState.load(c.store, "").down_since.ms;
+  const auto since_ms = kMetadataStoreState.load(c.store, "").down_since.ms;
   if (c.snapshot.is_scan || !c.evaluation.outage || since_ms == 0 || since_ms == c.snapshot.at_ms) return;
   auto& finding = out.add(c.snapshot.cluster);
   finding.level = model::Level::kCluster;

@@ -63,7 +63,7 @@ void describe(const ClusterContext& c, const model::BookieView& bookie, const re
 void update(const UpdateContext& c) {
   for (const auto& bookie : c.snapshot.bookies) {
     auto state = kState.load(c.store, bookie.name);
-    const auto margin = state.near_limit_since.ms != 0 ? kRecoveryMargin : kNearLimit;
+    const auto margin = state.near_limit_since.ms != 0 ? kRecoveryMargin : kNearLimitMargin;
     if (const auto usage = std::max(usage_of(bookie), index_usage_of(bookie)))
       state.near_limit_since.track(*usage >= usage_limit_of(bookie) - margin, c.snapshot.at_ms);
     kState.save(c.store, bookie.name, c.snapshot.at_ms, state);
@@ -79,8 +79,8 @@ void check(const ClusterContext& c, RuleOutput& out) {
     const auto& fullest = *fullest_disk(c.evaluation, bookie);
     const auto since_ms = kState.load(c.store, bookie.name).near_limit_since.ms;
     // Check the usage directly too, because the rule's state is not saved while the history is at its memory limit.
-    const bool is_near_limit = since_ms != 0 || fullest.usage >= fullest.limit - kNearLimit;
-    if (!is_near_limit && !has_near_date(*urgent, c.snapshot.at_ms)) continue;
+    const bool is_near_limit = since_ms != 0 || fullest.usage >= fullest.limit - kNearLimitMargin;
+    if (!is_near_limit && !fills_within_horizon(*urgent, c.snapshot.at_ms)) continue;
     auto& finding = out.add(bookie.name);
     if (is_near_limit && urgent->severity == model::Severity::kInfo) {
       describe(c, bookie, fullest, finding);

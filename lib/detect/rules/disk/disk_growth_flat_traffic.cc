@@ -39,7 +39,7 @@ double& rate_of(Rates& rates, GrowthCause cause) { return rates.at(static_cast<s
 double rate_of(const Rates& rates, GrowthCause cause) { return rates.at(static_cast<std::size_t>(cause)); }
 
 // Returns a string literal, because a finding does not copy the names of its details.
-std::string_view rate_name(GrowthCause cause) {
+std::string_view rate_detail_name(GrowthCause cause) {
   switch (cause) {
     case GrowthCause::kPinned:
       return "pinned_percent_per_day";
@@ -145,7 +145,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
   finding.details = {{"cause", finding.cause}, {"usage_percent", *finding.usage_percent}};
   for (const auto cause : results::kGrowthCauses) {
     const auto rate = rate_of(rates, cause);
-    if (rate != 0) finding.details.emplace_back(rate_name(cause), rate * kPercent);
+    if (rate != 0) finding.details.emplace_back(rate_detail_name(cause), rate * kPercent);
   }
 }
 

@@ -2,11 +2,11 @@
 
 namespace tidemark::detect {
 
-Duration latest_return(Duration longest) { return longest * 3 / 2; }
+Duration max_expected_absence(Duration longest) { return longest * 3 / 2; }
 
-bool may_expire_before_return(const Absence& absence, Duration limit) {
+bool may_expire_before_return(const ConsumerAbsence& absence, Duration limit) {
   if (!absence.present || !absence.longest) return false;
-  const auto latest = latest_return(*absence.longest);
+  const auto latest = max_expected_absence(*absence.longest);
   return *absence.present <= latest && latest > limit;
 }
 

@@ -11,17 +11,17 @@
 namespace tidemark::detect {
 
 // The current and the longest recent period that a subscription spent without a consumer.
-struct Absence {
+struct ConsumerAbsence {
   // Lower bound for how long the subscription has currently been without a consumer.
   std::optional<Duration> present;
   std::optional<Duration> longest;  // longest recent inactive period after which a consumer returned
 };
 
 // Returns how long a periodic consumer may stay away: 1.5 times its longest previous pause.
-Duration latest_return(Duration longest);
+Duration max_expected_absence(Duration longest);
 
 // Returns true if the consumer is still expected to return, but possibly after the subscription has expired.
-bool may_expire_before_return(const Absence& absence, Duration limit);
+bool may_expire_before_return(const ConsumerAbsence& absence, Duration limit);
 
 // True if subscription expiration could delete a subscription in the namespace that is protected or silenced.
 bool expiration_is_unsafe(const results::Evaluation& evaluation, std::string_view ns);

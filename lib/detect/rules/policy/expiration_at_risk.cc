@@ -16,8 +16,8 @@ bool can_expire(const TopicContext& c, const CursorContext& context) {
          !context.cursor.replicated;
 }
 
-Absence absence_of(const CursorContext& context) {
-  Absence absence;
+ConsumerAbsence absence_of(const CursorContext& context) {
+  ConsumerAbsence absence;
   if (context.inactivity.since_ms) absence.present = Duration{context.now - *context.inactivity.since_ms};
   absence.longest = context.history.pauses.longest();
   return absence;
@@ -36,7 +36,7 @@ void check(const TopicContext& c, RuleOutput& out) {
     if (!may_expire_before_return(absence, limit)) continue;
     auto& finding = out.add_cursor(c.topic, context.cursor);
     finding.since_ms = context.inactivity.since_ms.get();
-    const auto latest = latest_return(*absence.longest);
+    const auto latest = max_expected_absence(*absence.longest);
     finding.summary =
         fmt::format("The consumer's longest pause was {} ({} with a 50% margin). The subscription expires after {}.",
                     format_duration(*absence.longest), format_duration(latest), format_duration(limit));

@@ -17,10 +17,10 @@
 namespace tidemark::detect::rules::expiration_ineffective {
 namespace {
 
-constexpr std::int64_t kCheckMinutes = 5;  // default of subscriptionExpiryCheckIntervalInMinutes
+constexpr std::int64_t kDefaultExpirationCheckMinutes = 5;  // default of subscriptionExpiryCheckIntervalInMinutes
 
 // A subscription that still exists although it should have expired.
-struct Survivor {
+struct UnexpiredSubscription {
   const model::TopicView& topic;
   const model::CursorView& cursor;
   TimeMs inactive_since = 0;
@@ -41,7 +41,7 @@ void update_cursor(const CursorContext& c, history::RuleMemory& memory) {
 
 // Returns how often the topic was loaded since the subscription's last activity. Returns at least 1 if the topic's load
 // time is later than that activity.
-std::int64_t loads_since(const Survivor& survivor, const history::Topic& topic_history) {
+std::int64_t loads_since(const UnexpiredSubscription& survivor, const history::Topic& topic_history) {
   const auto* known = topic_history.find(survivor.cursor.name);
   const auto counted =
       known != nullptr
@@ -52,7 +52,7 @@ std::int64_t loads_since(const Survivor& survivor, const history::Topic& topic_h
 }
 
 // Returns why the subscription did not expire, or nullopt if the cause cannot be determined.
-std::optional<Cause> cause_of(const model::Snapshot& snapshot, const Survivor& survivor,
+std::optional<Cause> cause_of(const model::Snapshot& snapshot, const UnexpiredSubscription& survivor,
                               const history::Topic& topic_history) {
   if (survivor.cursor.replicated) return Cause{"replicated"};
   if (survivor.topic.loaded == model::Loaded::kNo) return Cause{"unloaded"};
@@ -84,7 +84,7 @@ struct Group {
   std::string worst_cursor;
 };
 
-void add_to_group(Group& group, const Survivor& survivor, const Cause& cause) {
+void add_to_group(Group& group, const UnexpiredSubscription& survivor, const Cause& cause) {
   group.subscriptions.emplace(model::without_partition(survivor.topic.name), survivor.cursor.name);
   group.loads = std::max(group.loads, cause.loads);
   if (!group.worst_topic.empty() && group.inactive_since <= survivor.inactive_since) return;
@@ -97,16 +97,17 @@ void add_to_group(Group& group, const Survivor& survivor, const Cause& cause) {
 using Groups = std::map<std::pair<std::string, std::string_view>, Group>;
 
 // Returns the subscriptions that should have expired.
-std::vector<Survivor> survivors_of(const model::Snapshot& snapshot, const model::TopicView& topic,
-                                   std::span<const model::CursorVerdict> verdicts) {
+std::vector<UnexpiredSubscription> find_unexpired_subscriptions(const model::Snapshot& snapshot,
+                                                                const model::TopicView& topic,
+                                                                std::span<const model::CursorVerdict> verdicts) {
   if (std::ranges::none_of(verdicts, is_inactive)) return {};
   const auto ns = snapshot.namespaces.find(topic.ns);
   if (ns == snapshot.namespaces.end()) return {};
   const auto minutes = model::expiration_minutes_of(snapshot, ns->second).value.value_or(0);
   if (minutes <= 0) return {};
-  const Duration allowed =
-      std::chrono::minutes{minutes + snapshot.defaults.expiration_check_minutes.value_or(kCheckMinutes)};
-  std::vector<Survivor> survivors;
+  const Duration allowed = std::chrono::minutes{
+      minutes + snapshot.defaults.expiration_check_minutes.value_or(kDefaultExpirationCheckMinutes)};
+  std::vector<UnexpiredSubscription> survivors;
   for (std::size_t i = 0; i < verdicts.size(); ++i) {
     const auto& cursor = topic.cursors[i];
     if (!is_inactive(verdicts[i])) continue;
@@ -151,7 +152,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
   for (const auto& topic : c.evaluation.detailed_topics()) {
     if (!topic->needed_by_rule) continue;
     const auto topic_history = c.history.all_of(topic->name).value_or(history::Topic{});
-    for (const auto& survivor : survivors_of(c.snapshot, *topic->view, topic->cursors)) {
+    for (const auto& survivor : find_unexpired_subscriptions(c.snapshot, *topic->view, topic->cursors)) {
       if (const auto cause = cause_of(c.snapshot, survivor, topic_history))
         add_to_group(groups[{survivor.topic.ns, cause->name}], survivor, *cause);
     }
@@ -170,7 +171,8 @@ extern constexpr Rule kRule{
     .needs = "One poll if timestamps prove the inactivity, otherwise the expiration time.",
     .remedy = "Delete the subscriptions explicitly. The evidence field `cause` says why the broker does not.",
     .update_cursor = update_cursor,
-    .needs_topic = [](const TopicContext& c) { return !survivors_of(c.snapshot, c.topic, c.verdicts).empty(); },
+    .needs_topic =
+        [](const TopicContext& c) { return !find_unexpired_subscriptions(c.snapshot, c.topic, c.verdicts).empty(); },
     .check_cluster = check,
 };
 

@@ -21,7 +21,7 @@ void update_cursor(const CursorContext& c, history::RuleMemory& memory) {
   } else if (history::is_new_response(at, own.expired.read_ms)) {
     if (own.expired.advance(c.topic, c.cursor) != 0) own.unchanged_since_ms = at;
     if (own.expired.total > 0) own.nothing_expired_ms = {};
-    if (is_at_or_before(own.unchanged_since_ms + model::expiry_check(c.snapshot.defaults), at))
+    if (is_at_or_before(own.unchanged_since_ms + model::expiry_check_interval(c.snapshot.defaults), at))
       own.nothing_expired_ms = at;
   }
 }
@@ -35,7 +35,7 @@ void check_cursor(const CursorContext& c, const history::TopicHistory& topic_his
   const auto oldest = oldest_unacknowledged(c, topic_history);
   if (!oldest) return;
   const auto until = std::min(*own.nothing_expired_ms, oldest->seen_ms);
-  const Duration allowed = ttl + expiry_grace(c, ttl, until) + model::expiry_check(c.snapshot.defaults);
+  const Duration allowed = ttl + expiry_grace(c, ttl, until) + model::expiry_check_interval(c.snapshot.defaults);
   if (until - oldest->published_ms <= allowed.count()) return;
   auto& finding = out.add_cursor(c.topic, c.cursor);
   finding.since_ms = oldest->published_ms + allowed.count();

@@ -40,7 +40,7 @@ Lifetime lifetime_of(const model::Snapshot& snapshot, const model::TopicView& to
   const auto ttl = lifetime.ttl = std::chrono::seconds{model::ttl_seconds_of(snapshot, topic).value.value_or(0)};
   // Unacknowledged data may be as old as the TTL. The retention time is added if it is longer than the TTL.
   const auto max_age = ttl < *retention ? ttl + *retention : Duration{ttl};
-  if (ttl.count() > 0) lifetime.unacknowledged = max_age + rollover + model::expiry_check(snapshot.defaults);
+  if (ttl.count() > 0) lifetime.unacknowledged = max_age + rollover + model::expiry_check_interval(snapshot.defaults);
   return lifetime;
 }
 
@@ -76,7 +76,7 @@ std::optional<OverdueData> oldest_unacknowledged_of(const auto& c, const model::
 // retention checks after all cursors passed it.
 std::optional<OverdueData> oldest_acknowledged_of(const auto& c, const model::TopicView& topic,
                                                   const history::TopicHistory& topic_history, Duration allowed) {
-  const auto unneeded = topic_history.first_unneeded();
+  const auto unneeded = topic_history.oldest_ledger_unneeded_period();
   if (!unneeded) return std::nullopt;
   const auto [since, seen] = *unneeded;
   const bool fresh = c.snapshot.at_ms - seen <= (topic.refresh_interval + 2 * c.snapshot.interval).count();
@@ -88,29 +88,29 @@ std::optional<OverdueData> oldest_acknowledged_of(const auto& c, const model::To
 
 // Returns true if the topic's oldest ledger may be older than its TTL or retention allows. This cheap check avoids
 // deserializing the history of most topics.
-bool may_be_old(const model::Snapshot& snapshot, const model::TopicView& topic, const Lifetime& lifetime) {
+bool may_have_overdue_data(const model::Snapshot& snapshot, const model::TopicView& topic, const Lifetime& lifetime) {
   if (topic.system || topic.ledgers.empty() || !lifetime.acknowledged) return false;
   const auto& first = topic.ledgers.list().front();
   const auto shortest = std::min(lifetime.unacknowledged.value_or(Duration::max()), *lifetime.acknowledged);
   return !first.closed_ms || snapshot.at_ms - *first.closed_ms > shortest.count();
 }
 
-struct Worst {
+struct OldestOverdueData {
   OverdueData old;
   std::int64_t topics = 0;
 };
 
 // The oldest data that has outlived its TTL or retention and the number of affected topics, by namespace and cause.
-using WorstByCause = std::map<std::pair<std::string, std::string>, Worst>;
+using OverdueDataByCause = std::map<std::pair<std::string, std::string>, OldestOverdueData>;
 
-void add_overdue(WorstByCause& by_cause, const std::string& cause, std::optional<OverdueData> old) {
+void add_overdue(OverdueDataByCause& by_cause, const std::string& cause, std::optional<OverdueData> old) {
   if (!old) return;
   auto& worst = by_cause[{old->topic->ns, cause}];
   ++worst.topics;
   if (worst.old.topic == nullptr || old->at < worst.old.at) worst.old = std::move(*old);
 }
 
-void report(const std::string& ns, const std::string& cause, const Worst& worst, RuleOutput& out) {
+void report(const std::string& ns, const std::string& cause, const OldestOverdueData& worst, RuleOutput& out) {
   const auto& old = worst.old;
   auto& finding = out.add_namespace(ns);
   finding.since_ms = old.at + old.allowed.count();
@@ -131,18 +131,18 @@ void report(const std::string& ns, const std::string& cause, const Worst& worst,
 bool has_overdue_data(const TopicContext& c) {
   if (c.topic.ledgers.empty()) return false;
   const auto lifetime = lifetime_of(c.snapshot, c.topic);
-  if (!may_be_old(c.snapshot, c.topic, lifetime)) return false;
+  if (!may_have_overdue_data(c.snapshot, c.topic, lifetime)) return false;
   return oldest_unacknowledged_of(c, c.topic, c.history, lifetime) ||
          oldest_acknowledged_of(c, c.topic, c.history.topic_level, *lifetime.acknowledged);
 }
 
 void check(const ClusterContext& c, RuleOutput& out) {
-  WorstByCause by_cause;
+  OverdueDataByCause by_cause;
   for (const auto& detailed : c.evaluation.detailed_topics()) {
     if (!detailed->needed_by_rule) continue;
     const auto& topic = detailed->view;
     const auto lifetime = lifetime_of(c.snapshot, *topic);
-    if (!may_be_old(c.snapshot, *topic, lifetime)) continue;
+    if (!may_have_overdue_data(c.snapshot, *topic, lifetime)) continue;
     const auto topic_history = c.history.all_of(topic->name);
     if (!topic_history) continue;
     add_overdue(by_cause, "unacknowledged", oldest_unacknowledged_of(c, *topic, *topic_history, lifetime));

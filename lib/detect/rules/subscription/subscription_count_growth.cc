@@ -37,7 +37,7 @@ using Members = std::vector<Member>;
 using MembersByPattern = std::map<std::string, Members>;
 
 bool is_expected_to_return(const results::Subscription& subscription, Duration unused_for) {
-  return subscription.longest_pause_ms && unused_for <= latest_return(Duration{*subscription.longest_pause_ms});
+  return subscription.longest_pause_ms && unused_for <= max_expected_absence(Duration{*subscription.longest_pause_ms});
 }
 
 std::map<std::string, MembersByPattern> members_by_namespace(const ClusterContext& c) {
@@ -89,8 +89,8 @@ std::string common_owner(const Members& members) {
 
 // Adds a finding if the subscriptions in `members` keep accumulating. `pattern` is their common name pattern, or empty
 // if their names are unrelated.
-void check_members(const ClusterContext& c, const std::string& ns, const std::string& pattern, const Members& members,
-                   RuleOutput& out) {
+void check_accumulating_subscriptions(const ClusterContext& c, const std::string& ns, const std::string& pattern,
+                                      const Members& members, RuleOutput& out) {
   const auto window = c.thresholds.growth_window;
   const auto generations = generations_of(members, window);
   if (members.size() < kMinSubscriptions || generations.size() < kMinGenerations) return;
@@ -119,13 +119,13 @@ void check(const ClusterContext& c, RuleOutput& out) {
     // very recently or very long ago, because every large namespace has many of them.
     Members unrelated;
     for (const auto& [pattern, members] : patterns) {
-      check_members(c, ns, pattern, members, out);
+      check_accumulating_subscriptions(c, ns, pattern, members, out);
       const auto generations = generations_of(members, window);
       const Duration unused_for{c.snapshot.at_ms - generations.front().used_ms};
       if (generations.size() == 1 && unused_for >= window / 2 && unused_for <= 8 * window)
         unrelated.push_back(generations.front());
     }
-    check_members(c, ns, "", unrelated, out);
+    check_accumulating_subscriptions(c, ns, "", unrelated, out);
   }
 }
 

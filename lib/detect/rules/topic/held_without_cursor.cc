@@ -80,7 +80,7 @@ bool is_full(const TopicContext& c, const model::Ledger& last) {
          (broker.max_ledger_megabytes && over(last.bytes.value_or(0) / kMebibyte, *broker.max_ledger_megabytes));
 }
 
-std::int64_t minutes_ms(std::int64_t minutes) { return std::min<std::int64_t>(minutes, 1 << 30) * 60000; }
+std::int64_t minutes_to_ms(std::int64_t minutes) { return std::min<std::int64_t>(minutes, 1 << 30) * 60000; }
 
 // The broker rolls a ledger over at its maximum age plus up to 5% jitter. It rolls a full ledger over at the next
 // publish after the minimum age.
@@ -89,13 +89,13 @@ bool rollover_is_overdue(const TopicContext& c) {
   const auto& broker = c.snapshot.defaults;
   const auto age =
       c.topic.internal_at_ms - *c.topic.last_ledger_created_ms - 1000 * retention_check_seconds(c.snapshot);
-  if (broker.max_rollover_minutes.value_or(0) > 0 && age > minutes_ms(*broker.max_rollover_minutes) / 20 * 21)
+  if (broker.max_rollover_minutes.value_or(0) > 0 && age > minutes_to_ms(*broker.max_rollover_minutes) / 20 * 21)
     return true;
-  const bool may_roll = broker.min_rollover_minutes && age > minutes_ms(*broker.min_rollover_minutes);
+  const bool may_roll = broker.min_rollover_minutes && age > minutes_to_ms(*broker.min_rollover_minutes);
   return may_roll && c.topic.rate_in > 0 && is_full(c, c.trim->topic.ledgers->list().back());
 }
 
-void report_last_ledger(const TopicContext& c, const retention::Unpinned& held, RuleOutput& out) {
+void report_last_ledger(const TopicContext& c, const retention::UnpinnedBytes& held, RuleOutput& out) {
   const auto add_details = [&](model::Details& details) {
     details.emplace_back("ledger_id", c.trim->topic.ledgers->list().back().id);
     if (c.topic.last_ledger_created_ms) details.emplace_back("ledger_created_ms", *c.topic.last_ledger_created_ms);
@@ -105,7 +105,7 @@ void report_last_ledger(const TopicContext& c, const retention::Unpinned& held, 
   report(c, rollover_is_overdue(c) ? kRolloverOverdue : kOpenLedger, held.last, add_details, out);
 }
 
-void report_retained(const TopicContext& c, const retention::Unpinned& held, RuleOutput& out) {
+void report_retained(const TopicContext& c, const retention::UnpinnedBytes& held, RuleOutput& out) {
   const auto retention = model::retention_of(c.snapshot, c.topic);
   if (!retention.value) return;
   const auto add_details = [&](model::Details& details) {
@@ -121,7 +121,7 @@ const model::CursorView* reader_behind(const TopicContext& c, std::int64_t ledge
   const auto& topic = c.trim->topic;
   for (const auto& cursor : c.topic.cursors) {
     const bool reads = cursor.kind == model::CursorKind::kReader && cursor.mark_delete;
-    if (reads && retention::bound_of(topic, *cursor.mark_delete) <= ledger) return &cursor;
+    if (reads && retention::first_needed_ledger(topic, *cursor.mark_delete) <= ledger) return &cursor;
   }
   return nullptr;
 }
@@ -139,14 +139,14 @@ bool released_recently(const TopicContext& c, std::int64_t ledger) {
   if (std::any_of(removed.begin(), removed.end(),
                   [&](const auto& context) { return is_at_or_before(since, context.second.lifetime.removed_ms); }))
     return true;
-  const auto slowest = retention::slowest_bound(c.trim->topic);
+  const auto slowest = retention::oldest_needed_ledger(c.trim->topic);
   return std::any_of(c.topic.cursors.begin(), c.topic.cursors.end(), [&](const auto& cursor) {
     return cursor.kind != model::CursorKind::kReader && cursor.mark_delete_advanced_ms >= since &&
-           retention::bound_of(c.trim->topic, *cursor.mark_delete) == slowest;
+           retention::first_needed_ledger(c.trim->topic, *cursor.mark_delete) == slowest;
   });
 }
 
-void report_released(const TopicContext& c, const retention::Unpinned& held, RuleOutput& out) {
+void report_released(const TopicContext& c, const retention::UnpinnedBytes& held, RuleOutput& out) {
   // A binary search works here: if a ledger is unread by a reader or was released recently, so are all newer ledgers.
   // It avoids checking every cursor for every ledger.
   const auto& ids = held.deletable_ids;
@@ -167,7 +167,7 @@ void report_released(const TopicContext& c, const retention::Unpinned& held, Rul
   report(c, kPendingTrim, recent, when, out);
 }
 
-void report_unloaded(const TopicContext& c, const retention::Unpinned& held, RuleOutput& out) {
+void report_unloaded(const TopicContext& c, const retention::UnpinnedBytes& held, RuleOutput& out) {
   const auto add_details = [&](model::Details& details) {
     if (c.topic.absent_at_ms != 0) details.emplace_back("not_loaded_at_ms", c.topic.absent_at_ms);
   };
@@ -201,7 +201,7 @@ void check(const TopicContext& c, RuleOutput& out) {
   auto held = retention::unpinned(c.trim->topic);
   report_retained(c, held, out);
   if (c.topic.loaded == model::Loaded::kNo) return report_unloaded(c, held, out);
-  if (c.trim->topic.behavior.boundary_pins && !c.topic.ledger_open) {
+  if (c.trim->topic.behavior.last_entry_pins_ledger && !c.topic.ledger_open) {
     // The last ledger is full and closed. The broker creates the next one only when a message is published.
     held.boundary += std::exchange(held.last, 0);
   }

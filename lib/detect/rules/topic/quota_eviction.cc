@@ -47,11 +47,11 @@ void check(const TopicContext& c, RuleOutput& out) {
     const auto bytes = &cursor == slowest ? largest_bytes : std::min(largest_bytes, known_pinned_bytes(cursor));
     const auto by_size = share_of(bytes, limits.bytes);
     const auto by_age = share_of(cursor.backlog_age_ms.value_or(0) / 1000, limits.seconds);
-    if (limits.evicts_by_size && by_size >= kHeldAtQuota) {
+    if (limits.evicts_by_size && by_size >= kAtQuotaRatio) {
       auto& details = report(c, cursor, by_size, "quota of " + format_bytes(*limits.bytes), out);
       details.add_known("limit_bytes", limits.bytes);
       details.emplace_back("limit_source", std::string_view(name_of(quota.size_source)));
-    } else if (limits.evicts_by_age && by_age >= kHeldAtQuota) {
+    } else if (limits.evicts_by_age && by_age >= kAtQuotaRatio) {
       auto& details =
           report(c, cursor, by_age, "age quota of " + format_duration(std::chrono::seconds{*limits.seconds}), out);
       details.add_known("limit_seconds", limits.seconds);

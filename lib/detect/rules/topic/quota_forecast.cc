@@ -96,14 +96,14 @@ std::optional<Growth> growth_reaching_quota(std::span<const history::Point> poin
   return std::nullopt;
 }
 
-void mark_reached(model::Finding& finding) {
+void mark_quota_reached(model::Finding& finding) {
   finding.cause = kBlocksProducers;
   finding.details.emplace_back("cause", finding.cause);
 }
 
 // Adds the cursor that fills the quota to the finding, with any consumer that holds its unacknowledged messages. Does
 // not wait for detect.stuck_after, because producers are already failing.
-void add_blocker(const model::CursorVerdict& cursor, model::Finding& finding) {
+void add_blocking_cursor(const model::CursorVerdict& cursor, model::Finding& finding) {
   finding.cursor = cursor.cursor;
   finding.pinned_bytes = known_pinned_bytes(cursor);
   finding.details.emplace_back("pinned_bytes", finding.pinned_bytes);
@@ -123,7 +123,7 @@ void add_largest_backlog(const TopicContext& c, model::Finding& finding) {
                                  largest->kind == model::CursorKind::kSubscription ? "subscription" : "internal cursor",
                                  largest->cursor, others > 0 ? " and " + counted(others, "other cursor") : "");
   finding.details.emplace_back("subscription", std::string(largest->cursor));
-  if (finding.cause == kBlocksProducers) add_blocker(*largest, finding);
+  if (finding.cause == kBlocksProducers) add_blocking_cursor(*largest, finding);
 }
 
 void check_size_quota(const TopicContext& c, RuleOutput& out) {
@@ -151,7 +151,7 @@ void check_size_quota(const TopicContext& c, RuleOutput& out) {
   finding.bytes = c.topic.backlog_bytes;
   finding.details.add_known("bytes", finding.bytes);
   if (reached) {
-    mark_reached(finding);
+    mark_quota_reached(finding);
     finding.summary =
         fmt::format("Backlog has reached the quota of {}. Producers are blocked or rejected.", format_bytes(limit));
     return add_largest_backlog(c, finding);
@@ -194,11 +194,11 @@ void check_age_quota(const TopicContext& c, RuleOutput& out) {
                      {"reached_ms", reached_ms}};
   const auto limit = format_duration(max_age);
   if (remaining <= 0) {
-    mark_reached(finding);
+    mark_quota_reached(finding);
     finding.summary = fmt::format(
         "The backlog of subscription {} has reached the age quota of {}. Producers are blocked or rejected.",
         holder->cursor.name, limit);
-    return add_blocker(c.verdicts[static_cast<std::size_t>(holder - c.cursors.data())], finding);
+    return add_blocking_cursor(c.verdicts[static_cast<std::size_t>(holder - c.cursors.data())], finding);
   }
   finding.summary = fmt::format(
       "Subscription {} is not advancing. Its backlog is {} old and the quota is {}, so producers will be "

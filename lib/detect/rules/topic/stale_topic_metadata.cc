@@ -68,9 +68,9 @@ std::string summary_of(ListFault fault, std::size_t count) {
 }
 
 void check_lists(const ClusterContext& c, const std::string& ns, const model::NamespaceView& view, RuleOutput& out) {
-  const auto& before = view.lists_before;
-  if (!view.lists || (!before && !c.snapshot.is_scan)) return;
-  const auto& now = *view.lists;
+  const auto& before = view.previous_list_check;
+  if (!view.latest_list_check || (!before && !c.snapshot.is_scan)) return;
+  const auto& now = *view.latest_list_check;
   for (const auto fault : model::kListFaults) {
     const auto names = before ? in_both(now.of(fault), before->of(fault)) : now.of(fault);
     if (names.empty()) continue;

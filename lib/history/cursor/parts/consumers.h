@@ -70,7 +70,7 @@ class Pauses {
   void fields(Archive& archive) {
     archive.time(last_use_ms_);
     archive.list(lengths_,
-                 [](Archive& nested, Duration& item, const Duration& before) { nested.next_to(item, before); });
+                 [](Archive& nested, Duration& item, const Duration& before) { nested.next_delta(item, before); });
   }
 
  private:

@@ -34,7 +34,7 @@ bool must_wait_for_stats(const Observation& seen) {
 
 // Sets `change.use` to the interval in which a client advanced the cursor. The interval extends past the broker's
 // acknowledgment timestamp, because a cursor reset, which sets no timestamp, may have followed.
-void date_advance(const model::CursorView& cursor, PositionChange& change) {
+void set_use_interval(const model::CursorView& cursor, PositionChange& change) {
   const auto acknowledged_ms = last_acknowledgment_ms(cursor);
   change.is_dated = is_after(acknowledged_ms, change.previous_ms) && is_at_or_before(acknowledged_ms, change.read_ms);
   change.use = {change.is_dated ? acknowledged_ms : change.previous_ms, change.read_ms};
@@ -42,7 +42,7 @@ void date_advance(const model::CursorView& cursor, PositionChange& change) {
 
 }  // namespace
 
-PositionChange PositionHistory::observe(const Observation& seen, const ClientSigns& clients) {
+PositionChange PositionHistory::observe(const Observation& seen, const KnownClientActivity& clients) {
   return seen.cursor.segments.empty() ? observe_mark_delete(seen, clients) : observe_segments(seen);
 }
 
@@ -74,12 +74,13 @@ bool PositionHistory::was_expired(const Observation& seen, std::int64_t entries,
   if (expired >= entries) return true;
   const std::chrono::seconds ttl{seen.drains.ttl_seconds};
   if (is_after(written_after(seen.topic.ledgers, *cursor.mark_delete) + ttl, cursor.position_at_ms)) return false;
-  if (expired > 0 && (last_advance_was_expiry(cursor) || is_left_to_ttl(seen))) return true;
+  if (expired > 0 && (last_advance_was_expiry(cursor) || is_advanced_only_by_ttl(seen))) return true;
   const bool was_draining = expiry_moved_ms && !is_after(last_use_ms, expiry_moved_ms);
   return !expired_counter_continues(seen) && (ttl.count() > 0 || was_draining);
 }
 
-void PositionHistory::record_advance(const Observation& seen, const ClientSigns& clients, PositionChange& change) {
+void PositionHistory::record_advance(const Observation& seen, const KnownClientActivity& clients,
+                                     PositionChange& change) {
   backward_move = {};
   if (!clients.is_present && was_expired(seen, change.entries, clients.last_use_ms)) {
     expiry_moved_ms = change.read_ms;
@@ -88,14 +89,14 @@ void PositionHistory::record_advance(const Observation& seen, const ClientSigns&
   } else if (!clients.is_present && was_evicted(seen)) {
     eviction_moved_ms = change.read_ms;
   } else {
-    return date_advance(seen.cursor, change);
+    return set_use_interval(seen.cursor, change);
   }
   // The broker advanced the cursor, but a consumer may also have acknowledged messages. After a topic reload, no
   // timestamp would show that consumer.
   if (!expired_counter_continues(seen)) change.may_hide_use = true;
 }
 
-PositionChange PositionHistory::observe_mark_delete(const Observation& seen, const ClientSigns& clients) {
+PositionChange PositionHistory::observe_mark_delete(const Observation& seen, const KnownClientActivity& clients) {
   const auto& cursor = seen.cursor;
   const auto& ledgers = seen.topic.ledgers;
   const bool is_new = is_new_response(cursor.position_at_ms, read_ms) && has_exact_position(cursor);
@@ -125,7 +126,7 @@ PositionChange PositionHistory::observe_mark_delete(const Observation& seen, con
   mark_delete = cursor.mark_delete;
   acked_entries = acked;
   at_end_ = model::at_end_of_ledger(ledgers, *mark_delete);
-  const auto* next = ledgers.of_next_entry(*mark_delete);
+  const auto* next = ledgers.ledger_of_next_entry(*mark_delete);
   backlog_ledger_ = next != nullptr ? std::optional(next->id) : std::nullopt;
   epoch_ = seen.topic.epoch;
   expired_total_ = cursor.expired_total.value_or(0);

@@ -22,7 +22,7 @@ struct PositionChange {
 };
 
 // Client activity known from other data. It helps to decide whether a client or the broker moved the cursor.
-struct ClientSigns {
+struct KnownClientActivity {
   bool is_present = false;  // a consumer is connected, or has requested messages since the previous stats
   OptionalTime last_use_ms;
 };
@@ -47,7 +47,7 @@ struct PositionHistory {
     bool operator==(const BackwardMove&) const = default;
   } backward_move;
 
-  PositionChange observe(const Observation& seen, const ClientSigns& clients);
+  PositionChange observe(const Observation& seen, const KnownClientActivity& clients);
   bool was_seen_to_move() const { return unchanged_since_ms != first_read_ms; }
   // True if no poll has seen the cursor move. Polls then cannot tell whether a client or the broker moved it to its
   // position.
@@ -73,19 +73,19 @@ struct PositionHistory {
     archive.count(epoch_);
     archive.number(expired_total_);
     archive.list(segments_, [](Archive& nested, model::SegmentCursor& item, const model::SegmentCursor& before) {
-      nested.next_to(item.segment, before.segment);
-      nested.next_to(item.backlog_entries, 0);
-      nested.next_to(item.messages_in, 0);
+      nested.next_delta(item.segment, before.segment);
+      nested.next_delta(item.backlog_entries, 0);
+      nested.next_delta(item.messages_in, 0);
       nested.next_enum(item.had_consumer, true);
-      nested.next_to(item.read_ahead, 0);
-      nested.next_to(item.created, before.created);
+      nested.next_delta(item.read_ahead, 0);
+      nested.next_delta(item.created, before.created);
     });
   }
 
  private:
-  PositionChange observe_mark_delete(const Observation& seen, const ClientSigns& clients);
+  PositionChange observe_mark_delete(const Observation& seen, const KnownClientActivity& clients);
   PositionChange observe_segments(const Observation& seen);
-  void record_advance(const Observation& seen, const ClientSigns& clients, PositionChange& change);
+  void record_advance(const Observation& seen, const KnownClientActivity& clients, PositionChange& change);
   bool was_expired(const Observation& seen, std::int64_t entries, OptionalTime last_use_ms) const;
   bool expired_counter_continues(const Observation& seen) const;
   std::int64_t newly_expired(const Observation& seen) const;

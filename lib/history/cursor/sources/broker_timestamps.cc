@@ -75,14 +75,15 @@ bool counters_suggest_use(const model::CursorView& cursor, OptionalTime traffic_
 OptionalTime first_untaken_message_ms(const Observation& seen, OptionalTime backlog_ms) {
   const auto& cursor = seen.cursor;
   if (!cursor.flow_ms || cursor.acked_ranges <= 0) return backlog_ms;
-  const auto* unread = cursor.read_position ? seen.topic.ledgers.of_next_entry(last_dispatched(cursor)) : nullptr;
+  const auto* unread =
+      cursor.read_position ? seen.topic.ledgers.ledger_of_next_entry(last_dispatched(cursor)) : nullptr;
   return unread != nullptr ? not_before(unread->closed_ms, backlog_ms) : std::nullopt;
 }
 
 Facts signs_of_use(const SourceInput& in) {
   const auto& cursor = in.seen.cursor;
   const auto& position = in.history.position;
-  const bool may_be_client = position.predates_polls(cursor) && !is_left_to_ttl(in.seen);
+  const bool may_be_client = position.predates_polls(cursor) && !is_advanced_only_by_ttl(in.seen);
   const auto acknowledged_ms = may_be_client ? last_acknowledgment_ms(cursor) : std::nullopt;
   // If TTL expiry may have caused the advance, report only a possible use, because a definite use cannot be removed
   // from the history later.

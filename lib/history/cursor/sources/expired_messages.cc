@@ -36,7 +36,7 @@ bool may_commit_by_resets(const Observation& seen, double untaken_entries) {
 Facts facts(const SourceInput& in) {
   const auto& seen = in.seen;
   const auto& cursor = seen.cursor;
-  if (!is_left_to_ttl(seen) || cursor.backlog_entries <= 0) return {};
+  if (!is_advanced_only_by_ttl(seen) || cursor.backlog_entries <= 0) return {};
   const auto request_ms =
       OptionalTime(cursor.flow_ms).or_else(not_before(seen.topic.epoch_started_ms, cursor.created_ms));
   const auto backlog = static_cast<double>(*cursor.backlog_entries);

@@ -8,7 +8,7 @@ namespace tidemark::history::sources::exported_metrics {
 namespace {
 
 // True if the cursor has moved, or has individually acknowledged more entries, since the export to Prometheus.
-bool has_changed_since(const Exported& exported, const SourceInput& in) {
+bool has_changed_since(const ExportedCursorValues& exported, const SourceInput& in) {
   const auto& cursor = in.seen.cursor;
   const auto& ledgers = in.seen.topic.ledgers;
   const auto& position = in.history.position;
@@ -25,13 +25,13 @@ bool has_changed_since(const Exported& exported, const SourceInput& in) {
 }
 
 // True if a consumer may have been connected at the last scrape. It is then unknown when that consumer left.
-bool may_have_had_consumer(const Exported& exported) {
+bool may_have_had_consumer(const ExportedCursorValues& exported) {
   return !is_consumerless(exported.state) && is_after(exported.latest + kMaxMonitoringGap, exported.at);
 }
 
 // Returns until when the cursor was monitored without interruption. A gap of up to kMaxMonitoringGap between the
 // exporting instance and this one is ignored.
-OptionalTime monitored_until(const Exported& exported, const SourceInput& in) {
+OptionalTime monitored_until(const ExportedCursorValues& exported, const SourceInput& in) {
   const auto until = exported.at + kMaxMonitoringGap;
   const auto compared_ms = in.history.position.read_ms;
   const auto taken_over_ms = not_before(in.seen.taken_over_ms, in.history.coverage.gap_end_ms);

@@ -15,7 +15,7 @@ Facts facts(const SourceInput& in) {
   // the last use. A move by a quota or TTL before the last topic load can be mistaken for a use, which only shortens
   // the reported inactivity.
   const auto acknowledged_ms = written_after(topic.ledgers, *cursor.mark_delete);
-  const bool may_be_client = in.history.position.predates_polls(cursor) && !is_left_to_ttl(in.seen);
+  const bool may_be_client = in.history.position.predates_polls(cursor) && !is_advanced_only_by_ttl(in.seen);
   const auto used_ms = may_be_client ? acknowledged_ms : std::nullopt;
   const bool may_be_expiry = last_advance_may_be_expiry(cursor) && is_before(used_ms, cursor.mark_delete_advanced_ms);
   auto facts = may_be_expiry ? Facts{.possible_use_ms = used_ms} : use_before_polls(in.history, used_ms);

@@ -40,7 +40,7 @@ testing::Evaluated evaluated(std::shared_ptr<const model::LedgerScanResult> befo
                              std::shared_ptr<const model::LedgerScanResult> now) {
   ClusterBuilder cluster;
   cluster.snapshot.cluster = "west";
-  cluster.snapshot.ledgers_before = std::move(before);
+  cluster.snapshot.previous_ledger_scan = std::move(before);
   cluster.snapshot.ledgers = std::move(now);
   return cluster.poll(kSecond + kMinute);
 }

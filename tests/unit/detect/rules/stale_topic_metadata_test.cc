@@ -19,8 +19,8 @@ std::shared_ptr<const ListCheckResult> comparison(TimeMs at, ListFault fault, st
 std::vector<model::Finding> evaluate(std::shared_ptr<const ListCheckResult> before,
                                      std::shared_ptr<const ListCheckResult> now, bool deleted = false) {
   ClusterBuilder cluster;
-  cluster.ns.lists = std::move(now);
-  cluster.ns.lists_before = std::move(before);
+  cluster.ns.latest_list_check = std::move(now);
+  cluster.ns.previous_list_check = std::move(before);
   cluster.ns.deleted = deleted;
   return findings_of(cluster.poll(kStart), "stale_topic_metadata");
 }

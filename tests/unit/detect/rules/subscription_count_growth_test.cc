@@ -14,7 +14,7 @@ TimeMs days_ago(double days) { return kStart - std::llround(days * kDay); }
 
 struct LeakingClients : ClusterBuilder {
   // Adds a subscription with a backlog and no consumer. Both times are in days before kStart.
-  void add_leftover(const std::string& name, double created_days_ago, double used) {
+  void add_inactive_subscription(const std::string& name, double created_days_ago, double used) {
     auto& cursor = add_cursor({.name = name, .mark_delete = {101, 19}});
     cursor.backlog_entries = 100;
     cursor.created_ms = days_ago(created_days_ago);
@@ -25,7 +25,7 @@ struct LeakingClients : ClusterBuilder {
   void roll_out_days_ago(const std::vector<double>& days, int pods = 2, const std::string& prefix = "worker-") {
     for (std::size_t i = 1; i < days.size(); ++i) {
       for (int pod = 0; pod < pods; ++pod)
-        add_leftover(prefix + std::to_string(topic.cursors.size()), days[i - 1], days[i] - 0.01);
+        add_inactive_subscription(prefix + std::to_string(topic.cursors.size()), days[i - 1], days[i] - 0.01);
     }
   }
 
@@ -33,7 +33,7 @@ struct LeakingClients : ClusterBuilder {
   void add_unrelated(double days_apart, double last_used_days_ago) {
     double used = last_used_days_ago;
     for (const auto* name : {"otter", "heron", "badger", "lynx", "marten"}) {
-      add_leftover(name, used + days_apart, used);
+      add_inactive_subscription(name, used + days_apart, used);
       used += days_apart;
     }
   }
@@ -55,7 +55,7 @@ TEST_CASE("subscription_count_growth distinguishes leaks from normal changes in 
   };
   const auto jobs = [](LeakingClients& cluster, double days_between_last_runs) {
     for (int i = 0; i < 7; ++i)
-      cluster.add_leftover("export-" + std::to_string(i), 50 - 6 * i, 0.1 + days_between_last_runs * i);
+      cluster.add_inactive_subscription("export-" + std::to_string(i), 50 - 6 * i, 0.1 + days_between_last_runs * i);
   };
   const std::vector<Row> rows{
       {"weekly rollouts", [](auto& b) { b.roll_out_days_ago(kWeekly); }, {"worker-*"}},
@@ -121,7 +121,7 @@ TEST_CASE("subscription_count_growth does not count a job within its usual pause
   const bool comes_back = GENERATE(false, true);
   LeakingClients cluster;
   cluster.roll_out_days_ago({20, 15, 10, 5, 1}, /*pods=*/1);
-  cluster.add_leftover("worker-99", /*created_days_ago=*/0.5, /*used=*/0.5);
+  cluster.add_inactive_subscription("worker-99", /*created_days_ago=*/0.5, /*used=*/0.5);
   cluster.poll(kStart);
   for (int day = 1; day <= 3; ++day) {
     cluster.topic.cursors.back().consumers = comes_back ? 1 : 0;
