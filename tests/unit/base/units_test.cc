@@ -11,7 +11,8 @@ TEST_CASE("durations are parsed") {
   CHECK(parse_duration("500ms").value() == Duration{500});
   CHECK(parse_duration("1d12h").value() == std::chrono::hours{36});
   CHECK(parse_duration("0s").value() == Duration{0});
-  for (const auto* text : {"", "5", "d", "-5s", "5 s", "5y", "99999999999999999d", "1d12"}) {
+  for (const auto* text :
+       {"", "5", "d", "-5s", "5 s", "5y", "99999999999999999d", "20000000000d20000000000d", "1d12"}) {
     INFO(text);
     REQUIRE(parse_duration(text).has_error());
     CHECK(parse_duration(text).error().code() == Errc::kConfig);
