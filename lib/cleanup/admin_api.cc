@@ -79,14 +79,12 @@ boost::asio::awaitable<Result<std::optional<model::Position>>> sample_messages(G
                                                                                model::ProtectionMarks* marks) {
   std::optional<model::Position> delayed;
   Reply reply;
-  reply.status = 404;  // treat a topic without entries to sample like a missing message
   for (const auto& position : sample_positions(topic->ledgers, from)) {
     const auto entry = fmt::format("ledger/{}/entry/{}", position.ledger_id, position.entry_id);
     reply = co_await get(pulsar::topic_resource_path(topic->name, entry));
-    if (reply.status == 0) break;
+    if (!reply.ok() && reply.status != 404) co_return reply.error;
     if (delivery_time(reply.message_headers) > SystemClock{}.now()) delayed = position;
   }
-  if (!reply.ok() && reply.status != 404) co_return reply.error;
   // Pulsar's clients add the property REAL_TOPIC to every message that they send to a dead-letter or retry topic. The
   // properties of a batched message are in the body.
   if (reply.message_headers.find("REAL_TOPIC") != std::string::npos ||

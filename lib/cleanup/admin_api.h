@@ -92,7 +92,7 @@ boost::asio::awaitable<Result<void>> read_topic_policy(Get get, std::string topi
 
 // Reads a few messages after `from` to find dead letters and delayed messages, which statistics can miss. Adds a
 // dead-letter topic to `marks`, and returns the position of the newest sampled message that is not yet due. Loads the
-// topic. Fails if its newest message cannot be read.
+// topic. Fails if one of those messages cannot be read.
 boost::asio::awaitable<Result<std::optional<model::Position>>> sample_messages(Get get, const model::TopicView* topic,
                                                                                model::Position from,
                                                                                model::ProtectionMarks* marks);

@@ -361,7 +361,7 @@ void process_topic(Run& run, ClusterReader& cluster, const Removals& removals) {
     return;
   }
   if (!run.may_continue()) return;
-  auto topic = LiveTopic::read(cluster, removals, !run.plan.include.contains(model::Protection::kDeadLetter));
+  auto topic = LiveTopic::read(cluster, removals);
   if (topic) return TopicCleanup(run, std::move(*topic), removals).run();
   for (const auto* removal : removals) run.report(*removal, run.reject(*removal, run.fail(topic.error())));
 }

@@ -90,9 +90,8 @@ void add_flow_times(AdminApi& api, const std::string& broker, model::TopicView& 
 
 }  // namespace
 
-Result<LiveTopic> LiveTopic::read(ClusterReader& cluster, const Removals& removals, bool needs_messages) {
+Result<LiveTopic> LiveTopic::read(ClusterReader& cluster, const Removals& removals) {
   LiveTopic live(cluster);
-  live.needs_messages_ = needs_messages;
   const auto& topic = live.topic_ = removals.front()->topic;
   std::set<std::string> names;
   for (const auto* removal : removals) {
@@ -206,9 +205,11 @@ Result<void> LiveTopic::refresh(const std::string& name) {
     }
     auto& api = cluster_->api();
     const auto delayed = api.wait_for(sample_messages(api.async_get(), positions.get(), from, &marks_));
-    if (!delayed && needs_messages_)
-      return delayed.error().at("cannot check for dead letters (`plan --include dead-letter` omits this check)");
-    if (delayed) partition.last_delayed = *delayed;
+    if (!delayed) {
+      return delayed.error().at(
+          "cannot check for dead letters and delayed messages (see docs/cleanup.md if this persists)");
+    }
+    partition.last_delayed = *delayed;
     partition.sampled = true;
   }
   // Read the consumers last, as close to the removal as possible.

@@ -33,8 +33,7 @@ class LiveTopic {
 
   // Reads the policies and metadata of the topic that all `removals` belong to. A classic topic stays unloaded. A
   // scalable topic is loaded, because only its statistics list its subscriptions. `cluster` must outlive the result.
-  // Unless `needs_messages` is set, a failure to read a message is ignored.
-  static Result<LiveTopic> read(ClusterReader& cluster, const Removals& removals, bool needs_messages);
+  static Result<LiveTopic> read(ClusterReader& cluster, const Removals& removals);
 
   // Reads a partition's positions and consumers, which loads it. The first call also reads some messages.
   Result<void> refresh(const std::string& name);
@@ -56,7 +55,6 @@ class LiveTopic {
   ClusterReader* cluster_;
   std::string topic_;                    // without "-partition-N"
   std::set<std::string> subscriptions_;  // the subscriptions that the plan lists
-  bool needs_messages_ = true;
   model::Snapshot policies_;
   // Reasons to keep subscriptions that extra requests have found: functions, dead letters and shadow topics.
   model::ProtectionMarks marks_;

@@ -172,6 +172,14 @@ def test_plan_finds_delayed_messages_that_the_statistics_omit(cleanup, broker):
     assert [(entry["approved"], DELAYED in entry["risks"][0]) for entry in plan["remove"]] == [(False, True)] * 3
 
 
+@pytest.mark.parametrize("arguments", [[], ["--include", "dead-letter"]], ids=str)
+def test_subscription_stays_if_an_older_message_cannot_be_checked_for_a_delay(cleanup, broker, arguments):
+    cleanup.plan(Topic("orders", abandoned("gone"), live()), arguments=arguments)
+    broker.override(topic_path("orders", "ledger/10/entry/.*"), status=500)
+    assert "cannot check for dead letters and delayed messages" in cleanup.apply(failed=1)
+    assert broker.removed == []
+
+
 @pytest.mark.parametrize("other_is_deleted", [True, False])
 def test_topic_deletion_warning_reflects_the_subscriptions_at_cleanup_time(cleanup, broker, other_is_deleted):
     broker.configuration["brokerDeleteInactiveTopicsEnabled"] = "true"
