@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <cmath>
 #include <ranges>
 #include <system_error>
 #include <utility>
@@ -24,6 +25,14 @@ constexpr Duration kFirstDiskCheckTimeout{60000};
 constexpr Duration kPauseAfterTimeout = std::chrono::minutes{10};
 constexpr int kWritable = 1;
 constexpr int kUnregistered = -1;
+
+// True if a directory's usage has changed by over a percentage point between two polls, as it does after a resize.
+bool usage_has_jumped(const model::BookieView& before, const model::BookieView& now) {
+  return std::ranges::any_of(now.dir_usage_ratio, [&](const auto& dir) {
+    const auto earlier = before.dir_usage_ratio.find(dir.first);
+    return earlier != before.dir_usage_ratio.end() && std::abs(dir.second - earlier->second) > 0.01;
+  });
+}
 constexpr double kNearlyFullRatio = 0.8;
 
 // Whether compaction is suspended, or could be because a disk is nearly full. False if the bookie does not report it.
@@ -235,6 +244,8 @@ Result<void> Bookies::ingest_metrics(Bookie& bookie, const model::Exchange& exch
   // Keep the ledger directory names only if all of the bookie's metrics were valid. Otherwise some may be missing.
   if (decoded->unchecked() && decoded->invalid_values == 0)
     bookie.unmeasured_dirs = std::move(decoded->unmeasured_dirs);
+  // The new usage must not be multiplied by the old disk size.
+  if (bookie.info && usage_has_jumped(before, view)) bookie.requested_ms.erase(Endpoint::kBookieInfo);
   before = std::move(view);
   return check_metrics(*decoded);
 }

@@ -6,6 +6,7 @@ import re
 import subprocess
 import termios
 
+from support.fake_bookie import Bookie
 from support.fake_broker import BROKER_STATS, LOADED_TOPICS, TOPOLOGY, Broker, Subscription, Topic, topic_path
 from support.program import BINARY, FAST, options, run, scan, states
 
@@ -151,3 +152,14 @@ def test_the_table_fits_on_one_screen():
         assert "\x1b" not in text and "\x1b[1m" in on_terminal(*arguments)
         everything = run(*arguments, "--all").out
         assert all(f" {name} " in everything for name in names)
+
+
+def test_disk_size_is_read_again_after_an_online_resize(broker, serve):
+    with Bookie(80) as bookie:
+        daemon = serve(broker.url, overrides={"clusters.0.bookies.urls.0": bookie.url})
+        daemon.wait_polls(3)
+        assert len(bookie.requests_to(".*/bookie/info")) == 1
+        bookie.disk_bytes *= 2
+        bookie.usage = (40,)
+        daemon.wait_polls(3)
+        assert len(bookie.requests_to(".*/bookie/info")) == 2
