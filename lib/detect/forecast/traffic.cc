@@ -172,10 +172,12 @@ void apply_weekly_growth(Slots& slots) {
 // Returns one cycle of traffic, which the forecast assumes to repeat.
 Slots cycle_of(Slots slots, TimeMs end_ms, Duration slot, bool is_last_day_dated) {
   const bool surged = has_surged(slots);
+  // A single batch in a long ledger also looks like a surge, so such a surge must last a second day.
+  const bool is_new_level = surged && (is_last_day_dated || has_surged(Slots(slots.begin() + kDaySlots, slots.end())));
   if (const auto period = period_of(slots); period < kWeekSlots) {
     slots.resize(period);
-  } else if (surged && is_last_day_dated && bytes_in(slots, 0, kDaySlots) > weekly_mean(slots) * kDaySlots) {
-    slots.resize(kDaySlots);
+  } else if (is_new_level && bytes_in(slots, 0, kDaySlots) > weekly_mean(slots) * kDaySlots) {
+    slots.resize(is_last_day_dated ? kDaySlots : 2 * kDaySlots);
   } else if (!surged && has_stopped(slots)) {
     slots.resize(kLullSlots);
   } else {

@@ -88,12 +88,11 @@ TEST_CASE("without a ledger list or a publish rate, the forecast extrapolates th
   CHECK(is_about(days_left(evaluation), 3));
 }
 
-TEST_CASE("a surge in ledgers that stay open for a day is not discarded as a backfill") {
+TEST_CASE("a surge in ledgers that stay open for a day is the new traffic after two days") {
   std::vector<history::Point> published{{.at = kStart, .value = 0}};
   for (const auto gb : {1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 5, 5})
     published.push_back({.at = published.back().at + kDay, .value = published.back().value + gb * kGb});
-  // The mean of the last week is 15 GB in 7 days.
-  CHECK(detect::predict_traffic(published, std::chrono::days{1}).value().bytes_per_day > 2 * kGb);
+  CHECK(is_about(detect::predict_traffic(published, std::chrono::days{1}).value().bytes_per_day, 5.0 * kGb));
 }
 
 TEST_CASE("a daily batch in a ledger that was open for 18 hours is not mistaken for a higher publish rate") {
