@@ -14,6 +14,7 @@
 #include "advice/holdings.h"
 #include "advice/policy_steps.h"
 #include "advice/topic_steps.h"
+#include "cleanup/compaction_safety.h"
 #include "detect/forecast/disks.h"
 
 namespace tidemark::advice {
@@ -276,6 +277,11 @@ class Advisor {
     const auto topic = holding.cause == Cause::kRetention ? holding.retained.largest_partition : holding.name;
     if (!topic.empty()) action.format = format_for(situation_, topic);
     if (space_ == DiskHeadroom::kAtRisk) action.outcome = outcome_of(evaluation_, relief);
+    if (is_removal(action.step) && action.outcome && action.frees_bytes > 0) {
+      const cleanup::ClusterCompactionCheck compaction(situation_.snapshot.bookies, *action.frees_bytes);
+      if (compaction.has_admin_api && !compaction.refusals.empty())
+        action.summary += " A bookie cannot be compacted safely afterwards; the plan says what it needs.";
+    }
     if (has_read_only_bookie_ && ends_risk(action)) action.urgency = Urgency::kBlocksWrites;
     return action;
   }

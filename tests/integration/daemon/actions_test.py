@@ -8,6 +8,7 @@ import pytest
 
 from support.aged_topic import BYTES_PER_DAY, DAYS, AgedTopic
 from support.daily_topic import DailyTopic
+from support.fake_bookie import Bookie
 from support.fake_broker import INHERITED, TOPOLOGY, Broker, Subscription, Topic, iso, refusing_url, topic_path
 from support.headline import headline_of
 from support.program import FAST, Daemon, options, run
@@ -310,3 +311,14 @@ def test_only_explain_offers_to_remove_a_subscription_that_was_just_used():
         screen, explanation = run("scan", *target).out, run("explain", "acme/shop/orders", "export", *target).out
     assert "tidemark explain" in screen and "tidemark plan" not in screen
     assert "tidemark plan" in explanation and "may only be reconnecting" in explanation
+
+
+@pytest.mark.parametrize("entry_log_gb, is_refused", [(0.001, False), (20, True)])
+def test_removal_step_warns_if_the_compaction_after_it_would_be_refused(entry_log_gb, is_refused):
+    """A compaction needs free space for whole entry logs."""
+    with Broker([Topic("orders", leak("gone"))]) as broker, Bookie(91) as bookie:
+        bookie.disk_bytes = 100 * 10**9
+        bookie.configuration["logSizeLimit"] = str(int(entry_log_gb * 10**9))
+        actions = actions_of(broker.url, "--set", f"clusters.0.bookies.urls.0={bookie.url}")
+    [removal] = [action for action in actions if action["command"].startswith("tidemark plan")]
+    assert ("cannot be compacted safely" in removal["summary"]) == is_refused
