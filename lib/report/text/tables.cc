@@ -160,7 +160,7 @@ Section findings_section(const results::Evaluation& evaluation, const TableOptio
   }
   section.text = [&options, findings = std::move(findings)](const auto& shown) {
     std::vector<TableRow> rows;
-    std::set<std::string> hidden_warnings;
+    std::map<std::string, model::Severity> hidden_warnings;  // the highest severity of each rule
     bool has_topic_sizes = false;
     for (std::size_t i = 0; i < findings.size(); ++i) {
       const auto& finding = *findings[i].largest;
@@ -171,15 +171,20 @@ Section findings_section(const results::Evaluation& evaluation, const TableOptio
         rows.push_back(
             {finding.rule, finding.severity, {subject}, {model::name_of(finding.severity)}, {finding.summary}});
       } else if (finding.severity > model::Severity::kInfo) {
-        hidden_warnings.insert(finding.rule);
+        auto& severity = hidden_warnings[finding.rule];
+        severity = std::max(severity, finding.severity);
       }
     }
     std::string text = "\n";
     if (!rows.empty())
       text = title(has_topic_sizes ? "Other findings. Their topic sizes count one copy." : "Other findings", options) +
              render_table({"RULE", {"SUBJECT"}, {"SEVERITY"}}, rows, options.width, options.color);
-    if (!hidden_warnings.empty())
-      return text + paragraph(fmt::format("More warnings (see --all): {}.", fmt::join(hidden_warnings, ", ")), options);
+    std::vector<std::string> rules;
+    rules.reserve(hidden_warnings.size());
+    for (const auto& [rule, severity] : hidden_warnings)
+      rules.push_back(severity == model::Severity::kCritical ? rule + " (critical)" : rule);
+    if (!rules.empty())
+      return text + paragraph(fmt::format("More warnings (see --all): {}.", fmt::join(rules, ", ")), options);
     return rows.empty() ? "" : text;
   };
   return section;
