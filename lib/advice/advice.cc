@@ -279,8 +279,7 @@ class Advisor {
     if (space_ == DiskHeadroom::kAtRisk) action.outcome = outcome_of(evaluation_, relief);
     if (is_removal(action.step) && action.outcome && action.frees_bytes > 0) {
       const cleanup::ClusterCompactionCheck compaction(situation_.snapshot.bookies, *action.frees_bytes);
-      if (compaction.has_admin_api && !compaction.refusals.empty())
-        action.summary += " A bookie cannot be compacted safely afterwards; the plan says what it needs.";
+      if (compaction.has_admin_api && !compaction.refusals.empty()) action.summary += " Compaction is not safe yet.";
     }
     if (has_read_only_bookie_ && ends_risk(action)) action.urgency = Urgency::kBlocksWrites;
     return action;

@@ -321,4 +321,4 @@ def test_removal_step_warns_if_the_compaction_after_it_would_be_refused(entry_lo
         bookie.configuration["logSizeLimit"] = str(int(entry_log_gb * 10**9))
         actions = actions_of(broker.url, "--set", f"clusters.0.bookies.urls.0={bookie.url}")
     [removal] = [action for action in actions if action["command"].startswith("tidemark plan")]
-    assert ("cannot be compacted safely" in removal["summary"]) == is_refused
+    assert ("Compaction is not safe yet" in removal["summary"]) == is_refused
