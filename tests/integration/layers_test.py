@@ -35,7 +35,7 @@ HEADERS = {
     "boost/asio": NETWORK,
     "boost/beast": {"async", "http", "sim"},
     "boost/crc.hpp": {"sim", "state_file"},
-    "boost/container/": {"formats", "history"},
+    "boost/container/": {"detect", "formats", "history"},
     "boost/container_hash/": {"report"},
     "boost/endian/": {"state_file"},
     "boost/flyweight.hpp": {"inventory"},
