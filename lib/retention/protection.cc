@@ -42,10 +42,10 @@ std::optional<bool> has_backlog(const model::TopicView& topic, const model::Curs
   return pins_entries(topic.ledgers, *cursor.mark_delete);
 }
 
-// Protects the subscriptions marked in `leaving` if their removal would delete messages that a connected reader has not
-// read yet. A reader does not keep ledgers from being deleted, and skips deleted ledgers without an error.
-void protect_readers(const model::Snapshot& snapshot, const model::TopicView& view, const std::vector<bool>& leaving,
-                     std::vector<model::ProtectionSet>& protections) {
+// Protects the subscriptions marked in `to_be_removed` if their removal would delete messages that a connected reader
+// has not read yet. A reader does not keep ledgers from being deleted, and skips deleted ledgers without an error.
+void protect_readers(const model::Snapshot& snapshot, const model::TopicView& view,
+                     const std::vector<bool>& to_be_removed, std::vector<model::ProtectionSet>& protections) {
   std::optional<model::Position> slowest_reader;
   for (const auto& cursor : view.cursors) {
     if (cursor.kind != CursorKind::kReader || !has_consumer(view, cursor)) continue;
@@ -58,7 +58,7 @@ void protect_readers(const model::Snapshot& snapshot, const model::TopicView& vi
   topic.behavior = trim_behavior_of(snapshot.version);
   std::vector<std::size_t> removed;
   for (std::size_t i = 0; i < cursor_of.size(); ++i) {
-    if (leaving[cursor_of[i]]) removed.push_back(i);
+    if (to_be_removed[cursor_of[i]]) removed.push_back(i);
   }
   // Predict the deletion again as if the slowest reader were durable. If less is freed, the reader would lose messages.
   const auto freed = reclaimable_together(topic, removed);
@@ -75,20 +75,21 @@ void protect_readers(const model::Snapshot& snapshot, const model::TopicView& vi
 
 // Like protect_readers(), for a scalable topic. Its cursor positions are unknown, so any subscription with a backlog
 // may be keeping the messages that a reader has not read yet.
-void protect_segment_readers(const model::TopicView& topic, const std::vector<bool>& leaving,
+void protect_segment_readers(const model::TopicView& topic, const std::vector<bool>& to_be_removed,
                              std::vector<model::ProtectionSet>& protections) {
   const auto is_reading = [](const auto& one) { return one.kind == CursorKind::kReader && one.backlog_entries > 0; };
   if (std::ranges::none_of(topic.cursors, is_reading)) return;
   for (std::size_t i = 0; i < topic.cursors.size(); ++i) {
-    if (leaving[i] && topic.cursors[i].backlog_entries > 0) protections[i].insert(Protection::kReader);
+    if (to_be_removed[i] && topic.cursors[i].backlog_entries > 0) protections[i].insert(Protection::kReader);
   }
 }
 
-// Protects the subscriptions marked in `leaving` if their removal would let the broker delete the whole topic along
-// with its other subscriptions. In the mode delete_when_subscriptions_caught_up, only a backlog or a producer keeps a
-// topic (PersistentTopic.isActive).
+// Protects the subscriptions marked in `to_be_removed` if their removal would let the broker delete the whole topic
+// along with its other subscriptions. In the mode delete_when_subscriptions_caught_up, only a backlog or a producer
+// keeps a topic (PersistentTopic.isActive).
 void protect_against_topic_deletion(const model::Snapshot& snapshot, const model::TopicView& topic,
-                                    const std::vector<bool>& leaving, std::vector<model::ProtectionSet>& protections) {
+                                    const std::vector<bool>& to_be_removed,
+                                    std::vector<model::ProtectionSet>& protections) {
   if (topic.loaded != model::Loaded::kNo && topic.publishers > 0) return;
   if (model::inactive_topic_policy_of(snapshot, topic).value != model::InactiveTopicPolicy{true, true}) return;
   std::vector<std::size_t> last_backlogs;
@@ -97,10 +98,11 @@ void protect_against_topic_deletion(const model::Snapshot& snapshot, const model
     const auto& cursor = topic.cursors[i];
     if (cursor.kind != CursorKind::kSubscription) continue;
     const auto backlog = has_backlog(topic, cursor);
-    if (!leaving[i] && backlog == true && !has_consumer(topic, cursor)) return;
-    if (leaving[i] && backlog != false) last_backlogs.push_back(i);
-    // Deleting the topic would also delete a candidate that has no backlog, whose removal may not be approved.
-    has_others = has_others || !leaving[i] || backlog == false;
+    if (!to_be_removed[i] && backlog == true && !has_consumer(topic, cursor)) return;
+    if (to_be_removed[i] && backlog != false) last_backlogs.push_back(i);
+    // A subscription without a backlog is at risk even if it is proposed for removal: the operator may decide to keep
+    // it, and it would still be deleted with the topic.
+    has_others = has_others || !to_be_removed[i] || backlog == false;
   }
   if (!has_others) return;
   for (const auto i : last_backlogs) protections[i].insert(Protection::kTopicDeletion);
@@ -115,7 +117,7 @@ bool is_geo_replicated(const model::Snapshot& snapshot, const model::TopicView& 
   return std::ranges::count(topic.cursors, CursorKind::kReplicator, &model::CursorView::kind) > 0;
 }
 
-model::ProtectionSet Protections::of_topic(const model::TopicView& topic) const {
+model::ProtectionSet Protections::topic_wide_protections(const model::TopicView& topic) const {
   model::ProtectionSet found;
   for (const auto protection : {Protection::kShadow, Protection::kShadowSource, Protection::kDeadLetter}) {
     if (snapshot_.protection_marks.contains(topic.classic_name(), protection)) found.insert(protection);
@@ -129,10 +131,10 @@ model::ProtectionSet Protections::of_topic(const model::TopicView& topic) const 
 }
 
 std::vector<model::ProtectionSet> Protections::classify(const model::TopicView& topic,
-                                                        const IsCandidate& is_candidate) const {
+                                                        const IsProposedForRemoval& is_proposed_for_removal) const {
   std::vector<model::ProtectionSet> protections(topic.cursors.size());
-  std::vector<bool> leaving(topic.cursors.size());
-  const auto shared = of_topic(topic);
+  std::vector<bool> to_be_removed(topic.cursors.size());
+  const auto shared = topic_wide_protections(topic);
   const bool geo_replicated = is_geo_replicated(snapshot_, topic);
   for (std::size_t i = 0; i < topic.cursors.size(); ++i) {
     const auto& cursor = topic.cursors[i];
@@ -146,13 +148,13 @@ std::vector<model::ProtectionSet> Protections::classify(const model::TopicView& 
     if (snapshot_.protection_marks.contains("", Protection::kFunction, cursor.name) ||
         snapshot_.protection_marks.contains(topic.name, Protection::kFunction, cursor.name))
       found.insert(Protection::kFunction);
-    leaving[i] = is_candidate(i) && std::ranges::includes(waived_, found);
+    to_be_removed[i] = is_proposed_for_removal(i) && std::ranges::includes(waived_, found);
   }
   if (topic.scalable) {
-    protect_segment_readers(topic, leaving, protections);
-  } else if (std::ranges::count(leaving, true) > 0) {
-    protect_readers(snapshot_, topic, leaving, protections);
-    protect_against_topic_deletion(snapshot_, topic, leaving, protections);
+    protect_segment_readers(topic, to_be_removed, protections);
+  } else if (std::ranges::count(to_be_removed, true) > 0) {
+    protect_readers(snapshot_, topic, to_be_removed, protections);
+    protect_against_topic_deletion(snapshot_, topic, to_be_removed, protections);
   }
   return protections;
 }

@@ -18,25 +18,26 @@ bool is_geo_replicated(const model::Snapshot& snapshot, const model::TopicView& 
 class Protections {
  public:
   // Tells whether the cursor with this index in TopicView::cursors is to be removed unless it is protected.
-  using IsCandidate = std::function<bool(std::size_t)>;
+  using IsProposedForRemoval = std::function<bool(std::size_t)>;
 
-  // The protections in `waived` are still reported, but their subscriptions are assumed to be removed.
+  // `waived` lists the protections that the operator overrides. They are still reported, but do not prevent a removal.
   explicit Protections(const model::Snapshot& snapshot, model::ProtectionSet waived = {})
       : snapshot_(snapshot), waived_(std::move(waived)) {}
 
-  // Returns the protections of each of the topic's cursors. Only candidates can have kReader and kTopicDeletion, which
-  // are the effects of removing all candidates.
-  std::vector<model::ProtectionSet> classify(const model::TopicView& topic, const IsCandidate& is_candidate) const;
+  // Returns the reasons to keep each of the topic's cursors. If removing all proposed cursors would make a reader lose
+  // messages or let the broker delete the topic, the responsible cursors get kReader or kTopicDeletion.
+  std::vector<model::ProtectionSet> classify(const model::TopicView& topic,
+                                             const IsProposedForRemoval& is_proposed_for_removal) const;
 
-  // Returns, for each cursor, the protection that subscription expiration would violate. Replicated subscriptions get
-  // kNone, because brokers never expire them.
+  // Returns, for each cursor, a reason why subscription expiration should not delete it, or kNone. Replicated
+  // subscriptions get kNone, because brokers never expire them.
   std::vector<model::Protection> against_expiration(const model::TopicView& topic) const;
 
   // True for a shadow topic. It lists the ledgers of its source topic and has no storage of its own.
   bool is_shadow(const model::TopicView& topic) const;
 
  private:
-  model::ProtectionSet of_topic(const model::TopicView& topic) const;
+  model::ProtectionSet topic_wide_protections(const model::TopicView& topic) const;
 
   const model::Snapshot& snapshot_;
   model::ProtectionSet waived_;

@@ -17,6 +17,7 @@ using model::Version;
 constexpr std::int64_t kMebibyte = 1048576;
 // Caps the retention time so that converting it to milliseconds cannot overflow.
 constexpr std::int64_t kMaxMinutes = std::int64_t{1} << 40;
+// Stands for the first needed ledger ID if no cursor needs any ledger. It is higher than every real ID.
 constexpr std::int64_t kNoCursor = std::numeric_limits<std::int64_t>::max();
 
 bool within(const Version& version, const Version& from, const Version& before) {
@@ -95,34 +96,36 @@ class TrimForecast {
  public:
   explicit TrimForecast(const Topic& topic, std::int64_t copies = 1) : topic_(topic), copies_(copies) {}
 
-  // Returns the bytes freed by a move from ledger `from` to ledger `to`. If the move passes no closed ledger, the
-  // result is 0 even when the retention policy is unknown.
+  // Returns the bytes freed when the slowest cursor position moves from ledger `from` to ledger `to`. If it passes no
+  // closed ledger, the result is 0 even when the retention policy is unknown.
   std::optional<std::int64_t> freed(std::int64_t from, std::int64_t to) {
     const auto& ledgers = *topic_.ledgers;
     if (ledgers.empty()) return std::nullopt;
     const auto first = ledgers.list().size() - ledgers.from(from).size();
     const auto end = ledgers.list().size() - ledgers.from(std::min(to, first_undeletable_ledger(topic_))).size();
     if (first >= end) return 0;
-    if (deleted_.empty()) fill();
-    return end < deleted_.size() ? std::optional(deleted_[end] - deleted_[first]) : std::nullopt;
+    if (deletable_sums_.empty()) compute_deletable_sums();
+    return end < deletable_sums_.size() ? std::optional(deletable_sums_[end] - deletable_sums_[first]) : std::nullopt;
   }
 
  private:
-  void fill() {
-    deleted_.reserve(topic_.ledgers->list().size() + 1);
-    deleted_.push_back(0);
+  void compute_deletable_sums() {
+    deletable_sums_.reserve(topic_.ledgers->list().size() + 1);
+    deletable_sums_.push_back(0);
     if (!topic_.retention || total_bytes(topic_) > kNoCursor / copies_) return;
     for_each_closed_ledger(topic_, kNoCursor, [this](const model::Ledger& ledger, std::optional<bool> deletable) {
       if (!deletable) return;
       const bool counts = *deletable && (ledger.offloaded || !topic_.offloaded_only);
-      deleted_.push_back(deleted_.back() + (counts ? *ledger.bytes * (ledger.offloaded ? 1 : copies_) : 0));
+      deletable_sums_.push_back(deletable_sums_.back() +
+                                (counts ? *ledger.bytes * (ledger.offloaded ? 1 : copies_) : 0));
     });
   }
 
   const Topic& topic_;
   std::int64_t copies_;
-  // deleted_[i] is the deletable size of the oldest i ledgers. Stops at the first ledger for which that is unknown.
-  std::vector<std::int64_t> deleted_;
+  // deletable_sums_[i] is the deletable size of the oldest i ledgers. Stops at the first ledger for which that is
+  // unknown.
+  std::vector<std::int64_t> deletable_sums_;
 };
 
 bool all_caught_up(const Topic& topic) {
@@ -131,7 +134,7 @@ bool all_caught_up(const Topic& topic) {
 }
 
 // Returns the ID of the ledger that holds, or will hold, the cursor's next entry.
-std::int64_t needed_by(const Topic& topic, const model::Position& mark_delete) {
+std::int64_t next_entry_ledger_id(const Topic& topic, const model::Position& mark_delete) {
   const auto next = topic.ledgers->normalise(mark_delete);
   const auto undeletable = topic.ledgers->empty() ? kNoCursor : first_undeletable_ledger(topic);
   const auto* own = topic.ledgers->find(next.ledger_id);
@@ -141,7 +144,7 @@ std::int64_t needed_by(const Topic& topic, const model::Position& mark_delete) {
 
 std::int64_t oldest_unconsumed_ledger(const Topic& topic) {
   auto needed = kNoCursor;
-  for (const auto& position : topic.durable) needed = std::min(needed, needed_by(topic, position));
+  for (const auto& position : topic.durable) needed = std::min(needed, next_entry_ledger_id(topic, position));
   return needed;
 }
 
@@ -162,7 +165,7 @@ TrimBehavior trim_behavior_of(std::string_view text) {
 std::int64_t first_needed_ledger(const Topic& topic, const model::Position& mark_delete) {
   const bool last_entry_pins_ledger = topic.behavior.last_entry_pins_ledger && !topic.unloaded;
   if (last_entry_pins_ledger && topic.ledgers->find(mark_delete.ledger_id) != nullptr) return mark_delete.ledger_id;
-  return needed_by(topic, mark_delete);
+  return next_entry_ledger_id(topic, mark_delete);
 }
 
 std::int64_t oldest_needed_ledger(const Topic& topic) { return first_needed_ledger_without(topic, {}); }

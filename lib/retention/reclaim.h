@@ -21,7 +21,8 @@ namespace tidemark::retention {
 struct TrimBehavior {
   // In Pulsar 2.x, a cursor on the last entry of a closed ledger still pins that ledger.
   bool last_entry_pins_ledger = false;
-  // Trimming continues past a retained ledger in Pulsar 2.8.1 to 2.10.5, 2.11.0 to 2.11.2, 3.0.0, 3.0.1 and 3.1.
+  // True if the broker goes on to delete newer ledgers after it finds one that retention keeps. Applies to Pulsar 2.8.1
+  // to 2.10.5, 2.11.0 to 2.11.2, 3.0.0, 3.0.1 and 3.1.
   bool skips_retained = false;
   // Pulsar 2.8.0 compares the retention size limit with the total size, without subtracting the ledgers it deletes.
   bool compares_whole_size = false;
