@@ -35,7 +35,7 @@ void update_bookie_history(const model::Snapshot& snapshot, history::History& hi
 }
 
 // True if `detail` asks to keep the topic's details even when the topic has no finding.
-bool is_selected(DetailLevel detail, const results::Topic& topic) {
+bool detail_level_includes(DetailLevel detail, const results::Topic& topic) {
   switch (detail) {
     case DetailLevel::kFindings:
       return false;
@@ -61,15 +61,15 @@ bool advice_reads_view(const results::Topic& topic, std::span<const model::Findi
 }
 
 // Evaluates the topics of one poll in name order, and adds them to the evaluation.
-class TopicPass {
+class AllTopicsEvaluator {
  public:
-  TopicPass(const model::Snapshot& snapshot, model::TopicSource& topics, history::History& history,
-            const Patterns& patterns, const Thresholds& thresholds, const EvaluateOptions& options,
-            results::Evaluation& out)
+  AllTopicsEvaluator(const model::Snapshot& snapshot, model::TopicSource& topics, history::History& history,
+                     const Patterns& patterns, const Thresholds& thresholds, const EvaluateOptions& options,
+                     results::Evaluation& out)
       : topics_(topics),
         options_(options),
         context_{snapshot, thresholds, history.series(), out},
-        walk_(history, snapshot, topics),
+        history_walk_(history, snapshot, topics),
         evaluator_(snapshot, history.series(), patterns, thresholds, growth_, out),
         reuse_(snapshot, options.previous_snapshot, history.options()),
         builder_(out, options.previous, topics.size(), options.max_detail_bytes) {}
@@ -95,7 +95,7 @@ class TopicPass {
     const auto name = topics_.name(index);
     const auto previous_ms = options_.previous_snapshot->at_ms;
     if (topics_.change(index) == model::TopicChange::kNone && context_.snapshot.at_ms < hints.valid_until_ms &&
-        walk_.repeat(name, previous_ms)) {
+        history_walk_.repeat(name, previous_ms)) {
       builder_.repeat(nullptr, hints);
       return true;
     }
@@ -103,7 +103,7 @@ class TopicPass {
     const auto& view = topics_.traffic_view(index);
     // Evaluate an empty topic in full, so that it is counted in TopicTotals::empty.
     if (view.total_bytes <= 0) return false;
-    const auto update = walk_.observe_traffic(name, view, previous_ms);
+    const auto update = history_walk_.observe_traffic(name, view, previous_ms);
     if (!update || reuse_.has_unexplained_growth(update->history)) return false;
     const auto traffic = traffic_of(view);
     hints.valid_until_ms = update->change == Change::kNone ? reuse_.valid_until(update->history) : 0;
@@ -114,8 +114,9 @@ class TopicPass {
   // `comparable` is true if at most the topic's traffic has changed since the previous poll.
   void evaluate(std::size_t index, bool comparable) {
     auto view = topics_.view(index);
-    const auto unpacked = walk_.observe(*view);
-    // For a segment, only the history is updated. The segment is evaluated as part of its scalable topic.
+    const auto unpacked = history_walk_.observe(*view);
+    // A Pulsar 5 scalable topic consists of segment topics and is evaluated as a whole. So for a single segment, only
+    // update the history.
     if (!view->segment_of.empty()) return;
     const auto writes = context_.store.writes();
     for (const auto* rule : all_rules()) {
@@ -127,15 +128,15 @@ class TopicPass {
     auto findings = evaluator_.commit(unpacked);
     auto& topic = evaluator_.result();
     const bool unchanged = builder_.add(topic);
-    const bool is_detailed = has_finding || is_selected(options_.detail, topic);
+    const bool is_detailed = has_finding || detail_level_includes(options_.detail, topic);
     if (options_.detail == DetailLevel::kReport) {
       if (is_detailed) keep_for_report(topic, std::move(findings));
-      if (!topic.needed_by_rule) walk_.discard_if_new();
+      if (!topic.needed_by_rule) history_walk_.discard_if_new();
     } else if (is_detailed) {
       builder_.keep_details(topic, std::move(findings));
     } else if (comparable && unchanged && context_.store.writes() == writes &&
                reuse_.has_steady_cursors(topic, unpacked.topic)) {
-      const auto change = walk_.store_current();
+      const auto change = history_walk_.store_current();
       builder_.set_hints({change == Change::kNone ? reuse_.valid_until(unpacked.topic.topic_level) : 0,
                           change != Change::kCursors && reuse_.broker_stats_determine_totals(topic)});
     }
@@ -151,7 +152,7 @@ class TopicPass {
   const EvaluateOptions& options_;
   UpdateContext context_;
   const std::int64_t capacity_bytes_ = capacity_of(context_.snapshot);
-  history::History::Walk walk_;
+  history::History::Walk history_walk_;
   GrowthSum growth_{context_.snapshot};
   TopicEvaluator evaluator_;
   RowReuse reuse_;
@@ -207,7 +208,7 @@ results::Evaluation evaluate(const model::Snapshot& snapshot, model::TopicSource
   results::Evaluation evaluation;
   evaluation.at_ms = snapshot.at_ms;
   update_bookie_history(snapshot, history);
-  evaluation.growth = TopicPass(snapshot, topics, history, patterns, thresholds, options, evaluation).run();
+  evaluation.growth = AllTopicsEvaluator(snapshot, topics, history, patterns, thresholds, options, evaluation).run();
   add_deleted_topics(snapshot, history, evaluation);
   evaluation.outage = find_outage(snapshot, evaluation.storage);
   track_first_pass(history.series(), evaluation);

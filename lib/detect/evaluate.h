@@ -13,12 +13,14 @@
 
 namespace tidemark::detect {
 
-// Selects the topics whose view and verdict details are kept. See results::Evaluation::detailed_topics().
+// Selects the topics for which the result keeps full statistics and per-cursor details, which cost memory. See
+// results::Evaluation::detailed_topics().
 enum class DetailLevel : std::uint8_t {
   kFindings,   // topics with a finding
   kUnhealthy,  // also topics with a cursor in the state `unknown`, or a subscription without a consumer
-  // Like kUnhealthy, for a result that is only printed. A topic keeps its view and its new history only if a cluster
-  // rule or the advice reads them, so neither a plan nor another poll can follow. Ignores `max_detail_bytes`.
+  // Like kUnhealthy, but saves memory in a scan that is only printed: drops each topic's statistics and new history
+  // unless a cluster-wide rule or the advice needs them. The result cannot be used for a cleanup plan or another poll.
+  // Ignores `max_detail_bytes`.
   kReport,
   kAll,
 };

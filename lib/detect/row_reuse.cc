@@ -10,7 +10,7 @@ namespace {
 
 using model::namespace_of;
 
-// Clears the members that change regularly but cannot affect a healthy topic.
+// Returns `ns` without its fetch time and topic list checks, so that comparing two polls finds only relevant changes.
 model::NamespaceView policies_of(model::NamespaceView ns) {
   ns.policies_at_ms = 0;
   ns.latest_list_check = ns.previous_list_check = nullptr;
@@ -29,7 +29,8 @@ RowReuse::RowReuse(const model::Snapshot& snapshot, const model::Snapshot* befor
                    const history::HistoryOptions& options)
     : snapshot_(snapshot), growth_window_(options.lag_window) {
   if (before == nullptr) return;
-  // Reuse rows only after a short interval. After a longer one, every topic's history must record the gap.
+  // Reuse verdicts only if the previous poll was recent. After a longer gap, every topic must be evaluated so that its
+  // history records the gap.
   const Duration elapsed{snapshot.at_ms - before->at_ms};
   const bool continuous = elapsed.count() > 0 && elapsed <= std::min(2 * snapshot.interval, options.rhythm_merge);
   previous_poll_is_comparable_ = continuous && snapshot.interval == before->interval &&

@@ -30,20 +30,21 @@ class RowReuse {
   // since the previous poll.
   bool has_same_context(std::string_view topic) const;
 
-  // True if neither time nor traffic can change the verdicts of a topic without findings.
+  // True if all cursors are healthy and caught up, and only broker-wide stats describe the topic. Neither the passing
+  // of time nor a change in traffic can then change the cursors' states.
   bool has_steady_cursors(const results::Topic& topic, const history::Topic& history) const;
 
   // True if traffic_of() can compute the topic's size and rates from broker stats alone, without a full evaluation.
   bool broker_stats_determine_totals(const results::Topic& result) const;
 
-  // True if the topic's storage grows in a way that the rules must check. This is the only finding that traffic alone
-  // can cause on a topic with steady cursors.
+  // True if the topic's storage grew by more than its producers published. Such a topic must be evaluated even if all
+  // its cursors are healthy, so that growth_without_publishers can report it.
   bool has_unexplained_growth(const history::TopicHistory& history) const {
     return history.growth.unexplained(growth_window_).has_value();
   }
 
-  // Returns the time until which unchanged broker stats cannot change the topic-level history, or 0 if the next poll
-  // can change it.
+  // Returns until when updating the topic's history can be skipped, provided that its broker stats stay the same.
+  // Returns 0 if the next poll must update it.
   TimeMs valid_until(const history::TopicHistory& history) const { return history.growth.steady_until(growth_window_); }
 
  private:

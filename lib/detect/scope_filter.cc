@@ -39,7 +39,7 @@ bool is_in_scope(const MonitoringScope& scope, const Finding& finding) {
   return true;
 }
 
-std::string part_of(const MonitoringScope& scope, const Finding& finding) {
+std::string monitored_part_of_namespace(const MonitoringScope& scope, const Finding& finding) {
   const bool in_part = finding.level == Level::kNamespace && !reads_only_namespaces(finding);
   return in_part ? scope.part_of_namespace() : std::string{};
 }
@@ -49,7 +49,7 @@ std::string part_of(const MonitoringScope& scope, const Finding& finding) {
 void filter_by_scope(const MonitoringScope& scope, std::vector<Finding>& findings) {
   std::erase_if(findings, [&](const auto& finding) { return !is_in_scope(scope, finding); });
   for (auto& finding : findings) {
-    auto part = part_of(scope, finding);
+    auto part = monitored_part_of_namespace(scope, finding);
     if (part.empty()) continue;
     finding.subject += " (" + part + ")";
     finding.details.emplace_back("part", std::move(part));

@@ -15,7 +15,7 @@ std::optional<double> bytes_per_message(const model::TopicView& topic) {
 }
 
 // Converts messages per second to bytes per second. Returns 0 for negative or implausibly large rates.
-double bytes_of(double rate, double message_size) {
+double to_bytes_per_second(double rate, double message_size) {
   constexpr double kMaxRate = 1e15;
   const auto bytes = rate * message_size;
   return bytes > 0 && bytes < kMaxRate ? bytes : 0;
@@ -46,9 +46,9 @@ bool has_exact_stored_positions(const model::TopicView& topic, const model::Snap
 
 void add_traffic(const model::TopicView& topic, results::TopicTotals& totals) {
   const auto message_size = bytes_per_message(topic).value_or(0);
-  totals.published_bytes_per_second = bytes_of(topic.rate_in, message_size);
+  totals.published_bytes_per_second = to_bytes_per_second(topic.rate_in, message_size);
   for (const auto& cursor : topic.cursors) {
-    totals.dispatched_bytes_per_second += bytes_of(cursor.rate_out, message_size);
+    totals.dispatched_bytes_per_second += to_bytes_per_second(cursor.rate_out, message_size);
     if (cursor.kind == model::CursorKind::kSubscription) totals.consumers += cursor.consumers.value_or(0);
   }
 }

@@ -40,9 +40,9 @@ OptionalTime possible_seek_ms(const CursorContext& c) {
   if (!history::has_consumer(cursor) || !cursor.mark_delete) return {};
   if (cursor.cursor_state == "NoLedger" || cursor.acked_ranges > 0) return {};
   const auto acknowledged_ms = history::last_acknowledgment_ms(cursor);
-  const bool is_explained =
+  const bool ack_explains_position =
       acknowledged_ms && !is_after(history::written_after(c.topic.ledgers, *cursor.mark_delete), acknowledged_ms);
-  return is_explained ? std::nullopt : cursor.connected_since_ms;
+  return ack_explains_position ? std::nullopt : cursor.connected_since_ms;
 }
 
 model::PositionAge position_age_of(const CursorContext& c) {
@@ -55,13 +55,14 @@ model::PositionAge position_age_of(const CursorContext& c) {
                      not_before(advanced_ms.or_else(loaded_ms), possible_seek_ms(c)))};
 }
 
-// Returns since when the cursor has had a backlog without advancing, according to the broker's timestamps. The
-// backlog's age limits the result, because a skip, a reset and sometimes the first acknowledgment set no timestamp.
-OptionalTime waiting_since(const CursorContext& c) {
+// Returns since when the cursor has had a backlog without advancing, according to the broker's timestamps. The time of
+// the last advance alone may be too early, because a skip, a reset and sometimes the first acknowledgment do not update
+// it. So the publish time of the oldest backlog message is considered too.
+OptionalTime backlog_unmoved_since(const CursorContext& c) {
   const auto& cursor = c.cursor;
   if (c.topic.stats_at_ms < cursor.position_at_ms || c.history.position.was_seen_to_move()) return {};
-  // The timestamps cover only the time since the broker opened the cursor. That happened no later than its last ledger
-  // switch, its oldest consumer's connection, and its creation or the topic load.
+  // The broker's timestamps say nothing about the time before it opened the cursor. The cursor was certainly open when
+  // it last switched its ledger, when its oldest consumer connected, and once it existed on the loaded topic.
   const auto opened_ms = earlier_of(earlier_of(cursor.ledger_switched_ms, cursor.connected_since_ms),
                                     not_before(cursor.created_ms, c.topic.epoch_started_ms.value_or(c.now)));
   const auto unmoved_ms = later_of(opened_ms.or_else(c.now), cursor.mark_delete_advanced_ms);
@@ -148,7 +149,7 @@ CursorContext make_cursor_context(const model::Snapshot& snapshot, const model::
   if (!cursor.segments.empty()) set_pinned_from_segments(context);
   context.oldest = earliest_sign_of_backlog(context, topic_history);
   auto& unchanged_ms = context.position_age.unchanged_since_ms;
-  unchanged_ms = earlier_of(unchanged_ms, not_before(waiting_since(context), possible_seek_ms(context)));
+  unchanged_ms = earlier_of(unchanged_ms, not_before(backlog_unmoved_since(context), possible_seek_ms(context)));
   return context;
 }
 

@@ -25,8 +25,10 @@ struct CursorContext {
   TimeMs now = 0;
   // The value of detect.abandoned_after for this cursor, after detect.overrides.
   Duration abandoned_after = thresholds.abandoned_after_of(topic.ns, cursor.name);
+  // Since when no client has used the cursor, and which data shows that.
   history::SourcedInactivity inactivity = {};
   model::PositionAge position_age = {};
+  // The entries and bytes that the cursor keeps from being deleted.
   retention::Pin pin = {};
   std::optional<model::AckHoleDetails> hole = {};
   // Whether the cursor keeps any entries from being deleted. Empty if unknown.
@@ -41,7 +43,7 @@ struct CursorContext {
   bool consumer_stats_fresh = false;
   // True if the mark-delete position is exact, recent and not contradicted by newer broker stats.
   bool position_fresh = false;
-  // True if `pins` is recent: the position is fresh, or the topic is scalable and its backlog counts are.
+  // True if `pins` was computed from recent data: the mark-delete position or, on a scalable topic, the backlog count.
   bool pins_fresh = false;
   // When the oldest unacknowledged message was published. Empty if there is no backlog, the position is outdated, or no
   // timestamp is available.
@@ -59,7 +61,7 @@ struct CursorContext {
   bool is_recent(OptionalTime at) const { return is_after(at + abandoned_after, now); }
   // Returns whether the cursor pins entries, or nullopt if that is unknown or out of date.
   std::optional<bool> pins_now() const { return pins_fresh ? pins : std::nullopt; }
-  // When the oldest unacknowledged message was published, at the latest.
+  // Returns an upper bound on the publish time of the oldest unacknowledged message.
   OptionalTime backlog_since_ms() const { return oldest ? OptionalTime(oldest->published_ms) : std::nullopt; }
   // True if `since` is no later than the first poll that read the cursor's position.
   bool predates_polls(OptionalTime since) const { return is_at_or_before(since, history.position.first_read_ms); }
@@ -68,7 +70,8 @@ struct CursorContext {
   bool inactive_for(Duration length) const { return is_at_or_before(inactivity.since_ms + length, now); }
   // True if the cursor is known to have had no activity for detect.abandoned_after.
   bool age_is_confirmed() const;
-  // True if the current inactivity is at most 1.5 times the cursor's longest recent pause.
+  // True if the consumer may just be between two runs, like a weekly job: it has been inactive for at most 1.5 times
+  // its longest recent pause.
   bool within_usual_pause() const;
   // True if the mark-delete position had been unchanged for `length` when it was last read. The time since that read
   // counts only if the topic is unloaded. False if the position is outdated.
@@ -82,7 +85,8 @@ struct CursorContext {
 bool consumers_are_fresh(const model::Snapshot& snapshot, const model::TopicView& topic,
                          const model::CursorView& cursor);
 
-// True if the topic is loaded and its per-topic responses, if any, are too old to be used.
+// True if the topic is loaded but has no recent `stats`, `internalStats` or stored metadata. Only the broker-wide
+// statistics, which lack cursor positions, then describe the topic.
 bool has_only_broker_stats(const model::Snapshot& snapshot, const model::TopicView& topic);
 
 CursorContext make_cursor_context(const model::Snapshot& snapshot, const model::TopicView& topic,

@@ -1,5 +1,5 @@
-// The `lagging` state: the backlog did not shrink during detect.lag_window and, at the current publish rate, amounts to
-// more than detect.lag_floor.
+// The `lagging` state: the backlog did not shrink during detect.lag_window, and the consumer is more than
+// detect.lag_floor behind. For example, 6,000 entries at a publish rate of 10 per second are 10 minutes of lag.
 #include <algorithm>
 
 #include "detect/cursor/states.h"
@@ -26,7 +26,8 @@ std::int64_t overcounted_entries(const CursorContext& c) {
 bool is_lagging(const CursorContext& c) {
   // A consumer that waits for a transaction is not slow. It becomes `stalled` after detect.stuck_after.
   if (!can_lag(c) || waits_for_transaction(c, Duration{1})) return false;
-  // Keep the previous poll's result until one response has both the backlog and the number of delayed messages.
+  // Delayed messages are not lag, so they must be subtracted from the backlog. Until one response reports both counts,
+  // keep the previous poll's result.
   const bool was_lagging = c.was(model::State::kLagging);
   const auto due = c.history.backlog.due_entries(c.cursor);
   if (!due) return was_lagging;

@@ -31,11 +31,14 @@ std::optional<model::MessageAge> reported_message_age(const CursorContext& c) {
   return make_message_age(backlog.oldest_publish_ms, "earliestMsgPublishTimeInBacklog", seen_ms);
 }
 
-// Returns the time of the earliest sample that shows a backlog above `error` at the cursor's current position.
-OptionalTime first_seen_ms(const CursorContext& c, const history::SampleWindow& samples, std::int64_t error) {
+// Returns when polls first saw a backlog at the cursor's current position. A sample must exceed `counter_overcount`,
+// the amount by which the broker's counter is known to be too high.
+OptionalTime backlog_first_seen_ms(const CursorContext& c, const history::SampleWindow& samples,
+                                   std::int64_t counter_overcount) {
   const auto frozen = c.position_age.unchanged_since_ms;
   OptionalTime first;
-  for (auto sample = samples.newest(); sample && is_at_or_before(frozen, sample->at) && sample->value > error;
+  for (auto sample = samples.newest();
+       sample && is_at_or_before(frozen, sample->at) && sample->value > counter_overcount;
        sample = samples.before(sample->at - 1))
     first = sample->at;
   return first;
@@ -66,7 +69,7 @@ std::optional<model::MessageAge> earliest_sign_of_backlog(const CursorContext& c
                                                           const history::TopicHistory& topic_history) {
   auto oldest = oldest_unacknowledged(c, topic_history);
   if (c.pins_now() != true) return oldest;
-  auto existed_ms = first_seen_ms(c, c.history.pinned.samples, 0);
+  auto existed_ms = backlog_first_seen_ms(c, c.history.pinned.samples, 0);
   const auto existed_at = [&](OptionalTime at) { existed_ms = earlier_of(existed_ms, at); };
   for (const auto& own : c.cursor.segments) {
     if (own.backlog_entries > 0) existed_at(history::response_time(own.published_by_ms));
@@ -76,7 +79,8 @@ std::optional<model::MessageAge> earliest_sign_of_backlog(const CursorContext& c
     if (c.topic.ledgers.normalise(*c.cursor.mark_delete).ledger_id < c.topic.ledgers.list().back().id)
       existed_at(c.is_unloaded() ? c.topic.modified_ms : c.topic.last_ledger_created_ms);
     existed_at(history::backlog_start(c.topic, c.cursor).latest);
-    existed_at(first_seen_ms(c, c.history.backlog.samples, std::max<std::int64_t>(0, c.history.backlog.counter_error)));
+    existed_at(backlog_first_seen_ms(c, c.history.backlog.samples,
+                                     std::max<std::int64_t>(0, c.history.backlog.counter_error)));
   }
   if (oldest) existed_at(oldest->published_ms);
   return make_message_age(existed_ms, "earliest sign of the backlog", position_valid_ms(c));

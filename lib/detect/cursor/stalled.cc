@@ -10,6 +10,7 @@ namespace {
 
 constexpr Duration kReplicatorStallTime{15LL * 60000};
 constexpr std::int64_t kDefaultDedupInterval = 1000;  // default of brokerDeduplicationEntriesInterval
+// A compaction or deduplication snapshot is overdue once the backlog is this many times the size that triggers it.
 constexpr std::int64_t kOverdueFactor = 2;
 
 // True if the cursor has had a backlog for `length` and its position was read during that time.
@@ -35,7 +36,7 @@ bool replicator_stalled(const CursorContext& c) {
   return stays_disconnected || falls_behind || was_stopped_before_first_poll(c, length);
 }
 
-bool stuck_for_long(const CursorContext& c) {
+bool exceeds_internal_stuck_after(const CursorContext& c) {
   return c.pins == true && c.stationary_for(c.thresholds.internal_stuck_after) && !c.within_usual_pause();
 }
 
@@ -43,8 +44,8 @@ std::int64_t compaction_threshold(const CursorContext& c) {
   return model::compaction_threshold_of(c.snapshot, c.topic).value.value_or(0);
 }
 
-// True for an internal cursor that no backlog size triggers, as with manual compaction. Such a cursor counts as stalled
-// only after detect.internal_stuck_after.
+// True for a broker-internal cursor that is not expected to advance at any particular backlog size, such as the
+// compactor's when automatic compaction is off. It counts as stalled only after detect.internal_stuck_after.
 bool runs_on_demand(const CursorContext& c) {
   if (c.cursor.kind == model::CursorKind::kCompaction) return compaction_threshold(c) <= 0;
   return c.cursor.kind == model::CursorKind::kSystem;
@@ -119,7 +120,7 @@ bool has_available_permits(const model::CursorView& cursor) {
 bool is_stalled(const CursorContext& c) {
   if (c.is_subscription()) return dispatch_stalled(c);
   if (c.is_replicator()) return replicator_stalled(c);
-  if (runs_on_demand(c)) return stuck_for_long(c);
+  if (runs_on_demand(c)) return exceeds_internal_stuck_after(c);
   return has_work_due(c) && c.stationary_for(c.thresholds.stuck_after);
 }
 
@@ -127,8 +128,8 @@ bool needs_more_history(const CursorContext& c) {
   const bool was_observed =
       c.history.backlog.samples.before(c.cursor.backlog_at_ms - c.thresholds.lag_window.count()).has_value();
   if (was_observed || !c.position_fresh || runs_on_demand(c) || !has_work_due(c)) return false;
-  // Backlog samples count only messages that are due. If a mostly delayed backlog has been polled for a whole
-  // lag_window, the lack of old samples means that its consumers have caught up within that time.
+  // Delayed messages can make a healthy backlog look old. If polls already cover detect.lag_window, and no backlog
+  // sample is that old, the consumers caught up with all due messages meanwhile. More history is then not needed.
   const bool is_mostly_delayed = c.delayed_entries() > c.cursor.backlog_entries.value_or(0) / 2;
   if (is_mostly_delayed && !c.predates_polls(c.now - c.thresholds.lag_window.count())) return false;
   // The known age of the backlog is only a lower bound, so also consider how long the position has not moved.

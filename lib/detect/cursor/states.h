@@ -30,7 +30,8 @@ OptionalTime dispatch_stopped_ms(const CursorContext& c, OptionalTime observed_m
 // identify one. The result points into `c.cursor`.
 const model::Consumer* find_holder(const CursorContext& c);
 
-// True for a subscription on an unloaded topic whose backlog is known only as a range, but whose age is confirmed.
+// True if a subscription has provably been inactive for detect.abandoned_after, but its exact backlog is unknown
+// because its topic is unloaded.
 bool is_inactive_with_unknown_size(const CursorContext& c);
 
 // True for the states in which a cursor has a backlog that it should be consuming, but does not advance.

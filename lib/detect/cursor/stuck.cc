@@ -7,19 +7,19 @@
 namespace tidemark::detect::states {
 namespace {
 
-bool is_stopped(const model::Consumer& consumer) { return consumer.blocked || consumer.available_permits <= 0; }
-bool is_stopped_with_unacked(const model::Consumer& consumer) {
-  return consumer.unacked_messages > 0 && is_stopped(consumer);
+bool cannot_receive(const model::Consumer& consumer) { return consumer.blocked || consumer.available_permits <= 0; }
+bool cannot_receive_and_has_unacked(const model::Consumer& consumer) {
+  return consumer.unacked_messages > 0 && cannot_receive(consumer);
 }
 
 // In a Key_Shared subscription one blocked consumer is enough, because no other consumer receives its keys.
 bool consumers_are_blocked(const model::CursorView& cursor) {
   const auto& list = cursor.consumer_list;
-  return std::ranges::any_of(list, is_stopped_with_unacked) &&
-         (cursor.type == "Key_Shared" || std::ranges::all_of(list, is_stopped));
+  return std::ranges::any_of(list, cannot_receive_and_has_unacked) &&
+         (cursor.type == "Key_Shared" || std::ranges::all_of(list, cannot_receive));
 }
 
-bool can_be_stuck(const CursorContext& c) {
+bool has_long_unmoved_backlog(const CursorContext& c) {
   return c.pins == true && c.stationary_for(c.thresholds.stuck_after) && (c.is_subscription() || c.is_replicator());
 }
 
@@ -65,8 +65,8 @@ OptionalTime unacknowledged_since(const CursorContext& c) {
   const auto& cursor = c.cursor;
   const bool is_known = c.consumer_stats_fresh && c.position_fresh;
   if (!is_known || !history::has_consumer(cursor) || !has_delivered_backlog(c)) return std::nullopt;
-  // Three cases are excluded. A hole shows that consumers do acknowledge. An open transaction may hold their
-  // acknowledgments. And a delayed message is already old when it is delivered.
+  // Do not blame the consumers if they have acknowledged later messages (a hole), if an open transaction may hold their
+  // acknowledgments, or if the backlog may be old only because its delivery was delayed.
   if (c.hole || has_long_transaction(c) || c.delayed_entries() > 0) return std::nullopt;
   // The backlog is sampled only while a consumer is connected. If a consumer keeps reconnecting, the oldest sample
   // therefore gives an earlier connection time than the broker reports.
@@ -99,7 +99,8 @@ const model::Consumer* find_holder(const CursorContext& c) {
     return std::tuple(holds(one), is_silent(one), !may_be_working(one), one.available_permits <= 0,
                       one.unacked_messages);
   });
-  // On a quiet topic, healthy consumers acknowledge nothing either. If several look alike, blame none of them.
+  // On a quiet topic, even healthy consumers have no recent acknowledgment. If that applies to several consumers with
+  // unacknowledged messages, the hung one cannot be identified.
   const auto is_equally_silent = [&](const model::Consumer& one) { return holds(one) && is_silent(one); };
   if (may_be_working(first) && std::ranges::count_if(cursor.consumer_list, is_equally_silent) > 1) return nullptr;
   const bool is_in_order = first.acked_ms && !c.hole;
@@ -111,11 +112,11 @@ bool is_unacked_blocked(const CursorContext& c) {
   if (c.history.verdict.state == model::State::kStalled &&
       c.history.dispatch.unchanged_since_ms == c.history.dispatch.read_ms)
     return false;
-  return (can_be_stuck(c) && delivery_is_blocked(c)) || acknowledges_nothing(c);
+  return (has_long_unmoved_backlog(c) && delivery_is_blocked(c)) || acknowledges_nothing(c);
 }
 
 bool is_ack_hole(const CursorContext& c) {
-  if (!can_be_stuck(c) || !c.hole || has_long_transaction(c)) return false;
+  if (!has_long_unmoved_backlog(c) || !c.hole || has_long_transaction(c)) return false;
   // Two kinds of holes are expected: delayed messages, and those left when Pulsar 2.x acknowledges replication markers.
   const bool delayed = c.history.backlog.delayed.value_or(0) >= c.hole->entries;
   const bool markers = c.cursor.replicated && c.snapshot.version.starts_with("2.");

@@ -27,14 +27,14 @@ std::string pinned_text(const model::CursorVerdict& verdict) {
            format_stored_bytes(known_pinned_bytes(verdict), offloaded_of(verdict).pinned);
   }
   if (const auto least = known_pinned_bytes(verdict); least > 0) return "at least " + format_bytes(least);
-  // For a merged subscription, this upper bound covers only one partition.
+  // `max_pinned_bytes` covers only one partition, so it is no upper bound for a subscription with several.
   const auto most = verdict.max_pinned_bytes;
   if (!most || verdict.partitions.count > 1) return "an unknown amount of storage";
   return fmt::format("up to {} and the topic's last ledger", format_bytes(*most));
 }
 
-// Describes for how long a subscription has been inactive. That time is a range, which can start at zero and have no
-// end.
+// Returns a sentence such as "Inactive for at least 9d, and no consumer is connected." The wording depends on which
+// bounds of the inactive time are known.
 std::string consumerless_text(const model::CursorVerdict& verdict) {
   const auto& partitions = verdict.partitions;
   std::string connected = "consumer is connected";
@@ -57,7 +57,7 @@ std::string no_advance_text(const model::CursorVerdict& verdict) {
   return fmt::format("Cursor has not advanced for {} and pins {}.", age_text(verdict), pinned_text(verdict));
 }
 
-std::string unknown_summary(const model::CursorVerdict& verdict) {
+std::string describe_unknown_state(const model::CursorVerdict& verdict) {
   if (!is_unverified(verdict)) return "Last known state; no current broker data is available to confirm it.";
   return fmt::format(
       "Unverified: the topic's broker could not be read. The stored position leaves {} in closed ledgers, but "
@@ -65,7 +65,7 @@ std::string unknown_summary(const model::CursorVerdict& verdict) {
       format_bytes(known_pinned_bytes(verdict)));
 }
 
-std::string unused_summary(const model::CursorVerdict& verdict) {
+std::string describe_unused_subscription(const model::CursorVerdict& verdict) {
   const auto inactive = consumerless_text(verdict);
   if (verdict.symptom == Symptom::kTopicUnloaded)
     return inactive + " Pins at most the last ledger of the unloaded topic.";
@@ -74,20 +74,20 @@ std::string unused_summary(const model::CursorVerdict& verdict) {
   return inactive + " The backlog is empty, but new messages will be pinned.";
 }
 
-std::string blocked_summary(const model::CursorVerdict& verdict) {
+std::string describe_blocked_consumers(const model::CursorVerdict& verdict) {
   if (verdict.symptom == Symptom::kNoAcknowledgment)
     return "Consumers have received messages but do not acknowledge them. " + no_advance_text(verdict);
   return "Consumers are blocked by unacknowledged messages. " + no_advance_text(verdict);
 }
 
-std::string hole_summary(const model::CursorVerdict& verdict) {
+std::string describe_ack_hole(const model::CursorVerdict& verdict) {
   const auto hole = verdict.hole.value_or(model::AckHoleDetails{});
   return fmt::format(
       "{} back {}. {}", counted(hole.entries, "unacknowledged entry holds", "unacknowledged entries hold"),
       counted(hole.acked_entries_behind, "acknowledged entry", "acknowledged entries"), no_advance_text(verdict));
 }
 
-std::string stalled_summary(const model::CursorVerdict& verdict) {
+std::string describe_stalled_cursor(const model::CursorVerdict& verdict) {
   if (verdict.symptom == Symptom::kCompactionFails)
     return "The last topic compaction failed. " + no_advance_text(verdict);
   if (verdict.symptom == Symptom::kOpenTransaction)
@@ -101,7 +101,7 @@ std::string stalled_summary(const model::CursorVerdict& verdict) {
   return text;
 }
 
-std::string lagging_summary(const model::CursorVerdict& verdict) {
+std::string describe_lagging_cursor(const model::CursorVerdict& verdict) {
   const auto backlog = fmt::format("The backlog of {} is not shrinking.",
                                    counted(verdict.backlog_entries.value_or(0), "entry", "entries"));
   if (verdict.symptom == Symptom::kNotConsuming)
@@ -111,7 +111,7 @@ std::string lagging_summary(const model::CursorVerdict& verdict) {
   return "Consumption is not keeping up with publishing. " + backlog;
 }
 
-std::string ok_summary(const model::CursorVerdict& verdict) {
+std::string describe_ok_state(const model::CursorVerdict& verdict) {
   if (!needs_more_history(verdict)) return std::string(descriptor_of(State::kOk).description);
   return fmt::format("Pins {} of backlog. There is not enough history to tell whether the cursor is catching up.",
                      pinned_text(verdict));
@@ -122,7 +122,7 @@ std::string ok_summary(const model::CursorVerdict& verdict) {
 std::string summary_of(const model::CursorVerdict& verdict) {
   switch (verdict.state) {
     case State::kUnknown:
-      return unknown_summary(verdict);
+      return describe_unknown_state(verdict);
     case State::kRewound:
       return fmt::format("Cursor was moved back by a seek or reset. Pins {}.", pinned_text(verdict));
     case State::kDelayed:
@@ -132,19 +132,19 @@ std::string summary_of(const model::CursorVerdict& verdict) {
     case State::kIdle:
       return fmt::format("{} Pins {}.", consumerless_text(verdict), pinned_text(verdict));
     case State::kUnused:
-      return unused_summary(verdict);
+      return describe_unused_subscription(verdict);
     case State::kUnackedBlocked:
-      return blocked_summary(verdict);
+      return describe_blocked_consumers(verdict);
     case State::kAckHole:
-      return hole_summary(verdict);
+      return describe_ack_hole(verdict);
     case State::kStalled:
-      return stalled_summary(verdict);
+      return describe_stalled_cursor(verdict);
     case State::kLagging:
-      return lagging_summary(verdict);
+      return describe_lagging_cursor(verdict);
     case State::kOk:
       break;
   }
-  return ok_summary(verdict);
+  return describe_ok_state(verdict);
 }
 
 }  // namespace tidemark::detect

@@ -23,7 +23,8 @@ bool last_state_is_unconfirmed(const CursorContext& c) {
 
 bool is_unknown(const CursorContext& c) {
   if (c.topic.scalable) return c.consumerless() ? !c.pins_fresh : !c.consumers_fresh;
-  // The compactor cannot run while __change_events is unloaded, so its state does not depend on its backlog.
+  // The compaction cursor of an unloaded system topic, such as __change_events, can be classified without knowing its
+  // backlog, because no compaction runs until the topic is loaded.
   const bool is_system_compactor = c.topic.system && c.cursor.kind == model::CursorKind::kCompaction;
   // An unloaded topic does not report the size of its last ledger. If only that ledger follows the cursor, the backlog
   // is unknown.

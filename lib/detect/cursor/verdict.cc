@@ -27,6 +27,7 @@ bool was_moved_by_ttl(const CursorContext& c) {
          history::is_advanced_only_by_ttl({c.topic, c.cursor, c.now, drains});
 }
 
+// Returns which broker policy, TTL or quota eviction, has recently discarded backlog of a cursor without consumers.
 model::Drain drain_of(const CursorContext& c) {
   if (!c.consumerless()) return model::Drain::kNone;
   if (c.is_recent(c.history.position.eviction_moved_ms)) return model::Drain::kEviction;
@@ -69,8 +70,8 @@ void set_age_from_inactivity(const CursorContext& c, model::CursorVerdict& verdi
   if (c.has_backlog() == false) verdict.age.low_ms = verdict.age.high_ms = 0;
 }
 
-// Returns a lower bound on the cursor's `lastActive`, from which the broker counts subscription expiration, and which
-// the admin API does not report. `c.inactivity.used_ms` can be too late for this, because a TTL also moves the cursor.
+// Returns the earliest time at which the broker's subscription expiration timer (`lastActive`) may have started. The
+// admin API does not report it. `c.inactivity.used_ms` can be too late, because a TTL also moves the cursor.
 OptionalTime expiration_start(const CursorContext& c) {
   const auto& cursor = c.cursor;
   auto start = later_of(later_of(cursor.created_ms, cursor.flow_ms), history::last_acknowledgment_ms(cursor));
@@ -93,7 +94,7 @@ std::optional<TimeMs> size_read_ms_if_stale(const CursorContext& c) {
   return unchanged ? std::nullopt : at.get();
 }
 
-std::shared_ptr<const model::ConsumerIdentity> holder_of(const CursorContext& c) {
+std::shared_ptr<const model::ConsumerIdentity> identify_blocking_consumer(const CursorContext& c) {
   const auto* consumer = states::find_holder(c);
   if (consumer == nullptr || consumer->name.empty()) return nullptr;
   auto holder = std::make_shared<model::ConsumerIdentity>();
@@ -183,7 +184,7 @@ void describe_abandoned(const CursorContext& c, model::CursorVerdict& verdict) {
   if (verdict.drain == model::Drain::kTtl && !pins_more_than_before(c)) verdict.severity = model::Severity::kInfo;
 }
 
-void describe_threshold(const CursorContext& c, model::CursorVerdict& verdict) {
+void add_abandoned_after_detail(const CursorContext& c, model::CursorVerdict& verdict) {
   verdict.details.emplace_back("abandoned_after_seconds", c.abandoned_after.count() / 1000);
 }
 
@@ -245,33 +246,34 @@ void describe_lag(const CursorContext& c, model::CursorVerdict& verdict) {
   details.emplace_back("open_transactions", c.topic.open_transactions);
 }
 
-void describe_nothing(const CursorContext& /*c*/, model::CursorVerdict& /*verdict*/) {}
+void add_no_details(const CursorContext& /*c*/, model::CursorVerdict& /*verdict*/) {}
 
+// How to recognize one cursor state, and how to fill in the verdict of a cursor in that state.
 struct StateRule {
   State state;
-  bool (*holds)(const CursorContext&);
-  void (*show_age)(const CursorContext&, model::CursorVerdict&);
+  bool (*applies_to_cursor)(const CursorContext&);
+  void (*set_displayed_age)(const CursorContext&, model::CursorVerdict&);
   void (*describe)(const CursorContext&, model::CursorVerdict&);  // adds the state's symptom and details
 };
 
-// A cursor gets the state of the first entry whose `holds` function returns true.
+// A cursor gets the state of the first entry whose `applies_to_cursor` function returns true.
 constexpr auto kStateRules = std::to_array<StateRule>({
     {State::kOk, [](const CursorContext& c) { return c.cursor.kind == model::CursorKind::kReader; },
      set_age_from_inactivity, describe_reader},
     {State::kUnknown, has_only_stored_position, set_age_from_inactivity, describe_unverified},
     {State::kUnknown, states::is_unknown, set_age_from_inactivity, describe_unknown},
-    {State::kRewound, states::is_rewound, set_age_from_inactivity, describe_nothing},
-    {State::kDelayed, states::is_delayed, set_age_from_inactivity, describe_nothing},
+    {State::kRewound, states::is_rewound, set_age_from_inactivity, add_no_details},
+    {State::kDelayed, states::is_delayed, set_age_from_inactivity, add_no_details},
     {State::kAbandoned, states::is_abandoned, set_age_from_inactivity, describe_abandoned},
-    {State::kSuspect, states::is_suspect, set_age_from_inactivity, describe_threshold},
-    {State::kIdle, states::is_idle, set_age_from_inactivity, describe_threshold},
+    {State::kSuspect, states::is_suspect, set_age_from_inactivity, add_abandoned_after_detail},
+    {State::kIdle, states::is_idle, set_age_from_inactivity, add_abandoned_after_detail},
     {State::kUnused, states::is_unused, set_age_from_inactivity, describe_unused},
     {State::kUnackedBlocked, states::is_unacked_blocked, set_age_from_position, describe_blocked},
-    {State::kAckHole, states::is_ack_hole, set_age_from_position, describe_nothing},
+    {State::kAckHole, states::is_ack_hole, set_age_from_position, add_no_details},
     {State::kStalled, states::is_stalled, set_age_from_position, describe_stall},
     {State::kLagging, states::is_lagging, set_age_from_inactivity, describe_lag},
     {State::kOk, states::needs_more_history, set_age_from_inactivity, describe_old_backlog},
-    {State::kOk, [](const CursorContext&) { return true; }, set_age_from_inactivity, describe_nothing},
+    {State::kOk, [](const CursorContext&) { return true; }, set_age_from_inactivity, add_no_details},
 });
 
 void fill_consumers(const CursorContext& c, model::CursorVerdict& verdict) {
@@ -312,13 +314,13 @@ void fill_position(const CursorContext& c, model::CursorVerdict& verdict) {
   if (!c.pin.bytes && c.is_unloaded())
     verdict.min_pinned_bytes = retention::pinned_at_least(c.topic.ledgers, *position).bytes;
   verdict.hole = c.hole;
-  verdict.holder = holder_of(c);
+  verdict.holder = identify_blocking_consumer(c);
 }
 
 }  // namespace
 
 void fill_verdict(const CursorContext& c, model::CursorVerdict& verdict) {
-  const auto& rule = *std::ranges::find_if(kStateRules, [&](const StateRule& one) { return one.holds(c); });
+  const auto& rule = *std::ranges::find_if(kStateRules, [&](const StateRule& one) { return one.applies_to_cursor(c); });
   verdict.kind = c.cursor.kind;
   verdict.state = rule.state;
   verdict.severity = model::descriptor_of(rule.state).severity;
@@ -334,7 +336,7 @@ void fill_verdict(const CursorContext& c, model::CursorVerdict& verdict) {
   fill_position(c, verdict);
   if (verdict.backlog_entries > 0 || (verdict.mark_delete && c.pins == true))
     verdict.backlog_age_ms = backlog_age(c, rule.state).count();
-  rule.show_age(c, verdict);
+  rule.set_displayed_age(c, verdict);
   if (rule.state != State::kOk) verdict.details = common_details(c, verdict);
   rule.describe(c, verdict);
 }

@@ -16,11 +16,12 @@ void escalate_replicator_stall(const CursorContext& c, std::optional<TimeMs> dis
 // Adds the cursor's pinned bytes, reclaimable bytes and owner to the details of its finding. Call before finding_of().
 void add_storage_details(model::CursorVerdict& verdict);
 
-// Adds the reason for a protection to a finding, and lowers its severity if the protection mutes it.
+// Notes in the finding why the subscription should be kept, such as replication. Some reasons also lower the severity
+// to `info`.
 void apply_protection(model::Finding& finding, model::Protection protection);
 
-// Builds the finding of a cursor or a results::Subscription. Its last_known_state() is the rule name, and must be a
-// finding.
+// Builds the finding for a cursor or subscription in a problem state, such as abandoned. The state's name becomes the
+// finding's rule name. Requires is_finding(last_known_state(verdict)).
 model::Finding finding_of(const model::CursorVerdict& verdict);
 
 }  // namespace tidemark::detect

@@ -18,8 +18,8 @@ namespace {
 // kLatestUsage holds the usage of the last hours, with one point per poll.
 constexpr SeriesTable kUsedBytes{"used"};
 constexpr SeriesTable kLatestUsage{"latest"};
-// The time series of Growth::projected_bytes. Growth of any other topic data, such as ledgers that a broker fails to
-// trim, is not in this series and therefore counts as unexplained.
+// Name of the time series with the total size of the topics whose growth is forecast. Disk growth beyond this series,
+// such as ledgers that a broker fails to delete, is reported as unexplained.
 constexpr const char* kProjectedBytes = "projected topics";
 
 constexpr Duration kFastRiseWindow = std::chrono::hours{6};

@@ -22,7 +22,8 @@ inline constexpr const char* kPublished = "published";
 // Returns the name of the time series that holds the usage of one directory, in millionths.
 std::string disk_series(std::string_view bookie, std::string_view dir);
 
-// Records the usage of every reachable bookie and the size of the projected topics. `evaluation.growth` must be set.
+// Records the disk usage of every reachable bookie, and the total size of the topics whose growth is forecast.
+// `evaluation.growth` must be set.
 void observe_disks(const model::Snapshot& snapshot, const results::Evaluation& evaluation, const Thresholds& thresholds,
                    history::TimeSeriesStore& store);
 
@@ -30,16 +31,16 @@ void observe_disks(const model::Snapshot& snapshot, const results::Evaluation& e
 void backfill_disks(const model::Snapshot& snapshot, const history::TrendBackfill& trends, const Thresholds& thresholds,
                     history::TimeSeriesStore& store);
 
-// Returns the usage over time in millionths of the present size, so that an enlarged disk does not seem to shrink.
+// Returns the disk's used space over time, in millionths of its current capacity. Using the current capacity for old
+// samples keeps a disk enlargement from looking like freed data.
 std::vector<history::Point> usage_history(const results::Disk& disk, const history::TimeSeriesStore& store);
 
 // Returns the recorded total size of the topic data that the forecast covers (Growth::projected_bytes).
 std::vector<history::Point> topic_history(const history::TimeSeriesStore& store);
 
-// Returns the growth per day of a disk that is within ten percentage points of its limit, has lost more space in the
-// last hours than it has left, and is still rising above its usual daily peak. Otherwise returns nullopt. As in
-// node_exporter's mixin, a fast rise counts only if little space is free, because most such rises are backfills that
-// end.
+// Detects a sudden rise that is about to fill the disk, and returns it as a fraction of the disk per day, or nullopt.
+// The disk must be within ten percentage points of its limit, have gained more in the last hours than it has left, and
+// be above its usual daily peak. Rises on emptier disks are ignored, because most are bulk imports that end.
 std::optional<double> fast_rise_per_day(const results::Disk& disk, const history::TimeSeriesStore& store);
 
 }  // namespace tidemark::detect

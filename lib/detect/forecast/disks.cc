@@ -31,8 +31,9 @@ double used_space_of(const model::BookieView& bookie) {
   return mean_usage(bookie).value_or(0) * static_cast<double>(bookie.capacity_bytes.value_or(0));
 }
 
-// Returns the bookie's share of the stored topic data, by the best measure that all bookies report.
-double share_of_old_data(const model::BookieView& bookie, std::span<const model::BookieView> bookies) {
+// Returns the fraction of the cluster's topic data that is on this bookie. Compares live bytes if all bookies report
+// them, else used disk space, and otherwise assumes equal shares.
+double share_of_stored_data(const model::BookieView& bookie, std::span<const model::BookieView> bookies) {
   for (const auto size_of : {live_data_of, used_space_of}) {
     if (std::ranges::any_of(bookies, [&](const auto& one) { return size_of(one) <= 0; })) continue;
     return size_of(bookie) / std::transform_reduce(bookies.begin(), bookies.end(), 0.0, std::plus{}, size_of);
@@ -124,7 +125,7 @@ std::vector<results::Disk> disks_of(std::span<const model::BookieView> bookies, 
   const auto writable = std::ranges::count_if(bookies, [&](const auto& one) { return receives_writes(one, now); });
   std::vector<results::Disk> disks;
   for (const auto& bookie : bookies) {
-    const auto old_share = share_of_old_data(bookie, bookies);
+    const auto old_share = share_of_stored_data(bookie, bookies);
     const auto new_share = receives_writes(bookie, now) ? 1 / static_cast<double>(writable) : 0;
     const auto dirs = static_cast<double>(bookie.dir_usage_ratio.size());
     for (const auto& [dir, usage] : all_directories(bookie)) {

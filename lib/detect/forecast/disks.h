@@ -36,12 +36,12 @@ inline bool is_index(const results::Disk& disk) { return disk.dir.starts_with(mo
 
 // Returns true if one full directory stops all of the bookie's writes.
 bool stops_on_any_disk(const model::BookieView& bookie);
-// Returns true if the bookie's writes stop once the directories that `fills` selects are full, as well as those that
-// already are. It follows BookKeeper's LedgerDirsMonitor: unless stops_on_any_disk(), that takes all ledger
-// directories or all index directories.
+// True if the bookie would stop accepting writes if every directory for which `fills` returns true became full. As in
+// BookKeeper's LedgerDirsMonitor, all ledger directories or all index directories must be full, or just one directory
+// if stops_on_any_disk().
 bool stops_writes(const model::BookieView& bookie, const std::function<bool(std::string_view dir)>& fills);
 
-// Returns the data of all the cluster's topics with all copies, or nullopt if the poll covers only some topics.
+// Returns the total size of all topics, including replicas, or nullopt if the poll covers only some topics.
 std::optional<std::int64_t> cluster_topic_bytes(const model::Snapshot& snapshot, const results::Evaluation& evaluation);
 
 // Returns every directory whose usage is known, sorted like `bookies`. Assumes BookKeeper's default placement, which

@@ -32,7 +32,8 @@ struct SeverityThresholds {
   double warning;
   double critical;
 };
-// The less likely a scenario is, the sooner the disk must fill in it to raise the severity.
+// Each row has a scenario and the days left that cause a warning and a critical finding. Less likely scenarios have
+// shorter thresholds, to avoid false alarms.
 constexpr auto kSeverityThresholds =
     std::to_array<SeverityThresholds>({{Scenario::kJobsReturn, kOutlookDays, 3},
                                        {Scenario::kYoungBacklogsLevelOff, kOutlookDays, 0},
@@ -43,7 +44,7 @@ constexpr double kHysteresis = 1.5;
 
 // One forecast is noticeably earlier than another if it leaves less than this fraction of the other's time.
 constexpr double kNoticeablyEarlierRatio = 0.8;
-// If one plausible forecast leaves over this many times as many days as another, the earlier forecast is shown.
+// If two plausible forecasts differ by more than this factor, such as 4 days and 15 days, the earlier one is shown.
 constexpr double kFarLaterFactor = 3;
 
 struct LastForecast : RuleState {
@@ -63,8 +64,9 @@ double usage_after(const DiskForecast& disk, double gained_bytes, double days) {
   return disk.usage + gained_bytes * disk.usage_per_new_byte + disk.unexplained_per_day.value_or(0) * days;
 }
 
-// Returns the usage that temporary peaks add to the trend at forecast_days()[step]. Until peaks have been measured,
-// estimates them as at most a tenth of the growth, so that a disk without growth is never forecast to fill.
+// Returns how far short-lived peaks, such as from open ledgers, lift the disk usage above its trend on the day
+// forecast_days()[step]. Without measured peaks, assumes at most 10% of the growth, so that a disk that does not grow
+// is never forecast to fill.
 double peak_above_trend(const DiskForecast& disk, const results::Growth& growth, double gained_bytes,
                         std::size_t step) {
   if (!disk.peaks.empty()) return disk.peaks[step];
@@ -90,8 +92,8 @@ double days_until(double level, const DiskForecast& disk, const results::Growth&
   return left <= kMaxDays ? left : results::kUnlimited;
 }
 
-// Returns the days until the disk reaches its limit. The projection is not exact, so a peak that takes nearly all of
-// the free space counts too.
+// Returns the days until the disk reaches its usage limit. If a much earlier peak only narrowly misses the limit,
+// returns the days until that peak, because the forecast is not exact.
 double days_left(const DiskForecast& disk, const results::Growth& growth, Scenario scenario) {
   constexpr double kNearlyAll = 0.95;
   constexpr double kMaxGap = 0.01;
@@ -101,9 +103,9 @@ double days_left(const DiskForecast& disk, const results::Growth& growth, Scenar
   return nearly_full <= in_days(kForecastHorizon) && full > kFarLaterFactor * nearly_full ? nearly_full : full;
 }
 
-Severity severity_of(double days, const SeverityThresholds& notice, Severity before) {
-  if (days < notice.critical * (before >= Severity::kCritical ? kHysteresis : 1)) return Severity::kCritical;
-  if (days <= notice.warning * (before >= Severity::kWarning ? kHysteresis : 1)) return Severity::kWarning;
+Severity severity_of(double days, const SeverityThresholds& day_limits, Severity before) {
+  if (days < day_limits.critical * (before >= Severity::kCritical ? kHysteresis : 1)) return Severity::kCritical;
+  if (days <= day_limits.warning * (before >= Severity::kWarning ? kHysteresis : 1)) return Severity::kWarning;
   return Severity::kInfo;
 }
 
@@ -132,50 +134,51 @@ bool may_be_nightly_job(const results::Growth& growth) {
 
 // True if the largest source of growth is a recent backlog without a consumer, which may belong to a periodic job whose
 // schedule is not known yet.
-bool may_be_unknown_job(const results::Growth& growth) {
+bool may_be_job_with_unknown_schedule(const results::Growth& growth) {
   return !growth.sources.empty() && growth.sources.front().cause == results::GrowthCause::kIdle &&
          growth.sources.front().permanence != results::Permanence::kLasting;
 }
 
-// True if the disk fills within kOutlookDays even if periodic jobs return and the growth is a third lower than
-// predicted. A job's first predicted peak needs this margin: the topic's ledgers may not cover a weekend, and the job's
-// previous backlog may still await compaction.
-bool clearly_fills(const DiskForecast& disk, const results::Growth& growth) {
+// True if the disk fills within kOutlookDays even if periodic jobs consume their backlogs and the growth is a third
+// lower than predicted. The margin is needed because the first forecast of a job's backlog can be too high, for example
+// if the known traffic includes no weekend.
+bool fills_even_with_slower_growth(const DiskForecast& disk, const results::Growth& growth) {
   return days_until(std::lerp(disk.usage, disk.limit, 1.5), disk, growth, Scenario::kJobsReturn) <= kOutlookDays;
 }
 
 // Returns the number of days left below which a scenario is critical. While the disk is not near its limit, the
 // threshold is lowered if a periodic job may still return and consume the backlog.
-double critical_days(const SeverityThresholds& notice, const DiskForecast& disk, const results::Growth& growth,
+double critical_days(const SeverityThresholds& day_limits, const DiskForecast& disk, const results::Growth& growth,
                      Severity before) {
-  if (disk.limit - disk.usage <= 2 * kNearLimitMargin) return notice.critical;
-  // Waiting is pointless if the other growth alone is critical.
-  const bool awaits_job = before != Severity::kCritical && may_be_unknown_job(growth) &&
-                          days_left(disk, growth, Scenario::kNone) > notice.critical;
-  switch (notice.scenario) {
+  if (disk.limit - disk.usage <= 2 * kNearLimitMargin) return day_limits.critical;
+  // Give a possible periodic job time to return, unless the disk is critical even without the job's backlog.
+  const bool awaits_job = before != Severity::kCritical && may_be_job_with_unknown_schedule(growth) &&
+                          days_left(disk, growth, Scenario::kNone) > day_limits.critical;
+  switch (day_limits.scenario) {
     case Scenario::kJobsReturn:
-      return awaits_job && !clearly_fills(disk, growth) ? 0 : notice.critical;
+      return awaits_job && !fills_even_with_slower_growth(disk, growth) ? 0 : day_limits.critical;
     case Scenario::kYoungBacklogsGrow:
-      return awaits_job ? notice.critical / 2 : notice.critical;
+      return awaits_job ? day_limits.critical / 2 : day_limits.critical;
     case Scenario::kAllBacklogsGrow:
-      return may_be_nightly_job(growth) ? notice.critical / 2 : notice.critical;
+      return may_be_nightly_job(growth) ? day_limits.critical / 2 : day_limits.critical;
     case Scenario::kNone:
     case Scenario::kYoungBacklogsLevelOff:
       break;
   }
-  return notice.critical;
+  return day_limits.critical;
 }
 
 // The days left and their severity in one scenario.
-struct Outcome {
+struct ScenarioOutcome {
   Scenario scenario;
   double days;
   Severity severity;
 };
 
-// True if the `jobs` outcome should be shown although `young` fills the disk sooner. Most recent backlogs belong to
-// periodic jobs, so `jobs` is preferred if it also fills the disk soon, unless `young` is critical or far earlier.
-bool prefers_jobs_return_outcome(const Outcome& jobs, const Outcome& young) {
+// Chooses between two forecasts: `jobs` assumes that periodic jobs consume the recent backlogs, and `young` that those
+// backlogs keep growing. `jobs` is more likely, so it is shown instead of an earlier `young` if it also fills the disk
+// soon, unless `young` is critical or far earlier.
+bool prefers_jobs_return_outcome(const ScenarioOutcome& jobs, const ScenarioOutcome& young) {
   const bool fills_anyway = jobs.days <= std::min(kHysteresis * kOutlookDays, kFarLaterFactor * young.days);
   return fills_anyway && young.days < kNoticeablyEarlierRatio * jobs.days && young.severity != Severity::kCritical;
 }
@@ -183,14 +186,14 @@ bool prefers_jobs_return_outcome(const Outcome& jobs, const Outcome& young) {
 // Chooses the scenario to show, and sets the disk's fill dates, growth rate and severity. `before` is the disk's
 // severity in the previous poll.
 void forecast_fill_date(DiskForecast& disk, const results::Growth& growth, TimeMs now, Severity before) {
-  std::array<Outcome, kSeverityThresholds.size()> outcomes{};
-  std::ranges::transform(kSeverityThresholds, outcomes.begin(), [&](SeverityThresholds notice) {
-    notice.critical = critical_days(notice, disk, growth, before);
-    const auto days = days_left(disk, growth, notice.scenario);
-    return Outcome{notice.scenario, days, severity_of(days, notice, before)};
+  std::array<ScenarioOutcome, kSeverityThresholds.size()> outcomes{};
+  std::ranges::transform(kSeverityThresholds, outcomes.begin(), [&](SeverityThresholds day_limits) {
+    day_limits.critical = critical_days(day_limits, disk, growth, before);
+    const auto days = days_left(disk, growth, day_limits.scenario);
+    return ScenarioOutcome{day_limits.scenario, days, severity_of(days, day_limits, before)};
   });
   const auto [jobs, level_off, young, all] = outcomes;
-  disk.severity = std::ranges::max(outcomes, {}, &Outcome::severity).severity;
+  disk.severity = std::ranges::max(outcomes, {}, &ScenarioOutcome::severity).severity;
 
   auto shown = prefers_jobs_return_outcome(jobs, young) ? jobs : young;
   if (!depends_on_young_backlogs(growth) && shown.days >= kNoticeablyEarlierRatio * jobs.days) shown = jobs;
@@ -292,13 +295,16 @@ std::optional<TimeMs> earliest_warned_fill_ms(const history::TimeSeriesStore& st
   return first.get();
 }
 
-std::vector<DiskForecast> forecast_without(const results::Evaluation& evaluation, const AssumedCleanup& relief) {
+std::vector<DiskForecast> forecast_without(const results::Evaluation& evaluation,
+                                           const AssumedCleanup& assumed_cleanup) {
   auto growth = evaluation.growth;
   double freed = 0;
   for (const auto& topic : evaluation.detailed_topics()) {
-    if (!topic->projection || !relief.is_removed) continue;
+    if (!topic->projection || !assumed_cleanup.is_removed) continue;
     const auto& before = *topic->projection;
-    const auto is_removed = [&](const auto& backlog) { return relief.is_removed(topic->cursors[backlog.cursor]); };
+    const auto is_removed = [&](const auto& backlog) {
+      return assumed_cleanup.is_removed(topic->cursors[backlog.cursor]);
+    };
     if (std::ranges::none_of(before.backlogs, is_removed)) continue;
     auto after = before;
     std::erase_if(after.backlogs, is_removed);
@@ -306,8 +312,8 @@ std::vector<DiskForecast> forecast_without(const results::Evaluation& evaluation
     add_projected_growth(before, -1, growth);
     add_projected_growth(after, 1, growth);
   }
-  if (relief.freed_bytes) freed = static_cast<double>(*relief.freed_bytes);
-  if (const auto* source = relief.stopped_retention) {
+  if (assumed_cleanup.freed_bytes) freed = static_cast<double>(*assumed_cleanup.freed_bytes);
+  if (const auto* source = assumed_cleanup.stopped_retention) {
     for (auto& gained : growth.gained_bytes) {
       for (std::size_t step = 0; step < gained.size(); ++step)
         gained[step] -= std::min(source->bytes_per_day * forecast_days()[step], source->bytes_in_a_year);
@@ -318,7 +324,7 @@ std::vector<DiskForecast> forecast_without(const results::Evaluation& evaluation
     disk.usage = usage_without(disk, freed).value_or(disk.usage);
     // Assume that a read-only bookie becomes writable once the space is freed.
     if (disk.usage_per_new_byte == 0) disk.usage_per_new_byte = disk.usage_per_old_byte;
-    if (relief.stops_unexplained && disk.unexplained_per_day) disk.unexplained_per_day = 0;
+    if (assumed_cleanup.stops_unexplained && disk.unexplained_per_day) disk.unexplained_per_day = 0;
     if (disk.rises_fast) {
       // The topics' projections do not explain the fast rise, so assume that it continues after the cleanup.
       set_fill_date(disk, std::max(0.0, disk.limit - disk.usage) / disk.per_day, evaluation.at_ms);

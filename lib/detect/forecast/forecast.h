@@ -12,11 +12,12 @@
 
 namespace tidemark::detect {
 
-// A fill date beyond this horizon causes no finding. If much of the growth is unknown, such a date is not even shown.
+// A disk that is forecast to fill later than this causes no finding. If the growth of much data is unknown, such a
+// distant date is not shown either.
 inline constexpr Duration kForecastHorizon = std::chrono::days{30};
 
-// Sets `evaluation.disks` and the caveat of `evaluation.growth`, whose other members must be set. Saves the severities
-// in `store`, for the hysteresis of the next poll.
+// Forecasts when each disk fills, and writes the results to `evaluation.disks` and `evaluation.growth.caveat`. The rest
+// of `evaluation.growth` must be set. Saves the severities in `store`, so that they do not flap between polls.
 void forecast_disks(const model::Snapshot& snapshot, const Thresholds& thresholds, history::TimeSeriesStore& store,
                     results::Evaluation& evaluation);
 
@@ -29,18 +30,19 @@ struct AssumedCleanup {
   std::function<bool(const model::CursorVerdict&)> is_removed = {};
   // The bytes freed immediately, with all copies. If empty, they are computed from the selected cursors' backlogs.
   std::optional<std::int64_t> freed_bytes = {};
-  const results::GrowthSource* stopped_retention = nullptr;  // retained data that keeps its present size
-  bool stops_unexplained = false;                            // the growth that no topic explains ends
+  const results::GrowthSource* stopped_retention = nullptr;  // retained data assumed to stop growing, or null
+  bool stops_unexplained = false;                            // assume that growth not caused by topics stops
 };
 
 // Returns the disk forecasts as they would be after the given cleanup and a bookie compaction.
 std::vector<results::DiskForecast> forecast_without(const results::Evaluation& evaluation,
-                                                    const AssumedCleanup& relief);
+                                                    const AssumedCleanup& assumed_cleanup);
 
 // Returns true if the disk is forecast to fill within kForecastHorizon.
 bool fills_within_horizon(const results::DiskForecast& disk, TimeMs now);
 
-// Orders disks by urgency: by severity, then by a date within kForecastHorizon, and then by the space that is left.
+// True if disk `a` needs attention before `b`. Compares the severity, then the fill date if it is within
+// kForecastHorizon, and then the free space.
 bool is_more_urgent(const results::DiskForecast& a, const results::DiskForecast& b, TimeMs now);
 
 // Returns the most urgent disk of the bookie, or of all bookies if `bookie` is empty. Returns nullptr if there is none.

@@ -24,7 +24,8 @@ std::string condition_text(const results::Evaluation& evaluation, results::Scena
 std::string outlook_text(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
                          const results::DiskForecast& disk);
 
-// Returns the sentences that qualify the forecast of `disk`, each preceded by a space, or an empty string.
+// Returns warnings about the forecast's accuracy, such as an unknown disk size, or an empty string. Each sentence
+// starts with a space.
 std::string caveats_text(const results::Evaluation& evaluation, const results::DiskForecast& disk);
 
 }  // namespace tidemark::detect

@@ -112,8 +112,8 @@ void GrowthSum::add(const results::Topic& topic) {
   }
 }
 
-// Adds the topic's growth and attributes it to sources. Goes through increasingly pessimistic scenarios, and attributes
-// the extra growth of each to the largest backlog in that scenario, or to retention.
+// Adds the topic's growth to the total, and records which backlog or retention policy causes it. The scenarios are
+// visited from optimistic to pessimistic. What each adds is attributed to its largest backlog, or else to retention.
 void GrowthSum::add_projection(results::TopicProjection topic, const std::string& ns, std::string_view name,
                                std::span<const model::CursorVerdict> cursors) {
   if (has_bookies_) add_projected_growth(topic, 1, growth_);
@@ -182,8 +182,8 @@ results::Growth GrowthSum::finish(const model::Snapshot& snapshot, const results
     observe_namespace(name, totals->topics, snapshot.at_ms, thresholds.disk_window, store);
     add_unprojected_topics(name, totals->topics, retention, store, thresholds);
   }
-  // Topics with neither projected nor unknown growth hold little more than their open ledgers. Allow for twice their
-  // size, because open ledgers are half full on average and stay on the disks for a while after deletion.
+  // Estimate how much the remaining topics, which hold little more than their open ledgers, can fluctuate. Use twice
+  // their size, because open ledgers are half full on average and stay on the disks for a while after deletion.
   const auto all_bytes = static_cast<double>(evaluation.totals().topics.disk_bytes());
   growth_.fluctuation_bytes = 2 * std::max(0.0, all_bytes - growth_.projected_bytes - growth_.unknown_bytes);
   for (auto& [key, source] : sources_) growth_.sources.push_back(std::move(source));

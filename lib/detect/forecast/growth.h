@@ -1,5 +1,5 @@
 #pragma once
-// Adds up the projections of all topics.
+// Adds up the predicted storage growth of all topics.
 
 #include <map>
 #include <span>
@@ -16,10 +16,11 @@ namespace tidemark::detect {
 // The number of days over which growth rates are averaged. A disk that is likely to fill within them gets a warning.
 inline constexpr double kOutlookDays = 10;
 
-// Returns the days from now for which results::Growth has a value. They start at 0 and reach a year in growing steps.
+// Returns the forecast's time axis in days from now: 0 to about 365, in steps that start at two hours and get longer.
+// Each vector in Growth::gained_bytes has one value per element.
 std::span<const double> forecast_days();
 
-// Adds `factor` times the topic's growth to `growth.gained_bytes`.
+// Adds the topic's predicted growth to `growth.gained_bytes` if `factor` is 1, or subtracts it if `factor` is -1.
 void add_projected_growth(const results::TopicProjection& topic, double factor, results::Growth& growth);
 
 // Accumulates the expected growth of all topics in one poll, without storing each topic. Not thread-safe.
@@ -28,7 +29,8 @@ class GrowthSum {
   // Growth::gained_bytes is costly and only used for disk forecasts, so it stays 0 if the snapshot has no bookies.
   explicit GrowthSum(const model::Snapshot& snapshot) : has_bookies_(!snapshot.bookies.empty()) {}
 
-  // Adds a topic for which needs_own_projection() holds. Without a projection, its growth counts as unknown.
+  // Adds a topic that is forecast individually; see needs_own_projection(). If `topic.projection` is empty, the topic's
+  // size is counted as data whose growth is unknown.
   void add(const results::Topic& topic);
 
   // Returns the total growth. Estimates the topics that were not passed to add() from their namespace's publish rate,
@@ -43,6 +45,7 @@ class GrowthSum {
     double bytes = 0;
     double bytes_per_day = 0;
   };
+  // Identifies a GrowthSource by cause, permanence, namespace, subscription group and topic.
   using SourceKey = std::tuple<results::GrowthCause, results::Permanence, std::string, std::string, std::string>;
 
   // Adds the estimated growth of the namespace's topics that were not passed to add().

@@ -25,8 +25,8 @@ void observe_published(const model::Snapshot& snapshot, const model::TopicView& 
   if (min_bytes == 0 || topic.bytes_in < 0 || topic.broker_stats_at_ms < snapshot.at_ms) return;
   const auto* sum = store.find(kSummedBytesIn.name(topic.name));
   const bool is_busy = sum != nullptr && sum->last_value() - sum->first().value >= min_bytes;
-  // Do not start recording a topic that has only broker stats. RowReuse may skip such a topic, and the history must not
-  // depend on whether it was skipped.
+  // Do not start recording a topic that is known only from broker-wide stats. Polls may skip evaluating such a topic
+  // (see RowReuse), and that optimization must not change the recorded history.
   if (!is_busy && (topic.total_bytes < min_bytes || has_only_broker_stats(snapshot, topic))) return;
   const auto* counter = store.find(kBytesIn.name(topic.name));
   const auto bytes_in = std::min(*topic.bytes_in, kMaxTopicBytes);

@@ -12,10 +12,12 @@ namespace tidemark::detect {
 
 inline double in_days(Duration length) { return static_cast<double>(length.count()) / 86'400'000; }
 
-// Interpolates linearly between `points`, which must not be empty. The value is constant outside of them.
+// Returns the value of the series at time `at`, by linear interpolation. Before the first point or after the last,
+// returns that point's value. `points` must not be empty.
 double value_at(std::span<const history::Point> points, TimeMs at);
 
-// Returns value_at() for a sequence of nearby times, without a search for each. Not thread-safe.
+// Interpolates linearly between the samples of a time series. Each lookup resumes where the previous one ended, so
+// stepping through time is faster than with value_at(), which does a binary search. Not thread-safe.
 class Interpolator {
  public:
   // `points` must outlive this object.
@@ -32,11 +34,12 @@ class Interpolator {
 // oldest first. Returns nullopt if the points cover less than `length`.
 std::optional<std::array<double, 3>> rates_by_third(std::span<const history::Point> points, Duration length);
 
-// Returns the median of rates_by_third(), so that a single step is not taken for growth.
+// Returns the change per day over the last `length`, as the median of three equal periods. A one-time jump affects only
+// one period, so it does not count as growth.
 std::optional<double> median_rate(std::span<const history::Point> points, Duration length);
 
-// Returns the growth per day that stands out from noise, or 0. This is median_rate(), capped at (minimum of the last
-// third of `length` - mean of the first third) / days in one third.
+// Returns the growth per day over the last `length`, or 0 if the series only fluctuates. Growth counts only as far as
+// the lowest value in the last third of that time exceeds the mean of the first third. At most median_rate().
 double growth_rate_above_noise(std::span<const history::Point> points, Duration length);
 
 // Returns the points that are at most `length` older than the last point. `points` must not be empty.

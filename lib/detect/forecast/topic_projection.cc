@@ -32,7 +32,7 @@ double retention_bytes(const model::Retention& retention) {
   return retention.megabytes < 0 ? kUnlimited : static_cast<double>(retention.megabytes) * (1 << 20);
 }
 
-// Returns the size of the ledgers that an age limit of `max_days` keeps in `days` from now.
+// Returns the bytes still stored `days` from now if ledgers are deleted `max_days` after they are closed.
 double unexpired_bytes(const results::Traffic& traffic, double max_days, double days) {
   return max_days == kUnlimited ? kUnlimited : published_by(traffic, days) - closed_by(traffic, days - max_days);
 }
@@ -47,10 +47,10 @@ bool may_be_slow(const CursorVerdict& cursor) {
   return last_known_state(cursor) == model::State::kLagging || needs_more_history(cursor);
 }
 
-bool may_grow(const CursorVerdict& cursor) { return is_not_advancing(cursor) || may_be_slow(cursor); }
+bool backlog_may_grow(const CursorVerdict& cursor) { return is_not_advancing(cursor) || may_be_slow(cursor); }
 
-// Returns the last use of a stopped cursor as the start of its backlog. Returns nullopt if that use is unknown, or more
-// than twice as old as the oldest backlog message.
+// Estimates when the backlog of a cursor that no longer advances began: at the cursor's last use. Returns nullopt if
+// that time is unknown, or over twice as long ago as the oldest backlog message was published.
 std::optional<TimeMs> backlog_start(const CursorVerdict& cursor, TimeMs now) {
   const auto used_ms = cursor.inactivity.used_ms.get();
   if (!is_not_advancing(cursor) || !used_ms || now - *used_ms > 2 * cursor.backlog_age_ms.value_or(0))
@@ -64,8 +64,9 @@ double age_days_of(const CursorVerdict& cursor, const BacklogProjection& backlog
   // Use the oldest message's age only for a stopped cursor. A slow consumer has been falling behind for longer.
   if (is_not_advancing(cursor) && cursor.backlog_age_ms > 0) return in_days(Duration{*cursor.backlog_age_ms});
   if (!is_consumerless(last_known_state(cursor))) return by_size;
-  // `by_size` is too high after a burst, or if the rate was measured on a weekend, so cap it at the time since the last
-  // use. But if `by_size` is far higher, the last consumer did not clear the backlog, and the cap does not apply.
+  // Dividing size by rate overestimates the age after a burst, or if the rate is from a weekend. So cap the age at the
+  // time since the cursor's last use. Skip the cap if the two differ by more than traffic can vary, because the last
+  // consumer must then have left a backlog behind.
   constexpr double kBusiestToQuietest = 5;
   const auto by_use = in_days(Duration{now - cursor.inactivity.used_ms.value_or(now)});
   return kBusiestToQuietest * by_use > by_size ? std::min(by_use, by_size) : by_size;
@@ -84,7 +85,7 @@ double learned_period_days(const CursorContext& cursor, double week_days) {
   return cursor.history.pauses.longest() || std::abs(days / week_days - 1) < kTolerance - 1 ? days : 0;
 }
 
-// True if the history shows that the cursor does not belong to a job with this period.
+// True if the cursor was seen in use too often to belong to a job that runs only every `period_days`.
 bool was_used_more_often(const CursorContext& cursor, double period_days) {
   const Duration watched{cursor.inactivity.used_ms.value_or(0) -
                          cursor.history.coverage.first_check_ms.value_or(cursor.now)};
@@ -93,7 +94,7 @@ bool was_used_more_often(const CursorContext& cursor, double period_days) {
 }
 
 // Returns the size of a backlog after `days` in which its consumer keeps its present speed.
-double grown_bytes(const BacklogProjection& backlog, const results::Traffic& traffic, double days) {
+double backlog_bytes_after(const BacklogProjection& backlog, const results::Traffic& traffic, double days) {
   const auto consumed = (traffic.bytes_per_day - backlog.bytes_per_day) * days;
   return std::max(0.0, backlog.bytes + published_by(traffic, days) - published_by(traffic, 0) - consumed);
 }
@@ -103,14 +104,15 @@ double job_backlog_bytes(const BacklogProjection& job, const results::Traffic& t
   const auto run = [&](double index) { return job.days_until_run + index * job.period_days; };
   auto last = std::ceil((days.until - job.days_until_run) / job.period_days) - 1;
   const auto end = last >= 0 && run(last) >= days.after ? run(last--) : days.until;
-  return last < 0 ? grown_bytes(job, traffic, end) : published_by(traffic, end) - published_by(traffic, run(last));
+  return last < 0 ? backlog_bytes_after(job, traffic, end)
+                  : published_by(traffic, end) - published_by(traffic, run(last));
 }
 
 // Returns backlog_bytes() without a TTL or quota.
 double uncapped_backlog_bytes(const BacklogProjection& backlog, const results::Traffic& traffic,
                               results::Scenario scenario, DayRange days) {
   using enum results::Scenario;
-  const auto after = [&](double growing_days) { return grown_bytes(backlog, traffic, growing_days); };
+  const auto after = [&](double growing_days) { return backlog_bytes_after(backlog, traffic, growing_days); };
   const auto as_job = [&](double otherwise) {
     return backlog.period_days > 0 ? job_backlog_bytes(backlog, traffic, days) : after(otherwise);
   };
@@ -128,7 +130,7 @@ const model::Ledgers& ledgers_of(const EvaluatedTopic& c) {
   return c.trim != nullptr ? *c.trim->ledgers : c.topic.ledgers;
 }
 
-bool is_within_period(const CursorVerdict& cursor, double period_days, TimeMs now) {
+bool may_be_between_job_runs(const CursorVerdict& cursor, double period_days, TimeMs now) {
   const auto state = last_known_state(cursor);
   const Duration idle{std::max<TimeMs>(0, now - cursor.inactivity.since_ms.value_or(now))};
   return (state == model::State::kIdle || state == model::State::kSuspect) && in_days(idle) < kTolerance * period_days;
@@ -142,10 +144,10 @@ class TopicProjector {
 
   std::optional<results::TopicProjection> project() const {
     const auto retention = model::retention_of(c_.snapshot, c_.topic).value;
-    const bool has_backlog = std::ranges::any_of(c_.verdicts, may_grow);
+    const bool has_backlog = std::ranges::any_of(c_.verdicts, backlog_may_grow);
     const bool needs_rate = has_backlog || (retention && retains_acknowledged_data(*retention));
     if ((needs_rate && !traffic_) || is_offloading()) return std::nullopt;
-    if (!has_backlog && (!retention || has_unknown_cursor())) return std::nullopt;
+    if (!has_backlog && (!retention || most_bytes_have_unknown_cause())) return std::nullopt;
     results::TopicProjection topic;
     const auto stored = static_cast<double>(totals_.stored.total());
     topic.copies = 1 + static_cast<double>(totals_.extra_copies_bytes) / std::max(1.0, stored);
@@ -196,8 +198,9 @@ class TopicProjector {
   // Returns the recorded publish history if the ledgers cover less than eight days, and the history covers more time
   // and more bytes. Otherwise returns no points.
   std::vector<history::Point> publish_history_if_longer() const {
-    const auto first = published_.empty() ? history::Point{c_.snapshot.at_ms, 0} : published_.front();
-    const auto last = published_.empty() ? first : published_.back();
+    const auto first =
+        cumulative_published_.empty() ? history::Point{c_.snapshot.at_ms, 0} : cumulative_published_.front();
+    const auto last = cumulative_published_.empty() ? first : cumulative_published_.back();
     if (Duration{last.at - first.at} >= 8 * daily_cycle_length(thresholds_)) return {};
     auto points = publish_history(store_, c_.topic.name, std::min(last.at, c_.snapshot.at_ms));
     const bool shows_more = !points.empty() && points.front().at < first.at &&
@@ -211,7 +214,7 @@ class TopicProjector {
   std::optional<results::Traffic> estimate_traffic() const {
     if (c_.topic.terminated) return results::Traffic{};
     if (auto traffic = predict_traffic(publish_history_if_longer(), daily_cycle_length(thresholds_))) return traffic;
-    if (auto traffic = predict_traffic(published_, daily_cycle_length(thresholds_))) return traffic;
+    if (auto traffic = predict_traffic(cumulative_published_, daily_cycle_length(thresholds_))) return traffic;
     const auto current = current_rate(totals_, thresholds_);
     if (current <= 0) return std::nullopt;
     return results::Traffic{.bytes_per_day = current};
@@ -219,13 +222,13 @@ class TopicProjector {
 
   // Stores the past traffic in the projection if data expires by age, to predict how much expires on each day.
   void add_past_traffic(results::TopicProjection& topic) const {
-    if (published_.empty()) return;
-    const auto [read_ms, total] = published_.back();
+    if (cumulative_published_.empty()) return;
+    const auto [read_ms, total] = cumulative_published_.back();
     topic.traffic.age_days = std::max(0.0, in_days(Duration{c_.snapshot.at_ms - read_ms}));
     const auto expires = [](const BacklogProjection& backlog) { return backlog.max_days != kUnlimited; };
     if (topic.retention_days == kUnlimited && std::ranges::none_of(topic.backlogs, expires)) return;
-    topic.traffic.past.reserve(published_.size());
-    for (const auto& [at, bytes] : published_)
+    topic.traffic.past.reserve(cumulative_published_.size());
+    for (const auto& [at, bytes] : cumulative_published_)
       topic.traffic.past.push_back({in_days(Duration{at - read_ms}), static_cast<double>(bytes - total)});
   }
 
@@ -233,24 +236,25 @@ class TopicProjector {
   // Tidemark does not read.
   bool is_offloading() const { return 2 * ledgers_.sums().offloaded_bytes > ledgers_.sums().bytes; }
 
-  bool has_unknown_cursor() const {
+  bool most_bytes_have_unknown_cause() const {
     return 2 * totals_.stored[results::StorageCause::kUnknown] > totals_.stored.total();
   }
 
   // True if data that is `age_days` old is within the time limit, allowing for late enforcement by the broker.
-  bool is_kept(double limit_days, double age_days) const {
+  bool is_within_age_limit(double limit_days, double age_days) const {
     return age_days <= kTolerance * limit_days + in_days(daily_cycle_length(thresholds_));
   }
 
   void add_retention(const model::Retention& retention, double size, results::TopicProjection& topic) const {
     if (!retains_acknowledged_data(retention)) return;
     const auto overdue = static_cast<double>(totals_.stored[results::StorageCause::kAwaitingTrim]);
-    // Overdue bytes alone do not prove that retention is not enforced. When a burst expires, much of the topic briefly
-    // awaits deletion, although its ledgers are barely older than the limit.
+    // Decide whether the broker enforces retention. A lot of data awaiting deletion does not prove the opposite,
+    // because that also happens briefly when a burst of messages expires. So check the topic's size and age too.
     const bool is_within_limits =
-        !published_.empty() && size <= kTolerance * retention_bytes(retention) &&
-        is_kept(retention_days(retention), in_days(Duration{published_.back().at - published_.front().at}));
-    const bool is_enforced = is_within_limits || overdue <= std::max(rate_, (kTolerance - 1) * size);
+        !cumulative_published_.empty() && size <= kTolerance * retention_bytes(retention) &&
+        is_within_age_limit(retention_days(retention),
+                            in_days(Duration{cumulative_published_.back().at - cumulative_published_.front().at}));
+    const bool is_enforced = is_within_limits || overdue <= std::max(published_bytes_per_day_, (kTolerance - 1) * size);
     topic.retained_bytes = size;
     topic.max_retained_bytes = is_enforced ? retention_bytes(retention) : kUnlimited;
     topic.retention_days = is_enforced ? retention_days(retention) : kUnlimited;
@@ -282,10 +286,11 @@ class TopicProjector {
     BacklogProjection backlog{.cursor = index, .bytes = held_bytes(cursor)};
     if (c_.topic.backlog_bytes && has_advanced(index))
       backlog.bytes = std::min(backlog.bytes, static_cast<double>(*c_.topic.backlog_bytes));
-    if (!may_grow(cursor)) return backlog;
-    backlog.bytes_per_day = rate_ * (is_not_advancing(cursor) ? 1 : unread_share(c_.topic.cursors[index]));
+    if (!backlog_may_grow(cursor)) return backlog;
+    backlog.bytes_per_day =
+        published_bytes_per_day_ * (is_not_advancing(cursor) ? 1 : unread_share(c_.topic.cursors[index]));
     if (backlog.bytes_per_day <= 0) return backlog;
-    add_limits(cursor, backlog);
+    set_ttl_and_quota_limits(cursor, backlog);
     add_permanence(cursor, backlog);
     backlog.cause = cause_of(cursor, backlog);
     return backlog;
@@ -296,9 +301,9 @@ class TopicProjector {
   // since the topic load.
   double unread_share(const model::CursorView& cursor) const {
     const auto messages_in = static_cast<double>(c_.topic.messages_in.value_or(0));
-    if (messages_in <= 0 || rate_ <= 0) return 0;
+    if (messages_in <= 0 || published_bytes_per_day_ <= 0) return 0;
     const auto bytes_per_message = static_cast<double>(c_.topic.bytes_in.value_or(0)) / messages_in;
-    const auto by_rate = 1 - cursor.rate_out * kSecondsPerDay * bytes_per_message / rate_;
+    const auto by_rate = 1 - cursor.rate_out * kSecondsPerDay * bytes_per_message / published_bytes_per_day_;
     const bool is_catching_up = cursor.rate_out > 2 * c_.topic.rate_in;
     const auto by_counters =
         cursor.messages_out && !is_catching_up ? 1 - static_cast<double>(*cursor.messages_out) / messages_in : 0;
@@ -307,20 +312,23 @@ class TopicProjector {
 
   // Sets the size and age at which a TTL or backlog quota stops the backlog's growth. Ignores a limit that the backlog
   // already clearly exceeds, because the broker is not enforcing it.
-  void add_limits(const CursorVerdict& cursor, BacklogProjection& backlog) const {
+  void set_ttl_and_quota_limits(const CursorVerdict& cursor, BacklogProjection& backlog) const {
     const auto age_days = in_days(Duration{cursor.backlog_age_ms.value_or(0)});
     const auto by_age = [&](std::optional<std::int64_t> seconds) {
       const auto days = static_cast<double>(seconds.value_or(0)) / kSecondsPerDay;
-      return days > 0 && is_kept(days, age_days) ? days : kUnlimited;
+      return days > 0 && is_within_age_limit(days, age_days) ? days : kUnlimited;
     };
     const auto quota = model::quota_of(c_.snapshot, c_.topic).limits;
     const auto quota_bytes = static_cast<double>(quota.bytes.value_or(0));
     const bool holds_producers = !quota.evicts_by_size && c_.topic.rate_in == 0;
-    const bool is_enforced = quota_bytes > 0 && (backlog.bytes <= kTolerance * quota_bytes + rate_ || holds_producers);
+    const bool is_enforced =
+        quota_bytes > 0 && (backlog.bytes <= kTolerance * quota_bytes + published_bytes_per_day_ || holds_producers);
     if (is_enforced) backlog.max_bytes = std::max(backlog.bytes, quota_bytes);
     backlog.max_days = std::min(by_age(model::ttl_seconds_of(c_.snapshot, c_.topic).value), by_age(quota.seconds));
   }
 
+  // Decides whether the backlog is likely to keep growing, or may be consumed by a daily or weekly job. Sets
+  // `backlog.permanence` and, for a possible job, its period and next run.
   void add_permanence(const CursorVerdict& cursor, BacklogProjection& backlog) const {
     const auto now = c_.snapshot.at_ms;
     const auto& context = cursors_[backlog.cursor];
@@ -329,7 +337,7 @@ class TopicProjector {
     const auto idle_days = in_days(Duration{now - cursor.inactivity.since_ms.value_or(now)});
     const auto state = last_known_state(cursor);
     const bool may_return = state == model::State::kIdle || state == model::State::kSuspect;
-    if (is_within_period(cursor, pause_days, now)) {
+    if (may_be_between_job_runs(cursor, pause_days, now)) {
       backlog.period_days = pause_days;
       backlog.days_until_run = std::max(0.0, pause_days - idle_days);
       // A job that is hours late may or may not return, so treat its backlog like one without a known schedule.
@@ -345,7 +353,7 @@ class TopicProjector {
     const auto period_days = is_same_day ? day : 7 * day;
     if (age_days >= period_days + (kTolerance - 1) * day) return;  // A weekly job would have run by now.
     // Do not assume a periodic job if the TTL or quota would be reached between every two runs.
-    if (backlog.max_days <= period_days || backlog.max_bytes < period_days * rate_) return;
+    if (backlog.max_days <= period_days || backlog.max_bytes < period_days * published_bytes_per_day_) return;
     if (!is_same_day && was_used_more_often(context, period_days)) return;
     backlog.period_days = period_days;
     backlog.days_until_run = std::max(0.0, period_days - age_days);
@@ -365,9 +373,9 @@ class TopicProjector {
   const Thresholds& thresholds_;
   const model::Ledgers& ledgers_ = ledgers_of(c_);
   const CursorVerdict* const slowest_ = slowest_cursor(c_.verdicts);
-  const std::vector<history::Point> published_ = published_over_time();
+  const std::vector<history::Point> cumulative_published_ = published_over_time();
   const std::optional<results::Traffic> traffic_ = estimate_traffic();
-  const double rate_ = traffic_ ? traffic_->bytes_per_day : 0;  // logical bytes per day
+  const double published_bytes_per_day_ = traffic_ ? traffic_->bytes_per_day : 0;  // excludes replicas
 };
 
 }  // namespace
@@ -384,18 +392,18 @@ bool is_within_schedule(const results::Topic& topic, const CursorVerdict& cursor
   };
   if (topic.projection && std::ranges::any_of(topic.projection->backlogs, is_its_schedule)) return true;
   // The projection has schedules only for growing backlogs, so fall back to the cursor's longest pause.
-  return is_within_period(cursor, in_days(Duration{cursor.longest_pause_ms.value_or(0)}), now);
+  return may_be_between_job_runs(cursor, in_days(Duration{cursor.longest_pause_ms.value_or(0)}), now);
 }
 
 bool needs_own_projection(const EvaluatedTopic& c, const history::TimeSeriesStore& store,
                           const results::TopicTotals& totals, const Thresholds& thresholds) {
   if (totals.stored.total() == 0) return false;
-  if (std::ranges::any_of(c.verdicts, may_grow)) return true;
+  if (std::ranges::any_of(c.verdicts, backlog_may_grow)) return true;
   if (has_only_broker_stats(c.snapshot, c.topic)) {
     const bool is_recent = Duration{c.snapshot.at_ms - c.topic.internal_at_ms} < daily_cycle_length(thresholds);
     if (!is_recent || totals.stored[results::StorageCause::kRetention] == 0) return false;
-    // Unless the topic's publish history is being recorded, RowReuse may skip the topic in the next poll. The forecast
-    // must not depend on whether it is skipped.
+    // Polls may skip evaluating a topic whose publish history is not recorded (see RowReuse). Always forecast such a
+    // topic with its namespace, so that skipping does not change the result.
     if (!has_current_publish_sample(store, c.topic.name, c.snapshot.at_ms)) return false;
   }
   const auto is_dated = [](const model::Ledger& ledger) { return ledger.closed_ms > 0; };

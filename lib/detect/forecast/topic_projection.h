@@ -42,7 +42,7 @@ std::optional<results::TopicProjection> project_topic(const EvaluatedTopic& c, s
                                                       const history::TimeSeriesStore& store,
                                                       const results::TopicTotals& totals, const Thresholds& thresholds);
 
-// The topics of a namespace that have no projection of their own. Sizes are logical.
+// Totals of a namespace's topics that are forecast together instead of individually. Sizes exclude replicas.
 struct RemainingTopics {
   double count = 0;
   double bytes = 0;
@@ -50,7 +50,7 @@ struct RemainingTopics {
   double stored_days = 0;  // the size of the whole namespace divided by its publish rate
 };
 
-// Projects the retained data of `topics` as if they were one topic with one copy.
+// Predicts the data that retention keeps for `topics`, treating them as a single topic without replicas.
 results::TopicProjection project_namespace(const RemainingTopics& topics, const model::Retention& retention);
 
 // A future time interval. Both ends are in days from now.
@@ -59,13 +59,14 @@ struct DayRange {
   double until = 0;
 };
 
-// Returns the size of a backlog at the end of `days`, or its peak if a periodic job consumes it within them.
+// Returns the predicted size of a backlog at `days.until`. If a periodic job consumes the backlog during `days`,
+// returns the size just before that run.
 double backlog_bytes(const results::BacklogProjection& backlog, const results::Traffic& traffic,
                      results::Scenario scenario, DayRange days);
 // True if backlog_bytes() may differ between `scenario` and its predecessor in results::kScenarios. Lets callers skip
 // recomputing it.
 bool differs_from_previous_scenario(const results::BacklogProjection& backlog, results::Scenario scenario);
-// Returns the size of the data that retention alone keeps after `days`.
+// Returns the bytes that the retention policy will keep `days` from now, regardless of any backlog.
 double retained_bytes(const results::TopicProjection& topic, double days);
 // Returns the topic's size on the bookies, with all copies: the larger of its retained data and its largest
 // backlog_bytes(), minus the offloaded data.

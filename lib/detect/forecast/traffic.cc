@@ -33,14 +33,14 @@ Slots slots_of(std::span<const history::Point> published, Duration slot) {
   return slots;
 }
 
-// Returns the sum of up to `length` slots from `age` on.
-double bytes_in(std::span<const double> slots, std::size_t age, std::size_t length) {
+// Returns the bytes published in up to `length` time slots, going back in time from index `age` (0 is the newest).
+double sum_of_slots(std::span<const double> slots, std::size_t age, std::size_t length) {
   const auto part = slots.subspan(age, std::min(length, slots.size() - age));
   return std::reduce(part.begin(), part.end());
 }
 
-double weekly_mean(const Slots& slots) {
-  return bytes_in(slots, 0, kWeekSlots) / static_cast<double>(std::min(slots.size(), kWeekSlots));
+double mean_slot_bytes_of_last_week(const Slots& slots) {
+  return sum_of_slots(slots, 0, kWeekSlots) / static_cast<double>(std::min(slots.size(), kWeekSlots));
 }
 
 // True if the points of the last day are at most half a day apart. Interpolating across a longer gap would make a
@@ -55,16 +55,17 @@ bool last_day_has_no_long_gap(std::span<const history::Point> published, Duratio
 // True if every four-hour part of the last day had over twice the traffic of the same time a week ago. Requiring a
 // whole day excludes one-time bursts. A shorter history is compared with its first three days instead, at least one of
 // which is a working day.
-bool has_surged(const Slots& slots) {
+bool traffic_has_surged(const Slots& slots) {
   constexpr std::size_t kPart = 2;  // By default, a broker closes a ledger after at most four hours.
   const auto earlier_days = slots.size() / kDaySlots - 1;
   if (earlier_days < 3) return false;
   // Each part must also have a fifth of the day's mean traffic. Otherwise, on a quiet topic, one burst followed by a
   // trickle would count as a surge.
-  const auto trickle = bytes_in(slots, 0, kDaySlots) * kPart / kDaySlots / 5;
+  const auto trickle = sum_of_slots(slots, 0, kDaySlots) * kPart / kDaySlots / 5;
   const auto exceeds = [&](std::size_t days_ago) {
     for (std::size_t age = 0; age < kDaySlots; age += kPart) {
-      if (bytes_in(slots, age, kPart) <= std::max(trickle, 2 * bytes_in(slots, age + days_ago * kDaySlots, kPart)))
+      if (sum_of_slots(slots, age, kPart) <=
+          std::max(trickle, 2 * sum_of_slots(slots, age + days_ago * kDaySlots, kPart)))
         return false;
     }
     return true;
@@ -74,9 +75,9 @@ bool has_surged(const Slots& slots) {
 }
 
 // True if the last three days had almost no traffic, unless the topic has resumed after such a pause before.
-bool has_stopped(const Slots& slots) {
-  const auto trickle = weekly_mean(slots) * kLullSlots / 10;
-  const auto is_lull = [&](std::size_t age) { return bytes_in(slots, age, kLullSlots) < trickle; };
+bool traffic_has_stopped(const Slots& slots) {
+  const auto trickle = mean_slot_bytes_of_last_week(slots) * kLullSlots / 10;
+  const auto is_lull = [&](std::size_t age) { return sum_of_slots(slots, age, kLullSlots) < trickle; };
   if (!is_lull(0)) return false;
   int changes = 0;  // switches between lull and traffic; three or more mean that an earlier pause ended
   for (std::size_t age = 1; age < slots.size(); ++age) changes += is_lull(age) != is_lull(age - 1) ? 1 : 0;
@@ -115,7 +116,7 @@ void remove_burst(Slots& all, std::size_t length) {
   // With under three days of other traffic to compare, allow more, because those days may be a quiet weekend.
   if (slots.size() - length < kLullSlots) highest *= 2;
   for (auto& bytes : slots.subspan(busiest, length)) bytes = std::min(bytes, highest);
-  const auto left = bytes_in(slots, busiest, length);
+  const auto left = sum_of_slots(slots, busiest, length);
   if (left <= 2 * other) return;
   for (auto& bytes : slots.subspan(busiest, length)) bytes *= 2 * other / left;
 }
@@ -127,18 +128,18 @@ std::size_t period_of(const Slots& slots) {
   const auto misfit = [&](std::size_t period) {
     double sum = 0;
     for (std::size_t age = 0; age + period < 2 * kWeekSlots; age += kDaySlots)
-      sum += std::abs(bytes_in(slots, age, kDaySlots) - bytes_in(slots, age + period, kDaySlots));
+      sum += std::abs(sum_of_slots(slots, age, kDaySlots) - sum_of_slots(slots, age + period, kDaySlots));
     return sum;
   };
   const auto weekly = misfit(kWeekSlots);
-  if (2 * weekly < bytes_in(slots, 0, kWeekSlots)) return kWeekSlots;
+  if (2 * weekly < sum_of_slots(slots, 0, kWeekSlots)) return kWeekSlots;
   // Periods of two and three days need no test of their own, because they also repeat after four and six days.
   const auto best = std::ranges::min({4 * kDaySlots, 5 * kDaySlots, 6 * kDaySlots}, {}, misfit);
   return 3 * misfit(best) < weekly ? best : kWeekSlots;
 }
 
-// Extends a history of at least a day to a week. A missing slot gets the mean of the same time of day, if possible
-// from days of its own kind: working days or weekends, in UTC.
+// Fills in the missing time slots of a history that covers at least a day but less than a week. Each gets the mean
+// traffic at the same time of day, preferably from weekends for a weekend slot and from working days otherwise (UTC).
 void complete_week(Slots& slots, TimeMs end_ms, Duration slot) {
   const auto is_weekend = [&](std::size_t age) {
     using namespace std::chrono;
@@ -158,27 +159,31 @@ void complete_week(Slots& slots, TimeMs end_ms, Duration slot) {
   }
 }
 
-// If every day was busier than a week before, raises the last week to the present level.
+// If each of the last seven days was busier than a week earlier, traffic is growing. Then scales up the last week's
+// slots, the oldest most, so that the forecast repeats today's level of traffic.
 void apply_weekly_growth(Slots& slots) {
   if (slots.size() < 2 * kWeekSlots) return;
   double factor = 2;
   for (std::size_t age = 0; age < kWeekSlots; age += kDaySlots)
-    factor = std::min(factor, bytes_in(slots, age, kDaySlots) / (1 + bytes_in(slots, age + kWeekSlots, kDaySlots)));
+    factor =
+        std::min(factor, sum_of_slots(slots, age, kDaySlots) / (1 + sum_of_slots(slots, age + kWeekSlots, kDaySlots)));
   if (factor <= 1) return;
   for (std::size_t age = 0; age < kWeekSlots; ++age)
     slots[age] *= std::lerp(1, factor, static_cast<double>(age) / kWeekSlots);
 }
 
 // Returns one cycle of traffic, which the forecast assumes to repeat.
-Slots cycle_of(Slots slots, TimeMs end_ms, Duration slot, bool is_last_day_dated) {
-  const bool surged = has_surged(slots);
-  // A single batch in a long ledger also looks like a surge, so such a surge must last a second day.
-  const bool is_new_level = surged && (is_last_day_dated || has_surged(Slots(slots.begin() + kDaySlots, slots.end())));
+Slots cycle_of(Slots slots, TimeMs end_ms, Duration slot, bool last_day_has_no_gap) {
+  const bool surged = traffic_has_surged(slots);
+  // If ledger close times are far apart, interpolation spreads a single batch over the day, and it looks like a lasting
+  // surge. In that case, require the surge on two consecutive days.
+  const bool is_new_level =
+      surged && (last_day_has_no_gap || traffic_has_surged(Slots(slots.begin() + kDaySlots, slots.end())));
   if (const auto period = period_of(slots); period < kWeekSlots) {
     slots.resize(period);
-  } else if (is_new_level && bytes_in(slots, 0, kDaySlots) > weekly_mean(slots) * kDaySlots) {
-    slots.resize(is_last_day_dated ? kDaySlots : 2 * kDaySlots);
-  } else if (!surged && has_stopped(slots)) {
+  } else if (is_new_level && sum_of_slots(slots, 0, kDaySlots) > mean_slot_bytes_of_last_week(slots) * kDaySlots) {
+    slots.resize(last_day_has_no_gap ? kDaySlots : 2 * kDaySlots);
+  } else if (!surged && traffic_has_stopped(slots)) {
     slots.resize(kLullSlots);
   } else {
     if (!surged) {
@@ -219,7 +224,7 @@ std::optional<results::Traffic> predict_traffic(std::span<const history::Point> 
   }
   slots = cycle_of(std::move(slots), published.back().at, slot, last_day_has_no_long_gap(published, day));
   const auto count = static_cast<double>(slots.size());
-  const auto mean = bytes_in(slots, 0, slots.size()) / count;
+  const auto mean = sum_of_slots(slots, 0, slots.size()) / count;
   results::Traffic traffic{.bytes_per_day = mean / in_days(slot), .cycle_days = count * in_days(slot)};
   if (mean == 0) return traffic;
   traffic.cycle.resize(slots.size() + 1);

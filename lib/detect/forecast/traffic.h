@@ -19,8 +19,8 @@ namespace tidemark::detect {
 // in such a short history.
 std::optional<results::Traffic> predict_traffic(std::span<const history::Point> published, Duration day);
 
-// Returns the bytes published by `days` from now, which must be finite and may be negative. The count starts at an
-// arbitrary level, so only differences have a meaning.
+// Returns the predicted cumulative published bytes at `days` from now, which must be finite and may be negative. As
+// with a Prometheus counter, only the difference between two results is meaningful.
 double published_by(const results::Traffic& traffic, double days);
 
 // Like published_by(), but counts only the ledgers that are closed by then, because brokers delete only closed ledgers.

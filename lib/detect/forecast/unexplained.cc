@@ -18,10 +18,12 @@ namespace tidemark::detect {
 namespace {
 
 using results::DiskForecast;
-using Usage = std::vector<history::Point>;  // disk usage over time, in millionths of the disk size
-using Estimator = double (*)(std::span<const history::Point>, Duration);
+using UsageSeries = std::vector<history::Point>;  // disk usage over time, in millionths of the disk size
+using GrowthRateEstimator = double (*)(std::span<const history::Point>, Duration);
 
-Duration length_of(const Usage& usage) { return Duration{usage.empty() ? 0 : usage.back().at - usage.front().at}; }
+Duration time_covered_by(const UsageSeries& usage) {
+  return Duration{usage.empty() ? 0 : usage.back().at - usage.front().at};
+}
 
 // Returns how much usage history is needed to measure growth (two days by default). In a shorter history, the deleted
 // data that builds up between two daily bookie compactions would look like lasting growth.
@@ -29,7 +31,7 @@ Duration min_history_for_growth(const Thresholds& thresholds) { return threshold
 
 // Subtracts the topics' data from a disk's `usage`, and drops the points that predate `topics`. Clamps the result at 0,
 // so that a new bookie that is still catching up with the others shows no unexplained growth.
-Usage without_topics(Usage usage, double usage_per_byte, const std::vector<history::Point>& topics) {
+UsageSeries without_topics(UsageSeries usage, double usage_per_byte, const std::vector<history::Point>& topics) {
   if (usage_per_byte == 0) return usage;
   std::erase_if(usage, [&](const auto& point) { return topics.empty() || point.at < topics.front().at; });
   Interpolator topic_bytes(topics);
@@ -38,7 +40,8 @@ Usage without_topics(Usage usage, double usage_per_byte, const std::vector<histo
   return usage;
 }
 
-// Returns each disk's weight in the mean ledger disk: by size if all sizes are known, and 0 for an index disk.
+// Returns the weights for averaging the disks' usage: proportional to size if all sizes are known, otherwise equal.
+// Index disks get 0.
 std::vector<double> weights_of(std::span<const DiskForecast> disks) {
   const bool sized = std::ranges::all_of(disks, [](const auto& disk) { return is_index(disk) || disk.size_bytes > 0; });
   std::vector<double> weights;
@@ -50,20 +53,20 @@ std::vector<double> weights_of(std::span<const DiskForecast> disks) {
 
 // The weighted mean usage of all ledger disks over time. Before a disk's history begins, its first sample is used.
 struct MeanDisk {
-  Usage usage;
+  UsageSeries usage;
   double usage_per_byte = 0;
 };
 
-std::vector<Usage> usage_histories(std::span<const DiskForecast> disks, const history::TimeSeriesStore& store) {
-  std::vector<Usage> histories;
+std::vector<UsageSeries> usage_histories(std::span<const DiskForecast> disks, const history::TimeSeriesStore& store) {
+  std::vector<UsageSeries> histories;
   for (const auto& disk : disks) histories.push_back(usage_history(disk, store));
   return histories;
 }
 
-MeanDisk mean_disk(std::span<const DiskForecast> disks, std::span<const Usage> histories) {
+MeanDisk mean_disk(std::span<const DiskForecast> disks, std::span<const UsageSeries> histories) {
   MeanDisk mean;
   for (const auto& usage : histories) {
-    if (length_of(usage) > length_of(mean.usage)) mean.usage = usage;
+    if (time_covered_by(usage) > time_covered_by(mean.usage)) mean.usage = usage;
   }
   for (auto& point : mean.usage) point.value = 0;
   const auto weights = weights_of(disks);
@@ -98,12 +101,12 @@ double rate_beyond_placement_noise(std::span<const history::Point> usage, Durati
 
 // Returns the higher of the growth rates over the last days and over the whole history, which reveals slow growth. The
 // long-term rate is capped by the usage range of the last days, so that growth that has ended does not count.
-double measured_rate(const Usage& usage, Estimator estimate, const Thresholds& thresholds) {
-  if (length_of(usage) < min_history_for_growth(thresholds)) return 0;
-  const auto recent = std::min(length_of(usage), thresholds.disk_min_history);
+double measured_rate(const UsageSeries& usage, GrowthRateEstimator estimate, const Thresholds& thresholds) {
+  if (time_covered_by(usage) < min_history_for_growth(thresholds)) return 0;
+  const auto recent = std::min(time_covered_by(usage), thresholds.disk_min_history);
   const auto [low, high] = std::ranges::minmax(last_points(usage, recent), {}, &history::Point::value);
   const auto highest_rate = static_cast<double>(high.value - low.value) / in_days(recent);
-  return std::max(estimate(usage, recent), std::min(estimate(usage, length_of(usage)), highest_rate)) / kMillion;
+  return std::max(estimate(usage, recent), std::min(estimate(usage, time_covered_by(usage)), highest_rate)) / kMillion;
 }
 
 // Returns the largest rise from one point to a later one, as a fraction of the disk size.
@@ -118,7 +121,7 @@ double largest_rise(std::span<const history::Point> usage) {
 }
 
 // Returns the largest rise in usage within the last `length`, divided by `length` in days.
-double largest_rise_per_day(const Usage& usage, Duration length) {
+double largest_rise_per_day(const UsageSeries& usage, Duration length) {
   return largest_rise(last_points(usage, length)) / in_days(length);
 }
 
@@ -137,7 +140,7 @@ double highest_reached_on_two_days(std::span<const history::Point> usage, Durati
 }
 
 // Returns `usage` relative to the `present` point, after removing the trend of the disk's unexplained growth.
-Usage relative_to(history::Point present, Usage usage, const DiskForecast& disk) {
+UsageSeries detrended_relative_to(history::Point present, UsageSeries usage, const DiskForecast& disk) {
   const auto per_day = disk.unexplained_per_day.value_or(0) * kMillion;
   for (auto& [at, value] : usage) value += rounded(per_day * in_days(Duration{present.at - at})) - present.value;
   return usage;
@@ -149,7 +152,7 @@ double highest_level(std::span<const history::Point> usage) {
 
 // Returns the height of the recurring peaks in the `unexplained` usage. Caps it at the rise that the disk has
 // repeatedly shown within one day, so that the higher usage before a cleanup is not mistaken for a peak.
-double recurring_peak(const Usage& unexplained, const Usage& measured, Duration day) {
+double recurring_peak(const UsageSeries& unexplained, const UsageSeries& measured, Duration day) {
   return std::min({highest_reached_on_two_days(unexplained, day, highest_level),
                    highest_reached_on_two_days(unexplained, day, largest_rise),
                    highest_reached_on_two_days(measured, day, largest_rise)});
@@ -179,13 +182,13 @@ double bytes_below_daily_max(std::span<const double> gained_bytes, std::size_t s
   return high - gained_bytes[step];
 }
 
-constexpr std::size_t kHoursOfCycle = 24;
-using HourlyUsage = std::array<double, kHoursOfCycle>;  // usage at the end of each hour, as a fraction of the disk
+constexpr std::size_t kHoursInDailyCycle = 24;
+using HourlyUsage = std::array<double, kHoursInDailyCycle>;  // usage at the end of each hour, as a fraction of the disk
 
 // Returns the highest usage in the hours [first, end) of the repeating cycle, or at `first` if that range is empty.
 double highest_between(const HourlyUsage& cycle, std::size_t first, std::size_t end) {
-  auto highest = cycle[first % kHoursOfCycle];
-  for (auto hour = first + 1; hour < end; ++hour) highest = std::max(highest, cycle[hour % kHoursOfCycle]);
+  auto highest = cycle[first % kHoursInDailyCycle];
+  for (auto hour = first + 1; hour < end; ++hour) highest = std::max(highest, cycle[hour % kHoursInDailyCycle]);
   return highest;
 }
 
@@ -199,8 +202,8 @@ double median_over(const auto& items, const auto& value) {
 
 // Returns the hourly usage of up to seven days, newest first, after subtracting each day's mean and the overall trend.
 // `usage` must cover at least two days.
-std::vector<HourlyUsage> detrended_days(const Usage& usage, Duration day) {
-  std::vector<HourlyUsage> days(static_cast<std::size_t>(std::min<std::int64_t>(7, length_of(usage) / day)));
+std::vector<HourlyUsage> detrended_days(const UsageSeries& usage, Duration day) {
+  std::vector<HourlyUsage> days(static_cast<std::size_t>(std::min<std::int64_t>(7, time_covered_by(usage) / day)));
   Interpolator level(usage);
   auto start_ms = usage.back().at;
   for (auto& hours : days) {
@@ -208,12 +211,14 @@ std::vector<HourlyUsage> detrended_days(const Usage& usage, Duration day) {
     for (std::int64_t hour = 0; auto& value : hours)
       value = level.at(start_ms + ++hour * day.count() / std::ssize(hours)) / kMillion;
   }
-  const auto mean_of = [](const HourlyUsage& hours) { return std::reduce(hours.begin(), hours.end()) / kHoursOfCycle; };
+  const auto mean_of = [](const HourlyUsage& hours) {
+    return std::reduce(hours.begin(), hours.end()) / kHoursInDailyCycle;
+  };
   std::vector<double> gains;
   for (std::size_t i = 1; i < days.size(); ++i) gains.push_back(mean_of(days[i - 1]) - mean_of(days[i]));
-  const auto per_hour = median_over(gains, std::identity{}) / kHoursOfCycle;
+  const auto per_hour = median_over(gains, std::identity{}) / kHoursInDailyCycle;
   for (auto& hours : days) {
-    auto trend = mean_of(hours) - per_hour * (kHoursOfCycle - 1) / 2;
+    auto trend = mean_of(hours) - per_hour * (kHoursInDailyCycle - 1) / 2;
     for (auto& value : hours) {
       value -= trend;
       trend += per_hour;
@@ -229,12 +234,12 @@ void measure_unexplained(std::span<DiskForecast> disks, const history::TimeSerie
   const auto topics = topic_history(store);
   const auto weights = weights_of(disks);
   const auto histories = usage_histories(disks, store);
-  std::vector<Usage> unexplained;
+  std::vector<UsageSeries> unexplained;
   std::vector<double> own_rates;
-  double claimed = 0;
+  double mean_of_own_rates = 0;
   for (std::size_t i = 0; i < disks.size(); ++i) {
     const auto& usage = unexplained.emplace_back(without_topics(histories[i], disks[i].usage_per_new_byte, topics));
-    claimed += weights[i] * own_rates.emplace_back(measured_rate(usage, continuous_growth_rate, thresholds));
+    mean_of_own_rates += weights[i] * own_rates.emplace_back(measured_rate(usage, continuous_growth_rate, thresholds));
   }
   const auto mean = mean_disk(disks, histories);
   const auto all = without_topics(mean.usage, mean.usage_per_byte, topics);
@@ -242,17 +247,18 @@ void measure_unexplained(std::span<DiskForecast> disks, const history::TimeSerie
   const auto day = daily_cycle_length(thresholds);
   for (std::size_t i = 0; i < disks.size(); ++i) {
     const auto& usage = unexplained[i];
-    if (length_of(usage) < min_history_for_growth(thresholds)) continue;
+    if (time_covered_by(usage) < min_history_for_growth(thresholds)) continue;
     // Distribute the cluster's unexplained growth (`total`). Steadily growing disks get their own rates, scaled down if
     // those exceed the total. Any remainder is added to every disk that has grown at all.
     auto rate = own_rates[i];
-    if (!is_index(disks[i]) && claimed > total) rate *= total / claimed;
-    if (!is_index(disks[i]) && claimed < total && usage.back().value > usage.front().value) rate += total - claimed;
+    if (!is_index(disks[i]) && mean_of_own_rates > total) rate *= total / mean_of_own_rates;
+    if (!is_index(disks[i]) && mean_of_own_rates < total && usage.back().value > usage.front().value)
+      rate += total - mean_of_own_rates;
     rate = std::max(rate, measured_rate(usage, rate_beyond_placement_noise, thresholds));
     // Cap the rate at the disk's actual growth. The unexplained usage also rises when a topic shrinks or can no longer
     // be projected, although the disk gains nothing.
     const auto& measured = histories[i];
-    const auto recent = std::min(length_of(usage), thresholds.disk_min_history);
+    const auto recent = std::min(time_covered_by(usage), thresholds.disk_min_history);
     rate = std::min(rate, largest_rise_per_day(measured, recent));
     // Accept a steep rise after only one day, if the mean of all disks shows it too. That excludes a burst of topic
     // data that happened to land on this disk.
@@ -287,32 +293,32 @@ std::vector<double> daily_peaks(const DiskForecast& disk, std::span<const double
   const auto measured = usage_history(disk, store);
   const auto topics = topic_history(store);
   const auto usage = without_topics(measured, disk.usage_per_new_byte, topics);
-  if (length_of(usage) < 2 * day) return {};
+  if (time_covered_by(usage) < 2 * day) return {};
   const auto past = detrended_days(usage, day);
   // Clamp the present usage to the usual daily range. Anything beyond that range is a lasting change, which the daily
   // cycle will not undo.
   const auto present =
       std::clamp(past.front().back(), median_over(past, std::ranges::min), median_over(past, std::ranges::max));
-  // Cap the peaks at the disk's actual recent rise, because `usage` also jumps when a topic enters or leaves
-  // the projection.
+  // Cap the peaks at the disk's actual recent rise. `usage` excludes the topics whose growth is forecast, so it also
+  // jumps when that set of topics changes.
   const auto highest = largest_rise(last_points(measured, 2 * day));
   HourlyUsage cycle{};
   for (std::size_t hour = 0; hour < cycle.size(); ++hour)
     cycle[hour] = std::min(highest, median_over(past, [&](const HourlyUsage& one) { return one[hour]; }) - present);
-  const auto recurring = recurring_peak(relative_to(usage.back(), usage, disk), measured, day);
+  const auto recurring = recurring_peak(detrended_relative_to(usage.back(), usage, disk), measured, day);
   const auto daily_high = std::ranges::max(cycle);
   const auto irregular = std::max(0.0, recurring - std::max(0.0, daily_high));
   // Avoid counting a periodic job's backlog twice. After the job has consumed it, the backlog stays on the disk until a
   // compaction, and shows up as a peak in `usage`. So let the forecast exceed the topics' daily maximum only by as much
   // as the disk did in the past.
-  const auto excess =
-      relative_to(usage.back(), without_topics(measured, disk.usage_per_new_byte, daily_highs(topics, day)), disk);
+  const auto excess = detrended_relative_to(
+      usage.back(), without_topics(measured, disk.usage_per_new_byte, daily_highs(topics, day)), disk);
   const auto max_excess =
       excess.empty() ? results::kUnlimited : std::max(highest_level(excess), std::ranges::min(cycle));
 
   const auto days = forecast_days();
   const auto hour_of = [&](std::size_t step) {
-    return static_cast<std::size_t>(rounded(days[step] / in_days(day) * kHoursOfCycle));
+    return static_cast<std::size_t>(rounded(days[step] / in_days(day) * kHoursInDailyCycle));
   };
   std::vector<double> peaks(days.size());
   for (std::size_t step = 1; step < days.size(); ++step) {

@@ -15,12 +15,13 @@
 
 namespace tidemark::detect {
 
-// Sets `unexplained_per_day` of each disk that has at least two thirds of detect.disk_min_history.
+// Sets each disk's `unexplained_per_day`: its daily growth beyond that of the topics' data. Skips disks whose usage
+// history is shorter than two thirds of detect.disk_min_history.
 void measure_unexplained(std::span<results::DiskForecast> disks, const history::TimeSeriesStore& store,
                          const Thresholds& thresholds);
 
-// Returns the unexplained growth that the mean ledger disk has had throughout the last half of detect.disk_window.
-// Returns 0 if the bookies' overhead on the growth of the topics can account for it.
+// Returns the daily growth beyond the topics' data, averaged over the ledger disks, that has lasted for half of
+// detect.disk_window. Returns 0 if bookie overhead for new topic data, such as indexes, can account for it.
 double lasting_unexplained_rate(std::span<const results::DiskForecast> disks, const history::TimeSeriesStore& store,
                                 const Thresholds& thresholds);
 

@@ -7,7 +7,7 @@ namespace tidemark::detect {
 namespace {
 
 // Matches a machine-generated part of a subscription name, trying the most specific formats first.
-Part part_at(const NameScanner& scanner, bool after_part) {
+Part match_generated_part(const NameScanner& scanner, bool after_part) {
   for (const auto find : {spring_anonymous_id_at, uuid_at, timestamp_at, address_at, machine_at, allocated_id_at}) {
     if (const auto part = find(scanner); part.length > 0) return part;
   }
@@ -41,7 +41,7 @@ Generated find_generated(std::string_view name) {
       continue;
     }
     const NameScanner scanner(name, at);
-    auto part = part_at(scanner, after_part);
+    auto part = match_generated_part(scanner, after_part);
     if (part.length == 0 && all_numbers) part = any_number_at(scanner);
     // Adjacent wildcards are merged, so "etl-*-*" becomes "etl-*".
     const bool extends_star = after_part && part.prefix_length == 0 && found.group.size() - star_end <= 2;

@@ -24,7 +24,7 @@ std::size_t ipv4_length(const NameScanner& scanner, char separator) {
 
 // Matches an IPv6 address. '-' may replace ':' if all eight groups are present. Returns the match length, or 0.
 std::size_t ipv6_length(std::string_view text, char separator) {
-  // Reading a ninth group is enough to reject a longer sequence.
+  // An IPv6 address has at most eight groups. Match up to nine, so that a longer sequence is rejected below.
   static const Syntax groups("[[:xdigit:]]{1,4}((:[[:xdigit:]]{0,4}){2,8}|(-[[:xdigit:]]{0,4}){7,8})");
   const auto address = text.substr(0, groups.prefix_length(text));
   const auto separators = std::ranges::count(address, separator);

@@ -1,6 +1,6 @@
 #pragma once
-// The patterns with which a user selects subscriptions. Every group name is such a pattern. All functions are
-// thread-safe.
+// Glob patterns with which a user selects subscriptions. The name of a group of similar subscriptions, such as "web-*",
+// is a valid glob. All functions are thread-safe.
 
 #include <string>
 #include <string_view>
@@ -17,7 +17,8 @@ bool glob_matches(const std::string& glob, std::string_view name, std::string_vi
 // Returns a glob that matches only this name.
 std::string glob_of_name(std::string_view name);
 
-// Returns a glob that matches only the members of this group: "web-{id}" for "web-*", which also matches "web-admin".
+// Converts a group name such as "web-*" to the glob "web-{id}". That glob matches only generated names, whereas "web-*"
+// would also match "web-admin".
 std::string glob_of_group(std::string_view group);
 
 }  // namespace tidemark::detect

@@ -29,6 +29,7 @@ constexpr std::array<std::string_view, 3> kTestPhrases{"console-consumer", "perf
 // These words indicate a test only if the name has no other meaningful word: "my-sub" is a test, "my-account" is not.
 constexpr std::array<std::string_view, 9> kPlaceholderWords{"temp",  "foo",    "bar",     "baz",  "my",
                                                             "first", "sample", "example", "hello"};
+// Generic words that say nothing about a subscription's purpose.
 constexpr std::array<std::string_view, 12> kFillerWords{"sub",      "subs",   "subscription", "subscriber",
                                                         "consumer", "reader", "name",         "client",
                                                         "the",      "world",  "topic",        "pulsar"};
@@ -71,8 +72,8 @@ std::optional<std::size_t> reader_hash_offset(std::string_view name) {
   return hash.size() == 10 || (alone && hash.size() >= 6) ? std::optional(dash + 1) : std::nullopt;
 }
 
-// Milvus starts channel and subscription names with "by-dev-" by default, also in production. Replaces that prefix at
-// the start of `group` and after a generated part with a neutral word.
+// Replaces "by-dev-" with "milvus-" at the start of `group` and after a wildcard. The Milvus database uses that prefix
+// by default, even in production, and its "dev" would otherwise mark the subscription as a test.
 std::string without_milvus_prefix(std::string group) {
   constexpr std::string_view kPrefix = "by-dev-";
   for (auto at = group.find(kPrefix); at != std::string::npos; at = group.find(kPrefix, at + 1)) {

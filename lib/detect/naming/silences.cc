@@ -7,7 +7,7 @@
 namespace tidemark::detect {
 namespace {
 
-constexpr const char* kKeep = "tidemark.keep";
+constexpr const char* kKeepPropertyName = "tidemark.keep";
 constexpr std::size_t kMaxReasonLength = 200;  // longer `tidemark.keep` values are truncated
 
 // Formats the last day before the exclusive end time `end` as YYYY-MM-DD.
@@ -26,10 +26,10 @@ Result<Silences> Silences::compile(const std::vector<SilencePattern>& patterns) 
 }
 
 std::string Silences::keep_reason(const Properties& subscription) {
-  const auto keep = subscription.find(kKeep);
+  const auto keep = subscription.find(kKeepPropertyName);
   if (keep == subscription.end() || keep->second == "false") return {};
   const bool has_reason = !keep->second.empty() && keep->second != "true";
-  return has_reason ? keep->second.substr(0, kMaxReasonLength) : fmt::format("property {}", kKeep);
+  return has_reason ? keep->second.substr(0, kMaxReasonLength) : fmt::format("property {}", kKeepPropertyName);
 }
 
 std::optional<model::Silence> Silences::find(std::string keep_reason, const Subject& subject, TimeMs now) const {

@@ -22,8 +22,8 @@
 
 namespace tidemark::detect {
 
-// The data that a rule reads. It decides which shard or sidecar reports the rule's findings (scope_filter.h) and
-// whether they are retained while a topic cannot be read (retained_findings.h).
+// The kinds of data that a rule reads. They decide which of several Tidemark instances reports the rule's findings
+// (scope_filter.h), and whether the findings stay active while a topic cannot be read (retained_findings.h).
 enum RuleInput : unsigned {
   kBrokerStats = 1U << 0,
   kTopicStats = 1U << 1,
@@ -98,7 +98,8 @@ struct Rule {
   void (*update)(const UpdateContext&) = nullptr;
   // Optional callback that records data about one topic. Called before check_topic.
   void (*update_topic)(const UpdateContext&, const model::TopicView&) = nullptr;
-  // Optional callback that updates the rule's own member of a durable cursor's RuleMemory. Called before check_topic.
+  // Optional callback that saves what the rule must remember about a durable cursor between polls. Each rule writes
+  // only its own member of RuleMemory. Called before check_topic.
   void (*update_cursor)(const CursorContext&, history::RuleMemory&) = nullptr;
   // Checks one topic, after the state of each cursor is determined. The caller applies the configured owners and
   // silences to the findings. Per-topic callbacks are skipped for healthy topics while only their traffic

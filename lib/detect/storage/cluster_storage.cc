@@ -35,7 +35,7 @@ void add_ledger_ranking(const model::Snapshot& snapshot, results::Evaluation& ev
   }
 }
 
-void add_unseen_topics(const model::Snapshot& snapshot, results::Evaluation& evaluation) {
+void add_notes_on_unmeasured_topics(const model::Snapshot& snapshot, results::Evaluation& evaluation) {
   auto& storage = evaluation.storage;
   auto& not_seen = storage.not_seen;
   if (evaluation.outage) not_seen.push_back(evaluation.outage->cause);
@@ -108,7 +108,7 @@ results::DiskUse disk_use(const model::Snapshot& snapshot, const history::TimeSe
   const auto uncounted = uncounted_live_bytes(snapshot, evaluation);
   auto disks = disk_space(snapshot);
   disks.topic_bytes = evaluation.storage.measured(evaluation.totals().topics.disk_bytes());
-  std::size_t silent = 0;
+  std::size_t bookies_without_deleted_size = 0;
   double live = 0;
   for (const auto& bookie : snapshot.bookies) {
     auto deleted = deleted_bytes_of(bookie, store, uncounted);
@@ -118,16 +118,16 @@ results::DiskUse disk_use(const model::Snapshot& snapshot, const history::TimeSe
       payload = std::min(payload, collector->second.live_bytes);
     }
     live += static_cast<double>(payload);
-    silent += deleted ? 0U : 1U;
+    bookies_without_deleted_size += deleted ? 0U : 1U;
     if (deleted) disks.deleted_bytes = disks.deleted_bytes.value_or(0) + deleted->bytes;
     disks.deleted_is_estimate = disks.deleted_is_estimate || !deleted || deleted->estimated;
   }
   const auto topic_bytes = disks.topic_bytes.at_least();
   if (!topic_bytes || evaluation.storage.lacks_topics()) return disks;
-  if (silent > 0 && capacity_of(snapshot) > 0) {
+  if (bookies_without_deleted_size > 0 && capacity_of(snapshot) > 0) {
     not_seen.push_back(fmt::format(
         "The remainder includes any deleted data on {} of {}, because no garbage collection has measured it yet.",
-        silent, counted(snapshot.bookies.size(), "bookie")));
+        bookies_without_deleted_size, counted(snapshot.bookies.size(), "bookie")));
     evaluation.storage.remainder_notes.push_back(not_seen.back());
   }
   const auto unexplained = disks.used_bytes - *topic_bytes - disks.deleted_bytes.value_or(0);
@@ -153,7 +153,7 @@ void track_first_pass(history::TimeSeriesStore& store, results::Evaluation& eval
 void account_for_disks(const model::Snapshot& snapshot, const history::TimeSeriesStore& store,
                        results::Evaluation& evaluation) {
   auto& storage = evaluation.storage;
-  add_unseen_topics(snapshot, evaluation);
+  add_notes_on_unmeasured_topics(snapshot, evaluation);
   auto reason = why_not_comparable(snapshot, evaluation);
   const auto unsized = std::ranges::find_if(snapshot.bookies, [](const auto& one) { return one.capacity_bytes <= 0; });
   if (!reason && unsized != snapshot.bookies.end()) {

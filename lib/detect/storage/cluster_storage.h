@@ -6,12 +6,13 @@
 
 namespace tidemark::detect {
 
-// Sets `evaluation.storage.is_first_pass`, and records in `store` when the first pass has ended. All topics must have
-// been evaluated. Requires exclusive access to both arguments.
+// Sets `evaluation.storage.is_first_pass`, which is true while Tidemark is still reading the topics' sizes for the
+// first time. Records the end of that phase in `store`, so that new topics do not restart it. All topics must have been
+// evaluated. Requires exclusive access to both arguments.
 void track_first_pass(history::TimeSeriesStore& store, results::Evaluation& evaluation);
 
-// Compares the topic data with the bookies' disks: sets `disks` and `not_seen` in `evaluation.storage`. All topics must
-// have been evaluated. Thread-safe for distinct evaluations.
+// Splits the bookies' used disk space into topic data, deleted data and the rest, and notes what could not be measured.
+// Writes to `evaluation.storage`. All topics must have been evaluated. Thread-safe for distinct evaluations.
 void account_for_disks(const model::Snapshot& snapshot, const history::TimeSeriesStore& store,
                        results::Evaluation& evaluation);
 

@@ -32,7 +32,7 @@ const CursorVerdict* slowest_by(std::span<const CursorVerdict> cursors, bool pos
   return slowest;
 }
 
-std::int64_t on_bookies(const model::LedgerSums& sums) { return sums.bytes - sums.offloaded_bytes; }
+std::int64_t bytes_on_bookies(const model::LedgerSums& sums) { return sums.bytes - sums.offloaded_bytes; }
 
 // Without the ledger list, acknowledged data is assumed to be kept by retention if there is such a policy. Otherwise
 // the broker deletes closed ledgers within minutes, so the data is in a ledger that is still in use.
@@ -53,7 +53,7 @@ BytesAroundPosition bytes_around(const model::Ledgers& ledgers, const model::Pos
   const auto ledger = ledgers.normalise(mark_delete).ledger_id;
   const auto pin = retention::pinned_at_least(ledgers, mark_delete);
   const auto backlog = *pin.bytes - pin.offloaded_bytes;
-  return {backlog, on_bookies(ledgers.sums_from(ledger)) - backlog, ledger >= ledgers.list().back().id};
+  return {backlog, bytes_on_bookies(ledgers.sums_from(ledger)) - backlog, ledger >= ledgers.list().back().id};
 }
 
 // Hands out a topic's bytes to causes until none are left, so that the causes always add up to the topic's size.
@@ -75,7 +75,7 @@ void assign_causes_from_ledgers(const EvaluatedTopic& c, const BytesAroundPositi
   const auto held = retention::unpinned(*c.trim);
   const auto retained = held.retained - held.retained_offloaded;
   const auto deletable = held.deletable - held.deletable_offloaded + held.boundary;
-  const auto closed = on_bookies(c.topic.ledgers.sums()) - slowest.backlog - slowest.acknowledged;
+  const auto closed = bytes_on_bookies(c.topic.ledgers.sums()) - slowest.backlog - slowest.acknowledged;
   bytes.take(StorageCause::kRetention, retained);
   bytes.take(cause_by_policy(c), closed - retained - deletable, true);  // ledgers whose close time or policy is unknown
   // Assign the deletable ledgers last. If the topic has shrunk since its ledgers were read, they are what was deleted.
@@ -107,7 +107,7 @@ bool awaits_compacted_size(const EvaluatedTopic& c) {
 }
 
 // True if the topic's size in the history should be used, because the current responses show only a part of the topic.
-bool needs_last_size(const EvaluatedTopic& c) {
+bool needs_size_from_history(const EvaluatedTopic& c) {
   const auto& topic = c.topic;
   const auto& last = c.last_size.total_bytes;
   if (topic.has_unseen_segments)
@@ -118,17 +118,18 @@ bool needs_last_size(const EvaluatedTopic& c) {
   // valid if the metadata has not been modified since, because deleting a ledger modifies the metadata.
   const auto listed = topic.ledgers.sums();
   const bool is_complete = topic.loaded == model::Loaded::kNo && listed.known;
-  return !is_complete && is_at_or_before(topic.modified_ms, c.size_reported_ms) && last > on_bookies(listed);
+  return !is_complete && is_at_or_before(topic.modified_ms, c.size_reported_ms) && last > bytes_on_bookies(listed);
 }
 
-results::StoredBytes divide(const EvaluatedTopic& c, std::int64_t total, std::optional<std::int64_t> reported_backlog) {
+results::StoredBytes split_bytes_by_cause(const EvaluatedTopic& c, std::int64_t total,
+                                          std::optional<std::int64_t> reported_backlog) {
   const auto& ledgers = c.topic.ledgers;
   const auto* holder = slowest_cursor(c.verdicts);
   const bool inspected = !ledgers.empty() && !has_only_broker_stats(c.snapshot, c.topic);
   std::optional<BytesAroundPosition> slowest;
   if (inspected && holder == nullptr) slowest = bytes_around(ledgers, {ledgers.list().back().id, INT64_MAX - 1});
   if (inspected && holder != nullptr && holder->mark_delete) slowest = bytes_around(ledgers, *holder->mark_delete);
-  const bool exact = slowest && c.trim != nullptr && has_current_ledgers(c.topic) && !needs_last_size(c);
+  const bool exact = slowest && c.trim != nullptr && has_current_ledgers(c.topic) && !needs_size_from_history(c);
   auto backlog = reported_backlog;
   if (slowest && (exact || !backlog)) backlog = slowest->backlog;
 
@@ -184,7 +185,7 @@ void add_storage(const EvaluatedTopic& c, results::TopicTotals& totals) {
   const auto& topic = c.topic;
   // A shadow topic reports the ledgers of its source topic.
   if (!topic.shadow_source.empty() || (!c.verdicts.empty() && c.verdicts.front().on_shadow_topic)) return;
-  const bool by_history = needs_last_size(c);
+  const bool by_history = needs_size_from_history(c);
   // The size in the history counts as measured only while the topic's first request is queued, not after it has failed.
   const bool is_measured = topic.has_size() || (by_history && topic.pending);
   totals.unknown_size = !is_measured || topic.has_unseen_segments || awaits_compacted_size(c) ? 1 : 0;
@@ -202,7 +203,7 @@ void add_storage(const EvaluatedTopic& c, results::TopicTotals& totals) {
   totals.unknown_last_ledger = by_metadata && !listed.known ? 1 : 0;
   const auto size = std::max<std::int64_t>(0, by_metadata ? listed.bytes : *total_bytes);
   const auto total = std::clamp<std::int64_t>(size - listed.offloaded_bytes, 0, kMaxTopicBytes);
-  totals.stored = divide(c, total, backlog_bytes);
+  totals.stored = split_bytes_by_cause(c, total, backlog_bytes);
   const auto compacted = std::min(compacted_size(c), kMaxTopicBytes);
   totals.stored[StorageCause::kCompacted] = compacted;
   const auto extra = [&](std::int64_t quorum) { return std::clamp<std::int64_t>(quorum, 1, kMaxCopies) - 1; };

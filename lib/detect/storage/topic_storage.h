@@ -21,7 +21,7 @@ struct EvaluatedTopic {
   TimeMs size_reported_ms = 0;  // when a broker last reported the topic's size, also before a restart of Tidemark
 };
 
-// A larger topic size is an error of the broker. It is clamped so that it cannot overflow the sums over all topics.
+// Topic sizes are capped at 1 PiB, so that a bogus value from a broker cannot overflow the sums over all topics.
 inline constexpr std::int64_t kMaxTopicBytes = std::int64_t{1} << 50;
 
 // Returns the durable cursor that holds the topic's backlog, or nullptr if there is none. Cursors are compared by
@@ -29,13 +29,14 @@ inline constexpr std::int64_t kMaxTopicBytes = std::int64_t{1} << 50;
 // position.
 const model::CursorVerdict* slowest_cursor(std::span<const model::CursorVerdict> cursors);
 
-// Sets `stored`, `extra_copies_bytes`, `unknown_size` and `unknown_last_ledger` in `totals`.
+// Computes the topic's size on the bookies, split by why the data is kept, such as backlog or retention. Sets `stored`,
+// `extra_copies_bytes`, `unknown_size` and `unknown_last_ledger` in `totals`.
 void add_storage(const EvaluatedTopic& c, results::TopicTotals& totals);
 
-// Updates history::TopicHistory::last_size from the result of add_storage().
+// Saves the topic's size from `totals` in `size`, for later polls in which the broker does not report it.
 void remember_size(const model::TopicView& topic, const results::TopicTotals& totals, history::StoredSize& size);
 
-// Returns the cause of a topic's backlog if `verdict` is its slowest cursor.
+// Returns the storage category, such as idle or lagging, for the backlog of a topic whose slowest cursor is `verdict`.
 results::StorageCause backlog_cause(const model::CursorVerdict& verdict);
 
 }  // namespace tidemark::detect

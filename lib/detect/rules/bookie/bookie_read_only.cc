@@ -15,7 +15,7 @@ bool is_index_full(const model::BookieView& bookie) {
 }
 
 // Returns true if the read-only bookie has enough disk space to accept writes again.
-bool is_stuck(const model::BookieView& bookie) {
+bool has_space_to_be_writable(const model::BookieView& bookie) {
   const auto usage = usage_of(bookie);
   return usage && *usage < usage_limit_of(bookie) && bookie.writable_dirs.value_or(0) > 0 && !is_index_full(bookie);
 }
@@ -31,7 +31,8 @@ std::string summary_of(const model::BookieView& bookie) {
   }
   if (!usage) return "Bookie is read-only. Its disk usage is unknown.";
   const auto percent = *usage * kPercent;
-  if (!is_stuck(bookie)) return fmt::format("Bookie is read-only. Its fullest ledger disk is {:.1f}% full.", percent);
+  if (!has_space_to_be_writable(bookie))
+    return fmt::format("Bookie is read-only. Its fullest ledger disk is {:.1f}% full.", percent);
   return fmt::format("Bookie is still read-only although disk usage ({:.1f}%) is below its limit of {:.0f}%.", percent,
                      usage_limit_of(bookie) * kPercent);
 }
@@ -44,7 +45,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
     auto percent = usage_of(bookie);
     if (percent) *percent *= kPercent;
     finding.usage_percent = percent;
-    finding.details = {{"stuck", is_stuck(bookie)},
+    finding.details = {{"stuck", has_space_to_be_writable(bookie)},
                        {"usage_percent", value_or_null(percent)},
                        {"writable_dirs", value_or_null<std::int64_t>(bookie.writable_dirs)},
                        {"threshold_percent", usage_limit_of(bookie) * kPercent},

@@ -17,9 +17,9 @@
 namespace tidemark::detect {
 namespace {
 
-constexpr double kDefaultSuspendsAt = 0.90;         // default of BookKeeper's diskUsageWarnThreshold
-constexpr Duration kTwoGcRuns{30LL * 60000};        // Pulsar runs bookie garbage collection every 15 minutes by default
-constexpr Duration kMinorCompaction{90LL * 60000};  // default minor compaction interval plus garbage collection
+constexpr double kDefaultSuspendCompactionUsage = 0.90;  // default of BookKeeper's diskUsageWarnThreshold
+constexpr Duration kTwoGcRuns{30LL * 60000};  // Pulsar runs bookie garbage collection every 15 minutes by default
+constexpr Duration kMinorCompactionWait{90LL * 60000};  // default minor compaction interval plus garbage collection
 // Maximum time to wait for bookie garbage collection before reporting unreclaimed space.
 constexpr Duration kMaxWait{2LL * 3600000};
 
@@ -164,16 +164,16 @@ bool is_reclaim_stuck(const Garbage& garbage, const GarbageState& state, Duratio
   const auto suspended = is_suspended(garbage.bookie);
   if (!is_nearly_full(garbage.bookie) || suspended == false) return false;
   if (state.predates_monitoring != 0 || elapsed >= kMaxWait) return true;
-  return had_two_gc_runs(garbage, elapsed) && (suspended || elapsed >= kMinorCompaction);
+  return had_two_gc_runs(garbage, elapsed) && (suspended || elapsed >= kMinorCompactionWait);
 }
 
-constexpr std::string_view kSuspended = "compaction_suspended";
+constexpr std::string_view kCompactionSuspendedCause = "compaction_suspended";
 
 // Returns the cause, and a sentence about it, for entry logs that have been at least half garbage for `elapsed`.
 std::pair<std::string_view, std::string_view> explain_garbage(const Garbage& garbage, const GarbageState& state,
                                                               Duration elapsed) {
-  if (is_suspended(garbage.bookie) == true) return {kSuspended, "Compaction is suspended."};
-  if (garbage.stuck) return {kSuspended, "The full disk has probably suspended compaction."};
+  if (is_suspended(garbage.bookie) == true) return {kCompactionSuspendedCause, "Compaction is suspended."};
+  if (garbage.stuck) return {kCompactionSuspendedCause, "The full disk has probably suspended compaction."};
   if (state.predates_monitoring != 0 || had_two_gc_runs(garbage, elapsed))
     return {"garbage", "The space is waiting for compaction."};
   return {"reclaiming", "Garbage collection is in progress."};
@@ -195,17 +195,17 @@ void describe_half_garbage(Garbage& garbage, const GarbageState& state, TimeMs n
 }
 
 void describe_suspension(Garbage& garbage) {
-  garbage.cause = kSuspended;
+  garbage.cause = kCompactionSuspendedCause;
   garbage.summary =
       fmt::format("{} compaction is suspended.", garbage.bookie.compaction.major_suspended == true ? "Major" : "Minor");
 }
 
-void add_remedy(const model::Snapshot& snapshot, Garbage& garbage) {
+void add_compaction_command(const model::Snapshot& snapshot, Garbage& garbage) {
   if (!garbage.bookie.has_admin_api()) return;
   garbage.command = kCompactionCommand;
   if (is_nearly_full(garbage.bookie)) {
     garbage.summary += " To free deleted data, run: " + *garbage.command;
-  } else if (garbage.cause == kSuspended) {
+  } else if (garbage.cause == kCompactionSuspendedCause) {
     // BookKeeper resumes compaction automatically only after the disk was full (apache/bookkeeper#4018).
     garbage.command = resume_command(snapshot, garbage.bookie.name);
     garbage.summary += " Resume it: " + *garbage.command;
@@ -227,7 +227,7 @@ Garbage garbage_of_stopped_collector(const model::BookieView& bookie, const Stop
 }  // namespace
 
 double suspends_at(const model::BookieView& bookie) {
-  return std::min(bookie.compaction.suspends_at.value_or(kDefaultSuspendsAt), usage_limit_of(bookie));
+  return std::min(bookie.compaction.suspends_at.value_or(kDefaultSuspendCompactionUsage), usage_limit_of(bookie));
 }
 
 std::int64_t entry_log_size_limit(const model::BookieView& bookie) {
@@ -301,7 +301,7 @@ std::vector<Garbage> find_garbage(const ClusterContext& c) {
     } else {
       continue;
     }
-    add_remedy(c.snapshot, garbage);
+    add_compaction_command(c.snapshot, garbage);
     found.push_back(std::move(garbage));
   }
   return found;

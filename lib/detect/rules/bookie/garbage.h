@@ -17,8 +17,9 @@ struct DeletedBytes {
   bool estimated = false;  // true before BookKeeper 4.18, which is the first to report the size of the entry logs
 };
 
-// Returns how much topic data per bookie, with all copies, is missing from the bookies' live bytes. Bookies update that
-// figure only during garbage collection, so newer data would look deleted. Empty if most topics could not be read.
+// Returns the topic bytes per bookie, including replicas, that the bookies' live-data metric does not include yet.
+// Bookies update the metric only during garbage collection, so newer data would be mistaken for deleted data. Empty if
+// only some namespaces are monitored or most topics could not be read.
 std::optional<std::int64_t> uncounted_live_bytes(const model::Snapshot& snapshot,
                                                  const results::Evaluation& evaluation);
 
@@ -48,7 +49,7 @@ std::string resume_command(const model::Snapshot& snapshot, std::string_view boo
 struct Garbage {
   const model::BookieView& bookie;  // refers into the cluster snapshot, which must outlive this struct
   std::optional<DeletedBytes> deleted;
-  bool stuck = false;  // true for reclaim_stuck, false for reclaim_pending
+  bool stuck = false;  // true if the space will not be freed without an operator (rule reclaim_stuck)
   std::string_view cause = {};
   std::string summary = {};
   std::optional<std::string> command = {};  // the remedy, if it is a shell command

@@ -44,17 +44,17 @@ Orphans orphans_of(const model::LedgerScanResult& scan) {
   return orphans;
 }
 
-Orphans in_both(const Orphans& now, const Orphans& before) {
+Orphans orphans_in_both_scans(const Orphans& now, const Orphans& before) {
   const auto id_of = [](const auto* orphan) { return orphan->ledger.id; };
   Orphans both;
   std::ranges::set_intersection(now, before, std::back_inserter(both), {}, id_of, id_of);
   return both;
 }
 
-struct Sums {
+struct OrphanTotals {
   std::int64_t bytes = 0;
   std::int64_t physical_bytes = 0;
-  std::int64_t unsized = 0;
+  std::int64_t ledgers_without_size = 0;
   std::map<Unreferenced, std::int64_t> by_reason;
   std::map<LedgerUse, std::int64_t> by_use;
   std::int64_t oldest_ms = std::numeric_limits<std::int64_t>::max();
@@ -63,13 +63,13 @@ struct Sums {
   std::int64_t of(Unreferenced why) const { return value_or_default(by_reason, why); }
 };
 
-Sums sum(const Orphans& orphans) {
-  Sums sums;
+OrphanTotals total_orphans(const Orphans& orphans) {
+  OrphanTotals sums;
   for (const auto* orphan : orphans) {
     const auto& ledger = orphan->ledger;
     sums.bytes += ledger.bytes.value_or(0);
     sums.physical_bytes += ledger.bytes.value_or(0) * ledger.copies;
-    sums.unsized += ledger.bytes ? 0 : 1;
+    sums.ledgers_without_size += ledger.bytes ? 0 : 1;
     ++sums.by_reason[orphan->why];
     ++sums.by_use[ledger.use];
     sums.oldest_ms = std::min(sums.oldest_ms, *ledger.created_ms);
@@ -84,8 +84,10 @@ std::string format_ids(const Orphans& orphans) {
   return fmt::to_string(fmt::join(ids, ", "));
 }
 
-std::string summary_of(std::size_t count, const Sums& sums) {
-  const auto open = sums.unsized > 0 ? fmt::format(" The size of {} is unknown.", counted(sums.unsized, "ledger")) : "";
+std::string summary_of(std::size_t count, const OrphanTotals& sums) {
+  const auto open = sums.ledgers_without_size > 0
+                        ? fmt::format(" The size of {} is unknown.", counted(sums.ledgers_without_size, "ledger"))
+                        : "";
   return fmt::format("Found {} using {} including replicas.{}", counted(count, "orphan ledger"),
                      format_bytes(sums.physical_bytes), open);
 }
@@ -117,10 +119,10 @@ void report_orphans(const ClusterContext& c, Orphans orphans, RuleOutput& out) {
   const auto& now = c.snapshot.ledgers;
   const auto& before = c.snapshot.previous_ledger_scan;
   const bool confirmed = before && now->at_ms - before->at_ms >= kMinScanGap.count();
-  if (confirmed) orphans = in_both(orphans, orphans_of(*before));
+  if (confirmed) orphans = orphans_in_both_scans(orphans, orphans_of(*before));
   if (orphans.empty()) return;
   std::ranges::stable_sort(orphans, std::greater{}, [](const auto* orphan) { return orphan->ledger.bytes; });
-  const auto sums = sum(orphans);
+  const auto sums = total_orphans(orphans);
   auto& finding = out.add(c.snapshot.cluster);
   finding.summary = summary_of(orphans.size(), sums);
   finding.bytes = sums.physical_bytes;
@@ -129,7 +131,7 @@ void report_orphans(const ClusterContext& c, Orphans orphans, RuleOutput& out) {
   finding.details = {{"ledgers", static_cast<std::int64_t>(orphans.size())},
                      {"bytes", sums.bytes},
                      {"physical_bytes", sums.physical_bytes},
-                     {"ledgers_without_size", sums.unsized},
+                     {"ledgers_without_size", sums.ledgers_without_size},
                      {"data", sums.of(LedgerUse::kData)},
                      {"cursor", sums.of(LedgerUse::kCursor)},
                      {"schema", sums.of(LedgerUse::kSchema)},
@@ -160,9 +162,9 @@ struct Cause {
 constexpr Cause kNotCompacted{"uncollected",
                               "It may be newly deleted data or orphan ledgers. Force a compaction, or scan with --set "
                               "poll.ledger_list_interval=1h."};
-constexpr Cause kNotListed{
+constexpr Cause kLedgerListNotFetched{
     "unlisted", "To tell orphan ledgers from newly deleted data, scan with --set poll.ledger_list_interval=1h."};
-constexpr Cause kNotInList{
+constexpr Cause kNoMatchingOrphans{
     "uncollected",
     "The ledger list has no orphans of that size, so it is probably newly deleted data. Force a compaction."};
 constexpr Cause kUnattributed{"unattributed",
@@ -185,7 +187,8 @@ void report_unreferenced(const ClusterContext& c, const Cause& cause, std::int64
                      {"unmeasured_last_ledgers", storage.unmeasured_last_ledgers}};
 }
 
-// Only a bookie's admin API lists the ledgers, and only it reports the disk's capacity.
+// True if a bookie's admin API, which lists the ledgers, is available. A known disk capacity proves that, because no
+// other source reports it.
 bool can_list_ledgers(const model::Snapshot& snapshot) {
   return std::ranges::any_of(snapshot.bookies, [](const auto& bookie) { return bookie.capacity_bytes.has_value(); });
 }
@@ -194,15 +197,16 @@ void check(const ClusterContext& c, RuleOutput& out) {
   const auto unreferenced = c.evaluation.storage.known_disk_use().unreferenced_bytes.value_or(0);
   const auto& scan = c.snapshot.ledgers;
   if (!scan)
-    return report_unreferenced(c, can_list_ledgers(c.snapshot) ? kNotListed : kNotCompacted, unreferenced, out);
+    return report_unreferenced(c, can_list_ledgers(c.snapshot) ? kLedgerListNotFetched : kNotCompacted, unreferenced,
+                               out);
 
   const auto orphans = orphans_of(*scan);
   const auto doubtful = possible_orphans(*scan);
-  const auto rest = unreferenced - sum(orphans).physical_bytes;
+  const auto rest = unreferenced - total_orphans(orphans).physical_bytes;
   out.measurements.unattributed_ledgers = doubtful.unattributed;
   report_orphans(c, orphans, out);
   report_unreferenced(c, kUnattributed, std::min(rest, doubtful.physical_bytes), out);
-  report_unreferenced(c, kNotInList, rest - doubtful.physical_bytes, out);
+  report_unreferenced(c, kNoMatchingOrphans, rest - doubtful.physical_bytes, out);
 }
 
 }  // namespace

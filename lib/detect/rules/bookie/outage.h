@@ -28,7 +28,7 @@ struct WriteCapacity {
   std::int64_t unregistered = 0;
   std::int64_t not_responding = 0;
   bool has_all_bookies = false;          // every bookie that the brokers list is counted in `all`
-  std::optional<std::int64_t> ensemble;  // the largest configured ensemble size, except that of `too_large`
+  std::optional<std::int64_t> ensemble;  // bookies per new ledger: the largest usable or default ensemble size
   std::string too_large;                 // a namespace whose ensemble size exceeds the number of bookies
 };
 

@@ -6,9 +6,9 @@
 namespace tidemark::detect::rules::read_cache_thrash {
 namespace {
 
-// The minimum rate of entries that are prefetched but never read. Thrashing bookies were measured at 7,500 to 25,000.
-// The miss rate is no measure of disk load, because one miss prefetches up to dbStorage_readAheadCacheBatchSize
-// entries.
+// The read cache counts as thrashing only if at least this many entries per second are prefetched but never read.
+// Thrashing bookies were measured at 7,500 to 25,000. The miss rate would not show the disk load, because one miss
+// prefetches up to dbStorage_readAheadCacheBatchSize entries.
 constexpr double kMinUnreadPerSecond = 4000;
 // The read cache counts as thrashing only if clients read at most this fraction of the prefetched entries.
 constexpr double kMaxUsedRatio = 0.1;
@@ -25,6 +25,7 @@ struct Counter {
 };
 
 struct State : RuleState {
+  // Read cache counters. `fills` counts read-ahead operations, and `entries` the entries that they prefetched.
   Counter hits, misses, fills, entries;
   std::int64_t interval_ms = 0;  // time since the previous poll
   Timestamp thrashing_since;

@@ -23,7 +23,7 @@ struct CollectorReading {
 // Estimates when the bookie's last garbage collection ended, which the bookie does not report. GarbageCollectorThread
 // waits gcWaitTime between runs, and twice that before the first run, so the time follows from the bookie's start time
 // and the count and duration of the runs. Forced runs can only make the estimate later.
-std::optional<CollectorReading> read_collector(const model::BookieView& bookie, TimeMs now) {
+std::optional<CollectorReading> estimate_last_gc_run(const model::BookieView& bookie, TimeMs now) {
   using namespace std::chrono_literals;
   const auto& collector = bookie.collector;
   const auto usage = mean_usage(bookie);
@@ -41,6 +41,7 @@ std::optional<CollectorReading> read_collector(const model::BookieView& bookie, 
                           static_cast<double>(bookie.capacity_bytes.value_or(0))};
 }
 
+// Disk usage of the bookies whose garbage collector works, as a baseline for a bookie whose collector is late.
 struct PeerDisks {
   double mean_usage = 0;
   double mean_used_bytes = 0;
@@ -70,7 +71,7 @@ std::map<std::string, StoppedCollector> find_stopped_collectors(const model::Sna
   std::vector<CollectorReading> readings;
   TimeMs latest_run_ms = 0;
   for (const auto& bookie : snapshot.bookies) {
-    const auto reading = read_collector(bookie, snapshot.at_ms);
+    const auto reading = estimate_last_gc_run(bookie, snapshot.at_ms);
     if (!reading) continue;
     readings.push_back(*reading);
     latest_run_ms = std::max(latest_run_ms, reading->last_run_ms);

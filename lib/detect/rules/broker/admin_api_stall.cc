@@ -13,6 +13,7 @@ namespace tidemark::detect::rules::admin_api_stall {
 namespace {
 
 constexpr std::int64_t kMinSlowPolls = 3;  // a single slow poll may be a JVM garbage collection pause
+// A broker is slow if its latency reaches both kMinLatencyMs and kSlowdownFactor times its normal latency.
 constexpr std::int64_t kMinLatencyMs = 1000;
 constexpr std::int64_t kSlowdownFactor = 3;
 constexpr std::int64_t kLimitWithoutBaselineMs = 5000;
@@ -50,7 +51,7 @@ std::optional<std::int64_t> daily_median(std::vector<history::Point> points, con
   return median->value;
 }
 
-std::int64_t limit_ms(const State& state) {
+std::int64_t slow_threshold_ms(const State& state) {
   return state.baseline_ms ? std::max(kMinLatencyMs, kSlowdownFactor * *state.baseline_ms) : kLimitWithoutBaselineMs;
 }
 
@@ -82,7 +83,7 @@ void update(const UpdateContext& c) {
     // unchanged, unless the broker has just recovered from timeouts.
     if (latency_ms || broker.request_timeouts > 0 || (state.timeouts > 0 && broker.reachable)) {
       state.timeouts = broker.request_timeouts;
-      const bool slow = state.timeouts > 0 || latency_ms >= limit_ms(state);
+      const bool slow = state.timeouts > 0 || latency_ms >= slow_threshold_ms(state);
       state.slow_polls = slow ? state.slow_polls + 1 : 0;
       state.slow_since.track(slow, now);
     }
@@ -93,7 +94,7 @@ void update(const UpdateContext& c) {
 std::string summary_of(const model::BrokerView& broker, const State& state) {
   if (broker.request_timeouts > 0)
     return counted(broker.request_timeouts, "admin API request") + " timed out in the last poll.";
-  if (state.baseline_ms && broker.latency_p90_ms >= limit_ms(state)) {
+  if (state.baseline_ms && broker.latency_p90_ms >= slow_threshold_ms(state)) {
     return fmt::format("Admin API p90 latency is {}; it is normally {}.",
                        format_duration(Duration{*broker.latency_p90_ms}),
                        format_duration(Duration{*state.baseline_ms}));
@@ -121,7 +122,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
   for (const auto& broker : c.snapshot.brokers) {
     const auto state = kState.load(c.store, broker.name);
     const bool slowed_scan =
-        c.snapshot.is_scan && broker.poll_latency_ms >= std::max(kLimitWithoutBaselineMs, limit_ms(state));
+        c.snapshot.is_scan && broker.poll_latency_ms >= std::max(kLimitWithoutBaselineMs, slow_threshold_ms(state));
     if (state.slow_polls < kMinSlowPolls && !slowed_scan) continue;
     auto& finding = out.add(broker.name);
     if (state.slow_since.ms != 0) finding.since_ms = state.slow_since.ms;

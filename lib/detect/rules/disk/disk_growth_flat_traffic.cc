@@ -20,8 +20,8 @@ namespace {
 
 using results::GrowthCause;
 
-// A GrowthCause is reported once it fills this fraction of the disks per detect.disk_window. The finding resolves when
-// the growth falls below half of this value.
+// A cause of growth, such as retention, is reported once it fills this fraction of the disks per detect.disk_window.
+// The finding resolves when the growth falls below half of this value.
 constexpr double kMinRise = 0.02;
 
 struct State : RuleState {
@@ -33,10 +33,10 @@ struct State : RuleState {
 constexpr StateTable<State> kState{"disk_growth"};
 
 // The growth per day of each GrowthCause, as a fraction of the mean ledger disk.
-using Rates = std::array<double, results::kGrowthCauses.size()>;
+using GrowthRateByCause = std::array<double, results::kGrowthCauses.size()>;
 
-double& rate_of(Rates& rates, GrowthCause cause) { return rates.at(static_cast<std::size_t>(cause)); }
-double rate_of(const Rates& rates, GrowthCause cause) { return rates.at(static_cast<std::size_t>(cause)); }
+double& rate_of(GrowthRateByCause& rates, GrowthCause cause) { return rates.at(static_cast<std::size_t>(cause)); }
+double rate_of(const GrowthRateByCause& rates, GrowthCause cause) { return rates.at(static_cast<std::size_t>(cause)); }
 
 // Returns a string literal, because a finding does not copy the names of its details.
 std::string_view rate_detail_name(GrowthCause cause) {
@@ -83,10 +83,10 @@ bool is_lasting(const results::GrowthSource& source) {
   return source.permanence == results::Permanence::kLasting && source.cause != GrowthCause::kIdle;
 }
 
-Rates lasting_rates(const auto& context) {
+GrowthRateByCause lasting_rates(const auto& context) {
   const auto& evaluation = context.evaluation;
   const auto usage_per_byte = mean_over_disks(evaluation, [](const auto& disk) { return disk.usage_per_new_byte; });
-  Rates rates{};
+  GrowthRateByCause rates{};
   for (const auto& source : evaluation.growth.sources) {
     if (is_lasting(source)) rate_of(rates, source.cause) += source.bytes_per_day * usage_per_byte;
   }

@@ -13,14 +13,14 @@ namespace {
 
 constexpr Duration kReportLossFor{24LL * 3600000};
 
-using Memory = history::RuleMemory::DelayedOutlivesTtl;
+using DelayedMessageCounts = history::RuleMemory::DelayedOutlivesTtl;
 
-std::int64_t recently_lost(const Memory& own, TimeMs now) {
+std::int64_t recently_lost_messages(const DelayedMessageCounts& own, TimeMs now) {
   return is_at_or_before(now, own.lost_ms + kReportLossFor) ? own.lost : 0;
 }
 
 // Returns how many of the `expired` messages are certain to have been delayed messages that were never delivered.
-std::int64_t undelivered(const Memory& before, const Memory& now, std::int64_t expired) {
+std::int64_t undelivered(const DelayedMessageCounts& before, const DelayedMessageCounts& now, std::int64_t expired) {
   if (!now.sent || now.sent != before.sent) return 0;
   if (before.delayed - now.delayed == expired) return expired;
   return before.due == 0 ? std::min(expired, before.delayed) : 0;
@@ -39,7 +39,7 @@ void update_cursor(const CursorContext& c, history::RuleMemory& memory) {
   own.delayed = cursor.delayed_entries.value_or(0);
   own.due = std::max<std::int64_t>(0, cursor.backlog_entries.value_or(0) - own.delayed);
   if (const auto lost = undelivered(before, own, expired); lost > 0) {
-    own.lost = lost + recently_lost(before, cursor.stats_at_ms);
+    own.lost = lost + recently_lost_messages(before, cursor.stats_at_ms);
     own.lost_ms = cursor.stats_at_ms;
   }
 }
@@ -56,7 +56,7 @@ OptionalTime waiting_since(const CursorContext& c) {
 void check_cursor(const CursorContext& c, std::chrono::seconds ttl, RuleOutput& out) {
   if (c.cursor.kind != model::CursorKind::kSubscription) return;
   const auto& own = c.history.rules.delayed_outlives_ttl;
-  const auto lost = recently_lost(own, c.now);
+  const auto lost = recently_lost_messages(own, c.now);
   const auto delayed = c.history.backlog.delayed.value_or(0);
   const Duration waited{c.now - waiting_since(c).value_or(c.now)};
   if (lost == 0 && (delayed == 0 || waited < Duration{ttl} * 3 / 4)) return;

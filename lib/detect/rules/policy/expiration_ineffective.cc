@@ -28,6 +28,7 @@ struct UnexpiredSubscription {
   Duration allowed{0};
 };
 
+// Why the broker did not expire a subscription: "replicated", "unloaded" or "reloaded".
 struct Cause {
   std::string_view name;
   std::int64_t loads = 0;  // topic loads since the subscription's last activity
@@ -75,26 +76,26 @@ bool is_inactive(const model::CursorVerdict& verdict) {
          (!is_muted(verdict) || verdict.protection == model::Protection::kReplicated);
 }
 
-struct Group {
+struct UnexpiredGroup {
   std::set<std::pair<std::string_view, std::string_view>> subscriptions;  // topic without "-partition-N", and name
   // How often a subscription's topic was loaded since the subscription was last active; the maximum in this group.
   std::int64_t loads = 0;
   TimeMs inactive_since = 0;
-  std::string worst_topic;
-  std::string worst_cursor;
+  std::string longest_inactive_topic;
+  std::string longest_inactive_cursor;
 };
 
-void add_to_group(Group& group, const UnexpiredSubscription& survivor, const Cause& cause) {
+void add_to_group(UnexpiredGroup& group, const UnexpiredSubscription& survivor, const Cause& cause) {
   group.subscriptions.emplace(model::without_partition(survivor.topic.name), survivor.cursor.name);
   group.loads = std::max(group.loads, cause.loads);
-  if (!group.worst_topic.empty() && group.inactive_since <= survivor.inactive_since) return;
+  if (!group.longest_inactive_topic.empty() && group.inactive_since <= survivor.inactive_since) return;
   group.inactive_since = survivor.inactive_since;
-  group.worst_topic = survivor.topic.name;
-  group.worst_cursor = survivor.cursor.name;
+  group.longest_inactive_topic = survivor.topic.name;
+  group.longest_inactive_cursor = survivor.cursor.name;
 }
 
 // Subscriptions that failed to expire, grouped by namespace and cause.
-using Groups = std::map<std::pair<std::string, std::string_view>, Group>;
+using UnexpiredGroups = std::map<std::pair<std::string, std::string_view>, UnexpiredGroup>;
 
 // Returns the subscriptions that should have expired.
 std::vector<UnexpiredSubscription> find_unexpired_subscriptions(const model::Snapshot& snapshot,
@@ -118,7 +119,7 @@ std::vector<UnexpiredSubscription> find_unexpired_subscriptions(const model::Sna
   return survivors;
 }
 
-std::string summary_of(std::string_view cause, const Group& group, std::int64_t minutes) {
+std::string summary_of(std::string_view cause, const UnexpiredGroup& group, std::int64_t minutes) {
   const auto count = counted(group.subscriptions.size(), "subscription");
   const auto limit = format_duration(std::chrono::minutes{minutes});
   if (cause == "replicated")
@@ -131,7 +132,7 @@ std::string summary_of(std::string_view cause, const Group& group, std::int64_t 
       count, limit, counted(group.loads, "time"));
 }
 
-void report(const ClusterContext& c, const std::string& ns, std::string_view cause, const Group& group,
+void report(const ClusterContext& c, const std::string& ns, std::string_view cause, const UnexpiredGroup& group,
             RuleOutput& out) {
   const auto expiration = model::expiration_minutes_of(c.snapshot, c.snapshot.namespaces.at(ns));
   auto& finding = out.add_namespace(ns);
@@ -143,12 +144,12 @@ void report(const ClusterContext& c, const std::string& ns, std::string_view cau
                      {"subscriptions", std::ssize(group.subscriptions)},
                      {"expiration_minutes", *expiration.value},
                      {"source", std::string(model::name_of(expiration.source))},
-                     {"worst_topic", group.worst_topic},
-                     {"worst_cursor", group.worst_cursor}};
+                     {"worst_topic", group.longest_inactive_topic},
+                     {"worst_cursor", group.longest_inactive_cursor}};
 }
 
 void check(const ClusterContext& c, RuleOutput& out) {
-  Groups groups;
+  UnexpiredGroups groups;
   for (const auto& topic : c.evaluation.detailed_topics()) {
     if (!topic->needed_by_rule) continue;
     const auto topic_history = c.history.all_of(topic->name).value_or(history::Topic{});

@@ -18,7 +18,7 @@ namespace {
 
 using model::NamespaceView;
 
-struct Audit {
+struct NamespaceAuditContext {
   const std::string& name;
   const NamespaceView& ns;
   const model::Snapshot& snapshot;
@@ -26,7 +26,8 @@ struct Audit {
   RuleOutput& out;
 };
 
-void report(const Audit& audit, std::string_view cause, std::string summary, const model::Details& details) {
+void report(const NamespaceAuditContext& audit, std::string_view cause, std::string summary,
+            const model::Details& details) {
   auto& finding = audit.out.add_namespace(audit.name);
   finding.summary = std::move(summary);
   finding.cause = cause;
@@ -34,7 +35,7 @@ void report(const Audit& audit, std::string_view cause, std::string summary, con
   for (const auto& [name, value] : details) finding.details.emplace_back(name, value);
 }
 
-void audit_retention(const Audit& audit) {
+void audit_retention(const NamespaceAuditContext& audit) {
   const auto retention = model::retention_of(audit.ns, audit.broker);
   if (!retention.value) return;
   const auto [minutes, megabytes] = *retention.value;
@@ -55,7 +56,7 @@ void audit_retention(const Audit& audit) {
 // Reports a namespace whose backlog can grow without limit, because it has no TTL, backlog quota or subscription
 // expiration. An unknown expiration time counts as disabled. `policies_only` means that the cluster has no topics; in
 // that case, an unknown default quota is reported too.
-void audit_unlimited_backlog(const Audit& audit, bool policies_only) {
+void audit_unlimited_backlog(const NamespaceAuditContext& audit, bool policies_only) {
   const auto ttl = model::ttl_seconds_of(audit.ns, audit.broker);
   const auto quota = model::quota_of(audit.ns, audit.broker);
   const auto expiration = model::expiration_minutes_of(audit.snapshot, audit.ns);
@@ -75,7 +76,7 @@ void audit_unlimited_backlog(const Audit& audit, bool policies_only) {
   }
 }
 
-void audit_age_quota(const Audit& audit) {
+void audit_age_quota(const NamespaceAuditContext& audit) {
   const auto quota = model::quota_of(audit.ns, audit.broker);
   if (!quota.limits.seconds || audit.broker.precise_age_quota == true) return;
   report(audit, "approximate_age_quota",
@@ -85,7 +86,7 @@ void audit_age_quota(const Audit& audit) {
          {{"limit_seconds", *quota.limits.seconds}, {"source", std::string(model::name_of(quota.age_source))}});
 }
 
-void audit_defaults(const Audit& audit) {
+void audit_unknown_broker_defaults(const NamespaceAuditContext& audit) {
   std::vector<std::string_view> policies;
   if (!model::retention_of(audit.ns, audit.broker).value) policies.emplace_back("retention");
   if (!model::ttl_seconds_of(audit.ns, audit.broker).value) policies.emplace_back("TTL");
@@ -105,11 +106,11 @@ void check(const ClusterContext& c, RuleOutput& out) {
   const bool audit_all = used.empty() && c.snapshot.scope.is_whole_cluster();
   for (const auto& [name, ns] : c.snapshot.namespaces) {
     if (!ns.policies_known || ns.deleted || !(audit_all || used.contains(name))) continue;
-    const Audit audit{name, ns, c.snapshot, c.snapshot.defaults, out};
+    const NamespaceAuditContext audit{name, ns, c.snapshot, c.snapshot.defaults, out};
     audit_retention(audit);
     audit_unlimited_backlog(audit, audit_all);
     audit_age_quota(audit);
-    audit_defaults(audit);
+    audit_unknown_broker_defaults(audit);
   }
 }
 

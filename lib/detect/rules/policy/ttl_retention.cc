@@ -44,8 +44,9 @@ Lifetime lifetime_of(const model::Snapshot& snapshot, const model::TopicView& to
   return lifetime;
 }
 
+// A ledger or message that is older than its topic's TTL or retention allows.
 struct OverdueData {
-  TimeMs at = 0;
+  TimeMs written_ms = 0;
   TimeMs seen_ms = 0;  // the last time the overdue ledger or message was known to exist
   Duration allowed{0};
   const model::TopicView* topic = nullptr;
@@ -65,7 +66,8 @@ std::optional<OverdueData> oldest_unacknowledged_of(const auto& c, const model::
     const auto oldest = oldest_unacknowledged(context, topic_history.topic_level);
     if (!oldest) continue;
     const auto allowed = *lifetime.unacknowledged + expiry_grace(context, lifetime.ttl, oldest->seen_ms);
-    if (oldest->seen_ms - oldest->published_ms <= allowed.count() || (worst && worst->at <= oldest->published_ms))
+    if (oldest->seen_ms - oldest->published_ms <= allowed.count() ||
+        (worst && worst->written_ms <= oldest->published_ms))
       continue;
     worst = OverdueData{oldest->published_ms, oldest->seen_ms, allowed, &topic, cursor.name};
   }
@@ -107,20 +109,20 @@ void add_overdue(OverdueDataByCause& by_cause, const std::string& cause, std::op
   if (!old) return;
   auto& worst = by_cause[{old->topic->ns, cause}];
   ++worst.topics;
-  if (worst.old.topic == nullptr || old->at < worst.old.at) worst.old = std::move(*old);
+  if (worst.old.topic == nullptr || old->written_ms < worst.old.written_ms) worst.old = std::move(*old);
 }
 
 void report(const std::string& ns, const std::string& cause, const OldestOverdueData& worst, RuleOutput& out) {
   const auto& old = worst.old;
   auto& finding = out.add_namespace(ns);
-  finding.since_ms = old.at + old.allowed.count();
+  finding.since_ms = old.written_ms + old.allowed.count();
   finding.summary = fmt::format(
       "Found overdue {} data in {}. The oldest data is at least {} old, but its topic should keep it for at most {}.",
-      cause, counted(worst.topics, "topic"), format_duration(Duration{old.seen_ms - old.at}),
+      cause, counted(worst.topics, "topic"), format_duration(Duration{old.seen_ms - old.written_ms}),
       format_duration(old.allowed));
   finding.cause = cause;
   finding.details = {{"cause", finding.cause},
-                     {"oldest_ms", old.at},
+                     {"oldest_ms", old.written_ms},
                      {"allowed_seconds", std::chrono::duration_cast<std::chrono::seconds>(old.allowed).count()},
                      {"topics", worst.topics},
                      {"worst_topic", old.topic->name},

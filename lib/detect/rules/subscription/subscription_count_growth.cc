@@ -22,26 +22,27 @@ namespace tidemark::detect::rules::subscription_count_growth {
 namespace {
 
 constexpr std::size_t kMinSubscriptions = 5;
+// A finding needs a chain of this many subscriptions that replaced one another, as in successive deployments.
 constexpr std::size_t kMinGenerations = 3;
 // This many leaked subscriptions are reported even if they appeared within half of
 // detect.growth_window, as in a crash loop.
 constexpr std::size_t kManySubscriptions = 50;
 
 // A subscription without a consumer.
-struct Member {
+struct LeftoverSubscription {
   TimeMs created_ms = 0;
   TimeMs used_ms = 0;  // the last known use
   std::string owner;
 };
-using Members = std::vector<Member>;
-using MembersByPattern = std::map<std::string, Members>;
+using Leftovers = std::vector<LeftoverSubscription>;
+using LeftoversByNamePattern = std::map<std::string, Leftovers>;
 
 bool is_expected_to_return(const results::Subscription& subscription, Duration unused_for) {
   return subscription.longest_pause_ms && unused_for <= max_expected_absence(Duration{*subscription.longest_pause_ms});
 }
 
-std::map<std::string, MembersByPattern> members_by_namespace(const ClusterContext& c) {
-  std::map<std::string, MembersByPattern> namespaces;
+std::map<std::string, LeftoversByNamePattern> leftovers_by_namespace(const ClusterContext& c) {
+  std::map<std::string, LeftoversByNamePattern> namespaces;
   const results::Filter filter{.states = model::StateSet::where(model::is_consumerless), .detailed = true};
   c.evaluation.for_each_subscription(filter, [&](const results::Subscription& one) {
     if (results::group_of(one).empty() || one.connection == model::Connection::kConnected || is_muted(one) ||
@@ -57,11 +58,11 @@ std::map<std::string, MembersByPattern> members_by_namespace(const ClusterContex
 
 // Returns a chain of subscriptions that replaced one another, oldest first. Each was created at about or after the last
 // use of its predecessor.
-Members generations_of(Members members, Duration window) {
+Leftovers generations_of(Leftovers members, Duration window) {
   // The time that one rollout may take, during which old and new pods overlap. Six hours by default.
   const auto rollout_ms = window.count() / 28;
-  std::ranges::sort(members, {}, &Member::used_ms);
-  Members generations;
+  std::ranges::sort(members, {}, &LeftoverSubscription::used_ms);
+  Leftovers generations;
   for (const auto& member : members) {
     if (generations.empty() || member.created_ms > std::max(generations.back().created_ms + rollout_ms,
                                                             generations.back().used_ms - rollout_ms))
@@ -80,7 +81,7 @@ bool is_limited_by_expiration(const model::Snapshot& snapshot, const std::string
 }
 
 // Returns the owner that the subscriptions share, or "" if no owner is known or the known owners differ.
-std::string common_owner(const Members& members) {
+std::string common_owner(const Leftovers& members) {
   std::set<std::string_view> owners;
   for (const auto& member : members) owners.insert(member.owner);
   owners.erase("");
@@ -90,7 +91,7 @@ std::string common_owner(const Members& members) {
 // Adds a finding if the subscriptions in `members` keep accumulating. `pattern` is their common name pattern, or empty
 // if their names are unrelated.
 void check_accumulating_subscriptions(const ClusterContext& c, const std::string& ns, const std::string& pattern,
-                                      const Members& members, RuleOutput& out) {
+                                      const Leftovers& members, RuleOutput& out) {
   const auto window = c.thresholds.growth_window;
   const auto generations = generations_of(members, window);
   if (members.size() < kMinSubscriptions || generations.size() < kMinGenerations) return;
@@ -114,10 +115,10 @@ void check_accumulating_subscriptions(const ClusterContext& c, const std::string
 
 void check(const ClusterContext& c, RuleOutput& out) {
   const auto window = c.thresholds.growth_window;
-  for (const auto& [ns, patterns] : members_by_namespace(c)) {
+  for (const auto& [ns, patterns] : leftovers_by_namespace(c)) {
     // Leaked subscriptions may have unrelated names, so also check them across name patterns. Leave out those last used
     // very recently or very long ago, because every large namespace has many of them.
-    Members unrelated;
+    Leftovers unrelated;
     for (const auto& [pattern, members] : patterns) {
       check_accumulating_subscriptions(c, ns, pattern, members, out);
       const auto generations = generations_of(members, window);

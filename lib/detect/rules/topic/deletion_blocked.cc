@@ -12,6 +12,7 @@ namespace {
 
 using model::CursorKind;
 
+// A time since which nothing was published to the topic, and the data that shows this.
 struct InactivityBound {
   TimeMs at = 0;
   std::string_view source;

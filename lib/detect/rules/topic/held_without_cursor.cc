@@ -18,6 +18,7 @@ using model::Severity;
 
 constexpr std::int64_t kMebibyte = 1048576;
 
+// A reason why data that no cursor needs is still stored. In the finding's summary, `text` follows the size.
 struct Cause {
   std::string_view name;
   Severity severity;
@@ -32,8 +33,9 @@ constexpr Cause kRolloverOverdue{
 constexpr Cause kRetention{"retention", Severity::kInfo, "of acknowledged data is kept by the retention policy."};
 constexpr Cause kCompacted{"compacted", Severity::kInfo,
                            "is in the compacted ledger, which keeps the latest message of every key."};
-constexpr Cause kBoundary{"boundary", Severity::kInfo,
-                          "remains until the next publish because a cursor is on the last entry of a closed ledger."};
+constexpr Cause kCursorAtLedgerEnd{
+    "boundary", Severity::kInfo,
+    "remains until the next publish because a cursor is on the last entry of a closed ledger."};
 constexpr Cause kReader{"reader", Severity::kWarning,
                         "is pinned by a slow reader. On this Pulsar version, readers prevent ledger deletion."};
 constexpr Cause kUnloaded{"unloaded", Severity::kWarning,
@@ -73,7 +75,7 @@ bool is_fresh(const TopicContext& c) {
   return durable || c.snapshot.at_ms - read_ms <= (c.topic.refresh_interval + 2 * c.snapshot.interval).count();
 }
 
-bool is_full(const TopicContext& c, const model::Ledger& last) {
+bool exceeds_ledger_size_limit(const TopicContext& c, const model::Ledger& last) {
   const auto& broker = c.snapshot.defaults;
   const auto over = [](std::optional<std::int64_t> value, std::int64_t limit) { return value && *value > limit; };
   return (broker.max_ledger_entries && over(last.entries, *broker.max_ledger_entries)) ||
@@ -92,7 +94,7 @@ bool rollover_is_overdue(const TopicContext& c) {
   if (broker.max_rollover_minutes.value_or(0) > 0 && age > minutes_to_ms(*broker.max_rollover_minutes) / 20 * 21)
     return true;
   const bool may_roll = broker.min_rollover_minutes && age > minutes_to_ms(*broker.min_rollover_minutes);
-  return may_roll && c.topic.rate_in > 0 && is_full(c, c.trim->topic.ledgers->list().back());
+  return may_roll && c.topic.rate_in > 0 && exceeds_ledger_size_limit(c, c.trim->topic.ledgers->list().back());
 }
 
 void report_last_ledger(const TopicContext& c, const retention::UnpinnedBytes& held, RuleOutput& out) {
@@ -146,7 +148,7 @@ bool released_recently(const TopicContext& c, std::int64_t ledger) {
   });
 }
 
-void report_released(const TopicContext& c, const retention::UnpinnedBytes& held, RuleOutput& out) {
+void report_deletable_ledgers(const TopicContext& c, const retention::UnpinnedBytes& held, RuleOutput& out) {
   // A binary search works here: if a ledger is unread by a reader or was released recently, so are all newer ledgers.
   // It avoids checking every cursor for every ledger.
   const auto& ids = held.deletable_ids;
@@ -205,12 +207,13 @@ void check(const TopicContext& c, RuleOutput& out) {
     // The last ledger is full and closed. The broker creates the next one only when a message is published.
     held.boundary += std::exchange(held.last, 0);
   }
-  report(c, kBoundary, held.boundary, [&](model::Details& details) { add_boundary_cursors(c, details); }, out);
+  report(c, kCursorAtLedgerEnd, held.boundary, [&](model::Details& details) { add_boundary_cursors(c, details); }, out);
   report_last_ledger(c, held, out);
-  report_released(c, held, out);
+  report_deletable_ledgers(c, held, out);
 }
 
-// Reports a large partitioned topic that reaches detect.held_min_bytes only as a whole.
+// Reports partitioned topics whose acknowledged data reaches detect.held_min_bytes in total, but on no single
+// partition. The per-partition check misses those.
 void check_partitioned_topics(const ClusterContext& c, RuleOutput& out) {
   for (const auto& topic : c.evaluation.storage.largest_topics) {
     const auto partitions = c.evaluation.partitions_of(topic.name);

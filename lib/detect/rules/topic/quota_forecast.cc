@@ -18,7 +18,7 @@ namespace tidemark::detect::rules::quota_forecast {
 namespace {
 
 constexpr const char* kBlocksProducers = "blocks_producers";
-constexpr SeriesTable kUsage{"quota"};  // backlog size per topic, in millionths of the quota
+constexpr SeriesTable kQuotaUsageSeries{"quota"};  // backlog size per topic, in millionths of the quota
 
 bool size_blocks_producers(const model::BacklogQuota& quota) { return quota.bytes > 0 && !quota.evicts_by_size; }
 
@@ -31,19 +31,19 @@ void update(const UpdateContext& c, const model::TopicView& topic) {
   const auto quota = model::quota_of(c.snapshot, topic).limits;
   if (!size_blocks_producers(quota)) return;
   const auto used = kMillion * static_cast<double>(*topic.backlog_bytes) / static_cast<double>(*quota.bytes);
-  const auto name = kUsage.name(topic.name);
+  const auto name = kQuotaUsageSeries.name(topic.name);
   if (used < kMinUsage && c.store.find(name) == nullptr) return;
   c.store.add(name, c.snapshot.at_ms, rounded(std::min(used, 1e12)), c.thresholds.disk_window);
 }
 
 // The cursor with the topic's oldest unacknowledged message.
-struct Holder {
+struct OldestBacklog {
   const CursorContext* cursor = nullptr;
   model::MessageAge oldest{INT64_MAX, {}};
 };
 
-Holder oldest_of(const TopicContext& c) {
-  Holder holder;
+OldestBacklog find_oldest_backlog(const TopicContext& c) {
+  OldestBacklog holder;
   for (const auto& candidate : c.cursors) {
     if (candidate.cursor.kind == model::CursorKind::kReader) continue;
     const auto oldest = oldest_unacknowledged(candidate, c.history.topic_level);
@@ -62,15 +62,15 @@ std::optional<Duration> enforced_ttl(const TopicContext& c, const model::Message
 
 // Returns true if the TTL keeps the backlog below the quota at the current publish rate.
 bool ttl_keeps_below_quota(const TopicContext& c, double used) {
-  const auto [holder, oldest] = oldest_of(c);
+  const auto [holder, oldest] = find_oldest_backlog(c);
   if (holder == nullptr) return false;
   const auto ttl = enforced_ttl(c, oldest);
   const auto age = static_cast<double>(c.snapshot.at_ms - oldest.published_ms);
   return ttl && used * static_cast<double>(ttl->count()) < kMillion * age;
 }
 
-// Returns true if `used` is clearly above all usage until `until_ms`, or close to the quota. The backlog of a periodic
-// job only returns to its earlier peak.
+// True if the quota usage `used` is near 100%, or clearly above every sample up to `until_ms`. This excludes a periodic
+// job, whose backlog grows to the same harmless peak before each run.
 bool exceeds_earlier_peak(std::span<const history::Point> points, TimeMs until_ms, double used) {
   return used >= 0.95 * kMillion || std::ranges::none_of(points, [&](const history::Point& point) {
            return point.at <= until_ms && static_cast<double>(point.value) > used - 0.02 * kMillion;
@@ -82,8 +82,8 @@ struct Growth {
   double per_day = 0;  // in millionths of the quota
 };
 
-// Returns the growth over the longest period that predicts reaching the quota. Growth that was observed for N days is
-// extrapolated for at most N days.
+// Returns the backlog's growth rate if it will reach the quota, or nullopt. Tries the whole history first, then ever
+// shorter recent periods. Growth that was observed for N days is extrapolated for at most N days.
 std::optional<Growth> growth_reaching_quota(std::span<const history::Point> points, double used, Duration min_history) {
   const Duration covered{points.empty() ? 0 : points.back().at - points.front().at};
   if (covered < min_history) return std::nullopt;
@@ -129,7 +129,7 @@ void add_largest_backlog(const TopicContext& c, model::Finding& finding) {
 void check_size_quota(const TopicContext& c, RuleOutput& out) {
   const auto now = c.snapshot.at_ms;
   if (c.topic.backlog_bytes.value_or(0) <= 0) return;
-  const auto* series = c.store.find(kUsage.name(c.topic.name));
+  const auto* series = c.store.find(kQuotaUsageSeries.name(c.topic.name));
   if (series == nullptr) return;
   // If it is unknown whether the topic is loaded, the forecast keeps using older backlog samples.
   const bool loaded = c.topic.loaded == model::Loaded::kYes;
@@ -167,10 +167,10 @@ void check_size_quota(const TopicContext& c, RuleOutput& out) {
   add_largest_backlog(c, finding);
 }
 
-// Reports a backlog age quota that is reached or will be soon. A cursor that has not moved for N hours is forecast N
-// hours ahead. No forecast is made for a periodic consumer that is expected to return.
+// Reports a backlog age quota that is reached or will be soon. A quota that is N hours away is reported only if the
+// cursor has not moved for N hours, and does not belong to a periodic consumer that is expected to return.
 void check_age_quota(const TopicContext& c, RuleOutput& out) {
-  const auto [holder, oldest] = oldest_of(c);
+  const auto [holder, oldest] = find_oldest_backlog(c);
   if (holder == nullptr) return;
   const auto quota = model::quota_of(c.snapshot, c.topic);
   const std::chrono::seconds max_age{quota.limits.seconds.value_or(0)};

@@ -17,7 +17,8 @@ namespace {
 
 using model::ListFault;
 
-// Empty topics are not reported in smaller namespaces, which put little load on the metadata store.
+// Empty topics are reported only in namespaces with at least this many topics. Fewer put little load on the metadata
+// store.
 constexpr std::int64_t kMinTopics = 100;
 constexpr std::size_t kMaxListed = 10;  // maximum number of topic names in a finding
 
@@ -67,7 +68,8 @@ std::string summary_of(ListFault fault, std::size_t count) {
          " missing from the topic list and will not be found after an unload.";
 }
 
-void check_lists(const ClusterContext& c, const std::string& ns, const model::NamespaceView& view, RuleOutput& out) {
+void report_topic_list_mismatches(const ClusterContext& c, const std::string& ns, const model::NamespaceView& view,
+                                  RuleOutput& out) {
   const auto& before = view.previous_list_check;
   if (!view.latest_list_check || (!before && !c.snapshot.is_scan)) return;
   const auto& now = *view.latest_list_check;
@@ -123,7 +125,7 @@ void check_empty_topics(const ClusterContext& c, const std::string& ns, const mo
 void check(const ClusterContext& c, RuleOutput& out) {
   for (const auto& [ns, view] : c.snapshot.namespaces) {
     if (view.deleted) continue;
-    check_lists(c, ns, view, out);
+    report_topic_list_mismatches(c, ns, view, out);
     check_empty_topics(c, ns, view, out);
   }
 }
