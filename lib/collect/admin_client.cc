@@ -12,33 +12,33 @@ namespace {
 
 using pulsar::Endpoint;
 
-enum class Fault {
-  kNone,          // the server works; includes HTTP 401, 403 and 404
-  kPermanent,     // a retry cannot help: a rejected redirect, an invalid certificate or response, a shutdown
-  kBusy,          // HTTP 429 or 503
-  kMaybeMissing,  // HTTP 500 for internal-info, which means either a deleted topic or an outage
-  kError,         // another server error
-  kNoResponse,    // a timeout, or a refused or broken connection
+enum class FailureKind {
+  kNone,               // the server works; includes HTTP 401, 403 and 404
+  kPermanent,          // a retry cannot help: a rejected redirect, an invalid certificate or response, a shutdown
+  kBusy,               // HTTP 429 or 503
+  kTopicMaybeDeleted,  // HTTP 500 for internal-info, which means either a deleted topic or an outage
+  kError,              // another server error
+  kNoResponse,         // a timeout, or a refused or broken connection
 };
 
-Fault fault_of(const inventory::Request& request, const Attempt& attempt) {
-  if (!attempt.server || attempt.ended_at_redirect()) return Fault::kPermanent;
+FailureKind failure_kind_of(const inventory::Request& request, const Attempt& attempt) {
+  if (!attempt.server || attempt.ended_at_redirect()) return FailureKind::kPermanent;
   if (!attempt.head) {
     const auto code = attempt.head.error().code();
     const bool is_transient = code == Errc::kTimeout || code == Errc::kNetwork || code == Errc::kTruncated;
-    return is_transient ? Fault::kNoResponse : Fault::kPermanent;
+    return is_transient ? FailureKind::kNoResponse : FailureKind::kPermanent;
   }
   const int status = attempt.status();
-  if (status == 429 || status == 503) return Fault::kBusy;
+  if (status == 429 || status == 503) return FailureKind::kBusy;
   // A broker returns HTTP 412 while it unloads the topic's bundle.
   if (status == 412 && (request.endpoint == Endpoint::kStats || request.endpoint == Endpoint::kInternalStats))
-    return Fault::kError;
+    return FailureKind::kError;
   // Pulsar 2.8 returns HTTP 500 if it runs no function worker.
-  if (status == 500 && request.endpoint == Endpoint::kFunctions) return Fault::kPermanent;
+  if (status == 500 && request.endpoint == Endpoint::kFunctions) return FailureKind::kPermanent;
   if (status == 500 && request.endpoint == Endpoint::kInternalInfo && attempt.took < std::chrono::seconds{3} &&
       inventory::may_mean_no_topic(status, reason_of(*attempt.head)))
-    return Fault::kMaybeMissing;
-  return status >= 500 ? Fault::kError : Fault::kNone;
+    return FailureKind::kTopicMaybeDeleted;
+  return status >= 500 ? FailureKind::kError : FailureKind::kNone;
 }
 
 std::string error_text(const inventory::Request& request, const Attempt& attempt) {
@@ -81,7 +81,7 @@ AdminClient::AdminClient(Transport& transport, Observer& observer, Duration time
 void AdminClient::begin_poll() {
   for (auto& [id, queue] : queues_) {
     queue.breakers = Breakers(timeout_);
-    queue.unfinished.clear();
+    queue.earlier_failures.clear();
     queue.health = {};
   }
   for (auto& [origin, server] : servers_) {
@@ -101,8 +101,8 @@ void AdminClient::retain_canaries(const std::function<bool(const inventory::Requ
 
 void AdminClient::retain_servers(const std::function<bool(const std::string&)>& keep) {
   std::erase_if(queues_, [&](const auto& item) { return !keep(item.first.server); });
-  // Also keep servers that respond, because `keep` may not know them: a broker ID lacks the TLS port, and a tenant
-  // admin cannot list the brokers.
+  // Never drop a server that responded in this poll or is still ejected. `keep` can miss real brokers: broker IDs do
+  // not have the TLS port, and a tenant admin cannot list the brokers.
   std::erase_if(servers_, [&](const auto& item) {
     const auto& [origin, server] = item;
     return !keep(origin.authority()) && !server.has_responded && server.ejected_until < now();
@@ -113,7 +113,8 @@ AdminClient::Queue& AdminClient::queue_of(const QueueId& id) {
   auto found = queues_.find(id);
   if (found == queues_.end())
     found = queues_.emplace(id, Queue{ConcurrencyLimit(limits_.stats_in_flight), Breakers(timeout_)}).first;
-  // Start no more jobs than the rate limit can serve at once. Waiting jobs would make the poll exceed its time budget.
+  // Limit the concurrency to the number of requests that the rate limit allows in kMaxWaitSeconds. More requests would
+  // only wait for their turn, and could keep the poll running past its deadline.
   constexpr double kMaxWaitSeconds = 0.2;
   const auto useful = std::clamp<double>(limits_.metadata_per_second * kMaxWaitSeconds, 2, kMaxMetadataInFlight);
   found->second.limit.set_max(id.kind == QueueKind::kMetadata ? static_cast<int>(useful) : limits_.stats_in_flight);
@@ -160,7 +161,7 @@ std::optional<Duration> AdminClient::timeout_of(const Call& call) {
 }
 
 // Returns a failed or postponed response if the request must not be sent now, and otherwise nullopt.
-std::optional<Response> AdminClient::response_if_blocked(const Call& call, const Failures& failures) {
+std::optional<Response> AdminClient::response_if_blocked(const Call& call, const FailedAttempts& failures) {
   const auto give_up = [&](FailureScope blame, const std::string& cause) {
     if (failures.last) return Response{Delivery::kFinal, *failures.last};
     return Response{Delivery::kSkipped, {skipped_request_error(blame, cause)}};
@@ -180,16 +181,16 @@ std::optional<Response> AdminClient::response_if_blocked(const Call& call, const
 }
 
 asio::awaitable<Response> AdminClient::send(Call call) {
-  auto& unfinished = queue_of(call.queue).unfinished;
-  Failures failures;
-  if (auto earlier = unfinished.extract(call.request.path)) failures = std::move(earlier.mapped());
+  auto& earlier_failures = queue_of(call.queue).earlier_failures;
+  FailedAttempts failures;
+  if (auto earlier = earlier_failures.extract(call.request.path)) failures = std::move(earlier.mapped());
   auto response = co_await send_with_retries(&call, &failures);
-  const bool will_return = response.delivery == Delivery::kPostponed || response.delivery == Delivery::kRepeatable;
-  if (will_return && failures.last) unfinished[call.request.path] = std::move(failures);
+  const bool will_be_resent = response.delivery == Delivery::kPostponed || response.delivery == Delivery::kRepeatable;
+  if (will_be_resent && failures.last) earlier_failures[call.request.path] = std::move(failures);
   co_return response;
 }
 
-asio::awaitable<Response> AdminClient::send_with_retries(const Call* call, Failures* failures) {
+asio::awaitable<Response> AdminClient::send_with_retries(const Call* call, FailedAttempts* failures) {
   const auto& request = call->request;
   auto& queue = queue_of(call->queue);
   bool may_repeat = !request.is_optional && !can_block_bookie(request);
@@ -202,29 +203,30 @@ asio::awaitable<Response> AdminClient::send_with_retries(const Call* call, Failu
     co_await wait_while(&servers_[transport_.origin_of(request)].health.is_failing);
     co_await wait_while(&queue.health.is_failing);
     if (call->queue.kind == QueueKind::kStats) {
-      // Also wait during a metadata store outage, because a topic's first internalStats request reads the store. This
-      // queue's own health check would miss the outage: it repeats a request whose metadata the broker has cached.
+      // Stats requests also wait while the server's metadata queue reports an outage, because a topic's first
+      // internalStats request reads the metadata store. The stats queue cannot detect that outage itself: its health
+      // check repeats a request that the broker answers from its cache.
       const QueueId metadata{call->queue.server, QueueKind::kMetadata};
       co_await wait_while(&queue_of(metadata).health.is_failing);
     }
     if (auto refusal = response_if_blocked(*call, *failures)) co_return std::move(*refusal);
-    if (!failures->last) retries_.on_first_attempt();
+    if (!failures->last) retry_budget_.on_first_attempt();
     if (failures->last && call->method == http::Method::kGet) co_await back_off(failures->count);
-    co_await wait_for_slot(call);
+    co_await wait_for_rate_limits(call);
 
     Response response;
     response.attempt = co_await send_to_owner(call, sink);
-    const auto fault = fault_of(request, response.attempt);
-    if (fault == Fault::kNone) co_await on_success(call, &response.attempt);
-    if (fault == Fault::kNone || fault == Fault::kPermanent || !may_repeat) co_return response;
+    const auto fault = failure_kind_of(request, response.attempt);
+    if (fault == FailureKind::kNone) co_await on_success(call, &response.attempt);
+    if (fault == FailureKind::kNone || fault == FailureKind::kPermanent || !may_repeat) co_return response;
 
     failures->last = response.attempt;
     const auto next = co_await on_failure(call, failures);
-    if (next == Next::kPostpone) response.delivery = Delivery::kPostponed;
-    if (next != Next::kRetry) co_return response;
+    if (next == FailureAction::kPostpone) response.delivery = Delivery::kPostponed;
+    if (next != FailureAction::kRetry) co_return response;
     if (call->method != http::Method::kGet) {
-      // Back off before the caller checks the subscription again, so that no pause separates that check from the
-      // DELETE.
+      // The caller retries a failed DELETE itself, after checking again that the subscription is safe to remove. Back
+      // off now, so that the DELETE can follow that check immediately.
       co_await back_off(failures->count);
       response.delivery = Delivery::kRepeatable;
       co_return response;
@@ -232,10 +234,11 @@ asio::awaitable<Response> AdminClient::send_with_retries(const Call* call, Failu
   }
 }
 
-asio::awaitable<void> AdminClient::wait_for_slot(const Call* call) {
+asio::awaitable<void> AdminClient::wait_for_rate_limits(const Call* call) {
   constexpr Spacing kSecond{1000};
   auto& queue = queue_of(call->queue);
-  // Space out only GET requests. A DELETE must follow the check of its subscription without a pause.
+  // Do not slow down DELETE requests. Cleanup has just checked that the subscription is unused, and a pause would give
+  // a consumer time to connect.
   auto spacing = call->method == http::Method::kGet ? queue.limit.spacing() : Spacing{0};
   if (call->queue.kind == QueueKind::kStats) spacing = std::max(spacing, kSecond / limits_.stats_per_second);
   co_await sleep_until(queue.rate.reserve(now(), spacing));
@@ -250,13 +253,14 @@ asio::awaitable<void> AdminClient::back_off(int failures) {
   const auto pause = Duration{20} * (1 << failures);
   const auto jitter = pause * static_cast<int>(random_() % 50) / 100;
   co_await sleep_until(now() + pause + jitter);
-  co_await sleep_until(retries_.reserve(now()));
+  co_await sleep_until(retry_budget_.reserve(now()));
 }
 
 // Sends a request. If the topic's broker is reachable only through a load balancer, repeats the request until the load
 // balancer selects that broker.
 asio::awaitable<Attempt> AdminClient::send_to_owner(const Call* call, http::BodySink sink) {
-  // A load balancer that picks brokers at random misses the owner in this many attempts with a probability below 1e-5.
+  // With this many attempts per broker, a random load balancer misses the topic's broker less than once in 100,000
+  // requests.
   constexpr std::size_t kAttemptsPerBroker = 16;
   // Use a new connection for a request that can block a bookie. On a pooled connection, the HTTP client would repeat
   // the request after a failure.
@@ -275,7 +279,8 @@ asio::awaitable<Attempt> AdminClient::send_to_owner(const Call* call, http::Body
       owner.missed_by_balancer_until = now() + std::chrono::seconds{1} + 30 * (now() - started);
       co_return attempt;
     }
-    // Sometimes reuse the connection. Otherwise a round-robin load balancer can send every attempt to the same broker.
+    // Usually open a new connection, so that the load balancer picks a broker again. Reuse one at random, so that
+    // concurrent requests cannot fall into step with a round-robin balancer and always reach the same broker.
     options.new_connection = random_() % 4 != 0;
   }
 }
@@ -301,7 +306,7 @@ asio::awaitable<Attempt> AdminClient::send_once(inventory::Request request, Atte
   co_return attempt;
 }
 
-asio::awaitable<Attempt> AdminClient::send_probe(Probe probe) {
+asio::awaitable<Attempt> AdminClient::send_probe(HealthProbe probe) {
   const AttemptOptions options{probe.server, http::Method::kGet, probe.timeout};
   const http::BodySink discard = [](std::string_view /*chunk*/) { return Result<void>{}; };
   co_return co_await send_once(probe.request, options, discard);
@@ -323,18 +328,18 @@ asio::awaitable<void> AdminClient::on_success(const Call* call, const Attempt* a
   const auto latency = endpoint.canaries.add(request, attempt->took, now());
   if (latency == Canaries::Latency::kUnknown || call->queue.kind == QueueKind::kOther) co_return;
   if (latency == Canaries::Latency::kHigh) {
-    // High latency may just mean large topics. The server is overloaded only if a request that was fast is now slow
-    // too.
+    // Slow responses may only mean that the topics are large. To test for overload, repeat the fastest earlier request
+    // and see whether it is now slow too.
     const int in_flight = queue.limit.in_flight();
-    if (now() < endpoint.next_latency_check && in_flight <= endpoint.checked_in_flight + 1) co_return;
-    endpoint.checked_in_flight = in_flight;
+    if (now() < endpoint.next_latency_check && in_flight <= endpoint.in_flight_at_latency_check + 1) co_return;
+    endpoint.in_flight_at_latency_check = in_flight;
     endpoint.next_latency_check = now() + timeout_;
     const auto tolerated = endpoint.canaries.tolerated_latency();
     const auto& fastest = endpoint.canaries.fastest()->request;
-    const Probe probe{fastest, transport_.origin_of(fastest), timeout_};
+    const HealthProbe probe{fastest, transport_.origin_of(fastest), timeout_};
     const auto repeated = co_await send_probe(probe);
-    const auto fault = fault_of(probe.request, repeated);
-    if (fault != Fault::kNone && fault != Fault::kBusy) {
+    const auto fault = failure_kind_of(probe.request, repeated);
+    if (fault != FailureKind::kNone && fault != FailureKind::kBusy) {
       endpoint.canaries = {};
     } else if (repeated.took > tolerated) {
       queue.limit.on_high_latency(Spacing{repeated.took} / tolerated, now());
@@ -347,11 +352,11 @@ asio::awaitable<void> AdminClient::on_success(const Call* call, const Attempt* a
   if (std::exchange(endpoint.is_overloaded, false)) queue.limit.on_normal_latency();
 }
 
-asio::awaitable<AdminClient::Next> AdminClient::on_failure(const Call* call, Failures* failures) {
+asio::awaitable<AdminClient::FailureAction> AdminClient::on_failure(const Call* call, FailedAttempts* failures) {
   constexpr int kMaxBusyAttempts = 6;
   constexpr int kMaxOutages = 3;
   const auto& attempt = *failures->last;
-  const auto fault = fault_of(call->request, attempt);
+  const auto fault = failure_kind_of(call->request, attempt);
   auto& queue = queue_of(call->queue);
   queue.last_error = error_text(call->request, attempt);
   ++failures->count;
@@ -364,39 +369,40 @@ asio::awaitable<AdminClient::Next> AdminClient::on_failure(const Call* call, Fai
   // below checks whether the whole server fails.
   const bool suggests_overload = !attempt.timed_out() && attempt.status() != 500;
   if (is_first && suggests_overload) queue.limit.on_error(attempt.sent, now());
-  if (fault == Fault::kBusy) {
+  if (fault == FailureKind::kBusy) {
     // HTTP 503 may affect only this topic. If the request can be postponed, retry it just once, so that the queue moves
     // on.
-    const bool is_brief = attempt.status() == 503 && can_postpone_in(queue.breakers.pass());
-    if (retries_help && failures->count < (is_brief ? 2 : kMaxBusyAttempts)) co_return Next::kRetry;
+    const bool retries_only_once = attempt.status() == 503 && can_postpone_in(queue.breakers.pass());
+    if (retries_help && failures->count < (retries_only_once ? 2 : kMaxBusyAttempts)) co_return FailureAction::kRetry;
   }
-  if (call->request.target == model::Target::kBookie) co_return Next::kGiveUp;
+  if (call->request.target == model::Target::kBookie) co_return FailureAction::kGiveUp;
 
   const bool outage_has_ended = co_await wait_out_outage(call, &attempt);
   if (outage_has_ended && ++failures->outages <= kMaxOutages) {
     queue.limit.on_error(attempt.sent, now());
     failures->count = 0;
-    co_return Next::kRetry;
+    co_return FailureAction::kRetry;
   }
-  if (fault == Fault::kMaybeMissing) co_return Next::kGiveUp;
+  if (fault == FailureKind::kTopicMaybeDeleted) co_return FailureAction::kGiveUp;
   const bool server_is_down = !ejection_reason(*attempt.server).empty();
-  if (server_is_down && !call->request.topic.empty()) co_return Next::kGiveUp;
+  if (server_is_down && !call->request.topic.empty()) co_return FailureAction::kGiveUp;
   const bool may_postpone = retries_help && can_postpone_in(queue.breakers.pass());
-  const bool is_refused_removal = call->method != http::Method::kGet && fault == Fault::kError;
-  if (is_first && retries_help && !may_postpone && !server_is_down && !is_refused_removal) co_return Next::kRetry;
+  const bool is_refused_removal = call->method != http::Method::kGet && fault == FailureKind::kError;
+  if (is_first && retries_help && !may_postpone && !server_is_down && !is_refused_removal)
+    co_return FailureAction::kRetry;
 
   queue.breakers.on_failure({call->request, call->method}, attempt.sent, now(), attempt.timed_out());
-  if (!may_postpone || server_is_down) co_return Next::kGiveUp;
+  if (!may_postpone || server_is_down) co_return FailureAction::kGiveUp;
   failures->was_postponed = true;
   failures->count = 0;
-  co_return Next::kPostpone;
+  co_return FailureAction::kPostpone;
 }
 
 // Returns the requests for a health check: earlier successful requests to the same endpoint as `call`, but about other
 // topics.
-std::vector<AdminClient::Probe> AdminClient::canaries_for(const Call& call) {
+std::vector<AdminClient::HealthProbe> AdminClient::health_probes_for(const Call& call) {
   const auto& canaries = queue_of(call.queue).endpoints[call.request.endpoint].canaries;
-  std::vector<Probe> probes;
+  std::vector<HealthProbe> probes;
   for (const auto& canary : {canaries.fastest(), canaries.latest()}) {
     if (!canary || is_ejected(canary->request)) continue;
     if (model::without_partition(canary->request.topic) == model::without_partition(call.request.topic)) continue;
@@ -423,7 +429,7 @@ asio::awaitable<bool> AdminClient::wait_out_outage(const Call* call, const Attem
     if (!server.has_responded) until = now();
     const inventory::Request version{
         {Endpoint::kVersion}, model::Target::kBroker, call->request.name, pulsar::fixed_path(Endpoint::kVersion)};
-    const std::vector<Probe> liveness{{version, *failed->server, health_check_timeout(*failed->server)}};
+    const std::vector<HealthProbe> liveness{{version, *failed->server, health_check_timeout(*failed->server)}};
     bool is_alive = false;
     if (server.has_responded || !failed->connect_failed)
       is_alive = co_await check_health(&server.health, liveness, until);
@@ -433,24 +439,24 @@ asio::awaitable<bool> AdminClient::wait_out_outage(const Call* call, const Attem
 
   const bool is_being_checked = queue.health.is_running;
   co_await wait_while(&queue.health.is_running);
-  auto canaries = canaries_for(*call);
+  auto canaries = health_probes_for(*call);
   // If no request has succeeded yet, there is none to repeat as a health check. Use the failed request itself.
-  if (fault_of(call->request, *failed) == Fault::kBusy && call->method == http::Method::kGet &&
+  if (failure_kind_of(call->request, *failed) == FailureKind::kBusy && call->method == http::Method::kGet &&
       !queue.health.has_given_up && queue.breakers.has_only_failures({call->request, call->method}))
     canaries.push_back({call->request, transport_.origin_of(call->request), timeout_ / 3});
   if (!is_being_checked && !has_recovered() && !canaries.empty()) {
     const bool is_healthy = co_await check_health(&queue.health, canaries, give_up);
     // The server is healthy and only the topic has failed, so let the concurrency limit rise again.
     if (is_healthy) queue.limit.on_success(Duration{0});
-    // Stop using these requests as health checks, because their own topics may be broken. The circuit breakers handle
-    // further failures.
+    // The health check never succeeded, possibly because the topics that it requests are broken. Discard its saved
+    // requests, and leave further failures to the circuit breakers.
     if (!is_healthy) queue.endpoints[call->request.endpoint].canaries = {};
   }
   co_return has_recovered();
 }
 
 // Repeats the probes, with growing pauses and timeouts, until one succeeds or it is time to give up.
-asio::awaitable<bool> AdminClient::check_health(HealthCheck* check, std::vector<Probe> probes, Instant give_up) {
+asio::awaitable<bool> AdminClient::check_health(HealthCheck* check, std::vector<HealthProbe> probes, Instant give_up) {
   constexpr Duration kMaxPause = std::chrono::seconds{2};
   bool is_healthy = false;
   check->is_running = true;
@@ -458,8 +464,9 @@ asio::awaitable<bool> AdminClient::check_health(HealthCheck* check, std::vector<
     for (auto& probe : probes) {
       const auto attempt = co_await send_probe(probe);
       // For the version endpoint, any HTTP status shows that the server is alive.
-      is_healthy = probe.request.endpoint == Endpoint::kVersion ? attempt.status() != 0
-                                                                : fault_of(probe.request, attempt) == Fault::kNone;
+      is_healthy = probe.request.endpoint == Endpoint::kVersion
+                       ? attempt.status() != 0
+                       : failure_kind_of(probe.request, attempt) == FailureKind::kNone;
       if (is_healthy || (check->is_failing && now() >= give_up)) break;
       if (attempt.timed_out()) probe.timeout = std::max(probe.timeout, std::min(2 * probe.timeout, timeout_ / 3));
     }

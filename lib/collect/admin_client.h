@@ -35,27 +35,35 @@ struct QueueId {
 };
 
 struct RequestLimits {
-  int stats_in_flight = 1;         // per broker; also the initial concurrency of its metadata requests
-  double stats_per_second = 1;     // per broker
-  double metadata_per_second = 1;  // for the cluster
+  // Concurrent stats requests per broker. The broker's metadata queue also starts at this concurrency.
+  int stats_in_flight = 1;
+  double stats_per_second = 1;     // stats requests per second to each broker
+  double metadata_per_second = 1;  // metadata requests per second to all brokers together
 };
 
 inline constexpr int kMaxMetadataInFlight = 16;
 
+// A request for AdminClient::send(), with its queue and the callbacks that receive the response.
 struct Call {
   inventory::Request request;
   QueueId queue;
   http::BodySink sink;  // receives the body of a 2xx response as it arrives
-  // Called before each attempt. Unless the endpoint is streamed, it must discard what `sink` has received.
+  // Called before each attempt, so that the caller can discard the partial body of a failed attempt. Streamed endpoints
+  // need not do so, because they are not retried once `sink` has received data.
   std::function<void()> on_attempt = [] {};
   http::Method method = http::Method::kGet;
   bool follows_redirects = true;
 };
 
+// How AdminClient::send() ended, and whether the caller should send the request again.
 enum class Delivery : std::uint8_t {
-  kFinal,       // a response, or a failure that gets no further attempt
-  kSkipped,     // not sent because a circuit breaker is open; Errc::kCancelled if the whole server fails
-  kPostponed,   // the caller must return now, and send the request again in the queue's next Pass
+  kFinal,  // a response, or a failure that gets no further attempt
+  // Not sent, because related requests keep failing or the poll's time is up. The error is Errc::kCancelled if the
+  // whole server fails.
+  kSkipped,
+  // Put off until the next pass over the queue. The caller's job must stop, and send the request again when it is
+  // resumed.
+  kPostponed,
   kRepeatable,  // a DELETE failed; the caller may send it again after checking the subscription
 };
 
@@ -80,8 +88,9 @@ class AdminClient {
   // After this time, requests get no retry and do not wait for the end of an outage.
   void set_deadline(Instant deadline) { deadline_ = deadline; }
   void set_limits(RequestLimits limits) { limits_ = limits; }
-  // retain_canaries() drops the saved health check requests that `keep` rejects, such as those that could now load a
-  // topic. retain_servers() drops the servers that have left the cluster. Call both only while no request is in flight.
+  // retain_canaries() drops the saved health check requests for which `keep` returns false, such as a request that
+  // would now load its topic. retain_servers() likewise drops the state of servers, such as those that left the
+  // cluster. Call both only while no request is in flight.
   void retain_canaries(const std::function<bool(const inventory::Request&)>& keep);
   void retain_servers(const std::function<bool(const std::string& name)>& keep);
   // Whether the request's server is temporarily excluded (ejected) because it does not respond. An ejected server gets
@@ -96,7 +105,7 @@ class AdminClient {
 
  private:
   // The failed attempts of a request.
-  struct Failures {
+  struct FailedAttempts {
     std::optional<Attempt> last;
     int count = 0;  // failures since the request was last postponed or an outage ended
     int outages = 0;
@@ -112,9 +121,10 @@ class AdminClient {
   struct EndpointState {
     Canaries canaries;
     bool is_overloaded = false;
-    // When the latency must be checked again, and the concurrency at which the last check passed.
+    // High latency makes the client repeat a fast request to test for overload. The next test runs at
+    // `next_latency_check`, or sooner if the concurrency has risen by more than one since the last test.
     Instant next_latency_check;
-    int checked_in_flight = 0;
+    int in_flight_at_latency_check = 0;
   };
   struct Queue {
     ConcurrencyLimit limit;
@@ -122,7 +132,8 @@ class AdminClient {
     RateLimiter rate = {};
     HealthCheck health = {};
     std::map<pulsar::Endpoint, EndpointState> endpoints = {};
-    std::map<std::string, Failures> unfinished = {};  // the failures of requests that will be sent again, by path
+    std::map<std::string, FailedAttempts> earlier_failures =
+        {};  // the failures of requests that will be sent again, by path
     std::string last_error = {};
   };
   struct Server {
@@ -139,12 +150,12 @@ class AdminClient {
     // repeated to reach it.
     Instant missed_by_balancer_until;
   };
-  struct Probe {
+  struct HealthProbe {
     inventory::Request request;
     urls::Origin server;
     Duration timeout;
   };
-  enum class Next : std::uint8_t { kRetry, kPostpone, kGiveUp };
+  enum class FailureAction : std::uint8_t { kRetry, kPostpone, kGiveUp };
 
   Queue& queue_of(const QueueId& id);
   std::string ejection_reason(const urls::Origin& origin) const;
@@ -152,21 +163,21 @@ class AdminClient {
   Duration short_timeout(const urls::Origin& origin);
   Duration health_check_timeout(const urls::Origin& origin);
   std::optional<Duration> timeout_of(const Call& call);
-  std::optional<Response> response_if_blocked(const Call& call, const Failures& failures);
-  std::vector<Probe> canaries_for(const Call& call);
+  std::optional<Response> response_if_blocked(const Call& call, const FailedAttempts& failures);
+  std::vector<HealthProbe> health_probes_for(const Call& call);
 
   // The pointer arguments of these coroutines stay valid across suspensions, because they point to members or into the
   // coroutine frame of send().
-  boost::asio::awaitable<Response> send_with_retries(const Call* call, Failures* failures);
+  boost::asio::awaitable<Response> send_with_retries(const Call* call, FailedAttempts* failures);
   boost::asio::awaitable<Attempt> send_to_owner(const Call* call, http::BodySink sink);
   boost::asio::awaitable<Attempt> send_once(inventory::Request request, AttemptOptions options, http::BodySink sink);
-  boost::asio::awaitable<Attempt> send_probe(Probe probe);
-  boost::asio::awaitable<void> wait_for_slot(const Call* call);
+  boost::asio::awaitable<Attempt> send_probe(HealthProbe probe);
+  boost::asio::awaitable<void> wait_for_rate_limits(const Call* call);
   boost::asio::awaitable<void> back_off(int failures);
   boost::asio::awaitable<void> on_success(const Call* call, const Attempt* attempt);
-  boost::asio::awaitable<Next> on_failure(const Call* call, Failures* failures);
+  boost::asio::awaitable<FailureAction> on_failure(const Call* call, FailedAttempts* failures);
   boost::asio::awaitable<bool> wait_out_outage(const Call* call, const Attempt* failed);
-  boost::asio::awaitable<bool> check_health(HealthCheck* check, std::vector<Probe> probes, Instant give_up);
+  boost::asio::awaitable<bool> check_health(HealthCheck* check, std::vector<HealthProbe> probes, Instant give_up);
   boost::asio::awaitable<void> wait_while(const bool* condition);
   boost::asio::awaitable<void> sleep_until(Instant time);
 
@@ -178,7 +189,7 @@ class AdminClient {
   std::map<QueueId, Queue> queues_;
   std::map<urls::Origin, Server> servers_;
   RateLimiter metadata_rate_;
-  RetryBudget retries_;
+  RetryBudget retry_budget_;
   std::minstd_rand random_;
 };
 

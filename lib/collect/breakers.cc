@@ -7,13 +7,13 @@
 namespace tidemark::collect {
 namespace {
 
-// After kSuspiciousFailures consecutive failures, the remaining requests of a namespace are postponed. After
-// kMaxFailures, a circuit breaker can open.
-constexpr std::size_t kSuspiciousFailures = 3;
-constexpr std::size_t kMaxFailures = 8;
-// Replaces kMaxFailures for a namespace in which some requests have succeeded, because its failing topics may only be
-// slow.
-constexpr std::size_t kMaxFailuresInReadable = 32;
+// After kFailuresToPostpone consecutive failures, the remaining requests of a namespace are postponed. After
+// kFailuresToOpen, a circuit breaker can open.
+constexpr std::size_t kFailuresToPostpone = 3;
+constexpr std::size_t kFailuresToOpen = 8;
+// Replaces kFailuresToOpen for a namespace in which some requests have succeeded, because its failing topics may only
+// be slow.
+constexpr std::size_t kFailuresToOpenIfReadable = 32;
 
 template <class Map>
 const typename Map::mapped_type& find_or_empty(const Map& map, const typename Map::key_type& key) {
@@ -33,7 +33,7 @@ Scope::Scope(const inventory::Request& request, http::Method method)
 
 void Breakers::begin(Pass pass) {
   const auto restart = [&](FailureStreak& streak) {
-    streak = {.was_lasting = pass == Pass::kLast && is_lasting(streak, kMaxFailures)};
+    streak = {.opened_breaker_before = pass == Pass::kLast && can_open_breaker(streak, kFailuresToOpen)};
   };
   for (auto& [name, topic] : topics_) restart(topic);
   for (auto& [key, operation] : operations_) {
@@ -62,8 +62,8 @@ void Breakers::on_success(const Scope& scope) {
 
 void Breakers::on_failure(const Scope& scope, Instant sent, Instant now, bool timed_out) {
   const auto extend = [&](FailureStreak& streak, const std::string& member) {
-    if (streak.members.empty()) streak.first = sent;
-    streak.members.insert(member);
+    if (streak.failed_names.empty()) streak.first = sent;
+    streak.failed_names.insert(member);
     streak.last = now;
   };
   has_timeouts_ |= timed_out;
@@ -80,8 +80,9 @@ void Breakers::on_failure(const Scope& scope, Instant sent, Instant now, bool ti
 
 // True if the failures are numerous and have lasted long enough to open a circuit breaker. Requests that fail quickly
 // need no breaker, because they do not delay the poll.
-bool Breakers::is_lasting(const FailureStreak& streak, std::size_t min_failures) const {
-  return (streak.was_lasting || streak.members.size() >= min_failures) && streak.last - streak.first >= timeout_ / 3;
+bool Breakers::can_open_breaker(const FailureStreak& streak, std::size_t min_failures) const {
+  return (streak.opened_breaker_before || streak.failed_names.size() >= min_failures) &&
+         streak.last - streak.first >= timeout_ / 3;
 }
 
 FailureScope Breakers::blame(const Scope& scope, Instant now) const {
@@ -89,42 +90,44 @@ FailureScope Breakers::blame(const Scope& scope, Instant now) const {
   const bool is_readable = operation.readable.contains(scope.ns);
   const auto& topic = find_or_empty(topics_, scope.topic);
   const auto& ns = find_or_empty(operation.namespaces, scope.ns);
-  // The first pass needs fewer failures, because it only postpones requests and skips none.
-  if (pass_ == Pass::kFirst && !topic.members.empty()) return FailureScope::kTopic;
-  if (pass_ == Pass::kFirst && !is_readable && ns.members.size() >= kSuspiciousFailures)
+  // In the first pass over the queue, block a topic after one failure and a namespace after a few. A mistake is
+  // harmless, because blocked requests are only postponed to the next pass.
+  if (pass_ == Pass::kFirst && !topic.failed_names.empty()) return FailureScope::kTopic;
+  if (pass_ == Pass::kFirst && !is_readable && ns.failed_names.size() >= kFailuresToPostpone)
     return FailureScope::kNamespace;
 
   // Give up on the server if this operation has never succeeded and still times out in the last pass, as during a
   // metadata store outage.
-  if (pass_ == Pass::kLast && operation.readable.empty() && operation.earlier_timeouts >= kMaxFailures &&
+  if (pass_ == Pass::kLast && operation.readable.empty() && operation.earlier_timeouts >= kFailuresToOpen &&
       operation.timeouts > 0)
     return FailureScope::kServer;
 
   const auto is_open = [&](const FailureStreak& streak, std::size_t min_failures) {
-    return is_lasting(streak, min_failures) && now - streak.last < 2 * timeout_;
+    return can_open_breaker(streak, min_failures) && now - streak.last < 2 * timeout_;
   };
-  const auto min_failures = is_readable ? kMaxFailuresInReadable : kMaxFailures;
-  if (is_open(topic, kMaxFailures)) return FailureScope::kTopic;
+  const auto min_failures = is_readable ? kFailuresToOpenIfReadable : kFailuresToOpen;
+  if (is_open(topic, kFailuresToOpen)) return FailureScope::kTopic;
   if (is_open(ns, min_failures)) return FailureScope::kNamespace;
-  // The server's breaker needs more failures than one broken namespace can cause.
-  const bool is_server_open = is_readable ? is_open(operation.failures_in_readable, 2 * kMaxFailuresInReadable)
-                                          : is_open(operation.failures_in_unreadable, kMaxFailures);
+  // Require more failures for the server than for a namespace, so that one broken namespace cannot block the whole
+  // server.
+  const bool is_server_open = is_readable ? is_open(operation.failures_in_readable, 2 * kFailuresToOpenIfReadable)
+                                          : is_open(operation.failures_in_unreadable, kFailuresToOpen);
   return is_server_open ? FailureScope::kServer : FailureScope::kNothing;
 }
 
 bool Breakers::has_timeouts(const Scope& scope) const {
   if (pass_ != Pass::kLast) return has_timeouts_;
-  const bool topic_fails = !find_or_empty(topics_, scope.topic).members.empty();
+  const bool topic_fails = !find_or_empty(topics_, scope.topic).failed_names.empty();
   const auto& operation = find_or_empty(operations_, scope.operation);
-  const auto tolerated = operation.readable.contains(scope.ns) ? kSuspiciousFailures : 0;
+  const auto tolerated = operation.readable.contains(scope.ns) ? kFailuresToPostpone : 0;
   return operation.timeouts > tolerated || (topic_fails && has_timeouts_);
 }
 
 bool Breakers::has_only_failures(const Scope& scope) const {
   const auto& operation = find_or_empty(operations_, scope.operation);
   std::size_t failures = 0;
-  for (const auto& [name, ns] : operation.namespaces) failures += ns.members.size();
-  return operation.readable.empty() && failures >= kMaxFailures;
+  for (const auto& [name, ns] : operation.namespaces) failures += ns.failed_names.size();
+  return operation.readable.empty() && failures >= kFailuresToOpen;
 }
 
 }  // namespace tidemark::collect

@@ -21,7 +21,7 @@ enum class Pass : std::uint8_t {
   kEnded,    // sends nothing, because the poll's time is up
 };
 
-// What a series of failures is attributed to.
+// Whether a series of failures points to a broken topic, a broken namespace or a broken server.
 enum class FailureScope : std::uint8_t { kNothing, kTopic, kNamespace, kServer };
 
 // The operation, namespace and topic of a request. Failures are counted for each of them.
@@ -54,35 +54,36 @@ class Breakers {
   // Returns which open circuit breaker blocks a request. The topic is checked first, then the namespace, then the
   // server.
   FailureScope blame(const Scope& scope, Instant now) const;
-  // True if requests have timed out, so that the next ones get a shorter timeout. The last pass counts only the
-  // timeouts since the operation last succeeded.
+  // Whether this request should get a shorter timeout because earlier requests timed out. Before the last pass over the
+  // queue, any timeout counts. In the last pass, the request's own endpoint or topic must still be failing.
   bool has_timeouts(const Scope& scope) const;
-  // Whether many topics have failed in this pass, and the operation has never succeeded.
+  // Whether no request with this method and endpoint has succeeded in this poll, and at least eight topics have failed
+  // in this pass over the queue.
   bool has_only_failures(const Scope& scope) const;
 
  private:
   // The consecutive failures of a topic, namespace or server since its last successful request.
   struct FailureStreak {
-    std::set<std::string> members = {};
+    std::set<std::string> failed_names = {};
     Instant first = {};
     Instant last = {};
-    bool was_lasting = false;  // the failures were enough to open the breaker in an earlier pass
+    bool opened_breaker_before = false;  // the failures were enough to open the breaker in an earlier pass
   };
   // The failures of one HTTP method and endpoint. They are counted separately because one endpoint can fail while
   // others work, as when topics can be listed but not loaded.
   struct Operation {
     std::set<std::string> readable;                   // the namespaces in which the operation has succeeded
     std::map<std::string, FailureStreak> namespaces;  // the failed topics of each namespace
-    // The server's failures are counted separately for `readable` and other namespaces. While the bookies are full,
-    // requests hang for every namespace without loaded topics. Those failures must not block the requests for other
-    // namespaces.
+    // The server has two circuit breakers: one for namespaces with a successful request (`readable`), and one for the
+    // rest. While the bookies are full, requests hang in every namespace without loaded topics, and those failures must
+    // not block the namespaces that work.
     FailureStreak failures_in_readable;    // failed topics in the `readable` namespaces
     FailureStreak failures_in_unreadable;  // failed namespaces that are not `readable`
     std::size_t timeouts = 0;              // timeouts in this pass since the operation last succeeded
     std::size_t earlier_timeouts = 0;      // `timeouts` summed over the earlier passes
   };
 
-  bool is_lasting(const FailureStreak& streak, std::size_t min_failures) const;
+  bool can_open_breaker(const FailureStreak& streak, std::size_t min_failures) const;
 
   Duration timeout_;
   Pass pass_ = Pass::kLast;

@@ -18,8 +18,8 @@ namespace tidemark::collect {
 // configured URL, so a failed discovery never causes credentials to be sent unencrypted.
 class BrokerDirectory {
  public:
-  // `seed` is the configured URL.
-  explicit BrokerDirectory(urls::Origin seed) : seed_(std::move(seed)) {}
+  // `seed` is the scheme, host and port of the cluster URL that the user configured.
+  explicit BrokerDirectory(urls::Origin seed) : configured_origin_(std::move(seed)) {}
 
   // Sets the cluster's brokers, given as "host:port" IDs. Brokers that were already known keep their discovered TLS
   // ports.
@@ -33,7 +33,7 @@ class BrokerDirectory {
   void invalidate(const std::string& id);
 
   urls::Origin origin_of(const std::string& id) const;
-  const urls::Origin& seed() const { return seed_; }
+  const urls::Origin& seed() const { return configured_origin_; }
   std::size_t size() const { return brokers_.size(); }
 
   // True if `origin` is the configured cluster URL, or has the host and port of a known broker.
@@ -45,14 +45,14 @@ class BrokerDirectory {
   struct Broker {
     urls::Origin origin;
     std::uint16_t id_port = 0;  // the port in the "host:port" broker ID, normally the plain HTTP port
-    bool needs_lookup = false;
+    bool needs_tls_port_lookup = false;
   };
 
-  bool needs_lookup() const;
-  boost::asio::awaitable<bool> look_up_by_redirect(AdminClient* client, std::string server, std::string cluster);
-  boost::asio::awaitable<void> look_up_in_configuration(AdminClient* client);
+  bool needs_tls_port_lookup() const;
+  boost::asio::awaitable<bool> find_tls_ports_by_redirect(AdminClient* client, std::string server, std::string cluster);
+  boost::asio::awaitable<void> guess_tls_ports_from_configuration(AdminClient* client);
 
-  urls::Origin seed_;
+  urls::Origin configured_origin_;
   std::map<std::string, Broker> brokers_;
 };
 

@@ -32,9 +32,9 @@ class Canaries {
  private:
   std::optional<Canary> fastest_;
   std::optional<Canary> latest_;
-  std::vector<Duration> samples_;  // the latencies since the last median was computed
+  std::vector<Duration> recent_latencies_;  // the latencies since the last median was computed
   Duration lowest_median_ = std::chrono::hours{1};
-  Instant last_normal_;
+  Instant last_normal_latency_time_;
 };
 
 }  // namespace tidemark::collect

@@ -40,7 +40,8 @@ std::string explain_permission(std::string_view path, const std::string& role) {
 
 bool is_missing_permission(const http::Head& response) {
   if (response.status != 401) return response.status == 403;
-  // The authentication filter responds with Jetty's error page. Authorization checks respond with a JSON reason.
+  // Pulsar uses HTTP 401 for two errors, which only the body tells apart. Invalid credentials give Jetty's error page,
+  // and a missing permission gives JSON with a "reason".
   auto body = formats::read_flat_object(response.reason).value_or(formats::FlatObject{});
   const auto& reason = body["reason"];
   return !reason.empty() && !reason.ends_with("Unauthorized") && reason.find("uthenticat") == std::string::npos;

@@ -13,8 +13,9 @@ namespace tidemark::collect {
 // True if the broker accepted the credentials but the role lacks a permission. Pulsar uses HTTP 401 for this too.
 bool is_missing_permission(const http::Head& response);
 
-// Returns the cause and the fix on one line. `path` is the request path. `now_ms` is used if the response has no date.
-// The text never quotes the response, which could contain credentials.
+// Returns one line that says why the broker answered HTTP 401 or 403, and how to fix it. `path` is the request path.
+// Token expiry is checked against the response's Date header, or else `now_ms`. The text never quotes the response,
+// which could contain credentials.
 std::string explain_denial(std::string_view path, const http::Head& response, const http::Identity& identity,
                            TimeMs now_ms);
 

@@ -46,7 +46,8 @@ struct Dispatcher::Queue {
   QueueId id;
   Pass pass = Pass::kFirst;
   int running = 0;
-  std::int64_t last_job = 0;        // the sequence number of the queue's latest job, among all queues
+  // When this queue last started a job, as a count of all started jobs. Lets queues take turns.
+  std::int64_t last_job_number = 0;
   std::deque<Job> resumed = {};     // jobs that the previous pass postponed, to be run in this pass
   std::vector<Job> postponed = {};  // jobs that this pass has postponed
 };
@@ -59,7 +60,7 @@ class Dispatcher::Run {
     for (const auto& id : ids) queues_.push_back({id});
   }
 
-  asio::awaitable<void> complete() {
+  asio::awaitable<void> run_all_jobs() {
     std::vector<Queue*> order;
     for (auto& queue : queues_) {
       order.push_back(&queue);
@@ -69,15 +70,15 @@ class Dispatcher::Run {
     while (true) {
       // The queue with the fewest running jobs goes first. A broker that hangs thus holds no more than its share of the
       // metadata requests in flight.
-      std::ranges::sort(order, {}, [](const auto* queue) { return std::pair(queue->running, queue->last_job); });
-      const auto store = metadata_store();
-      if (std::ranges::any_of(order, [&](auto* queue) { return has_room(*queue, store) && start_job(*queue); }))
+      std::ranges::sort(order, {}, [](const auto* queue) { return std::pair(queue->running, queue->last_job_number); });
+      const auto store = metadata_store_load();
+      if (std::ranges::any_of(order, [&](auto* queue) { return can_start_job(*queue, store) && start_job(*queue); }))
         continue;
       if (tasks_.running() == 0) break;
       co_await tasks_.wait_for_any_task(std::chrono::hours{1});
     }
-    // Leave the queues in the last pass, which postpones nothing. A request that is later sent without a Dispatcher
-    // could not be resumed.
+    // Switch every queue to Pass::kLast, in which the client postpones no request. After this run, no Dispatcher would
+    // resume a postponed request.
     for (auto& queue : queues_) begin_pass(queue, Pass::kLast);
     co_await tasks_.join();
   }
@@ -91,7 +92,7 @@ class Dispatcher::Run {
     std::size_t length = 0;
   };
 
-  MetadataStoreLoad metadata_store() const {
+  MetadataStoreLoad metadata_store_load() const {
     MetadataStoreLoad store;
     for (const auto& queue : queues_) {
       if (queue.id.kind != QueueKind::kMetadata) continue;
@@ -104,7 +105,7 @@ class Dispatcher::Run {
     return store;
   }
 
-  bool has_room(const Queue& queue, const MetadataStoreLoad& store) const {
+  bool can_start_job(const Queue& queue, const MetadataStoreLoad& store) const {
     // If one broker has all the metadata requests in flight, it may be hung. Let another broker exceed the shared limit
     // by one request.
     const bool is_exempt = queue.running == 0 && store.busy_queues == 1 && store.running < kMaxMetadataInFlight;
@@ -117,15 +118,16 @@ class Dispatcher::Run {
     auto job = next_job(queue);
     if (!job) return false;
     ++queue.running;
-    queue.last_job = ++jobs_started_;
-    // Policy requests are not part of length(), so they do not advance the progress bar.
+    queue.last_job_number = ++jobs_started_;
+    // The job's progress is the amount by which it shortened the queue. That is 0 for topic policy requests, which
+    // length() does not count.
     tasks_.spawn("requests", run_job(&queue, std::move(*job), queued - source_.length(queue.id)));
     return true;
   }
 
   std::optional<Job> next_job(Queue& queue) {
-    // In the daemon, a queue may never become empty. End the first pass halfway to the deadline, so that postponed jobs
-    // still run.
+    // Start running the postponed jobs halfway to the poll's deadline, even if new jobs are still queued. On a large
+    // cluster, the queue may never become empty.
     if (queue.pass == Pass::kFirst && client_.now() >= first_pass_deadline_) begin_pass(queue, Pass::kUntried);
     const bool is_late = client_.now() >= client_.deadline();
     if (queue.resumed.empty() || is_late) {
@@ -160,7 +162,7 @@ class Dispatcher::Run {
       case QueueKind::kStats:
         return observer_.on_progress(queue.id.server, completed, source_.length(queue.id));
       case QueueKind::kMetadata:
-        return observer_.on_progress("metadata", completed, metadata_store().length);
+        return observer_.on_progress("metadata", completed, metadata_store_load().length);
       case QueueKind::kOther:
         return;
     }
@@ -184,7 +186,7 @@ Dispatcher::Dispatcher(asio::any_io_executor executor, AdminClient& client, Obse
 
 asio::awaitable<void> Dispatcher::run(std::set<QueueId> queues, JobSource* source) {
   Run state(*this, queues, *source);
-  co_await state.complete();
+  co_await state.run_all_jobs();
 }
 
 asio::awaitable<void> Dispatcher::run(std::vector<Job> jobs) {

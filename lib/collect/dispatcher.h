@@ -16,7 +16,7 @@ namespace tidemark::collect {
 
 enum class JobStatus { kDone, kPostponed };
 
-// Work that sends its requests one at a time, through the AdminClient.
+// A series of requests that are sent one after another, such as a topic's internalStats and stats.
 struct Job {
   QueueId queue;
   std::string ns;  // the namespace of the requests; postponed jobs are resumed round robin by namespace

@@ -19,7 +19,7 @@ bool is_redirect(int status) { return status == 301 || status == 302 || status =
 
 // True if a redirect has the same path as the request, ignoring the query and the encoding of names. Pulsar's redirect
 // to a topic's owner keeps the path, whereas a redirect to a login page does not.
-bool keeps_path(const inventory::Request& request, const urls::Url& target) {
+bool redirect_keeps_path(const inventory::Request& request, const urls::Url& target) {
   const auto to = pulsar::parse_path(target.path);
   const auto decoded = [](std::string_view path) { return urls::form_decode(path.substr(0, path.find('?'))); };
   const bool same_route = !request.topic.empty() && request.topic == to.topic && request.endpoint == to.endpoint &&
@@ -95,7 +95,8 @@ Result<urls::Url> Fetcher::redirect_target(const inventory::Request& request, co
   if (!brokers_.contains(url->origin)) {
     const bool may_be_broker = allows_unlisted_brokers_ || brokers_.may_be_tls_port(url->origin);
     if (!may_be_broker) return reject("not a broker of this cluster, or not one that this instance monitors");
-    if (!keeps_path(request, *url)) return reject("it changes the path, which a redirect to a topic's owner does not");
+    if (!redirect_keeps_path(request, *url))
+      return reject("it changes the path, which a redirect to a topic's owner does not");
   }
   if (request.endpoint == pulsar::Endpoint::kBrokerStats && url->origin != from)
     return reject("it would return the stats of another broker");

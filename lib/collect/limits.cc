@@ -6,15 +6,15 @@
 namespace tidemark::collect {
 
 Instant RateLimiter::reserve(Instant earliest, Spacing spacing) {
-  if (next_ < earliest) next_ = earliest;
-  return std::chrono::floor<Duration>(std::exchange(next_, next_ + spacing));
+  if (next_request_time_ < earliest) next_request_time_ = earliest;
+  return std::chrono::floor<Duration>(std::exchange(next_request_time_, next_request_time_ + spacing));
 }
 
 void Throttle::on_response(int status) {
   // Other clients share the server's limit, so the rate recovers slowly: it doubles in about 350 responses.
-  constexpr double kRecovery = 0.998;
+  constexpr double kSpacingFactorPerSuccess = 0.998;
   const bool is_rejected = status == 429;
-  if (!is_rejected) spacing_ *= kRecovery;
+  if (!is_rejected) spacing_ *= kSpacingFactorPerSuccess;
   // A server at its rate limit rejects all requests for a while. Slow down only once for each series of rejections.
   if (is_rejected && !was_rejected_) spacing_ = std::clamp(1.5 * spacing_, Spacing{20}, Spacing{250});
   was_rejected_ = is_rejected;
@@ -43,7 +43,8 @@ void ConcurrencyLimit::on_success(Duration took) {
 
 void ConcurrencyLimit::on_error(Instant sent, Instant now) {
   if (!is_current(sent)) return;
-  // The lowest limit (1/16) and the assumed latency (10 ms) still allow about six requests per second.
+  // Never go below a limit of 1/16. With the latency reset to 10 ms, spacing() is then 160 ms, or about six requests
+  // per second.
   limit_ = std::max(limit_ / 2, 1.0 / 16);
   latency_ = Duration{10};
   last_decrease_time_ = now;
@@ -58,13 +59,15 @@ void ConcurrencyLimit::on_high_latency(double excess, Instant now) {
   last_decrease_time_ = now;
 }
 
-void RetryBudget::on_first_attempt() { balance_ = std::min(balance_ + kShareOfRequests, kMaxSavedRetries); }
+void RetryBudget::on_first_attempt() {
+  available_retries_ = std::min(available_retries_ + kShareOfRequests, kMaxSavedRetries);
+}
 
 Instant RetryBudget::reserve(Instant now) {
   using Seconds = std::chrono::duration<double>;
-  const Seconds elapsed = now - std::exchange(updated_, now);
-  balance_ = std::min(balance_ + elapsed.count() * kPerSecond, kMaxSavedRetries) - 1;
-  return now + std::chrono::ceil<Duration>(Seconds{std::max(0.0, -balance_) / kPerSecond});
+  const Seconds elapsed = now - std::exchange(last_refill_time_, now);
+  available_retries_ = std::min(available_retries_ + elapsed.count() * kPerSecond, kMaxSavedRetries) - 1;
+  return now + std::chrono::ceil<Duration>(Seconds{std::max(0.0, -available_retries_) / kPerSecond});
 }
 
 }  // namespace tidemark::collect

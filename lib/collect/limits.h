@@ -19,7 +19,7 @@ class RateLimiter {
   Instant reserve(Instant earliest, Spacing spacing);
 
  private:
-  std::chrono::time_point<std::chrono::steady_clock, Spacing> next_;
+  std::chrono::time_point<std::chrono::steady_clock, Spacing> next_request_time_;
 };
 
 // Slows requests down after HTTP 429, until their rate is below the server's httpRequestsMaxPerSecond. The rate is
@@ -76,8 +76,8 @@ class RetryBudget {
   Instant reserve(Instant now);
 
  private:
-  double balance_ = kMaxSavedRetries;  // negative while retries are waiting
-  Instant updated_;
+  double available_retries_ = kMaxSavedRetries;  // negative if retries have been reserved for a future time
+  Instant last_refill_time_;
 };
 
 }  // namespace tidemark::collect

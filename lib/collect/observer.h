@@ -26,7 +26,7 @@ class Observer {
   // Each request ends with either an HTTP response or a transport error.
   virtual void on_response(pulsar::Endpoint, int /*status*/, Duration /*took*/) {}
   virtual void on_failure(pulsar::Endpoint, const Error&, Duration /*took*/) {}
-  // A response, or `count` topics within it, could not be decoded.
+  // Called when a response, or `count` topics within it, could not be decoded.
   virtual void on_decode_error(pulsar::Endpoint, const Error&, std::int64_t /*count*/) {}
 
   // These callbacks receive raw responses so that they can be recorded for replay. Broker stats arrive topic by topic,

@@ -35,7 +35,7 @@ int normalized_status(Endpoint endpoint, const model::Exchange& exchange) {
 }
 
 // HTTP 404 is normal for a topic that was just deleted, and for a bookie whose admin API is disabled.
-bool is_expected(const inventory::Request& request, const model::Exchange& exchange) {
+bool is_expected_status(const inventory::Request& request, const model::Exchange& exchange) {
   const auto endpoint = request.endpoint;
   const int status = normalized_status(endpoint, exchange);
   if (status == 200) return true;
@@ -69,12 +69,12 @@ void Poller::stop() {
 
 asio::awaitable<std::shared_ptr<const model::Snapshot>> Poller::poll(TimeMs at) {
   assert(io_thread_.is_owner());
-  at_ = at;
+  poll_start_ms_ = at;
   started_ = client_.now();
   client_.begin_poll();
   if (!inventory_.options().single_scan && !stopped_) client_.set_deadline(started_ + options_.time_budget);
   new_problems_.clear();
-  attempted_.clear();
+  contacted_endpoints_.clear();
   preloading_.clear();
   missed_topics_.clear();
   skip_reason_.clear();
@@ -112,10 +112,10 @@ void Poller::apply_access_mode() {
   std::erase_if(new_problems_, is_normal);
 }
 
-// Before the internal-info request `next`, loads the namespace's __change_events topic in a way that loads no other
-// topic; see inventory::NamespaceLoads. Other jobs of the namespace wait, so that they neither repeat these requests
-// nor load __change_events before its metadata is read.
-asio::awaitable<JobStatus> Poller::send_preloads(Request next, QueueId queue) {
+// Loads the namespace's __change_events topic before the internal-info request `next`. Otherwise Pulsar 4 would load
+// that topic's whole bundle; see inventory::NamespaceLoads. Only one job per queue and namespace runs this at a time,
+// so that these requests are sent once and in order.
+asio::awaitable<JobStatus> Poller::preload_change_events(Request next, QueueId queue) {
   constexpr Duration kRecheckDelay{2};
   auto& scheduler = inventory_.scheduler();
   auto& preloading = preloading_[{queue, next.ns}];
@@ -138,7 +138,7 @@ asio::awaitable<JobStatus> Poller::send_preloads(Request next, QueueId queue) {
     // Report a failure to load __change_events, because this error explains why the namespace cannot be read. Later
     // requests just time out.
     if (outcome.exchange.status >= 500 || outcome.exchange.timed_out || !scheduler.should_send(next))
-      report(request, outcome.error);
+      report_error(request, outcome.error);
   }
   co_return JobStatus::kDone;
 }
@@ -165,8 +165,8 @@ asio::awaitable<void> Poller::poll_broker_stats() {
   }
   co_await tasks.join();
   const auto& state = inventory_.state();
-  // A broker that has just started returns empty stats. Only a one-time scan waits for real stats, and only if it
-  // cannot read the topics one by one instead (AccessMode::kRestarted).
+  // A broker that has just started returns empty stats. The daemon tries again in its next poll. A one-time scan waits
+  // for the stats, unless it will read the topics one by one instead (AccessMode::kRestarted).
   if (!state.options.single_scan || (state.options.has_prometheus && state.brokers.all_stats_empty())) co_return;
   const auto deadline = client_.now() + state.topology.stats_period() + kStatsUpdateTime;
   for (const auto& request : requests) co_await wait_for_broker_stats(request, deadline);
@@ -262,7 +262,7 @@ asio::awaitable<JobStatus> Poller::send_job(std::vector<Request>* requests, Queu
   for (; !requests->empty() && !stopped_; requests->erase(requests->begin())) {
     const auto& request = requests->front();
     auto status = JobStatus::kDone;
-    if (request.endpoint == Endpoint::kInternalInfo) status = co_await send_preloads(request, queue);
+    if (request.endpoint == Endpoint::kInternalInfo) status = co_await preload_change_events(request, queue);
     if (status == JobStatus::kPostponed) co_return status;
     if (inventory_.scheduler().should_send(request)) status = co_await send_buffered(request, queue);
     if (status == JobStatus::kPostponed) co_return status;
@@ -288,10 +288,11 @@ asio::awaitable<Poller::Outcome> Poller::fetch(Call call) {
   const auto& request = call.request;
   const auto response = co_await client_.send(call);
   const auto& attempt = response.attempt;
-  Outcome outcome{{at_, request.target, request.name, request.path, attempt.status(), {}}, {}, response.delivery};
+  Outcome outcome{
+      {poll_start_ms_, request.target, request.name, request.path, attempt.status(), {}}, {}, response.delivery};
   if (response.delivery == Delivery::kPostponed) co_return outcome;
-  attempted_.insert({request.name, request.endpoint});
-  attempted_.insert({request.name, std::nullopt});
+  contacted_endpoints_.insert({request.name, request.endpoint});
+  contacted_endpoints_.insert({request.name, std::nullopt});
   outcome.exchange.per_topic = inventory_.state().access.is_per_topic();
   outcome.exchange.took = attempt.took;
   if (!attempt.head) {
@@ -301,11 +302,11 @@ asio::awaitable<Poller::Outcome> Poller::fetch(Call call) {
     outcome.exchange.timed_out = attempt.timed_out();
     co_return outcome;
   }
-  const auto sent_ms = at_ + (attempt.sent - started_).count();
+  const auto sent_ms = poll_start_ms_ + (attempt.sent - started_).count();
   if (request.target == model::Target::kBroker && attempt.head->date)
     inventory_.on_server_time(request.name, *attempt.head->date, sent_ms, sent_ms + attempt.took.count());
   outcome.exchange.reason = reason_of(*attempt.head);
-  if (!is_expected(request, outcome.exchange)) outcome.error = fetcher_.status_error(request, *attempt.head);
+  if (!is_expected_status(request, outcome.exchange)) outcome.error = fetcher_.status_error(request, *attempt.head);
   co_return outcome;
 }
 
@@ -331,7 +332,7 @@ asio::awaitable<Poller::Outcome> Poller::fetch_buffered(Request request, QueueId
     buffered_bytes_ -= std::exchange(bytes, 0);
     body.clear();
     const Spacing elapsed = (client_.now() - started_) * options_.time_scale;
-    inventory_.on_request_sent(request, at_ + static_cast<TimeMs>(elapsed.count()));
+    inventory_.on_request_sent(request, poll_start_ms_ + static_cast<TimeMs>(elapsed.count()));
   };
   auto outcome = co_await fetch(std::move(call));
   buffered_bytes_ -= bytes;
@@ -356,12 +357,12 @@ asio::awaitable<JobStatus> Poller::send_buffered(Request request, QueueId queue)
       if (is_skipped && skip_reason_.empty()) skip_reason_ = outcome.error->text();
       if (is_skipped) break;  // The topic stays due for the next poll.
     }
-    report(request, outcome.error);
+    report_error(request, outcome.error);
     const auto ingested = inventory_.ingest(outcome.exchange, request);
     const bool lacks_ledgers = awaits_ledgers && !ingested && ingested.error().code() == Errc::kTruncated;
     if (!lacks_ledgers || ++incomplete_responses > pulsar::kIncompleteStatsRetries) {
       observer_.on_exchange(outcome.exchange);
-      report(request, with_url(request, ingested));
+      report_error(request, error_with_url(request, ingested));
       break;
     }
     co_await fetcher_.sleep_for(pulsar::kIncompleteStatsRetryDelay);
@@ -379,8 +380,8 @@ asio::awaitable<JobStatus> Poller::stream_topic_list(Request request, QueueId qu
   const Call call{request, std::move(queue), std::move(sink)};
   auto outcome = co_await fetch(call);
   if (outcome.delivery == Delivery::kPostponed) co_return JobStatus::kPostponed;
-  if (!outcome.error) outcome.error = with_url(request, reader.finish());
-  report(request, outcome.error);
+  if (!outcome.error) outcome.error = error_with_url(request, reader.finish());
+  report_error(request, outcome.error);
   inventory_.end_topic_list(outcome.exchange, request, !outcome.error);
   outcome.exchange.body = std::move(body);
   if (outcome.exchange.status != 0) observer_.on_exchange(outcome.exchange);
@@ -404,12 +405,12 @@ asio::awaitable<void> Poller::stream_broker_stats(Request request) {
   bool started = false;
   http::BodySink sink = [&](std::string_view chunk) {
     if (!names_only && !std::exchange(started, true))
-      observer_.on_broker_stats_start({at_, request.target, request.name, request.path, 200, {}});
+      observer_.on_broker_stats_start({poll_start_ms_, request.target, request.name, request.path, 200, {}});
     return reader.feed(chunk);
   };
   const Call call{request, {request.name}, std::move(sink)};
   auto outcome = co_await fetch(call);
-  if (!outcome.error) outcome.error = with_url(request, reader.finish());
+  if (!outcome.error) outcome.error = error_with_url(request, reader.finish());
   if (started) observer_.on_broker_stats_end();
   // Record the failure. Otherwise a replay would treat this broker's topics as unloaded.
   if (!started && !names_only) observer_.on_exchange(outcome.exchange);
@@ -420,18 +421,18 @@ asio::awaitable<void> Poller::stream_broker_stats(Request request) {
         Error(outcome.error->code(),
               outcome.error->text() + "; check that this is the web service URL of a Pulsar broker or proxy");
   }
-  report(request, outcome.error, std::max<std::int64_t>(1, reader.rejected()));
+  report_error(request, outcome.error, std::max<std::int64_t>(1, reader.rejected()));
   inventory_.on_broker_stats_result(status, outcome.connect_failed);
   inventory_.end_broker_stats(outcome.exchange, outcome.error, reader.skipped());
 }
 
 bool Poller::should_stop() const { return stopped_ || client_.now() >= client_.deadline(); }
 
-std::optional<Error> Poller::with_url(const Request& request, const Result<void>& result) const {
+std::optional<Error> Poller::error_with_url(const Request& request, const Result<void>& result) const {
   return result ? std::nullopt : std::optional(result.error().at("GET " + fetcher_.url_of(request)));
 }
 
-void Poller::report(const Request& request, const std::optional<Error>& error, std::int64_t invalid_parts) {
+void Poller::report_error(const Request& request, const std::optional<Error>& error, std::int64_t invalid_parts) {
   // A request that was cancelled after stop() is not a problem of the cluster.
   if (!error || stopped_) return;
   if (is_decode_error(*error)) observer_.on_decode_error(request.endpoint, *error, invalid_parts);
@@ -453,7 +454,7 @@ void Poller::update_problems() {
   std::set<std::string> current{inventory_.options().seed};
   for (const auto* names : {&topology.brokers(), &topology.bookies()}) current.insert(names->begin(), names->end());
   std::erase_if(problems_, [&](const auto& item) {
-    return attempted_.contains(item.first) || !current.contains(item.first.server);
+    return contacted_endpoints_.contains(item.first) || !current.contains(item.first.server);
   });
   problems_.insert(new_problems_.begin(), new_problems_.end());
   if (!stopped_ && (missed_topics_.size() > 1 || !skip_reason_.empty())) {

@@ -91,7 +91,7 @@ class Poller : private JobSource {
   void apply_access_mode();
   // Sends `requests` in order and removes each finished one, so that a postponed job resumes with the rest.
   boost::asio::awaitable<JobStatus> send_job(std::vector<Request>* requests, QueueId queue);
-  boost::asio::awaitable<JobStatus> send_preloads(Request next, QueueId queue);
+  boost::asio::awaitable<JobStatus> preload_change_events(Request next, QueueId queue);
   boost::asio::awaitable<void> send_all(std::vector<Request> requests);
   boost::asio::awaitable<JobStatus> send_buffered(Request request, QueueId queue);
   boost::asio::awaitable<JobStatus> stream_topic_list(Request request, QueueId queue);
@@ -99,8 +99,8 @@ class Poller : private JobSource {
   boost::asio::awaitable<Outcome> fetch(Call call);
   boost::asio::awaitable<Outcome> fetch_buffered(Request request, QueueId queue);
   bool should_stop() const;
-  std::optional<Error> with_url(const Request& request, const Result<void>& result) const;
-  void report(const Request& request, const std::optional<Error>& error, std::int64_t invalid_parts = 1);
+  std::optional<Error> error_with_url(const Request& request, const Result<void>& result) const;
+  void report_error(const Request& request, const std::optional<Error>& error, std::int64_t invalid_parts = 1);
   void update_problems();
 
   boost::asio::any_io_executor executor_;
@@ -110,15 +110,15 @@ class Poller : private JobSource {
   PollOptions options_;
   AdminClient client_;
   Dispatcher dispatcher_;
-  // The queues and namespaces for which send_preloads() is running. That coroutine owns the pointer, so the entry
-  // expires even after an exception.
+  // One lock per queue and namespace, so that only one job at a time runs preload_change_events(). The running job
+  // holds the shared_ptr, so the lock is released even after an exception.
   std::map<std::pair<QueueId, std::string>, std::weak_ptr<void>> preloading_;
   std::set<std::string> missed_topics_;  // topics whose requests failed or were skipped in this poll
   std::string skip_reason_;              // why the first skipped topic got no request
   Problems problems_;
   Problems new_problems_;
-  std::set<ProblemKey> attempted_;  // the servers and endpoints contacted in this poll
-  TimeMs at_ = 0;
+  std::set<ProblemKey> contacted_endpoints_;  // the servers and endpoints contacted in this poll
+  TimeMs poll_start_ms_ = 0;
   Instant started_;                 // when the current poll began
   std::size_t buffered_bytes_ = 0;  // estimated memory of the responses that fetch_buffered() is receiving
   bool stopped_ = false;

@@ -20,7 +20,8 @@ struct AttemptOptions {
   std::optional<Duration> timeout = {};  // shortens the configured time to wait for a response
   bool new_connection = false;           // do not reuse a connection, so that a load balancer can pick another server
   bool follows_redirects = true;
-  // Returns why a redirect to a server must not be followed, or an empty string.
+  // Called with the target of a redirect. If that server is known to be down, returns its last error, and the redirect
+  // is not followed. Otherwise returns an empty string.
   std::function<std::string(const urls::Origin&)> ejection_reason = {};
 };
 
@@ -35,7 +36,7 @@ struct Attempt {
   Result<http::Head> head = Error{};
   std::optional<urls::Origin> server = {};  // the last server contacted, after redirects; empty if nothing was sent
   bool connect_failed = false;              // `server` accepted no connection
-  Instant sent = {};                        // This and `took` are set by AdminClient.
+  Instant sent = {};                        // when the request was sent; AdminClient sets this and `took`
   Duration took{0};
 };
 
@@ -49,7 +50,8 @@ class Transport {
   // Sends the request once, and passes the body of a 2xx response to `sink` as it arrives.
   virtual boost::asio::awaitable<Attempt> send(inventory::Request request, AttemptOptions options,
                                                http::BodySink sink) = 0;
-  // The known number of brokers if requests go through the configured URL, or nullopt if they go to each broker.
+  // Returns the number of known brokers if all requests go through the configured URL, such as a load balancer. Returns
+  // nullopt if requests go directly to each broker.
   virtual std::optional<std::size_t> brokers_behind_url() const = 0;
 
   virtual Instant now() const = 0;
