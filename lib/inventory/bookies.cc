@@ -22,7 +22,7 @@ using pulsar::Endpoint;
 constexpr Duration kAdminApiInterval{3600000};
 // Time allowed for a bookie's first disk check after it starts. The default diskCheckInterval is 10 seconds.
 constexpr Duration kFirstDiskCheckTimeout{60000};
-constexpr Duration kPauseAfterTimeout = std::chrono::minutes{10};
+constexpr Duration kStoreQueryPause = std::chrono::minutes{10};
 constexpr int kWritable = 1;
 constexpr int kUnregistered = -1;
 
@@ -36,7 +36,7 @@ bool usage_has_jumped(const model::BookieView& before, const model::BookieView& 
 constexpr double kNearlyFullRatio = 0.8;
 
 // Whether compaction is suspended, or could be because a disk is nearly full. False if the bookie does not report it.
-bool may_be_suspended(const model::BookieView& view) {
+bool may_have_suspended_compaction(const model::BookieView& view) {
   const auto& major = view.compaction.major_suspended;
   const auto& minor = view.compaction.minor_suspended;
   if (!major && !minor) return false;
@@ -49,7 +49,7 @@ bool may_be_suspended(const model::BookieView& view) {
 bool reports_unregistered(const model::BookieView& view) { return view.reachable && view.status == kUnregistered; }
 
 // Describes a failed request for bookie metrics.
-std::string problem_of(const model::Exchange& exchange) {
+std::string describe_metrics_failure(const model::Exchange& exchange) {
   if (!exchange.error.empty()) return exchange.error;
   const bool denied = exchange.status == 401 || exchange.status == 403;
   return describe_failure(exchange) +
@@ -104,9 +104,10 @@ void Bookies::expect(const std::vector<std::string>& ids) {
 
 bool Bookies::may_query_metadata_store() const {
   const auto has_lost_store = [](const auto& item) {
-    return item.second.blocked || reports_unregistered(item.second.view);
+    return item.second.blocked_by_store_query || reports_unregistered(item.second.view);
   };
-  return store_suspected_ms_ != now_ && now_ >= queries_resume_ms_ && std::ranges::none_of(bookies_, has_lost_store);
+  return store_outage_suspected_ms_ != now_ && now_ >= store_queries_resume_ms_ &&
+         std::ranges::none_of(bookies_, has_lost_store);
 }
 
 std::string Bookies::metadata_store_symptom() const {
@@ -114,14 +115,16 @@ std::string Bookies::metadata_store_symptom() const {
   const auto responding = std::ranges::count_if(all, &model::BookieView::reachable, &Bookie::view);
   if (2 * std::ranges::count_if(all, reports_unregistered, &Bookie::view) > responding)
     return "running bookies are not registered in it";
-  // Blame the metadata store only shortly after the timeout. A bookie that stays unresponsive may itself have failed.
-  if (now_ < queries_resume_ms_ && std::ranges::any_of(all, &Bookie::blocked)) return "a bookie timed out reading it";
+  // A bookie that timed out reading the metadata store indicates a store outage only for kStoreQueryPause. If it
+  // stays unresponsive for longer, the bookie itself may have failed.
+  if (now_ < store_queries_resume_ms_ && std::ranges::any_of(all, &Bookie::blocked_by_store_query))
+    return "a bookie timed out reading it";
   return {};
 }
 
 bool Bookies::has_unwritable() const {
   return std::ranges::any_of(std::views::values(bookies_), [&](const Bookie& bookie) {
-    return (bookie.silent && any_responded_) || bookie.view.status.value_or(kWritable) != kWritable;
+    return (bookie.unresponsive && any_responded_) || bookie.view.status.value_or(kWritable) != kWritable;
   });
 }
 
@@ -134,7 +137,7 @@ bool Bookies::is_due(const Bookie& bookie, Endpoint endpoint) const {
   // Repeat the request after the bookie's status changes: the operator may have raised the usage threshold or enlarged
   // the disk.
   if (requested->second < bookie.view.status_since_ms) return true;
-  if (endpoint == Endpoint::kBookieSuspension && may_be_suspended(bookie.view)) return true;
+  if (endpoint == Endpoint::kBookieSuspension && may_have_suspended_compaction(bookie.view)) return true;
   // Read gc_details in every poll, because an outdated response would make a long compaction look like a stopped
   // garbage collector.
   if (endpoint == Endpoint::kBookieCollectors && bookie.view.collector.compacted_ms) return true;
@@ -177,7 +180,7 @@ void Bookies::add_bookie_list_requests(std::vector<Request>& requests, const std
   }
 }
 
-Result<void> Bookies::ingest_registered(const model::Exchange& exchange) {
+Result<void> Bookies::ingest_registered_bookies(const model::Exchange& exchange) {
   if (exchange.status != 200) return {};
   const auto decoded = bookie::decode_registered_bookies(exchange.body);
   if (!decoded) return decoded.error();
@@ -188,32 +191,32 @@ Result<void> Bookies::ingest_registered(const model::Exchange& exchange) {
 Result<void> Bookies::ingest(const model::Exchange& exchange, Endpoint endpoint) {
   const bool queries_store = endpoint == Endpoint::kBookiesRegistered || endpoint == Endpoint::kLedgerList;
   if (queries_store && exchange.timed_out && bookies_.contains(exchange.name)) {
-    bookies_.at(exchange.name).blocked = true;
-    queries_resume_ms_ = now_ + kPauseAfterTimeout.count();
+    bookies_.at(exchange.name).blocked_by_store_query = true;
+    store_queries_resume_ms_ = now_ + kStoreQueryPause.count();
   }
-  if (endpoint == Endpoint::kBookiesRegistered) return ingest_registered(exchange);
+  if (endpoint == Endpoint::kBookiesRegistered) return ingest_registered_bookies(exchange);
   if (std::ranges::count(kBookieEndpoints, endpoint) == 0) return {};
   auto& bookie = bookies_[exchange.name];
   bookie.view.name = exchange.name;
   if (endpoint == Endpoint::kBookieMetrics) return ingest_metrics(bookie, exchange);
   if (endpoint == Endpoint::kBookieInfo) return ingest_info(bookie, exchange);
-  if (endpoint == Endpoint::kBookieSuspension) return ingest_suspension(bookie, exchange);
+  if (endpoint == Endpoint::kBookieSuspension) return ingest_compaction_suspension(bookie, exchange);
   if (exchange.status != 200) return {};
-  if (endpoint == Endpoint::kBookieCollectors) return ingest_collectors(bookie, exchange);
+  if (endpoint == Endpoint::kBookieCollectors) return ingest_gc_details(bookie, exchange);
   return ingest_configuration(bookie, exchange);
 }
 
 Result<void> Bookies::ingest_metrics(Bookie& bookie, const model::Exchange& exchange) {
   auto& before = bookie.view;
   // A service mesh responds with HTTP 502 to 504 in place of a bookie that is down.
-  bookie.silent = exchange.status == 0 || exchange.status >= 502;
+  bookie.unresponsive = exchange.status == 0 || exchange.status >= 502;
   // Any result but a timeout shows that the bookie's HTTP server is no longer blocked. A refused connection means that
   // the process has ended.
-  if (!exchange.timed_out) bookie.blocked = false;
+  if (!exchange.timed_out) bookie.blocked_by_store_query = false;
   before.refuses_connection = exchange.error.find(std::generic_category().message(ECONNREFUSED)) != std::string::npos;
   if (exchange.status != 200) {
     before.reachable = false;
-    before.problem = problem_of(exchange);
+    before.problem = describe_metrics_failure(exchange);
     return {};
   }
   auto decoded = bookie::decode_metrics(exchange.body);
@@ -244,7 +247,7 @@ Result<void> Bookies::ingest_metrics(Bookie& bookie, const model::Exchange& exch
   // Keep the ledger directory names only if all of the bookie's metrics were valid. Otherwise some may be missing.
   if (decoded->unchecked() && decoded->invalid_values == 0)
     bookie.unmeasured_dirs = std::move(decoded->unmeasured_dirs);
-  // The new usage must not be multiplied by the old disk size.
+  // A jump in disk usage may mean that the disk was resized, so request the disk size again.
   if (bookie.info && usage_has_jumped(before, view)) bookie.requested_ms.erase(Endpoint::kBookieInfo);
   before = std::move(view);
   return check_metrics(*decoded);
@@ -267,7 +270,7 @@ Result<void> Bookies::ingest_configuration(Bookie& bookie, const model::Exchange
   return {};
 }
 
-Result<void> Bookies::ingest_collectors(Bookie& bookie, const model::Exchange& exchange) {
+Result<void> Bookies::ingest_gc_details(Bookie& bookie, const model::Exchange& exchange) {
   const auto dirs = bookie::decode_collectors(exchange.body);
   if (!dirs) return dirs.error();
   const auto earliest = [&](auto time_of) { return std::ranges::min(*dirs | std::views::transform(time_of)); };
@@ -278,7 +281,7 @@ Result<void> Bookies::ingest_collectors(Bookie& bookie, const model::Exchange& e
   return {};
 }
 
-Result<void> Bookies::ingest_suspension(Bookie& bookie, const model::Exchange& exchange) {
+Result<void> Bookies::ingest_compaction_suspension(Bookie& bookie, const model::Exchange& exchange) {
   auto& compaction = bookie.view.compaction;
   if (exchange.status == 404) compaction.major_suspended = compaction.minor_suspended = std::nullopt;
   if (exchange.status != 200) return {};
@@ -312,7 +315,7 @@ bool Bookies::is_only_bookie_on_host(std::string_view name) const {
 
 model::BookieView Bookies::view_of(const Bookie& bookie) const {
   auto view = bookie.view;
-  view.down = bookie.silent && any_responded_;
+  view.down = bookie.unresponsive && any_responded_;
   const auto missing_since = registrations_.missing_since_ms(view.name);
   if (!view.reachable && missing_since != 0 && is_only_bookie_on_host(view.name)) {
     view.status = kUnregistered;

@@ -35,11 +35,12 @@ class Bookies {
   bool has_all_listed_bookies() const { return !bookies_.empty() && bookies_.size() == listed_hosts_.size(); }
 
   // Call after begin_poll() if the brokers cannot read the metadata store.
-  void suspect_metadata_store() { store_suspected_ms_ = now_; }
+  void suspect_metadata_store() { store_outage_suspected_ms_ = now_; }
   // Whether it is safe to send a bookie a request that reads the metadata store. False if the store may be down. Call
   // after this poll's bookie metrics are ingested.
   bool may_query_metadata_store() const;
-  // Returns a clause that says why the bookies appear to have lost the metadata store, or an empty string.
+  // Returns the sign of a metadata store outage that the bookies show, such as "a bookie timed out reading it", or an
+  // empty string if there is none.
   std::string metadata_store_symptom() const;
   // Whether a bookie is read-only, unregistered or down.
   bool has_unwritable() const;
@@ -59,8 +60,9 @@ class Bookies {
  private:
   struct Bookie {
     model::BookieView view;
-    bool silent = false;   // the last request for its metrics got no response from the bookie itself
-    bool blocked = false;  // a query of the metadata store timed out, and the bookie has not responded since
+    bool unresponsive = false;  // the last request for its metrics got no response from the bookie itself
+    bool blocked_by_store_query =
+        false;  // a query of the metadata store timed out, and the bookie has not responded since
     std::map<pulsar::Endpoint, TimeMs> requested_ms;
     // When the restarted bookie was first seen to report "writable" without having checked its disks. 0 if it is not in
     // that state.
@@ -76,12 +78,12 @@ class Bookies {
   bool is_due(const Bookie& bookie, pulsar::Endpoint endpoint) const;
   void add_bookie_list_requests(std::vector<Request>& requests, const std::vector<std::string>& names);
   bool is_only_bookie_on_host(std::string_view name) const;
-  Result<void> ingest_registered(const model::Exchange& exchange);
+  Result<void> ingest_registered_bookies(const model::Exchange& exchange);
   Result<void> ingest_metrics(Bookie& bookie, const model::Exchange& exchange);
   Result<void> ingest_info(Bookie& bookie, const model::Exchange& exchange);
   static Result<void> ingest_configuration(Bookie& bookie, const model::Exchange& exchange);
-  static Result<void> ingest_collectors(Bookie& bookie, const model::Exchange& exchange);
-  static Result<void> ingest_suspension(Bookie& bookie, const model::Exchange& exchange);
+  static Result<void> ingest_gc_details(Bookie& bookie, const model::Exchange& exchange);
+  static Result<void> ingest_compaction_suspension(Bookie& bookie, const model::Exchange& exchange);
   model::BookieView view_of(const Bookie& bookie) const;
 
   TimeMs now_ = 0;
@@ -90,8 +92,9 @@ class Bookies {
   TimeMs registrations_requested_ms_ = 0;
   std::multiset<std::string, std::less<>> listed_hosts_;
   bool any_responded_ = false;  // some bookie has responded, in this run or according to the state file
-  TimeMs store_suspected_ms_ = 0;
-  TimeMs queries_resume_ms_ = 0;  // after a timeout, no request that reads the metadata store is sent until this time
+  TimeMs store_outage_suspected_ms_ = 0;
+  TimeMs store_queries_resume_ms_ =
+      0;  // after a timeout, no request that reads the metadata store is sent until this time
 };
 
 }  // namespace tidemark::inventory

@@ -9,29 +9,29 @@
 namespace tidemark::inventory {
 namespace {
 
-constexpr int kBackoffPolls = 2;
+constexpr int kPausedPolls = 2;
 // Signs of a broker restart are ignored if the previous poll is older than this, because a restart takes only a few
 // minutes.
-constexpr Duration kUnstableTime = std::chrono::minutes{10};
+constexpr Duration kMaxRestartTime = std::chrono::minutes{10};
 
 // Returns true if `count` exceeds both 1 and `percent` percent of `topics`.
 bool exceeds_percent(std::int64_t count, std::int64_t topics, int percent) {
   return count > std::max<std::int64_t>(1, topics * percent / 100);
 }
 
-void log_change(const std::string& broker, const char* state) {
+void log_broker_state_change(const std::string& broker, const char* state) {
   log::debug("poll", "Broker state changed. broker=" + formats::escape_unprintable(broker) + " state=" + state);
 }
 
 }  // namespace
 
 void BrokerHealth::begin_poll(TimeMs now) {
-  is_last_poll_recent_ = Duration{now - std::exchange(now_, now)} <= kUnstableTime;
+  is_last_poll_recent_ = Duration{now - std::exchange(now_, now)} <= kMaxRestartTime;
   for (auto& [name, broker] : brokers_) {
     broker.poll = {};
-    if (broker.backoff_polls > 0) {
-      broker.backoff_polls = is_last_poll_recent_ ? broker.backoff_polls - 1 : 0;
-      if (broker.backoff_polls == 0) log_change(name, "resumed");
+    if (broker.paused_polls_left > 0) {
+      broker.paused_polls_left = is_last_poll_recent_ ? broker.paused_polls_left - 1 : 0;
+      if (broker.paused_polls_left == 0) log_broker_state_change(name, "resumed");
     }
     broker.latency.begin_poll(now);
   }
@@ -55,24 +55,27 @@ void BrokerHealth::end_stats(const std::string& name, const std::optional<Error>
 
   // A restart can look like mass topic deletion: a broker unloads its topics before it stops, and its stats are empty
   // for up to a minute after it starts.
-  const bool depleted = poll.topics == 0 || 2 * poll.topics < broker.trusted_topics;
+  const bool depleted = poll.topics == 0 || 2 * poll.topics < broker.last_trusted_topic_count;
   broker.lacks_most_topics_since_ms =
       depleted ? std::optional(broker.lacks_most_topics_since_ms.value_or(now_)) : std::nullopt;
   poll.trusted = !depleted || now_ - *broker.lacks_most_topics_since_ms >= settle_time.count();
   poll.complete = poll.trusted && skipped.all_named();
-  poll.shrunk = exceeds_percent(broker.trusted_topics - poll.topics, broker.trusted_topics, 10);
-  if (poll.trusted) broker.trusted_topics = poll.topics;
+  poll.topic_count_dropped =
+      exceeds_percent(broker.last_trusted_topic_count - poll.topics, broker.last_trusted_topic_count, 10);
+  if (poll.trusted) broker.last_trusted_topic_count = poll.topics;
   if (!poll.trusted) poll.problem = "broker stats are empty or lack most topics; the broker may be restarting";
 }
 
 void BrokerHealth::pause_unstable_brokers() {
   for (auto& [name, broker] : brokers_) {
     const auto& poll = broker.poll;
-    if (poll.trusted != (broker.degraded_since_ms == 0)) log_change(name, poll.trusted ? "healthy" : "degraded");
+    if (poll.trusted != (broker.degraded_since_ms == 0))
+      log_broker_state_change(name, poll.trusted ? "healthy" : "degraded");
     if (poll.trusted || broker.degraded_since_ms == 0) broker.degraded_since_ms = poll.trusted ? 0 : now_;
-    const bool moving_topics = poll.shrunk || (is_last_poll_recent_ && exceeds_percent(poll.reloads, poll.topics, 1));
-    if (poll.finished && moving_topics && std::exchange(broker.backoff_polls, kBackoffPolls) == 0)
-      log_change(name, "paused");
+    const bool moving_topics =
+        poll.topic_count_dropped || (is_last_poll_recent_ && exceeds_percent(poll.reloads, poll.topics, 1));
+    if (poll.finished && moving_topics && std::exchange(broker.paused_polls_left, kPausedPolls) == 0)
+      log_broker_state_change(name, "paused");
   }
 }
 
@@ -89,7 +92,7 @@ void BrokerHealth::retain(const std::vector<std::string>& names) {
 
 bool BrokerHealth::is_backing_off(const std::string& broker) const {
   const auto found = brokers_.find(broker);
-  return found != brokers_.end() && found->second.backoff_polls > 0;
+  return found != brokers_.end() && found->second.paused_polls_left > 0;
 }
 
 bool BrokerHealth::stats_complete() const {
@@ -119,7 +122,7 @@ void BrokerHealth::confirm_empty_stats(const std::string& broker) {
 
 bool BrokerHealth::lacks_only_empty_stats() const {
   return !brokers_.empty() && !stats_complete() && std::ranges::all_of(brokers_, [](const auto& item) {
-    return item.second.poll.complete || (item.second.poll.is_empty() && item.second.trusted_topics == 0);
+    return item.second.poll.complete || (item.second.poll.is_empty() && item.second.last_trusted_topic_count == 0);
   });
 }
 

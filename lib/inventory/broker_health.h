@@ -50,8 +50,8 @@ class BrokerHealth {
   bool has_empty_stats(const std::string& broker) const;
   // Trusts the broker's empty stats at once. Call if another request shows that it has no topic loaded.
   void confirm_empty_stats(const std::string& broker);
-  // Whether all brokers have complete stats, except for one or more whose stats have always been empty. Such a broker
-  // either has no topics or has just started.
+  // Whether the only brokers with incomplete stats are those that report no topics and had none before. Such a broker
+  // is either idle or has just started. False if all stats are complete.
   bool lacks_only_empty_stats() const;
   // Whether any broker stats request has finished. It may stay false when replaying recorded responses.
   bool has_stats() const { return has_stats_; }
@@ -65,8 +65,9 @@ class BrokerHealth {
     bool finished = false;  // the broker stats response was read to its end
     bool partial = false;   // some topics in the response were invalid or too large
     bool trusted = false;   // the broker stats were read to the end and have a plausible topic count
-    bool complete = false;  // The broker stats are `trusted`, and even the skipped topics have known names.
-    bool shrunk = false;    // the broker reports over 10% fewer topics than Broker::trusted_topics
+    // The stats are `trusted` and name every loaded topic, including those that could not be decoded.
+    bool complete = false;
+    bool topic_count_dropped = false;  // the broker reports over 10% fewer topics than Broker::last_trusted_topic_count
     std::string problem;
     std::int64_t topics = 0;
     std::int64_t reloads = 0;
@@ -75,11 +76,11 @@ class BrokerHealth {
   };
   struct Broker {
     PollStatus poll;
-    std::int64_t trusted_topics = 0;  // topic count in the broker's last plausible stats response
+    std::int64_t last_trusted_topic_count = 0;  // topic count in the broker's last plausible stats response
     std::optional<TimeMs> lacks_most_topics_since_ms;
     TimeMs degraded_since_ms = 0;
     // Number of polls, including the current one, for which per-topic requests to the broker stay paused.
-    int backoff_polls = 0;
+    int paused_polls_left = 0;
     RequestLatency latency;
   };
 

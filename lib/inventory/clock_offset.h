@@ -17,13 +17,13 @@ class ClockOffset {
  public:
   // Adds a Date header. The broker generated it between the local times `sent` and `received`.
   void add_sample(const std::string& broker, TimeMs date, TimeMs sent, TimeMs received);
-  bool measured() const { return !by_broker_.empty(); }
+  bool measured() const { return !offset_by_broker_.empty(); }
   // Whether any clock offset changed since the last call.
   bool release_changed() { return std::exchange(changed_, false); }
 
   // Drops the brokers for which `keep` returns false.
   void retain(const std::function<bool(const std::string& broker)>& keep) {
-    if (std::erase_if(by_broker_, [&](const auto& item) { return !keep(item.first); }) > 0) changed_ = true;
+    if (std::erase_if(offset_by_broker_, [&](const auto& item) { return !keep(item.first); }) > 0) changed_ = true;
   }
 
   // The median clock offset of all brokers.
@@ -32,7 +32,7 @@ class ClockOffset {
   Duration of(const std::string& broker) const;
 
  private:
-  std::map<std::string, Duration> by_broker_;
+  std::map<std::string, Duration> offset_by_broker_;
   bool changed_ = false;
 };
 

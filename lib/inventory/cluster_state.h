@@ -64,8 +64,8 @@ struct ClusterState {
   std::size_t unreserved_bytes = options.memory.max_large_response_bytes();
   // The default subscription names of registered functions and sinks, by the request path that listed them.
   std::map<std::string, std::vector<std::string>> function_subscriptions;
-  // The number of topics, by namespace, in this poll's broker stats whose kind of name Tidemark does not support.
-  // `unanalyzed_example` is the name of one such topic.
+  // The number of topics of an unsupported kind in this poll's broker stats, by namespace, such as a "queue://" topic
+  // of a future Pulsar version. `unanalyzed_example` names one of them.
   std::map<std::string, std::int64_t> unanalyzed_topics;
   std::string unanalyzed_example;
 

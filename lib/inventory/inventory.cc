@@ -61,7 +61,8 @@ std::size_t estimate_topology_bytes(Endpoint endpoint, std::string_view body) {
   const auto strings = static_cast<std::size_t>(std::ranges::count(body, '"')) / 2;
   if (endpoint == Endpoint::kBrokers || endpoint == Endpoint::kBookies) return 8 * body.size() + 16384 * strings;
   if (endpoint == Endpoint::kTenants || endpoint == Endpoint::kNamespaces) return 8 * body.size() + 1024 * strings;
-  // Most of an ordinary namespace policies response is not stored, so count only the size above this allowance.
+  // Do not count the first 32 KiB of the estimate for namespace policies. An ordinary response consists mostly of
+  // fields that Tidemark does not store.
   const std::size_t unused = endpoint == Endpoint::kPolicies ? 32768 : 0;
   return std::max(3 * body.size() + 128 * strings, unused) - unused;
 }
@@ -70,7 +71,7 @@ std::size_t estimate_topology_bytes(Endpoint endpoint, std::string_view body) {
 // validated because they appear in all of Tidemark's outputs.
 bool is_server_name(const std::string& name) { return name.size() <= 300 && formats::escape_unprintable(name) == name; }
 
-Result<std::vector<std::string>> checked(Result<std::vector<std::string>> names) {
+Result<std::vector<std::string>> validate_server_names(Result<std::vector<std::string>> names) {
   if (!names || std::ranges::all_of(*names, is_server_name)) return names;
   return Error{Errc::kMalformed, "a listed name is too long or has unprintable characters"};
 }
@@ -90,10 +91,10 @@ Result<void> ingest_topology(ClusterState& state, const model::Exchange& exchang
       return {};
     }
     case Endpoint::kClusters:
-      return if_decoded(checked(pulsar::decode_string_list(exchange.body)),
+      return if_decoded(validate_server_names(pulsar::decode_string_list(exchange.body)),
                         [&](const auto& names) { topology.ingest_clusters(names); });
     case Endpoint::kBrokers:
-      return if_decoded(checked(pulsar::decode_string_list(exchange.body)),
+      return if_decoded(validate_server_names(pulsar::decode_string_list(exchange.body)),
                         [&](auto names) { topology.ingest_brokers(std::move(names)); });
     case Endpoint::kTenants:
       return with_names([&](auto names) { topology.ingest_tenants(std::move(names)); });
@@ -109,7 +110,7 @@ Result<void> ingest_topology(ClusterState& state, const model::Exchange& exchang
     case Endpoint::kScalableTopics:
       return state.scalable.ingest(exchange, route);
     case Endpoint::kBookies:
-      return if_decoded(checked(pulsar::decode_bookies(exchange.body)), [&](auto names) {
+      return if_decoded(validate_server_names(pulsar::decode_bookies(exchange.body)), [&](auto names) {
         state.bookies.expect(names);
         topology.ingest_bookies(std::move(names));
       });
@@ -122,8 +123,8 @@ Result<void> ingest_topology(ClusterState& state, const model::Exchange& exchang
       return if_decoded(pulsar::decode_runtime_configuration(exchange.body), [&](auto defaults) {
         if (!is_server_name(defaults.cluster)) defaults.cluster.clear();
         if (defaults.cursor_names != topology.defaults().cursor_names) {
-          // With a new replicator prefix, cached cursors may turn out to be shadow topic replicators. Check again
-          // whether cleanup must skip their topics.
+          // The broker's cursor naming settings, such as replicatorPrefix, have changed. A cached cursor may now be
+          // recognized as the replicator of a shadow topic, so check again which topics cleanup must skip.
           for (auto* entry : state.topics.entries())
             if (entry->internal.response) entry->may_need_protection = true;
         }
@@ -138,7 +139,7 @@ Result<void> ingest_partition_count(ClusterState& state, const model::Exchange& 
   const auto record = [&](const pulsar::PartitionedMetadata& metadata) {
     state.list_check.ingest_count(route.ns, route.topic, metadata.partitions, state.now);
     for (auto* entry : state.topics.with_partitions(route.topic)) {
-      // Compare first, because mutable_rare() allocates and few topics are shadow topics.
+      // Skip the write if the value is unchanged, because mutable_rare() would allocate memory for every partition.
       if (entry->rare().parent_shadow_source.unpack() == metadata.shadow_source) continue;
       entry->mutable_rare().parent_shadow_source = metadata.shadow_source;
       entry->changed = entry->may_need_protection = true;
@@ -150,12 +151,13 @@ Result<void> ingest_partition_count(ClusterState& state, const model::Exchange& 
   return exchange.status == 200 ? if_decoded(pulsar::decode_partitions(exchange.body), record) : Result<void>{};
 }
 
-// Whether a timeout of the request for `route` suggests a metadata store outage. Brokers cache the lists below, so the
-// first request to time out is usually the internal-info of a loaded topic, which reads the store but no bookie.
-bool waits_for_metadata_store(ClusterState& state, const pulsar::Route& route) {
-  constexpr std::array kLists{Endpoint::kClusters, Endpoint::kBrokers, Endpoint::kBookies, Endpoint::kTenants,
-                              Endpoint::kNamespaces};
-  if (route.endpoint != Endpoint::kInternalInfo) return std::ranges::count(kLists, route.endpoint) > 0;
+// Whether a timeout of this request suggests a metadata store outage. That holds for the list endpoints below, and for
+// the internal-info of a loaded topic, which reads the store but no bookie. Brokers cache the lists, so internal-info
+// usually times out first.
+bool timeout_suggests_store_outage(ClusterState& state, const pulsar::Route& route) {
+  constexpr std::array kListEndpoints{Endpoint::kClusters, Endpoint::kBrokers, Endpoint::kBookies, Endpoint::kTenants,
+                                      Endpoint::kNamespaces};
+  if (route.endpoint != Endpoint::kInternalInfo) return std::ranges::count(kListEndpoints, route.endpoint) > 0;
   const auto* topic = state.topics.find(route.topic);
   if (topic == nullptr || topic->broker_stats.at_ms != state.now || state.bookies.has_unwritable()) return false;
   // The store works if another topic's metadata was read in this poll, or since this topic's last failed request.
@@ -165,18 +167,18 @@ bool waits_for_metadata_store(ClusterState& state, const pulsar::Route& route) {
 }
 
 // Looks for signs of a metadata store outage in a broker's response.
-void watch_metadata_store(ClusterState& state, const model::Exchange& exchange, const pulsar::Route& route) {
+void detect_metadata_store_outage(ClusterState& state, const model::Exchange& exchange, const pulsar::Route& route) {
   if (exchange.timed_out) state.timed_out_ms = state.now;
-  constexpr std::array kErrors{"ConnectionLoss", "SessionExpired", "Session expired"};
+  constexpr std::array kMetadataStoreErrors{"ConnectionLoss", "SessionExpired", "Session expired"};
   const auto is_in_reason = [&](const char* error) { return exchange.reason.find(error) != std::string::npos; };
-  const bool timed_out = exchange.timed_out && waits_for_metadata_store(state, route);
-  if (!timed_out && std::ranges::none_of(kErrors, is_in_reason)) return;
+  const bool timed_out = exchange.timed_out && timeout_suggests_store_outage(state, route);
+  if (!timed_out && std::ranges::none_of(kMetadataStoreErrors, is_in_reason)) return;
   state.metadata_failed_ms = state.now;
   state.bookies.suspect_metadata_store();
 }
 
 // Drops the state of brokers, namespaces and topics that are no longer part of the cluster.
-void drop_unlisted(ClusterState& state) {
+void drop_state_of_removed_objects(ClusterState& state) {
   const auto& listed = state.topology.brokers();
   state.brokers.retain(listed);
   state.clocks.retain([&](const auto& id) { return id == state.options.seed || std::ranges::count(listed, id) > 0; });
@@ -232,7 +234,7 @@ void Inventory::begin_poll(TimeMs now) {
 
 void Inventory::reconcile() {
   if (std::exchange(reconciled_, true)) return;
-  if (scheduler_) drop_unlisted(state_);
+  if (scheduler_) drop_state_of_removed_objects(state_);
   const auto mode = state_.access.mode();
   state_.access.decide(state_.now, state_.brokers.reached_ms() == state_.now, state_.brokers.all_stats_empty());
   if (state_.access.mode() != mode)
@@ -277,7 +279,7 @@ Result<void> Inventory::ingest(const model::Exchange& exchange, const pulsar::Ro
       if (last_page && scheduler_) scheduler_->queue_ledger_references();
     });
   }
-  watch_metadata_store(state_, exchange, route);
+  detect_metadata_store_outage(state_, exchange, route);
   if (route.endpoint == Endpoint::kTopics) return ingest_buffered_topic_list(*this, exchange, route);
   if (is_streamed(route.endpoint)) return ingest_buffered_broker_stats(*this, exchange);
   state_.brokers.record_timing(exchange, /*may_be_large=*/false);
@@ -333,7 +335,7 @@ void Inventory::ingest_listed_topic(const std::string& topic) {
 
 void Inventory::end_topic_list(const model::Exchange& exchange, const pulsar::Route& route, bool valid) {
   const bool complete = valid && exchange.status == 200;
-  watch_metadata_store(state_, exchange, route);
+  detect_metadata_store_outage(state_, exchange, route);
   state_.topics.end_list(route.ns, complete);
   if (complete) state_.list_check.ingest_topics(route.ns, state_.now);
   state_.topology.on_result(exchange, route, valid);

@@ -51,7 +51,8 @@ class Inventory {
   void ingest_loaded_topic(const std::string& broker, pulsar::BrokerStatsTopic&& topic, std::string_view json) {
     ingester_.ingest_broker_stats_topic(broker, std::move(topic), json);
   }
-  // Ingests a topic without decoding it if its JSON is unchanged; see pulsar::BrokerStatsReader::UnchangedFilter.
+  // Records the topic without decoding it if its JSON, at the start of `text`, is the same as in the last poll. Returns
+  // the length of that JSON, or 0 if the caller must decode the topic.
   std::size_t ingest_unchanged_topic(const std::string& broker, std::string_view topic, std::string_view text) {
     return ingester_.ingest_unchanged(broker, topic, text);
   }

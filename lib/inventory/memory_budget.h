@@ -14,7 +14,7 @@ namespace tidemark::inventory {
 // of inspected topics, and the rest holds findings.
 class MemoryBudget {
  public:
-  MemoryBudget() = default;  // limits only the number of objects
+  MemoryBudget() = default;  // no memory limit, but at most 5 million topics and subscriptions
   // Each of the `clusters` that the process monitors gets an equal share.
   MemoryBudget(std::size_t process_bytes, std::size_t clusters)
       : bytes_((process_bytes - std::min(process_bytes, kBaseBytes)) / std::max<std::size_t>(1, clusters)) {}
@@ -25,11 +25,14 @@ class MemoryBudget {
 
   // Returns how many objects can be monitored. It leaves at least a fifth of the memory for inspections and findings.
   std::size_t max_objects() const { return bytes_ == SIZE_MAX ? 5'000'000 : bytes_ / 5 * 4 / kBytesPerObject; }
-  // Given the number of monitored `objects`, these return how many of them can have per-topic responses cached, and how
-  // many bytes the findings can use.
-  std::size_t max_inspected_objects(std::size_t objects) const { return spare(objects) / 2 / kBytesPerInspectedObject; }
+  // `objects` is the number of monitored topics and subscriptions. max_inspected_objects() returns how many of them can
+  // have their stats and internalStats cached. max_detail_bytes() returns the memory left for findings.
+  std::size_t max_inspected_objects(std::size_t objects) const {
+    return bytes_left_after(objects) / 2 / kBytesPerInspectedObject;
+  }
   std::size_t max_detail_bytes(std::size_t objects) const {
-    const auto room = spare(objects) - std::min(objects, max_inspected_objects(objects)) * kBytesPerInspectedObject;
+    const auto room =
+        bytes_left_after(objects) - std::min(objects, max_inspected_objects(objects)) * kBytesPerInspectedObject;
     // Subtract the memory for /metrics, then divide by 2.2: the findings of two polls exist at the same time, and heap
     // fragmentation adds 10%.
     return (room - std::min(room / 8 * 3, kMaxMetricsBytes)) / 11 * 5;
@@ -37,13 +40,13 @@ class MemoryBudget {
 
   // The memory for storing lists of names and responses that are much larger than usual.
   std::size_t max_large_response_bytes() const { return kBaseBytes / 8 + bytes_ / 4; }
-  // The limit for responses that are being received, and for decoding one of them.
+  // The memory limit for all responses that are being received, including their estimated size after decoding.
   std::size_t max_buffer_bytes() const { return kBaseBytes / 2 + bytes_ / 8; }
 
   // The memory limit of the history. kBytesPerObject already includes the history, so this limit is reached before
   // max_objects() only if names are long.
   std::size_t max_history_bytes() const { return bytes_ / 4; }
-  // The limit for deleted topics and cursors that stay in the history.
+  // The maximum number of deleted topics and cursors that the history remembers.
   std::size_t max_removed() const { return bytes_ / (32 << 10); }
   // The maximum number of time series in the history. kBaseBytes covers the memory of the first 20,000.
   std::size_t max_series() const { return 20'000 + bytes_ / (200 << 10); }
@@ -55,7 +58,9 @@ class MemoryBudget {
   // The most memory to set aside for the /metrics text, which stops growing at the limits on exported series.
   static constexpr std::size_t kMaxMetricsBytes = std::size_t{128} << 20;
 
-  std::size_t spare(std::size_t objects) const { return bytes_ - std::min(objects, max_objects()) * kBytesPerObject; }
+  std::size_t bytes_left_after(std::size_t objects) const {
+    return bytes_ - std::min(objects, max_objects()) * kBytesPerObject;
+  }
 
   std::size_t bytes_ = SIZE_MAX;
 };

@@ -36,11 +36,15 @@ struct Filter {
 
 // The settings for one cluster: the poll.* keys, and what the inventory needs from the other keys.
 struct Options : settings::Poll {
-  // Return this shard's limits in requests per second: topic_rate() per broker, and metadata_rate() for the cluster.
-  // With the setting "auto", the limit is a low base rate plus `backlog`, the number of queued reads (see
-  // RequestScheduler::scheduled_reads()), and at most 500.
-  double topic_rate(std::size_t backlog = 0) const { return rate_of(topic_requests_per_second, 5, backlog); }
-  double metadata_rate(std::size_t backlog = 0) const { return rate_of(metadata_requests_per_second, 20, backlog); }
+  // The rate limits in requests per second: topic_rate() for each broker's stats requests, and metadata_rate() for the
+  // cluster. The setting "auto" means 5 or 20 plus one for each queued read (`backlog`), up to 500. If several Tidemark
+  // shards monitor the cluster, each gets an equal share.
+  double topic_rate(std::size_t backlog = 0) const {
+    return requests_per_second(topic_requests_per_second, 5, backlog);
+  }
+  double metadata_rate(std::size_t backlog = 0) const {
+    return requests_per_second(metadata_requests_per_second, 20, backlog);
+  }
 
   std::string seed;     // "host:port" of the configured URL
   std::string cluster;  // configured cluster label; if empty, the name that Pulsar reports is used
@@ -61,9 +65,9 @@ struct Options : settings::Poll {
   std::string curl_command = "curl";  // prefix of the curl commands that are suggested to the operator
 
  private:
-  double rate_of(std::optional<double> configured, double lowest, std::size_t backlog) const {
-    constexpr double kScanRate = 500;
-    return configured.value_or(std::min(lowest + static_cast<double>(backlog), kScanRate)) / scope.shard.count;
+  double requests_per_second(std::optional<double> configured, double lowest, std::size_t backlog) const {
+    constexpr double kMaxAutoRate = 500;
+    return configured.value_or(std::min(lowest + static_cast<double>(backlog), kMaxAutoRate)) / scope.shard.count;
   }
 };
 

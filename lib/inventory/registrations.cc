@@ -5,14 +5,14 @@ namespace tidemark::inventory {
 std::string_view host_of(std::string_view name) { return name.substr(0, name.rfind(':')); }
 
 void BookieRegistrations::expect(const std::vector<std::string>& names) {
-  for (const auto& name : names) known_.emplace(host_of(name));
+  for (const auto& name : names) known_hosts_.emplace(host_of(name));
 }
 
 void BookieRegistrations::ingest(TimeMs now, std::string_view reporter, bool read_only,
                                  const std::vector<std::string>& registered) {
-  if (reporter != reporter_ || now != at_ms_) hosts_.clear();
-  reporter_ = reporter;
-  at_ms_ = now;
+  if (reporter != reporting_bookie_ || now != lists_read_ms_) hosts_.clear();
+  reporting_bookie_ = reporter;
+  lists_read_ms_ = now;
   auto& hosts = hosts_[read_only];
   hosts.clear();
   for (const auto& name : registered) hosts.emplace(host_of(name));
@@ -22,22 +22,22 @@ void BookieRegistrations::ingest(TimeMs now, std::string_view reporter, bool rea
 void BookieRegistrations::update_missing(TimeMs now) {
   std::set<std::string> all = hosts_[false];
   all.insert(hosts_[true].begin(), hosts_[true].end());
-  if (!all.contains(std::string(host_of(reporter_)))) return;
-  for (const auto& host : all) missing_.erase(host);
-  for (const auto& host : known_) {
-    if (!all.contains(host)) missing_.emplace(host, now);
+  if (!all.contains(std::string(host_of(reporting_bookie_)))) return;
+  for (const auto& host : all) missing_since_by_host_.erase(host);
+  for (const auto& host : known_hosts_) {
+    if (!all.contains(host)) missing_since_by_host_.emplace(host, now);
   }
-  known_.merge(all);
+  known_hosts_.merge(all);
 }
 
 void BookieRegistrations::mark_registered(std::string_view name) {
-  known_.emplace(host_of(name));
-  missing_.erase(std::string(host_of(name)));
+  known_hosts_.emplace(host_of(name));
+  missing_since_by_host_.erase(std::string(host_of(name)));
 }
 
 TimeMs BookieRegistrations::missing_since_ms(std::string_view name) const {
-  const auto found = missing_.find(host_of(name));
-  return found == missing_.end() ? 0 : found->second;
+  const auto found = missing_since_by_host_.find(host_of(name));
+  return found == missing_since_by_host_.end() ? 0 : found->second;
 }
 
 }  // namespace tidemark::inventory

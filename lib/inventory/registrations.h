@@ -31,11 +31,11 @@ class BookieRegistrations {
  private:
   void update_missing(TimeMs now);
 
-  std::string reporter_;
-  TimeMs at_ms_ = 0;
+  std::string reporting_bookie_;
+  TimeMs lists_read_ms_ = 0;
   std::map<bool, std::set<std::string>> hosts_;  // hosts of the read-only (true) and writable (false) bookies
-  std::set<std::string> known_;                  // every bookie host seen so far
-  std::map<std::string, TimeMs, std::less<>> missing_;
+  std::set<std::string> known_hosts_;            // every bookie host seen so far
+  std::map<std::string, TimeMs, std::less<>> missing_since_by_host_;
 };
 
 // Returns the host part of "host:port".

@@ -29,7 +29,7 @@ void describe_unseen_topics(const ClusterState& state, const std::vector<std::st
   }
 }
 
-void apply_selection(const ClusterState& state, model::Snapshot& snapshot) {
+void apply_namespace_selection(const ClusterState& state, model::Snapshot& snapshot) {
   snapshot.selection = state.options.filter.namespaces;
   // Drop the namespaces that are not selected. A recording may have been made with another selection.
   std::erase_if(snapshot.namespaces, [&](const auto& item) { return !snapshot.selection.contains(item.first); });
@@ -62,7 +62,7 @@ void add_topics(ClusterState& state, model::Snapshot& snapshot) {
     for (const auto& name : subscriptions) marks.all.emplace("", model::Protection::kFunction, name);
   }
   auto found = snapshot.namespaces.end();
-  InternedName current_ns;  // the key of `found`; interned names are compared without reading their text
+  InternedName current_ns;  // the namespace of `found`, kept to avoid a map lookup for each topic
   for (auto* entry : state.topics.entries()) {
     const bool is_segment = !state.scalable.scalable_topic_containing(entry->name).empty();
     if (only_scalable && !is_segment) continue;
@@ -104,8 +104,8 @@ void apply_per_topic_access(const ClusterState& state, model::Snapshot& snapshot
 void add_bookies(const ClusterState& state, model::Snapshot& snapshot) {
   snapshot.bookies = state.bookies.views();
   snapshot.has_all_bookies = state.bookies.has_all_listed_bookies();
-  // Do not report the bookies as down if no broker or bookie responds, because Tidemark's own network is the likelier
-  // cause. A scan also needs a response from some bookie, because its state file may come from a daemon in another
+  // If no bookie responds, Tidemark may simply have no network route to them. Report them as down only in the daemon,
+  // and only if a broker responds. A one-time scan may know the bookies just from the state file of a daemon in another
   // network.
   const bool network_works = snapshot.reached_ms == state.now && !state.options.single_scan;
   if (network_works || std::ranges::any_of(snapshot.bookies, &model::BookieView::reachable)) return;
@@ -137,7 +137,7 @@ std::shared_ptr<model::Snapshot> build_snapshot(ClusterState& state) {
   snapshot->is_scan = state.options.single_scan || (state.options.replay && state.previous_poll_ms == 0);
   snapshot->version = state.topology.version();
   snapshot->namespaces = state.topology.namespaces();
-  if (state.options.filter.namespaces.has_patterns()) apply_selection(state, *snapshot);
+  if (state.options.filter.namespaces.has_patterns()) apply_namespace_selection(state, *snapshot);
   snapshot->defaults = state.topology.defaults();
   snapshot->topic_policies = state.topic_policies.resolve(state.topology);
   snapshot->clock_offset = state.clocks.value();

@@ -15,7 +15,7 @@ constexpr Duration kPartitionedListInterval{3600000};
 bool is_v1_namespace(const std::string& ns) { return std::ranges::count(ns, '/') == 2; }
 
 // True if the filter's tenant, namespace or topic selects `name`, which starts with "tenant/namespace".
-bool is_named_by(const Filter& filter, const std::string& name) {
+bool filter_selects(const Filter& filter, const std::string& name) {
   if (!filter.topic.empty()) return filter.topic.find("://" + name + "/") != std::string::npos;
   if (!filter.ns.empty()) return filter.ns == name || name.starts_with(filter.ns + "/");
   return filter.tenant.empty() || name.starts_with(filter.tenant + "/");
@@ -35,7 +35,7 @@ bool Filter::matches_tenant(const std::string& name) const {
 }
 
 bool Filter::matches_namespace(const std::string& name) const {
-  return is_named_by(*this, name) && namespaces.contains(name);
+  return filter_selects(*this, name) && namespaces.contains(name);
 }
 
 bool Filter::matches_topic(const std::string& name) const {
@@ -44,7 +44,7 @@ bool Filter::matches_topic(const std::string& name) const {
     if (!namespaces.contains(parts ? parts->ns : model::namespace_of(model::scalable_name_of(name)))) return false;
   }
   if (topic.empty())
-    return (tenant.empty() && ns.empty()) || is_named_by(*this, std::string(model::without_domain(name)));
+    return (tenant.empty() && ns.empty()) || filter_selects(*this, std::string(model::without_domain(name)));
   if (name == topic || model::without_partition(name) == topic) return true;
   if (!model::is_scalable(topic) && name.starts_with("persistent://")) return false;
   const auto segment = model::parse_segment(name);
@@ -58,30 +58,32 @@ Topology::Topology(const Options& options) : options_(options), brokers_{options
 void Topology::begin_poll(TimeMs now) {
   const auto seconds = static_cast<double>(options_.interval.count()) / 1000;
   const auto per_poll = static_cast<std::size_t>(options_.metadata_rate(first_round_extra_rate_) * seconds);
-  budget_ = options_.single_scan ? std::numeric_limits<std::size_t>::max() : std::max(kMinRequestsPerPoll, per_poll);
+  requests_left_ =
+      options_.single_scan ? std::numeric_limits<std::size_t>::max() : std::max(kMinRequestsPerPoll, per_poll);
   is_retrying_failed_request_ = false;
-  if (in_round_) return;
-  if (now >= next_round_ms_) {
-    in_round_ = true;
-    next_round_ms_ = now + options_.topology_interval.count();
+  if (is_refreshing_) return;
+  if (now >= next_refresh_ms_) {
+    is_refreshing_ = true;
+    next_refresh_ms_ = now + options_.topology_interval.count();
     // Partitioned topics are listed only to check a whole namespace for stale metadata (see ListCheck), so narrower
     // scans skip them.
     const bool compares_lists = options_.filter.topic.empty() && !options_.filter.current_consumers;
-    lists_partitioned_topics_ = compares_lists && options_.scope.discovers_topology() && now >= next_partitioned_ms_;
-    if (lists_partitioned_topics_) next_partitioned_ms_ = now + kPartitionedListInterval.count();
-    requested_.clear();
+    lists_partitioned_topics_ =
+        compares_lists && options_.scope.discovers_topology() && now >= next_partitioned_list_ms_;
+    if (lists_partitioned_topics_) next_partitioned_list_ms_ = now + kPartitionedListInterval.count();
+    requested_paths_.clear();
     unread_lists_.clear();
-    failed_.clear();
+    failed_paths_.clear();
     return;
   }
-  if (failed_.empty()) return;
+  if (failed_paths_.empty()) return;
   // Retry a single failed topology request first. Retry the remaining ones only if it succeeds.
-  auto probe = failed_.upper_bound(last_retried_path_);
-  if (probe == failed_.end()) probe = failed_.begin();
-  in_round_ = is_retrying_failed_request_ = true;
+  auto probe = failed_paths_.upper_bound(last_retried_path_);
+  if (probe == failed_paths_.end()) probe = failed_paths_.begin();
+  is_refreshing_ = is_retrying_failed_request_ = true;
   last_retried_path_ = *probe;
-  requested_.erase(last_retried_path_);
-  failed_.erase(probe);
+  requested_paths_.erase(last_retried_path_);
+  failed_paths_.erase(probe);
 }
 
 void Topology::on_result(const model::Exchange& exchange, const pulsar::Route& route, bool valid) {
@@ -98,17 +100,17 @@ void Topology::on_result(const model::Exchange& exchange, const pulsar::Route& r
   if (status == 404 && route.endpoint == Endpoint::kPolicies && is_v1_namespace(route.ns) && !lists(route.ns))
     ingest_policies(route.ns, {});
   if (status == 0 || status == 429 || status >= 500 || (status == 200 && !valid)) {
-    failed_.insert(exchange.path);
+    failed_paths_.insert(exchange.path);
   } else if (std::exchange(is_retrying_failed_request_, false)) {
-    for (const auto& other : failed_) requested_.erase(other);
-    failed_.clear();
+    for (const auto& other : failed_paths_) requested_paths_.erase(other);
+    failed_paths_.clear();
   }
 }
 
 void Topology::add_request(std::vector<Request>& requests, pulsar::Route route, std::string path) {
   if (path.empty()) path = pulsar::fixed_path(route.endpoint);
-  if (budget_ == 0 || !requested_.insert(path).second) return;
-  --budget_;
+  if (requests_left_ == 0 || !requested_paths_.insert(path).second) return;
+  --requests_left_;
   requests.push_back({std::move(route), model::Target::kBroker, options_.seed, std::move(path)});
 }
 
@@ -130,7 +132,7 @@ void Topology::add_namespace_requests(std::vector<Request>& requests, const std:
 }
 
 void Topology::add_partitioned_requests(std::vector<Request>& requests) {
-  for (const auto& [tenant, namespaces] : namespaces_of_) {
+  for (const auto& [tenant, namespaces] : namespaces_by_tenant_) {
     for (const auto& ns : namespaces) {
       if (is_monitored(ns) && options_.scope.owns_namespace(ns))
         add_request(requests, {Endpoint::kPartitionedTopics, {}, ns}, pulsar::partitioned_topics_path(ns));
@@ -139,11 +141,11 @@ void Topology::add_partitioned_requests(std::vector<Request>& requests) {
 }
 
 std::vector<Request> Topology::due() {
-  if (!in_round_) return {};
+  if (!is_refreshing_) return {};
   auto requests = next_requests();
   // If this poll has reached its request limit, the topology refresh continues in the next poll.
-  if (requests.empty() && budget_ > 0) {
-    in_round_ = false;
+  if (requests.empty() && requests_left_ > 0) {
+    is_refreshing_ = false;
     first_round_extra_rate_ = 0;
   }
   return requests;
@@ -151,20 +153,21 @@ std::vector<Request> Topology::due() {
 
 std::vector<Request> Topology::next_requests() {
   std::vector<Request> requests;
-  const bool name_requested = requested_.contains(pulsar::fixed_path(pulsar::Endpoint::kClusters));
+  const bool name_requested = requested_paths_.contains(pulsar::fixed_path(pulsar::Endpoint::kClusters));
   add_request(requests, {Endpoint::kVersion});
   add_request(requests, {Endpoint::kRuntimeConfiguration});
   add_request(requests, {Endpoint::kClusters});
   const auto& scope = options_.scope;
-  // With authorization enabled, the path must contain the real cluster name. The configured label is a last resort.
-  const auto& name = reported_name_.empty() && name_requested ? options_.cluster : reported_name_;
+  // The broker list's path needs the real cluster name if authorization is enabled. Use the configured cluster label
+  // only if Pulsar was asked for its name and gave none.
+  const auto& name = reported_cluster_name_.empty() && name_requested ? options_.cluster : reported_cluster_name_;
   if (scope.discovers_topology() && !name.empty())
     add_request(requests, {Endpoint::kBrokers}, pulsar::brokers_path(name));
   if (options_.bookies.empty() && scope.reports_cluster()) {
     add_request(requests, {Endpoint::kBookies});
   }
   if (!scope.discovers_topology()) {
-    for (const auto& ns : active_namespaces_) add_namespace_requests(requests, ns);
+    for (const auto& ns : namespaces_with_topics_) add_namespace_requests(requests, ns);
     return requests;
   }
   add_request(requests, {Endpoint::kTenants});
@@ -175,7 +178,7 @@ std::vector<Request> Topology::next_requests() {
     if (options_.filter.matches_tenant(tenant))
       add_request(requests, {Endpoint::kNamespaces, tenant}, pulsar::namespaces_path(tenant));
   }
-  for (const auto& [tenant, namespaces] : namespaces_of_) {
+  for (const auto& [tenant, namespaces] : namespaces_by_tenant_) {
     for (const auto& ns : namespaces) add_namespace_requests(requests, ns);
   }
   if (lists_partitioned_topics_) add_partitioned_requests(requests);
@@ -190,65 +193,66 @@ void Topology::ingest_brokers(std::vector<std::string> brokers) {
 }
 
 void Topology::ingest_defaults(model::BrokerDefaults defaults) {
-  if (!defaults.cluster.empty()) reported_name_ = defaults.cluster;
+  if (!defaults.cluster.empty()) reported_cluster_name_ = defaults.cluster;
   defaults_ = std::move(defaults);
 }
 
 void Topology::ingest_clusters(const std::vector<std::string>& clusters) {
   // If several clusters are listed, only the runtime configuration identifies the local one.
-  if (reported_name_.empty() && clusters.size() == 1) reported_name_ = clusters.front();
+  if (reported_cluster_name_.empty() && clusters.size() == 1) reported_cluster_name_ = clusters.front();
 }
 
 void Topology::ingest_tenants(std::vector<std::string> tenants) {
   tenants_ = {std::make_move_iterator(tenants.begin()), std::make_move_iterator(tenants.end())};
-  std::erase_if(namespaces_of_, [&](const auto& item) { return !tenants_.contains(item.first); });
+  std::erase_if(namespaces_by_tenant_, [&](const auto& item) { return !tenants_.contains(item.first); });
 }
 
 void Topology::ingest_namespaces(const std::string& tenant, std::vector<std::string> namespaces) {
-  namespaces_of_[tenant] = {std::make_move_iterator(namespaces.begin()), std::make_move_iterator(namespaces.end())};
+  namespaces_by_tenant_[tenant] = {std::make_move_iterator(namespaces.begin()),
+                                   std::make_move_iterator(namespaces.end())};
 }
 
 bool Topology::lacks_namespace(const std::string& tenant, const std::string& ns) const {
   if (tenants_.empty()) return false;
-  const auto of_tenant = namespaces_of_.find(tenant);
-  if (of_tenant != namespaces_of_.end()) return !of_tenant->second.contains(ns);
+  const auto of_tenant = namespaces_by_tenant_.find(tenant);
+  if (of_tenant != namespaces_by_tenant_.end()) return !of_tenant->second.contains(ns);
   return !tenants_.contains(tenant);
 }
 
 bool Topology::lists(const std::string& ns) const {
-  const auto known = namespaces_of_.find(ns.substr(0, ns.find('/')));
-  return known != namespaces_of_.end() && known->second.contains(ns);
+  const auto known = namespaces_by_tenant_.find(ns.substr(0, ns.find('/')));
+  return known != namespaces_by_tenant_.end() && known->second.contains(ns);
 }
 
 std::vector<std::string_view> Topology::unselected_namespaces() const {
   std::vector<std::string_view> names;
-  for (const auto& [tenant, namespaces] : namespaces_of_) {
+  for (const auto& [tenant, namespaces] : namespaces_by_tenant_) {
     for (const auto& ns : namespaces) {
-      if (!options_.filter.namespaces.contains(ns) && is_named_by(options_.filter, ns)) names.emplace_back(ns);
+      if (!options_.filter.namespaces.contains(ns) && filter_selects(options_.filter, ns)) names.emplace_back(ns);
     }
   }
   return names;
 }
 
 bool Topology::add_active_namespace(const std::string& ns) {
-  const bool fits = ns.size() < 256 && active_namespaces_.size() < 1000 + options_.memory.max_objects() / 64;
-  if (fits || lists(ns)) active_namespaces_.insert(ns);
-  return active_namespaces_.contains(ns);
+  const bool fits = ns.size() < 256 && namespaces_with_topics_.size() < 1000 + options_.memory.max_objects() / 64;
+  if (fits || lists(ns)) namespaces_with_topics_.insert(ns);
+  return namespaces_with_topics_.contains(ns);
 }
 
 void Topology::add_implicit_namespaces() {
-  for (const auto& ns : active_namespaces_) {
+  for (const auto& ns : namespaces_with_topics_) {
     if (!is_v1_namespace(ns) || namespaces_.contains(ns) || lists(ns)) continue;
     // If "a/b" is a namespace, "a/b/c" cannot be a real V1 namespace (tenant/cluster/namespace).
     const bool has_v2_parent = namespaces_.contains(ns.substr(0, ns.rfind('/')));
-    if (has_v2_parent || namespaces_of_.contains(ns.substr(0, ns.find('/')))) ingest_policies(ns, {});
+    if (has_v2_parent || namespaces_by_tenant_.contains(ns.substr(0, ns.find('/')))) ingest_policies(ns, {});
   }
 }
 
 void Topology::prune_namespaces(const std::function<bool(const std::string&)>& has_topics) {
-  std::erase_if(active_namespaces_, [&](const auto& ns) { return !has_topics(ns); });
+  std::erase_if(namespaces_with_topics_, [&](const auto& ns) { return !has_topics(ns); });
   std::erase_if(namespaces_,
-                [&](const auto& item) { return !lists(item.first) && !active_namespaces_.contains(item.first); });
+                [&](const auto& item) { return !lists(item.first) && !namespaces_with_topics_.contains(item.first); });
 }
 
 void Topology::ingest_policies(const std::string& ns, model::NamespaceView policies) {
@@ -281,8 +285,8 @@ void Topology::ingest_bookies(std::vector<std::string> bookies) {
 
 std::string Topology::cluster() const {
   if (!options_.cluster.empty()) return options_.cluster;
-  if (!label_.empty()) return label_;
-  return reported_name_.empty() ? options_.seed : reported_name_;
+  if (!frozen_cluster_label_.empty()) return frozen_cluster_label_;
+  return reported_cluster_name_.empty() ? options_.seed : reported_cluster_name_;
 }
 
 }  // namespace tidemark::inventory

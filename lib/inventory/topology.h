@@ -27,7 +27,7 @@ class Topology {
   // Starts or continues a refresh round. Topology requests per poll are limited, so that thousands of namespaces do not
   // delay the broker stats.
   void begin_poll(TimeMs now);
-  void refresh_soon() { next_round_ms_ = 0; }
+  void refresh_soon() { next_refresh_ms_ = 0; }
 
   // Returns the next requests of the current topology refresh. Ingest the responses and call again until the result is
   // empty.
@@ -60,7 +60,7 @@ class Topology {
   const std::vector<std::string>& brokers() const { return brokers_; }
   bool has_broker_list() const { return has_broker_list_; }
   // Whether the namespaces of at least one tenant have been listed.
-  bool has_namespace_list() const { return !namespaces_of_.empty(); }
+  bool has_namespace_list() const { return !namespaces_by_tenant_.empty(); }
   // Whether a list of tenants, namespaces or topics has failed in this refresh round, so that topics may be missing.
   bool has_unread_lists() const { return !unread_lists_.empty(); }
   const std::vector<std::string>& bookies() const { return bookies_; }
@@ -89,10 +89,12 @@ class Topology {
   // name is known, freeze_cluster_label() freezes it so that time series keep their labels.
   std::string cluster() const;
   void freeze_cluster_label() {
-    if (label_.empty()) label_ = reported_name_;
+    if (frozen_cluster_label_.empty()) frozen_cluster_label_ = reported_cluster_name_;
   }
   // The cluster name to use in admin API paths.
-  const std::string& pulsar_name() const { return reported_name_.empty() ? options_.cluster : reported_name_; }
+  const std::string& pulsar_name() const {
+    return reported_cluster_name_.empty() ? options_.cluster : reported_cluster_name_;
+  }
 
  private:
   std::vector<Request> next_requests();
@@ -102,20 +104,20 @@ class Topology {
   void add_partitioned_requests(std::vector<Request>& requests);
 
   const Options& options_;
-  TimeMs next_round_ms_ = 0;
-  bool in_round_ = false;
-  TimeMs next_partitioned_ms_ = 0;         // when to list partitioned topics again
+  TimeMs next_refresh_ms_ = 0;
+  bool is_refreshing_ = false;
+  TimeMs next_partitioned_list_ms_ = 0;    // when to list partitioned topics again
   bool lists_partitioned_topics_ = false;  // whether this topology refresh lists partitioned topics
   // Requests per second that are added to the automatic rate limit until all topics have been listed once.
   std::size_t first_round_extra_rate_ = 80;
-  std::size_t budget_ = 0;           // topology requests that may still be sent in this poll
-  std::set<std::string> requested_;  // admin API paths already requested in this topology refresh
-  std::set<std::string> failed_;
+  std::size_t requests_left_ = 0;          // topology requests that may still be sent in this poll
+  std::set<std::string> requested_paths_;  // admin API paths already requested in this topology refresh
+  std::set<std::string> failed_paths_;
   std::set<std::string> unread_lists_;       // the request paths of the lists that could not be read
   std::string last_retried_path_;            // path of the failed request that was retried last
   bool is_retrying_failed_request_ = false;  // whether this poll retries a failed topology request
-  std::string reported_name_;                // the cluster name that Pulsar reports; empty until known
-  std::string label_;
+  std::string reported_cluster_name_;        // the cluster name that Pulsar reports; empty until known
+  std::string frozen_cluster_label_;
   bool has_broker_list_ = false;
   bool tenants_denied_ = false;
   std::string version_;
@@ -123,8 +125,8 @@ class Topology {
   std::vector<std::string> bookies_;
   std::string shared_bookie_host_;
   std::set<std::string> tenants_;
-  std::map<std::string, std::set<std::string>> namespaces_of_;
-  std::set<std::string> active_namespaces_;
+  std::map<std::string, std::set<std::string>> namespaces_by_tenant_;
+  std::set<std::string> namespaces_with_topics_;
   std::map<std::string, model::NamespaceView> namespaces_;
   model::BrokerDefaults defaults_;
 };

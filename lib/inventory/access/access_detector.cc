@@ -12,16 +12,17 @@ const char* name_of(AccessMode mode) {
 }
 
 void AccessDetector::on_broker_stats(int status, bool connect_failed) {
-  ++results_.requests;
-  if (status == 401 || status == 403) ++results_.denied;
-  if (connect_failed) ++results_.unreachable;
+  ++broker_stats_counts_.requests;
+  if (status == 401 || status == 403) ++broker_stats_counts_.denied;
+  if (connect_failed) ++broker_stats_counts_.unreachable;
 }
 
 void AccessDetector::decide(TimeMs now, bool succeeded, bool all_empty) {
-  const auto results = std::exchange(results_, Results{});
+  const auto results = std::exchange(broker_stats_counts_, BrokerStatsCounts{});
   // Sidecar modes always use direct access, because only broker stats show which broker owns a topic.
   if (results.requests == 0 || options_.scope.mode != model::DeploymentMode::kCluster) return;
-  // A single broker is always contacted through the configured URL, so its own address is never tested.
+  // Tidemark uses the brokers' advertised addresses only if there are several brokers. It contacts a single broker
+  // through the configured URL.
   const auto& brokers = topology_.brokers();
   const bool advertised = brokers.size() > 1;
   if (succeeded) {
@@ -43,7 +44,7 @@ void AccessDetector::decide(TimeMs now, bool succeeded, bool all_empty) {
   if (results.unreachable == results.requests && advertised && !url_is_broker && !has_reached_broker_directly_)
     mode_ = AccessMode::kProxy;
   if (!is_per_topic()) return;
-  retry_ms_ = now + retry_interval_.count();
+  next_retry_ms_ = now + retry_interval_.count();
   retry_interval_ = std::min(2 * std::max(retry_interval_, options_.interval), options_.topology_interval);
 }
 

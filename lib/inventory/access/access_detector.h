@@ -24,9 +24,9 @@ class AccessDetector {
   // Both arguments must outlive the detector.
   AccessDetector(const Options& options, const Topology& topology) : options_(options), topology_(topology) {}
 
-  // Whether to request broker stats in the poll at `now`. The per-topic modes retry them at growing intervals, up to
-  // Options::topology_interval.
-  bool wants_broker_stats(TimeMs now) const { return !is_per_topic() || now >= retry_ms_; }
+  // Whether to request broker stats in the poll at `now`. While they are unavailable, they are retried at growing
+  // intervals of up to Options::topology_interval.
+  bool wants_broker_stats(TimeMs now) const { return !is_per_topic() || now >= next_retry_ms_; }
   // Records the result of one broker stats request. `status` is 0 if there was no response.
   void on_broker_stats(int status, bool connect_failed);
   // Selects the access mode. Call after the last broker stats response of a poll. `succeeded` is whether any broker
@@ -42,7 +42,7 @@ class AccessDetector {
   bool lacks(pulsar::Endpoint endpoint) const;
 
  private:
-  struct Results {
+  struct BrokerStatsCounts {
     int requests = 0;
     int denied = 0;
     int unreachable = 0;
@@ -51,11 +51,11 @@ class AccessDetector {
   const Options& options_;
   const Topology& topology_;
   AccessMode mode_ = AccessMode::kDirect;
-  Results results_;
+  BrokerStatsCounts broker_stats_counts_;
   bool has_read_broker_stats_ = false;        // broker stats have been read at least once
   bool has_reached_broker_directly_ = false;  // a broker has been reached at its advertised address
   Duration retry_interval_{0};
-  TimeMs retry_ms_ = 0;
+  TimeMs next_retry_ms_ = 0;
 };
 
 }  // namespace tidemark::inventory

@@ -14,7 +14,7 @@ namespace tidemark::inventory {
 
 void NamespaceLoads::begin_poll(TimeMs now) {
   now_ = now;
-  loaded_broker_.clear();
+  last_broker_.clear();
   for (auto& [name, ns] : namespaces_) ns.owners.clear();
 }
 
@@ -27,11 +27,11 @@ void NamespaceLoads::on_listed(std::string_view topic) {
 }
 
 void NamespaceLoads::on_loaded(std::string_view topic, const std::string& broker) {
-  if (broker == loaded_broker_ && model::is_in_folder(topic, loaded_prefix_)) return;
+  if (broker == last_broker_ && model::is_in_folder(topic, last_topic_prefix_)) return;
   const auto name = model::parse_topic(topic);
   if (!name) return;
-  loaded_prefix_ = topic.substr(0, topic.rfind('/') + 1);
-  loaded_broker_ = broker;
+  last_topic_prefix_ = topic.substr(0, topic.rfind('/') + 1);
+  last_broker_ = broker;
   const auto known = namespaces_.find(name->ns);
   if (known == namespaces_.end()) return;
   known->second.seen_loaded_ms = now_;
@@ -45,7 +45,7 @@ void NamespaceLoads::avoid_owner(const std::string& ns, const std::string& broke
 
 void NamespaceLoads::on_info(const std::string& ns, const std::string& topic, const pulsar::InternalInfo& info) {
   if (topic != change_events_topic(ns)) return;
-  namespaces_[ns].events_unloaded = pulsar::infer_load_state(info) == pulsar::LoadHint::kUnloaded;
+  namespaces_[ns].change_events_unloaded = pulsar::infer_load_state(info) == pulsar::LoadHint::kUnloaded;
 }
 
 void NamespaceLoads::retain(const std::function<bool(const std::string&)>& keep) {
@@ -64,7 +64,7 @@ std::string NamespaceLoads::change_events_topic(const std::string& ns) const {
 }
 
 bool NamespaceLoads::is_unloaded(const std::string& ns, bool per_topic) const {
-  return per_topic ? find(ns).events_unloaded : namespaces_.contains(ns) && find(ns).seen_loaded_ms != now_;
+  return per_topic ? find(ns).change_events_unloaded : namespaces_.contains(ns) && find(ns).seen_loaded_ms != now_;
 }
 
 std::vector<std::string> NamespaceLoads::pending_preloads(const std::string& ns) const {
@@ -91,7 +91,8 @@ bool NamespaceLoads::on_preload(const model::Exchange& exchange, const pulsar::R
   auto& preload = known.events[route.topic];
   preload.poll_ms = now_;
   preload.empty = false;
-  // A broker acquires the bundle before it opens the topic, so HTTP 404 and 500 are not failures.
+  // The request only has to make a broker own the bundle of __change_events. HTTP 404 and 500 still achieve that,
+  // because the broker acquires the bundle before it opens the topic.
   const auto status = exchange.status;
   if (status == 0 || status == 307 || status == 429 || status > 500) known.preload_failed_ms = now_;
   if (status != 200) return false;

@@ -26,8 +26,8 @@ namespace tidemark::inventory {
 class NamespaceLoads {
  public:
   void begin_poll(TimeMs now);
-  // Call these for every topic in a topic list, in broker stats and in an internal-info response, including topics that
-  // a filter excludes.
+  // Call on_listed() for each topic of a topic list, on_loaded() for each topic of the broker stats, and on_info() for
+  // each internal-info response. Include the topics that a filter excludes.
   void on_listed(std::string_view topic);
   void on_loaded(std::string_view topic, const std::string& broker);
   void on_info(const std::string& ns, const std::string& topic, const pulsar::InternalInfo& info);
@@ -36,10 +36,11 @@ class NamespaceLoads {
   // The namespace's __change_events topic, or its first partition. Empty if the namespace has none.
   std::string change_events_topic(const std::string& ns) const;
   // Whether the internal-info of change_events_topic() has been requested in this poll.
-  bool has_requested_events(const std::string& ns) const { return find(ns).events_requested_ms == now_; }
-  void on_events_requested(const std::string& ns) { namespaces_[ns].events_requested_ms = now_; }
-  void on_events_postponed(const std::string& ns) { namespaces_[ns].events_requested_ms = 0; }
-  // Whether no topic of the namespace is loaded. In `per_topic` mode, this is inferred from change_events_topic().
+  bool has_requested_events(const std::string& ns) const { return find(ns).change_events_requested_ms == now_; }
+  void on_events_requested(const std::string& ns) { namespaces_[ns].change_events_requested_ms = now_; }
+  void on_events_postponed(const std::string& ns) { namespaces_[ns].change_events_requested_ms = 0; }
+  // Whether no topic of the namespace is loaded. Pass `per_topic` if broker stats are unavailable; the answer is then
+  // inferred from the metadata of the namespace's __change_events topic.
   bool is_unloaded(const std::string& ns, bool per_topic) const;
 
   // The brokers that are known to own a bundle of the namespace in this poll. A failed lookup adds an empty name.
@@ -60,6 +61,7 @@ class NamespaceLoads {
   bool preload_failed(const std::string& ns) const { return find(ns).preload_failed_ms == now_; }
 
  private:
+  // The result of the last internalStats request that was sent to load __change_events.
   struct Preload {
     TimeMs poll_ms = 0;
     bool empty = false;
@@ -69,17 +71,18 @@ class NamespaceLoads {
     std::map<std::string, Preload> events;  // __change_events or its partitions
     TimeMs seen_loaded_ms = 0;              // last poll in which broker stats contained one of its topics
     std::vector<std::string> owners;
-    TimeMs events_requested_ms = 0;
+    TimeMs change_events_requested_ms = 0;
     TimeMs preload_failed_ms = 0;
-    bool events_unloaded = false;
+    bool change_events_unloaded = false;
   };
 
   // Returns an empty Namespace if no topic of `ns` has been listed.
   const Namespace& find(const std::string& ns) const;
 
   std::map<std::string, Namespace, std::less<>> namespaces_;
-  std::string loaded_prefix_;  // "persistent://tenant/namespace/" of the last on_loaded() call, to skip most lookups
-  std::string loaded_broker_;  // the broker of the last on_loaded() call
+  std::string
+      last_topic_prefix_;    // "persistent://tenant/namespace/" of the last on_loaded() call, to skip most lookups
+  std::string last_broker_;  // the broker of the last on_loaded() call
   TimeMs now_ = 0;
 };
 

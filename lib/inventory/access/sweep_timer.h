@@ -14,20 +14,20 @@ class SweepTimer {
  public:
   // Records that the poll at `now` read a topic that was last read at `last_read_ms`. Times are 0 for "never".
   void on_topic_read(TimeMs now, TimeMs previous_poll_ms, TimeMs last_read_ms) {
-    if (started_ms_ == 0) started_ms_ = counted_ms_ = now;
-    if (std::exchange(counted_ms_, now) != now) current_ += Duration{now - previous_poll_ms};
+    if (started_ms_ == 0) started_ms_ = last_counted_poll_ms_ = now;
+    if (std::exchange(last_counted_poll_ms_, now) != now) current_sweep_time_ += Duration{now - previous_poll_ms};
     if (last_read_ms < started_ms_ || last_read_ms == now) return;
-    previous_ = std::exchange(current_, Duration{0});
+    previous_sweep_time_ = std::exchange(current_sweep_time_, Duration{0});
     started_ms_ = now;
   }
 
-  Duration period() const { return std::max(previous_, current_); }
+  Duration period() const { return std::max(previous_sweep_time_, current_sweep_time_); }
 
  private:
-  TimeMs started_ms_ = 0;  // the poll in which the current sweep began
-  TimeMs counted_ms_ = 0;  // the last poll that `current_` includes
-  Duration current_{0};
-  Duration previous_{0};
+  TimeMs started_ms_ = 0;            // the poll in which the current sweep began
+  TimeMs last_counted_poll_ms_ = 0;  // the last poll that `current_sweep_time_` includes
+  Duration current_sweep_time_{0};
+  Duration previous_sweep_time_{0};
 };
 
 }  // namespace tidemark::inventory

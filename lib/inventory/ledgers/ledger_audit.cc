@@ -17,49 +17,51 @@ using model::StoredLedger;
 using model::Unreferenced;
 
 // Whether an admin API response refers to a ledger. If responses disagree, the highest enum value wins.
-enum class Reference { kUnknown, kAbsent, kCursorAbsent, kPresent };
+enum class LedgerReference { kUnknown, kAbsent, kCursorAbsent, kPresent };
 
-Reference present_if(bool present) { return present ? Reference::kPresent : Reference::kAbsent; }
+LedgerReference present_if(bool present) { return present ? LedgerReference::kPresent : LedgerReference::kAbsent; }
 
-Reference find_ledger(const std::vector<model::Ledger>& sorted, std::int64_t id) {
+LedgerReference find_ledger(const std::vector<model::Ledger>& sorted, std::int64_t id) {
   return present_if(std::ranges::binary_search(sorted, id, {}, &model::Ledger::id));
 }
 
-Reference find_reference(const StoredLedger& ledger, const pulsar::InternalInfo& info) {
+LedgerReference find_reference(const StoredLedger& ledger, const pulsar::InternalInfo& info) {
   const auto use = ledger.use;
   if (use == LedgerUse::kData) return find_ledger(info.ledgers, ledger.id);
   if (use != LedgerUse::kCursor && use != LedgerUse::kCompacted && use != LedgerUse::kDelayedIndex)
-    return Reference::kUnknown;
+    return LedgerReference::kUnknown;
   const auto* cursor = find_named(info.cursors, use == LedgerUse::kCompacted ? "__compaction" : ledger.cursor);
-  if (cursor == nullptr) return Reference::kCursorAbsent;
+  if (cursor == nullptr) return LedgerReference::kCursorAbsent;
   if (use == LedgerUse::kCursor) return present_if(cursor->cursor_ledger == ledger.id);
   // No admin API response lists the delayed-delivery index ledgers of a cursor.
-  if (use == LedgerUse::kDelayedIndex || !cursor->compacted_ledger) return Reference::kUnknown;
+  if (use == LedgerUse::kDelayedIndex || !cursor->compacted_ledger) return LedgerReference::kUnknown;
   return present_if(*cursor->compacted_ledger == ledger.id);
 }
 
-Reference find_reference(const StoredLedger& ledger, const pulsar::InternalStats& internal) {
+LedgerReference find_reference(const StoredLedger& ledger, const pulsar::InternalStats& internal) {
   const auto uses_ledger = [&](const auto& cursor) { return cursor.cursor_ledger == ledger.id; };
   switch (ledger.use) {
     case LedgerUse::kData:
       return find_ledger(internal.ledgers, ledger.id);
     case LedgerUse::kCursor:
       if (const auto* own = find_named(internal.cursors, ledger.cursor); own != nullptr && uses_ledger(*own))
-        return Reference::kPresent;
+        return LedgerReference::kPresent;
       // A cursor ledger that is missing from internalStats may still be referenced in the metadata store.
-      return std::ranges::any_of(internal.cursors, uses_ledger) ? Reference::kPresent : Reference::kUnknown;
+      return std::ranges::any_of(internal.cursors, uses_ledger) ? LedgerReference::kPresent : LedgerReference::kUnknown;
     case LedgerUse::kCompacted:
-      return internal.compacted_ledger ? present_if(internal.compacted_ledger->id == ledger.id) : Reference::kUnknown;
+      return internal.compacted_ledger ? present_if(internal.compacted_ledger->id == ledger.id)
+                                       : LedgerReference::kUnknown;
     case LedgerUse::kSchema:
-      if (internal.schema_ledgers.empty()) return Reference::kUnknown;
+      if (internal.schema_ledgers.empty()) return LedgerReference::kUnknown;
       return present_if(std::ranges::count(internal.schema_ledgers, ledger.id, &model::Ledger::id) > 0);
     default:
-      return Reference::kUnknown;
+      return LedgerReference::kUnknown;
   }
 }
 
 // A topic counts as deleted only if it is absent from the metadata store, the topic list and all broker stats.
-bool is_deleted(const ClusterState& state, const std::string& topic, const std::vector<TopicCacheEntry*>& entries) {
+bool is_topic_deleted(const ClusterState& state, const std::string& topic,
+                      const std::vector<TopicCacheEntry*>& entries) {
   // Schema ledgers name their topic without a domain. A missing "persistent://" topic may therefore be an existing
   // scalable topic ("topic://").
   if (!state.ledger_scan.was_not_found(topic) || state.scalable.may_exist(model::scalable_name_of(topic))) return false;
@@ -89,10 +91,10 @@ std::optional<Unreferenced> why_unreferenced(const ClusterState& state, const St
   const auto* schema_ledgers = state.ledger_scan.schema_ledgers(ledger.topic);
   if (ledger.use == LedgerUse::kSchema && schema_ledgers != nullptr)
     return std::ranges::count(*schema_ledgers, ledger.id) > 0 ? std::nullopt : std::optional(Unreferenced::kUnlisted);
-  if (is_deleted(state, ledger.topic, entries)) return Unreferenced::kTopicDeleted;
+  if (is_topic_deleted(state, ledger.topic, entries)) return Unreferenced::kTopicDeleted;
   // A response older than the ledger scan can show that a ledger is in use, but cannot prove that it is unused.
-  auto recent = Reference::kUnknown;
-  auto older = Reference::kUnknown;
+  auto recent = LedgerReference::kUnknown;
+  auto older = LedgerReference::kUnknown;
   const auto consider = [&](const auto* response, TimeMs at_ms) {
     auto& result = at_ms >= state.ledger_scan.began_ms() ? recent : older;
     if (response != nullptr) result = std::max(result, find_reference(ledger, *response));
@@ -101,9 +103,9 @@ std::optional<Unreferenced> why_unreferenced(const ClusterState& state, const St
     consider(responses[i].info, entries[i]->info.at_ms);
     consider(responses[i].internal, entries[i]->internal.at_ms);
   }
-  if (recent == Reference::kAbsent) return Unreferenced::kUnlisted;
-  if (recent == Reference::kCursorAbsent) return Unreferenced::kCursorDeleted;
-  if (recent == Reference::kPresent || older == Reference::kPresent) return std::nullopt;
+  if (recent == LedgerReference::kAbsent) return Unreferenced::kUnlisted;
+  if (recent == LedgerReference::kCursorAbsent) return Unreferenced::kCursorDeleted;
+  if (recent == LedgerReference::kPresent || older == LedgerReference::kPresent) return std::nullopt;
   return Unreferenced::kUnproven;
 }
 
@@ -131,11 +133,11 @@ void begin_ledger_audit(ClusterState& state) {
 
 void finish_ledger_audit(ClusterState& state) {
   if (!state.ledger_scan.is_complete()) return;
-  auto pass = std::make_shared<model::LedgerScanResult>();
-  pass->at_ms = state.ledger_scan.began_ms();
+  auto scan_result = std::make_shared<model::LedgerScanResult>();
+  scan_result->at_ms = state.ledger_scan.began_ms();
   std::map<std::int64_t, model::UnreferencedLedger> by_id;  // a ledger can appear on two pages of the list
   for (const auto& [topic, ledgers] : state.ledger_scan.ledgers()) {
-    pass->ledgers += std::ssize(ledgers);
+    scan_result->ledgers += std::ssize(ledgers);
     if (!topic.empty() && !state.options.filter.matches_topic(topic)) continue;
     const auto entries = state.topics.with_partitions(topic);
     const auto responses = responses_of(entries);
@@ -143,8 +145,8 @@ void finish_ledger_audit(ClusterState& state) {
       if (const auto reason = why_unreferenced(state, ledger, entries, responses)) by_id[ledger.id] = {ledger, *reason};
     }
   }
-  for (auto& [id, ledger] : by_id) pass->unreferenced.push_back(std::move(ledger));
-  state.ledger_scan.finish(std::move(pass));
+  for (auto& [id, ledger] : by_id) scan_result->unreferenced.push_back(std::move(ledger));
+  state.ledger_scan.finish(std::move(scan_result));
 }
 
 }  // namespace tidemark::inventory

@@ -25,10 +25,10 @@ constexpr Duration kPendingTimeout{2LL * 3600000};
 
 void LedgerScan::begin_poll(TimeMs now) {
   now_ = now;
-  if (!running_) drop_before(now);
+  if (!running_) drop_responses_before(now);
   const auto seconds = static_cast<double>(options_.interval.count()) / 1000;
   const auto pages = static_cast<std::size_t>(options_.metadata_rate() * seconds / kLedgersPerPage);
-  budget_ = options_.single_scan ? std::numeric_limits<std::size_t>::max() : std::max<std::size_t>(1, pages);
+  pages_left_ = options_.single_scan ? std::numeric_limits<std::size_t>::max() : std::max<std::size_t>(1, pages);
   // A ledger scan must know every topic, so it does not run on an instance that monitors only part of the cluster.
   const bool wanted =
       options_.ledger_list_interval.count() > 0 && options_.scope.is_whole_cluster() && !options_.replay;
@@ -43,35 +43,35 @@ void LedgerScan::begin() {
   list_complete_ = false;
   next_page_ = 1;
   failures_ = 0;
-  pass_ = {};
-  pass_.at_ms = now_;
-  drop_before(now_);
+  scan_ = {};
+  scan_.at_ms = now_;
+  drop_responses_before(now_);
 }
 
-void LedgerScan::drop_before(TimeMs at) {
+void LedgerScan::drop_responses_before(TimeMs at) {
   const auto is_old = [at](const auto& item) { return item.second.at_ms < at; };
-  std::erase_if(not_found_, [at](const auto& item) { return item.second < at; });
+  std::erase_if(topics_not_found_, [at](const auto& item) { return item.second < at; });
   std::erase_if(schema_ledgers_, is_old);
   std::erase_if(early_pages_, is_old);
 }
 
-void LedgerScan::add(Page page) {
+void LedgerScan::add_page(Page page) {
   list_complete_ = page.last;
   ++next_page_;
   for (auto& ledger : page.ledgers) {
-    auto& of_topic = pass_.by_topic[ledger.topic];
+    auto& of_topic = scan_.by_topic[ledger.topic];
     of_topic.push_back(std::move(ledger));
   }
   if (!list_complete_) return;
   list_complete_ms_ = now_;
-  rank_topics();
+  find_largest_topics();
 }
 
-void LedgerScan::rank_topics() {
+void LedgerScan::find_largest_topics() {
   constexpr std::size_t kMaxTopics = 5;
-  constexpr std::int64_t kMaxBytes = std::int64_t{1} << 60;  // keeps forged sizes from overflowing
+  constexpr std::int64_t kMaxBytes = std::int64_t{1} << 60;  // caps the sum, so that invalid sizes cannot overflow it
   std::map<std::string_view, std::int64_t> sizes;
-  for (const auto& [topic, ledgers] : pass_.by_topic) {
+  for (const auto& [topic, ledgers] : scan_.by_topic) {
     if (!options_.filter.matches_topic(topic)) continue;
     std::set<std::int64_t> seen;  // a ledger can appear on two pages of the list
     for (const auto& ledger : ledgers) {
@@ -90,19 +90,19 @@ void LedgerScan::rank_topics() {
 }
 
 std::optional<Request> LedgerScan::next_page(const std::vector<std::string>& bookies) {
-  if (!running_ || list_complete_ || budget_ == 0 || bookies.empty()) return std::nullopt;
-  --budget_;
+  if (!running_ || list_complete_ || pages_left_ == 0 || bookies.empty()) return std::nullopt;
+  --pages_left_;
   return Request{{pulsar::Endpoint::kLedgerList},
                  model::Target::kBookie,
-                 bookies[bookie_ % bookies.size()],
+                 bookies[bookie_index_ % bookies.size()],
                  pulsar::ledger_list_path(next_page_)};
 }
 
 // Schedules a retry of the page in the next poll, on another bookie.
 void LedgerScan::on_page_failure() {
   if (options_.replay) return;
-  budget_ = 0;
-  ++bookie_;
+  pages_left_ = 0;
+  ++bookie_index_;
   if (++failures_ >= kMaxPageFailures) running_ = false;
 }
 
@@ -125,9 +125,9 @@ Result<bool> LedgerScan::ingest_page(const model::Exchange& exchange) {
     if (options_.replay) early_pages_[number] = std::move(read);
     return false;
   }
-  add(std::move(read));
+  add_page(std::move(read));
   while (!list_complete_ && early_pages_.contains(next_page_))
-    add(std::move(early_pages_.extract(next_page_).mapped()));
+    add_page(std::move(early_pages_.extract(next_page_).mapped()));
   return list_complete_;
 }
 
@@ -135,19 +135,19 @@ void LedgerScan::on_topic_response(const pulsar::Route& route, int status) {
   const auto& topic = route.topic;
   if (running_ && route.endpoint == pulsar::Endpoint::kInternalStats) {
     const auto name = model::parse_topic(topic);
-    if (pass_.pending.stats.erase(topic) > 0) progress_ms_ = now_;
-    if (name && pass_.pending.stats.erase(std::string(name->parent)) > 0) progress_ms_ = now_;
+    if (scan_.pending.stats.erase(topic) > 0) last_response_ms_ = now_;
+    if (name && scan_.pending.stats.erase(std::string(name->parent)) > 0) last_response_ms_ = now_;
   }
   if (route.endpoint != pulsar::Endpoint::kInternalInfo) return;
   // After a transient failure, keep the topic pending so that its internal-info is requested again.
   if (status == 0 || status == 429 || status == 503) return;
-  if (pass_.pending.infos.erase(topic) > 0) progress_ms_ = now_;
-  if (status == 404 || status == 500) not_found_[topic] = now_;
-  if (status == 200) not_found_.erase(topic);
+  if (scan_.pending.infos.erase(topic) > 0) last_response_ms_ = now_;
+  if (status == 404 || status == 500) topics_not_found_[topic] = now_;
+  if (status == 200) topics_not_found_.erase(topic);
 }
 
 Result<void> LedgerScan::ingest_schema(const std::string& topic, const model::Exchange& exchange) {
-  if (pass_.pending.schemas.erase(topic) > 0) progress_ms_ = now_;
+  if (scan_.pending.schemas.erase(topic) > 0) last_response_ms_ = now_;
   if (exchange.status != 200) return {};
   auto ledgers = pulsar::decode_schema_metadata(exchange.body);
   if (!ledgers) return ledgers.error();
@@ -160,12 +160,12 @@ const std::vector<std::int64_t>* LedgerScan::schema_ledgers(const std::string& t
   return at == schema_ledgers_.end() ? nullptr : &at->second.ledgers;
 }
 
-// A replay does not wait for the pending topics if the recording has the ledger list and topic responses in the same
-// poll.
+// A replayed ledger scan also ends if this poll has both the ledger list and responses for some pending topics. A
+// replay cannot request the missing responses.
 bool LedgerScan::is_complete() const {
   if (!has_list()) return false;
-  if (pass_.pending.infos.empty() && pass_.pending.schemas.empty() && pass_.pending.stats.empty()) return true;
-  if (options_.replay && list_complete_ms_ == now_ && progress_ms_ == now_) return true;
+  if (scan_.pending.infos.empty() && scan_.pending.schemas.empty() && scan_.pending.stats.empty()) return true;
+  if (options_.replay && list_complete_ms_ == now_ && last_response_ms_ == now_) return true;
   return now_ - list_complete_ms_ >= kPendingTimeout.count();
 }
 

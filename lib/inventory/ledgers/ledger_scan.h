@@ -35,9 +35,9 @@ class LedgerScan {
 
   // Whether a running scan has read the complete ledger list.
   bool has_list() const { return running_ && list_complete_; }
-  TimeMs began_ms() const { return pass_.at_ms; }
+  TimeMs began_ms() const { return scan_.at_ms; }
   // The listed ledgers by topic. Ledgers whose metadata names no topic have the key "".
-  const std::map<std::string, std::vector<model::StoredLedger>>& ledgers() const { return pass_.by_topic; }
+  const std::map<std::string, std::vector<model::StoredLedger>>& ledgers() const { return scan_.by_topic; }
   // The largest monitored topics in the latest complete ledger list, largest first.
   const std::vector<model::TopicLedgers>& largest_topics() const { return largest_topics_; }
 
@@ -47,14 +47,14 @@ class LedgerScan {
     std::set<std::string> schemas;
     std::set<std::string> stats;
   };
-  Pending& pending() { return pass_.pending; }
+  Pending& pending() { return scan_.pending; }
 
   // These two methods record a response that the ledger scan is waiting for and remove its topic from pending().
   void on_topic_response(const pulsar::Route& route, int status);
   Result<void> ingest_schema(const std::string& topic, const model::Exchange& exchange);
 
   // Whether internal-info reported the topic as not found during this scan.
-  bool was_not_found(const std::string& topic) const { return not_found_.contains(topic); }
+  bool was_not_found(const std::string& topic) const { return topics_not_found_.contains(topic); }
   // The IDs of the topic's schema ledgers, or nullptr if they were not read.
   const std::vector<std::int64_t>* schema_ledgers(const std::string& topic) const;
 
@@ -70,7 +70,7 @@ class LedgerScan {
   std::shared_ptr<const model::LedgerScanResult> previous_result() const { return previous_result_; }
 
  private:
-  struct Pass {
+  struct ScanState {
     TimeMs at_ms = 0;
     std::map<std::string, std::vector<model::StoredLedger>> by_topic;
     Pending pending;
@@ -86,29 +86,29 @@ class LedgerScan {
   };
 
   void begin();
-  void drop_before(TimeMs at);
-  void add(Page page);
-  void rank_topics();
+  void drop_responses_before(TimeMs at);
+  void add_page(Page page);
+  void find_largest_topics();
   void on_page_failure();
 
   const Options& options_;
   TimeMs now_ = 0;
-  TimeMs started_ms_ = 0;   // start of the latest ledger scan; 0 before the first
-  std::size_t budget_ = 0;  // pages that may still be requested in this poll
+  TimeMs started_ms_ = 0;       // start of the latest ledger scan; 0 before the first
+  std::size_t pages_left_ = 0;  // pages that may still be requested in this poll
   bool running_ = false;
   bool list_complete_ = false;
   TimeMs list_complete_ms_ = 0;
-  TimeMs progress_ms_ = 0;  // last poll with a response for a topic in pending()
+  TimeMs last_response_ms_ = 0;  // last poll with a response for a topic in pending()
   int next_page_ = 1;
-  int failures_ = 0;        // consecutive failed page requests
-  std::size_t bookie_ = 0;  // index of the bookie that serves the ledger list
-  Pass pass_;
+  int failures_ = 0;              // consecutive failed page requests
+  std::size_t bookie_index_ = 0;  // index of the bookie that serves the ledger list
+  ScanState scan_;
   std::vector<model::TopicLedgers> largest_topics_;
   std::shared_ptr<const model::LedgerScanResult> result_;
   std::shared_ptr<const model::LedgerScanResult> previous_result_;
-  // The next three members are kept outside the per-scan state `pass_`, because a recording can hold their responses
-  // before the first page of the ledger list.
-  std::map<std::string, TimeMs> not_found_;
+  // The next three members are not part of `scan_`, which the first page of the ledger list resets. In a replayed
+  // recording, their responses can arrive before that page.
+  std::map<std::string, TimeMs> topics_not_found_;
   std::map<std::string, SchemaLedgers> schema_ledgers_;
   std::map<int, Page> early_pages_;  // pages that a recording holds out of order, by page number
 };

@@ -17,19 +17,19 @@ using model::Loaded;
 using model::TopicView;
 
 // Ignores negative values, and saturates so that a faulty broker cannot cause an overflow.
-void add(std::optional<std::int64_t>& sum, std::int64_t value) {
+void add_saturating(std::optional<std::int64_t>& sum, std::int64_t value) {
   constexpr std::int64_t kMax = std::int64_t{1} << 53;
   sum = std::min(kMax, sum.value_or(0) + std::clamp<std::int64_t>(value, 0, kMax));
 }
 
 // Returns the last time at which the segment's consumers were known.
-TimeMs confirmed_ms(const SegmentView& part) {
+TimeMs consumers_known_at_ms(const SegmentView& part) {
   if (!part.view) return part.absent_at_ms;
   const auto& view = *part.view;
   return view.loaded == Loaded::kNo ? view.absent_at_ms : std::max(view.broker_stats_at_ms, view.stats_at_ms);
 }
 
-bool is_merged(const TopicView& segment, const CursorView& cursor) {
+bool should_merge_cursor(const TopicView& segment, const CursorView& cursor) {
   if (cursor.kind == CursorKind::kReader) return segment.loaded != Loaded::kNo;
   return cursor.kind == CursorKind::kSubscription || cursor.consumers.has_value();
 }
@@ -75,10 +75,10 @@ void add_cursor(const CursorView& cursor, const model::SegmentCursor& own, Curso
   merged.name = cursor.name;
   merged.kind = cursor.kind;
   merged.segments.push_back(own);
-  add(merged.backlog_entries, own.backlog_entries);
+  add_saturating(merged.backlog_entries, own.backlog_entries);
   merged.unacked_messages += cursor.unacked_messages;
   merged.rate_out += cursor.rate_out;
-  // A client opens one consumer on each segment that it reads, so a sum would count it several times.
+  // Take the highest consumer count of any segment, not the sum, because one client opens a consumer on each segment.
   merged.consumers = std::max(merged.consumers.value_or(0), cursor.consumers.value_or(0));
   if (cursor.consumers > 0) {
     merged.consumers_at_ms = std::max(merged.consumers_at_ms, cursor.consumers_at_ms);
@@ -97,18 +97,18 @@ void add_segment(const SegmentView& part, TopicView& topic, std::map<std::string
   const auto entry_bytes = bytes_per_entry(segment);
   std::int64_t backlog_bytes = 0;
   for (const auto& cursor : segment.cursors) {
-    if (!is_merged(segment, cursor)) continue;
+    if (!should_merge_cursor(segment, cursor)) continue;
     const auto own = segment_cursor(part, cursor, entry_bytes);
     add_cursor(cursor, own, cursors[cursor.name]);
     if (cursor.kind != CursorKind::kReader) backlog_bytes = std::max(backlog_bytes, own.backlog_bytes);
   }
   topic.system = segment.system;
   topic.has_unseen_segments = topic.has_unseen_segments || !segment.total_bytes;
-  add(topic.total_bytes, segment.total_bytes.value_or(segment.ledgers.sums().bytes));
-  add(topic.backlog_bytes, backlog_bytes);
+  add_saturating(topic.total_bytes, segment.total_bytes.value_or(segment.ledgers.sums().bytes));
+  add_saturating(topic.backlog_bytes, backlog_bytes);
   if (segment.loaded == Loaded::kNo) return;
-  add(topic.messages_in, segment.messages_in.value_or(0));
-  add(topic.bytes_in, segment.bytes_in.value_or(0));
+  add_saturating(topic.messages_in, segment.messages_in.value_or(0));
+  add_saturating(topic.bytes_in, segment.bytes_in.value_or(0));
   topic.publishers = std::max(topic.publishers, segment.publishers);
   topic.rate_in += segment.rate_in;
 }
@@ -124,7 +124,7 @@ TopicView merge_segments(const std::string& name, std::span<const SegmentView> s
   auto at_ms = segments.empty() ? 0 : std::numeric_limits<TimeMs>::max();
   bool any_loaded = false;
   for (const auto& part : segments) {
-    at_ms = std::min(at_ms, confirmed_ms(part));
+    at_ms = std::min(at_ms, consumers_known_at_ms(part));
     any_loaded = any_loaded || (part.view && part.view->loaded != Loaded::kNo);
     if (!part.segment.legacy_topic.empty()) topic.migrated_from = model::without_partition(part.segment.legacy_topic);
     if (part.view) add_segment(part, topic, cursors);

@@ -15,7 +15,7 @@ namespace {
 using pulsar::Endpoint;
 
 // How often a segment layout is read again. This is only a safeguard, because broker stats also reveal a change.
-constexpr Duration kLayoutInterval = std::chrono::hours{1};
+constexpr Duration kLayoutRefreshInterval = std::chrono::hours{1};
 
 bool has_segment(const std::vector<pulsar::Segment>& layout, std::int64_t id) {
   return std::ranges::binary_search(layout, id, {}, &pulsar::Segment::id);
@@ -39,7 +39,7 @@ void ScalableTopics::restore(RestoredTopic saved) {
   if (auto* topic = admit(saved.name)) topic->restored_cursors = std::move(saved.cursors);
 }
 
-bool ScalableTopics::is_reported(const TopicCacheEntry* entry) const {
+bool ScalableTopics::is_loaded_in_this_poll(const TopicCacheEntry* entry) const {
   return entry != nullptr && std::max(entry->broker_stats.at_ms, entry->rare().seen_loaded_ms) == now_;
 }
 
@@ -63,10 +63,11 @@ std::vector<pulsar::Segment> ScalableTopics::segments_of(const Topic& topic) con
   return segments;
 }
 
-void ScalableTopics::link_segments() {
+void ScalableTopics::assign_segments_to_topics() {
   for (const auto* entry : cache_.segments()) {
-    if (!is_reported(entry)) continue;
-    const auto segment = model::parse_segment(entry->name).value();  // checked by TopicCache::admit()
+    if (!is_loaded_in_this_poll(entry)) continue;
+    // TopicCache::admit() accepts only valid segment names, so value() cannot throw.
+    const auto segment = model::parse_segment(entry->name).value();
     if (auto* topic = admit(segment.topic)) topic->entries[segment.id] = entry->name;
   }
 }
@@ -74,10 +75,12 @@ void ScalableTopics::link_segments() {
 void ScalableTopics::update(bool per_topic) {
   per_topic_ = per_topic;
   requests_.clear();
-  link_segments();
-  const auto is_expired = [&](const Topic& topic) { return Duration{now_ - topic.layout_ms} >= kLayoutInterval; };
+  assign_segments_to_topics();
+  const auto is_expired = [&](const Topic& topic) {
+    return Duration{now_ - topic.layout_ms} >= kLayoutRefreshInterval;
+  };
   std::erase_if(topics_, [&](const auto& item) {
-    return item.second.absent && item.second.entries.empty() && is_expired(item.second);
+    return item.second.not_found && item.second.entries.empty() && is_expired(item.second);
   });
   for (auto& [name, topic] : topics_) {
     const auto layout = topic.layout.unpack();
@@ -95,7 +98,7 @@ void ScalableTopics::update(bool per_topic) {
     }
     // When segments are read without broker stats, request the layout in every poll, because nothing else would show a
     // segment split.
-    if (topic.layout_due || is_expired(topic) || (per_topic && options_.load_topics && !topic.absent)) {
+    if (topic.layout_due || is_expired(topic) || (per_topic && options_.load_topics && !topic.not_found)) {
       requests_.push_back(topic_request(Endpoint::kSegmentLayout, options_.seed, name));
     } else {
       queue_segment_stats(name, topic);
@@ -107,8 +110,8 @@ void ScalableTopics::queue_segment_stats(const std::string& name, const Topic& t
   if (!options_.scope.discovers_topology() || (options_.scope.sees_loaded_topics() && !options_.load_topics)) return;
   for (const auto& segment : segments_of(topic)) {
     const auto linked = topic.entries.find(segment.id);
-    const bool loaded = is_reported(cache_.find(segment.legacy_topic)) ||
-                        (linked != topic.entries.end() && is_reported(cache_.find(linked->second)));
+    const bool loaded = is_loaded_in_this_poll(cache_.find(segment.legacy_topic)) ||
+                        (linked != topic.entries.end() && is_loaded_in_this_poll(cache_.find(linked->second)));
     const auto read_ms = last_stats_read_ms(entry_of(topic, segment));
     if (read_ms == now_ || !(loaded || (options_.load_topics && (per_topic_ || read_ms == 0)))) continue;
     auto& request = requests_.emplace_back(topic_request(Endpoint::kSegmentStats, options_.seed, name));
@@ -143,8 +146,8 @@ Result<void> ScalableTopics::ingest_list(const model::Exchange& exchange, const 
   for (auto it = topics_.lower_bound(prefix); it != topics_.end() && it->first.starts_with(prefix); ++it) {
     auto& topic = it->second;
     topic.listed = std::ranges::binary_search(*names, it->first);
-    const bool has_appeared = topic.listed && topic.absent;
-    const bool has_disappeared = !topic.listed && !topic.absent;
+    const bool has_appeared = topic.listed && topic.not_found;
+    const bool has_disappeared = !topic.listed && !topic.not_found;
     if (has_appeared || has_disappeared) topic.layout_due = true;
   }
   return {};
@@ -152,9 +155,9 @@ Result<void> ScalableTopics::ingest_list(const model::Exchange& exchange, const 
 
 Result<void> ScalableTopics::ingest_layout(const model::Exchange& exchange, const std::string& name, Topic& topic) {
   // A topic can exist without a readable layout: Pulsar 5.0 responds with 404 if its name needs percent-encoding.
-  const auto is_loaded = [&](const auto& item) { return is_reported(cache_.find(item.second)); };
+  const auto is_loaded = [&](const auto& item) { return is_loaded_in_this_poll(cache_.find(item.second)); };
   const bool exists = std::ranges::any_of(topic.entries, is_loaded) || (topic.listed && topic.layout.unpack().empty());
-  if (exists && std::exchange(topic.absent, false)) topic.layout = decltype(topic.layout)();
+  if (exists && std::exchange(topic.not_found, false)) topic.layout = decltype(topic.layout)();
   if (exchange.status != 200 && (exchange.status != 404 || exists)) return {};
   const auto layout =
       exchange.status == 200 ? pulsar::decode_segment_layout(exchange.body) : std::vector<pulsar::Segment>();
@@ -162,8 +165,8 @@ Result<void> ScalableTopics::ingest_layout(const model::Exchange& exchange, cons
   topic.layout = *layout;
   topic.layout_ms = now_;
   topic.layout_due = false;
-  topic.absent = layout->empty();
-  topic.listed = topic.listed && !topic.absent;
+  topic.not_found = layout->empty();
+  topic.listed = topic.listed && !topic.not_found;
   std::erase_if(topic.entries, [&](const auto& item) { return !has_segment(*layout, item.first); });
   queue_segment_stats(name, topic);
   return {};
@@ -186,23 +189,23 @@ Result<void> ScalableTopics::ingest_stats(const model::Exchange& exchange, const
 }
 
 std::vector<std::string_view> ScalableTopics::finish_poll() {
-  legacy_.clear();
+  scalable_by_migrated_topic_.clear();
   std::vector<std::string_view> names;
   for (const auto& [name, topic] : topics_) {
     bool selected = options_.filter.topic.empty() || options_.filter.topic == name;
     for (const auto& segment : topic.layout.unpack()) {
       if (segment.legacy_topic.empty()) continue;
-      legacy_[segment.legacy_topic] = name;
+      scalable_by_migrated_topic_[segment.legacy_topic] = name;
       selected = true;  // a filter for a classic topic also selects the scalable topic it was migrated to
     }
-    if (selected && !topic.absent && options_.scope.discovers_topology()) names.push_back(name);
+    if (selected && !topic.not_found && options_.scope.discovers_topology()) names.push_back(name);
   }
   return names;
 }
 
 std::string_view ScalableTopics::scalable_topic_containing(std::string_view classic) const {
-  const auto found = legacy_.find(classic);
-  return found != legacy_.end() ? found->second : std::string_view();
+  const auto found = scalable_by_migrated_topic_.find(classic);
+  return found != scalable_by_migrated_topic_.end() ? found->second : std::string_view();
 }
 
 bool ScalableTopics::has_unseen_segments(std::string_view name) const {
@@ -227,7 +230,7 @@ std::shared_ptr<const model::TopicView> ScalableTopics::view(std::string_view na
     }
     // A new segment takes up to one stats period to appear in the broker stats.
     const bool settled = segment.created_ms && Duration{now_ + offset_ms - *segment.created_ms} > context.stats_period;
-    const bool loaded = topic.entries.contains(segment.id) || is_reported(cache_.find(segment.legacy_topic));
+    const bool loaded = topic.entries.contains(segment.id) || is_loaded_in_this_poll(cache_.find(segment.legacy_topic));
     if (context.broker_stats_complete && settled && !loaded) part.absent_at_ms = now_;
   }
   // If the list of segments could not be read, add a placeholder for the segments that may be missing. It counts as

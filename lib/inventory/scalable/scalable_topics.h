@@ -32,7 +32,7 @@ class ScalableTopics {
   void begin_poll(TimeMs now) { now_ = now; }
   // Adds a scalable topic that may exist. A later request for its segment layout shows whether it exists.
   void expect(const std::string& name) { admit(name); }
-  bool may_exist(const std::string& name) const { return topics_.contains(name) && !topics_.at(name).absent; }
+  bool may_exist(const std::string& name) const { return topics_.contains(name) && !topics_.at(name).not_found; }
   void restore(RestoredTopic saved);
   // Ingests a response of kScalableTopics, kSegmentLayout or kSegmentStats, with any status. Fails if it is invalid.
   Result<void> ingest(const model::Exchange& exchange, const pulsar::Route& route);
@@ -53,8 +53,8 @@ class ScalableTopics {
   // Whether the topic's layout, or the stats of any segment, are unknown. Here and in view(), `name` must come from
   // finish_poll().
   bool has_unseen_segments(std::string_view name) const;
-  // Returns the merged view of the topic's segments. Newly read consumer identities appear in only one view; see
-  // TopicViews::view().
+  // Returns the merged view of the topic's segments. Newly read consumer identities are moved into the view, so a
+  // second call does not return them again.
   std::shared_ptr<const model::TopicView> view(std::string_view name, const AssembleContext& context);
 
  private:
@@ -63,17 +63,17 @@ class ScalableTopics {
     model::Packed<std::vector<pulsar::Segment>> layout;
     TimeMs layout_ms = 0;  // when a broker last returned the layout, or said that the topic does not exist
     bool layout_due = true;
-    bool absent = false;
+    bool not_found = false;
     bool listed = false;  // the topic was in its namespace's latest list, and has not been deleted since
     // Cursor names from the state file, kept until all segments have been seen.
     std::vector<std::string> restored_cursors;
   };
 
   Topic* admit(const std::string& name);
-  bool is_reported(const TopicCacheEntry* entry) const;
+  bool is_loaded_in_this_poll(const TopicCacheEntry* entry) const;
   TopicCacheEntry* entry_of(const Topic& topic, const pulsar::Segment& segment) const;
   std::vector<pulsar::Segment> segments_of(const Topic& topic) const;
-  void link_segments();
+  void assign_segments_to_topics();
   void queue_segment_stats(const std::string& name, const Topic& topic);
   Result<void> ingest_list(const model::Exchange& exchange, const std::string& ns);
   Result<void> ingest_layout(const model::Exchange& exchange, const std::string& name, Topic& topic);
@@ -84,7 +84,8 @@ class ScalableTopics {
   TimeMs now_ = 0;
   bool per_topic_ = false;
   std::map<std::string, Topic, std::less<>> topics_;
-  std::map<std::string, std::string, std::less<>> legacy_;  // scalable topic names, by migrated topic or partition
+  std::map<std::string, std::string, std::less<>>
+      scalable_by_migrated_topic_;  // scalable topic names, by migrated topic or partition
   std::deque<Request> requests_;
 };
 

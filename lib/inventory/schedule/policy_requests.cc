@@ -13,7 +13,7 @@ namespace {
 
 // Whether the topic has closed ledgers, the only ones to which retention applies. The last ledger of an unloaded topic
 // counts too, because the next load closes it.
-bool has_closed_data(const TopicCacheEntry& entry, bool loaded) {
+bool has_closed_ledgers(const TopicCacheEntry& entry, bool loaded) {
   if (loaded) return entry.internal.response.unpack().ledgers.size() > 1;
   const auto ledgers = known_ledgers(entry, TopicResponses(entry), model::Loaded::kNo);
   return std::ranges::any_of(ledgers.list(), [](const auto& ledger) { return ledger.bytes > 0; });
@@ -55,7 +55,7 @@ std::vector<std::string> consumerless_cursors(const TopicCacheEntry& entry, bool
 
 // Whether the publish time of the oldest backlog message is needed to determine a subscription's state. It is needed if
 // the close time of that message's ledger is unknown or too recent. `now` is on the broker's clock.
-bool lacks_backlog_age(const TopicCacheEntry& entry, TimeMs now, const Options& options) {
+bool needs_backlog_age(const TopicCacheEntry& entry, TimeMs now, const Options& options) {
   const TopicResponses responses(entry);
   const auto ledgers = known_ledgers(entry, responses, model::Loaded::kYes);
   return std::ranges::any_of(responses.stats->subscriptions, [&](const auto& item) {
@@ -83,38 +83,39 @@ bool lacks_backlog_age(const TopicCacheEntry& entry, TimeMs now, const Options& 
 }  // namespace
 
 void PolicyRequests::begin_poll() {
-  for (auto& [broker, requests] : std::exchange(by_broker_, {}))
-    any_broker_.insert(any_broker_.end(), requests.begin(), requests.end());
+  for (auto& [broker, requests] : std::exchange(requests_by_broker_, {}))
+    requests_for_any_broker_.insert(requests_for_any_broker_.end(), requests.begin(), requests.end());
   // Drop the stats requests left from the last poll, because they would load a topic that has been unloaded since.
-  std::erase_if(any_broker_, [](const auto& request) { return request.endpoint == pulsar::Endpoint::kStats; });
-  // Retry once. After a second failure, wait for the topic's next inspection.
+  std::erase_if(requests_for_any_broker_,
+                [](const auto& request) { return request.endpoint == pulsar::Endpoint::kStats; });
+  // Retry each failed policy request once. If it fails again, wait until the topic's stats or metadata are next read.
   for (const auto& [path, route] : state_.topic_policies.take_failed()) {
-    auto& retried_ms = requested_ms_[key_of(route.topic, Purpose::kRetry)];
-    // Test for the previous poll separately, because is_recent() excludes it if the poll interval is very long.
+    auto& retried_ms = requested_ms_[request_key(route.topic, RequestKind::kRetry)];
+    // A retry in the previous poll always counts, even if polls are so far apart that is_recent() is false.
     const bool was_retried = is_recent(retried_ms) || retried_ms == state_.previous_poll_ms;
     if (retried_ms != state_.now && was_retried) continue;
     retried_ms = state_.now;
-    any_broker_.push_back({route, model::Target::kBroker, {}, path});
+    requests_for_any_broker_.push_back({route, model::Target::kBroker, {}, path});
   }
   if (is_recent(pruned_ms_)) return;
   pruned_ms_ = state_.now;
   std::erase_if(functions_requested_ms_, [&](const auto& item) { return !is_recent(item.second); });
   boost::unordered::erase_if(requested_ms_, [&](const auto& item) { return !is_recent(item.second); });
   for (const auto& topic : state_.topic_policies.topics()) {
-    if (state_.topics.with_partitions(topic).empty()) forget(topic);
+    if (state_.topics.with_partitions(topic).empty()) forget_policies_of(topic);
   }
 }
 
-void PolicyRequests::forget(const std::string& topic) {
+void PolicyRequests::forget_policies_of(const std::string& topic) {
   state_.topic_policies.erase(topic);
-  for (const auto purpose :
-       {Purpose::kRetention, Purpose::kTtl, Purpose::kInactivity, Purpose::kPersistence, Purpose::kQuota})
-    requested_ms_.erase(key_of(topic, purpose));
+  for (const auto purpose : {RequestKind::kRetention, RequestKind::kTtl, RequestKind::kInactivity,
+                             RequestKind::kPersistence, RequestKind::kQuota})
+    requested_ms_.erase(request_key(topic, purpose));
 }
 
 bool PolicyRequests::can_skip_namespace(const std::string& ns) const {
-  // Never skip the requests while the namespace policies or broker defaults are unknown, as the defaults are for a
-  // tenant admin. Only a topic's applied policy then shows the effective values.
+  // Topic policies must be requested if the namespace policies or the broker defaults are unknown; a tenant admin
+  // cannot read the defaults. Only a request with applied=true then shows the effective values.
   const auto& namespaces = state_.topology.namespaces();
   const auto found = namespaces.find(ns);
   const bool has_defaults = !state_.topology.defaults().cluster.empty();
@@ -135,7 +136,7 @@ bool PolicyRequests::should_request(const model::TopicName& name, bool loaded) {
   // that owns the partitioned topic's name.
   if (name.partition && !state_.options.scope.discovers_topology()) return false;
   if (can_skip_namespace(std::string(name.ns))) {
-    forget(std::string(name.parent));
+    forget_policies_of(std::string(name.parent));
     return false;
   }
   if (loaded || !state_.namespace_loads.is_unloaded(std::string(name.ns), state_.access.is_per_topic())) return true;
@@ -151,12 +152,12 @@ void PolicyRequests::queue_backlog_age(TopicCacheEntry& entry, pulsar::Endpoint 
   const auto now = state_.now;
   const bool inspected = entry.stats.at_ms == now && entry.internal.at_ms == now && entry.info.response;
   if (!inspected || entry.rare().backlog_age_read_ms == now || !state_.topology.reports_backlog_age()) return;
-  if (!lacks_backlog_age(entry, now + state_.clocks.of(broker).count(), state_.options)) return;
+  if (!needs_backlog_age(entry, now + state_.clocks.of(broker).count(), state_.options)) return;
   entry.mutable_rare().backlog_age_read_ms = now;
   const bool from_owner = after == pulsar::Endpoint::kStats;
-  add({pulsar::topic_route(pulsar::Endpoint::kStats, entry.name), model::Target::kBroker,
-       from_owner ? broker : entry.owner.get(), pulsar::stats_with_earliest_path(entry.name)},
-      from_owner);
+  queue_request({pulsar::topic_route(pulsar::Endpoint::kStats, entry.name), model::Target::kBroker,
+                 from_owner ? broker : entry.owner.get(), pulsar::stats_with_earliest_path(entry.name)},
+                from_owner);
 }
 
 void PolicyRequests::queue_functions(const std::vector<std::string>& subscriptions, bool loaded,
@@ -167,14 +168,15 @@ void PolicyRequests::queue_functions(const std::vector<std::string>& subscriptio
     if (is_recent(functions_requested_ms_[ns])) continue;
     functions_requested_ms_[ns] = state_.now;
     for (const bool sinks : {false, true})
-      add({{pulsar::Endpoint::kFunctions, {}, ns}, model::Target::kBroker, broker, pulsar::functions_path(ns, sinks)},
+      queue_request(
+          {{pulsar::Endpoint::kFunctions, {}, ns}, model::Target::kBroker, broker, pulsar::functions_path(ns, sinks)},
           loaded);
   }
 }
 
-void PolicyRequests::add(Request request, bool loaded) {
-  if (!loaded || state_.access.is_per_topic()) return any_broker_.push_back(std::move(request));
-  auto& queue = by_broker_[request.name];
+void PolicyRequests::queue_request(Request request, bool loaded) {
+  if (!loaded || state_.access.is_per_topic()) return requests_for_any_broker_.push_back(std::move(request));
+  auto& queue = requests_by_broker_[request.name];
   queue.push_back(std::move(request));
 }
 
@@ -200,41 +202,42 @@ void PolicyRequests::queue_after(const pulsar::Route& route, const std::string& 
   const bool inherits_ttl =
       ns != namespaces.end() && model::ttl_seconds_of(ns->second, state_.topology.defaults()).value > 0;
   const std::string topic(name->parent);
-  const auto queue = [&](Endpoint endpoint, Purpose purpose, PolicyQuery query = PolicyQuery::kApplied) {
-    auto& requested_ms = requested_ms_[key_of(topic, purpose)];
+  const auto queue = [&](Endpoint endpoint, RequestKind purpose, PolicyQuery query = PolicyQuery::kApplied) {
+    auto& requested_ms = requested_ms_[request_key(topic, purpose)];
     if (is_recent(requested_ms)) return;
     requested_ms = state_.now;
-    add(topic_request(endpoint, broker, topic, query), loaded);
+    queue_request(topic_request(endpoint, broker, topic, query), loaded);
     // Also request the global topic policy of a geo-replicated topic, because the applied policy ignores it.
-    if (replicated) add(topic_request(endpoint, broker, topic, PolicyQuery::kGlobal), loaded);
+    if (replicated) queue_request(topic_request(endpoint, broker, topic, PolicyQuery::kGlobal), loaded);
   };
   if (!consumerless.empty() && (!loaded || entry.stats.response.unpack().publishers == 0))
-    queue(Endpoint::kTopicInactivity, Purpose::kInactivity);
+    queue(Endpoint::kTopicInactivity, RequestKind::kInactivity);
   // Request the write quorum only for large topics. It is used only to compute how much disk space the topics occupy.
   constexpr std::int64_t kLargeTopicBytes = 100'000'000;
-  if (entry.storage_bytes >= kLargeTopicBytes) queue(Endpoint::kTopicPersistence, Purpose::kPersistence);
-  if (has_closed_data(entry, loaded)) {
+  if (entry.storage_bytes >= kLargeTopicBytes) queue(Endpoint::kTopicPersistence, RequestKind::kPersistence);
+  if (has_closed_ledgers(entry, loaded)) {
     state_.topic_policies.expect_retention(topic);
-    queue(Endpoint::kTopicRetention, Purpose::kRetention);
+    queue(Endpoint::kTopicRetention, RequestKind::kRetention);
   }
   // Topic stats have the backlog quota's limit, but not what the broker does at that limit. Also request the retention,
   // which limits how far the quota can be raised.
   if (loaded && may_reach_quota(entry)) {
-    queue(Endpoint::kTopicQuotas, Purpose::kQuota, PolicyQuery::kLocal);
-    queue(Endpoint::kTopicRetention, Purpose::kRetention);
+    queue(Endpoint::kTopicQuotas, RequestKind::kQuota, PolicyQuery::kLocal);
+    queue(Endpoint::kTopicRetention, RequestKind::kRetention);
   }
-  // The TTL limits the growth of a backlog. The daemon also needs it to tell expired from consumed messages later.
+  // Request the topic's TTL, which limits how far a backlog can grow. The daemon requests it even without a backlog, to
+  // tell later whether messages expired or were consumed.
   if (inherits_ttl || (loaded && (!state_.options.single_scan || has_backlog_or_expired_messages(entry))))
-    queue(Endpoint::kTopicTtl, Purpose::kTtl);
+    queue(Endpoint::kTopicTtl, RequestKind::kTtl);
 }
 
 std::vector<Request> PolicyRequests::take_for(const std::string& broker) {
-  return std::exchange(by_broker_[broker], {});
+  return std::exchange(requests_by_broker_[broker], {});
 }
 
 Request PolicyRequests::take_for_any_broker() {
-  auto request = std::move(any_broker_.front());
-  any_broker_.pop_front();
+  auto request = std::move(requests_for_any_broker_.front());
+  requests_for_any_broker_.pop_front();
   if (request.endpoint != pulsar::Endpoint::kStats) request.name = state_.options.seed;
   return request;
 }

@@ -31,39 +31,40 @@ class PolicyRequests {
   std::vector<Request> take_for(const std::string& broker);
   // Removes and returns the next request whose owning broker is unknown. Requires queued_for_any_broker() > 0.
   Request take_for_any_broker();
-  std::size_t queued_for_any_broker() const { return any_broker_.size(); }
+  std::size_t queued_for_any_broker() const { return requests_for_any_broker_.size(); }
 
   // Whether this poll's responses show that a request for a topic policy in `ns` would return nothing new.
   bool can_skip_namespace(const std::string& ns) const;
 
  private:
-  enum class Purpose : std::uint8_t { kRetention, kTtl, kInactivity, kPersistence, kQuota, kRetry };
+  enum class RequestKind : std::uint8_t { kRetention, kTtl, kInactivity, kPersistence, kQuota, kRetry };
 
   // Returns a key for `requested_ms_`. `topic` is a name without "-partition-N". The key is a hash, because the name
   // would take eight times the memory. A collision only postpones a request until the topic's next inspection.
-  static std::size_t key_of(std::string_view topic, Purpose purpose) {
+  static std::size_t request_key(std::string_view topic, RequestKind purpose) {
     return std::hash<std::string_view>{}(topic) + static_cast<std::size_t>(purpose);
   }
-  // Discards a topic's cached policies and request times. Keeps the time of the last retry, so that a failed request is
-  // not retried again.
-  void forget(const std::string& topic);
+  // Discards a topic's cached policies and the times at which they were requested. Keeps the time of the last retry,
+  // which limits failed requests to one retry.
+  void forget_policies_of(const std::string& topic);
   bool is_recent(TimeMs at) const { return at != 0 && state_.now - at < state_.options.topology_interval.count(); }
   // Whether the topic may have topic-level policies, and requesting them will not load other topics. Discards the
   // cached policies if the topic cannot have any.
   bool should_request(const model::TopicName& name, bool loaded);
   // Requests the publish time of the oldest unacknowledged messages if the topic's ledgers do not show their age.
   void queue_backlog_age(TopicCacheEntry& entry, pulsar::Endpoint after, const std::string& broker);
-  // Requests the functions and sinks that `subscriptions` are named after.
+  // Lists the functions and sinks of each namespace that appears in a subscription name. A function's subscription is
+  // named "tenant/namespace/function" by default.
   void queue_functions(const std::vector<std::string>& subscriptions, bool loaded, const std::string& broker);
   // Queues `request` for its own broker if the topic is `loaded` and brokers are contacted directly, and otherwise for
   // any broker.
-  void add(Request request, bool loaded);
+  void queue_request(Request request, bool loaded);
 
   ClusterState& state_;
-  boost::unordered_flat_map<std::size_t, TimeMs> requested_ms_;  // recent policy requests, by key_of()
+  boost::unordered_flat_map<std::size_t, TimeMs> requested_ms_;  // recent policy requests, by request_key()
   std::map<std::string, TimeMs> functions_requested_ms_;         // by namespace
-  std::map<std::string, std::vector<Request>> by_broker_;
-  std::deque<Request> any_broker_;
+  std::map<std::string, std::vector<Request>> requests_by_broker_;
+  std::deque<Request> requests_for_any_broker_;
   TimeMs pruned_ms_ = 0;
 };
 

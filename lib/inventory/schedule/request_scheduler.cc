@@ -23,15 +23,15 @@ void log_inspection(std::string_view topic, const char* reason) {
   log::debug("schedule", "Inspecting topic. topic=\"" + formats::escape_unprintable(topic) + "\" reason=" + reason);
 }
 
-// Whether some brokers sent their stats and others did not. Only the stored metadata then shows the remaining topics.
-bool lacks_some_stats(const ClusterState& state) {
+// Whether some brokers sent their stats in this poll and others did not. The topics of the failed brokers can then be
+// read only through internal-info.
+bool some_brokers_sent_no_stats(const ClusterState& state) {
   return state.options.scope.sees_loaded_topics() && state.brokers.reached_ms() == state.now &&
          !std::ranges::all_of(state.brokers.views(state.clocks), &model::BrokerView::reachable);
 }
 
-// Whether a one-time scan cannot connect to some brokers, as through a port-forward. Timeouts do not count: a broker
-// that is merely unreachable still serves __change_events to the other brokers, which need it for internal-info, but a
-// hung broker does not.
+// Whether a one-time scan can connect to some brokers but not to others, as through kubectl port-forward. A broker that
+// timed out does not count: it may be hung, and then cannot serve __change_events to the other brokers either.
 bool reaches_only_some_brokers(const ClusterState& state) {
   const auto refuses = [](const model::BrokerView& broker) {
     return !broker.reachable && broker.request_timeouts == 0;
@@ -69,7 +69,7 @@ std::size_t total_length(const auto& queues) {
 
 // Alternates loaded and unloaded topics, keeping the order within each group, so that neither group has to wait until
 // the other is finished.
-std::vector<TopicCacheEntry*> interleaved(const std::vector<TopicCacheEntry*>& entries) {
+std::vector<TopicCacheEntry*> alternate_loaded_and_unloaded(const std::vector<TopicCacheEntry*>& entries) {
   std::vector<TopicCacheEntry*> turns(2 * entries.size());
   std::size_t loaded = 0;
   std::size_t unloaded = 0;
@@ -116,11 +116,11 @@ std::optional<Request> RequestScheduler::next_ledger_page() {
 
 void RequestScheduler::rebuild_queues() {
   policies_.begin_poll();
-  inspections_.clear();
+  inspection_queues_.clear();
   internal_info_queues_.clear();
-  ledger_scan_infos_.clear();
-  schemas_.clear();
-  partitions_.clear();
+  ledger_scan_info_queue_.clear();
+  schema_queue_.clear();
+  partition_count_queue_.clear();
   for (auto* entry : state_.topics.entries()) entry->first_reads.on_queues_cleared();
   scheduled_reads_ = 0;
   sweep_.rebuild();
@@ -129,27 +129,33 @@ void RequestScheduler::rebuild_queues() {
     queue_due_inspections();
     infos = queue_internal_info_requests();
   }
-  pending_before_ = count_pending();
-  scheduled_reads_ += static_cast<std::size_t>(pending_before_);
+  unread_at_poll_start_ = count_unread_topics();
+  scheduled_reads_ += static_cast<std::size_t>(unread_at_poll_start_);
 
-  // A one-time scan samples no healthy topics, because that needs later polls to compare with.
+  // Only the daemon spot-checks healthy topics, because a spot check is useful only if a later poll can compare with
+  // it.
   if (!state_.options.single_scan) {
     queue_healthy_samples();
     queue_metadata_store_probe();
-    for (auto& topic : state_.list_check.due_partition_counts(state_.now)) partitions_.push_back(std::move(topic));
+    for (auto& topic : state_.list_check.due_partition_counts(state_.now))
+      partition_count_queue_.push_back(std::move(topic));
   } else {
-    // Only the partitioned topic's metadata shows that an unloaded partition belongs to a shadow topic.
+    // Request the metadata of each queued partition's partitioned topic. Nothing else shows that an unloaded partition
+    // belongs to a shadow topic.
     std::set<std::string_view> parents;
     const auto queue_parent = [&](const std::string& topic) {
       const auto name = model::parse_topic(topic);
-      if (name && name->partition && parents.insert(name->parent).second) partitions_.emplace_back(name->parent);
+      if (name && name->partition && parents.insert(name->parent).second)
+        partition_count_queue_.emplace_back(name->parent);
     };
     std::ranges::for_each(infos, queue_parent, &TopicCacheEntry::name);
-    // Partition counts also reveal partitions beyond their topic's count. Such partitions have no clients, so most of
-    // their topics were queued above. Limit the remaining requests, so that they do not slow down the scan.
-    constexpr std::size_t kMaxCounts = 200;
+    // Request the partition counts of other topics too, to find leftovers such as partition 7 of a topic with 4
+    // partitions. Limit these requests to keep the scan fast. A leftover partition has no clients, so its topic was
+    // usually queued above.
+    constexpr std::size_t kMaxPartitionCountRequests = 200;
     for (auto& topic : state_.list_check.due_partition_counts(state_.now)) {
-      if (partitions_.size() < kMaxCounts && !parents.contains(topic)) partitions_.push_back(std::move(topic));
+      if (partition_count_queue_.size() < kMaxPartitionCountRequests && !parents.contains(topic))
+        partition_count_queue_.push_back(std::move(topic));
     }
   }
   queue_ledger_references();
@@ -162,22 +168,22 @@ void RequestScheduler::queue_due_inspections() {
     const bool unread = state_.options.filter.current_consumers && entry->schedule.requested_ms == 0;
     // A stats request loads an unloaded topic, so queue only topics that a broker reported as loaded in this poll.
     if ((due || unread) && entry->broker_stats.at_ms == state_.now) {
-      inspections_[entry->owner].push_back(entry);
+      inspection_queues_[entry->owner].push_back(entry);
       entry->first_reads.on_queued(FirstReads::kInspection);
       if (!entry->schedule.forced && entry->schedule.reason != InspectionReason::kAnomaly) ++scheduled_reads_;
     }
     const bool unloaded = entry->missing_since_ms && entry->listed_ms != 0;
     if (state_.options.load_topics && unloaded && entry->schedule.requested_ms == 0) {
       // An unloaded topic has no known owner. Any broker accepts the request and redirects it.
-      inspections_[brokers[std::hash<std::string>{}(entry->name) % brokers.size()]].push_back(entry);
+      inspection_queues_[brokers[std::hash<std::string>{}(entry->name) % brokers.size()]].push_back(entry);
       entry->first_reads.on_queued(FirstReads::kInspection);
     }
   }
-  // An empty __change_events topic makes the policy requests of its namespace unnecessary, so inspect it first.
+  // Read system topics first: if __change_events is empty, its namespace needs no topic policy requests.
   const auto order = [](const auto* entry) {
     return std::tuple(!entry->system, entry->schedule.due_ms, -entry->backlog_bytes);
   };
-  for (auto& [broker, queue] : inspections_) std::ranges::stable_sort(queue, {}, order);
+  for (auto& [broker, queue] : inspection_queues_) std::ranges::stable_sort(queue, {}, order);
 }
 
 // Queues stats and internalStats requests for a few healthy topics per poll, round robin, to catch problems that broker
@@ -197,13 +203,13 @@ void RequestScheduler::queue_healthy_samples() {
   for (std::size_t visited = 0; visited < entries.size() && budget > 0; ++visited, ++it) {
     if (it == entries.end()) it = entries.begin();
     auto& entry = **it;
-    if (entry.is_candidate() || entry.schedule.due_ms != 0) continue;
+    if (entry.looks_unhealthy() || entry.schedule.due_ms != 0) continue;
     if (entry.broker_stats.at_ms != state_.now || entry.stats.at_ms == state_.now) continue;
     if (tests_store && !entry.system && !is_paused(entry.owner)) {
       internal_info_queues_[internal_info_server(entry.ns, entry.name)].push_back(&entry);
       tests_store = false;
     } else {
-      inspections_[entry.owner].push_back(&entry);
+      inspection_queues_[entry.owner].push_back(&entry);
     }
     last_sampled_topic_ = entry.name;
     --budget;
@@ -214,7 +220,7 @@ void RequestScheduler::queue_healthy_samples() {
 // requests from memory. The topic is random, because any single topic or namespace may be broken.
 void RequestScheduler::queue_metadata_store_probe() {
   const auto failed_ms = std::max(state_.timed_out_ms, state_.metadata_failed_ms);
-  if (failed_ms == 0 || failed_ms < state_.previous_poll_ms || lacks_some_stats(state_)) return;
+  if (failed_ms == 0 || failed_ms < state_.previous_poll_ms || some_brokers_sent_no_stats(state_)) return;
   const auto entries = state_.topics.entries();
   const auto start = random_();
   TopicCacheEntry* probe = nullptr;
@@ -232,18 +238,18 @@ void RequestScheduler::queue_metadata_store_probe() {
 
 std::vector<TopicCacheEntry*> RequestScheduler::queue_internal_info_requests() {
   const IntervalsByNamespace intervals(state_.options);
-  const bool reads_unreported = lacks_some_stats(state_);
+  const bool reads_unreported = some_brokers_sent_no_stats(state_);
   std::vector<TopicCacheEntry*> due;
   for (auto* entry : state_.topics.entries()) {
     const bool is_loaded_and_healthy =
-        entry->broker_stats.at_ms != 0 && !entry->missing_since_ms && !entry->is_candidate();
+        entry->broker_stats.at_ms != 0 && !entry->missing_since_ms && !entry->looks_unhealthy();
     if (is_loaded_and_healthy) continue;
     // A sidecar skips unloaded topics. It can ask only its own broker, which would then keep a reader on the
     // namespace's __change_events topic; see NamespaceLoads.
     if (entry->missing_since_ms && !state_.options.scope.discovers_topology()) continue;
     const auto& schedule = entry->rare().info_schedule;
-    // Use the long interval only after the topic list has confirmed that the unloaded topic still exists. Until then,
-    // only internal-info can show a deletion.
+    // Read an unloaded topic rarely (daily by default) once a topic list has confirmed that it still exists. Until
+    // then, read it more often, because only internal-info can show that it was deleted.
     const bool is_settled = entry->missing_since_ms && state_.topics.has_current_list(*entry);
     const auto interval =
         std::min(schedule.interval, is_settled ? intervals.of(*entry).unloaded : intervals.of(*entry).info);
@@ -253,9 +259,9 @@ std::vector<TopicCacheEntry*> RequestScheduler::queue_internal_info_requests() {
     const bool refresh = unloaded && (schedule.requested_ms < *entry->missing_since_ms || expired || schedule.forced);
     // A topic that looks unhealthy needs internal-info for its cursor creation times and ledger close times.
     const bool is_unreported = entry->broker_stats.at_ms == 0 && reads_unreported;
-    const bool needs_times = (entry->is_candidate() || is_unreported) && !entry->inspection_deferred;
-    // Delay a topic's first internal-info request while requests to its broker are paused. Do not delay later requests:
-    // they verify an age that is already reported, and load no topic.
+    const bool needs_times = (entry->looks_unhealthy() || is_unreported) && !entry->inspection_deferred;
+    // The first internal-info request for a topic waits while its broker is unstable, as during a restart. A repeated
+    // request does not wait: it checks whether a subscription was re-created, which would make its reported age wrong.
     const bool is_due = schedule.requested_ms == 0 ? !is_paused(entry->owner) : schedule.forced && expired;
     if (refresh || (needs_times && is_due)) due.push_back(entry);
   }
@@ -263,7 +269,7 @@ std::vector<TopicCacheEntry*> RequestScheduler::queue_internal_info_requests() {
   std::ranges::stable_sort(due, {}, [](const auto* entry) {
     return std::pair(entry->rare().info_schedule.requested_ms, -entry->backlog_bytes);
   });
-  for (auto* entry : interleaved(due)) {
+  for (auto* entry : alternate_loaded_and_unloaded(due)) {
     internal_info_queues_[internal_info_server(entry->ns, entry->name)].push_back(entry);
     entry->first_reads.on_queued(FirstReads::kInfo);
   }
@@ -277,18 +283,18 @@ std::vector<TopicCacheEntry*> RequestScheduler::queue_internal_info_requests() {
 void RequestScheduler::queue_ledger_references() {
   if (!state_.ledger_scan.has_list()) return;
   auto& pending = state_.ledger_scan.pending();
-  std::set<std::string_view> queued(ledger_scan_infos_.begin(), ledger_scan_infos_.end());
+  std::set<std::string_view> queued(ledger_scan_info_queue_.begin(), ledger_scan_info_queue_.end());
   for (const auto& [server, queue] : internal_info_queues_)
     std::ranges::transform(queue, std::inserter(queued, queued.end()), &TopicCacheEntry::name);
-  std::ranges::copy_if(pending.infos, std::back_inserter(ledger_scan_infos_),
+  std::ranges::copy_if(pending.infos, std::back_inserter(ledger_scan_info_queue_),
                        [&](const auto& topic) { return !queued.contains(topic); });
-  schemas_.assign(pending.schemas.begin(), pending.schemas.end());
+  schema_queue_.assign(pending.schemas.begin(), pending.schemas.end());
   // Queue internalStats requests, which list schema and compacted ledgers. Partitions share a schema, so one loaded
   // partition is enough. Skip unloaded topics, because the request would load them.
   std::erase_if(pending.stats, [&](const auto& topic) {
     for (auto* entry : state_.topics.with_partitions(topic)) {
       if (entry->broker_stats.at_ms != state_.now) continue;
-      auto& queue = inspections_[entry->owner];
+      auto& queue = inspection_queues_[entry->owner];
       if (std::find(queue.begin(), queue.end(), entry) != queue.end()) return false;
       if (entry->schedule.due_ms == 0) entry->schedule.due_ms = state_.now;
       queue.push_back(entry);
@@ -314,14 +320,15 @@ bool RequestScheduler::ttl_needs_backlog_age(const TopicCacheEntry& entry) const
 
 std::vector<Request> RequestScheduler::next_inspection(const std::string& broker) {
   if (auto policies = policies_.take_for(broker); !policies.empty()) return policies;
-  auto& queue = inspections_[broker];
+  auto& queue = inspection_queues_[broker];
   if (queue.empty() || is_paused(broker)) return {};
   const auto& entry = dequeue(queue, FirstReads::kInspection);
   log_inspection(entry.name, queue_reason(entry));
   return inspection_requests_for(entry, broker);
 }
 
-// Returns all requests for the next topic in the rotation. should_send() later drops the unnecessary ones.
+// Returns the internal-info, internalStats and stats requests for the next topic when topics are read one by one.
+// should_send() later drops those that would load the topic.
 std::vector<Request> RequestScheduler::next_in_sweep() {
   const auto& entry = sweep_.next();
   log_inspection(entry.name, "rotation");
@@ -422,8 +429,8 @@ std::vector<Request> RequestScheduler::inspection_requests_for(const TopicCacheE
 }
 
 std::vector<Request> RequestScheduler::next_metadata_requests(const std::string& server) {
-  // Normally only the queue of the configured URL sends these policy requests. If more than this many are waiting, the
-  // brokers' queues send them too.
+  // Policy requests that any broker can answer normally go through the configured URL's queue. If more than this many
+  // are waiting, every broker's queue takes them too.
   constexpr std::size_t kMaxQueuedPolicies = 1000;
   const bool is_seed = server == state_.options.seed;
   if (policies_.queued_for_any_broker() > (is_seed ? 0 : kMaxQueuedPolicies)) return {policies_.take_for_any_broker()};
@@ -441,40 +448,40 @@ std::vector<Request> RequestScheduler::next_for_any_broker() {
     queue.pop_front();
     return requests;
   };
-  // In a large cluster, no poll finishes the sweep through all topics. Give the sweep only every second turn, so that
-  // the other queues are served too.
+  // Alternate between reading the next topic (`sweep_`) and the three queues below. On a large cluster, a poll never
+  // gets through all topics, so those queues would otherwise starve.
   is_sweep_turn_ = !is_sweep_turn_;
   if (is_sweep_turn_ && !sweep_.queue().empty()) return next_in_sweep();
-  if (!ledger_scan_infos_.empty()) return pop(ledger_scan_infos_, Endpoint::kInternalInfo);
-  if (!schemas_.empty()) return pop(schemas_, Endpoint::kSchemaMetadata);
-  if (!partitions_.empty()) return pop(partitions_, Endpoint::kPartitions);
+  if (!ledger_scan_info_queue_.empty()) return pop(ledger_scan_info_queue_, Endpoint::kInternalInfo);
+  if (!schema_queue_.empty()) return pop(schema_queue_, Endpoint::kSchemaMetadata);
+  if (!partition_count_queue_.empty()) return pop(partition_count_queue_, Endpoint::kPartitions);
   return sweep_.queue().empty() ? std::vector<Request>{} : next_in_sweep();
 }
 
 std::size_t RequestScheduler::inspection_queue_length() const {
-  return sweep_.queue().size() + total_length(inspections_) + total_length(internal_info_queues_);
+  return sweep_.queue().size() + total_length(inspection_queues_) + total_length(internal_info_queues_);
 }
 
 std::size_t RequestScheduler::inspection_queue_length(const std::string& broker) const {
-  return length_of(inspections_, broker);
+  return length_of(inspection_queues_, broker);
 }
 
 std::size_t RequestScheduler::metadata_queue_length(const std::string& server) const {
   if (server != state_.options.seed) return length_of(internal_info_queues_, server);
-  return length_of(internal_info_queues_, server) + sweep_.queue().size() + ledger_scan_infos_.size() +
-         schemas_.size() + partitions_.size() + state_.scalable.queue_length();
+  return length_of(internal_info_queues_, server) + sweep_.queue().size() + ledger_scan_info_queue_.size() +
+         schema_queue_.size() + partition_count_queue_.size() + state_.scalable.queue_length();
 }
 
-std::int64_t RequestScheduler::count_pending() const {
+std::int64_t RequestScheduler::count_unread_topics() const {
   if (inspection_queue_length() == 0) return 0;  // saves a pass over all topics in most polls
   return std::ranges::count_if(state_.topics.entries(), &FirstReads::is_pending, &TopicCacheEntry::first_reads);
 }
 
 void RequestScheduler::describe(model::Snapshot& snapshot) const {
   snapshot.inspection_queue_length = static_cast<std::int64_t>(inspection_queue_length());
-  const auto pending = count_pending();
-  if (pending < pending_before_)
-    snapshot.pending_time_left_ms = state_.options.interval.count() * pending / (pending_before_ - pending);
+  const auto pending = count_unread_topics();
+  if (pending < unread_at_poll_start_)
+    snapshot.pending_time_left_ms = state_.options.interval.count() * pending / (unread_at_poll_start_ - pending);
   for (const auto& [name, ns] : snapshot.namespaces) {
     if (policies_.can_skip_namespace(name)) snapshot.without_topic_policies.insert(name);
   }

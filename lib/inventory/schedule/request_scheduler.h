@@ -57,11 +57,12 @@ class RequestScheduler {
   // Whether a request from an earlier poll can be repeated as a health check: it still goes to the right broker, and
   // would load no topic.
   bool is_safe_to_repeat(const Request& request) const;
-  // Call these in this order before an internal-info request, and complete the __change_events requests that each
-  // returns. Without them, Pulsar 4 would load a whole bundle of topics; see NamespaceLoads.
+  // Both methods return requests about the namespace's __change_events topic, which must finish before the
+  // internal-info `request` is sent. The first reads that topic's metadata, and the second then loads the topic.
+  // Without them, Pulsar 4 would load a whole bundle of topics; see NamespaceLoads.
   std::optional<Request> events_request_before(const Request& request);
   std::vector<Request> preloads_before(const Request& request) const;
-  // Makes events_request_before() return its request again.
+  // Call if the request from events_request_before() was postponed, so that the next call returns it again.
   void on_events_request_postponed(const Request& request) { state_.namespace_loads.on_events_postponed(request.ns); }
   // Returns the server to send `request` to. Call after the requests from preloads_before(), which can reveal the
   // namespace's broker; see NamespaceLoads.
@@ -74,9 +75,9 @@ class RequestScheduler {
   std::size_t inspection_queue_length() const;
   std::size_t inspection_queue_length(const std::string& broker) const;
   std::size_t metadata_queue_length(const std::string& server) const;
-  // The number of queued topic reads that are first reads or periodic refreshes. They raise the automatic request rate;
-  // see Options::topic_rate(). Reads caused by a change or an anomaly do not count, because they could keep the rate
-  // high in every poll.
+  // The number of queued first reads and periodic refreshes of topics. With the rate limit "auto", each adds one
+  // request per second. Reads caused by a change or an anomaly are not counted, because they can recur in every poll
+  // and would keep the rate high.
   std::size_t scheduled_reads() const { return scheduled_reads_; }
 
   // Sets the snapshot's queue length, the estimated time left for unread topics, and the namespaces without topic
@@ -87,7 +88,7 @@ class RequestScheduler {
   // Topics by server. The pointers stay valid because the queues are rebuilt after every cache eviction.
   using Queues = std::map<std::string, std::deque<TopicCacheEntry*>>;
 
-  std::int64_t count_pending() const;
+  std::int64_t count_unread_topics() const;
   const std::string& internal_info_server(const std::string& ns, const std::string& topic) const;
   bool may_be_unloaded(const std::string& ns) const;
   std::vector<Request> next_for_any_broker();
@@ -106,15 +107,15 @@ class RequestScheduler {
 
   ClusterState& state_;
   PolicyRequests policies_{state_};
-  Queues inspections_;  // for stats and internalStats
+  Queues inspection_queues_;  // topics that wait for their stats and internalStats requests
   Queues internal_info_queues_;
-  std::deque<std::string> ledger_scan_infos_;  // topics whose internal-info the ledger scan needs; may be uncached
-  std::deque<std::string> schemas_;
-  std::deque<std::string> partitions_;
+  std::deque<std::string> ledger_scan_info_queue_;  // topics whose internal-info the ledger scan needs; may be uncached
+  std::deque<std::string> schema_queue_;
+  std::deque<std::string> partition_count_queue_;
   std::string last_sampled_topic_;
   std::minstd_rand random_;
   std::size_t scheduled_reads_ = 0;
-  std::int64_t pending_before_ = 0;  // topics that were waiting for their first read at the start of this poll
+  std::int64_t unread_at_poll_start_ = 0;  // topics that were waiting for their first read at the start of this poll
   TopicSweep sweep_{state_};
   bool is_sweep_turn_ = false;
 };

@@ -7,7 +7,7 @@ namespace tidemark::inventory {
 namespace {
 
 constexpr Duration kHour{3600000};
-constexpr std::int64_t kUnexplainedBytes = 1LL << 30;
+constexpr std::int64_t kMaxBytesOutsideBacklog = 1LL << 30;
 
 // Whether a subscription with consumers, or a replicator, shows signs of not making progress.
 bool may_be_stuck(const pulsar::BrokerStatsTopic& topic) {
@@ -27,7 +27,7 @@ bool has_anomaly(const pulsar::BrokerStatsTopic& topic) {
     backlog += subscription.backlog_entries;
   }
   if (topic.backlog_bytes > 0 && backlog == 0) return true;
-  return topic.storage_bytes - topic.backlog_bytes > kUnexplainedBytes;
+  return topic.storage_bytes - topic.backlog_bytes > kMaxBytesOutsideBacklog;
 }
 
 Duration initial_interval(InspectionReason reason, const RefreshIntervals& intervals) {
@@ -96,11 +96,14 @@ bool backlog_exceeds_dispatch(const TopicCacheEntry& entry, const RefreshInterva
 }
 
 // Whether a backlog may consist of delayed messages. Only the per-topic stats count those.
-bool may_be_delayed(const TopicCacheEntry& entry) { return entry.backlog_since_ms && entry.has_delayed_messages; }
+bool may_have_delayed_backlog(const TopicCacheEntry& entry) {
+  return entry.backlog_since_ms && entry.has_delayed_messages;
+}
 
-InspectionReason current_reason(const TopicCacheEntry& entry, TimeMs now, const RefreshIntervals& intervals) {
+InspectionReason current_inspection_reason(const TopicCacheEntry& entry, TimeMs now,
+                                           const RefreshIntervals& intervals) {
   if (!entry.broker_stats.response) return InspectionReason::kUnconsumedBacklog;
-  const bool needs_stats = backlog_is_not_shrinking(entry, now, intervals) || may_be_delayed(entry) ||
+  const bool needs_stats = backlog_is_not_shrinking(entry, now, intervals) || may_have_delayed_backlog(entry) ||
                            backlog_exceeds_dispatch(entry, intervals);
   const bool only_large = entry.among_largest && entry.broker_stats_reason == InspectionReason::kNone;
   return needs_stats || only_large ? InspectionReason::kAnomaly : entry.broker_stats_reason;
@@ -118,10 +121,11 @@ IntervalsByNamespace::IntervalsByNamespace(const Options& options)
 }
 
 void schedule_after_broker_stats(TopicCacheEntry& entry, bool force, TimeMs now, const RefreshIntervals& intervals) {
-  const auto reason = current_reason(entry, now, intervals);
+  const auto reason = current_inspection_reason(entry, now, intervals);
   auto& schedule = entry.schedule;
-  // Request the topic's stats at once if its condition got worse. If they were already requested for a backlog without
-  // consumers, only shorten the interval, because the condition may flap.
+  // Request the topic's stats at once if the reason to inspect it has become more urgent. The exception is a topic that
+  // was already inspected for a backlog without consumers: it only gets a shorter interval, because its consumers may
+  // keep connecting and disconnecting.
   const bool is_anomaly = reason == InspectionReason::kAnomaly;
   const bool worse = reason > schedule.reason &&
                      (schedule.reason != InspectionReason::kUnconsumedBacklog || schedule.requested_ms == 0);
@@ -139,7 +143,7 @@ void schedule_after_broker_stats(TopicCacheEntry& entry, bool force, TimeMs now,
 
 void schedule_after_inspection(TopicCacheEntry& entry, TimeMs now, const RefreshIntervals& intervals) {
   auto& schedule = entry.schedule;
-  const auto reason = current_reason(entry, now, intervals);
+  const auto reason = current_inspection_reason(entry, now, intervals);
   schedule.requested_ms = now;
   schedule.due_ms = 0;
   schedule.forced = false;

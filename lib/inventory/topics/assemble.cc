@@ -27,12 +27,12 @@ Loaded loaded_without_broker_stats(const TopicCacheEntry& entry, const TopicResp
   return Loaded::kUnknown;
 }
 
-Loaded loaded_by_hint(const TopicCacheEntry& entry, TimeMs now, Duration max_age) {
+Loaded loaded_in_per_topic_mode(const TopicCacheEntry& entry, TimeMs now, Duration max_age) {
   if (entry.load_hint == pulsar::LoadHint::kUnloaded) return Loaded::kNo;
   return Duration{now - entry.stats.at_ms} <= max_age ? Loaded::kYes : Loaded::kUnknown;
 }
 
-// `source` is the topic's broker stats or topic stats.
+// Copies the sizes and publish counters from `source`, the topic's broker stats or topic stats.
 void copy_counters(const auto& source, TopicView& view) {
   view.total_bytes = source.storage_bytes;
   view.backlog_bytes = source.backlog_bytes;
@@ -63,7 +63,7 @@ void fill_counters(const TopicCacheEntry& entry, const TopicResponses& responses
   }
 }
 
-void fill_internal(const pulsar::InternalStats& internal, TopicView& view) {
+void fill_from_internal_stats(const pulsar::InternalStats& internal, TopicView& view) {
   view.last_confirmed = internal.last_confirmed;
   view.ledger_open = internal.state == "LedgerOpened";
   view.last_ledger_created_ms = internal.last_ledger_created_ms;
@@ -72,7 +72,7 @@ void fill_internal(const pulsar::InternalStats& internal, TopicView& view) {
 
 // Returns a time at or after the topic's last load. Loading a topic opens a new ledger and resets entriesAddedCounter.
 // Counting `entries_added` entries back from the end therefore finds a ledger that was opened at or after the load.
-std::optional<TimeMs> load_ms_by_ledgers(const TopicView& view, std::int64_t entries_added) {
+std::optional<TimeMs> estimate_load_ms_from_ledgers(const TopicView& view, std::int64_t entries_added) {
   const auto& ledgers = view.ledgers.list();
   auto loaded_ms = view.last_ledger_created_ms;
   for (auto i = ledgers.size(); i-- > 1;) {
@@ -86,7 +86,7 @@ std::optional<TimeMs> load_ms_by_ledgers(const TopicView& view, std::int64_t ent
 // Sets the time of the topic's last load from the times at which its cursors were opened. A rollover of a cursor ledger
 // overwrites the opening time, so the topic's ledgers serve as a fallback.
 void fill_load_time(const pulsar::InternalStats& internal, TopicView& view) {
-  constexpr TimeMs kMaxCreationMs = 2000;  // from opening a new cursor to storing its metadata
+  constexpr TimeMs kMaxCursorCreationMs = 2000;  // from opening a new cursor to storing its metadata
   OptionalTime loaded_ms;
   for (const auto& cursor : view.cursors) loaded_ms = earlier_of(loaded_ms, cursor.ledger_switched_ms);
   const auto rolled_over = [](const model::CursorView& cursor) {
@@ -94,16 +94,15 @@ void fill_load_time(const pulsar::InternalStats& internal, TopicView& view) {
   };
   const auto shows_load = [](const model::CursorView& cursor) {
     return cursor.cursor_state == "NoLedger" &&
-           cursor.created_ms.value_or(0) + kMaxCreationMs < cursor.ledger_switched_ms;
+           cursor.created_ms.value_or(0) + kMaxCursorCreationMs < cursor.ledger_switched_ms;
   };
   if (std::ranges::any_of(view.cursors, rolled_over) && std::ranges::none_of(view.cursors, shows_load))
-    loaded_ms = earlier_of(loaded_ms, load_ms_by_ledgers(view, internal.entries_added));
+    loaded_ms = earlier_of(loaded_ms, estimate_load_ms_from_ledgers(view, internal.entries_added));
   view.epoch_started_ms = loaded_ms.get();
 }
 
-// True if the topic may be missing from the broker stats only because it was loaded just before they were read. Brokers
-// cache their stats for one stats period. `missing_ms` is the time of that read, which is older than this poll if a
-// broker has failed since.
+// True if the topic was loaded so recently that the broker stats, which are cached for one stats period, may not list
+// it yet. `missing_ms` is the last poll in which the stats of all brokers lacked the topic.
 bool was_just_loaded(const pulsar::InternalInfo& info, TimeMs missing_ms, const AssembleContext& context) {
   const auto modified_ms = info.modified_ms.value_or(0);
   const bool is_recent = Duration{missing_ms - modified_ms} < context.stats_period;
@@ -112,7 +111,7 @@ bool was_just_loaded(const pulsar::InternalInfo& info, TimeMs missing_ms, const 
 
 // Whether a broker has the topic loaded. Returns kUnknown unless the responses prove one or the other.
 Loaded loaded_state(const TopicCacheEntry& entry, const TopicResponses& responses, const AssembleContext& context) {
-  if (context.per_topic_max_age) return loaded_by_hint(entry, context.now, *context.per_topic_max_age);
+  if (context.per_topic_max_age) return loaded_in_per_topic_mode(entry, context.now, *context.per_topic_max_age);
   if (!context.has_broker_stats) return loaded_without_broker_stats(entry, responses, context.now);
   if (std::max({entry.broker_stats.at_ms, entry.stats.at_ms, entry.internal.at_ms}) == context.now) return Loaded::kYes;
   if (!entry.missing_since_ms) return Loaded::kUnknown;
@@ -128,7 +127,8 @@ Loaded loaded_state(const TopicCacheEntry& entry, const TopicResponses& response
   return context.broker_stats_complete && long_missing ? Loaded::kNo : Loaded::kUnknown;
 }
 
-// An unloaded topic has no consumers, but its last stats can still list some.
+// Removes the consumers from the view of an unloaded topic. Its cached stats are from before the unload and can still
+// list some.
 void disconnect_consumers(TopicView& view) {
   for (auto& cursor : view.cursors) {
     if (cursor.consumers.value_or(0) == 0) continue;
@@ -192,7 +192,7 @@ void assemble_into(TopicView& view, const TopicCacheEntry& entry, const TopicRes
   if (view.loaded == Loaded::kNo) {
     disconnect_consumers(view);
   } else if (responses.internal != nullptr) {
-    fill_internal(*responses.internal, view);
+    fill_from_internal_stats(*responses.internal, view);
     fill_load_time(*responses.internal, view);
   }
   const auto offset = context.clocks != nullptr ? context.clocks->of(entry.owner) : Duration{0};

@@ -22,7 +22,8 @@ struct AssembleContext {
   model::CursorNames cursor_names = {};
   // How long a topic counts as loaded after a successful stats request. Set only in the per-topic access modes.
   std::optional<Duration> per_topic_max_age = {};
-  bool infers_unloaded = false;  // stored metadata must show whether a topic is unloaded; see ClusterState
+  // True if a broker's stats are empty, so that only a topic's stored metadata can show that it is unloaded.
+  bool infers_unloaded = false;
 };
 
 // Merges a topic's cached responses into an immutable TopicView, with all timestamps on the local clock.
@@ -32,13 +33,14 @@ std::shared_ptr<const model::TopicView> assemble(const TopicCacheEntry& entry, c
 void assemble_into(model::TopicView& view, const TopicCacheEntry& entry, const TopicResponses& responses,
                    const AssembleContext& context);
 
-// Sets only the members of `view` that TopicSource::traffic_view() provides.
+// A cheap form of assemble_into() for a topic whose traffic is its only change. Sets just the load state, sizes,
+// counters and rates; see TopicSource::traffic_view().
 void assemble_traffic_into(model::TopicView& view, const TopicCacheEntry& entry,
                            const pulsar::BrokerStatsTopic& broker_stats);
 
-// Merges the cursors from all cached responses of a topic, sorted by name. A cursor exists if it appears in the newest
-// response that could list it. Broker stats that lack a cursor are treated as one stats period old.
-// Replaces `view.cursors`; `view.loaded` must be set.
+// Replaces `view.cursors` with the cursors from all cached responses of a topic, sorted by name. A cursor counts as
+// deleted if a newer response should list it but does not. For that comparison, broker stats count as one stats period
+// old, because brokers cache them. `view.loaded` must be set.
 void merge_cursors(const TopicCacheEntry& topic, const TopicResponses& responses, const AssembleContext& context,
                    model::TopicView& view);
 

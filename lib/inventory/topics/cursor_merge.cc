@@ -30,8 +30,9 @@ std::optional<TimeMs> connected_since(const pulsar::StatsSubscription& subscript
   return earliest.get();
 }
 
-// Whether the cached topic stats, which are read rarely, still list the consumers that `view` has now. Their consumer
-// details are then kept, so that findings that depend on those details do not flap.
+// Whether the cached topic stats still describe the current consumers, judging by their number and earliest connection
+// time. If so, the cached details of each consumer stay in use, so that findings do not flap between two stats
+// requests.
 bool has_same_consumers(const pulsar::StatsSubscription& subscription, const CursorView& view) {
   return view.consumers == static_cast<int>(subscription.consumers.size()) &&
          view.connected_since_ms == connected_since(subscription);
@@ -45,12 +46,12 @@ class CursorMerger {
 
   void run(std::vector<CursorView>& views) {
     if (const auto* restored = responses_.restored) {
-      for (const auto& name : restored->cursors) listed(name, restored->seen_ms);
+      for (const auto& name : restored->cursors) record_cursor(name, restored->seen_ms);
     }
-    if (responses_.broker_stats != nullptr) from_broker_stats(*responses_.broker_stats);
-    if (responses_.stats != nullptr) from_stats(*responses_.stats);
-    if (responses_.internal != nullptr) from_internal(*responses_.internal);
-    if (responses_.info != nullptr) from_info(*responses_.info);
+    if (responses_.broker_stats != nullptr) merge_broker_stats(*responses_.broker_stats);
+    if (responses_.stats != nullptr) merge_topic_stats(*responses_.stats);
+    if (responses_.internal != nullptr) merge_internal_stats(*responses_.internal);
+    if (responses_.info != nullptr) merge_internal_info(*responses_.info);
     for (const auto& [name, encoded] : topic_.new_consumers.unpack()) {
       if (const auto found = entries_.find(name); found != entries_.end())
         found->second.view.consumer_identity =
@@ -60,12 +61,12 @@ class CursorMerger {
     views.reserve(entries_.size());
     // Apply removals after all additions, so that an older response cannot bring back a deleted cursor.
     for (auto& [name, entry] : entries_) {
-      if (entry.listed_ms > missing_ms(name, entry.view.kind)) views.push_back(std::move(entry.view));
+      if (entry.listed_ms > last_absence_ms(name, entry.view.kind)) views.push_back(std::move(entry.view));
     }
   }
 
  private:
-  struct Entry {
+  struct MergedCursor {
     CursorView view;
     TimeMs listed_ms = 0;  // time of the newest response that lists the cursor
     bool durability_known = false;
@@ -75,7 +76,7 @@ class CursorMerger {
     return model::kind_of_cursor(name, topic_.system, context_.cursor_names);
   }
 
-  Entry& listed(const std::string& name, TimeMs at) {
+  MergedCursor& record_cursor(const std::string& name, TimeMs at) {
     const auto [found, is_new] = entries_.try_emplace(name);
     auto& entry = found->second;
     if (is_new) {
@@ -87,7 +88,7 @@ class CursorMerger {
   }
 
   // Returns the time of the newest response that should list the cursor but does not, or -1.
-  TimeMs missing_ms(std::string_view name, CursorKind kind) const {
+  TimeMs last_absence_ms(std::string_view name, CursorKind kind) const {
     TimeMs newest = -1;
     const auto expect_in = [&](const auto& list, TimeMs at) {
       if (find_named(list, name) == nullptr) newest = std::max(newest, at);
@@ -104,11 +105,11 @@ class CursorMerger {
     return newest;
   }
 
-  void from_broker_stats(const pulsar::BrokerStatsTopic& broker_stats) {
+  void merge_broker_stats(const pulsar::BrokerStatsTopic& broker_stats) {
     const auto at = topic_.broker_stats.at_ms;
     for (const auto& subscription : broker_stats.subscriptions) {
       // Subtract 1 ms so that per-topic responses from the same poll take precedence over broker stats.
-      auto& view = listed(subscription.name, at - 1).view;
+      auto& view = record_cursor(subscription.name, at - 1).view;
       if (!model::generated_reader_prefix(subscription.name).empty()) view.kind = CursorKind::kReader;
       view.consumers = subscription.consumers;
       if (view.consumers) view.consumers_at_ms = at;
@@ -123,14 +124,14 @@ class CursorMerger {
       view.has_expired = subscription.has_expired;
       view.rate_out = subscription.rate_out;
     }
-    from_replicators(broker_stats.replicators, at, at - 1);
+    merge_replicators(broker_stats.replicators, at, at - 1);
   }
 
-  void from_replicators(const std::vector<pulsar::Replicator>& replicators, TimeMs at, TimeMs listed_at) {
+  void merge_replicators(const std::vector<pulsar::Replicator>& replicators, TimeMs at, TimeMs listed_at) {
     for (const auto& replicator : replicators) {
       const auto& name =
           replicator_names_.emplace_front(context_.cursor_names.replicator_prefix + "." + replicator.cluster);
-      auto& view = listed(name, listed_at).view;
+      auto& view = record_cursor(name, listed_at).view;
       if (view.connected && at < topic_.broker_stats.at_ms) continue;
       view.connected = replicator.connected;
       view.backlog_entries = replicator.backlog_entries;
@@ -138,10 +139,10 @@ class CursorMerger {
     }
   }
 
-  void from_stats(const pulsar::TopicStats& stats) {
+  void merge_topic_stats(const pulsar::TopicStats& stats) {
     const auto at = topic_.stats.at_ms;
     for (const auto& subscription : stats.subscriptions) {
-      auto& entry = listed(subscription.name, at);
+      auto& entry = record_cursor(subscription.name, at);
       entry.durability_known = true;
       auto& view = entry.view;
       if (!subscription.durable) {
@@ -165,7 +166,7 @@ class CursorMerger {
       view.stats_at_ms = at;
       view.properties = subscription.properties;
     }
-    from_replicators(stats.replicators, at, at);
+    merge_replicators(stats.replicators, at, at);
   }
 
   void copy_consumer_stats(const pulsar::StatsSubscription& subscription, CursorView& view) const {
@@ -180,17 +181,17 @@ class CursorMerger {
     view.connected_since_ms = connected_since(subscription);
   }
 
-  void from_internal(const pulsar::InternalStats& internal) {
+  void merge_internal_stats(const pulsar::InternalStats& internal) {
     const auto at = topic_.internal.at_ms;
     for (const auto& cursor : internal.cursors) {
-      auto& entry = listed(cursor.name, at);
+      auto& entry = record_cursor(cursor.name, at);
       auto& view = entry.view;
       const bool may_be_reader = !entry.durability_known && view.kind == CursorKind::kSubscription;
       if (may_be_reader && looks_non_durable(cursor)) view.kind = CursorKind::kReader;
       view.mark_delete = cursor.mark_delete;
       view.read_position = cursor.read_position;
       view.position_at_ms = at;
-      view.position_outdated = outdated_.contains(cursor.name);
+      view.position_outdated = outdated_positions_.contains(cursor.name);
       view.acked = cursor.acked;
       if (at >= topic_.broker_stats.at_ms) view.acked_ranges = cursor.acked_ranges;
       view.cursor_ledger = cursor.cursor_ledger.value_or(-1);
@@ -201,7 +202,7 @@ class CursorMerger {
     }
   }
 
-  void from_info(const pulsar::InternalInfo& info) {
+  void merge_internal_info(const pulsar::InternalInfo& info) {
     const auto at = topic_.info.at_ms;
     // The metadata store holds only durable cursors. If the durable flag is unknown, a cursor that is in internalStats
     // but not in a newer internal-info response is a reader.
@@ -213,7 +214,7 @@ class CursorMerger {
         entry.view.kind = CursorKind::kReader;
     }
     for (const auto& cursor : info.cursors) {
-      auto& entry = listed(cursor.name, at);
+      auto& entry = record_cursor(cursor.name, at);
       auto& view = entry.view;
       if (!entry.durability_known && view.kind == CursorKind::kReader) view.kind = kind_of(cursor.name);
       view.created_ms = cursor.created_ms;
@@ -221,19 +222,20 @@ class CursorMerger {
       view.metadata_created_ms = cursor.copied_ms ? cursor.copied_ms : cursor.created_ms;
       view.modified_ms = cursor.modified_ms;
       view.replicated = view.replicated || cursor.replicated;
-      stored_position(cursor, view);
+      merge_stored_position(cursor, view);
     }
   }
 
   // The mark-delete position in internal-info is exact if there is no cursor ledger, and a lower bound otherwise.
-  void stored_position(const pulsar::InfoCursor& cursor, CursorView& view) const {
+  void merge_stored_position(const pulsar::InfoCursor& cursor, CursorView& view) const {
     const auto at = topic_.info.at_ms;
     const bool exact = cursor.cursor_ledger == -1;
     const bool read_from_broker = view.mark_delete.has_value();
     if (read_from_broker && (loaded_ != Loaded::kNo || at < topic_.internal.at_ms)) return;
     view.cursor_ledger = cursor.cursor_ledger;
     const bool moved = cursor.mark_delete > view.mark_delete;
-    if (!exact && read_from_broker && !moved && !outdated_.contains(cursor.name) && view.consumers.value_or(0) == 0) {
+    if (!exact && read_from_broker && !moved && !outdated_positions_.contains(cursor.name) &&
+        view.consumers.value_or(0) == 0) {
       // The topic was unloaded without saving this cursor's position to the metadata store, for example in a broker
       // crash. The stored position can therefore be older than the one from the last internalStats. Keep the latter and
       // treat it as current: the subscription had no consumer when last seen, so the cursor is unlikely to have moved.
@@ -250,11 +252,11 @@ class CursorMerger {
 
   const TopicCacheEntry& topic_;
   const TopicResponses& responses_;
-  const std::set<std::string> outdated_ = topic_.rare().outdated_positions.unpack();
+  const std::set<std::string> outdated_positions_ = topic_.rare().outdated_positions.unpack();
   Loaded loaded_;
   const AssembleContext& context_;
-  // The names point into the responses or into `replicator_names_`.
-  std::map<std::string_view, Entry> entries_;
+  // The cursors by name. The keys point into the responses or into `replicator_names_`.
+  std::map<std::string_view, MergedCursor> entries_;
   std::forward_list<std::string> replicator_names_;
 };
 

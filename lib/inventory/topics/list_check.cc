@@ -21,8 +21,8 @@ constexpr Duration kPartitionCountInterval{24LL * 3600000};
 constexpr Duration kMinListCheckInterval = std::chrono::minutes{1};
 constexpr std::size_t kMaxRechecksPerPoll = 100;
 
-void add(ListCheckResult& pass, ListFault fault, std::string name) {
-  auto& names = pass.of(fault);
+void add_fault(ListCheckResult& result, ListFault fault, std::string name) {
+  auto& names = result.of(fault);
   if (names.size() < ListCheckResult::kMaxNames) names.push_back(std::move(name));
 }
 
@@ -33,17 +33,17 @@ bool is_system(const std::string& topic) {
 
 // Reports the partitions of `topic` that are missing from the namespace's topic list. If the partition count is unknown
 // (0), only gaps below the highest listed partition are found.
-void add_missing(ListCheckResult& pass, const std::string& topic, const std::set<int>& listed, int count) {
-  if (listed.empty()) return add(pass, ListFault::kNoPartitions, topic);
+void add_missing_partitions(ListCheckResult& result, const std::string& topic, const std::set<int>& listed, int count) {
+  if (listed.empty()) return add_fault(result, ListFault::kNoPartitions, topic);
   const auto last = count > 0 ? count - 1 : *listed.rbegin();
-  for (int i = 0; i <= last && pass.of(ListFault::kMissingPartition).size() < ListCheckResult::kMaxNames; ++i) {
-    if (!listed.contains(i)) add(pass, ListFault::kMissingPartition, fmt::format("{}-partition-{}", topic, i));
+  for (int i = 0; i <= last && result.of(ListFault::kMissingPartition).size() < ListCheckResult::kMaxNames; ++i) {
+    if (!listed.contains(i)) add_fault(result, ListFault::kMissingPartition, fmt::format("{}-partition-{}", topic, i));
   }
 }
 
-void add_excess_partitions(ListCheckResult& pass, const std::string& topic, const std::set<int>& listed, int count) {
+void add_excess_partitions(ListCheckResult& result, const std::string& topic, const std::set<int>& listed, int count) {
   for (const int index : listed) {
-    if (index >= count) add(pass, ListFault::kExcessPartition, fmt::format("{}-partition-{}", topic, index));
+    if (index >= count) add_fault(result, ListFault::kExcessPartition, fmt::format("{}-partition-{}", topic, index));
   }
 }
 
@@ -57,7 +57,7 @@ void ListCheck::ingest_partitioned(const std::string& ns, const std::vector<std:
   std::erase_if(known.counts, [&](const auto& count) {
     return count.second.requested_ms < at && !known.partitioned.contains(count.first);
   });
-  known.partitioned_ms = at;
+  known.partitioned_list_read_ms = at;
 }
 
 std::vector<std::string> ListCheck::due_partition_counts(TimeMs now) const {
@@ -79,8 +79,9 @@ void ListCheck::ingest_count(const std::string& ns, const std::string& topic, st
   count.due_ms = at + kPartitionCountInterval.count();
   if (!partitions) return;
   count.partitions = *partitions;
-  count.disputed = false;
-  // In a large cluster, a count can arrive after the first comparison. If it disagrees with the list, compare again.
+  count.disagrees_with_list = false;
+  // If the partition count disagrees with the topic list, check the namespace again. On a large cluster, the count may
+  // have arrived too late for the previous check.
   if (count.listed != 0 && count.listed != count.partitions && !known.recheck_due_ms)
     known.recheck_due_ms = at + kMinListCheckInterval.count();
 }
@@ -89,7 +90,8 @@ std::vector<std::string> ListCheck::due() const {
   std::vector<std::string> names;
   for (const auto& [ns, known] : namespaces_) {
     const auto compared_ms = known.now ? known.now->at_ms : 0;
-    if (Duration{std::min(known.topics_ms, known.partitioned_ms) - compared_ms} >= kMinListCheckInterval)
+    if (Duration{std::min(known.topic_list_read_ms, known.partitioned_list_read_ms) - compared_ms} >=
+        kMinListCheckInterval)
       names.push_back(ns);
   }
   return names;
@@ -99,7 +101,7 @@ std::vector<std::string> ListCheck::take_due_rechecks(TimeMs now) {
   if (std::exchange(rechecks_taken_ms_, now) == now) return {};
   std::vector<std::string> names;
   for (const auto& [ns, known] : namespaces_) {
-    const bool was_read = std::min(known.topics_ms, known.partitioned_ms) == now;
+    const bool was_read = std::min(known.topic_list_read_ms, known.partitioned_list_read_ms) == now;
     if (known.recheck_due_ms && now >= *known.recheck_due_ms && !was_read) names.push_back(ns);
   }
   std::ranges::stable_sort(names, {}, [&](const auto& ns) { return namespaces_.at(ns).recheck_due_ms; });
@@ -111,23 +113,23 @@ std::vector<std::string> ListCheck::take_due_rechecks(TimeMs now) {
 void ListCheck::compare(const std::string& ns, std::span<TopicCacheEntry* const> topics, TimeMs at,
                         TimeMs metadata_read_ms) {
   auto& known = namespaces_[ns];
-  auto pass = std::make_shared<ListCheckResult>();
-  pass->at_ms = at;
+  auto result = std::make_shared<ListCheckResult>();
+  result->at_ms = at;
   std::map<std::string_view, std::set<int>> listed;
   for (const auto* topic : topics) {
     // A topic with a slash in its name shares the prefix of `ns`, but belongs to another namespace.
     if (topic->system || topic->ns != ns) continue;
-    if (topic->listed_ms < known.topics_ms) {
-      if (topic->broker_stats.at_ms == at) add(*pass, ListFault::kNotListed, topic->name);
+    if (topic->listed_ms < known.topic_list_read_ms) {
+      if (topic->broker_stats.at_ms == at) add_fault(*result, ListFault::kNotListed, topic->name);
       continue;
     }
-    if (topic->lacks_metadata(metadata_read_ms)) add(*pass, ListFault::kNoMetadata, topic->name);
+    if (topic->lacks_metadata(metadata_read_ms)) add_fault(*result, ListFault::kNoMetadata, topic->name);
     const auto name = model::parse_topic(topic->name);
     if (!name || !name->partition) continue;
     if (known.partitioned.contains(name->parent)) {
       listed[name->parent].insert(*name->partition);
     } else {
-      add(*pass, ListFault::kNoPartitionedTopic, topic->name);
+      add_fault(*result, ListFault::kNoPartitionedTopic, topic->name);
     }
   }
   const TimeMs next_ms = at + kMinListCheckInterval.count();
@@ -135,19 +137,21 @@ void ListCheck::compare(const std::string& ns, std::span<TopicCacheEntry* const>
   for (const auto& topic : known.partitioned) {
     auto& count = known.counts[topic];
     const auto& indices = listed[topic];
-    add_missing(*pass, topic, indices, count.partitions);
+    add_missing_partitions(*result, topic, indices, count.partitions);
     count.listed = indices.empty() ? 0 : std::int64_t{*indices.rbegin()} + 1;
     if (count.partitions <= 0 || count.listed == 0 || count.listed == count.partitions) continue;
-    // Report excess partitions only once per count response, because partitions may have been added since it was read.
-    if (!std::exchange(count.disputed, true)) add_excess_partitions(*pass, topic, indices, count.partitions);
+    // Report partitions beyond the partition count only in the first check that finds them, until the count is read
+    // again. The cached count is outdated if an operator has added partitions.
+    if (!std::exchange(count.disagrees_with_list, true))
+      add_excess_partitions(*result, topic, indices, count.partitions);
     count.due_ms = std::min(count.due_ms, next_ms);
     known.recheck_due_ms = next_ms;
   }
-  for (auto& names : pass->names) {
+  for (auto& names : result->names) {
     std::ranges::sort(names);
     if (!names.empty()) known.recheck_due_ms = next_ms;
   }
-  known.before = std::exchange(known.now, std::move(pass));
+  known.before = std::exchange(known.now, std::move(result));
 }
 
 void ListCheck::retain(const std::function<bool(const std::string& ns)>& keep) {

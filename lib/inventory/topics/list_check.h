@@ -22,7 +22,7 @@ class ListCheck {
  public:
   // These two methods record that a namespace's topic list, or its partitioned topic list, was read completely in the
   // poll at `at`.
-  void ingest_topics(const std::string& ns, TimeMs at) { namespaces_[ns].topics_ms = at; }
+  void ingest_topics(const std::string& ns, TimeMs at) { namespaces_[ns].topic_list_read_ms = at; }
   void ingest_partitioned(const std::string& ns, const std::vector<std::string>& topics, TimeMs at);
 
   // Returns the partitioned topics whose partition count must be requested: once a day, and again if it disagrees with
@@ -47,21 +47,22 @@ class ListCheck {
   void add_results(std::map<std::string, model::NamespaceView>& namespaces) const;
 
  private:
-  struct Count {
-    int partitions = 0;       // 0 if the partition count is unknown
-    std::int64_t listed = 0;  // the highest listed partition index plus 1, as of the last compare(), or 0
+  struct PartitionCount {
+    int partitions = 0;  // 0 if the partition count is unknown
+    // The partition count that the topic list implied at the last compare(): its highest index plus 1, or 0.
+    std::int64_t listed = 0;
     TimeMs requested_ms = 0;
     TimeMs due_ms = 0;
-    bool disputed = false;  // the topic list has disagreed with the count since it was read
+    bool disagrees_with_list = false;  // the topic list has disagreed with the count since it was read
   };
   struct Namespace {
-    TimeMs topics_ms = 0;
-    TimeMs partitioned_ms = 0;
+    TimeMs topic_list_read_ms = 0;
+    TimeMs partitioned_list_read_ms = 0;
     std::optional<TimeMs> recheck_due_ms;  // when to request both lists again
     std::set<std::string, std::less<>> partitioned;
     // Partition counts by topic. Separate from `partitioned`, because a count can arrive before the partitioned topic
     // list.
-    std::map<std::string, Count, std::less<>> counts;
+    std::map<std::string, PartitionCount, std::less<>> counts;
     std::shared_ptr<const model::ListCheckResult> now;
     std::shared_ptr<const model::ListCheckResult> before;
   };

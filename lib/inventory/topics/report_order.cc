@@ -9,28 +9,32 @@
 namespace tidemark::inventory {
 
 TopicCacheEntry* ReportOrder::predicted(std::string_view topic) const {
-  return next_ < previous_.size() && previous_[next_]->name == topic ? previous_[next_] : nullptr;
+  return next_index_ < previous_order_.size() && previous_order_[next_index_]->name == topic
+             ? previous_order_[next_index_]
+             : nullptr;
 }
 
 void ReportOrder::add(TopicCacheEntry& entry) {
-  // If more topics than this disappear in a row, the rest of this poll's predictions fail, which only costs time.
+  // How far ahead to search for `entry` in the previous poll's order. If more consecutive topics than this have
+  // disappeared, the rest of this poll falls back to slower hash lookups.
   constexpr std::size_t kMaxSkipped = 64;
-  if (current_.empty()) current_.reserve(previous_.size());
-  current_.push_back(&entry);
-  const auto nearby = std::span(previous_).subspan(next_, std::min(kMaxSkipped, previous_.size() - next_));
+  if (current_order_.empty()) current_order_.reserve(previous_order_.size());
+  current_order_.push_back(&entry);
+  const auto nearby =
+      std::span(previous_order_).subspan(next_index_, std::min(kMaxSkipped, previous_order_.size() - next_index_));
   const auto found = std::ranges::find(nearby, &entry);
   if (found == nearby.end()) return;
-  next_ += static_cast<std::size_t>(found - nearby.begin()) + 1;
-  if (next_ + kPrefetchDistance >= previous_.size()) return;
-  prefetch(previous_[next_ + kPrefetchDistance], sizeof entry);
-  const auto& name = previous_[next_ + kPrefetchDistance / 2]->name;
+  next_index_ += static_cast<std::size_t>(found - nearby.begin()) + 1;
+  if (next_index_ + kPrefetchDistance >= previous_order_.size()) return;
+  prefetch(previous_order_[next_index_ + kPrefetchDistance], sizeof entry);
+  const auto& name = previous_order_[next_index_ + kPrefetchDistance / 2]->name;
   prefetch(name.data(), name.size());
 }
 
 void ReportOrder::end_poll(const std::function<bool(const TopicCacheEntry*)>& is_erased) {
-  previous_ = std::exchange(current_, {});
-  std::erase_if(previous_, is_erased);
-  next_ = 0;
+  previous_order_ = std::exchange(current_order_, {});
+  std::erase_if(previous_order_, is_erased);
+  next_index_ = 0;
 }
 
 }  // namespace tidemark::inventory

@@ -22,14 +22,14 @@ class ReportOrder {
   void end_poll(const std::function<bool(const TopicCacheEntry*)>& is_erased);
 
   // The number of topics recorded in the current poll.
-  std::size_t recorded() const { return current_.size(); }
-  // True if there is no prediction.
-  bool empty() const { return previous_.empty(); }
+  std::size_t recorded() const { return current_order_.size(); }
+  // True if the previous poll recorded no topics.
+  bool empty() const { return previous_order_.empty(); }
 
  private:
-  std::vector<TopicCacheEntry*> previous_;
-  std::vector<TopicCacheEntry*> current_;
-  std::size_t next_ = 0;  // index into `previous_`
+  std::vector<TopicCacheEntry*> previous_order_;
+  std::vector<TopicCacheEntry*> current_order_;
+  std::size_t next_index_ = 0;  // index into `previous_order_`
 };
 
 }  // namespace tidemark::inventory

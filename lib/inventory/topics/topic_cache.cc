@@ -91,26 +91,26 @@ void TopicCache::mark_missing() {
 // Whether another Tidemark instance has had enough time since `since_ms` to take over a topic. That instance needs one
 // stats period and one poll to see the topic. One more poll lets Prometheus scrape the new series before the old ones
 // end.
-bool TopicCache::hand_over_elapsed(TimeMs since_ms) const {
+bool TopicCache::handover_time_has_passed(TimeMs since_ms) const {
   return Duration{now_ - since_ms} >= 2 * options_.interval + topology_.stats_period();
 }
 
 bool TopicCache::should_evict(const TopicCacheEntry& entry, TimeMs metadata_read_ms) const {
-  constexpr Duration kMaxUnconfirmed = std::chrono::days{30};
+  constexpr Duration kEvictUnreadableAfter = std::chrono::days{30};
   if (entry.broker_stats.at_ms == now_) return false;
   // Segments appear in no topic list. Instead, ScalableTopics::update() sets `listed_ms` on the segments that it still
   // needs.
   if (entry.name.starts_with("segment://")) return entry.listed_ms != now_;
   const auto& missing_since = entry.missing_since_ms;
-  if (!options_.scope.discovers_topology()) return missing_since && hand_over_elapsed(*missing_since);
+  if (!options_.scope.discovers_topology()) return missing_since && handover_time_has_passed(*missing_since);
   const auto seen_ms = std::max({entry.listed_ms, entry.broker_stats.at_ms, entry.stats.at_ms, entry.internal.at_ms,
                                  entry.rare().seen_loaded_ms});
   if (seen_ms < listed_ms(entry.ns)) return true;
   if (!missing_since || options_.replay || has_current_list(entry)) return false;
   // No topic list has been read since the topic left the broker stats, so only internal-info can confirm a deletion. If
-  // that is unreadable too, evict the topic after kMaxUnconfirmed.
+  // that is unreadable too, evict the topic after kEvictUnreadableAfter.
   if (entry.lacks_metadata(metadata_read_ms)) return true;
-  return entry.info.at_ms < *missing_since && now_ - *missing_since >= kMaxUnconfirmed.count();
+  return entry.info.at_ms < *missing_since && now_ - *missing_since >= kEvictUnreadableAfter.count();
 }
 
 void TopicCache::evict(TimeMs metadata_read_ms) {
@@ -138,11 +138,12 @@ void TopicCache::limit_inspections() {
   std::vector<TopicCacheEntry*> wanted;
   for (auto* entry : entries()) {
     entry->inspection_deferred = false;
-    if (entry->broker_stats.response && !entry->missing_since_ms && (entry->is_candidate() || entry->internal.response))
+    if (entry->broker_stats.response && !entry->missing_since_ms &&
+        (entry->looks_unhealthy() || entry->internal.response))
       wanted.push_back(entry);
   }
   std::ranges::stable_sort(wanted, std::greater{},
-                           [](const auto* entry) { return std::pair(entry->is_candidate(), entry->backlog_bytes); });
+                           [](const auto* entry) { return std::pair(entry->looks_unhealthy(), entry->backlog_bytes); });
   for (auto* entry : wanted) {
     if (entry->tracked_objects <= room) {
       room -= entry->tracked_objects;
@@ -153,7 +154,7 @@ void TopicCache::limit_inspections() {
     entry->info = {};
     entry->mutable_rare().info_schedule = {};
     entry->changed = true;
-    if (!entry->is_candidate()) continue;
+    if (!entry->looks_unhealthy()) continue;
     entry->inspection_deferred = true;
     entry->schedule.due_ms = now_;  // inspect the topic as soon as there is room
     ++deferred_inspections_;
@@ -167,7 +168,7 @@ std::size_t TopicCache::hand_over() {
     if (entry->missing_since_ms) {
       const bool confirmed = options_.single_scan || now_ - *entry->missing_since_ms >= options_.interval.count();
       if (confirmed && !std::exchange(entry->evaluated_here, true)) ++adopted;
-    } else if (entry->rare().seen_loaded_ms == now_ && hand_over_elapsed(entry->rare().loaded_since_ms)) {
+    } else if (entry->rare().seen_loaded_ms == now_ && handover_time_has_passed(entry->rare().loaded_since_ms)) {
       entry->evaluated_here = false;
     }
   }

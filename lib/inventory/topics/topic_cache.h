@@ -38,13 +38,15 @@ class TopicCache {
   // the topic as oversized and returns false.
   bool reserve(TopicCacheEntry& entry, const auto& subscriptions, auto name_of) {
     auto needed = MemoryBudget::objects_of(entry.name);
-    const auto repeats = entry.name.size() / 256;  // Every subscription's finding repeats the topic's name.
+    // A very long topic name is counted again for each subscription, because each finding stores a copy of it.
+    const auto repeats = entry.name.size() / 256;
     for (const auto& item : subscriptions) needed += MemoryBudget::objects_of(std::invoke(name_of, item)) + repeats;
     return reserve_objects(entry, needed);
   }
   void restore(RestoredTopic topic);
 
-  // Ends the topic list of a namespace. Only a `complete` list proves that other topics were deleted.
+  // Call after the last name of a namespace's topic list. If the list is `complete`, cached topics that it lacks count
+  // as deleted.
   void end_list(const std::string& ns, bool complete);
   // Marks every topic that no broker reported in this poll as not loaded. Call it only if all broker stats are
   // complete.
@@ -89,7 +91,7 @@ class TopicCache {
   std::int64_t rejected_in(const std::string& ns) const;
 
  private:
-  struct Rejected {
+  struct RejectedTopicCounts {
     std::int64_t in_broker_stats = 0;
     std::int64_t in_last_list = 0;
     std::int64_t in_current_list = 0;
@@ -99,7 +101,7 @@ class TopicCache {
   bool reserve_objects(TopicCacheEntry& entry, std::size_t needed);
   std::size_t capacity() const { return options_.memory.max_objects(); }
   bool should_evict(const TopicCacheEntry& entry, TimeMs metadata_read_ms) const;
-  bool hand_over_elapsed(TimeMs since_ms) const;
+  bool handover_time_has_passed(TimeMs since_ms) const;
 
   const Options& options_;
   Topology& topology_;
@@ -107,7 +109,7 @@ class TopicCache {
   TopicTable entries_;
   std::int64_t deferred_inspections_ = 0;
   // Counts of the topics that did not fit in the cache, by namespace.
-  std::map<std::string, Rejected> rejected_;
+  std::map<std::string, RejectedTopicCounts> rejected_;
   // When each namespace's topic list was last read completely.
   std::map<std::string, TimeMs> listed_ms_;
   // The number of topics and subscriptions that count toward the cache limit. Topics known only from a topic list are

@@ -13,8 +13,9 @@
 namespace tidemark::inventory {
 namespace {
 
-// For this long after a subscription is deleted, a drop in the topic's size refreshes its ledger list.
-constexpr Duration kCleanupWindow{24LL * 3600000};
+// For this long after a subscription is deleted, a drop in the topic's size triggers an internalStats request, to see
+// which ledgers the broker has freed.
+constexpr Duration kWatchAfterDeletion{24LL * 3600000};
 
 // Whether a subscription changed enough to request the topic's internalStats again. A new consumer count, a new
 // subscription type and a cursor rewind always count. Acknowledgements count only without consumers or after a rewind.
@@ -80,7 +81,7 @@ bool any_subscription(const std::vector<std::string>& cursors, bool system) {
   });
 }
 
-bool has_replicated(const auto& cursors) {
+bool has_replicated_cursor(const auto& cursors) {
   return std::ranges::any_of(cursors, [](const auto& cursor) { return cursor.replicated; });
 }
 
@@ -97,8 +98,9 @@ int min_cursor_direction(const pulsar::InternalStats& before, const pulsar::Inte
   return lowest;
 }
 
-// A cursor with a newer ledger switch time but an unchanged position indicates that the topic was reloaded, unless it
-// has a cursor ledger: those also roll over while the cursor is idle (observed on Pulsar 4.0.7).
+// Whether the topic was reloaded between two responses, as shown by a cursor whose lastLedgerSwitchTimestamp advanced
+// while its position did not. Cursors in the state "Open" are ignored, because their cursor ledger also rolls over
+// while they are idle (observed on Pulsar 4.0.7).
 bool cursors_were_reopened(const pulsar::InternalStats& before, const pulsar::InternalStats& now) {
   for (const auto& cursor : now.cursors) {
     const auto* old = find_named(before.cursors, cursor.name);
@@ -110,7 +112,7 @@ bool cursors_were_reopened(const pulsar::InternalStats& before, const pulsar::In
   return false;
 }
 
-bool all_opened_after(const pulsar::InternalStats& response, TimeMs at) {
+bool all_cursors_opened_after(const pulsar::InternalStats& response, TimeMs at) {
   return !response.cursors.empty() && std::all_of(response.cursors.begin(), response.cursors.end(),
                                                   [at](const auto& cursor) { return pulsar::opened_ms(cursor) > at; });
 }
@@ -118,7 +120,7 @@ bool all_opened_after(const pulsar::InternalStats& response, TimeMs at) {
 // internalStats lists the open ledger with size 0, and its currentLedger fields include unconfirmed writes. Derive the
 // size from the last confirmed entry and the total size instead. During a rollover the open ledger may not be listed
 // yet.
-void fill_open_ledger(std::vector<model::Ledger>& ledgers, const pulsar::InternalStats& internal) {
+void fill_open_ledger_size(std::vector<model::Ledger>& ledgers, const pulsar::InternalStats& internal) {
   if (ledgers.empty()) return;
   auto& last = ledgers.back();
   const auto& confirmed = internal.last_confirmed;
@@ -134,7 +136,7 @@ void fill_open_ledger(std::vector<model::Ledger>& ledgers, const pulsar::Interna
 
 }  // namespace
 
-void TopicCacheEntry::count_load(TimeMs before, TimeMs at) {
+void TopicCacheEntry::count_topic_load(TimeMs before, TimeMs at) {
   if (rare().load_counted_ms > before) return;
   ++epoch;
   mutable_rare().load_counted_ms = at;
@@ -170,9 +172,10 @@ bool TopicCacheEntry::ingest_broker_stats(pulsar::BrokerStatsTopic response, con
   const auto* before = broker_stats.response.unpack(buffer);
   if (before != nullptr) {
     const bool reloaded = response.bytes_in < before->bytes_in || response.messages_in < before->messages_in;
-    if (reloaded) count_load(broker_stats.at_ms - age.count(), at);
+    if (reloaded) count_topic_load(broker_stats.at_ms - age.count(), at);
     if (idle_subscription_deleted(*before, response)) mutable_rare().cleanup_seen_ms = at;
-    const bool storage_freed = rare().cleanup_seen_ms != 0 && at - rare().cleanup_seen_ms < kCleanupWindow.count() &&
+    const bool storage_freed = rare().cleanup_seen_ms != 0 &&
+                               at - rare().cleanup_seen_ms < kWatchAfterDeletion.count() &&
                                response.storage_bytes < before->storage_bytes;
     // A change in the broker stats triggers an internalStats request only if there is an earlier internalStats response
     // to compare cursor positions with.
@@ -188,7 +191,7 @@ bool TopicCacheEntry::ingest_broker_stats(pulsar::BrokerStatsTopic response, con
     inspect = true;
     mutable_rare().cleanup_seen_ms = at;
   }
-  if (before == nullptr && response.messages_in < restored.unpack().messages_in) count_load(0, at);
+  if (before == nullptr && response.messages_in < restored.unpack().messages_in) count_topic_load(0, at);
   if (!json.empty() && (before == nullptr || !lists_same_consumers(*before, response)))
     new_consumers = pulsar::decode_consumers(json);
   update_backlog_floors(before, response, at);
@@ -216,8 +219,9 @@ void TopicCacheEntry::confirm_broker_stats(const std::string& broker, TimeMs at)
 }
 
 void TopicCacheEntry::schedule_creation_times(Duration clock_offset) {
-  // Allow for an error in `clock_offset`, which may even describe a proxy's clock. The margin costs one extra request
-  // for a newly opened cursor. Without it, a re-created subscription could keep the age of the deleted one.
+  // A cursor that was opened after internal-info was read may belong to a re-created subscription, which must not
+  // inherit the old one's age. Move that read time back by a margin, because `clock_offset` is inexact. At worst, the
+  // margin causes one extra request.
   constexpr Duration kClockMargin = std::chrono::minutes{2};
   const auto info_read_ms = info.at_ms + (clock_offset - kClockMargin).count();
   const TopicResponses responses(*this);
@@ -244,12 +248,12 @@ void TopicCacheEntry::ingest_stats(pulsar::TopicStats response, TimeMs at) {
   sort_by_name(response.subscriptions);
   const auto before = stats.response.unpack();
   if (stats.response && (response.bytes_in < before.bytes_in || response.messages_in < before.messages_in)) {
-    count_load(stats.at_ms, at);
+    count_topic_load(stats.at_ms, at);
   }
   has_delayed_messages =
       std::ranges::any_of(response.subscriptions, [](const auto& item) { return item.delayed_entries > 0; });
   may_need_protection |=
-      response.dead_letter_producer || !response.shadow_source.empty() || has_replicated(response.subscriptions);
+      response.dead_letter_producer || !response.shadow_source.empty() || has_replicated_cursor(response.subscriptions);
   stats.response = response;
   stats.at_ms = at;
   changed = true;
@@ -260,10 +264,10 @@ void TopicCacheEntry::ingest_internal(pulsar::InternalStats response, TimeMs at)
   sort_by_name(response.cursors);
   const auto before = internal.response.unpack();
   if (internal.response && (response.entries_added < before.entries_added || cursors_were_reopened(before, response))) {
-    count_load(internal.at_ms, at);
+    count_topic_load(internal.at_ms, at);
   }
   const auto saved_ms = restored.unpack().seen_ms;
-  if (!internal.response && saved_ms != 0 && all_opened_after(response, saved_ms)) count_load(0, at);
+  if (!internal.response && saved_ms != 0 && all_cursors_opened_after(response, saved_ms)) count_topic_load(0, at);
   if (internal.response) {
     const auto step = min_cursor_direction(before, response);
     if (step != 0) rewound = step < 0;
@@ -272,7 +276,7 @@ void TopicCacheEntry::ingest_internal(pulsar::InternalStats response, TimeMs at)
     if (!std::ranges::equal(before.cursors, response.cursors, same)) schedule.interval = Duration{0};
   }
   if (rare_) rare_->outdated_positions.reset();
-  if (has_replicated(response.cursors)) may_need_protection = true;
+  if (has_replicated_cursor(response.cursors)) may_need_protection = true;
   internal.response = response;
   internal.at_ms = at;
   restored.modify([](RestoredTopic& saved) { saved.cursors.clear(); });
@@ -282,7 +286,7 @@ void TopicCacheEntry::ingest_internal(pulsar::InternalStats response, TimeMs at)
 void TopicCacheEntry::ingest_info(pulsar::InternalInfo response, TimeMs at) {
   std::ranges::sort(response.ledgers, {}, &model::Ledger::id);
   sort_by_name(response.cursors);
-  if (!response.shadow_source.empty() || has_replicated(response.cursors)) may_need_protection = true;
+  if (!response.shadow_source.empty() || has_replicated_cursor(response.cursors)) may_need_protection = true;
   info.response = response;
   info.at_ms = at;
   if (rare_) rare_->not_found_since_ms = rare_->not_found_ms = 0;
@@ -311,7 +315,7 @@ model::Ledgers known_ledgers(const TopicCacheEntry& entry, const TopicResponses&
     const auto id = ledgers.back().id;
     if (internal != nullptr && !internal->ledgers.empty() && internal->ledgers.back().id == id) {
       auto known = internal->ledgers;
-      fill_open_ledger(known, *internal);
+      fill_open_ledger_size(known, *internal);
       ledgers.back() = known.back();
     } else if (internal == nullptr && responses.restored != nullptr && responses.restored->last_ledger &&
                responses.restored->last_ledger->id == id) {
@@ -321,7 +325,7 @@ model::Ledgers known_ledgers(const TopicCacheEntry& entry, const TopicResponses&
   }
   auto ledgers = internal->ledgers;
   assert(std::ranges::is_sorted(ledgers, {}, &model::Ledger::id));
-  fill_open_ledger(ledgers, *internal);
+  fill_open_ledger_size(ledgers, *internal);
   if (info != nullptr) {
     assert(std::ranges::is_sorted(info->ledgers, {}, &model::Ledger::id));
     auto ledger = ledgers.begin();

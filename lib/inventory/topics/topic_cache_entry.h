@@ -53,7 +53,8 @@ struct Schedule {
   bool forced = false;  // a change in the topic calls for a new request, regardless of `interval`
 };
 
-// Distinguishes a topic that has not been read yet from one that could not be read.
+// Tracks whether a topic's first requests are still queued, so that reports can tell "not read yet" from "could not be
+// read".
 class FirstReads {
  public:
   enum Kind : std::uint8_t { kInspection = 1, kInfo = 2 };
@@ -94,22 +95,24 @@ struct RestoredTopic {
 struct RareTopicState {
   Schedule info_schedule;
   InternedName previous_owner;
-  // Cursors whose backlog shrank after their position was read.
+  // The cursors whose cached position is outdated, because their backlog has shrunk since it was read.
   model::Packed<std::set<std::string>> outdated_positions;
   model::Packed<std::string> parent_shadow_source;  // source topic if this is a partition of a shadow topic
   TimeMs cleanup_seen_ms = 0;                       // when a subscription without consumers was last seen to be deleted
   TimeMs missing_ms = 0;                            // last poll in which no broker had the topic loaded
   TimeMs not_found_since_ms = 0;                    // first poll in which internal-info reported the topic as not found
   TimeMs not_found_ms = 0;                          // last poll in which internal-info reported the topic as not found
-  TimeMs seen_loaded_ms = 0;       // last poll in which the topic was loaded but its broker stats were not stored
+  // Last poll in which a broker listed the topic as loaded without usable statistics, for example because they were too
+  // large.
+  TimeMs seen_loaded_ms = 0;
   TimeMs loaded_since_ms = 0;      // last poll in which mark_loaded() saw the topic change from unloaded to loaded
-  TimeMs load_counted_ms = 0;      // last poll in which a topic load increased `epoch`
+  TimeMs load_counted_ms = 0;      // last poll in which a reload of the topic was counted
   TimeMs backlog_age_read_ms = 0;  // when the age of the oldest backlog message was last read
   model::OptionalInt64 triggered_load_ms;  // broker time of the last topic load that Tidemark caused
 };
 
-// There is one entry for each of up to millions of topics, so values of variable size are interned or packed. The
-// members that every poll reads come first.
+// Everything that is cached about one topic. There can be millions of entries, so names are shared and responses are
+// stored in a compact encoding. The members that every poll reads come first, for CPU cache locality.
 struct TopicCacheEntry {
   std::string name;
   InternedName ns;
@@ -120,11 +123,12 @@ struct TopicCacheEntry {
   bool oversized = false;
 
   bool evaluated_here = true;  // false if the Tidemark sidecar on the topic's broker monitors it
-  // Whether a cursor moved backwards. While this is set, any acknowledgement triggers a new internalStats request.
+  // Whether a cursor has moved backwards, as after a seek. While this is set, any acknowledgement triggers a new
+  // internalStats request.
   bool rewound = false;
   // Whether the topic is loaded according to its latest per-topic response. Used if there are no broker stats.
   pulsar::LoadHint load_hint = pulsar::LoadHint::kUnknown;
-  // Changes since the last snapshot; see model::TopicChange.
+  // Whether the topic's sizes, publish counters or rates changed since the last snapshot; see model::TopicChange.
   bool traffic_changed = false;
   bool changed = true;                // something other than the traffic has changed
   bool inspection_deferred = false;   // the topic is not inspected, because larger backlogs use up memory.max_bytes
@@ -137,9 +141,10 @@ struct TopicCacheEntry {
   // Values derived from the latest broker stats, so that scheduling need not unpack them.
   InspectionReason broker_stats_reason = InspectionReason::kUnconsumedBacklog;
   pulsar::Fingerprint fingerprint;
-  std::int64_t backlog_bytes = 0;         // never negative
-  std::int64_t storage_bytes = 0;         // never negative
-  model::OptionalInt64 backlog_since_ms;  // the earliest time in `backlog_floors`
+  std::int64_t backlog_bytes = 0;  // never negative
+  std::int64_t storage_bytes = 0;  // never negative
+  // Since when a subscription with consumers has had a backlog that has not shrunk.
+  model::OptionalInt64 backlog_since_ms;
 
   TimeMs listed_ms = 0;  // last poll in which a topic list contained the topic
   InternedName owner;    // the broker that last reported the topic as loaded
@@ -163,7 +168,8 @@ struct TopicCacheEntry {
   // Consumer identities that were read since the topic was last evaluated. The evaluation moves them to the history.
   model::Packed<pulsar::EncodedConsumers> new_consumers;
 
-  // The first call of mutable_rare() allocates. Until then, rare() returns default values.
+  // Access to the fields that few topics need. The first call of mutable_rare() allocates them. Until then, rare()
+  // returns default values.
   const RareTopicState& rare() const { return rare_ ? *rare_ : kNoRareState; }
   RareTopicState& mutable_rare() {
     if (!rare_) rare_ = std::make_unique<RareTopicState>();
@@ -180,8 +186,9 @@ struct TopicCacheEntry {
   // Whether the state file has no size for this topic. Such topics are read first, because the storage totals lack
   // them.
   bool lacks_saved_size() const { return !restored.unpack().has_size; }
-  // Whether the topic looks unhealthy, so that its stats and internalStats are requested periodically.
-  bool is_candidate() const { return schedule.reason != InspectionReason::kNone; }
+  // Whether the broker stats show a possible problem, such as a subscription without consumers. The stats and
+  // internalStats of such a topic are requested periodically.
+  bool looks_unhealthy() const { return schedule.reason != InspectionReason::kNone; }
   // Whether the topic's metadata has been deleted, that is, internal-info returned "not found" in two polls. A metadata
   // store outage causes the same response, so the store must also have been readable since the first of them.
   // `metadata_read_ms` is the last poll in which it was readable.
@@ -189,9 +196,9 @@ struct TopicCacheEntry {
     const auto since_ms = rare().not_found_since_ms;
     return rare().not_found_ms > since_ms && since_ms != 0 && metadata_read_ms >= since_ms;
   }
-  // Schedules an internal-info request to get the creation time of a new durable subscription without consumers. The
-  // request is due at once if a newer cursor ledger suggests that a subscription was deleted and created again. Call
-  // after ingest_stats(). `clock_offset` is the broker's clock minus the local clock.
+  // Schedules an internal-info request if the creation time of a durable subscription without consumers is unknown. The
+  // request is due at once if the subscription may have been deleted and re-created, which a newly opened cursor
+  // suggests. Call after ingest_stats(). `clock_offset` is the broker's clock minus the local clock.
   void schedule_creation_times(Duration clock_offset);
   // Stores the topic's broker stats, which can be up to `age` old. Returns true if the topic's stats and internalStats
   // should be requested immediately. If the consumers have changed, they are read from `json` unless it is empty.
@@ -209,7 +216,7 @@ struct TopicCacheEntry {
  private:
   // Records that the topic was loaded between `before` and `at`, by incrementing `epoch`. Does nothing if a load in
   // that period has already been counted.
-  void count_load(TimeMs before, TimeMs at);
+  void count_topic_load(TimeMs before, TimeMs at);
   void update_backlog_floors(const pulsar::BrokerStatsTopic* before, const pulsar::BrokerStatsTopic& now, TimeMs at);
 
   static inline const RareTopicState kNoRareState{};

@@ -29,7 +29,7 @@ std::optional<TimeMs> last_load_ms(const TopicCacheEntry& entry) {
 
 // Estimates the time of the last topic load when broker stats are unavailable. Returns nullopt unless the topic has
 // opened a ledger since its internal-info was read.
-std::optional<TimeMs> load_after_info_ms(const TopicCacheEntry& entry) {
+std::optional<TimeMs> last_load_ms_without_broker_stats(const TopicCacheEntry& entry) {
   if (!entry.info.response) return std::nullopt;
   const auto info = entry.info.response.unpack();
   const auto internal = entry.internal.response.unpack();
@@ -72,14 +72,14 @@ void TopicIngester::ingest_broker_stats_topic(const std::string& broker, pulsar:
   state_.brokers.count_topic(broker);
   state_.namespace_loads.on_loaded(topic.name, broker);
   auto* entry = state_.topics.admit(topic.name, TopicCache::Source::kBrokerStats);
-  if (entry == nullptr) return count_if_unanalyzed(topic.name);
+  if (entry == nullptr) return count_if_unsupported(topic.name);
   if (!state_.options.scope.sees_loaded_topics()) return entry->mark_loaded(broker, state_.now);
   if (!entry->may_be_stale_owner(broker, state_.previous_poll_ms))
     return store_broker_stats_topic(*entry, broker, std::move(topic), json);
-  from_previous_owners_.push_back({entry, broker, std::move(topic), std::string(json)});
+  previous_owner_reports_.push_back({entry, broker, std::move(topic), std::string(json)});
 }
 
-void TopicIngester::count_if_unanalyzed(const std::string& topic) {
+void TopicIngester::count_if_unsupported(const std::string& topic) {
   const auto& options = state_.options;
   if (TopicCache::is_supported(topic) || !options.scope.sees_loaded_topics() || !options.filter.matches_topic(topic))
     return;
@@ -91,11 +91,11 @@ void TopicIngester::count_if_unanalyzed(const std::string& topic) {
   state_.unanalyzed_example = topic;
 }
 
-// Request an unhealthy topic's stats again after a long monitoring gap. It may have been consumed and reloaded
-// without any visible change in its counters.
-bool TopicIngester::is_after_gap(const TopicCacheEntry& entry) const {
+// Whether an unhealthy topic has gone unmonitored for so long that its stats must be requested again. It may have been
+// consumed and reloaded in that time, without a visible change in its counters.
+bool TopicIngester::needs_stats_after_gap(const TopicCacheEntry& entry) const {
   const auto max_gap = std::max<Duration>(std::chrono::minutes{15}, 3 * state_.options.interval);
-  return entry.is_candidate() && state_.now - entry.broker_stats.at_ms > max_gap.count();
+  return entry.looks_unhealthy() && state_.now - entry.broker_stats.at_ms > max_gap.count();
 }
 
 std::size_t TopicIngester::ingest_unchanged(const std::string& broker, std::string_view topic, std::string_view text) {
@@ -108,7 +108,7 @@ std::size_t TopicIngester::ingest_unchanged(const std::string& broker, std::stri
   }
   // Decode the topic in rare cases: it is too large for the cache, an internal-info response may have changed its
   // subscription count, or monitoring was interrupted.
-  if (entry->oversized || entry->info.at_ms >= entry->broker_stats.at_ms || is_after_gap(*entry)) return 0;
+  if (entry->oversized || entry->info.at_ms >= entry->broker_stats.at_ms || needs_stats_after_gap(*entry)) return 0;
   state_.brokers.count_topic(broker);
   state_.namespace_loads.on_loaded(topic, broker);
   entry->confirm_broker_stats(broker, state_.now);
@@ -118,7 +118,7 @@ std::size_t TopicIngester::ingest_unchanged(const std::string& broker, std::stri
 
 void TopicIngester::resolve_owners() {
   // If the current owner no longer reports the topic, the topic has moved back to its previous owner.
-  for (auto& [entry, broker, topic, json] : std::exchange(from_previous_owners_, {})) {
+  for (auto& [entry, broker, topic, json] : std::exchange(previous_owner_reports_, {})) {
     if (entry->broker_stats.at_ms != state_.now) store_broker_stats_topic(*entry, broker, std::move(topic), json);
   }
 }
@@ -163,7 +163,7 @@ void TopicIngester::store_broker_stats_topic(TopicCacheEntry& entry, const std::
   }
   const auto epoch = entry.epoch;
   const bool is_new = !entry.broker_stats.response && entry.restored.unpack().seen_ms == 0;
-  const bool after_gap = is_after_gap(entry);
+  const bool after_gap = needs_stats_after_gap(entry);
   // Skip decoding the consumer identities if they are not needed. A one-time scan shows them only for subscriptions
   // with a backlog.
   if (!state_.options.remember_consumers || (state_.options.single_scan && topic.backlog_bytes <= 0)) json = {};
@@ -173,7 +173,7 @@ void TopicIngester::store_broker_stats_topic(TopicCacheEntry& entry, const std::
   schedule_after_broker_stats(entry, changed || after_gap, now, intervals_.of(entry));
   // Count the new topics whose history should be restored from Prometheus. A sidecar includes healthy topics, because
   // the sidecar of the topic's previous broker may have exported findings that are now outdated.
-  if (is_new && (entry.is_candidate() || !state_.options.scope.discovers_topology())) ++state_.new_topics;
+  if (is_new && (entry.looks_unhealthy() || !state_.options.scope.discovers_topology())) ++state_.new_topics;
 }
 
 Result<void> TopicIngester::ingest(const model::Exchange& exchange, const pulsar::Route& route) {
@@ -187,7 +187,8 @@ Result<void> TopicIngester::ingest(const model::Exchange& exchange, const pulsar
         is_info && exchange.status == 200 && route.topic == state_.namespace_loads.change_events_topic(route.ns);
     return is_events ? ingest_info(nullptr, exchange, route) : Result<void>{};
   }
-  entry->changed = true;  // even a failure changes the refresh interval
+  // Mark the topic as changed even if the request failed, because a failure changes its refresh interval.
+  entry->changed = true;
   if (exchange.status != 200) {
     ingest_failure(*entry, exchange, route.endpoint);
     return {};
@@ -235,7 +236,7 @@ Result<void> TopicIngester::ingest_internal(TopicCacheEntry& entry, const model:
 
   // If the topic was loaded after the request was sent, the request caused the load. Count each load once.
   const auto sent_ms = std::max(state_.now, entry.inspection_sent_ms - kClockToleranceMs);
-  const auto load_ms = per_topic ? load_after_info_ms(entry) : last_load_ms(entry);
+  const auto load_ms = per_topic ? last_load_ms_without_broker_stats(entry) : last_load_ms(entry);
   if (load_ms >= sent_ms + state_.clocks.of(exchange.name).count() && load_ms > entry.rare().triggered_load_ms.get()) {
     entry.mutable_rare().triggered_load_ms = load_ms;
     ++state_.triggered_topic_loads;
@@ -263,7 +264,8 @@ Result<void> TopicIngester::ingest_info(TopicCacheEntry* entry, const model::Exc
 
 void TopicIngester::update_load_hint(TopicCacheEntry& entry, const pulsar::InternalInfo& info) {
   using pulsar::LoadHint;
-  // System topics do not count toward the time to read all topics, because __change_events is read out of turn.
+  // Measure how long it takes to read every topic once. Leave out system topics, because __change_events is read more
+  // often than the others.
   if (!entry.system) state_.sweep_timer.on_topic_read(state_.now, state_.previous_poll_ms, entry.info.at_ms);
   entry.load_hint = pulsar::infer_load_state(info);
   // An update of its properties can make a loaded topic's metadata look unloaded. Keep reading the stats of a topic
@@ -294,7 +296,8 @@ void TopicIngester::ingest_failure(TopicCacheEntry& entry, const model::Exchange
   if (state_.options.replay) return;
   if (endpoint == Endpoint::kInternalInfo)
     return schedule_after_failed_info(entry, state_.now, intervals_.of(entry), /*is_outage=*/!may_be_deleted);
-  if (endpoint == Endpoint::kStats && entry.stats.at_ms == state_.now) return;  // only the backlog's age is missing
+  // Ignore the failure of a second stats request in this poll. It only asked for the age of the backlog.
+  if (endpoint == Endpoint::kStats && entry.stats.at_ms == state_.now) return;
   if (endpoint == Endpoint::kStats) return schedule_after_inspection(entry, state_.now, intervals_.of(entry));
   if (exchange.status != 0 && exchange.status != 429 && exchange.status < 500) return;
   ++entry.schedule.failures;

@@ -16,21 +16,22 @@ class TopicIngester {
 
   // Ingests one topic from the broker stats of `broker`. `json` is the text that it was decoded from.
   void ingest_broker_stats_topic(const std::string& broker, pulsar::BrokerStatsTopic&& topic, std::string_view json);
-  // Ingests a topic without decoding it if its JSON is unchanged; see pulsar::BrokerStatsReader::UnchangedFilter.
+  // Records the topic without decoding it if its JSON, at the start of `text`, is the same as in the last poll. Returns
+  // the length of that JSON, or 0 if the caller must decode the topic.
   std::size_t ingest_unchanged(const std::string& broker, std::string_view topic, std::string_view text);
   // Call after all broker stats of a poll are ingested. Decides which broker owns each topic that moved but is still
   // reported by its previous broker.
   void resolve_owners();
-  // Schedules stats requests for each topic whose acknowledged data is at least 2% of the size of all loaded topics.
-  // Only the topic's ledger list and policies show why that data is kept. Of a partitioned topic, the largest partition
-  // and those with at least 0.5% are read, so at most 250 reads result. Call after resolve_owners().
+  // Schedules stats requests for the topics that store the most acknowledged data, to find out why that data is kept. A
+  // topic qualifies with 2% of the size of all loaded topics. If it is partitioned, only its largest partition and
+  // those with at least 0.5% are read. This selects at most 250 topics and partitions. Call after resolve_owners().
   void schedule_largest_topics();
 
   // Ingests a stats, internalStats or internal-info response with any status. Fails if the body is invalid.
   Result<void> ingest(const model::Exchange& exchange, const pulsar::Route& route);
 
  private:
-  struct Summary {
+  struct PreviousOwnerReport {
     TopicCacheEntry* entry;
     std::string broker;
     pulsar::BrokerStatsTopic topic;
@@ -39,8 +40,8 @@ class TopicIngester {
 
   void store_broker_stats_topic(TopicCacheEntry& entry, const std::string& broker, pulsar::BrokerStatsTopic&& topic,
                                 std::string_view json);
-  void count_if_unanalyzed(const std::string& topic);
-  bool is_after_gap(const TopicCacheEntry& entry) const;
+  void count_if_unsupported(const std::string& topic);
+  bool needs_stats_after_gap(const TopicCacheEntry& entry) const;
   Result<void> ingest_stats(TopicCacheEntry& entry, const model::Exchange& exchange);
   Result<void> ingest_internal(TopicCacheEntry& entry, const model::Exchange& exchange);
   Result<void> ingest_info(TopicCacheEntry* entry, const model::Exchange& exchange, const pulsar::Route& route);
@@ -49,7 +50,7 @@ class TopicIngester {
 
   ClusterState& state_;
   IntervalsByNamespace intervals_;
-  std::vector<Summary> from_previous_owners_;
+  std::vector<PreviousOwnerReport> previous_owner_reports_;
 };
 
 }  // namespace tidemark::inventory

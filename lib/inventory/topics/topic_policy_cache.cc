@@ -20,41 +20,42 @@ void fill_unset_policies(model::TopicPolicies& own, const model::TopicPolicies& 
 
 Result<void> TopicPolicyCache::ingest(const model::Exchange& exchange, const pulsar::Route& route) {
   const auto name = model::parse_topic(route.topic);
-  // Brokers reject policy requests for a partition. That says nothing about the partitioned topic.
+  // Ignore a failed request that names a partition. Brokers reject such requests, whatever the policy of the
+  // partitioned topic is.
   if (!name || (name->partition && exchange.status != 200)) return {};
   const std::string topic(name->parent);
   const auto query = pulsar::policy_query_of(exchange.path);
-  auto& stored = by_query_[query][topic];
+  auto& stored = policies_by_query_[query][topic];
   auto updated = stored;
   auto decoded = pulsar::decode_topic_policy(route.endpoint, exchange.status == 200 ? exchange.body : "", updated);
   const bool valid = decoded && (exchange.status == 200 || means_no_topic_policy(exchange.status));
   if (valid) {
     stored = updated;
   } else {
-    failed_.emplace(exchange.path, route);
+    failed_requests_.emplace(exchange.path, route);
   }
   if (route.endpoint == pulsar::Endpoint::kTopicRetention && query != pulsar::PolicyQuery::kGlobal)
-    retention_read_[topic] |= valid;
+    is_retention_known_[topic] |= valid;
   if (exchange.status == 405) disabled_ms_ = exchange.at_ms;
   return decoded;
 }
 
 void TopicPolicyCache::erase(const std::string& topic) {
-  for (auto& [query, policies] : by_query_) policies.erase(topic);
-  retention_read_.erase(topic);
+  for (auto& [query, policies] : policies_by_query_) policies.erase(topic);
+  is_retention_known_.erase(topic);
 }
 
 std::set<std::string> TopicPolicyCache::topics() const {
   std::set<std::string> names;
-  for (const auto& [query, policies] : by_query_) {
+  for (const auto& [query, policies] : policies_by_query_) {
     for (const auto& [topic, own] : policies) names.insert(topic);
   }
-  for (const auto& [topic, read] : retention_read_) names.insert(topic);
+  for (const auto& [topic, read] : is_retention_known_) names.insert(topic);
   return names;
 }
 
 TopicPolicyCache::Policies TopicPolicyCache::resolve(const Topology& topology) {
-  for (auto& [topic, own] : by_query_[pulsar::PolicyQuery::kApplied]) {
+  for (auto& [topic, own] : policies_by_query_[pulsar::PolicyQuery::kApplied]) {
     const auto name = model::parse_topic(topic);
     const auto ns = topology.namespaces().find(std::string(name ? name->ns : ""));
     if (ns == topology.namespaces().end()) continue;
@@ -66,18 +67,18 @@ TopicPolicyCache::Policies TopicPolicyCache::resolve(const Topology& topology) {
       own.write_quorum.reset();
   }
   Policies merged;
-  for (auto& [query, policies] : by_query_) {
+  for (auto& [query, policies] : policies_by_query_) {
     std::erase_if(policies, [](const auto& item) { return item.second == model::TopicPolicies{}; });
     for (const auto& [topic, own] : policies) fill_unset_policies(merged[topic], own);
   }
-  for (const auto& [topic, read] : retention_read_) {
+  for (const auto& [topic, read] : is_retention_known_) {
     if (!read) merged[topic].retention_unknown = true;
   }
   return merged;
 }
 
 std::optional<std::int64_t> TopicPolicyCache::ttl_seconds(std::string_view topic) const {
-  for (const auto& [query, policies] : by_query_) {
+  for (const auto& [query, policies] : policies_by_query_) {
     const auto found = policies.find(topic);
     if (found != policies.end() && found->second.ttl_seconds) return found->second.ttl_seconds;
   }

@@ -25,7 +25,7 @@ class TopicPolicyCache {
   using Policies = std::map<std::string, model::TopicPolicies, std::less<>>;
 
   // Marks the topic's retention as unknown until the first response arrives.
-  void expect_retention(const std::string& topic) { retention_read_.try_emplace(topic, false); }
+  void expect_retention(const std::string& topic) { is_retention_known_.try_emplace(topic, false); }
   // Stores a topic policy response. A failed request or an invalid body keeps the previous value.
   Result<void> ingest(const model::Exchange& exchange, const pulsar::Route& route);
   void erase(const std::string& topic);
@@ -39,16 +39,16 @@ class TopicPolicyCache {
   std::optional<std::int64_t> ttl_seconds(std::string_view topic) const;
 
   // Returns the requests that failed since the last call, by path.
-  std::map<std::string, pulsar::Route> take_failed() { return std::exchange(failed_, {}); }
+  std::map<std::string, pulsar::Route> take_failed() { return std::exchange(failed_requests_, {}); }
   // The last poll in which a broker replied that topic-level policies are disabled, or 0.
   TimeMs disabled_ms() const { return disabled_ms_; }
 
  private:
-  // The policies by the kind of query that returned them. If several kinds set the same policy, the lowest PolicyQuery
-  // wins.
-  std::map<pulsar::PolicyQuery, Policies> by_query_;
-  std::map<std::string, bool> retention_read_;
-  std::map<std::string, pulsar::Route> failed_;
+  // The policies by the kind of request that returned them. If several set the same policy, kLocal overrides kApplied,
+  // which overrides kGlobal.
+  std::map<pulsar::PolicyQuery, Policies> policies_by_query_;
+  std::map<std::string, bool> is_retention_known_;
+  std::map<std::string, pulsar::Route> failed_requests_;
   TimeMs disabled_ms_ = 0;
 };
 

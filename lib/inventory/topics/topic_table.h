@@ -26,9 +26,10 @@ class TopicTable {
   TopicCacheEntry* find(std::string_view topic) const;
   // Like find(), but faster for the topics of a broker stats response; see ReportOrder.
   TopicCacheEntry* find_reported(const std::string& broker, std::string_view topic);
-  // The topic must not be in the table yet.
+  // Adds an empty entry for `topic`, which must not be in the table yet.
   TopicCacheEntry& add(const std::string& topic);
-  // Call once per poll, after the broker stats.
+  // Erases the matching entries, and saves this poll's topic order for find_reported(). Call once per poll, after the
+  // broker stats.
   void erase_if(const std::function<bool(const TopicCacheEntry&)>& should_erase);
   // Returns all entries in name order. The span is valid until the table changes.
   std::span<TopicCacheEntry* const> sorted();
@@ -38,7 +39,7 @@ class TopicTable {
   std::unique_ptr<Index> index_;
   std::vector<TopicCacheEntry*> order_;
   std::map<std::string, ReportOrder> report_orders_;  // by broker
-  TopicCacheEntry* last_reported_ = nullptr;
+  TopicCacheEntry* last_found_entry_ = nullptr;
   std::size_t sorted_count_ = 0;  // the length of the sorted prefix of `order_`
 };
 

@@ -38,7 +38,8 @@ void TopicViews::keep_newly_read(std::size_t count) {
 }
 
 void TopicViews::prefetch_after(std::size_t index) const {
-  // An entry must be in the CPU cache before the memory that it points to can be prefetched.
+  // Prefetch in two stages: the entry of a topic far ahead, and the name and stats of a nearer topic, whose entry an
+  // earlier call has already prefetched.
   if (index + 2 * kPrefetchDistance >= entries_.size()) return;
   const auto needs_only_name = [this](std::size_t at) { return changes_[at] == model::TopicChange::kNone; };
   const auto near = index + kPrefetchDistance;
@@ -76,12 +77,13 @@ std::shared_ptr<const model::TopicView> TopicViews::peek(std::size_t index) {
 model::TopicViewList TopicViews::next_idle_topics(std::size_t count) {
   std::vector<const TopicCacheEntry*> idle;
   for (const auto* entry : entries_) {
-    if (entry->is_candidate() || entry->broker_stats.at_ms != context_.now) idle.push_back(entry);
+    if (entry->looks_unhealthy() || entry->broker_stats.at_ms != context_.now) idle.push_back(entry);
   }
   std::ranges::stable_sort(idle, std::greater{}, &TopicCacheEntry::backlog_bytes);
-  if (next_idle_ >= idle.size() || idle.size() <= count) next_idle_ = 0;
+  if (next_idle_topic_index_ >= idle.size() || idle.size() <= count) next_idle_topic_index_ = 0;
   model::TopicViewList views;
-  while (next_idle_ < idle.size() && views.size() < count) views.push_back(assemble(*idle[next_idle_++], context_));
+  while (next_idle_topic_index_ < idle.size() && views.size() < count)
+    views.push_back(assemble(*idle[next_idle_topic_index_++], context_));
   std::ranges::sort(views, {}, &model::TopicView::name);
   return views;
 }

@@ -16,12 +16,13 @@ class TopicViews final : public model::TopicSource {
   // `scalable` must outlive the views.
   explicit TopicViews(ScalableTopics& scalable) : scalable_(scalable) {}
 
-  // `scalable_names` is the result of ScalableTopics::finish_poll(). These names sort after all classic topics.
+  // Starts the topic list of a new poll with only the scalable topics. `scalable_names` comes from
+  // ScalableTopics::finish_poll(). The topics from add() are placed before them.
   void reset(AssembleContext context, std::vector<std::string_view> scalable_names);
   // Appends a classic topic and clears its change flags. Topics must be added in name order. Returns its index.
   std::size_t add(TopicCacheEntry& entry);
-  // Reduces the list for a scan's partial results: keeps up to `count` non-scalable topics that have been read and that
-  // no earlier call kept. Until reset(), view() behaves like peek().
+  // Reduces the list to the topics for a running scan's next partial result: up to `count` non-scalable topics that
+  // have been read and were in no earlier result. Until reset(), view() leaves the consumer identities in the cache.
   void keep_newly_read(std::size_t count);
 
   std::size_t size() const override { return entries_.size() + scalable_names_.size(); }
@@ -49,7 +50,7 @@ class TopicViews final : public model::TopicSource {
   AssembleContext context_;
   std::vector<TopicCacheEntry*> entries_;
   std::vector<model::TopicChange> changes_;
-  std::size_t next_idle_ = 0;
+  std::size_t next_idle_topic_index_ = 0;
   bool is_preview_ = false;
   TopicResponses responses_;
   std::shared_ptr<model::TopicView> last_view_;
