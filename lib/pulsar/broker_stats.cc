@@ -14,7 +14,7 @@ namespace {
 using formats::Scalar;
 using formats::Shape;
 
-struct PartialTopic : BrokerStatsTopic {
+struct TopicBeingDecoded : BrokerStatsTopic {
   // Length of the topic's publisher list. 0 if the broker's exposePublisherStats setting is off.
   std::int64_t listed_publishers = 0;
   std::optional<std::int64_t> producer_count;
@@ -67,9 +67,9 @@ const Shape<BrokerStatsSubscription>& broker_stats_subscription_shape() {
   return shape;
 }
 
-const Shape<PartialTopic>& broker_stats_topic_shape() {
-  static const Shape<PartialTopic> no_fields;
-  using T = PartialTopic;
+const Shape<TopicBeingDecoded>& broker_stats_topic_shape() {
+  static const Shape<TopicBeingDecoded> no_fields;
+  using T = TopicBeingDecoded;
   // Reject the topic if `subscriptions` contains a value that is not an object. This happens when the broker omits a
   // subscription's closing brace.
   constexpr bool kObjectsOnly = true;
@@ -112,7 +112,7 @@ std::string_view name_of(SubscriptionType type) {
 Result<BrokerStatsTopic> decode_broker_stats_topic(std::string_view raw_name, std::string_view object) {
   auto name = formats::unescape_json(raw_name);
   if (name.has_error()) return name.error().at("broker-stats topic name");
-  PartialTopic topic;
+  TopicBeingDecoded topic;
   topic.name = std::move(*name);
   if (auto done = read_shape("broker-stats", object, broker_stats_topic_shape(), topic); done.has_error()) {
     return done.error().at(topic.name);
@@ -122,7 +122,7 @@ Result<BrokerStatsTopic> decode_broker_stats_topic(std::string_view raw_name, st
 
 std::optional<BrokerStatsTopic> try_decode_broker_stats_topic_fast(std::string_view raw_name, std::string_view object) {
   auto name = formats::unescape_json(raw_name);
-  PartialTopic topic;
+  TopicBeingDecoded topic;
   topic.subscriptions.reserve(8);  // avoids reallocations for a typical topic
   if (name.has_error() || !try_read_shape_fast(object, broker_stats_topic_shape(), topic)) return std::nullopt;
   topic.name = std::move(*name);

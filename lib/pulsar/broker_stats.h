@@ -33,7 +33,8 @@ struct BrokerStatsSubscription {
   std::int64_t read_ahead = 0;
   std::int64_t unacked_messages = 0;
   bool blocked_on_unacked = false;  // true if the subscription or any of its consumers is blocked
-  // True if msgRateExpired is positive. The broker keeps that rate from the last expiry until the topic is unloaded.
+  // True if messages have expired since the topic was loaded, as shown by a positive msgRateExpired. The broker keeps
+  // reporting the rate of the last expiry.
   bool has_expired = false;
   double rate_out = 0;
 

@@ -10,6 +10,7 @@ namespace tidemark::pulsar {
 
 namespace {
 
+// Decoding fails if this many times the maximum topic size arrives without a topic.
 constexpr std::uint64_t kMaxGapFactor = 64;
 constexpr std::uint64_t kAssumedMaxTopicBytes = std::uint64_t{8} << 20;
 // Every topic name contains "//". Slashes are otherwise rare in broker stats, so searching for them is fast.
@@ -49,14 +50,15 @@ std::size_t after_last_slashes(std::string_view text) {
 
 BrokerStatsReader::BrokerStatsReader(std::size_t max_topic_bytes, Sink sink, RawSink raw, BrokerStatsContent content)
     : content_(content),
-      max_gap_bytes_(kMaxGapFactor *
-                     (content == BrokerStatsContent::kNames ? kAssumedMaxTopicBytes : std::uint64_t{max_topic_bytes})),
+      max_bytes_without_topic_(kMaxGapFactor * (content == BrokerStatsContent::kNames
+                                                    ? kAssumedMaxTopicBytes
+                                                    : std::uint64_t{max_topic_bytes})),
       sink_(std::move(sink)),
-      raw_(std::move(raw)),
+      raw_sink_(std::move(raw)),
       splitter_(splitter_of(content, max_topic_bytes, [this](std::span<const std::string> path, std::string_view item) {
         return ingest(path, item);
       })) {
-  splitter_.on_skipped_item([this](std::span<const std::string> path) { note_skipped(path.back()); });
+  splitter_.on_skipped_item([this](std::span<const std::string> path) { record_skipped_topic(path.back()); });
   splitter_.set_fast_path([this](std::span<const std::string> path, std::string_view rest) -> std::size_t {
     if (!path.back().starts_with("persistent://")) return 0;
     if (const auto bytes = skip_if_unchanged(path, rest); bytes > 0) return bytes;
@@ -65,23 +67,22 @@ BrokerStatsReader::BrokerStatsReader(std::size_t max_topic_bytes, Sink sink, Raw
   });
 }
 
-// Passes `chunk` to the splitter, but keeps the text after the last topic name's "//" for the next call. A topic that
-// spans two chunks thus arrives in one piece and can use the fast decoder. With Jetty's 32 KiB chunks, this affects
-// every twelfth topic.
+// Passes `chunk` to the splitter, but holds back its last, possibly incomplete topic until the next call. The fast
+// decoder needs each topic in one piece, and about one topic in twelve spans two of Jetty's 32 KiB chunks.
 Result<void> BrokerStatsReader::feed_whole_topics(std::string_view chunk) {
   const auto first = chunk.find(kSlashes);
   const auto head = first == std::string_view::npos ? 0 : first + kSlashes.size();
   const auto tail = first == std::string_view::npos ? chunk.size() : after_last_slashes(chunk);
-  pending_.append(chunk.substr(0, head));
-  auto fed = splitter_.feed(pending_);
-  pending_.assign(chunk.substr(tail));
+  held_back_text_.append(chunk.substr(0, head));
+  auto fed = splitter_.feed(held_back_text_);
+  held_back_text_.assign(chunk.substr(tail));
   return fed ? splitter_.feed(chunk.substr(head, tail - head)) : fed;
 }
 
 Result<void> BrokerStatsReader::feed(std::string_view chunk) {
   bytes_since_last_topic_ += chunk.size();
   if (auto fed = feed_whole_topics(chunk); !fed) return fed;
-  if (bytes_since_last_topic_ <= max_gap_bytes_) return {};
+  if (bytes_since_last_topic_ <= max_bytes_without_topic_) return {};
   return Error{Errc::kTooLarge, "no topic found in " +
                                     format_bytes(static_cast<std::int64_t>(bytes_since_last_topic_)) +
                                     "; the response is not broker stats"};
@@ -98,7 +99,7 @@ Result<void> BrokerStatsReader::ingest(std::span<const std::string> path, std::s
   const bool unknown = path.back().find("://") != std::string::npos && !model::parse_topic(path.back());
   const auto reject = [&] {
     ++rejected_;
-    note_skipped(path.back());
+    record_skipped_topic(path.back());
     return Result<void>{};
   };
   // Reject a topic with implausibly many tiny JSON objects, which would take 20 times their size when decoded.
@@ -106,7 +107,7 @@ Result<void> BrokerStatsReader::ingest(std::span<const std::string> path, std::s
   auto topic = content_ == BrokerStatsContent::kNames || unknown ? decode_broker_stats_name(path.back())
                                                                  : decode_broker_stats_topic(path.back(), item);
   if (!topic) return reject();
-  note_accepted(path, item, topic->name);
+  record_accepted_topic(path, item, topic->name);
   sink_(std::move(*topic));
   return {};
 }
@@ -115,9 +116,9 @@ Result<void> BrokerStatsReader::ingest(std::span<const std::string> path, std::s
 std::size_t BrokerStatsReader::skip_if_unchanged(std::span<const std::string> path, std::string_view text) {
   const std::string& key = path.back();
   const bool key_is_name = key.find('\\') == std::string::npos;
-  if (content_ != BrokerStatsContent::kStatistics || !unchanged_ || !key_is_name) return 0;
-  const auto bytes = unchanged_(key, text);
-  if (bytes > 0) note_accepted(path, text.substr(0, bytes), key);
+  if (content_ != BrokerStatsContent::kStatistics || !unchanged_filter_ || !key_is_name) return 0;
+  const auto bytes = unchanged_filter_(key, text);
+  if (bytes > 0) record_accepted_topic(path, text.substr(0, bytes), key);
   return bytes;
 }
 
@@ -126,20 +127,20 @@ bool BrokerStatsReader::try_ingest_fast(std::span<const std::string> path, std::
   auto topic = try_decode_broker_stats_topic_fast(path.back(), item);
   if (!topic) return false;
   topic->fingerprint = Fingerprint::of(item);
-  note_accepted(path, item, topic->name);
+  record_accepted_topic(path, item, topic->name);
   sink_(std::move(*topic));
   return true;
 }
 
-void BrokerStatsReader::note_accepted(std::span<const std::string> path, std::string_view item,
-                                      const std::string& name) {
+void BrokerStatsReader::record_accepted_topic(std::span<const std::string> path, std::string_view item,
+                                              const std::string& name) {
   bytes_since_last_topic_ = 0;
   topic_json_ = item;
-  if (raw_ && content_ == BrokerStatsContent::kStatistics) raw_(path, item, name);
+  if (raw_sink_ && content_ == BrokerStatsContent::kStatistics) raw_sink_(path, item, name);
   ++topics_;
 }
 
-void BrokerStatsReader::note_skipped(std::string_view raw_name) {
+void BrokerStatsReader::record_skipped_topic(std::string_view raw_name) {
   constexpr std::size_t kMaxNames = 1000;
   constexpr std::size_t kMaxNameBytes = 1024;
   auto topic = decode_broker_stats_name(raw_name);
@@ -148,7 +149,7 @@ void BrokerStatsReader::note_skipped(std::string_view raw_name) {
 }
 
 Result<void> BrokerStatsReader::finish() {
-  if (auto fed = splitter_.feed(std::exchange(pending_, {})); !fed) return fed;
+  if (auto fed = splitter_.feed(std::exchange(held_back_text_, {})); !fed) return fed;
   if (auto done = splitter_.finish(); !done) return done;
   complete_ = true;
   if (rejected() > 0) {

@@ -40,7 +40,7 @@ class BrokerStatsReader {
   // An unchanged topic is counted and passed to RawSink, but not to Sink. For a changed topic, the callback may run
   // twice.
   using UnchangedFilter = std::function<std::size_t(std::string_view name, std::string_view text)>;
-  void skip_unchanged(UnchangedFilter filter) { unchanged_ = std::move(filter); }
+  void skip_unchanged(UnchangedFilter filter) { unchanged_filter_ = std::move(filter); }
 
   // Decodes the next chunk of the response. To stop an endless response, fails with kTooLarge if no topic appears
   // within 64 * `max_topic_bytes` bytes. The last topic of a chunk may be decoded only in the next call or by finish().
@@ -64,21 +64,21 @@ class BrokerStatsReader {
   Result<void> ingest(std::span<const std::string> path, std::string_view item);
   std::size_t skip_if_unchanged(std::span<const std::string> path, std::string_view text);
   bool try_ingest_fast(std::span<const std::string> path, std::string_view item);
-  void note_accepted(std::span<const std::string> path, std::string_view item, const std::string& name);
-  void note_skipped(std::string_view raw_name);
+  void record_accepted_topic(std::span<const std::string> path, std::string_view item, const std::string& name);
+  void record_skipped_topic(std::string_view raw_name);
 
   BrokerStatsContent content_;
-  std::uint64_t max_gap_bytes_;  // decoding fails if more bytes than this arrive without a topic
+  std::uint64_t max_bytes_without_topic_;  // decoding fails if more bytes than this arrive without a topic
   std::uint64_t bytes_since_last_topic_ = 0;
   Sink sink_;
-  RawSink raw_;
-  UnchangedFilter unchanged_;
+  RawSink raw_sink_;
+  UnchangedFilter unchanged_filter_;
   std::string_view topic_json_;
   std::int64_t topics_ = 0;
   std::int64_t rejected_ = 0;
   std::vector<std::string> skipped_names_;
   bool complete_ = false;
-  std::string pending_;  // the end of the previous chunk, which the splitter has not seen yet
+  std::string held_back_text_;  // the end of the previous chunk, which the splitter has not seen yet
   formats::MemberSplitter splitter_;
 };
 

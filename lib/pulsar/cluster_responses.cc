@@ -23,7 +23,7 @@ const Shape<model::Retention>& retention_shape() {
   return shape;
 }
 
-struct QuotaRow {
+struct QuotaFields {
   std::optional<std::int64_t> bytes;
   std::optional<std::int64_t> bytes_before_2_9;  // backlog quota size, named `limit` before Pulsar 2.9
   std::optional<std::int64_t> seconds;
@@ -34,12 +34,12 @@ constexpr std::string_view kEvictionPolicyName = "consumer_backlog_eviction";
 constexpr std::string_view kExceptionPolicyName = "producer_exception";
 
 struct QuotaMap {
-  std::optional<QuotaRow> by_size;
-  std::optional<QuotaRow> by_age;
+  std::optional<QuotaFields> by_size;
+  std::optional<QuotaFields> by_age;
 };
 
 const Shape<QuotaMap>& quota_shape() {
-  using Q = QuotaRow;
+  using Q = QuotaFields;
   static const auto row = Shape<Q>()
                               .value<&Q::bytes>("limitSize")
                               .value<&Q::bytes_before_2_9>("limit")
@@ -52,7 +52,7 @@ const Shape<QuotaMap>& quota_shape() {
 }
 
 // Returns a backlog quota limit if it is positive. Otherwise returns nullopt, which means unlimited.
-std::optional<std::int64_t> limit_of(std::optional<std::int64_t> value) {
+std::optional<std::int64_t> positive_limit(std::optional<std::int64_t> value) {
   return value.value_or(0) > 0 ? value : std::nullopt;
 }
 
@@ -62,12 +62,12 @@ std::optional<model::BacklogQuota> quota_of(const QuotaMap& read) {
   quota.size_configured = read.by_size.has_value();
   quota.age_configured = read.by_age.has_value();
   if (read.by_size) {
-    quota.bytes = limit_of(read.by_size->bytes ? read.by_size->bytes : read.by_size->bytes_before_2_9);
+    quota.bytes = positive_limit(read.by_size->bytes ? read.by_size->bytes : read.by_size->bytes_before_2_9);
     quota.evicts_by_size = read.by_size->policy == kEvictionPolicyName;
     quota.rejects_by_size = read.by_size->policy == kExceptionPolicyName;
   }
   if (read.by_age) {
-    quota.seconds = limit_of(read.by_age->seconds);
+    quota.seconds = positive_limit(read.by_age->seconds);
     quota.evicts_by_age = read.by_age->policy == kEvictionPolicyName;
     quota.rejects_by_age = read.by_age->policy == kExceptionPolicyName;
   }
@@ -78,10 +78,10 @@ struct Policies : model::NamespaceView {
   QuotaMap quotas;
 };
 
-constexpr std::string_view kWhenCaughtUp = "delete_when_subscriptions_caught_up";
+constexpr std::string_view kDeleteWhenCaughtUpMode = "delete_when_subscriptions_caught_up";
 
 void set_delete_mode(model::InactiveTopicPolicy& self, const Scalar& value) {
-  self.when_caught_up = value.as_text() == kWhenCaughtUp;
+  self.when_caught_up = value.as_text() == kDeleteWhenCaughtUpMode;
 }
 
 const Shape<model::InactiveTopicPolicy>& inactive_topic_shape() {
@@ -98,7 +98,7 @@ struct RuntimeConfiguration : model::BrokerDefaults {
   std::optional<double> quota_gigabytes;
   std::optional<std::int64_t> quota_seconds;
   std::string quota_policy;
-  std::string precise;
+  std::string precise_quota_check;
   std::string deletes_inactive;
   std::string delete_mode;
 };
@@ -109,11 +109,11 @@ std::optional<model::BacklogQuota> quota_of(const RuntimeConfiguration& read) {
   if (!read.quota_bytes && !read.quota_gigabytes && !read.quota_seconds) return std::nullopt;
   model::BacklogQuota quota;
   quota.size_configured = quota.age_configured = true;
-  quota.bytes = limit_of(read.quota_bytes);
+  quota.bytes = positive_limit(read.quota_bytes);
   if (const auto bytes = read.quota_gigabytes.value_or(-1) * (1LL << 30); bytes > 0) {
     quota.bytes = static_cast<std::int64_t>(std::min(bytes, static_cast<double>(Scalar::kMaxInteger)));
   }
-  quota.seconds = limit_of(read.quota_seconds);
+  quota.seconds = positive_limit(read.quota_seconds);
   quota.evicts_by_size = quota.evicts_by_age = read.quota_policy == kEvictionPolicyName;
   quota.rejects_by_size = quota.rejects_by_age = read.quota_policy == kExceptionPolicyName;
   return quota;
@@ -159,7 +159,7 @@ const Shape<RuntimeConfiguration>& configuration_shape() {
           .set<set_quota_gigabytes>("backlogQuotaDefaultLimitGB")
           .set<set_number<&C::quota_seconds>>("backlogQuotaDefaultLimitSecond")
           .value<&C::quota_policy>("backlogQuotaDefaultRetentionPolicy")
-          .value<&C::precise>("preciseTimeBasedBacklogQuotaCheck")
+          .value<&C::precise_quota_check>("preciseTimeBasedBacklogQuotaCheck")
           .set<set_number<&C::ensemble>>("managedLedgerDefaultEnsembleSize")
           .set<set_number<&C::write_quorum>>("managedLedgerDefaultWriteQuorum")
           .set<set_number<&C::retention_check_seconds>>("retentionCheckIntervalInSeconds")
@@ -285,9 +285,9 @@ Result<model::BrokerDefaults> decode_runtime_configuration(std::string_view body
     return done.error();
   }
   if (read.deletes_inactive == "true" || read.deletes_inactive == "false")
-    read.inactive_topics = {read.deletes_inactive == "true", read.delete_mode == kWhenCaughtUp};
+    read.inactive_topics = {read.deletes_inactive == "true", read.delete_mode == kDeleteWhenCaughtUpMode};
   read.quota = quota_of(read);
-  if (!read.precise.empty()) read.precise_age_quota = read.precise == "true";
+  if (!read.precise_quota_check.empty()) read.precise_age_quota = read.precise_quota_check == "true";
   if (read.retention_minutes || read.retention_megabytes) {
     read.retention = model::Retention{read.retention_minutes.value_or(0), read.retention_megabytes.value_or(0)};
   }

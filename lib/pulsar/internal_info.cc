@@ -27,18 +27,18 @@ struct RangeParts {
   PositionParts to;
 };
 
-struct PartialCursor : InfoCursor {
+struct RawCursor : InfoCursor {
   std::int64_t version = 0;
   PositionParts stored;
   std::vector<RangeParts> ranges;
 };
 
-struct Partition {};
+struct PartitionsField {};
 
-struct PartialInfo : InternalInfo {
+struct RawInternalInfo : InternalInfo {
   std::int64_t version = 0;
-  std::vector<PartialCursor> read;
-  std::optional<Partition> partitions;
+  std::vector<RawCursor> read;
+  std::optional<PartitionsField> partitions;
   std::optional<PositionParts> terminated_at;
 };
 
@@ -52,15 +52,15 @@ bool is_unmodified_copy(const Record& record) {
 
 // Finds the cursors that a metadata store migration copied together with their topic. Their creation date is only the
 // time of the copy, so it is moved to `copied_ms`.
-void mark_migrated_cursors(PartialInfo& info) {
-  constexpr Duration kSameMoment{5000};
+void mark_migrated_cursors(RawInternalInfo& info) {
+  constexpr Duration kTimestampTolerance{5000};
   // A cursor created more than this long after its topic was copied counts as a new subscription.
   constexpr Duration kMaxMigrationTime = std::chrono::minutes{5};
   const bool has_older_ledger =
-      !info.ledgers.empty() && is_before(info.ledgers.front().closed_ms + kSameMoment, info.created_ms);
+      !info.ledgers.empty() && is_before(info.ledgers.front().closed_ms + kTimestampTolerance, info.created_ms);
   if (!has_older_ledger && !is_unmodified_copy(info)) return;
   for (auto& cursor : info.read) {
-    const auto window = is_unmodified_copy(cursor) ? kMaxMigrationTime : kSameMoment;
+    const auto window = is_unmodified_copy(cursor) ? kMaxMigrationTime : kTimestampTolerance;
     const bool was_copied = is_after(cursor.created_ms, info.created_ms - kMaxMigrationTime) &&
                             is_before(cursor.created_ms, info.created_ms + window);
     if (!was_copied) continue;
@@ -69,11 +69,11 @@ void mark_migrated_cursors(PartialInfo& info) {
   }
 }
 
-const Shape<PartialInfo>& info_shape() {
+const Shape<RawInternalInfo>& info_shape() {
   using P = PositionParts;
-  using C = PartialCursor;
+  using C = RawCursor;
   using L = model::Ledger;
-  using I = PartialInfo;
+  using I = RawInternalInfo;
   static const auto position = Shape<P>().value<&P::ledger>("ledgerId").value<&P::entry>("entryId");
   static const auto range =
       Shape<RangeParts>().object<&RangeParts::from>("from", position).object<&RangeParts::to>("to", position);
@@ -90,7 +90,7 @@ const Shape<PartialInfo>& info_shape() {
   static const auto ledger =
       ledger_shape().set<set_epoch_ms<&L::closed_ms, L>>("timestamp").value<&L::offloaded>("isOffloaded");
   static const auto properties = Shape<I>().value<&I::shadow_source>("PULSAR.SHADOW_SOURCE");
-  static const Shape<Partition> no_fields;
+  static const Shape<PartitionsField> no_fields;
   static const auto shape = Shape<I>()
                                 .value<&I::version>("version")
                                 .set<set_iso8601_time<&I::created_ms, I>>("creationDate")
@@ -106,7 +106,7 @@ const Shape<PartialInfo>& info_shape() {
 }
 
 // Completes a decoded cursor by converting its raw ledger and entry IDs to positions and acknowledged ranges.
-InfoCursor finished(PartialCursor read) {
+InfoCursor finish_cursor(RawCursor read) {
   read.mark_delete = read.stored.position();
   for (const auto& range : read.ranges) {
     const auto after = range.from.position();
@@ -121,7 +121,7 @@ InfoCursor finished(PartialCursor read) {
 }  // namespace
 
 Result<InternalInfo> decode_internal_info(std::string_view body) {
-  PartialInfo info;
+  RawInternalInfo info;
   const auto done = read_shape("internal-info", body, info_shape(), info);
   if (info.partitions) {
     return Error{Errc::kMalformed, "internal-info: the topic is partitioned; request each partition instead"};
@@ -130,7 +130,7 @@ Result<InternalInfo> decode_internal_info(std::string_view body) {
   if (!info.ledgers.empty() && !info.ledgers.back().entries) info.ledgers.back().closed_ms.reset();
   info.terminated = info.terminated_at.has_value();
   mark_migrated_cursors(info);
-  for (auto& cursor : info.read) info.cursors.push_back(finished(std::move(cursor)));
+  for (auto& cursor : info.read) info.cursors.push_back(finish_cursor(std::move(cursor)));
   decode_names(info.cursors);
   return InternalInfo(std::move(info));
 }

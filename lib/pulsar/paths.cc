@@ -16,14 +16,14 @@
 namespace tidemark::pulsar {
 namespace {
 
-constexpr std::string_view kV2 = "/admin/v2";
+constexpr std::string_view kAdminV2Prefix = "/admin/v2";
 constexpr std::string_view kFunctions = "/admin/v3/functions/";
-constexpr std::string_view kSinks = "/admin/v3/sinks/";
-constexpr std::string_view kEarliest = "getEarliestTimeInBacklog=true";
+constexpr std::string_view kSinksPrefix = "/admin/v3/sinks/";
+constexpr std::string_view kBacklogAgeParameter = "getEarliestTimeInBacklog=true";
 constexpr std::string_view kLedgerList = "/api/v1/ledger/list";
-constexpr std::string_view kRegistered = "/api/v1/bookie/list_bookies";
+constexpr std::string_view kListBookiesPath = "/api/v1/bookie/list_bookies";
 // Prefix of the V1 admin API, which serves tenant/cluster/namespace names up to Pulsar 4.0.
-constexpr std::string_view kV1 = "/admin";
+constexpr std::string_view kAdminV1Prefix = "/admin";
 
 // Percent-encodes one path segment. "." and ".." are encoded too, so that path normalization does not remove them.
 std::string encode(std::string_view text) {
@@ -45,7 +45,7 @@ std::string encode_scalable(std::string_view local) {
 // Builds "/admin/v2/<kind>/<tenant>/<namespace>", or the V1 path for a three-part namespace.
 std::string namespace_path(std::string_view kind, std::string_view ns) {
   const auto slashes = std::ranges::count(ns, '/');
-  std::string path(slashes > 1 ? kV1 : kV2);
+  std::string path(slashes > 1 ? kAdminV1Prefix : kAdminV2Prefix);
   path.append("/").append(kind);
   for (int i = 0; i <= slashes; ++i) path.append("/").append(encode(take_until(ns, '/')));
   return path;
@@ -54,7 +54,7 @@ std::string namespace_path(std::string_view kind, std::string_view ns) {
 std::string topic_path_under_api(std::string_view topic, std::string_view kind, std::string_view resource) {
   const auto name = model::parse_topic(topic);
   if (!name) return {};
-  std::string path(kV2);
+  std::string path(kAdminV2Prefix);
   path.append("/").append(kind);
   // The V2 API also serves V1 topics if everything after the second slash is encoded as one segment.
   const auto rest = topic.substr(topic.find("://") + 3 + name->tenant.size() + 1);
@@ -118,21 +118,21 @@ const EndpointNames& names_of(Endpoint endpoint) {
 
 Route route_without_names(Endpoint endpoint, std::string_view /*names*/) { return {endpoint}; }
 
-Route of_tenant(Endpoint endpoint, std::string_view tenant) { return {endpoint, urls::form_decode(tenant)}; }
+Route tenant_route(Endpoint endpoint, std::string_view tenant) { return {endpoint, urls::form_decode(tenant)}; }
 
-Route of_namespace(Endpoint endpoint, std::string_view ns) {
+Route namespace_route(Endpoint endpoint, std::string_view ns) {
   return {endpoint, urls::form_decode(ns.substr(0, ns.find('/'))), urls::form_decode(ns)};
 }
 
-Route of_schema(Endpoint endpoint, std::string_view topic) {
-  auto route = of_namespace(endpoint, topic.substr(0, topic.rfind('/')));
+Route schema_route(Endpoint endpoint, std::string_view topic) {
+  auto route = namespace_route(endpoint, topic.substr(0, topic.rfind('/')));
   route.topic = "persistent://" + urls::form_decode(topic);
   return route;
 }
 
 // Builds a route from `names` of the form "<domain>/<topic>/<resource>". The resource, such as "stats", determines the
 // endpoint.
-Route of_topic_resource(Endpoint /*endpoint*/, std::string_view names) {
+Route topic_resource_route(Endpoint /*endpoint*/, std::string_view names) {
   const std::string domain(take_until(names, '/'));
   const auto slash = names.rfind('/');
   const auto found = std::ranges::find(kEndpoints, names.substr(slash + 1), &EndpointNames::topic_resource);
@@ -140,15 +140,15 @@ Route of_topic_resource(Endpoint /*endpoint*/, std::string_view names) {
   return topic_route(found->endpoint, domain + "://" + urls::form_decode(names.substr(0, slash)));
 }
 
-Route of_scalable_topic(Endpoint endpoint, std::string_view topic) {
+Route scalable_topic_route(Endpoint endpoint, std::string_view topic) {
   const auto local = topic.rfind('/') + 1;
   return topic_route(endpoint, std::string(model::kScalablePrefix) + urls::form_decode(topic.substr(0, local)) +
                                    urls::percent_decode(topic.substr(local)));
 }
 
 // Builds the route of a scalable topic's segment from `names` of the form "<topic>/segments/<ID>".
-Route of_segment(Endpoint endpoint, std::string_view names) {
-  auto route = of_scalable_topic(endpoint, names.substr(0, names.rfind("/segments/")));
+Route segment_route(Endpoint endpoint, std::string_view names) {
+  auto route = scalable_topic_route(endpoint, names.substr(0, names.rfind("/segments/")));
   const auto segment = parse_number<std::int64_t>(names.substr(names.rfind('/') + 1));
   if (!segment || route.topic.empty()) return {};
   route.segment = *segment;
@@ -156,7 +156,7 @@ Route of_segment(Endpoint endpoint, std::string_view names) {
 }
 
 // Compiles an RE2 expression in which NAME stands for one path segment.
-Syntax path_like(const std::string& expression) { return Syntax(replace_all(expression, "NAME", "[^/]*")); }
+Syntax compile_path_pattern(const std::string& expression) { return Syntax(replace_all(expression, "NAME", "[^/]*")); }
 
 struct PathPattern {
   Syntax syntax;  // matches the path; its first group captures the tenant, namespace or topic for `route`
@@ -167,29 +167,34 @@ struct PathPattern {
 // Returns the patterns for request paths that have no fixed_path in kEndpoints. parse_path() uses the first match.
 const std::vector<PathPattern>& path_patterns() {
   static const std::vector<PathPattern> patterns{
-      {path_like("/admin/v2/((?:non-)?persistent/NAME/NAME/.*/[^/]+)"), Endpoint::kOther, of_topic_resource},
-      {path_like("/admin/v2/persistent/(NAME/NAME)"), Endpoint::kTopics, of_namespace},
-      {path_like("/admin/v2/persistent/(NAME/NAME)/partitioned"), Endpoint::kPartitionedTopics, of_namespace},
-      {path_like("/admin/v2/namespaces/(NAME)"), Endpoint::kNamespaces, of_tenant},
-      {path_like("/admin/v2/namespaces/(NAME/NAME)"), Endpoint::kPolicies, of_namespace},
-      {path_like("/admin/v2/scalable/(NAME/NAME)"), Endpoint::kScalableTopics, of_namespace},
-      {path_like("/admin/v2/scalable/(NAME/NAME/NAME)"), Endpoint::kSegmentLayout, of_scalable_topic},
-      {path_like("/admin/v2/scalable/(NAME/NAME/NAME/segments/NAME)/stats"), Endpoint::kSegmentStats, of_segment},
-      {path_like("/admin/v2/schemas/(NAME/NAME/NAME)/metadata"), Endpoint::kSchemaMetadata, of_schema},
+      {compile_path_pattern("/admin/v2/((?:non-)?persistent/NAME/NAME/.*/[^/]+)"), Endpoint::kOther,
+       topic_resource_route},
+      {compile_path_pattern("/admin/v2/persistent/(NAME/NAME)"), Endpoint::kTopics, namespace_route},
+      {compile_path_pattern("/admin/v2/persistent/(NAME/NAME)/partitioned"), Endpoint::kPartitionedTopics,
+       namespace_route},
+      {compile_path_pattern("/admin/v2/namespaces/(NAME)"), Endpoint::kNamespaces, tenant_route},
+      {compile_path_pattern("/admin/v2/namespaces/(NAME/NAME)"), Endpoint::kPolicies, namespace_route},
+      {compile_path_pattern("/admin/v2/scalable/(NAME/NAME)"), Endpoint::kScalableTopics, namespace_route},
+      {compile_path_pattern("/admin/v2/scalable/(NAME/NAME/NAME)"), Endpoint::kSegmentLayout, scalable_topic_route},
+      {compile_path_pattern("/admin/v2/scalable/(NAME/NAME/NAME/segments/NAME)/stats"), Endpoint::kSegmentStats,
+       segment_route},
+      {compile_path_pattern("/admin/v2/schemas/(NAME/NAME/NAME)/metadata"), Endpoint::kSchemaMetadata, schema_route},
       // These paths under /brokers are separate endpoints, not cluster names.
-      {path_like("/admin/v2/brokers/(health|ready|leaderBroker|backlog-quota-check)"), Endpoint::kOther},
-      {path_like("/admin/v2/brokers/(configuration|internal-configuration)"), Endpoint::kOther},
-      {path_like("/admin/v2/brokers(/NAME)?"), Endpoint::kBrokers},
-      {path_like("/admin/v3/(?:functions|sinks)/(NAME/NAME)"), Endpoint::kFunctions, of_namespace},
+      {compile_path_pattern("/admin/v2/brokers/(health|ready|leaderBroker|backlog-quota-check)"), Endpoint::kOther},
+      {compile_path_pattern("/admin/v2/brokers/(configuration|internal-configuration)"), Endpoint::kOther},
+      {compile_path_pattern("/admin/v2/brokers(/NAME)?"), Endpoint::kBrokers},
+      {compile_path_pattern("/admin/v3/(?:functions|sinks)/(NAME/NAME)"), Endpoint::kFunctions, namespace_route},
       // Paths of the V1 admin API, whose namespaces have the form tenant/cluster/namespace.
-      {path_like("/admin/((?:non-)?persistent/NAME/NAME/NAME/.*/[^/]+)"), Endpoint::kOther, of_topic_resource},
-      {path_like("/admin/persistent/(NAME/NAME/NAME)"), Endpoint::kTopics, of_namespace},
-      {path_like("/admin/persistent/(NAME/NAME/NAME)/partitioned"), Endpoint::kPartitionedTopics, of_namespace},
-      {path_like("/admin/namespaces/(NAME/NAME/NAME)"), Endpoint::kPolicies, of_namespace},
+      {compile_path_pattern("/admin/((?:non-)?persistent/NAME/NAME/NAME/.*/[^/]+)"), Endpoint::kOther,
+       topic_resource_route},
+      {compile_path_pattern("/admin/persistent/(NAME/NAME/NAME)"), Endpoint::kTopics, namespace_route},
+      {compile_path_pattern("/admin/persistent/(NAME/NAME/NAME)/partitioned"), Endpoint::kPartitionedTopics,
+       namespace_route},
+      {compile_path_pattern("/admin/namespaces/(NAME/NAME/NAME)"), Endpoint::kPolicies, namespace_route},
       // Paths of the bookie HTTP API.
-      {path_like("/metrics/"), Endpoint::kBookieMetrics},
-      {path_like(std::string(kLedgerList)), Endpoint::kLedgerList},
-      {path_like(std::string(kRegistered)), Endpoint::kBookiesRegistered},
+      {compile_path_pattern("/metrics/"), Endpoint::kBookieMetrics},
+      {compile_path_pattern(std::string(kLedgerList)), Endpoint::kLedgerList},
+      {compile_path_pattern(std::string(kListBookiesPath)), Endpoint::kBookiesRegistered},
   };
   return patterns;
 }
@@ -230,9 +235,9 @@ std::string segment_stats_path(std::string_view topic, std::int64_t segment) {
 }
 std::string stats_path(std::string_view topic) { return topic_path(topic, Endpoint::kStats); }
 std::string stats_with_earliest_path(std::string_view topic) {
-  return topic_path(topic, Endpoint::kStats).append("?").append(kEarliest);
+  return topic_path(topic, Endpoint::kStats).append("?").append(kBacklogAgeParameter);
 }
-bool requests_earliest_time(std::string_view path) { return path.find(kEarliest) != std::string_view::npos; }
+bool requests_earliest_time(std::string_view path) { return path.find(kBacklogAgeParameter) != std::string_view::npos; }
 std::string internal_stats_path(std::string_view topic) { return topic_path(topic, Endpoint::kInternalStats); }
 std::string internal_info_path(std::string_view topic) { return topic_path(topic, Endpoint::kInternalInfo); }
 std::string partitions_path(std::string_view topic) { return topic_path(topic, Endpoint::kPartitions); }
@@ -255,9 +260,10 @@ std::string topic_path(std::string_view topic, Endpoint endpoint, PolicyQuery qu
 }
 std::string functions_path(std::string_view ns, bool sinks) {
   const auto slash = ns.find('/');
-  return std::string(sinks ? kSinks : kFunctions) + encode(ns.substr(0, slash)) + "/" + encode(ns.substr(slash + 1));
+  return std::string(sinks ? kSinksPrefix : kFunctions) + encode(ns.substr(0, slash)) + "/" +
+         encode(ns.substr(slash + 1));
 }
-bool requests_sinks(std::string_view functions_path) { return functions_path.starts_with(kSinks); }
+bool requests_sinks(std::string_view functions_path) { return functions_path.starts_with(kSinksPrefix); }
 std::string schema_metadata_path(std::string_view topic) { return topic_path_under_api(topic, "schemas", "metadata"); }
 std::string topic_resource_path(std::string_view topic, std::string_view resource) {
   if (model::is_scalable(topic)) return topic_path_under_api(topic, "scalable", resource);
@@ -270,7 +276,7 @@ std::optional<int> page_of(std::string_view path) {
   return parse_number<int>(with_page.capture(path));
 }
 std::string bookies_registered_path(bool read_only) {
-  return std::string(kRegistered) + (read_only ? "?type=ro" : "?type=rw");
+  return std::string(kListBookiesPath) + (read_only ? "?type=ro" : "?type=rw");
 }
 bool requests_read_only(std::string_view registered_path) { return registered_path.ends_with("?type=ro"); }
 
