@@ -107,18 +107,20 @@ boost::asio::awaitable<Result<void>> BackfillReader::read_trends(const model::Sn
   co_return Result<void>{};
 }
 
-// Returns the idle subscriptions in `topics` whose history has not been fetched yet. `searched_` forgets a subscription
-// only after a day without seeing it idle, because on a large cluster each call gets only some topics.
+// Returns the idle subscriptions in `topics` whose history has not been fetched yet. `searched_subscriptions_` forgets
+// a subscription only after a day without seeing it idle, because on a large cluster each call gets only some topics.
 std::vector<IdleSubscription> BackfillReader::subscriptions_to_search(const model::Snapshot& snapshot,
                                                                       const model::TopicViewList& topics) {
   auto idle = idle_subscriptions(snapshot, topics, thresholds_);
   for (const auto& subscription : idle) {
-    if (const auto found = searched_.find(hash_of(subscription.key)); found != searched_.end())
+    if (const auto found = searched_subscriptions_.find(hash_of(subscription.key));
+        found != searched_subscriptions_.end())
       found->second = snapshot.at_ms;
   }
-  std::erase_if(searched_,
+  std::erase_if(searched_subscriptions_,
                 [&](const auto& item) { return Duration{snapshot.at_ms - item.second} > std::chrono::days{1}; });
-  std::erase_if(idle, [&](const auto& subscription) { return searched_.contains(hash_of(subscription.key)); });
+  std::erase_if(idle,
+                [&](const auto& subscription) { return searched_subscriptions_.contains(hash_of(subscription.key)); });
   return idle;
 }
 
@@ -145,7 +147,7 @@ boost::asio::awaitable<Result<void>> BackfillReader::read_inactivity(const model
     }
     search.add_results(*backfill, snapshot->clock_offset);
     for (const auto& subscription : remaining.first(search.size()))
-      searched_[hash_of(subscription.key)] = snapshot->at_ms;
+      searched_subscriptions_[hash_of(subscription.key)] = snapshot->at_ms;
     remaining = remaining.subspan(search.size());
   }
   co_return Result<void>{};

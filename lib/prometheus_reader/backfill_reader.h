@@ -59,7 +59,7 @@ class BackfillReader {
   int trend_attempts_left_ = 3;
   // The subscriptions whose history has already been fetched. Maps a hash of the topic and subscription name to the
   // time when the subscription was last seen idle.
-  std::unordered_map<std::size_t, TimeMs> searched_;
+  std::unordered_map<std::size_t, TimeMs> searched_subscriptions_;
 };
 
 }  // namespace tidemark::prometheus_reader

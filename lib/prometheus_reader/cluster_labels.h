@@ -56,7 +56,8 @@ std::string topic_of(const TimeSeries& series);
 // Returns label matchers that select at least the given topics, whether or not the partition has a separate label.
 std::string topic_matchers(const std::set<std::string>& topics);
 
-// True if a query that repeats `matchers` five times fits the 8 KB URL limit of common reverse proxies.
+// True if `matchers` is short enough for the 8 KB URL limit of common reverse proxies. The longest query contains the
+// matchers five times.
 bool fits_in_url(const std::string& matchers);
 
 }  // namespace tidemark::prometheus_reader

@@ -19,18 +19,18 @@ std::string cluster_selector(std::string_view cluster) {
   return "{pulsar_cluster=" + promql_string(formats::escape_name(cluster));
 }
 
-std::optional<double> number(const TimeSeries& row) {
+std::optional<double> single_sample_value(const TimeSeries& row) {
   return row.samples.size() == 1 ? std::optional(row.samples.front().value) : std::nullopt;
 }
 
 // Step of the PromQL subquery that finds Tidemark instances. It equals Prometheus' default lookback delta, so no
 // instance is missed.
-constexpr Duration kExporterStep{5LL * 60000};
+constexpr Duration kInstanceSearchStep{5LL * 60000};
 
-TimeMs time_of(double seconds) { return rounded(seconds * 1000); }
+TimeMs seconds_to_ms(double seconds) { return rounded(seconds * 1000); }
 
 // Builds a key from a sample's labels that is the same for all metrics of one cursor from one Tidemark instance.
-std::string key_of(std::map<std::string, std::string> labels) {
+std::string cursor_key_of(std::map<std::string, std::string> labels) {
   labels.erase("__name__");
   labels.erase("bound");
   labels.erase("state");
@@ -69,14 +69,14 @@ Result<std::vector<TimeMs>> parse_exporter_end_times(std::string_view source, st
   if (!response) return response.error();
   std::vector<TimeMs> ends;
   for (const auto& row : *response) {
-    if (const auto seconds = number(row)) ends.push_back(time_of(*seconds));
+    if (const auto seconds = single_sample_value(row)) ends.push_back(seconds_to_ms(*seconds));
   }
   std::sort(ends.begin(), ends.end(), std::greater<>());
   std::vector<TimeMs> moments;
   auto query_time = now;
   for (const auto end : ends) {
-    if (end - kExporterStep.count() > query_time - kExportWindow.count()) continue;
-    query_time = end + kExporterStep.count();
+    if (end - kInstanceSearchStep.count() > query_time - kExportWindow.count()) continue;
+    query_time = end + kInstanceSearchStep.count();
     moments.push_back(query_time);
   }
   return moments;
@@ -86,11 +86,11 @@ Result<void> ExportResponses::ingest(ExportQuery query, std::string_view source,
   const auto response = parse_query_result(source, json);
   if (!response) return response.error();
   for (const auto& row : *response) {
-    const auto value = number(row);
+    const auto value = single_sample_value(row);
     const auto topic = row.labels.find("topic");
     const auto cursor = row.labels.find("subscription");
     if (!value || topic == row.labels.end() || cursor == row.labels.end()) continue;
-    auto& part = parts_[key_of(row.labels)];
+    auto& part = samples_by_cursor_[cursor_key_of(row.labels)];
     part.topic = formats::unescape_name(topic->second);
     part.cursor = formats::unescape_name(cursor->second);
     if (query == ExportQuery::kState) {
@@ -107,20 +107,20 @@ Result<void> ExportResponses::ingest(ExportQuery query, std::string_view source,
 
 history::ExportedCursors ExportResponses::cursors(TimeMs now) const {
   history::ExportedCursors found;
-  for (const auto& [key, part] : parts_) {
+  for (const auto& [key, part] : samples_by_cursor_) {
     const auto has = [&](ExportQuery query) { return part.values.contains(query); };
     if (!has(ExportQuery::kActivity) || !has(ExportQuery::kActivityTime)) continue;
     const auto value = [&](ExportQuery query) { return part.values.at(query); };
     history::ExportedCursorValues exported;
-    exported.at = std::min(now, time_of(value(ExportQuery::kActivityTime)));
-    exported.latest = std::min(exported.at, time_of(value(ExportQuery::kActivity)));
-    if (part.earliest) exported.earliest = std::min(exported.latest, time_of(*part.earliest));
+    exported.at = std::min(now, seconds_to_ms(value(ExportQuery::kActivityTime)));
+    exported.latest = std::min(exported.at, seconds_to_ms(value(ExportQuery::kActivity)));
+    if (part.earliest) exported.earliest = std::min(exported.latest, seconds_to_ms(*part.earliest));
     if (has(ExportQuery::kLedger) && has(ExportQuery::kEntry)) {
       exported.mark_delete = model::Position{rounded(value(ExportQuery::kLedger)), rounded(value(ExportQuery::kEntry))};
     }
     if (has(ExportQuery::kAcked)) exported.acked_entries = rounded(value(ExportQuery::kAcked));
     exported.state = part.state;
-    if (part.state != model::State::kUnknown) exported.state_since_ms = time_of(part.state_since);
+    if (part.state != model::State::kUnknown) exported.state_since_ms = seconds_to_ms(part.state_since);
     auto& topic = found.topics[part.topic];
     topic.queried_ms = now;
     topic.cursors[part.cursor].push_back(exported);

@@ -18,8 +18,8 @@ namespace tidemark::prometheus_reader {
 // Names each PromQL query by its index in the array that export_queries() returns.
 enum class ExportQuery : std::uint8_t { kActivity, kActivityTime, kLedger, kEntry, kState, kAcked };
 
-// Time range of one query. It is short because Prometheus 2.42 rereads all samples at each step of a timestamp()
-// subquery.
+// How far back each query for Tidemark's cursor metrics looks. A longer range would be slow, because Prometheus 2.42
+// rereads all samples at each step of a timestamp() subquery.
 inline constexpr Duration kExportWindow{30LL * 60000};
 
 // Returns instant queries for the last cursor samples within `window`. `cluster` is the pulsar_cluster label value.
@@ -42,7 +42,7 @@ class ExportResponses {
 
  private:
   // The metric values that one Tidemark instance exported for one cursor.
-  struct Part {
+  struct CursorSamples {
     std::string topic;
     std::string cursor;
     std::map<ExportQuery, double> values;
@@ -52,7 +52,7 @@ class ExportResponses {
   };
 
   // The samples collected for each cursor, keyed by all Prometheus labels except `bound` and `state`.
-  std::map<std::string, Part> parts_;
+  std::map<std::string, CursorSamples> samples_by_cursor_;
 };
 
 }  // namespace tidemark::prometheus_reader

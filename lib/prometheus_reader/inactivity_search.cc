@@ -17,8 +17,8 @@ constexpr std::size_t kMaxSubscriptionsPerQuery = 50;
 
 // Estimates the backlog of a subscription on an unloaded topic by counting the entries after its stored position. Also
 // sets an upper bound if the size of a ledger is unknown.
-void set_stored_backlog(const model::Snapshot& snapshot, const model::TopicView& topic, const model::CursorView& cursor,
-                        CurrentState& current) {
+void estimate_unloaded_backlog(const model::Snapshot& snapshot, const model::TopicView& topic,
+                               const model::CursorView& cursor, CurrentState& current) {
   constexpr std::int64_t kUnlimited = std::int64_t{1} << 53;
   // managedLedgerMaxEntriesPerLedger bounds a ledger's size only if the minimum rollover time is 0. Otherwise the
   // ledger keeps growing until that time has passed.
@@ -37,14 +37,14 @@ void set_stored_backlog(const model::Snapshot& snapshot, const model::TopicView&
   if (!complete) current.max_backlog = current.backlog + std::min(kUnlimited, max_entries);
 }
 
-std::optional<CurrentState> current_state(const model::Snapshot& snapshot, const model::TopicView& topic,
-                                          const model::CursorView& cursor) {
+std::optional<CurrentState> current_backlog_of(const model::Snapshot& snapshot, const model::TopicView& topic,
+                                               const model::CursorView& cursor) {
   if (!cursor.mark_delete || cursor.position_is_lower_bound) return std::nullopt;
   CurrentState current;
   if (topic.loaded == model::Loaded::kNo) {
     current.at = snapshot.at_ms;
     current.reload_ms = later_of(cursor.modified_ms, cursor.copied_ms).get();
-    set_stored_backlog(snapshot, topic, cursor, current);
+    estimate_unloaded_backlog(snapshot, topic, cursor, current);
   } else {
     if (cursor.consumers != 0 || !cursor.backlog_entries || cursor.stats_at_ms == 0) return std::nullopt;
     // A backlog from the cached broker stats can be one stats period old, so backdate it. Topic stats are always
@@ -55,7 +55,8 @@ std::optional<CurrentState> current_state(const model::Snapshot& snapshot, const
     if (!cursor.flow_ms && !cursor.mark_delete_advanced_ms)
       current.reload_ms = cursor.ledger_switched_ms ? cursor.ledger_switched_ms : topic.epoch_started_ms;
   }
-  // If the topic was loaded during this poll, do not date the backlog before that load. Convert to the brokers' clock.
+  // The backlog cannot have been measured before the topic's last load or unload, so use the later of the two times.
+  // Then convert the times to the brokers' clock.
   current.at = std::max(current.at, current.reload_ms.value_or(0)) + snapshot.clock_offset.count();
   if (current.reload_ms) *current.reload_ms += snapshot.clock_offset.count();
   return current;
@@ -71,7 +72,7 @@ std::vector<IdleSubscription> idle_subscriptions(const model::Snapshot& snapshot
       if (cursor.kind != model::CursorKind::kSubscription) continue;
       const auto abandoned_after = thresholds.abandoned_after_of(topic->ns, cursor.name);
       if (cursor.flow_ms && snapshot.at_ms - *cursor.flow_ms < abandoned_after.count()) continue;
-      if (const auto current = current_state(snapshot, *topic, cursor))
+      if (const auto current = current_backlog_of(snapshot, *topic, cursor))
         idle.push_back({{topic->name, cursor.name}, *current, abandoned_after});
     }
   }
@@ -88,23 +89,23 @@ InactivitySearch::InactivitySearch(ClusterLabels labels, std::span<const IdleSub
       now_(now),
       step_(std::chrono::floor<std::chrono::hours>(lookback / kMaxWindows) + std::chrono::hours{1}),
       oldest_window_end_((now - lookback.count()) / step_.count() * step_.count()),
-      end_((now / step_.count() + 1) * step_.count()) {
+      window_end_((now / step_.count() + 1) * step_.count()) {
   for (const auto& [key, current, abandoned_after] : subscriptions) {
-    requested_.push_back(key);
+    queried_subscriptions_.push_back(key);
     if (size() == kMaxSubscriptionsPerQuery || (size() > 0 && !fits_in_url(matchers()))) {
-      requested_.pop_back();
+      queried_subscriptions_.pop_back();
       break;
     }
     // The summary query does not cover the newest, unfinished time window. A count of 0 forces its samples to be
     // fetched.
-    traces_.emplace(key, Trace{InactivityTracer(current), {{end_, 0}}});
+    searches_.emplace(key, SubscriptionSearch{InactivityTracer(current), {{window_end_, 0}}});
   }
 }
 
 std::string InactivitySearch::matchers() const {
   std::set<std::string> topics;
   std::set<std::string> names;
-  for (const auto& [topic, name] : requested_) {
+  for (const auto& [topic, name] : queried_subscriptions_) {
     topics.insert(topic);
     names.insert(name);
   }
@@ -120,23 +121,24 @@ Query InactivitySearch::summary_query() const {
       "or {0} (count_over_time({3}{1}))",
       "max by (topic,partition,subscription)", range, kBacklogMetric, labels_.consumer_metric(), kFlowMetric,
       kAdvanceMetric);
-  return {std::move(promql), oldest_window_end_, end_ - step_.count(), step_};
+  return {std::move(promql), oldest_window_end_, window_end_ - step_.count(), step_};
 }
 
 std::optional<Query> InactivitySearch::next_query() {
-  if (!summarized_) return summary_query();
+  if (!has_window_summaries_) return summary_query();
   const auto length = step_ + kWindowOverlap;
-  requested_.clear();
-  for (; end_ >= oldest_window_end_; end_ -= step_.count()) {
-    for (auto& [key, trace] : traces_) {
-      const auto window = trace.windows.find(end_);
+  queried_subscriptions_.clear();
+  for (; window_end_ >= oldest_window_end_; window_end_ -= step_.count()) {
+    for (auto& [key, trace] : searches_) {
+      const auto window = trace.windows.find(window_end_);
       if (trace.tracer.finished() || window == trace.windows.end()) continue;
-      if (!trace.tracer.skip_quiet_window(end_ - length.count(), end_, window->second)) requested_.push_back(key);
+      if (!trace.tracer.skip_quiet_window(window_end_ - length.count(), window_end_, window->second))
+        queried_subscriptions_.push_back(key);
     }
-    if (requested_.empty()) continue;
+    if (queried_subscriptions_.empty()) continue;
     const auto metrics = promql_any_of({kBacklogMetric, labels_.consumer_metric(), kFlowMetric, kAdvanceMetric});
     return Query{.promql = fmt::format("{{__name__=~{},{}}}[{}]", metrics, matchers(), promql_duration(length)),
-                 .end = end_};
+                 .end = window_end_};
   }
   return std::nullopt;
 }
@@ -145,9 +147,9 @@ void InactivitySearch::ingest(const QueryResult& result) {
   std::map<SubscriptionKey, std::vector<const TimeSeries*>> by_subscription;
   for (const auto& series : result)
     by_subscription[{topic_of(series), series.label("subscription")}].push_back(&series);
-  for (const auto& key : requested_) {
-    auto& trace = traces_.at(key);
-    if (summarized_) {
+  for (const auto& key : queried_subscriptions_) {
+    auto& trace = searches_.at(key);
+    if (has_window_summaries_) {
       trace.tracer.add_samples(by_subscription[key]);
       continue;
     }
@@ -157,11 +159,11 @@ void InactivitySearch::ingest(const QueryResult& result) {
       for (const auto& [at, count] : series->samples) trace.windows[at] = trace.windows.contains(at) ? 0 : count;
     }
   }
-  if (std::exchange(summarized_, true)) end_ -= step_.count();
+  if (std::exchange(has_window_summaries_, true)) window_end_ -= step_.count();
 }
 
 void InactivitySearch::add_results(history::Backfill& backfill, Duration clock_offset) const {
-  for (const auto& [key, trace] : traces_) {
+  for (const auto& [key, trace] : searches_) {
     auto found = trace.tracer.result();
     if (!found) continue;
     const auto to_local = [&](OptionalTime& at) { at = not_after(at, now_) - clock_offset; };

@@ -41,7 +41,7 @@ class InactivitySearch {
                    TimeMs now);
 
   // Returns how many subscriptions this search covers: at least one, unless the constructor was given none.
-  std::size_t size() const { return traces_.size(); }
+  std::size_t size() const { return searches_.size(); }
 
   // Returns the next query, or nullopt if the search is complete. Pass its result to ingest() before the next call.
   std::optional<Query> next_query();
@@ -52,7 +52,7 @@ class InactivitySearch {
 
  private:
   // The progress of the search for one subscription.
-  struct Trace {
+  struct SubscriptionSearch {
     InactivityTracer tracer;
     // Maps the end of each time window to the subscription's number of samples in it, or to 0 if the subscription was
     // active then. Windows without samples have no entry.
@@ -66,10 +66,10 @@ class InactivitySearch {
   TimeMs now_;
   Duration step_;             // time between the ends of two consecutive query windows
   TimeMs oldest_window_end_;  // end of the oldest window
-  TimeMs end_;                // end of the window to examine next
-  bool summarized_ = false;
-  std::map<SubscriptionKey, Trace> traces_;
-  std::vector<SubscriptionKey> requested_;  // the subscriptions of the current query
+  TimeMs window_end_;         // end of the window to examine next
+  bool has_window_summaries_ = false;
+  std::map<SubscriptionKey, SubscriptionSearch> searches_;
+  std::vector<SubscriptionKey> queried_subscriptions_;  // the subscriptions of the current query
 };
 
 }  // namespace tidemark::prometheus_reader

@@ -38,13 +38,13 @@ class InactivityTracer {
   void add_samples(std::span<const TimeSeries* const> window);
 
   // True if older samples cannot change the result.
-  bool finished() const { return blocked_ || since_ms_ <= last_change_ms_; }
+  bool finished() const { return search_stopped_ || inactive_since_ms_ <= last_activity_ms_; }
   // Returns the period of inactivity found so far, or nullopt if there were no samples.
   std::optional<model::Inactivity> result() const;
 
  private:
   // Consecutive backlog samples of one series, with no gap or topic reload between them.
-  struct Run {
+  struct ContinuousSamples {
     Sample first;
     Sample last;
   };
@@ -52,23 +52,23 @@ class InactivityTracer {
   void measure_scrape_interval(const TimeSeries& series);
   void add_timestamps(const TimeSeries& series);
   void add_consumers(const TimeSeries& series);
-  void add_backlog(const TimeSeries& series, std::vector<Run>& runs);
+  void add_backlog(const TimeSeries& series, std::vector<ContinuousSamples>& runs);
   bool has_reload(TimeMs from, TimeMs to) const;
   bool is_continuous(TimeMs from, TimeMs to) const;
   bool try_bridge_gap(const Sample& before);
 
   CurrentState current_;
-  TimeMs since_ms_;  // how far back in time the search has reached
-  double backlog_;   // backlog at `since_ms_`; an upper bound after skip_quiet_window()
+  TimeMs inactive_since_ms_;  // how far back in time the search has reached
+  double backlog_;            // backlog at `inactive_since_ms_`; an upper bound after skip_quiet_window()
   // End of the newest gap in the samples during which the subscription is assumed to have been inactive.
   std::optional<TimeMs> bridged_gap_ms_;
-  TimeMs last_change_ms_ = 0;            // latest time with any sign of activity
-  TimeMs connected_ms_ = 0;              // latest sample with a consumer
-  TimeMs flow_ms_ = 0;                   // latest request for messages by a consumer
+  TimeMs last_activity_ms_ = 0;          // latest time with any sign of activity
+  TimeMs last_connected_ms_ = 0;         // latest sample with a consumer
+  TimeMs last_flow_request_ms_ = 0;      // latest request for messages by a consumer
   std::int64_t scrape_interval_ms_ = 0;  // scrape interval; 0 until it is known
-  std::set<TimeMs> reloads_;
+  std::set<TimeMs> topic_reload_times_;
   bool has_samples_ = false;
-  bool blocked_ = false;  // true if the search stopped because older samples cannot prove inactivity
+  bool search_stopped_ = false;  // true if the search stopped because older samples cannot prove inactivity
 };
 
 }  // namespace tidemark::prometheus_reader

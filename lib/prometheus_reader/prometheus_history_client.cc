@@ -36,7 +36,7 @@ Result<http::Headers> read_headers(const settings::HttpHeaders& configured) {
   return headers;
 }
 
-Error with_hint(const Error& error) {
+Error with_settings_advice(const Error& error) {
   if (error.code() == Errc::kTimeout) {
     return {error.code(), error.text() + "; increase restore.timeout"};
   }
@@ -88,13 +88,13 @@ Result<std::unique_ptr<PrometheusHistoryClient>> PrometheusHistoryClient::create
 }
 
 PrometheusHistoryClient::PrometheusHistoryClient(PrometheusClientOptions options, std::unique_ptr<http::Client> client)
-    : options_(std::move(options)), path_(options_.base.path), client_(std::move(client)) {
-  if (path_.ends_with('/')) path_.pop_back();
+    : options_(std::move(options)), base_path_(options_.base.path), client_(std::move(client)) {
+  if (base_path_.ends_with('/')) base_path_.pop_back();
 }
 
 std::string PrometheusHistoryClient::url(const Query& request) const { return base_url() + endpoint_of(request); }
 
-Error PrometheusHistoryClient::printable(const Error& error) const {
+Error PrometheusHistoryClient::sanitize_error(const Error& error) const {
   auto text = error.text();
   for (const auto& [name, value] : headers_) {
     if (!value.empty()) text = replace_all(text, value, "<secret>");
@@ -106,45 +106,46 @@ asio::awaitable<Result<QueryResult>> PrometheusHistoryClient::query(Query reques
   const auto body = co_await send_query(request, deadline);
   if (!body) co_return body.error();
   auto result = parse_query_result("GET " + url(request), *body);
-  if (!result) co_return printable(result.error());
+  if (!result) co_return sanitize_error(result.error());
   co_return result;
 }
 
 asio::awaitable<Result<PrometheusHistoryClient::Response>> PrometheusHistoryClient::fetch(std::string cluster,
                                                                                           TimeMs now,
                                                                                           Deadline deadline) {
-  const Task task{std::move(cluster), now, deadline};
+  const FetchContext task{std::move(cluster), now, deadline};
   auto result = co_await fetch_until(task, 0);
-  if (!result && failed_ms_ == 0) failed_ms_ = now;
-  if (!result || failed_ms_ == 0) co_return result;
-  // An earlier fetch() failed, so also query Prometheus as of that time. The samples that this process has exported
-  // since then have the same labels as those from before the restart, and hide them.
-  auto missed = co_await fetch_until(task, failed_ms_);
+  if (!result && first_failure_ms_ == 0) first_failure_ms_ = now;
+  if (!result || first_failure_ms_ == 0) co_return result;
+  // Prometheus works again after a failed fetch(), so also query it as of that failure. A query for the present returns
+  // only the latest sample of each series, which by now comes from this process. The history to restore is in the
+  // samples of the previous Tidemark process.
+  auto missed = co_await fetch_until(task, first_failure_ms_);
   if (missed) {
-    failed_ms_ = 0;
+    first_failure_ms_ = 0;
     result->exported.add(std::move(missed->exported));
   }
   if (!result->problem) result->problem = missed ? missed->problem : missed.error();
   co_return result;
 }
 
-asio::awaitable<Result<PrometheusHistoryClient::Response>> PrometheusHistoryClient::fetch_until(Task task,
+asio::awaitable<Result<PrometheusHistoryClient::Response>> PrometheusHistoryClient::fetch_until(FetchContext task,
                                                                                                 TimeMs until) {
   auto exported = co_await fetch_at(task, until);
   if (!exported) co_return exported.error();
   Response result{std::move(*exported), {}};
-  const auto earlier = co_await fetch_earlier(task, until, &result.exported);
+  const auto earlier = co_await fetch_stopped_instances(task, until, &result.exported);
   if (!earlier) result.problem = earlier.error();
   co_return result;
 }
 
-asio::awaitable<Result<void>> PrometheusHistoryClient::fetch_earlier(Task task, TimeMs until,
-                                                                     history::ExportedCursors* exported) {
+asio::awaitable<Result<void>> PrometheusHistoryClient::fetch_stopped_instances(FetchContext task, TimeMs until,
+                                                                               history::ExportedCursors* exported) {
   const Query request{.promql = exporters_query(task.cluster, kLookback), .end = until};
   auto exporters = co_await send_query(request, task.end);
   if (!exporters) co_return exporters.error();
   const auto moments = parse_exporter_end_times("GET " + url(request), *exporters, until != 0 ? until : task.now);
-  if (!moments) co_return printable(moments.error());
+  if (!moments) co_return sanitize_error(moments.error());
   for (const auto moment : *moments) {
     auto earlier = co_await fetch_at(task, moment);
     if (!earlier) co_return earlier.error();
@@ -153,7 +154,7 @@ asio::awaitable<Result<void>> PrometheusHistoryClient::fetch_earlier(Task task, 
   co_return Result<void>{};
 }
 
-asio::awaitable<Result<history::ExportedCursors>> PrometheusHistoryClient::fetch_at(Task task, TimeMs moment) {
+asio::awaitable<Result<history::ExportedCursors>> PrometheusHistoryClient::fetch_at(FetchContext task, TimeMs moment) {
   ExportResponses responses;
   const auto queries = export_queries(task.cluster, kExportWindow);
   for (std::size_t i = 0; i < queries.size(); ++i) {
@@ -162,7 +163,7 @@ asio::awaitable<Result<history::ExportedCursors>> PrometheusHistoryClient::fetch
     if (!body) co_return body.error();
     const auto kind = static_cast<ExportQuery>(i);
     if (auto ingested = responses.ingest(kind, "GET " + url(request), *body); !ingested)
-      co_return printable(ingested.error());
+      co_return sanitize_error(ingested.error());
   }
   co_return responses.cursors(task.now);
 }
@@ -178,10 +179,10 @@ asio::awaitable<Result<std::string>> PrometheusHistoryClient::send_query(Query r
   get.max_body = kMaxResponseBytes;
   get.total = get.idle = std::chrono::duration_cast<Duration>(deadline - std::chrono::steady_clock::now());
   get.connect = std::min(get.connect, get.total);
-  if (get.total.count() <= 0) co_return with_hint({Errc::kTimeout, "GET " + url(request) + ": timed out"});
-  auto target = path_ + endpoint_of(request) + parameters_of(request);
+  if (get.total.count() <= 0) co_return with_settings_advice({Errc::kTimeout, "GET " + url(request) + ": timed out"});
+  auto target = base_path_ + endpoint_of(request) + parameters_of(request);
   auto response = co_await client_->get(options_.base.origin, std::move(target), get);
-  if (!response) co_return with_hint(response.error());
+  if (!response) co_return with_settings_advice(response.error());
   if (response->head.status != 200) co_return status_error(url(request), response->head);
   co_return std::move(response->body);
 }

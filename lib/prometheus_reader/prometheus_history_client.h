@@ -54,7 +54,7 @@ class PrometheusHistoryClient {
 
   // Returns the deadline for a restore attempt that starts now.
   Deadline new_deadline() const { return std::chrono::steady_clock::now() + options_.timeout; }
-  std::string base_url() const { return options_.base.origin.url() + path_; }
+  std::string base_url() const { return options_.base.origin.url() + base_path_; }
 
   // Cancels any request in progress.
   void stop() { client_->close(); }
@@ -63,27 +63,28 @@ class PrometheusHistoryClient {
   PrometheusHistoryClient(PrometheusClientOptions options, std::unique_ptr<http::Client> client);
 
   // Parameters and deadline shared by the queries of one fetch().
-  struct Task {
+  struct FetchContext {
     std::string cluster;
     TimeMs now = 0;
     Deadline end;
   };
   std::string url(const Query& request) const;
   // Makes an error that quotes a response safe to print: on one line, and without the values of the request headers.
-  Error printable(const Error& error) const;
-  // fetch_at() reads the cursor metrics from Prometheus as of `moment`. fetch_earlier() reads those of Tidemark
-  // instances that stopped before `until`. fetch_until() does both. A time of 0 means now.
-  // `exported` receives the cursors and must outlive the coroutine.
-  boost::asio::awaitable<Result<Response>> fetch_until(Task task, TimeMs until);
-  boost::asio::awaitable<Result<void>> fetch_earlier(Task task, TimeMs until, history::ExportedCursors* exported);
-  boost::asio::awaitable<Result<history::ExportedCursors>> fetch_at(Task task, TimeMs moment);
+  Error sanitize_error(const Error& error) const;
+  // fetch_at() reads the cursor metrics from Prometheus as of `moment`. fetch_stopped_instances() reads those of
+  // Tidemark instances that stopped before `until`. fetch_until() does both. A time of 0 means now. `exported` receives
+  // the cursors and must outlive the coroutine.
+  boost::asio::awaitable<Result<Response>> fetch_until(FetchContext task, TimeMs until);
+  boost::asio::awaitable<Result<void>> fetch_stopped_instances(FetchContext task, TimeMs until,
+                                                               history::ExportedCursors* exported);
+  boost::asio::awaitable<Result<history::ExportedCursors>> fetch_at(FetchContext task, TimeMs moment);
   boost::asio::awaitable<Result<std::string>> send_query(Query request, Deadline deadline);
 
   PrometheusClientOptions options_;
   http::Headers headers_;  // the configured headers as last sent, kept to remove their values from error messages
-  std::string path_;       // path of the base URL, without a trailing slash
+  std::string base_path_;  // path of the base URL, without a trailing slash
   std::unique_ptr<http::Client> client_;
-  TimeMs failed_ms_ = 0;  // time of the first failed fetch() since the last success; 0 if none
+  TimeMs first_failure_ms_ = 0;  // time of the first failed fetch() since the last success; 0 if none
 };
 
 }  // namespace tidemark::prometheus_reader

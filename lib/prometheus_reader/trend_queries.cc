@@ -20,7 +20,7 @@ namespace {
 using history::TrendBackfill;
 
 // Returns a range query over the last `window`. Its step yields about as many samples as a history::Series stores.
-Query trend_range(std::string promql, const model::Snapshot& snapshot, Duration window) {
+Query trend_range_query(std::string promql, const model::Snapshot& snapshot, Duration window) {
   using namespace std::chrono_literals;
   const auto slot = window / history::Series::kSlots;
   const Duration unit = slot >= 30min ? 3600s : 1s;
@@ -74,7 +74,7 @@ std::vector<const TimeSeries*> series_of_bookie(const std::string& bookie, const
   return exact.empty() && by_target.size() == 1 ? by_target.begin()->second : exact;
 }
 
-void add_disk(const TimeSeries& series, Duration clock_offset, history::PointsByName& dirs) {
+void add_disk_usage(const TimeSeries& series, Duration clock_offset, history::PointsByName& dirs) {
   constexpr std::string_view kDir = "_dir_";
   auto dir = series.label("__name__");
   dir = dir.substr(0, dir.rfind("_usage"));
@@ -84,31 +84,31 @@ void add_disk(const TimeSeries& series, Duration clock_offset, history::PointsBy
 }
 
 TrendQuery disk_query(const ClusterLabels& labels, const model::Snapshot& snapshot, Duration window) {
-  // Also match an empty `cluster` label, because bookies have that label only if the scrape configuration adds it. ">
-  // 0" drops the usage of 0 that a bookie reports while it starts.
+  // Also match an empty `cluster` label, because bookies have that label only if the scrape configuration adds it. The
+  // final comparison drops the disk usage of 0 that a bookie reports while it starts.
   auto promql = fmt::format(R"({{__name__=~"bookie_(ledger|index)_dir_.+_usage",cluster=~{}{}{}}} > 0)",
                             promql_any_of({"", labels.name, labels.target_cluster}), labels.selector.empty() ? "" : ",",
                             labels.selector);
   const auto ingest = [&labels, &snapshot](const QueryResult& result, TrendBackfill& trends) {
     for (const auto& bookie : snapshot.bookies) {
       for (const auto* series : series_of_bookie(bookie.name, labels, result))
-        add_disk(*series, snapshot.clock_offset, trends.disks[bookie.name]);
+        add_disk_usage(*series, snapshot.clock_offset, trends.disks[bookie.name]);
     }
     if (!trends.disks.empty() || std::ranges::any_of(snapshot.bookies, &model::BookieView::reachable)) return;
     // No bookie could be matched by address. Use the series whose `cluster` label has this cluster's name instead.
     for (const auto& series : result) {
       if (series.label("cluster") != labels.name || target_namespace_of(series) != labels.target_namespace) continue;
       const auto name = pod_of(series).empty() ? series.label("instance") : pod_of(series);
-      if (!name.empty()) add_disk(series, snapshot.clock_offset, trends.disks[name]);
+      if (!name.empty()) add_disk_usage(series, snapshot.clock_offset, trends.disks[name]);
     }
   };
-  return {trend_range(std::move(promql), snapshot, window), ingest};
+  return {trend_range_query(std::move(promql), snapshot, window), ingest};
 }
 
 // Returns PromQL that yields one series of `metric` per topic, even if several Prometheus replicas scraped the topic or
 // it has just changed brokers. With exposeTopicLevelMetricsInPrometheus=false, it yields each broker's namespace totals
 // instead.
-std::string per_topic(const ClusterLabels& labels, std::string_view metric) {
+std::string one_series_per_topic(const ClusterLabels& labels, std::string_view metric) {
   return fmt::format(R"((max by ({0},topic,partition) ({1}{{{2},topic=~"(persistent|segment)://.+"}}) or )"
                      R"(max by ({0},instance) ({1}{{{2},topic=""}})))",
                      labels.namespace_label, metric, labels.matchers);
@@ -118,9 +118,9 @@ void add_storage_queries(const ClusterLabels& labels, const model::Snapshot& sna
                          std::vector<TrendQuery>& queries) {
   const auto offset = snapshot.clock_offset;
   // Subtract the bytes in tiered storage, so that these sizes match those from Tidemark's polls (results::StoredBytes).
-  const auto stored =
-      fmt::format("sum by ({0}) (({1} - {2} or {1}))", labels.namespace_label,
-                  per_topic(labels, "pulsar_storage_logical_size"), per_topic(labels, "pulsar_storage_offloaded_size"));
+  const auto stored = fmt::format("sum by ({0}) (({1} - {2} or {1}))", labels.namespace_label,
+                                  one_series_per_topic(labels, "pulsar_storage_logical_size"),
+                                  one_series_per_topic(labels, "pulsar_storage_offloaded_size"));
   const auto add_stored = [&labels, offset](const QueryResult& result, TrendBackfill& trends) {
     for (const auto& series : result)
       merge_samples(series, 1, offset, trends.stored[series.label(labels.namespace_label)]);
@@ -128,8 +128,9 @@ void add_storage_queries(const ClusterLabels& labels, const model::Snapshot& sna
   const auto add_published = [offset](const QueryResult& result, TrendBackfill& trends) {
     for (const auto& series : result) merge_samples(series, 1, offset, trends.published);
   };
-  queries.push_back({trend_range(stored, snapshot, window), add_stored});
-  queries.push_back({trend_range("sum" + per_topic(labels, kPublishedMetric), snapshot, window), add_published});
+  queries.push_back({trend_range_query(stored, snapshot, window), add_stored});
+  queries.push_back(
+      {trend_range_query("sum" + one_series_per_topic(labels, kPublishedMetric), snapshot, window), add_published});
 }
 
 }  // namespace
