@@ -132,8 +132,8 @@ class AdminClient {
     RateLimiter rate = {};
     HealthCheck health = {};
     std::map<pulsar::Endpoint, EndpointState> endpoints = {};
-    std::map<std::string, FailedAttempts> earlier_failures =
-        {};  // the failures of requests that will be sent again, by path
+    // The failures of requests that will be sent again, by path.
+    std::map<std::string, FailedAttempts> earlier_failures = {};
     std::string last_error = {};
   };
   struct Server {

@@ -61,8 +61,8 @@ class Bookies {
   struct Bookie {
     model::BookieView view;
     bool unresponsive = false;  // the last request for its metrics got no response from the bookie itself
-    bool blocked_by_store_query =
-        false;  // a query of the metadata store timed out, and the bookie has not responded since
+    // A query of the metadata store timed out, and the bookie has not responded since.
+    bool blocked_by_store_query = false;
     std::map<pulsar::Endpoint, TimeMs> requested_ms;
     // When the restarted bookie was first seen to report "writable" without having checked its disks. 0 if it is not in
     // that state.
@@ -93,8 +93,8 @@ class Bookies {
   std::multiset<std::string, std::less<>> listed_hosts_;
   bool any_responded_ = false;  // some bookie has responded, in this run or according to the state file
   TimeMs store_outage_suspected_ms_ = 0;
-  TimeMs store_queries_resume_ms_ =
-      0;  // after a timeout, no request that reads the metadata store is sent until this time
+  // After a timeout, no request that reads the metadata store is sent until this time.
+  TimeMs store_queries_resume_ms_ = 0;
 };
 
 }  // namespace tidemark::inventory

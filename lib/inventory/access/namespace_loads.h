@@ -80,8 +80,8 @@ class NamespaceLoads {
   const Namespace& find(const std::string& ns) const;
 
   std::map<std::string, Namespace, std::less<>> namespaces_;
-  std::string
-      last_topic_prefix_;    // "persistent://tenant/namespace/" of the last on_loaded() call, to skip most lookups
+  // "persistent://tenant/namespace/" of the last on_loaded() call, to skip most lookups.
+  std::string last_topic_prefix_;
   std::string last_broker_;  // the broker of the last on_loaded() call
   TimeMs now_ = 0;
 };

@@ -84,8 +84,8 @@ class ScalableTopics {
   TimeMs now_ = 0;
   bool per_topic_ = false;
   std::map<std::string, Topic, std::less<>> topics_;
-  std::map<std::string, std::string, std::less<>>
-      scalable_by_migrated_topic_;  // scalable topic names, by migrated topic or partition
+  // Scalable topic names, by migrated topic or partition.
+  std::map<std::string, std::string, std::less<>> scalable_by_migrated_topic_;
   std::deque<Request> requests_;
 };
 

@@ -98,10 +98,11 @@ struct RareTopicState {
   // The cursors whose cached position is outdated, because their backlog has shrunk since it was read.
   model::Packed<std::set<std::string>> outdated_positions;
   model::Packed<std::string> parent_shadow_source;  // source topic if this is a partition of a shadow topic
-  TimeMs cleanup_seen_ms = 0;                       // when a subscription without consumers was last seen to be deleted
-  TimeMs missing_ms = 0;                            // last poll in which no broker had the topic loaded
-  TimeMs not_found_since_ms = 0;                    // first poll in which internal-info reported the topic as not found
-  TimeMs not_found_ms = 0;                          // last poll in which internal-info reported the topic as not found
+  // When a subscription without consumers was last seen to be deleted.
+  TimeMs cleanup_seen_ms = 0;
+  TimeMs missing_ms = 0;          // last poll in which no broker had the topic loaded
+  TimeMs not_found_since_ms = 0;  // first poll in which internal-info reported the topic as not found
+  TimeMs not_found_ms = 0;        // last poll in which internal-info reported the topic as not found
   // Last poll in which a broker listed the topic as loaded without usable statistics, for example because they were too
   // large.
   TimeMs seen_loaded_ms = 0;
