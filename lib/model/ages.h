@@ -34,11 +34,11 @@ struct MessageAge {
   TimeMs seen_ms = 0;       // when the message was last known to exist
 };
 
-// The age that reports show beside a cursor's state: the position age of a stuck cursor, and otherwise the inactivity.
-// Its meaning depends on the state, so it is only for display and sorting.
+// The age that reports show beside a cursor's state. For a stuck cursor, it is the time since the cursor last moved.
+// For other cursors, it is the time since the last use. Because the meaning varies, use it only to display and sort.
 struct DisplayedAge {
-  OptionalInt64 since_ms;
-  OptionalInt64 confirmed_since_ms;  // set only if `since_ms` is an estimate
+  OptionalInt64 since_ms;            // when the cursor became inactive or stuck
+  OptionalInt64 confirmed_since_ms;  // start of the proven part of the age; set only if `since_ms` is an estimate
   // Bounds on the age. Both are 0 for a cursor without a backlog.
   OptionalInt64 low_ms;
   OptionalInt64 high_ms;

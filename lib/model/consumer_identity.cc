@@ -45,7 +45,7 @@ std::string encode_consumer(const ConsumerIdentity& consumer) {
   append_field(consumer.client_version, out);
   append_field(consumer.role, out);
   const auto limit = out.size() + kMaxMetadataBytes;
-  // The keys that name the owner come first, so that the limit never drops them.
+  // Write the "owner" and "team" metadata first, so that the size limit never drops them.
   for (const bool names_owner : {true, false}) {
     for (const auto& [key, value] : consumer.metadata) {
       if ((std::ranges::count(kOwnerKeys, key) > 0) != names_owner || suggests_secret(key) || has_credentials(value))

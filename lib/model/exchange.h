@@ -21,7 +21,8 @@ struct Exchange {
   std::string body;                   // response body; empty if it was decoded while streaming
   std::optional<Duration> took = {};  // request duration; empty if not measured
   bool timed_out = false;
-  bool per_topic = false;  // topics were being read one by one, because broker stats were unavailable
+  // True if Tidemark was requesting each topic separately, because the brokers' bulk statistics were unavailable.
+  bool per_topic = false;
   // The remaining members are not saved in recordings.
   std::string reason = {};  // the explanation in an error response; empty if it has none
   std::string error = {};   // why no response was received, with the URL

@@ -33,8 +33,8 @@ struct AckHoleDetails {
   std::int64_t entries = 0;
   std::int64_t holes = 0;                 // number of acknowledgment holes in the subscription
   std::int64_t acked_entries_behind = 0;  // entries acknowledged after the mark-delete position
-  // True if the broker lists an acknowledged range that it should have discarded or that is impossible: one that ends
-  // at or before the mark-delete position, or before its own start.
+  // True if the broker reports an invalid acknowledged range: the range ends before its own start, or at or before the
+  // mark-delete position.
   bool inconsistent_ranges = false;
 };
 
@@ -52,7 +52,7 @@ struct Tie {
   std::size_t count = 0;
 };
 
-// The partitions that a results::Subscription was merged from.
+// Summarizes a subscription's states on the partitions of its topic; see results::Subscription.
 struct MergedPartitions {
   std::int32_t count = 0;
   std::int32_t in_state = 0;  // partitions whose state equals the merged subscription's state
@@ -87,8 +87,8 @@ struct CursorVerdict {
   State state = State::kUnknown;
   std::optional<State> last_state;  // the last known state, set while `state` is unknown
   Severity severity = Severity::kInfo;
-  Drain drain = Drain::kNone;
-  Origin origin = Origin::kNamed;
+  Drain drain = Drain::kNone;      // whether a TTL or a backlog quota is discarding the backlog
+  Origin origin = Origin::kNamed;  // the kind of client that the subscription's name suggests
   // Why cleanup must keep the subscription. Set only in the states without a consumer; see is_consumerless().
   Protection protection = Protection::kNone;
   // Why the broker's subscription expiration must not delete this subscription. Unlike `protection`, it is set in every
@@ -97,21 +97,23 @@ struct CursorVerdict {
   Connection connection = Connection::kUnknown;
   bool replicated = false;            // the broker reports the subscription as replicated
   bool has_delayed_messages = false;  // the broker has reported messages that are not yet due
-  bool on_shadow_topic = false;       // the pinned bytes belong to the source topic, so totals must not count them
+  // True on a shadow topic. Such a topic shares the ledgers of its source topic, so totals skip its pinned bytes.
+  bool on_shadow_topic = false;
   Symptom symptom = Symptom::kNone;
   bool kept_by_retention = false;  // the retention policy would keep its backlog after a removal
   bool stale = false;              // true if the cursor's values come from an earlier poll
   // True if this poll restored the cursor's finding from metrics stored in Prometheus.
   bool restored_from_prometheus = false;
-  // True if the inactivity is an estimate, and its confirmed part is shorter than detect.abandoned_after.
+  // True if only an estimate, and no proof, says that the cursor has been inactive for detect.abandoned_after.
   bool relies_on_estimate = false;
-  // True if the consumers cannot be counted now, so the earlier inactivity is only assumed to continue.
+  // True if the cursor was inactive earlier and is assumed to still be, because this poll has no consumer count.
   bool assumes_inactivity = false;
   // True if no use within detect.abandoned_after is known, and the consumer has been gone for too long to be
   // reconnecting. Always true for an abandoned or unused cursor. A cursor in the state `unknown` keeps the last known
   // value. For a partitioned subscription, true only if it is true on every partition.
   bool consumer_gone = false;
-  bool has_longer_threshold = false;  // detect.overrides allows more inactivity than detect.abandoned_after
+  // True if the setting detect.overrides lets this subscription stay inactive for longer than detect.abandoned_after.
+  bool has_longer_threshold = false;
   std::optional<int> consumers;
   std::shared_ptr<const ConsumerIdentity> last_consumer;  // null if no consumer was seen
   // The connected consumer that holds the unacknowledged messages. Null if the topic stats do not identify a single
@@ -138,9 +140,9 @@ struct CursorVerdict {
   OptionalInt64 backlog_entries;
   OptionalInt64 pinned_entries;
   OptionalInt64 pinned_bytes;
-  // A lower bound that is set instead of `pinned_bytes` on an unloaded topic. It omits the last ledger, whose size is
-  // unknown. If is_unverified(), it is the backlog at the position in the metadata store, which may have been consumed
-  // since.
+  // A lower bound on the pinned bytes, set instead of `pinned_bytes` for an unloaded topic, because Pulsar does not
+  // report the size of such a topic's last ledger. Also set if the topic's broker is unreachable (is_unverified()). It
+  // is then computed from the position in the metadata store, and consumers may have advanced since.
   OptionalInt64 min_pinned_bytes;
   // An upper bound on the pinned bytes, without the last ledger. Set if the exact position is unknown, as after a
   // crash.
@@ -149,10 +151,10 @@ struct CursorVerdict {
   OptionalInt64 reclaimable_bytes;
   // Bytes freed on this topic or partition by removing all subscriptions that the default cleanup plan lists.
   OptionalInt64 topic_reclaimable_bytes;
-  // `freed_if_kept_bytes` are freed by removing all slower cursors and keeping this cursor. `freed_by_all_bytes` are
-  // freed by removing all of the topic's cursors. Both are set only if reports list a cursor of the topic; see
-  // is_notable() and results::TrimOrder.
+  // Bytes that the broker would delete if every cursor that is slower than this one were removed. Computed only for
+  // topics with a cursor that appears in reports; see is_notable().
   OptionalInt64 freed_if_kept_bytes;
+  // Bytes that the broker would delete if all of the topic's cursors were removed. Computed for the same topics.
   OptionalInt64 freed_by_all_bytes;
   // The backlog's forecast growth, averaged over the next ten days. Set only if the backlog is older than a day and its
   // consumer is not known to run on a schedule.
@@ -174,8 +176,8 @@ inline State last_known_state(const CursorVerdict& verdict) {
 // True for an `ok` cursor with an old backlog that was not observed for long enough to tell whether it is catching up.
 inline bool needs_more_history(const CursorVerdict& verdict) { return verdict.symptom == Symptom::kNeedsMoreHistory; }
 
-// True for an `unknown` subscription whose broker could not be read. Its backlog age and known_pinned_bytes() come from
-// the stored position. It may have consumers, so no plan lists it.
+// True if the subscription's state is `unknown` because its broker could not be read. It may have consumers, so no
+// cleanup plan lists it. Its backlog age and size are computed from the position in the metadata store.
 inline bool is_unverified(const CursorVerdict& verdict) { return verdict.symptom == Symptom::kUnverified; }
 
 // True if reports list the cursor: it has a finding, or a backlog that is not known to be harmless.
@@ -183,19 +185,19 @@ inline bool is_notable(const CursorVerdict& verdict) {
   return is_finding(last_known_state(verdict)) || needs_more_history(verdict) || is_unverified(verdict);
 }
 
-// True if the backlog and pinned bytes of a merged subscription leave out a partition.
+// True if a partitioned subscription's total backlog or pinned bytes are too low, because a partition's are unknown.
 inline bool has_partial_sums(const CursorVerdict& verdict) {
   return verdict.partitions.count > 1 && verdict.partitions.unsized;
 }
 
-// True if the pinned and reclaimable bytes are estimates, because the topic's segments report no ledgers.
+// True if the pinned and reclaimable bytes are estimates. Pulsar reports no ledger list for a scalable topic.
 inline bool has_estimated_sizes(const CursorVerdict& verdict) { return is_scalable(verdict.topic); }
 
 // True if a silence or a protection keeps the subscription out of a cleanup plan.
 inline bool is_kept(const CursorVerdict& verdict) { return verdict.silence || verdict.protection != Protection::kNone; }
 
-// True if the default cleanup plan mentions the subscription, as a removal or with a reason to skip it: it is abandoned
-// or unused on any partition, or it is a suspect whose consumer is gone.
+// True if the default cleanup plan considers removing the subscription. It does so if the subscription is abandoned or
+// unused on any partition, or is suspect and its consumer is gone. The plan may still skip it, such as for a silence.
 inline bool is_plan_candidate(const CursorVerdict& verdict) {
   static const auto kAbandonedOrUnused = StateSet::where(is_abandoned_or_unused);
   return verdict.partitions.states.intersects(kAbandonedOrUnused) ||
@@ -208,8 +210,8 @@ inline bool is_in_allowed_pause(const CursorVerdict& verdict) {
   return verdict.has_longer_threshold && !is_abandoned_unused_or_suspect(last_known_state(verdict));
 }
 
-// True if the default cleanup plan lists the subscription, unless one of the plan's own checks fails. Every reclaimable
-// total counts exactly these subscriptions.
+// True if `tidemark plan` proposes to remove the subscription by default, provided that its final safety checks pass.
+// The totals of reclaimable bytes count exactly these subscriptions.
 inline bool is_plannable(const CursorVerdict& verdict) {
   return is_plan_candidate(verdict) && verdict.consumer_gone && !is_kept(verdict);
 }
@@ -257,9 +259,8 @@ struct Finding {
   // True if `rule` is a cursor state, such as "abandoned".
   bool is_state() const { return state_named(rule).has_value(); }
 
-  // Returns the name of the cursor whose silence, protection and history apply to this finding, or "". A topic-level
-  // finding gives "" even if it names a cursor as its cause, because silencing that cursor must not silence the topic's
-  // finding.
+  // Returns the name of the cursor that this finding is about, for looking up its silence, protection and history.
+  // Returns "" for a finding about a topic, so that silencing the cursor that causes it does not hide that finding.
   std::string affected_cursor() const { return level == Level::kTopic ? "" : cursor.value_or(""); }
 
   // Copies the details, cause, owner and pinned bytes of the cursor whose state this finding reports.
@@ -278,8 +279,9 @@ struct Finding {
   std::optional<std::string> ns;
   std::string subject;  // display name of the affected object
   std::optional<TimeMs> since_ms;
-  std::string summary;     // one line of text for the operator
-  Details details;         // for display only; code must read the members below instead
+  std::string summary;  // one line of text for the operator
+  // Supporting values to show to the operator. For program logic, prefer the typed members below.
+  Details details;
   std::string group = {};  // the name pattern, if the finding is about a group of subscriptions
   std::string cause = {};  // set by rules with several causes; the `cause` label of tidemark_finding
   std::string owner = {};  // empty if unknown
@@ -288,7 +290,7 @@ struct Finding {
   std::optional<double> usage_percent = {};
   std::int64_t pinned_bytes = 0;  // bytes that the cursor is known to pin; the web UI sorts findings by this value
   bool is_silenced = false;
-  bool is_protected = false;  // a Protection applies, so the remedy is to keep the subscription
+  bool is_protected = false;  // there is a reason to keep the subscription, such as replication; see Protection
 };
 
 // A cursor that had a finding and has since been deleted.

@@ -8,7 +8,8 @@ namespace tidemark::model {
 namespace {
 
 // Counts the entries between two positions. `from` must be in an earlier ledger than `to`.
-std::int64_t entries_across(const Ledgers& ledgers, const Position& from, bool from_was_at_end, const Position& to) {
+std::int64_t entries_across_ledgers(const Ledgers& ledgers, const Position& from, bool from_was_at_end,
+                                    const Position& to) {
   std::int64_t sum = to.entry_id + 1;
   const auto* first = ledgers.find(from.ledger_id);
   if (first != nullptr && first->entries) {
@@ -57,11 +58,12 @@ Position Ledgers::normalise(const Position& position) const {
   auto result = position;
   auto next = std::ranges::upper_bound(list_, result.ledger_id, {}, &Ledger::id);
   const bool listed = next != list_.begin() && std::prev(next)->id == result.ledger_id;
-  const auto* own = listed ? &*std::prev(next) : nullptr;
+  const auto* current_ledger = listed ? &*std::prev(next) : nullptr;
   // Skip the fully consumed ledger and any empty ledgers after it.
-  while (next != list_.end() && (own == nullptr || (own->entries && result.entry_id + 1 >= *own->entries))) {
-    own = &*next++;
-    result = {own->id, -1};
+  while (next != list_.end() &&
+         (current_ledger == nullptr || (current_ledger->entries && result.entry_id + 1 >= *current_ledger->entries))) {
+    current_ledger = &*next++;
+    result = {current_ledger->id, -1};
   }
   return result;
 }
@@ -74,13 +76,13 @@ const Ledger* Ledgers::ledger_of_next_entry(const Position& position) const {
 
 std::int64_t entries_between(const Ledgers& ledgers, const Position& from, bool from_was_at_end, const Position& to) {
   if (from.ledger_id == to.ledger_id) return to.entry_id - from.entry_id;
-  if (from.ledger_id < to.ledger_id) return entries_across(ledgers, from, from_was_at_end, to);
-  return -entries_across(ledgers, to, at_end_of_ledger(ledgers, to), from);
+  if (from.ledger_id < to.ledger_id) return entries_across_ledgers(ledgers, from, from_was_at_end, to);
+  return -entries_across_ledgers(ledgers, to, at_end_of_ledger(ledgers, to), from);
 }
 
 bool at_end_of_ledger(const Ledgers& ledgers, const Position& position) {
-  const auto* own = ledgers.find(position.ledger_id);
-  return own == nullptr || (own->entries && position.entry_id + 1 >= *own->entries);
+  const auto* current_ledger = ledgers.find(position.ledger_id);
+  return current_ledger == nullptr || (current_ledger->entries && position.entry_id + 1 >= *current_ledger->entries);
 }
 
 }  // namespace tidemark::model

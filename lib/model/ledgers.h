@@ -25,7 +25,7 @@ struct Ledger {
 struct OffloadedBytes {
   std::int64_t pinned = 0;
   std::int64_t reclaimable = 0;
-  std::int64_t topic_reclaimable = 0;
+  std::int64_t topic_reclaimable = 0;  // the offloaded part of CursorVerdict::topic_reclaimable_bytes
 
   bool operator==(const OffloadedBytes&) const = default;
 };
@@ -36,7 +36,7 @@ struct LedgerSums {
   std::int64_t entries = 0;
   std::int64_t bytes = 0;
   std::int64_t offloaded_bytes = 0;
-  bool known = true;  // false if an entry count or size is unknown
+  bool known = true;  // false if the entry count or size of any of these ledgers is unknown
 };
 
 // Ledgers sorted by ID. The broker never trims the last one. Entry and byte counts are clamped so that they are

@@ -16,7 +16,7 @@ std::uint64_t hash_of(std::string_view text) {
 }
 
 // The SplitMix64 finalizer, used to mix the hash bits.
-std::uint64_t mixed(std::uint64_t x) {
+std::uint64_t mix_bits(std::uint64_t x) {
   x = (x ^ (x >> 30U)) * 0xbf58476d1ce4e5b9;
   x = (x ^ (x >> 27U)) * 0x94d049bb133111eb;
   return x ^ (x >> 31U);
@@ -28,7 +28,7 @@ bool Shard::owns(std::string_view ns) const {
   if (count <= 1) return true;
   const auto name = hash_of(ns);
   const auto score_of = [&](int shard) {
-    return mixed(name + 0x9e3779b97f4a7c15 * (static_cast<std::uint64_t>(shard) + 1));
+    return mix_bits(name + 0x9e3779b97f4a7c15 * (static_cast<std::uint64_t>(shard) + 1));
   };
   const auto own_score = score_of(index);
   for (int other = 0; other < count; ++other) {

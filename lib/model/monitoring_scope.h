@@ -39,6 +39,7 @@ struct MonitoringScope {
   bool reports_cluster() const { return discovers_topology() && shard.index == 0; }
   // True if this process reports on broker health.
   bool reports_brokers() const { return sees_loaded_topics() && shard.index == 0; }
+  // True if this process reports findings about policies. Per-broker sidecars do not.
   bool reports_policies() const { return discovers_topology(); }
   // True if this process can conclude that `topic` was deleted when it disappears. False if another Tidemark instance
   // could be monitoring the topic instead.

@@ -10,18 +10,20 @@
 namespace tidemark::model {
 namespace {
 
-constexpr std::string_view kPersistent = "persistent://";
-constexpr std::string_view kSegment = "segment://";
+constexpr std::string_view kPersistentPrefix = "persistent://";
+constexpr std::string_view kSegmentPrefix = "segment://";
 // The topic name prefixes, indexed by the Domain enum.
-constexpr std::array<std::string_view, 4> kDomains{kPersistent, "non-persistent://", kScalablePrefix, kSegment};
-constexpr std::string_view kPartition = "-partition-";
+constexpr std::array<std::string_view, 4> kDomains{kPersistentPrefix, "non-persistent://", kScalablePrefix,
+                                                   kSegmentPrefix};
+constexpr std::string_view kPartitionMarker = "-partition-";
 
+// Splits "topic-partition-3" into `name.parent` ("topic") and `name.partition` (3).
 void split_partition(std::string_view text, TopicName& name) {
   name.parent = text;
   auto end = text.size();
   while (end > 0 && is_digit(text[end - 1])) --end;
-  if (end == text.size() || !text.substr(0, end).ends_with(kPartition)) return;
-  const auto at = end - kPartition.size();
+  if (end == text.size() || !text.substr(0, end).ends_with(kPartitionMarker)) return;
+  const auto at = end - kPartitionMarker.size();
   const auto digits = text.substr(end);
   if (digits.size() > 1 && digits.front() == '0') return;  // Pulsar never pads partition numbers with zeros
   const auto number = parse_number<int>(digits);
@@ -61,7 +63,7 @@ std::string scalable_name_of(std::string_view topic) {
 }
 
 std::optional<SegmentName> parse_segment(std::string_view text) {
-  if (!text.starts_with(kSegment)) return std::nullopt;
+  if (!text.starts_with(kSegmentPrefix)) return std::nullopt;
   const auto id = parse_number<std::int64_t>(text.substr(text.rfind('-') + 1));
   const auto topic = std::string(kScalablePrefix).append(without_domain(text.substr(0, text.rfind('/'))));
   if (!id || !parse_topic(topic)) return std::nullopt;
@@ -92,7 +94,7 @@ bool is_excluded_topic(const TopicName& name) {
 
 std::string full_topic_name(std::string_view name) {
   if (parse_topic(name)) return std::string(name);
-  return std::string(kPersistent)
+  return std::string(kPersistentPrefix)
       .append(name.find('/') == std::string_view::npos ? "public/default/" : "")
       .append(name);
 }
@@ -162,11 +164,11 @@ std::vector<std::string> parse_java_set(std::string_view printed) {
   std::vector<std::string> names;
   if (printed.size() < 2 || printed.front() != '[' || printed.back() != ']') return names;
   auto rest = printed.substr(1, printed.size() - 2);
-  constexpr std::string_view kBetween = ", ";
+  constexpr std::string_view kSeparator = ", ";
   while (!rest.empty()) {
-    const auto end = std::min(rest.find(kBetween), rest.size());
+    const auto end = std::min(rest.find(kSeparator), rest.size());
     names.emplace_back(rest.substr(0, end));
-    rest.remove_prefix(std::min(end + kBetween.size(), rest.size()));
+    rest.remove_prefix(std::min(end + kSeparator.size(), rest.size()));
   }
   return names;
 }

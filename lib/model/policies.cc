@@ -9,9 +9,9 @@ namespace {
 
 // Returns the topic's namespace, or a placeholder with unknown policies if it has not been fetched.
 const NamespaceView& namespace_of(const Snapshot& snapshot, const TopicView& topic) {
-  static const NamespaceView kUnread;
+  static const NamespaceView kUnfetchedNamespace;
   const auto at = snapshot.namespaces.find(topic.ns);
-  return at != snapshot.namespaces.end() ? at->second : kUnread;
+  return at != snapshot.namespaces.end() ? at->second : kUnfetchedNamespace;
 }
 
 // Returns the topic-level policies. Partitions use the policies of their partitioned topic.
@@ -22,9 +22,10 @@ const TopicPolicies& topic_policies_of(const Snapshot& snapshot, const TopicView
   return at != snapshot.topic_policies.end() ? at->second : kNone;
 }
 
+// Returns the first value that is set: the topic's, the namespace's (`own`), or else the broker's default.
 template <class T>
-Policy<T> first_of(const std::optional<T>& topic, const NamespaceView& ns, const std::optional<T>& own,
-                   const std::optional<T>& broker) {
+Policy<T> resolve_policy(const std::optional<T>& topic, const NamespaceView& ns, const std::optional<T>& own,
+                         const std::optional<T>& broker) {
   if (topic) return {topic, PolicySource::kTopic};
   if (!ns.policies_known) return {};
   if (own) return {own, PolicySource::kNamespace};
@@ -39,7 +40,7 @@ Policy<std::int64_t> non_negative(Policy<std::int64_t> policy) {
 
 // Copies into `quota` each limit (size or age) that `given` sets and `quota` does not have yet. Call it for the topic,
 // namespace and broker levels in that order.
-void inherit(Quota& quota, const std::optional<BacklogQuota>& given, PolicySource source) {
+void inherit_unset_limits(Quota& quota, const std::optional<BacklogQuota>& given, PolicySource source) {
   if (!given) return;
   if (given->size_configured && quota.size_source == PolicySource::kUnknown) {
     quota.size_source = source;
@@ -59,10 +60,10 @@ void inherit(Quota& quota, const std::optional<BacklogQuota>& given, PolicySourc
 
 Quota resolve_quota(const std::optional<BacklogQuota>& topic, const NamespaceView& ns, const BrokerDefaults& broker) {
   Quota quota;
-  inherit(quota, topic, PolicySource::kTopic);
+  inherit_unset_limits(quota, topic, PolicySource::kTopic);
   if (!ns.policies_known) return quota;
-  inherit(quota, ns.quota, PolicySource::kNamespace);
-  inherit(quota, broker.quota, PolicySource::kBroker);
+  inherit_unset_limits(quota, ns.quota, PolicySource::kNamespace);
+  inherit_unset_limits(quota, broker.quota, PolicySource::kBroker);
   return quota;
 }
 
@@ -97,29 +98,30 @@ Policy<Retention> retention_of(const Snapshot& snapshot, const TopicView& topic)
   const auto& ns = namespace_of(snapshot, topic);
   const auto& own = topic_policies_of(snapshot, topic);
   if (own.retention_unknown) return {};
-  return first_of(own.retention, ns, ns.retention, snapshot.defaults.retention);
+  return resolve_policy(own.retention, ns, ns.retention, snapshot.defaults.retention);
 }
 
 Policy<std::int64_t> ttl_seconds_of(const Snapshot& snapshot, const TopicView& topic) {
   const auto& ns = namespace_of(snapshot, topic);
-  return non_negative(
-      first_of(topic_policies_of(snapshot, topic).ttl_seconds, ns, ns.ttl_seconds, snapshot.defaults.ttl_seconds));
+  return non_negative(resolve_policy(topic_policies_of(snapshot, topic).ttl_seconds, ns, ns.ttl_seconds,
+                                     snapshot.defaults.ttl_seconds));
 }
 
 Duration expiry_check_interval(const BrokerDefaults& broker) {
-  constexpr std::int64_t kMinutes = 5;  // default of messageExpiryCheckIntervalInMinutes
-  return std::chrono::minutes{broker.expiry_check_minutes.value_or(kMinutes)};
+  constexpr std::int64_t kDefaultMinutes = 5;  // default of messageExpiryCheckIntervalInMinutes
+  return std::chrono::minutes{broker.expiry_check_minutes.value_or(kDefaultMinutes)};
 }
 
 Policy<std::int64_t> compaction_threshold_of(const Snapshot& snapshot, const TopicView& topic) {
   const auto& ns = namespace_of(snapshot, topic);
-  return non_negative(first_of(topic_policies_of(snapshot, topic).compaction_threshold_bytes, ns,
-                               ns.compaction_threshold_bytes, snapshot.defaults.compaction_threshold_bytes));
+  return non_negative(resolve_policy(topic_policies_of(snapshot, topic).compaction_threshold_bytes, ns,
+                                     ns.compaction_threshold_bytes, snapshot.defaults.compaction_threshold_bytes));
 }
 
 Policy<std::int64_t> write_quorum_of(const Snapshot& snapshot, const TopicView& topic) {
   const auto& ns = namespace_of(snapshot, topic);
-  return first_of(topic_policies_of(snapshot, topic).write_quorum, ns, ns.write_quorum, snapshot.defaults.write_quorum);
+  return resolve_policy(topic_policies_of(snapshot, topic).write_quorum, ns, ns.write_quorum,
+                        snapshot.defaults.write_quorum);
 }
 
 Policy<InactiveTopicPolicy> inactive_topic_policy_of(const Snapshot& snapshot, const TopicView& topic) {
@@ -127,8 +129,8 @@ Policy<InactiveTopicPolicy> inactive_topic_policy_of(const Snapshot& snapshot, c
   const bool has_data = topic.total_bytes != 0;
   if (retention.value && retention.value->minutes < 0 && has_data) return {InactiveTopicPolicy{}, retention.source};
   const auto& ns = namespace_of(snapshot, topic);
-  return first_of(topic_policies_of(snapshot, topic).inactive_topics, ns, ns.inactive_topics,
-                  snapshot.defaults.inactive_topics);
+  return resolve_policy(topic_policies_of(snapshot, topic).inactive_topics, ns, ns.inactive_topics,
+                        snapshot.defaults.inactive_topics);
 }
 
 Quota quota_of(const Snapshot& snapshot, const TopicView& topic) {
@@ -141,17 +143,17 @@ Quota quota_of(const Snapshot& snapshot, const TopicView& topic) {
 }
 
 Policy<Retention> retention_of(const NamespaceView& ns, const BrokerDefaults& broker) {
-  return first_of({}, ns, ns.retention, broker.retention);
+  return resolve_policy({}, ns, ns.retention, broker.retention);
 }
 
 Policy<std::int64_t> ttl_seconds_of(const NamespaceView& ns, const BrokerDefaults& broker) {
-  return non_negative(first_of({}, ns, ns.ttl_seconds, broker.ttl_seconds));
+  return non_negative(resolve_policy({}, ns, ns.ttl_seconds, broker.ttl_seconds));
 }
 
 Quota quota_of(const NamespaceView& ns, const BrokerDefaults& broker) { return resolve_quota({}, ns, broker); }
 
 Policy<InactiveTopicPolicy> inactive_topic_policy_of(const NamespaceView& ns, const BrokerDefaults& broker) {
-  return first_of({}, ns, ns.inactive_topics, broker.inactive_topics);
+  return resolve_policy({}, ns, ns.inactive_topics, broker.inactive_topics);
 }
 
 bool zero_expiration_is_off(std::string_view version) {
@@ -167,7 +169,7 @@ bool load_restarts_expiration(std::string_view version) {
 Policy<std::int64_t> expiration_minutes_of(const Snapshot& snapshot, const NamespaceView& ns) {
   auto own = ns.expiration_minutes;
   if (own && *own <= 0 && !zero_expiration_is_off(snapshot.version)) own.reset();
-  return non_negative(first_of({}, ns, own, snapshot.defaults.expiration_minutes));
+  return non_negative(resolve_policy({}, ns, own, snapshot.defaults.expiration_minutes));
 }
 
 }  // namespace tidemark::model

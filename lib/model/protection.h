@@ -13,14 +13,14 @@ namespace tidemark::model {
 // enumerators at the end.
 enum class Protection : std::uint8_t {
   kNone,
-  kShadow,
-  kShadowSource,
-  kMigrated,
+  kShadow,        // the subscription is on a shadow topic
+  kShadowSource,  // a shadow topic reads this topic's ledgers
+  kMigrated,      // the topic may have been migrated to a scalable topic
   kReplicated,
   kDeadLetter,
-  kFunction,
-  kReader,
-  kTopicDeletion,
+  kFunction,       // the subscription belongs to a registered function or sink
+  kReader,         // a connected reader needs the ledgers that a removal would free
+  kTopicDeletion,  // a removal would make the broker delete the whole topic
   kMaybeReplicated,
 };
 using ProtectionSet = std::set<Protection>;  // never contains kNone

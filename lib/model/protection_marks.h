@@ -19,6 +19,7 @@ struct ProtectionMarks {
   // subscription name, and a mark for a subscription on every topic has an empty topic name.
   std::set<std::tuple<std::string, Protection, std::string>, std::less<>> all;
 
+  // Records the topic's shadow topic relations, dead-letter producer and replicated subscriptions.
   void add(const TopicView& topic);
   // Returns whether the given mark exists. A "-partition-N" suffix of `topic` is ignored.
   bool contains(std::string_view topic, Protection protection, std::string_view subscription = {}) const;

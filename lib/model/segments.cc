@@ -16,7 +16,7 @@ SegmentProgress progress_between(std::span<const SegmentCursor> before, std::spa
     // that flag.
     const bool read =
         now.had_consumer && old->read_ahead != 0 && now.read_ahead != 0 && old->read_ahead != now.read_ahead;
-    // A batch of messages is one entry, so new messages prove only that the backlog should have grown by one.
+    // Any number of new messages may have been batched into one entry, so expect only one more backlog entry.
     const bool published = old->messages_in > 0 && now.messages_in > old->messages_in;
     if (!read && now.backlog_entries >= old->backlog_entries + (published ? 1 : 0)) continue;
     if (!now.has_expired) return SegmentProgress::kClient;
@@ -32,8 +32,8 @@ bool may_hide_consumer(std::span<const SegmentCursor> before, std::span<const Se
     const auto* old = find_sorted(before, now.segment, &SegmentCursor::segment);
     if (old == nullptr || !now.had_consumer) continue;
     const auto published = now.messages_in - old->messages_in;
-    // The backlog must have grown by exactly the published messages. Per-segment stats, unlike broker stats, do not
-    // count published messages, so with them any backlog change returns true.
+    // A consumer is ruled out only if the backlog grew by exactly the number of published messages. If the response has
+    // no publish counter, `published` is 0, so any change of the backlog may be due to a consumer.
     if (now.backlog_entries - old->backlog_entries != published) return true;
   }
   return !has_backlog;

@@ -20,16 +20,17 @@ struct SegmentCursor {
   // TTL expiry change this number.
   std::int64_t read_ahead = 0;
   std::int64_t created = 0;  // when the segment was created, by the broker's clock; 0 if unknown
-  // progress_between() reads none of the following members from its `before` argument, so they need not be saved.
+  // The following members are not saved between polls, because only their current values are needed.
   bool has_expired = false;        // the TTL has expired some of its messages since the segment was loaded
   std::int64_t backlog_bytes = 0;  // an estimate
   TimeMs published_by_ms = 0;      // the oldest backlog message is no newer than this; 0 if unknown
-  TimeMs flow_ms =
-      0;  // when a consumer last requested messages; 0 if unknown. Only a cleanup reads it for all segments.
+  // When a consumer last requested messages; 0 if unknown. Only tidemark-cleanup reads this time for every segment.
+  TimeMs flow_ms = 0;
 
   bool operator==(const SegmentCursor&) const = default;
 };
 
+// What advanced a subscription on a scalable topic: nothing, TTL expiry or a client.
 enum class SegmentProgress : std::uint8_t { kNone, kExpiry, kClient };
 
 // Returns whether a client, TTL expiry or nothing advanced a subscription between two reads of its cursors. Both lists

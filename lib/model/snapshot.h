@@ -50,6 +50,7 @@ struct Consumer {
   std::string address = {};
 };
 
+// What the admin API reports about one cursor, merged from several responses.
 struct CursorView {
   std::string name;  // URL-decoded cursor name
   CursorKind kind = CursorKind::kSubscription;
@@ -62,9 +63,9 @@ struct CursorView {
   bool position_is_lower_bound = false;
   bool position_outdated = false;  // true if the backlog has shrunk since the cursor position was read
   std::vector<AckRange> acked;     // individually acknowledged ranges; the list may be truncated
-  std::int64_t acked_ranges = 0;
-  std::int64_t read_ahead = 0;  // entries between the mark-delete and read positions; 0 if unknown
-  bool lacks_segments = false;  // the subscription has no cursor on the newest segment of its scalable topic
+  std::int64_t acked_ranges = 0;   // the number of ranges, including those missing from `acked`
+  std::int64_t read_ahead = 0;     // entries between the mark-delete and read positions; 0 if unknown
+  bool lacks_segments = false;     // the subscription has no cursor on the newest segment of its scalable topic
   std::int64_t cursor_ledger = -1;
   std::int64_t cursor_ledger_last_entry = -1;
   std::string cursor_state;                  // managed cursor state, such as "Open" or "NoLedger"
@@ -94,10 +95,10 @@ struct CursorView {
   std::vector<SegmentCursor> segments;
 
   // Activity timestamps that the broker keeps in memory. A topic reload resets them.
-  std::optional<TimeMs> flow_ms;
+  std::optional<TimeMs> flow_ms;        // when a consumer last requested messages (lastConsumedFlowTimestamp)
   std::optional<TimeMs> dispatched_ms;  // the last dispatch to a consumer that is still connected; 0 if there was none
   std::optional<TimeMs> mark_delete_advanced_ms;
-  std::optional<TimeMs> expired_ms;
+  std::optional<TimeMs> expired_ms;           // the last TTL expiry (lastExpireTimestamp)
   std::optional<std::int64_t> expired_total;  // messages expired since the topic was loaded
   std::optional<TimeMs> earliest_publish_ms;  // publish time of the oldest backlog message, if requested
   TimeMs stats_at_ms = 0;                     // when the topic stats were read
@@ -105,8 +106,8 @@ struct CursorView {
   // Creation and modification time of the cursor metadata, from internal-info.
   std::optional<TimeMs> created_ms;
   std::optional<TimeMs> modified_ms;
-  // `created_ms` without the conversion to the local clock. It changes if the subscription is deleted and created
-  // again.
+  // The creation time exactly as the metadata store reports it, without clock correction. A change shows that the
+  // subscription was deleted and created again.
   std::optional<TimeMs> metadata_created_ms;
   std::optional<TimeMs> copied_ms;  // when the metadata was copied from another metadata store
 
@@ -175,6 +176,7 @@ struct TopicPolicies {
 
 enum class Loaded { kUnknown, kYes, kNo };
 
+// What the admin API reports about one partition or non-partitioned topic, merged from several responses.
 struct TopicView {
   std::string name;
   std::string ns;
@@ -213,9 +215,9 @@ struct TopicView {
   std::optional<TimeMs> last_ledger_created_ms;
   bool last_ledger_failed = false;  // true if the broker failed to create a ledger and the topic has no open ledger
 
-  // `absent_at_ms` is the last time that the stats of all brokers confirmed that the topic is unloaded.
-  // `read_since_absent` is true if the topic's stored cursor positions have been read since the unload.
+  // The last time that the topic was confirmed to be unloaded, because no broker's stats listed it.
   TimeMs absent_at_ms = 0;
+  // True if the topic's stored cursor positions have been read since the topic was unloaded.
   bool read_since_absent = false;
   // True if the topic may be loaded on a broker that sent no statistics.
   bool owner_unreachable = false;
@@ -252,8 +254,8 @@ struct TopicView {
   // Returns the name for looking up the topic's policies and ProtectionMarks: its name before a migration to a scalable
   // topic, or else `name`. The result may end in "-partition-N".
   const std::string& classic_name() const { return migrated_from.empty() ? name : migrated_from; }
-  // Whether the topic's size is known from its stats or its metadata. `modified_ms` covers a topic that was never
-  // loaded, whose metadata lists no ledgers.
+  // True if the topic's size is known from its stats or its metadata. A topic that was never loaded has metadata (so
+  // `modified_ms` is set) but no ledgers, and is known to be empty.
   bool has_size() const { return total_bytes || !ledgers.empty() || modified_ms; }
 };
 
@@ -289,7 +291,7 @@ struct NamespaceView {
   std::vector<DispatchRate> subscription_dispatch_rates;
   std::map<std::string, std::string> properties;
   // Results of the last two checks that the namespace's topic list agrees with its partitioned topics, stored metadata
-  // and loaded topics. `lists` is newer by at least a minute. Either may be null.
+  // and loaded topics. The checks are at least a minute apart. Either may be null.
   std::shared_ptr<const ListCheckResult> latest_list_check;
   std::shared_ptr<const ListCheckResult> previous_list_check;
 
@@ -309,7 +311,7 @@ struct BrokerDefaults {
   std::optional<std::int64_t> dedup_interval_entries;  // entries between deduplication snapshots
   // The broker's default backlog quota. Its limits are empty if no default is set.
   std::optional<BacklogQuota> quota;
-  std::optional<bool> precise_age_quota;
+  std::optional<bool> precise_age_quota;  // broker setting preciseTimeBasedBacklogQuotaCheck
   std::optional<std::int64_t> ensemble;
   std::optional<std::int64_t> write_quorum;
   std::optional<std::int64_t> retention_check_seconds;
@@ -370,8 +372,8 @@ struct Compaction {
   std::optional<std::int64_t> index_buffer_bytes;  // bookie setting dbStorage_rocksDB_writeBufferSizeMB
 };
 
-// Garbage collector status and settings from the bookie admin API. Times are on the bookie's clock, and are those of
-// the ledger directory that is furthest behind.
+// Garbage collector status and settings from the bookie admin API. Times are on the bookie's clock. If the bookie has
+// several ledger directories, the oldest of their times is used.
 struct GarbageCollector {
   std::optional<Duration> pause;           // bookie setting gcWaitTime
   std::optional<Duration> minor_interval;  // bookie setting minorCompactionInterval
@@ -436,6 +438,7 @@ struct BookieView {
   bool refuses_connection = false;  // its HTTP port refuses connections
 };
 
+// How many topics exist (`listed`), how many of them were evaluated, and how many could not be (`unknown`).
 struct Coverage {
   std::int64_t listed = 0;
   std::int64_t evaluated = 0;
@@ -466,10 +469,12 @@ struct Snapshot {
   // The prefix of the curl commands that Tidemark suggests to the operator, including any proxy options.
   std::string curl_command = "curl";
   bool filtered = false;  // the snapshot covers only some tenants, namespaces or topics
-  bool is_scan = false;   // a one-time scan, or the first poll of a recording; rules cannot wait for a later poll
-  NamespaceSelection selection;
-  std::string selection_note;  // tells the operator which namespaces `selection` excludes; empty if none
-  std::string version;         // Pulsar version, such as "4.0.7"; empty if unknown
+  // True for a one-time scan, or the first poll of a recording. Rules must then decide from this poll alone, instead of
+  // waiting for a later poll to confirm a problem.
+  bool is_scan = false;
+  NamespaceSelection selection;  // the namespaces that the configuration selects for monitoring
+  std::string selection_note;    // tells the operator which namespaces `selection` excludes; empty if none
+  std::string version;           // Pulsar version, such as "4.0.7"; empty if unknown
   ProtectionMarks protection_marks;
   std::map<std::string, NamespaceView> namespaces;
   // Topic-level policies, keyed by topic name without "-partition-N".
@@ -482,9 +487,10 @@ struct Snapshot {
   BrokerDefaults defaults;
   std::vector<BrokerView> brokers;
   std::vector<BookieView> bookies;
-  bool has_all_bookies = false;        // `bookies` has one entry for each bookie in the brokers' list
-  bool has_unread_lists = false;       // a list of tenants, namespaces or topics could not be read
-  std::string metadata_store_symptom;  // why the metadata store appears to be down, as a clause; otherwise empty
+  bool has_all_bookies = false;   // `bookies` has one entry for each bookie in the brokers' list
+  bool has_unread_lists = false;  // a list of tenants, namespaces or topics could not be read
+  // Text for the operator that says why the metadata store appears to be down. Empty if it appears to work.
+  std::string metadata_store_symptom;
   // The largest topics according to BookKeeper's ledger list, largest first. Empty if no list has been read.
   std::vector<TopicLedgers> largest_by_ledgers;
   std::shared_ptr<const LedgerScanResult> ledgers;               // latest scan of all BookKeeper ledgers; may be null
@@ -494,12 +500,13 @@ struct Snapshot {
   bool clock_measured = false;  // true if the brokers' clock offset has been measured since Tidemark started
 
   // Values for Tidemark's self-monitoring metrics.
-  std::int64_t triggered_topic_loads = 0;  // topic loads caused by Tidemark's requests since it started
-  std::int64_t inspection_queue_length = 0;
-  // The estimated time until every queued topic has had its first read, at the rate of this poll. Empty if this poll
-  // made no first read.
+  std::int64_t triggered_topic_loads = 0;    // topic loads caused by Tidemark's requests since it started
+  std::int64_t inspection_queue_length = 0;  // topics that wait for their stats and internalStats requests
+  // The estimated time until every topic has been read once, at the speed of this poll. Empty if this poll read no
+  // topic for the first time.
   std::optional<std::int64_t> pending_time_left_ms;
-  std::int64_t deferred_inspections = 0;  // unhealthy topics that are not inspected because of memory.max_bytes
+  // The number of unhealthy topics whose stats and internalStats are not requested, to stay within memory.max_bytes.
+  std::int64_t deferred_inspections = 0;
 };
 
 }  // namespace tidemark::model

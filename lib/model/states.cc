@@ -105,9 +105,9 @@ namespace {
 // Returns a key for sorting cursor states by severity, most severe first.
 int rank_of(State state) {
   const auto& descriptor = descriptor_of(state);
-  constexpr int kStep = 100;
-  if (!descriptor.is_finding) return state == State::kOk ? 5 * kStep : 4 * kStep;
-  return (static_cast<int>(Severity::kCritical) - static_cast<int>(descriptor.severity)) * kStep +
+  constexpr int kRanksPerSeverity = 100;
+  if (!descriptor.is_finding) return state == State::kOk ? 5 * kRanksPerSeverity : 4 * kRanksPerSeverity;
+  return (static_cast<int>(Severity::kCritical) - static_cast<int>(descriptor.severity)) * kRanksPerSeverity +
          static_cast<int>(state);
 }
 

@@ -97,7 +97,8 @@ struct StateSet {
   bool empty() const { return bits == 0; }
 };
 
-// Whether a subscription has a consumer. Across the partitions of a topic, the highest value applies.
+// Whether a subscription has a consumer (kConnected) or none (kIdle). If its partitions differ, the later enumerator
+// wins, so one connected partition makes the subscription connected.
 enum class Connection : std::uint8_t { kIdle, kUnknown, kConnected };
 
 // Orders states for display: states that are findings first, by severity, then `unknown`, then `ok`.
@@ -112,7 +113,8 @@ const char* name_of(Drain drain);
 enum class EvidenceKind : std::uint8_t { kObserved, kBounded };
 const char* name_of(EvidenceKind kind);
 
-// The kind of client that probably created a subscription, inferred from the subscription name.
+// The kind of client that probably created a subscription, inferred from the subscription name. kNamed is the default,
+// for a name that matches no known pattern.
 enum class Origin : std::uint8_t { kPerInstance, kBatchJob, kTestOrDev, kFunctionOrSink, kReaderLike, kNamed };
 const char* name_of(Origin origin);
 std::optional<Origin> origin_named(std::string_view name);

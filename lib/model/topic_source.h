@@ -28,9 +28,8 @@ class TopicSource {
   // memory.
   virtual std::shared_ptr<const TopicView> view(std::size_t index) = 0;
   virtual TopicChange change(std::size_t index) const = 0;
-  // Returns a partial view that is much cheaper to build than view(). It has the topic's counters and rates from the
-  // broker stats, and cursors with only `rate_out` set. change(index) must be kNone or kTraffic. Valid until the next
-  // call.
+  // Returns a view with only the topic's traffic counters and rates, and each cursor's `rate_out`. It is much cheaper
+  // to build than view(), and is valid until the next call. Call only if change(index) is kNone or kTraffic.
   virtual const TopicView& traffic_view(std::size_t index) = 0;
   // Tells the source that topics are being read in order and that `index` is next.
   virtual void prefetch_after(std::size_t /*index*/) const {}

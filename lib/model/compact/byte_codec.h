@@ -19,12 +19,14 @@
 
 namespace tidemark::model {
 
-// Specialize this for any other type, with static functions write(ByteWriter&, const T&) and read(ByteReader&, T&).
+// To encode a type that ByteWriter does not support, specialize this template with the static functions
+// write(ByteWriter&, const T&) and read(ByteReader&, T&).
 template <class T>
 struct CustomCodec {};
 
 namespace codec {
 
+// A type for which CustomCodec is specialized.
 template <class T>
 concept Custom = requires { &CustomCodec<T>::write; };
 template <class T>
@@ -56,7 +58,7 @@ class ByteWriter {
   ByteWriter& operator=(const ByteWriter&) = delete;
 
   void clear() { size_ = 0; }
-  // Valid until the next write.
+  // Returns the encoded output. The view is valid until the next write.
   std::string_view bytes() const { return {buffer_.data(), size_}; }
 
   template <class T>
@@ -80,6 +82,7 @@ class ByteWriter {
   }
 
  private:
+  // Appends `count` bytes to the output, and returns their address for the caller to fill.
   char* extend(std::size_t count) {
     size_ += count;
     if (size_ > buffer_.size()) [[unlikely]]
@@ -134,7 +137,7 @@ class ByteWriter {
 // Reads the values that a ByteWriter wrote, in the same order. The input is not validated.
 class ByteReader {
  public:
-  explicit ByteReader(std::string_view bytes) : at_(bytes.data()) {}
+  explicit ByteReader(std::string_view bytes) : next_byte_(bytes.data()) {}
 
   // Overwrites `value` and reuses its allocations. A std::string_view points into the input.
   template <class T>
@@ -171,8 +174,8 @@ class ByteReader {
   }
 
  private:
-  const char* consume(std::size_t count) { return std::exchange(at_, at_ + count); }
-  std::uint64_t read_byte() { return static_cast<unsigned char>(*at_++); }
+  const char* consume(std::size_t count) { return std::exchange(next_byte_, next_byte_ + count); }
+  std::uint64_t read_byte() { return static_cast<unsigned char>(*next_byte_++); }
 
   std::int64_t read_integer() {
     std::uint64_t bits = 0;
@@ -205,7 +208,7 @@ class ByteReader {
     }
   }
 
-  const char* at_;
+  const char* next_byte_;
 };
 
 }  // namespace tidemark::model

@@ -12,7 +12,8 @@ namespace {
 // Strings over this size are not compressed. They belong to topics with long backlogs, which are read in every poll, so
 // decompressing them would cost too much CPU time.
 constexpr std::size_t kMaxCompressibleBytes = 4096;
-// Names, counters and timestamps drift, so a recent base gives shorter differences than an old one.
+// Limits how many strings are compressed against the same reference string (the base). Later strings resemble the base
+// less and less, so replacing it regularly improves the compression.
 constexpr std::uint32_t kMaxUsesOfBase = 32;
 
 }  // namespace

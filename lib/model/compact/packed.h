@@ -42,7 +42,7 @@ class Packed {
   void reset() { bytes_ = {}; }
 
   explicit operator bool() const { return static_cast<bool>(bytes_); }
-  void prefetch() const { bytes_.prefetch(kTypicalBytes); }
+  void prefetch() const { bytes_.prefetch(kPrefetchBytes); }
 
   // Returns a copy of the value, or a default-constructed T if there is none.
   T unpack() const { return bytes_ ? ByteReader(bytes_.view()).read<T>() : T{}; }
@@ -64,7 +64,7 @@ class Packed {
   }
 
  private:
-  static constexpr std::size_t kTypicalBytes = 192;
+  static constexpr std::size_t kPrefetchBytes = 192;
 
   Bytes bytes_;
 };

@@ -1,5 +1,6 @@
 #pragma once
-// Lets ByteWriter and Packed store a CursorVerdict. Its `details` and the content of its `tie` are lost.
+// Codecs that let ByteWriter and Packed store a CursorVerdict. They omit the verdict's `details` and its list of
+// equally slow cursors.
 
 #include <memory>
 
