@@ -20,6 +20,7 @@ struct TrendBackfill {
   PointsByName stored;           // logical bytes on bookies by namespace
 };
 
+// Subscription inactivity and storage trends from before Tidemark's first poll, read from Prometheus.
 struct Backfill {
   // Inactivity according to the brokers' metrics in Prometheus, by topic and then by subscription.
   std::map<std::string, std::map<std::string, model::Inactivity>, std::less<>> inactivity;

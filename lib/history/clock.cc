@@ -6,15 +6,16 @@
 namespace tidemark::history {
 namespace {
 
+// Estimates how far the local clock jumped between two polls, from the change of its offset to the broker clock.
 Duration measured_jump(const ClockSample& then, const ClockSample& now) {
-  constexpr Duration kMinShift = std::chrono::minutes(1);
+  constexpr Duration kMinClockJump = std::chrono::minutes(1);
   const Duration elapsed{now.at_ms - then.at_ms};
   const auto offset_change = then.ahead - now.ahead;
-  if (elapsed > -kMinShift && offset_change < Duration{0}) return Duration{0};
+  if (elapsed > -kMinClockJump && offset_change < Duration{0}) return Duration{0};
   const bool plausible =
-      offset_change <= elapsed + kMinShift;  // allow for the one-second resolution of the HTTP Date header
+      offset_change <= elapsed + kMinClockJump;  // allow for the one-second resolution of the HTTP Date header
   const auto shift = plausible ? std::min(offset_change, elapsed) : std::min(elapsed, Duration{0});
-  return std::chrono::abs(shift) < kMinShift ? Duration{0} : shift;
+  return std::chrono::abs(shift) < kMinClockJump ? Duration{0} : shift;
 }
 
 }  // namespace

@@ -52,23 +52,25 @@ void merge_into(std::vector<PackedTopic>& topics, std::vector<PackedTopic>& adde
 
 History::Walk::Walk(History& history, const model::Snapshot& snapshot, model::TopicSource& topics)
     : history_(history), snapshot_(snapshot) {
-  history_.exported_.retain_monitored(topics, snapshot.at_ms);
-  if (!history_.options_.remember_consumers && std::exchange(history_.may_have_consumers_, false))
+  history_.cursors_from_prometheus_.retain_monitored(topics, snapshot.at_ms);
+  if (!history_.options_.remember_consumers && std::exchange(history_.may_store_consumer_identities_, false))
     history_.erase_consumers();
 }
 
 PackedTopic* History::Walk::seek(std::string_view topic) {
   auto& topics = history_.topics_;
-  if (at_ + kPrefetchDistance < topics.size()) topics[at_ + kPrefetchDistance].prefetch();
-  if (at_ + 1 < topics.size() && topics[at_ + 1].name() == topic) return &topics[++at_];
-  if (at_ > 0 && topics[at_ - 1].name() >= topic) at_ = 0;  // restart the search if topics arrive out of order
-  while (at_ < topics.size() && topics[at_].name() < topic) ++at_;
-  return at_ < topics.size() && topics[at_].name() == topic ? &topics[at_] : nullptr;
+  if (topic_index_ + kPrefetchDistance < topics.size()) topics[topic_index_ + kPrefetchDistance].prefetch();
+  if (topic_index_ + 1 < topics.size() && topics[topic_index_ + 1].name() == topic) return &topics[++topic_index_];
+  if (topic_index_ > 0 && topics[topic_index_ - 1].name() >= topic)
+    topic_index_ = 0;  // restart the search if topics arrive out of order
+  while (topic_index_ < topics.size() && topics[topic_index_].name() < topic) ++topic_index_;
+  return topic_index_ < topics.size() && topics[topic_index_].name() == topic ? &topics[topic_index_] : nullptr;
 }
 
 PackedTopic* History::Walk::find_if_seen_in_previous_poll(std::string_view topic, TimeMs previous_ms) {
   auto* known = seek(topic);
-  if (known == nullptr || known->seen_ms() != previous_ms || history_.exported_.topics.contains(topic)) return nullptr;
+  if (known == nullptr || known->seen_ms() != previous_ms || history_.cursors_from_prometheus_.topics.contains(topic))
+    return nullptr;
   return known;
 }
 
@@ -84,18 +86,19 @@ std::optional<History::Walk::TrafficUpdate> History::Walk::observe_traffic(std::
   store_current();
   auto* known = find_if_seen_in_previous_poll(topic, previous_ms);
   if (known == nullptr) return std::nullopt;
-  const auto cursors = known->unpack_topic_level(open_.topic_level);
+  const auto cursors = known->unpack_topic_level(unpacked_topic_.topic_level);
   observe_topic_level(traffic);
-  open_.topic_level.last_size.total_bytes = traffic.total_bytes;
-  history_.count(*known, -1);
-  const auto change = known->pack_topic_level(open_.topic_level, cursors, history_.packer_, history_.scratch_);
-  history_.count(*known, 1);
-  return TrafficUpdate{open_.topic_level, change};
+  unpacked_topic_.topic_level.last_size.total_bytes = traffic.total_bytes;
+  history_.adjust_totals(*known, -1);
+  const auto change =
+      known->pack_topic_level(unpacked_topic_.topic_level, cursors, history_.packer_, history_.scratch_);
+  history_.adjust_totals(*known, 1);
+  return TrafficUpdate{unpacked_topic_.topic_level, change};
 }
 
 void History::Walk::observe_topic_level(const model::TopicView& topic) {
-  open_.topic_level.observe(topic, history_.options_.lag_window, 2 * snapshot_.interval);
-  open_.topic_level.seen_ms = snapshot_.at_ms;
+  unpacked_topic_.topic_level.observe(topic, history_.options_.lag_window, 2 * snapshot_.interval);
+  unpacked_topic_.topic_level.seen_ms = snapshot_.at_ms;
 }
 
 void History::Walk::open(const model::TopicView& topic) {
@@ -106,25 +109,25 @@ void History::Walk::open(const model::TopicView& topic) {
       history_.memory_full_ = true;
     } else {
       current_ = &added_.emplace_back(topic.name);
-      history_.count(*current_, 1);
+      history_.adjust_totals(*current_, 1);
     }
   }
   if (current_ != nullptr) {
-    current_->unpack(open_);
+    current_->unpack(unpacked_topic_);
   } else {
-    open_ = Topic{};
+    unpacked_topic_ = Topic{};
   }
 }
 
 PackedTopic::Change History::Walk::store_current() {
   if (current_ == nullptr) return PackedTopic::Change::kCursors;
-  history_.drop_cursors(open_.cursors, snapshot_.at_ms);
-  return history_.repack(*std::exchange(current_, nullptr), open_);
+  history_.drop_cursors(unpacked_topic_.cursors, snapshot_.at_ms);
+  return history_.repack(*std::exchange(current_, nullptr), unpacked_topic_);
 }
 
 void History::Walk::discard_if_new() {
   if (added_.empty() || current_ != &added_.back()) return;
-  history_.count(*std::exchange(current_, nullptr), -1);
+  history_.adjust_totals(*std::exchange(current_, nullptr), -1);
   added_.pop_back();
 }
 
@@ -134,37 +137,38 @@ History::Walk::~Walk() {
 }
 
 void History::Walk::find_cursors(const model::TopicView& topic) {
-  seen_.clear();
-  auto at = open_.cursors.begin();
+  cursor_histories_.clear();
+  auto at = unpacked_topic_.cursors.begin();
   for (const auto& cursor : topic.cursors) {
     if (cursor.kind == model::CursorKind::kReader) {
-      seen_.push_back(nullptr);
+      cursor_histories_.push_back(nullptr);
       continue;
     }
-    while (at != open_.cursors.end() && at->first < cursor.name) ++at;
-    if (at == open_.cursors.end() || at->first != cursor.name)
-      at = std::ranges::lower_bound(open_.cursors, cursor.name, {}, &NamedCursorHistory::first);
-    seen_.push_back(at != open_.cursors.end() && at->first == cursor.name ? &at->second : nullptr);
+    while (at != unpacked_topic_.cursors.end() && at->first < cursor.name) ++at;
+    if (at == unpacked_topic_.cursors.end() || at->first != cursor.name)
+      at = std::ranges::lower_bound(unpacked_topic_.cursors, cursor.name, {}, &NamedCursorHistory::first);
+    cursor_histories_.push_back(at != unpacked_topic_.cursors.end() && at->first == cursor.name ? &at->second
+                                                                                                : nullptr);
   }
 }
 
-void History::Walk::add_missing(const model::TopicView& topic) {
+void History::Walk::add_new_cursors(const model::TopicView& topic) {
   find_cursors(topic);
-  const auto known = open_.cursors.size();
+  const auto known = unpacked_topic_.cursors.size();
   std::vector<std::string_view> fresh;
   for (std::size_t i = 0; i < topic.cursors.size(); ++i) {
     const auto& cursor = topic.cursors[i];
     if (cursor.kind == model::CursorKind::kReader) continue;
-    auto* history = seen_[i];
+    auto* history = cursor_histories_[i];
     if (history == nullptr) {
       fresh.push_back(cursor.name);
     } else if (history->lifetime.removed_ms) {
       *history = CursorHistory{};  // The subscription was created again.
     }
   }
-  for (const auto name : fresh) open_.cursors.emplace_back(name, CursorHistory{});
-  if (open_.cursors.size() == known) return;
-  std::sort(open_.cursors.begin(), open_.cursors.end(), by_name);
+  for (const auto name : fresh) unpacked_topic_.cursors.emplace_back(name, CursorHistory{});
+  if (unpacked_topic_.cursors.size() == known) return;
+  std::sort(unpacked_topic_.cursors.begin(), unpacked_topic_.cursors.end(), by_name);
   find_cursors(topic);
   enforce_memory_limit(topic);
 }
@@ -174,10 +178,10 @@ void History::Walk::add_missing(const model::TopicView& topic) {
 void History::Walk::enforce_memory_limit(const model::TopicView& topic) {
   auto available = history_.available_bytes();
   for (std::size_t i = 0; i < topic.cursors.size(); ++i) {
-    if (seen_[i] == nullptr || seen_[i]->lifetime.seen_ms) continue;
+    if (cursor_histories_[i] == nullptr || cursor_histories_[i]->lifetime.seen_ms) continue;
     const auto needed = estimated_size(topic.cursors[i].name);
-    seen_[i]->lifetime.untracked = current_ == nullptr || needed > available;
-    if (seen_[i]->lifetime.untracked) {
+    cursor_histories_[i]->lifetime.untracked = current_ == nullptr || needed > available;
+    if (cursor_histories_[i]->lifetime.untracked) {
       ++history_.overflow_.cursors;
       history_.memory_full_ = true;
     } else {
@@ -187,16 +191,16 @@ void History::Walk::enforce_memory_limit(const model::TopicView& topic) {
 }
 
 // Marks cursors that are missing from `topic` as deleted, unless no response has listed the topic's cursors yet.
-void History::Walk::mark_removed(const model::TopicView& topic) {
+void History::Walk::mark_deleted_cursors(const model::TopicView& topic) {
   if (topic.cursors.empty() && cursors_listed_ms(topic) == 0) return;
-  for (auto& [name, history] : open_.cursors) {
+  for (auto& [name, history] : unpacked_topic_.cursors) {
     if (history.lifetime.seen_ms != snapshot_.at_ms && !history.lifetime.removed_ms)
       history.lifetime.removed_ms = snapshot_.at_ms;
   }
 }
 
 void History::Walk::add_prometheus_results(Observation& seen) const {
-  if (const auto* topic = find_in(&history_.exported_.topics, seen.topic.name)) {
+  if (const auto* topic = find_in(&history_.cursors_from_prometheus_.topics, seen.topic.name)) {
     seen.taken_over_ms = topic->taken_over_ms;
     if (const auto* exports = find_in(&topic->cursors, seen.cursor.name)) seen.exports = *exports;
   }
@@ -205,12 +209,12 @@ void History::Walk::add_prometheus_results(Observation& seen) const {
 }
 
 // Drops a cursor's values from Prometheus once they have been compared with its current position.
-void History::Walk::finish_restore(const Observation& seen, CursorHistory& history) {
+void History::Walk::finish_prometheus_restore(const Observation& seen, CursorHistory& history) {
   const auto& newest = seen.exports.front();
   history.lifetime.restored_from_prometheus = is_finding(newest.state);
   const bool was_compared = history.position.read_ms && (seen.cursor.mark_delete || seen.topic.scalable);
   if (was_compared && seen.taken_over_ms) {
-    auto& topics = history_.exported_.topics;
+    auto& topics = history_.cursors_from_prometheus_.topics;
     const auto topic = topics.find(seen.topic.name);
     topic->second.cursors.erase(seen.cursor.name);
     if (topic->second.cursors.empty()) topics.erase(topic);
@@ -225,7 +229,7 @@ void History::Walk::finish_restore(const Observation& seen, CursorHistory& histo
 // True if monitoring of the topic had a long gap before this poll, because Tidemark or the topic's broker was down. The
 // topic counts as monitored for two poll intervals after its stats were read.
 bool History::Walk::follows_gap() const {
-  const auto& topic = open_.topic_level;
+  const auto& topic = unpacked_topic_.topic_level;
   const auto max_gap = std::max(kMaxMonitoringGap, 2 * snapshot_.interval);
   const auto watched_ms =
       earlier_of(response_time(topic.seen_ms), response_time(topic.monitored_ms()) + 2 * snapshot_.interval);
@@ -242,47 +246,48 @@ void History::Walk::update_last_consumer(const model::CursorView& cursor, Cursor
 History::OpenTopic History::Walk::observe(const model::TopicView& topic) {
   store_current();
   open(topic);
-  add_missing(topic);
+  add_new_cursors(topic);
   const bool had_gap = follows_gap();
   observe_topic_level(topic);
   const auto drains = drain_policies_of(snapshot_, topic);
   for (std::size_t i = 0; i < topic.cursors.size(); ++i) {
-    if (seen_[i] == nullptr) continue;
-    auto& history = *seen_[i];
+    if (cursor_histories_[i] == nullptr) continue;
+    auto& history = *cursor_histories_[i];
     Observation seen{topic, topic.cursors[i], snapshot_.at_ms, drains, had_gap};
     add_prometheus_results(seen);
-    if (topic.scalable) legacy_.pass_on(seen, history.consumers);
+    if (topic.scalable) migrated_cursors_.pass_on(seen, history.consumers);
     const bool awaits_position = !history.position.mark_delete && !history.lifetime.untracked;
     history.observe(seen, history_.options_);
     update_last_consumer(seen.cursor, history);
     if (!seen.exports.empty()) {
-      finish_restore(seen, history);
+      finish_prometheus_restore(seen, history);
     } else if (awaits_position && history.position.mark_delete && !has_consumer(seen.cursor)) {
       ++history_.unrestored_cursor_count_;
     }
     if (topic.segment_of.empty()) continue;
-    legacy_.add(seen, history);
+    migrated_cursors_.add(seen, history);
     // This partition was migrated to a scalable topic. Clear the cursor's state, so that a deletion of the subscription
     // is reported only once, for the scalable topic.
     history.verdict.state = model::State::kUnknown;
   }
-  mark_removed(topic);
-  return {open_, seen_};
+  mark_deleted_cursors(topic);
+  return {unpacked_topic_, cursor_histories_};
 }
 
 void History::adjust_to_clock(const ClockSample& now) {
   const auto by = clock_shift(std::exchange(clock_, now), now);
   if (by == Duration{0}) return;
   // Discard Prometheus results fetched before the clock jump, because their timestamps are wrong.
-  std::erase_if(exported_.topics, [&](const auto& topic) { return topic.second.queried_ms != now.at_ms; });
+  std::erase_if(cursors_from_prometheus_.topics,
+                [&](const auto& topic) { return topic.second.queried_ms != now.at_ms; });
   shift(by);
   clock_shift_ += by;
 }
 
 PackedTopic::Change History::repack(PackedTopic& packed, Topic& topic) {
-  count(packed, -1);
+  adjust_totals(packed, -1);
   const auto change = packed.pack(topic, packer_, scratch_);
-  count(packed, 1);
+  adjust_totals(packed, 1);
   return change;
 }
 
@@ -348,7 +353,7 @@ void History::evict_expired(TimeMs now) {
   series_.evict_expired(now, options_.keep_removed);
   std::erase_if(topics_, [&](const PackedTopic& topic) {
     const bool evict = topic.seen_ms() != now && should_evict(topic, now);
-    if (evict) count(topic, -1);
+    if (evict) adjust_totals(topic, -1);
     return evict;
   });
   evictor_.end_poll(options_.max_removed, std::exchange(memory_full_, false));
@@ -371,25 +376,25 @@ void History::for_each_packed(const std::function<void(PackedTopic&)>& visit) {
 }
 
 void History::put_packed(PackedTopic topic) {
-  count(topic, 1);
+  adjust_totals(topic, 1);
   const bool is_last = topics_.empty() || by_topic(topics_.back(), topic);
   const auto at = is_last ? topics_.end() : std::ranges::lower_bound(topics_, topic, by_topic);
   if (at == topics_.end() || at->name() != topic.name()) {
     topics_.insert(at, std::move(topic));
     return;
   }
-  count(*at, -1);
+  adjust_totals(*at, -1);
   *at = std::move(topic);
 }
 
 void History::add_packed(std::vector<PackedTopic> topics) {
-  for (const auto& topic : topics) count(topic, 1);
+  for (const auto& topic : topics) adjust_totals(topic, 1);
   merge_into(topics_, topics);
 }
 
-void History::count(const PackedTopic& topic, int sign) {
+void History::adjust_totals(const PackedTopic& topic, int sign) {
   const auto add = [sign](std::size_t& sum, std::size_t more) { sign > 0 ? sum += more : sum -= more; };
-  add(cursors_, topic.cursors());
+  add(cursor_count_, topic.cursors());
   add(bytes_, topic.bytes() + sizeof topic);
 }
 

@@ -32,7 +32,7 @@ class History {
   void set_options(HistoryOptions options) {
     options_ = options;
     series_.limit(options.max_series);
-    may_have_consumers_ = true;
+    may_store_consumer_identities_ = true;
   }
 
   const HistoryOptions& options() const { return options_; }
@@ -70,18 +70,17 @@ class History {
     // Discards the history that observe() returned, unless the topic had a history before this poll.
     void discard_if_new();
 
-    // A fast alternative to observe() for a topic that is unchanged since the poll at `previous_ms`. Advances that
-    // poll's timestamps to this poll without decoding the history. Returns false, and changes nothing, if the topic
-    // needs observe().
+    // Marks a topic as seen again and unchanged since the poll at `previous_ms`. This is faster than observe(), because
+    // the history is not decoded. Returns false, and changes nothing, if the caller must use observe() instead.
     bool repeat(std::string_view topic, TimeMs previous_ms);
 
-    // Like repeat(), but also updates the topic-level history from a TopicSource::traffic_view(). Returns nullopt if
-    // the topic needs observe(). `history` is valid until the next call. observe() may still be called for the topic
-    // afterwards.
+    // The result of observe_traffic(). `history` is valid until the next call.
     struct TrafficUpdate {
       const TopicHistory& history;
       PackedTopic::Change change;
     };
+    // Updates a topic whose size and publish counters have changed, but whose cursors have not. Returns nullopt if the
+    // caller must use observe() instead. observe() may also follow a successful call.
     std::optional<TrafficUpdate> observe_traffic(std::string_view topic, const model::TopicView& traffic,
                                                  TimeMs previous_ms);
 
@@ -90,28 +89,30 @@ class History {
     void observe_topic_level(const model::TopicView& topic);
     void open(const model::TopicView& topic);
     PackedTopic* seek(std::string_view topic);
+    // Fills `cursor_histories_` with the history of each of the topic's cursors.
     void find_cursors(const model::TopicView& topic);
-    void add_missing(const model::TopicView& topic);
+    void add_new_cursors(const model::TopicView& topic);
     void enforce_memory_limit(const model::TopicView& topic);
-    void mark_removed(const model::TopicView& topic);
+    void mark_deleted_cursors(const model::TopicView& topic);
     void update_last_consumer(const model::CursorView& cursor, CursorHistory& history) const;
+    // True if monitoring of the current topic was interrupted for a long time before this poll.
     bool follows_gap() const;
     void add_prometheus_results(Observation& seen) const;
-    void finish_restore(const Observation& seen, CursorHistory& history);
+    void finish_prometheus_restore(const Observation& seen, CursorHistory& history);
 
     History& history_;
     const model::Snapshot& snapshot_;
-    std::size_t at_ = 0;              // current index in the sorted topic list
+    std::size_t topic_index_ = 0;     // current index in the sorted topic list
     std::vector<PackedTopic> added_;  // new topics, merged into the history by the destructor
     PackedTopic* current_ = nullptr;  // encoded history of the topic being updated; null if it is not stored
-    Topic open_;
-    std::vector<CursorHistory*> seen_;
-    LegacyCursors legacy_;
+    Topic unpacked_topic_;
+    std::vector<CursorHistory*> cursor_histories_;  // in the order of TopicView::cursors; null for a reader
+    LegacyCursors migrated_cursors_;
   };
 
   // Queues cursor activity times read back from Prometheus. They are applied once the cursor's position is known.
   // Timestamps must use the local clock. Topics that are already queued are ignored.
-  void expect(ExportedCursors exported) { exported_.topics.merge(exported.topics); }
+  void expect(ExportedCursors exported) { cursors_from_prometheus_.topics.merge(exported.topics); }
   // Sets the history that was read from the brokers' metrics in Prometheus. The next Walk applies its inactivity to the
   // cursors. The evaluator then calls release_backfill() to get the samples for the disk forecast.
   void set_backfill(Backfill backfill) { backfill_ = std::move(backfill); }
@@ -155,16 +156,18 @@ class History {
   bool contains(std::string_view topic) const { return packed(topic) != nullptr; }
 
   std::size_t topics() const { return topics_.size(); }
-  std::size_t cursors() const { return cursors_; }
+  std::size_t cursors() const { return cursor_count_; }
   std::size_t bytes() const { return bytes_; }  // approximate memory use, excluding time series
 
  private:
   const PackedTopic* packed(std::string_view topic) const;
   PackedTopic::Change repack(PackedTopic& packed, Topic& topic);
-  void count(const PackedTopic& topic, int sign);
+  // Adds the topic's cursor count and memory use to the totals if `sign` is 1, or subtracts them if it is -1.
+  void adjust_totals(const PackedTopic& topic, int sign);
   std::size_t available_bytes() const { return options_.max_bytes > bytes_ ? options_.max_bytes - bytes_ : 0; }
   void shift(Duration by);
   void erase_consumers();
+  // Erases the cursors that do not fit in memory, and the deleted cursors that are too old or too many to keep.
   void drop_cursors(std::vector<std::pair<std::string, CursorHistory>>& cursors, TimeMs now);
   bool should_evict(const PackedTopic& topic, TimeMs now);
 
@@ -172,16 +175,16 @@ class History {
   ClockSample clock_;
   Duration clock_shift_{0};
   std::vector<PackedTopic> topics_;  // sorted by name
-  ExportedCursors exported_;
+  ExportedCursors cursors_from_prometheus_;
   Backfill backfill_;
   std::size_t unrestored_cursor_count_ = 0;
   Overflow overflow_;
-  bool memory_full_ = false;        // the memory limit rejected a topic or cursor in this poll
-  bool may_have_consumers_ = true;  // false once erase_consumers() has run
+  bool memory_full_ = false;                   // the memory limit rejected a topic or cursor in this poll
+  bool may_store_consumer_identities_ = true;  // false once erase_consumers() has run
   bool erased_consumers_ = false;
   TombstoneEvictor evictor_;
   TimeSeriesStore series_;
-  std::size_t cursors_ = 0;
+  std::size_t cursor_count_ = 0;
   std::size_t bytes_ = 0;
   Packer packer_;
   std::string scratch_;  // encoding buffer reused by repack()

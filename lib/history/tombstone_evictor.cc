@@ -15,20 +15,20 @@ bool TombstoneEvictor::retain(Rank rank, std::size_t weight) {
   const bool evict = cutoff_ && (rank < cutoff_->rank || (rank == cutoff_->rank && cutoff_->weight > 0));
   if (evict) {
     if (rank == cutoff_->rank) cutoff_->weight -= std::min(cutoff_->weight, weight);
-    ++evicted_;
+    ++evicted_count_;
     return false;
   }
   retained_.emplace_back(rank, weight);
-  weight_ += weight;
+  retained_weight_ += weight;
   return true;
 }
 
 void TombstoneEvictor::end_poll(std::size_t capacity, bool memory_full) {
   cutoff_.reset();
-  if (memory_full) capacity = std::min(capacity, weight_ / 2);
-  if (weight_ > capacity) {
+  if (memory_full) capacity = std::min(capacity, retained_weight_ / 2);
+  if (retained_weight_ > capacity) {
     std::sort(retained_.begin(), retained_.end());
-    auto over = weight_ - capacity;
+    auto over = retained_weight_ - capacity;
     for (auto first = retained_.begin(); over > 0; ++first) {
       if (!cutoff_ || cutoff_->rank != first->first) cutoff_ = Cutoff{first->first, 0};
       const auto part = std::min(over, first->second);
@@ -37,7 +37,7 @@ void TombstoneEvictor::end_poll(std::size_t capacity, bool memory_full) {
     }
   }
   retained_.clear();
-  weight_ = 0;
+  retained_weight_ = 0;
 }
 
 }  // namespace tidemark::history

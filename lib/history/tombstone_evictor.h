@@ -22,6 +22,7 @@ class TombstoneEvictor {
  public:
   // Sort key for evicting the history of deleted cursors and topics: lowest priority first, then oldest first.
   struct Rank {
+    // kFinding is for a cursor that had a finding and whose deletion is still being reported.
     enum class Priority : std::uint8_t { kNone, kFinding };
     Priority priority = Priority::kNone;
     TimeMs removed_ms = 0;
@@ -41,7 +42,7 @@ class TombstoneEvictor {
   void end_poll(std::size_t capacity, bool memory_full);
 
   // Returns how many deleted cursors and topics were evicted from the history since the last call.
-  std::size_t release_evicted_count() { return std::exchange(evicted_, 0); }
+  std::size_t release_evicted_count() { return std::exchange(evicted_count_, 0); }
 
  private:
   // The threshold for evicting the history of deleted cursors and topics. Those with a sort key below `rank` are
@@ -53,9 +54,9 @@ class TombstoneEvictor {
 
   using WeightedRank = std::pair<Rank, std::size_t>;
   std::vector<WeightedRank> retained_;  // deleted cursors and topics kept in the current poll
-  std::size_t weight_ = 0;
+  std::size_t retained_weight_ = 0;
   std::optional<Cutoff> cutoff_;
-  std::size_t evicted_ = 0;
+  std::size_t evicted_count_ = 0;
 };
 
 }  // namespace tidemark::history

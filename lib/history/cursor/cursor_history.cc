@@ -7,12 +7,12 @@
 namespace tidemark::history {
 namespace {
 
-Use last_of(const Use& a, const Use& b) { return {later_of(a.earliest, b.earliest), later_of(a.latest, b.latest)}; }
+Use later_use(const Use& a, const Use& b) { return {later_of(a.earliest, b.earliest), later_of(a.latest, b.latest)}; }
 
-// Returns a new history for a subscription that was deleted and created again. Tidemark notices the new creation time
-// only after the consumers have left. A consumer that was seen after that time belongs to the new subscription, and is
-// kept.
-CursorHistory history_of_successor(const CursorHistory& old, const model::CursorView& cursor) {
+// Returns a new history for a subscription that was deleted and created again. The last consumer is copied from `old`
+// if it was seen after the new creation time. That happens because Tidemark notices a re-creation late, only after the
+// consumers have left.
+CursorHistory history_after_recreation(const CursorHistory& old, const model::CursorView& cursor) {
   CursorHistory fresh;
   const auto consumer = old.consumers.last();
   if (consumer && is_at_or_before(cursor.metadata_created_ms, consumer->seen_ms))
@@ -24,7 +24,7 @@ CursorHistory history_of_successor(const CursorHistory& old, const model::Cursor
 
 void CursorHistory::observe(const Observation& seen, const HistoryOptions& options) {
   const auto& cursor = seen.cursor;
-  if (lifetime.was_replaced_by(cursor)) *this = history_of_successor(*this, cursor);
+  if (lifetime.was_replaced_by(cursor)) *this = history_after_recreation(*this, cursor);
   const bool has_new_creation_date = lifetime.observe(seen);
 
   const auto visit = consumers.observe(seen, coverage.first_check_ms);
@@ -33,7 +33,7 @@ void CursorHistory::observe(const Observation& seen, const HistoryOptions& optio
   dispatch.observe(seen);
   backlog.observe(seen, move.entries != 0, options.lag_window);
 
-  auto use = last_of({visit.present_ms, visit.present_ms}, last_of(move.use, reset));
+  auto use = later_use({visit.present_ms, visit.present_ms}, later_use(move.use, reset));
   if (use.latest) {
     const auto connected_ms = has_consumer(cursor) ? cursor.connected_since_ms : std::nullopt;
     const auto dated_ms = move.is_dated ? use.earliest : use.latest;
@@ -46,8 +46,8 @@ void CursorHistory::observe(const Observation& seen, const HistoryOptions& optio
   for (const auto& source : all_sources()) evidence.add(source.facts({seen, changes, *this}), source.id, seen.now);
 }
 
-// Since the position was last read, polls have only counted the consumers. That period counts as inactive, but only in
-// a temporary copy of the evidence, because the next position read may reveal a use.
+// Treats the time since the last position read as inactive, if no poll has seen a consumer in it. This assumption is
+// added only to a copy of the evidence, because the next position read may show that the cursor has moved.
 SourcedInactivity CursorHistory::inactivity(const BacklogStart& backlog_start) const {
   if (!lifetime.seen_ms) return {};
   const auto now = *lifetime.seen_ms;

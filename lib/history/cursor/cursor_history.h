@@ -22,8 +22,8 @@ namespace tidemark::history {
 struct HistoryOptions {
   Duration rhythm_merge = settings::Detect{}.rhythm_merge;  // pauses in activity up to this length are ignored
   Duration lag_window = settings::Detect{}.lag_window;
-  Duration keep_removed{30LL * 24 * 3600000};
-  bool remember_consumers = true;  // if false, the saved last consumers are erased
+  Duration keep_removed{30LL * 24 * 3600000};  // how long deleted cursors and topics are remembered
+  bool remember_consumers = true;              // if false, the saved last consumers are erased
 
   // Memory limit for topic and cursor history. New topics and cursors are not tracked while it is reached.
   std::size_t max_bytes = std::size_t{1} << 30;
@@ -31,7 +31,7 @@ struct HistoryOptions {
   std::size_t max_series = 20000;    // capacity of the TimeSeriesStore
 };
 
-// The history of one cursor. No member refers to another member; observe() passes values between them as arguments.
+// The history of one cursor. Each member tracks one aspect of the cursor, independently of the other members.
 struct CursorHistory {
   Lifetime lifetime;
   ActivityEvidence evidence;
@@ -45,7 +45,7 @@ struct CursorHistory {
   DispatchHistory dispatch;
   BacklogHistory backlog;
 
-  // The rule evaluation writes the following members.
+  // The following members hold detection results. They are written by lib/detect, not by observe().
   LastVerdict verdict;
   PinnedStorage pinned;
   RuleMemory rules;

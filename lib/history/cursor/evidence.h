@@ -34,8 +34,8 @@ struct Quiet {
   Certainty certainty;
 };
 
-// The uses and quiet periods of a cursor that one source of evidence, such as the broker's timestamps, reports. A fact
-// whose time is empty is ignored, so a source can add facts without checking their times.
+// What one source of evidence, such as the broker's timestamps, says about when a cursor was and was not used. Entries
+// with an empty time are ignored, so callers need not check their times first.
 struct Facts {
   boost::container::small_vector<Use, 2> uses = {};
   boost::container::small_vector<Quiet, 3> quiet = {};
@@ -68,13 +68,13 @@ class ActivityEvidence {
   // Merges `facts`. A time after `now` counts as `now`.
   void add(const Facts& facts, SourceId source, TimeMs now);
 
-  // Returns how long the cursor has been inactive: the unbroken quiet period that ends at `now` and starts no earlier
-  // than the last use. The confirmed part counts only kProven periods. kNoTraffic periods count only after
-  // `backlog_since_ms`, when the oldest unacknowledged message arrived.
+  // Returns since when the cursor has been inactive without interruption, both as an estimate and as a proven time.
+  // `backlog_since_ms` is when the oldest unacknowledged message arrived. A lack of traffic (kNoTraffic) counts only
+  // after that time, because before it a connected consumer had nothing to receive.
   SourcedInactivity inactivity(TimeMs now, OptionalTime backlog_since_ms = {}) const;
 
-  // True if a client is known to have used the cursor more than kClockError after `at`. A source of evidence that shows
-  // no use since `at` is then unreliable, and must not report a quiet period.
+  // True if a client is known to have used the cursor after `at`, with a margin of kClockError. Callers use this to
+  // reject data that wrongly claims that the cursor has been inactive since `at`.
   bool has_use_after(OptionalTime at) const;
   OptionalTime timestamps_doubted_ms() const { return timestamps_doubted_ms_; }
 
@@ -85,7 +85,7 @@ class ActivityEvidence {
   void fields(Archive& archive) {
     used_from_.fields(archive);
     used_until_.fields(archive);
-    for (auto& periods : quiet_) {
+    for (auto& periods : inactive_periods_) {
       archive.list(periods, [](Archive& nested, Period& period, const Period& /*before*/) {
         nested.next_time(period.from);
         nested.next_time(period.to);
@@ -97,11 +97,12 @@ class ActivityEvidence {
   }
 
  private:
+  // A time, and the source of evidence that reported it.
   struct SourcedTime {
     OptionalTime at;
     SourceId source = 0;
 
-    void raise_to(SourcedTime other);
+    void keep_later(SourcedTime other);
     bool operator==(const SourcedTime&) const = default;
     template <class Archive>
     void fields(Archive& archive) {
@@ -118,13 +119,15 @@ class ActivityEvidence {
   };
   using Periods = boost::container::static_vector<Period, kMaxPeriods>;  // disjoint, oldest first
 
+  // Inserts `added` into `periods`, joining it with the periods that it overlaps. Drops the oldest if the list is full.
   void merge(Period added, Periods& periods) const;
-  SourcedTime quiet_since(Certainty certainty, TimeMs now) const;
+  // Returns the start of the inactivity that lasts until `now` with at least this certainty. Empty if there is none.
+  SourcedTime inactive_since(Certainty certainty, TimeMs now) const;
 
-  SourcedTime used_from_;   // the highest Use::earliest
-  SourcedTime used_until_;  // the highest time of any Use
+  SourcedTime used_from_;   // lower bound on the time of the last known use
+  SourcedTime used_until_;  // upper bound on that time, or the lower bound if that is later
   // The periods without a use, indexed by Certainty. Each list also includes the periods that are more certain.
-  std::array<Periods, 3> quiet_;
+  std::array<Periods, 3> inactive_periods_;
   OptionalTime possible_use_ms_;
   OptionalTime timestamps_doubted_ms_;
 };

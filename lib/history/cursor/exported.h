@@ -42,6 +42,7 @@ struct ExportedTopic {
 struct ExportedCursors {
   std::map<std::string, ExportedTopic, std::less<>> topics;
 
+  // Returns the number of cursors on all topics.
   std::size_t cursors() const;
   // Merges in cursor metrics that were read from Prometheus for another time range.
   void add(ExportedCursors others);

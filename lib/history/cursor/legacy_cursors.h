@@ -23,13 +23,14 @@ class LegacyCursors {
   void pass_on(Observation& scalable, ConsumerHistory& consumers) const;
 
  private:
-  struct Merged {
+  // One subscription's history, combined over the migrated partitions.
+  struct MergedHistory {
     model::Inactivity inactivity;
     std::size_t segments = 0;
     std::shared_ptr<const model::ConsumerIdentity> consumer = {};
   };
 
-  std::map<std::pair<std::string, std::string>, Merged> cursors_;  // by scalable topic and subscription
+  std::map<std::pair<std::string, std::string>, MergedHistory> cursors_;  // by scalable topic and subscription
 };
 
 }  // namespace tidemark::history

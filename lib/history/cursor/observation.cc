@@ -23,7 +23,7 @@ bool last_advance_may_be_expiry(const model::CursorView& cursor) {
 }
 
 bool is_advanced_only_by_ttl(const Observation& seen) {
-  constexpr Duration kMaxPublishPause = std::chrono::days{3};  // a long weekend
+  constexpr Duration kMaxPublishPause = std::chrono::days{3};  // producers may pause for a long weekend
   const auto& cursor = seen.cursor;
   if (!last_advance_may_be_expiry(cursor) || !has_matching_stats(cursor) || seen.is_unloaded()) return false;
   const auto backlog_ms = backlog_start(seen.topic, cursor).latest;
@@ -78,8 +78,8 @@ bool wrote_to_cursor_ledger(const model::CursorView& cursor, const model::Positi
   return cursor.cursor_ledger_last_entry > known_entry + (may_be_flush ? 1 : 0);
 }
 
-// A topic that closes cleanly rewrites the metadata of its cursors. A killed broker skips that write (observed on
-// 4.0.7), so a modification date from before the topic's last load proves nothing.
+// A broker rewrites a cursor's metadata when it unloads the topic cleanly, so the modification time is the unload time.
+// A killed broker skips that write (observed on 4.0.7), so ignore a time from before the topic's last load.
 OptionalTime clean_unload_ms(const model::TopicView& topic, const model::CursorView& cursor) {
   const bool is_closed = topic.loaded == model::Loaded::kNo && cursor.cursor_ledger == -1;
   const bool was_rewritten =

@@ -17,7 +17,8 @@ namespace tidemark::history {
 struct DrainPolicies {
   std::int64_t ttl_seconds = 0;  // 0 if there is no TTL
   model::BacklogQuota quota = {};
-  std::optional<model::Position> slowest = {};  // normalised position of the slowest durable cursor, if a quota evicts
+  // The normalised position of the topic's slowest durable cursor. Set only if the backlog quota evicts messages.
+  std::optional<model::Position> slowest = {};
 };
 
 // The input for updating one cursor's history. It holds references, and must not outlive the poll.
@@ -28,17 +29,19 @@ struct Observation {
   DrainPolicies drains = {};
   bool follows_gap = false;  // the topic was not monitored for longer than kMaxMonitoringGap before this poll
 
-  // What Tidemark instances exported to Prometheus, newest first.
+  // This cursor's metrics that earlier runs or other Tidemark instances exported to Prometheus, newest first.
   std::span<const ExportedCursorValues> exports = {};
-  OptionalTime taken_over_ms = {};            // when this instance began to monitor the topic; see ExportedTopic
-  model::Inactivity by_broker_metrics = {};   // according to the brokers' metrics in Prometheus
-  model::Inactivity on_legacy_segments = {};  // on the partitions that were migrated to this scalable topic
+  OptionalTime taken_over_ms = {};  // when this instance began to monitor the topic; see ExportedTopic
+  // The cursor's inactivity according to the brokers' metrics in Prometheus.
+  model::Inactivity by_broker_metrics = {};
+  // For a scalable topic: the subscription's inactivity on the partitions that the topic was migrated from.
+  model::Inactivity on_legacy_segments = {};
 
   bool is_unloaded() const { return topic.loaded == model::Loaded::kNo; }
   // True if the topic is unloaded and its metadata was read after the unload.
   bool was_read_after_unload() const { return is_unloaded() && topic.read_since_absent; }
-  // True if the topic was not closed cleanly. The exact position is then only in the cursor ledger, which no response
-  // shows.
+  // True if the topic is unloaded but was not closed cleanly, as after a broker crash. The cursor's exact position is
+  // then stored only in its cursor ledger, which the admin API does not show.
   bool has_crashed() const { return was_read_after_unload() && cursor.cursor_ledger != -1; }
 };
 
@@ -52,7 +55,8 @@ inline bool has_consumer(const model::CursorView& cursor) { return cursor.consum
 inline bool has_exact_position(const model::CursorView& cursor) {
   return cursor.mark_delete && !cursor.position_is_lower_bound;
 }
-// True if the topic stats are not older than the position, so that their timestamps apply to it.
+// True if the topic stats were read no earlier than the cursor's position. Only then do the activity timestamps in the
+// stats include the move to that position.
 inline bool has_matching_stats(const model::CursorView& cursor) { return cursor.stats_at_ms >= cursor.position_at_ms; }
 
 // True if the cursor's last advance happened within a second of its last message expiry.

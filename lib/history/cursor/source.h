@@ -20,15 +20,15 @@ struct CursorChanges {
 
 // The input of a Source. It holds references, and must not outlive the poll.
 struct SourceInput {
-  const Observation& seen;
+  const Observation& seen;  // this poll's data about the cursor
   const CursorChanges& changes;
-  const CursorHistory& history;  // includes this poll's responses, and the facts of the sources with a lower ID
+  const CursorHistory& history;  // already updated by this poll, and by the sources that ran before this one
 };
 
 struct Source {
-  SourceId id;            // unique; sources run in ascending order
-  std::string_view name;  // shown to operators as the source of an age
-  Facts (*facts)(const SourceInput&);
+  SourceId id;                         // unique; sources run in ascending order
+  std::string_view name;               // shown to operators as the source of an age
+  Facts (*facts)(const SourceInput&);  // derives when the cursor was and was not used
 };
 
 // IDs and names of the sources of evidence that are needed outside their own files.
@@ -41,9 +41,9 @@ std::span<const Source> all_sources();
 // Returns an empty name if no source has this ID. Thread-safe.
 std::string_view source_name(SourceId id);
 
-// Builds a Use for a report that a client used the cursor at or after `earliest`. If the history considers the cursor
-// inactive at that time, the history is wrong. The Use then extends to `latest`, which cancels the inactivity up to
-// there. `tolerance` is the possible error of `earliest`.
+// Returns the Use to record when a source of evidence says that a client used the cursor at or after `earliest`, give
+// or take `tolerance`. If `history` had the cursor as inactive at that time, it has missed activity. The Use then lasts
+// until `latest`, so that the inactivity starts again from there.
 Use reported_use(const CursorHistory& history, OptionalTime earliest, OptionalTime latest,
                  Duration tolerance = kClockError);
 

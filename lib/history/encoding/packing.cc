@@ -27,32 +27,32 @@ void Packer::start(TimeMs poll_ms) {
 }
 
 void Packer::begin() {
-  mask_ = 0;
-  bit_ = 0;
-  at_ = body_.data();
+  present_fields_ = 0;
+  next_field_bit_ = 0;
+  next_byte_ = body_.data();
   reserve();
   last_position_ = {};
 }
 
 void Packer::end(std::string& out) const {
-  if (bit_ > kMaskBits) throw std::logic_error("a packed record cannot have more than 128 fields");
+  if (next_field_bit_ > kMaskBits) throw std::logic_error("a packed record cannot have more than 128 fields");
   char mask[kMaxMaskBytes];
-  const auto* mask_end = put_varint(mask, mask_);
+  const auto* mask_end = put_varint(mask, present_fields_);
   out.append(mask, static_cast<std::size_t>(mask_end - mask));
-  out.append(body_.data(), static_cast<std::size_t>(at_ - body_.data()));
+  out.append(body_.data(), static_cast<std::size_t>(next_byte_ - body_.data()));
 }
 
 void Packer::reserve(std::size_t more) {
-  const auto used = static_cast<std::size_t>(at_ - body_.data());
+  const auto used = static_cast<std::size_t>(next_byte_ - body_.data());
   if (body_.size() - used >= kRecordReserve + more) return;
   body_.resize(2 * (used + kRecordReserve + more));
-  at_ = body_.data() + used;
+  next_byte_ = body_.data() + used;
 }
 
 void Packer::next_text(std::string_view text) {
   reserve(text.size());
   varint(text.size());
-  at_ = std::copy(text.begin(), text.end(), at_);
+  next_byte_ = std::copy(text.begin(), text.end(), next_byte_);
   reserve();
 }
 
@@ -77,19 +77,19 @@ void Unpacker::start(TimeMs poll_ms, Duration shift) {
 }
 
 void Unpacker::begin() {
-  mask_ = read_varint<Mask>(kMaskBits);
-  bit_ = 0;
+  present_fields_ = read_varint<Mask>(kMaskBits);
+  next_field_bit_ = 0;
   last_position_ = {};
 }
 
 std::string_view Unpacker::text() {
   const auto size = varint();
-  if (size > static_cast<std::size_t>(end_ - at_)) {
+  if (size > static_cast<std::size_t>(end_ - next_byte_)) {
     fail();
     return {};
   }
-  const std::string_view text(at_, size);
-  at_ += size;
+  const std::string_view text(next_byte_, size);
+  next_byte_ += size;
   return text;
 }
 
@@ -103,15 +103,15 @@ void Unpacker::similar_text(std::string& value) {
 }
 
 std::string_view Unpacker::rest() {
-  const std::string_view left(at_, static_cast<std::size_t>(end_ - at_));
-  at_ = end_;
+  const std::string_view left(next_byte_, static_cast<std::size_t>(end_ - next_byte_));
+  next_byte_ = end_;
   return left;
 }
 
 void Unpacker::fail() {
   failed_ = true;
-  at_ = end_;
-  mask_ = 0;
+  next_byte_ = end_;
+  present_fields_ = 0;
 }
 
 model::Position Unpacker::next_position() {

@@ -34,13 +34,15 @@ inline std::int64_t zigzag_decode(std::uint64_t value) {
   return static_cast<std::int64_t>(value >> 1U) ^ -static_cast<std::int64_t>(value & 1U);
 }
 
-// Reserved code for a timestamp that equals the poll time. Other timestamps are encoded as deltas. To avoid ambiguity,
-// a delta that would get this code takes the code that the poll time would have had.
+// The encoded value of a timestamp that equals the poll time. All other timestamps are encoded as differences.
 constexpr std::uint64_t kPollCode = 1;
+// Returns the value that the poll time would have if it were encoded as its difference from `last`.
 inline std::uint64_t poll_code(TimeMs poll_ms, TimeMs last) { return zigzag_encode(wrapping_add(poll_ms, -1, last)); }
-inline std::uint64_t swap_poll_code(std::uint64_t code, std::uint64_t of_poll) {
-  if (code == kPollCode) return of_poll;
-  return code == of_poll ? kPollCode : code;
+// Exchanges the values kPollCode and `poll_time_code`, and returns any other `code` unchanged. This gives kPollCode to
+// the poll time without colliding with another timestamp. Applying the function twice restores `code`.
+inline std::uint64_t swap_poll_code(std::uint64_t code, std::uint64_t poll_time_code) {
+  if (code == kPollCode) return poll_time_code;
+  return code == poll_time_code ? kPollCode : code;
 }
 
 // Marks which fields an encoded record contains: one bit per field, starting at the least significant bit.
@@ -86,6 +88,7 @@ class Packer {
   void number(const std::optional<std::int64_t>& value) {
     if (presence(value.has_value())) signed_number(*value);
   }
+  // Writes an unsigned number, unless it is 0.
   void count(std::uint64_t value) {
     if (presence(value != 0)) varint(value);
   }
@@ -137,8 +140,8 @@ class Packer {
     }
   }
 
-  // The next_* functions encode a value even if it is the default, and use no bit in the mask of present fields. Use
-  // them for list items.
+  // The next_* functions always write their value, whereas the functions above omit a default value and note that in
+  // the record's bit mask. Use next_* for list items, because the mask has only 128 bits.
   void next_time(TimeMs value) {
     varint(swap_poll_code(zigzag_encode(wrapping_add(value, -1, last_time_)), poll_code(poll_ms_, last_time_)));
     if (value != poll_ms_) last_time_ = value;
@@ -153,31 +156,31 @@ class Packer {
 
   // Records whether the next field is encoded or omitted, so that Unpacker knows whether to read it. Returns `present`.
   bool presence(bool present) {
-    mask_ |= static_cast<Mask>(present) << bit_++;
+    present_fields_ |= static_cast<Mask>(present) << next_field_bit_++;
     return present;
   }
 
  private:
   // Writes a varint without a bounds check, because begin() and list() reserve enough buffer space.
-  void varint(std::uint64_t value) { at_ = put_varint(at_, value); }
+  void varint(std::uint64_t value) { next_byte_ = put_varint(next_byte_, value); }
   void reserve(std::size_t more = 0);
   void signed_number(std::int64_t value) { varint(zigzag_encode(value)); }
   void next_position(const model::Position& value);
 
-  Mask mask_ = 0;
-  unsigned bit_ = 0;
+  Mask present_fields_ = 0;
+  unsigned next_field_bit_ = 0;
   TimeMs poll_ms_ = 0;
   TimeMs last_time_ = 0;  // the next timestamp is encoded as its difference from this one
   model::Position last_position_;
   std::string_view last_text_;
   std::vector<char> body_;
-  char* at_ = nullptr;  // write position in body_
+  char* next_byte_ = nullptr;  // write position in body_
 };
 
 // Decodes records into default-initialized objects. Mirrors Packer and must not outlive its input.
 class Unpacker {
  public:
-  explicit Unpacker(std::string_view bytes) : at_(bytes.data()), end_(bytes.data() + bytes.size()) {}
+  explicit Unpacker(std::string_view bytes) : next_byte_(bytes.data()), end_(bytes.data() + bytes.size()) {}
 
   // Prepares for decoding; call it once, first. `poll_ms` must be the value given to Packer::start(). `shift` is added
   // to all decoded timestamps.
@@ -191,13 +194,13 @@ class Unpacker {
     value.fields(*this);
     return !failed_;
   }
-  char byte() { return at_ != end_ ? *at_++ : '\0'; }
+  char byte() { return next_byte_ != end_ ? *next_byte_++ : '\0'; }
   std::string_view text();
   // Consumes and returns the remaining bytes.
   std::string_view rest();
   // True if the input was malformed. Reads after a failure return default values.
   bool failed() const { return failed_; }
-  bool at_end() const { return at_ == end_; }
+  bool at_end() const { return next_byte_ == end_; }
 
   void number(std::int64_t& value, std::int64_t default_value = 0) {
     value = presence() ? signed_number() : default_value;
@@ -212,6 +215,7 @@ class Unpacker {
     if (presence()) return next_enum(value, last);
     value = Enum{};
   }
+  // Reads a value that was stored as its difference from `other`.
   void near(std::int64_t& value, std::int64_t other) {
     value = presence() ? wrapping_add(other, 1, signed_number()) : other;
   }
@@ -233,6 +237,7 @@ class Unpacker {
   void position(std::optional<model::Position>& value) {
     if (presence()) value = next_position();
   }
+  // Reads a string that was stored without the prefix that it shares with the previous string.
   void similar_text(std::string& value);
   void restart_times() {
     if (presence()) last_time_ = kTimeBase;
@@ -250,7 +255,7 @@ class Unpacker {
     items.clear();
     if (!presence()) return;
     const auto count = varint();
-    if (count > items.max_size() || count > static_cast<std::size_t>(end_ - at_)) return fail();
+    if (count > items.max_size() || count > static_cast<std::size_t>(end_ - next_byte_)) return fail();
     typename Items::value_type before{};
     for (std::size_t i = 0; i < count; ++i) {
       visit(*this, items.emplace_back(), before);
@@ -274,19 +279,21 @@ class Unpacker {
     if (number > static_cast<std::uint64_t>(last)) return fail();
     value = static_cast<Enum>(number);
   }
-  bool presence(bool = false) { return ((mask_ >> bit_++) & 1U) != 0; }
+  // Returns whether the record contains the next field. The unused parameter matches Packer::presence().
+  bool presence(bool = false) { return ((present_fields_ >> next_field_bit_++) & 1U) != 0; }
 
  private:
   void fail();
   std::uint64_t varint() {
-    if (at_ != end_ && static_cast<unsigned char>(*at_) < 0x80) return static_cast<unsigned char>(*at_++);
+    if (next_byte_ != end_ && static_cast<unsigned char>(*next_byte_) < 0x80)
+      return static_cast<unsigned char>(*next_byte_++);
     return read_varint<std::uint64_t>(64);
   }
   template <class Number>
   Number read_varint(unsigned bits) {
     Number value = 0;
-    for (unsigned shift = 0; at_ != end_ && shift < bits; shift += 7) {
-      const auto octet = static_cast<unsigned char>(*at_++);
+    for (unsigned shift = 0; next_byte_ != end_ && shift < bits; shift += 7) {
+      const auto octet = static_cast<unsigned char>(*next_byte_++);
       value |= static_cast<Number>(octet & 0x7FU) << shift;
       if (octet < 0x80) return value;
     }
@@ -296,10 +303,10 @@ class Unpacker {
   std::int64_t signed_number() { return zigzag_decode(varint()); }
   model::Position next_position();
 
-  const char* at_;
+  const char* next_byte_;
   const char* end_;
-  Mask mask_ = 0;
-  unsigned bit_ = 0;
+  Mask present_fields_ = 0;
+  unsigned next_field_bit_ = 0;
   TimeMs poll_ms_ = 0;
   TimeMs last_time_ = 0;
   Duration shift_{0};

@@ -35,7 +35,7 @@ class PackedTopic {
   PackedTopic(std::string_view name, TimeMs seen_ms, std::size_t cursors, std::string_view packed);
 
   std::string_view name() const { return {buffer_.get() + sizeof(Head), head().name}; }
-  TimeMs seen_ms() const { return head().seen_ms; }
+  TimeMs seen_ms() const { return head().seen_ms; }  // the last poll that included the topic
   std::size_t cursors() const { return head().cursors; }
   std::size_t bytes() const { return size_of(head()); }
 
@@ -68,16 +68,17 @@ class PackedTopic {
   Change pack_topic_level(TopicHistory& topic_level, std::string_view encoded_cursors, Packer& packer,
                           std::string& scratch);
 
-  void prefetch() const { tidemark::prefetch(buffer_.get(), kTypicalBytes); }
+  void prefetch() const { tidemark::prefetch(buffer_.get(), kPrefetchBytes); }
 
  private:
-  static constexpr std::size_t kTypicalBytes = 256;  // bytes to prefetch, including the Head and the topic name
+  static constexpr std::size_t kPrefetchBytes = 256;  // bytes to prefetch, including the Head and the topic name
 
+  // The start of the buffer. The topic name and the encoded history follow it.
   struct Head {
     TimeMs seen_ms = 0;
-    std::uint32_t name = 0;
-    std::uint32_t packed = 0;
-    std::uint32_t cursors = 0;
+    std::uint32_t name = 0;     // length of the topic name in bytes
+    std::uint32_t packed = 0;   // length of the encoded history in bytes
+    std::uint32_t cursors = 0;  // number of cursors
     Saved saved = Saved::kDirty;
   };
 

@@ -12,7 +12,7 @@ namespace {
 
 // Serializes a double as its 64-bit pattern.
 template <class Archive>
-void bits(Archive& archive, double& value) {
+void serialize_double(Archive& archive, double& value) {
   auto number = std::bit_cast<std::int64_t>(value);
   archive.number(number);
   value = std::bit_cast<double>(number);
@@ -21,10 +21,10 @@ void bits(Archive& archive, double& value) {
 }  // namespace
 
 void Series::add(TimeMs at, std::int64_t value, Duration window) {
-  if (at <= last_.at) return;
+  if (at <= last_sample_.at) return;
   slot_ms_ = std::max<std::int64_t>(window.count() / kSlots, 1);
-  if (last_.at != 0) spread(last_.at, std::min(at, last_.at + slot_ms_));
-  last_ = {at, value};
+  if (last_sample_.at != 0) accumulate_last_value(last_sample_.at, std::min(at, last_sample_.at + slot_ms_));
+  last_sample_ = {at, value};
   drop_before(at - window.count());
 }
 
@@ -34,41 +34,41 @@ void Series::prepend(std::span<const Point> older, Duration window) {
   for (const auto& [at, value] : older) {
     if (at < end) before.add(at, value, window);
   }
-  if (before.last_.at == 0) return;
-  before.close();
+  if (before.last_sample_.at == 0) return;
+  before.finish_slot();
   slot_ms_ = before.slot_ms_;
   runs_.insert(runs_.begin(), before.runs_.begin(), before.runs_.end());
-  drop_before(last_.at - window.count());
+  drop_before(last_sample_.at - window.count());
 }
 
 Point Series::first() const {
   if (!runs_.empty()) return {runs_.front().first, runs_.front().value};
-  return seen_ms_ != 0 ? current_slot_point() : last_;
+  return slot_covered_ms_ != 0 ? current_slot_point() : last_sample_;
 }
 
 // Treats the last sample's value as constant from `from` to `to`, and adds it to the time-weighted mean of each
 // downsampling interval in that period.
-void Series::spread(TimeMs from, TimeMs to) {
+void Series::accumulate_last_value(TimeMs from, TimeMs to) {
   while (from < to) {
     if (from >= slot_end_) {
-      close();
+      finish_slot();
       slot_end_ = (from / slot_ms_ + 1) * slot_ms_;
     }
     const auto until = std::min(to, slot_end_);
     const auto length = until - from;
-    seen_ms_ += length;
-    const auto share = static_cast<double>(length) / static_cast<double>(seen_ms_);
-    mean_ += (static_cast<double>(last_.value) - mean_) * share;
+    slot_covered_ms_ += length;
+    const auto share = static_cast<double>(length) / static_cast<double>(slot_covered_ms_);
+    mean_ += (static_cast<double>(last_sample_.value) - mean_) * share;
     const auto before_end = static_cast<double>(slot_end_ - from) - static_cast<double>(length) / 2;
-    middle_ms_ += (before_end - middle_ms_) * share;
+    mean_ms_before_slot_end_ += (before_end - mean_ms_before_slot_end_) * share;
     from = until;
   }
 }
 
-Point Series::current_slot_point() const { return {slot_end_ - rounded(middle_ms_), rounded(mean_)}; }
+Point Series::current_slot_point() const { return {slot_end_ - rounded(mean_ms_before_slot_end_), rounded(mean_)}; }
 
-void Series::close() {
-  if (seen_ms_ == 0) return;
+void Series::finish_slot() {
+  if (slot_covered_ms_ == 0) return;
   const auto [at, value] = current_slot_point();
   const bool continues = !runs_.empty() && runs_.back().value == value && at - runs_.back().last <= slot_ms_ * 3 / 2;
   if (continues) {
@@ -76,8 +76,8 @@ void Series::close() {
   } else {
     runs_.push_back({at, at, value});
   }
-  seen_ms_ = 0;
-  mean_ = middle_ms_ = 0;
+  slot_covered_ms_ = 0;
+  mean_ = mean_ms_before_slot_end_ = 0;
 }
 
 void Series::drop_before(TimeMs before) {
@@ -89,8 +89,8 @@ void Series::drop_before(TimeMs before) {
 }
 
 void Series::shift(Duration by) {
-  if (last_.at == 0) return;
-  last_.at += by.count();
+  if (last_sample_.at == 0) return;
+  last_sample_.at += by.count();
   slot_end_ += by.count();
   for (auto& run : runs_) {
     run.first += by.count();
@@ -109,30 +109,30 @@ std::vector<Point> Series::points() const {
     }
     points.push_back({run.last, run.value});
   }
-  if (seen_ms_ != 0) points.push_back(current_slot_point());
+  if (slot_covered_ms_ != 0) points.push_back(current_slot_point());
   return points;
 }
 
 std::vector<Point> Series::points_with_latest() const {
   auto all = points();
-  if (all.empty() || all.back().at < last_.at) all.push_back(last_);
+  if (all.empty() || all.back().at < last_sample_.at) all.push_back(last_sample_);
   return all;
 }
 
 template <class Archive>
 void Series::fields(Archive& archive) {
-  archive.time(last_.at);
-  archive.number(last_.value);
+  archive.time(last_sample_.at);
+  archive.number(last_sample_.value);
   archive.number(slot_ms_);
   archive.list(runs_, [](Archive& nested, Run& run, const Run& before) {
     nested.next_time(run.first);
     nested.next_time(run.last);
     nested.next_delta(run.value, before.value);
   });
-  archive.near(slot_end_, last_.at);
-  archive.number(seen_ms_);
-  bits(archive, mean_);
-  bits(archive, middle_ms_);
+  archive.near(slot_end_, last_sample_.at);
+  archive.number(slot_covered_ms_);
+  serialize_double(archive, mean_);
+  serialize_double(archive, mean_ms_before_slot_end_);
 }
 
 void Series::pack(std::string& out) const {
@@ -150,8 +150,9 @@ bool Series::unpack(std::string_view bytes) {
     return std::abs(number) < static_cast<double>(kMaxValue);
   };  // the range check also rejects NaN
   const auto in_order = [&](const Run& run) { return near(run.first) && near(run.last) && run.first <= run.last; };
-  const bool valid = !unpacker.failed() && unpacker.at_end() && near(last_.at) && near(slot_end_) && near(slot_ms_) &&
-                     near(seen_ms_) && in_range(mean_) && in_range(middle_ms_) && middle_ms_ >= 0 &&
+  const bool valid = !unpacker.failed() && unpacker.at_end() && near(last_sample_.at) && near(slot_end_) &&
+                     near(slot_ms_) && near(slot_covered_ms_) && in_range(mean_) &&
+                     in_range(mean_ms_before_slot_end_) && mean_ms_before_slot_end_ >= 0 &&
                      (slot_ms_ > 0 || runs_.empty()) && std::all_of(runs_.begin(), runs_.end(), in_order);
   if (!valid) *this = {};
   return valid;

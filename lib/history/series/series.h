@@ -43,15 +43,15 @@ class Series {
   // slot.
   std::vector<Point> points() const;
 
-  // Returns points() followed by the latest sample. points() omits that sample, because it weights each sample by the
-  // time until the next one.
+  // Returns points() followed by the latest sample. The averages in points() include a sample only once the next sample
+  // has arrived.
   std::vector<Point> points_with_latest() const;
 
   // Adds `by` to all timestamps.
   void shift(Duration by);
 
-  TimeMs last_ms() const { return last_.at; }  // time of the last sample; 0 if the series is empty
-  std::int64_t last_value() const { return last_.value; }
+  TimeMs last_ms() const { return last_sample_.at; }  // time of the last sample; 0 if the series is empty
+  std::int64_t last_value() const { return last_sample_.value; }
   std::size_t bytes() const { return runs_.capacity() * sizeof(Run); }
 
   bool operator==(const Series&) const = default;
@@ -74,21 +74,21 @@ class Series {
     bool operator==(const Run&) const = default;
   };
 
-  void spread(TimeMs from, TimeMs to);
-  void close();
+  void accumulate_last_value(TimeMs from, TimeMs to);
+  void finish_slot();
   void drop_before(TimeMs before);
   Point current_slot_point() const;
 
   std::int64_t slot_ms_ = 0;
   std::vector<Run> runs_;
-  Point last_;
+  Point last_sample_;
 
   // Running values for the mean of the current downsampling interval.
   TimeMs slot_end_ = 0;
-  std::int64_t seen_ms_ = 0;
+  std::int64_t slot_covered_ms_ = 0;
   double mean_ = 0;
   // Mean time of the data in the current downsampling interval, in milliseconds before the end of that interval.
-  double middle_ms_ = 0;
+  double mean_ms_before_slot_end_ = 0;
 };
 
 }  // namespace tidemark::history

@@ -22,6 +22,7 @@ class TimeSeriesStore {
 
   // `capacity` is the maximum number of series. 20,000 constantly changing series use tens of megabytes.
   explicit TimeSeriesStore(std::size_t capacity) : capacity_(capacity) {}
+  // Sets the maximum number of series. Existing series are kept.
   void limit(std::size_t capacity) { capacity_ = capacity; }
 
   // Adds a sample to the named series. Returns false if the series is new and the store is full.
@@ -40,14 +41,14 @@ class TimeSeriesStore {
   // Adds `by` to all sample times after a clock jump. Sample values are not adjusted, so they must not be timestamps.
   void shift(Duration by);
 
-  std::size_t size() const { return all_.size(); }
+  std::size_t size() const { return series_by_name_.size(); }
   // Returns and resets the number of samples rejected because the store was full.
-  std::size_t release_rejected_count() { return std::exchange(rejected_, 0); }
+  std::size_t release_rejected_count() { return std::exchange(rejected_samples_, 0); }
   // The number of calls to add() so far.
   std::uint64_t writes() const { return writes_; }
   std::size_t bytes() const;
 
-  bool operator==(const TimeSeriesStore& other) const { return all_ == other.all_; }
+  bool operator==(const TimeSeriesStore& other) const { return series_by_name_ == other.series_by_name_; }
 
   // Access to all series for the state file.
   void for_each(const std::function<void(std::string_view name, const Series&)>& visit) const;
@@ -57,8 +58,8 @@ class TimeSeriesStore {
   void evict_stale(TimeMs now);
 
   std::size_t capacity_;
-  std::map<std::string, Series, std::less<>> all_;
-  std::size_t rejected_ = 0;
+  std::map<std::string, Series, std::less<>> series_by_name_;
+  std::size_t rejected_samples_ = 0;
   std::uint64_t writes_ = 0;
 };
 

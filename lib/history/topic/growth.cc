@@ -14,18 +14,21 @@ constexpr double kMaxGrowthPerPublishedByte = 1.1;
 constexpr std::int64_t kMaxEntryMetadataBytes = 20;
 
 // Returns an upper bound on the storage used by the messages published since the topic was loaded.
-std::int64_t stored_bytes(const model::TopicView& topic) {
+std::int64_t max_published_bytes(const model::TopicView& topic) {
   return wrapping_add(*topic.bytes_in, kMaxEntryMetadataBytes, topic.messages_in.value_or(0));
 }
 
-bool exceed(std::int64_t grown, std::int64_t published) {
+bool is_excess_growth(std::int64_t grown, std::int64_t published) {
   return grown > 0 && static_cast<double>(grown) > kMaxGrowthPerPublishedByte * static_cast<double>(published);
 }
 
 // True if the topic has stayed loaded since `at`. A reload would have reopened its cursors and created a new ledger.
 bool loaded_since(const model::TopicView& topic, TimeMs at) {
-  const auto by = [at](const std::optional<TimeMs>& created) { return created && *created > 0 && *created <= at; };
-  return by(topic.epoch_started_ms) || (topic.ledger_open && by(topic.last_ledger_created_ms));
+  const auto is_early_enough = [at](const std::optional<TimeMs>& created) {
+    return created && *created > 0 && *created <= at;
+  };
+  return is_early_enough(topic.epoch_started_ms) ||
+         (topic.ledger_open && is_early_enough(topic.last_ledger_created_ms));
 }
 
 // True if the topic's size comes from broker stats that may predate its last topic stats. By default, a broker caches
@@ -37,15 +40,15 @@ bool may_be_outdated(const model::TopicView& topic) {
 
 }  // namespace
 
-std::int64_t Growth::grown() const { return wrapping_add(newest_.total, -1, first_.total); }
-std::int64_t Growth::published() const { return wrapping_add(newest_.published, -1, first_.published); }
+std::int64_t Growth::grown() const { return wrapping_add(newest_.total, -1, baseline_.total); }
+std::int64_t Growth::published() const { return wrapping_add(newest_.published, -1, baseline_.published); }
 
-bool Growth::exceeds() const { return exceed(grown(), published()); }
+bool Growth::has_excess_growth() const { return is_excess_growth(grown(), published()); }
 
 // Excludes the period between the previous sample and `now` from the measured storage growth.
 void Growth::skip_interval(const Sample& now) {
-  first_.total = wrapping_add(now.total, -1, grown());
-  first_.published = wrapping_add(now.published, -1, published());
+  baseline_.total = wrapping_add(now.total, -1, grown());
+  baseline_.published = wrapping_add(now.published, -1, published());
   last_excess_growth_ms_ += now.at - newest_.at;
 }
 
@@ -55,27 +58,27 @@ void Growth::skip_interval(const Sample& now) {
 void Growth::observe(const model::TopicView& topic, Duration window, Duration max_gap) {
   const auto at = std::max(topic.broker_stats_at_ms, topic.stats_at_ms);
   if (!topic.total_bytes || !topic.bytes_in || at <= newest_.at) return;
-  const Sample now{at, *topic.total_bytes, stored_bytes(topic)};
+  const Sample now{at, *topic.total_bytes, max_published_bytes(topic)};
   if (now.total < newest_.total && may_be_outdated(topic)) return;
   const bool read = at - topic.internal_at_ms <= max_gap.count();
   const bool continuous = at - newest_.at <= max_gap.count() || (read && loaded_since(topic, newest_.at));
   const bool comparable = continuous && topic.epoch == epoch_ && now.published >= newest_.published;
   const bool restart = now.total < newest_.total || (!comparable && !unexplained(window));
   const bool rises =
-      exceed(wrapping_add(now.total, -1, newest_.total), wrapping_add(now.published, -1, newest_.published));
+      is_excess_growth(wrapping_add(now.total, -1, newest_.total), wrapping_add(now.published, -1, newest_.published));
   if (comparable && rises) last_excess_growth_ms_ = at;
   if (!comparable && !restart) skip_interval(now);
   newest_ = now;
   epoch_ = topic.epoch;
-  const bool explained = at - first_.at >= window.count() && !exceeds();
+  const bool explained = at - baseline_.at >= window.count() && !has_excess_growth();
   if (!restart && !explained && at - last_excess_growth_ms_ < window.count()) return;
-  first_ = newest_;
+  baseline_ = newest_;
   last_excess_growth_ms_ = at;
 }
 
 std::optional<Growth::UnexplainedGrowth> Growth::unexplained(Duration window) const {
-  if (newest_.at - first_.at < window.count() || !exceeds()) return std::nullopt;
-  return UnexplainedGrowth{first_.at, grown(), published()};
+  if (newest_.at - baseline_.at < window.count() || !has_excess_growth()) return std::nullopt;
+  return UnexplainedGrowth{baseline_.at, grown(), published()};
 }
 
 }  // namespace tidemark::history

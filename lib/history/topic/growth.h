@@ -25,10 +25,10 @@ class Growth {
   // Returns nullopt until that has lasted for `window`.
   std::optional<UnexplainedGrowth> unexplained(Duration window) const;
 
-  // Returns the time until which unexplained() keeps its result if the topic's stats stay the same. Returns 0 if the
-  // next poll can change the result.
+  // Returns until when the result of unexplained() stays valid, provided that the topic's stats do not change. Returns
+  // 0 if it must be computed again in the next poll.
   TimeMs steady_until(Duration window) const {
-    return last_excess_growth_ms_ == newest_.at ? 0 : first_.at + window.count();
+    return last_excess_growth_ms_ == newest_.at ? 0 : baseline_.at + window.count();
   }
 
   // When a broker last reported the topic's size; 0 if never.
@@ -42,30 +42,30 @@ class Growth {
     archive.count(epoch_);
     if (!archive.presence(newest_.at != 0)) return;
     archive.next_time(newest_.at);
-    archive.next_time(first_.at);
+    archive.next_time(baseline_.at);
     archive.next_time(last_excess_growth_ms_);
     archive.next_delta(newest_.total, 0);
-    archive.next_delta(first_.total, newest_.total);
+    archive.next_delta(baseline_.total, newest_.total);
     archive.next_delta(newest_.published, 0);
-    archive.next_delta(first_.published, newest_.published);
+    archive.next_delta(baseline_.published, newest_.published);
   }
 
  private:
   struct Sample {
-    TimeMs at = 0;  // when the topic's stats were read; 0 if the sample is empty
-    std::int64_t total = 0;
-    std::int64_t published = 0;
+    TimeMs at = 0;               // when the topic's stats were read; 0 if the sample is empty
+    std::int64_t total = 0;      // the topic's storage size in bytes
+    std::int64_t published = 0;  // bytes published since the topic was loaded
 
     bool operator==(const Sample&) const = default;
   };
 
   std::int64_t grown() const;
   std::int64_t published() const;
-  bool exceeds() const;
+  bool has_excess_growth() const;
   void skip_interval(const Sample& now);
 
-  std::uint64_t epoch_ = 0;
-  Sample first_;  // baseline from which the topic's storage growth is measured
+  std::uint64_t epoch_ = 0;  // the topic's reload count at the newest sample
+  Sample baseline_;          // baseline from which the topic's storage growth is measured
   Sample newest_;
   TimeMs last_excess_growth_ms_ = 0;  // last time storage grew by more than the published bytes
 };

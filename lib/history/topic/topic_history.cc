@@ -70,13 +70,13 @@ void TopicHistory::observe_last_ledger(const model::Ledger& last) {
   const bool reported = last.entries && last.bytes;
   if (!reported && last.id == last_ledger_) return;
   last_ledger_ = last.id;
-  last_entries_ = reported ? last.entries : std::nullopt;
-  last_bytes_ = reported ? last.bytes : std::nullopt;
+  last_ledger_entries_ = reported ? last.entries : std::nullopt;
+  last_ledger_bytes_ = reported ? last.bytes : std::nullopt;
 }
 
 std::optional<model::Ledger> TopicHistory::last_ledger() const {
-  if (!last_entries_ || !last_bytes_) return std::nullopt;
-  return model::Ledger{last_ledger_, last_entries_, last_bytes_, {}, false};
+  if (!last_ledger_entries_ || !last_ledger_bytes_) return std::nullopt;
+  return model::Ledger{last_ledger_, last_ledger_entries_, last_ledger_bytes_, {}, false};
 }
 
 void TopicHistory::observe_first_ledger(const model::TopicView& topic) {

@@ -82,8 +82,8 @@ class TopicHistory {
       nested.next_delta(closing.first, before.first);
       nested.next_time(closing.second);
     });
-    archive.number(last_entries_);
-    archive.number(last_bytes_);
+    archive.number(last_ledger_entries_);
+    archive.number(last_ledger_bytes_);
     archive.list(last_findings,
                  [](Archive& nested, LastFinding& item, const auto& /*before*/) { item.fields(nested); });
     archive.number(last_size.total_bytes);
@@ -102,13 +102,13 @@ class TopicHistory {
 
   TimeMs producers_read_ms_ = 0;
   std::int64_t messages_in_ = 0;
-  std::uint64_t epoch_ = 0;
+  std::uint64_t epoch_ = 0;  // the topic's reload count
   std::optional<TimeMs> no_producer_since_ms_;
 
   TimeMs ledgers_read_ms_ = 0;
   std::int64_t last_ledger_ = -1;
-  std::optional<std::int64_t> last_entries_;  // entry count of the last ledger
-  std::optional<std::int64_t> last_bytes_;
+  std::optional<std::int64_t> last_ledger_entries_;  // entry count of the last ledger
+  std::optional<std::int64_t> last_ledger_bytes_;
   std::int64_t first_ledger_ = -1;
   // Since when no durable cursor has needed the topic's oldest ledger; 0 while one needs it.
   TimeMs first_unneeded_since_ms_ = 0;

@@ -25,23 +25,24 @@ void BacklogHistory::observe(const Observation& seen, bool has_moved, Duration l
     began_ms = {};
   }
   if (!seen.is_unloaded()) began_ms = start_of_unconsumed_backlog(seen);
-  if (is_new_response(cursor.stats_at_ms, stats_ms_)) observe_stats(cursor);
-  if (cursor.backlog_entries && is_new_response(cursor.backlog_at_ms, counted_ms_)) sample(seen, lag_window);
+  if (is_new_response(cursor.stats_at_ms, stats_read_ms_)) observe_stats(cursor);
+  if (cursor.backlog_entries && is_new_response(cursor.backlog_at_ms, backlog_read_ms_))
+    add_backlog_sample(seen, lag_window);
 }
 
 void BacklogHistory::observe_stats(const model::CursorView& cursor) {
-  stats_ms_ = cursor.stats_at_ms;
+  stats_read_ms_ = cursor.stats_at_ms;
   // A reloaded topic reports 0 delayed messages until a consumer connects, so accept a lower count only with consumers.
   const auto lowest_credible = has_consumer(cursor) ? 0 : delayed.value_or(0);
   if (cursor.delayed_entries && *cursor.delayed_entries >= lowest_credible) delayed = cursor.delayed_entries;
   if (!has_ttl || !cursor.earliest_publish_ms) return;
   oldest_publish_ms = cursor.earliest_publish_ms;
-  oldest_reported_ms = stats_ms_;
+  oldest_reported_ms = stats_read_ms_;
 }
 
-void BacklogHistory::sample(const Observation& seen, Duration lag_window) {
+void BacklogHistory::add_backlog_sample(const Observation& seen, Duration lag_window) {
   const auto& cursor = seen.cursor;
-  counted_ms_ = cursor.backlog_at_ms;
+  backlog_read_ms_ = cursor.backlog_at_ms;
   entries_at_last_move = entries_at_last_move.value_or(*cursor.backlog_entries);
   const bool is_consumed = cursor.kind == model::CursorKind::kReplicator || has_consumer(cursor);
   const auto due = is_consumed ? due_entries(cursor) : 0;
@@ -67,9 +68,9 @@ void BacklogHistory::compare_counter(const CounterCheck& check, OptionalTime mov
   const auto smallest = std::min(std::llabs(check.excess), std::llabs(before.excess));
   const auto published = std::llabs(check.behind - before.behind);
   const bool is_steady = static_cast<double>(std::llabs(check.excess - before.excess)) <= in_flight;
-  const bool is_clear =
+  const bool exceeds_tolerance =
       is_after(moved_ms, before.at) ? is_steady && static_cast<double>(smallest) > in_flight : smallest > published;
-  counter_error = is_comparable && is_clear ? check.excess : 0;
+  counter_error = is_comparable && exceeds_tolerance ? check.excess : 0;
 }
 
 }  // namespace tidemark::history

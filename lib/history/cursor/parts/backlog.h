@@ -32,8 +32,8 @@ struct BacklogHistory {
   // With a TTL: the publish time of the oldest message, and when the broker reported it.
   OptionalTime oldest_publish_ms;
   OptionalTime oldest_reported_ms;
-  CounterCheck counter;
-  std::int64_t counter_error = 0;  // the confirmed error of the broker's counter
+  CounterCheck counter;            // the latest check of the broker's backlog counter
+  std::int64_t counter_error = 0;  // entries by which that counter is confirmed to be too high; negative if too low
 
   void observe(const Observation& seen, bool has_moved, Duration lag_window);
 
@@ -41,20 +41,20 @@ struct BacklogHistory {
   // newly published delayed messages would then look like consumer lag.
   std::optional<std::int64_t> due_entries(const model::CursorView& cursor) const;
 
-  // Sets `counter_error` once two consecutive checks confirm that the broker's backlog counter is wrong. For a cursor
-  // that has not moved (see `moved_ms`), the error must exceed the entries published between the checks. Otherwise it
-  // must be steady and exceed `in_flight`, the entries that can arrive or be acknowledged during one check.
+  // Sets `counter_error` if this check and the previous one agree that the broker's backlog counter is wrong. Small
+  // differences are ignored, because traffic causes them too. If the cursor has moved (at `moved_ms`) since the
+  // previous check, the tolerance is `in_flight` entries. Otherwise it is the number of entries published since then.
   void compare_counter(const CounterCheck& check, OptionalTime moved_ms, double in_flight);
 
   bool operator==(const BacklogHistory&) const = default;
 
   template <class Archive>
   void fields(Archive& archive) {
-    archive.time(counted_ms_);
+    archive.time(backlog_read_ms_);
     archive.number(entries_at_last_move);
     archive.flag(has_ttl);
     samples.fields(archive);
-    archive.time(stats_ms_);
+    archive.time(stats_read_ms_);
     archive.number(delayed);
     archive.time(counter.at);
     archive.number(counter.excess);
@@ -68,10 +68,10 @@ struct BacklogHistory {
 
  private:
   void observe_stats(const model::CursorView& cursor);
-  void sample(const Observation& seen, Duration lag_window);
+  void add_backlog_sample(const Observation& seen, Duration lag_window);
 
-  OptionalTime counted_ms_;
-  OptionalTime stats_ms_;
+  OptionalTime backlog_read_ms_;
+  OptionalTime stats_read_ms_;
 };
 
 }  // namespace tidemark::history

@@ -19,13 +19,13 @@ ConsumerChange ConsumerHistory::observe(const Observation& seen, OptionalTime ch
     counted_ms = count_ms;
     if (has_consumer(cursor)) change.present_ms = connected_ms = counted_ms;
   }
-  if (is_new_response(cursor.stats_at_ms, stats_ms_)) {
-    // Allow for a broker clock that is behind: a consumer's new flow request can then be dated before the previous
-    // stats.
-    const auto unseen_ms = earlier_of(stats_ms_, later_of(stats_ms_ - kMaxClockSkew, flow_ms_ + kClockError));
+  if (is_new_response(cursor.stats_at_ms, stats_read_ms_)) {
+    // A flow request is new if it was made after the previous stats were read. Accept a slightly earlier timestamp too,
+    // because the broker's clock may be behind.
+    const auto unseen_ms = earlier_of(stats_read_ms_, later_of(stats_read_ms_ - kMaxClockSkew, flow_ms_ + kClockError));
     if (change.has_new_request && is_after(flow_ms, unseen_ms.or_else(checked_ms)))
       change.present_ms = later_of(change.present_ms, flow_ms);
-    stats_ms_ = cursor.stats_at_ms;
+    stats_read_ms_ = cursor.stats_at_ms;
     flow_ms_ = flow_ms;
   }
   assert(!is_before(counted_ms, change.previous_count_ms));
@@ -33,28 +33,28 @@ ConsumerChange ConsumerHistory::observe(const Observation& seen, OptionalTime ch
 }
 
 std::shared_ptr<const model::ConsumerIdentity> ConsumerHistory::last() const {
-  if (last_.empty()) return nullptr;
-  auto consumer = std::make_shared<model::ConsumerIdentity>(model::decode_consumer(last_));
+  if (encoded_last_consumer_.empty()) return nullptr;
+  auto consumer = std::make_shared<model::ConsumerIdentity>(model::decode_consumer(encoded_last_consumer_));
   consumer->seen_ms = later_of(last_seen_ms_, connected_ms).value_or(consumer->seen_ms);
   return consumer;
 }
 
 void ConsumerHistory::remember(model::ConsumerIdentity consumer, TimeMs seen_ms) {
   // Broker stats omit the consumer's authentication role, so keep the role from earlier topic stats.
-  const auto known = model::decode_consumer(last_);
+  const auto known = model::decode_consumer(encoded_last_consumer_);
   const bool is_same = consumer.name == known.name && consumer.address == known.address;
   if (is_same && consumer.role.empty()) consumer.role = known.role;
-  last_ = model::encode_consumer(consumer);
-  // Broker stats lag, so they can name a consumer that no poll has counted as connected. Store its time separately,
-  // because `connected_ms` does not cover it.
+  encoded_last_consumer_ = model::encode_consumer(consumer);
+  // If no consumer is connected now, `connected_ms` may not say when this one was seen, so store `seen_ms`. This
+  // happens because brokers cache their stats, which can then name a consumer that has already left.
   last_seen_ms_ = is_connected() ? OptionalTime{} : seen_ms;
 }
 
-bool ConsumerHistory::forget() { return !std::exchange(last_, {}).empty(); }
+bool ConsumerHistory::forget() { return !std::exchange(encoded_last_consumer_, {}).empty(); }
 
-void Pauses::add(TimeMs from, TimeMs until, Duration merge) {
+void Pauses::add(TimeMs from, TimeMs until, Duration min_pause) {
   assert(from <= until);
-  if (is_after(from, last_use_ms_ + merge)) {
+  if (is_after(from, last_use_ms_ + min_pause)) {
     if (lengths_.size() == lengths_.capacity()) lengths_.erase(lengths_.begin());
     lengths_.emplace_back(from - *last_use_ms_);
   }

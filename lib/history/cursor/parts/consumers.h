@@ -20,7 +20,7 @@ struct ConsumerChange {
 };
 
 struct ConsumerHistory {
-  OptionalTime counted_ms;
+  OptionalTime counted_ms;    // when the number of consumers was last read
   OptionalTime connected_ms;  // the last poll that found a connected consumer
 
   // Updates the history from one poll. A consumer's flow request counts as new activity if it was made after the
@@ -30,6 +30,7 @@ struct ConsumerHistory {
 
   // Returns the last consumer with the time when it was last seen, or null if it is unknown.
   std::shared_ptr<const model::ConsumerIdentity> last() const;
+  // Stores `consumer` as the subscription's last consumer.
   void remember(model::ConsumerIdentity consumer, TimeMs seen_ms);
   // Erases the last consumer. Returns true if there was one.
   bool forget();
@@ -40,25 +41,25 @@ struct ConsumerHistory {
   void fields(Archive& archive) {
     archive.time(counted_ms);
     archive.time(connected_ms);
-    archive.similar_text(last_);
+    archive.similar_text(encoded_last_consumer_);
     archive.time(last_seen_ms_);
-    archive.time(stats_ms_);
+    archive.time(stats_read_ms_);
     archive.time(flow_ms_);
   }
 
  private:
-  std::string last_;           // in the form of model::encode_consumer(); empty if unknown
-  OptionalTime last_seen_ms_;  // when the last consumer was seen; empty if `connected_ms` has that time
-  OptionalTime stats_ms_;
-  OptionalTime flow_ms_;  // lastConsumedFlowTimestamp as of `stats_ms_`
+  std::string encoded_last_consumer_;  // in the form of model::encode_consumer(); empty if unknown
+  OptionalTime last_seen_ms_;          // when the last consumer was seen; empty if `connected_ms` has that time
+  OptionalTime stats_read_ms_;
+  OptionalTime flow_ms_;  // lastConsumedFlowTimestamp as of `stats_read_ms_`
 };
 
 // The most recent pauses between the uses of a cursor.
 class Pauses {
  public:
   // Records a use that lasted from `from` to `until`. The time since the previous use is stored as a pause if it
-  // exceeds `merge`.
-  void add(TimeMs from, TimeMs until, Duration merge);
+  // exceeds `min_pause`.
+  void add(TimeMs from, TimeMs until, Duration min_pause);
   // Returns the longest of the last eight pauses, or nullopt if there were fewer than two.
   std::optional<Duration> longest() const;
   // Returns the last eight pauses, oldest first.

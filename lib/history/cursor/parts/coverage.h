@@ -9,18 +9,20 @@
 
 namespace tidemark::history {
 
+// One read of a cursor's position, and its relation to the previous read.
 struct PositionCheck {
-  OptionalTime at;  // when the position was read; empty if this poll did not read it
-  OptionalTime previous_ms;
+  OptionalTime at;               // when the position was read; empty if this poll did not read it
+  OptionalTime previous_ms;      // when the position was read before that
   bool stayed_unloaded = false;  // no broker has loaded the topic between the two checks
 };
 
+// When Tidemark read a cursor's position, and when its monitoring was last interrupted.
 struct Coverage {
   OptionalTime first_check_ms;
   OptionalTime check_ms;
-  OptionalTime gap_end_ms;  // end of the last monitoring gap
-  OptionalTime use_end_ms;  // the last use that polls detected ended at or before this time
-  bool was_unloaded = false;
+  OptionalTime gap_end_ms;    // end of the last monitoring gap
+  OptionalTime use_end_ms;    // the last use that polls detected ended at or before this time
+  bool was_unloaded = false;  // the topic was unloaded when the position was last read
 
   // Updates the times from one poll. `position_ms` is set if the poll read a new position. `use` is the client activity
   // that the poll detected, if any.

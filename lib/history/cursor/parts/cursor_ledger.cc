@@ -14,16 +14,17 @@ Use CursorLedgerHistory::observe(const Observation& seen, const PositionChange& 
   epoch_ = seen.topic.epoch;
   last_entry_ = {cursor.cursor_ledger, cursor.cursor_ledger_last_entry};
   is_open_ = cursor.cursor_state == "Open";
-  may_be_switching_ = before.is_open_;
+  may_be_rolling_over_ = before.is_open_;
   if (!before.read_ms_ || before.epoch_ != epoch_) return {};
 
   assert(is_before(before.read_ms_, read_ms_));
   const bool persists_nothing = !is_open_ && last_entry_ == before.last_entry_;
-  if (before.unsaved_from_) {
-    if (persists_nothing) unsaved_from_ = before.unsaved_from_;
-    return {};  // not a reset: a write now only persists the earlier advances
+  if (before.last_persisted_position_) {
+    if (persists_nothing) last_persisted_position_ = before.last_persisted_position_;
+    // A write to the cursor ledger now only saves the earlier unsaved advances, so it does not indicate a reset.
+    return {};
   }
-  if (persists_nothing && change.entries > 0) unsaved_from_ = change.previous;
+  if (persists_nothing && change.entries > 0) last_persisted_position_ = change.previous;
   const bool was_reset =
       cursor.mark_delete == change.previous && wrote_to_cursor_ledger(cursor, before.last_entry_, before.read_ms_);
   return was_reset ? Use{before.read_ms_, read_ms_} : Use{};

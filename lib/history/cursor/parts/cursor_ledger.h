@@ -17,7 +17,9 @@ class CursorLedgerHistory {
   Use observe(const Observation& seen, const PositionChange& change);
 
   // Returns the last persisted position, if later advances were not persisted.
-  std::optional<model::Position> unsaved_from() const { return may_be_switching_ ? std::nullopt : unsaved_from_; }
+  std::optional<model::Position> unsaved_from() const {
+    return may_be_rolling_over_ ? std::nullopt : last_persisted_position_;
+  }
 
   bool operator==(const CursorLedgerHistory&) const = default;
 
@@ -28,18 +30,18 @@ class CursorLedgerHistory {
     archive.number(last_entry_.ledger_id, -1);
     archive.number(last_entry_.entry_id, -1);
     archive.flag(is_open_);
-    archive.flag(may_be_switching_);
-    archive.position(unsaved_from_);
+    archive.flag(may_be_rolling_over_);
+    archive.position(last_persisted_position_);
   }
 
  private:
   OptionalTime read_ms_;
-  std::uint64_t epoch_ = 0;
+  std::uint64_t epoch_ = 0;  // the topic's reload count at `read_ms_`
   model::Position last_entry_{-1, -1};
   bool is_open_ = false;  // in the state Open, the broker persists every advance
   // True if the cursor was Open at the previous read. Missing writes may then be due to a ledger rollover in progress.
-  bool may_be_switching_ = false;
-  std::optional<model::Position> unsaved_from_;
+  bool may_be_rolling_over_ = false;
+  std::optional<model::Position> last_persisted_position_;
 };
 
 }  // namespace tidemark::history

@@ -9,9 +9,9 @@
 namespace tidemark::history {
 
 struct DispatchHistory {
-  OptionalTime read_ms;
+  OptionalTime read_ms;             // when the read position and the dispatch counter were last read
   OptionalTime unchanged_since_ms;  // since when nothing has been dispatched; a topic reload restarts this time
-  // Since when every read of the topic's stats has shown an open transaction, undispatched entries and no progress.
+  // Since when an open transaction appears to block the dispatch: entries are waiting, but none has been sent.
   OptionalTime transaction_wait_since_ms;
   OptionalTime disconnected_since_ms;  // set while a replicator is disconnected
 
@@ -31,6 +31,7 @@ struct DispatchHistory {
   }
 
  private:
+  // The values that are compared between polls. If none has changed, nothing was dispatched.
   struct Progress {
     std::uint64_t epoch = 0;
     std::optional<model::Position> read_position;

@@ -11,7 +11,7 @@
 namespace tidemark::history {
 
 struct Lifetime {
-  // CursorView::metadata_created_ms; changes if the subscription is created again.
+  // The cursor's creation time in the metadata store. It tells apart successive subscriptions with the same name.
   std::optional<std::int64_t> identity;
   OptionalTime seen_ms;     // last poll that listed the cursor
   OptionalTime removed_ms;  // first poll that found the cursor deleted
@@ -26,7 +26,7 @@ struct Lifetime {
     return identity && cursor.metadata_created_ms.value_or(*identity) != *identity && !cursor.copied_ms;
   }
 
-  // Records that this poll listed the cursor. Returns false if an earlier poll has read the same creation time.
+  // Records that this poll listed the cursor. Returns true if the cursor's creation time is new or unknown.
   bool observe(const Observation& seen) {
     assert(!removed_ms);
     seen_ms = seen.now;

@@ -12,13 +12,14 @@ bool evicts_by_size(const model::BacklogQuota& quota) { return quota.evicts_by_s
 
 // True if backlog quota eviction explains the cursor's position. The broker evicts only from the slowest cursor: down
 // to 90% of a size quota, or by whole ledgers for a time quota.
-bool was_evicted(const Observation& seen) {
-  constexpr double kEvictedDownTo = 0.8;  // leaves a margin for uneven entry sizes
+bool was_advanced_by_eviction(const Observation& seen) {
+  constexpr double kMinQuotaShareAfterEviction = 0.8;  // below the broker's 90%, because entry sizes vary
   const auto& quota = seen.drains.quota;
   const auto position = seen.topic.ledgers.normalise(*seen.cursor.mark_delete);
   if (seen.drains.slowest && position > *seen.drains.slowest) return false;
   const auto backlog_bytes = static_cast<double>(seen.topic.backlog_bytes.value_or(-1));
-  if (evicts_by_size(quota) && backlog_bytes >= kEvictedDownTo * static_cast<double>(*quota.bytes)) return true;
+  if (evicts_by_size(quota) && backlog_bytes >= kMinQuotaShareAfterEviction * static_cast<double>(*quota.bytes))
+    return true;
   const auto closed_ms = previous_ledger_close(seen.topic.ledgers, position);
   return quota.evicts_by_age && quota.seconds && position.entry_id < 0 &&
          is_at_or_before(closed_ms + std::chrono::seconds{*quota.seconds}, seen.cursor.position_at_ms);
@@ -32,8 +33,8 @@ bool must_wait_for_stats(const Observation& seen) {
   return is_drained && has_older_stats && !seen.is_unloaded();
 }
 
-// Sets `change.use` to the interval in which a client advanced the cursor. The interval extends past the broker's
-// acknowledgment timestamp, because a cursor reset, which sets no timestamp, may have followed.
+// Sets `change.use` to the interval in which a client advanced the cursor. It ends at the position read, not at the
+// last acknowledgment, because a client may have reset the cursor later and a reset leaves no timestamp.
 void set_use_interval(const model::CursorView& cursor, PositionChange& change) {
   const auto acknowledged_ms = last_acknowledgment_ms(cursor);
   change.is_dated = is_after(acknowledged_ms, change.previous_ms) && is_at_or_before(acknowledged_ms, change.read_ms);
@@ -58,19 +59,20 @@ void PositionHistory::record_read(TimeMs at, bool has_moved) {
 }
 
 bool PositionHistory::expired_counter_continues(const Observation& seen) const {
-  return is_same_load(seen) && seen.cursor.expired_total.value_or(0) >= expired_total_;
+  return topic_stayed_loaded(seen) && seen.cursor.expired_total.value_or(0) >= expired_total_;
 }
 
-std::int64_t PositionHistory::newly_expired(const Observation& seen) const {
+std::int64_t PositionHistory::newly_expired_messages(const Observation& seen) const {
   return seen.cursor.expired_total.value_or(0) - (expired_counter_continues(seen) ? expired_total_ : 0);
 }
 
-// True if TTL expiry explains an advance by `entries`, as when at least that many messages expired. The broker's expiry
-// counter can be too low, and a topic reload resets it. In those cases, expiry is assumed unless the skipped entries
-// are younger than the TTL.
-bool PositionHistory::was_expired(const Observation& seen, std::int64_t entries, OptionalTime last_use_ms) const {
+// True if TTL expiry explains why the cursor advanced by `entries`. Normally the broker's count of expired messages
+// shows that. But the count can be too low, and a topic reload resets it. Other signs of expiry are then accepted,
+// unless the skipped entries are younger than the TTL.
+bool PositionHistory::was_advanced_by_expiry(const Observation& seen, std::int64_t entries,
+                                             OptionalTime last_use_ms) const {
   const auto& cursor = seen.cursor;
-  const auto expired = newly_expired(seen);
+  const auto expired = newly_expired_messages(seen);
   if (expired >= entries) return true;
   const std::chrono::seconds ttl{seen.drains.ttl_seconds};
   if (is_after(written_after(seen.topic.ledgers, *cursor.mark_delete) + ttl, cursor.position_at_ms)) return false;
@@ -82,11 +84,11 @@ bool PositionHistory::was_expired(const Observation& seen, std::int64_t entries,
 void PositionHistory::record_advance(const Observation& seen, const KnownClientActivity& clients,
                                      PositionChange& change) {
   backward_move = {};
-  if (!clients.is_present && was_expired(seen, change.entries, clients.last_use_ms)) {
+  if (!clients.is_present && was_advanced_by_expiry(seen, change.entries, clients.last_use_ms)) {
     expiry_moved_ms = change.read_ms;
-    change.may_hide_use =
-        newly_expired(seen) < change.entries - change.entries / 10;  // a reset may have skipped the rest
-  } else if (!clients.is_present && was_evicted(seen)) {
+    change.may_hide_use = newly_expired_messages(seen) <
+                          change.entries - change.entries / 10;  // under 90% expired, so a reset is possible
+  } else if (!clients.is_present && was_advanced_by_eviction(seen)) {
     eviction_moved_ms = change.read_ms;
   } else {
     return set_use_interval(seen.cursor, change);
@@ -105,7 +107,8 @@ PositionChange PositionHistory::observe_mark_delete(const Observation& seen, con
   PositionChange change{cursor.position_at_ms, read_ms, mark_delete};
   const Use between_reads{change.previous_ms, change.read_ms};
   const auto acked = individually_acked_entries(ledgers, cursor);
-  if (mark_delete) change.entries = model::entries_between(ledgers, *mark_delete, at_end_, *cursor.mark_delete);
+  if (mark_delete)
+    change.entries = model::entries_between(ledgers, *mark_delete, at_end_of_ledger_, *cursor.mark_delete);
   // Entries in deleted ledgers cannot be counted. If the cursor has left the ledger where its backlog began, it has
   // advanced by at least one entry.
   if (backlog_ledger_ && cursor.mark_delete->ledger_id > *backlog_ledger_)
@@ -125,7 +128,7 @@ PositionChange PositionHistory::observe_mark_delete(const Observation& seen, con
   record_read(cursor.position_at_ms, change.entries != 0);
   mark_delete = cursor.mark_delete;
   acked_entries = acked;
-  at_end_ = model::at_end_of_ledger(ledgers, *mark_delete);
+  at_end_of_ledger_ = model::at_end_of_ledger(ledgers, *mark_delete);
   const auto* next = ledgers.ledger_of_next_entry(*mark_delete);
   backlog_ledger_ = next != nullptr ? std::optional(next->id) : std::nullopt;
   epoch_ = seen.topic.epoch;

@@ -17,8 +17,8 @@ struct PositionChange {
   std::optional<model::Position> previous = {};
   std::int64_t entries = 0;   // how far the cursor moved; negative if it moved back
   Use use = {};               // when a client moved the cursor; empty if no client did
-  bool is_dated = false;      // `use.earliest` is the time of an acknowledgment
-  bool may_hide_use = false;  // the comparison cannot rule out that a client used the cursor
+  bool is_dated = false;      // `use.earliest` is the broker's acknowledgment timestamp, not just the previous read
+  bool may_hide_use = false;  // a client may have used the cursor unnoticed, such as while a TTL also moved it
 };
 
 // Client activity known from other data. It helps to decide whether a client or the broker moved the cursor.
@@ -31,8 +31,8 @@ struct PositionHistory {
   std::optional<model::Position> mark_delete;
   OptionalTime first_read_ms;
   OptionalTime unchanged_since_ms;  // when the current position was first read
-  OptionalTime read_ms;
-  std::int64_t acked_entries = 0;  // individually acknowledged entries after the position
+  OptionalTime read_ms;             // when the position was last read
+  std::int64_t acked_entries = 0;   // individually acknowledged entries after the position
 
   // When the TTL and the backlog quota last advanced the cursor.
   OptionalTime expiry_moved_ms;
@@ -49,8 +49,8 @@ struct PositionHistory {
 
   PositionChange observe(const Observation& seen, const KnownClientActivity& clients);
   bool was_seen_to_move() const { return unchanged_since_ms != first_read_ms; }
-  // True if no poll has seen the cursor move. Polls then cannot tell whether a client or the broker moved it to its
-  // position.
+  // True if the cursor has not moved since Tidemark first read its position. Tidemark has then not observed whether a
+  // client or the broker moved it there.
   bool predates_polls(const model::CursorView& cursor) const;
 
   bool operator==(const PositionHistory&) const = default;
@@ -68,7 +68,7 @@ struct PositionHistory {
     archive.time(backward_move.at);
     archive.position(backward_move.from);
     archive.flag(backward_move.during_reload);
-    archive.flag(at_end_);
+    archive.flag(at_end_of_ledger_);
     archive.number(backlog_ledger_);
     archive.count(epoch_);
     archive.number(expired_total_);
@@ -86,14 +86,15 @@ struct PositionHistory {
   PositionChange observe_mark_delete(const Observation& seen, const KnownClientActivity& clients);
   PositionChange observe_segments(const Observation& seen);
   void record_advance(const Observation& seen, const KnownClientActivity& clients, PositionChange& change);
-  bool was_expired(const Observation& seen, std::int64_t entries, OptionalTime last_use_ms) const;
+  bool was_advanced_by_expiry(const Observation& seen, std::int64_t entries, OptionalTime last_use_ms) const;
+  // True if the broker's count of expired messages has not been reset since the previous read.
   bool expired_counter_continues(const Observation& seen) const;
-  std::int64_t newly_expired(const Observation& seen) const;
-  bool is_same_load(const Observation& seen) const { return seen.topic.epoch == epoch_ && !seen.is_unloaded(); }
+  std::int64_t newly_expired_messages(const Observation& seen) const;
+  bool topic_stayed_loaded(const Observation& seen) const { return seen.topic.epoch == epoch_ && !seen.is_unloaded(); }
   void record_read(TimeMs at, bool has_moved);
 
   // The following members describe the cursor at `read_ms`.
-  bool at_end_ = false;                         // `mark_delete` was the last entry of its ledger
+  bool at_end_of_ledger_ = false;               // `mark_delete` was the last entry of its ledger
   std::optional<std::int64_t> backlog_ledger_;  // the ledger of the oldest unacknowledged entry
   std::uint64_t epoch_ = 0;                     // the topic's reload count
   std::int64_t expired_total_ = 0;              // the expired-message counter

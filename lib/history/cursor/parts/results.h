@@ -44,13 +44,15 @@ struct SubscriptionAnnotations {
   }
 };
 
+// The cursor's state and findings as of the last poll that could evaluate it.
 struct LastVerdict {
   model::State state = model::State::kUnknown;  // the last known state; kUnknown if there has been none
   OptionalTime state_since_ms;
   model::Severity severity = model::Severity::kInfo;
   model::Drain drain = model::Drain::kNone;
-  bool consumer_gone = false;  // see model::CursorVerdict
-  // After Tidemark restarts, the next two members are used until the topic stats are read.
+  bool consumer_gone = false;  // the consumer has been absent for too long to be reconnecting
+  // The next two members come from topic stats. They are saved so that they also apply right after Tidemark restarts,
+  // before the stats have been read again.
   std::optional<SubscriptionAnnotations> annotations;
   model::Protection protection = model::Protection::kNone;
   std::vector<LastFinding> findings;  // the findings of cursor-level rules

@@ -15,7 +15,7 @@ namespace tidemark::history {
 // The broker's count of a subscription's expired messages since the topic was loaded.
 struct ExpiredCounter {
   OptionalTime read_ms;
-  std::uint64_t epoch = 0;
+  std::uint64_t epoch = 0;  // the topic's reload count at `read_ms`
   std::int64_t total = 0;
 
   // Reads the counter from new topic stats and returns its increase. Returns nullopt on the first read, and after a
@@ -37,6 +37,7 @@ struct ExpiredCounter {
   }
 };
 
+// What detection rules remember about a cursor between polls, with one member per rule.
 struct RuleMemory {
   struct TtlOverdue {
     ExpiredCounter expired;

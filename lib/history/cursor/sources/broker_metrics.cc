@@ -12,7 +12,8 @@ Facts facts(const SourceInput& in) {
   if (!since_ms) return {};
   Facts facts{.uses = {{consumer_ms}}};
   if (in.history.evidence.has_use_after(since_ms)) return facts;
-  // After a crash, a client may have moved the cursor since the last scrape.
+  // After a broker crash the inactivity is only likely: the cursor's exact position is unknown, so a client may have
+  // moved it since Prometheus last scraped the broker.
   facts.quiet.push_back({confirmed_ms, in.seen.now, in.seen.has_crashed() ? Certainty::kLikely : Certainty::kProven});
   // Add the estimated inactivity only if it is clearly longer than the proven inactivity. A negligible difference would
   // make a proven age appear as an estimate.

@@ -9,18 +9,19 @@ namespace {
 
 constexpr Duration kMaxWriteDelay{10000};  // longest delay between an event and the ledger write that it causes
 
-bool has_open_ledger(const model::CursorView& cursor) { return cursor.cursor_state == "Open"; }
+bool has_open_cursor_ledger(const model::CursorView& cursor) { return cursor.cursor_state == "Open"; }
 
-// True if the last rollover of the cursor ledger may have been periodic, not caused by a client. Pulsar 4.0.7 rolls
-// over even an idle cursor ledger every managedLedgerCursorRolloverTimeInSeconds (4 hours). An older ledger shows that
-// this broker rolls over only on a write.
+// True if the broker's timer, and not a client, may have caused the last rollover of the cursor ledger. Pulsar 4.0.7
+// rolls over even an idle cursor ledger every 4 hours (managedLedgerCursorRolloverTimeInSeconds). If the ledger is
+// clearly older than that, this broker has no such timer.
 bool may_be_idle_rollover(const model::CursorView& cursor) {
   constexpr Duration kMaxLedgerAge = std::chrono::hours{5};
-  return has_open_ledger(cursor) && cursor.cursor_ledger_last_entry == 0 &&
+  return has_open_cursor_ledger(cursor) && cursor.cursor_ledger_last_entry == 0 &&
          is_after(cursor.ledger_switched_ms + kMaxLedgerAge, cursor.position_at_ms);
 }
 
-// Returns the time after which no messages have moved. `acknowledged_ms` is a lower bound on the last acknowledgment.
+// Returns the time since which the subscription has requested and acknowledged nothing, if that is known.
+// `acknowledged_ms` is a lower bound on the time of the last acknowledgment.
 OptionalTime last_traffic_ms(const Observation& seen, OptionalTime acknowledged_ms) {
   const auto& cursor = seen.cursor;
   if (const auto stamped = later_of(cursor.flow_ms, cursor.mark_delete_advanced_ms)) return stamped;
@@ -41,8 +42,9 @@ model::Position last_dispatched(const model::CursorView& cursor) {
   return {cursor.read_position->ledger_id, model::with_bounded_entry(*cursor.read_position).entry_id - 1};
 }
 
-// True if the read position suggests a use after `traffic_ms`. Either messages written after that time were dispatched,
-// or the read position is back at the start of an older backlog, where a reset leaves it.
+// True if the read position suggests that a client used the cursor after `traffic_ms`. There are two signs. Messages
+// that were published after that time have been dispatched. Or older messages are still undispatched although a
+// consumer requested them, which suggests that a reset moved the read position back.
 bool read_position_suggests_use(const Observation& seen, OptionalTime traffic_ms, OptionalTime backlog_ms) {
   const auto& cursor = seen.cursor;
   const auto& ledgers = seen.topic.ledgers;
@@ -50,7 +52,7 @@ bool read_position_suggests_use(const Observation& seen, OptionalTime traffic_ms
   const auto dispatched = last_dispatched(cursor);
   if (ledgers.normalise(dispatched) > ledgers.normalise(*cursor.mark_delete))
     return is_after(previous_ledger_close(ledgers, dispatched), traffic_ms + kMaxWriteDelay);
-  return has_open_ledger(cursor) && is_before(backlog_ms, traffic_ms);
+  return has_open_cursor_ledger(cursor) && is_before(backlog_ms, traffic_ms);
 }
 
 // True if cursor ledger writes or dispatched messages suggest client activity that the broker's timestamps do not show.
@@ -59,20 +61,21 @@ bool counters_suggest_use(const model::CursorView& cursor, OptionalTime traffic_
   const bool has_acknowledged = (cursor.flow_ms && cursor.mark_delete_advanced_ms) || cursor.acked_ranges > 0;
   // A consumer that fills its receiver queue and never acknowledges can stay connected without changing any timestamp.
   if (!has_acknowledged && cursor.messages_out.value_or(0) > 0) return true;
-  if (!has_open_ledger(cursor)) return false;
+  if (!has_open_cursor_ledger(cursor)) return false;
   // Creating a subscription writes entries 0 and 1 of its cursor ledger, and reopening the ledger writes entry 0. Any
   // further entry suggests a reset.
   const bool was_reopened = is_after(cursor.ledger_switched_ms, cursor.created_ms + kMaxWriteDelay);
   if (!has_acknowledged && cursor.cursor_ledger_last_entry > (was_reopened ? 0 : 1)) return true;
-  // A rollover of the cursor ledger can hide the write of a reset. Ignore a periodic rollover if the subscription has
-  // had a consumer, because jobs that save their progress by resetting the cursor connect no consumer to it.
+  // A later rollover of the cursor ledger counts as a possible reset, because it hides the entry that a reset writes.
+  // The exception is a periodic rollover on a subscription that has had a consumer: jobs that save their progress with
+  // resets do not connect a consumer.
   if (cursor.flow_ms && may_be_idle_rollover(cursor)) return false;
   return is_after(later_of(cursor.ledger_switched_ms, cursor.modified_ms), traffic_ms + kMaxWriteDelay);
 }
 
 // Returns the arrival time of the first message that a connected consumer would have received. With an acknowledgment
 // hole, that is the first unread message instead of the oldest unacknowledged one.
-OptionalTime first_untaken_message_ms(const Observation& seen, OptionalTime backlog_ms) {
+OptionalTime first_undelivered_message_ms(const Observation& seen, OptionalTime backlog_ms) {
   const auto& cursor = seen.cursor;
   if (!cursor.flow_ms || cursor.acked_ranges <= 0) return backlog_ms;
   const auto* unread =
@@ -80,6 +83,7 @@ OptionalTime first_untaken_message_ms(const Observation& seen, OptionalTime back
   return unread != nullptr ? not_before(unread->closed_ms, backlog_ms) : std::nullopt;
 }
 
+// Returns the certain and possible uses that the broker's timestamps and the cursor ledger show.
 Facts signs_of_use(const SourceInput& in) {
   const auto& cursor = in.seen.cursor;
   const auto& position = in.history.position;
@@ -117,7 +121,7 @@ Facts facts(const SourceInput& in) {
   if (read_position_suggests_use(seen, traffic_ms, backlog_ms) || counters_suggest_use(cursor, traffic_ms)) {
     facts.timestamps_doubted_ms = position_ms;
   } else {
-    const auto proven_ms = not_before(first_untaken_message_ms(seen, backlog_ms), traffic_ms);
+    const auto proven_ms = not_before(first_undelivered_message_ms(seen, backlog_ms), traffic_ms);
     facts.quiet.push_back({proven_ms, earlier_of(stats_ms, position_ms), Certainty::kProven});
   }
   return facts;

@@ -1,6 +1,5 @@
-// Estimates a cursor's inactivity from the number of messages that its TTL has expired. Each expiry overwrites the
-// timestamp of the last acknowledgment and removes the oldest backlog. Only the broker's counters then show how long no
-// consumer has received a message.
+// Estimates a cursor's inactivity from the number of messages that its TTL has expired. The usual signs fail under a
+// TTL, because each expiry overwrites the timestamp of the last acknowledgment and keeps the backlog young.
 
 #include <algorithm>
 
@@ -23,14 +22,14 @@ double share_of_lifetime(const Observation& seen) {
 
 // True if too many published messages were neither delivered nor expired. A job may have skipped them with cursor
 // resets.
-bool may_commit_by_resets(const Observation& seen, double untaken_entries) {
+bool resets_may_have_skipped_messages(const Observation& seen, double missed_entries) {
   constexpr double kMinCountedShare = 0.9;  // the expired counter can be too low
   const auto& topic = seen.topic;
   // Exclude the messages from before the subscription was created, but only if it has had an ordinary consumer.
   const auto published =
       static_cast<double>(topic.messages_in.value_or(0)) * (seen.cursor.flow_ms ? share_of_lifetime(seen) : 1);
   const auto undelivered = published - static_cast<double>(seen.cursor.messages_out.value_or(0));
-  return untaken_entries < kMinCountedShare * undelivered * topic.entries_per_message.value_or(1);
+  return missed_entries < kMinCountedShare * undelivered * topic.entries_per_message.value_or(1);
 }
 
 Facts facts(const SourceInput& in) {
@@ -40,20 +39,21 @@ Facts facts(const SourceInput& in) {
   const auto request_ms =
       OptionalTime(cursor.flow_ms).or_else(not_before(seen.topic.epoch_started_ms, cursor.created_ms));
   const auto backlog = static_cast<double>(*cursor.backlog_entries);
-  const auto untaken = static_cast<double>(*cursor.expired_total) + backlog;
-  if (!request_ms || may_commit_by_resets(seen, untaken)) return {};
+  const auto missed = static_cast<double>(*cursor.expired_total) + backlog;
+  if (!request_ms || resets_may_have_skipped_messages(seen, missed)) return {};
 
-  // Since its last flow request, the consumer received at most `taken` messages and missed `untaken`. At a steady
-  // publish rate, it has been absent for the missed share of that time.
-  const auto taken = static_cast<double>(
+  // Since its last flow request, the consumer received at most `received` messages and missed `missed`. Assume a steady
+  // publish rate: if it missed 90% of the messages, it has been absent for 90% of that time.
+  const auto received = static_cast<double>(
       std::clamp<std::int64_t>(cursor.messages_out.value_or(kMaxMessagesPerRequest), 0, kMaxMessagesPerRequest));
   const auto read_ms = cursor.position_at_ms;
   const auto since_request_ms = static_cast<double>(read_ms - *request_ms);
-  const auto by_ratio_ms = since_request_ms * untaken / (taken + untaken);
-  // The publish rate may have varied, so limit the absence using the rate of the current backlog. Subtract the time
-  // needed to publish `taken`, and allow at most twice the time needed to publish `untaken`.
+  const auto by_ratio_ms = since_request_ms * missed / (received + missed);
+  // The publish rate may have varied, so apply two limits based on the rate at which the current backlog grew. The
+  // consumer stayed long enough for the `received` messages to be published. It has been absent for at most twice the
+  // time needed to publish the `missed` messages.
   const auto ms_per_entry = static_cast<double>(read_ms - *backlog_start(seen.topic, cursor).latest) / backlog;
-  const auto absent_ms = std::min({by_ratio_ms, since_request_ms - taken * ms_per_entry, 2 * untaken * ms_per_entry});
+  const auto absent_ms = std::min({by_ratio_ms, since_request_ms - received * ms_per_entry, 2 * missed * ms_per_entry});
   if (absent_ms <= 0) return {};
 
   const auto left_ms = read_ms - rounded(absent_ms);

@@ -16,8 +16,8 @@ bool has_changed_since(const ExportedCursorValues& exported, const SourceInput& 
   // `position.acked_entries` includes one entry for each range beyond model::kMaxAckRanges, but the exported count does
   // not. Subtract these ranges before comparing.
   const auto unlisted_ranges = std::max<std::int64_t>(0, cursor.acked_ranges - std::ssize(cursor.acked));
-  // The ledger of the exported position may have been deleted. Only the exported state then tells whether the cursor
-  // was at the end of that ledger.
+  // entries_between() must know whether the exported position was at the end of its ledger. That ledger may have been
+  // deleted, so infer the answer from the exported state: an `unused` or `ok` cursor counts as caught up.
   const bool was_caught_up = exported.state == model::State::kUnused || exported.state == model::State::kOk;
   return position.acked_entries - unlisted_ranges > exported.acked_entries ||
          model::entries_between(ledgers, model::with_bounded_entry(*exported.mark_delete), was_caught_up,

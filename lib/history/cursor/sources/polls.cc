@@ -6,8 +6,8 @@
 namespace tidemark::history::sources::polls {
 namespace {
 
-// True if the cursor had a backlog that a briefly connected consumer would probably have acknowledged. Delayed messages
-// do not count. An abandoned subscription has a backlog even if its size is unknown.
+// True if the cursor had a backlog of messages that were due. Even a briefly connected consumer would then probably
+// have moved the cursor. The state `abandoned` implies a backlog, even if its size is unknown.
 bool had_backlog(const CursorHistory& history) {
   const auto state = history.verdict.state;
   return state == model::State::kAbandoned || (history.pinned.bytes.value_or(0) > 0 && state != model::State::kDelayed);
@@ -20,8 +20,8 @@ Facts facts(const SourceInput& in) {
   const auto& coverage = in.history.coverage;
   // If the polls before and after a use are far apart, report only the earliest possible time. Another source of
   // evidence may know when the use ended.
-  const bool is_rough = is_after(use.latest, use.earliest + kMaxMonitoringGap);
-  Facts facts{.uses = {is_rough ? Use{use.earliest} : use}, .possible_use_ms = use.latest};
+  const bool is_use_time_imprecise = is_after(use.latest, use.earliest + kMaxMonitoringGap);
+  Facts facts{.uses = {is_use_time_imprecise ? Use{use.earliest} : use}, .possible_use_ms = use.latest};
   if (!check.at) return facts;
 
   const auto unused_from = [&](OptionalTime at) { return later_of(at, coverage.use_end_ms); };

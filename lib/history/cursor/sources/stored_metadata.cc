@@ -11,17 +11,16 @@ Facts facts(const SourceInput& in) {
   const auto& cursor = in.seen.cursor;
   if (!cursor.mark_delete) return {};
 
-  // The entry at the mark-delete position was acknowledged after it was written, so its write time is a lower bound on
-  // the last use. A move by a quota or TTL before the last topic load can be mistaken for a use, which only shortens
-  // the reported inactivity.
+  // A client acknowledged the entry at the mark-delete position after it was written, so the cursor was used after that
+  // write. If a TTL or a quota moved the cursor instead, the error is safe: it only shortens the inactivity.
   const auto acknowledged_ms = written_after(topic.ledgers, *cursor.mark_delete);
   const bool may_be_client = in.history.position.predates_polls(cursor) && !is_advanced_only_by_ttl(in.seen);
   const auto used_ms = may_be_client ? acknowledged_ms : std::nullopt;
   const bool may_be_expiry = last_advance_may_be_expiry(cursor) && is_before(used_ms, cursor.mark_delete_advanced_ms);
   auto facts = may_be_expiry ? Facts{.possible_use_ms = used_ms} : use_before_polls(in.history, used_ms);
   if (!cursor.acked.empty()) facts.possible_use_ms = previous_ledger_close(topic.ledgers, cursor.acked.back().through);
-  // Creating a subscription is a use. Report it only once: after a metadata store migration, the time of the copy can
-  // later appear as the creation date.
+  // Creating a subscription counts as a use. Record it only when the creation time is first read, because later polls
+  // may mistake the time of a metadata store migration for the creation time.
   if (in.changes.has_new_creation_date) facts.uses.push_back({cursor.created_ms});
   if (!in.seen.is_unloaded()) return facts;
 
