@@ -118,7 +118,7 @@ bool Builder::add(Topic& topic) {
 
 void Builder::set_hints(ReuseHints hints) { rows_->back().hints = hints; }
 
-// Ties are broken by name, so that every poll selects the same topics.
+// True if `a` is more worth keeping than `b`. Ties are broken by name, so that every poll keeps the same topics.
 bool Builder::ranks_higher(const DetailedTopic& a, const DetailedTopic& b) {
   const auto rank = [](const DetailedTopic& details) {
     const auto& pinned = details.topic->totals.pinned;
@@ -137,14 +137,14 @@ void Builder::keep_details(Topic topic, std::vector<model::Finding> findings) {
   details.topic = std::make_shared<const Topic>(std::move(topic));
   details.findings = std::move(findings);
   // Reject a topic that exceeds the whole budget before it can evict other topics.
-  if (details.memory_bytes > max_detail_bytes_) return omit(details);
+  if (details.memory_bytes > max_detail_bytes_) return count_as_omitted(details);
   detail_bytes_ += details.memory_bytes;
   detailed_topics_.push_back(std::move(details));
   std::ranges::push_heap(detailed_topics_, ranks_higher);
   while (detail_bytes_ > max_detail_bytes_) {
     std::ranges::pop_heap(detailed_topics_, ranks_higher);
     detail_bytes_ -= detailed_topics_.back().memory_bytes;
-    omit(detailed_topics_.back());
+    count_as_omitted(detailed_topics_.back());
     detailed_topics_.pop_back();
   }
 }
@@ -152,17 +152,17 @@ void Builder::keep_details(Topic topic, std::vector<model::Finding> findings) {
 void Builder::keep_without_limit(Topic topic, std::vector<model::Finding> findings) {
   assert(detailed_topics_.empty() && topic.name == rows_->back().name());
   repoint_names_to_row(rows_->back(), topic);
-  store(rows_->size() - 1, std::make_shared<const Topic>(std::move(topic)), std::move(findings));
+  store_detailed_topic(rows_->size() - 1, std::make_shared<const Topic>(std::move(topic)), std::move(findings));
 }
 
-void Builder::store(std::size_t row, TopicPtr topic, std::vector<model::Finding> findings) {
+void Builder::store_detailed_topic(std::size_t row, TopicPtr topic, std::vector<model::Finding> findings) {
   (*rows_)[row].detailed = true;
   (*rows_)[row].detailed_index = static_cast<std::uint32_t>(out_.detailed_.size());
   out_.detailed_.push_back(std::move(topic));
   std::ranges::move(findings, std::back_inserter(out_.findings));
 }
 
-void Builder::omit(const DetailedTopic& details) {
+void Builder::count_as_omitted(const DetailedTopic& details) {
   auto& omitted = out_.omitted;
   ++omitted.topics;
   omitted.reclaimable_bytes += details.topic->totals.pinned.reclaimable_bytes.value_or(0);
@@ -186,8 +186,8 @@ void Builder::add_partitioned_topic(std::span<const std::size_t> partitions, Tot
   }
   const auto topic = model::without_partition((*rows_)[partitions.front()].name());
   storage_.add_topic(topic, of_topic.topics.stored);
-  // If all partitions have the same healthy subscriptions, any one of them has the topic's counts. Merging is slower:
-  // it adds about 15% to a poll if half of all topics are partitions.
+  // A subscription counts once per topic, not once per partition. If all partitions have the same healthy
+  // subscriptions, take the counts of one partition. That avoids merging them, which can add 15% to a poll's time.
   of_topic.subscriptions = alike ? totals.subscriptions : SubscriptionCounts{};
   if (!alike) {
     out_.subscriptions_by_topic({.topic = std::string(topic)}, [&](std::span<const Subscription> subscriptions) {
@@ -203,7 +203,7 @@ void Builder::add_partitioned_topic(std::span<const std::size_t> partitions, Tot
   sum += of_topic;
 }
 
-std::size_t Builder::add_folder(std::size_t first, std::vector<bool>& added) {
+std::size_t Builder::add_namespace_rows(std::size_t first, std::vector<bool>& added) {
   const auto rows = out_.rows();
   const auto first_name = rows[first].name();
   const auto folder = first_name.substr(0, first_name.rfind('/') + 1);
@@ -240,13 +240,14 @@ std::size_t Builder::add_folder(std::size_t first, std::vector<bool>& added) {
 
 void Builder::compute_totals() {
   std::vector<bool> added(rows_->size());
-  for (std::size_t next = 0; next < rows_->size();) next = add_folder(next, added);
+  for (std::size_t next = 0; next < rows_->size();) next = add_namespace_rows(next, added);
   for (const auto& [name, ns] : out_.namespaces_) out_.totals_ += ns;
 }
 
 void Builder::finish(const model::Snapshot& snapshot) && {
   std::ranges::sort(detailed_topics_, {}, &DetailedTopic::row);
-  for (auto& details : detailed_topics_) store(details.row, std::move(details.topic), std::move(details.findings));
+  for (auto& details : detailed_topics_)
+    store_detailed_topic(details.row, std::move(details.topic), std::move(details.findings));
   out_.rows_ = rows_;
   compute_totals();
   const auto add_coverage = [&](const std::string& ns, std::int64_t topics, std::int64_t evaluated) {

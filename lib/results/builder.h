@@ -11,11 +11,11 @@
 
 namespace tidemark::results {
 
-// What the evaluator remembers about a topic to skip it in the next poll. See detect::RowReuse.
+// Tells the next poll whether it can reuse a topic's result instead of evaluating it again. See detect::RowReuse.
 struct ReuseHints {
   // While the topic's inputs are unchanged, its result can be reused until this time. 0 means no reuse.
   TimeMs valid_until_ms = 0;
-  bool steady = false;  // the verdicts stay the same while only the topic's traffic changes
+  bool steady = false;  // the cursors need no new evaluation if only the topic's size and message rates change
 };
 
 // Stores the topics of one poll in an Evaluation, and adds them up. Topics must be added in name order. Not
@@ -28,7 +28,8 @@ class Builder {
 
   // Makes `name` the current topic. Returns its hints from the previous poll, or nullptr if it is new.
   const ReuseHints* start(std::string_view name);
-  // Adds the current topic with its result from the previous poll, and with new `traffic` unless that is null.
+  // Adds the current topic by copying its result from the previous poll. If `traffic` is not null, it replaces the
+  // copied size and message rates.
   void repeat(const TopicTraffic* traffic, ReuseHints hints);
   // Adds the current topic, and completes `topic.totals` from its cursors. Returns true if only its traffic differs
   // from the previous poll.
@@ -47,6 +48,7 @@ class Builder {
   void finish(const model::Snapshot& snapshot) &&;
 
  private:
+  // A topic whose findings and unpacked data are kept, if they fit in memory.
   struct DetailedTopic {
     std::size_t row = 0;  // index in `rows_`
     TopicPtr topic;
@@ -56,13 +58,14 @@ class Builder {
   };
 
   static bool ranks_higher(const DetailedTopic& a, const DetailedTopic& b);
-  void omit(const DetailedTopic& details);
-  void store(std::size_t row, TopicPtr topic, std::vector<model::Finding> findings);
+  // Counts a topic whose findings do not fit in memory in Evaluation::omitted.
+  void count_as_omitted(const DetailedTopic& details);
+  void store_detailed_topic(std::size_t row, TopicPtr topic, std::vector<model::Finding> findings);
   // Adds the totals of one partitioned topic to `sum`. `partitions` are indices in `rows_`.
   void add_partitioned_topic(std::span<const std::size_t> partitions, Totals& sum);
-  // Adds row `first` and the following rows of its folder (see model::is_in_folder) to their namespace's totals.
-  // `added` marks the partitions that are already counted. Returns the index of the next row.
-  std::size_t add_folder(std::size_t first, std::vector<bool>& added);
+  // Adds consecutive topics of one namespace to its totals: row `first`, and the following rows whose names are equal
+  // up to the last slash. Skips the partitions marked in `added`. Returns the index of the next row.
+  std::size_t add_namespace_rows(std::size_t first, std::vector<bool>& added);
   void compute_totals();
 
   Evaluation& out_;

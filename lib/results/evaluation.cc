@@ -11,13 +11,14 @@
 namespace tidemark::results {
 namespace {
 
-// A cheap pre-filter that does not unpack the row's verdicts. Returns true for every row with a matching cursor, and
-// for at least one partition of every matching subscription.
+// Returns false if the row can be skipped without unpacking its cursors. It never rejects a row with a matching cursor,
+// and accepts at least one partition of every matching subscription.
 bool may_match(const Filter& filter, const TopicRow& row) {
   const auto has_any = [&](model::StateSet states) { return states.empty() || states.intersects(row.states); };
   const bool needs_notable = filter.notable || !filter.group.empty();
   if (!has_any(filter.states) || (needs_notable && !row.notable) || (filter.detailed && !row.detailed)) return false;
-  // Test `partition_states` only if no other state filter is set, because different partitions may satisfy each.
+  // A subscription can match `partition_states` on one partition and the other state filters on another. Requiring both
+  // of one row would miss that subscription, so test `partition_states` only if it is the sole state filter.
   if (filter.states.empty() && !needs_notable && !has_any(filter.partition_states)) return false;
   const auto topic = row.name();
   if (!filter.matches_topic(topic)) return false;
@@ -125,7 +126,7 @@ void Evaluation::merge_partitions(std::span<const TopicRow> candidates, const Fi
       if (!filter.matches_topic(candidates[partition].name())) continue;
       for (const auto& cursor : read(candidates[partition], buffer).cursors) {
         if (cursor.kind == model::CursorKind::kReader && filter.name.empty()) continue;
-        // Without other partitions, the cursor's state is that of the subscription.
+        // With only one partition, merging cannot change the state, so apply the state filter early.
         if (partitions.size() == 1 && !filter.states.empty() && !filter.states.contains(last_known_state(cursor)))
           continue;
         if (filter.matches_names(cursor.topic, cursor.cursor)) mergers[cursor.cursor].add(cursor);
@@ -154,10 +155,10 @@ Result<Subscription> Evaluation::find_subscription(std::string_view topic, std::
   return not_found(topic, object, "found no " + object + "; list them with `pulsar-admin topics subscriptions`");
 }
 
-Error Evaluation::not_found(std::string_view topic, std::string_view object, std::string absence) const {
+Error Evaluation::not_found(std::string_view topic, std::string_view object, std::string not_found_message) const {
   const auto is_unread = [&](std::string_view name) { return find_topic(name)->totals.topics.evaluated == 0; };
   const bool has_unread = topic.empty() ? coverage.unknown > 0 : std::ranges::any_of(partitions_of(topic), is_unread);
-  if (!has_unread && !storage.has_unread_lists) return {Errc::kConfig, std::move(absence)};
+  if (!has_unread && !storage.has_unread_lists) return {Errc::kConfig, std::move(not_found_message)};
   const auto advice = outage ? fmt::format("{} Next, {}.", outage->cause, outage->remedy) : "See `tidemark scan`.";
   return {Errc::kNetwork,
           fmt::format("cannot tell whether {} exists, because some topics could not be read. {}", object, advice)};
@@ -176,14 +177,14 @@ CursorReader::CursorReader(const Evaluation& evaluation, Filter filter)
 
 const model::CursorVerdict* CursorReader::next() {
   while (true) {
-    while (!unread_.empty()) {
-      const auto& cursor = std::exchange(unread_, unread_.subspan(1)).front();
+    while (!remaining_cursors_.empty()) {
+      const auto& cursor = std::exchange(remaining_cursors_, remaining_cursors_.subspan(1)).front();
       if (filter_.matches(cursor)) return &cursor;
     }
     auto& rows = rows_[0].empty() ? rows_[1] : rows_[0];
     if (rows.empty()) return nullptr;
     const auto& row = std::exchange(rows, rows.subspan(1)).front();
-    if (may_match(filter_, row)) unread_ = evaluation_.read(row, *buffer_).cursors;
+    if (may_match(filter_, row)) remaining_cursors_ = evaluation_.read(row, *buffer_).cursors;
   }
 }
 

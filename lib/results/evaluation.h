@@ -41,10 +41,11 @@ struct Topic {
   Totals totals;
   StorageOwners owners;
   std::vector<model::CursorVerdict> cursors;  // sorted by name, like `view->cursors`
-  // Only the topics in Evaluation::detailed_topics() can have a view, and only their verdicts have `details`.
+  // The brokers' data about the topic. To save memory, only Evaluation::detailed_topics() keep this data and the
+  // `details` of their cursors. Null for other topics.
   std::shared_ptr<const model::TopicView> view;
-  // The inputs for forecasting the topic's size. Set only for a topic in Evaluation::detailed_topics() that has a known
-  // publish rate, and ledger close times or a growing backlog.
+  // The inputs for forecasting the topic's size. Set only for Evaluation::detailed_topics() with enough data: the
+  // publish rate must be known, and the topic must have ledger close times or a growing backlog.
   std::optional<TopicProjection> projection = {};
   bool needed_by_rule = false;  // a cluster-wide rule reads `view`; see detect::Rule::needs_topic
 };
@@ -65,7 +66,7 @@ struct Outage {
 };
 
 // The complete result of one poll. It is immutable once detect::evaluate() has returned it, so threads can share it.
-// The names in everything that it returns are valid as long as it, or a copy of it, exists.
+// Returned string_views stay valid as long as the Evaluation or a copy of it exists.
 class Evaluation : public model::Measurements {
  public:
   const Totals& totals() const { return totals_; }
@@ -77,7 +78,8 @@ class Evaluation : public model::Measurements {
   std::span<const TopicPtr> detailed_topics() const { return detailed_; }
   // Returns a partition or non-partitioned topic, or nullptr if it is not monitored.
   TopicPtr find_topic(std::string_view name) const;
-  // Returns the view of one of the detailed_topics(), or nullptr. With detect::DetailLevel::kReport, few have one.
+  // Returns the brokers' data about a topic, or nullptr if it was not kept. It is kept only for detailed_topics(), and
+  // with detect::DetailLevel::kReport only for those that a rule or the advice needs.
   const model::TopicView* find_view(std::string_view name) const;
   // Returns the sorted names of the topic's partitions, or its own name if it is not partitioned. `topic` may name any
   // one of the partitions.
@@ -85,7 +87,8 @@ class Evaluation : public model::Measurements {
   // Calls `visit` with the name and the totals of each partition and non-partitioned topic of a namespace.
   void for_each_topic(const std::string& ns,
                       const std::function<void(std::string_view, const TopicTotals&)>& visit) const;
-  // Returns the names of the first `limit` classic topics of a namespace that count toward `counter`.
+  // Returns up to `limit` "persistent://" topics of a namespace for which `counter` is positive. For example,
+  // &TopicTotals::empty selects the empty topics.
   std::vector<std::string_view> first_topics(const std::string& ns, std::int64_t TopicTotals::* counter,
                                              std::size_t limit) const;
 
@@ -94,12 +97,13 @@ class Evaluation : public model::Measurements {
   void subscriptions_by_topic(const Filter& filter,
                               const std::function<void(std::span<const Subscription>)>& visit) const;
   void for_each_subscription(const Filter& filter, const std::function<void(const Subscription&)>& visit) const;
-  // If `topic` names a partition, the result covers only that partition. Fails with not_found().
+  // Returns a subscription merged over all partitions, or only its cursor on one partition if `topic` names a
+  // partition. If there is none, returns the error from not_found().
   Result<Subscription> find_subscription(std::string_view topic, std::string_view name) const;
-  // Returns the error for an `object` that was not found in `topic`, or in any topic if that is empty. If the topics
-  // were read, it is kConfig with the text `absence`. Otherwise it is kNetwork, and says that the object may still
-  // exist.
-  Error not_found(std::string_view topic, std::string_view object, std::string absence) const;
+  // Builds the error for a failed search for `object` in `topic` (in all topics if `topic` is empty). If the topics
+  // were readable, returns Errc::kConfig with the message `not_found_message`. Otherwise returns Errc::kNetwork with a
+  // message that the object may still exist.
+  Error not_found(std::string_view topic, std::string_view object, std::string not_found_message) const;
   // Whether more than half of the topics could not be evaluated.
   bool is_mostly_unknown() const;
 
@@ -122,7 +126,8 @@ class Evaluation : public model::Measurements {
 
   // Returns the rows whose names start with `prefix`.
   std::span<const TopicRow> rows(std::string_view prefix = {}) const;
-  // Returns the rows that can match the topic or namespace of `filter`. A namespace has classic and scalable topics.
+  // Returns the rows that can match the topic or namespace of `filter`. There are two ranges, because a namespace's
+  // "persistent://" and "topic://" names are not adjacent in name order.
   std::array<std::span<const TopicRow>, 2> candidates(const Filter& filter) const;
   void merge_partitions(std::span<const TopicRow> candidates, const Filter& filter,
                         const std::function<void(std::span<const Subscription>)>& visit) const;
@@ -148,9 +153,10 @@ class CursorReader {
  private:
   const Evaluation& evaluation_;
   Filter filter_;
-  std::array<std::span<const TopicRow>, 2> rows_;              // the rows that have not been read yet
-  std::shared_ptr<Topic> buffer_ = std::make_shared<Topic>();  // on the heap, so that moving keeps `unread_` valid
-  std::span<const model::CursorVerdict> unread_;
+  std::array<std::span<const TopicRow>, 2> rows_;  // the rows that have not been read yet
+  // The unpacked current topic. It is on the heap, so that `remaining_cursors_` stays valid if the reader is moved.
+  std::shared_ptr<Topic> buffer_ = std::make_shared<Topic>();
+  std::span<const model::CursorVerdict> remaining_cursors_;
 };
 
 }  // namespace tidemark::results

@@ -89,7 +89,8 @@ struct BacklogProjection {
 
 // What a topic has published and is expected to publish; see detect::published_by(). Sizes are logical.
 struct Traffic {
-  // A past time and the bytes published by then. Both are relative to when the ledgers were read, so both are <= 0.
+  // A point in the publish history, relative to when the ledgers were read. For example, {-2, -500} means that 500
+  // bytes were published in the two days before that read.
   struct Point {
     double day = 0;
     double bytes = 0;
@@ -97,19 +98,20 @@ struct Traffic {
 
   double bytes_per_day = 0;  // the expected mean publish rate
   double age_days = 0;       // days since the ledgers were read; `cycle` starts at that time
-  double cycle_days = 0;
-  // The repeating traffic pattern, sampled at equal steps over `cycle_days`. Each value is the bytes published so far
-  // in the cycle, minus what the mean rate would have published. Empty if the rate is constant.
+  double cycle_days = 0;     // the length of the repeating traffic pattern
+  // The repeating traffic pattern, sampled at equal steps over `cycle_days`. Each value says by how many bytes
+  // publishing is ahead of the mean rate at that point, so values rise in busy hours and fall in quiet ones. Empty if
+  // the rate is constant.
   std::vector<float> cycle = {};
   std::vector<Point> past = {};  // publish history, oldest first; empty unless data expires by age
 };
 
 // What determines the future size of one topic or partition. Sizes are logical and include tiered storage.
 struct TopicProjection {
-  double copies = 1;
+  double copies = 1;  // the write quorum
   Traffic traffic;
   double offloaded_bytes = 0;
-  // The data that retention alone would keep now, and the limits that the broker enforces on it.
+  // The bytes that the retention policy would keep now without any backlog, and the policy's size and age limits.
   double retained_bytes = 0;
   double max_retained_bytes = 0;
   double retention_days = kUnlimited;
@@ -133,9 +135,10 @@ struct Growth {
   // gained_bytes[scenario][i] is the expected growth from now until day detect::forecast_days()[i].
   std::array<std::vector<double>, kScenarios.size()> gained_bytes;
   std::vector<GrowthSource> sources;  // fastest first
-  double projected_bytes = 0;         // the present size of the data whose growth is projected above
-  double unknown_bytes = 0;           // topic data whose growth is unknown, and therefore missing above
-  double fluctuation_bytes = 0;       // estimated temporary rise of the topics that have no lasting growth
+  double projected_bytes = 0;         // the current size of the topic data that `gained_bytes` covers
+  double unknown_bytes = 0;           // the current size of the topic data whose growth is unknown
+  // An estimate of how much the topics without lasting growth can temporarily exceed their current size.
+  double fluctuation_bytes = 0;
   // A warning for the user that the forecast omits some growth. Empty if it omits little.
   std::string caveat;
 };
@@ -146,30 +149,33 @@ struct Disk {
   std::string dir;
   double usage = 0;
   double limit = 0;  // the usage above which the directory counts as full
-  // The usage that one byte of the cluster's topic data, counting all copies, adds when it is written or frees when
-  // it is deleted. These differ if a bookie is newer than the data. Both are 0 for an index disk or an unknown size.
+  // How much `usage` rises per byte written anywhere in the cluster, and falls per existing byte deleted. Bytes count
+  // all copies. The two differ on a recently added bookie, which receives new data but holds little old data. Both are
+  // 0 for an index disk or if the disk size is unknown.
   double usage_per_new_byte = 0;
   double usage_per_old_byte = 0;
-  double size_bytes = 0;        // 0 if unknown
-  bool size_estimated = false;  // the size assumes that the bookie's emptiest disk holds only topic data
+  double size_bytes = 0;  // 0 if unknown
+  // True if `size_bytes` is estimated, by assuming that the bookie's emptiest disk holds only topic data.
+  bool size_estimated = false;
 };
 
 struct DiskForecast : Disk {
   // The measured growth per day that no topic explains. Empty while the history is too short.
   std::optional<double> unexplained_per_day;
-  // For each of detect::forecast_days(), the usage that recurring daily peaks add to the trend. May be empty.
+  // How far the daily usage peak rises above the trend, for each day in detect::forecast_days(). May be empty.
   std::vector<double> peaks = {};
   // When the disk reaches its limit. Empty if it does not, or if that is far off and much of the growth is unknown.
   std::optional<TimeMs> full_ms = {};
-  Scenario scenario = Scenario::kJobsReturn;  // the assumption about recent backlogs behind `full_ms`
+  Scenario scenario = Scenario::kJobsReturn;  // what `full_ms` assumes about the growth of recent backlogs
   // When the disk fills in the more pessimistic `earlier_scenario`. Set only if noticeably earlier than `full_ms`.
   std::optional<TimeMs> earlier_ms = {};
   Scenario earlier_scenario = Scenario::kYoungBacklogsGrow;
   // When the disk fills even if recent backlogs stop growing. Set only if that is within 30 days and `full_ms` assumes
   // that they keep growing.
   std::optional<TimeMs> later_ms = {};
-  bool rises_fast = false;  // `full_ms` extrapolates the last hours, not the topics' projections
-  double per_day = 0;       // mean daily usage growth until `full_ms`, or over ten days if that is empty
+  // True if usage has risen so fast in the last hours that `full_ms` is based on that rise, not on the topics' growth.
+  bool rises_fast = false;
+  double per_day = 0;  // mean daily usage growth until `full_ms`, or over ten days if that is empty
   model::Severity severity = model::Severity::kInfo;  // how urgent `full_ms` is; all outputs and alerts use it
 
   // True if the disk's growth can be forecast, from either the topics' growth or the disk's usage history.

@@ -38,7 +38,7 @@ void add_member(Group& group, const Subscription& member, bool is_listed, TimeMs
 // Subscriptions of one topic, by name.
 using Members = std::map<std::string_view, const Subscription*>;
 
-// Returns what removing the plannable `members` frees, or nullopt if there are none.
+// Returns the bytes freed by removing those `members` that the default cleanup plan lists, or nullopt if it lists none.
 std::optional<std::int64_t> freed_by_plan(const TrimOrder& order, const Members& members) {
   if (std::ranges::none_of(members, [](const auto& member) { return is_plannable(*member.second); })) return {};
   return order.freed_by(
@@ -56,12 +56,13 @@ PinnedTotals sizes_on_partition(const Topic& partition, const TrimOrder& order, 
     if (member->partitions.unsized) sizes.pinned_complete = false;
   }
   sizes.reclaimable_bytes = freed_by_plan(order, members);
-  // Brokers both offload and delete the oldest ledgers first.
+  // The freed bytes come from tiered storage first, because the oldest ledgers are both offloaded and deleted first.
   sizes.offloaded.reclaimable =
       std::min(sizes.reclaimable_bytes.value_or(0), partition.totals.pinned.offloaded.reclaimable);
   return sizes;
 }
 
+// Adds one topic's pinned bytes, reclaimable bytes and growth to each group that has subscriptions on it.
 void add_topic(const Evaluation& evaluation, std::string_view topic, const std::map<Group*, Members>& groups) {
   std::map<Group*, PinnedTotals> on_topic;
   for (const auto name : evaluation.partitions_of(topic)) {
@@ -88,27 +89,28 @@ using RemovedSubscriptions = std::map<std::string_view, Group*>;
 // Adds up what several groups free when all of them are removed, and finds the groups that pin the same ledgers.
 class JointRemoval {
  public:
-  void add(const Topic& partition, const TrimOrder& order, const RemovedSubscriptions& leaving) {
-    const auto joint = order.freed_by([&](const auto& cursor) { return leaving.contains(cursor.cursor); });
-    std::map<Group*, std::int64_t> stakes;
+  void add(const Topic& partition, const TrimOrder& order, const RemovedSubscriptions& to_remove) {
+    const auto joint = order.freed_by([&](const auto& cursor) { return to_remove.contains(cursor.cursor); });
+    std::map<Group*, std::int64_t> dependent_bytes_by_group;
     for (const auto& cursor : partition.cursors) {
-      if (!leaving.contains(cursor.cursor)) continue;
-      auto& stake = stakes[leaving.at(cursor.cursor)];
-      stake = std::max(stake, joint ? *joint - cursor.freed_if_kept_bytes.value_or(0) : known_pinned_bytes(cursor));
+      if (!to_remove.contains(cursor.cursor)) continue;
+      auto& dependent_bytes = dependent_bytes_by_group[to_remove.at(cursor.cursor)];
+      dependent_bytes = std::max(dependent_bytes,
+                                 joint ? *joint - cursor.freed_if_kept_bytes.value_or(0) : known_pinned_bytes(cursor));
     }
     std::shared_ptr<OverlappingGroups> merged;
-    for (const auto& [group, stake] : stakes) {
-      dependent_bytes_[group] += stake;
-      if (joint && stake > 0) merged = merge(merged, set_of(group));
+    for (const auto& [group, dependent_bytes] : dependent_bytes_by_group) {
+      dependent_bytes_[group] += dependent_bytes;
+      if (joint && dependent_bytes > 0) merged = merge(merged, overlapping_groups_of(group));
     }
     if (merged) merged->joint_bytes += *joint;
   }
 
-  // Returns the bytes that the joint removal frees only if this group is part of it.
+  // Returns how many fewer bytes would be freed if this group were kept and only the other groups were removed.
   std::int64_t bytes_depending_on(const Group& group) { return dependent_bytes_[&group]; }
 
   std::optional<Overlap> overlap_of(const Group& group) {
-    const auto set = set_of(&group);
+    const auto set = overlapping_groups_of(&group);
     if (set->groups.size() == 1) return std::nullopt;
     Overlap overlap{{}, set->groups.size() - 1, set->joint_bytes};
     for (const auto& [name, other] : set->groups) {
@@ -124,8 +126,8 @@ class JointRemoval {
     std::int64_t joint_bytes = 0;
   };
 
-  std::shared_ptr<OverlappingGroups> set_of(const Group* group) {
-    auto& set = sets_[group];
+  std::shared_ptr<OverlappingGroups> overlapping_groups_of(const Group* group) {
+    auto& set = overlaps_by_group_[group];
     if (!set) set = std::make_shared<OverlappingGroups>(OverlappingGroups{{{group->name(), group}}});
     return set;
   }
@@ -135,20 +137,20 @@ class JointRemoval {
                                            std::shared_ptr<OverlappingGroups> from) {
     if (!into || into == from) return from;
     if (into->groups.size() < from->groups.size()) into.swap(from);
-    for (const auto& [name, group] : from->groups) sets_[group] = into;
+    for (const auto& [name, group] : from->groups) overlaps_by_group_[group] = into;
     into->groups.merge(from->groups);
     into->joint_bytes += from->joint_bytes;
     return into;
   }
 
   std::map<const Group*, std::int64_t> dependent_bytes_;
-  std::map<const Group*, std::shared_ptr<OverlappingGroups>> sets_;
+  std::map<const Group*, std::shared_ptr<OverlappingGroups>> overlaps_by_group_;
 };
 
 // Adds to each group what removing only its own members frees on one partition.
-void add_bytes_freed_per_group(const TrimOrder& order, const RemovedSubscriptions& leaving) {
+void add_bytes_freed_per_group(const TrimOrder& order, const RemovedSubscriptions& to_remove) {
   std::map<Group*, std::set<std::string_view>> members;
-  for (const auto& [name, group] : leaving) members[group].insert(name);
+  for (const auto& [name, group] : to_remove) members[group].insert(name);
   for (const auto& entry : members) {
     auto& group = *entry.first;
     const auto freed = order.freed_by([&](const auto& cursor) { return entry.second.contains(cursor.cursor); });
@@ -170,7 +172,8 @@ std::map<GroupKey, Group> find_groups(const Evaluation& evaluation, const GroupQ
   const auto find_group = [&](const Subscription& subscription) -> Group* {
     GroupKey key(model::namespace_of(subscription.topic), query.key_of(subscription));
     if (key.second.empty()) return nullptr;
-    // Most names that are not a pattern occur only once, so they get only half of `max_groups`.
+    // Reserve half of `max_groups` for name patterns such as "web-*". Groups for plain names mostly have one member,
+    // and could otherwise use up the limit.
     const auto limit = key.second == subscription.cursor ? query.max_groups / 2 : query.max_groups;
     return groups.size() < limit || groups.contains(key) ? &groups[std::move(key)] : nullptr;
   };
@@ -195,21 +198,21 @@ std::vector<Group> ranked_groups(const Evaluation& evaluation, const GroupQuery&
   JointRemoval with_idle;  // also removes the groups that have only idle members
   evaluation.subscriptions_by_topic(query.filter, [&](std::span<const Subscription> subscriptions) {
     RemovedSubscriptions listed;
-    RemovedSubscriptions leaving;
+    RemovedSubscriptions to_remove;
     for (const auto& one : subscriptions) {
       const auto found = groups.find({model::namespace_of(one.topic), query.key_of(one)});
       if (found == groups.end()) continue;
       auto& group = found->second;
-      if (query.is_listed(one)) listed[one.cursor] = leaving[one.cursor] = &group;
-      if (group.listed == 0 && could_be_removed(one)) leaving[one.cursor] = &group;
+      if (query.is_listed(one)) listed[one.cursor] = to_remove[one.cursor] = &group;
+      if (group.listed == 0 && could_be_removed(one)) to_remove[one.cursor] = &group;
     }
-    if (leaving.empty()) return;
+    if (to_remove.empty()) return;
     for (const auto name : evaluation.partitions_of(subscriptions.front().topic)) {
       const auto partition = evaluation.find_topic(name);
       const TrimOrder order(*partition);
-      add_bytes_freed_per_group(order, leaving);
+      add_bytes_freed_per_group(order, to_remove);
       of_listed.add(*partition, order, listed);
-      with_idle.add(*partition, order, leaving);
+      with_idle.add(*partition, order, to_remove);
     }
   });
   for (auto& [key, group] : groups) {

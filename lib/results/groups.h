@@ -32,10 +32,11 @@ struct Group {
   // The name pattern, or the subscription's name if there is only one member and that name has no wildcard.
   std::string_view name() const;
 
-  Subscription worst;  // the most urgent member; see compare_urgency()
-  StateCounts members;
-  std::size_t listed = 0;         // members that the cleanup plan lists; see GroupQuery::is_listed
-  std::size_t unlisted_idle = 0;  // other members that are idle or suspect, and neither silenced nor protected
+  Subscription worst;      // the most urgent member; see compare_urgency()
+  StateCounts members;     // the number of members in each state
+  std::size_t listed = 0;  // members that the cleanup plan lists; see GroupQuery::is_listed
+  // The number of idle or suspect members that the plan does not list, although they are not silenced or protected.
+  std::size_t unlisted_idle = 0;
   std::size_t silenced = 0;
   std::size_t protected_members = 0;
   bool has_one_owner = true;  // all members have the owner of `worst`, or none has an owner
@@ -48,7 +49,7 @@ struct Group {
 
   std::optional<std::int64_t> backlog_entries;
   std::optional<std::int64_t> backlog_age_ms;  // the age of the oldest backlog of any member
-  // Members on the same topic pin the same messages, so each topic counts once.
+  // The storage that the members pin. Data that several members pin is counted once.
   PinnedTotals pinned;
   std::optional<std::int64_t> growth_bytes_per_day;  // backlog growth, summed over the topics where it is known
   std::size_t topics = 0;
@@ -62,8 +63,8 @@ struct Group {
   std::optional<std::int64_t> frees_bytes;
   bool frees_complete = true;  // false if `frees_bytes` leaves out a partition
   std::optional<Overlap> overlap;
-  // The sort key: `frees_bytes` plus the ledgers shared with overlapping groups. Where the freed bytes are unknown, the
-  // pinned bytes are used.
+  // The size by which groups are sorted: `frees_bytes`, plus the bytes that are freed only if the overlapping groups
+  // are removed too. Falls back to the pinned bytes if the freed bytes are unknown.
   std::int64_t rank_bytes = 0;
 };
 

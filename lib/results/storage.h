@@ -11,8 +11,8 @@
 
 namespace tidemark::results {
 
-// Why a topic's data is still on the bookies. Every byte has one cause. The first four divide the backlog, which
-// belongs entirely to the topic's slowest cursor. The others divide the data that all cursors have acknowledged.
+// Why a topic's data is still on the bookies. Every byte has one cause. A topic's whole backlog gets one of the first
+// four causes, depending on its slowest cursor. The other causes are for data that all cursors have acknowledged.
 enum class StorageCause : std::uint8_t {
   kPinned,
   kIdle,
@@ -81,7 +81,7 @@ class MeasuredBytes {
   MeasuredBytes() = default;
   MeasuredBytes(std::int64_t bytes, bool complete) : bytes_(bytes), complete_(complete) {}
 
-  // Returns the bytes that were read, or nullopt if there are none and a size is missing.
+  // Returns the sum of the known sizes, a lower bound. Returns nullopt instead of 0 if some sizes are unknown.
   std::optional<std::int64_t> at_least() const;
   // Returns "2.0 GB", "at least 2.0 GB" or "size unknown".
   std::string text() const;
@@ -91,7 +91,8 @@ class MeasuredBytes {
   bool complete_ = false;
 };
 
-// The used space of all ledger disks, counting all copies. If there is a remainder, the parts add up to `used_bytes`.
+// The used space of all ledger disks, counting all copies. If `remainder_bytes` is set, the topic, deleted,
+// unreferenced and remainder bytes add up to `used_bytes`.
 struct DiskUse {
   std::int64_t capacity_bytes = 0;
   std::int64_t used_bytes = 0;
@@ -108,6 +109,7 @@ struct DiskUse {
   std::optional<std::int64_t> remainder_bytes;
 };
 
+// What the cluster stores, by cause, namespace, owner and topic, and how that compares with the bookies' disks.
 struct Storage {
   // Whether whole topics may be missing from `stored`.
   bool lacks_topics() const { return unmeasured_topics > 0 || has_unread_lists; }
@@ -117,9 +119,9 @@ struct Storage {
   MeasuredBytes measured(std::int64_t bytes) const { return {bytes, !lacks_topics() && unmeasured_last_ledgers == 0}; }
 
   StoredBytes stored;  // the data of all monitored topics
-  // The number of topics and partitions whose size is unknown, and of those for which only the size of the last ledger
-  // is unknown. `stored` lacks these bytes, or has those of an earlier poll.
+  // The number of topics and partitions whose size is unknown. `stored` omits them or uses an earlier poll's size.
   std::int64_t unmeasured_topics = 0;
+  // The number of topics and partitions for which only the size of the last ledger is unknown.
   std::int64_t unmeasured_last_ledgers = 0;
   bool has_unread_lists = false;  // a list of tenants, namespaces or topics could not be read
   // True while topic sizes are being read for the first time. The metrics omit the totals meanwhile, because partial
@@ -131,9 +133,9 @@ struct Storage {
   std::vector<StorageShare> owners;
   std::vector<StorageShare> largest_topics;
   std::optional<DiskUse> disks;  // empty if disk usage cannot be compared with topic sizes; see `why_no_disks`
-  // Set instead of `disks` if several Tidemark instances share the cluster and this one reads the bookies. Its
-  // `remainder_bytes` includes the other instances' topics, so it is only exported to Prometheus, where recording rules
-  // subtract those topics.
+  // Set instead of `disks` if several Tidemark instances share the cluster and this one reads the bookies. The other
+  // instances' topics end up in `remainder_bytes`. The values are therefore only exported to Prometheus, where
+  // recording rules subtract those topics.
   std::optional<DiskUse> shared_disks;
   // Set instead of `disks` if a disk size is unknown. Its capacity, used space and remainder are too rough to be shown.
   std::optional<DiskUse> unsized_disks;

@@ -22,7 +22,7 @@ bool contains_ignoring_case(std::string_view text, std::string_view wanted) {
 }
 
 // An empty member of a Filter accepts any value.
-bool accepts(std::string_view wanted, std::string_view value) { return wanted.empty() || value == wanted; }
+bool is_unset_or_equal(std::string_view wanted, std::string_view value) { return wanted.empty() || value == wanted; }
 
 void add_partition(Subscription& to, const model::CursorVerdict& other) {
   using Verdict = model::CursorVerdict;
@@ -44,7 +44,8 @@ void add_partition(Subscription& to, const model::CursorVerdict& other) {
   to.measured_ms = earlier_of(to.measured_ms.get(), other.measured_ms.get()).get();
   if (!to.tie && other.reclaimable_bytes > 0) to.tie = other.tie;
   const auto seen_ms = [](const Verdict& one) { return one.last_consumer ? one.last_consumer->seen_ms : 0; };
-  // The owner can come from the consumer, so the two must be taken from the same partition.
+  // Prefer the owner from the partition with the most recently seen consumer. The owner may be derived from that
+  // consumer's metadata, so `owner` and `last_consumer` must match.
   if (other.owner && (!to.owner || seen_ms(other) > seen_ms(to))) to.owner = other.owner;
   if (seen_ms(other) > seen_ms(to)) to.last_consumer = other.last_consumer;
   if (!to.silence) to.silence = other.silence;
@@ -97,21 +98,21 @@ void PartitionMerger::add(const model::CursorVerdict& partition) {
 }
 
 bool Filter::matches_topic(std::string_view topic_name) const {
-  if (!accepts(topic, topic_name) && model::without_partition(topic_name) != topic) return false;
+  if (!is_unset_or_equal(topic, topic_name) && model::without_partition(topic_name) != topic) return false;
   if (tenant.empty() && ns.empty()) return true;
   const auto parts = model::parse_topic(topic_name).value_or(model::TopicName{});
-  return accepts(tenant, parts.tenant) && accepts(ns, parts.ns);
+  return is_unset_or_equal(tenant, parts.tenant) && is_unset_or_equal(ns, parts.ns);
 }
 
 bool Filter::matches_names(std::string_view topic_name, std::string_view cursor) const {
-  return accepts(name, cursor) && (search.empty() || contains_ignoring_case(cursor, search) ||
-                                   contains_ignoring_case(model::without_partition(topic_name), search));
+  return is_unset_or_equal(name, cursor) && (search.empty() || contains_ignoring_case(cursor, search) ||
+                                             contains_ignoring_case(model::without_partition(topic_name), search));
 }
 
 bool Filter::matches(const model::CursorVerdict& verdict) const {
   return (!notable || is_notable(verdict)) && (states.empty() || states.contains(last_known_state(verdict))) &&
          (partition_states.empty() || partition_states.intersects(verdict.partitions.states)) &&
-         accepts(owner, verdict.owner.value_or("")) && accepts(group, group_of(verdict)) &&
+         is_unset_or_equal(owner, verdict.owner.value_or("")) && is_unset_or_equal(group, group_of(verdict)) &&
          matches_names(verdict.topic, verdict.cursor) && matches_topic(verdict.topic);
 }
 

@@ -21,8 +21,8 @@ inline std::string_view topic_of(const Subscription& subscription) {
   return model::without_partition(subscription.topic);
 }
 
-// Returns the name group of a subscription that is abandoned, unused, suspect, idle or unverified. Otherwise returns
-// "".
+// Returns the name of the subscription's group, such as "web-*". Only subscriptions without a consumer or with an
+// unreachable broker are grouped. Returns "" for all others.
 std::string_view group_of(const Subscription& subscription);
 
 // Returns `greater` if `a` needs attention before `b`. Findings that are not muted come first, then the worse state,
@@ -35,7 +35,7 @@ struct PartitionMerger {
   void add(const model::CursorVerdict& partition);
 
   Subscription merged;
-  model::OptionalInt64 worst_pinned_bytes;
+  model::OptionalInt64 worst_pinned_bytes;  // the pinned bytes of the worst partition alone; `merged` has the sum
 };
 
 // Selects cursors or subscriptions. An unset member does not filter.
@@ -56,10 +56,10 @@ struct Filter {
   model::StateSet partition_states = {};  // selects subscriptions that are in one of these states on any partition
   std::string owner = {};
   std::string group = {};  // a group name such as "web-*"; see group_of()
-  // Skips the topics that have no finding, or whose findings were omitted because of memory.max_bytes. This bounds the
-  // memory of what a caller collects. See Evaluation::detailed_topics().
+  // Selects only Evaluation::detailed_topics(), which are mainly the topics with a finding. Their number is limited by
+  // memory.max_bytes, so a caller can safely collect all matches.
   bool detailed = false;
-  bool notable = false;  // selects the cursors for which model::is_notable() holds
+  bool notable = false;  // selects only the cursors that appear in reports; see model::is_notable()
 };
 
 // Returns a filter for the cursors whose state is reported as a finding, such as `abandoned` or `stalled`.

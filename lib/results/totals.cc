@@ -47,7 +47,9 @@ PinnedTotals PinnedTotals::of_topic(std::span<const CursorVerdict> cursors,
                                     std::span<const CursorVerdict> subscriptions) {
   PinnedTotals sum;
   bool has_plannable = false;
-  const CursorVerdict* uncounted = nullptr;  // a cursor that is plannable only because of another partition
+  // A cursor that the plan removes only because of the subscription's state on another partition. This partition's
+  // `topic_reclaimable_bytes` does not account for that removal.
+  const CursorVerdict* uncounted = nullptr;
   auto max_reclaimable = INT64_MAX;
   for (const auto& cursor : cursors) {
     if (cursor.kind == CursorKind::kReader) continue;
@@ -59,8 +61,8 @@ PinnedTotals PinnedTotals::of_topic(std::span<const CursorVerdict> cursors,
     const auto* merged = find_sorted(subscriptions, cursor.cursor, &CursorVerdict::cursor);
     const auto& subscription = merged != nullptr ? *merged : cursor;
     if (!is_plannable(subscription)) {
-      // The plan keeps this cursor, which caps the reclaimable bytes. If no partitions were merged,
-      // `topic_reclaimable_bytes` already includes that cap.
+      // The plan keeps this cursor, so only the data before it can be freed. Without merged partitions,
+      // `topic_reclaimable_bytes` already accounts for that.
       if (&subscription == &cursor) continue;
       const auto limit = cursor.freed_if_kept_bytes.value_or(is_plannable(cursor) ? 0 : INT64_MAX);
       max_reclaimable = std::min(max_reclaimable, limit);

@@ -37,12 +37,12 @@ struct TopicTotals {
   std::int64_t listed = 0;  // topics that are in their namespace's topic list
   std::int64_t loaded = 0;
   std::int64_t empty = 0;                // topics that are known to store no data
-  std::int64_t long_empty = 0;           // topics for which detect::is_long_empty() holds
-  std::int64_t evaluated = 0;            // topics that were read and have no unknown state or unread position
+  std::int64_t long_empty = 0;           // unloaded, empty topics that have long been unmodified
+  std::int64_t evaluated = 0;            // topics whose cursor states and needed positions are all known
   std::int64_t pending = 0;              // topics that are not evaluated because their first request is still queued
-  std::int64_t pending_size = 0;         // the pending topics among `unknown_size`
+  std::int64_t pending_size = 0;         // topics whose size is unknown because their request is still queued
   std::int64_t inconclusive = 0;         // cleanly unloaded topics that were read, but still have an unknown state
-  std::int64_t unread_positions = 0;     // topics that lack only the position of an idle subscription
+  std::int64_t unread_positions = 0;     // topics not evaluated only because an idle cursor's position is unread
   std::int64_t unknown_size = 0;         // topics that are missing from `stored`, or have an outdated size there
   std::int64_t unknown_last_ledger = 0;  // topics whose last ledger is missing from `stored`
   std::int64_t unsafe_expiration = 0;    // topics with a subscription that expiration must not delete
@@ -90,13 +90,13 @@ struct PinnedTotals {
   std::size_t unsized_topics = 0;             // topics with subscriptions to delete but unknown reclaimable bytes
   std::size_t stale_topics = 0;               // topics with a durable cursor whose stats are out of date
 
-  // Returns the values for the cursors of one topic. They pin the same messages, so their bytes are not added up.
-  // For a partition, `subscriptions` are the topic's merged subscriptions, sorted by name. They decide what is
-  // reclaimable, because a cleanup plan removes a subscription from all partitions or from none.
+  // Returns the totals for one topic or partition. Its cursors pin overlapping data, so the largest value counts, not
+  // the sum. For a partition, also pass `subscriptions`, merged over all partitions and sorted by name. They are needed
+  // because a cleanup plan removes a subscription from all partitions or from none.
   static PinnedTotals of_topic(std::span<const model::CursorVerdict> cursors,
                                std::span<const model::CursorVerdict> subscriptions = {});
-  // Raises the pinned bytes to those of `cursor`, which must be on the same topic, if it pins more. Sets them to 0 for
-  // a shadow topic, which stores no data of its own.
+  // Sets `pinned_bytes` to the larger of its value and the pinned bytes of `cursor`, a cursor of the same topic. Sets
+  // it to 0 for a shadow topic, which stores no data of its own.
   void include_pinned(const model::CursorVerdict& cursor);
   PinnedTotals& operator+=(const PinnedTotals& other);
 };
@@ -115,7 +115,7 @@ struct StateCounts {
 // topic counts once, in its worst state.
 struct SubscriptionCounts {
   StateCounts by_state;
-  StateCounts muted;           // the part of `by_state` for which is_muted() holds
+  StateCounts muted;           // subscriptions that raise no alert, because they are silenced or protected
   std::int32_t connected = 0;  // the subscriptions that are known to have a consumer
 
   // Counts one subscription. Ignores readers and internal cursors.

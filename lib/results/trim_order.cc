@@ -8,15 +8,16 @@ TrimOrder::TrimOrder(const Topic& partition) : partition_(partition) {
   for (const auto& cursor : partition.cursors) {
     if (cursor.kind != model::CursorKind::kReader) slowest_first_.push_back(&cursor);
   }
-  // Cursors without `freed_if_kept_bytes` sort last, because they are beyond the first ledger of unknown size.
+  // The more data lies before a cursor, the further ahead it is. That amount is unknown for cursors that have passed a
+  // ledger of unknown size, so they sort last.
   std::ranges::sort(slowest_first_, {}, [](const auto* one) { return one->freed_if_kept_bytes.value_or(INT64_MAX); });
 }
 
 std::optional<std::int64_t> TrimOrder::freed_by(const IsRemoved& is_removed) const {
   const bool has_positions = !slowest_first_.empty() && slowest_first_.front()->freed_if_kept_bytes;
   if (!has_positions) {
-    // Without positions, only the size saved in the history is known. It applies if exactly the plannable subscriptions
-    // are removed.
+    // Without cursor positions, fall back to the reclaimable bytes saved by an earlier poll. That value was computed
+    // for the default cleanup plan, so it is valid only if the caller removes the same subscriptions.
     const bool matches_saved_size = std::ranges::all_of(slowest_first_, [&](const auto* cursor) {
       return cursor->state == model::State::kOk || is_removed(*cursor) == is_plannable(*cursor);
     });

@@ -16,9 +16,9 @@ using model::ByteReader;
 using model::ByteWriter;
 using model::CursorVerdict;
 
-// Converts between a verdict and its stored form, which does not change as time passes: a last activity of `now` is
-// swapped with 0, and a non-zero age with its start time. Applying the function twice restores the verdict.
-void swap_relative_times(CursorVerdict& verdict, TimeMs now) {
+// Makes a verdict's times independent of the poll time, so that an unchanged cursor packs to the same bytes in every
+// poll. A timestamp equal to `now` becomes 0, and an age becomes its start time. A second call reverses the change.
+void toggle_time_encoding(CursorVerdict& verdict, TimeMs now) {
   const auto is_zero_or_now = [now](model::OptionalInt64 value) { return value && (*value == 0 || *value == now); };
   if (is_zero_or_now(verdict.age.since_ms)) verdict.age.since_ms = now - *verdict.age.since_ms;
   for (auto* at : {&verdict.inactivity.used_ms, &verdict.inactivity.since_ms, &verdict.inactivity.confirmed_since_ms}) {
@@ -29,34 +29,35 @@ void swap_relative_times(CursorVerdict& verdict, TimeMs now) {
   }
 }
 
-// Saves space: an unhealthy cursor's group name usually equals its own name, so that case is stored as an empty string,
-// and an empty group as the cursor name. Applying the function twice restores the verdict.
-void swap_own_group(CursorVerdict& verdict, std::string_view cursor) {
+// Avoids storing a name twice. An unhealthy cursor's group name usually equals the cursor name, and is then replaced by
+// "". A group name that really is empty is replaced by the cursor name. A second call reverses the change.
+void toggle_group_name_encoding(CursorVerdict& verdict, std::string_view cursor) {
   if (verdict.state == model::State::kOk) return;
   if (verdict.group.empty() || verdict.group == cursor)
     verdict.group = verdict.group.empty() ? cursor : std::string_view();
 }
 
 template <class Scale>
-void scale_stored(TopicTotals& totals, Scale scale) {
+void scale_byte_counts(TopicTotals& totals, Scale scale) {
   for (auto& bytes : totals.stored.by_cause) scale(bytes);
   scale(totals.stored.estimated);
   scale(totals.extra_copies_bytes);
 }
 
-// Moves the values that change with the traffic out of `totals`. If all stored bytes have the same cause, `totals` is
-// left with the values for a topic of one byte, which do not change as the topic grows.
+// Moves the topic's size and message rates out of `totals`, so that the rest stays the same from poll to poll. The size
+// is moved only if all bytes have one StorageCause. The byte counts in `totals` are then divided by the size, and
+// restore_traffic() multiplies them again.
 TopicTraffic take_traffic(TopicTotals& totals) {
   const auto size = totals.stored.total();
   const bool uniform = size > 0 && totals.stored[totals.stored.largest_cause()] == size &&
                        totals.stored.estimated % size == 0 && totals.extra_copies_bytes % size == 0;
-  if (uniform) scale_stored(totals, [size](std::int64_t& bytes) { bytes /= size; });
+  if (uniform) scale_byte_counts(totals, [size](std::int64_t& bytes) { bytes /= size; });
   return {uniform ? size : 0, std::exchange(totals.published_bytes_per_second, 0),
           std::exchange(totals.dispatched_bytes_per_second, 0)};
 }
 
 void restore_traffic(const TopicTraffic& traffic, TopicTotals& totals) {
-  if (traffic.stored_bytes > 0) scale_stored(totals, [&](std::int64_t& bytes) { bytes *= traffic.stored_bytes; });
+  if (traffic.stored_bytes > 0) scale_byte_counts(totals, [&](std::int64_t& bytes) { bytes *= traffic.stored_bytes; });
   totals.published_bytes_per_second = traffic.published_bytes_per_second;
   totals.dispatched_bytes_per_second = traffic.dispatched_bytes_per_second;
 }
@@ -67,8 +68,8 @@ void write_verdicts(std::span<const CursorVerdict> verdicts, TimeMs now, ByteWri
   thread_local std::array<ByteWriter, 2> encoded;
   for (std::size_t i = 0; i < verdicts.size(); ++i) {
     auto verdict = verdicts[i];
-    swap_relative_times(verdict, now);
-    swap_own_group(verdict, verdict.cursor);
+    toggle_time_encoding(verdict, now);
+    toggle_group_name_encoding(verdict, verdict.cursor);
     verdict.topic = verdict.cursor = {};
     auto& current = encoded[i % 2];
     current.clear();
@@ -154,8 +155,8 @@ void TopicRow::unpack(TimeMs now, Topic& topic) const {
     ByteReader(encoded).read(verdict);
     verdict.topic = topic.name;
     verdict.cursor = name;
-    swap_relative_times(verdict, now);
-    swap_own_group(verdict, name);
+    toggle_time_encoding(verdict, now);
+    toggle_group_name_encoding(verdict, name);
     if (!verdict.tie) continue;
     if (!tie) tie = std::make_shared<model::Tie>();
     if (tie->count++ < model::Tie::kMaxNames) tie->cursors.push_back(name);

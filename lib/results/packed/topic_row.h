@@ -12,8 +12,8 @@
 
 namespace tidemark::results {
 
-// A Topic without its view and verdict details, packed into about 70 bytes per cursor. Times are stored in a form that
-// does not depend on the poll time, so a poll reuses the previous poll's buffer while only `traffic` changes.
+// A topic's totals and cursor verdicts, packed into about 70 bytes per cursor. The packed bytes depend on neither the
+// poll time nor `traffic`, so consecutive polls can usually share one buffer.
 class TopicRow {
  public:
   // `now` is the poll time. `previous` is the topic's row from the previous poll, or null.
@@ -31,24 +31,24 @@ class TopicRow {
   // True if both rows hold the same packed result. Does not compare `traffic`.
   bool has_same_result(const TopicRow& other) const { return bytes_.view() == other.bytes_.view(); }
   // Prefetches the name and the totals.
-  void prefetch() const { bytes_.prefetch(kTypicalHeadBytes); }
+  void prefetch() const { bytes_.prefetch(kPrefetchBytes); }
 
   TopicTraffic traffic;
   ReuseHints hints;
   // Copies of packed values, so that a search can skip the row without unpacking it.
   model::StateSet states;            // the last_known_state() of each cursor
-  bool notable = false;              // model::is_notable() holds for a cursor
+  bool notable = false;              // a cursor appears in reports; see model::is_notable()
   bool detailed = false;             // the topic is in Evaluation::detailed_topics()
   std::uint32_t detailed_index = 0;  // the topic's index in Evaluation::detailed_topics()
 
  private:
-  static constexpr std::size_t kTypicalHeadBytes = 128;
+  static constexpr std::size_t kPrefetchBytes = 128;
 
   model::SharedBytes bytes_;
 };
 
-// Adds up rows with an equal summary(), which it then unpacks only once. Most healthy topics of a namespace share a few
-// summaries. The rows must outlive this object.
+// Adds up the totals of topics that differ only in size and message rates, as most healthy topics of a namespace do.
+// Their common summary() is unpacked only once, which saves time. The rows must outlive this object.
 class SameSummaryRows {
  public:
   // Adds a row to the sum. `row.traffic.stored_bytes` must be positive.
