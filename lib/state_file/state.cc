@@ -25,21 +25,22 @@ struct TopicHead {
 };
 
 // Returns whether the poll at time `at` saw the topic (kSeen) or not (kMissed).
-history::PackedTopic::Saved as_of(const history::PackedTopic& topic, TimeMs at) {
+history::PackedTopic::Saved presence_in_poll(const history::PackedTopic& topic, TimeMs at) {
   return topic.seen_ms() == at ? history::PackedTopic::Saved::kSeen : history::PackedTopic::Saved::kMissed;
 }
 
+// Loads the records of a state file into a History.
 class Restorer final : public StateVisitor {
  public:
-  Restorer(history::History& history, const TopicFilter& wanted) : history_(history), wanted_(wanted) {}
+  Restorer(history::History& history, const TopicFilter& wanted) : history_(history), topic_filter_(wanted) {}
 
   void record(const FrameInfo& info, const Record& record) override {
-    if (record.kind == Record::kSeries && !wanted_) put_series(record);
-    if (record.kind == Record::kTopic && (!wanted_ || wanted_(record.key))) put_topic(info, record);
+    if (record.kind == Record::kSeries && !topic_filter_) put_series(record);
+    if (record.kind == Record::kTopic && (!topic_filter_ || topic_filter_(record.key))) put_topic(info, record);
     if (record.kind == Record::kClock) put_clock(record);
   }
 
-  void end_of_poll(const FrameInfo& info) override { last_ms_ = info.at_ms; }
+  void end_of_poll(const FrameInfo& info) override { last_complete_poll_ms_ = info.at_ms; }
 
   // Marks all topics restored so far as possibly outdated, because the unreadable part of the file may have updated
   // them.
@@ -48,7 +49,7 @@ class Restorer final : public StateVisitor {
     history_.for_each_packed([](history::PackedTopic& topic) { topic.mark(history::PackedTopic::Saved::kDirty); });
   }
 
-  std::size_t unreadable() const { return unreadable_; }
+  std::size_t unreadable_records() const { return unreadable_records_; }
 
   // Advances the last-seen time of unchanged topics to the last completely saved poll. The state file has an older time
   // for them, because a topic is written only when it changes.
@@ -59,8 +60,8 @@ class Restorer final : public StateVisitor {
     history_.for_each_packed([this](history::PackedTopic& topic) {
       if (topic.saved() != history::PackedTopic::Saved::kSeen) return;
       // A topic seen after the last completely saved poll comes from an interrupted write, so save it again.
-      if (topic.seen_ms() > last_ms_) topic.mark(history::PackedTopic::Saved::kDirty);
-      if (topic.seen_ms() < last_ms_) topic.seen_again(last_ms_);
+      if (topic.seen_ms() > last_complete_poll_ms_) topic.mark(history::PackedTopic::Saved::kDirty);
+      if (topic.seen_ms() < last_complete_poll_ms_) topic.seen_again(last_complete_poll_ms_);
     });
   }
 
@@ -71,35 +72,35 @@ class Restorer final : public StateVisitor {
     unpacker.first_record(head, info.at_ms);
     const auto packed = unpacker.rest();
     history::PackedTopic topic(record.key, head.seen_ms, head.cursors, packed);
-    if (unpacker.failed() || !topic.unpack(open_)) {
-      ++unreadable_;
+    if (unpacker.failed() || !topic.unpack(scratch_topic_)) {
+      ++unreadable_records_;
       return;
     }
     if (head.seen_ms == info.at_ms) topic.mark(history::PackedTopic::Saved::kSeen);
-    if (last_ms_ == 0 || history_.contains(record.key)) return history_.put_packed(std::move(topic));
+    if (last_complete_poll_ms_ == 0 || history_.contains(record.key)) return history_.put_packed(std::move(topic));
     topics_to_add_.insert_or_assign(std::string(record.key), std::move(topic));
   }
 
   void put_clock(const Record& record) {
     history::ClockSample clock;
     if (history::Unpacker(record.value).first_record(clock)) return history_.put_clock(clock);
-    ++unreadable_;
+    ++unreadable_records_;
   }
 
   void put_series(const Record& record) {
     history::Series series;
     if (series.unpack(record.value)) return history_.series().put(record.key, std::move(series));
-    ++unreadable_;
+    ++unreadable_records_;
   }
 
   history::History& history_;
-  const TopicFilter& wanted_;
+  const TopicFilter& topic_filter_;
   // Topics that first appear after the state file's first poll. finish_restore() adds them to `history_` in one batch.
   std::map<std::string, history::PackedTopic> topics_to_add_;
   // Scratch space for checking that a topic's record can be decoded.
-  history::Topic open_;
-  TimeMs last_ms_ = 0;
-  std::size_t unreadable_ = 0;
+  history::Topic scratch_topic_;
+  TimeMs last_complete_poll_ms_ = 0;
+  std::size_t unreadable_records_ = 0;
 };
 
 void put_topic(const history::PackedTopic& topic, TimeMs at, history::Packer& packer, std::string& value,
@@ -143,8 +144,8 @@ Result<Restored> restore(StateFile& file, history::History& history, const Topic
   restored.torn = found->torn;
   restored.problem = std::move(found->problem);
   restored.backup_path = std::move(found->backup_path);
-  if (!restored.problem && restorer.unreadable() != 0) {
-    restored.problem = fmt::format("has {} that cannot be read", counted(restorer.unreadable(), "record"));
+  if (!restored.problem && restorer.unreadable_records() != 0) {
+    restored.problem = fmt::format("has {} that cannot be read", counted(restorer.unreadable_records(), "record"));
     restored.backup_path = file.create_backup("damaged");
   }
   return restored;
@@ -158,13 +159,13 @@ Result<void> pack(StateFile& file, history::History& history, TimeMs at) {
       history::Packer packer;
       std::string value;
       history.for_each_packed([&](history::PackedTopic& topic) {
-        if (all || topic.saved() != as_of(topic, at)) put_topic(topic, at, packer, value, sink);
+        if (all || topic.saved() != presence_in_poll(topic, at)) put_topic(topic, at, packer, value, sink);
       });
     };
   };
   if (history.release_erased_consumers()) file.schedule_rewrite();
   auto packed = file.pack(at, history.topics(), fill(false), fill(true));
-  if (packed) history.for_each_packed([at](history::PackedTopic& topic) { topic.mark(as_of(topic, at)); });
+  if (packed) history.for_each_packed([at](history::PackedTopic& topic) { topic.mark(presence_in_poll(topic, at)); });
   return packed;
 }
 

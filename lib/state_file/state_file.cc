@@ -19,6 +19,7 @@ namespace {
 // Records are compressed in blocks (frames) of about this size, which limits the data lost if one is corrupt.
 constexpr std::size_t kRecordBytesPerFrame = 512 << 10;
 constexpr std::size_t kFrameSearchBytes = 1 << 20;  // read size when searching for the next frame
+// A file that has doubled in size is rewritten only if it has also grown by this much.
 constexpr std::int64_t kMinAppendedBytes = 1 << 20;
 
 std::string last_error() { return std::generic_category().message(errno); }
@@ -27,14 +28,14 @@ Error io_error(const std::string& path, const char* problem) {
   return {Errc::kIo, fmt::format("{}: {}: {}", path, problem, last_error())};
 }
 
-class Descriptor {
+class FileDescriptor {
  public:
-  explicit Descriptor(int descriptor) : descriptor_(descriptor) {}
-  ~Descriptor() {
+  explicit FileDescriptor(int descriptor) : descriptor_(descriptor) {}
+  ~FileDescriptor() {
     if (descriptor_ >= 0) ::close(descriptor_);
   }
-  Descriptor(const Descriptor&) = delete;
-  Descriptor& operator=(const Descriptor&) = delete;
+  FileDescriptor(const FileDescriptor&) = delete;
+  FileDescriptor& operator=(const FileDescriptor&) = delete;
 
   int get() const { return descriptor_; }
   int release() { return std::exchange(descriptor_, -1); }
@@ -77,7 +78,7 @@ std::optional<std::string> read_at(int file, std::int64_t at, std::size_t size) 
 
 bool sync_folder_of(const std::string& path) {
   const auto folder = std::filesystem::path(path).replace_filename(".");
-  const Descriptor opened(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  const FileDescriptor opened(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   return opened.get() >= 0 && ::fsync(opened.get()) == 0;
 }
 
@@ -94,7 +95,8 @@ struct StateFile::Reader {
       if (!bytes) return false;
       const auto head = read_frame_header(*bytes);
       if (!head) {
-        if (!skip(bytes->size() < kFrameHeaderBytes && kFrameMark.starts_with(bytes->substr(0, kFrameMark.size()))))
+        if (!skip_to_next_frame(bytes->size() < kFrameHeaderBytes &&
+                                kFrameMark.starts_with(bytes->substr(0, kFrameMark.size()))))
           return false;
         continue;
       }
@@ -109,14 +111,14 @@ struct StateFile::Reader {
   std::int64_t size;
   StateVisitor& visitor;
   std::int64_t at = 0;
-  std::int64_t good = 0;   // end offset of the last complete poll before any corruption
-  std::int64_t first = 0;  // file offset at which the data of the first poll ends
-  std::uint64_t next = 0;  // expected sequence number of the next frame
+  std::int64_t intact_end = 0;          // end offset of the last complete poll before any corruption
+  std::int64_t first_poll_end = 0;      // file offset at which the data of the first poll ends
+  std::uint64_t next_frame_number = 0;  // expected sequence number of the next frame
   std::uint64_t intact_frame_count = 0;
   // Format version of the last frame read; reading stops unless it is kStateFormat.
   std::uint32_t format = kStateFormat;
-  int damaged = 0;    // number of corrupt regions
-  bool torn = false;  // the last corrupt region is a frame truncated by the end of the file
+  int corrupt_regions = 0;  // number of corrupt regions
+  bool torn = false;        // the last corrupt region is a frame truncated by the end of the file
   ReadResult found;
 
  private:
@@ -127,15 +129,15 @@ struct StateFile::Reader {
 
   bool skipped_ = false;  // corrupt data was skipped to reach the current frame
 
-  void note_gap() {
-    ++damaged;
+  void report_corrupt_region() {
+    ++corrupt_regions;
     visitor.gap();
   }
 
   // Skips corrupt data by searching for the next frame header. `truncated` means that the corrupt frame extends past
   // the end of the file. Returns false on an I/O error.
-  bool skip(bool truncated) {
-    note_gap();
+  bool skip_to_next_frame(bool truncated) {
+    report_corrupt_region();
     skipped_ = true;
     torn = truncated;
     for (auto from = at + 1; from < size; from += static_cast<std::int64_t>(kFrameSearchBytes)) {
@@ -158,9 +160,9 @@ struct StateFile::Reader {
       found.any = true;
       visitor.record(of, record);
     });
-    if (!info) return skip(body->size() < head.size);
-    if (!std::exchange(skipped_, false) && info->number != next) note_gap();
-    next = info->number + 1;
+    if (!info) return skip_to_next_frame(body->size() < head.size);
+    if (!std::exchange(skipped_, false) && info->number != next_frame_number) report_corrupt_region();
+    next_frame_number = info->number + 1;
     at += static_cast<std::int64_t>(kFrameHeaderBytes + head.size);
     found.written_ms = std::max(found.written_ms, info->at_ms);
     if (info->last) end_poll(*info);
@@ -170,10 +172,10 @@ struct StateFile::Reader {
   void end_poll(const FrameInfo& info) {
     found.topics = info.topics;
     visitor.end_of_poll(info);
-    if (damaged != 0) return;
-    good = at;
-    intact_frame_count = next;
-    if (first == 0) first = at;
+    if (corrupt_regions != 0) return;
+    intact_end = at;
+    intact_frame_count = next_frame_number;
+    if (first_poll_end == 0) first_poll_end = at;
   }
 };
 
@@ -211,16 +213,17 @@ Result<StateFile::ReadResult> StateFile::read(StateVisitor& visitor) {
     return found;
   }
   // A crash can leave the last write incomplete, so do not report that as corruption.
-  found.torn =
-      reader.good != 0 && reader.good != info.st_size && (reader.damaged == 0 || (reader.damaged == 1 && reader.torn));
-  if (!found.torn && (reader.damaged != 0 || reader.good == 0)) {
+  found.torn = reader.intact_end != 0 && reader.intact_end != info.st_size &&
+               (reader.corrupt_regions == 0 || (reader.corrupt_regions == 1 && reader.torn));
+  if (!found.torn && (reader.corrupt_regions != 0 || reader.intact_end == 0)) {
     found.backup_path = create_backup("damaged");
-    found.problem = reader.damaged != 0 ? "is damaged in " + counted(reader.damaged, "place") : "is truncated";
+    found.problem =
+        reader.corrupt_regions != 0 ? "is damaged in " + counted(reader.corrupt_regions, "place") : "is truncated";
   } else {
     backup_reason_.clear();
     file_size_ = info.st_size;
-    end_ = reader.good;
-    base_bytes_ = reader.first;
+    append_offset_ = reader.intact_end;
+    size_after_rewrite_ = reader.first_poll_end;
     frames_ = reader.intact_frame_count;
     last_ms_ = found.written_ms;
   }
@@ -232,13 +235,13 @@ void StateFile::follow(StateFile& before) {
   backup_reason_ = before.backup_reason_;
   file_ = std::exchange(before.file_, -1);
   file_size_ = before.file_size_;
-  needs_rewrite_ = before.needs_rewrite_ || before.replace_;
+  needs_rewrite_ = before.needs_rewrite_ || before.replace_on_flush_;
 }
 
 std::string StateFile::create_backup(const char* reason) {
   if (options_.read_only) return {};
   close();
-  end_ = 0;
+  append_offset_ = 0;
   needs_rewrite_ = true;
   backup_reason_ = reason;
   return back_up();
@@ -275,12 +278,12 @@ Result<void> StateFile::check_ownership() {
   struct stat open_file{};
   const bool exists = ::stat(path().c_str(), &on_disk) == 0;
   const bool is_open = file_ >= 0 && ::fstat(file_, &open_file) == 0;
-  const bool appending = !replace_ && !needs_rewrite_;
+  const bool appending = !replace_on_flush_ && !needs_rewrite_;
   if (exists && is_open && (on_disk.st_ino != open_file.st_ino || (appending && on_disk.st_size > file_size_)))
     return Error{Errc::kIo, path() +
                                 ": was modified by another process, so saving is suspended. "
                                 "Give each Tidemark instance its own state.path and restart"};
-  if (appending && (!exists || on_disk.st_size < end_)) needs_rewrite_ = true;
+  if (appending && (!exists || on_disk.st_size < append_offset_)) needs_rewrite_ = true;
   return {};
 }
 
@@ -288,21 +291,21 @@ Result<void> StateFile::check_ownership() {
 // clock jump also forces a rewrite, because polls must be stored in time order.
 bool StateFile::should_rewrite(TimeMs at) const {
   return needs_rewrite_ || size() == 0 || at <= last_ms_ ||
-         size() - base_bytes_ >= std::max(base_bytes_, kMinAppendedBytes);
+         size() - size_after_rewrite_ >= std::max(size_after_rewrite_, kMinAppendedBytes);
 }
 
 Result<void> StateFile::pack(TimeMs at, std::uint64_t topics, const Fill& changes, const Fill& all) {
-  needs_rewrite_ = should_rewrite(at) || !add(at, topics, changes);
+  needs_rewrite_ = should_rewrite(at) || !encode_poll(at, topics, changes);
   if (needs_rewrite_) {
-    packed_.clear();
-    replace_ = true;
+    write_buffer_.clear();
+    replace_on_flush_ = true;
     frames_ = 0;
-    needs_rewrite_ = !add(at, topics, all);
-    base_bytes_ = size();
+    needs_rewrite_ = !encode_poll(at, topics, all);
+    size_after_rewrite_ = size();
   }
   if (needs_rewrite_) {
-    packed_ = {};
-    replace_ = false;
+    write_buffer_ = {};
+    replace_on_flush_ = false;
     return Error{Errc::kTooLarge, fmt::format("{}: the history exceeds the size limit of {}; raise memory.max_bytes",
                                               options_.path, format_bytes(options_.max_bytes))};
   }
@@ -311,12 +314,12 @@ Result<void> StateFile::pack(TimeMs at, std::uint64_t topics, const Fill& change
 }
 
 // Encodes one poll into the write buffer. Returns false if the file would exceed Options::max_bytes.
-bool StateFile::add(TimeMs at, std::uint64_t topics, const Fill& fill) {
+bool StateFile::encode_poll(TimeMs at, std::uint64_t topics, const Fill& fill) {
   FrameInfo info{at, 0, options_.cluster, options_.version};
   std::string records;
   const auto end_frame = [&] {
     info.number = frames_++;
-    if (size() <= options_.max_bytes) put_frame(info, records, packed_);
+    if (size() <= options_.max_bytes) put_frame(info, records, write_buffer_);
     records.clear();
   };
   fill([&](const Record& record) {
@@ -330,31 +333,31 @@ bool StateFile::add(TimeMs at, std::uint64_t topics, const Fill& fill) {
 }
 
 Result<void> StateFile::flush() {
-  auto written = replace_ ? replace() : append();
+  auto written = replace_on_flush_ ? replace() : append();
   if (!written) return written;
-  end_ = file_size_ = size();
-  written_ += static_cast<std::int64_t>(packed_.size());
-  packed_ = {};
-  if (std::exchange(replace_, false) && !sync_folder_of(options_.path))
+  append_offset_ = file_size_ = size();
+  written_bytes_ += static_cast<std::int64_t>(write_buffer_.size());
+  write_buffer_ = {};
+  if (std::exchange(replace_on_flush_, false) && !sync_folder_of(options_.path))
     return io_error(options_.path, "cannot be written");
   return {};
 }
 
 Result<void> StateFile::append() {
   // Before appending, remove any partially written data that a crash left at the end of the file.
-  if (::ftruncate(file_, end_) != 0) return io_error(options_.path, "cannot be written");
-  if (write_at(file_, end_, packed_) && ::fdatasync(file_) == 0) return {};
+  if (::ftruncate(file_, append_offset_) != 0) return io_error(options_.path, "cannot be written");
+  if (write_at(file_, append_offset_, write_buffer_) && ::fdatasync(file_) == 0) return {};
   auto error = io_error(options_.path, "cannot be written");
-  if (::ftruncate(file_, end_) != 0) needs_rewrite_ = true;
+  if (::ftruncate(file_, append_offset_) != 0) needs_rewrite_ = true;
   return error;
 }
 
 Result<void> StateFile::replace() {
   const auto fresh = options_.path + ".new";
-  Descriptor file(::open(fresh.c_str(), O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0640));
+  FileDescriptor file(::open(fresh.c_str(), O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0640));
   if (file.get() < 0) return io_error(options_.path, "cannot be written");
   Result<void> done;
-  if (!write_at(file.get(), 0, packed_) || ::fdatasync(file.get()) != 0)
+  if (!write_at(file.get(), 0, write_buffer_) || ::fdatasync(file.get()) != 0)
     done = io_error(options_.path, "cannot be written");
   if (done && !backup_reason_.empty()) {
     backup_path_ = back_up();

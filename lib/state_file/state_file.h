@@ -85,32 +85,35 @@ class StateFile {
   const std::string& path() const { return options_.path; }
   // Returns and clears the path of the backup made by the last write, if any.
   std::string release_backup_path() { return std::exchange(backup_path_, {}); }
-  std::int64_t bytes() const { return end_; }
-  std::int64_t written_bytes() const { return written_; }  // total bytes written by this object
+  std::int64_t bytes() const { return append_offset_; }          // the size of the completely saved polls on disk
+  std::int64_t written_bytes() const { return written_bytes_; }  // total bytes written by this object
 
  private:
   struct Reader;
 
   bool should_rewrite(TimeMs at) const;
-  bool add(TimeMs at, std::uint64_t topics, const Fill& fill);
+  bool encode_poll(TimeMs at, std::uint64_t topics, const Fill& fill);
   Result<void> append();
   Result<void> replace();
   std::string back_up();
-  std::int64_t size() const { return (replace_ ? 0 : end_) + static_cast<std::int64_t>(packed_.size()); }
+  // Returns the size that the file will have after the next flush().
+  std::int64_t size() const {
+    return (replace_on_flush_ ? 0 : append_offset_) + static_cast<std::int64_t>(write_buffer_.size());
+  }
   void close();
 
   Options options_;
   // Descriptor of the state file, or -1. It stays open to detect whether another process replaces the file.
   int file_ = -1;
-  std::int64_t end_ = 0;         // file offset at which the next write appends
-  std::int64_t file_size_ = 0;   // file size, including any incomplete last poll
-  std::string packed_;           // encoded frames not yet written
-  bool replace_ = false;         // the next flush() replaces the file instead of appending
-  bool needs_rewrite_ = false;   // the next pack() must encode all records, not only the changed ones
-  std::int64_t base_bytes_ = 0;  // file size after the last full rewrite
-  std::uint64_t frames_ = 0;     // number of frames written or buffered
-  TimeMs last_ms_ = 0;           // time of the last poll written or buffered
-  std::int64_t written_ = 0;
+  std::int64_t append_offset_ = 0;       // file offset at which the next write appends
+  std::int64_t file_size_ = 0;           // file size, including any incomplete last poll
+  std::string write_buffer_;             // encoded frames not yet written
+  bool replace_on_flush_ = false;        // the next flush() replaces the file instead of appending
+  bool needs_rewrite_ = false;           // the next pack() must encode all records, not only the changed ones
+  std::int64_t size_after_rewrite_ = 0;  // file size after the last full rewrite
+  std::uint64_t frames_ = 0;             // number of frames written or buffered
+  TimeMs last_ms_ = 0;                   // time of the last poll written or buffered
+  std::int64_t written_bytes_ = 0;
   // If not empty, the state file must be backed up before it is replaced. The text becomes part of the backup's name.
   std::string backup_reason_ = "replaced";
   std::string backup_path_;

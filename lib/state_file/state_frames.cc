@@ -13,15 +13,15 @@
 namespace tidemark::state_file {
 namespace {
 
-constexpr int kLevel = 1;  // zstd compression level
+constexpr int kCompressionLevel = 1;  // zstd compression level
 
-void put_number(std::uint32_t value, std::string& out) {
+void append_uint32(std::uint32_t value, std::string& out) {
   std::array<unsigned char, 4> bytes{};
   boost::endian::store_little_u32(bytes.data(), value);
   out.append(bytes.begin(), bytes.end());
 }
 
-std::uint32_t number_at(std::string_view bytes, std::size_t at) {
+std::uint32_t uint32_at(std::string_view bytes, std::size_t at) {
   return boost::endian::load_little_u32(reinterpret_cast<const unsigned char*>(bytes.data() + at));
 }
 
@@ -34,8 +34,8 @@ std::uint32_t checksum_of(std::uint32_t format, std::uint32_t size) {
 
 std::optional<FrameHeader> read_frame_header(std::string_view bytes) {
   if (bytes.size() < kFrameHeaderBytes || !bytes.starts_with(kFrameMark)) return std::nullopt;
-  const FrameHeader head{number_at(bytes, 16), number_at(bytes, 20)};
-  const bool checksum_matches = number_at(bytes, 24) == checksum_of(head.format, head.size);
+  const FrameHeader head{uint32_at(bytes, 16), uint32_at(bytes, 20)};
+  const bool checksum_matches = uint32_at(bytes, 24) == checksum_of(head.format, head.size);
   if (!checksum_matches || head.size == 0 || head.size > kMaxFrameBytes) return std::nullopt;
   return head;
 }
@@ -54,15 +54,15 @@ void put_frame(FrameInfo info, std::string_view records, std::string& out) {
   plain += records;
   const std::unique_ptr<ZSTD_CCtx, decltype(&ZSTD_freeCCtx)> context(ZSTD_createCCtx(), ZSTD_freeCCtx);
   if (context == nullptr) throw std::bad_alloc();
-  ZSTD_CCtx_setParameter(context.get(), ZSTD_c_compressionLevel, kLevel);
+  ZSTD_CCtx_setParameter(context.get(), ZSTD_c_compressionLevel, kCompressionLevel);
   ZSTD_CCtx_setParameter(context.get(), ZSTD_c_checksumFlag, 1);
   std::string body(ZSTD_compressBound(plain.size()), '\0');
   const auto size = ZSTD_compress2(context.get(), body.data(), body.size(), plain.data(), plain.size());
   if (ZSTD_isError(size) != 0) throw std::logic_error("zstd failed to compress a state file frame");
   out += kFrameMark;
-  put_number(kStateFormat, out);
-  put_number(static_cast<std::uint32_t>(size), out);
-  put_number(checksum_of(kStateFormat, static_cast<std::uint32_t>(size)), out);
+  append_uint32(kStateFormat, out);
+  append_uint32(static_cast<std::uint32_t>(size), out);
+  append_uint32(checksum_of(kStateFormat, static_cast<std::uint32_t>(size)), out);
   out.append(body, 0, size);
 }
 

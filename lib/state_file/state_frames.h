@@ -46,6 +46,7 @@ struct Record {
 
 constexpr std::size_t kFrameHeaderBytes = 28;
 constexpr std::size_t kMaxFrameBytes = 64 << 20;  // limit on a frame's size, both compressed and uncompressed
+// The first bytes of every frame: the magic number and length of a zstd skippable frame, and then "TIDEMARK".
 constexpr std::string_view kFrameMark{"\x50\x2a\x4d\x18\x14\0\0\0TIDEMARK", 16};
 
 struct FrameHeader {
