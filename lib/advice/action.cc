@@ -16,7 +16,7 @@ namespace tidemark::advice {
 namespace {
 
 // Returns the end of a sentence that starts with "the disk would", such as "last over 30 days".
-std::string date_text(const Outcome& outcome) {
+std::string time_until_full_text(const Outcome& outcome) {
   if (outcome.days_left == 0) return "stay over its limit";
   const bool is_near = outcome.days_left <= detect::in_days(detect::kForecastHorizon);
   const auto date = is_near ? "fill " + detect::time_left_text(Duration{rounded(outcome.days_left * detect::kDayMs)})
@@ -38,7 +38,7 @@ std::string size_text(const Action& action) {
                      action.format.size(*action.frees_bytes), held);
 }
 
-std::string_view verdict_text(const Outcome& outcome) {
+std::string_view sufficiency_text(const Outcome& outcome) {
   if (outcome.is_uncertain) return outcome.ends_risk ? "That may be enough" : "That alone may not be enough";
   if (outcome.ends_risk && outcome.room <= detect::kNearLimitMargin) return "That buys time, but leaves little room";
   return outcome.ends_risk ? "That is enough" : "That alone is not enough";
@@ -48,21 +48,21 @@ std::string outcome_text(const Action& action) {
   if (!predicts_outcome(action)) return {};
   const auto& outcome = action.outcome.value();
   if (traits_of(action.step).effect == Effect::kStopsGrowth)
-    return fmt::format("If that growth stopped, the disk would {}.", date_text(outcome));
-  return fmt::format("{}: once compacted, the disk would be {:.0f}% full and {}.", verdict_text(outcome),
-                     100 * outcome.usage, date_text(outcome));
+    return fmt::format("If that growth stopped, the disk would {}.", time_until_full_text(outcome));
+  return fmt::format("{}: once compacted, the disk would be {:.0f}% full and {}.", sufficiency_text(outcome),
+                     100 * outcome.usage, time_until_full_text(outcome));
 }
 
 }  // namespace
 
 StepTraits traits_of(Step step) {
   using enum Effect;
-  constexpr std::string_view kUnreadLost = "A removal deletes unread messages for good.";
+  constexpr std::string_view kRemovalWarning = "A removal deletes unread messages for good.";
   switch (step) {
     case Step::kRemoveLeaks:
-      return {"no_consumer", kFrees, Loss::kAbandonedBacklog, kUnreadLost};
+      return {"no_consumer", kFrees, Loss::kAbandonedBacklog, kRemovalWarning};
     case Step::kStartOrRemove:
-      return {"idle", kFrees, Loss::kIdleBacklog, kUnreadLost};
+      return {"idle", kFrees, Loss::kIdleBacklog, kRemovalWarning};
     case Step::kAskAboutConsumer:
       return {"idle"};
     case Step::kAskAboutKeptBacklog:

@@ -16,17 +16,17 @@ namespace tidemark::advice {
 
 enum class Step : std::uint8_t {
   // Steps for cursors.
-  kRemoveLeaks,
-  kStartOrRemove,
+  kRemoveLeaks,    // plan the removal of abandoned, unused and suspect subscriptions
+  kStartOrRemove,  // start the consumers of idle subscriptions, or remove the subscriptions
   kAskAboutConsumer,
-  kAskAboutKeptBacklog,
+  kAskAboutKeptBacklog,  // ask the owner about a subscription that is kept on purpose
   kSubscribeToAllPartitions,
-  kReachBrokers,
+  kReachBrokers,  // scan again from a host that can reach all brokers
   kLoadTopic,
   kFixAcknowledgments,
-  kEndStall,
+  kEndStall,  // end the open transaction that blocks a subscription
   kInspectStall,
-  kCatchUp,
+  kCatchUp,  // speed up the consumers, or raise the dispatch rate limit
   kWatchBacklog,
   kAwaitDelayed,
   kRestoreReplication,
@@ -40,7 +40,7 @@ enum class Step : std::uint8_t {
   // Steps for other topic data.
   kCloseLedger,
   kAwaitRollover,
-  kTrim,
+  kTrim,  // load the topic, so that the broker deletes its acknowledged ledgers
   kReviewCompactedKeys,
   kListTopics,
   // Steps for bookies.
@@ -50,18 +50,19 @@ enum class Step : std::uint8_t {
   kResumeCompaction,
   kListLedgers,
   kInspectOrphans,
-  kFindOtherFiles,
+  kFindOtherFiles,  // look for files on the ledger disks that belong to no topic
   kAddSpace,
   // Steps for the whole cluster.
   kEndOutage,
   kCheckBookies,
   kCheckAccess,
-  kMonitor,
+  kMonitor,  // run `tidemark serve`; suggested if there is nothing else to do
 };
 
 // What the operator loses by taking a step, from the least to the most.
 enum class Loss : std::uint8_t { kNothing, kAbandonedBacklog, kIdleBacklog, kRetainedData };
 
+// What a step does to the disk space of the data that it addresses.
 enum class Effect : std::uint8_t {
   kFrees,        // frees the data and ends its growth
   kStopsGrowth,  // ends the growth, but frees nothing
@@ -83,16 +84,16 @@ inline bool is_removal(Step step) { return step == Step::kRemoveLeaks || step ==
 // How urgent an action is, in ascending order.
 enum class Urgency : std::uint8_t { kNone, kLosesMessages, kBlocksWrites, kOutage };
 
-// One step for one object, with its expected effect. `object` and `summary` contain untrusted names, so escape them for
-// display. Sizes count all copies on the bookies.
+// A recommendation to the operator, such as removing a subscription, with its expected effect. `object` and `summary`
+// contain untrusted names, so escape them for display. Sizes count all copies on the bookies.
 struct Action {
   Step step = Step::kMonitor;
-  std::string object;
+  std::string object;    // what the action applies to, such as "the bookies" or a topic name
   std::string summary;   // what to do, and why
   Command command = {};  // may be empty
   Urgency urgency = Urgency::kNone;
-  std::int64_t held_bytes = 0;
-  double bytes_per_day = 0;
+  std::int64_t held_bytes = 0;                   // the disk space of the affected data
+  double bytes_per_day = 0;                      // the growth of the affected data
   std::optional<std::int64_t> frees_bytes = {};  // bytes freed once the bookies have compacted; empty if unknown
   // The predicted state of the disks after this action. Set only while a disk is at risk. For Effect::kUnknown, it
   // assumes that all the data is freed, and is used only for ranking.
@@ -102,6 +103,7 @@ struct Action {
   bool is_essential = false;  // shown even when the list of actions is shortened
 };
 
+// True if this action alone is predicted to keep the disks from filling soon; see Outcome::ends_risk.
 inline bool ends_risk(const Action& action) {
   return action.outcome && action.outcome->ends_risk && traits_of(action.step).effect != Effect::kUnknown;
 }

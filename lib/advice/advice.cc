@@ -20,10 +20,11 @@
 namespace tidemark::advice {
 namespace {
 
-// The maximum number of actions of one kind. It leaves room for every Holding with `is_major`: at most 19 can each
-// exceed 5% of the used space, and at most 19 can each exceed 5% of the growth.
+// The maximum number of actions of one kind. It is enough for every backlog with over 5% of the used space or of the
+// growth, because there can be at most 19 of each.
 constexpr std::size_t kMaxActionsPerKind = 40;
 
+// How much an action helps against a filling disk, best first. kFallback is adding disk space.
 enum class ActionTier : std::uint8_t { kEndsRisk, kHelps, kFallback, kMinor };
 
 ActionTier tier_of(const Action& action, DiskHeadroom space) {
@@ -55,13 +56,14 @@ Urgency urgency_of(const Backlog& backlog) {
   return backlog.cause == BacklogCause::kLeak ? Urgency::kNone : Urgency::kLosesMessages;
 }
 
-const Backlog& most_urgent(const Holding& holding) {
+const Backlog& most_urgent_backlog(const Holding& holding) {
   return *std::ranges::max(holding.backlogs, {}, [&](const Backlog* one) {
     return std::tuple(one->cause == holding.backlogs.front()->cause, urgency_of(*one), one->severity);
   });
 }
 
-Holding joined(const std::vector<const Holding*>& holdings) {
+// Combines the backlogs and sizes of several holdings, so that one action can address them all.
+Holding merge_holdings(const std::vector<const Holding*>& holdings) {
   Holding all{.cause = Cause::kBacklog, .is_major = true};
   for (const auto* holding : holdings) {
     all.bytes += holding->bytes;
@@ -79,8 +81,8 @@ class Advisor {
     add_cluster_steps();
     for (const auto& holding : holdings_) add_step(holding);
     add_backlog_steps();
-    add_fallback();
-    rank();
+    add_fallback_steps();
+    sort_and_mark_essential_actions();
     const auto is_warning = [](const model::Finding& finding) { return finding.severity > model::Severity::kInfo; };
     const bool is_healthy = !evaluation_.outage && std::ranges::none_of(evaluation_.findings, is_warning) &&
                             std::ranges::count(backlogs_.list, BacklogCause::kLeak, &Backlog::cause) == 0;
@@ -103,15 +105,16 @@ class Advisor {
                                       situation_.snapshot.bookies.front().name),
                           invocation_.check(), situation_.requests_failed ? Urgency::kOutage : Urgency::kNone});
     }
-    if (space_ != DiskHeadroom::kAtRisk) add_first(quota_steps(situation_));
+    if (disk_headroom_ != DiskHeadroom::kAtRisk) add_first(quota_steps(situation_));
     add_first(ttl_steps(situation_));
   }
 
+  // Adds the action for one part of the used disk space, if that part needs one. Backlogs are only collected here.
   void add_step(const Holding& holding) {
     const auto object = model::short_topic_name(holding.name);
     // A filtered scan sees only some topics, so a large share of the scanned data may be a small share of the disks.
-    const bool is_needed = holding.is_major && is_short_of_space(space_) && !situation_.snapshot.filtered;
-    const bool may_be_needed = holding.is_major && space_ != DiskHeadroom::kAmple;
+    const bool is_needed = holding.is_major && is_short_of_space(disk_headroom_) && !situation_.snapshot.filtered;
+    const bool may_be_needed = holding.is_major && disk_headroom_ != DiskHeadroom::kAmple;
     const auto is_reported = [&](std::string_view cause) {
       return holding.is_major && has_finding(evaluation_, holding.name, cause);
     };
@@ -158,10 +161,10 @@ class Advisor {
               holding, {});
         break;
       case Cause::kDeleted:
-        add_presized_steps(deleted_data_steps(situation_, holding, is_needed));
+        add_steps_with_known_sizes(deleted_data_steps(situation_, holding, is_needed));
         break;
       case Cause::kUnreferenced:
-        add_presized_steps(unreferenced_data_steps(situation_, holding, may_be_needed));
+        add_steps_with_known_sizes(unreferenced_data_steps(situation_, holding, may_be_needed));
         break;
       case Cause::kOtherFiles:
         if (may_be_needed) add(other_files_step(), holding, {.stops_unexplained = true});
@@ -182,17 +185,17 @@ class Advisor {
   }
 
   bool needs_step(const Holding& holding) const {
-    const auto& backlog = most_urgent(holding);
+    const auto& backlog = most_urgent_backlog(holding);
     if (backlog.cause == BacklogCause::kLeak || backlog.quota != nullptr) return true;
     if (backlog.cause == BacklogCause::kScheduledJob) return false;
     // A silence means that the operator has decided to keep the backlog. Mention it only if space may be short.
-    const bool is_settled = backlog.cause == BacklogCause::kKept && space_ == DiskHeadroom::kAmple;
-    return backlog.has_warning() || (holding.is_major && !is_settled);
+    const bool is_kept_and_harmless = backlog.cause == BacklogCause::kKept && disk_headroom_ == DiskHeadroom::kAmple;
+    return backlog.has_warning() || (holding.is_major && !is_kept_and_harmless);
   }
 
   void add_backlog_steps() {
     std::ranges::stable_sort(backlog_holdings_, std::greater{}, [](const Holding* one) {
-      const auto& backlog = most_urgent(*one);
+      const auto& backlog = most_urgent_backlog(*one);
       return std::tuple(backlog.cause == BacklogCause::kLeak, one->is_major, urgency_of(backlog),
                         weight_of(one->bytes, one->bytes_per_day), backlog.pinned_bytes);
     });
@@ -208,35 +211,37 @@ class Advisor {
     add_idle_steps(idle);
   }
 
+  // True if an action that was already added keeps the disks from filling, with a less serious data loss than `loss`.
   bool ends_risk_with_loss_below(Loss loss) const {
     return std::ranges::any_of(
         actions_, [&](const Action& action) { return ends_risk(action) && traits_of(action.step).loss < loss; });
   }
 
-  // Adds the steps for idle subscriptions. They may belong to periodic jobs, so their removal is offered only if a disk
-  // has a warning and no action with a smaller loss ends the risk.
+  // Adds the actions for idle subscriptions. These may belong to periodic jobs, so suggesting their removal is a last
+  // resort: a disk must have a warning that no less destructive action resolves, or the backlog itself must have one.
   void add_idle_steps(const std::vector<const Holding*>& idle) {
     const bool needs_space = has_disk_warning(evaluation_) && !ends_risk_with_loss_below(Loss::kIdleBacklog);
     std::vector<Action> steps;
     for (const auto* holding : idle) {
       auto step = backlog_step(*holding, true);
       const bool would_help = ends_risk(step) || !expects_jobs_to_return(evaluation_);
-      if (!(needs_space && would_help) && !most_urgent(*holding).has_warning()) step = backlog_step(*holding, false);
+      if (!(needs_space && would_help) && !most_urgent_backlog(*holding).has_warning())
+        step = backlog_step(*holding, false);
       if (!would_help) step.outcome.reset();
       steps.push_back(std::move(step));
     }
     if (needs_space && idle.size() > 1 && std::ranges::none_of(steps, ends_risk)) {
-      if (auto joint = backlog_step(joined(idle), true); ends_risk(joint)) steps = {std::move(joint)};
+      if (auto joint = backlog_step(merge_holdings(idle), true); ends_risk(joint)) steps = {std::move(joint)};
     }
     std::ranges::move(steps, std::back_inserter(actions_));
   }
 
   Action backlog_step(const Holding& holding, bool offers_removal) const {
     auto action = cursor_step(situation_, holding.backlogs, offers_removal);
-    const auto& urgent = most_urgent(holding);
+    const auto& urgent = most_urgent_backlog(holding);
     action.urgency = urgency_of(urgent);
     if (action.urgency != Urgency::kNone) action.summary.insert(0, quota_text(evaluation_, urgent) + " ");
-    if (action.urgency == Urgency::kBlocksWrites && space_ == DiskHeadroom::kAtRisk)
+    if (action.urgency == Urgency::kBlocksWrites && disk_headroom_ == DiskHeadroom::kAtRisk)
       action.summary += " A higher quota would fill the disks sooner.";
     std::int64_t retained_bytes = 0;
     for (const auto* backlog : holding.backlogs) retained_bytes += backlog->retained_bytes;
@@ -256,8 +261,8 @@ class Advisor {
     add(std::move(action), holding, {.freed_bytes = holding.bytes});
   }
 
-  // Adds steps that already carry their sizes, which come from findings instead of from a Holding.
-  void add_presized_steps(std::vector<Action> steps) {
+  // Adds actions whose `held_bytes` and `frees_bytes` are already set, and predicts their effect on the disks.
+  void add_steps_with_known_sizes(std::vector<Action> steps) {
     const auto used_bytes = total_of(disk_shares(evaluation_));
     for (auto& action : steps) {
       const auto bytes = action.frees_bytes.value_or(action.held_bytes);
@@ -265,18 +270,18 @@ class Advisor {
     }
   }
 
-  void add(Action action, const Holding& holding, const detect::AssumedCleanup& relief) {
-    actions_.push_back(with_outcome(std::move(action), holding, relief));
+  void add(Action action, const Holding& holding, const detect::AssumedCleanup& assumed_cleanup) {
+    actions_.push_back(with_outcome(std::move(action), holding, assumed_cleanup));
   }
 
-  // Returns `action` with the holding's size and growth, and with the disk forecast after `relief`.
-  Action with_outcome(Action action, const Holding& holding, const detect::AssumedCleanup& relief) const {
+  // Returns `action` with the holding's size and growth, and with the disk forecast after `assumed_cleanup`.
+  Action with_outcome(Action action, const Holding& holding, const detect::AssumedCleanup& assumed_cleanup) const {
     action.held_bytes = std::max(action.held_bytes, holding.bytes);
     action.bytes_per_day = holding.bytes_per_day;
     action.is_major = holding.is_major;
     const auto topic = holding.cause == Cause::kRetention ? holding.retained.largest_partition : holding.name;
     if (!topic.empty()) action.format = format_for(situation_, topic);
-    if (space_ == DiskHeadroom::kAtRisk) action.outcome = outcome_of(evaluation_, relief);
+    if (disk_headroom_ == DiskHeadroom::kAtRisk) action.outcome = outcome_of(evaluation_, assumed_cleanup);
     if (is_removal(action.step) && action.outcome && action.frees_bytes > 0) {
       const cleanup::ClusterCompactionCheck compaction(situation_.snapshot.bookies, *action.frees_bytes);
       if (compaction.has_admin_api && !compaction.refusals.empty()) action.summary += " Compaction is not safe yet.";
@@ -285,18 +290,19 @@ class Advisor {
     return action;
   }
 
-  void add_fallback() {
+  // Adds general advice where the specific actions are not enough: add disk space, check access, or start monitoring.
+  void add_fallback_steps() {
     const auto is_full_index = [&](const auto& disk) {
       return detect::is_index(disk) && is_at_risk(disk, evaluation_.at_ms);
     };
     // Suggest more disk space also if the only other solution is to delete retained data.
     const bool is_solved = ends_risk_with_loss_below(Loss::kRetainedData);
-    const bool is_full = space_ == DiskHeadroom::kAtRisk || has_read_only_bookie_;
-    if (situation_.snapshot.selection.has_patterns() && is_short_of_space(space_)) {
+    const bool is_full = disk_headroom_ == DiskHeadroom::kAtRisk || has_read_only_bookie_;
+    if (situation_.snapshot.selection.has_patterns() && is_short_of_space(disk_headroom_)) {
       actions_.push_back(
           {Step::kAddSpace, "the bookies",
            "Scan the whole cluster without clusters[].namespaces to see what fills the disks, or add disk space."});
-    } else if (situation_.snapshot.filtered && is_short_of_space(space_)) {
+    } else if (situation_.snapshot.filtered && is_short_of_space(disk_headroom_)) {
       actions_.push_back({Step::kAddSpace, "the bookies", "Scan the whole cluster to see what fills the disks.",
                           invocation_.scan_cluster()});
     } else if ((is_full && !is_solved) || std::ranges::any_of(evaluation_.disks, is_full_index)) {
@@ -319,29 +325,30 @@ class Advisor {
     }
   }
 
-  void rank() {
-    std::ranges::stable_sort(actions_, {}, [&](const Action& action) { return rank_of(action, space_); });
+  void sort_and_mark_essential_actions() {
+    std::ranges::stable_sort(actions_, {}, [&](const Action& action) { return rank_of(action, disk_headroom_); });
     if (actions_.empty()) return;
     auto& first = actions_.front();
     first.is_essential = true;
-    const auto keep = [&](auto value, auto member) {
+    const auto mark_essential = [&](auto value, auto member) {
       if (const auto found = std::ranges::find(actions_, value, member); found != actions_.end())
         found->is_essential = true;
     };
-    keep(Step::kRemoveLeaks, &Action::step);
-    keep(Step::kCheckBookies, &Action::step);
-    // These two steps already say how to make room, so no further action needs to be marked as essential.
+    mark_essential(Step::kRemoveLeaks, &Action::step);
+    mark_essential(Step::kCheckBookies, &Action::step);
+    // An outage or an unsafe compaction must be resolved first, so the short list needs no further actions.
     if (first.step == Step::kEndOutage || first.step == Step::kPrepareCompaction) return;
-    keep(Step::kAddSpace, &Action::step);
-    keep(Step::kCheckAccess, &Action::step);
-    // If the first action does not end the risk to the disks, also show the best of the actions that are not urgent.
-    if (space_ == DiskHeadroom::kAtRisk && !ends_risk(first)) keep(Urgency::kNone, &Action::urgency);
+    mark_essential(Step::kAddSpace, &Action::step);
+    mark_essential(Step::kCheckAccess, &Action::step);
+    // Urgent actions sort first, but may free little space. If the first action leaves the disks at risk, also show the
+    // best action that is not urgent.
+    if (disk_headroom_ == DiskHeadroom::kAtRisk && !ends_risk(first)) mark_essential(Urgency::kNone, &Action::urgency);
   }
 
   const Situation& situation_;
   const results::Evaluation& evaluation_ = situation_.evaluation;
   const Invocation& invocation_ = situation_.invocation;
-  const DiskHeadroom space_ = disk_headroom_of(situation_);
+  const DiskHeadroom disk_headroom_ = disk_headroom_of(situation_);
   const bool has_read_only_bookie_ =
       std::ranges::count(situation_.snapshot.bookies, model::BookieState::kReadOnly, &model::BookieView::state) > 0;
   const Backlogs backlogs_ = find_backlogs(evaluation_);

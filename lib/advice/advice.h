@@ -14,13 +14,13 @@ namespace tidemark::advice {
 // The summary and recommended actions for one poll. The text contains untrusted names, so escape it for display.
 struct Advice {
   bool is_healthy = false;            // there is no warning, and the default plan is empty
-  std::vector<std::string> headline;  // the opening lines; at least one
+  std::vector<std::string> headline;  // the summary at the top of the report; at least one line
   std::vector<Action> actions;        // in the order in which to take them
 };
 
 Advice advise(const Situation& situation);
 
-// Returns the step for a group or subscription that the user asks about, without sizes.
+// Returns the recommended action for one subscription or group, as in `tidemark explain`. Its byte counts are not set.
 Action action_for(const Situation& situation, const results::Group& group);
 
 }  // namespace tidemark::advice

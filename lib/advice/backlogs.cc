@@ -17,6 +17,7 @@ namespace {
 using model::State;
 using results::Subscription;
 
+// Returns why a subscription's state is unknown: a broker could not be read, or else the topic is unloaded.
 BacklogCause cause_if_unknown(const results::Evaluation& evaluation, const Subscription& one) {
   for (const auto name : evaluation.partitions_of(one.topic)) {
     const auto partition = evaluation.find_topic(name);
@@ -38,7 +39,7 @@ BacklogCause cause_without_consumer(const results::Evaluation& evaluation, const
   return unused < cleanup::kMaxReconnectTime ? BacklogCause::kJustUsed : BacklogCause::kIdle;
 }
 
-BacklogCause cause_of(const results::Evaluation& evaluation, const Subscription& one, bool holds_quota) {
+BacklogCause cause_of(const results::Evaluation& evaluation, const Subscription& one, bool fills_quota) {
   if (is_kept(one)) return BacklogCause::kKept;
   if (one.state != State::kUnknown) {
     if (one.kind == model::CursorKind::kReplicator) return BacklogCause::kReplication;
@@ -67,12 +68,12 @@ BacklogCause cause_of(const results::Evaluation& evaluation, const Subscription&
   }
   if (one.connection == model::Connection::kIdle) return BacklogCause::kJustUsed;
   // A consumer that does not acknowledge can fill a quota long before detect.stuck_after marks the cursor as stuck.
-  return holds_quota && one.holder ? BacklogCause::kUnacknowledged : BacklogCause::kLagging;
+  return fills_quota && one.holder ? BacklogCause::kUnacknowledged : BacklogCause::kLagging;
 }
 
 // Returns the bytes that the cursor pins on the bookies (one copy). Falls back to an upper bound, which is all that is
 // known for an unloaded topic after a broker crash.
-std::int64_t size_of(const model::CursorVerdict& cursor) {
+std::int64_t pinned_bookie_bytes(const model::CursorVerdict& cursor) {
   const auto known = known_pinned_bytes(cursor);
   return (known > 0 ? known : cursor.max_pinned_bytes.value_or(0)) - offloaded_of(cursor).pinned;
 }
@@ -107,7 +108,7 @@ class BacklogFinder {
       if (holder && !is_notable(*holder)) add_topic({&*holder, 1});
     }
     for (const auto& source : evaluation_.growth.sources) add_growth(source);
-    return std::move(found_);
+    return std::move(backlogs_);
   }
 
  private:
@@ -120,19 +121,20 @@ class BacklogFinder {
       add_sizes(name, *evaluation_.find_topic(name), indices);
   }
 
+  // Adds the subscription to the Backlog for its name pattern and cause. Returns that Backlog's index.
   std::size_t add_member(const Subscription& one) {
     const std::pair member(results::topic_of(one), one.cursor);
     const auto* quota = quotas_.contains(member) ? quotas_.at(member) : nullptr;
     const auto cause = cause_of(evaluation_, one, quota != nullptr);
     auto& by_cause = index_[{model::namespace_of(one.topic), std::string(pattern_of(one))}];
-    const auto [entry, is_new] = by_cause.try_emplace(cause, found_.list.size());
-    if (is_new) found_.list.emplace_back().largest = one;
-    auto& backlog = found_.list[entry->second];
+    const auto [entry, is_new] = by_cause.try_emplace(cause, backlogs_.list.size());
+    if (is_new) backlogs_.list.emplace_back().largest = one;
+    auto& backlog = backlogs_.list[entry->second];
     backlog.cause = cause;
     backlog.members.insert(member);
     if (member.first != results::topic_of(backlog.largest)) backlog.has_several_topics = true;
     if (member.second != backlog.largest.cursor) backlog.has_several_names = true;
-    if (size_of(one) > size_of(backlog.largest)) backlog.largest = one;
+    if (pinned_bookie_bytes(one) > pinned_bookie_bytes(backlog.largest)) backlog.largest = one;
     backlog.severity = std::max(backlog.severity, one.severity);
     if (quota != nullptr && (backlog.quota == nullptr || blocks_producers(*quota))) backlog.quota = quota;
     return entry->second;
@@ -144,17 +146,17 @@ class BacklogFinder {
     for (const auto& [cursor_name, index] : indices) {
       const auto* cursor = partition.find(cursor_name);
       if (cursor != nullptr && !cursor->on_shadow_topic)
-        pinned[index] = std::max(pinned[index], disk_bytes(totals, size_of(*cursor)));
+        pinned[index] = std::max(pinned[index], disk_bytes(totals, pinned_bookie_bytes(*cursor)));
     }
-    for (const auto& [index, bytes] : pinned) found_.list[index].pinned_bytes += bytes;
+    for (const auto& [index, bytes] : pinned) backlogs_.list[index].pinned_bytes += bytes;
 
     const auto* slowest = detect::slowest_cursor(partition.cursors);
-    if (slowest == nullptr || !indices.contains(slowest->cursor) || !found_.covered_partitions.insert(name).second)
+    if (slowest == nullptr || !indices.contains(slowest->cursor) || !backlogs_.covered_partitions.insert(name).second)
       return;
-    auto& owner = found_.list[indices.at(slowest->cursor)];
+    auto& owner = backlogs_.list[indices.at(slowest->cursor)];
     const auto held = disk_bytes(totals, backlog_bytes(totals.stored));
     if (slowest->kept_by_retention) {
-      found_.retained_bytes[name] = held;
+      backlogs_.retained_bytes[name] = held;
       owner.retained_bytes += held;
     } else {
       owner.own_bytes += held;
@@ -163,23 +165,24 @@ class BacklogFinder {
     for (const auto& [index, bytes] : pinned) owner.shared_bytes[index] += bytes;
   }
 
-  // Assigns the forecast growth of a name pattern to one of its backlogs. A pattern has one backlog per cause, so
-  // prefer an idle one for idle growth, and then the largest.
+  // Adds the forecast growth of a subscription group, such as "web-*", to its Backlog. The group can have several, such
+  // as an idle and a lagging one. Prefer a Backlog that is idle exactly if the growth is, and then the largest.
   void add_growth(const results::GrowthSource& source) {
     const auto by_cause = index_.find({source.ns, source.group});
     if (by_cause == index_.end() || !is_expected_growth(source)) return;
-    const auto fit = [&](std::size_t index) {
-      const auto& backlog = found_.list[index];
+    const auto match_score = [&](std::size_t index) {
+      const auto& backlog = backlogs_.list[index];
       const bool is_idle = backlog.largest.state == State::kIdle;
       return std::pair(is_idle == (source.cause == results::GrowthCause::kIdle), backlog.pinned_bytes);
     };
-    found_.list[std::ranges::max(std::views::values(by_cause->second), {}, fit)].bytes_per_day += source.bytes_per_day;
+    backlogs_.list[std::ranges::max(std::views::values(by_cause->second), {}, match_score)].bytes_per_day +=
+        source.bytes_per_day;
   }
 
   const results::Evaluation& evaluation_;
   const Quotas quotas_ = reached_quotas(evaluation_);
-  std::map<results::GroupKey, std::map<BacklogCause, std::size_t>> index_;  // indices into `found_.list`
-  Backlogs found_;
+  std::map<results::GroupKey, std::map<BacklogCause, std::size_t>> index_;  // indices into `backlogs_.list`
+  Backlogs backlogs_;
 };
 
 }  // namespace

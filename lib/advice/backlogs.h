@@ -33,14 +33,15 @@ enum class BacklogCause : std::uint8_t {
   kDeduplication,
 };
 
-// The cursors of one namespace that have the same cause, and the same name or name pattern.
+// Cursors that get one common recommendation. They are in the same namespace, have the same name or name pattern, and
+// have a backlog for the same reason.
 struct Backlog {
   // Returns the display name, such as "'audit' on shop/orders/created" or "'cache-*' in shop/catalog".
   std::string object() const;
   bool has_warning() const { return quota != nullptr || severity > model::Severity::kInfo; }
 
   BacklogCause cause = BacklogCause::kLagging;
-  results::Subscription largest;
+  results::Subscription largest;  // the member that pins the most bytes
   CursorSet members;
   bool has_several_names = false;
   bool has_several_topics = false;
@@ -51,13 +52,14 @@ struct Backlog {
   std::int64_t own_bytes = 0;       // the backlog on the partitions where a member is the slowest cursor
   std::int64_t retained_bytes = 0;  // like `own_bytes`, for partitions whose retention would keep the backlog anyway
   double bytes_per_day = 0;         // this backlog's contribution to the disks' growth
-  // The bytes that other backlogs also pin on the partitions of `own_bytes`. The key is an index in Backlogs::list.
+  // How much of this backlog's data each other Backlog pins too, keyed by its index in Backlogs::list. Covers only the
+  // partitions where a member of this backlog is the slowest cursor.
   std::map<std::size_t, std::int64_t> shared_bytes;
 };
 
 struct Backlogs {
   std::vector<Backlog> list;
-  // Backlog::retained_bytes, by partition.
+  // For each partition, the backlog bytes that its retention policy would keep even without the cursors.
   std::map<std::string_view, std::int64_t> retained_bytes;
   std::set<std::string_view> covered_partitions;  // the partitions whose backlog is counted in `list`
 };

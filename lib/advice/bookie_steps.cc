@@ -43,7 +43,7 @@ model::BookieView bookie_named(const Situation& situation, const std::string& na
 // Returns the step that compacts with tidemark-cleanup, which checks the free space first. If no bookie is safe to
 // compact, the step says how to make one safe.
 Action compaction_step(const Situation& situation, const std::string& summary) {
-  constexpr std::size_t kMaxRefusals = 2;
+  constexpr std::size_t kMaxRefusals = 2;  // how many reasons against compacting a bookie are shown
   const cleanup::ClusterCompactionCheck compaction(situation.snapshot.bookies);
   std::string refusals;
   for (const auto& refusal : compaction.refusals | std::views::take(kMaxRefusals))
@@ -118,7 +118,7 @@ std::vector<Action> deleted_data_steps(const Situation& situation, const Holding
   add_compaction(situation, holding, is_needed, steps);
   for (const auto* finding : findings_of(situation, "reclaim_", {"collector_stopped"}))
     steps.push_back(restart_step(situation, *finding));
-  // A bookie would suspend its compaction again while the disk is nearly full.
+  // Do not suggest resuming compaction while a disk is nearly full, because the bookie would suspend it again.
   if (is_short_of_space(disk_headroom_of(situation))) return steps;
   for (const auto* finding : findings_of(situation, "reclaim_pending", {"compaction_suspended"})) {
     if (cleanup::check_compaction(bookie_named(situation, finding->subject)).is_safe())

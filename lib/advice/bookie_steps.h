@@ -1,6 +1,6 @@
 #pragma once
-// The steps for disk space that is not topic data, with their sizes. A step is returned if a rule has reported the
-// problem, or if the caller sets `is_needed`. The functions are thread-safe.
+// Builds the recommended actions for deleted data that awaits compaction, and for ledgers that belong to no topic.
+// Actions are returned if a rule has reported the problem, or if the space is needed (`is_needed`). Thread-safe.
 
 #include <vector>
 

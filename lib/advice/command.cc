@@ -13,8 +13,8 @@
 namespace tidemark::advice {
 namespace {
 
-constexpr std::string_view kLoadTopics = "--set poll.load_topics";
-constexpr std::string_view kListLedgers = "--set poll.ledger_list_interval";
+constexpr std::string_view kLoadTopicsOption = "--set poll.load_topics";
+constexpr std::string_view kListLedgersOption = "--set poll.ledger_list_interval";
 
 // Returns the arguments for a `tidemark` command, with newlines where it may be wrapped (see Command). Omits the
 // arguments that start with one of `except`. `url_option` precedes the URL.
@@ -37,7 +37,7 @@ std::string arguments(const Invocation& invocation, const std::string& command,
 }  // namespace
 
 std::string Command::text() const {
-  auto text = marked_text_;
+  auto text = text_with_breaks_;
   std::ranges::replace(text, '\n', ' ');
   return text;
 }
@@ -46,8 +46,8 @@ std::string Command::wrapped(std::size_t width, std::size_t indent) const {
   if (empty()) return {};
   const std::string continuation = " \\";
   std::string text;
-  auto line = std::string(indent, ' ') + marked_text_.substr(0, marked_text_.find('\n'));
-  for (const auto part : marked_text_ | std::views::split('\n') | std::views::drop(1)) {
+  auto line = std::string(indent, ' ') + text_with_breaks_.substr(0, text_with_breaks_.find('\n'));
+  for (const auto part : text_with_breaks_ | std::views::split('\n') | std::views::drop(1)) {
     const auto words = " " + std::string(part.begin(), part.end());
     if (width > 0 && formats::columns(line + words) + continuation.size() > width) {
       text.append(line).append(continuation).append("\n");
@@ -62,29 +62,29 @@ Command pulsar_admin(std::string_view subcommand, std::string_view target) {
   return Command(fmt::format("pulsar-admin {}\n{}", subcommand, formats::shell_word(target)));
 }
 
-Command Invocation::scan() const { return Command("tidemark scan" + arguments(*this, "scan", {kListLedgers})); }
+Command Invocation::scan() const { return Command("tidemark scan" + arguments(*this, "scan", {kListLedgersOption})); }
 
 Command Invocation::scan_all() const {
-  return Command("tidemark scan" + arguments(*this, "scan", {kListLedgers, "--all"}) + " --all");
+  return Command("tidemark scan" + arguments(*this, "scan", {kListLedgersOption, "--all"}) + " --all");
 }
 
 Command Invocation::scan_cluster() const {
-  return Command("tidemark scan" + arguments(*this, "scan", {"--topic", "--namespace", "--tenant", kLoadTopics}));
+  return Command("tidemark scan" + arguments(*this, "scan", {"--topic", "--namespace", "--tenant", kLoadTopicsOption}));
 }
 
 Command Invocation::scan_and_load(std::string_view topic) const {
   return Command(fmt::format("tidemark scan{}\n--topic {}\n{}=true",
-                             arguments(*this, "scan", {"--topic", "--namespace", kLoadTopics}),
-                             formats::shell_word(topic), kLoadTopics));
+                             arguments(*this, "scan", {"--topic", "--namespace", kLoadTopicsOption}),
+                             formats::shell_word(topic), kLoadTopicsOption));
 }
 
 Command Invocation::scan_with_ledger_list(std::string_view suffix) const {
-  return Command(
-      fmt::format("tidemark scan{}\n{}=1h{}", arguments(*this, "scan", {kListLedgers}), kListLedgers, suffix));
+  return Command(fmt::format("tidemark scan{}\n{}=1h{}", arguments(*this, "scan", {kListLedgersOption}),
+                             kListLedgersOption, suffix));
 }
 
 Command Invocation::plans(const std::vector<std::string>& selections) const {
-  const auto connection = arguments(*this, "plan", {"--topic", "--namespace", kListLedgers});
+  const auto connection = arguments(*this, "plan", {"--topic", "--namespace", kListLedgersOption});
   auto text = fmt::format("tidemark plan{}{}\n--out plan.yaml", connection, selections.at(0));
   for (std::size_t i = 1; i < selections.size(); ++i)
     text += fmt::format("\n&& tidemark plan{}{}\n--out plan-{}.yaml", connection, selections[i], i + 1);
@@ -92,30 +92,32 @@ Command Invocation::plans(const std::vector<std::string>& selections) const {
 }
 
 Command Invocation::default_plan() const {
-  return Command(fmt::format("tidemark plan{}\n--out plan.yaml", arguments(*this, "plan", {kListLedgers})));
+  return Command(fmt::format("tidemark plan{}\n--out plan.yaml", arguments(*this, "plan", {kListLedgersOption})));
 }
 
-Command Invocation::plan_prefix() const { return Command("tidemark plan" + arguments(*this, "plan", {kListLedgers})); }
+Command Invocation::plan_prefix() const {
+  return Command("tidemark plan" + arguments(*this, "plan", {kListLedgersOption}));
+}
 
 Command Invocation::explain(std::string_view topic, std::string_view subscription) const {
   if (subscription.starts_with('-') || model::short_topic_name(topic).starts_with('-'))
     return {};  // A name that starts with '-' would be parsed as an option.
   return Command(fmt::format("tidemark explain {}\n{}{}", formats::shell_word(model::short_topic_name(topic)),
-                             formats::shell_word(subscription), arguments(*this, "explain", {kListLedgers})));
+                             formats::shell_word(subscription), arguments(*this, "explain", {kListLedgersOption})));
 }
 
 Command Invocation::check() const { return Command("tidemark check" + arguments(*this, "check", {})); }
 
 // Omits the option that loads topics, because a daemon would keep loading them.
 Command Invocation::serve() const {
-  return Command(fmt::format("tidemark serve{}\n--state state", arguments(*this, "serve", {kLoadTopics})));
+  return Command(fmt::format("tidemark serve{}\n--state state", arguments(*this, "serve", {kLoadTopicsOption})));
 }
 
-// tidemark-cleanup connects like `explain`, but takes the URL as an option.
+// Reuses the connection options of `tidemark explain`, except that tidemark-cleanup needs --url before the URL.
 Command Invocation::compact() const {
   return Command(
       fmt::format("tidemark-cleanup{}\n--apply --compact",
-                  arguments(*this, "explain", {"--prometheus", "--abandoned-after", kListLedgers}, "--url")));
+                  arguments(*this, "explain", {"--prometheus", "--abandoned-after", kListLedgersOption}, "--url")));
 }
 
 }  // namespace tidemark::advice

@@ -13,17 +13,17 @@ namespace tidemark::advice {
 class Command {
  public:
   Command() = default;
-  // In `marked_text`, each newline stands for a space at which wrapped() may break the line.
-  explicit Command(std::string marked_text) : marked_text_(std::move(marked_text)) {}
+  // In `text_with_breaks`, each newline stands for a space at which wrapped() may break the line.
+  explicit Command(std::string text_with_breaks) : text_with_breaks_(std::move(text_with_breaks)) {}
 
-  bool empty() const { return marked_text_.empty(); }
+  bool empty() const { return text_with_breaks_.empty(); }
   // Returns the command on one line.
   std::string text() const;
   // Returns indented lines that are joined by backslashes and fit `width` columns if possible. 0 means unlimited.
   std::string wrapped(std::size_t width, std::size_t indent) const;
 
  private:
-  std::string marked_text_;
+  std::string text_with_breaks_;
 };
 
 // Returns a pulsar-admin command. `subcommand` includes the options, with newlines as for Command. `target` is a topic
@@ -42,11 +42,11 @@ struct Invocation {
   Command scan() const;
   Command scan_all() const;      // `tidemark scan --all`
   Command scan_cluster() const;  // `tidemark scan` without the topic, namespace and tenant filters
-  Command scan_and_load(std::string_view topic) const;
-  // `suffix` and each of the `selections` are appended to the command. They start with a newline, which marks
-  // where the line may wrap.
+  Command scan_and_load(std::string_view topic) const;  // scans one topic, and lets the broker load it
+  // Returns a scan that also lists the bookies' ledgers. `suffix` is appended, and must start with a newline if given.
   Command scan_with_ledger_list(std::string_view suffix = {}) const;
-  Command plans(const std::vector<std::string>& selections) const;  // writes one plan file per selection
+  // Returns one `tidemark plan` per selection, joined by &&. A selection is filter options, such as "\n--topic orders".
+  Command plans(const std::vector<std::string>& selections) const;
   Command default_plan() const;
   Command plan_prefix() const;  // without --out, so that the web UI can add a filter
   Command explain(std::string_view topic, std::string_view subscription) const;
@@ -54,7 +54,7 @@ struct Invocation {
   Command serve() const;
   Command compact() const;
 
-  // Maps each command's name to those arguments of the running command that it also accepts.
+  // The user's arguments to repeat in each suggested subcommand, keyed by its name, such as "plan".
   std::map<std::string, std::vector<GivenArgument>> by_command;
   // The arguments for a command that is not in `by_command`.
   std::vector<GivenArgument> placeholder = {{"", "BROKER_URL"}};

@@ -25,8 +25,8 @@ std::string glob_of(const Backlog& backlog) {
   return backlog.has_several_names ? detect::glob_of_group(one.group) : detect::glob_of_name(one.cursor);
 }
 
-// Returns the narrowest filter of `tidemark plan` for backlogs of one namespace.
-std::string scope_of(std::span<const Backlog* const> backlogs) {
+// Returns a --topic option if all backlogs are on one topic, or else a --namespace option for their common namespace.
+std::string topic_or_namespace_option(std::span<const Backlog* const> backlogs) {
   const auto topic = results::topic_of(backlogs.front()->largest);
   const auto is_on_topic = [&](const Backlog* one) {
     return !one->has_several_topics && results::topic_of(one->largest) == topic;
@@ -35,16 +35,17 @@ std::string scope_of(std::span<const Backlog* const> backlogs) {
   return "\n--namespace " + shell_word(model::namespace_of(topic));
 }
 
-std::string selection_of(std::span<const Backlog* const> backlogs) {
+// Returns the options that make `tidemark plan` select these backlogs.
+std::string plan_filter_options(std::span<const Backlog* const> backlogs) {
   std::set<std::string> globs;
   for (const auto* backlog : backlogs) globs.insert(glob_of(*backlog));
-  auto options = scope_of(backlogs);
+  auto options = topic_or_namespace_option(backlogs);
   for (const auto& glob : globs) options += "\n--subscription " + shell_word(glob);
   return options;
 }
 
 // Returns the display name of several backlogs, such as "'audit' on shop/orders/created and 2 more groups".
-std::string object_of(std::span<const Backlog* const> backlogs) {
+std::string display_name_of(std::span<const Backlog* const> backlogs) {
   std::set<std::pair<std::string_view, std::string_view>> groups;
   for (const auto* one : backlogs) groups.emplace(model::namespace_of(one->largest.topic), pattern_of(one->largest));
   if (groups.size() == 2 && backlogs.size() == 2) return backlogs[0]->object() + " and " + backlogs[1]->object();
@@ -65,21 +66,22 @@ class CursorSteps {
       case BacklogCause::kJustUsed:
         return offers_removal ? start_or_remove() : ask_about_consumer();
       case BacklogCause::kScheduledJob:
-        return {Step::kWatchBacklog, object_,
-                fmt::format("Wait for the next run of {}, which is within its usual pause.", object_)};
+        return {Step::kWatchBacklog, display_name_,
+                fmt::format("Wait for the next run of {}, which is within its usual pause.", display_name_)};
       case BacklogCause::kKept:
-        return ask_about_kept();
+        return ask_about_kept_backlog();
       case BacklogCause::kPartlyConsumed:
-        return {Step::kSubscribeToAllPartitions, object_,
-                fmt::format("Make the consumers of {} subscribe to every partition. It is {} on {} of {}.", object_,
-                            model::name_of(cursor_.state), cursor_.partitions.in_state, cursor_.partitions.count)};
+        return {
+            Step::kSubscribeToAllPartitions, display_name_,
+            fmt::format("Make the consumers of {} subscribe to every partition. It is {} on {} of {}.", display_name_,
+                        model::name_of(cursor_.state), cursor_.partitions.in_state, cursor_.partitions.count)};
       case BacklogCause::kUnread:
         return reach_brokers();
       case BacklogCause::kUnloaded:
-        return {Step::kLoadTopic, object_,
+        return {Step::kLoadTopic, display_name_,
                 fmt::format("Load the topic of {}, whose backlog is unknown while it is unloaded. This resets the "
                             "topic's activity timestamps.",
-                            object_),
+                            display_name_),
                 situation_.invocation.scan_and_load(topic_)};
       case BacklogCause::kUnacknowledged:
         return fix_acknowledgments();
@@ -88,40 +90,41 @@ class CursorSteps {
       case BacklogCause::kLagging:
         return catch_up();
       case BacklogCause::kDelayed:
-        return {Step::kAwaitDelayed, object_,
+        return {Step::kAwaitDelayed, display_name_,
                 fmt::format("Wait until the delayed messages of {} are due. Until then, the broker keeps all later "
                             "messages too, so give long delays a topic of their own.{}",
-                            object_, backlog_text())};
+                            display_name_, backlog_age_sentence())};
       case BacklogCause::kReplication:
         return restore_replication();
       case BacklogCause::kTopicCompaction:
-        return {
-            Step::kFixTopicCompaction, object_,
-            fmt::format("Find out why topic compaction does not advance {}.{} See docs/runbooks/stuck.md#stalled.",
-                        object_, cursor_.symptom == model::Symptom::kCompactionFails ? " Its last run failed." : ""),
-            pulsar_admin("topics compaction-status", cursor_.topic)};
+        return {Step::kFixTopicCompaction, display_name_,
+                fmt::format("Find out why topic compaction does not advance {}.{} See docs/runbooks/stuck.md#stalled.",
+                            display_name_,
+                            cursor_.symptom == model::Symptom::kCompactionFails ? " Its last run failed." : ""),
+                pulsar_admin("topics compaction-status", cursor_.topic)};
       case BacklogCause::kDeduplication:
         break;
     }
-    return {Step::kSnapshotDeduplication, object_,
-            fmt::format("Take regular deduplication snapshots to advance {}.", object_),
+    return {Step::kSnapshotDeduplication, display_name_,
+            fmt::format("Take regular deduplication snapshots to advance {}.", display_name_),
             pulsar_admin("topicPolicies set-deduplication-snapshot-interval\n--interval 60", topic_)};
   }
 
  private:
   // Returns a sentence on the backlog's age with a leading space, or an empty string.
-  std::string backlog_text() const {
+  std::string backlog_age_sentence() const {
     if (cursor_.backlog_age_ms.value_or(0) < 1000) return {};
     return fmt::format(" Its backlog is at least {} old.", format_duration(Duration{*cursor_.backlog_age_ms}));
   }
 
   Action remove_leaks() const {
-    // A scan keeps suggesting a group that was declined in a cleanup, so say how to keep a subscription for good.
+    // Every scan suggests this removal again, even if the operator has declined it. If there is plenty of disk space,
+    // explain how to keep a subscription permanently.
     const auto* hint = disk_headroom_of(situation_) == DiskHeadroom::kAmple
                            ? " (set the property tidemark.keep on any subscription that must stay)"
                            : "";
-    return {Step::kRemoveLeaks, object_,
-            fmt::format("Plan the removal of {}{}; you approve each group later.", object_, hint),
+    return {Step::kRemoveLeaks, display_name_,
+            fmt::format("Plan the removal of {}{}; you approve each group later.", display_name_, hint),
             situation_.invocation.default_plan()};
   }
 
@@ -133,40 +136,41 @@ class CursorSteps {
     std::map<std::string_view, std::vector<const Backlog*>> by_namespace;
     for (const auto* backlog : backlogs_) by_namespace[model::namespace_of(backlog->largest.topic)].push_back(backlog);
     auto summary =
-        fmt::format("Start the consumers of {} if they are still needed. Otherwise plan the removal.", object_);
+        fmt::format("Start the consumers of {} if they are still needed. Otherwise plan the removal.", display_name_);
     std::vector<std::string> selections;
     if (backlogs_.size() > kMaxGlobs || by_namespace.size() > kMaxPlans) {
       summary += " The plan lists all subscriptions without a consumer, so approve only the groups that you know.";
-      selections = {(by_namespace.size() == 1 ? scope_of(backlogs_) : "") + "\n--subscription '*'"};
+      selections = {(by_namespace.size() == 1 ? topic_or_namespace_option(backlogs_) : "") + "\n--subscription '*'"};
     } else {
-      for (const auto& [ns, backlogs] : by_namespace) selections.push_back(selection_of(backlogs));
+      for (const auto& [ns, backlogs] : by_namespace) selections.push_back(plan_filter_options(backlogs));
     }
-    return {Step::kStartOrRemove, object_, summary, situation_.invocation.plans(selections)};
+    return {Step::kStartOrRemove, display_name_, summary, situation_.invocation.plans(selections)};
   }
 
   Action ask_about_consumer() const {
     const auto& first = *backlogs_.front();
     const bool is_group = first.has_several_names || first.has_several_topics;
-    return {Step::kAskAboutConsumer, object_,
+    return {Step::kAskAboutConsumer, display_name_,
             fmt::format("Ask {} whether the consumer of {} will return.{}", cursor_.owner.value_or("the owner"),
-                        object_, backlog_text()),
+                        display_name_, backlog_age_sentence()),
             situation_.invocation.explain(is_group ? model::namespace_of(topic_) : topic_,
                                           is_group ? glob_of(first) : std::string(cursor_.cursor))};
   }
 
-  Action ask_about_kept() const {
+  Action ask_about_kept_backlog() const {
     std::string reason = cursor_.silence ? "silenced" : "allowed to be idle this long (detect.overrides)";
     if (cursor_.protection != model::Protection::kNone)
       reason = fmt::format("protected: {}", descriptor_of(cursor_.protection).reason);
-    return {Step::kAskAboutKeptBacklog, object_,
-            fmt::format("Keep {}, and ask its owner about the backlog. It is {}.{}", object_, reason, backlog_text())};
+    return {Step::kAskAboutKeptBacklog, display_name_,
+            fmt::format("Keep {}, and ask its owner about the backlog. It is {}.{}", display_name_, reason,
+                        backlog_age_sentence())};
   }
 
   Action reach_brokers() const {
     const auto* known = is_consumerless(cursor_.state)
                             ? "has no consumer on the partitions that were read, but a plan needs all of them"
                             : "may have a backlog, but its broker could not be read";
-    return {Step::kReachBrokers, object_,
+    return {Step::kReachBrokers, display_name_,
             fmt::format("Scan again through the Pulsar proxy, or from a host that reaches all brokers. {} {}.",
                         backlogs_.front()->object(), known),
             situation_.invocation.check()};
@@ -174,7 +178,7 @@ class CursorSteps {
 
   // True if the acknowledgment hole already existed when the consumer connected. The margin excludes the first consumer
   // of a new subscription, which connects moments after the cursor is created.
-  bool hole_predates(std::optional<TimeMs> connected_ms) const {
+  bool ack_hole_predates_connection(std::optional<TimeMs> connected_ms) const {
     constexpr TimeMs kMarginMs = 60'000;
     if (cursor_.state != model::State::kAckHole || !cursor_.age.since_ms) return false;
     const auto published_ms = cursor_.backlog_age_ms > 0 ? situation_.evaluation.at_ms - *cursor_.backlog_age_ms : 0;
@@ -183,30 +187,32 @@ class CursorSteps {
 
   Action fix_acknowledgments() const {
     const auto dispatch = dispatch_of(situation_, cursor_);
-    if (hole_predates(dispatch.connected_since_ms)) {
+    if (ack_hole_predates_connection(dispatch.connected_since_ms)) {
       const auto summary = fmt::format(
           "Run this command to see why {} does not acknowledge the oldest message of {}. A restart has not helped: the "
           "cursor has been stuck for {}, and every consumer connected within the last {}. It has {}. Fix the consumer "
           "so that it handles such messages.",
-          cursor_.holder ? holder_text(*cursor_.holder) : "the consumer", object_, time_since(*cursor_.age.since_ms),
-          time_since(*dispatch.connected_since_ms), counted(cursor_.hole ? cursor_.hole->holes : 1, "ack hole"));
+          cursor_.holder ? holder_text(*cursor_.holder) : "the consumer", display_name_,
+          time_since(*cursor_.age.since_ms), time_since(*dispatch.connected_since_ms),
+          counted(cursor_.hole ? cursor_.hole->holes : 1, "ack hole"));
       return {
-          Step::kFixAcknowledgments, object_, summary,
+          Step::kFixAcknowledgments, display_name_, summary,
           pulsar_admin(fmt::format("topics peek-messages\n--subscription {}\n--count 1", shell_word(cursor_.cursor)),
                        cursor_.topic)};
     }
     if (cursor_.symptom == model::Symptom::kNoAcknowledgment) {
-      return {Step::kFixAcknowledgments, object_,
-              fmt::format("Check that {} acknowledges the messages of {}. A job that commits only at a checkpoint, or "
-                          "by seek, looks the same until its next commit.{}",
-                          cursor_.holder ? holder_text(*cursor_.holder) : "the consumer", object_, dispatch.text())};
+      return {
+          Step::kFixAcknowledgments, display_name_,
+          fmt::format("Check that {} acknowledges the messages of {}. A job that commits only at a checkpoint, or "
+                      "by seek, looks the same until its next commit.{}",
+                      cursor_.holder ? holder_text(*cursor_.holder) : "the consumer", display_name_, dispatch.text())};
     }
     const auto summary =
         cursor_.holder
             ? fmt::format("Restart or fix {}, which holds unacknowledged messages of {}.", holder_text(*cursor_.holder),
-                          object_)
-            : fmt::format("Find the consumer of {} that does not acknowledge, and fix or restart it.", object_);
-    return {Step::kFixAcknowledgments, object_, summary + dispatch.text()};
+                          display_name_)
+            : fmt::format("Find the consumer of {} that does not acknowledge, and fix or restart it.", display_name_);
+    return {Step::kFixAcknowledgments, display_name_, summary + dispatch.text()};
   }
 
   Action end_stall() const {
@@ -214,40 +220,40 @@ class CursorSteps {
     const auto down = std::ranges::find_if(bookies, &model::BookieView::down);
     const auto rates = dispatch_of(situation_, cursor_).text();
     if (cursor_.symptom == model::Symptom::kOpenTransaction) {
-      return {Step::kEndStall, object_,
-              fmt::format("Make the producer end the open transaction that blocks {}.{}", object_, rates)};
+      return {Step::kEndStall, display_name_,
+              fmt::format("Make the producer end the open transaction that blocks {}.{}", display_name_, rates)};
     }
     if (cursor_.symptom == model::Symptom::kBookiesDown && down != bookies.end()) {
-      return {Step::kInspectStall, object_,
-              fmt::format("Start bookie {}, which may store the backlog of {}.{}", down->name, object_, rates)};
+      return {Step::kInspectStall, display_name_,
+              fmt::format("Start bookie {}, which may store the backlog of {}.{}", down->name, display_name_, rates)};
     }
-    return {Step::kInspectStall, object_,
-            fmt::format("Search the broker log for why {} does not advance.{}", object_, rates)};
+    return {Step::kInspectStall, display_name_,
+            fmt::format("Search the broker log for why {} does not advance.{}", display_name_, rates)};
   }
 
   Action catch_up() const {
     const auto dispatch = dispatch_of(situation_, cursor_);
     if (dispatch.is_throttled()) {
-      return {Step::kCatchUp, object_,
-              fmt::format("Raise the dispatch rate limit that throttles {}. More consumers would not help.{}", object_,
-                          dispatch.text()),
+      return {Step::kCatchUp, display_name_,
+              fmt::format("Raise the dispatch rate limit that throttles {}. More consumers would not help.{}",
+                          display_name_, dispatch.text()),
               Command(fmt::format("pulsar-admin topicPolicies get-dispatch-rate --applied\n{0}\n&& pulsar-admin "
                                   "topicPolicies get-subscription-dispatch-rate --applied\n--subscription {1}\n{0}",
                                   shell_word(topic_), shell_word(cursor_.cursor)))};
     }
     const bool falls_behind = cursor_.state == model::State::kLagging || cursor_.growth_bytes_per_day > 0;
     if (!falls_behind && dispatch.rate_out >= dispatch.rate_in)
-      return {Step::kWatchBacklog, object_,
-              fmt::format("Scan again later, to see whether {} catches up.{}", object_, dispatch.text())};
-    return {Step::kCatchUp, object_,
-            fmt::format("Speed up the consumers of {} until they have caught up.{}", object_, dispatch.text())};
+      return {Step::kWatchBacklog, display_name_,
+              fmt::format("Scan again later, to see whether {} catches up.{}", display_name_, dispatch.text())};
+    return {Step::kCatchUp, display_name_,
+            fmt::format("Speed up the consumers of {} until they have caught up.{}", display_name_, dispatch.text())};
   }
 
   Action restore_replication() const {
     const auto* state = cursor_.symptom == model::Symptom::kDisconnected ? " The replicator is not connected." : "";
-    return {Step::kRestoreReplication, object_,
-            fmt::format("Make sure that the remote cluster receives the backlog of {}.{}{}", object_, state,
-                        backlog_text())};
+    return {Step::kRestoreReplication, display_name_,
+            fmt::format("Make sure that the remote cluster receives the backlog of {}.{}{}", display_name_, state,
+                        backlog_age_sentence())};
   }
 
   std::string time_since(TimeMs at) const {
@@ -258,7 +264,7 @@ class CursorSteps {
   std::span<const Backlog* const> backlogs_;
   const results::Subscription& cursor_ = backlogs_.front()->largest;
   const std::string_view topic_ = results::topic_of(cursor_);
-  const std::string object_ = object_of(backlogs_);
+  const std::string display_name_ = display_name_of(backlogs_);
 };
 
 }  // namespace
@@ -270,7 +276,7 @@ Action cursor_step(const Situation& situation, std::span<const Backlog* const> b
 Action single_removal_step(const Situation& situation, const Backlog& backlog) {
   return {Step::kRemoveLeaks, backlog.object(),
           fmt::format("If {} is no longer needed, plan its removal.", backlog.object()),
-          situation.invocation.plans({selection_of(std::array{&backlog})})};
+          situation.invocation.plans({plan_filter_options(std::array{&backlog})})};
 }
 
 std::string holder_text(const model::ConsumerIdentity& consumer) {

@@ -9,8 +9,8 @@
 
 namespace tidemark::advice {
 
-// Returns the step for the backlogs of one Holding. Without `offers_removal`, the step for idle backlogs only asks
-// whether their consumer will return.
+// Returns one recommended action for `backlogs`, chosen by the cause of the first. For idle subscriptions, it suggests
+// a removal if `offers_removal` is set, and otherwise asking the owner whether the consumer will return.
 Action cursor_step(const Situation& situation, std::span<const Backlog* const> backlogs, bool offers_removal);
 
 // Returns the step that plans the removal of only this backlog.

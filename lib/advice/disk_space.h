@@ -14,17 +14,17 @@
 
 namespace tidemark::advice {
 
-// Converts one copy of data to disk bytes, with the mean write quorum of `topics`. Negative sizes count as 0.
+// Returns the disk space that `bytes` of messages take: `bytes` times the mean write quorum of `topics`, at least 0.
 std::int64_t disk_bytes(const results::TopicTotals& topics, std::int64_t bytes);
-// Converts one copy of the data of `topic`, which may be partitioned, to disk bytes.
+// Returns `bytes` times the write quorum of `topic`, which may be partitioned.
 std::int64_t disk_bytes(const results::Evaluation& evaluation, std::string_view topic, std::int64_t bytes);
-// Returns the disk bytes of one cause on all topics.
+// Returns the disk space, with all copies, that the cluster's topics use for one cause, such as retention.
 std::int64_t disk_bytes(const results::Evaluation& evaluation, results::StorageCause cause);
 
 // True if `bytes` is at most 1% of `total`. The short report omits such sizes.
 inline bool is_minor(std::int64_t bytes, std::int64_t total) { return bytes <= total / 100; }
 
-// One cause of the used disk space.
+// One row in the breakdown of used disk space, such as the deleted data that awaits compaction.
 struct DiskShare {
   std::string_view name;
   std::string_view description;
@@ -46,7 +46,7 @@ inline bool is_expected_growth(const results::GrowthSource& source) {
   return source.bytes_per_day > 0 && source.permanence != results::Permanence::kSameDay;
 }
 
-// Each cursor's topic, without "-partition-N", and its name.
+// A set of cursors, as pairs of topic name (without "-partition-N") and cursor name.
 using CursorSet = std::set<std::pair<std::string_view, std::string_view>>;
 
 inline bool contains(const CursorSet& cursors, const model::CursorVerdict& cursor) {
@@ -65,7 +65,7 @@ struct SizeFormat {
   std::string size_and_growth(std::int64_t bytes, double bytes_per_day) const;
 
   std::string_view unit = "all copies";
-  double divisor = 1;
+  double divisor = 1;  // sizes are divided by this: the write quorum to show one copy, or 1 to show all
 };
 
 // Returns the format for the data of a topic, or of the topics that the cursors pin.

@@ -72,13 +72,13 @@ std::string missing_disks_line(const model::Snapshot& snapshot) {
 // The totals of the subscriptions without a consumer that a plan could remove.
 struct ConsumerlessTotals {
   std::int64_t freed_bytes = 0;
-  // The size to report. It equals `freed_bytes`, unless retention or other cursors would keep much of the backlog.
+  // The size of their backlogs. If a removal frees at least 75% of it, `freed_bytes` is reported here instead.
   std::int64_t held_bytes = 0;
   double bytes_per_day = 0;
   SizeFormat format;
 };
 
-ConsumerlessTotals consumerless_of(const Situation& situation, const Backlogs& backlogs) {
+ConsumerlessTotals consumerless_totals(const Situation& situation, const Backlogs& backlogs) {
   ConsumerlessTotals sum;
   CursorSet cursors;
   for (const auto& backlog : backlogs.list) {
@@ -102,15 +102,16 @@ std::string outcome_of_removal(const results::Evaluation& evaluation, const Cons
   return fmt::format("leave the disk about {:.0f}% full", 100 * outcome->usage);
 }
 
+// Adds the lines that say what uses most of the space, and what removing subscriptions without a consumer would free.
 void add_cause_lines(const Situation& situation, const Backlogs& backlogs, bool is_healthy,
                      std::vector<std::string>& lines) {
   const auto& evaluation = situation.evaluation;
   const auto shares = disk_shares(evaluation);
   if (shares.empty()) return;
-  const auto consumerless = consumerless_of(situation, backlogs);
+  const auto consumerless = consumerless_totals(situation, backlogs);
   const auto& largest = shares.front();
-  // Name the subscriptions without a consumer as the main cause if removing them frees as much as the largest storage
-  // cause holds. If that cause is a backlog, 80% is enough, because it may consist mostly of the same subscriptions.
+  // Subscriptions without a consumer are the main cause if removing them frees at least as much as the largest category
+  // of disk usage. If that category is a backlog, 80% of it is enough, because it may be mostly theirs.
   const bool consumerless_is_main_cause =
       consumerless.freed_bytes >= largest.bytes - (largest.is_backlog ? largest.bytes / 5 : 0);
   const auto share_line = [&](std::int64_t bytes, std::string_view description) {
@@ -131,7 +132,8 @@ void add_cause_lines(const Situation& situation, const Backlogs& backlogs, bool 
                               outcome_of_removal(evaluation, consumerless)));
 }
 
-bool is_complete(const Situation& situation) {
+// True if all topics and bookies were read, and the disk forecast has no caveat.
+bool has_complete_data(const Situation& situation) {
   const auto& evaluation = situation.evaluation;
   const bool has_forecast =
       std::ranges::any_of(evaluation.disks, &results::DiskForecast::is_known) && evaluation.growth.caveat.empty();
@@ -157,10 +159,11 @@ std::vector<std::string> headline_of(const Situation& situation, const Backlogs&
     if (!evaluation.outage) lines.emplace_back("The reclaimable space is unknown for most topics.");
   } else if (is_healthy && !situation.requests_failed && !bookies_may_be_down(situation.snapshot)) {
     const auto* first = detect::most_urgent_disk(evaluation);
-    const auto* calm = first != nullptr && detect::fills_within_horizon(*first, evaluation.at_ms)
-                           ? "Nothing is urgent yet."
-                           : "Nothing is urgent.";
-    lines.emplace_back(is_complete(situation) ? calm : "Nothing is urgent in the data that was read.");
+    const auto* nothing_urgent_text = first != nullptr && detect::fills_within_horizon(*first, evaluation.at_ms)
+                                          ? "Nothing is urgent yet."
+                                          : "Nothing is urgent.";
+    lines.emplace_back(has_complete_data(situation) ? nothing_urgent_text
+                                                    : "Nothing is urgent in the data that was read.");
   }
   if (evaluation.disks.empty()) lines.push_back(missing_disks_line(situation.snapshot));
   if (!situation.snapshot.selection_note.empty()) lines.push_back(situation.snapshot.selection_note);

@@ -16,14 +16,15 @@ namespace {
 
 using results::StorageCause;
 
+// Data is "major", and so worth a recommendation, if it exceeds this share of the used space or of the growth.
 constexpr double kMajorShare = 0.05;
 
 bool is_leak_or_idle(const Backlog& backlog) {
   return backlog.cause == BacklogCause::kLeak || backlog.cause == BacklogCause::kIdle;
 }
 
-// Returns the sets of leaks and idle backlogs that one plan must remove together: those that pin mostly the same
-// ledgers, and those that the same pattern selects.
+// Divides the backlogs of inactive subscriptions into sets that must be removed together. Two backlogs are in one set
+// if they pin mostly the same ledgers, or if they have the same namespace and name pattern.
 std::map<std::size_t, std::vector<const Backlog*>> joint_removals(const std::vector<Backlog>& backlogs) {
   boost::disjoint_sets_with_storage<> sets(backlogs.size());
   std::map<std::pair<std::string_view, std::string_view>, std::size_t> by_pattern;
@@ -43,6 +44,7 @@ std::map<std::size_t, std::vector<const Backlog*>> joint_removals(const std::vec
   return removals;
 }
 
+// Returns the daily growth of all disks that no topic accounts for.
 double unexplained_bytes_per_day(const results::Evaluation& evaluation) {
   double sum = 0;
   for (const auto& disk : evaluation.disks) sum += disk.unexplained_per_day.value_or(0) * disk.size_bytes;
@@ -60,7 +62,7 @@ class HoldingFinder {
   std::vector<Holding> find() && {
     add_backlogs();
     add_idle_backlogs();
-    for (const auto& ns : retaining_namespaces()) add_retention(ns);
+    for (const auto& ns : namespaces_with_large_retention()) add_retention(ns);
     for (const auto& topic : evaluation_.storage.largest_topics) add_topic(topic.name);
     add({Cause::kSmallTopics, evaluation_.totals().topics.disk_bytes() - assigned_bytes_});
     const auto disks = evaluation_.storage.known_disk_use();
@@ -86,7 +88,8 @@ class HoldingFinder {
     holdings_.push_back(std::move(holding));
   }
 
-  // If the holdings of one cause are major only in sum, marks the largest as major, so that the cause gets an action.
+  // Many small holdings with one cause, such as open ledgers, can exceed kMajorShare together. Marks the largest of
+  // them as major, so that the operator gets a recommendation for that cause.
   void mark_largest_of_major_causes() {
     std::map<std::pair<Cause, BacklogCause>, std::vector<Holding*>> by_cause;
     for (auto& one : holdings_)
@@ -151,7 +154,7 @@ class HoldingFinder {
   }
 
   // Returns the namespaces whose retained data is over 1% of the used space, or over 5% of the growth.
-  std::set<std::string> retaining_namespaces() const {
+  std::set<std::string> namespaces_with_large_retention() const {
     std::map<std::string_view, std::int64_t> bytes;
     for (const auto& [name, ns] : evaluation_.namespaces())
       bytes[name] = disk_bytes(ns.topics, ns.topics.stored[StorageCause::kRetention]);
@@ -233,7 +236,7 @@ class HoldingFinder {
   const std::map<std::string_view, std::int64_t> offloaded_ = offloaded_by_partition();
   const std::int64_t used_bytes_ = total_of(disk_shares(evaluation_));
   double growth_per_day_ = unexplained_bytes_per_day(evaluation_);
-  std::int64_t assigned_bytes_ = 0;
+  std::int64_t assigned_bytes_ = 0;  // the total size of `holdings_`
   std::vector<Holding> holdings_;
 };
 

@@ -31,10 +31,11 @@ enum class Cause : std::uint8_t {
   kOtherFiles,
 };
 
+// The data that one retention policy keeps.
 struct RetainedData {
   model::Policy<model::Retention> policy;
   std::string_view largest_partition;
-  std::int64_t largest_bytes = -1;
+  std::int64_t largest_bytes = -1;  // the retained bytes of `largest_partition`; -1 if there is none
   std::int64_t offloaded_bytes = 0;
   const results::GrowthSource* growth = nullptr;
 };
@@ -42,15 +43,15 @@ struct RetainedData {
 // A part of the used disk space that one action can address.
 struct Holding {
   Cause cause = Cause::kOtherFiles;
-  // Summed over all holdings, this is the used disk space or, if that is unknown, the size of all known data.
+  // The disk space of this data. Holdings do not overlap, so their sizes add up to the known used space.
   std::int64_t bytes = 0;
   std::string name = {};  // the name of the topic or namespace
   double bytes_per_day = 0;
-  // True if the holding has over 5% of the used space or of the growth. If the holdings of one cause reach that only in
-  // sum, the largest of them is major.
+  // True if this data is over 5% of the used space or of the growth. Also true for the largest of several holdings that
+  // have the same cause and exceed 5% together.
   bool is_major = false;
-  // For Cause::kBacklog: the backlogs, most important first. All have the same BacklogCause, except that idle backlogs
-  // may be followed by leaks that pin the same ledgers. Those leaks do not count toward `bytes`.
+  // For Cause::kBacklog: the backlogs, most important first. They normally have the same BacklogCause. A list of kIdle
+  // backlogs may end with kLeak backlogs that must be removed with them; `bytes` does not include those.
   std::vector<const Backlog*> backlogs = {};
   RetainedData retained = {};  // for Cause::kRetention
 };

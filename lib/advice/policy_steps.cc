@@ -13,10 +13,11 @@
 namespace tidemark::advice {
 namespace {
 
-// A size or age quota that blocks producers. Values are bytes of one partition and copy, or seconds.
+// A backlog quota that blocks producers. For an age quota, the numbers are seconds. For a size quota, they are bytes
+// per partition, counting one copy.
 struct BlockingQuota {
-  bool is_age = false;
-  bool is_on_topic = false;
+  bool is_age_quota = false;
+  bool is_topic_level = false;
   std::string_view topic;
   std::string_view policy;  // empty if unknown
   std::int64_t limit = 0;
@@ -28,27 +29,27 @@ BlockingQuota blocking_quota(const model::Snapshot& snapshot, const model::Topic
                              const model::Finding& finding) {
   const auto quota = model::quota_of(snapshot, topic);
   const auto oldest_ms = finding.details.get<std::int64_t>("oldest_ms");
-  const bool is_age = oldest_ms.has_value();
+  const bool is_age_quota = oldest_ms.has_value();
   BlockingQuota found;
-  found.is_age = is_age;
-  found.is_on_topic = (is_age ? quota.age_source : quota.size_source) == model::PolicySource::kTopic;
+  found.is_age_quota = is_age_quota;
+  found.is_topic_level = (is_age_quota ? quota.age_source : quota.size_source) == model::PolicySource::kTopic;
   found.topic = model::without_partition(topic.name);
-  found.limit = (is_age ? quota.limits.seconds : quota.limits.bytes).value_or(1);
-  found.used = std::max(found.limit, is_age ? (snapshot.at_ms - *oldest_ms) / 1000 : finding.bytes.value_or(0));
+  found.limit = (is_age_quota ? quota.limits.seconds : quota.limits.bytes).value_or(1);
+  found.used = std::max(found.limit, is_age_quota ? (snapshot.at_ms - *oldest_ms) / 1000 : finding.bytes.value_or(0));
 
   // Topic stats show a topic-level quota's limit, but not whether it holds or rejects producers. Leave `policy` empty
   // unless the topic's policies were read.
   const auto own = value_or_default(snapshot.topic_policies, found.topic).quota.value_or(model::BacklogQuota{});
-  if (!found.is_on_topic || (is_age ? own.age_configured : own.size_configured)) {
-    const bool rejects = is_age ? quota.limits.rejects_by_age : quota.limits.rejects_by_size;
+  if (!found.is_topic_level || (is_age_quota ? own.age_configured : own.size_configured)) {
+    const bool rejects = is_age_quota ? quota.limits.rejects_by_age : quota.limits.rejects_by_size;
     found.policy = rejects ? "producer_exception" : "producer_request_hold";
   }
-  const auto policy = found.is_on_topic
+  const auto policy = found.is_topic_level
                           ? model::retention_of(snapshot, topic)
                           : model::retention_of(value_or_default(snapshot.namespaces, topic.ns), snapshot.defaults);
   const auto retention = policy.value.value_or(model::Retention{});
-  const auto amount = std::clamp<std::int64_t>(is_age ? retention.minutes : retention.megabytes, 0, INT32_MAX);
-  found.retention = amount * (is_age ? 60 : 1 << 20);
+  const auto amount = std::clamp<std::int64_t>(is_age_quota ? retention.minutes : retention.megabytes, 0, INT32_MAX);
+  found.retention = amount * (is_age_quota ? 60 : 1 << 20);
   return found;
 }
 
@@ -57,21 +58,21 @@ Action raise_quota(std::string_view scope, const BlockingQuota& quota) {
   auto summary = fmt::format(
       "Raise the backlog quota that blocks the producers of {}. The backlog is at {:.0f}% of the {} limit. The command "
       "sets {} limit above the backlog, and keeps the policy.",
-      model::short_topic_name(quota.topic), percent, quota.is_age ? "age" : "size",
-      quota.is_on_topic ? "the topic's" : "the namespace's");
+      model::short_topic_name(quota.topic), percent, quota.is_age_quota ? "age" : "size",
+      quota.is_topic_level ? "the topic's" : "the namespace's");
   auto raised = 2 * quota.used;
   if (quota.retention > quota.used + quota.used / 10) {
     raised = std::min(raised, quota.retention - 1);
   } else if (quota.retention > 0) {
     summary += fmt::format(" First raise the retention {}, or the broker rejects the command.",
-                           quota.is_age ? fmt::format("time to at least {} minutes", raised / 60 + 1)
-                                        : fmt::format("size to at least {} MiB", (raised >> 20) + 1));
+                           quota.is_age_quota ? fmt::format("time to at least {} minutes", raised / 60 + 1)
+                                              : fmt::format("size to at least {} MiB", (raised >> 20) + 1));
   }
   if (quota.policy.empty())
     summary += " Replace POLICY with the one that `pulsar-admin topicPolicies get-backlog-quota TOPIC` shows.";
   const auto subcommand =
-      fmt::format("{} set-backlog-quota\n{} {}\n--policy {}", quota.is_on_topic ? "topicPolicies" : "namespaces",
-                  quota.is_age ? "--type message_age --limitTime" : "--limit", raised,
+      fmt::format("{} set-backlog-quota\n{} {}\n--policy {}", quota.is_topic_level ? "topicPolicies" : "namespaces",
+                  quota.is_age_quota ? "--type message_age --limitTime" : "--limit", raised,
                   quota.policy.empty() ? "POLICY" : quota.policy);
   return {Step::kRaiseQuota, model::short_topic_name(scope), summary, pulsar_admin(subcommand, scope),
           Urgency::kBlocksWrites};
@@ -89,12 +90,12 @@ std::string policy_text(const model::Policy<model::Retention>& policy) {
 }  // namespace
 
 std::vector<Action> quota_steps(const Situation& situation) {
-  std::map<std::pair<std::string_view, bool>, BlockingQuota> worst_quotas;  // by topic or namespace, and `is_age`
+  std::map<std::pair<std::string_view, bool>, BlockingQuota> worst_quotas;  // by topic or namespace, and `is_age_quota`
   for (const auto& finding : situation.evaluation.findings | std::views::filter(blocks_producers)) {
     const auto* topic = situation.evaluation.find_view(finding.topic.value());
     if (topic == nullptr) continue;
     const auto quota = blocking_quota(situation.snapshot, *topic, finding);
-    auto& known = worst_quotas[{quota.is_on_topic ? quota.topic : std::string_view(topic->ns), quota.is_age}];
+    auto& known = worst_quotas[{quota.is_topic_level ? quota.topic : std::string_view(topic->ns), quota.is_age_quota}];
     if (quota.used > known.used) known = quota;
   }
   std::vector<Action> steps;

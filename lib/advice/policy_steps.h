@@ -9,7 +9,8 @@
 
 namespace tidemark::advice {
 
-// Returns a step that raises each quota that blocks producers. The quota keeps its policy.
+// Returns an action for each backlog quota that blocks producers. It raises the limit, and leaves the quota's policy
+// (such as producer_request_hold) unchanged.
 std::vector<Action> quota_steps(const Situation& situation);
 
 // Returns sentences that say whether the backlog's quota blocks producers or drops messages. Requires `backlog.quota`.

@@ -18,14 +18,15 @@ auto ledger_disks(std::span<const DiskForecast> disks) {
 
 double days_left_on(const DiskForecast& disk, TimeMs now) {
   if (disk.usage >= disk.limit) return 0;
-  // Ignore a forecast that assumes that even nightly jobs never return, unless it is urgent enough for a warning.
+  // kAllBacklogsGrow is the worst case, in which even the consumers that left today never return. Use such a forecast
+  // only if the disk would fill soon enough for a warning.
   const bool is_far_fetched =
       disk.scenario == results::Scenario::kAllBacklogsGrow && disk.severity == model::Severity::kInfo;
   return disk.full_ms && !is_far_fetched ? detect::in_days(Duration{*disk.full_ms - now}) : results::kUnlimited;
 }
 
 // Returns the usage, free room and time left of the worst ledger disks. The caller sets the other members.
-Outcome state_of(std::span<const DiskForecast> disks, TimeMs now) {
+Outcome worst_disk_values(std::span<const DiskForecast> disks, TimeMs now) {
   Outcome state;
   for (const auto& disk : ledger_disks(disks)) {
     state.usage = std::max(state.usage, disk.usage);
@@ -74,33 +75,35 @@ bool bookies_may_be_down(const model::Snapshot& snapshot) {
 }
 
 DiskHeadroom disk_headroom_of(const Situation& situation) {
-  constexpr double kTightRoom = 0.15;
+  constexpr double kTightHeadroom = 0.15;
   const auto& evaluation = situation.evaluation;
   auto disks = ledger_disks(evaluation.disks);
   if (std::ranges::any_of(disks, [&](const auto& disk) { return is_at_risk(disk, evaluation.at_ms); }))
     return DiskHeadroom::kAtRisk;
-  const auto state = state_of(evaluation.disks, evaluation.at_ms);
-  if (state.room <= kTightRoom) return DiskHeadroom::kTight;
+  const auto state = worst_disk_values(evaluation.disks, evaluation.at_ms);
+  if (state.room <= kTightHeadroom) return DiskHeadroom::kTight;
   const bool may_fill = !evaluation.growth.caveat.empty() && state.usage > state.room;
   return disks.empty() || may_fill ? DiskHeadroom::kUnknown : DiskHeadroom::kAmple;
 }
 
-std::optional<Outcome> outcome_of(const results::Evaluation& evaluation, const detect::AssumedCleanup& relief) {
+std::optional<Outcome> outcome_of(const results::Evaluation& evaluation,
+                                  const detect::AssumedCleanup& assumed_cleanup) {
   constexpr double kMinDaysLeft = 14;
   constexpr double kMaxDays = 365;
   constexpr double kMinGain = 0.05;  // the smallest gain that counts, as a share of the time left
   const auto lacks_size = [](const DiskForecast& disk) { return disk.usage_per_old_byte <= 0; };
   if (ledger_disks(evaluation.disks).empty() || std::ranges::any_of(ledger_disks(evaluation.disks), lacks_size))
     return std::nullopt;
-  const auto before = state_of(evaluation.disks, evaluation.at_ms);
-  const auto disks = detect::forecast_without(evaluation, relief);
-  auto outcome = state_of(disks, evaluation.at_ms);
+  const auto before = worst_disk_values(evaluation.disks, evaluation.at_ms);
+  const auto disks = detect::forecast_without(evaluation, assumed_cleanup);
+  auto outcome = worst_disk_values(disks, evaluation.at_ms);
   outcome.urgent_disk =
       disks.at(static_cast<std::size_t>(detect::most_urgent_disk(evaluation) - evaluation.disks.data()));
   outcome.is_uncertain = !evaluation.growth.caveat.empty();
-  const bool had_date = before.days_left > 0 && before.days_left <= detect::in_days(detect::kForecastHorizon);
-  const bool has_improved =
-      had_date ? outcome.days_left >= 2 * before.days_left : std::ranges::none_of(ledger_disks(disks), is_near_limit);
+  const bool was_forecast_to_fill =
+      before.days_left > 0 && before.days_left <= detect::in_days(detect::kForecastHorizon);
+  const bool has_improved = was_forecast_to_fill ? outcome.days_left >= 2 * before.days_left
+                                                 : std::ranges::none_of(ledger_disks(disks), is_near_limit);
   outcome.ends_risk =
       has_improved && outcome.days_left >= kMinDaysLeft && (!outcome.is_uncertain || outcome.room >= 2 * before.room);
   const auto gained = std::min(outcome.days_left, kMaxDays) - before.days_left;

@@ -38,24 +38,25 @@ bool expects_jobs_to_return(const results::Evaluation& evaluation);
 // True if the cluster may be Pulsar standalone, whose bookie has no HTTP port: its only bookie has never responded.
 bool may_be_standalone(const model::Snapshot& snapshot);
 
-// True if every bookie refuses the connection, and may_be_standalone() does not explain that.
+// True if every bookie refuses HTTP connections, unless this may be Pulsar standalone, which has no such port.
 bool bookies_may_be_down(const model::Snapshot& snapshot);
 
 // The predicted state of the ledger disks after an action and a bookie compaction.
 struct Outcome {
   double usage = 0;                        // usage of the fullest disk, from 0 to 1
-  double room = 1;                         // the smallest distance of a disk from its limit
+  double room = 1;                         // the usage limit minus the usage, on the disk where that is smallest
   double days_left = results::kUnlimited;  // days until the first disk is full
   bool is_conditional = false;             // `days_left` assumes that the remaining recent backlogs keep growing
   bool is_uncertain = false;               // much of the growth is unknown
   double days_gained = 0;                  // how much later the first disk fills; 0 if negligible
-  // True if the step at least doubles the time left, and leaves at least 14 days. A disk that is already full, or has
-  // no forecast date, must also drop well below its limit. If the growth is uncertain, the free space must double too.
+  // True if the action keeps the disks from filling soon: at least 14 days must be left afterwards. If a disk was
+  // forecast to fill within 30 days, the time left must also double. Otherwise every disk must end up well below its
+  // limit. If the growth is uncertain, `room` must double too.
   bool ends_risk = false;
   results::DiskForecast urgent_disk = {};  // the new forecast for the disk that is currently the most urgent
 };
 
 // Predicts the state of the disks after the given cleanup. Returns nullopt if the size of a ledger disk is unknown.
-std::optional<Outcome> outcome_of(const results::Evaluation& evaluation, const detect::AssumedCleanup& relief);
+std::optional<Outcome> outcome_of(const results::Evaluation& evaluation, const detect::AssumedCleanup& assumed_cleanup);
 
 }  // namespace tidemark::advice

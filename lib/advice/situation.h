@@ -11,11 +11,11 @@ namespace tidemark::advice {
 // Whether a size counts all copies that the write quorum makes, or only one.
 enum class Copies : std::uint8_t { kAll, kOne };
 
-// The input of the advice. It only refers to the snapshot and its evaluation, which must outlive it.
+// The input of advise(): one poll's data and results. `snapshot` and `evaluation` must outlive this object.
 struct Situation {
   const model::Snapshot& snapshot;
   const results::Evaluation& evaluation;
-  Invocation invocation = {};
+  Invocation invocation = {};  // builds the suggested commands from the user's command line
   bool requests_failed = false;
   bool is_unmonitored = false;   // the results come from one scan, without a daemon's history
   Copies copies = Copies::kAll;  // how the sizes in the advice text are counted

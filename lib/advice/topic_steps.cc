@@ -16,7 +16,7 @@ namespace {
 // True if the topic may be missing from its namespace's topic list. Unloading such a topic would lose its data.
 bool may_be_unlisted(const results::Evaluation& evaluation, std::string_view topic) {
   const auto was_never_listed = [&](auto name) { return evaluation.find_topic(name)->totals.topics.listed == 0; };
-  // The finding about topics that have disappeared from the list names only their namespace.
+  // A "not_listed" finding names only a namespace, so treat every topic in that namespace as possibly unlisted.
   const auto reports_unlisted = [&](const model::Finding& finding) {
     return finding.cause == "not_listed" && finding.ns == model::namespace_of(topic);
   };
