@@ -106,8 +106,8 @@ Result<void> BookieCompactor::advance(Goal goal) {
   if (is_compacted_ || !failure_.empty()) return {};
   if (auto started = is_running() ? Result<void>{} : start(goal); !started || !is_running()) return started;
   if (auto finished = finish(Pass::kMajor, goal); !finished || is_running() || !failure_.empty()) return finished;
-  // Resume the bookie's suspended compaction only now that the forced run has freed space. A nearly full bookie would
-  // suspend it again, and the forced run ignores the suspension.
+  // A nearly full bookie suspends its scheduled compactions. Resume them only after the forced compaction has freed
+  // space, or the bookie would suspend them again. A forced compaction runs even while they are suspended.
   if (auto resumed = check().is_safe() ? resume() : Result<void>{}; !resumed) return resumed;
   is_compacted_ = failure_.empty();
   return {};
@@ -163,7 +163,8 @@ Result<void> BookieCompactor::finish(Pass pass, Goal goal) {
   constexpr Duration kMaxCollection = std::chrono::minutes{10};
   constexpr Duration kMaxDiskCheck = std::chrono::minutes{1};
   const auto before = reading_before_forced_run_.value();
-  // With isForceGCAllowWhenNoSpace, a bookie that becomes writable looks idle until the run reaches its compaction.
+  // With isForceGCAllowWhenNoSpace, a bookie that becomes writable reports no activity until its garbage collection
+  // reaches the compaction phase. An idle status then does not prove that the collection has ended.
   const bool may_look_idle = pass == Pass::kMajor && before.view.compaction.forced_when_full == true;
   const auto has_ended = wait(before, may_look_idle ? kMaxCollection : Duration{0}, goal);
   if (!has_ended) return has_ended.error();
@@ -189,8 +190,8 @@ Result<bool> BookieCompactor::wait(const BookieReading& since, Duration patience
   constexpr int kMaxFailures = 10;
   Duration waited{0};
   const auto has_ended = [&](const bookie::Collector& old, const bookie::Collector& now) {
-    // With isForceGCAllowWhenNoSpace, a nearly full bookie starts one run after another and may never be seen idle.
-    // Once two runs have ended, one of them has both begun and ended since the wait began.
+    // With isForceGCAllowWhenNoSpace, a nearly full bookie compacts continuously and may never be seen idle. So also
+    // stop waiting after two major compactions: the first may have begun before this wait, but the second did not.
     const bool ran_twice = now.major_runs - old.major_runs >= 2 * std::ssize(since.collectors);
     const bool may_yet_begin = !has_compacted(old, now) && waited < patience;
     return ran_twice || !(now.is_busy() || may_yet_begin);
@@ -206,7 +207,8 @@ Result<bool> BookieCompactor::wait(const BookieReading& since, Duration patience
     if (auto paused = context_->pause(kInterval); !paused) return paused.error();
     waited += kInterval;
     if (waited % (goal == Goal::kWritable ? kStateInterval : kProgressInterval) != Duration{0}) continue;
-    // Avoid read(), which would record a full disk: a safe compaction may briefly leave less than one entry log free.
+    // Call read_bookie() instead of read(), which would record a full disk in the audit log and demand a bookie
+    // restart. Even a safe compaction can briefly leave the disk almost full.
     const auto current = read_bookie(context_->session, name_);
     if (!current.error.empty()) continue;
     if (goal == Goal::kWritable && !current.is_read_only()) {

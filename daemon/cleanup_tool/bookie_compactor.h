@@ -28,9 +28,9 @@ struct CompactionContext {
   Result<void> pause(Duration length) const;
 };
 
-// Compacts one bookie through its admin API, if cleanup::check_compaction() allows it. An error means that no other
-// bookie must be started: this one may still be compacting, or the audit log cannot be written. Other failures are
-// reported by refusal(). All methods block, and none is thread-safe.
+// Compacts one bookie through its admin API, if cleanup::check_compaction() allows it. If a method returns an error,
+// the caller must not compact any further bookie: this bookie may still be compacting, or the audit log cannot be
+// written. refusal() reports all other failures. All methods block, and none is thread-safe.
 class BookieCompactor {
  public:
   // `context` must outlive the compactor.
@@ -39,7 +39,7 @@ class BookieCompactor {
   // Reads the bookie's state. For later runs, records in the audit log whether the disk is full, and how much space is
   // used outside the closed entry logs.
   Result<void> read();
-  // Takes into account that a removal is about to free `bytes` on this bookie.
+  // Predicts the disk usage after removing subscriptions frees `bytes` on this bookie. check() uses the prediction.
   void expect_removal(std::int64_t bytes);
 
   // Waits until the bookie's current garbage collection has ended.
@@ -53,12 +53,14 @@ class BookieCompactor {
   // first() is the earliest reading of the bookie that has a disk usage, and latest() is the most recent reading.
   const BookieReading& first() const { return first_; }
   const BookieReading& latest() const { return latest_; }
+  // Returns whether the bookie is safe to compact, according to the latest reading.
   cleanup::CompactionCheck check() const;
   // Returns why the bookie is not compacted and how to fix that, or an empty string. Escape it before printing.
   std::string refusal() const;
 
   // Whether a major compaction was requested.
   bool was_forced() const { return was_forced_; }
+  // True from the request for a garbage collection until this object has seen that collection end.
   bool is_running() const { return reading_before_forced_run_.has_value(); }
   bool is_compacted() const { return is_compacted_; }
   bool became_read_only() const {
@@ -88,6 +90,7 @@ class BookieCompactor {
   const CompactionContext* context_;
   std::string name_;
   cleanup::BookieRecord record_;
+  // The predicted disk usage (0 to 1) after the subscriptions are removed and the bookie is compacted.
   std::optional<double> expected_usage_;
   BookieReading first_;
   BookieReading latest_;

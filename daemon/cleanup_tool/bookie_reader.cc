@@ -20,7 +20,8 @@ TimeMs BookieReading::started_ms() const {
 }
 
 BookieReading read_bookie(AdminSession& session, const std::string& name) {
-  // Given only one bookie, inventory::Bookies never requests list_bookies, which can block a bookie's HTTP server.
+  // Use a separate inventory::Bookies for this bookie. With several bookies, that class may also request the
+  // list_bookies endpoint, which can block a bookie's HTTP server.
   inventory::Bookies known;
   const auto now = SystemClock{}.now();
   known.begin_poll(now);
@@ -43,8 +44,8 @@ BookieReading read_bookie(AdminSession& session, const std::string& name) {
   }
   auto& view = reading.view = known.views().front();
   if (!reading.error.empty()) view.capacity_bytes.reset();
-  // With one ledger directory, prefer the admin API's disk usage, which is current but sums up all directories. The
-  // metrics are only updated at each disk check.
+  // Prefer the admin API's disk usage, because the metrics are updated only at the bookie's periodic disk check. The
+  // admin API reports one total for all ledger directories, so this works only with a single directory.
   if (view.has_admin_api() && view.free_bytes && view.dir_usage_ratio.size() == 1)
     view.dir_usage_ratio.begin()->second = bookie::Info{*view.free_bytes, *view.capacity_bytes}.usage_ratio();
   return reading;

@@ -12,8 +12,9 @@
 
 namespace tidemark::daemon {
 
-// The bookies of the cluster that tidemark-cleanup changes. All text is escaped for a terminal, and is empty or ends
-// with a line feed. Methods with a Result fail if the audit log cannot be written. Not thread-safe.
+// Checks and compacts all bookies of a cluster for tidemark-cleanup. Returned strings are escaped for a terminal, and
+// end with a line feed unless empty. Methods that return a Result fail if the audit log cannot be written. Not
+// thread-safe.
 class BookieSet {
  public:
   // Finds the bookies as a scan does, and reads them with GET requests. Fails if none is found. `context` must outlive
@@ -29,7 +30,8 @@ class BookieSet {
   Result<void> read_again();
   // True if the safety verdict or the warning for any bookie depends on the size passed to expect_removal().
   bool depends_on_freed_bytes() const;
-  // Takes into account that a removal is about to free `freed_bytes`, counting all copies.
+  // Tells each bookie's safety check its share of the `freed_bytes` that removing the subscriptions will free.
+  // `freed_bytes` includes all replicas.
   void expect_removal(std::int64_t freed_bytes);
 
   // Returns a warning about the bookies that would start compacting on their own once subscriptions are removed, and
@@ -39,7 +41,7 @@ class BookieSet {
   bool removal_risks_data() const;
   // Describes what compact() would do, and how to fix each bookie that it would refuse.
   std::string preview() const;
-  // Returns how to fix each bookie that must not be compacted now.
+  // Returns, for each bookie that is unsafe to compact, the reason and what the operator should do.
   std::string refusals() const;
   // Returns the advice to restart each bookie whose open entry log may be damaged. Once a removal frees space, such a
   // bookie would append new messages to the damaged log.

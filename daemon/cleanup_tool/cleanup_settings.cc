@@ -43,7 +43,8 @@ Result<CleanupSettings> CleanupSettings::load(const ConfigArguments& given, cons
   auto arguments = given;
   const auto recorded = use_recorded_config(source, arguments);
   if (!recorded) return recorded.error();
-  // The plan's URL applies only if no option names a cluster, so that configured credentials go to the configured URL.
+  // Use the URL from the plan only if no option selects a cluster. Otherwise the credentials of the selected cluster
+  // could be sent to a different server.
   const bool has_client_conf = !given.credentials.client_conf.empty();
   const bool names_cluster =
       !given.url.empty() || !given.config.empty() || !arguments.cluster.empty() || has_client_conf;

@@ -20,6 +20,7 @@ struct CleanupSettings {
   std::string compact_command(const std::string& audit_log) const;
 
   ConfigArguments arguments;  // the command line, completed with the plan's URL and paths
+  // The whole configuration, and the cluster in it that is being cleaned up.
   settings::Settings all;
   settings::Cluster cluster;
   bool needs_history = false;  // an option or the plan names a state directory, so a missing state file is an error

@@ -44,7 +44,7 @@ Result<const history::History*> DaemonHistory::current() {
 
 DaemonHistory::Version DaemonHistory::version() const {
   namespace fs = std::filesystem;
-  // Errors are ignored: for a missing file these calls return constants, so the version changes when the file appears.
+  // Errors can be ignored: each call returns a fixed value for a missing file, so creating the file counts as a change.
   std::error_code ignored;
   return {fs::last_write_time(path_, ignored), fs::file_size(path_, ignored), fs::status(path_, ignored).permissions()};
 }

@@ -151,8 +151,9 @@ class Cleanup {
     return (has_plan() ? arguments_.plan : "tidemark-cleanup") + ".audit.jsonl";
   }
 
-  // Finds and reads the bookies, even without --compact, because a removal can make them compact on their own. Without
-  // a compaction, does nothing if `tidemark plan` got no disk usage, because each unreachable bookie costs a timeout.
+  // Finds and reads the bookies. This is needed even without --compact, because removing subscriptions can make a
+  // bookie start compacting on its own. If no compaction is due and the plan has no disk usage, the bookies are
+  // probably unreachable, so they are skipped to avoid the timeouts.
   Result<void> find_bookies() {
     if (!compacts() && !plan_.disk) return {};
     auto records = cleanup::read_bookie_records(audit_log_path());
@@ -203,8 +204,8 @@ class Cleanup {
     return {};
   }
 
-  // Returns the command that compacts the bookies later. It needs the audit log to know which bookies must be
-  // restarted, so the command names that file unless it is in the current directory.
+  // Returns the command with which the user can compact the bookies later. The command includes --audit-log unless it
+  // would find the log by default, because the log records which bookies must be restarted first.
   std::string compact_command() const {
     const bool is_found = arguments_.audit_log.empty() && !std::filesystem::path(arguments_.plan).has_parent_path();
     return "  " + settings_.compact_command(is_found ? "" : audit_log_path()) + "\n";
@@ -347,7 +348,8 @@ class Cleanup {
     for (const auto& group : plan_.groups) {
       if (std::ranges::none_of(group.members, [&](const auto& member) { return removed_.contains(&member); })) continue;
       largest_by_advice.try_emplace(group.prevention, group.name);
-      // Pulsar parses "persistent://a/b/c/d" as a topic in the namespace "a/b/c", which cannot have policies.
+      // Suggest no expiration policy for a namespace such as "a/b/c", which cannot have policies. Pulsar derives such a
+      // namespace from a topic name with an extra slash, "persistent://a/b/c/d".
       const bool may_be_clean =
           !partly_cleaned_namespaces_.contains(group.ns) && !cleanup::is_three_part_namespace(group.ns);
       if (may_be_clean && namespaces.size() < kMaxScans) namespaces.insert(group.ns);
@@ -387,6 +389,7 @@ class Cleanup {
   std::optional<BookieSet> bookies_;  // empty if the bookies were not read
   bool is_refused_ = false;
   std::set<const cleanup::PlannedRemoval*> removed_;
+  // The namespaces in which at least one of the plan's subscriptions was not removed.
   std::set<std::string_view> partly_cleaned_namespaces_;
 };
 

@@ -8,7 +8,7 @@
 
 namespace tidemark::daemon {
 
-// A plan and its file, in which the answers from the prompt are saved. Not thread-safe.
+// A cleanup plan loaded from a file. Saves the user's interactive approvals back to that file. Not thread-safe.
 class PlanFile {
  public:
   // Returns kIo if the file is unreadable, kMalformed if it is invalid, and kConfig if it is older than `max_age`.

@@ -145,6 +145,7 @@ bool keep_members(PlannedGroup& group, const std::vector<std::string>& words) {
   return !indexes.empty();
 }
 
+// The interactive dialog that asks the user about each group of subscriptions, and then for a final confirmation.
 class Review {
  public:
   Review(PlanFile& file, Preview& preview, Questions questions)
@@ -222,6 +223,7 @@ class Review {
     return effects;
   }
 
+  // Prints a group's details. `without` and `with` are the dry run results without and with this group approved.
   void describe(const PlannedGroup& group, const Preview::Effects& without, const Preview::Effects& with) const {
     const GroupEffects own(group, with);
     print_labeled_field("Members:", cleanup::members_text(group.members));
@@ -310,7 +312,8 @@ class Review {
     return Step::kNext;
   }
 
-  // Saves the answers as approvals, so that repeating the command continues an interrupted run.
+  // After the final confirmation, saves each "yes" as `approved: true` in the plan file. If the cleanup is interrupted,
+  // the next run then does not ask about those groups again.
   void save_confirmation() {
     bool has_changed = false;
     for (auto& group : plan_.groups) {
@@ -382,8 +385,8 @@ class Review {
 };
 
 bool is_named_by(const std::string& glob, const PlannedGroup& group) {
-  // Accept both names of a group with one member: a plan shows the subscription's name, and a scan may show the
-  // pattern.
+  // A group with one member has two names: the plan shows the subscription's name, such as "web-1f3a9c", and a scan may
+  // show its pattern, "web-*". Accept both.
   return glob == group.name || glob == group.members.front().group;
 }
 

@@ -12,15 +12,18 @@
 
 namespace tidemark::daemon {
 
-// Approves the subscriptions whose whole name matches one of `globs`, and no others, whatever the plan approves.
+// Implements --approve: replaces the plan's approvals with the subscriptions whose whole name matches one of `globs`.
 // Returns escaped lines that list the matches by namespace, or kConfig if a glob matches nothing. Does nothing without
 // globs.
 // - A glob that is the name of a group in the plan, such as "web-*", matches only that group.
-// - A member with `keep: true` is never approved, and one that may be in use only by its exact name.
-// - One with delayed messages or in a declined group needs its exact name, and the plan must list that name only once.
+// - A subscription with `keep: true` is never approved.
+// - A subscription that may be in use is approved only by its exact name.
+// - A subscription that was declined or has delayed messages is approved only by its exact name, and only if the plan
+//   lists that name once.
 Result<std::string> approve_matching(const std::vector<std::string>& globs, PlanFile& file);
 
-// Returns escaped lines that name the groups which this run leaves alone because their answer was never confirmed.
+// Lists the groups that are not removed because the user answered "yes" for them, but never gave the final
+// confirmation. The lines are escaped.
 std::string unconfirmed_groups_text(const cleanup::Plan& plan);
 
 // Whether review_and_confirm() asks about each group, or only for the final confirmation.

@@ -106,8 +106,9 @@ std::string AdminSession::broker_metric(const std::string& broker, std::string_v
     const inventory::Request request{{pulsar::Endpoint::kBrokerStats}, target, broker, "/metrics/"};
     return wait_for(admin_client_->send({request, {broker}, sink})).attempt.status() == 200;
   };
-  // Without a broker list, the first request goes to the configured URL, which may be another broker. Then also ask the
-  // broker directly. Its address cannot be verified, so use Target::kBookie, which sends no credentials.
+  // Without a broker list, the kBroker request goes to the configured URL, so a different broker may answer. In that
+  // case, also request `broker` directly. Its address is unverified and must not receive credentials, so the second
+  // request uses Target::kBookie, which sends none.
   bool succeeded = read(model::Target::kBroker);
   if (!has_broker_list_ && broker != seed_.authority()) succeeded = read(model::Target::kBookie);
   if (!succeeded) brokers_without_metrics_.insert(broker);
@@ -176,8 +177,8 @@ boost::asio::awaitable<cleanup::Reply> AdminSession::fetch(http::Method method, 
   const collect::Call call{request, queue, http::append_to(reply.body), [&reply] { reply.body.clear(); }, method};
   const auto started = admin_client_->now();
   const auto response = co_await admin_client_->send(call);
-  // Count a request that was sent late, so that the cleanup repeats its now outdated safety checks. Ignore short
-  // delays, which are frequent under a rate limit.
+  // If the request waited over two seconds to be sent, a consumer may have connected meanwhile. Raising the counter
+  // makes the cleanup repeat its safety checks. Shorter waits are normal under the rate limit.
   if (response.attempt.sent - started > std::chrono::seconds{2}) ++delays_;
   if (response.delivery == collect::Delivery::kPostponed) *status = collect::JobStatus::kPostponed;
   reply.may_repeat = response.delivery == collect::Delivery::kRepeatable;

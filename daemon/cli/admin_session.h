@@ -30,8 +30,8 @@ class AdminSession final : public cleanup::AdminApi {
   void wait_for_completion(boost::asio::awaitable<void> work) override;
   std::string broker_metric(const std::string& broker, std::string_view name) override;
   cleanup::Reply send(http::Method method, const std::string& path);
-  // Runs a plan's safety lookups concurrently, and shows their progress if stderr is a terminal. Returns the errors,
-  // keyed by topic or namespace.
+  // Concurrently sends the requests that check whether a plan's subscriptions are safe to remove. Shows the progress if
+  // stderr is a terminal. Returns the errors, keyed by topic or namespace.
   std::map<std::string, Error> run_lookups(const std::vector<cleanup::Lookup>& lookups);
 
   // Returns the "host:port" of each URL in clusters[].bookies.urls.
@@ -49,8 +49,8 @@ class AdminSession final : public cleanup::AdminApi {
  private:
   boost::asio::awaitable<void> read_broker_list();
   boost::asio::awaitable<std::string> read_body(std::string path);
-  // Sends one request of the job that owns `*status`. If the client postpones the request, `*status` becomes
-  // kPostponed, and later calls with that status send nothing.
+  // Sends one request. All requests of a job, such as one topic's lookups, share `*status`. If the client postpones a
+  // request, `*status` becomes kPostponed and the job's remaining requests are not sent.
   boost::asio::awaitable<cleanup::Reply> fetch(http::Method method, std::string path, collect::QueueId queue,
                                                collect::JobStatus* status);
   boost::asio::awaitable<cleanup::Reply> fetch_from_any_broker(http::Method method, std::string path);

@@ -29,6 +29,7 @@ struct CredentialArguments {
 struct ConfigArguments {
   std::string tenant;  // Overrides clusters[].tenant of every cluster.
   std::string config;
+  // The KEY=VALUE assignments from --set, and from shorthand options such as --state.
   std::vector<std::string> sets;
   std::string prometheus;  // Overrides restore.prometheus_url.
   std::string url;
@@ -48,10 +49,12 @@ struct FilterArguments {
 struct OutputArguments {
   std::string format = "table";
   std::string fail_on = "warning";
+  // --strict: exit with kPartial if part of the cluster could not be evaluated.
   bool strict = false;
   bool all = false;  // The table lists everything, instead of what fits on one screen.
 };
 
+// A file written by `tidemark record`, and the options for replaying it.
 struct Recording {
   std::string file;
   std::optional<TimeMs> until;  // The replay ignores polls recorded after this time.
@@ -70,8 +73,9 @@ Result<settings::Cluster> chosen_cluster(const settings::Settings& settings, con
 // Returns kConfig if a name is malformed or if --tenant, --namespace and --topic contradict each other.
 Result<inventory::Filter> parse_filter(const FilterArguments& text);
 
-// Returns the shell-quoted options that a suggested command needs to reach the same cluster, each after a space: the
-// credential options and each `--set clusters.*`. Omits bookie settings, which the plan records. Contains no secrets.
+// Returns the user's credential options and `--set clusters.*` options, such as " --token-file token", to append to a
+// command that Tidemark suggests. The text is shell-quoted and contains no secrets. Bookie settings are omitted,
+// because the plan file stores them.
 std::string connection_options(const ConfigArguments& common);
 
 // Returns kUsage for an error in the arguments or a local file, and kUnreachable for any other.

@@ -14,6 +14,7 @@ namespace tidemark::daemon {
 
 // The results of one poll, prepared for printing.
 struct PrintablePoll {
+  // The poll's data and findings, from which the recommended next steps are derived.
   advice::Situation situation;
   std::vector<std::string> problems;  // One message per failed request.
   bool partial = false;               // Part of the cluster could not be evaluated.

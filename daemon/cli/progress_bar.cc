@@ -19,7 +19,7 @@ namespace {
 constexpr Duration kRedrawInterval{200};
 constexpr Duration kFirstPreview{5000};
 constexpr Duration kPreviewInterval{10000};
-// A request that has been pending for this long is shown instead of the remaining time.
+// If a request has been pending for this long, the progress line shows "waiting for SERVER" instead of the ETA.
 constexpr Duration kStalledAfter{3000};
 
 Duration steady_time() { return collect::steady_now().time_since_epoch(); }

@@ -27,8 +27,8 @@ class ProgressBar : public collect::Observer {
   explicit ProgressBar(boost::asio::io_context& io, ProgressLabels labels = {})
       : timer_(io), labels_(std::move(labels)) {}
 
-  // Sets a function that returns interim results in lines of at most `width` columns. It is called every ten seconds
-  // while queued requests are in flight. Changed results are printed above the bar, at growing intervals.
+  // Sets a callback that formats the scan's results so far, in lines of at most `width` columns. It is called every ten
+  // seconds while topics are being read. New text is printed above the bar, less often as the scan goes on.
   void set_preview(std::function<std::string(std::size_t width)> preview) { preview_ = std::move(preview); }
 
   // Redraws the line periodically while `io` runs. Does nothing unless stderr is a terminal.

@@ -12,8 +12,9 @@ struct SavedState {
   bool loaded = false;
   bool damaged = false;                    // part or all of the file is corrupt
   bool folder_has_no_state_files = false;  // no cluster has a state file in that directory
-  std::string outcome;                     // names the file, and gives the age of its history or the problem
-  std::string advice;                      // the next step if nothing was loaded
+  // A message for the user, such as "PATH: using the history that the daemon saved 2m ago".
+  std::string outcome;
+  std::string advice;  // the next step if nothing was loaded
 };
 
 // Loads the `wanted` topics of the daemon's state file at `path` into an empty `history`. The file is only read, so the

@@ -64,8 +64,8 @@ Result<inventory::Filter> scope_of(const ExplainArguments& arguments) {
 
 int run(const ExplainArguments& arguments) {
   const auto is_url = [](std::string_view text) { return text.starts_with("http://") || text.starts_with("https://"); };
-  // Detect a cluster URL in the wrong position. A subscription can be named like a URL, so such a name is accepted if a
-  // cluster is also given.
+  // Catch the mistake of passing the cluster URL as TOPIC or SUBSCRIPTION. A real subscription name can start with
+  // "http://", so accept such a name if the cluster is given separately.
   const bool has_cluster = !arguments.common.url.empty() || !arguments.common.config.empty();
   if (is_url(arguments.topic) || (is_url(arguments.subscription) && !has_cluster))
     return fail(Error{Errc::kConfig,

@@ -44,8 +44,8 @@ bool has_unread_topics(const results::Evaluation& evaluation) {
   return evaluation.coverage.unknown > evaluation.totals().topics.inconclusive || evaluation.storage.lacks_topics();
 }
 
-// True if a failed request may have hidden subscriptions from the plan. An unevaluated topic alone does not prove a
-// failure, because it may have been loaded during the scan.
+// True if a failed request may have hidden subscriptions from the plan. A topic that could not be evaluated does not
+// count by itself: that also happens without any failure, when a broker loads the topic during the scan.
 bool has_failed_reads(const PollResult& result) {
   const auto hides_topics = [&](const auto& problem) {
     const auto& key = problem.first;
@@ -53,8 +53,8 @@ bool has_failed_reads(const PollResult& result) {
       return true;
     return key != kPrometheusHistoryProblem && has_unread_topics(*result.evaluation);
   };
-  // `result.problems` omits an HTTP 500 without a reason, because brokers also return that for a deleted topic. Such a
-  // failure shows only as a missing topic size that `not_seen` does not explain.
+  // A topic's size is missing and the snapshot gives no reason, so assume that a request failed. This catches an HTTP
+  // 500 without an error message, which `result.problems` omits because brokers also return it for a deleted topic.
   const bool has_unexplained_gap = result.evaluation->storage.lacks_topics() && result.snapshot->not_seen.empty();
   return has_unexplained_gap || std::ranges::any_of(result.problems, hides_topics);
 }
@@ -110,8 +110,8 @@ Result<void> add_source_and_run_lookups(const PlanArguments& command, const sett
   options.source.bookies = cluster.bookies;
   if (std::ranges::count(command.common.sets, "clusters.0.proxy_url=" + cluster.proxy_url) > 0)
     options.source.proxy_url = cluster.proxy_url;
-  // Record the state directory only if the command line names it or it has state files. The daemon's configuration may
-  // be in use on another host, where tidemark-cleanup would fail to find the history.
+  // tidemark-cleanup fails if the plan names a state directory without a state file, as when the daemon's configuration
+  // was copied to another host. So record the directory only if it has state files, or the command line names it.
   const auto& state = settings.state.path;
   const bool uses_state = command.common.overrides_config_key("state.path") ||
                           !state_file::StateFolder::other_file(state_file::StateFolder::file_in(state, "")).empty();
@@ -149,8 +149,9 @@ std::vector<std::string> backups_of(const std::string& file) {
   return names;
 }
 
-// Copies into `plan` what the user declined or kept in `file` and its backups. The latest plan that lists a
-// subscription decides. Approvals are not copied, because the members, positions and risks may have changed.
+// Copies the user's decisions not to remove subscriptions from the old plan in `file`, and its backups, into `plan`. If
+// several old plans list a subscription, the newest wins. Approvals are not copied, because the members, positions and
+// risks may have changed.
 void carry_over_declines(const std::string& file, cleanup::Plan& plan) {
   auto names = backups_of(file);
   names.push_back(file);
@@ -248,7 +249,7 @@ void print_contents(const cleanup::Plan& plan) {
     print(fmt::format("  {}: {}", name, reason));
 }
 
-// Says why the default plan frees less than the reclaimable total of a scan, if it does.
+// If the plan frees fewer bytes than `tidemark scan` reports as reclaimable, prints both numbers and the reason.
 void print_reclaimable_shortfall(const cleanup::Plan& plan, const results::Evaluation& evaluation, bool has_min_bytes) {
   const auto total = evaluation.totals().pinned.reclaimable_bytes.value_or(0);
   if (plan.frees().bytes >= total) return;

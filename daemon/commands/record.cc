@@ -22,6 +22,7 @@ namespace {
 
 namespace asio = boost::asio;
 
+// Writes each API response to the recording, in addition to showing the progress.
 class RecordingObserver final : public ProgressBar {
  public:
   RecordingObserver(asio::io_context& io, std::ostream& out, recording::Anonymizer* anonymizer)

@@ -11,6 +11,7 @@
 namespace tidemark::daemon {
 namespace {
 
+// True if the user may have set detect.held_min_bytes, with --set or in a configuration file.
 bool may_configure_held_min_bytes(const ConfigArguments& common) {
   const auto sets_threshold = [](const auto& assignment) { return assignment.starts_with("detect.held_min_bytes="); };
   return !common.config.empty() || std::ranges::any_of(common.sets, sets_threshold);

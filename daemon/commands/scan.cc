@@ -30,8 +30,9 @@ int run(const ScanArguments& arguments) {
   const PrintablePoll printable{
       situation,          problems, result->partial() || !problems.empty(), false, metric_limits_of(*settings),
       result->interrupted};
-  // Without broker stats, a failed request can hide any number of subscriptions, so the scan must not look clean.
-  // Ignore failed Prometheus queries, which hide none.
+  // Through a proxy or as a tenant admin, topics are read one by one, and a failed request can hide any number of
+  // subscriptions. Then behave as with --strict, so that the exit code is not 0. Failed Prometheus queries do not
+  // count.
   const bool request_failed = problems.size() > result->problems.count(kPrometheusHistoryProblem);
   auto output = arguments.output;
   output.strict = output.strict || (result->access != inventory::AccessMode::kDirect && request_failed);

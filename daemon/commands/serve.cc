@@ -23,8 +23,8 @@ namespace {
 // Returns the arguments for the commands that the web UI suggests. Paths are made absolute, because the user may run
 // the commands in another directory.
 advice::Invocation invocation_for_ui(const ServeArguments& arguments) {
-  // Show a placeholder for the configuration file, whose path may exist only in the daemon's container. A URL cannot
-  // replace the file, which may list several clusters.
+  // Suggest "--config CONFIG_FILE" instead of the real path, which may exist only in the daemon's container. Suggesting
+  // a URL instead would not work, because the file may list several clusters.
   if (!arguments.common.config.empty()) return {{}, {{"--config", "CONFIG_FILE"}}};
   static const Syntax kTakesPath("--(state|client-conf|.*-file)");
   auto invocation = arguments.invocation;

@@ -11,10 +11,10 @@
 
 namespace tidemark::daemon {
 
-// One line that names the access mode, the reason for it and the tenant that is monitored.
+// Returns one line on how Tidemark reads the cluster, such as "access mode: direct (reading the stats of each broker)".
 std::string describe_access(const inventory::ClusterState& state);
 
-// Lists what cannot be seen in the current access mode with the current settings, as noun phrases.
+// Lists what Tidemark cannot see with its current access and settings, such as "the health of individual brokers".
 std::vector<std::string> access_limits(const inventory::ClusterState& state);
 
 // Returns the notices to print after a one-time scan: that the Pulsar version is untested, that topics were read one by

@@ -21,8 +21,9 @@ namespace {
 
 namespace asio = boost::asio;
 
-// Adds the topics in `history` to `inventory`, except those last seen more than `max_age` before the newest topic. The
-// tolerance is needed because a state file may hold only part of the last poll. Runs on the worker thread.
+// Adds to `inventory` the topics that existed when `history` was saved: those seen at most `max_age` before the most
+// recently seen topic. Their times can differ, because a state file may hold only part of the last poll. Runs on the
+// worker thread.
 void restore_recent_topics(history::History& history, Duration max_age, inventory::Inventory& inventory) {
   TimeMs newest_ms = 0;
   history.for_each_packed([&](const history::PackedTopic& topic) { newest_ms = std::max(newest_ms, topic.seen_ms()); });
@@ -181,7 +182,7 @@ asio::awaitable<void> ClusterMonitor::restore(std::shared_ptr<const model::Snaps
 asio::awaitable<std::shared_ptr<const model::Snapshot>> ClusterMonitor::backfill(
     std::shared_ptr<const model::Snapshot> snapshot, prometheus_reader::Deadline deadline) {
   const bool due = !last_backfill_ms_ || snapshot->at_ms - *last_backfill_ms_ >= restore_interval_.count();
-  // Wait for a poll with broker data, because the samples from Prometheus are joined to those of the current poll.
+  // Query Prometheus only once a broker has returned data, because the past samples are joined to this poll's values.
   const auto has_data = [](const auto& broker) { return broker.reachable && (!broker.partial || broker.topics > 0); };
   if (!due || std::ranges::none_of(snapshot->brokers, has_data)) co_return snapshot;
   last_backfill_ms_ = snapshot->at_ms;

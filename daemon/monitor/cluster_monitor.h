@@ -56,13 +56,13 @@ struct MonitorOptions {
   // Which topics keep their full details in the results; see detail_level_for_command(). Ignored if `serving` is set.
   detect::DetailLevel detail = detect::DetailLevel::kUnhealthy;
   collect::Observer* observer = nullptr;  // If set, it receives the request events instead of the request metrics.
-  // Simulated seconds per real second.
+  // Simulated seconds per real second. Only simulations such as `tidemark demo` change it.
   double time_scale = 1;
   advice::Invocation invocation;  // The arguments for the commands that the web UI suggests.
 };
 
-// Returns which topics keep their full details in a one-time command's results. With a topic filter, even a healthy
-// topic keeps them, because the user may ask about any of its subscriptions.
+// Returns the detail level for the results of a command such as `scan` or `explain`. Normally, healthy topics are only
+// summarized. If `filter` selects one topic, all details are kept, because the user may ask about any subscription.
 inline detect::DetailLevel detail_level_for_command(const inventory::Filter& filter,
                                                     detect::DetailLevel usual = detect::DetailLevel::kUnhealthy) {
   return filter.topic.empty() ? usual : detect::DetailLevel::kAll;
@@ -80,8 +80,8 @@ class ClusterMonitor {
                                                         const settings::Cluster& cluster, report::SelfMetrics& metrics,
                                                         const MonitorOptions& options);
 
-  // Adds the topics and bookies in the history restored from the state file to the inventory, which is the monitor's
-  // cache of cluster data. Call before the first poll.
+  // Adds the topics and bookies known from the state file to the inventory (the monitor's cache of cluster data). Call
+  // after loading the history and before the first poll.
   boost::asio::awaitable<void> restore_inventory_from_history();
 
   // Runs one poll with the start time `at`. Failed requests are reported in PollResult::problems.
@@ -109,7 +109,7 @@ class ClusterMonitor {
     history_ = std::move(history);
     history_.set_options(history_options_);
   }
-  // Continues the charts and the list of recent errors of the monitor that this one replaces.
+  // After a configuration reload, takes over the web UI's chart data and recent errors from the `previous` monitor.
   void inherit_charts_and_errors(const ClusterMonitor& previous) { details_ = previous.details_; }
   const history::HistoryOptions& history_options() const { return history_options_; }
   // Returns how many cursors the latest successful history query found in Prometheus, or nullopt if none has succeeded.

@@ -34,12 +34,14 @@ struct PollDetails {
   // Returns a time series of disk usage or throughput by its name in the history. It is empty if there is none.
   std::span<const history::Point> points(std::string_view name) const;
 
+  // The time series of disk usage and publish throughput, by name.
   std::map<std::string, std::vector<history::Point>, std::less<>> series;
   CursorTrends cursors;
   std::vector<RecentError> errors;  // the most recent first
   std::string access_description;
   std::vector<std::string> not_visible;  // what the access mode and the settings hide from Tidemark
-  advice::Invocation invocation;         // how the commands in the web UI reach the cluster
+  // The connection arguments, such as the URL, for the commands that the web UI suggests.
+  advice::Invocation invocation;
 };
 
 }  // namespace tidemark::daemon

@@ -116,7 +116,8 @@ void add_choice(CLI::App& command, const char* name, const std::vector<std::stri
 
 void add_credentials(CLI::App& command, CredentialArguments& credentials) {
   const auto add = [&](const char* name, const char* type, std::string& value, const char* help) {
-    // The last value wins, so that the fix from an error message can be appended to the failed command.
+    // If an option is repeated, use its last value. The user can then append the option that an error message suggests,
+    // such as --ca-file, to the failed command.
     add_text(command, name, type, value, help)->take_last()->group(kCredentialsGroup);
   };
   add("--token-file", "FILE", credentials.token_file,
@@ -316,8 +317,9 @@ void add_options(CLI::App& command, DemoArguments& demo) {
   command.add_option("--seed", demo.seed, "Random seed of the simulated cluster")->type_name("NUMBER");
 }
 
-// For each subcommand, collects the user's arguments that it also accepts, so that suggested commands can repeat them.
-// They are safe to print: options only name the files that hold secrets, and a secret in --set or a URL is rejected.
+// Collects the user's arguments for reuse in suggested commands: after `scan URL --token-file t`, the suggested `plan`
+// command has the same URL and token file. Each subcommand gets only the options that it accepts. The arguments are
+// safe to print, because secrets are passed in files and are rejected in --set and in URLs.
 advice::Invocation invocation_of(const CLI::App& command) {
   advice::Invocation invocation;
   for (const auto* other : command.get_parent()->get_subcommands({})) {
@@ -416,7 +418,8 @@ std::vector<const char*> expand_help_and_version(int argc, const char* const* ar
   if (first == "version") {
     words[1] = "--version";
   } else if (first == "help") {
-    // Further words are dropped, because an option among them could take "--help" as its value.
+    // Drop the arguments after COMMAND. In "help scan --tenant", --tenant would take the appended "--help" as its
+    // value.
     const bool names_command = argc > 2 && *argv[2] != '-';
     words = {argv[0], "--help"};
     if (names_command) words.insert(words.begin() + 1, argv[2]);
@@ -437,7 +440,7 @@ void parse_without_echoing_secrets(CLI::App& app, const std::vector<const char*>
   try {
     app.parse(static_cast<int>(words.size()), words.data());
   } catch (const CLI::ExtrasError&) {
-    // The value of an unknown option, such as --password, may be a secret.
+    // Report only the name of an unknown option. CLI11 would also print its value, as in "--password secret".
     for (const auto& argument : app.remaining(/*recurse=*/true)) {
       if (!argument.starts_with('-') || argument == "--") continue;
       throw CLI::ValidationError("unknown option " +

@@ -119,8 +119,8 @@ bool Checkpointer::apply_restored(ClusterMonitor& monitor) {
 void Checkpointer::inherit(Checkpointer& previous) {
   restored_ = previous.restored_;
   pending_history_ = std::exchange(previous.pending_history_, std::nullopt);
-  // Keep the StateFile object that last read or wrote the file, because only it knows the file contents. That object
-  // may be several configuration reloads old.
+  // Keep the StateFile object that last read or wrote the file, because only that object knows the file's contents. If
+  // `previous` was replaced before its first save, that is the object which `previous` itself inherited.
   if (restored_) previous_file_ = previous.previous_file_ ? previous.previous_file_ : previous.file_;
 }
 

@@ -26,8 +26,8 @@ class Checkpointer : public std::enable_shared_from_this<Checkpointer> {
   // Loads the state file into the monitor's history. Does not read it again after a configuration reload.
   boost::asio::awaitable<void> restore(ClusterMonitor* monitor);
 
-  // Replaces the monitor's history with the result of a state file read that finished in the background. Returns false
-  // if no such result is waiting. Call between polls.
+  // If the state file has been read but its history is not in `monitor` yet, moves it there and returns true. This
+  // happens when a slow disk finishes the read after restore() has timed out. Call between polls.
   bool apply_restored(ClusterMonitor& monitor);
 
   // Takes over the cluster's state file from `previous` after a configuration reload, with any history that `previous`

@@ -23,7 +23,8 @@ constexpr Duration kDrainTimeout{2000};
 constexpr Duration kExpiryCheckInterval{250};
 constexpr Duration kWebConfigCheckInterval{1000};
 
-// Serves only the health endpoints, because Kubernetes probes cannot use client certificates or Secrets.
+// Handles a request on the web.probe_listen port, which serves only the health endpoints. That port has no TLS or
+// authentication, because Kubernetes probes cannot use client certificates or Secrets.
 http::ServerResponse respond_to_probe(const RouteContext& routes, const http::ServerRequest& request) {
   if (request.path == "/-/healthy" || request.path == "/-/ready") return respond(routes, request);
   return http::text_response(404, "Not found. This port serves only /-/healthy and /-/ready.");

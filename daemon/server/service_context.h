@@ -27,7 +27,7 @@ struct ServiceOptions {
   // Called after a poll result has been published.
   std::function<void(const std::string& cluster, const PollResult& result)> on_poll;
   std::function<void(std::uint16_t port)> on_listening;
-  // Simulated seconds per real second.
+  // Simulated seconds per real second. Only simulations such as `tidemark demo` change it.
   double time_scale = 1;
   // The arguments for the commands that the web UI suggests.
   advice::Invocation invocation;

@@ -33,10 +33,11 @@ http::ServerResponse search_findings(const PollResult& poll, Query& query);
 http::ServerResponse get_findings(const PollResult& poll, Query& query);
 http::ServerResponse get_cursors(const PollResult& poll, Query& query);
 http::ServerResponse get_what_if(const PollResult& poll, Query& query);
-// `pending` names the clusters whose first poll has not ended.
+// Handles GET /api/v1/status. `pending` names the clusters whose first poll has not ended.
 http::ServerResponse get_status(std::span<const PublishedCluster> clusters, const std::vector<std::string>& pending,
                                 TimeMs now);
 
+// Returns the input from which advise() derives the recommended next steps.
 inline advice::Situation situation_of(const PollResult& poll) {
   return {*poll.snapshot, *poll.evaluation, poll.details->invocation, !poll.problems.empty()};
 }
@@ -46,7 +47,8 @@ void write_disk_trends(formats::JsonWriter& json, const PollResult& poll);
 
 http::ServerResponse json_response(std::string json);
 http::ServerResponse error_response(int status, const std::string& message);
-// Responds to an error of Evaluation::not_found(): with 404 if the object is absent, and with 503 if that is unknown.
+// Converts an error from Evaluation::not_found() to a response: 404 if the topic or subscription does not exist, and
+// 503 if the poll could not determine whether it exists.
 inline http::ServerResponse not_found_response(const Error& error) {
   return error_response(error.code() == Errc::kConfig ? 404 : 503, error.text());
 }

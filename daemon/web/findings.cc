@@ -15,7 +15,7 @@
 namespace tidemark::daemon::web {
 namespace {
 
-// Reads a value of an enumeration whose values run from 0 to `last`.
+// Parses the query parameter `name`, as in severity=warning, into an enumeration whose values run from 0 to `last`.
 template <class Enum>
 std::optional<Enum> read_enum(Query& query, std::string_view name, Enum last) {
   std::vector<std::string_view> names;
@@ -48,6 +48,7 @@ struct FindingFilter {
   std::string ns;
   std::string topic;
   std::string subscription;
+  // Whether to include the findings that report a cursor's state, such as "abandoned".
   bool cursor_states;
 };
 

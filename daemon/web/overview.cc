@@ -12,6 +12,7 @@
 namespace tidemark::daemon::web {
 namespace {
 
+// The most namespaces, and the most owners, that the overview lists for the web UI's filters.
 constexpr std::size_t kMaxFilterValues = 1000;
 
 using results::StateCounts;

@@ -29,7 +29,8 @@ struct PublishedCluster {
 
 // The immutable data from which HTTP responses are built.
 struct Pages {
-  TimeMs version = SystemClock().steady();  // see http::ServerResponse::data_version
+  // When this data was created, on the steady clock. Responses carry it as http::ServerResponse::data_version.
+  TimeMs version = SystemClock().steady();
   report::RenderedMetrics metrics;
   formats::GzipPrefix metrics_gzip;
   std::vector<PublishedCluster> clusters;

@@ -13,7 +13,8 @@ namespace {
 
 constexpr std::size_t kMaxWhatIfEntries = 1000;
 
-// Sends a document of any size piece by piece. `stream` reads the poll's evaluation, which the response keeps alive.
+// Returns a response that sends its JSON in chunks, so that a large body is never in memory at once. The response keeps
+// `poll.evaluation` alive, because `stream` reads from it.
 http::ServerResponse streamed_response(const PollResult& poll, formats::JsonStream stream) {
   http::ServerResponse response;
   response.content_type = "application/json";

@@ -24,6 +24,7 @@ class Query {
   std::vector<std::string> repeated(std::string_view name);
   // Returns the items of a comma-separated value.
   std::vector<std::string> list(std::string_view name);
+  // Returns the parameter as an integer from 0 to `max`, or `fallback` if it is absent or invalid.
   std::size_t count(std::string_view name, std::size_t fallback, std::size_t max);
   bool flag(std::string_view name, bool fallback);
   // Returns the index of the value in `allowed`.

@@ -150,8 +150,8 @@ http::ServerResponse metrics(const RouteContext& context, const http::ServerRequ
   return response;
 }
 
-// Whether a Host header could name a web site. Its owner can point the name at Tidemark's address (DNS rebinding), and
-// a browser then treats Tidemark as part of that site. IP addresses, localhost and names without a dot are safe.
+// True if a Host header is a domain such as "example.com", and not an IP address, localhost or a name without a dot. An
+// attacker can point such a domain at Tidemark's address, and so give a web page access to Tidemark (DNS rebinding).
 bool is_public_host_name(const std::string& host) {
   const auto parsed = urls::parse_host_port(host);
   const auto name = parsed ? parsed->host : host;

@@ -12,8 +12,8 @@ struct RouteContext {
   const PageCache& cache;
   const report::SelfMetrics& metrics;
   std::function<void()> reload;  // Triggers a configuration reload. If unset, /-/reload responds with 403.
-  // True if the server listens on a loopback address without a web configuration. A request with a public name in its
-  // Host header then gets 403, to prevent DNS rebinding.
+  // True if the server listens on a loopback address and web.config_file is not set. A request whose Host header is a
+  // domain such as "example.com" then gets 403, to prevent DNS rebinding attacks.
   bool local_only = false;
 };
 

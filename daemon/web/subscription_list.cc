@@ -22,8 +22,8 @@ enum class SortKey { kState, kReclaimable, kPinned, kBacklog, kBacklogAge, kAge,
 constexpr std::array<std::string_view, 8> kSortKeys{"state",       "reclaimable", "pinned", "backlog",
                                                     "backlog_age", "age",         "topic",  "subscription"};
 
-// One row of the list: a single subscription, or a group of similarly named subscriptions such as "web-*". A row is
-// displayed from its field `worst`, one representative subscription whose sizes are replaced with the group's totals.
+// One row of the list: a single subscription, or a group of similarly named subscriptions such as "web-*". The JSON
+// shows one representative member, `Row::worst`, whose sizes row_of() replaces with the group's totals.
 using Row = results::Group;
 
 // Compares rows by the requested sort key. Ties are broken by name, so that pages neither overlap nor skip rows.

@@ -55,6 +55,7 @@ class LedgerDeletionPredictor {
  private:
   const model::TopicView& view_;
   retention::Topic topic_;
+  // For each cursor in `topic_.durable`, its index in `view_.cursors`.
   std::vector<std::size_t> cursor_of_;
   bool known_ = false;
   retention::UnpinnedBytes unpinned_;
@@ -130,8 +131,8 @@ std::vector<results::Subscription> subscriptions_of(const results::Evaluation& e
   return merged;
 }
 
-// Returns the sizes of each partition of `topic`, or of the topic itself if it has none. Erases from `missing` each
-// `selected` subscription that exists there.
+// Returns the sizes of each partition of `topic`, or of the topic itself if it is not partitioned. They include what
+// removing the `selected` subscriptions would free. Each selected subscription that is found is erased from `missing`.
 std::vector<Partition> partitions_of(const PollResult& poll, std::string_view topic, const Names& selected,
                                      Names& missing) {
   std::vector<Partition> partitions;

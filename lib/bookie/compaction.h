@@ -10,7 +10,7 @@
 
 namespace tidemark::bookie {
 
-// The garbage collector of one ledger directory.
+// The garbage collection and compaction status of one of a bookie's ledger directories.
 struct Collector {
   bool forced = false;  // a garbage collection requested through the admin API is queued or running
   bool major_running = false;

@@ -1,6 +1,7 @@
 #pragma once
 // Decodes GET /api/v1/ledger/list with metadata (BookKeeper 4.11+). Any bookie lists the ledgers of the whole cluster.
-// A page holds 100 ledgers, and pages past the end are empty. An unpaged request can crash a small bookie.
+// Request the list in pages, because the whole list can crash a bookie with little memory. A page holds 100 ledgers,
+// and pages past the end are empty.
 
 #include <string_view>
 #include <vector>

@@ -17,7 +17,7 @@
 namespace tidemark::cleanup {
 namespace {
 
-// A successful result for co_return. With ASan, g++ 12 wrongly reports a temporary there as uninitialized.
+// Coroutines return this constant instead of `Result<void>{}`, which g++ 12 with ASan wrongly reports as uninitialized.
 const Result<void> kDone;
 
 // True if the response means that the topic cannot have the requested policy. Brokers respond with 404 or 405 if they
@@ -38,7 +38,8 @@ boost::asio::awaitable<bool> has_no_function_worker(Get get, int status) {
 
 bool reads_topic(const pulsar::FunctionConfig& function, std::string_view topic) {
   return std::ranges::any_of(function.inputs, [&](const auto& input) {
-    // Compare the names without their domain: a function keeps its configuration when its input topic is migrated.
+    // Convert both names to the scalable form, "topic://...", before comparing them. A function's configuration keeps
+    // the old "persistent://" name after its input is migrated to a scalable topic.
     return input.is_pattern ||
            model::scalable_name_of(model::full_topic_name(input.topic)) == model::scalable_name_of(topic);
   });
@@ -118,7 +119,7 @@ boost::asio::awaitable<Result<void>> read_protecting_policies(Get get, std::stri
     if (!shadows) co_return shadows.error().at("shadowTopics");
     if (!shadows->empty()) marks->all.emplace(topic, model::Protection::kShadowSource, "");
   }
-  // Pulsar 3.0 takes 15 seconds to reject a request for the policies of a topic with a slash.
+  // Skip a topic with an extra slash in its name: it cannot have policies, and Pulsar 3.0 takes 15 seconds to say so.
   if (is_three_part_namespace(model::namespace_of(topic))) co_return kDone;
   co_return co_await read_topic_policy(get, topic, pulsar::Endpoint::kTopicInactivity, policies);
 }
@@ -204,7 +205,8 @@ boost::asio::awaitable<Result<void>> look_up_messages(const model::TopicView* to
 std::vector<Lookup> plan_lookups(model::Snapshot& snapshot, const results::Evaluation& evaluation,
                                  PlanOptions& options) {
   auto draft_options = options;
-  // Draft a plan to learn which topics need lookups. The draft must not skip topics for lacking those lookups.
+  // Build a draft plan to learn which topics need lookups. Turn off `require_metadata` for the draft, because it would
+  // exclude the topics that have not been looked up yet.
   draft_options.require_metadata = false;
   const auto draft = make_plan(snapshot, evaluation, draft_options);
   std::vector<Lookup> lookups;

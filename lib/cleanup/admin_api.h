@@ -29,7 +29,8 @@ struct Reply {
   // Describes the failure unless ok(). The code is kCancelled if the client has stopped sending requests to this
   // server.
   Error error;
-  bool may_repeat = false;  // a DELETE failed, and may be sent again after a new check
+  // True if a DELETE failed, and the caller may retry it after repeating the subscription's safety checks.
+  bool may_repeat = false;
 
   bool ok() const { return status == 200 || status == 204; }
 };
@@ -42,8 +43,8 @@ class AdminApi {
  public:
   virtual ~AdminApi() = default;
 
-  // Returns a counter that rises when a DELETE must be repeated, or when a request's retries take seconds. If it has
-  // changed since a subscription was checked, that check is out of date.
+  // Returns how many requests so far were delayed for seconds, or were DELETEs that must be retried. If the count has
+  // risen since a subscription's safety checks, repeat them, because a consumer may have connected meanwhile.
   virtual std::int64_t delays() const = 0;
 
   virtual Get async_get() = 0;
@@ -58,8 +59,8 @@ class AdminApi {
 
   Reply get(const std::string& path) { return wait_for(async_get()(path)); }
 
-  // Returns the lines of the metric `name` from the /metrics of the broker with the ID `broker`, or nothing if they
-  // cannot be read. Lines of another broker may be among them.
+  // Returns the lines that start with `name` on the /metrics page of the broker with the ID `broker`, or an empty
+  // string if the page cannot be read. Behind a load balancer, the result may also have lines from another broker.
   virtual std::string broker_metric(const std::string& broker, std::string_view name) = 0;
 
   // Sends a GET request and returns the Result of `decode(body)`, or the request's error.
@@ -78,7 +79,8 @@ class AdminApi {
   }
 };
 
-// True for the namespace of a topic that has a slash in its name, such as "acme/iot/devices".
+// True for a namespace such as "acme/iot/devices". Pulsar derives such a namespace from a topic name with an extra
+// slash, such as "persistent://acme/iot/devices/42".
 inline bool is_three_part_namespace(std::string_view ns) { return ns.find('/') != ns.rfind('/'); }
 
 // Reads the topic-level policies that can forbid a removal. Adds `topic` to `marks` if it is the source of a shadow
@@ -86,7 +88,8 @@ inline bool is_three_part_namespace(std::string_view ns) { return ns.find('/') !
 boost::asio::awaitable<Result<void>> read_protecting_policies(Get get, std::string topic, model::ProtectionMarks* marks,
                                                               model::TopicPolicies* policies);
 
-// Reads a topic-level policy into `policies`, where the topic's own value wins over a global and an inherited one.
+// Reads the topic policy at `endpoint`, such as the retention, into `policies`. Uses the first value that is set: the
+// topic's local policy, its global policy, or the policy inherited from the namespace or broker.
 boost::asio::awaitable<Result<void>> read_topic_policy(Get get, std::string topic, pulsar::Endpoint endpoint,
                                                        model::TopicPolicies* policies);
 
@@ -102,8 +105,9 @@ class FunctionRegistry {
  public:
   explicit FunctionRegistry(Get get) : get_(std::move(get)) {}
 
-  // Records in `marks` that a function or sink uses `subscription`: it has a function's default subscription name, or a
-  // function in the topic's namespace is configured to use it. Fails if a function worker runs but cannot be read.
+  // Adds `subscription` to the protected subscriptions in `marks` if a Pulsar function or sink uses it. That is the
+  // case if it has a function's default subscription name, or if a function in the topic's namespace is configured to
+  // use it. Fails if a function worker runs but cannot be read.
   boost::asio::awaitable<Result<void>> mark(std::string topic, std::string subscription, model::ProtectionMarks* marks);
 
  private:
@@ -122,7 +126,8 @@ class FunctionRegistry {
 struct Lookup {
   std::string broker;   // the owner of the topic; empty if unknown
   std::string subject;  // the topic or namespace
-  // Sends the requests. It runs again if one of them is postponed, and only the last run counts.
+  // Sends the requests and stores their results. If the client postpones a request, `run` is called again later, so it
+  // must be safe to repeat.
   std::function<boost::asio::awaitable<Result<void>>(Get)> run;
 };
 

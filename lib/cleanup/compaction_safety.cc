@@ -17,8 +17,8 @@ namespace tidemark::cleanup {
 namespace {
 
 constexpr Duration kDefaultDiskCheck = std::chrono::seconds{10};
-// A bookie below diskUsageWarnThreshold may be compacted if it has room for this many entry logs. Such a bookie also
-// compacts on its own schedule.
+// A disk has ample room for a compaction if this many entry logs fit in its free space, and its usage is below
+// diskUsageWarnThreshold. Below that threshold, the bookie runs its scheduled compactions anyway.
 constexpr double kAmpleFreeEntryLogs = 3;
 
 std::string size_text(double bytes) { return format_bytes(rounded(bytes)); }
@@ -53,9 +53,9 @@ struct DiskLimits {
   // Returns the extra space that a compaction needs: it copies an entry log's live data before it deletes that log.
   double copy_bytes() const { return max_live_share * log_bytes; }
 
-  // Returns the space to reserve for writes that arrive after the disk has passed its limit: the write cache, plus a
-  // quarter of an entry log per ten seconds until the next disk check. See also
-  // CompactionSafetyRules::max_write_rate().
+  // Returns the space to reserve for producers' writes. A bookie notices a full disk only at its next disk check, and
+  // accepts writes until then. The reserve is the write cache, plus an assumed quarter of an entry log for every ten
+  // seconds between checks. See also CompactionSafetyRules::max_write_rate().
   double margin_bytes() const {
     const auto checks = static_cast<double>(disk_check.count()) / static_cast<double>(kDefaultDiskCheck.count());
     return write_cache_bytes + checks * log_bytes / 4;
@@ -63,9 +63,11 @@ struct DiskLimits {
 
   double peak_bytes() const { return copy_bytes() + margin_bytes(); }
 
+  // Disk usage ratios from 0 to 1: diskUsageThreshold, diskUsageLwmThreshold and diskUsageWarnThreshold.
   double read_only_above;
   double writable_below;
   double warn_above;
+  // majorCompactionThreshold: a major compaction rewrites the entry logs with a lower share of live data.
   double max_live_share;
   double log_bytes;
   double write_cache_bytes;
@@ -126,8 +128,8 @@ class CompactionSafetyRules {
                           "pause them.",
                           size_text(history_.written_bytes_per_second), size_text(*max_rate))};
     }
-    // Becoming read-only matters only with a lower diskUsageLwmThreshold. Otherwise the bookie is writable again as
-    // soon as the compaction deletes the entry log that it has copied.
+    // A compaction may briefly push the disk over the read-only limit. That is harmless unless diskUsageLwmThreshold is
+    // below the limit, because the bookie is writable again as soon as it deletes the entry log that it has copied.
     if (!has_low_water_mark(bookie_) || !may_become_read_only()) return {.max_bytes_per_second = max_rate};
     if (final_usage() >= limits_.writable_below) return {kStaysReadOnly, low_water_advice()};
     return {.caution = fmt::format("The bookie may reject writes until the compaction has brought its disk below "
@@ -168,16 +170,16 @@ class CompactionSafetyRules {
     return free >= min_free_bytes() && std::min(free - unallocated, reserved) >= limits_.peak_bytes();
   }
 
-  // Returns the free space that every directory needs. Several disks can need more: the ledger ID selects the
-  // directory, so a full disk keeps receiving writes while another disk keeps the bookie writable.
+  // Returns the free space that each directory needs: normally one entry log. A bookie that stays writable while one of
+  // its several disks is full needs more, because it keeps writing to the full disk (the ledger ID selects the disk).
   double min_free_bytes() const {
     const bool has_one_disk = std::ranges::count(directories_, directories_.front().usage, &LedgerDirectory::usage) ==
                               std::ssize(directories_);
     return (has_one_disk || detect::stops_on_any_disk(bookie_) ? 1 : kAmpleFreeEntryLogs) * limits_.log_bytes;
   }
 
-  // Returns the free space to recommend. It includes what the index allocates after a restart, and half an entry log
-  // for the writes until then.
+  // Returns how much space the operator is told to free before restarting the bookie: what the compaction needs, plus
+  // what RocksDB preallocates after the restart, plus half an entry log for the writes until the restart.
   double recommended_free_bytes() const {
     return std::max(min_free_bytes(), limits_.peak_bytes()) + limits_.index_allocation_bytes + limits_.log_bytes / 2;
   }
@@ -196,8 +198,8 @@ class CompactionSafetyRules {
                        directories_.size() > 1 ? " for each directory on it" : "");
   }
 
-  // True if the compaction could take a writable bookie's directory over the read-only limit. One directory counts,
-  // because the others may be full already.
+  // True if the compaction could push any directory of a writable bookie over the read-only limit. A single directory
+  // can make the bookie read-only, because the others may be full already.
   bool may_become_read_only() const {
     // If all directories are over the limit, treat the bookie as read-only already. It reports that at its next disk
     // check.
@@ -297,7 +299,8 @@ CompactionCheck check_compaction(const model::BookieView& bookie, const Compacti
   return check;
 }
 
-// Subtracts only the bytes that are certain to be entry logs, because the disk may also hold a journal or other files.
+// The result is the used space minus a lower bound on the size of the closed entry logs. What remains may be a journal
+// or other files, which a compaction cannot free.
 std::optional<std::int64_t> bytes_outside_entry_logs(const model::BookieView& bookie) {
   if (!bookie.capacity_bytes || !bookie.live_bytes) return std::nullopt;
   const auto& logs = bookie.logs;

@@ -25,12 +25,12 @@ enum class CompactionVerdict : std::uint8_t {
   kStaysReadOnly,  // the compaction could leave a writable bookie read-only
 };
 
-// What the caller knows about a bookie apart from its current state.
+// Earlier measurements of a bookie, which check_compaction() uses in addition to the bookie's current state.
 struct CompactionHistory {
-  // The bookie has not restarted since it got the verdict kDiskFull.
+  // True if an earlier check found the disk full (kDiskFull), and the bookie has not restarted since.
   bool was_full = false;
-  // The used space outside the closed entry logs, from an earlier bytes_outside_entry_logs(). A measurement after a
-  // removal can be too high, because deleted data then looks like other files.
+  // The disk space used by files other than closed entry logs, such as the journal. Measure it with
+  // bytes_outside_entry_logs() before removing subscriptions; afterward, that function may also count deleted ledgers.
   std::optional<std::int64_t> other_bytes = {};
   // The disk usage ratio that usage_after_compaction() predicted before the subscriptions were removed.
   std::optional<double> expected_usage = {};
@@ -45,7 +45,8 @@ struct CompactionCheck {
   // The highest write rate at which the compaction stays safe. Empty if the compaction is refused, or if the disks have
   // so much room that the bookie also compacts on its own schedule.
   std::optional<double> max_bytes_per_second = {};
-  // The bookie compacts as soon as ledgers are deleted, whatever the verdict, because of isForceGCAllowWhenNoSpace.
+  // True if the bookie will start compacting on its own as soon as ledgers are deleted, even if that is unsafe. A
+  // nearly full bookie does so with isForceGCAllowWhenNoSpace=true.
   bool compacts_automatically = false;
 
   bool is_safe() const { return verdict == CompactionVerdict::kSafe; }
@@ -54,8 +55,8 @@ struct CompactionCheck {
   }
   // True if a compaction could damage an entry log, or move messages into a damaged one.
   bool risks_data_loss() const;
-  // True if it is safe and may help to delete the entry logs that have no live data. That is unsafe on a bookie with a
-  // damaged entry log, which would become writable and append to that log.
+  // True if the compaction is refused for lack of space, and deleting the entry logs without live data may make room.
+  // False if the open entry log may be damaged, because the bookie would become writable and append to that log.
   bool may_delete_unused_logs() const;
 };
 

@@ -10,8 +10,9 @@ namespace tidemark::cleanup {
 namespace {
 
 // Returns a lower bound for the total size of the disks that have exactly this `usage`. The bookie's overall usage is
-// the mean of all disks, weighted by size. If that mean is above the usage of every other disk, these disks hold a
-// share of at least (overall - highest other) / (usage - highest other). A mean below all others works the same way.
+// the mean of all disks, weighted by size. For example, if this disk is 90% full, the others at most 50%, and the
+// bookie 80%, this disk has at least (80 - 50) / (90 - 50) = 3/4 of the capacity. The emptiest disk is bounded
+// likewise.
 double min_disk_bytes_from_mean_usage(const model::BookieView& bookie, double usage) {
   const auto total = static_cast<double>(bookie.capacity_bytes.value());
   std::vector<double> others;

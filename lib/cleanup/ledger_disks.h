@@ -1,5 +1,6 @@
 #pragma once
-// Bounds the size of each ledger directory, because a bookie reports only their total. Thread-safe.
+// Computes a minimum and a maximum size for each ledger directory, because a bookie reports only their total size.
+// Thread-safe.
 
 #include <string>
 #include <vector>
@@ -17,8 +18,8 @@ struct LedgerDirectory {
   double max_bytes = 0;
 };
 
-// Returns an empty list unless the bookie has reported its total size and the usage of every directory. Directories
-// count as being on one disk if their usage is identical to the last digit.
+// Returns the bookie's ledger directories, or an empty list if its total size or the usage of a directory is unknown.
+// Directories that report exactly the same usage are assumed to share a disk.
 std::vector<LedgerDirectory> ledger_directories(const model::BookieView& bookie);
 
 }  // namespace tidemark::cleanup

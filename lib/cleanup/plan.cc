@@ -166,7 +166,8 @@ class Planner {
     if (last_known_state(verdict) == model::State::kOk) return "its state is ok";
     const auto* cursor = topic != nullptr ? model::find_cursor(*topic, verdict.cursor) : nullptr;
     if (cursor == nullptr) return {};  // add_cursor() has already excluded the subscription from the plan
-    // Take the later of the broker's last consumer request, which a topic load resets, and the last use in the history.
+    // Find the last use. The broker reports when a consumer last requested messages, but forgets that time when it
+    // reloads the topic, so also consult Tidemark's history.
     if (const auto used_ms = later_of(cursor->flow_ms, verdict.inactivity.used_ms)) {
       const Duration age{std::max<TimeMs>(0, snapshot_.at_ms - *used_ms)};
       if (age < window) return fmt::format("its last activity was {} ago", format_duration(age));
@@ -306,8 +307,8 @@ class Planner {
             found[static_cast<std::size_t>(model::find_cursor(topic, name) - topic.cursors.data())]);
     }
     for (auto& candidate : candidates_) {
-      // For a protected subscription, report the protection instead of any other skip reason, because writing a new
-      // plan would not help.
+      // A protection, such as "replicated", replaces any other skip reason. Other reasons may suggest planning again,
+      // which would not help a protected subscription.
       if (auto reason = protection_skip_reason(candidate.protections, options_.include); !reason.empty())
         candidate.skip_reason = std::move(reason);
       for (const auto protection : candidate.protections)

@@ -54,8 +54,9 @@ struct PlannedCursor {
   bool moved_by_ttl = false;                     // message expiry keeps advancing the position
   std::int64_t acked_entries = 0;                // entries acknowledged individually after `mark_delete`
   std::optional<model::Position> cursor_ledger;  // the last entry of the cursor's own ledger, if it has one
-  TimeMs position_ms = 0;  // when the position was read; saved only with `moved_by_ttl` or `cursor_ledger`
-  Freed frees;             // bytes freed by this removal after the earlier ones in the plan
+  // When `mark_delete` was read. The plan file stores this time only if `moved_by_ttl` or `cursor_ledger` is set.
+  TimeMs position_ms = 0;
+  Freed frees;                                      // bytes freed by this removal after the earlier ones in the plan
   std::optional<std::int64_t> backlog_age_seconds;  // a lower bound on the age of the oldest unread message
   // The backlog that the removal discards. It is an estimate on an unloaded topic, whose last ledger has no known size.
   std::optional<std::int64_t> backlog_bytes;
@@ -107,7 +108,8 @@ struct PlannedRemoval {
 };
 using Removals = std::vector<const PlannedRemoval*>;
 
-// The subscriptions that a person approves with one decision. Its texts are not escaped, and empty if unknown.
+// Similarly named subscriptions of one namespace, which the user approves or declines together. The strings are not
+// escaped, and are empty if unknown.
 struct PlannedGroup {
   std::string ns;
   std::string name;                     // a pattern such as "web-*", or the name of the only subscription
@@ -118,11 +120,12 @@ struct PlannedGroup {
   std::string last_consumer;
   std::string overlap;  // a sentence that names the other groups that pin the same ledgers
   std::vector<std::string> risks;
+  // Advice on how the application can avoid leaving such subscriptions behind.
   std::string prevention;
   Answer answer = Answer::kNone;
   FilePosition answer_position;  // where the value of `approved` is in the plan file; set by parse_plan()
 
-  // parse_plan() does not restore these, because tidemark-cleanup reads them from the cluster.
+  // parse_plan() leaves `frees` and `warnings` empty, because tidemark-cleanup computes them again from the cluster.
   Freed frees;  // what removing only this group frees
   std::set<std::string> warnings;
 
@@ -153,13 +156,15 @@ struct PlanSource {
   std::string config;  // absolute path of the configuration file; empty if there was none
   std::string state;   // absolute path of the daemon's state directory; empty if none was used
   settings::Bookies bookies;
-  std::string proxy_url = {};  // set only from the command line, where it cannot contain credentials
+  // The proxy URL if it was given with --set. A URL from the configuration file is omitted: it may hold a password.
+  std::string proxy_url = {};
 };
 
 struct Plan {
   TimeMs created_ms = 0;
   std::string cluster;  // the brokers' clusterName; empty if unknown
   PlanSource source;
+  // The fullest bookie ledger disk, if any bookie reported its usage.
   std::optional<results::Disk> disk;
   // Whether the bookies can be compacted safely after all removals. parse_plan() does not restore it.
   ClusterCompactionCheck compaction;
@@ -180,9 +185,9 @@ using TopicLookups = std::map<std::string, std::string, std::less<>>;
 struct PlanOptions {
   PlanSource source;
   model::ProtectionSet include;
-  // The values of --subscription. If any are given, the plan lists only subscriptions whose names match. The exact name
-  // is required for a subscription that is `ok` on any partition, is within an idle time that detect.overrides allows,
-  // or was used within the last hour (or `abandoned_after`, if shorter).
+  // The values of --subscription. If any are given, the plan lists only subscriptions whose names match. A wildcard
+  // does not select a subscription that may be in use: one whose state is `ok` on any partition, whose idle time
+  // detect.overrides allows, or that was used within the last hour (or within `abandoned_after`, if shorter).
   std::vector<std::string> globs;
   Duration abandoned_after = settings::Detect{}.abandoned_after;
   settings::Overrides overrides;
@@ -190,8 +195,8 @@ struct PlanOptions {
   TopicLookups lookups;
   // For each partition or topic, the newest sampled message that is delayed and not yet due.
   std::map<std::string, model::Position, std::less<>> last_delayed;
-  // Skips topics that could be shadow topics or their sources: those whose internal-info was not read, and unloaded
-  // topics without an entry in `lookups`.
+  // If true, the plan skips each topic that has not been checked for being a shadow topic or the source of one. The
+  // check needs the topic's internal-info and, for an unloaded topic, an entry in `lookups`.
   bool require_metadata = true;
 };
 

@@ -19,7 +19,8 @@ std::vector<PlannedGroup> group_removals(std::vector<PlannedRemoval> removals, c
 // Adds each risk and warning of the group's members to the group, once.
 void collect_risks(PlannedGroup& group);
 
-// Returns the name pattern of a subscription by the built-in rules, such as "web-*".
+// Returns the subscription's name with its generated parts replaced by "*", such as "web-*". Ignores configured
+// patterns.
 std::string pattern_of(std::string_view subscription);
 
 // Counts the subscriptions by state and names a topic, as in "2 abandoned subscriptions on shop/orders/paid".

@@ -157,7 +157,7 @@ PlannedCursor read_cursor(Fields& fields) {
   return cursor;
 }
 
-// Reads one line of `cursors` as a removal with one cursor.
+// Parses one entry of a group's `cursors` list, which describes a subscription on one partition.
 PlannedRemoval read_removal(const YamlValue& node) {
   Fields fields(node);
   PlannedRemoval removal;
@@ -205,8 +205,8 @@ PlannedGroup read_group(const YamlValue& node, std::set<SubscriptionKey>& seen) 
     auto removal = read_removal(line);
     removal.group = pattern;
     removal.has_delayed_messages = has_delayed_messages;
-    // If the user deletes only a group's header, its cursors land in the previous group. They must not inherit its
-    // approval.
+    // Check that the subscription belongs to this group. If the user deletes a group's header lines but not its cursor
+    // lines, YAML attaches those to the previous group, whose approval must not apply to them.
     const bool belongs = model::namespace_of(removal.topic) == group.ns &&
                          (group.name == removal.subscription || group.name == pattern_of(removal.subscription) ||
                           group.name == detect::glob_of_name(removal.subscription));

@@ -140,8 +140,8 @@ std::string yaml_settings(const Plan& plan) {
                           source.bookies.metrics_port, fmt::join(urls, ", "));
   text += yaml_line("proxy_url", source.proxy_url);
   if (const auto& disk = plan.disk) {
-    // The bytes of topic data, with all replicas, that correspond to this whole disk: deleting 1% of that amount from
-    // the cluster lowers the disk's usage by one percentage point.
+    // The factor that converts freed bytes, including all replicas, to this disk's usage. For example, 500 GB means
+    // that deleting 5 GB from the cluster lowers the disk's usage by one percentage point.
     const auto bytes_per_full_disk =
         disk->usage_per_old_byte > 0 ? std::optional(rounded(1 / disk->usage_per_old_byte)) : std::nullopt;
     text += fmt::format("fullest_disk: {{bookie: {}, usage: {:.4f}, {}: {}}}\n", yaml_string(disk->bookie), disk->usage,
@@ -153,8 +153,8 @@ std::string yaml_settings(const Plan& plan) {
 
 constexpr std::string_view kChecksumLabel = "# Checksum before any edit: ";
 
-// Appends a checksum, which later shows whether the user has edited the plan, for example by deleting lines. A plan
-// from a build with another hash function merely counts as edited.
+// Appends a checksum, which later shows whether the user has edited the plan. std::hash can differ between builds, but
+// a false mismatch only makes `tidemark plan` back up the file before overwriting it.
 std::string with_checksum_and_end_marker(const std::string& body) {
   return fmt::format("{}{}{:x}\nend_of_plan: true\n", body, kChecksumLabel, std::hash<std::string>{}(body));
 }

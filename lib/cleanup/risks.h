@@ -1,5 +1,5 @@
 #pragma once
-// What a person should know before approving a removal. See docs/cleanup.md. Does no I/O.
+// The warnings that a plan shows about why a subscription may still be needed. See docs/cleanup.md. Does no I/O.
 
 #include <string_view>
 

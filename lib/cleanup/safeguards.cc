@@ -63,7 +63,9 @@ std::optional<EmptiedTopic> emptied_topic(const model::Snapshot& snapshot, const
   const auto policy = model::inactive_topic_policy_of(snapshot, topic).value;
   const bool has_producer = topic.loaded != model::Loaded::kNo && topic.publishers > 0;
   if (std::ranges::any_of(topic.cursors, stays)) {
-    // Warn only if the topic has a producer. Without one, Protection::kTopicDeletion already prevents the removal.
+    // Other subscriptions remain, so only the policy delete_when_subscriptions_caught_up can delete the topic. Warn
+    // only if the topic has a producer; without a producer, the removal is already refused
+    // (Protection::kTopicDeletion).
     if (!has_producer || policy != model::InactiveTopicPolicy{true, true}) return std::nullopt;
     bool loses_backlog = false;
     for (const auto& cursor : topic.cursors) {
@@ -78,7 +80,8 @@ std::optional<EmptiedTopic> emptied_topic(const model::Snapshot& snapshot, const
   }
   EmptiedTopic emptied;
   emptied.warning = "The topic loses its last subscription. ";
-  // The compactor's cursor counts as a subscription in PersistentTopic.isActive.
+  // Under the policy delete_when_no_subscriptions, the broker keeps a compacted topic, because it counts the
+  // __compaction cursor as a subscription (PersistentTopic.isActive).
   if (policy)
     emptied.deleted =
         policy->deletes && (policy->when_caught_up || model::find_cursor(topic, "__compaction") == nullptr);

@@ -20,14 +20,16 @@ Result<void> add_waived_protections(std::string_view name, model::ProtectionSet&
 // Returns why a subscription with these protections must be skipped, or an empty string if all are `included`.
 std::string protection_skip_reason(const model::ProtectionSet& found, const model::ProtectionSet& included);
 
-// Returns why a silence or the `tidemark.keep` property keeps the subscription, or an empty string.
+// Returns "silenced: REASON" if a configured silence or the subscription property `tidemark.keep` forbids removing the
+// subscription, and otherwise an empty string.
 std::string silence_skip_reason(const detect::Silences& silences, const model::TopicView& topic,
                                 const model::CursorView& cursor, TimeMs now);
 
 // True if the names can be written to a plan, and cannot address another resource when they are part of a URL.
 bool are_names_safe_in_url(std::string_view topic, std::string_view subscription);
 
-// What happens to a topic that loses its last subscription, or the last backlog that keeps it from being deleted.
+// Whether the broker's inactive topic deletion will delete a topic once a cleanup removes its last subscription, or its
+// last subscription with a backlog.
 struct EmptiedTopic {
   bool last_subscription = true;
   std::optional<bool> deleted;  // whether the broker deletes the topic once it has no producer; empty if unknown

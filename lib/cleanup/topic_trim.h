@@ -12,7 +12,7 @@
 
 namespace tidemark::cleanup {
 
-// An amount of deleted ledger data.
+// The storage that removing subscriptions frees, either predicted or measured.
 struct Freed {
   std::int64_t bytes = 0;
   std::int64_t offloaded_bytes = 0;  // the part of `bytes` that is in tiered storage; the rest is on bookies

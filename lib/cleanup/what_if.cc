@@ -34,6 +34,7 @@ constexpr std::array<PreviewSection, 6> kPreviewSections{{
 struct ExpirationPolicy {
   TimeMs now;
   Duration expire;
+  // True if this Pulsar version restarts a subscription's expiration time whenever the topic is loaded.
   bool load_restarts_timer;
 
   // Predicts whether the broker expires the subscription on one partition, and the earliest time at which it can.

@@ -8,7 +8,7 @@
 
 namespace tidemark::cleanup {
 
-// A compact replacement for YAML::Node, whose 700 bytes or so are too much for the million values of a large plan.
+// A compact replacement for YAML::Node. A YAML::Node takes about 700 bytes, and a large plan has a million values.
 struct YamlValue {
   enum class Kind : std::uint8_t { kNull, kScalar, kList, kMap };
 

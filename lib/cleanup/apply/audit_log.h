@@ -14,11 +14,13 @@
 
 namespace tidemark::cleanup {
 
-// What earlier runs have recorded about a bookie.
+// What earlier runs of tidemark-cleanup have recorded about a bookie in their audit logs.
 struct BookieRecord {
-  // The start time of each bookie process whose disk was full, in Unix milliseconds on its clock, or 0 if unknown.
+  // The bookie's process start time at each occasion when its disk was found full. If the current start time is among
+  // them, the bookie still needs a restart. Unix milliseconds on the bookie's clock, or 0 if unknown.
   std::set<TimeMs> start_times_with_full_disk;
-  // The used disk space outside the closed entry logs: the smallest value recorded within the last day.
+  // The disk space used by files other than closed entry logs, such as the journal. This is the smallest value recorded
+  // within the last day.
   std::optional<std::int64_t> other_bytes;
 };
 using BookieRecords = std::map<std::string, BookieRecord>;  // by "host:port"

@@ -12,8 +12,9 @@
 namespace tidemark::cleanup {
 
 Result<void> ClusterReader::connect(const Plan& plan, const NamespaceSelection& namespaces) {
-  // Test the URL and the credentials. One successful request is enough, because Pulsar 5 denies the cluster list to a
-  // tenant admin. The list cannot identify the cluster, because it includes replication peers.
+  // Test the URL and the credentials by requesting the cluster list and the version. Only one of them must succeed,
+  // because Pulsar 5 denies the cluster list to a tenant admin. The names in the list are not used to identify this
+  // cluster, because they include its replication peers.
   const auto clusters = api_.read(pulsar::fixed_path(pulsar::Endpoint::kClusters), pulsar::decode_string_list);
   if (const auto version = api_.get(pulsar::fixed_path(pulsar::Endpoint::kVersion)); version.ok())
     settings_.version = pulsar::decode_version(version.body);
@@ -89,8 +90,9 @@ Result<std::vector<pulsar::Segment>> ClusterReader::segments(const std::string& 
 Result<std::optional<pulsar::InternalInfo>> ClusterReader::metadata(const std::string& topic) {
   std::optional<pulsar::InternalInfo> absent;
   const std::string ns(model::namespace_of(topic));
-  // On Pulsar 4, internal-info loads a whole bundle unless __change_events is loaded first (see
-  // inventory::NamespaceLoads). This request loads all its partitions, and fails harmlessly if it does not exist.
+  // Load the namespace's __change_events topic first, by listing its subscriptions. Otherwise, on Pulsar 4, the
+  // internal-info request below would load every topic of a bundle (see inventory::NamespaceLoads). The response is
+  // ignored, because __change_events may not exist.
   if (namespaces_with_change_events_loaded_.insert(ns).second)
     api_.get(pulsar::topic_resource_path("persistent://" + ns + "/__change_events", "subscriptions"));
   const auto reply = api_.get(pulsar::internal_info_path(topic));

@@ -24,8 +24,8 @@ class ClusterReader {
   // Reads the broker settings and checks that `plan` was written for this cluster. Returns kConfig if it was not, or
   // if that cannot be verified. Call it before the other functions.
   Result<void> connect(const Plan& plan, const NamespaceSelection& namespaces);
-  // True if a topic's creation time has proven that this is the plan's cluster. Otherwise only the cluster name
-  // matches, or none of the plan's topics exists. That is enough for removals, which are checked one by one.
+  // True if this is certainly the cluster that the plan was written for, because a topic has the creation time recorded
+  // in the plan. Compacting the bookies requires this proof. Removals do not, because each is checked against the plan.
   bool is_identified() const { return is_identified_; }
 
   // Returns the topic's internal-info, or nullopt if the topic does not exist.

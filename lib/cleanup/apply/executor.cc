@@ -19,6 +19,7 @@
 namespace tidemark::cleanup {
 namespace {
 
+// A topic's positions and consumers are read again after this many removals, or after this much time.
 constexpr std::size_t kMaxBatchSize = 50;
 constexpr Duration kMaxBatchTime = std::chrono::seconds{1};
 constexpr const char* kStillExists = "the broker accepted the removal, but the subscription exists";
@@ -31,7 +32,8 @@ using Cursors = std::span<const PlannedCursor>;
 std::string subscription_path(const std::string& topic, const std::string& subscription) {
   std::string once;
   for (const char c : urls::percent_encode(subscription)) once += c == '.' ? "%2E" : std::string(1, c);
-  // On a scalable topic, this removes the cursors of all segments. Removing only some would lose messages silently.
+  // For a scalable topic, use the topic-wide endpoint, which deletes the subscription from all segments. Deleting it
+  // from only some segments would lose messages silently.
   return pulsar::topic_resource_path(
       topic, (model::is_scalable(topic) ? "subscriptions/" : "subscription/") + urls::percent_encode(once));
 }
@@ -147,7 +149,8 @@ class TopicCleanup {
     if (const auto read = topic_.check_functions(removal.subscription); !read)
       return run_.reject(removal, run_.fail(read.error()));
     if (SteadyClock::now() >= checks_valid_until_) finish_batch();
-    if (SteadyClock::now() >= checks_valid_until_) read_topic();  // unless finish_batch() has just read it
+    // Test the deadline again, because finish_batch() may have just read the topic and extended the deadline.
+    if (SteadyClock::now() >= checks_valid_until_) read_topic();
     if (read_error_) return run_.reject(removal, run_.fail(*read_error_));
     if (!exists(removal)) return run_.reject(removal, {Outcome::kGone});
     auto [skip_reason, warnings] = check(removal);
@@ -163,7 +166,8 @@ class TopicCleanup {
                    *run_.history);
   }
 
-  // A topic counts as loaded only if the plan also saw it loaded, because a crashed broker's topics still look loaded.
+  // True if the partition's metadata suggests that it is loaded, and the plan also found it loaded. The metadata alone
+  // is not enough, because the topics of a crashed broker still look loaded.
   bool is_loaded(const std::string& name, const LiveTopic::Partition& partition) const {
     const auto was_loaded = [&](const PlannedRemoval* removal) {
       return std::ranges::any_of(removal->cursors, [&](const auto& one) { return one.topic == name && !one.unloaded; });
@@ -279,7 +283,7 @@ class TopicCleanup {
     return std::nullopt;
   }
 
-  // Removes the first of the subscription's `remaining` cursors.
+  // Deletes the subscription from the partition `remaining.front()`. `remaining` has the partitions not yet processed.
   Outcome unsubscribe(const PlannedRemoval& removal, Cursors remaining) {
     constexpr int kMaxDelayedChecks = 3;
     const auto& cursor = remaining.front();
@@ -306,7 +310,8 @@ class TopicCleanup {
                      reply.error.text() +
                          "; the broker may still carry out the removal, so repeat the command to check the result"};
     if (reply.status == 412) {
-      // Check the topic's other subscriptions again, because their consumers may be returning too.
+      // HTTP 412 means that a consumer has just connected. Read the topic again before the next removal, because the
+      // consumers of its other subscriptions may be reconnecting too.
       checks_valid_until_ = SteadyClock::now();
       return {Outcome::kSkipped, "the broker refused (HTTP 412), which means that a consumer has just connected"};
     }

@@ -18,7 +18,7 @@
 
 namespace tidemark::cleanup {
 
-// The function that deletes a subscription, and the audit log. A dry run has neither.
+// What execute() needs to really delete subscriptions. A dry run has no WriteAccess, so it cannot change the cluster.
 struct WriteAccess {
   std::function<Reply(const std::string& path)> send_delete;
   AuditLog audit;
@@ -34,6 +34,7 @@ struct Outcome {
 
   // True if the subscription passed all checks, whether or not its removal is approved.
   bool passed_checks() const { return kind == kRemoved || kind == kUnapproved; }
+  // Returns `kind` as text for the output and the audit log, such as "removed" or "skipped".
   std::string_view event() const;
 };
 
@@ -44,6 +45,7 @@ struct ExecuteOptions {
   std::function<Result<const history::History*>()> history;
   std::function<bool(Duration)> sleep;  // returns false if the user has interrupted the run
   WriteAccess* write = nullptr;         // null for a dry run
+  // Called with the outcome of each subscription.
   std::function<void(const PlannedRemoval&, const Outcome&)> report = {};
   NamespaceSelection namespaces = {};  // removals in other namespaces are skipped without a request
   settings::Overrides overrides = {};
@@ -53,6 +55,7 @@ struct ExecuteOptions {
 struct ExecuteSummary {
   std::size_t removed = 0;
   std::size_t skipped = 0;
+  // Subscriptions that no longer existed when the cleanup reached them.
   std::size_t gone = 0;
   std::size_t failed = 0;
   RemovalTotals waiting;  // the removals that are not approved

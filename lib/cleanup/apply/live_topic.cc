@@ -71,8 +71,8 @@ Result<std::shared_ptr<const model::TopicView>> read_segment(AdminApi& api, cons
   return inventory::assemble(entry, context);
 }
 
-// Adds to the cursors of a scalable topic when a consumer last requested messages from each segment. Only the broker's
-// /metrics reports that time.
+// Sets `flow_ms` on the cursors of a scalable topic: the time when a consumer last requested messages. Only the
+// broker's /metrics page reports that time for segments.
 void add_flow_times(AdminApi& api, const std::string& broker, model::TopicView& topic) {
   const auto text = api.broker_metric(broker, "pulsar_subscription_last_consumed_flow_timestamp{");
   formats::MetricsReader reader(text);
@@ -173,8 +173,9 @@ Result<void> LiveTopic::refresh_segments() {
   if (std::ranges::any_of(view.cursors, had_consumer)) {
     for (const auto& owner : owners) add_flow_times(cluster_->api(), owner, view);
   }
-  // Read all consumers again, last and in one request. The broker's removal does not stop for a connected stream
-  // consumer: it deletes the cursors on every segment that this consumer is not reading at that moment.
+  // Read the whole topic's consumers once more, as close to the removal as possible. On a scalable topic, the broker
+  // does not refuse to delete a subscription with a connected stream consumer: it deletes the cursors of all segments
+  // except those being read.
   const auto stats = parts.empty() ? pulsar::TopicStats{}
                                    : cluster_->api().read(pulsar::stats_path(topic_), pulsar::decode_topic_stats);
   if (!stats) return stats.error();

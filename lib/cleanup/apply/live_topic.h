@@ -21,8 +21,8 @@ namespace tidemark::cleanup {
 class LiveTopic {
  public:
   struct Partition {
-    // The metadata from before the cleanup loaded the topic. It is read once, because the broker reads every cursor
-    // from the metadata store to respond.
+    // The partition's internal-info from before the cleanup loaded the topic. It is never refreshed, because the
+    // request is expensive: the broker reads every cursor from the metadata store.
     pulsar::InternalInfo stored;
     std::shared_ptr<const model::TopicView> view;
     std::chrono::steady_clock::time_point read_at;  // when refresh() last read the positions
@@ -37,7 +37,7 @@ class LiveTopic {
 
   // Reads a partition's positions and consumers, which loads it. The first call also reads some messages.
   Result<void> refresh(const std::string& name);
-  // Reads whether a registered function or sink uses the subscription.
+  // Checks whether a Pulsar function or sink uses the subscription. If so, snapshot() lists it as protected.
   Result<void> check_functions(const std::string& subscription);
 
   // The existing partitions by full name. A non-partitioned topic has one.
@@ -58,6 +58,7 @@ class LiveTopic {
   model::Snapshot policies_;
   // Reasons to keep subscriptions that extra requests have found: functions, dead letters and shadow topics.
   model::ProtectionMarks marks_;
+  // If this is a partitioned shadow topic, the name of its source topic. Otherwise empty.
   std::string shadow_source_;
   std::map<std::string, Partition> partitions_;
 };

@@ -20,9 +20,9 @@ bool has_moved(const PlannedCursor& planned, const LiveTopic::Partition& partiti
   if (now == planned.mark_delete) return false;
   // A dry run may see only the stored position, which can lag behind the planned position.
   if (cursor.position_is_lower_bound && now < planned.mark_delete) return false;
-  // A topic load or ledger rollover moves a cursor from the end of a ledger to the start of the next, which is not
-  // progress. If the old ledger is deleted, that looks the same as a consumer that has read the rest of it. Assume a
-  // consumer, unless the position stored before the load matches the plan.
+  // A topic load or ledger rollover can move a cursor without any consumer, from the end of one ledger to the start of
+  // the next. normalise() treats those two positions as equal, but needs the old ledger to do so. If that ledger has
+  // been deleted, assume that a consumer moved the cursor, unless the position stored before the load matches the plan.
   const auto& ledgers = partition.view->ledgers;
   const bool stored_unchanged = std::ranges::any_of(partition.stored.cursors, [&](const auto& stored) {
     return stored.name == cursor.name && stored.cursor_ledger == -1 && stored.mark_delete == planned.mark_delete;
@@ -32,8 +32,9 @@ bool has_moved(const PlannedCursor& planned, const LiveTopic::Partition& partiti
 }
 
 // True if message expiry (TTL) alone explains why the cursor has moved since the plan. The caller has ruled out a
-// consumer. A cursor reset sets no timestamp, so it is recognized by a move without a newer mark-delete advance time,
-// or by a move past messages that were too young to expire.
+// consumer, so the other possible cause is a cursor reset. Either of these signs indicates a reset:
+// - The broker's last mark-delete advance time is older than the plan's position. A reset does not update that time.
+// - The cursor has passed messages that were too young to expire.
 bool has_moved_only_by_ttl(const PlannedCursor& planned, const model::TopicView& topic,
                            const model::CursorView& cursor) {
   constexpr Duration kMaxExpiryDelay = std::chrono::minutes{10};  // twice the broker's default expiry check interval
@@ -59,8 +60,9 @@ std::string describe_segment_change(Duration plan_age, const PlannedCursor& plan
   for (auto& own : segments) {
     const auto before = std::ranges::find(planned.segments, own.segment, &model::SegmentCursor::segment);
     if (before == planned.segments.end()) continue;
-    // `verified` means that a consumer since the plan would have been noticed: either the time of the last consumer
-    // request is known (the caller has checked it), or the segment had never had a consumer.
+    // `verified` is true if any consumer that connected after the plan was written would be detected. Either the broker
+    // reports the time of the last consumer request, which the caller has checked, or `had_consumer` was false in the
+    // plan and would now be true.
     const bool verified = own.flow_ms != 0 || !before->had_consumer;
     unverified = unverified || (!verified && own.backlog_entries != before->backlog_entries);
     own.has_expired = verified && planned.moved_by_ttl;  // segment stats do not report expiry
@@ -114,8 +116,8 @@ std::string describe_recorded_activity(TimeMs inactive_ms, const history::Histor
   const auto* cursor = topic ? topic->find(subscription) : nullptr;
   if (cursor == nullptr) return {};
   const auto inactivity = cursor->inactivity();
-  // If the daemon inferred activity only from stored metadata, use the time when it last saw a consumer instead. The
-  // comparison with the plan has already checked that metadata, and can tell TTL expiry from real use.
+  // Ignore activity that the daemon inferred only from a change in the cursor's stored metadata, because TTL expiry
+  // also changes it. describe_change_since_plan() checks for such changes. Use the time of the last consumer instead.
   const bool is_from_metadata = inactivity.used_source == history::kStoredMetadataId;
   const auto active_ms =
       (is_from_metadata ? cursor->consumers.connected_ms : inactivity.used_ms) + history.clock().ahead;
@@ -155,8 +157,8 @@ Recheck recheck(const Plan& plan, const PlannedRemoval& removal, const LiveTopic
   if (allowed && allowed > removal.abandoned_after && Duration{plan.created_ms - removal.inactive_since_ms} < *allowed)
     return {allowed_pause_text(*allowed) + "; write a new plan with this configuration", {}};
   const auto snapshot = topic.snapshot();
-  // Any activity after this time prevents the removal. The plan's creation time alone would be too late, because its
-  // statistics may have been read well before.
+  // Any activity after `inactive_ms` prevents the removal. Comparing with the plan's creation time alone would miss a
+  // consumer that connected after the scan read the topic, but before the plan was written.
   const auto inactive_ms = std::min(plan.created_ms, removal.inactive_since_ms + kClockToleranceMs);
   Recheck result;
   model::ProtectionSet protections;

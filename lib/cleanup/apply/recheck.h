@@ -28,8 +28,9 @@ class RemovalTracker {
   // Undoes expect() for a subscription that will not be removed.
   void keep(std::string_view subscription);
 
-  // Returns the protections of each of the partition's cursors if the expected subscriptions are removed. The result is
-  // cached, because a topic can have thousands of removals. It is valid until the next call of any function.
+  // Returns, for each of the partition's cursors, the reasons not to remove it, assuming that all subscriptions passed
+  // to expect() are removed. The result is cached, because a topic can have thousands of removals. It is valid until
+  // the next call of any method.
   const std::vector<model::ProtectionSet>& protections(const Plan& plan, const model::Snapshot& snapshot,
                                                        const std::shared_ptr<const model::TopicView>& partition);
 

@@ -18,8 +18,8 @@ class StorageMeter {
   void add(const model::Snapshot& before, const model::TopicView& topic,
            const std::set<std::string_view>& subscriptions, const Freed& frees);
 
-  // Measures how much the brokers have deleted so far. Returns true once no measurable topic is short of its
-  // prediction.
+  // Measures how much the brokers have deleted so far. Returns true once every topic that can be measured has freed at
+  // least its predicted bytes.
   bool measure(ClusterReader& cluster);
 
   Freed predicted() const;
