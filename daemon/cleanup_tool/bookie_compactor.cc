@@ -44,7 +44,7 @@ Result<void> CompactionContext::pause(Duration length) const {
 }
 
 BookieCompactor::BookieCompactor(const CompactionContext& context, std::string name, cleanup::BookieRecord record)
-    : context_(&context), name_(std::move(name)), record_(std::move(record)) {}
+    : context_(&context), name_(std::move(name)), audit_record_(std::move(record)) {}
 
 Result<void> BookieCompactor::read() {
   latest_ = read_bookie(context_->session, name_);
@@ -54,36 +54,36 @@ Result<void> BookieCompactor::read() {
   for (const auto& [directory, bytes] : first_.view.dir_live_bytes)
     latest_.view.dir_live_bytes[directory] = std::max(latest_.view.dir_live_bytes[directory], bytes);
   if (auto recorded = record_full_disk(); !recorded) return recorded;
-  return record_other_bytes();
+  return record_bytes_outside_entry_logs();
 }
 
 void BookieCompactor::expect_removal(std::int64_t bytes) {
-  expected_usage_ = cleanup::usage_after_compaction(latest_.view, bytes, record_.other_bytes);
+  expected_usage_ = cleanup::usage_after_compaction(latest_.view, bytes, audit_record_.other_bytes);
 }
 
-Result<void> BookieCompactor::record_other_bytes() {
+Result<void> BookieCompactor::record_bytes_outside_entry_logs() {
   const auto bytes = cleanup::bytes_outside_entry_logs(latest_.view);
-  if (!bytes || record_.other_bytes || !cleanup::has_low_water_mark(latest_.view)) return {};
-  record_.other_bytes = bytes;
+  if (!bytes || audit_record_.other_bytes || !cleanup::has_low_water_mark(latest_.view)) return {};
+  audit_record_.other_bytes = bytes;
   return context_->audit == nullptr ? Result<void>{} : context_->audit->write_other_bytes(name_, *bytes);
 }
 
 Result<void> BookieCompactor::record_full_disk() {
   if (check().verdict != CompactionVerdict::kDiskFull) return {};
-  const bool is_new = record_.start_times_with_full_disk.insert(latest_.started_ms()).second;
+  const bool is_new = audit_record_.start_times_with_full_disk.insert(latest_.started_ms()).second;
   if (!is_new || context_->audit == nullptr) return {};
   return context_->audit->write_full_disk(name_, latest_.started_ms());
 }
 
-bool BookieCompactor::was_full() const {
+bool BookieCompactor::was_full_since_start() const {
   const auto started_ms = latest_.started_ms();
-  return started_ms == 0 ? !record_.start_times_with_full_disk.empty()
-                         : record_.start_times_with_full_disk.contains(started_ms);
+  return started_ms == 0 ? !audit_record_.start_times_with_full_disk.empty()
+                         : audit_record_.start_times_with_full_disk.contains(started_ms);
 }
 
 cleanup::CompactionCheck BookieCompactor::check() const {
-  return cleanup::check_compaction(latest_.view,
-                                   {was_full(), record_.other_bytes, expected_usage_, written_bytes_per_second_});
+  return cleanup::check_compaction(
+      latest_.view, {was_full_since_start(), audit_record_.other_bytes, expected_usage_, written_bytes_per_second_});
 }
 
 std::string BookieCompactor::refusal() const {
@@ -93,48 +93,52 @@ std::string BookieCompactor::refusal() const {
 }
 
 Result<void> BookieCompactor::wait_until_idle() {
-  const auto ended = wait(BookieReading(latest_), {}, Goal::kEnd);
+  const auto ended = wait_for_collection(BookieReading(latest_), {}, WaitUntil::kCollectionEnds);
   if (!ended) return ended.error();
   return {};
 }
 
-Result<void> BookieCompactor::make_writable() { return advance(Goal::kWritable); }
+Result<void> BookieCompactor::make_writable() { return compact_until(WaitUntil::kWritable); }
 
-Result<void> BookieCompactor::compact() { return advance(Goal::kEnd); }
+Result<void> BookieCompactor::compact() { return compact_until(WaitUntil::kCollectionEnds); }
 
-Result<void> BookieCompactor::advance(Goal goal) {
+Result<void> BookieCompactor::compact_until(WaitUntil goal) {
   if (is_compacted_ || !failure_.empty()) return {};
-  if (auto started = is_running() ? Result<void>{} : start(goal); !started || !is_running()) return started;
-  if (auto finished = finish(Pass::kMajor, goal); !finished || is_running() || !failure_.empty()) return finished;
+  if (auto started = is_running() ? Result<void>{} : start_compaction_if_safe(goal); !started || !is_running())
+    return started;
+  if (auto finished = await_forced_collection(CollectionKind::kMajor, goal);
+      !finished || is_running() || !failure_.empty())
+    return finished;
   // A nearly full bookie suspends its scheduled compactions. Resume them only after the forced compaction has freed
   // space, or the bookie would suspend them again. A forced compaction runs even while they are suspended.
-  if (auto resumed = check().is_safe() ? resume() : Result<void>{}; !resumed) return resumed;
+  if (auto resumed = check().is_safe() ? resume_suspended_compaction() : Result<void>{}; !resumed) return resumed;
   is_compacted_ = failure_.empty();
   return {};
 }
 
 // Forces a major compaction if that is safe. If the disk has too little room, first lets the bookie delete the entry
 // logs that have no live data, and checks again.
-Result<void> BookieCompactor::start(Goal goal) {
+Result<void> BookieCompactor::start_compaction_if_safe(WaitUntil goal) {
   if (auto done = read(); !done) return done;
   if (!check().is_safe() && !check().may_delete_unused_logs()) return {};
   // A bookie ignores a compaction request while a garbage collection is running, so wait until the bookie is idle.
-  const auto is_idle = wait(BookieReading(latest_), {}, goal);
+  const auto is_idle = wait_for_collection(BookieReading(latest_), {}, goal);
   if (!is_idle) return is_idle.error();
   if (!*is_idle) return {};
   if (auto done = read(); !done) return done;
-  if (check().may_delete_unused_logs() && !std::exchange(has_deleted_logs_, true)) {
-    if (auto forced = force(Pass::kDeleteOnly); !forced || !is_running()) return forced;
-    if (auto finished = finish(Pass::kDeleteOnly, Goal::kEnd); !finished) return finished;
+  if (check().may_delete_unused_logs() && !std::exchange(tried_deleting_unused_logs_, true)) {
+    if (auto forced = force_garbage_collection(CollectionKind::kDeleteOnly); !forced || !is_running()) return forced;
+    if (auto finished = await_forced_collection(CollectionKind::kDeleteOnly, WaitUntil::kCollectionEnds); !finished)
+      return finished;
   }
   if (auto measured = measure_write_rate(); !measured || !check().is_safe()) return measured;
   // With isForceGCAllowWhenNoSpace, the bookie may run its own garbage collection in place of the forced one. Its own
   // run does not compact while compaction is suspended, so resume compaction first.
   if (latest_.view.compaction.forced_when_full == true) {
-    if (auto resumed = resume(); !resumed || !failure_.empty()) return resumed;
+    if (auto resumed = resume_suspended_compaction(); !resumed || !failure_.empty()) return resumed;
   }
   was_forced_ = true;
-  return force(Pass::kMajor);
+  return force_garbage_collection(CollectionKind::kMajor);
 }
 
 Result<void> BookieCompactor::measure_write_rate() {
@@ -149,31 +153,31 @@ Result<void> BookieCompactor::measure_write_rate() {
   return {};
 }
 
-Result<void> BookieCompactor::force(Pass pass) {
-  print(pass == Pass::kMajor ? "major compaction" : "deleting unused entry logs to make room");
-  const auto json = fmt::format(R"({{"forceMajor":{0},"forceMinor":{0}}})", pass == Pass::kMajor);
+Result<void> BookieCompactor::force_garbage_collection(CollectionKind pass) {
+  print(pass == CollectionKind::kMajor ? "major compaction" : "deleting unused entry logs to make room");
+  const auto json = fmt::format(R"({{"forceMajor":{0},"forceMinor":{0}}})", pass == CollectionKind::kMajor);
   // Mark the run as started before sending the request, because the bookie may start it even if the response is lost.
   reading_before_forced_run_ = latest_;
-  auto sent = put("compact", "/api/v1/bookie/gc", json);
+  auto sent = send_audited_put("compact", "/api/v1/bookie/gc", json);
   if (!failure_.empty()) reading_before_forced_run_.reset();
   return sent;
 }
 
-Result<void> BookieCompactor::finish(Pass pass, Goal goal) {
-  constexpr Duration kMaxCollection = std::chrono::minutes{10};
-  constexpr Duration kMaxDiskCheck = std::chrono::minutes{1};
+Result<void> BookieCompactor::await_forced_collection(CollectionKind pass, WaitUntil goal) {
+  constexpr Duration kMaxCompactionStartDelay = std::chrono::minutes{10};
+  constexpr Duration kMaxDiskCheckWait = std::chrono::minutes{1};
   const auto before = reading_before_forced_run_.value();
   // With isForceGCAllowWhenNoSpace, a bookie that becomes writable reports no activity until its garbage collection
   // reaches the compaction phase. An idle status then does not prove that the collection has ended.
-  const bool may_look_idle = pass == Pass::kMajor && before.view.compaction.forced_when_full == true;
-  const auto has_ended = wait(before, may_look_idle ? kMaxCollection : Duration{0}, goal);
+  const bool may_look_idle = pass == CollectionKind::kMajor && before.view.compaction.forced_when_full == true;
+  const auto has_ended = wait_for_collection(before, may_look_idle ? kMaxCompactionStartDelay : Duration{0}, goal);
   if (!has_ended) return has_ended.error();
   if (!*has_ended) return {};
   const bool skipped =
-      pass == Pass::kMajor && !std::ranges::equal(before.collectors, latest_.collectors, has_compacted);
+      pass == CollectionKind::kMajor && !std::ranges::equal(before.collectors, latest_.collectors, has_compacted);
 
   // Wait for the bookie's next disk check, which updates its usage metrics and its read-only state.
-  const auto disk_check = std::min(cleanup::disk_check_interval_of(before.view), kMaxDiskCheck);
+  const auto disk_check = std::min(cleanup::disk_check_interval_of(before.view), kMaxDiskCheckWait);
   if (auto paused = context_->pause(disk_check + disk_check / 10); !paused) return paused;
   reading_before_forced_run_.reset();
   if (auto done = read(); !done) return done;
@@ -182,10 +186,11 @@ Result<void> BookieCompactor::finish(Pass pass, Goal goal) {
 }
 
 // Waits for the bookie's garbage collection to end and returns true. Returns false if `goal` is reached first. If the
-// bookie is idle but has not compacted yet, waits up to `patience` for a major compaction to begin.
-Result<bool> BookieCompactor::wait(const BookieReading& since, Duration patience, Goal goal) {
+// bookie is idle but has not compacted yet, waits up to `max_start_delay` for a major compaction to begin.
+Result<bool> BookieCompactor::wait_for_collection(const BookieReading& since, Duration max_start_delay,
+                                                  WaitUntil goal) {
   constexpr Duration kInterval{500};
-  constexpr Duration kStateInterval{2000};
+  constexpr Duration kWritableCheckInterval{2000};
   constexpr Duration kProgressInterval{16'000};
   constexpr int kMaxFailures = 10;
   Duration waited{0};
@@ -193,7 +198,7 @@ Result<bool> BookieCompactor::wait(const BookieReading& since, Duration patience
     // With isForceGCAllowWhenNoSpace, a nearly full bookie compacts continuously and may never be seen idle. So also
     // stop waiting after two major compactions: the first may have begun before this wait, but the second did not.
     const bool ran_twice = now.major_runs - old.major_runs >= 2 * std::ssize(since.collectors);
-    const bool may_yet_begin = !has_compacted(old, now) && waited < patience;
+    const bool may_yet_begin = !has_compacted(old, now) && waited < max_start_delay;
     return ran_twice || !(now.is_busy() || may_yet_begin);
   };
   for (int failures = 0;;) {
@@ -206,12 +211,12 @@ Result<bool> BookieCompactor::wait(const BookieReading& since, Duration patience
     if (failures == kMaxFailures) return now.error();
     if (auto paused = context_->pause(kInterval); !paused) return paused.error();
     waited += kInterval;
-    if (waited % (goal == Goal::kWritable ? kStateInterval : kProgressInterval) != Duration{0}) continue;
+    if (waited % (goal == WaitUntil::kWritable ? kWritableCheckInterval : kProgressInterval) != Duration{0}) continue;
     // Call read_bookie() instead of read(), which would record a full disk in the audit log and demand a bookie
     // restart. Even a safe compaction can briefly leave the disk almost full.
     const auto current = read_bookie(context_->session, name_);
     if (!current.error.empty()) continue;
-    if (goal == Goal::kWritable && !current.is_read_only()) {
+    if (goal == WaitUntil::kWritable && !current.is_read_only()) {
       latest_ = current;
       print("writable again, and still compacting");
       return false;
@@ -221,13 +226,15 @@ Result<bool> BookieCompactor::wait(const BookieReading& since, Duration patience
   }
 }
 
-Result<void> BookieCompactor::resume() {
+Result<void> BookieCompactor::resume_suspended_compaction() {
   if (!latest_.is_suspended()) return {};
   print("resuming suspended compaction");
-  return put("resume_compaction", "/api/v1/bookie/gc/resume_compaction", R"({"resumeMajor":true,"resumeMinor":true})");
+  return send_audited_put("resume_compaction", "/api/v1/bookie/gc/resume_compaction",
+                          R"({"resumeMajor":true,"resumeMinor":true})");
 }
 
-Result<void> BookieCompactor::put(std::string_view event, const std::string& path, const std::string& json) {
+Result<void> BookieCompactor::send_audited_put(std::string_view event, const std::string& path,
+                                               const std::string& json) {
   if (auto running = context_->pause(Duration{1}); !running) return running;
   if (auto logged = context_->audit->write(event, name_, json); !logged) return logged;
   const auto reply = context_->session.put_to_bookie(name_, path, json);

@@ -69,27 +69,27 @@ class BookieCompactor {
 
  private:
   // When to stop waiting: when the garbage collection ends, or as soon as the bookie is writable.
-  enum class Goal : std::uint8_t { kEnd, kWritable };
+  enum class WaitUntil : std::uint8_t { kCollectionEnds, kWritable };
   // What a forced garbage collection does: only delete the entry logs without live data, or also compact.
-  enum class Pass : std::uint8_t { kDeleteOnly, kMajor };
+  enum class CollectionKind : std::uint8_t { kDeleteOnly, kMajor };
 
-  Result<void> advance(Goal goal);
-  Result<void> start(Goal goal);
+  Result<void> compact_until(WaitUntil goal);
+  Result<void> start_compaction_if_safe(WaitUntil goal);
   Result<void> measure_write_rate();
-  Result<void> force(Pass pass);
-  Result<void> finish(Pass pass, Goal goal);
-  Result<bool> wait(const BookieReading& since, Duration patience, Goal goal);
-  Result<void> resume();
-  Result<void> put(std::string_view event, const std::string& path, const std::string& json);
+  Result<void> force_garbage_collection(CollectionKind pass);
+  Result<void> await_forced_collection(CollectionKind pass, WaitUntil goal);
+  Result<bool> wait_for_collection(const BookieReading& since, Duration max_start_delay, WaitUntil goal);
+  Result<void> resume_suspended_compaction();
+  Result<void> send_audited_put(std::string_view event, const std::string& path, const std::string& json);
   Result<void> record_full_disk();
-  Result<void> record_other_bytes();
+  Result<void> record_bytes_outside_entry_logs();
   // True if the bookie's disk has been recorded as full since the bookie last started.
-  bool was_full() const;
+  bool was_full_since_start() const;
   void print(const std::string& text) const;
 
   const CompactionContext* context_;
   std::string name_;
-  cleanup::BookieRecord record_;
+  cleanup::BookieRecord audit_record_;
   // The predicted disk usage (0 to 1) after the subscriptions are removed and the bookie is compacted.
   std::optional<double> expected_usage_;
   BookieReading first_;
@@ -98,7 +98,7 @@ class BookieCompactor {
   std::optional<BookieReading> reading_before_forced_run_;
   std::string failure_;                  // why a request or a forced run failed, and the fix
   double written_bytes_per_second_ = 0;  // the bookie's write rate just before the compaction
-  bool has_deleted_logs_ = false;
+  bool tried_deleting_unused_logs_ = false;
   bool was_forced_ = false;
   bool is_compacted_ = false;
 };

@@ -39,12 +39,13 @@ std::string note_before_compaction(const BookieCompactor& bookie) {
 }
 
 std::string compaction_threshold_advice(const BookieReading& bookie) {
-  constexpr double kStillFull = 0.8;
+  constexpr double kMinUsageForAdvice = 0.8;
   constexpr double kAdvisedThreshold = 0.8;
   const auto threshold = bookie.view.compaction.major_threshold.value_or(kAdvisedThreshold);
   auto changed = bookie.view;
   changed.compaction.major_threshold = kAdvisedThreshold;
-  if (bookie.usage() < kStillFull || threshold >= kAdvisedThreshold || !cleanup::check_compaction(changed).is_safe())
+  if (bookie.usage() < kMinUsageForAdvice || threshold >= kAdvisedThreshold ||
+      !cleanup::check_compaction(changed).is_safe())
     return {};
   return fmt::format(
       "Compaction skips entry logs with at least {:.0f}% live data. If you expected more space, set "
@@ -110,12 +111,12 @@ Result<BookieSet> BookieSet::find(const CompactionContext& context, const settin
     const auto listed = session.read(pulsar::fixed_path(pulsar::Endpoint::kBookies), pulsar::decode_bookies);
     if (!listed) return listed.error().at("cannot list the bookies, and clusters[].bookies.urls is not set");
     topology.ingest_bookies(*listed);
-    set.is_complete_ = true;
+    set.has_every_bookie_ = true;
   }
   if (topology.bookies().empty())
     return Error{Errc::kConfig, session.url() + " lists no bookies. Set clusters[].bookies.urls, or omit --compact."};
   if (const auto& host = topology.shared_bookie_host(); !host.empty()) {
-    set.is_complete_ = false;
+    set.has_every_bookie_ = false;
     set.unlisted_bookies_note_ =
         fmt::format("Several bookies run on {}, but only one port is known. List all in clusters[].bookies.urls.\n",
                     formats::one_line(host));
@@ -124,11 +125,11 @@ Result<BookieSet> BookieSet::find(const CompactionContext& context, const settin
     auto& bookie = set.bookies_.emplace_back(context, name, std::move(records[name]));
     if (const auto read = bookie.read(); !read) return read.error();
   }
-  set.sort();
+  set.sort_fullest_first();
   return set;
 }
 
-void BookieSet::sort() {
+void BookieSet::sort_fullest_first() {
   std::ranges::stable_sort(bookies_, std::greater{}, [](const auto& bookie) { return bookie.first().usage(); });
 }
 
@@ -145,7 +146,7 @@ Result<void> BookieSet::read_again() {
     if (!bookie.first().view.reachable || bookie.is_running()) continue;
     if (auto read = bookie.read(); !read) return read;
   }
-  sort();
+  sort_fullest_first();
   return {};
 }
 
@@ -233,12 +234,12 @@ std::string BookieSet::newly_read_only_advice() const {
 
 bool BookieSet::compact() {
   if (const auto done = compact_all(); !done) {
-    stopped_ =
+    early_stop_message_ =
         fmt::format("Compaction stopped: {}. No further bookie was started.\n", formats::one_line(done.error().text()));
   }
   // Read all bookies again for the summary, because even those that were not compacted may have changed.
   const bool is_current = read_again().has_value();
-  return is_current && stopped_.empty() && unlisted_bookies_note_.empty() &&
+  return is_current && early_stop_message_.empty() && unlisted_bookies_note_.empty() &&
          std::ranges::all_of(bookies_, [](const BookieCompactor& bookie) {
            return bookie.is_compacted() && bookie.latest().view.state() == model::BookieState::kWritable;
          });
@@ -248,7 +249,7 @@ bool BookieSet::compact() {
 bool BookieSet::may_lack_writable_bookies() const {
   model::Snapshot snapshot;
   snapshot.bookies = views();
-  snapshot.has_all_bookies = is_complete_;
+  snapshot.has_all_bookies = has_every_bookie_;
   const auto path = pulsar::fixed_path(pulsar::Endpoint::kRuntimeConfiguration);
   if (auto defaults = context_->session.read(path, pulsar::decode_runtime_configuration))
     snapshot.defaults = std::move(*defaults);
@@ -258,8 +259,8 @@ bool BookieSet::may_lack_writable_bookies() const {
 
 Result<void> BookieSet::compact_all() {
   // A broker removes ledgers from the topic's metadata first, and deletes them in the background.
-  constexpr Duration kLedgerDeletion{2000};
-  if (auto paused = context_->pause(kLedgerDeletion); !paused) return paused;
+  constexpr Duration kLedgerDeletionWait{2000};
+  if (auto paused = context_->pause(kLedgerDeletionWait); !paused) return paused;
   if (auto read = read_again(); !read) return read;
   context_->out << "Compacting the bookies\n" << std::flush;
   // Restore writes first: compact each read-only bookie only until it is writable. A whole compaction can take hours.
@@ -289,7 +290,7 @@ std::string BookieSet::summary() const {
   std::string disks;
   for (const auto& bookie : bookies_) disks += format_disk_changes(bookie);
   if (!disks.empty()) disks.insert(0, "Disk usage before and after:\n");
-  return stopped_ + format_notes(bookies_, note_after_compaction) + unlisted_bookies_note_ + disks;
+  return early_stop_message_ + format_notes(bookies_, note_after_compaction) + unlisted_bookies_note_ + disks;
 }
 
 }  // namespace tidemark::daemon

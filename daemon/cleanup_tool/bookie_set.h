@@ -56,15 +56,15 @@ class BookieSet {
 
  private:
   explicit BookieSet(const CompactionContext& context) : context_(&context) {}
-  void sort();
+  void sort_fullest_first();
   bool may_lack_writable_bookies() const;
   Result<void> compact_all();
 
   const CompactionContext* context_;
   std::vector<BookieCompactor> bookies_;
-  bool is_complete_ = false;           // `bookies_` has every bookie in the brokers' list
+  bool has_every_bookie_ = false;      // `bookies_` has every bookie in the brokers' list
   std::string unlisted_bookies_note_;  // a line about bookies whose HTTP port is unknown, or empty
-  std::string stopped_;                // lines that say why compact() stopped early, or empty
+  std::string early_stop_message_;     // lines that say why compact() stopped early, or empty
 };
 
 }  // namespace tidemark::daemon

@@ -7,7 +7,7 @@
 namespace tidemark::daemon {
 
 DaemonHistory::DaemonHistory(std::string path, bool is_required, const cleanup::Plan& plan)
-    : path_(std::move(path)), is_required_(is_required), loaded_version_(version()) {
+    : path_(std::move(path)), is_required_(is_required), loaded_fingerprint_(file_fingerprint()) {
   for (const auto* removal : plan.removals()) {
     for (const auto& cursor : removal->cursors) topics_.insert(cursor.topic);
   }
@@ -17,7 +17,7 @@ Result<std::string> DaemonHistory::load() {
   if (path_.empty())
     return std::string(
         "The daemon's history is not checked. If you run `tidemark serve`, pass its --config or --state.");
-  const auto read_version = version();
+  const auto fingerprint_before_read = file_fingerprint();
   history::History read;
   const auto state = load_saved_state(path_, read, [&](std::string_view topic) { return topics_.contains(topic); });
   if (state.folder_has_no_state_files && !is_required_)
@@ -30,19 +30,19 @@ Result<std::string> DaemonHistory::load() {
             ". Pass --state DIR if the daemon's history is elsewhere, or --set state.path= to continue without it."};
   }
   is_required_ = true;
-  loaded_version_ = read_version;
+  loaded_fingerprint_ = fingerprint_before_read;
   history_ = std::move(read);
   return state.outcome + ".";
 }
 
 Result<const history::History*> DaemonHistory::current() {
-  if (version() != loaded_version_) {
+  if (file_fingerprint() != loaded_fingerprint_) {
     if (const auto loaded = load(); !loaded) return loaded.error();
   }
   return &history_;
 }
 
-DaemonHistory::Version DaemonHistory::version() const {
+DaemonHistory::FileFingerprint DaemonHistory::file_fingerprint() const {
   namespace fs = std::filesystem;
   // Errors can be ignored: each call returns a fixed value for a missing file, so creating the file counts as a change.
   std::error_code ignored;

@@ -29,13 +29,13 @@ class DaemonHistory {
   Result<const history::History*> current();
 
  private:
-  using Version = std::tuple<std::filesystem::file_time_type, std::uintmax_t, std::filesystem::perms>;
-  Version version() const;
+  using FileFingerprint = std::tuple<std::filesystem::file_time_type, std::uintmax_t, std::filesystem::perms>;
+  FileFingerprint file_fingerprint() const;
 
   std::string path_;
   bool is_required_;
   std::set<std::string_view> topics_;
-  Version loaded_version_;
+  FileFingerprint loaded_fingerprint_;
   history::History history_;
 };
 

@@ -40,7 +40,7 @@ using cleanup::Outcome;
 using SteadyClock = std::chrono::steady_clock;
 
 // The exit code if a check, removal or compaction failed or was refused, or if the run stopped early.
-constexpr int kIncomplete = 1;
+constexpr int kExitIncomplete = 1;
 
 std::atomic<bool> interrupted{false};
 
@@ -102,36 +102,36 @@ class Cleanup {
     Preview preview(plan_, cluster_, options_);
     const auto questions = arguments_.approve.empty() ? Questions::kEachGroup : Questions::kOnlyConfirmation;
     auto confirmed =
-        arguments_.yes ? announce(preview)
+        arguments_.yes ? print_bookie_effects(preview)
                        : review_and_confirm(file_, preview, questions, std::bind_front(&Cleanup::check_bookies, this));
-    if (confirmed) options_.write = &*access_;
+    if (confirmed) options_.write = &*write_access_;
     return confirmed;
   }
 
   // True if prepare() has failed because the removal is unsafe for a bookie.
-  bool is_refused() const { return is_refused_; }
+  bool is_removal_refused() const { return is_removal_refused_; }
 
   // Returns the exit code. `wait` limits the wait for the brokers to delete ledgers.
   int run(Duration wait) {
     handle_signals();
-    auto summary = has_plan() ? remove(wait) : cleanup::ExecuteSummary{};
+    auto summary = has_plan() ? execute_removals(wait) : cleanup::ExecuteSummary{};
     if (interrupted) summary.stopped = Error{Errc::kCancelled, "interrupted"};
     if (summary.stopped) {
       std::cerr << "tidemark-cleanup: " << formats::escape_unprintable(summary.stopped->text())
                 << "\nRun the command again to continue.\n";
-      return kIncomplete;
+      return kExitIncomplete;
     }
-    const int status = summary.failed > 0 ? kIncomplete : static_cast<int>(kClean);
+    const int status = summary.failed > 0 ? kExitIncomplete : static_cast<int>(kClean);
     if (!arguments_.apply) {
       std::cout << describe_bookies({summary.removed, summary.storage.predicted()});
-      if (is_refused_) print("With --apply, the removal would be refused. " + std::string(kRemovalRefused));
+      if (is_removal_refused_) print("With --apply, the removal would be refused. " + std::string(kRemovalRefused));
       print("Dry run: nothing was changed. Add --apply to make these changes.");
       return status;
     }
-    const bool compacted = compacts() && bookies_->compact();
+    const bool compacted = should_compact_bookies() && bookies_->compact();
     if (!interrupted) print_prevention_advice();
     const bool is_complete = arguments_.compact ? report_compaction(compacted) : report_bookies();
-    return is_complete ? status : kIncomplete;
+    return is_complete ? status : kExitIncomplete;
   }
 
  private:
@@ -144,7 +144,7 @@ class Cleanup {
       "docs/disk-full.md#with-the-helm-charts-settings.\n";
 
   bool has_plan() const { return !arguments_.plan.empty(); }
-  bool compacts() const { return arguments_.compact && (!has_plan() || cluster_.is_identified()); }
+  bool should_compact_bookies() const { return arguments_.compact && (!has_plan() || cluster_.is_identified()); }
 
   std::string audit_log_path() const {
     if (!arguments_.audit_log.empty()) return arguments_.audit_log;
@@ -155,42 +155,42 @@ class Cleanup {
   // bookie start compacting on its own. If no compaction is due and the plan has no disk usage, the bookies are
   // probably unreachable, so they are skipped to avoid the timeouts.
   Result<void> find_bookies() {
-    if (!compacts() && !plan_.disk) return {};
+    if (!should_compact_bookies() && !plan_.disk) return {};
     auto records = cleanup::read_bookie_records(audit_log_path());
     if (!records) return records.error();
     auto found = BookieSet::find(context_, settings_.cluster, std::move(*records));
-    if (!found) return compacts() || found.error().code() == Errc::kIo ? found.error() : Result<void>{};
+    if (!found) return should_compact_bookies() || found.error().code() == Errc::kIo ? found.error() : Result<void>{};
     bookies_.emplace(std::move(*found));
     if (auto disk = cleanup::fullest_disk(bookies_->views()); disk && disk->size_bytes > 0) plan_.disk = disk;
     return {};
   }
 
-  // Returns lines that describe how `removal` and --compact affect the bookies. Sets `is_refused_`.
+  // Returns lines that describe how `removal` and --compact affect the bookies. Sets `is_removal_refused_`.
   std::string describe_bookies(const cleanup::RemovalTotals& removal) {
     std::string text;
     if (bookies_) bookies_->expect_removal(removal.frees.disk_bytes);
-    if (arguments_.compact) text += compacts() ? bookies_->preview() : std::string(kClusterUnproven);
+    if (arguments_.compact) text += should_compact_bookies() ? bookies_->preview() : std::string(kClusterUnproven);
     if (removal.subscriptions == 0) return text;
     if (!bookies_ || !bookies_->has_admin_api()) return text + std::string(kBookiesUnchecked);
-    if (!compacts()) text += bookies_->restart_advice();
-    is_refused_ = bookies_->removal_risks_data();
+    if (!should_compact_bookies()) text += bookies_->restart_advice();
+    is_removal_refused_ = bookies_->removal_risks_data();
     return text + bookies_->removal_warning();
   }
 
   // Like describe_bookies(), but reads the bookies again first, because a review can take hours. Fails if the removal
   // is refused.
   Result<std::string> check_bookies(const cleanup::RemovalTotals& removal) {
-    if (!compacts() && removal.subscriptions == 0) return std::string();
+    if (!should_compact_bookies() && removal.subscriptions == 0) return std::string();
     if (const auto read = bookies_ ? bookies_->read_again() : Result<void>{}; !read) return read.error();
     auto text = describe_bookies(removal);
-    if (!is_refused_) return text;
+    if (!is_removal_refused_) return text;
     std::cout << text << std::flush;
     return Error{Errc::kConfig, "nothing was removed. " + std::string(kRemovalRefused)};
   }
 
   // With --yes, prints how the cleanup affects the bookies instead of asking for confirmation. Computing the freed
   // bytes takes a dry run, which doubles the requests, so that is done only if the effects depend on the size.
-  Result<void> announce(Preview& preview) {
+  Result<void> print_bookie_effects(Preview& preview) {
     cleanup::RemovalTotals removal{
         static_cast<std::size_t>(std::ranges::count_if(plan_.removals(), &cleanup::PlannedRemoval::approved)), {}};
     if (bookies_ && bookies_->depends_on_freed_bytes()) {
@@ -213,7 +213,7 @@ class Cleanup {
 
   // Prints the outcome of --compact. Returns `compacted`.
   bool report_compaction(bool compacted) const {
-    if (!compacts()) {
+    if (!should_compact_bookies()) {
       std::cout << "\n"
                 << kClusterUnproven << "If this is the right cluster, compact without the plan:\n"
                 << compact_command();
@@ -269,14 +269,14 @@ class Cleanup {
     print("Audit log: " + path);
     auto audit = cleanup::AuditLog::open(path, session_.url());
     if (!audit) return audit.error();
-    access_ =
+    write_access_ =
         cleanup::WriteAccess{[this](const std::string& target) { return session_.send(http::Method::kDelete, target); },
                              std::move(*audit), arguments_.rate};
-    context_.audit = &access_->audit;
+    context_.audit = &write_access_->audit;
     return {};
   }
 
-  cleanup::ExecuteSummary remove(Duration wait) {
+  cleanup::ExecuteSummary execute_removals(Duration wait) {
     cleanup::Removals declined;
     cleanup::Removals removals;
     std::ranges::partition_copy(plan_.removals(), std::back_inserter(declined), std::back_inserter(removals),
@@ -306,7 +306,7 @@ class Cleanup {
     if (summary.waiting.subscriptions > 0 && approved == 0)
       print("To approve a group, set `approved: true` in the plan, pass --approve GLOB, or use --apply on a terminal.");
     if (arguments_.apply) {
-      wait_for_ledgers(summary.storage, wait);
+      wait_for_ledger_deletion(summary.storage, wait);
     } else if (summary.removed > 0) {
       print(cleanup::disk_estimate_text(plan_.disk, summary.storage.predicted()));
     }
@@ -321,7 +321,7 @@ class Cleanup {
     return text;
   }
 
-  void wait_for_ledgers(cleanup::StorageMeter& storage, Duration wait) {
+  void wait_for_ledger_deletion(cleanup::StorageMeter& storage, Duration wait) {
     constexpr Duration kFirstPause{100};
     constexpr Duration kMaxPause{3000};
     const auto end = SteadyClock::now() + wait;
@@ -342,7 +342,7 @@ class Cleanup {
   }
 
   void print_prevention_advice() {
-    constexpr std::size_t kMaxScans = 3;
+    constexpr std::size_t kMaxNamespacesToScan = 3;
     std::map<std::string_view, std::string> largest_by_advice;
     std::set<std::string> namespaces;
     for (const auto& group : plan_.groups) {
@@ -352,7 +352,7 @@ class Cleanup {
       // namespace from a topic name with an extra slash, "persistent://a/b/c/d".
       const bool may_be_clean =
           !partly_cleaned_namespaces_.contains(group.ns) && !cleanup::is_three_part_namespace(group.ns);
-      if (may_be_clean && namespaces.size() < kMaxScans) namespaces.insert(group.ns);
+      if (may_be_clean && namespaces.size() < kMaxNamespacesToScan) namespaces.insert(group.ns);
     }
     if (!largest_by_advice.empty()) std::cout << "\nTo prevent new leaks:\n";
     for (const auto& [advice, name] : largest_by_advice) print(fmt::format("  {}: {}", name, advice));
@@ -384,10 +384,10 @@ class Cleanup {
   cleanup::ClusterReader cluster_;
   DaemonHistory history_;
   cleanup::ExecuteOptions options_;
-  std::optional<cleanup::WriteAccess> access_;  // empty in a dry run
+  std::optional<cleanup::WriteAccess> write_access_;  // empty in a dry run
   CompactionContext context_;
   std::optional<BookieSet> bookies_;  // empty if the bookies were not read
-  bool is_refused_ = false;
+  bool is_removal_refused_ = false;
   std::set<const cleanup::PlannedRemoval*> removed_;
   // The namespaces in which at least one of the plan's subscriptions was not removed.
   std::set<std::string_view> partly_cleaned_namespaces_;
@@ -417,9 +417,9 @@ Result<int> run_cleanup(const CleanupArguments& arguments) {
   Cleanup cleanup(arguments, *settings, *file, **session);
   const auto prepared = cleanup.prepare();
   if (prepared) return cleanup.run(*wait);
-  if (!cleanup.is_refused()) return prepared.error();
+  if (!cleanup.is_removal_refused()) return prepared.error();
   print_error(prepared.error());
-  return kIncomplete;
+  return kExitIncomplete;
 }
 
 }  // namespace
@@ -435,5 +435,5 @@ int main(int argc, char** argv) try {
   return program::exit_code_of(status.error());
 } catch (const std::exception& error) {
   std::cerr << "tidemark-cleanup: internal error: " << error.what() << std::endl;
-  return tidemark::daemon::kIncomplete;
+  return tidemark::daemon::kExitIncomplete;
 }

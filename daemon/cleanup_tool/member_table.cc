@@ -21,7 +21,8 @@ using cleanup::PlannedRemoval;
 
 // Sums the field `value` over the subscription's partitions. Returns nullopt if any partition's value is unknown, or if
 // the sum overflows, which an edited plan can cause.
-std::optional<std::int64_t> total_of(const PlannedRemoval& member, std::optional<std::int64_t> PlannedCursor::* value) {
+std::optional<std::int64_t> sum_over_partitions(const PlannedRemoval& member,
+                                                std::optional<std::int64_t> PlannedCursor::* value) {
   std::int64_t total = 0;
   for (const auto& cursor : member.cursors) {
     const auto& own = cursor.*value;
@@ -33,10 +34,10 @@ std::optional<std::int64_t> total_of(const PlannedRemoval& member, std::optional
 
 std::string age_cell(Duration age) { return age.count() > 0 ? format_duration(age) : "-"; }
 
-std::vector<std::string> values_of(const PlannedRemoval& member, TimeMs now) {
+std::vector<std::string> state_and_backlog_cells(const PlannedRemoval& member, TimeMs now) {
   const std::string about = std::ranges::any_of(member.cursors, &PlannedCursor::unloaded) ? "~" : "";
-  const auto bytes = total_of(member, &PlannedCursor::backlog_bytes);
-  const auto entries = total_of(member, &PlannedCursor::backlog_entries);
+  const auto bytes = sum_over_partitions(member, &PlannedCursor::backlog_bytes);
+  const auto entries = sum_over_partitions(member, &PlannedCursor::backlog_entries);
   return {member.state, bytes ? about + format_bytes(*bytes) : "unknown",
           entries ? about + std::to_string(*entries) : "unknown", age_cell(member.backlog_age()),
           age_cell(Duration{now - member.inactive_since_ms})};
@@ -49,7 +50,7 @@ std::vector<std::size_t> largest_first(const cleanup::PlannedGroup& group) {
   std::iota(order.begin(), order.end(), std::size_t{0});
   // A subscription whose backlog size is unknown comes first, because it may be the largest.
   std::ranges::stable_sort(order, std::greater<>(), [&](std::size_t index) {
-    return total_of(group.members[index], &PlannedCursor::backlog_bytes).value_or(INT64_MAX);
+    return sum_over_partitions(group.members[index], &PlannedCursor::backlog_bytes).value_or(INT64_MAX);
   });
   return order;
 }
@@ -68,7 +69,7 @@ std::string member_table(const cleanup::PlannedGroup& group, TimeMs now, std::si
     row.head = fmt::format("  {}{}", rows.size() + 1, member.kept ? " (kept)" : "");
     row.names.emplace_back(model::without_domain(member.topic).substr(group.ns.size() + 1));
     if (has_own_names) row.names.push_back(member.subscription);
-    row.values = values_of(member, now);
+    row.values = state_and_backlog_cells(member, now);
     rows.push_back(std::move(row));
   }
   return report::render_table(header, std::move(rows), width, false);

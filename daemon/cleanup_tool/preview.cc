@@ -14,7 +14,7 @@ Result<Preview::Effects> Preview::predict_approved_removals(const std::set<std::
   auto options = options_;
   Effects total;
   for (const auto& removals : cleanup::removals_by_topic(approved)) {
-    auto& effects = known_[removals];
+    auto& effects = cached_effects_[removals];
     if (effects.outcomes.empty()) {
       options.report = [&](const auto& removal, const auto& outcome) {
         effects.outcomes.emplace(&removal, outcome);

@@ -33,7 +33,7 @@ class Preview {
   const cleanup::Plan& plan_;
   cleanup::ClusterReader& cluster_;
   cleanup::ExecuteOptions options_;
-  std::map<cleanup::Removals, Effects> known_;  // cached results, by the approved removals of one topic
+  std::map<cleanup::Removals, Effects> cached_effects_;  // cached results, by the approved removals of one topic
 };
 
 }  // namespace tidemark::daemon

@@ -17,8 +17,8 @@ class ProgressLines {
   void advance() {
     constexpr std::chrono::seconds kInterval{2};
     const auto now = std::chrono::steady_clock::now();
-    if (++done_ >= total_ || now - printed_ < kInterval) return;
-    printed_ = now;
+    if (++done_ >= total_ || now - last_print_time_ < kInterval) return;
+    last_print_time_ = now;
     const auto left = (now - started_) * (static_cast<double>(total_ - done_) / static_cast<double>(done_));
     std::cout << "Progress: " << done_ << " of " << total_ << " subscriptions, about "
               << format_duration(std::chrono::ceil<std::chrono::seconds>(left)) << " remaining." << std::endl;
@@ -28,7 +28,7 @@ class ProgressLines {
   std::size_t total_;
   std::size_t done_ = 0;
   std::chrono::steady_clock::time_point started_ = std::chrono::steady_clock::now();
-  std::chrono::steady_clock::time_point printed_ = started_;
+  std::chrono::steady_clock::time_point last_print_time_ = started_;
 };
 
 }  // namespace tidemark::daemon

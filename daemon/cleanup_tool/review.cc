@@ -30,7 +30,7 @@ using cleanup::Outcome;
 using cleanup::PlannedGroup;
 using cleanup::PlannedRemoval;
 
-void say(const std::string& text, std::size_t indent = 0) {
+void print_dialog_text(const std::string& text, std::size_t indent = 0) {
   std::cerr << report::wrap(formats::escape_unprintable(text), terminal_options().width, indent);
 }
 
@@ -90,7 +90,7 @@ struct GroupEffects {
       if (outcome.passed_checks() || outcome.kind == Outcome::kFailed) ++removed.subscriptions;
       if (outcome.kind == Outcome::kSkipped) kept[outcome.detail].insert(member.subscription);
       if (outcome.kind == Outcome::kFailed) {
-        unchecked = outcome.detail;
+        last_check_error = outcome.detail;
         removed.frees.known = false;
       }
     }
@@ -103,14 +103,15 @@ struct GroupEffects {
                           abbreviated_name_list({kept_on_request.begin(), kept_on_request.end()}) + " (your choice)");
     for (const auto& [reason, names] : kept | std::views::take(kMaxReasons))
       print_labeled_field("Kept:", abbreviated_name_list(names) + ": " + reason);
-    if (!unchecked.empty()) print_labeled_field("Error:", "Not every member could be checked: " + unchecked);
+    if (!last_check_error.empty())
+      print_labeled_field("Error:", "Not every member could be checked: " + last_check_error);
   }
 
   std::size_t approved = 0;
   cleanup::RemovalTotals removed;
   std::vector<std::string> kept_on_request;
   std::map<std::string, std::set<std::string_view>> kept;  // subscription names by reason
-  std::string unchecked;                                   // the error of the last check that failed
+  std::string last_check_error;                            // the error of the last check that failed
 };
 
 void print_warnings(const Preview::Effects& effects) {
@@ -166,8 +167,8 @@ class Review {
         approve_members(group);
         answered_earlier_.insert(&group);
       }
-      say("Nothing is removed until you confirm at the end. Your answers are saved in the plan.");
-      say(std::string(cleanup::kGeneralCaution));
+      print_dialog_text("Nothing is removed until you confirm at the end. Your answers are saved in the plan.");
+      print_dialog_text(std::string(cleanup::kGeneralCaution));
       index = next_unanswered(0);
     }
     while (true) {
@@ -196,13 +197,13 @@ class Review {
         case Answer::kNone:
           return index;
         case Answer::kUnconfirmed:
-          say(fmt::format("Answered yes, but not confirmed yet: {} in {}", group.name, group.ns));
+          print_dialog_text(fmt::format("Answered yes, but not confirmed yet: {} in {}", group.name, group.ns));
           break;
         case Answer::kApproved:
-          say(fmt::format("Already approved: {} in {}", group.name, group.ns));
+          print_dialog_text(fmt::format("Already approved: {} in {}", group.name, group.ns));
           break;
         case Answer::kDeclined:
-          say(fmt::format("Already declined: {} in {}", group.name, group.ns));
+          print_dialog_text(fmt::format("Already declined: {} in {}", group.name, group.ns));
           break;
       }
     }
@@ -224,7 +225,8 @@ class Review {
   }
 
   // Prints a group's details. `without` and `with` are the dry run results without and with this group approved.
-  void describe(const PlannedGroup& group, const Preview::Effects& without, const Preview::Effects& with) const {
+  void print_group_details(const PlannedGroup& group, const Preview::Effects& without,
+                           const Preview::Effects& with) const {
     const GroupEffects own(group, with);
     print_labeled_field("Members:", cleanup::members_text(group.members));
     if (group.not_listed > 0)
@@ -234,7 +236,7 @@ class Review {
     const auto connected = std::ranges::count(with.connected, pattern, cleanup::pattern_of);
     const auto on_topics = fmt::format("{} of this group on these topics", counted(connected, "subscription"));
     const auto elsewhere = fmt::format("; {} in the whole namespace when the plan was written", group.connected);
-    print_labeled_field("Connected:", (own.unchecked.empty() ? on_topics : "unknown") +
+    print_labeled_field("Connected:", (own.last_check_error.empty() ? on_topics : "unknown") +
                                           (std::cmp_greater(group.connected, connected) ? elsewhere : ""));
     print_labeled_field("Age:", cleanup::ages_text(group.members, plan_.created_ms));
     print_labeled_field("Owner:", group.owner.empty() && group.last_consumer.empty() ? "unknown" : group.owner);
@@ -252,31 +254,32 @@ class Review {
   void list_members(const PlannedGroup& group, std::size_t max_rows) const {
     std::cerr << member_table(group, plan_.created_ms, max_rows, terminal_options().width);
     if (group.members.size() > max_rows)
-      say(fmt::format("Type 'list' to see {}.", counted(group.members.size() - max_rows, "more member")));
-    if (group.members.size() > 1) say("To keep single members, type 'keep' and their numbers, such as 'keep 2'.");
+      print_dialog_text(fmt::format("Type 'list' to see {}.", counted(group.members.size() - max_rows, "more member")));
+    if (group.members.size() > 1)
+      print_dialog_text("To keep single members, type 'keep' and their numbers, such as 'keep 2'.");
   }
 
-  Result<void> show(std::size_t index) {
+  Result<void> show_group(std::size_t index) {
     constexpr std::size_t kShownMembers = 5;
     auto& group = plan_.groups[index];
     std::cerr << "\n";
-    say(fmt::format("[{}/{}] {} in {}", index + 1, plan_.groups.size(), group.name, group.ns));
+    print_dialog_text(fmt::format("[{}/{}] {} in {}", index + 1, plan_.groups.size(), group.name, group.ns));
     const auto without = effects_assuming_approval(group, false);
     if (!without) return without.error();
     const auto with = effects_assuming_approval(group, true);
     if (!with) return with.error();
-    describe(group, *without, *with);
+    print_group_details(group, *without, *with);
     list_members(group, kShownMembers);
     return {};
   }
 
   Result<Step> ask_about(std::size_t index) {
     auto& group = plan_.groups[index];
-    if (const auto shown = show(index); !shown) return shown.error();
+    if (const auto shown = show_group(index); !shown) return shown.error();
     while (true) {
       const auto answer = ask("Remove? [y]es, [n]o, [l]ist, [b]ack, [q]uit: ");
-      if (matches_answer(answer, "yes")) return decide(group, Answer::kUnconfirmed);
-      if (matches_answer(answer, "no")) return decide(group, Answer::kDeclined);
+      if (matches_answer(answer, "yes")) return record_group_answer(group, Answer::kUnconfirmed);
+      if (matches_answer(answer, "no")) return record_group_answer(group, Answer::kDeclined);
       if (matches_answer(answer, "back")) return Step::kBack;
       if (matches_answer(answer, "quit")) return Step::kQuit;
       const auto words = words_of(answer);
@@ -286,25 +289,25 @@ class Review {
         continue;
       }
       if (!matches_answer(words.front(), "keep")) {
-        say("Type one of the letters in brackets, or 'keep' and member numbers.");
+        print_dialog_text("Type one of the letters in brackets, or 'keep' and member numbers.");
         continue;
       }
       if (!keep_members(group, {words.begin() + 1, words.end()})) {
-        say(fmt::format("No member was kept. Type 'keep' and numbers from 1 to {}, or 'keep none'.",
-                        group.members.size()));
+        print_dialog_text(fmt::format("No member was kept. Type 'keep' and numbers from 1 to {}, or 'keep none'.",
+                                      group.members.size()));
         continue;
       }
       // The selected members have changed, so the group must be approved again.
-      decide(group, group.answer == Answer::kDeclined ? Answer::kDeclined : Answer::kNone);
-      if (const auto shown = show(index); !shown) return shown.error();
+      record_group_answer(group, group.answer == Answer::kDeclined ? Answer::kDeclined : Answer::kNone);
+      if (const auto shown = show_group(index); !shown) return shown.error();
     }
   }
 
   void save() {
-    if (const auto saved = file_.save(); !saved) say("The answer is not saved: " + saved.error().text());
+    if (const auto saved = file_.save(); !saved) print_dialog_text("The answer is not saved: " + saved.error().text());
   }
 
-  Step decide(PlannedGroup& group, Answer answer) {
+  Step record_group_answer(PlannedGroup& group, Answer answer) {
     group.set_answer(answer);
     if (answer == Answer::kUnconfirmed) approve_members(group);
     answered_earlier_.erase(&group);
@@ -346,8 +349,8 @@ class Review {
       const GroupEffects own(group, *effects);
       if (own.approved == 0) continue;
       count += own.removed.subscriptions;
-      say(fmt::format("To remove: {} in {}, {}, {}", group.name, group.ns,
-                      counted(own.removed.subscriptions, "subscription"), to_text(own.removed.frees)));
+      print_dialog_text(fmt::format("To remove: {} in {}, {}, {}", group.name, group.ns,
+                                    counted(own.removed.subscriptions, "subscription"), to_text(own.removed.frees)));
       if (answered_earlier_.contains(&group))
         print_labeled_field(
             "Warning:", "This answer is from an earlier run that was never confirmed. Check that it is still right.");
@@ -358,9 +361,9 @@ class Review {
     if (!bookies) return bookies.error();
     std::cerr << *bookies;
     if (!effects->outcomes.empty()) {
-      say(cleanup::disk_estimate_text(plan_.disk, effects->removed.frees));
-      say(fmt::format("Remove {} and free {}? Unread messages cannot be recovered.", counted(count, "subscription"),
-                      to_text(effects->removed.frees)));
+      print_dialog_text(cleanup::disk_estimate_text(plan_.disk, effects->removed.frees));
+      print_dialog_text(fmt::format("Remove {} and free {}? Unread messages cannot be recovered.",
+                                    counted(count, "subscription"), to_text(effects->removed.frees)));
     } else if (bookies->empty()) {
       return Step::kNext;  // There is nothing to confirm.
     }
@@ -384,7 +387,7 @@ class Review {
   std::set<const PlannedGroup*> answered_earlier_;  // approved in an earlier run that was never confirmed
 };
 
-bool is_named_by(const std::string& glob, const PlannedGroup& group) {
+bool is_name_of_group(const std::string& glob, const PlannedGroup& group) {
   // A group with one member has two names: the plan shows the subscription's name, such as "web-1f3a9c", and a scan may
   // show its pattern, "web-*". Accept both.
   return glob == group.name || glob == group.members.front().group;
@@ -392,15 +395,15 @@ bool is_named_by(const std::string& glob, const PlannedGroup& group) {
 
 // Returns the subscriptions that an --approve glob selects. A glob that equals a group's name, such as "web-*", selects
 // only that group, and not an unrelated subscription such as "web-admin".
-std::vector<PlannedRemoval*> matches_of(const std::string& glob, cleanup::Plan& plan) {
+std::vector<PlannedRemoval*> removals_matching_glob(const std::string& glob, cleanup::Plan& plan) {
   const bool is_group_name =
-      std::ranges::any_of(plan.groups, [&](const auto& group) { return is_named_by(glob, group); }) ||
+      std::ranges::any_of(plan.groups, [&](const auto& group) { return is_name_of_group(glob, group); }) ||
       std::ranges::any_of(plan.skipped, [&](const auto& one) { return glob == cleanup::pattern_of(one.subscription); });
   std::vector<PlannedRemoval*> matches;
   for (auto& group : plan.groups) {
     for (auto& member : group.members) {
       const bool is_match = is_group_name
-                                ? is_named_by(glob, group) || glob == detect::glob_of_name(member.subscription)
+                                ? is_name_of_group(glob, group) || glob == detect::glob_of_name(member.subscription)
                                 : detect::glob_matches(glob, member.subscription, member.group);
       if (is_match) matches.push_back(&member);
     }
@@ -432,7 +435,7 @@ Result<std::string> approve_matching(const std::vector<std::string>& globs, Plan
   }
   std::string text;
   for (const auto& glob : globs) {
-    const auto matches = matches_of(glob, file.plan);
+    const auto matches = removals_matching_glob(glob, file.plan);
     if (matches.empty())
       return Error{
           Errc::kConfig,

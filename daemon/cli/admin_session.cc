@@ -41,11 +41,11 @@ Result<std::unique_ptr<AdminSession>> AdminSession::create(const settings::Setti
   session->request_timeout_ = settings.poll.request_timeout;
   const auto poll = inventory_options_of(settings, cluster, *connection);
   const collect::RequestLimits limits{poll.requests_in_flight, poll.topic_rate(SIZE_MAX), poll.metadata_rate(SIZE_MAX)};
-  session->seed_ = connection->seed;
+  session->configured_origin_ = connection->seed;
   session->client_ = std::move(*client);
   session->fetcher_.emplace(session->io_.get_executor(), *session->client_, connection->credentials, connection->seed,
                             connection->bookies, settings.poll);
-  session->admin_client_.emplace(*session->fetcher_, session->no_observer_, settings.poll.request_timeout, limits);
+  session->admin_client_.emplace(*session->fetcher_, session->no_op_observer_, settings.poll.request_timeout, limits);
   // Send requests to the configured URL, and follow redirects only to listed brokers. The broker list is empty until
   // read_broker_list() runs, so until then a redirect cannot take the credentials to another host.
   session->fetcher_->route_through_configured_url(true, /*has_broker_list=*/true);
@@ -62,7 +62,7 @@ void AdminSession::wait_for_completion(boost::asio::awaitable<void> work) {
 }
 
 boost::asio::awaitable<std::string> AdminSession::read_body(std::string path) {
-  const collect::QueueId queue{seed_.authority()};
+  const collect::QueueId queue{configured_origin_.authority()};
   auto status = collect::JobStatus::kDone;
   auto reply = co_await fetch(http::Method::kGet, std::move(path), queue, &status);
   co_return std::move(reply.body);
@@ -110,7 +110,7 @@ std::string AdminSession::broker_metric(const std::string& broker, std::string_v
   // case, also request `broker` directly. Its address is unverified and must not receive credentials, so the second
   // request uses Target::kBookie, which sends none.
   bool succeeded = read(model::Target::kBroker);
-  if (!has_broker_list_ && broker != seed_.authority()) succeeded = read(model::Target::kBookie);
+  if (!has_broker_list_ && broker != configured_origin_.authority()) succeeded = read(model::Target::kBookie);
   if (!succeeded) brokers_without_metrics_.insert(broker);
   return found;
 }
@@ -121,12 +121,12 @@ cleanup::Get AdminSession::async_get() {
 
 cleanup::Reply AdminSession::send(http::Method method, const std::string& path) {
   auto reply = wait_for(fetch_from_any_broker(method, path));
-  if (reply.may_repeat) ++delays_;
+  if (reply.may_repeat) ++delayed_request_count_;
   return reply;
 }
 
 boost::asio::awaitable<cleanup::Reply> AdminSession::fetch_from_any_broker(http::Method method, std::string path) {
-  const collect::QueueId queue{seed_.authority()};
+  const collect::QueueId queue{configured_origin_.authority()};
   auto status = collect::JobStatus::kDone;
   auto reply = co_await fetch(method, path, queue, &status);
   // A rejected redirect may lead to a broker that is not in the broker list yet, so refresh the list and retry.
@@ -173,13 +173,14 @@ boost::asio::awaitable<cleanup::Reply> AdminSession::fetch(http::Method method, 
                                                            collect::QueueId queue, collect::JobStatus* status) {
   cleanup::Reply reply;
   if (*status == collect::JobStatus::kPostponed) co_return reply;
-  const inventory::Request request{cleanup_route_of(path), model::Target::kBroker, seed_.authority(), path};
+  const inventory::Request request{cleanup_route_of(path), model::Target::kBroker, configured_origin_.authority(),
+                                   path};
   const collect::Call call{request, queue, http::append_to(reply.body), [&reply] { reply.body.clear(); }, method};
   const auto started = admin_client_->now();
   const auto response = co_await admin_client_->send(call);
   // If the request waited over two seconds to be sent, a consumer may have connected meanwhile. Raising the counter
   // makes the cleanup repeat its safety checks. Shorter waits are normal under the rate limit.
-  if (response.attempt.sent - started > std::chrono::seconds{2}) ++delays_;
+  if (response.attempt.sent - started > std::chrono::seconds{2}) ++delayed_request_count_;
   if (response.delivery == collect::Delivery::kPostponed) *status = collect::JobStatus::kPostponed;
   reply.may_repeat = response.delivery == collect::Delivery::kRepeatable;
   const auto& head = response.attempt.head;

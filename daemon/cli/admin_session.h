@@ -25,7 +25,7 @@ class AdminSession final : public cleanup::AdminApi {
   static Result<std::unique_ptr<AdminSession>> create(const settings::Settings& settings,
                                                       const settings::Cluster& cluster);
 
-  std::int64_t delays() const override { return delays_; }
+  std::int64_t delays() const override { return delayed_request_count_; }
   cleanup::Get async_get() override;
   void wait_for_completion(boost::asio::awaitable<void> work) override;
   std::string broker_metric(const std::string& broker, std::string_view name) override;
@@ -43,8 +43,8 @@ class AdminSession final : public cleanup::AdminApi {
   cleanup::Reply get_from_bookie(const std::string& name, const std::string& path);
   cleanup::Reply put_to_bookie(const std::string& name, const std::string& path, const std::string& json);
 
-  std::string url() const { return seed_.url(); }
-  std::string authority() const { return seed_.authority(); }
+  std::string url() const { return configured_origin_.url(); }
+  std::string authority() const { return configured_origin_.authority(); }
 
  private:
   boost::asio::awaitable<void> read_broker_list();
@@ -60,14 +60,14 @@ class AdminSession final : public cleanup::AdminApi {
 
   boost::asio::io_context io_{1};
   bool has_broker_list_ = false;
-  std::int64_t delays_ = 0;
+  std::int64_t delayed_request_count_ = 0;
   std::set<std::string> brokers_without_metrics_;  // brokers whose /metrics request failed; it is not repeated
   std::string last_redirected_delete_path_;        // the path of the last DELETE whose redirect was rejected
   // The cluster's configured URL.
-  urls::Origin seed_;
+  urls::Origin configured_origin_;
   std::unique_ptr<http::Client> client_;
   std::optional<collect::Fetcher> fetcher_;
-  collect::Observer no_observer_;
+  collect::Observer no_op_observer_;
   std::optional<collect::AdminClient> admin_client_;
   std::unique_ptr<http::Client> bookie_client_;
   std::map<std::string, urls::Origin> bookies_;

@@ -77,8 +77,8 @@ Result<void> override_url(settings::Cluster& cluster, const std::string& url) {
   return {};
 }
 
-Error contradiction(const std::string& flag, const std::string& value, const std::string& other,
-                    const std::string& name) {
+Error conflicting_flags_error(const std::string& flag, const std::string& value, const std::string& other,
+                              const std::string& name) {
   return {Errc::kConfig, flag + ": '" + value + "' and " + other + " '" + name + "' contradict each other"};
 }
 
@@ -227,7 +227,7 @@ Result<inventory::Filter> parse_filter(const FilterArguments& text) {
     return Error{Errc::kConfig, "--namespace: '" + filter.ns + "' must have the form tenant/namespace"};
   }
   if (!filter.tenant.empty() && !filter.ns.empty() && !filter.ns.starts_with(filter.tenant + "/")) {
-    return contradiction("--tenant", filter.tenant, "--namespace", filter.ns);
+    return conflicting_flags_error("--tenant", filter.tenant, "--namespace", filter.ns);
   }
   if (filter.topic.empty()) return filter;
   if (filter.topic.find("://") == std::string::npos) filter.topic = "persistent://" + filter.topic;
@@ -238,10 +238,10 @@ Result<inventory::Filter> parse_filter(const FilterArguments& text) {
                      "' must have the form persistent://tenant/namespace/topic, or topic://... if it is scalable"};
   }
   if (!filter.tenant.empty() && filter.tenant != name->tenant) {
-    return contradiction("--tenant", filter.tenant, "--topic", text.topic);
+    return conflicting_flags_error("--tenant", filter.tenant, "--topic", text.topic);
   }
   if (!filter.ns.empty() && filter.ns != name->ns && !name->ns.starts_with(filter.ns + "/")) {
-    return contradiction("--namespace", filter.ns, "--topic", text.topic);
+    return conflicting_flags_error("--namespace", filter.ns, "--topic", text.topic);
   }
   return filter;
 }

@@ -17,7 +17,7 @@ namespace tidemark::daemon {
 namespace {
 
 constexpr Duration kRedrawInterval{200};
-constexpr Duration kFirstPreview{5000};
+constexpr Duration kFirstPreviewDelay{5000};
 constexpr Duration kPreviewInterval{10000};
 // If a request has been pending for this long, the progress line shows "waiting for SERVER" instead of the ETA.
 constexpr Duration kStalledAfter{3000};
@@ -41,7 +41,7 @@ void ProgressBar::show() {
 
 void ProgressBar::print_preview(std::size_t width) {
   queue_run_time_ += kRedrawInterval;
-  if (queue_run_time_ % kPreviewInterval != kFirstPreview) return;
+  if (queue_run_time_ % kPreviewInterval != kFirstPreviewDelay) return;
   const auto text = preview_(width);
   if (queue_run_time_ < next_preview_) return;
   next_preview_ = 3 * queue_run_time_;

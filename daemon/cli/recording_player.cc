@@ -104,14 +104,15 @@ class Player {
 
   void record_status(const model::Exchange& exchange) {
     if (exchange.status == 0) return;
-    if (exchange.status == 200) has_success_ = true;
+    if (exchange.status == 200) has_successful_response_ = true;
     if (!first_http_error_ && exchange.status != 200)
       first_http_error_ = fmt::format("{} on {}", exchange.status, exchange.path);
   }
 
   // Explains why the recording contains no cluster data.
   Error no_data_error() const {
-    if (has_success_) return {Errc::kMalformed, recording_.file + ": the recorded responses contain no cluster data"};
+    if (has_successful_response_)
+      return {Errc::kMalformed, recording_.file + ": the recorded responses contain no cluster data"};
     if (!first_http_error_) return {Errc::kNetwork, recording_.file + ": no broker responded during the recording"};
     return {Errc::kNetwork,
             recording_.file + ": every recorded request failed; the first error is HTTP " + *first_http_error_};
@@ -135,7 +136,7 @@ class Player {
   std::optional<TimeMs> current_poll_ms_;
   ReplayResult result_;
   bool has_cluster_data_ = false;
-  bool has_success_ = false;
+  bool has_successful_response_ = false;
   std::optional<std::string> first_http_error_;
 };
 

@@ -115,7 +115,7 @@ std::string describe_failure(const EndpointObserver::Responses& responses, const
 }
 
 // Returns the error of the first failed request to `endpoint`, or an empty string.
-std::string problem_at(Endpoint endpoint, const collect::Problems& problems) {
+std::string first_error_of_endpoint(Endpoint endpoint, const collect::Problems& problems) {
   const auto failed = std::ranges::find(problems, endpoint, [](const auto& one) { return one.first.endpoint; });
   return failed == problems.end() ? "" : failed->second;
 }
@@ -127,7 +127,7 @@ void print_endpoint(const EndpointInfo& info, const EndpointObserver& observer, 
     std::cout << fmt::format("  -     {:<30} not tested; the poll did not need this endpoint\n", info.title);
     return;
   }
-  const auto problem = problem_at(info.endpoint, problems);
+  const auto problem = first_error_of_endpoint(info.endpoint, problems);
   if (responses->succeeded() && responses->denials == 0 && problem.empty()) {
     std::cout << fmt::format("  ok    {}\n", info.title);
     return;
@@ -140,7 +140,7 @@ void print_endpoint(const EndpointInfo& info, const EndpointObserver& observer, 
 // Prints the first denied request, whose error names the cause and the fix.
 void print_first_denial(const PollResult& result, const EndpointObserver& observer) {
   for (const auto& info : kEndpoints) {
-    const auto problem = problem_at(info.endpoint, result.problems);
+    const auto problem = first_error_of_endpoint(info.endpoint, result.problems);
     if (observer.responses_of(info.endpoint).denials == 0 || problem.empty()) continue;
     std::cout << "  first denial: " << problem << "\n";
     return;

@@ -205,7 +205,7 @@ Result<void> back_up_answers(const std::string& file) {
   return {};
 }
 
-Result<void> write(const std::string& text, const std::string& file) {
+Result<void> back_up_and_write(const std::string& text, const std::string& file) {
   if (auto saved = back_up_answers(file); !saved) return saved;
   OutputFile out;
   if (auto opened = out.open(file, OutputFile::Mode::kAtomic); !opened) return opened;
@@ -259,7 +259,7 @@ void print_reclaimable_shortfall(const cleanup::Plan& plan, const results::Evalu
 }
 
 // Prints how many suspect, idle and unknown subscriptions the default plan omits.
-void print_omitted(const results::Evaluation& evaluation) {
+void print_omitted_subscription_counts(const results::Evaluation& evaluation) {
   results::StateCounts omitted;
   auto unknown = evaluation.totals().subscriptions.by_state[model::State::kUnknown];
   evaluation.for_each_subscription(results::with_findings(), [&](const results::Subscription& one) {
@@ -345,7 +345,7 @@ int run(const PlanArguments& command) {
   if (*expire) {
     const auto result = cleanup::what_if(*input->snapshot, *input->evaluation, **expire);
     const auto written =
-        write(json ? cleanup::what_if_json(result) + "\n" : cleanup::what_if_text(result), command.out);
+        back_up_and_write(json ? cleanup::what_if_json(result) + "\n" : cleanup::what_if_text(result), command.out);
     return written ? status() : fail(written.error());
   }
   if (const auto matched = check_each_glob_matches(options->globs, *input); !matched) return fail(matched.error());
@@ -355,12 +355,13 @@ int run(const PlanArguments& command) {
   }
   auto plan = cleanup::make_plan(*input->snapshot, *input->evaluation, *options);
   carry_over_declines(command.out, plan);
-  if (const auto written = write(plan_text(plan, command.format), command.out); !written) return fail(written.error());
+  if (const auto written = back_up_and_write(plan_text(plan, command.format), command.out); !written)
+    return fail(written.error());
   print_contents(plan);
   print_incomplete_plan_notes(*input);
   if (options->globs.empty()) {
     print_reclaimable_shortfall(plan, *input->evaluation, options->min_bytes > 0);
-    print_omitted(*input->evaluation);
+    print_omitted_subscription_counts(*input->evaluation);
   }
   if (plan.groups.empty()) {
     print_next_step_after_empty_plan(

@@ -58,7 +58,9 @@ report::HistoryUsage history_usage(history::History& history) {
 }
 
 // True if a Prometheus query failed for any reason other than being cancelled by stop().
-bool is_reportable(const std::optional<Error>& problem) { return problem && problem->code() != Errc::kCancelled; }
+bool failed_without_cancellation(const std::optional<Error>& problem) {
+  return problem && problem->code() != Errc::kCancelled;
+}
 
 inventory::Options with_overrides(inventory::Options options, const MonitorOptions& overrides) {
   options.single_scan = overrides.single_scan;
@@ -126,7 +128,7 @@ ClusterMonitor::ClusterMonitor(const asio::any_io_executor& io, asio::thread_poo
                                report::SelfMetrics& metrics, const MonitorOptions& options,
                                const Connection& connection, Clients clients, detect::Patterns patterns)
     : pool_(pool),
-      serving_(options.serving),
+      is_daemon_(options.serving),
       detail_(options.detail),
       address_(connection.seed.authority()),
       invocation_(options.invocation),
@@ -158,8 +160,8 @@ void ClusterMonitor::add_unmonitored_bookies_problem(collect::Problems& problems
       host, inventory_.options().bookie_metrics_port);
 }
 
-asio::awaitable<void> ClusterMonitor::restore(std::shared_ptr<const model::Snapshot> snapshot,
-                                              prometheus_reader::Deadline deadline) {
+asio::awaitable<void> ClusterMonitor::restore_cursors_from_prometheus(std::shared_ptr<const model::Snapshot> snapshot,
+                                                                      prometheus_reader::Deadline deadline) {
   const auto at = snapshot->at_ms;
   const bool due = !last_restore_ms_ || at - *last_restore_ms_ >= restore_interval_.count();
   if (restore_needed_ && due) {
@@ -168,18 +170,19 @@ asio::awaitable<void> ClusterMonitor::restore(std::shared_ptr<const model::Snaps
     // that the history of its first topics is restored immediately.
     if (!response || inventory_.topics().size() > 0) last_restore_ms_ = at;
     const auto problem = response ? response->problem : response.error();
-    restore_error_ = is_reportable(problem) ? "cannot read history from Prometheus: " + problem->text() : "";
+    restore_error_ =
+        failed_without_cancellation(problem) ? "cannot read history from Prometheus: " + problem->text() : "";
     // If the Prometheus query failed, retry it even if no new cursors appear.
     restore_needed_ = !response;
     if (response) {
-      exported_cursors_ = response->exported.cursors();
+      cursor_count_in_prometheus_ = response->exported.cursors();
       response->exported.shift(-snapshot->clock_offset);
       history_.expect(std::move(response->exported));
     }
   }
 }
 
-asio::awaitable<std::shared_ptr<const model::Snapshot>> ClusterMonitor::backfill(
+asio::awaitable<std::shared_ptr<const model::Snapshot>> ClusterMonitor::backfill_from_prometheus(
     std::shared_ptr<const model::Snapshot> snapshot, prometheus_reader::Deadline deadline) {
   const bool due = !last_backfill_ms_ || snapshot->at_ms - *last_backfill_ms_ >= restore_interval_.count();
   // Query Prometheus only once a broker has returned data, because the past samples are joined to this poll's values.
@@ -189,14 +192,14 @@ asio::awaitable<std::shared_ptr<const model::Snapshot>> ClusterMonitor::backfill
   model::TopicViewList idle_topics;
   const std::function<void()> job = [&] {
     constexpr std::size_t kMaxTopics = 5000;  // the daemon continues with the others in later polls
-    idle_topics = inventory_.topics().next_idle_topics(serving_ ? kMaxTopics : SIZE_MAX);
+    idle_topics = inventory_.topics().next_idle_topics(is_daemon_ ? kMaxTopics : SIZE_MAX);
   };
   co_await async::offload(pool_.get_executor(), job);
   auto response =
       co_await backfill_->read(snapshot, std::move(idle_topics), inventory_.state().topology.pulsar_name(), deadline);
   // Missing broker metrics are not an error if Prometheus has Tidemark's own series: it may scrape only Tidemark.
-  const bool expected = response.no_metrics && exported_cursors_.value_or(0) > 0;
-  backfill_error_ = is_reportable(response.problem) && !expected ? response.problem->text() : "";
+  const bool expected = response.no_metrics && cursor_count_in_prometheus_.value_or(0) > 0;
+  backfill_error_ = failed_without_cancellation(response.problem) && !expected ? response.problem->text() : "";
   if (response.backfill.trends && inventory_.options().single_scan) {
     snapshot = std::make_shared<const model::Snapshot>(
         prometheus_reader::with_scraped_disks(*snapshot, *response.backfill.trends));
@@ -219,13 +222,13 @@ void ClusterMonitor::evaluate(PollResult& result) {
   assert(polling_ && pool_.get_executor().running_in_this_thread());
   const detect::EvaluateOptions options{
       .detail =
-          serving_ ? detect::DetailLevel::kFindings : detail_level_for_command(inventory_.options().filter, detail_),
+          is_daemon_ ? detect::DetailLevel::kFindings : detail_level_for_command(inventory_.options().filter, detail_),
       .max_detail_bytes = inventory_.options().memory.max_detail_bytes(inventory_.state().topics.objects()),
       .previous_snapshot = previous_.snapshot.get(),
       .previous = previous_.evaluation.get()};
   result.evaluation = std::make_shared<const results::Evaluation>(
       detect::evaluate(*result.snapshot, inventory_.topics(), history_, patterns_, thresholds_, options));
-  if (serving_) {
+  if (is_daemon_) {
     auto details = std::make_shared<PollDetails>(*details_, result, history_, inventory_.state());
     details->invocation = invocation_;
     result.details = details_ = std::move(details);
@@ -251,8 +254,8 @@ asio::awaitable<PollResult> ClusterMonitor::poll(TimeMs at) {
   if (inventory_.release_new_topic_count() > 0) restore_needed_ = true;
   if (prometheus_) {
     const auto deadline = prometheus_->new_deadline();
-    co_await restore(result.snapshot, deadline);
-    result.snapshot = co_await backfill(result.snapshot, deadline);
+    co_await restore_cursors_from_prometheus(result.snapshot, deadline);
+    result.snapshot = co_await backfill_from_prometheus(result.snapshot, deadline);
   }
   if (!backfill_error_.empty()) result.problems[kPrometheusHistoryProblem] = backfill_error_;
   if (!restore_error_.empty()) result.problems[kPrometheusHistoryProblem] = restore_error_;

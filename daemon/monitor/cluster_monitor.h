@@ -113,7 +113,7 @@ class ClusterMonitor {
   void inherit_charts_and_errors(const ClusterMonitor& previous) { details_ = previous.details_; }
   const history::HistoryOptions& history_options() const { return history_options_; }
   // Returns how many cursors the latest successful history query found in Prometheus, or nullopt if none has succeeded.
-  std::optional<std::size_t> exported_cursors() const { return exported_cursors_; }
+  std::optional<std::size_t> exported_cursors() const { return cursor_count_in_prometheus_; }
   // Returns the label matchers of the cluster's broker metrics in Prometheus, or an empty string if none were found.
   std::string broker_metric_labels() const {
     return backfill_ && backfill_->labels() ? backfill_->labels()->matchers : "";
@@ -140,15 +140,15 @@ class ClusterMonitor {
   void add_unmonitored_bookies_problem(collect::Problems& problems) const;
   // Restores the history of newly discovered cursors from the metrics that Tidemark exported to Prometheus earlier. The
   // restore.interval setting limits how often Prometheus is queried.
-  boost::asio::awaitable<void> restore(std::shared_ptr<const model::Snapshot> snapshot,
-                                       prometheus_reader::Deadline deadline);
+  boost::asio::awaitable<void> restore_cursors_from_prometheus(std::shared_ptr<const model::Snapshot> snapshot,
+                                                               prometheus_reader::Deadline deadline);
   // Reads idle times and trends from the broker and bookie metrics in Prometheus, at most once per restore.interval.
   // Returns the snapshot to evaluate.
-  boost::asio::awaitable<std::shared_ptr<const model::Snapshot>> backfill(
+  boost::asio::awaitable<std::shared_ptr<const model::Snapshot>> backfill_from_prometheus(
       std::shared_ptr<const model::Snapshot> snapshot, prometheus_reader::Deadline deadline);
 
   boost::asio::thread_pool& pool_;
-  bool serving_;
+  bool is_daemon_;
   detect::DetailLevel detail_;
   std::string address_;
   advice::Invocation invocation_;
@@ -165,7 +165,7 @@ class ClusterMonitor {
   Duration restore_interval_;
   bool restore_needed_ = true;  // True if Prometheus may have history for cursors that are new to this monitor.
   std::optional<TimeMs> last_restore_ms_;
-  std::optional<std::size_t> exported_cursors_;
+  std::optional<std::size_t> cursor_count_in_prometheus_;
   std::string restore_error_;
   // Reads past broker and bookie metrics from Prometheus. Empty if `prometheus_` is null.
   std::optional<prometheus_reader::BackfillReader> backfill_;

@@ -87,7 +87,7 @@ std::optional<TimeMs> end_of_day(const std::string& date) {
   return start ? std::optional(*start + Duration{std::chrono::hours{24}}.count()) : std::nullopt;
 }
 
-inventory::MemoryBudget budget_of(const settings::Settings& settings) {
+inventory::MemoryBudget memory_budget_of(const settings::Settings& settings) {
   return {static_cast<std::size_t>(settings.memory.max_bytes), settings.clusters.size()};
 }
 
@@ -107,7 +107,7 @@ detect::Thresholds thresholds_of(const settings::Settings& settings) {
 }
 
 history::HistoryOptions history_options_of(const settings::Settings& settings) {
-  const auto budget = budget_of(settings);
+  const auto budget = memory_budget_of(settings);
   history::HistoryOptions options;
   options.rhythm_merge = settings.detect.rhythm_merge;
   options.lag_window = settings.detect.lag_window;
@@ -207,7 +207,7 @@ inventory::Options inventory_options_of(const settings::Settings& settings, cons
   options.overrides = settings.detect.overrides;
   options.stuck_after = settings.detect.stuck_after;
   options.has_prometheus = !settings.restore.prometheus_url.empty();
-  options.memory = budget_of(settings);
+  options.memory = memory_budget_of(settings);
   options.filter.tenant = cluster.tenant;
   options.filter.namespaces = cluster.namespaces;
   options.scope = connection.scope;

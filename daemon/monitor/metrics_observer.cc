@@ -18,7 +18,7 @@ bool MetricsObserver::apply_queued_updates() {
   return !pending_updates_.empty();
 }
 
-void MetricsObserver::apply(std::function<void()> update) {
+void MetricsObserver::apply_or_queue(std::function<void()> update) {
   if (cluster_.empty()) {
     pending_updates_.push_back(std::move(update));
   } else {
@@ -27,15 +27,17 @@ void MetricsObserver::apply(std::function<void()> update) {
 }
 
 void MetricsObserver::on_response(pulsar::Endpoint endpoint, int status, Duration took) {
-  apply([=, this] { metrics_.request_done(cluster_, pulsar::name_of(endpoint), status, took); });
+  apply_or_queue([=, this] { metrics_.request_done(cluster_, pulsar::name_of(endpoint), status, took); });
 }
 
 void MetricsObserver::on_failure(pulsar::Endpoint endpoint, const Error& error, Duration took) {
-  apply([=, this, code = error.code()] { metrics_.request_failed(cluster_, pulsar::name_of(endpoint), code, took); });
+  apply_or_queue(
+      [=, this, code = error.code()] { metrics_.request_failed(cluster_, pulsar::name_of(endpoint), code, took); });
 }
 
 void MetricsObserver::on_decode_error(pulsar::Endpoint endpoint, const Error& error, std::int64_t items) {
-  apply([=, this, code = error.code()] { metrics_.decode_failed(cluster_, pulsar::name_of(endpoint), code, items); });
+  apply_or_queue(
+      [=, this, code = error.code()] { metrics_.decode_failed(cluster_, pulsar::name_of(endpoint), code, items); });
 }
 
 }  // namespace tidemark::daemon

@@ -28,7 +28,7 @@ class MetricsObserver final : public collect::Observer {
   void on_decode_error(pulsar::Endpoint endpoint, const Error& error, std::int64_t items) override;
 
  private:
-  void apply(std::function<void()> update);
+  void apply_or_queue(std::function<void()> update);
 
   std::string cluster_;
   std::deque<std::function<void()>> pending_updates_;

@@ -11,7 +11,7 @@
 namespace tidemark::daemon {
 namespace {
 
-std::vector<RecentError> with_errors_of(const PollResult& result, std::vector<RecentError> errors) {
+std::vector<RecentError> merge_recent_errors(const PollResult& result, std::vector<RecentError> errors) {
   constexpr std::size_t kMaxErrors = 50;
   const auto now = result.snapshot->at_ms;
   auto lines = result.problem_lines();
@@ -35,7 +35,7 @@ std::vector<RecentError> with_errors_of(const PollResult& result, std::vector<Re
 PollDetails::PollDetails(const PollDetails& previous, const PollResult& result, const history::History& history,
                          const inventory::ClusterState& state)
     : cursors(previous.cursors, *result.evaluation, history),
-      errors(with_errors_of(result, previous.errors)),
+      errors(merge_recent_errors(result, previous.errors)),
       access_description(describe_access(state)),
       not_visible(access_limits(state)) {
   series[detect::kPublished] = detect::points_in(history.series(), detect::kPublished);

@@ -94,7 +94,8 @@ void add_help_and_version(CLI::App& program) {
 
 // Adds a string option that rejects an empty value. Otherwise an unset shell variable would act as an omitted option,
 // which can widen a cleanup plan, select another cluster or skip the configured silences.
-CLI::Option* add_text(CLI::App& command, const char* name, const char* type, std::string& value, const char* help) {
+CLI::Option* add_nonempty_option(CLI::App& command, const char* name, const char* type, std::string& value,
+                                 const char* help) {
   return command.add_option(name, value, help)->type_name(type)->check([](const std::string& text) -> std::string {
     return text.empty() ? "the value must not be empty" : "";
   });
@@ -118,7 +119,7 @@ void add_credentials(CLI::App& command, CredentialArguments& credentials) {
   const auto add = [&](const char* name, const char* type, std::string& value, const char* help) {
     // If an option is repeated, use its last value. The user can then append the option that an error message suggests,
     // such as --ca-file, to the failed command.
-    add_text(command, name, type, value, help)->take_last()->group(kCredentialsGroup);
+    add_nonempty_option(command, name, type, value, help)->take_last()->group(kCredentialsGroup);
   };
   add("--token-file", "FILE", credentials.token_file,
       "File containing a Pulsar token (default: the token in $PULSAR_TOKEN)");
@@ -132,26 +133,27 @@ void add_credentials(CLI::App& command, CredentialArguments& credentials) {
 }
 
 void add_url(CLI::App& command, ConfigArguments& common) {
-  add_text(command, "url", "URL", common.url, "Web service URL of a broker or proxy, e.g. http://localhost:8080");
+  add_nonempty_option(command, "url", "URL", common.url,
+                      "Web service URL of a broker or proxy, e.g. http://localhost:8080");
   add_credentials(command, common.credentials);
 }
 
 void add_cluster(CLI::App& command, ConfigArguments& common) {
   add_url(command, common);
-  add_text(command, "--cluster", "NAME", common.cluster, "Select a configured cluster by name or URL");
+  add_nonempty_option(command, "--cluster", "NAME", common.cluster, "Select a configured cluster by name or URL");
 }
 
 void add_tenant(CLI::App& command, std::string& tenant) {
-  add_text(command, "--tenant", "TENANT", tenant, "Include only this tenant; required for a tenant admin");
+  add_nonempty_option(command, "--tenant", "TENANT", tenant, "Include only this tenant; required for a tenant admin");
 }
 
 CLI::Option* add_prometheus(CLI::App& command, ConfigArguments& common) {
-  return add_text(command, "--prometheus", "URL", common.prometheus,
-                  "Read idle times and trends from the Prometheus that scrapes the cluster");
+  return add_nonempty_option(command, "--prometheus", "URL", common.prometheus,
+                             "Read idle times and trends from the Prometheus that scrapes the cluster");
 }
 
 void add_config(CLI::App& command, ConfigArguments& common) {
-  add_text(command, "--config,-c", "FILE", common.config, "YAML configuration file");
+  add_nonempty_option(command, "--config,-c", "FILE", common.config, "YAML configuration file");
   command.add_option("--set", common.sets,
                      "Set a configuration key, e.g. detect.stuck_after=1h (repeatable)")
       ->type_name("KEY=VALUE")
@@ -164,9 +166,9 @@ void add_config(CLI::App& command, ConfigArguments& common) {
 
 void add_filter(CLI::App& command, FilterArguments& filter) {
   add_tenant(command, filter.tenant);
-  add_text(command, "--namespace", "TENANT/NS", filter.ns, "Include only this namespace");
-  add_text(command, "--topic", "TOPIC", filter.topic,
-           "Include only this topic; write a scalable one as topic://TENANT/NS/NAME");
+  add_nonempty_option(command, "--namespace", "TENANT/NS", filter.ns, "Include only this namespace");
+  add_nonempty_option(command, "--topic", "TOPIC", filter.topic,
+                      "Include only this topic; write a scalable one as topic://TENANT/NS/NAME");
 }
 
 // Adds --abandoned-after. Call it after add_config(): CLI11 stores options in the order of their definition, so a later
@@ -219,8 +221,8 @@ void add_options(CLI::App& command, ServeArguments& serve) {
   add_listen(command, serve.common, settings::Settings{}.listen);
   add_state(command, serve.common, "Directory in which history is saved across restarts");
   command.add_flag("--enable-reload", serve.enable_reload, "Allow reloads with POST /-/reload");
-  add_text(command, "--web.config.file", "FILE", serve.web_config_file,
-           "Prometheus web configuration file that enables TLS or authentication");
+  add_nonempty_option(command, "--web.config.file", "FILE", serve.web_config_file,
+                      "Prometheus web configuration file that enables TLS or authentication");
   add_prometheus(command, serve.common);
 }
 
@@ -234,9 +236,10 @@ void add_options(CLI::App& command, ScanArguments& scan) {
 }
 
 void add_options(CLI::App& command, ExplainArguments& explain) {
-  add_text(command, "topic-name", "TOPIC", explain.topic, "Topic, partition or namespace, e.g. shop/orders/created")
+  add_nonempty_option(command, "topic-name", "TOPIC", explain.topic,
+                      "Topic, partition or namespace, e.g. shop/orders/created")
       ->required();
-  // Do not use add_text(), which rejects empty values: Pulsar allows an empty subscription name.
+  // Do not use add_nonempty_option(), which rejects empty values: Pulsar allows an empty subscription name.
   command.add_option("subscription", explain.subscription, "Name of the subscription, or a pattern from the scan")
       ->type_name("SUBSCRIPTION")
       ->required();
@@ -256,7 +259,8 @@ void add_options(CLI::App& command, PlanArguments& plan) {
   add_cluster(command, plan.common);
   add_filter(command, plan.filter);
   add_abandoned_after(command, plan.common);
-  add_text(command, "--from", "FILE", plan.from.file, "Read a recording instead of a cluster")->excludes("--cluster");
+  add_nonempty_option(command, "--from", "FILE", plan.from.file, "Read a recording instead of a cluster")
+      ->excludes("--cluster");
   add_until(command, plan.from)->needs("--from");
   add_prometheus(command, plan.common)->excludes("--from");
   add_state(command, plan.common)->excludes("--from");
@@ -267,34 +271,37 @@ void add_options(CLI::App& command, PlanArguments& plan) {
       ->delimiter(',')
       ->allow_extra_args(false)
       ->take_all();
-  add_text(command, "--what-if", "expire=TIME", plan.what_if,
-           "List the subscriptions that this expiration time would delete")
+  add_nonempty_option(command, "--what-if", "expire=TIME", plan.what_if,
+                      "List the subscriptions that this expiration time would delete")
       ->excludes("--include");
   add_globs(command, "--subscription", plan.subscriptions,
             "List only the matching subscriptions, even if they are only idle (repeatable)")
       ->excludes("--what-if");
-  add_text(command, "--min-bytes", "SIZE", plan.min_bytes, "Leave out the groups that free less, e.g. 100MB")
+  add_nonempty_option(command, "--min-bytes", "SIZE", plan.min_bytes, "Leave out the groups that free less, e.g. 100MB")
       ->excludes("--what-if");
   add_choice(command, "--format", {"yaml", "json", "markdown", "text"}, plan.format,
              "Output format (default: yaml, or text with --what-if)");
   command.add_flag_callback("--json", [&plan] { plan.format = "json"; }, "Same as --format json")->excludes("--format");
-  add_text(command, "--out,-o", "FILE", plan.out, "Output file (default: standard output)");
+  add_nonempty_option(command, "--out,-o", "FILE", plan.out, "Output file (default: standard output)");
 }
 
 void add_options(CLI::App& command, RecordArguments& record) {
   add_cluster(command, record.common);
   add_filter(command, record.filter);
-  add_text(command, "--out,-o", "FILE", record.out, "Output file, or - for standard output")->required();
-  add_text(command, "--for", "TIME", record.duration, "Record for this long, e.g. 10m (default: one complete scan)");
+  add_nonempty_option(command, "--out,-o", "FILE", record.out, "Output file, or - for standard output")->required();
+  add_nonempty_option(command, "--for", "TIME", record.duration,
+                      "Record for this long, e.g. 10m (default: one complete scan)");
   command.add_flag("--anonymize", record.anonymize, "Replace names with pseudonyms");
-  auto* from = add_text(command, "--from", "FILE", record.from, "Copy this recording instead of polling a cluster");
+  auto* from =
+      add_nonempty_option(command, "--from", "FILE", record.from, "Copy this recording instead of polling a cluster");
   for (const auto* name : {"url", "--for", "--config", "--set", "--cluster", "--tenant", "--namespace", "--topic"}) {
     from->excludes(name);
   }
 }
 
 void add_options(CLI::App& command, ReplayArguments& replay) {
-  add_text(command, "file", "FILE", replay.recording.file, "Recording made by `tidemark record`")->required();
+  add_nonempty_option(command, "file", "FILE", replay.recording.file, "Recording made by `tidemark record`")
+      ->required();
   add_until(command, replay.recording);
   command.add_flag("--each", replay.each, "Print the findings of every poll instead of only the last");
   add_filter(command, replay.filter);
@@ -308,7 +315,7 @@ void add_options(CLI::App& command, ReplayArguments& replay) {
 void add_options(CLI::App& command, DemoArguments& demo) {
   command.add_flag("--serve", demo.serve, "Keep serving after the scan (the default on a terminal)");
   add_listen(command, demo.common, DemoArguments::kDefaultListen);
-  add_text(command, "--for", "TIME", demo.duration, "Serve for this long and then exit, e.g. 60s");
+  add_nonempty_option(command, "--for", "TIME", demo.duration, "Serve for this long and then exit, e.g. 60s");
   command
       .add_option("--days-per-second", demo.days_per_second,
                   "Play the scenario at this speed, from 0.01 to 30, instead of fast-forwarding")
@@ -501,7 +508,7 @@ std::optional<int> parse_cleanup_command_line(int argc, const char* const* argv,
   CLI::App app{"Checks the subscriptions in a Tidemark plan again and, with --apply, removes them.",
                "tidemark-cleanup"};
   add_help_and_version(app);
-  add_text(app, "plan", "FILE", arguments.plan, "Plan written by `tidemark plan`; optional with --compact");
+  add_nonempty_option(app, "plan", "FILE", arguments.plan, "Plan written by `tidemark plan`; optional with --compact");
   auto* apply = app.add_flag(
       "--apply", arguments.apply,
       "Remove the approved subscriptions; on a terminal, ask about each other group. This cannot be undone");
@@ -516,14 +523,14 @@ std::optional<int> parse_cleanup_command_line(int argc, const char* const* argv,
       ->needs("plan");
   app.add_flag("--compact", arguments.compact, "After the removals, compact each bookie where that is safe");
   app.add_option("--rate", arguments.rate, "Maximum removals per second (default: 100)")->type_name("NUMBER");
-  add_text(app, "--max-age", "TIME", arguments.max_age, "Refuse an older plan (default: 7d)");
-  add_text(app, "--audit-log", "FILE", arguments.audit_log,
-           "Append to this audit log (default: the plan's name + .audit.jsonl)");
-  add_text(app, "--wait", "TIME", arguments.wait,
-           "How long to wait for the brokers to free storage (default: 30s, or 3m with --compact)");
-  add_text(app, "--url", "URL", arguments.common.url,
-           "Web service URL (default: from the configuration, or else the plan)");
-  add_text(app, "--cluster", "NAME", arguments.common.cluster, "Select a configured cluster by name or URL");
+  add_nonempty_option(app, "--max-age", "TIME", arguments.max_age, "Refuse an older plan (default: 7d)");
+  add_nonempty_option(app, "--audit-log", "FILE", arguments.audit_log,
+                      "Append to this audit log (default: the plan's name + .audit.jsonl)");
+  add_nonempty_option(app, "--wait", "TIME", arguments.wait,
+                      "How long to wait for the brokers to free storage (default: 30s, or 3m with --compact)");
+  add_nonempty_option(app, "--url", "URL", arguments.common.url,
+                      "Web service URL (default: from the configuration, or else the plan)");
+  add_nonempty_option(app, "--cluster", "NAME", arguments.common.cluster, "Select a configured cluster by name or URL");
   add_config(app, arguments.common);
   add_state(app, arguments.common,
             "Check the history that `tidemark serve` saves in this directory (default: the plan's)");

@@ -51,7 +51,7 @@ asio::awaitable<ReadResult> read_job(File file, history::HistoryOptions options)
   co_return read;
 }
 
-asio::awaitable<Result<void>> check_job(File file, File previous) {
+asio::awaitable<Result<void>> check_ownership_job(File file, File previous) {
   if (previous) file->follow(*previous);
   co_return file->check_ownership();
 }
@@ -104,7 +104,7 @@ Checkpointer::Checkpointer(ServiceContext& context, const settings::Settings& se
       disk_tasks_(context.io) {}
 
 asio::awaitable<void> Checkpointer::restore(ClusterMonitor* monitor) {
-  if (!restored_) disk_tasks_.spawn("state", read(shared_from_this(), monitor->history_options()));
+  if (!has_read_file_) disk_tasks_.spawn("state", read(shared_from_this(), monitor->history_options()));
   co_await wait_for_disk();
   apply_restored(*monitor);
 }
@@ -117,11 +117,11 @@ bool Checkpointer::apply_restored(ClusterMonitor& monitor) {
 }
 
 void Checkpointer::inherit(Checkpointer& previous) {
-  restored_ = previous.restored_;
+  has_read_file_ = previous.has_read_file_;
   pending_history_ = std::exchange(previous.pending_history_, std::nullopt);
   // Keep the StateFile object that last read or wrote the file, because only that object knows the file's contents. If
   // `previous` was replaced before its first save, that is the object which `previous` itself inherited.
-  if (restored_) previous_file_ = previous.previous_file_ ? previous.previous_file_ : previous.file_;
+  if (has_read_file_) previous_file_ = previous.previous_file_ ? previous.previous_file_ : previous.file_;
 }
 
 asio::awaitable<void> Checkpointer::save(ClusterMonitor* monitor, TimeMs at) {
@@ -129,7 +129,7 @@ asio::awaitable<void> Checkpointer::save(ClusterMonitor* monitor, TimeMs at) {
   if (pending_history_) co_return;
   bool done = disk_tasks_.running() == 0;
   if (done) {
-    disk_tasks_.spawn("state", check_file(shared_from_this(), monitor->name()));
+    disk_tasks_.spawn("state", check_file_ownership(shared_from_this(), monitor->name()));
     done = co_await wait_for_disk();
   }
   if (!done) {
@@ -137,7 +137,7 @@ asio::awaitable<void> Checkpointer::save(ClusterMonitor* monitor, TimeMs at) {
     co_return;
   }
   if (!writable_) co_return;
-  assert(restored_ && disk_tasks_.running() == 0);
+  assert(has_read_file_ && disk_tasks_.running() == 0);
   saved_poll_ms_ = at;
   auto job = serialize_history_job(file_, &monitor->history(), at);
   const auto packed = co_await asio::co_spawn(context_.worker, std::move(job), asio::use_awaitable);
@@ -163,14 +163,14 @@ std::string Checkpointer::problem() const {
 asio::awaitable<void> Checkpointer::read(Self self, history::HistoryOptions options) {
   auto job = read_job(self->file_, options);
   auto read = co_await asio::co_spawn(self->context_.disk, std::move(job), asio::use_awaitable);
-  self->restored_ = true;
+  self->has_read_file_ = true;
   if (read.restored.written_ms != 0) self->pending_history_ = std::move(read.history);
   self->log_disk_recovery();
   log_restore(self->file_->path(), self->has_configured_name_, read, self->context_.clock.now());
 }
 
-asio::awaitable<void> Checkpointer::check_file(Self self, std::string cluster) {
-  auto job = check_job(self->file_, std::exchange(self->previous_file_, nullptr));
+asio::awaitable<void> Checkpointer::check_file_ownership(Self self, std::string cluster) {
+  auto job = check_ownership_job(self->file_, std::exchange(self->previous_file_, nullptr));
   const auto checked = co_await asio::co_spawn(self->context_.disk, std::move(job), asio::use_awaitable);
   self->log_disk_recovery();
   self->writable_ = checked.has_value();

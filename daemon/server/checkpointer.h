@@ -47,7 +47,7 @@ class Checkpointer : public std::enable_shared_from_this<Checkpointer> {
  private:
   using Self = std::shared_ptr<Checkpointer>;  // Keeps the checkpointer alive during a disk operation.
   static boost::asio::awaitable<void> read(Self self, history::HistoryOptions options);
-  static boost::asio::awaitable<void> check_file(Self self, std::string cluster);
+  static boost::asio::awaitable<void> check_file_ownership(Self self, std::string cluster);
   static boost::asio::awaitable<void> flush(Self self, std::string cluster);
   boost::asio::awaitable<bool> wait_for_disk();
   void log_disk_recovery();
@@ -60,7 +60,7 @@ class Checkpointer : public std::enable_shared_from_this<Checkpointer> {
   bool has_configured_name_;
   Duration io_timeout_;
   async::Tasks disk_tasks_;
-  bool restored_ = false;
+  bool has_read_file_ = false;
   // History that was read from the state file but not yet passed to the monitor.
   std::optional<history::History> pending_history_;
   // False if the latest StateFile::check_ownership() failed, e.g. because another process wrote the state file.

@@ -15,17 +15,17 @@ namespace tidemark::daemon {
 
 void PollLog::update(const ClusterMonitor& monitor, const PollResult& result) {
   cluster_ = monitor.name();
-  log_limits(monitor.history_use(), result);
+  log_memory_limits(monitor.history_use(), result);
   log_problems(result.problems);
   log_outage(result.evaluation->outage.value_or(results::Outage{}).cause);
   log_access(result);
-  log_clocks(result);
+  log_clock_problems(result);
   for (const auto& message : monitor.expired_silences(result.snapshot->at_ms)) {
     if (expired_silences_.insert(message).second) log::warning("silences", message + " cluster=" + cluster_);
   }
 }
 
-void PollLog::log_limits(const report::HistoryUsage& use, const PollResult& result) {
+void PollLog::log_memory_limits(const report::HistoryUsage& use, const PollResult& result) {
   const auto& snapshot = *result.snapshot;
   const auto log_limit = [&](const char* limit, std::int64_t affected, const char* effect) {
     const auto reached = limits_reached_.find(limit);
@@ -70,9 +70,9 @@ void PollLog::log_outage(const std::string& cause) {
 }
 
 void PollLog::log_access(const PollResult& result) {
-  if (std::exchange(access_, result.access) != result.access) {
+  if (std::exchange(last_access_mode_, result.access) != result.access) {
     log::info("poll", fmt::format("Selected access mode; `tidemark check` explains it. cluster={} mode={}", cluster_,
-                                  name_of(access_)));
+                                  name_of(last_access_mode_)));
   }
   const auto& not_seen = result.snapshot->not_seen;
   // Log why topics could not be read only when the number of reasons grows. Comparing the text would log in every poll,
@@ -83,11 +83,11 @@ void PollLog::log_access(const PollResult& result) {
   if (const auto warning = version_warning(result.snapshot->version); warning && !std::exchange(version_logged_, true))
     log::warning("poll", *warning + " cluster=" + cluster_);
   const auto loads = result.snapshot->triggered_topic_loads;
-  if (const auto added = loads - std::exchange(topic_loads_, loads); added > 0)
+  if (const auto added = loads - std::exchange(logged_topic_load_count_, loads); added > 0)
     log::info("poll", fmt::format("Requests caused topic loads. cluster={} topics={}", cluster_, added));
 }
 
-void PollLog::log_clocks(const PollResult& result) {
+void PollLog::log_clock_problems(const PollResult& result) {
   if (const auto shift = result.clock_shift; shift != Duration{0}) {
     log::warning("clock", fmt::format("Shifted stored timestamps {} by {} after a system clock change. cluster={}",
                                       shift.count() > 0 ? "forward" : "back", format_duration(std::chrono::abs(shift)),
@@ -99,7 +99,7 @@ void PollLog::log_clocks(const PollResult& result) {
   };
   const auto first = std::ranges::find_if(brokers, is_skewed);
   const bool skew = first != brokers.end();
-  if (std::exchange(clock_skew_, skew) == skew) return;
+  if (std::exchange(clock_skew_logged_, skew) == skew) return;
   if (!skew) return log::info("clock", "Broker clocks match the local clock again. cluster=" + cluster_);
   log::warning("clock", fmt::format("Broker clock is {} {} the local clock; correcting its timestamps. Check NTP on "
                                     "both hosts. cluster={} broker={} affected_brokers={}",

@@ -18,11 +18,11 @@ class PollLog {
   void update(const ClusterMonitor& monitor, const PollResult& result);
 
  private:
-  void log_limits(const report::HistoryUsage& use, const PollResult& result);
+  void log_memory_limits(const report::HistoryUsage& use, const PollResult& result);
   void log_problems(const collect::Problems& problems);
   void log_outage(const std::string& cause);
   void log_access(const PollResult& result);
-  void log_clocks(const PollResult& result);
+  void log_clock_problems(const PollResult& result);
 
   std::string outage_;  // the cause in the previous poll; empty if there was no outage
   std::string cluster_;
@@ -30,11 +30,11 @@ class PollLog {
   // When each memory limit, such as "history", was last reached. Prevents repeated warnings.
   std::map<std::string, TimeMs> limits_reached_;
   std::set<std::string> expired_silences_;
-  inventory::AccessMode access_ = inventory::AccessMode::kDirect;
-  std::int64_t topic_loads_ = 0;
+  inventory::AccessMode last_access_mode_ = inventory::AccessMode::kDirect;
+  std::int64_t logged_topic_load_count_ = 0;
   std::size_t unread_reason_count_ = 0;
   bool version_logged_ = false;
-  bool clock_skew_ = false;
+  bool clock_skew_logged_ = false;
 };
 
 }  // namespace tidemark::daemon

@@ -42,11 +42,11 @@ Result<void> Reloader::replace(settings::Settings settings) {
   // If an earlier reload is still waiting for the old poll loops, it will apply this newer configuration.
   if (std::exchange(next_, std::move(*clusters))) return {};
   current_->stop(/*save_state=*/false);
-  async::spawn(context_.io, "reload", context_.supervise(switch_to_next()));
+  async::spawn(context_.io, "reload", context_.supervise(switch_to_next_cluster_set()));
   return {};
 }
 
-boost::asio::awaitable<void> Reloader::switch_to_next() {
+boost::asio::awaitable<void> Reloader::switch_to_next_cluster_set() {
   for (bool ended = false; !ended;) {
     ended = co_await current_->join(std::chrono::seconds{30});
     if (!ended) log::warning("reload", "Reload is still waiting for a cancelled poll to end.");

@@ -26,7 +26,7 @@ class Reloader {
 
  private:
   Result<void> replace(settings::Settings settings);
-  boost::asio::awaitable<void> switch_to_next();
+  boost::asio::awaitable<void> switch_to_next_cluster_set();
 
   ServiceContext& context_;
   std::unique_ptr<ClusterSet> current_;

@@ -77,7 +77,7 @@ void write_bookie(JsonWriter& json, const PollResult& poll, const model::BookieV
 }
 
 // Returns a read-only bookie, or else the one whose disk fills first, or nullptr.
-const model::BookieView* first_full(const PollResult& poll) {
+const model::BookieView* first_bookie_to_fill(const PollResult& poll) {
   const auto* disk = detect::most_urgent_disk(*poll.evaluation);
   const model::BookieView* first = nullptr;
   for (const auto& bookie : poll.snapshot->bookies) {
@@ -92,7 +92,7 @@ const model::BookieView* first_full(const PollResult& poll) {
 void write_disk_trends(JsonWriter& json, const PollResult& poll) {
   write_series(json, "disk_usage_ratio", poll.details->points(detect::kAllDisks), detect::kMillion);
   write_series(json, "published_bytes_per_second", poll.details->points(detect::kPublished), 1);
-  const auto* bookie = first_full(poll);
+  const auto* bookie = first_bookie_to_fill(poll);
   json.object_or_null("first_full", bookie, [&] { write_bookie(json, poll, *bookie); });
 }
 

@@ -17,7 +17,7 @@ std::string_view pattern_of(const results::Evaluation& evaluation, const model::
   return cursor != nullptr ? results::group_of(*cursor) : std::string_view();
 }
 
-auto key_of(const FindingGroup& group) {
+auto grouping_key_of(const FindingGroup& group) {
   const auto& finding = *group.largest;
   std::pair<std::string_view, std::string_view> object{finding.subject, {}};
   if (finding.topic) object.first = model::without_partition(*finding.topic);
@@ -28,7 +28,7 @@ auto key_of(const FindingGroup& group) {
 
 // Merges single findings into one group, counting only the largest pinned size on each partition. `members` must be
 // sorted by partition and then by descending size, and is overwritten.
-FindingGroup merged(std::span<FindingGroup> members) {
+FindingGroup merge_into_one_group(std::span<FindingGroup> members) {
   auto group = std::ranges::max(members, {}, &FindingGroup::pinned_bytes);
   group.count = std::ssize(members);
   const auto partition_of = [](const FindingGroup& one) { return std::tie(one.largest->topic); };
@@ -47,12 +47,12 @@ std::vector<FindingGroup> finding_groups(const results::Evaluation& evaluation,
   for (const auto& finding : evaluation.findings | std::views::filter(matches))
     groups.push_back({&finding, pattern_of(evaluation, finding), 1, finding.pinned_bytes});
   std::ranges::sort(groups, {}, [](const FindingGroup& one) {
-    return std::tuple(key_of(one), std::tie(one.largest->topic), -one.pinned_bytes, one.largest);
+    return std::tuple(grouping_key_of(one), std::tie(one.largest->topic), -one.pinned_bytes, one.largest);
   });
   auto end = groups.begin();
   for (auto first = groups.begin(); first != groups.end(); ++end) {
-    const auto last = std::ranges::upper_bound(first, groups.end(), key_of(*first), {}, key_of);
-    *end = merged({first, last});
+    const auto last = std::ranges::upper_bound(first, groups.end(), grouping_key_of(*first), {}, grouping_key_of);
+    *end = merge_into_one_group({first, last});
     first = last;
   }
   groups.erase(end, groups.end());

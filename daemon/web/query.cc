@@ -15,7 +15,7 @@ namespace tidemark::daemon::web {
 Query::Query(std::string_view encoded) : parameters_(urls::parse_query(encoded)) {}
 
 std::vector<std::string> Query::repeated(std::string_view name) {
-  known_.emplace_back(name);
+  accepted_names_.emplace_back(name);
   std::vector<std::string> values;
   for (const auto& [key, value] : parameters_) {
     if (key == name) values.push_back(value);
@@ -107,9 +107,9 @@ void Query::reject(std::string_view name, std::string_view problem) {
 
 std::optional<std::string> Query::error() const {
   for (const auto& [name, value] : parameters_) {
-    if (std::ranges::find(known_, name) != known_.end()) continue;
+    if (std::ranges::find(accepted_names_, name) != accepted_names_.end()) continue;
     return fmt::format("unknown parameter '{}'; this endpoint accepts {}", name,
-                       known_.empty() ? "none" : fmt::to_string(fmt::join(known_, ", ")));
+                       accepted_names_.empty() ? "none" : fmt::to_string(fmt::join(accepted_names_, ", ")));
   }
   return error_;
 }

@@ -47,7 +47,7 @@ class Query {
 
  private:
   std::vector<std::pair<std::string, std::string>> parameters_;
-  std::vector<std::string> known_;
+  std::vector<std::string> accepted_names_;
   std::optional<std::string> error_;
 };
 

@@ -24,15 +24,15 @@ class LedgerDeletionPredictor {
  public:
   LedgerDeletionPredictor(const model::Snapshot& snapshot, const model::TopicView& view) : view_(view) {
     topic_.behavior = retention::trim_behavior_of(snapshot.version);
-    known_ = retention::fill_trim_inputs(snapshot, view, topic_, cursor_of_);
-    if (!known_) return;
+    can_predict_ = retention::fill_trim_inputs(snapshot, view, topic_, cursor_of_);
+    if (!can_predict_) return;
     unpinned_ = retention::unpinned(topic_);
-    first_needed_ = retention::oldest_needed_ledger(topic_);
+    oldest_needed_ledger_id_ = retention::oldest_needed_ledger(topic_);
   }
 
   // Returns the sorted IDs of the ledgers that are deleted only if these cursors are removed.
   std::vector<std::int64_t> freed_by(const Names& removed) const {
-    if (!known_ || removed.empty()) return {};
+    if (!can_predict_ || removed.empty()) return {};
     auto after = topic_;
     after.durable.clear();
     for (std::size_t i = 0; i < cursor_of_.size(); ++i) {
@@ -46,10 +46,10 @@ class LedgerDeletionPredictor {
 
   // Returns why the broker keeps a ledger that the default plan does not free: "pinned" if a cursor needs it,
   // "retained" if none does, or "unknown".
-  const char* part_of(const model::Ledger& ledger) const {
-    if (!known_) return "unknown";
+  const char* reason_ledger_is_kept(const model::Ledger& ledger) const {
+    if (!can_predict_) return "unknown";
     const bool acknowledged = unpinned_.last > 0 && ledger.id == view_.ledgers.list().back().id;
-    return ledger.id < first_needed_ || acknowledged ? "retained" : "pinned";
+    return ledger.id < oldest_needed_ledger_id_ || acknowledged ? "retained" : "pinned";
   }
 
  private:
@@ -57,22 +57,24 @@ class LedgerDeletionPredictor {
   retention::Topic topic_;
   // For each cursor in `topic_.durable`, its index in `view_.cursors`.
   std::vector<std::size_t> cursor_of_;
-  bool known_ = false;
+  bool can_predict_ = false;
   retention::UnpinnedBytes unpinned_;
-  std::int64_t first_needed_ = 0;
+  std::int64_t oldest_needed_ledger_id_ = 0;
 };
 
 void write_ledgers(JsonWriter& json, const model::Snapshot& snapshot, const model::TopicView& view,
                    const Names& plannable, const Names& selected) {
-  const LedgerDeletionPredictor fates(snapshot, view);
-  const auto reclaimable = fates.freed_by(plannable);
-  const auto freed = fates.freed_by(selected);
+  const LedgerDeletionPredictor deletion_predictor(snapshot, view);
+  const auto reclaimable = deletion_predictor.freed_by(plannable);
+  const auto freed = deletion_predictor.freed_by(selected);
   json.objects("ledgers", view.ledgers.list(), [&](const model::Ledger& ledger) {
     json.member("id", ledger.id);
     json.member("entries", ledger.entries);
     json.member("bytes", ledger.bytes);
     json.member("offloaded", ledger.offloaded);
-    json.member("part", std::ranges::binary_search(reclaimable, ledger.id) ? "reclaimable" : fates.part_of(ledger));
+    json.member("part", std::ranges::binary_search(reclaimable, ledger.id)
+                            ? "reclaimable"
+                            : deletion_predictor.reason_ledger_is_kept(ledger));
     json.member("freed", std::ranges::binary_search(freed, ledger.id));
   });
 }
@@ -154,7 +156,8 @@ std::vector<Partition> partitions_of(const PollResult& poll, std::string_view to
   return partitions;
 }
 
-void write_selection(JsonWriter& json, const Partition& shown, const std::vector<Partition>& partitions) {
+void write_bytes_freed_by_selection(JsonWriter& json, const Partition& shown,
+                                    const std::vector<Partition>& partitions) {
   cleanup::Freed all;
   for (const auto& partition : partitions) all += partition.freed;
   json.object("selection", [&] {
@@ -224,7 +227,7 @@ http::ServerResponse get_topic(const PollResult& poll, Query& query) {
       json.member("reclaimable_bytes", partition.pinned.reclaimable_bytes);
     });
     if (selected.empty()) json.member("selection", nullptr);
-    if (!selected.empty()) write_selection(json, *shown, partitions);
+    if (!selected.empty()) write_bytes_freed_by_selection(json, *shown, partitions);
   }));
 }
 

@@ -25,16 +25,16 @@ void log_exception(const std::string& name, const std::exception_ptr& thrown) {
 }
 
 // A timer that is registered in a list for its whole lifetime, so that the list's owner can cancel it.
-class ListedTimer {
+class RegisteredTimer {
  public:
   using List = std::set<asio::steady_timer*>;
 
-  ListedTimer(const asio::any_io_executor& executor, List& list) : timer_(executor), list_(list) {
+  RegisteredTimer(const asio::any_io_executor& executor, List& list) : timer_(executor), list_(list) {
     list_.insert(&timer_);
   }
-  ~ListedTimer() { list_.erase(&timer_); }
-  ListedTimer(const ListedTimer&) = delete;
-  ListedTimer& operator=(const ListedTimer&) = delete;
+  ~RegisteredTimer() { list_.erase(&timer_); }
+  RegisteredTimer(const RegisteredTimer&) = delete;
+  RegisteredTimer& operator=(const RegisteredTimer&) = delete;
 
   // Waits until `at`. Returns false if the timer was cancelled first.
   asio::awaitable<bool> wait_until(asio::steady_timer::time_point at) {
@@ -85,9 +85,9 @@ struct Tasks::State {
   std::size_t running = 0;
   std::exception_ptr first_exception;
   // The timers on which idle() and wait_for_any_task() are waiting. They are cancelled whenever a task ends.
-  ListedTimer::List waiters;
+  RegisteredTimer::List waiters;
 
-  void ended(const std::exception_ptr& thrown) {
+  void on_task_ended(const std::exception_ptr& thrown) {
     if (!first_exception) first_exception = thrown;
     --running;
     for (auto* waiter : waiters) waiter->cancel();
@@ -102,7 +102,7 @@ void Tasks::spawn(std::string name, asio::awaitable<void> task) {
   asio::co_spawn(state_->executor, std::move(task),
                  [name = std::move(name), state = state_](const std::exception_ptr& thrown) {
                    log_exception(name, thrown);
-                   state->ended(thrown);
+                   state->on_task_ended(thrown);
                  });
 }
 
@@ -111,7 +111,7 @@ std::size_t Tasks::running() const { return state_->running; }
 asio::awaitable<bool> Tasks::idle(Duration deadline) {
   const auto state = state_;
   const auto until = asio::steady_timer::clock_type::now() + deadline;
-  ListedTimer timer(state->executor, state->waiters);
+  RegisteredTimer timer(state->executor, state->waiters);
   bool late = false;
   while (state->running > 0 && !late) {
     late = co_await timer.wait_until(until);
@@ -127,7 +127,7 @@ asio::awaitable<void> Tasks::join() {
 
 asio::awaitable<void> Tasks::wait_for_any_task(Duration timeout) {
   const auto state = state_;
-  ListedTimer timer(state->executor, state->waiters);
+  RegisteredTimer timer(state->executor, state->waiters);
   co_await timer.wait_until(asio::steady_timer::clock_type::now() + timeout);
 }
 
@@ -136,7 +136,7 @@ struct Timers::State {
 
   asio::any_io_executor executor;
   bool closed = false;
-  ListedTimer::List sleeping;
+  RegisteredTimer::List sleeping;
 };
 
 Timers::Timers(asio::any_io_executor executor) : state_(std::make_shared<State>(std::move(executor))) {}
@@ -145,7 +145,7 @@ Timers::~Timers() { close(); }
 asio::awaitable<bool> Timers::sleep_for(Duration length) {
   const auto state = state_;
   if (state->closed) co_return false;
-  ListedTimer timer(state->executor, state->sleeping);
+  RegisteredTimer timer(state->executor, state->sleeping);
   const bool full = co_await timer.wait_until(asio::steady_timer::clock_type::now() + length);
   co_return full && !state->closed;
 }

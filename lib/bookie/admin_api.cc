@@ -83,7 +83,7 @@ const Shape<Configuration>& configuration_shape() {
 }
 
 // Collects the keys of an object that maps bookie IDs to a host name or null.
-class Names final : public formats::SaxHandler {
+class BookieIdCollector final : public formats::SaxHandler {
  public:
   std::vector<std::string> names;
 
@@ -138,7 +138,7 @@ Result<Suspension> decode_suspension(std::string_view body) {
 }
 
 Result<std::vector<std::string>> decode_registered_bookies(std::string_view body) {
-  Names reader;
+  BookieIdCollector reader;
   if (auto done = formats::read_json("registered bookies", body, reader); done.has_error()) return done.error();
   return std::move(reader.names);
 }

@@ -18,62 +18,65 @@ namespace {
 using formats::Shape;
 using model::LedgerUse;
 using model::StoredLedger;
-using Tags = std::map<std::string, std::string>;
+using CustomMetadata = std::map<std::string, std::string>;
 
 struct Metadata {
   std::int64_t length = 0;
   std::string state;
   std::int64_t write_quorum = 1;
   std::int64_t created_ms = 0;
-  Tags tags;  // customMetadata of the ledger, with base64-encoded values
+  CustomMetadata tags;  // customMetadata of the ledger, with base64-encoded values
 };
 
 // Returns the decoded value of a ledger's customMetadata entry, or an empty string if it is absent or invalid.
-std::string tag(const Tags& tags, const char* name) {
+std::string custom_metadata_value(const CustomMetadata& tags, const char* name) {
   const auto at = tags.find(name);
   return at == tags.end() ? std::string{} : formats::decode_base64(at->second).value_or("");
 }
 
 // Returns `topic` if it is a valid topic name, and otherwise an empty string.
-std::string checked(std::string topic) { return model::parse_topic(topic) ? std::move(topic) : std::string{}; }
+std::string valid_topic_or_empty(std::string topic) {
+  return model::parse_topic(topic) ? std::move(topic) : std::string{};
+}
 
 // Converts a managed ledger name, "<namespace>/persistent/<encoded topic>", to a topic name.
 std::string topic_of_managed_ledger(std::string_view name) {
   constexpr std::string_view kDomain = "/persistent/";
   const auto at = name.find(kDomain);
   if (at == std::string_view::npos) return {};
-  return checked("persistent://" + std::string(name.substr(0, at)) + "/" +
-                 urls::form_decode(name.substr(at + kDomain.size())));
+  return valid_topic_or_empty("persistent://" + std::string(name.substr(0, at)) + "/" +
+                              urls::form_decode(name.substr(at + kDomain.size())));
 }
 
 // Converts a schema ID, "<namespace>/<encoded topic>", to a topic name.
 std::string topic_of_schema(std::string_view id) {
   const auto at = id.rfind('/');
   if (at == std::string_view::npos) return {};
-  return checked("persistent://" + std::string(id.substr(0, at + 1)) + urls::form_decode(id.substr(at + 1)));
+  return valid_topic_or_empty("persistent://" + std::string(id.substr(0, at + 1)) +
+                              urls::form_decode(id.substr(at + 1)));
 }
 
 std::string topic_of_ledger_name(const std::string& name) {
-  return name.find("://") == std::string::npos ? topic_of_managed_ledger(name) : checked(name);
+  return name.find("://") == std::string::npos ? topic_of_managed_ledger(name) : valid_topic_or_empty(name);
 }
 
-void read_tags(const Tags& tags, StoredLedger& ledger) {
-  if (tag(tags, "application") != "pulsar") return;
-  const auto component = tag(tags, "component");
+void set_ledger_use_and_topic(const CustomMetadata& tags, StoredLedger& ledger) {
+  if (custom_metadata_value(tags, "application") != "pulsar") return;
+  const auto component = custom_metadata_value(tags, "component");
   if (component == "managed-ledger") {
     ledger.use = tags.contains("pulsar/cursor") ? LedgerUse::kCursor : LedgerUse::kData;
-    ledger.topic = topic_of_managed_ledger(tag(tags, "pulsar/managed-ledger"));
-    ledger.cursor = urls::form_decode(tag(tags, "pulsar/cursor"));
+    ledger.topic = topic_of_managed_ledger(custom_metadata_value(tags, "pulsar/managed-ledger"));
+    ledger.cursor = urls::form_decode(custom_metadata_value(tags, "pulsar/cursor"));
   } else if (component == "schema") {
     ledger.use = LedgerUse::kSchema;
-    ledger.topic = topic_of_schema(tag(tags, "pulsar/schemaId"));
+    ledger.topic = topic_of_schema(custom_metadata_value(tags, "pulsar/schemaId"));
   } else if (component == "compacted-ledger") {
     ledger.use = LedgerUse::kCompacted;
-    ledger.topic = topic_of_ledger_name(tag(tags, "pulsar/compactedTopic"));
+    ledger.topic = topic_of_ledger_name(custom_metadata_value(tags, "pulsar/compactedTopic"));
   } else if (component == "delayed-index-bucket") {
     ledger.use = LedgerUse::kDelayedIndex;
-    ledger.topic = topic_of_ledger_name(tag(tags, "pulsar/delayedIndexTopic"));
-    ledger.cursor = urls::form_decode(tag(tags, "pulsar/delayedIndexCursor"));
+    ledger.topic = topic_of_ledger_name(custom_metadata_value(tags, "pulsar/delayedIndexTopic"));
+    ledger.cursor = urls::form_decode(custom_metadata_value(tags, "pulsar/delayedIndexCursor"));
   }
   if (ledger.topic.empty()) ledger.use = LedgerUse::kUnknown;
 }
@@ -94,7 +97,7 @@ StoredLedger ledger_of(std::int64_t id, std::string_view item) {
   if (metadata.state == "CLOSED" && metadata.length >= 0) ledger.bytes = metadata.length;
   ledger.copies = metadata.write_quorum > 0 ? metadata.write_quorum : 1;
   if (metadata.created_ms > 0) ledger.created_ms = metadata.created_ms;
-  read_tags(metadata.tags, ledger);
+  set_ledger_use_and_topic(metadata.tags, ledger);
   return ledger;
 }
 

@@ -24,27 +24,27 @@ using formats::MetricSample;
 // The sum of a metric over all its label sets, such as directories or threads.
 struct Sum {
   std::optional<std::int64_t> value;
-  bool bad = false;
+  bool has_invalid_sample = false;
 
-  std::optional<std::int64_t> known() const { return bad ? std::nullopt : value; }
+  std::optional<std::int64_t> known() const { return has_invalid_sample ? std::nullopt : value; }
 };
 
 // The totals of the bookie metrics. kSummedMetrics lists the metrics that each field adds up.
 struct Sums {
-  Sum live;
-  bool collected = true;  // garbage collection has run at least once in every directory
-  Sum written;
-  Sum added;
-  Sum total;
+  Sum live_entry_log_bytes;
+  bool gc_ran_in_all_dirs = true;  // garbage collection has run at least once in every directory
+  Sum bytes_written_total;
+  Sum entries_added_total;
+  Sum all_entry_log_bytes;
   Sum logs;
-  Sum reclaimed;
-  Sum collections;
-  Sum collecting_ms;
+  Sum gc_reclaimed_bytes;
+  Sum gc_run_count;
+  Sum gc_runtime_ms;
   Sum write_cache;
-  Sum hits;
-  Sum misses;
-  Sum fills;
-  Sum entries;
+  Sum read_cache_hit_count;
+  Sum read_cache_miss_count;
+  Sum readahead_batch_total;
+  Sum readahead_entry_total;
 };
 
 struct SummedMetric {
@@ -55,23 +55,23 @@ struct SummedMetric {
 };
 
 constexpr std::array kSummedMetrics{
-    SummedMetric{"bookie_ACTIVE_ENTRY_LOG_SPACE_BYTES", false, &Sums::live},
-    SummedMetric{"bookie_WRITE_BYTES", false, &Sums::written},
-    SummedMetric{"bookie_BOOKIE_ADD_ENTRY_count", true, &Sums::added},
-    SummedMetric{"bookie_ENTRY_LOG_SPACE_BYTES", false, &Sums::total},
+    SummedMetric{"bookie_ACTIVE_ENTRY_LOG_SPACE_BYTES", false, &Sums::live_entry_log_bytes},
+    SummedMetric{"bookie_WRITE_BYTES", false, &Sums::bytes_written_total},
+    SummedMetric{"bookie_BOOKIE_ADD_ENTRY_count", true, &Sums::entries_added_total},
+    SummedMetric{"bookie_ENTRY_LOG_SPACE_BYTES", false, &Sums::all_entry_log_bytes},
     SummedMetric{"bookie_ACTIVE_ENTRY_LOG_TOTAL", false, &Sums::logs},
     SummedMetric{"bookie_ACTIVE_ENTRY_LOG_COUNT", false, &Sums::logs},  // metric name before BookKeeper 4.16
-    SummedMetric{"bookie_RECLAIMED_DELETION_SPACE_BYTES", false, &Sums::reclaimed},
-    SummedMetric{"bookie_RECLAIMED_COMPACTION_SPACE_BYTES", false, &Sums::reclaimed},
-    SummedMetric{"bookie_THREAD_RUNTIME_count", true, &Sums::collections},
-    SummedMetric{"bookie_THREAD_RUNTIME_sum", true, &Sums::collecting_ms},
+    SummedMetric{"bookie_RECLAIMED_DELETION_SPACE_BYTES", false, &Sums::gc_reclaimed_bytes},
+    SummedMetric{"bookie_RECLAIMED_COMPACTION_SPACE_BYTES", false, &Sums::gc_reclaimed_bytes},
+    SummedMetric{"bookie_THREAD_RUNTIME_count", true, &Sums::gc_run_count},
+    SummedMetric{"bookie_THREAD_RUNTIME_sum", true, &Sums::gc_runtime_ms},
     SummedMetric{"bookie_write_cache_max_size", false, &Sums::write_cache},
-    SummedMetric{"bookie_read_cache_hits", false, &Sums::hits},
-    SummedMetric{"bookie_read_cache_hits_count", true, &Sums::hits},  // metric name in BookKeeper 4.14
-    SummedMetric{"bookie_read_cache_misses", false, &Sums::misses},
-    SummedMetric{"bookie_read_cache_misses_count", true, &Sums::misses},
-    SummedMetric{"bookie_readahead_batch_count_count", true, &Sums::fills},
-    SummedMetric{"bookie_readahead_batch_count_sum", true, &Sums::entries},
+    SummedMetric{"bookie_read_cache_hits", false, &Sums::read_cache_hit_count},
+    SummedMetric{"bookie_read_cache_hits_count", true, &Sums::read_cache_hit_count},  // metric name in BookKeeper 4.14
+    SummedMetric{"bookie_read_cache_misses", false, &Sums::read_cache_miss_count},
+    SummedMetric{"bookie_read_cache_misses_count", true, &Sums::read_cache_miss_count},
+    SummedMetric{"bookie_readahead_batch_count_count", true, &Sums::readahead_batch_total},
+    SummedMetric{"bookie_readahead_batch_count_sum", true, &Sums::readahead_entry_total},
 };
 
 // Returns DIR if `metric` is named "<prefix>DIR_usage", or else an empty string.
@@ -115,11 +115,14 @@ class MetricsDecoder {
 
   Metrics end() {
     auto& view = metrics_.view;
-    if (sums_.collected) view.live_bytes = sums_.live.known();
+    if (sums_.gc_ran_in_all_dirs) view.live_bytes = sums_.live_entry_log_bytes.known();
     view.dir_write_cache_bytes = sums_.write_cache.known();
-    view.logs = {sums_.total.known(),   sums_.reclaimed.known(), sums_.collections.known(),  sums_.logs.known(),
-                 sums_.written.known(), sums_.added.known(),     sums_.collecting_ms.known()};
-    view.read_cache = {sums_.hits.known(), sums_.misses.known(), sums_.fills.known(), sums_.entries.known()};
+    view.logs = {sums_.all_entry_log_bytes.known(), sums_.gc_reclaimed_bytes.known(),
+                 sums_.gc_run_count.known(),        sums_.logs.known(),
+                 sums_.bytes_written_total.known(), sums_.entries_added_total.known(),
+                 sums_.gc_runtime_ms.known()};
+    view.read_cache = {sums_.read_cache_hit_count.known(), sums_.read_cache_miss_count.known(),
+                       sums_.readahead_batch_total.known(), sums_.readahead_entry_total.known()};
     view.reachable = true;
     return std::move(metrics_);
   }
@@ -127,21 +130,21 @@ class MetricsDecoder {
  private:
   void ingest(const MetricSample& sample, double min, double max, std::optional<int>& field) {
     const bool good = sample.value >= min && sample.value <= max && std::trunc(sample.value) == sample.value;
-    if (!good) return reject(sample);
+    if (!good) return record_invalid_sample(sample);
     field = static_cast<int>(sample.value);
   }
 
   // A bookie reports usage 0 until its first disk check, 10 seconds after it starts, so 0 is treated as unknown.
   void ingest_usage(const MetricSample& sample, const std::string& dir, std::map<std::string, double>& known,
-                    std::vector<std::string>& blank) {
+                    std::vector<std::string>& dirs_without_usage) {
     const bool good = sample.value >= 0 && sample.value <= kPercent;
-    if (!good) return reject(sample);
-    if (known.size() + blank.size() >= kMaxDirs && !known.contains(dir)) {
+    if (!good) return record_invalid_sample(sample);
+    if (known.size() + dirs_without_usage.size() >= kMaxDirs && !known.contains(dir)) {
       ++metrics_.ignored_dirs;
     } else if (sample.value > 0) {
       known.insert_or_assign(dir, sample.value / kPercent);
     } else {
-      blank.emplace_back(dir);
+      dirs_without_usage.emplace_back(dir);
     }
   }
 
@@ -159,18 +162,18 @@ class MetricsDecoder {
     const auto before = sum.value.value_or(0);
     const bool good = sample.value >= 0 && static_cast<double>(before) + sample.value <= kMaxSum;
     if (!good) {
-      sum.bad = true;
-      return reject(sample);
+      sum.has_invalid_sample = true;
+      return record_invalid_sample(sample);
     }
     sum.value = before + rounded(sample.value);
-    if (known->sum != &Sums::live) return;
-    sums_.collected = sums_.collected && sample.value > 0;
+    if (known->sum != &Sums::live_entry_log_bytes) return;
+    sums_.gc_ran_in_all_dirs = sums_.gc_ran_in_all_dirs && sample.value > 0;
     auto& by_dir = metrics_.view.dir_live_bytes;
     if (const auto label = formats::label_of(sample.labels, "ledgerDir"); label && by_dir.size() < kMaxDirs)
       by_dir[directory_of_label(*label)] = rounded(sample.value);
   }
 
-  void reject(const MetricSample& sample) {
+  void record_invalid_sample(const MetricSample& sample) {
     constexpr std::size_t kMaxNameLength = 200;
     if (metrics_.invalid_values++ > 0) return;
     metrics_.first_invalid_sample = fmt::format("{} is {}", sample.name.substr(0, kMaxNameLength), sample.value);

@@ -16,7 +16,7 @@
 namespace tidemark::cleanup {
 namespace {
 
-constexpr Duration kDefaultDiskCheck = std::chrono::seconds{10};
+constexpr Duration kDefaultDiskCheckInterval = std::chrono::seconds{10};
 // A disk has ample room for a compaction if this many entry logs fit in its free space, and its usage is below
 // diskUsageWarnThreshold. Below that threshold, the bookie runs its scheduled compactions anyway.
 constexpr double kAmpleFreeEntryLogs = 3;
@@ -34,8 +34,9 @@ double write_cache_of_directory(const model::BookieView& bookie) {
 // Returns the disk space that RocksDB preallocates at its first write after a bookie starts: 1.1 times the write buffer
 // size for each of a directory's two indexes.
 double index_allocation_of(const model::BookieView& bookie) {
-  constexpr std::int64_t kDefaultBuffer = 64 << 20;
-  return 1.1 * static_cast<double>(kDefaultBuffer + bookie.compaction.index_buffer_bytes.value_or(kDefaultBuffer));
+  constexpr std::int64_t kDefaultWriteBufferBytes = 64 << 20;
+  return 1.1 * static_cast<double>(kDefaultWriteBufferBytes +
+                                   bookie.compaction.index_buffer_bytes.value_or(kDefaultWriteBufferBytes));
 }
 
 // A bookie's settings, with BookKeeper's defaults for those that it does not report. Sizes are for one directory.
@@ -45,23 +46,24 @@ struct DiskLimits {
         writable_below(bookie.when_full.low_water_mark.value_or(read_only_above)),
         warn_above(detect::suspends_at(bookie)),
         max_live_share(bookie.compaction.major_threshold.value_or(0.8)),
-        log_bytes(static_cast<double>(detect::entry_log_size_limit(bookie))),
+        entry_log_limit_bytes(static_cast<double>(detect::entry_log_size_limit(bookie))),
         write_cache_bytes(write_cache_of_directory(bookie)),
         index_allocation_bytes(index_allocation_of(bookie)),
-        disk_check(std::max(kDefaultDiskCheck, disk_check_interval_of(bookie))) {}
+        disk_check_period(std::max(kDefaultDiskCheckInterval, disk_check_interval_of(bookie))) {}
 
   // Returns the extra space that a compaction needs: it copies an entry log's live data before it deletes that log.
-  double copy_bytes() const { return max_live_share * log_bytes; }
+  double compaction_copy_bytes() const { return max_live_share * entry_log_limit_bytes; }
 
   // Returns the space to reserve for producers' writes. A bookie notices a full disk only at its next disk check, and
   // accepts writes until then. The reserve is the write cache, plus an assumed quarter of an entry log for every ten
   // seconds between checks. See also CompactionSafetyRules::max_write_rate().
-  double margin_bytes() const {
-    const auto checks = static_cast<double>(disk_check.count()) / static_cast<double>(kDefaultDiskCheck.count());
-    return write_cache_bytes + checks * log_bytes / 4;
+  double write_reserve_bytes() const {
+    const auto checks =
+        static_cast<double>(disk_check_period.count()) / static_cast<double>(kDefaultDiskCheckInterval.count());
+    return write_cache_bytes + checks * entry_log_limit_bytes / 4;
   }
 
-  double peak_bytes() const { return copy_bytes() + margin_bytes(); }
+  double peak_extra_bytes() const { return compaction_copy_bytes() + write_reserve_bytes(); }
 
   // Disk usage ratios from 0 to 1: diskUsageThreshold, diskUsageLwmThreshold and diskUsageWarnThreshold.
   double read_only_above;
@@ -69,10 +71,10 @@ struct DiskLimits {
   double warn_above;
   // majorCompactionThreshold: a major compaction rewrites the entry logs with a lower share of live data.
   double max_live_share;
-  double log_bytes;
+  double entry_log_limit_bytes;
   double write_cache_bytes;
   double index_allocation_bytes;
-  Duration disk_check;
+  Duration disk_check_period;
 };
 
 double used_bytes(const model::BookieView& bookie) {
@@ -91,7 +93,7 @@ class CompactionSafetyRules {
   CompactionCheck check() const {
     using enum CompactionVerdict;
     for (const auto& directory : directories_) {
-      if (directory.max_bytes * (1 - directory.usage) >= limits_.log_bytes) continue;
+      if (directory.max_bytes * (1 - directory.usage) >= limits_.entry_log_limit_bytes) continue;
       return {kDiskFull,
               "Less than one entry log is free, so the open entry log may be damaged. If the bookie has logged \"No "
               "space left on device\", "
@@ -108,7 +110,7 @@ class CompactionSafetyRules {
     for (const auto& directory : directories_) {
       if (has_room(directory, directory.max_bytes)) continue;
       auto advice = "A compaction could fill the disk and destroy messages. " + free_space_advice(directory);
-      if (limits_.write_cache_bytes > limits_.log_bytes)
+      if (limits_.write_cache_bytes > limits_.entry_log_limit_bytes)
         advice += " A smaller dbStorage_writeCacheMaxSizeMb may be enough instead.";
       return {kTooLittleRoom, advice};
     }
@@ -118,7 +120,7 @@ class CompactionSafetyRules {
               fmt::format("A compaction might fill a disk, because the size of each ledger directory is unknown. Each "
                           "needs {} of disk size and {} of free space. To check that yourself, see "
                           "docs/disk-full.md#several-ledger-directories.",
-                          size_text(limits_.peak_bytes() / (1 - limits_.read_only_above)),
+                          size_text(limits_.peak_extra_bytes() / (1 - limits_.read_only_above)),
                           size_text(recommended_free_bytes()))};
     }
     const auto max_rate = max_write_rate();
@@ -131,7 +133,7 @@ class CompactionSafetyRules {
     // A compaction may briefly push the disk over the read-only limit. That is harmless unless diskUsageLwmThreshold is
     // below the limit, because the bookie is writable again as soon as it deletes the entry log that it has copied.
     if (!has_low_water_mark(bookie_) || !may_become_read_only()) return {.max_bytes_per_second = max_rate};
-    if (final_usage() >= limits_.writable_below) return {kStaysReadOnly, low_water_advice()};
+    if (expected_usage_after_compaction() >= limits_.writable_below) return {kStaysReadOnly, low_water_advice()};
     return {.caution = fmt::format("The bookie may reject writes until the compaction has brought its disk below "
                                    "{:.0f}% (diskUsageLwmThreshold).",
                                    100 * limits_.writable_below),
@@ -141,7 +143,7 @@ class CompactionSafetyRules {
  private:
   bool has_ample_room(const LedgerDirectory& directory, double bytes) const {
     return detect::usage_of(bookie_) < limits_.warn_above &&
-           bytes * (1 - directory.usage) >= kAmpleFreeEntryLogs * limits_.log_bytes;
+           bytes * (1 - directory.usage) >= kAmpleFreeEntryLogs * limits_.entry_log_limit_bytes;
   }
 
   // Returns the highest write rate, in bytes per second, that cannot fill a disk during a compaction, or nullopt if all
@@ -154,7 +156,7 @@ class CompactionSafetyRules {
     for (const auto& directory : directories_) {
       if (has_ample_room(directory, directory.min_bytes)) continue;
       const auto reserved = directory.min_bytes * (1 - limits_.read_only_above);
-      const auto rate = (reserved - limits_.copy_bytes() - limits_.write_cache_bytes) / burst.count();
+      const auto rate = (reserved - limits_.compaction_copy_bytes() - limits_.write_cache_bytes) / burst.count();
       lowest = std::min(rate, lowest.value_or(rate));
     }
     return lowest;
@@ -167,7 +169,7 @@ class CompactionSafetyRules {
     const auto reserved = bytes * (1 - limits_.read_only_above);
     if (has_ample_room(directory, bytes)) return true;
     const auto unallocated = bookie_.logs.written_bytes == 0 ? limits_.index_allocation_bytes : 0;
-    return free >= min_free_bytes() && std::min(free - unallocated, reserved) >= limits_.peak_bytes();
+    return free >= min_free_bytes() && std::min(free - unallocated, reserved) >= limits_.peak_extra_bytes();
   }
 
   // Returns the free space that each directory needs: normally one entry log. A bookie that stays writable while one of
@@ -175,23 +177,25 @@ class CompactionSafetyRules {
   double min_free_bytes() const {
     const bool has_one_disk = std::ranges::count(directories_, directories_.front().usage, &LedgerDirectory::usage) ==
                               std::ssize(directories_);
-    return (has_one_disk || detect::stops_on_any_disk(bookie_) ? 1 : kAmpleFreeEntryLogs) * limits_.log_bytes;
+    return (has_one_disk || detect::stops_on_any_disk(bookie_) ? 1 : kAmpleFreeEntryLogs) *
+           limits_.entry_log_limit_bytes;
   }
 
   // Returns how much space the operator is told to free before restarting the bookie: what the compaction needs, plus
   // what RocksDB preallocates after the restart, plus half an entry log for the writes until the restart.
   double recommended_free_bytes() const {
-    return std::max(min_free_bytes(), limits_.peak_bytes()) + limits_.index_allocation_bytes + limits_.log_bytes / 2;
+    return std::max(min_free_bytes(), limits_.peak_extra_bytes()) + limits_.index_allocation_bytes +
+           limits_.entry_log_limit_bytes / 2;
   }
 
   // Returns advice on how much free space a safe compaction needs. The amount is enough whether the operator enlarges
   // the disk or deletes files.
   std::string free_space_advice(const LedgerDirectory& directory) const {
     auto bytes = recommended_free_bytes();
-    if (directory.min_bytes * (1 - limits_.read_only_above) < limits_.peak_bytes()) {
+    if (directory.min_bytes * (1 - limits_.read_only_above) < limits_.peak_extra_bytes()) {
       const auto below_warning = directory.max_bytes * (1 - limits_.warn_above) / limits_.warn_above;
-      bytes = std::max(kAmpleFreeEntryLogs * limits_.log_bytes, below_warning) + limits_.index_allocation_bytes +
-              limits_.log_bytes / 2;
+      bytes = std::max(kAmpleFreeEntryLogs * limits_.entry_log_limit_bytes, below_warning) +
+              limits_.index_allocation_bytes + limits_.entry_log_limit_bytes / 2;
     }
     return fmt::format("Enlarge {} or move other files off it until {} is free{}, and then restart the bookie.",
                        directories_.size() > 1 ? "the disk of " + directory.name : "the disk", size_text(bytes),
@@ -207,7 +211,7 @@ class CompactionSafetyRules {
     if (bookie_.state() == model::BookieState::kReadOnly || std::ranges::none_of(directories_, is_below_limit))
       return false;
     return std::ranges::any_of(directories_, [&](const LedgerDirectory& one) {
-      return one.usage + limits_.copy_bytes() / one.min_bytes > limits_.read_only_above;
+      return one.usage + limits_.compaction_copy_bytes() / one.min_bytes > limits_.read_only_above;
     });
   }
 
@@ -216,7 +220,9 @@ class CompactionSafetyRules {
     return std::min(by_current_state, history_.expected_usage.value_or(by_current_state));
   }
 
-  double final_usage() const { return std::min(max_usage_after_compaction(), used_bytes(bookie_) / total_bytes()); }
+  double expected_usage_after_compaction() const {
+    return std::min(max_usage_after_compaction(), used_bytes(bookie_) / total_bytes());
+  }
   double total_bytes() const { return static_cast<double>(bookie_.capacity_bytes.value()); }
 
   std::string low_water_advice() const {
@@ -337,7 +343,7 @@ bool has_low_water_mark(const model::BookieView& bookie) {
 }
 
 Duration disk_check_interval_of(const model::BookieView& bookie) {
-  return bookie.compaction.disk_check_interval.value_or(kDefaultDiskCheck);
+  return bookie.compaction.disk_check_interval.value_or(kDefaultDiskCheckInterval);
 }
 
 std::string read_only_advice(const model::BookieView& bookie) {

@@ -60,9 +60,10 @@ std::string retention_text(const model::Policy<model::Retention>& policy) {
 // Returns the state that the plan shows. A subscription that is abandoned or unused on only some partitions is shown as
 // suspect, because its inactivity is not proven.
 model::State shown_state(const results::Subscription& subscription) {
-  static const auto kOthers = model::StateSet::where([](model::State state) { return !is_abandoned_or_unused(state); });
-  const bool is_partial =
-      is_abandoned_or_unused(subscription.state) && subscription.partitions.states.intersects(kOthers);
+  static const auto kNeitherAbandonedNorUnused =
+      model::StateSet::where([](model::State state) { return !is_abandoned_or_unused(state); });
+  const bool is_partial = is_abandoned_or_unused(subscription.state) &&
+                          subscription.partitions.states.intersects(kNeitherAbandonedNorUnused);
   return is_partial ? model::State::kSuspect : subscription.state;
 }
 
@@ -113,7 +114,7 @@ class Planner {
         for (auto& cursor : member.cursors) topics[cursor.topic].emplace_back(&member, &cursor);
       }
     }
-    for (const auto& [topic, of_topic] : topics) describe_effects(*evaluation_.find_view(topic), of_topic);
+    for (const auto& [topic, of_topic] : topics) fill_removal_effects(*evaluation_.find_view(topic), of_topic);
     std::ranges::for_each(plan.groups, collect_risks);
   }
 
@@ -247,7 +248,7 @@ class Planner {
           "--set poll.load_topics=true");
     }
     if (is_unknown) return candidate.skip("no recent broker response confirms that the subscription is still inactive");
-    check(verdict, *topic, *cursor, candidate);
+    skip_if_unverifiable(verdict, *topic, *cursor, candidate);
     planned.segments = cursor->segments;
     if (topic->scalable) candidate.add_risk(kScalableTopicRisk);
     if (retention::is_geo_replicated(snapshot_, *topic)) candidate.add_risk(kGeoReplicatedRisk);
@@ -270,8 +271,8 @@ class Planner {
       removal.has_delayed_messages = true;
   }
 
-  void check(const model::CursorVerdict& verdict, const model::TopicView& topic, const model::CursorView& cursor,
-             Candidate& candidate) const {
+  void skip_if_unverifiable(const model::CursorVerdict& verdict, const model::TopicView& topic,
+                            const model::CursorView& cursor, Candidate& candidate) const {
     if (topic.has_unseen_segments)
       candidate.skip("not all segments of the topic were read; to load them, plan with --set poll.load_topics=true");
     if (verdict.stale || (!verdict.mark_delete && cursor.segments.empty()))
@@ -316,7 +317,7 @@ class Planner {
     }
   }
 
-  void describe_effects(const model::TopicView& topic, const TopicRemovals& removals) const {
+  void fill_removal_effects(const model::TopicView& topic, const TopicRemovals& removals) const {
     const auto emptied = emptied_topic(snapshot_, topic, subscriptions_of<std::set<std::string_view>>(removals));
     if (emptied) {
       removals.back().second->last_subscription = emptied->last_subscription;

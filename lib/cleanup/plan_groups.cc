@@ -24,8 +24,8 @@ std::string group_key(const PlannedRemoval& removal) {
 
 // Groups `removals` and sorts the groups by size. The sizes take into account that subscriptions outside the plan may
 // pin the same ledgers.
-std::vector<std::pair<results::Group, std::vector<PlannedRemoval>>> rank(std::vector<PlannedRemoval> removals,
-                                                                         const results::Evaluation& evaluation) {
+std::vector<std::pair<results::Group, std::vector<PlannedRemoval>>> group_and_sort_by_size(
+    std::vector<PlannedRemoval> removals, const results::Evaluation& evaluation) {
   std::map<std::pair<std::string, std::string>, std::string> keys;                     // by topic and subscription
   std::map<std::pair<std::string, std::string>, std::vector<PlannedRemoval>> members;  // by namespace and key
   for (auto& removal : removals) {
@@ -69,7 +69,7 @@ class ConnectedSubscriptions {
   std::map<std::string, std::map<std::string, std::size_t>> counts_;
 };
 
-PlannedGroup describe(const results::Group& found, std::vector<PlannedRemoval> members) {
+PlannedGroup make_planned_group(const results::Group& found, std::vector<PlannedRemoval> members) {
   PlannedGroup group;
   group.ns = model::namespace_of(found.worst.topic);
   group.name = found.name();
@@ -91,7 +91,7 @@ PlannedGroup describe(const results::Group& found, std::vector<PlannedRemoval> m
 }
 
 // Formats the ages of a group's members, such as "11d" or "11d (oldest member: 38d)".
-std::string range_text(const std::set<Duration>& ages) {
+std::string member_ages_text(const std::set<Duration>& ages) {
   const auto youngest = format_duration(*ages.begin());
   const bool are_alike = *ages.rbegin() - *ages.begin() <= *ages.begin() / 10;
   return are_alike ? youngest : fmt::format("{} (oldest member: {})", youngest, format_duration(*ages.rbegin()));
@@ -102,15 +102,15 @@ std::string range_text(const std::set<Duration>& ages) {
 std::vector<PlannedGroup> group_removals(std::vector<PlannedRemoval> removals, const results::Evaluation& evaluation,
                                          std::int64_t min_bytes) {
   std::vector<PlannedRemoval> large;
-  for (auto& [found, members] : rank(std::move(removals), evaluation)) {
+  for (auto& [found, members] : group_and_sort_by_size(std::move(removals), evaluation)) {
     if (found.rank_bytes >= min_bytes || !found.frees_complete) std::ranges::move(members, std::back_inserter(large));
   }
   ConnectedSubscriptions connected(evaluation);
   std::vector<PlannedGroup> groups;
   // Compute the sizes again, because the groups below `min_bytes` are no longer in the plan and keep pinning their
   // ledgers.
-  for (auto& [found, members] : rank(std::move(large), evaluation)) {
-    auto& group = groups.emplace_back(describe(found, std::move(members)));
+  for (auto& [found, members] : group_and_sort_by_size(std::move(large), evaluation)) {
+    auto& group = groups.emplace_back(make_planned_group(found, std::move(members)));
     group.connected = connected.count(group.ns, found.worst.group);
     if (group.connected > 0) {
       group.risks.push_back(fmt::format(
@@ -163,13 +163,13 @@ std::string ages_text(std::span<const PlannedRemoval> members, TimeMs now) {
   const auto proven = std::max(Duration{0}, *without_consumer.begin());
   const bool inactivity_is_longer = *inactive.begin() > proven * 11 / 10;
   std::vector<std::string> sentences;
-  if (inactivity_is_longer) sentences.push_back("No activity seen for " + range_text(inactive) + ".");
-  if (proven.count() > 0) sentences.push_back("No consumer for at least " + range_text(without_consumer) + ".");
+  if (inactivity_is_longer) sentences.push_back("No activity seen for " + member_ages_text(inactive) + ".");
+  if (proven.count() > 0) sentences.push_back("No consumer for at least " + member_ages_text(without_consumer) + ".");
   if (sentences.empty()) sentences.emplace_back("The time of the last activity is unknown.");
   const bool all_have_age = std::ranges::all_of(members, [](const auto& one) { return one.backlog_age().count() > 0; });
   if (!backlog.empty()) {
     sentences.push_back(fmt::format("{} have been unread for at least {}.",
-                                    all_have_age ? "Messages" : "Some members' messages", range_text(backlog)));
+                                    all_have_age ? "Messages" : "Some members' messages", member_ages_text(backlog)));
   }
   return fmt::to_string(fmt::join(sentences, " "));
 }

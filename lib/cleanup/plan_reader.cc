@@ -30,9 +30,9 @@ using enum YamlValue::Kind;
 }
 
 // Reads a YAML map, and rejects repeated and unknown keys. That catches an entry that the user has only partly deleted.
-class Fields {
+class YamlMapReader {
  public:
-  explicit Fields(const YamlValue& node) : node_(node) {
+  explicit YamlMapReader(const YamlValue& node) : node_(node) {
     if (node.kind != kMap) reject(node, "expected 'key: value' pairs");
     for (std::size_t i = 0; i < node.items.size(); i += 2) {
       const auto& key = node.items[i];
@@ -76,7 +76,7 @@ class Fields {
   }
 
   // Rejects the keys that were not read, except for the `ignored` ones.
-  void finish(std::initializer_list<const char*> ignored) {
+  void reject_unread_keys(std::initializer_list<const char*> ignored) {
     for (const auto* key : ignored) unread_.erase(key);
     if (!unread_.empty()) reject(*unread_.begin()->second, "unknown key '" + unread_.begin()->first + "'");
   }
@@ -124,17 +124,17 @@ std::optional<TimeMs> as_time(const std::string& text) {
 std::vector<model::SegmentCursor> read_segments(std::span<const YamlValue> list) {
   std::vector<model::SegmentCursor> segments;
   for (const auto& entry : list) {
-    Fields fields(entry);
+    YamlMapReader fields(entry);
     segments.push_back({.segment = fields.required("segment", as_count),
                         .backlog_entries = fields.required("backlog_entries", as_count),
                         .had_consumer = fields.required("had_consumer", as_flag)});
-    fields.finish({});
+    fields.reject_unread_keys({});
   }
   std::ranges::sort(segments, {}, &model::SegmentCursor::segment);
   return segments;
 }
 
-PlannedCursor read_cursor(Fields& fields) {
+PlannedCursor read_cursor(YamlMapReader& fields) {
   PlannedCursor cursor;
   cursor.topic = fields.required("topic", as_text);
   cursor.backlog_age_seconds = fields.optional("backlog_age_seconds", as_count);
@@ -159,7 +159,7 @@ PlannedCursor read_cursor(Fields& fields) {
 
 // Parses one entry of a group's `cursors` list, which describes a subscription on one partition.
 PlannedRemoval read_removal(const YamlValue& node) {
-  Fields fields(node);
+  YamlMapReader fields(node);
   PlannedRemoval removal;
   removal.subscription = fields.required("subscription", as_text);
   removal.state = fields.required("state", as_text);
@@ -176,7 +176,7 @@ PlannedRemoval read_removal(const YamlValue& node) {
     reject(node, "the topic or subscription name is invalid");
   if (model::is_scalable(cursor.topic) && cursor.segments.empty()) reject(node, "a scalable topic needs 'segments'");
   removal.topic = model::parse_topic(cursor.topic)->parent;
-  fields.finish({"frees_bookie_bytes"});
+  fields.reject_unread_keys({"frees_bookie_bytes"});
   return removal;
 }
 
@@ -185,7 +185,7 @@ using SubscriptionKey = std::pair<std::string, std::string>;  // a topic without
 // Reads one entry of `remove`, and adds its subscriptions to `seen` to detect duplicates. The group has no members if
 // the user has deleted all its cursor lines.
 PlannedGroup read_group(const YamlValue& node, std::set<SubscriptionKey>& seen) {
-  Fields fields(node);
+  YamlMapReader fields(node);
   PlannedGroup group;
   group.name = fields.required("group", as_text);
   group.ns = fields.required("namespace", as_text);
@@ -227,11 +227,11 @@ PlannedGroup read_group(const YamlValue& node, std::set<SubscriptionKey>& seen) 
   group.set_answer(answer);
   if (has_delayed_messages && group.members.size() > 1)
     reject(node, "a subscription with delayed messages needs a block of its own");
-  fields.finish({"evidence", "frees_bytes", "warnings"});
+  fields.reject_unread_keys({"evidence", "frees_bytes", "warnings"});
   return group;
 }
 
-settings::Bookies read_bookies(Fields fields) {
+settings::Bookies read_bookies(YamlMapReader fields) {
   settings::Bookies bookies;
   bookies.metrics_port =
       fields.required("metrics_port", [](const auto& text) { return parse_number<std::uint16_t>(text); });
@@ -239,25 +239,25 @@ settings::Bookies read_bookies(Fields fields) {
     if (const auto valid = settings::check_bookie_url(url.text); !valid) reject(url, valid.error().text());
     bookies.urls.push_back(url.text);
   }
-  fields.finish({});
+  fields.reject_unread_keys({});
   return bookies;
 }
 
-results::Disk read_disk(Fields fields) {
+results::Disk read_disk(YamlMapReader fields) {
   results::Disk disk;
   disk.bookie = fields.required("bookie", as_text);
   disk.usage = fields.required("usage", as_ratio);
   disk.size_estimated = fields.has("estimated_bytes_per_disk");
   const auto bytes = fields.optional(disk.size_estimated ? "estimated_bytes_per_disk" : "bytes_per_disk", as_count);
   if (bytes > 0) disk.usage_per_old_byte = 1 / static_cast<double>(*bytes);
-  fields.finish({});
+  fields.reject_unread_keys({});
   return disk;
 }
 
 Plan read_plan(const YamlValue& document) {
   if (std::ranges::count(document.items, "tidemark_plan", &YamlValue::text) == 0)
     reject(document, "this is not a Tidemark plan, or it was not written with --format yaml");
-  Fields fields(document);
+  YamlMapReader fields(document);
   if (fields.required("tidemark_plan", as_count) != 3)
     reject(document, "the plan was written by another version of Tidemark");
   if (fields.optional("end_of_plan", as_flag) != true)
@@ -269,8 +269,8 @@ Plan read_plan(const YamlValue& document) {
   plan.source.proxy_url = fields.optional("proxy_url", as_text).value_or("");
   plan.source.config = fields.optional("config", as_text).value_or("");
   plan.source.state = fields.optional("state", as_text).value_or("");
-  if (fields.has("bookies")) plan.source.bookies = read_bookies(Fields(fields.peek("bookies")));
-  if (fields.has("fullest_disk")) plan.disk = read_disk(Fields(fields.peek("fullest_disk")));
+  if (fields.has("bookies")) plan.source.bookies = read_bookies(YamlMapReader(fields.peek("bookies")));
+  if (fields.has("fullest_disk")) plan.disk = read_disk(YamlMapReader(fields.peek("fullest_disk")));
   for (const auto& entry : fields.list("include")) {
     if (const auto added = add_waived_protections(entry.text, plan.include); !added)
       reject(entry, added.error().text());
@@ -281,14 +281,14 @@ Plan read_plan(const YamlValue& document) {
     if (auto group = read_group(entry, seen); !group.members.empty()) plan.groups.push_back(std::move(group));
   }
   for (const auto& entry : fields.list("skipped")) {
-    Fields skipped(entry);
+    YamlMapReader skipped(entry);
     const auto topic = model::full_topic_name(skipped.required("topic", as_text));
     const auto subscription = skipped.required("subscription", as_text);
     if (seen.contains({std::string(model::without_partition(topic)), subscription}))
       reject(entry, "the subscription is listed under both 'remove' and 'skipped'");
     plan.skipped.push_back({topic, subscription, skipped.optional("reason", as_text).value_or("")});
   }
-  fields.finish({"bookies", "fullest_disk"});
+  fields.reject_unread_keys({"bookies", "fullest_disk"});
   return plan;
 }
 

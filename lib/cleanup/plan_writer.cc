@@ -112,7 +112,7 @@ std::string group_summary(const PlannedGroup& group, TimeMs now) {
   return policies.empty() ? text : fmt::format("{} Retention: {}.", text, fmt::join(policies, "; "));
 }
 
-std::string yaml_block(const PlannedGroup& group, TimeMs now) {
+std::string group_as_yaml(const PlannedGroup& group, TimeMs now) {
   auto text = yaml_line("  - group", group.name) + yaml_line("    namespace", group.ns);
   text += fmt::format("    approved: {}\n", value_of(group.answer));
   if (const auto& pattern = group.members.front().group; pattern != group.name)
@@ -159,7 +159,7 @@ std::string with_checksum_and_end_marker(const std::string& body) {
   return fmt::format("{}{}{:x}\nend_of_plan: true\n", body, kChecksumLabel, std::hash<std::string>{}(body));
 }
 
-std::string markdown_block(const PlannedGroup& group, TimeMs now) {
+std::string group_as_markdown(const PlannedGroup& group, TimeMs now) {
   auto text = fmt::format("- [ ] **{}** in {}\n", markdown_text(group.name), markdown_text(group.ns));
   const auto add = [&](std::string_view label, std::string_view value) {
     if (!value.empty()) text += fmt::format("  - {}{}\n", label, markdown_text(value));
@@ -264,7 +264,7 @@ remove:{}
                                     : "",
       format_iso8601(plan.created_ms), yaml_string(plan.cluster), yaml_settings(plan), fmt::join(included, ", "),
       plan.groups.empty() ? " []" : "");
-  for (const auto& group : plan.groups) text += yaml_block(group, plan.created_ms);
+  for (const auto& group : plan.groups) text += group_as_yaml(group, plan.created_ms);
   text += plan.skipped.empty() ? "skipped: []\n" : "skipped:\n";
   for (const auto& entry : plan.skipped) {
     text += fmt::format("  - topic: {}\n    subscription: {}\n    reason: {}\n", yaml_string(entry.topic),
@@ -316,7 +316,7 @@ std::string plan_markdown(const Plan& plan) {
   std::map<std::string_view, std::string> checklists;
   for (const auto& group : plan.groups) {
     if (!checklists.contains(group.owner)) owners.push_back(group.owner);
-    checklists[group.owner] += markdown_block(group, plan.created_ms);
+    checklists[group.owner] += group_as_markdown(group, plan.created_ms);
   }
   for (const auto owner : owners)
     text += fmt::format("\n## {}\n\n{}", owner.empty() ? "No known owner" : markdown_text(owner), checklists[owner]);

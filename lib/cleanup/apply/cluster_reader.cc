@@ -39,29 +39,31 @@ Result<void> ClusterReader::connect(const Plan& plan, const NamespaceSelection& 
 Result<void> ClusterReader::verify_cluster_by_topic_creation(const Plan& plan, const NamespaceSelection& namespaces,
                                                              bool name_matches) {
   std::set<std::string_view> seen;
-  std::optional<Error> doubt;
+  std::optional<Error> verification_error;
   for (const auto* removal : plan.removals()) {
     const auto& cursor = removal->cursors.front();
     if (!namespaces.contains(model::namespace_of(cursor.topic)) || !seen.insert(cursor.topic).second) continue;
     if (!cursor.topic_created_ms) {
       if (!name_matches)
-        doubt = Error{Errc::kConfig,
-                      "cannot verify that the plan was written for this cluster. Write and apply it with super-user "
-                      "credentials."};
+        verification_error =
+            Error{Errc::kConfig,
+                  "cannot verify that the plan was written for this cluster. Write and apply it with super-user "
+                  "credentials."};
       continue;
     }
     const auto stored = creation_times(cursor.topic);
-    if (!stored) doubt = stored.error();
+    if (!stored) verification_error = stored.error();
     if (!stored || stored->empty()) continue;
     if (std::ranges::count(*stored, cursor.topic_created_ms) > 0) {
       is_identified_ = true;
       return {};
     }
-    doubt = Error{Errc::kConfig,
-                  "the plan was written for another cluster: " + cursor.topic +
-                      " has a different creation time here. Pass the right --url or --config, or write a new plan."};
+    verification_error =
+        Error{Errc::kConfig,
+              "the plan was written for another cluster: " + cursor.topic +
+                  " has a different creation time here. Pass the right --url or --config, or write a new plan."};
   }
-  if (doubt) return *doubt;
+  if (verification_error) return *verification_error;
   return {};
 }
 

@@ -39,7 +39,7 @@ std::string subscription_path(const std::string& topic, const std::string& subsc
 }
 
 // The state of one execute() call, shared by the cleanups of all its topics.
-struct Run {
+struct ExecutionState {
   bool is_dry() const { return options.write == nullptr; }
 
   void audit(std::string_view event, const PlannedRemoval& removal, const PlannedCursor& cursor,
@@ -60,7 +60,7 @@ struct Run {
   }
 
   // Records in the audit log that a subscription is not removed from any partition. Returns `outcome`.
-  Outcome reject(const PlannedRemoval& removal, Outcome outcome) {
+  Outcome audit_not_removed(const PlannedRemoval& removal, Outcome outcome) {
     for (const auto& cursor : removal.cursors) audit(outcome.event(), removal, cursor, outcome.detail);
     return outcome;
   }
@@ -88,7 +88,7 @@ struct Run {
   }
 
   // Waits until the rate limit allows a deletion, and reloads the daemon's history. Returns false if the run must stop.
-  bool may_continue() {
+  bool wait_for_next_removal() {
     if (summary.stopped) return false;
     if (!options.sleep(std::chrono::ceil<Duration>(next_deletion - SteadyClock::now()))) {
       summary.stopped = Error{Errc::kCancelled, "interrupted"};
@@ -112,7 +112,7 @@ struct Run {
 // deletions and provides fresh data for the next safety checks.
 class TopicCleanup {
  public:
-  TopicCleanup(Run& run, LiveTopic topic, const Removals& removals)
+  TopicCleanup(ExecutionState& run, LiveTopic topic, const Removals& removals)
       : run_(run), topic_(std::move(topic)), removals_(removals) {
     for (const auto& [name, partition] : topic_.partitions()) checked_views_[name] = partition.view;
   }
@@ -129,7 +129,7 @@ class TopicCleanup {
   void process_all(std::span<const PlannedRemoval* const> removals) {
     for (const auto* removal : removals) removal_tracker_.expect(removal->subscription);
     for (const auto* removal : removals) {
-      if (!run_.may_continue()) break;
+      if (!run_.wait_for_next_removal()) break;
       removal_tracker_.removed.insert(removal->subscription);
       auto outcome = process(*removal);
       if (!outcome.passed_checks()) removal_tracker_.keep(removal->subscription);
@@ -138,23 +138,23 @@ class TopicCleanup {
     }
   }
 
-  bool exists(const PlannedRemoval& removal) const {
+  bool subscription_exists(const PlannedRemoval& removal) const {
     return std::ranges::any_of(
         removal.cursors, [&](const auto& one) { return topic_.find(one.topic, removal.subscription) != nullptr; });
   }
 
   Outcome process(const PlannedRemoval& removal) {
     if (!removal.approved && !run_.is_dry()) return {Outcome::kUnapproved};
-    if (!exists(removal)) return run_.reject(removal, {Outcome::kGone});
+    if (!subscription_exists(removal)) return run_.audit_not_removed(removal, {Outcome::kGone});
     if (const auto read = topic_.check_functions(removal.subscription); !read)
-      return run_.reject(removal, run_.fail(read.error()));
+      return run_.audit_not_removed(removal, run_.fail(read.error()));
     if (SteadyClock::now() >= checks_valid_until_) finish_batch();
     // Test the deadline again, because finish_batch() may have just read the topic and extended the deadline.
     if (SteadyClock::now() >= checks_valid_until_) read_topic();
-    if (read_error_) return run_.reject(removal, run_.fail(*read_error_));
-    if (!exists(removal)) return run_.reject(removal, {Outcome::kGone});
+    if (read_error_) return run_.audit_not_removed(removal, run_.fail(*read_error_));
+    if (!subscription_exists(removal)) return run_.audit_not_removed(removal, {Outcome::kGone});
     auto [skip_reason, warnings] = check(removal);
-    if (!skip_reason.empty()) return run_.reject(removal, {Outcome::kSkipped, skip_reason});
+    if (!skip_reason.empty()) return run_.audit_not_removed(removal, {Outcome::kSkipped, skip_reason});
     Outcome outcome{removal.approved ? Outcome::kRemoved : Outcome::kUnapproved};
     if (!run_.is_dry()) outcome = remove_from_partitions(removal);
     if (outcome.passed_checks()) outcome.warnings = std::move(warnings);
@@ -204,7 +204,7 @@ class TopicCleanup {
     const auto views_before = checked_views_;
     if (std::exchange(has_unconfirmed_deletions_, false)) confirm_deletions();
     const auto snapshot = topic_.snapshot();
-    for (const auto& [name, view] : views_before) predict(snapshot, *view);
+    for (const auto& [name, view] : views_before) predict_freed_bytes(snapshot, *view);
     for (const auto& [removal, outcome] : std::exchange(batch_, {})) {
       const bool is_deleted = removal->approved && !run_.is_dry();
       if (outcome.passed_checks() && !is_deleted) assumed_removed_.push_back(removal->subscription);
@@ -217,15 +217,15 @@ class TopicCleanup {
     // Trust the successful DELETEs if the read fails: the broker may have deleted the topic with its last subscription.
     if (read_error_) return;
     for (auto& [removal, outcome] : batch_) {
-      if (outcome.kind != Outcome::kRemoved || !exists(*removal)) continue;
-      outcome = run_.reject(*removal, {Outcome::kFailed, kStillExists});
+      if (outcome.kind != Outcome::kRemoved || !subscription_exists(*removal)) continue;
+      outcome = run_.audit_not_removed(*removal, {Outcome::kFailed, kStillExists});
       removal_tracker_.keep(removal->subscription);
     }
   }
 
   // Computes the bytes that each removal of the batch frees on the partition `view`, and adds them to its outcome. The
   // sizes in the plan are out of date if a subscription was kept or the topic has grown.
-  void predict(const model::Snapshot& snapshot, const model::TopicView& view) {
+  void predict_freed_bytes(const model::Snapshot& snapshot, const model::TopicView& view) {
     std::vector<std::string_view> order;
     for (const auto name : assumed_removed_) {
       if (model::find_cursor(view, name) != nullptr) order.push_back(name);
@@ -343,7 +343,7 @@ class TopicCleanup {
     return reply.ok() ? Outcome{Outcome::kFailed, kStillExists} : run_.fail(reply.error);
   }
 
-  Run& run_;
+  ExecutionState& run_;
   LiveTopic topic_;
   const Removals& removals_;
   RemovalTracker removal_tracker_;
@@ -354,21 +354,21 @@ class TopicCleanup {
   // The state of each partition at the last read_topic(), by partition name.
   std::map<std::string, std::shared_ptr<const model::TopicView>> checked_views_;
   SteadyClock::time_point checks_valid_until_;  // after this time, a removal must call read_topic() again
-  std::int64_t delay_count_at_last_check_ = 0;  // AdminApi::delays() when the latest read of the partitions began
+  std::int64_t delay_count_at_last_check_ = 0;  // the count of delayed requests before the latest safety check
   std::optional<Error> read_error_;
   bool has_unconfirmed_deletions_ = false;
 };
 
-void process_topic(Run& run, ClusterReader& cluster, const Removals& removals) {
+void process_topic(ExecutionState& run, ClusterReader& cluster, const Removals& removals) {
   if (!removals.front()->approved && !run.is_dry()) {  // Approved removals come first, so this topic has none.
     for (const auto* removal : removals)
       run.report(*removal, {.kind = Outcome::kUnapproved, .frees = removal->frees()});
     return;
   }
-  if (!run.may_continue()) return;
+  if (!run.wait_for_next_removal()) return;
   auto topic = LiveTopic::read(cluster, removals);
   if (topic) return TopicCleanup(run, std::move(*topic), removals).run();
-  for (const auto* removal : removals) run.report(*removal, run.reject(*removal, run.fail(topic.error())));
+  for (const auto* removal : removals) run.report(*removal, run.audit_not_removed(*removal, run.fail(topic.error())));
 }
 
 }  // namespace
@@ -403,14 +403,14 @@ std::vector<Removals> removals_by_topic(const Removals& removals) {
 
 ExecuteSummary execute(const Plan& plan, const Removals& removals, ClusterReader& cluster,
                        const ExecuteOptions& options) {
-  Run run{plan, options, cluster.api()};
+  ExecutionState run{plan, options, cluster.api()};
   auto& summary = run.summary;
   for (const auto& of_topic : removals_by_topic(removals)) {
     if (summary.stopped) break;
     if (!options.namespaces.contains(model::namespace_of(of_topic.front()->topic))) {
       for (const auto* removal : of_topic)
-        run.report(*removal,
-                   run.reject(*removal, {Outcome::kSkipped, "clusters[].namespaces leaves out its namespace"}));
+        run.report(*removal, run.audit_not_removed(
+                                 *removal, {Outcome::kSkipped, "clusters[].namespaces leaves out its namespace"}));
       continue;
     }
     process_topic(run, cluster, of_topic);

@@ -129,21 +129,21 @@ std::string describe_recorded_activity(TimeMs inactive_ms, const history::Histor
 }  // namespace
 
 void RemovalTracker::expect(std::string_view subscription) {
-  expected_.insert(subscription);
-  classified_.clear();
+  expected_removals_.insert(subscription);
+  cached_protections_.clear();
 }
 
 void RemovalTracker::keep(std::string_view subscription) {
-  expected_.erase(subscription);
+  expected_removals_.erase(subscription);
   removed.erase(subscription);
-  classified_.clear();
+  cached_protections_.clear();
 }
 
 const std::vector<model::ProtectionSet>& RemovalTracker::protections(
     const Plan& plan, const model::Snapshot& snapshot, const std::shared_ptr<const model::TopicView>& partition) {
-  auto& known = classified_[partition->name];
+  auto& known = cached_protections_[partition->name];
   if (known.view != partition || known.marks.all != snapshot.protection_marks.all) {
-    const auto is_expected = [&](std::size_t i) { return expected_.contains(partition->cursors[i].name); };
+    const auto is_expected = [&](std::size_t i) { return expected_removals_.contains(partition->cursors[i].name); };
     known = {partition, snapshot.protection_marks,
              retention::Protections(snapshot, plan.include).classify(*partition, is_expected)};
   }

@@ -38,14 +38,14 @@ class RemovalTracker {
   std::set<std::string_view> removed;
 
  private:
-  struct Classified {
+  struct CachedProtections {
     std::shared_ptr<const model::TopicView> view;
     model::ProtectionMarks marks;
     std::vector<model::ProtectionSet> protections;
   };
 
-  std::set<std::string_view> expected_;
-  std::map<std::string, Classified> classified_;  // by partition
+  std::set<std::string_view> expected_removals_;
+  std::map<std::string, CachedProtections> cached_protections_;  // by partition
 };
 
 // Checks on every partition that a planned removal is still safe. It does not measure the inactivity again, because
