@@ -1,5 +1,5 @@
 #pragma once
-// The clock of demo playback. Thread-safe.
+// A clock that runs faster than real time, for `tidemark demo`. Thread-safe.
 
 #include <chrono>
 #include <mutex>
@@ -17,8 +17,8 @@ class ScaledClock final : public Clock {
   TimeMs now() const override;
   double factor() const { return factor_; }
 
-  // Stop and restart simulated time. Pause the clock while the simulation computes the steps up to now(), or a slow
-  // machine would never catch up with the clock.
+  // pause() stops simulated time until resume(). Pause while the simulation computes the steps up to now(): on a slow
+  // machine, the clock would otherwise advance faster than the simulation can follow.
   void pause();
   void resume();
 

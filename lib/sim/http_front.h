@@ -16,7 +16,8 @@
 namespace tidemark::sim {
 
 struct HttpFrontOptions {
-  ScaledClock* clock_to_pause = nullptr;  // Optional clock to pause while the simulation catches up. Not owned.
+  // If set, this clock is paused while the simulation computes the steps up to the time of a request. Not owned.
+  ScaledClock* clock_to_pause = nullptr;
 };
 
 class HttpFront {
@@ -41,6 +42,7 @@ class HttpFront {
   void stop();
 
  private:
+  // The HTTP endpoint of one simulated broker or bookie.
   struct Node {
     std::string host = "127.0.0.1";
     std::uint16_t port = 0;

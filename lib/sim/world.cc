@@ -39,7 +39,7 @@ World::World(const WorldOptions& options)
 Topic& World::create_topic(const std::string& name) {
   if (auto* existing = find(name)) return *existing;
   cache_current_stats();
-  Slot slot;
+  TopicSlot slot;
   const TimeMs at = now_ - static_cast<TimeMs>(mix(hash_of(name) ^ options_.seed) % 1000);
   const auto parts = model::parse_topic(name);
   const auto write_quorum = parts ? ns(std::string(parts->ns)).write_quorum : std::nullopt;
@@ -79,7 +79,7 @@ EffectivePolicies World::policies_of(const Topic& topic) const {
 
 TimeMs World::at(const Topic& topic) const { return at(topics_.find(topic.name())->second); }
 
-TimeMs World::at(const Slot& slot) const {
+TimeMs World::at(const TopicSlot& slot) const {
   const auto spread = static_cast<std::uint64_t>(options_.step.count() / 4 + 1);
   const auto early = mix(slot.topic->seed() ^ static_cast<std::uint64_t>(now_) ^ options_.seed) % spread;
   return std::max(now_ - static_cast<TimeMs>(early), slot.last_ms + 1);
@@ -165,7 +165,7 @@ void World::run_due_clients() {
   }
 }
 
-void World::step_topic(Slot& slot, double daily_traffic_level) {
+void World::step_topic(TopicSlot& slot, double daily_traffic_level) {
   auto& topic = *slot.topic;
   if (!topic.loaded()) {
     if (!topic.has_clients() || !brokers_[owner_of(topic)].up()) return;
@@ -187,14 +187,12 @@ void World::cache_stats(std::size_t broker, TimeMs refreshed_ms) {
     node.cached_stats = {broker_stats_response(*this, broker), refreshed_ms};
 }
 
-// Caches broker-stats/topics responses, so that they show the cluster as of each broker's last stats refresh. Call
-// before the simulation step at time `before`, while advancing to time `target`. Skips brokers that refresh again
-// between those two times.
+// Caches each broker's stats if its last stats refresh up to `target` falls just before the simulation step at time
+// `before`. A request at `target` then gets the cluster's state as of that refresh, as from a real broker.
 void World::cache_stats_before_step(TimeMs target, TimeMs before) {
   for (std::size_t i = 0; i < brokers_.size(); ++i) {
     const TimeMs refreshed_ms = brokers_[i].last_stats_refresh(options_.settings, target);
-    // Cache only for a stats refresh between the previous and the next simulation step. Earlier calls handled older
-    // ones.
+    // A refresh before last_step_ms_ was already cached before an earlier simulation step.
     if (refreshed_ms >= last_step_ms_ && refreshed_ms < before) cache_stats(i, refreshed_ms);
   }
 }

@@ -57,20 +57,24 @@ class World {
   void delete_topic(const std::string& name);
   Topic* find(std::string_view name) const;
   std::vector<const Topic*> topics() const;  // Returns all topics, sorted by name.
+  // Returns the number of partitions of each partitioned topic, by topic name.
   const std::map<std::string, int>& partitioned() const { return partitioned_; }
   EffectivePolicies policies_of(const Topic& topic) const;
 
-  // Returns the timestamp for events on `topic` in the current simulation step. Jitter makes it differ between topics.
+  // Returns the timestamp to use for an operation on `topic` now. It is up to a quarter of a simulation step before
+  // now(), by a different amount for each topic, so that topics do not all share the same timestamps.
   TimeMs at(const Topic& topic) const;
 
   std::vector<SimBroker>& brokers() { return brokers_; }
   const std::vector<SimBroker>& brokers() const { return brokers_; }
+  // Returns the index in brokers() of the broker that owns the topic's bundle.
   std::size_t owner_of(const Topic& topic);
   void stop_broker(std::size_t broker, bool graceful = true);
   void start_broker(std::size_t broker);
   void unload(Topic& topic);
   // Deletes a subscription and the ledgers that only it needed, without waiting for the next simulation step.
   void unsubscribe_and_trim(Topic& topic, std::string_view subscription);
+  // Unloads all topics in the bundle that contains `topic`, and assigns the bundle to `broker`.
   void move_bundle(const Topic& topic, std::size_t broker);
   std::string broker_stats(std::size_t broker);
 
@@ -88,13 +92,13 @@ class World {
   void add_client(Client client);
 
   // Returns the record of a subscription's true state, creating it if needed. Simulated clients keep it up to date.
-  GroundTruth& truth_of(const std::string& topic, const std::string& name) { return truth_[{topic, name}]; }
+  GroundTruth& truth_of(const std::string& topic, const std::string& name) { return ground_truths_[{topic, name}]; }
   // Returns the true state of every subscription, including deleted ones, keyed by topic and subscription name.
-  const std::map<std::pair<std::string, std::string>, GroundTruth>& truths() const { return truth_; }
+  const std::map<std::pair<std::string, std::string>, GroundTruth>& truths() const { return ground_truths_; }
 
  private:
-  // A topic and the data that is needed to run its next simulation step.
-  struct Slot {
+  // A simulated topic, with its namespace's policies and the time up to which it has been simulated.
+  struct TopicSlot {
     std::unique_ptr<Topic> topic;
     const NamespacePolicies* policies = nullptr;
     TimeMs last_ms = 0;  // When the topic was last simulated or loaded.
@@ -109,8 +113,8 @@ class World {
 
   void step();
   void run_due_clients();
-  void step_topic(Slot& slot, double daily_traffic_level);
-  TimeMs at(const Slot& slot) const;
+  void step_topic(TopicSlot& slot, double daily_traffic_level);
+  TimeMs at(const TopicSlot& slot) const;
   void cache_stats(std::size_t broker, TimeMs refreshed_ms);
   void cache_stats_before_step(TimeMs target, TimeMs before);
   void cache_current_stats();
@@ -120,7 +124,7 @@ class World {
   TimeMs last_step_ms_;
   Storage storage_;
   std::map<std::string, NamespacePolicies> namespaces_;
-  std::map<std::string, Slot, std::less<>> topics_;
+  std::map<std::string, TopicSlot, std::less<>> topics_;
   std::map<std::string, int> partitioned_;
   std::vector<SimBroker> brokers_;
   Ownership ownership_;
@@ -128,7 +132,7 @@ class World {
   // A deque is used so that a running client callback can add a client without invalidating itself.
   std::deque<Client> clients_;
   std::priority_queue<ScheduledClientRun, std::vector<ScheduledClientRun>, std::greater<>> scheduled_runs_;
-  std::map<std::pair<std::string, std::string>, GroundTruth> truth_;
+  std::map<std::pair<std::string, std::string>, GroundTruth> ground_truths_;
   std::int64_t loads_by_get_ = 0;
   std::int64_t avoidable_topic_loads_ = 0;
 };

@@ -17,8 +17,9 @@ struct BookieOptions {
 };
 
 struct BookieSettings {
-  double threshold = 0.95;  // BookKeeper setting diskUsageThreshold.
-  double low_water = 0.90;  // BookKeeper setting diskUsageLwmThreshold.
+  double threshold = 0.95;  // Disk usage above which the bookie becomes read-only (diskUsageThreshold).
+  double low_water = 0.90;  // Disk usage below which it becomes writable again (diskUsageLwmThreshold).
+  // How often garbage collection, minor compaction and major compaction run.
   Duration gc_wait{std::chrono::minutes{15}};
   Duration minor_compaction{std::chrono::hours{1}};
   Duration major_compaction{std::chrono::hours{24}};
@@ -68,13 +69,13 @@ class SimBookie {
   // disk check.
   void collect(TimeMs now);
 
-  std::int64_t live_bytes() const { return live_; }
-  std::int64_t garbage_bytes() const { return garbage_; }
+  std::int64_t live_bytes() const { return live_ledger_bytes_; }
+  std::int64_t garbage_bytes() const { return bytes_awaiting_compaction_; }
   std::int64_t used_bytes() const;
   // Values that the bookie exports as metrics. A restart resets them. Garbage collection updates active_bytes().
   std::int64_t active_bytes() const { return live_bytes_at_last_gc_; }
   std::int64_t recovered_bytes() const { return recovered_total_; }
-  std::int64_t reclaimed_bytes() const { return reclaimed_deletion_ + reclaimed_compaction_; }
+  std::int64_t reclaimed_bytes() const { return bytes_freed_by_gc_ + bytes_freed_by_compaction_; }
   std::int64_t collections() const { return gc_runs_; }
 
   // Returns the body of /metrics in the format of BookKeeper 4.17.
@@ -90,10 +91,10 @@ class SimBookie {
  private:
   bool interval_elapsed(Duration interval, TimeMs& last, TimeMs now) const;
   // Restores the ledger bytes that autorecovery has copied to this bookie since the last call.
-  void copy(TimeMs now);
-  void read_ahead(TimeMs now);
-  // By default, BookKeeper suspends compaction while the disk is full.
-  bool compacts() const { return writable_ && !compaction_suspended_; }
+  void run_autorecovery(TimeMs now);
+  void count_backlog_reads(TimeMs now);
+  // True if entry log compaction may run. By default, BookKeeper suspends it while the disk is full.
+  bool is_compaction_allowed() const { return writable_ && !compaction_suspended_; }
 
   std::string address_;
   BookieOptions options_;
@@ -102,31 +103,31 @@ class SimBookie {
   std::int64_t other_bytes_;
   TimeMs started_ms_;
   TimeMs last_gc_ms_;
-  TimeMs last_minor_ms_;
-  TimeMs last_major_ms_;
+  TimeMs last_minor_compaction_ms_;
+  TimeMs last_major_compaction_ms_;
   bool writable_ = true;
   bool manual_read_only_ = false;
   bool compaction_suspended_ = false;
   bool registered_ = true;
   double fills_per_second_ = 0;
   double hits_per_fill_ = 0;
-  TimeMs read_ms_ = 0;
+  TimeMs backlog_reads_counted_ms_ = 0;
   double read_ahead_batches_ = 0;
   double cache_hits_ = 0;
   TimeMs last_recovery_ms_ = 0;
-  std::int64_t bytes_to_recover_ = 0;  // Bytes that autorecovery still has to copy.
-  std::int64_t live_ = 0;              // Bytes of this bookie's ledgers that have not been deleted.
-  std::int64_t deleted_ = 0;           // Bytes deleted since the last garbage collection.
-  std::int64_t garbage_ = 0;           // Deleted bytes in entry logs that also contain live data.
+  std::int64_t bytes_to_recover_ = 0;           // Bytes that autorecovery still has to copy.
+  std::int64_t live_ledger_bytes_ = 0;          // Bytes of this bookie's ledgers that have not been deleted.
+  std::int64_t bytes_awaiting_gc_ = 0;          // Bytes deleted since the last garbage collection.
+  std::int64_t bytes_awaiting_compaction_ = 0;  // Deleted bytes in entry logs that also contain live data.
   std::int64_t written_total_ = 0;
   std::int64_t recovered_total_ = 0;
   std::int64_t entries_total_ = 0;
-  std::int64_t reclaimed_deletion_ = 0;
-  std::int64_t reclaimed_compaction_ = 0;
+  std::int64_t bytes_freed_by_gc_ = 0;
+  std::int64_t bytes_freed_by_compaction_ = 0;
   std::int64_t live_bytes_at_last_gc_ = 0;  // Bytes of undeleted ledgers as of the last garbage collection.
   std::int64_t gc_runs_ = 0;
-  std::int64_t minor_runs_ = 0;
-  std::int64_t major_runs_ = 0;
+  std::int64_t minor_compaction_runs_ = 0;
+  std::int64_t major_compaction_runs_ = 0;
 };
 
 class Bookies {
@@ -142,7 +143,7 @@ class Bookies {
  private:
   std::vector<SimBookie> list_;
   // Each bookie's write and delete totals at the previous step().
-  std::vector<Storage::BookieTotals> seen_;
+  std::vector<Storage::BookieTotals> previous_bookie_totals_;
 };
 
 }  // namespace tidemark::sim

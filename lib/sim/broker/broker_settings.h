@@ -23,6 +23,7 @@ struct BrokerSettings {
   std::int64_t expiration_minutes = 0;
   // If true, reloading a topic does not reset its subscription expiration timers, as in Pulsar 2.x, 3.0 and 5.0.
   bool expiration_survives_load = false;
+  // How often the broker applies retention, expires messages, expires subscriptions and refreshes its stats.
   Duration retention_check{std::chrono::seconds{120}};
   Duration ttl_check{std::chrono::minutes{5}};
   Duration expiration_check{std::chrono::minutes{5}};
@@ -46,7 +47,7 @@ struct NamespacePolicies {
   std::optional<std::int64_t> expiration_minutes;
   std::optional<std::int64_t> quota_bytes;  // Backlog quota per topic.
   QuotaPolicy quota_policy = QuotaPolicy::kHoldProducers;
-  // Also used as the ensemble size. Affects only topics that are created after it is set.
+  // Number of replicas of each entry, also used as the ensemble size. Applies only to topics that are created later.
   std::optional<int> write_quorum;
   std::vector<std::string> remote_clusters;  // Replication clusters other than the local one.
   std::map<std::string, std::string> properties;

@@ -12,7 +12,7 @@ Cursor::Cursor(std::string name, bool durable, Position mark_delete, std::int64_
       index_(index),
       read_index_(index),
       open_(!durable),
-      switched_ms_(now) {
+      ledger_switched_ms_(now) {
   stored_.created_ms = now;
   stored_.modified_ms = now;
   stored_.mark_delete = mark_delete;
@@ -44,7 +44,7 @@ std::vector<PositionRange> Cursor::acked_ranges(const ManagedLedger& ledger) con
   return ranges;
 }
 
-void Cursor::join(std::int64_t from, std::int64_t to) {
+void Cursor::add_acked_range(std::int64_t from, std::int64_t to) {
   auto at = std::ranges::lower_bound(acked_, from, {}, &IndexRange::to);
   auto last = at;
   while (last != acked_.end() && last->from <= to) {
@@ -61,7 +61,7 @@ bool Cursor::ack(const ManagedLedger& ledger, std::int64_t from, std::int64_t to
   to = std::min(to, ledger.end_index());
   if (from >= to) return false;
   read_up_to(to);
-  join(from, to);
+  add_acked_range(from, to);
   if (from > index_) return false;
   index_ = acked_.front().to;
   acked_.erase(acked_.begin());
@@ -97,29 +97,29 @@ void Cursor::persist(Storage& storage, const CursorLimits& limits, std::int64_t 
   if (!open_) {
     // Open a new cursor ledger. As in Pulsar, its first entry holds the position from before this update.
     cursor_ledger_ = storage.allocate_id();
-    last_entry_ = 0;
+    cursor_ledger_last_entry_ = 0;
     open_ = true;
     const Position from = stored_.mark_delete;
-    store(cursor_ledger_, now);
+    write_to_metadata_store(cursor_ledger_, now);
     // The new position goes only to the cursor ledger. The metadata store keeps the previous mark-delete position.
     stored_.mark_delete = from;
   }
-  last_entry_ += writes;
+  cursor_ledger_last_entry_ += writes;
   roll_over_if_due(storage, limits, now);
 }
 
 void Cursor::roll_over_if_due(Storage& storage, const CursorLimits& limits, TimeMs now) {
   if (!durable_ || !open_) return;
-  const bool old = now - switched_ms_ > limits.rollover.count();
-  if (last_entry_ < limits.max_entries_per_ledger && !old) return;
+  const bool old = now - ledger_switched_ms_ > limits.rollover.count();
+  if (cursor_ledger_last_entry_ < limits.max_entries_per_ledger && !old) return;
   ++storage.ledgers_deleted;
   cursor_ledger_ = storage.allocate_id();
-  last_entry_ = 0;
-  switched_ms_ = now;
-  store(cursor_ledger_, now);
+  cursor_ledger_last_entry_ = 0;
+  ledger_switched_ms_ = now;
+  write_to_metadata_store(cursor_ledger_, now);
 }
 
-void Cursor::store(std::int64_t cursors_ledger_id, TimeMs now) {
+void Cursor::write_to_metadata_store(std::int64_t cursors_ledger_id, TimeMs now) {
   ++stored_.version;
   stored_.modified_ms = now;
   stored_.cursors_ledger_id = cursors_ledger_id;
@@ -134,16 +134,16 @@ void Cursor::close(const ManagedLedger& ledger, const CursorLimits& limits, Time
     // There are too many individually acknowledged ranges for the metadata store, so they stay in the cursor ledger.
     return;
   }
-  store(-1, now);
+  write_to_metadata_store(-1, now);
   stored_.acked = std::move(ranges);
 }
 
 void Cursor::load(TimeMs now) {
-  switched_ms_ = now;
+  ledger_switched_ms_ = now;
   read_index_ = index_;
   open_ = !durable_;
   cursor_ledger_ = stored_.cursors_ledger_id;
-  last_entry_ = -1;
+  cursor_ledger_last_entry_ = -1;
 }
 
 }  // namespace tidemark::sim

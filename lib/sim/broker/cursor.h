@@ -47,7 +47,9 @@ class Cursor {
   const Position& mark_delete() const { return mark_delete_; }
   // Number of entries ever published up to and including the mark-delete position.
   std::int64_t index() const { return index_; }
+  // Like index(), but for the read position: the entries before this index have been read for dispatch.
   std::int64_t read_index() const { return read_index_; }
+  // Returns the individually acknowledged ranges after the mark-delete position, in ascending order.
   const std::vector<IndexRange>& acked() const { return acked_; }
   std::int64_t acked_entries() const;  // Counts individually acknowledged entries.
   std::int64_t backlog(const ManagedLedger& ledger) const;
@@ -75,15 +77,15 @@ class Cursor {
 
   bool open() const { return open_; }  // True for cursor state "Open", false for "NoLedger".
   std::int64_t cursor_ledger() const { return cursor_ledger_; }
-  std::int64_t cursor_ledger_last_entry() const { return last_entry_; }
-  TimeMs ledger_switched_ms() const { return switched_ms_; }
+  std::int64_t cursor_ledger_last_entry() const { return cursor_ledger_last_entry_; }
+  TimeMs ledger_switched_ms() const { return ledger_switched_ms_; }
   const StoredCursor& stored() const { return stored_; }
 
  private:
   // Adds the entries [from, to) to the acknowledged ranges, merging ranges that touch.
-  void join(std::int64_t from, std::int64_t to);
+  void add_acked_range(std::int64_t from, std::int64_t to);
   // Writes the mark-delete position to the cursor's record in the metadata store.
-  void store(std::int64_t cursors_ledger_id, TimeMs now);
+  void write_to_metadata_store(std::int64_t cursors_ledger_id, TimeMs now);
 
   std::string name_;
   bool durable_;
@@ -94,8 +96,8 @@ class Cursor {
 
   bool open_ = false;
   std::int64_t cursor_ledger_ = -1;
-  std::int64_t last_entry_ = -1;
-  TimeMs switched_ms_;  // When the cursor was last created or loaded, or its cursor ledger last rolled over.
+  std::int64_t cursor_ledger_last_entry_ = -1;
+  TimeMs ledger_switched_ms_;  // When the cursor was last created or loaded, or its cursor ledger last rolled over.
   StoredCursor stored_;
 };
 

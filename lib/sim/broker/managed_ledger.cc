@@ -1,4 +1,4 @@
-// Lookups use binary search, so topics with thousands of pinned ledgers stay cheap to simulate.
+// Ledgers and publish times are found by binary search, so a topic with thousands of ledgers is cheap to simulate.
 #include "sim/broker/managed_ledger.h"
 
 #include <algorithm>
@@ -134,7 +134,7 @@ void ManagedLedger::publish(std::int64_t count, std::int64_t entry_bytes, TimeMs
     const TimeMs next_ms = from + (to - from) * (done + 1) / count;
     const std::int64_t capacity = remaining_capacity(entry_bytes, next_ms);
     if (capacity == 0) {
-      close_last(std::max(from, next_ms));
+      roll_over_ledger(std::max(from, next_ms));
       continue;
     }
     const std::int64_t batch = std::min(capacity, count - done);
@@ -151,7 +151,7 @@ void ManagedLedger::publish(std::int64_t count, std::int64_t entry_bytes, TimeMs
     storage_.record_write(ledger.placement, batch, batch * entry_bytes);
     done += batch;
     // The broker rolls over a full ledger immediately, without waiting for the next entry.
-    if (batch == capacity) close_last(last_ms);
+    if (batch == capacity) roll_over_ledger(last_ms);
   }
   last_confirmed_override_.reset();
   added_since_load_ += count;
@@ -166,11 +166,11 @@ bool ManagedLedger::roll_if_old(TimeMs now) {
   const auto jitter = static_cast<std::int64_t>(mix(static_cast<std::uint64_t>(ledger.id)) %
                                                 static_cast<std::uint64_t>(limit / 20 + 1));
   if (now - ledger.opened_ms < limit + jitter) return false;
-  close_last(now);
+  roll_over_ledger(now);
   return true;
 }
 
-void ManagedLedger::close_last(TimeMs now) {
+void ManagedLedger::roll_over_ledger(TimeMs now) {
   ledgers_.back().closed_ms = now;
   open_ledger(now);
 }
@@ -186,10 +186,10 @@ void ManagedLedger::open_ledger(TimeMs now) {
     ledger.bytes_before = before.bytes_before + before.bytes;
   }
   ledgers_.push_back(ledger);
-  touch(now);
+  record_metadata_update(now);
 }
 
-void ManagedLedger::touch(TimeMs now) {
+void ManagedLedger::record_metadata_update(TimeMs now) {
   ++version_;
   modified_ms_ = now;
 }
@@ -210,7 +210,7 @@ bool ManagedLedger::trim(std::int64_t slowest, const RetentionPolicy& retention,
     deleted = true;
   }
   while (!batches_.empty() && batches_.front().last_index < begin_index()) batches_.pop_front();
-  if (deleted) touch(now);
+  if (deleted) record_metadata_update(now);
   return deleted;
 }
 

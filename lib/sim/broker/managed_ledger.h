@@ -1,6 +1,6 @@
 #pragma once
-// Simulates the ledgers of one topic, including rollover and trimming. A ledger stores only its entry count and size,
-// and a batch only its time span. The sizes and times of single entries are interpolated.
+// Simulates the ledgers of one topic, including rollover and trimming. Single entries are not stored. Their sizes and
+// publish times are interpolated from each ledger's totals and from the time span of each publish() call.
 //
 // The index of a position is the number of entries published up to and including it since the topic was created.
 // Indexes stay valid after ledgers are deleted.
@@ -20,6 +20,7 @@ using model::Position;
 // Allocates ledger IDs, places ledgers on bookies and counts written and deleted bytes for the whole cluster.
 class Storage {
  public:
+  // The bookies that store one ledger, and the number of replicas of each entry (the write quorum).
   struct Placement {
     std::uint32_t bookies = 0;  // Bit i is set if bookie i stores a part of the ledger.
     int copies = 0;
@@ -125,6 +126,7 @@ class ManagedLedger {
   // Deletes the ledgers that all durable cursors have consumed and that the retention policy no longer keeps. `slowest`
   // is the entry index of the slowest durable cursor. Returns true if any ledger was deleted.
   bool trim(std::int64_t slowest, const RetentionPolicy& retention, TimeMs now);
+  // Returns the position of the last entry of the most recently trimmed ledger.
   Position last_deleted() const { return last_deleted_; }
 
   // Moves the ledgers that were closed by `closed_until` to tiered storage.
@@ -150,8 +152,8 @@ class ManagedLedger {
   };
 
   void open_ledger(TimeMs now);
-  void close_last(TimeMs now);
-  void touch(TimeMs now);
+  void roll_over_ledger(TimeMs now);
+  void record_metadata_update(TimeMs now);
   std::int64_t remaining_capacity(std::int64_t entry_bytes, TimeMs now) const;
 
   Storage& storage_;

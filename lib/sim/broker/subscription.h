@@ -72,6 +72,7 @@ struct SimSubscription {
   // These timestamps and counters are reset when the topic is loaded.
   TimeMs flow_ms = 0;
   TimeMs mark_delete_advanced_ms = 0;
+  // When the TTL check last examined the backlog (lastExpireTimestamp).
   TimeMs expire_ms = 0;
   TimeMs last_active_ms;  // Pulsar measures inactivity from this time when it expires subscriptions.
   std::int64_t expired_total = 0;

@@ -13,7 +13,7 @@ namespace tidemark::sim {
 namespace {
 
 // Returns the average entry size in bytes.
-std::int64_t average_bytes(const ManagedLedger& ledger) {
+std::int64_t average_stored_entry_bytes(const ManagedLedger& ledger) {
   return ledger.total_entries() > 0 ? ledger.total_bytes() / ledger.total_entries() : 0;
 }
 
@@ -59,7 +59,7 @@ SimSubscription* Topic::find(std::string_view subscription) const {
   return nullptr;
 }
 
-SimSubscription& Topic::must_find(std::string_view subscription) {
+SimSubscription& Topic::find_or_throw(std::string_view subscription) {
   auto* found = find(subscription);
   if (found == nullptr)
     throw std::invalid_argument("Unknown subscription " + std::string(subscription) + " on " + name_);
@@ -86,7 +86,7 @@ void Topic::load(TimeMs now) {
     s.expired_total = s.messages_out = s.bytes_out = s.held_back = 0;
     s.sent_in_period = s.bytes_in_period = s.acked_in_period = s.expired_in_period = 0;
     if (!settings_.expiration_survives_load) s.last_active_ms = now;
-    for (auto& consumer : s.consumers) attach(s, consumer, now);
+    for (auto& consumer : s.consumers) start_consumer_session(s, consumer, now);
     trim_pending_ = trim_pending_ || s.durable();
   }
   for (auto& publisher : publishers_) publisher.connected_ms = now;
@@ -117,7 +117,7 @@ void Topic::publish(std::int64_t entries, std::int64_t entry_bytes, TimeMs from,
   published_in_period_ += entries;
   bytes_in_period_ += entries * entry_bytes;
   if (ledger_.last().id != last) trim_pending_ = true;
-  if (deliver_after.count() > 0) delayed_.push_back({begin + entries, begin, now + deliver_after.count()});
+  if (deliver_after.count() > 0) delayed_ranges_.push_back({begin + entries, begin, now + deliver_after.count()});
 }
 
 void Topic::write_markers(std::int64_t entries, std::int64_t entry_bytes, TimeMs from, TimeMs now) {
@@ -149,7 +149,7 @@ void Topic::unsubscribe(std::string_view name, TimeMs now) {
   trim_pending_ = true;
 }
 
-void Topic::attach(SimSubscription& subscription, SimConsumer& consumer, TimeMs now) {
+void Topic::start_consumer_session(SimSubscription& subscription, SimConsumer& consumer, TimeMs now) {
   consumer.connected_ms = now;
   consumer.flow_ms = now;
   consumer.consumed_ms = consumer.acked_ms = 0;
@@ -161,9 +161,9 @@ void Topic::attach(SimSubscription& subscription, SimConsumer& consumer, TimeMs 
 
 void Topic::connect(std::string_view subscription, SimConsumer consumer, TimeMs now) {
   load(now);
-  auto& s = must_find(subscription);
+  auto& s = find_or_throw(subscription);
   if (s.consumers.empty()) s.cursor.rewind_read();
-  attach(s, consumer, now);
+  start_consumer_session(s, consumer, now);
   s.consumers.push_back(std::move(consumer));
 }
 
@@ -180,7 +180,7 @@ void Topic::disconnect(std::string_view subscription, std::string_view consumer,
 
 void Topic::record_dispatch(SimSubscription& subscription, std::int64_t entries, TimeMs now) {
   if (entries <= 0) return;
-  const std::int64_t bytes = entries * average_bytes(ledger_);
+  const std::int64_t bytes = entries * average_stored_entry_bytes(ledger_);
   subscription.messages_out += entries;
   subscription.bytes_out += bytes;
   subscription.sent_in_period += entries;
@@ -199,13 +199,14 @@ void Topic::record_dispatch(SimSubscription& subscription, std::int64_t entries,
     const std::int64_t half = std::max<std::int64_t>(consumer.receiver_queue / 2, 1);
     const bool sends_flow = (consumer.messages_out + share) / half != consumer.messages_out / half;
     consumer.messages_out += share;
-    consumer.bytes_out += share * average_bytes(ledger_);
+    consumer.bytes_out += share * average_stored_entry_bytes(ledger_);
     consumer.consumed_ms = now;
     if (sends_flow && consumer.ack_mode != AckMode::kNone) subscription.flow_ms = consumer.flow_ms = now;
   }
 }
 
-void Topic::acked(SimSubscription& subscription, std::int64_t entries, std::int64_t writes, bool moved, TimeMs now) {
+void Topic::record_acknowledgments(SimSubscription& subscription, std::int64_t entries, std::int64_t writes, bool moved,
+                                   TimeMs now) {
   if (entries <= 0) return;
   subscription.acked_in_period += entries;
   subscription.last_active_ms = subscription.activity.acked_ms = now;
@@ -222,17 +223,17 @@ void Topic::acked(SimSubscription& subscription, std::int64_t entries, std::int6
 }
 
 void Topic::ack_range(std::string_view subscription, std::int64_t from, std::int64_t to, TimeMs now) {
-  auto& s = must_find(subscription);
+  auto& s = find_or_throw(subscription);
   const std::int64_t before = s.cursor.backlog(ledger_);
   const std::int64_t sent = std::max<std::int64_t>(std::min(to, ledger_.end_index()) - s.cursor.read_index(), 0);
   const bool moved = s.cursor.ack(ledger_, from, to);
   record_dispatch(s, sent, now);
-  acked(s, before - s.cursor.backlog(ledger_), 1, moved, now);
+  record_acknowledgments(s, before - s.cursor.backlog(ledger_), 1, moved, now);
 }
 
 void Topic::reset(std::string_view subscription, std::int64_t index, TimeMs now) {
   load(now);
-  auto& s = must_find(subscription);
+  auto& s = find_or_throw(subscription);
   // A reset into a deleted ledger moves the cursor to the start of the oldest remaining ledger.
   index = std::clamp(index, ledger_.begin_index(), ledger_.end_index());
   s.activity.reset_ms = now;
@@ -245,7 +246,7 @@ void Topic::reset(std::string_view subscription, std::int64_t index, TimeMs now)
 
 void Topic::expire(std::string_view subscription, std::int64_t older_than_seconds, TimeMs now) {
   load(now);
-  auto& s = must_find(subscription);
+  auto& s = find_or_throw(subscription);
   const std::int64_t backlog = s.cursor.backlog(ledger_);
   if (backlog == 0) return;
   s.expire_ms = now - 5;

@@ -17,11 +17,12 @@
 
 namespace tidemark::sim {
 
-// The traffic of one publisher. `swing` sets the daily variation. With 0 the rate is constant. With 1 it ranges from
-// zero at midnight to twice the average at noon.
+// The traffic of one simulated publisher.
 struct PublishRate {
+  // Average number of entries published per minute.
   double per_minute = 0;
-  std::int64_t bytes = 1024;  // Size of one entry.
+  std::int64_t bytes = 1024;  // Size of each published entry, not a rate.
+  // Daily variation of the rate. 0 keeps it constant; 1 varies it from zero at midnight to twice the average at noon.
   double swing = 0;
   Duration deliver_after{0};  // Delivery delay of each message; 0 disables delayed delivery.
 };
@@ -34,6 +35,7 @@ struct Publisher {
   TimeMs connected_ms = 0;
   // The fraction of an entry left over after rounding. It is added to the next simulation step's publish count.
   double carry = 0;
+  // Entries published in the last simulation step.
   std::int64_t published_in_period = 0;
 };
 
@@ -49,7 +51,8 @@ class Topic {
   const std::string& name() const { return name_; }
   const std::string& ns() const { return ns_; }
   const std::string& bundle() const { return bundle_; }
-  std::uint64_t seed() const { return seed_; }  // Seeds the random variation between topics.
+  // A hash of the topic's name, used to give each topic different random jitter.
+  std::uint64_t seed() const { return seed_; }
   bool loaded() const { return loaded_; }
   TimeMs loaded_ms() const { return loaded_ms_; }
   TimeMs unloaded_ms() const { return unloaded_ms_; }  // Time of the last unload, or 0.
@@ -83,7 +86,8 @@ class Topic {
   // Acknowledges the entries with indexes in [from, to).
   void ack_range(std::string_view subscription, std::int64_t from, std::int64_t to, TimeMs now);
 
-  // Admin operations. reset() persists the position without updating any activity timestamp.
+  // Admin operations: reset a cursor to the entry at `index`, or expire its old messages. As in Pulsar, a reset changes
+  // none of the activity timestamps in the topic's stats.
   void reset(std::string_view subscription, std::int64_t index, TimeMs now);
   void expire(std::string_view subscription, std::int64_t older_than_seconds, TimeMs now);
 
@@ -108,6 +112,7 @@ class Topic {
   const SimSubscription* slowest() const;
   // Returns how many entries the subscription has read whose delivery time is still in the future (msgDelayed).
   std::int64_t delayed(const SimSubscription& subscription, TimeMs now) const;
+  // The "period" is the last simulation step, over which the rates in the topic's stats are computed.
   double seconds_in_period() const { return period_seconds_; }
   std::int64_t published_in_period() const { return published_in_period_; }
   std::int64_t messages_in() const { return ledger_.added_since_load() - markers_; }
@@ -117,23 +122,24 @@ class Topic {
   std::int64_t bytes_out() const { return bytes_out_; }
 
  private:
-  struct Delayed {
+  struct DelayedEntryRange {
     std::int64_t end_index;  // The entries with indexes in [from_index, end_index) become deliverable at due_ms.
     std::int64_t from_index;
     TimeMs due_ms;
   };
 
-  SimSubscription& must_find(std::string_view subscription);
+  SimSubscription& find_or_throw(std::string_view subscription);
   void record_dispatch(SimSubscription& subscription, std::int64_t entries, TimeMs now);
   // Updates counters and timestamps after `entries` were acknowledged, and persists the cursor `writes` times. `moved`
   // is true if the mark-delete position advanced.
-  void acked(SimSubscription& subscription, std::int64_t entries, std::int64_t writes, bool moved, TimeMs now);
+  void record_acknowledgments(SimSubscription& subscription, std::int64_t entries, std::int64_t writes, bool moved,
+                              TimeMs now);
   void consume(SimSubscription& subscription, std::int64_t fresh, TimeMs from, TimeMs now);
   void run_publishers(TimeMs from, TimeMs now, double daily_traffic_level);
   void run_expiry(const EffectivePolicies& policies, TimeMs from, TimeMs now);
   void enforce_quota(const EffectivePolicies& policies, TimeMs now);
-  void attach(SimSubscription& subscription, SimConsumer& consumer, TimeMs now);
-  void begin_period(TimeMs from, TimeMs now);
+  void start_consumer_session(SimSubscription& subscription, SimConsumer& consumer, TimeMs now);
+  void reset_step_counters(TimeMs from, TimeMs now);
 
   std::string name_;
   std::string ns_;
@@ -144,7 +150,7 @@ class Topic {
   ManagedLedger ledger_;
   std::vector<std::unique_ptr<SimSubscription>> subscriptions_;
   std::vector<Publisher> publishers_;
-  std::deque<Delayed> delayed_;
+  std::deque<DelayedEntryRange> delayed_ranges_;
   std::optional<std::int64_t> transaction_start_index_;
   bool loaded_ = true;
   bool trim_pending_ = false;

@@ -9,7 +9,7 @@ namespace tidemark::sim {
 namespace {
 
 // Returns true if a task with the given interval is due in (from, now].
-bool due(Duration interval, TimeMs from, TimeMs now) {
+bool is_periodic_task_due(Duration interval, TimeMs from, TimeMs now) {
   return interval.count() > 0 && now / interval.count() != from / interval.count();
 }
 
@@ -20,7 +20,7 @@ constexpr std::int64_t kMinExpiryBacklog = 1000;  // Pulsar's MINIMUM_BACKLOG_FO
 
 }  // namespace
 
-void Topic::begin_period(TimeMs from, TimeMs now) {
+void Topic::reset_step_counters(TimeMs from, TimeMs now) {
   period_seconds_ = std::max(static_cast<double>(now - from) / 1000, 1.0);
   published_in_period_ = 0;
   bytes_in_period_ = 0;
@@ -31,9 +31,9 @@ void Topic::begin_period(TimeMs from, TimeMs now) {
 
 void Topic::step(const EffectivePolicies& policies, TimeMs from, TimeMs now, double daily_traffic_level) {
   if (!loaded_) return;
-  begin_period(from, now);
+  reset_step_counters(from, now);
   run_publishers(from, now, daily_traffic_level);
-  while (!delayed_.empty() && delayed_.front().due_ms <= now) delayed_.pop_front();
+  while (!delayed_ranges_.empty() && delayed_ranges_.front().due_ms <= now) delayed_ranges_.pop_front();
   const std::int64_t fresh = published_in_period_;
   for (auto& sub : subscriptions_) {
     if (!sub->consumers.empty()) consume(*sub, fresh, from, now);
@@ -41,7 +41,7 @@ void Topic::step(const EffectivePolicies& policies, TimeMs from, TimeMs now, dou
   run_expiry(policies, from, now);
   enforce_quota(policies, now);
   if (ledger_.roll_if_old(now)) trim_pending_ = true;
-  const bool periodic_check = due(settings_.retention_check, from, now);
+  const bool periodic_check = is_periodic_task_due(settings_.retention_check, from, now);
   if (trim_pending_ || periodic_check) trim(policies, now);
   if (!periodic_check) return;
   for (auto& sub : subscriptions_) sub->cursor.roll_over_if_due(storage_, settings_.cursors, now);
@@ -87,7 +87,7 @@ void Topic::consume(SimSubscription& subscription, std::int64_t fresh, TimeMs fr
   } else {
     const std::int64_t target = open_transaction() ? end : end - fresh / kInFlightDivisor;
     std::int64_t at = cursor.index();
-    for (const auto& late : delayed_) {
+    for (const auto& late : delayed_ranges_) {
       if (late.due_ms <= now) continue;
       if (late.from_index > at) moved |= cursor.ack(ledger_, at, std::min(late.from_index, target));
       at = std::max(at, late.end_index);
@@ -103,11 +103,12 @@ void Topic::consume(SimSubscription& subscription, std::int64_t fresh, TimeMs fr
   record_dispatch(subscription, sent - subscription.held_back + held_before, now);
   const std::int64_t entries = before - cursor.backlog(ledger_);
   // The broker persists a cursor position at most once per second.
-  acked(subscription, entries, std::min(entries, std::max<std::int64_t>((now - from) / 1000, 1)), moved, now);
+  record_acknowledgments(subscription, entries, std::min(entries, std::max<std::int64_t>((now - from) / 1000, 1)),
+                         moved, now);
 }
 
 void Topic::run_expiry(const EffectivePolicies& policies, TimeMs from, TimeMs now) {
-  if (policies.ttl_seconds > 0 && !expiry_suspended_ && due(settings_.ttl_check, from, now)) {
+  if (policies.ttl_seconds > 0 && !expiry_suspended_ && is_periodic_task_due(settings_.ttl_check, from, now)) {
     for (auto& sub : subscriptions_) {
       const auto& cursor = sub->cursor;
       const std::int64_t backlog = cursor.backlog(ledger_);
@@ -119,7 +120,7 @@ void Topic::run_expiry(const EffectivePolicies& policies, TimeMs from, TimeMs no
       expire(sub->name(), policies.ttl_seconds, now);
     }
   }
-  if (policies.expiration_minutes > 0 && due(settings_.expiration_check, from, now)) {
+  if (policies.expiration_minutes > 0 && is_periodic_task_due(settings_.expiration_check, from, now)) {
     const auto expired = std::erase_if(subscriptions_, [&](const auto& sub) {
       return sub->durable() && sub->consumers.empty() && !sub->replicated &&
              now - sub->last_active_ms > policies.expiration_minutes * 60'000;
@@ -179,7 +180,7 @@ std::int64_t Topic::backlog_bytes() const {
 std::int64_t Topic::delayed(const SimSubscription& subscription, TimeMs now) const {
   if (!subscription.dispatcher) return 0;
   std::int64_t sum = 0;
-  for (const auto& late : delayed_) {
+  for (const auto& late : delayed_ranges_) {
     if (late.due_ms <= now) continue;
     const std::int64_t from = std::max(late.from_index, subscription.cursor.index());
     const std::int64_t to = std::min(late.end_index, subscription.cursor.read_index());

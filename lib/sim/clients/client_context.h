@@ -78,7 +78,8 @@ struct ClientContext {
   }
 };
 
-// Returns a client that calls `run` for as long as its topic exists.
+// Creates a simulated client for the topic in `spec`. `run` performs the client's next action and returns when to call
+// it again. The client stops when the topic is deleted.
 inline Client on_topic(SubscriptionSpec spec, std::uint64_t seed,
                        const std::function<TimeMs(const ClientContext&)>& run) {
   return [run, current = std::move(spec), random = Random(seed)](World& world) mutable {

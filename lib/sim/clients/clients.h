@@ -15,8 +15,10 @@ struct SubscriptionSpec {
   std::string team = {};  // The "team" metadata of the subscription's consumers; empty for none.
 };
 
+// When and how a one_shot_consumer() uses its subscription.
 struct OneShotPlan {
   TimeMs at = 0;  // When the consumer first connects.
+  // How long the consumer stays connected.
   Duration duration{std::chrono::minutes{10}};
   std::int64_t entries_per_minute = 5;  // The consumer's acknowledgment rate; 0 means unlimited.
   bool unsubscribes = false;

@@ -9,7 +9,9 @@
 namespace tidemark::sim {
 namespace {
 
-bool shared(const SimSubscription& subscription) { return subscription.dispatcher && subscription.shared(); }
+bool has_shared_dispatcher(const SimSubscription& subscription) {
+  return subscription.dispatcher && subscription.shared();
+}
 
 void write_broker_stats_publisher(JavaJson& json, const Topic& topic, const Publisher& publisher) {
   const double rate = static_cast<double>(publisher.published_in_period) / topic.seconds_in_period();
@@ -28,7 +30,7 @@ void write_broker_stats_publisher(JavaJson& json, const Topic& topic, const Publ
 
 void write_broker_stats_consumer(JavaJson& json, const Topic& topic, const SimSubscription& subscription,
                                  const SimConsumer& consumer) {
-  const double sharing = shared(subscription) ? static_cast<double>(subscription.consumers.size()) : 1;
+  const double sharing = has_shared_dispatcher(subscription) ? static_cast<double>(subscription.consumers.size()) : 1;
   const double rate = static_cast<double>(subscription.sent_in_period) / topic.seconds_in_period() / sharing;
   json.begin_object();
   json.member("address", consumer.address);
@@ -40,7 +42,7 @@ void write_broker_stats_consumer(JavaJson& json, const Topic& topic, const SimSu
               static_cast<double>(subscription.bytes_in_period) / topic.seconds_in_period() / sharing);
   json.member("msgRateRedeliver", 0.0);
   json.member("avgMessagesPerEntry", consumer.messages_out > 0 ? 1 : 0);
-  if (shared(subscription)) {
+  if (has_shared_dispatcher(subscription)) {
     json.member("unackedMessages", consumer.unacked);
     json.member("blockedConsumerOnUnackedMsgs", false);
   }
@@ -71,7 +73,7 @@ void write_subscription(JavaJson& json, const Topic& topic, const SimSubscriptio
     json.zeros(
         {"filterProcessedMsgCount", "filterAcceptedMsgCount", "filterRejectedMsgCount", "filterRescheduledMsgCount"});
   }
-  if (shared(subscription)) {
+  if (has_shared_dispatcher(subscription)) {
     json.member("blockedSubscriptionOnUnackedMsgs", false);
     json.member("unackedMessages", consumer_totals(subscription).unacked);
   }

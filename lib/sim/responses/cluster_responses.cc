@@ -31,7 +31,7 @@ void write_quota(JavaJson& json, const NamespacePolicies& policies) {
   json.end_object();
 }
 
-void write_policies_head(JavaJson& json, const World& world, const NamespacePolicies& policies) {
+void write_auth_replication_and_limits(JavaJson& json, const World& world, const NamespacePolicies& policies) {
   json.key("auth_policies").begin_object();
   json.empty_objects({"namespace_auth", "destination_auth", "subscription_auth_roles"});
   json.end_object();
@@ -59,7 +59,7 @@ std::string policies_response(const World& world, const std::string& ns) {
   const auto& policies = world.namespaces().at(ns);
   JavaJson json;
   json.begin_object();
-  write_policies_head(json, world, policies);
+  write_auth_replication_and_limits(json, world, policies);
   if (policies.write_quorum) {
     json.key("persistence").begin_object();
     json.member("bookkeeperEnsemble", *policies.write_quorum);
@@ -91,7 +91,8 @@ std::string policies_response(const World& world, const std::string& ns) {
   return json.take();
 }
 
-// Lists only the settings that the simulator models. Like a real broker, it returns every value as a string.
+// Renders the broker's runtime configuration, limited to the settings that the simulator models. As on a real broker,
+// every value is a string.
 std::string runtime_configuration_response(const World& world) {
   const auto& s = world.settings();
   using std::chrono::duration_cast;
@@ -138,7 +139,7 @@ std::string bookies_response(const World& world) {
   JavaJson json;
   json.begin_object();
   json.key("bookies").array(world.bookies().list(), [&](const auto& bookie) {
-    // A bookie ID contains the data port, not the metrics port.
+    // A bookie ID ends in BookKeeper's data port 3181, so replace the HTTP port in the simulated bookie's address.
     const std::string& address = bookie.address();
     json.begin_object();
     json.member("bookieId", address.substr(0, address.rfind(':')) + ":3181");

@@ -10,6 +10,7 @@
 
 namespace tidemark::sim {
 
+// Pulsar's two JSON formats: kBulk is used by broker-stats/topics, and kJackson by all other endpoints.
 enum class JavaStyle { kJackson, kBulk };
 
 class JavaJson {

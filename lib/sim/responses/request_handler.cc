@@ -18,7 +18,7 @@
 namespace tidemark::sim {
 namespace {
 
-std::vector<std::string> split(std::string_view path) {
+std::vector<std::string> decoded_path_segments(std::string_view path) {
   std::vector<std::string> parts;
   for (const auto part : std::views::split(path, '/')) {
     if (!part.empty()) parts.push_back(urls::form_decode(std::string_view(part.begin(), part.end())));
@@ -26,34 +26,37 @@ std::vector<std::string> split(std::string_view path) {
   return parts;
 }
 
-Reply json(std::string body) { return {200, "application/json", std::move(body)}; }
-Reply reason(int status, const std::string& text) { return {status, "application/json", reason_response(text)}; }
+Reply json_ok_reply(std::string body) { return {200, "application/json", std::move(body)}; }
+Reply json_error_reply(int status, const std::string& text) {
+  return {status, "application/json", reason_response(text)};
+}
 
 bool is_system(const std::string& topic) { return topic.compare(topic.rfind('/') + 1, 2, "__") == 0; }
 
 // Routes one admin API request to its handler.
-class Request {
+class AdminRequestRouter {
  public:
-  Request(World& world, std::size_t broker, const Query& query)
+  AdminRequestRouter(World& world, std::size_t broker, const Query& query)
       : world_(world),
         broker_(broker),
         method_(query.method),
         path_(query.path.substr(0, query.path.find('?'))),
         query_(query.path.substr(path_.size())),
-        parts_(split(path_)) {}
+        path_segments_(decoded_path_segments(path_)) {}
 
   Reply route() {
     const bool lists_functions = path_.starts_with("/admin/v3/functions/") || path_.starts_with("/admin/v3/sinks/");
-    if (lists_functions && parts_.size() == 5) return json("[]");
-    if (parts_.size() < 3 || parts_[0] != "admin" || parts_[1] != "v2") return not_found();
+    if (lists_functions && path_segments_.size() == 5) return json_ok_reply("[]");
+    if (path_segments_.size() < 3 || path_segments_[0] != "admin" || path_segments_[1] != "v2") return not_found();
     if (method_ != "GET" && method_ != "HEAD") return delete_subscription();
-    const bool in_namespace = parts_[2] == "persistent" && parts_.size() >= 5;
-    if (in_namespace && !world_.namespaces().contains(namespace_name())) return reason(404, "Namespace not found");
+    const bool in_namespace = path_segments_[2] == "persistent" && path_segments_.size() >= 5;
+    if (in_namespace && !world_.namespaces().contains(namespace_name()))
+      return json_error_reply(404, "Namespace not found");
     const auto fits = [](std::string_view expected, std::string_view part) {
       return expected == "*" || expected == part;
     };
     for (const auto& [pattern, handler] : routes()) {
-      if (std::ranges::equal(pattern, std::span(parts_).subspan(2), fits)) return (this->*handler)();
+      if (std::ranges::equal(pattern, std::span(path_segments_).subspan(2), fits)) return (this->*handler)();
     }
     return not_found();
   }
@@ -61,49 +64,49 @@ class Request {
  private:
   struct Route {
     std::vector<std::string> pattern;  // the path segments after /admin/v2; "*" matches any segment
-    Reply (Request::*handler)() const;
+    Reply (AdminRequestRouter::*handler)() const;
   };
 
-  // The first matching route handles a GET request.
+  // Returns the URL patterns of the GET endpoints with their handlers. The first pattern that matches is used.
   static const std::vector<Route>& routes() {
     static const std::vector<Route> all{
-        {split("clusters"), &Request::clusters},
-        {split("brokers"), &Request::brokers},
-        {split("brokers/version"), &Request::version},
-        {split("brokers/ready"), &Request::ready},
-        {split("brokers/*"), &Request::brokers},
-        {split("brokers/configuration/runtime"), &Request::configuration},
-        {split("broker-stats/topics"), &Request::broker_stats},
-        {split("bookies/all"), &Request::bookies},
-        {split("tenants"), &Request::tenants},
-        {split("namespaces/*"), &Request::namespaces},
-        {split("namespaces/*/*"), &Request::policies},
-        {split("persistent/*/*"), &Request::topic_list},
-        {split("persistent/*/*/partitioned"), &Request::partitioned_list},
-        {split("persistent/*/*/*/internal-info"), &Request::internal_info},
-        {split("persistent/*/*/*/partitions"), &Request::partitions},
-        {split("persistent/*/*/*/retention"), &Request::topic_policy},
-        {split("persistent/*/*/*/messageTTL"), &Request::topic_policy},
-        {split("persistent/*/*/*/inactiveTopicPolicies"), &Request::topic_policy},
-        {split("persistent/*/*/*/stats"), &Request::loaded_topic_endpoint},
-        {split("persistent/*/*/*/internalStats"), &Request::loaded_topic_endpoint},
-        {split("persistent/*/*/*/subscriptions"), &Request::loaded_topic_endpoint},
+        {decoded_path_segments("clusters"), &AdminRequestRouter::clusters},
+        {decoded_path_segments("brokers"), &AdminRequestRouter::brokers},
+        {decoded_path_segments("brokers/version"), &AdminRequestRouter::version},
+        {decoded_path_segments("brokers/ready"), &AdminRequestRouter::ready},
+        {decoded_path_segments("brokers/*"), &AdminRequestRouter::brokers},
+        {decoded_path_segments("brokers/configuration/runtime"), &AdminRequestRouter::configuration},
+        {decoded_path_segments("broker-stats/topics"), &AdminRequestRouter::broker_stats},
+        {decoded_path_segments("bookies/all"), &AdminRequestRouter::bookies},
+        {decoded_path_segments("tenants"), &AdminRequestRouter::tenants},
+        {decoded_path_segments("namespaces/*"), &AdminRequestRouter::namespaces},
+        {decoded_path_segments("namespaces/*/*"), &AdminRequestRouter::policies},
+        {decoded_path_segments("persistent/*/*"), &AdminRequestRouter::topic_list},
+        {decoded_path_segments("persistent/*/*/partitioned"), &AdminRequestRouter::partitioned_list},
+        {decoded_path_segments("persistent/*/*/*/internal-info"), &AdminRequestRouter::internal_info},
+        {decoded_path_segments("persistent/*/*/*/partitions"), &AdminRequestRouter::partitions},
+        {decoded_path_segments("persistent/*/*/*/retention"), &AdminRequestRouter::topic_policy},
+        {decoded_path_segments("persistent/*/*/*/messageTTL"), &AdminRequestRouter::topic_policy},
+        {decoded_path_segments("persistent/*/*/*/inactiveTopicPolicies"), &AdminRequestRouter::topic_policy},
+        {decoded_path_segments("persistent/*/*/*/stats"), &AdminRequestRouter::loaded_topic_endpoint},
+        {decoded_path_segments("persistent/*/*/*/internalStats"), &AdminRequestRouter::loaded_topic_endpoint},
+        {decoded_path_segments("persistent/*/*/*/subscriptions"), &AdminRequestRouter::loaded_topic_endpoint},
     };
     return all;
   }
 
-  std::string namespace_name() const { return parts_[3] + '/' + parts_[4]; }
-  std::string topic_name() const { return "persistent://" + namespace_name() + '/' + parts_[5]; }
+  std::string namespace_name() const { return path_segments_[3] + '/' + path_segments_[4]; }
+  std::string topic_name() const { return "persistent://" + namespace_name() + '/' + path_segments_[5]; }
 
   Reply not_found() const { return error_page(404, "Not Found", path_); }
-  Reply clusters() const { return json(list_response({world_.settings().cluster})); }
+  Reply clusters() const { return json_ok_reply(list_response({world_.settings().cluster})); }
   Reply version() const { return {200, "text/plain", world_.settings().version}; }
   Reply ready() const { return {200, "text/plain", "ok"}; }
-  Reply configuration() const { return json(runtime_configuration_response(world_)); }
-  Reply broker_stats() const { return json(world_.broker_stats(broker_)); }
-  Reply bookies() const { return json(bookies_response(world_)); }
+  Reply configuration() const { return json_ok_reply(runtime_configuration_response(world_)); }
+  Reply broker_stats() const { return json_ok_reply(world_.broker_stats(broker_)); }
+  Reply bookies() const { return json_ok_reply(bookies_response(world_)); }
   // Simulated topics have no policies of their own, as with topicLevelPoliciesEnabled=false.
-  Reply topic_policy() const { return reason(405, "Topic level policies is disabled"); }
+  Reply topic_policy() const { return json_error_reply(405, "Topic level policies is disabled"); }
 
   // Lists the running brokers. The simulator ignores the cluster name.
   Reply brokers() const {
@@ -111,28 +114,28 @@ class Request {
     for (const auto& broker : world_.brokers()) {
       if (broker.up()) up.push_back(broker.address());
     }
-    return json(list_response(up));
+    return json_ok_reply(list_response(up));
   }
 
   Reply tenants() const {
     std::set<std::string> tenants;
     for (const auto& [ns, policies] : world_.namespaces()) tenants.insert(ns.substr(0, ns.find('/')));
-    return json(list_response({tenants.begin(), tenants.end()}));
+    return json_ok_reply(list_response({tenants.begin(), tenants.end()}));
   }
 
   Reply namespaces() const {
     std::vector<std::string> names;
     for (const auto& [ns, policies] : world_.namespaces()) {
-      if (ns.compare(0, parts_[3].size() + 1, parts_[3] + '/') == 0) names.push_back(ns);
+      if (ns.compare(0, path_segments_[3].size() + 1, path_segments_[3] + '/') == 0) names.push_back(ns);
     }
-    if (names.empty()) return reason(404, "Tenant does not exist");
-    return json(list_response(names));
+    if (names.empty()) return json_error_reply(404, "Tenant does not exist");
+    return json_ok_reply(list_response(names));
   }
 
   Reply policies() const {
     const auto ns = namespace_name();
-    if (world_.namespaces().count(ns) == 0) return reason(404, "Namespace does not exist");
-    return json(policies_response(world_, ns));
+    if (world_.namespaces().count(ns) == 0) return json_error_reply(404, "Namespace does not exist");
+    return json_ok_reply(policies_response(world_, ns));
   }
 
   Reply topic_list() const {
@@ -142,7 +145,7 @@ class Request {
     for (const auto* topic : world_.topics()) {
       if (topic->ns() == ns && (with_system || !is_system(topic->name()))) names.push_back(topic->name());
     }
-    return json(list_response(names));
+    return json_ok_reply(list_response(names));
   }
 
   Reply partitioned_list() const {
@@ -152,39 +155,39 @@ class Request {
     for (const auto& [parent, count] : world_.partitioned()) {
       if (parent.compare(0, prefix.size(), prefix) == 0) names.push_back(parent);
     }
-    return json(list_response(names));
+    return json_ok_reply(list_response(names));
   }
 
   Reply partitions() const {
     const auto name = topic_name();
     const int count = value_or_default(world_.partitioned(), name);
-    if (count == 0 && world_.find(name) == nullptr) return reason(404, "Topic " + name + " not found");
-    return json(fmt::format(R"({{"partitions":{},"deleted":false}})", count));
+    if (count == 0 && world_.find(name) == nullptr) return json_error_reply(404, "Topic " + name + " not found");
+    return json_ok_reply(fmt::format(R"({{"partitions":{},"deleted":false}})", count));
   }
 
   // Any broker serves internal-info from the metadata store without loading the topic.
   Reply internal_info() const {
     const auto name = topic_name();
     if (world_.partitioned().count(name) > 0) {
-      return json(partitioned_internal_info_response(world_, name, world_.now()));
+      return json_ok_reply(partitioned_internal_info_response(world_, name, world_.now()));
     }
     const auto* topic = world_.find(name);
     if (topic == nullptr) return error_page(500, "Request failed.", path_);
-    return json(internal_info_response(*topic, world_.now()));
+    return json_ok_reply(internal_info_response(*topic, world_.now()));
   }
 
   // Handles DELETE persistent/TENANT/NAMESPACE/TOPIC/subscription/NAME. Pulsar URL-decodes NAME twice.
   Reply delete_subscription() {
-    if (method_ != "DELETE" || parts_.size() != 8 || parts_[6] != "subscription")
+    if (method_ != "DELETE" || path_segments_.size() != 8 || path_segments_[6] != "subscription")
       return error_page(405, "Method Not Allowed", path_);
     const auto name = topic_name();
     auto* topic = world_.find(name);
-    if (topic == nullptr) return reason(404, "Topic " + name + " not found");
+    if (topic == nullptr) return json_error_reply(404, "Topic " + name + " not found");
     if (const auto owner = world_.owner_of(*topic); owner != broker_) return redirect(owner);
-    const auto subscription = urls::form_decode(parts_[7]);
+    const auto subscription = urls::form_decode(path_segments_[7]);
     const auto* found = topic->find(subscription);
-    if (found == nullptr) return reason(404, "Subscription " + subscription + " not found");
-    if (!found->consumers.empty()) return reason(412, "Subscription has active connected consumers");
+    if (found == nullptr) return json_error_reply(404, "Subscription " + subscription + " not found");
+    if (!found->consumers.empty()) return json_error_reply(412, "Subscription has active connected consumers");
     world_.unsubscribe_and_trim(*topic, subscription);
     return {204, "", ""};
   }
@@ -200,20 +203,20 @@ class Request {
   Reply loaded_topic_endpoint() const {
     const auto name = topic_name();
     auto* topic = world_.find(name);
-    if (topic == nullptr) return reason(404, "Topic " + name + " not found");
+    if (topic == nullptr) return json_error_reply(404, "Topic " + name + " not found");
     const std::size_t owner = world_.owner_of(*topic);
     if (owner != broker_) return redirect(owner);
     world_.load_for_get(*topic, world_.now());
-    const std::string& endpoint = parts_[6];
+    const std::string& endpoint = path_segments_[6];
     const bool earliest = query_.find("getEarliestTimeInBacklog=true") != std::string_view::npos;
     if (endpoint == "stats") {
       const auto quota = world_.policies_of(*topic).quota_bytes;
-      return json(stats_response(*topic, world_.brokers()[owner].address(), world_.now(), earliest, quota));
+      return json_ok_reply(stats_response(*topic, world_.brokers()[owner].address(), world_.now(), earliest, quota));
     }
-    if (endpoint == "internalStats") return json(internal_stats_response(*topic));
+    if (endpoint == "internalStats") return json_ok_reply(internal_stats_response(*topic));
     std::vector<std::string> names;
     for (const auto& sub : topic->subscriptions()) names.push_back(sub->name());
-    return json(list_response(names));
+    return json_ok_reply(list_response(names));
   }
 
   World& world_;
@@ -221,7 +224,7 @@ class Request {
   std::string_view method_;
   std::string_view path_;
   std::string_view query_;
-  std::vector<std::string> parts_;
+  std::vector<std::string> path_segments_;
 };
 
 }  // namespace
@@ -240,7 +243,7 @@ Reply error_page(int status, std::string_view message, std::string_view path) {
 
 Reply broker_reply(World& world, std::size_t broker, const Query& query) {
   if (broker >= world.brokers().size() || !world.brokers()[broker].up()) return {};
-  return Request(world, broker, query).route();
+  return AdminRequestRouter(world, broker, query).route();
 }
 
 Reply bookie_reply(World& world, std::size_t bookie, const Query& query) {

@@ -56,13 +56,13 @@ void write_consumer(JavaJson& json, const Topic& topic, const SimSubscription& s
 }
 
 // Returns the publish time of the oldest backlog entry, or -1 if there is no backlog.
-std::int64_t earliest_in_backlog(const Topic& topic, const SimSubscription& subscription) {
+std::int64_t oldest_backlog_publish_ms(const Topic& topic, const SimSubscription& subscription) {
   const auto& cursor = subscription.cursor;
   return cursor.backlog(topic.ledger()) > 0 ? topic.ledger().published_ms(cursor.index()) : -1;
 }
 
-void write_subscription_head(JavaJson& json, const Topic& topic, const SimSubscription& subscription, TimeMs now,
-                             bool earliest) {
+void write_subscription_traffic_and_backlog(JavaJson& json, const Topic& topic, const SimSubscription& subscription,
+                                            TimeMs now, bool earliest) {
   const double seconds = topic.seconds_in_period();
   const std::int64_t backlog = subscription.cursor.backlog(topic.ledger());
   const std::int64_t delayed = topic.delayed(subscription, now);
@@ -77,7 +77,7 @@ void write_subscription_head(JavaJson& json, const Topic& topic, const SimSubscr
   json.member("chunkedMessageRate", 0.0);
   json.member("msgBacklog", backlog);
   json.member("backlogSize", topic.ledger().bytes_after(subscription.cursor.mark_delete()));
-  json.member("earliestMsgPublishTimeInBacklog", earliest ? earliest_in_backlog(topic, subscription) : 0);
+  json.member("earliestMsgPublishTimeInBacklog", earliest ? oldest_backlog_publish_ms(topic, subscription) : 0);
   json.member("msgBacklogNoDelayed", backlog - delayed);
   json.member("blockedSubscriptionOnUnackedMsgs", false);
   json.member("msgDelayed", delayed);
@@ -100,7 +100,7 @@ void write_subscription(JavaJson& json, const Topic& topic, const SimSubscriptio
                         bool earliest) {
   const auto ranges = static_cast<std::int64_t>(subscription.cursor.acked_ranges(topic.ledger()).size());
   json.key(subscription.name()).begin_object();
-  write_subscription_head(json, topic, subscription, now, earliest);
+  write_subscription_traffic_and_backlog(json, topic, subscription, now, earliest);
   json.key("consumers").array(subscription.consumers, [&](const auto& consumer) {
     write_consumer(json, topic, subscription, consumer);
   });

@@ -1,5 +1,5 @@
-// Temporary incidents that trigger the disk, bookie, broker and policy rules in the demo. Most have a healthy
-// counterpart that must not produce a finding.
+// Temporary incidents that make the demo show findings about disks, bookies, brokers and policies. Most are also
+// simulated without the fault (`clean`), and that variant must not produce a finding.
 
 #include <functional>
 #include <string>
@@ -13,31 +13,32 @@ namespace {
 
 using std::chrono::hours;
 
+// Indexes into the simulated cluster's list of brokers or bookies.
 constexpr std::size_t kFirst = 0;
 constexpr std::size_t kSecond = 1;
-constexpr std::size_t kSmall = 2;  // Index of the bookie with the smallest disk.
+constexpr std::size_t kSmallestBookie = 2;  // Index of the bookie with the smallest disk.
 
 class IncidentScenarios : private ScenarioBuilder {
  public:
   explicit IncidentScenarios(World& world) : ScenarioBuilder(world, mix(world.seed() + 3)) {}
 
   void build(bool hung_broker) {
-    full_disk();
-    bookies();
-    if (hung_broker) broker();
-    quota();
-    skipped_expiry();
-    delay_beyond_ttl();
-    markers();
-    replicator();
-    slow_clients();
-    lost_partition();
-    cleanup();
+    add_full_disk_incident();
+    add_bookie_incidents();
+    if (hung_broker) add_hung_broker();
+    add_backlog_near_quota();
+    add_skipped_ttl_expiry();
+    add_delay_beyond_ttl();
+    add_accumulating_markers();
+    add_leftover_replicator();
+    add_slow_consumers();
+    add_lost_partition();
+    add_subscription_cleanup();
   }
 
  private:
   TimeMs day_to_time(double day) const { return world_.now() + static_cast<TimeMs>(day * static_cast<double>(kDay)); }
-  void at(double day, const std::function<void(World&)>& action) { add(run_once(day_to_time(day), action)); }
+  void run_on_day(double day, const std::function<void(World&)>& action) { add(run_once(day_to_time(day), action)); }
 
   static PublishRate rate(double per_minute, std::int64_t bytes) { return {per_minute, bytes, 0.3}; }
 
@@ -47,60 +48,60 @@ class IncidentScenarios : private ScenarioBuilder {
     add(one_shot_consumer({topic, name, scenario_name(scenario, clean)}, plan, random_.next()));
   }
 
-  void unsubscribe_on(double day, const std::string& topic, const std::string& name) {
-    at(day, [=](World& world) {
+  void unsubscribe_on_day(double day, const std::string& topic, const std::string& name) {
+    run_on_day(day, [=](World& world) {
       if (auto* found = world.find(topic)) found->unsubscribe(name, world.at(*found));
     });
   }
 
   // An abandoned subscription fills the smallest bookie disk. The subscription is deleted on simulated day 27, but no
   // space is freed until entry log compaction is forced on day 34.
-  void full_disk() {
+  void add_full_disk_incident() {
     for (const bool clean : {false, true}) {
       const auto topic = busy_topic("shop/clicks", local_name("raw", clean), rate(500, 2048));
       one_time_consumer(topic, "dashboard-trial", "full_disk", clean);
-      if (!clean) unsubscribe_on(27, topic, "dashboard-trial");
+      if (!clean) unsubscribe_on_day(27, topic, "dashboard-trial");
     }
-    at(34, [](World& world) { world.bookies().list()[kSmall].force_compaction(); });
+    run_on_day(34, [](World& world) { world.bookies().list()[kSmallestBookie].force_compaction(); });
   }
 
   // Simulates bookie incidents. Bookie 1 is unregistered for two days, while bookie 0 only restarts. Later both serve
   // backlog reads, and the read cache of bookie 0 thrashes.
-  void bookies() {
-    at(10, [](World& world) {
+  void add_bookie_incidents() {
+    run_on_day(10, [](World& world) {
       world.bookies().list()[kSecond].set_registered(false);
       world.bookies().list()[kFirst].restart(world.now());
     });
-    at(12, [](World& world) { world.bookies().list()[kSecond].set_registered(true); });
-    at(14, [](World& world) {
+    run_on_day(12, [](World& world) { world.bookies().list()[kSecond].set_registered(true); });
+    run_on_day(14, [](World& world) {
       world.bookies().list()[kFirst].simulate_backlog_reads(400, 0.8);
       world.bookies().list()[kSecond].simulate_backlog_reads(400, 97);
     });
-    at(17, [](World& world) {
+    run_on_day(17, [](World& world) {
       for (const auto bookie : {kFirst, kSecond}) world.bookies().list()[bookie].simulate_backlog_reads(0, 0);
     });
   }
 
   // The admin API of one broker hangs for eight days.
-  void broker() {
-    at(0.5, [](World& world) { world.brokers()[kSecond].hang(true); });
-    at(8.5, [](World& world) { world.brokers()[kSecond].hang(false); });
+  void add_hung_broker() {
+    run_on_day(0.5, [](World& world) { world.brokers()[kSecond].hang(true); });
+    run_on_day(8.5, [](World& world) { world.brokers()[kSecond].hang(false); });
   }
 
   // An abandoned subscription's backlog grows toward a 5 GiB backlog quota until it is deleted on simulated day 26.
-  void quota() {
+  void add_backlog_near_quota() {
     world_.ns("shop/limited").quota_bytes = std::int64_t{5} << 30;
     for (const bool clean : {false, true}) {
       const auto topic = busy_topic("shop/limited", local_name("orders", clean), rate(60, 2048));
       one_time_consumer(topic, "audit", "quota", clean);
       if (!clean) {
-        unsubscribe_on(26, topic, "audit");
+        unsubscribe_on_day(26, topic, "audit");
       }
     }
   }
 
   // Adds two topics with a message TTL. The broker fails to expire messages on one of them until simulated day 30.
-  void skipped_expiry() {
+  void add_skipped_ttl_expiry() {
     const std::string ns = "iot/gps";
     world_.ns(ns).ttl_seconds = 2 * 86'400;
     for (const bool clean : {false, true}) {
@@ -108,12 +109,12 @@ class IncidentScenarios : private ScenarioBuilder {
       one_time_consumer(topic, "map", "ttl_dead", false);
       if (clean) continue;
       world_.find(topic)->suspend_expiry(true);
-      at(30, [topic](World& world) { world.find(topic)->suspend_expiry(false); });
+      run_on_day(30, [topic](World& world) { world.find(topic)->suspend_expiry(false); });
     }
   }
 
   // Adds two topics with delayed messages. On one of them, the delivery delay exceeds the message TTL.
-  void delay_beyond_ttl() {
+  void add_delay_beyond_ttl() {
     world_.ns("shop/invitations").ttl_seconds = 3 * 86'400;
     for (const bool clean : {false, true}) {
       auto late = rate(2, 1024);
@@ -125,7 +126,7 @@ class IncidentScenarios : private ScenarioBuilder {
   }
 
   // Replicated-subscription markers accumulate on a topic that has no publishers or consumers.
-  void markers() {
+  void add_accumulating_markers() {
     for (const bool clean : {false, true}) {
       const auto topic = topic_of("shop/geo", local_name("mirrored", clean));
       world_.create_topic(topic);
@@ -141,9 +142,9 @@ class IncidentScenarios : private ScenarioBuilder {
 
   // Adds consumers that lag, pause for days or leave acknowledgment holes. They stay connected, so their subscriptions
   // must not be reported as abandoned.
-  void slow_clients() {
+  void add_slow_consumers() {
     const auto topic = busy_topic("shop/events", "mails-0", rate(20, 1024));
-    at(3, [topic](World& world) {
+    run_on_day(3, [topic](World& world) {
       auto& mails = *world.find(topic);
       mails.subscribe("mailer", SubscriptionType::kShared, Start::kLatest, world.at(mails));
       SimConsumer consumer;
@@ -153,7 +154,7 @@ class IncidentScenarios : private ScenarioBuilder {
       consumer.entries_per_minute = 10;
       mails.connect("mailer", std::move(consumer), world.at(mails));
     });
-    at(16, [topic](World& world) {
+    run_on_day(16, [topic](World& world) {
       for (auto& consumer : world.find(topic)->find("mailer")->consumers) consumer.ack_mode = AckMode::kAll;
     });
     add(pausing_service(
@@ -165,34 +166,34 @@ class IncidentScenarios : private ScenarioBuilder {
   }
 
   // Deletes an abandoned subscription on simulated day 14.5, so that `tidemark demo` can show freed storage.
-  void cleanup() {
+  void add_subscription_cleanup() {
     const auto topic = busy_topic("shop/events", "returns-0", rate(20, 1024));
     one_time_consumer(topic, "migration", "cleanup", false);
-    unsubscribe_on(14.5, topic, "migration");
+    unsubscribe_on_day(14.5, topic, "migration");
   }
 
   // One partition of a topic is deleted on day 5 and recreated on day 18.
-  void lost_partition() {
+  void add_lost_partition() {
     const std::string ns = "shop/imports";
     const auto topic = topic_of(ns, "feed");
     for (const auto& parent : {topic, topic_of(ns, "feed-clean")}) world_.create_partitioned(parent, 3);
-    at(5, [topic](World& world) { world.delete_topic(topic + "-partition-2"); });
-    at(18, [topic](World& world) { world.create_partitioned(topic, 3); });
+    run_on_day(5, [topic](World& world) { world.delete_topic(topic + "-partition-2"); });
+    run_on_day(18, [topic](World& world) { world.create_partitioned(topic, 3); });
   }
 
   // A cluster is removed from the replication policy on day 8, but its replicator cursor remains until day 25.
-  void replicator() {
+  void add_leftover_replicator() {
     world_.ns("shop/geo").remote_clusters = {"east", "west"};
     for (const char* remote : {"east", "west"}) {
       const auto topic = busy_topic("shop/geo", std::string("orders-") + remote + "-0", rate(10, 1024));
       add(geo_replicator(topic, remote, hours{24 * 1000}, hours{1}, random_.next()));
       if (std::string_view{remote} != "west") continue;
       const auto cursor = std::string(SimSubscription::kReplicatorPrefix) + remote;
-      at(8, [=](World& world) {
+      run_on_day(8, [=](World& world) {
         world.ns("shop/geo").remote_clusters = {"east"};
         world.find(topic)->disconnect(cursor, "remote", world.now());
       });
-      unsubscribe_on(25, topic, cursor);
+      unsubscribe_on_day(25, topic, cursor);
     }
   }
 };

@@ -27,8 +27,8 @@ class ScenarioBuilder {
     return "persistent://" + ns + '/' + local;
   }
 
-  // These functions build a topic name and a scenario label from `base`. Pass clean=true for the healthy variant of a
-  // fault scenario, which gets "clean" in its names.
+  // These functions name a scenario's topic and its label: "orders" gives "orders-0" and "orders". `clean` selects the
+  // variant without the fault, which is named "orders-clean-0" and "orders_clean".
   static std::string local_name(const std::string& base, bool clean) { return base + (clean ? "-clean-0" : "-0"); }
   static std::string scenario_name(const std::string& base, bool clean) { return clean ? base + "_clean" : base; }
 
@@ -44,6 +44,7 @@ class ScenarioBuilder {
     return name;
   }
 
+  // Connects a publisher with a random name and address to `topic`.
   void publisher(Topic& topic, const PublishRate& rate) {
     topic.add_publisher(
         world_.settings().cluster + '-' + std::to_string(random_.between(0, 99)) + '-' +

@@ -16,21 +16,21 @@ namespace {
 using std::chrono::hours;
 using std::chrono::minutes;
 
-// Subscription leaks: a load test that creates many subscriptions at once, and a job that creates one per run. Each has
-// a counterpart that unsubscribes correctly.
+// Simulates two clients that leave subscriptions behind: a load test that creates many at once, and a daily job that
+// creates one per run. For comparison, each is also simulated in a variant that unsubscribes correctly.
 class LeakScenarios : private ScenarioBuilder {
  public:
   explicit LeakScenarios(World& world) : ScenarioBuilder(world, mix(world.seed() + 2)) {}
 
   void build() {
     for (const bool clean : {false, true}) {
-      burst(clean);
-      per_run(clean);
+      add_load_test(clean);
+      add_job_with_subscription_per_run(clean);
     }
   }
 
  private:
-  void burst(bool clean) {
+  void add_load_test(bool clean) {
     constexpr int kClients = 8;
     const auto name = busy_topic("shop/loadtest", local_name("checkout", clean), random_rate(5, 20));
     const std::string run = "load-test-" + random_.letters(10, kPodLetters) + '-';
@@ -41,7 +41,7 @@ class LeakScenarios : private ScenarioBuilder {
     }
   }
 
-  void per_run(bool clean) {
+  void add_job_with_subscription_per_run(bool clean) {
     const auto name = busy_topic("analytics/reports", local_name("sales", clean), random_rate(2, 10));
     const OneShotPlan plan{.at = day(1),
                            .duration = minutes{20},
@@ -58,25 +58,25 @@ class CommonScenarios : private ScenarioBuilder {
       : ScenarioBuilder(world, mix(world.seed())), scenarios_(scenarios) {}
 
   void build() {
-    repeat(scenarios_.healthy_topics, &CommonScenarios::healthy);
-    repeat(scenarios_.partitioned, &CommonScenarios::partitioned);
-    repeat(scenarios_.pod_deployments, &CommonScenarios::pods);
-    repeat(scenarios_.spark_alive + scenarios_.spark_dead, &CommonScenarios::spark);
-    repeat(scenarios_.tests, &CommonScenarios::test);
-    repeat(scenarios_.nightly, &CommonScenarios::nightly);
-    repeat(scenarios_.weekly, &CommonScenarios::weekly);
-    repeat(scenarios_.nightly_ended, &CommonScenarios::nightly_ended);
-    repeat(scenarios_.ttl, &CommonScenarios::ttl);
-    repeat(scenarios_.readers, &CommonScenarios::reader);
-    repeat(scenarios_.delayed, &CommonScenarios::delayed);
-    repeat(scenarios_.archives, &CommonScenarios::archive);
-    repeat(scenarios_.unused, &CommonScenarios::unused);
-    repeat(scenarios_.ci_jobs, &CommonScenarios::ci_job);
+    repeat(scenarios_.healthy_topics, &CommonScenarios::add_healthy_service_topic);
+    repeat(scenarios_.partitioned, &CommonScenarios::add_healthy_partitioned_topic);
+    repeat(scenarios_.pod_deployments, &CommonScenarios::add_pod_deployment);
+    repeat(scenarios_.spark_alive + scenarios_.spark_dead, &CommonScenarios::add_spark_job);
+    repeat(scenarios_.tests, &CommonScenarios::add_forgotten_test_subscription);
+    repeat(scenarios_.nightly, &CommonScenarios::add_nightly_batch_job);
+    repeat(scenarios_.weekly, &CommonScenarios::add_weekly_batch_job);
+    repeat(scenarios_.nightly_ended, &CommonScenarios::add_retired_nightly_job);
+    repeat(scenarios_.ttl, &CommonScenarios::add_abandoned_subscription_with_ttl);
+    repeat(scenarios_.readers, &CommonScenarios::add_topic_with_reader);
+    repeat(scenarios_.delayed, &CommonScenarios::add_delayed_message_topic);
+    repeat(scenarios_.archives, &CommonScenarios::add_unloaded_archive_topic);
+    repeat(scenarios_.unused, &CommonScenarios::add_unused_subscription);
+    repeat(scenarios_.ci_jobs, &CommonScenarios::add_ci_job);
     if (scenarios_.add_more) scenarios_.add_more(world_);
     if (scenarios_.subscription_leaks) LeakScenarios(world_).build();
     if (scenarios_.incidents) add_incident_scenarios(world_, scenarios_.hung_broker);
-    policies();
-    system_topics();
+    set_retention_and_owners();
+    add_system_topics();
     if (scenarios_.restart_every.count() > 0 || scenarios_.unload_every.count() > 0) {
       add(cluster_operator(scenarios_.restart_every, scenarios_.unload_every, random_.next()));
     }
@@ -88,7 +88,7 @@ class CommonScenarios : private ScenarioBuilder {
     for (int i = 0; i < count; ++i) (this->*workload)(i);
   }
 
-  void healthy(int i) {
+  void add_healthy_service_topic(int i) {
     constexpr std::array<const char*, 6> kNames{"payments", "shipments", "invoices", "customers", "prices", "clicks"};
     constexpr std::array<SubscriptionType, 3> kTypes{SubscriptionType::kShared, SubscriptionType::kFailover,
                                                      SubscriptionType::kExclusive};
@@ -102,7 +102,7 @@ class CommonScenarios : private ScenarioBuilder {
     }
   }
 
-  void partitioned(int i) {
+  void add_healthy_partitioned_topic(int i) {
     const std::string parent = topic_of("iot/ingest", "telemetry-" + std::to_string(i));
     world_.create_partitioned(parent, 3);
     for (int p = 0; p < 3; ++p) {
@@ -112,14 +112,14 @@ class CommonScenarios : private ScenarioBuilder {
     }
   }
 
-  void pods(int i) {
+  void add_pod_deployment(int i) {
     PublishRate rate{.per_minute = i == 0 ? 60.0 : 15.0, .bytes = 4096, .swing = 0.5};
     const char* app = i % 2 == 0 ? "orders" : "notifier";
     const auto name = busy_topic("shop/orders", std::string(app) + "-events-" + std::to_string(i), rate);
     add(pod_deployment(name, app, 3, hours{24 * 9}, random_.next()));
   }
 
-  void spark(int i) {
+  void add_spark_job(int i) {
     const bool dead = i >= scenarios_.spark_alive;
     const auto name = busy_topic("analytics/streams", "events-" + std::to_string(i), random_rate(10, 30));
     const std::string job = "spark-" + random_.letters(8, kHexDigits) + "-driver-" + std::to_string(i);
@@ -127,43 +127,43 @@ class CommonScenarios : private ScenarioBuilder {
     add(reset_committer({name, job, dead ? "spark_dead" : "spark_alive"}, minutes{10}, stops, random_.next()));
   }
 
-  void test(int i) {
+  void add_forgotten_test_subscription(int i) {
     constexpr std::array<const char*, 3> kNames{"test", "debug-anna", "my-sub"};
     const auto name = busy_topic("shop/dev", "trial-" + std::to_string(i), random_rate(1, 6));
     const OneShotPlan plan{.at = day(20 + 25 * (i % 6))};
     add(one_shot_consumer({name, kNames[static_cast<std::size_t>(i) % kNames.size()], "test"}, plan, random_.next()));
   }
 
-  void batch(const std::string& scenario, Duration period, std::optional<TimeMs> stops, int i) {
+  void add_periodic_batch_job(const std::string& scenario, Duration period, std::optional<TimeMs> stops, int i) {
     const auto name = busy_topic("analytics/batch", scenario + "-feed-" + std::to_string(i), random_rate(5, 40));
     add(periodic_job({name, scenario + "-export", scenario, SubscriptionType::kFailover}, period, hours{2 + i % 20},
                      minutes{30}, stops, random_.next()));
   }
 
-  void nightly(int i) { batch("nightly", hours{24}, std::nullopt, i); }
-  void weekly(int i) { batch("weekly", hours{24 * 7}, std::nullopt, i); }
-  void nightly_ended(int i) { batch("nightly_ended", hours{24}, day(90 + 20 * (i % 6)), i); }
+  void add_nightly_batch_job(int i) { add_periodic_batch_job("nightly", hours{24}, std::nullopt, i); }
+  void add_weekly_batch_job(int i) { add_periodic_batch_job("weekly", hours{24 * 7}, std::nullopt, i); }
+  void add_retired_nightly_job(int i) { add_periodic_batch_job("nightly_ended", hours{24}, day(90 + 20 * (i % 6)), i); }
 
-  void ttl(int i) {
+  void add_abandoned_subscription_with_ttl(int i) {
     world_.ns("iot/metrics").ttl_seconds = 3 * 86'400;
     const auto name = busy_topic("iot/metrics", "sensors-" + std::to_string(i), random_rate(20, 60));
     const OneShotPlan plan{.at = day(5 + i % 10), .duration = hours{30}, .entries_per_minute = 0};
     add(one_shot_consumer({name, "dashboard-" + std::to_string(i), "ttl_dead"}, plan, random_.next()));
   }
 
-  void reader(int i) {
+  void add_topic_with_reader(int i) {
     const auto name = busy_topic("shop/core", "catalog-" + std::to_string(i), random_rate(5, 20));
     steady({name, "reader-", "reader"}, 1, false);
   }
 
-  void delayed(int i) {
+  void add_delayed_message_topic(int i) {
     auto rate = random_rate(5, 15);
     rate.deliver_after = hours{12};
     const auto name = busy_topic("shop/orders", "reminders-" + std::to_string(i), rate, false);
     steady({name, "reminder-sender", "delayed", SubscriptionType::kShared}, 1);
   }
 
-  void archive(int i) {
+  void add_unloaded_archive_topic(int i) {
     const auto name = busy_topic("analytics/archive", "year-" + std::to_string(2018 + i), random_rate(20, 60), false);
     const OneShotPlan plan{.at = world_.now() + kDay / 4, .duration = hours{6}, .entries_per_minute = 30};
     add(one_shot_consumer({.topic = name, .subscription = "loader", .scenario = "archive", .team = "team-archive"},
@@ -171,14 +171,14 @@ class CommonScenarios : private ScenarioBuilder {
     add(stop_publishers(name, day(10 + 7 * (i % 8)), hours{30}));
   }
 
-  void unused(int i) {
+  void add_unused_subscription(int i) {
     const auto name = busy_topic("shop/dev", "spike-" + std::to_string(i), random_rate(1, 3), false);
     const OneShotPlan plan{.duration = hours{24 * (12 + 3 * (i % 6))}, .entries_per_minute = 0};
     add(one_shot_consumer({name, "spike-consumer", "unused"}, plan, random_.next()));
     add(stop_publishers(name, day(8 + 2 * (i % 6)), std::nullopt));
   }
 
-  void ci_job(int i) {
+  void add_ci_job(int i) {
     const auto name = busy_topic("shop/ci", "pipeline-" + std::to_string(i), random_rate(2, 10));
     const OneShotPlan plan{.at = world_.now() + kDay / 8 * (i % 8 + 1),
                            .duration = minutes{20},
@@ -190,7 +190,7 @@ class CommonScenarios : private ScenarioBuilder {
 
   // Sets one day of retention on iot/ingest, and an owner property on most namespaces. In analytics/archive, only
   // the consumers' metadata names the owner.
-  void policies() {
+  void set_retention_and_owners() {
     for (const auto& [ns, unused] : world_.namespaces()) {
       auto& policy = world_.ns(ns);
       if (ns == "iot/ingest") policy.retention = RetentionPolicy{1440, -1};
@@ -200,7 +200,7 @@ class CommonScenarios : private ScenarioBuilder {
   }
 
   // Adds an empty __change_events topic with a reader and a compaction cursor to each namespace.
-  void system_topics() {
+  void add_system_topics() {
     for (const auto& ns : std::views::keys(world_.namespaces())) {
       const auto name = topic_of(ns, "__change_events");
       auto& topic = world_.create_topic(name);

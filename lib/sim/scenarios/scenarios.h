@@ -18,6 +18,7 @@ struct Scenarios {
   int spark_dead = 2;       // Spark jobs that stop after several weeks and abandon their subscription.
   int tests = 3;            // Test subscriptions that are used once.
   int nightly = 4;          // Batch jobs that run every night.
+  // Batch jobs that run once a week.
   int weekly = 1;
   int nightly_ended = 1;  // Nightly jobs that are eventually switched off.
   int ttl = 2;            // Abandoned subscriptions whose backlog expires by TTL.
