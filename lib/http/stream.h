@@ -15,7 +15,8 @@ class context;  // NOLINT(readability-identifier-naming): declared by Asio
 
 namespace tidemark::http {
 
-// Run one operation at a time, on the I/O thread. The Stream and the arguments must outlive the operation.
+// A TCP connection with optional TLS and a read buffer. Run one operation at a time, on the I/O thread. The Stream and
+// an operation's arguments must outlive the operation.
 class Stream {
  public:
   using Operation = boost::asio::awaitable<boost::system::error_code>;

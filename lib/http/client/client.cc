@@ -32,7 +32,7 @@ namespace {
 namespace asio = boost::asio;
 using Clock = std::chrono::steady_clock;
 
-// Beast throws an exception for a header value of about 64 KiB.
+// Longer header values are rejected with an error, because Boost.Beast would throw an exception at about 64 KiB.
 constexpr std::size_t kMaxHeaderValueBytes = std::size_t{63} << 10;
 
 // Warns, once per process, if credentials for `origin` leave this host without TLS.
@@ -63,20 +63,21 @@ struct Call {
   std::string method() const { return form.empty() ? name_of(options.method) : "POST"; }
 
   // Describes the request for error messages. Omits the query, which may contain secrets.
-  std::string where() const { return method() + " " + origin.url() + path.substr(0, path.find('?')); }
+  std::string method_and_url() const { return method() + " " + origin.url() + path.substr(0, path.find('?')); }
 
   Result<void> check() const {
     if (!is_request_path(path)) {
       return Error{Errc::kMalformed, "GET " + origin.url() + ": invalid request path"};
     }
     if (has_control_character(options.authorization))
-      return Error{Errc::kConfig, where() + ": credentials contain a line break or control character"};
+      return Error{Errc::kConfig, method_and_url() + ": credentials contain a line break or control character"};
     if (options.authorization.size() > kMaxHeaderValueBytes)
-      return Error{Errc::kConfig, where() + ": credentials are longer than 63 KiB; check the token or password"};
+      return Error{Errc::kConfig,
+                   method_and_url() + ": credentials are longer than 63 KiB; check the token or password"};
     for (const auto& [name, value] : options.headers) {
       if (value.empty() || has_control_character(value) || value.size() > kMaxHeaderValueBytes)
-        return Error{Errc::kConfig,
-                     fmt::format("{}: the value of header {} must be one line of 1 byte to 63 KiB", where(), name)};
+        return Error{Errc::kConfig, fmt::format("{}: the value of header {} must be one line of 1 byte to 63 KiB",
+                                                method_and_url(), name)};
     }
     return {};
   }
@@ -122,8 +123,8 @@ void log_request(const Call& call, const Result<Head>& head) {
   const auto elapsed = std::chrono::duration_cast<Duration>(Clock::now() - call.started);
   const auto outcome = head ? fmt::format("status={} bytes={}", head->status, head->body_bytes)
                             : fmt::format("error=\"{}\"", formats::escape_unprintable(head.error().text()));
-  log::debug("http",
-             fmt::format("Request ended. request=\"{}\" {} duration_ms={}", call.where(), outcome, elapsed.count()));
+  log::debug("http", fmt::format("Request ended. request=\"{}\" {} duration_ms={}", call.method_and_url(), outcome,
+                                 elapsed.count()));
 }
 
 using CallPointer = std::shared_ptr<const Call>;
@@ -135,7 +136,7 @@ struct AttemptResult {
 };
 
 // Converts a connection error into a request error. A disconnect in the middle of a response becomes kTruncated.
-Error interrupted(const Error& error, const Call& call, const ResponseReader& reader) {
+Error to_request_error(const Error& error, const Call& call, const ResponseReader& reader) {
   if (error.code() == Errc::kTimeout) return call.timeout();
   if (error.code() == Errc::kNetwork && reader.started()) {
     return {Errc::kTruncated, "incomplete response: " + error.text()};
@@ -162,12 +163,13 @@ class TurnQueue {
 asio::awaitable<Result<void>> read_response(std::shared_ptr<Connection> connection, CallPointer call,
                                             std::shared_ptr<ResponseReader> reader, std::shared_ptr<TurnQueue> turns) {
   constexpr std::size_t kLargeReadBytes = std::size_t{16} << 10;
-  // A named result, because g++ 12 with ASan wrongly reports a temporary in co_return as uninitialized.
+  // The success value. It is a variable because g++ 12 with ASan wrongly reports a temporary in co_return as
+  // uninitialized.
   Result<void> complete;
   auto& stream = connection->stream();
   while (!reader->done()) {
     const auto got = co_await connection->read(call->next_deadline());
-    if (!got) co_return interrupted(got.error(), *call, *reader);
+    if (!got) co_return to_request_error(got.error(), *call, *reader);
     if (*got == 0) co_return reader->end_of_stream();
     if (*got >= kLargeReadBytes) co_await turns->wait();
     const auto used = reader->feed(stream.buffered());
@@ -205,9 +207,9 @@ struct Client::State {
   bool closed = false;
 
   asio::awaitable<Result<std::shared_ptr<Connection>>> connect(CallPointer call);
-  asio::awaitable<AttemptResult> exchange(std::shared_ptr<Connection> connection, CallPointer call);
+  asio::awaitable<AttemptResult> send_on_connection(std::shared_ptr<Connection> connection, CallPointer call);
   static asio::awaitable<Result<Head>> run(std::shared_ptr<State> self, CallPointer call);
-  static asio::awaitable<Result<Response>> collect(std::shared_ptr<State> self, std::shared_ptr<Call> call);
+  static asio::awaitable<Result<Response>> run_and_buffer_body(std::shared_ptr<State> self, std::shared_ptr<Call> call);
 };
 
 // Opens a connection. Cached addresses get half of the connect timeout; if they fail, the host name is resolved again.
@@ -229,7 +231,8 @@ asio::awaitable<Result<std::shared_ptr<Connection>>> Client::State::connect(Call
   }
 }
 
-asio::awaitable<AttemptResult> Client::State::exchange(std::shared_ptr<Connection> connection, CallPointer call) {
+asio::awaitable<AttemptResult> Client::State::send_on_connection(std::shared_ptr<Connection> connection,
+                                                                 CallPointer call) {
   AttemptResult outcome;
   const auto& authorization = call->options.authorization;
   if (!authorization.empty() || !call->form.empty()) warn_if_unencrypted(call->origin);
@@ -240,12 +243,13 @@ asio::awaitable<AttemptResult> Client::State::exchange(std::shared_ptr<Connectio
   const auto request = call->request();
   auto ok = co_await connection->write(request, call->next_deadline());
   if (!ok) {
-    ok = interrupted(ok.error(), *call, *reader);
+    ok = to_request_error(ok.error(), *call, *reader);
   } else {
     ok = co_await read_response(connection, call, reader, turns);
   }
   if (ok && !buffered.empty()) {
-    // A response that contains the complete Authorization header is rejected even when credential masking is enabled.
+    // Mask the secret, unless the body contains the whole Authorization value. That means that the server echoes
+    // request headers, so the secret is left for with_echo_guard() to find and fail the request.
     if (buffered.find(authorization) == std::string::npos) mask_secret(authorization, buffered);
     ok = with_echo_guard(authorization, call->sink)(buffered);
   }
@@ -265,11 +269,11 @@ asio::awaitable<AttemptResult> Client::State::exchange(std::shared_ptr<Connectio
 
 asio::awaitable<Result<Head>> Client::State::run(std::shared_ptr<State> self, CallPointer call) {
   if (auto ok = call->check(); !ok) co_return ok.error();
-  if (self->closed) co_return Error(Errc::kCancelled, call->where() + ": shutting down");
+  if (self->closed) co_return Error(Errc::kCancelled, call->method_and_url() + ": shutting down");
   AttemptResult outcome;
   bool needs_connection = true;
   if (auto pooled = call->options.new_connection ? nullptr : self->pool->take(call->origin)) {
-    outcome = co_await self->exchange(std::move(pooled), call);
+    outcome = co_await self->send_on_connection(std::move(pooled), call);
     // The server may have closed the pooled connection while it was idle. Retry on a new connection, unless the request
     // is a PUT or DELETE, which may already have taken effect.
     needs_connection = outcome.no_response && call->options.method == Method::kGet;
@@ -277,18 +281,19 @@ asio::awaitable<Result<Head>> Client::State::run(std::shared_ptr<State> self, Ca
   if (needs_connection) {
     auto fresh = co_await self->connect(call);
     if (fresh) {
-      outcome = co_await self->exchange(std::move(*fresh), call);
+      outcome = co_await self->send_on_connection(std::move(*fresh), call);
     } else {
       if (call->options.on_connect_failure) call->options.on_connect_failure();
       outcome.result = fresh.error();
     }
   }
   if (log::debug_enabled()) log_request(*call, outcome.result);
-  if (!outcome.result) co_return outcome.result.error().at(call->where());
+  if (!outcome.result) co_return outcome.result.error().at(call->method_and_url());
   co_return std::move(outcome.result);
 }
 
-asio::awaitable<Result<Response>> Client::State::collect(std::shared_ptr<State> self, std::shared_ptr<Call> call) {
+asio::awaitable<Result<Response>> Client::State::run_and_buffer_body(std::shared_ptr<State> self,
+                                                                     std::shared_ptr<Call> call) {
   Response response;
   call->sink = append_to(response.body);
   auto head = co_await run(std::move(self), std::move(call));
@@ -309,7 +314,8 @@ Client::Client(std::shared_ptr<State> state) : state_(std::move(state)) {}
 Client::~Client() { close(); }
 
 asio::awaitable<Result<Response>> Client::get(urls::Origin origin, std::string path, GetOptions options) {
-  return State::collect(state_, std::make_shared<Call>(Call{std::move(origin), std::move(path), std::move(options)}));
+  return State::run_and_buffer_body(
+      state_, std::make_shared<Call>(Call{std::move(origin), std::move(path), std::move(options)}));
 }
 
 asio::awaitable<Result<Head>> Client::stream(urls::Origin origin, std::string path, GetOptions options, BodySink sink) {
@@ -321,7 +327,7 @@ asio::awaitable<Result<Response>> Client::post_form(urls::Origin origin, std::st
                                                     GetOptions options) {
   auto call = std::make_shared<Call>(Call{std::move(origin), std::move(path), std::move(options)});
   call->form = std::move(form);
-  return State::collect(state_, std::move(call));
+  return State::run_and_buffer_body(state_, std::move(call));
 }
 
 void Client::close() {

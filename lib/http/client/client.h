@@ -49,6 +49,7 @@ inline std::string name_of(Method method) {
 
 using Headers = std::vector<std::pair<std::string, std::string>>;  // names and values
 
+// The options of one HTTP request. Despite the name, `method` can also select PUT or DELETE.
 struct GetOptions {
   // Makes this struct a non-aggregate, because g++ 12 destroys a temporary aggregate twice in a co_await expression.
   // See docs/coroutines.md.

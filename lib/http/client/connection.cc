@@ -19,7 +19,7 @@ using boost::system::error_code;
 
 constexpr std::size_t kReadBufferBytes = std::size_t{128} * 1024;
 
-bool passed(Deadline deadline) { return std::chrono::steady_clock::now() >= deadline; }
+bool is_past_deadline(Deadline deadline) { return std::chrono::steady_clock::now() >= deadline; }
 
 Error timeout_error() { return {Errc::kTimeout, "timeout"}; }
 
@@ -94,7 +94,7 @@ asio::awaitable<Result<void>> Connection::handshake(TlsContext tls, Deadline dea
 }
 
 asio::awaitable<Result<void>> Connection::write(std::string_view bytes, Deadline deadline) {
-  if (passed(deadline)) co_return timeout_error();
+  if (is_past_deadline(deadline)) co_return timeout_error();
   stream_->expires_at(deadline);
   const auto ec = co_await stream_->write(bytes);
   if (ec) co_return error_of(ec);
@@ -103,7 +103,7 @@ asio::awaitable<Result<void>> Connection::write(std::string_view bytes, Deadline
 
 asio::awaitable<Result<std::size_t>> Connection::read(Deadline deadline) {
   // Check the deadline explicitly, because the timer may never fire while data keeps arriving.
-  if (passed(deadline)) co_return timeout_error();
+  if (is_past_deadline(deadline)) co_return timeout_error();
   const auto buffered = stream_->buffered().size();
   stream_->expires_at(deadline);
   const auto ec = co_await stream_->read();

@@ -9,13 +9,14 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
-constexpr std::size_t kMaxIdlePerOrigin = 20;  // enough for the requests that a scan keeps in flight
+// Idle connections kept per server: enough for all concurrent requests of `tidemark scan` to reuse one.
+constexpr std::size_t kMaxIdlePerOrigin = 20;
 constexpr auto kMaxConnectionIdleTime = std::chrono::seconds(25);
 constexpr auto kEvictionInterval = std::chrono::seconds(5);
 
 }  // namespace
 
-bool ConnectionPool::Idle::is_expired() const { return Clock::now() - since >= kMaxConnectionIdleTime; }
+bool ConnectionPool::IdleConnection::is_expired() const { return Clock::now() - since >= kMaxConnectionIdleTime; }
 
 void ConnectionPool::schedule_eviction() {
   if (eviction_scheduled_ || closed_) return;
@@ -25,7 +26,7 @@ void ConnectionPool::schedule_eviction() {
     const auto self = weak.lock();
     if (!self || ec) return;
     self->eviction_scheduled_ = false;
-    for (auto& [origin, list] : self->idle_) std::erase_if(list, std::mem_fn(&Idle::is_expired));
+    for (auto& [origin, list] : self->idle_) std::erase_if(list, std::mem_fn(&IdleConnection::is_expired));
     std::erase_if(self->idle_, [](const auto& entry) { return entry.second.empty(); });
     if (!self->idle_.empty()) self->schedule_eviction();
   });
@@ -34,7 +35,7 @@ void ConnectionPool::schedule_eviction() {
 std::shared_ptr<Connection> ConnectionPool::take(const urls::Origin& origin) {
   const auto found = idle_.find(origin);
   if (found == idle_.end()) return nullptr;
-  std::erase_if(found->second, std::mem_fn(&Idle::is_expired));
+  std::erase_if(found->second, std::mem_fn(&IdleConnection::is_expired));
   if (found->second.empty()) return nullptr;
   auto connection = std::move(found->second.back().connection);
   found->second.pop_back();
@@ -42,10 +43,10 @@ std::shared_ptr<Connection> ConnectionPool::take(const urls::Origin& origin) {
 }
 
 std::shared_ptr<Connection> ConnectionPool::create(const urls::Origin& origin) {
-  std::erase_if(all_, [](const auto& weak) { return weak.expired(); });
+  std::erase_if(all_connections_, [](const auto& weak) { return weak.expired(); });
   auto connection = std::make_shared<Connection>(timer_.get_executor(), origin);
   if (closed_) connection->close();
-  all_.push_back(connection);
+  all_connections_.push_back(connection);
   return connection;
 }
 
@@ -60,7 +61,7 @@ void ConnectionPool::put(std::shared_ptr<Connection> connection) {
 void ConnectionPool::close() {
   closed_ = true;
   timer_.cancel();
-  for (const auto& weak : all_) {
+  for (const auto& weak : all_connections_) {
     if (const auto connection = weak.lock()) connection->close();
   }
   idle_.clear();

@@ -11,7 +11,7 @@
 
 namespace tidemark::http {
 
-// Must be owned by a std::shared_ptr.
+// The HTTP client's open connections. Create it with std::make_shared, because its timer holds a weak_ptr to it.
 class ConnectionPool : public std::enable_shared_from_this<ConnectionPool> {
  public:
   explicit ConnectionPool(const boost::asio::any_io_executor& executor) : timer_(executor) {}
@@ -28,7 +28,7 @@ class ConnectionPool : public std::enable_shared_from_this<ConnectionPool> {
   void close();
 
  private:
-  struct Idle {
+  struct IdleConnection {
     std::shared_ptr<Connection> connection;
     std::chrono::steady_clock::time_point since;
 
@@ -40,8 +40,8 @@ class ConnectionPool : public std::enable_shared_from_this<ConnectionPool> {
   boost::asio::steady_timer timer_;
   bool eviction_scheduled_ = false;
   bool closed_ = false;
-  std::map<urls::Origin, std::vector<Idle>> idle_;  // Idle connections per server, oldest first.
-  std::vector<std::weak_ptr<Connection>> all_;
+  std::map<urls::Origin, std::vector<IdleConnection>> idle_;  // Idle connections per server, oldest first.
+  std::vector<std::weak_ptr<Connection>> all_connections_;
 };
 
 }  // namespace tidemark::http

@@ -92,7 +92,7 @@ Result<void> OAuth2Client::check() const {
   return {};
 }
 
-Result<void> OAuth2Client::store(const std::string& response, TimeMs requested_ms) {
+Result<void> OAuth2Client::cache_token_from_response(const std::string& response, TimeMs requested_ms) {
   auto members = formats::read_flat_object(response).value_or(formats::FlatObject{});
   const auto& received = members["access_token"];
   if (received.empty() || has_control_character(received))
@@ -104,7 +104,7 @@ Result<void> OAuth2Client::store(const std::string& response, TimeMs requested_m
     lifetime_ms = *expiry - clock_.now();
   }
   token_ = received;
-  renew_ms_ = requested_ms + lifetime_ms / 2;
+  next_renewal_ms_ = requested_ms + lifetime_ms / 2;
   expires_ms_ = requested_ms + lifetime_ms;
   return {};
 }
@@ -136,7 +136,7 @@ boost::asio::awaitable<Result<void>> OAuth2Client::renew() {
   const auto where = fmt::format("POST {}: HTTP {}", without_query(*url), response->head.status);
   if (response->head.status != 200)
     co_return Error(Errc::kNetwork, where + ", " + explain_refusal(response->head, options_.key_file));
-  auto stored = store(response->body, requested_ms);
+  auto stored = cache_token_from_response(response->body, requested_ms);
   if (!stored) co_return stored.error().at(where);
   co_return stored;
 }
@@ -148,20 +148,20 @@ boost::asio::awaitable<Result<std::string>> OAuth2Client::token() {
     auto wait = waiters_.lock()->sleep_for(kIssuerTimeout);
     co_await std::move(wait);
   }
-  if (!closed_ && waiters_.expired() && clock_.steady() >= renew_ms_) {
+  if (!closed_ && waiters_.expired() && clock_.steady() >= next_renewal_ms_) {
     const auto executor = co_await boost::asio::this_coro::executor;
     const auto waiters = std::make_shared<async::Timers>(executor);
     waiters_ = waiters;
     const auto renewed = co_await renew();
-    attempted_ms_ = clock_.steady();
+    last_renewal_attempt_ms_ = clock_.steady();
     const bool failed_before = std::exchange(last_error_, {}).code() != Errc::kNone;
     if (renewed) co_return token_;
     // Retry the failed renewal after a quarter of the token's remaining lifetime. Each attempt delays a request to
     // Pulsar, so retries should be rare while the token is far from expiring.
-    renew_ms_ = attempted_ms_ + std::max(kRetryDelayMs, (expires_ms_ - attempted_ms_) / 4);
+    next_renewal_ms_ = last_renewal_attempt_ms_ + std::max(kRetryDelayMs, (expires_ms_ - last_renewal_attempt_ms_) / 4);
     last_error_ = Error(Errc::kNetwork, "cannot get an OAuth2 token: " + renewed.error().text());
     // Log the first failed renewal, because callers see no error until the current token expires.
-    if (!failed_before && !closed_ && attempted_ms_ < expires_ms_)
+    if (!failed_before && !closed_ && last_renewal_attempt_ms_ < expires_ms_)
       log::warning("oauth2", "Token renewal failed; using the current token. error=\"" + renewed.error().text() + "\"");
   }
   if (closed_) co_return Error(Errc::kCancelled, "shutting down");
@@ -169,7 +169,9 @@ boost::asio::awaitable<Result<std::string>> OAuth2Client::token() {
   co_return token_;
 }
 
-void OAuth2Client::invalidate() { renew_ms_ = std::min(renew_ms_, attempted_ms_ + kEarlyRenewalDelayMs); }
+void OAuth2Client::invalidate() {
+  next_renewal_ms_ = std::min(next_renewal_ms_, last_renewal_attempt_ms_ + kEarlyRenewalDelayMs);
+}
 
 void OAuth2Client::close() {
   closed_ = true;

@@ -18,7 +18,8 @@ class Client;
 
 struct OAuth2Options {
   std::string key_file;  // JSON with client_id, client_secret and issuer_url. Read before each token request.
-  // The key's JSON, if it was given inline. `key_file` is then not read, and only appears in error messages.
+  // The content of the key file, if client.conf holds it inline. `key_file` then only names the source in error
+  // messages.
   std::string key;
   std::string issuer_url;  // Overrides the key's issuer_url.
   std::string audience;
@@ -52,15 +53,15 @@ class OAuth2Client {
 
   Result<TokenRequest> build_token_request() const;
   boost::asio::awaitable<Result<void>> renew();
-  Result<void> store(const std::string& response, TimeMs requested_ms);
+  Result<void> cache_token_from_response(const std::string& response, TimeMs requested_ms);
 
   OAuth2Options options_;
   const tidemark::Clock& clock_;
   std::string token_;
   Error last_error_;
   // Steady-clock times of the last renewal attempt, the next renewal and the token's expiry.
-  TimeMs attempted_ms_ = 0;
-  TimeMs renew_ms_ = 0;
+  TimeMs last_renewal_attempt_ms_ = 0;
+  TimeMs next_renewal_ms_ = 0;
   TimeMs expires_ms_ = 0;
   // The HTTP client of the token renewal in progress, and the timers on which other callers wait for it. The renewing
   // coroutine owns both, so these pointers expire when the renewal ends.

@@ -38,16 +38,16 @@ struct Resolver::State : std::enable_shared_from_this<Resolver::State> {
   asio::any_io_executor executor;
   bool closed = false;
   std::map<std::string, Addresses> cache;
-  std::map<std::string, std::shared_ptr<Lookup>> running;
+  std::map<std::string, std::shared_ptr<Lookup>> lookups_in_progress;
 
   // Returns the DNS lookup in progress for `host`, starting one if there is none.
-  std::shared_ptr<Lookup> join(const std::string& host) {
-    auto& lookup = running[host];
+  std::shared_ptr<Lookup> find_or_start_lookup(const std::string& host) {
+    auto& lookup = lookups_in_progress[host];
     if (lookup) return lookup;
     lookup = std::make_shared<Lookup>(executor);
     lookup->resolver.async_resolve(
         host, "", [self = shared_from_this(), lookup, host](const boost::system::error_code& ec, const auto& found) {
-          self->running.erase(host);
+          self->lookups_in_progress.erase(host);
           lookup->result = self->cache_result(host, ec, found);
           lookup->wake();
         });
@@ -76,7 +76,7 @@ asio::awaitable<Result<Addresses>> Resolver::find(std::string host, std::chrono:
   if (state->closed) co_return Error{Errc::kCancelled, "shutting down"};
   if (const auto cache = state->cache.find(host); cache != state->cache.end()) co_return cache->second;
 
-  const auto lookup = state->join(host);
+  const auto lookup = state->find_or_start_lookup(host);
   const auto timer = std::make_shared<asio::steady_timer>(state->executor, deadline);
   lookup->waiters.push_back(timer);
   co_await timer->async_wait(asio::redirect_error(asio::use_awaitable, ec));
@@ -90,7 +90,7 @@ void Resolver::evict(const std::string& host) { state_->cache.erase(host); }
 
 void Resolver::close() {
   state_->closed = true;
-  for (const auto& [host, lookup] : state_->running) {
+  for (const auto& [host, lookup] : state_->lookups_in_progress) {
     lookup->resolver.cancel();
     lookup->wake();
   }

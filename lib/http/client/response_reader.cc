@@ -34,7 +34,7 @@ class ResponseReader::Parser final : public beast::http::basic_parser<false> {
   Result<std::size_t> feed(std::string_view bytes) {
     std::size_t used = 0;
     while (used < bytes.size() && !finished()) {
-      if (waits_for_first_chunk(*this, raw_bytes_, bytes.substr(used))) break;
+      if (waits_for_first_chunk(*this, received_body_bytes_, bytes.substr(used))) break;
       beast::error_code ec;
       used += put({bytes.data() + used, bytes.size() - used}, ec);
       if (failure_.code() != Errc::kNone) return failure_;
@@ -57,23 +57,23 @@ class ResponseReader::Parser final : public beast::http::basic_parser<false> {
     beast::error_code ec;
     put_eof(ec);
     if (ec) {
-      return Error{Errc::kTruncated,
-                   is_header_done()
-                       ? "incomplete response: connection closed after " + std::to_string(raw_bytes_) + " bytes"
-                       : std::string("incomplete response: connection closed in the headers")};
+      return Error{Errc::kTruncated, is_header_done()
+                                         ? "incomplete response: connection closed after " +
+                                               std::to_string(received_body_bytes_) + " bytes"
+                                         : std::string("incomplete response: connection closed in the headers")};
     }
     return check_complete();
   }
 
-  bool finished() const { return is_done() || abandoned_; }
-  bool reusable() const { return is_done() && !abandoned_ && keep_alive(); }
+  bool finished() const { return is_done() || error_body_too_long_; }
+  bool reusable() const { return is_done() && !error_body_too_long_ && keep_alive(); }
   Head& head() { return head_; }
 
  private:
   bool success() const { return head_.status >= 200 && head_.status < 300; }
 
   Result<void> check_complete() const {
-    if (inflater_ && raw_bytes_ > 0 && !inflater_->complete()) {
+    if (inflater_ && received_body_bytes_ > 0 && !inflater_->complete()) {
       return Error{Errc::kTruncated, "incomplete response: gzip data is truncated"};
     }
     return {};
@@ -92,7 +92,7 @@ class ResponseReader::Parser final : public beast::http::basic_parser<false> {
       return sink_(bytes);
     }
     head_.reason.append(bytes.substr(0, kMaxErrorExcerptBytes - head_.reason.size()));
-    abandoned_ = head_.body_bytes > kMaxErrorPage;
+    error_body_too_long_ = head_.body_bytes > kMaxErrorPage;
     return {};
   }
 
@@ -101,8 +101,8 @@ class ResponseReader::Parser final : public beast::http::basic_parser<false> {
   }
 
   std::size_t consume_body(std::string_view bytes, beast::error_code& ec) {
-    raw_bytes_ += bytes.size();
-    if (abandoned_) return bytes.size();
+    received_body_bytes_ += bytes.size();
+    if (error_body_too_long_) return bytes.size();
     auto result =
         inflater_ ? inflater_->feed(bytes, [this](std::string_view chunk) { return deliver(chunk); }) : deliver(bytes);
     if (!result) fail(result.error(), ec);
@@ -170,9 +170,9 @@ class ResponseReader::Parser final : public beast::http::basic_parser<false> {
   BodySink sink_;
   Head head_;
   std::unique_ptr<formats::Inflater> inflater_;
-  std::size_t raw_bytes_ = 0;
+  std::size_t received_body_bytes_ = 0;
   // True if reading stopped early because the body of an error response exceeds kMaxErrorPage.
-  bool abandoned_ = false;
+  bool error_body_too_long_ = false;
   Error failure_;
 };
 

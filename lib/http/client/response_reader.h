@@ -25,8 +25,9 @@ class ResponseReader {
   // Call when the server closes the connection. Returns kTruncated if the response is incomplete.
   Result<void> end_of_stream();
 
-  bool started() const;     // True once any input has been received.
-  bool done() const;        // True if the response is complete or is an error page over 64 KiB.
+  bool started() const;  // True once any input has been received.
+  // True once no more input is needed: the response is complete, or its error body has exceeded 64 KiB.
+  bool done() const;
   bool keep_alive() const;  // True if the response is complete and the connection can be reused.
 
   Head& head();  // Returns the response's status and metadata.

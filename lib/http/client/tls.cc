@@ -18,7 +18,7 @@ namespace {
 namespace asio = boost::asio;
 namespace ssl = boost::asio::ssl;
 
-bool is_address(const std::string& host) {
+bool is_ip_literal(const std::string& host) {
   boost::system::error_code ec;
   asio::ip::make_address(host, ec);
   return !ec;
@@ -29,7 +29,7 @@ Error load_error(const char* key, const std::string& file, const boost::system::
                              "; check that it is a readable PEM file"};
 }
 
-Result<void> load_authorities(ssl::context& context, const TlsOptions& options) {
+Result<void> load_trusted_cas(ssl::context& context, const TlsOptions& options) {
   boost::system::error_code ec;
   if (!options.verify) {
     context.set_verify_mode(ssl::verify_none, ec);
@@ -81,13 +81,13 @@ std::string signer_of(ssl_st* session) {
 Result<TlsContext> make_tls_context(const TlsOptions& options) {
   auto context = std::make_shared<ssl::context>(ssl::context::tls_client);
   SSL_CTX_set_min_proto_version(context->native_handle(), TLS1_2_VERSION);
-  if (auto loaded = load_authorities(*context, options); !loaded) return loaded.error();
+  if (auto loaded = load_trusted_cas(*context, options); !loaded) return loaded.error();
   if (auto loaded = load_client_certificate(*context, options); !loaded) return loaded.error();
   return std::make_shared<const ClientTls>(ClientTls{std::move(context), options});
 }
 
 Result<void> expect_host(ssl_st* session, const std::string& host, const TlsOptions& options) {
-  const bool address = is_address(host);
+  const bool address = is_ip_literal(host);
   // RFC 6066 forbids IP addresses in SNI. SSL_ctrl is called directly because OpenSSL's macro uses a C-style cast.
   if (!address && SSL_ctrl(session, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name,
                            const_cast<char*>(host.c_str())) != 1) {

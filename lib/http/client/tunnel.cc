@@ -18,6 +18,7 @@ namespace asio = boost::asio;
 
 namespace socks {
 
+// Byte values of the SOCKS5 protocol (RFC 1928) and of its password authentication (RFC 1929).
 constexpr char kVersion = 5;
 constexpr char kLoginVersion = 1;
 constexpr char kNoLogin = 0;
@@ -28,13 +29,13 @@ constexpr char kHostName = 3;
 constexpr char kIpv6 = 4;
 constexpr char kSuccess = 0;
 
-std::string with_length(const std::string& text) { return static_cast<char>(text.size()) + text; }
+std::string with_length_prefix(const std::string& text) { return static_cast<char>(text.size()) + text; }
 
-std::string address_of(const std::string& host) {
+std::string encode_address(const std::string& host) {
   const auto as_text = [](const auto& bytes) { return std::string(bytes.begin(), bytes.end()); };
   boost::system::error_code not_an_ip;
   const auto ip = asio::ip::make_address(host, not_an_ip);
-  if (not_an_ip) return kHostName + with_length(host);
+  if (not_an_ip) return kHostName + with_length_prefix(host);
   return ip.is_v4() ? kIpv4 + as_text(ip.to_v4().to_bytes()) : kIpv6 + as_text(ip.to_v6().to_bytes());
 }
 
@@ -44,11 +45,11 @@ std::string greeting(const urls::Proxy& proxy) {
 }
 
 std::string connect_request(const urls::Origin& origin) {
-  return std::string{kVersion, kConnect, 0} + address_of(origin.host) +
+  return std::string{kVersion, kConnect, 0} + encode_address(origin.host) +
          std::string{static_cast<char>(origin.port / 256), static_cast<char>(origin.port % 256)};
 }
 
-const char* reason_of(unsigned char reply) {
+const char* describe_reply_code(unsigned char reply) {
   constexpr std::array kReasons{"success",
                                 "general failure",
                                 "not allowed by its rules",
@@ -84,7 +85,7 @@ class TunnelHandshake {
   }
 
  private:
-  Error refused(std::string_view reason) const {
+  Error tunnel_refused_error(std::string_view reason) const {
     return {Errc::kNetwork,
             fmt::format("no tunnel to {} ({}); check that the proxy can reach and allows this host and port",
                         connection_.origin().authority(), reason)};
@@ -92,19 +93,19 @@ class TunnelHandshake {
 
   // Reads from the proxy until at least `bytes` are buffered. A closed connection counts as a refused tunnel, because
   // that is how `ssh -D` reports an unreachable server.
-  asio::awaitable<Result<void>> fill(std::size_t bytes) {
+  asio::awaitable<Result<void>> read_at_least(std::size_t bytes) {
     while (connection_.stream().buffered().size() < bytes) {
       const auto got = co_await connection_.read(deadline_);
-      if (!got) co_return Error(got.error().code(), refused(got.error().text()).text());
-      if (*got == 0) co_return refused("connection closed");
+      if (!got) co_return Error(got.error().code(), tunnel_refused_error(got.error().text()).text());
+      if (*got == 0) co_return tunnel_refused_error("connection closed");
     }
     co_return Result<void>{};
   }
 
   // Sends `request`, which may be empty, and returns the next `bytes` from the proxy.
-  asio::awaitable<Result<std::string>> ask(std::string request, std::size_t bytes) {
+  asio::awaitable<Result<std::string>> send_and_receive(std::string request, std::size_t bytes) {
     auto done = co_await connection_.write(request, deadline_);
-    if (done) done = co_await fill(bytes);
+    if (done) done = co_await read_at_least(bytes);
     if (!done) co_return done.error();
     std::string response(connection_.stream().buffered().substr(0, bytes));
     connection_.stream().consume(bytes);
@@ -118,16 +119,16 @@ class TunnelHandshake {
         fmt::format("CONNECT {0} HTTP/1.1\r\nHost: {0}\r\nUser-Agent: tidemark\r\n", connection_.origin().authority());
     if (proxy_.has_credentials())
       request += "Proxy-Authorization: Basic " + formats::encode_base64(proxy_.user + ":" + proxy_.password) + "\r\n";
-    const auto start = co_await ask(request + "\r\n", std::string_view("HTTP/1.1 200").size());
+    const auto start = co_await send_and_receive(request + "\r\n", std::string_view("HTTP/1.1 200").size());
     if (!start) co_return start.error();
     const auto status = status_line.capture(*start);
     if (status.empty()) co_return protocol_error();
     if (status == "401" || status == "407") co_return login_error();
-    if (!status.starts_with('2')) co_return refused(fmt::format("HTTP {} for CONNECT", status));
+    if (!status.starts_with('2')) co_return tunnel_refused_error(fmt::format("HTTP {} for CONNECT", status));
     auto& stream = connection_.stream();
     while (stream.buffered().find(kEndOfHead) == std::string_view::npos) {
       if (stream.is_buffer_full()) co_return protocol_error();
-      auto more = co_await fill(stream.buffered().size() + 1);
+      auto more = co_await read_at_least(stream.buffered().size() + 1);
       if (!more) co_return more;
     }
     stream.consume(stream.buffered().find(kEndOfHead) + kEndOfHead.size());
@@ -135,13 +136,14 @@ class TunnelHandshake {
   }
 
   asio::awaitable<Result<void>> socks_login() {
-    const auto method = co_await ask(socks::greeting(proxy_), 2);
+    const auto method = co_await send_and_receive(socks::greeting(proxy_), 2);
     if (!method) co_return Error(method.error().code(), "no SOCKS5 response; check the scheme and port in proxy_url");
     if (method->front() != socks::kVersion) co_return protocol_error();
     if (method->back() == socks::kNoLogin) co_return Result<void>{};
     if (method->back() != socks::kPasswordLogin) co_return login_error();
-    const auto login = socks::kLoginVersion + socks::with_length(proxy_.user) + socks::with_length(proxy_.password);
-    const auto status = co_await ask(login, 2);
+    const auto login =
+        socks::kLoginVersion + socks::with_length_prefix(proxy_.user) + socks::with_length_prefix(proxy_.password);
+    const auto status = co_await send_and_receive(login, 2);
     if (!status) co_return status.error();
     if (status->back() != socks::kSuccess) co_return login_error();
     co_return Result<void>{};
@@ -153,9 +155,10 @@ class TunnelHandshake {
     if (!logged_in) co_return logged_in;
     // Read the start of the reply: the version, the status, a reserved byte, the address type and the first address
     // byte.
-    const auto reply = co_await ask(socks::connect_request(connection_.origin()), 5);
+    const auto reply = co_await send_and_receive(socks::connect_request(connection_.origin()), 5);
     if (!reply) co_return reply.error();
-    if (reply->at(1) != socks::kSuccess) co_return refused(socks::reason_of(static_cast<unsigned char>(reply->at(1))));
+    if (reply->at(1) != socks::kSuccess)
+      co_return tunnel_refused_error(socks::describe_reply_code(static_cast<unsigned char>(reply->at(1))));
     std::size_t rest_of_address = 0;
     switch (reply->at(3)) {
       case socks::kIpv4:
@@ -170,7 +173,7 @@ class TunnelHandshake {
       default:
         co_return protocol_error();
     }
-    const auto rest = co_await ask(std::string(), rest_of_address + kPortBytes);
+    const auto rest = co_await send_and_receive(std::string(), rest_of_address + kPortBytes);
     if (!rest) co_return rest.error();
     co_return Result<void>{};
   }

@@ -9,9 +9,8 @@
 namespace tidemark::http {
 namespace {
 
-// Maximum number of queued bcrypt password checks, so that password guessing cannot occupy all connections. A client
-// whose IP address has no queued check is admitted up to twice this number, so that one host cannot lock out the
-// others.
+// Maximum number of queued bcrypt password checks, so that password guessing cannot occupy all connections. The limit
+// is doubled for an IP address that has no check in the queue, so that one attacker cannot lock out everyone else.
 constexpr std::size_t kMaxPendingChecks = 64;
 
 }  // namespace

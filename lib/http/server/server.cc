@@ -47,7 +47,9 @@ using RequestParser = beast::http::request_parser<beast::http::string_body>;
 constexpr std::size_t kMinReadBufferBytes = std::size_t{16} * 1024;
 constexpr Duration kAcceptPause{100};  // Delay before retrying a failed accept, e.g. when out of file descriptors.
 constexpr Duration kHandshakeTimeout{10'000};
-constexpr Duration kLinger{1'000};
+// How long to read and discard a rejected request before closing its connection.
+constexpr Duration kDiscardTimeout{1'000};
+// How long shutdown waits for the connections' coroutines to end after closing their sockets.
 constexpr Duration kCloseGrace{1'000};
 constexpr std::size_t kMaxDiscardedRequestBytes = std::size_t{1} << 20;
 constexpr std::size_t kMaxBytesPerWrite = std::size_t{64} * 1024;
@@ -55,7 +57,7 @@ constexpr std::size_t kStreamedResponseBytes =
     8 * kMaxBytesPerWrite;  // Estimated memory of a response that uses next_piece.
 // Limits the unsent bytes in each socket's kernel buffer (TCP_NOTSENT_LOWAT). The kernel would otherwise buffer
 // megabytes for a client that does not read, which count toward the container's memory limit.
-constexpr int kMaxKernelBytes = 64 * 1024;
+constexpr int kMaxUnsentSocketBytes = 64 * 1024;
 
 // One client connection.
 struct Session {
@@ -70,13 +72,14 @@ struct Session {
   asio::awaitable<bool> send(ServerResponse response, bool header_only);
   asio::awaitable<bool> send_pieces(std::function<std::string()> next_piece);
   asio::awaitable<void> reject(int status);
-  asio::awaitable<void> linger();
+  asio::awaitable<void> discard_unread_request();
   int parse_buffered(RequestParser& parser);
 
   ServerLimits limits;
   std::shared_ptr<AccessPolicy> policy;
   Stream stream;
-  bool close_on_stop = false;  // True if the server can close this connection without waiting for a response.
+  // True while no request is in progress, so that a shutdown can close this connection at once.
+  bool close_on_stop = false;
   // When the connection last began to wait for the client. It is time_point::max() while the server builds a response.
   steady_clock::time_point waiting_since = steady_clock::now();
   std::size_t unsent_bytes = 0;   // Bytes of the current response that count toward ServerLimits::unsent_bytes.
@@ -100,7 +103,7 @@ bool accepts_gzip(beast::string_view value) {
 
 ServerRequest to_request(const RequestParser::value_type& message) {
   std::string target(message.target());
-  // A proxy sends an absolute URL as the request target.
+  // A proxy sends "GET http://host/path" instead of "GET /path". Keep only the path and query.
   if (const auto url = urls::parse_url(target)) target = url->path;
   std::string_view rest = target;
   const auto path = take_until(rest, '?');
@@ -155,7 +158,7 @@ asio::awaitable<bool> Session::handshake() {
     auto response = text_response(400, "This port requires TLS. Use an https:// URL.");
     co_await send(std::move(response), false);
   }
-  co_await linger();
+  co_await discard_unread_request();
   co_return false;
 }
 
@@ -265,14 +268,14 @@ asio::awaitable<void> Session::reject(int status) {
   auto response = status_response(status);
   keep_alive = false;
   co_await send(std::move(response), false);
-  co_await linger();
+  co_await discard_unread_request();
 }
 
 // Discards the rest of the request. Closing a socket with unread data resets it, and the client may lose the response.
-asio::awaitable<void> Session::linger() {
+asio::awaitable<void> Session::discard_unread_request() {
   error_code ec;
   stream.socket().shutdown(tcp::socket::shutdown_send, ec);
-  stream.expires_after(kLinger);
+  stream.expires_after(kDiscardTimeout);
   std::size_t dropped = 0;
   while (!ec && dropped < kMaxDiscardedRequestBytes) {
     dropped += stream.buffered().size();
@@ -335,7 +338,7 @@ struct Server::State : std::enable_shared_from_this<Server::State> {
   void close_all();
   void close_longest_waiting();
   void abort_outdated_responses();
-  bool reserve(Session& session, const ServerResponse& response);
+  bool reserve_response_memory(Session& session, const ServerResponse& response);
   asio::awaitable<ServerResponse> respond(Session* session, ServerRequest request);
 
   static asio::awaitable<void> accept_loop(std::shared_ptr<State> self);
@@ -383,7 +386,7 @@ void Server::State::abort_outdated_responses() {
 }
 
 // Counts `response` toward ServerLimits::unsent_bytes. Returns false if it does not fit.
-bool Server::State::reserve(Session& session, const ServerResponse& response) {
+bool Server::State::reserve_response_memory(Session& session, const ServerResponse& response) {
   const auto bytes = response.next_piece ? kStreamedResponseBytes : response.payload().size();
   if (bytes <= kMaxBytesPerWrite) return true;
   std::size_t others = 0;
@@ -407,7 +410,8 @@ asio::awaitable<void> Server::State::accept_loop(std::shared_ptr<State> self) {
     }
     if (self->sessions.size() >= self->limits.connections) self->close_longest_waiting();
     socket.set_option(tcp::no_delay(true), ec);
-    ::setsockopt(socket.native_handle(), IPPROTO_TCP, TCP_NOTSENT_LOWAT, &kMaxKernelBytes, sizeof kMaxKernelBytes);
+    ::setsockopt(socket.native_handle(), IPPROTO_TCP, TCP_NOTSENT_LOWAT, &kMaxUnsentSocketBytes,
+                 sizeof kMaxUnsentSocketBytes);
     auto session = std::make_shared<Session>(std::move(socket), self->limits, self->policy);
     self->sessions.insert(session);
     self->tasks.spawn("http session", serve(self, std::move(session)));
@@ -453,7 +457,7 @@ asio::awaitable<ServerResponse> Server::State::respond(Session* session, ServerR
       ++queued_requests;
       const std::function<void()> make = [&] { response = std::exchange(response.make_response, nullptr)(); };
       co_await async::offload(limits.workers, make);
-      if (!reserve(*session, response)) response = busy_response();
+      if (!reserve_response_memory(*session, response)) response = busy_response();
     }
   } catch (...) {
     response = internal_error(request);

@@ -42,9 +42,8 @@ struct ServerResponse {
   // end. It runs on ServerLimits::workers once the previous piece has been sent, and never for HEAD requests. An
   // exception is logged and closes the connection.
   std::function<std::string()> next_piece;
-  // Version of the shared data, such as a poll result, that this response keeps in memory while it is sent. Newer data
-  // has a higher number, and 0 means none. To bound memory, the server allows two versions in use at once, and aborts
-  // the responses with the oldest version when a third appears.
+  // Identifies the poll result that stays in memory while this response is sent; higher is newer, and 0 means none. If
+  // responses hold three different poll results, the server aborts those with the oldest to bound memory.
   std::int64_t data_version = 0;
   bool gzip_body = false;  // True if the body is already gzip-compressed.
   std::vector<std::pair<std::string, std::string>> headers;
@@ -67,6 +66,7 @@ struct ServerLimits {
   // Memory limit for results of make_response that are still being sent. Bodies of up to 64 KiB do not count, and a
   // response may exceed the limit if it is the only one.
   std::size_t unsent_bytes = std::size_t{16} << 20;
+  // Maximum sizes of a request's headers and of its body.
   std::size_t head_bytes = std::size_t{16} << 10;
   std::size_t body_bytes = std::size_t{8} << 10;
   // The executor that builds responses with make_response and next_piece. The default is the I/O thread. Join the

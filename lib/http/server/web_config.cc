@@ -25,20 +25,21 @@ class WebConfigReader {
 
   Result<WebConfig> read(const YAML::Node& document) {
     WebConfig config;
-    auto root = section(document, {"tls_server_config", "http_server_config", "basic_auth_users", "rate_limit"});
+    auto root =
+        read_yaml_section(document, {"tls_server_config", "http_server_config", "basic_auth_users", "rate_limit"});
     config.tls = read_tls(root["tls_server_config"]);
-    for (const auto& [user, hash] : section(root["basic_auth_users"], {})) {
-      config.users[user] = text(hash);
+    for (const auto& [user, hash] : read_yaml_section(root["basic_auth_users"], {})) {
+      config.users[user] = read_scalar_text(hash);
       if (!is_bcrypt_hash(config.users[user]))
         reject(hash, "the password must be a bcrypt hash; create one with `htpasswd -nBC 10 USER`");
     }
     // The http2 key is accepted for compatibility but ignored, because this server supports only HTTP/1.1.
-    auto server = section(root["http_server_config"], {"http2", "headers"});
+    auto server = read_yaml_section(root["http_server_config"], {"http2", "headers"});
     for (const auto& [name, value] :
-         section(server["headers"], {"Content-Security-Policy", "Strict-Transport-Security", "X-Content-Type-Options",
-                                     "X-Frame-Options", "X-XSS-Protection"})) {
-      if (has_control_character(text(value))) reject(value, "a header value must be a single line");
-      if (!text(value).empty()) config.headers[name] = text(value);
+         read_yaml_section(server["headers"], {"Content-Security-Policy", "Strict-Transport-Security",
+                                               "X-Content-Type-Options", "X-Frame-Options", "X-XSS-Protection"})) {
+      if (has_control_character(read_scalar_text(value))) reject(value, "a header value must be a single line");
+      if (!read_scalar_text(value).empty()) config.headers[name] = read_scalar_text(value);
     }
     read_rate_limit(root["rate_limit"], config);
     if (error_) return *error_;
@@ -54,14 +55,14 @@ class WebConfigReader {
   }
 
   // Returns the members of a mapping. An empty `known` list allows any key.
-  Section section(const YAML::Node& node, const Names& known) {
+  Section read_yaml_section(const YAML::Node& node, const Names& known) {
     Section members;
     if (!node.IsMap()) {
       if (!node.IsNull()) reject(node, "expected lines of the form 'key: value'");
       return members;
     }
     for (const auto& member : node) {
-      const auto name = text(member.first);
+      const auto name = read_scalar_text(member.first);
       if (!known.empty() && std::ranges::count(known, name) == 0)
         reject(member.first, fmt::format("unknown key; expected one of {}", fmt::join(known, ", ")));
       if (!members.emplace(name, member.second).second) reject(member.first, "duplicate key; remove one");
@@ -69,16 +70,16 @@ class WebConfigReader {
     return members;
   }
 
-  std::string text(const YAML::Node& node) {
+  std::string read_scalar_text(const YAML::Node& node) {
     if (node.IsScalar()) return node.Scalar();
     if (!node.IsNull()) reject(node, "expected a single value");
     return {};
   }
 
-  std::vector<std::string> list(const YAML::Node& node) {
+  std::vector<std::string> read_string_sequence(const YAML::Node& node) {
     std::vector<std::string> items;
     if (node.IsSequence()) {
-      for (const auto& item : node) items.push_back(text(item));
+      for (const auto& item : node) items.push_back(read_scalar_text(item));
     } else if (!node.IsNull()) {
       reject(node, "expected a list");
     }
@@ -86,21 +87,22 @@ class WebConfigReader {
   }
 
   // Returns the node's value, which must be one of `names`. Returns the first name if the value is missing or invalid.
-  std::string_view choice(const YAML::Node& node, const Names& names) {
-    const auto value = text(node);
+  std::string_view read_one_of(const YAML::Node& node, const Names& names) {
+    const auto value = read_scalar_text(node);
     if (const auto found = std::ranges::find(names, value); found != names.end()) return *found;
     if (!value.empty()) reject(node, fmt::format("expected one of {}", fmt::join(names, ", ")));
     return names.front();
   }
 
   // Returns PEM text that is given either inline as `name` or in the file `name`_file.
-  std::string pem(Section& tls, const std::string& name) {
+  std::string read_inline_or_file_pem(Section& tls, const std::string& name) {
     const auto& node = tls[name + "_file"];
-    const auto file = text(node);
-    if (file.empty()) return text(tls[name]);
-    if (!text(tls[name]).empty()) reject(node, fmt::format("set only one of {0} and {0}_file", name));
+    const auto file = read_scalar_text(node);
+    if (file.empty()) return read_scalar_text(tls[name]);
+    if (!read_scalar_text(tls[name]).empty()) reject(node, fmt::format("set only one of {0} and {0}_file", name));
+    // Reject PEM text given as a path, so that no error quotes a private key. "LS0t" is "---" in base64.
     if (file.find("-----") != std::string::npos || file.starts_with("LS0t") || has_control_character(file))
-      reject(node, "expected a file path; put inline PEM text in '" + name + "'");  // "LS0t" is "---" in base64.
+      reject(node, "expected a file path; put inline PEM text in '" + name + "'");
     const auto content = read_small_file((std::filesystem::path(path_).parent_path() / file).string(), name + "_file");
     if (!content) {
       reject(node, content.error().text());
@@ -111,22 +113,22 @@ class WebConfigReader {
   }
 
   std::optional<ServerTlsConfig> read_tls(const YAML::Node& node) {
-    auto tls = section(node, {"cert", "cert_file", "key", "key_file", "client_auth_type", "client_ca", "client_ca_file",
-                              "client_allowed_sans", "min_version", "max_version", "cipher_suites", "curve_preferences",
-                              "prefer_server_cipher_suites"});
+    auto tls = read_yaml_section(node, {"cert", "cert_file", "key", "key_file", "client_auth_type", "client_ca",
+                                        "client_ca_file", "client_allowed_sans", "min_version", "max_version",
+                                        "cipher_suites", "curve_preferences", "prefer_server_cipher_suites"});
     if (tls.empty()) return std::nullopt;
     ServerTlsConfig config;
-    config.cert = pem(tls, "cert");
-    config.key = pem(tls, "key");
+    config.cert = read_inline_or_file_pem(tls, "cert");
+    config.key = read_inline_or_file_pem(tls, "key");
     if (config.cert.empty() || config.key.empty()) reject(node, "tls_server_config requires cert_file and key_file");
-    config.client_ca = pem(tls, "client_ca");
-    const auto policy =
-        choice(tls["client_auth_type"], {"NoClientCert", "RequestClientCert", "RequireAnyClientCert",
-                                         "RequireClientCert", "VerifyClientCertIfGiven", "RequireAndVerifyClientCert"});
+    config.client_ca = read_inline_or_file_pem(tls, "client_ca");
+    const auto policy = read_one_of(tls["client_auth_type"],
+                                    {"NoClientCert", "RequestClientCert", "RequireAnyClientCert", "RequireClientCert",
+                                     "VerifyClientCertIfGiven", "RequireAndVerifyClientCert"});
     config.request_client_cert = policy != "NoClientCert";
     config.require_client_cert = policy.starts_with("Require");
     config.verify_client_cert = policy.find("Verify") != std::string_view::npos;
-    config.client_allowed_sans = list(tls["client_allowed_sans"]);
+    config.client_allowed_sans = read_string_sequence(tls["client_allowed_sans"]);
     if (config.verify_client_cert && config.client_ca.empty())
       reject(tls["client_auth_type"], "verifying client certificates requires client_ca_file");
     if (!config.client_ca.empty() && !config.request_client_cert)
@@ -134,21 +136,21 @@ class WebConfigReader {
     if (tls["client_allowed_sans"].IsSequence() && (config.client_allowed_sans.empty() || !config.require_client_cert))
       reject(node, "client_allowed_sans requires at least one name and 'client_auth_type: RequireAndVerifyClientCert'");
     const auto version = [](std::string_view name) { return name == "TLS13" ? TLS1_3_VERSION : TLS1_2_VERSION; };
-    config.min_version = version(choice(tls["min_version"], {"TLS12", "TLS13", "TLS10", "TLS11"}));
-    config.max_version = version(choice(tls["max_version"], {"TLS13", "TLS12"}));
+    config.min_version = version(read_one_of(tls["min_version"], {"TLS12", "TLS13", "TLS10", "TLS11"}));
+    config.max_version = version(read_one_of(tls["max_version"], {"TLS13", "TLS12"}));
     if (config.min_version > config.max_version) reject(tls["min_version"], "min_version exceeds max_version");
-    config.cipher_suites = list(tls["cipher_suites"]);
-    config.curve_preferences = list(tls["curve_preferences"]);
-    config.prefer_server_cipher_suites = choice(tls["prefer_server_cipher_suites"], {"true", "false"}) == "true";
+    config.cipher_suites = read_string_sequence(tls["cipher_suites"]);
+    config.curve_preferences = read_string_sequence(tls["curve_preferences"]);
+    config.prefer_server_cipher_suites = read_one_of(tls["prefer_server_cipher_suites"], {"true", "false"}) == "true";
     return config;
   }
 
   void read_rate_limit(const YAML::Node& node, WebConfig& config) {
-    auto limit = section(node, {"interval", "burst"});
-    const auto given = text(limit["interval"]);
+    auto limit = read_yaml_section(node, {"interval", "burst"});
+    const auto given = read_scalar_text(limit["interval"]);
     if (equals_any(given, {"", "0", "0s"})) return;
     const auto interval = parse_duration(given);
-    config.rate_burst = parse_number<int>(text(limit["burst"])).value_or(0);
+    config.rate_burst = parse_number<int>(read_scalar_text(limit["burst"])).value_or(0);
     if (!interval || *interval > std::chrono::hours{24} || config.rate_burst < 1)
       return reject(node, "rate_limit requires an interval from 1ms to 24h and a burst of at least 1");
     config.rate_interval = *interval;
