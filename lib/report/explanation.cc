@@ -27,7 +27,7 @@ void add_remedy(const advice::Situation& situation, const results::Group& group,
   if (!action.command.empty()) out.commands = {action.command.text()};
 }
 
-// Writes the sentences about one subscription. The arguments must outlive it.
+// Builds the Explanation of one subscription, sentence by sentence. The constructor's arguments must outlive it.
 class Explainer {
  public:
   Explainer(const results::Evaluation& evaluation, const model::CursorVerdict& verdict)
@@ -43,14 +43,14 @@ class Explainer {
     }
     if (verdict_.state != state_) add("The last confirmed state is {}.", model::name_of(state_));
     if (verdict_.stale) add("Some values are missing or outdated.");
-    add_consumers();
+    explain_consumers();
     if (const auto& last = verdict_.last_consumer)
       add("Its last known consumer was seen {}: {}.",
           last->seen_ms < evaluation_.at_ms ? time_since(last->seen_ms) + " ago" : "in this poll", to_string(*last));
-    add_position();
-    add_activity();
-    add_storage();
-    add_findings();
+    explain_position_and_backlog();
+    explain_inactivity();
+    explain_pinned_storage();
+    explain_rule_findings();
     if (verdict_.state != State::kOk || needs_more_history(verdict_) || !other_remedies_.empty())
       add_remedy(situation, results::group_of_one(verdict_, evaluation_.at_ms), out_);
     for (const auto& remedy : other_remedies_) out_.remedy.emplace_back(remedy);
@@ -68,13 +68,13 @@ class Explainer {
     return verdict_.details.get<T>(name);
   }
 
-  const char* at_least() const { return has_partial_sums(verdict_) ? "at least " : ""; }
+  const char* lower_bound_prefix() const { return has_partial_sums(verdict_) ? "at least " : ""; }
 
   std::string time_since(TimeMs at) const {
     return format_duration(Duration{std::max<TimeMs>(0, evaluation_.at_ms - at)});
   }
 
-  void add_consumers() {
+  void explain_consumers() {
     if (detail_of<bool>("topic_loaded") == false)
       add("The topic looks unloaded. The brokers' statistics can be a minute old.");
     if (detail_of<bool>("connected") == false) add("The replicator is not connected to the remote cluster.");
@@ -85,7 +85,7 @@ class Explainer {
     add("No consumer is connected.{}", seen ? " Tidemark last saw one " + time_since(*seen) + " ago." : "");
   }
 
-  void add_position() {
+  void explain_position_and_backlog() {
     if (verdict_.mark_delete) {
       const auto since = detail_of<std::int64_t>("position_first_seen_ms");
       const auto read = detail_of<std::int64_t>("position_read_ms");
@@ -95,7 +95,7 @@ class Explainer {
     }
     if (const auto from = detail_of<std::string>("rewound_from")) add("A seek or reset moved it back from {}.", *from);
     if (verdict_.backlog_entries)
-      add("The backlog has {}{}.", at_least(), counted(*verdict_.backlog_entries, "entry", "entries"));
+      add("The backlog has {}{}.", lower_bound_prefix(), counted(*verdict_.backlog_entries, "entry", "entries"));
     const auto before = detail_of<std::int64_t>("backlog_entries_before");
     if (const auto start = detail_of<std::int64_t>("window_start_ms");
         start && before && verdict_.partitions.count <= 1)
@@ -109,7 +109,7 @@ class Explainer {
     if (verdict_.holder) add("The consumer {} holds unacknowledged messages.", verdict_.holder->name);
   }
 
-  void add_activity() {
+  void explain_inactivity() {
     if (verdict_.drain == model::Drain::kTtl) add("Only the message TTL advances the cursor.");
     if (verdict_.drain == model::Drain::kEviction) add("Only backlog quota eviction advances the cursor.");
     if (!is_consumerless(state_)) return;
@@ -130,10 +130,10 @@ class Explainer {
       add("Its name looks generated and matches {}.", verdict_.group);
   }
 
-  void add_storage() {
+  void explain_pinned_storage() {
     const auto offloaded = offloaded_of(verdict_);
     if (verdict_.pinned_bytes.value_or(0) > 0)
-      add("It keeps {}{} from being deleted. Sizes count one copy.", at_least(),
+      add("It keeps {}{} from being deleted. Sizes count one copy.", lower_bound_prefix(),
           bytes_text(verdict_.pinned_bytes, offloaded.pinned));
     if (has_estimated_sizes(verdict_))
       add("Its sizes are estimates, because the segments of a scalable topic report no ledgers or positions.");
@@ -167,8 +167,9 @@ class Explainer {
     }
   }
 
-  void add_findings() {
-    std::set<std::string_view> rules;  // Show each rule's finding for only one partition.
+  void explain_rule_findings() {
+    // The rules already mentioned. If a rule has a finding on several partitions, only the first is shown.
+    std::set<std::string_view> rules;
     for (const auto& finding : evaluation_.findings) {
       if (finding.is_state() || !is_about(finding, verdict_) || !rules.insert(finding.rule).second) continue;
       add("{} (rule {})", finding.summary, finding.rule);
@@ -179,7 +180,8 @@ class Explainer {
   const results::Evaluation& evaluation_;
   const model::CursorVerdict& verdict_;
   State state_;
-  std::vector<std::string> other_remedies_;  // the remedies for findings of rules, as opposed to the cursor state
+  // Advice for the subscription's findings other than its state. It is appended to the advice for the state.
+  std::vector<std::string> other_remedies_;
   Explanation out_;
 };
 

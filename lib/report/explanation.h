@@ -13,9 +13,9 @@ namespace tidemark::report {
 struct Explanation {
   std::string summary;
   std::vector<std::string> details;
-  // The action and its effect, followed by general advice. Empty if no action is needed.
+  // Sentences that say what to do and what effect it has, followed by general advice. Empty if no action is needed.
   std::vector<std::string> remedy;
-  std::vector<std::string> commands;  // the action's shell command, if there is an action
+  std::vector<std::string> commands;  // The shell command that carries out the remedy. Empty if there is none.
 };
 
 // Explains a subscription's state and what to do about it. `subscription` must come from `situation.evaluation`.

@@ -22,8 +22,8 @@ namespace tidemark::report {
 namespace {
 
 constexpr std::size_t kNamesShown = 3;
-// Shorter ages are not shown, because they only measure the time between two of Tidemark's requests.
-constexpr Duration kMinAge = std::chrono::seconds{1};
+// Inactivity below one second is not displayed, because it only reflects the delay between two of Tidemark's requests.
+constexpr Duration kMinDisplayedAge = std::chrono::seconds{1};
 
 // Formats a duration with its largest unit only, such as "8d".
 std::string coarse_duration(Duration length) {
@@ -34,8 +34,8 @@ std::string coarse_duration(Duration length) {
   return format_duration(length);
 }
 
-// Lists the states that occur, worst first.
-std::string counts_text(const results::StateCounts& counts) {
+// Formats the nonzero counts with the worst state first, such as "3 abandoned, 2 idle, 97 ok".
+std::string state_counts_text(const results::StateCounts& counts) {
   auto states = model::kStates;
   std::ranges::sort(states, model::is_worse, &model::StateDescriptor::state);
   std::string text;
@@ -55,7 +55,7 @@ std::string names_text(const std::vector<Name>& names, std::size_t count) {
   return text;
 }
 
-std::vector<std::string> details_of(const results::Subscription& subscription, TimeMs now) {
+std::vector<std::string> subscription_notes(const results::Subscription& subscription, TimeMs now) {
   constexpr Duration kMinSizeAgeToMention = std::chrono::minutes{2};
   std::vector<std::string> details;
   if (subscription.drain == model::Drain::kTtl) details.emplace_back("only message TTL advances the cursor");
@@ -121,11 +121,11 @@ std::string subscriptions_text(const results::Evaluation& evaluation) {
   const auto doubtful = count_ok_with_backlog_problem(evaluation);
   counts[model::State::kOk] -= doubtful;
   std::vector<std::string> parts;
-  if (counts.total() > 0) parts.push_back(counts_text(counts));
+  if (counts.total() > 0) parts.push_back(state_counts_text(counts));
   if (doubtful > 0) parts.push_back(fmt::format("{} with a backlog to check", doubtful));
   if (parts.empty()) parts.emplace_back(evaluation.coverage.unknown == 0 ? "none seen" : "none could be evaluated");
   auto text = fmt::format("Subscriptions: {}", fmt::join(parts, ", "));
-  if (internal.total() > 0) text += "; internal cursors: " + counts_text(internal);
+  if (internal.total() > 0) text += "; internal cursors: " + state_counts_text(internal);
   return text + ".";
 }
 
@@ -133,13 +133,13 @@ std::string age_text(const model::CursorVerdict& verdict, TimeMs now) {
   const auto age = age_of(verdict, now);
   if (!age) return "-";
   const Duration most{verdict.age.high_ms.value_or(0)};
-  if (age < kMinAge) return most < kMinAge ? "-" : "<= " + format_duration(most);
+  if (age < kMinDisplayedAge) return most < kMinDisplayedAge ? "-" : "<= " + format_duration(most);
   if (verdict.age.confirmed_since_ms) return "~ " + format_duration(*age);
   return (verdict.age.evidence_kind == model::EvidenceKind::kBounded ? ">= " : "") + format_duration(*age);
 }
 
 std::string age_text(const results::Group& group) {
-  if (group.min_age < kMinAge) return "-";
+  if (group.min_age < kMinDisplayedAge) return "-";
   if (group.estimated) return "~ " + coarse_duration(*group.min_age);
   return ">= " + coarse_duration(*group.min_age);
 }
@@ -174,7 +174,7 @@ std::string coverage_text(const results::Evaluation& evaluation) {
 }
 
 std::string reason_text(const results::Subscription& subscription, TimeMs now) {
-  auto parts = details_of(subscription, now);
+  auto parts = subscription_notes(subscription, now);
   auto summary = detect::finding_of(subscription).summary;
   if (summary.ends_with('.')) summary.pop_back();
   parts.insert(parts.begin(), std::move(summary));
@@ -182,7 +182,7 @@ std::string reason_text(const results::Subscription& subscription, TimeMs now) {
 }
 
 std::string members_text(const results::Group& group) {
-  auto text = fmt::format("{} on {}", counts_text(group.members), counted(group.topics, "topic"));
+  auto text = fmt::format("{} on {}", state_counts_text(group.members), counted(group.topics, "topic"));
   const auto& sizes = group.pinned;
   if (sizes.offloaded.pinned > 0) text += "; pinned " + bytes_text(sizes.pinned_bytes, sizes.offloaded.pinned);
   if (sizes.offloaded.reclaimable > 0)

@@ -11,8 +11,8 @@
 
 namespace tidemark::report {
 
-// Returns the subscriptions worth reporting (see model::is_notable()), grouped by name pattern and sorted by
-// results::ranks_before(). A subscription without a pattern forms its own group. The result points into `evaluation`.
+// Returns the groups of similarly named subscriptions (such as "web-*") that the report lists, in display order. A
+// subscription without a name pattern forms its own group. The result points into `evaluation`.
 std::vector<results::Group> largest_first(const results::Evaluation& evaluation);
 
 // Counts the subscriptions by state, as in "Subscriptions: 3 abandoned, 2 suspect, 3 idle, 97 ok."
@@ -28,7 +28,7 @@ std::string age_text(const results::Group& group);
 std::string bytes_text(std::optional<std::int64_t> bytes, std::int64_t offloaded = 0);
 
 // Returns the state name, followed by "(last known)", "(protected)", "(silenced)" or "(unverified)" where that applies.
-// Returns "old backlog" if needs_more_history() holds.
+// Returns "old backlog" if the subscription has not been watched for long enough to tell whether it is catching up.
 std::string state_text(const results::Subscription& subscription);
 
 // Describes the coverage, such as "Evaluated 98 of 100 topics and partitions; 2 unknown (public/default 2)."

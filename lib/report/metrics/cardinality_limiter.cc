@@ -7,12 +7,12 @@
 namespace tidemark::report {
 namespace {
 
-constexpr TimeMs kRetentionMs = Duration{std::chrono::hours{24}}.count();
+constexpr TimeMs kKeepSeriesForMs = Duration{std::chrono::hours{24}}.count();
 
 using Verdict = model::CursorVerdict;
 
 // Returns true if a cursor may get its own Prometheus series: it is durable and has a current or last known finding.
-bool is_candidate(const Verdict& verdict) {
+bool qualifies_for_own_series(const Verdict& verdict) {
   return verdict.kind != model::CursorKind::kReader && is_finding(last_known_state(verdict));
 }
 
@@ -42,7 +42,7 @@ CardinalityLimiter::Selection CardinalityLimiter::select(const results::Evaluati
   std::vector<const Verdict*> worst;
   for (const auto& topic : evaluation.detailed_topics()) {
     for (const auto& verdict : topic->cursors) {
-      if (is_candidate(verdict)) worst.push_back(&verdict);
+      if (qualifies_for_own_series(verdict)) worst.push_back(&verdict);
       if (verdict.restored_from_prometheus) of_topic(verdict).emplace(verdict.cursor, now - 1);
     }
   }
@@ -63,7 +63,8 @@ CardinalityLimiter::Selection CardinalityLimiter::select(const results::Evaluati
       const auto* verdict = topic ? topic->find(entry.first) : nullptr;
       // Forget cursors that are gone or were last selected 24 hours ago. Also forget those whose finding was omitted
       // because of memory.max_bytes, which a null `topic->view` indicates.
-      return verdict == nullptr || now - entry.second >= kRetentionMs || (is_candidate(*verdict) && !topic->view);
+      return verdict == nullptr || now - entry.second >= kKeepSeriesForMs ||
+             (qualifies_for_own_series(*verdict) && !topic->view);
     });
     for (const auto& [cursor, chosen_ms] : cursors) {
       if (chosen_ms != now) kept.push_back(topic->find(cursor));
@@ -78,7 +79,7 @@ CardinalityLimiter::Selection CardinalityLimiter::select(const results::Evaluati
   selection.cursors.insert(selection.cursors.end(), kept.begin(), kept.end());
   std::ranges::sort(selection.cursors, by_name);
   for (const auto* verdict : selection.cursors) {
-    if (is_candidate(*verdict)) --selection.suppressed;
+    if (qualifies_for_own_series(*verdict)) --selection.suppressed;
     selection.topics.insert(topics.extract(verdict->topic));
   }
   return selection;

@@ -1,6 +1,6 @@
 #pragma once
-// Chooses the cursors that get their own Prometheus series. Within the limit, a chosen cursor keeps its series for up
-// to 24 more hours, as does a cursor whose finding was restored from Prometheus. Not thread-safe.
+// Chooses the cursors that get their own Prometheus series. While the limit allows, a cursor keeps its series for 24
+// hours after it was last chosen or restored from Prometheus, so that series do not flap. Not thread-safe.
 
 #include <cstddef>
 #include <functional>
@@ -21,7 +21,7 @@ class CardinalityLimiter {
     std::vector<const model::CursorVerdict*> cursors;
     // Number of cursors that have a finding but get no series of their own.
     std::size_t suppressed = 0;
-    // The topics of `cursors` by name. They keep the objects alive that `cursors` points to.
+    // The topics of the selected cursors, by name. They own the objects that `cursors` points to.
     std::map<std::string_view, results::TopicPtr> topics;
   };
 

@@ -10,12 +10,12 @@
 namespace tidemark::report {
 namespace {
 
-void bookie_up(Samples& out, const MetricSource& source) {
+void export_bookie_up(Samples& out, const MetricSource& source) {
   for (const auto& bookie : source.snapshot->bookies)
     out.add(source.cluster.with("bookie", bookie.name), bookie.reachable);
 }
 
-void bookie_state(Samples& out, const MetricSource& source) {
+void export_bookie_state(Samples& out, const MetricSource& source) {
   for (const auto& bookie : source.snapshot->bookies) {
     if (bookie.state() != model::BookieState::kNotResponding)
       out.add(source.cluster.with("bookie", bookie.name), bookie.status);
@@ -26,32 +26,32 @@ LabelSet disk_labels(const MetricSource& source, std::string_view bookie, std::s
   return source.cluster.with("bookie", bookie).with("dir", dir);
 }
 
-void disk_usage(Samples& out, const MetricSource& source) {
+void export_disk_usage_ratio(Samples& out, const MetricSource& source) {
   for (const auto& bookie : source.snapshot->bookies) {
     for (const auto& [dir, ratio] : detect::all_directories(bookie))
       out.add(disk_labels(source, bookie.name, dir), ratio);
   }
 }
 
-void disk_limit(Samples& out, const MetricSource& source) {
+void export_disk_usage_limit(Samples& out, const MetricSource& source) {
   for (const auto& bookie : source.snapshot->bookies) {
     for (const auto& [dir, ratio] : detect::all_directories(bookie))
       out.add(disk_labels(source, bookie.name, dir), detect::usage_limit_of(bookie));
   }
 }
 
-void disk_slope(Samples& out, const MetricSource& source) {
+void export_disk_usage_slope(Samples& out, const MetricSource& source) {
   for (const auto& disk : source.evaluation->disks) {
     if (disk.is_known()) out.add(disk_labels(source, disk.bookie, disk.dir), disk.per_day / kSecondsPerDay);
   }
 }
 
-void disk_full_time(Samples& out, const MetricSource& source) {
+void export_disk_full_time(Samples& out, const MetricSource& source) {
   for (const auto& disk : source.evaluation->disks)
     out.add(disk_labels(source, disk.bookie, disk.dir), seconds(disk.full_ms));
 }
 
-void disk_used(Samples& out, const MetricSource& source) {
+void export_disk_used_bytes(Samples& out, const MetricSource& source) {
   if (source.evaluation->storage.is_first_pass) return;
   const auto& storage = source.evaluation->storage;
   const auto& disks = storage.disks ? storage.disks : storage.shared_disks;
@@ -67,23 +67,25 @@ void disk_used(Samples& out, const MetricSource& source) {
 
 // True if this source of disk growth is expected to continue. A backlog less than a day old is not, because a nightly
 // job usually consumes it.
-bool is_expected(const results::GrowthSource& source) { return source.permanence != results::Permanence::kSameDay; }
+bool is_expected_to_continue(const results::GrowthSource& source) {
+  return source.permanence != results::Permanence::kSameDay;
+}
 
 // Exports the expected disk growth by cause. With shards or sidecars, no instance sees all topics, so the alerting
 // rules add up these rates to forecast when the disks fill.
-void growth_by_cause(Samples& out, const MetricSource& source) {
+void export_growth_by_cause(Samples& out, const MetricSource& source) {
   using results::GrowthCause;
   const auto& evaluation = *source.evaluation;
   std::map<std::string_view, double> per_day;
   for (const auto cause : results::kGrowthCauses) per_day[name_of(cause)] = 0;
   per_day.erase(name_of(GrowthCause::kUnexplained));
   for (const auto& one : evaluation.growth.sources)
-    per_day[name_of(one.cause)] += is_expected(one) ? one.bytes_per_day : 0;
+    per_day[name_of(one.cause)] += is_expected_to_continue(one) ? one.bytes_per_day : 0;
   for (const auto& disk : evaluation.disks) {
     const auto bytes = disk.unexplained_per_day.value_or(0) * disk.size_bytes;
     if (!source.snapshot->covers_all_topics()) {
-      // Topics that another Tidemark instance monitors may cause this growth. The alerting rules also use the series to
-      // recognize a sharded deployment.
+      // This instance monitors only some topics, so other topics may explain the growth: label it "unattributed". The
+      // alerting rules also recognize a sharded deployment by this label.
       per_day["unattributed"] += bytes;
     } else if (disk.unexplained_per_day && disk.size_bytes > 0) {
       per_day[name_of(GrowthCause::kUnexplained)] += bytes;
@@ -92,27 +94,27 @@ void growth_by_cause(Samples& out, const MetricSource& source) {
   for (const auto& [cause, bytes] : per_day) out.add(source.cluster.with("cause", cause), bytes / kSecondsPerDay);
 }
 
-void growth_by_namespace(Samples& out, const MetricSource& source) {
+void export_growth_by_namespace(Samples& out, const MetricSource& source) {
   std::map<std::string_view, double> per_day;
   for (const auto& one : source.evaluation->growth.sources) {
-    if (is_expected(one)) per_day[one.ns] += one.bytes_per_day;
+    if (is_expected_to_continue(one)) per_day[one.ns] += one.bytes_per_day;
   }
   for (const auto& [ns, bytes] : per_day) out.add(source.namespace_labels(ns), bytes / kSecondsPerDay);
 }
 
-void shards(Samples& out, const MetricSource& source) {
+void export_shard_count(Samples& out, const MetricSource& source) {
   const auto& scope = source.snapshot->scope;
   if (scope.mode != model::DeploymentMode::kCluster) return;
   out.add(source.cluster.with("shard", std::to_string(scope.shard.index)), scope.shard.count);
 }
 
-void snapshot_time(Samples& out, const MetricSource& source) {
+void export_last_poll_time(Samples& out, const MetricSource& source) {
   if (source.snapshot->reached_ms != 0) out.add(source.cluster, seconds(source.snapshot->reached_ms));
 }
 
 // Exports whether each broker is up. A sidecar connects to "localhost", so it uses the broker's host name as the label
 // instead.
-void broker_up(Samples& out, const MetricSource& source) {
+void export_broker_up(Samples& out, const MetricSource& source) {
   const auto& local_broker = source.snapshot->scope.broker;
   for (const auto& broker : source.snapshot->brokers) {
     out.add(source.cluster.with("broker", local_broker.empty() ? broker.name : local_broker),
@@ -124,7 +126,7 @@ void stale_topics(Samples& out, const MetricSource& source) {
   out.add(source.cluster, source.evaluation->totals().pinned.stale_topics);
 }
 
-void memory_limited_topics(Samples& out, const MetricSource& source) {
+void export_memory_limited_topics(Samples& out, const MetricSource& source) {
   const auto omitted = source.evaluation->omitted.topics;
   const auto deferred = source.snapshot->deferred_inspections;
   out.add(source.cluster.with("effect", "findings_omitted"), omitted);
@@ -133,33 +135,35 @@ void memory_limited_topics(Samples& out, const MetricSource& source) {
 
 constexpr auto kBookieFamilies = std::to_array<FamilyDefinition>({
     {"tidemark_bookie_up",
-     "1 if the last poll read the bookie's metrics. If 0, its disk series keep their last known values.", bookie_up},
+     "1 if the last poll read the bookie's metrics. If 0, its disk series keep their last known values.",
+     export_bookie_up},
     {"tidemark_bookie_state",
      "State of the bookie: 1 writable, 0 read-only, -1 unregistered. Absent if a writable bookie stops responding.",
-     bookie_state},
+     export_bookie_state},
     {"tidemark_bookie_dir_usage_ratio",
      "Disk usage of a ledger or index directory, from 0 to 1. Index directories have the prefix index: in dir.",
-     disk_usage},
-    {"tidemark_bookie_dir_usage_limit_ratio", "Disk usage at which a directory counts as full.", disk_limit},
+     export_disk_usage_ratio},
+    {"tidemark_bookie_dir_usage_limit_ratio", "Disk usage at which a directory counts as full.",
+     export_disk_usage_limit},
     {"tidemark_bookie_dir_usage_slope_per_second",
      "Expected growth of tidemark_bookie_dir_usage_ratio. Absent if neither the topics nor the history show it.",
-     disk_slope},
+     export_disk_usage_slope},
     {"tidemark_bookie_full_timestamp_seconds",
-     "When a growing ledger or index directory is forecast to reach its usage limit.", disk_full_time},
+     "When a growing ledger or index directory is forecast to reach its usage limit.", export_disk_full_time},
     {"tidemark_disk_used_bytes",
      "Used space of all ledger disks: all copies of topic data, deleted data that awaits compaction, unreferenced "
      "data that is live but in no topic, and the remainder, which includes the topics of other shards or sidecars.",
-     disk_used},
+     export_disk_used_bytes},
     {"tidemark_disk_growth_bytes_per_second",
      "Mean disk growth expected in the next ten days by cause, including replicas. A shard or companion reports the "
      "measured growth that its own topics do not explain as unattributed.",
-     growth_by_cause},
+     export_growth_by_cause},
     {"tidemark_namespace_disk_growth_bytes_per_second",
-     "Part of tidemark_disk_growth_bytes_per_second that the namespace causes.", growth_by_namespace},
+     "Part of tidemark_disk_growth_bytes_per_second that the namespace causes.", export_growth_by_namespace},
 });
 
 constexpr auto kPollFamilies = std::to_array<FamilyDefinition>({
-    {"tidemark_broker_up", "1 if the last poll read the broker's topic stats completely.", broker_up},
+    {"tidemark_broker_up", "1 if the last poll read the broker's topic stats completely.", export_broker_up},
     {"tidemark_topics_stale", "Topics with a cursor that keeps its previous state because fresh stats are missing.",
      stale_topics},
     {"tidemark_inspection_queue_length", "Queued reads of a topic's cursor positions or stored metadata.",
@@ -168,7 +172,7 @@ constexpr auto kPollFamilies = std::to_array<FamilyDefinition>({
      [](auto& out, const auto& source) { out.add(source.cluster, seconds(source.snapshot->clock_offset.count())); }},
     {"tidemark_memory_limited_topics",
      "Topics that are not inspected, or whose findings are only counted, because of memory.max_bytes.",
-     memory_limited_topics},
+     export_memory_limited_topics},
     {"tidemark_series_suppressed",
      "Cursors with a finding that have no tidemark_cursor series because of metrics.max_cursor_series.",
      [](auto& out, const auto& source) { out.add(source.cluster, source.suppressed_cursors); }},
@@ -178,10 +182,10 @@ constexpr auto kPollFamilies = std::to_array<FamilyDefinition>({
 
 constexpr auto kFreshnessFamilies = std::to_array<FamilyDefinition>({
     {"tidemark_snapshot_timestamp_seconds", "Start time of the last completed poll in which a broker responded.",
-     snapshot_time},
+     export_last_poll_time},
     {"tidemark_poll_interval_seconds", "Configured poll interval.",
      [](auto& out, const auto& source) { out.add(source.cluster, seconds(source.snapshot->interval.count())); }},
-    {"tidemark_shards", "Configured number of shards. Absent in the sidecar modes.", shards},
+    {"tidemark_shards", "Configured number of shards. Absent in the sidecar modes.", export_shard_count},
 });
 
 }  // namespace

@@ -35,8 +35,8 @@ void select_cursors(MetricSource& source, CardinalityLimiter& limiter) {
   for (const auto& [name, topic] : topics) source.topics.emplace_back(topic, labels_of(name));
 }
 
-// Selects the subscription groups that get their own Prometheus series, preferring the largest. Idle groups have
-// no reclaimable bytes, so pinned bytes count too.
+// Selects the largest subscription groups to get their own Prometheus series. A group's size is the larger of its
+// reclaimable and its pinned bytes, because a group that is not abandoned yet has no reclaimable bytes.
 void select_groups(MetricSource& source) {
   const results::Filter filter{.states = model::StateSet::where(model::is_consumerless), .detailed = true};
   std::vector<std::pair<results::GroupKey, results::PinnedTotals>> groups;
@@ -138,9 +138,11 @@ void Samples::add(const LabelSet& set, double value) {
   boost::hash_combine(hash, value);
   if (count == metrics.size()) metrics.emplace_back();
   auto& metric = metrics[count++];
-  metric.label.resize(set.labels.size());  // Assigning a longer vector would free the existing strings.
+  // Resize and copy, so that the label strings reuse their memory. Assigning a longer vector would reallocate them.
+  metric.label.resize(set.labels.size());
   std::ranges::copy(set.labels, metric.label.begin());
-  metric.gauge.value = metric.counter.value = value;  // The family's type selects the value that is serialized.
+  // Set both values. The serializer reads the one that matches the family's type.
+  metric.gauge.value = metric.counter.value = value;
 }
 
 LabelSet MetricSource::namespace_labels(std::string_view ns) const {

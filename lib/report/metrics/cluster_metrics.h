@@ -37,7 +37,8 @@ struct RenderedMetrics {
     std::size_t size = 0;
   };
   std::string text;
-  std::map<std::size_t, Range> families;  // by the hash of the family's name and samples
+  // Where each metric family is in `text`. The key is a hash of the family's name and samples.
+  std::map<std::size_t, Range> families;
 };
 
 // Returns the metrics of all clusters in the Prometheus text format, which allows each metric family only once. Each

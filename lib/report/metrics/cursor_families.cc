@@ -12,7 +12,7 @@ namespace tidemark::report {
 namespace {
 
 template <auto field>
-void per_cursor(Samples& out, const MetricSource& source) {
+void export_cursor_field(Samples& out, const MetricSource& source) {
   for (const auto& [cursor, labels] : source.cursors) out.add(labels, (cursor->*field).get());
 }
 
@@ -23,7 +23,7 @@ void mark_delete(Samples& out, const MetricSource& source) {
   }
 }
 
-void topic_reclaimable(Samples& out, const MetricSource& source) {
+void export_topic_reclaimable_bytes(Samples& out, const MetricSource& source) {
   for (const auto& [topic, labels] : source.topics) out.add(labels, topic->totals.pinned.reclaimable_bytes);
 }
 
@@ -32,23 +32,23 @@ void add_offloaded(Samples& out, const LabelSet& labels, std::int64_t bytes) {
   if (bytes > 0) out.add(labels, bytes);
 }
 
-void cursor_reclaimable(Samples& out, const MetricSource& source) {
+void export_cursor_reclaimable_bytes(Samples& out, const MetricSource& source) {
   for (const auto& [cursor, labels] : source.cursors) {
     if (results::lacks_consumer(*cursor)) out.add(labels, cursor->reclaimable_bytes.get());
   }
 }
 
-void cursor_offloaded(Samples& out, const MetricSource& source) {
+void export_cursor_offloaded_bytes(Samples& out, const MetricSource& source) {
   for (const auto& [cursor, labels] : source.cursors) {
     if (results::lacks_consumer(*cursor)) add_offloaded(out, labels, offloaded_of(*cursor).reclaimable);
   }
 }
 
-void group_offloaded(Samples& out, const MetricSource& source) {
+void export_group_offloaded_bytes(Samples& out, const MetricSource& source) {
   for (const auto& [key, group] : source.groups) add_offloaded(out, group.second, group.first.offloaded.reclaimable);
 }
 
-void confirmed_age(Samples& out, const MetricSource& source) {
+void export_proven_inactivity(Samples& out, const MetricSource& source) {
   const auto now = source.evaluation->at_ms;
   for (const auto& [cursor, labels] : source.cursors) {
     const bool is_caught_up = cursor->pinned_entries.value_or(cursor->backlog_entries.value_or(1)) == 0;
@@ -56,17 +56,17 @@ void confirmed_age(Samples& out, const MetricSource& source) {
   }
 }
 
-void backlog_age(Samples& out, const MetricSource& source) {
+void export_backlog_age(Samples& out, const MetricSource& source) {
   for (const auto& [cursor, labels] : source.cursors) out.add(labels, seconds(cursor->backlog_age_ms.get()));
 }
 
 // Exports each cursor's last activity time. Other Tidemark instances read it back from Prometheus, so it is converted
 // to the brokers' clock, which they all share.
-void last_activity(Samples& out, const MetricSource& source) {
+void export_last_activity(Samples& out, const MetricSource& source) {
   const auto clock_offset = source.snapshot->clock_offset;
   for (const auto& [cursor, labels] : source.cursors) {
-    // Export only proven times, because an instance that restores its history from Prometheus trusts them. That
-    // instance also assumes that the cursor was monitored until the last sample.
+    // Skip cursors whose inactivity is assumed rather than proven. A Tidemark instance that restores its history from
+    // these series takes them as proof that the cursor was inactive until the last sample.
     const auto& inactivity = cursor->inactivity;
     if (!inactivity.confirmed_since_ms || cursor->assumes_inactivity) continue;
     out.add(labels.with("bound", "earliest"), seconds((inactivity.used_ms + clock_offset).get()));
@@ -74,29 +74,29 @@ void last_activity(Samples& out, const MetricSource& source) {
   }
 }
 
-void acked_entries(Samples& out, const MetricSource& source) {
+void export_individually_acked_entries(Samples& out, const MetricSource& source) {
   for (const auto& [cursor, labels] : source.cursors) {
     if (cursor->hole) out.add(labels, cursor->hole->acked_entries_behind);
   }
 }
 
-void state_since(Samples& out, const MetricSource& source) {
+void export_state_start_time(Samples& out, const MetricSource& source) {
   for (const auto& [cursor, labels] : source.cursors) {
     out.add(labels.with("state", model::name_of(last_known_state(*cursor))), seconds(cursor->state_since_ms.get()));
   }
 }
 
-void group_reclaimable(Samples& out, const MetricSource& source) {
+void export_group_reclaimable_bytes(Samples& out, const MetricSource& source) {
   for (const auto& [key, group] : source.groups) out.add(group.second, group.first.reclaimable_bytes);
 }
 
-void group_pinned(Samples& out, const MetricSource& source) {
+void export_group_pinned_bytes(Samples& out, const MetricSource& source) {
   for (const auto& [key, group] : source.groups) out.add(group.second, group.first.pinned_bytes);
 }
 
-// Counts the subscriptions without a consumer that can raise an alert (see model::is_muted), per group of similar
-// names. Groups beyond metrics.max_cursor_series are counted without a `group` label, so that totals stay correct.
-void group_subscriptions(Samples& out, const MetricSource& source) {
+// Exports the number of subscriptions without a consumer per name pattern, such as "web-*". Silenced and protected ones
+// are left out. Patterns beyond metrics.max_cursor_series get no `group` label, but still count in the totals.
+void export_group_subscription_counts(Samples& out, const MetricSource& source) {
   // Limits the number of series, because clients can set any owner in a subscription property or consumer metadata.
   constexpr std::size_t kMaxOwners = 1000;
   std::set<std::string> owners;
@@ -119,25 +119,27 @@ void group_subscriptions(Samples& out, const MetricSource& source) {
 
 constexpr auto kCursorFamilies = std::to_array<FamilyDefinition>({
     {"tidemark_cursor_age_seconds",
-     "Proven lower bound on how long the cursor has been inactive. 0 if the cursor has no backlog.", confirmed_age},
+     "Proven lower bound on how long the cursor has been inactive. 0 if the cursor has no backlog.",
+     export_proven_inactivity},
     {"tidemark_cursor_backlog_age_seconds",
      "Lower bound on the age of the cursor's oldest unacknowledged message. Absent if the cursor has no backlog.",
-     backlog_age},
+     export_backlog_age},
     {"tidemark_cursor_last_activity_timestamp_seconds",
-     "Earliest and latest possible time of the cursor's last activity, on the brokers' clock.", last_activity},
+     "Earliest and latest possible time of the cursor's last activity, on the brokers' clock.", export_last_activity},
     {"tidemark_cursor_state_since_timestamp_seconds", "Time when the cursor was first seen in its current state.",
-     state_since},
+     export_state_start_time},
     {"tidemark_cursor_backlog_entries", "Backlog of the cursor, as reported by the broker.",
-     per_cursor<&model::CursorVerdict::backlog_entries>},
+     export_cursor_field<&model::CursorVerdict::backlog_entries>},
     {"tidemark_cursor_pinned_bytes",
      "Bytes stored after the cursor's mark-delete position. Other cursors may pin the same bytes.",
-     per_cursor<&model::CursorVerdict::pinned_bytes>},
+     export_cursor_field<&model::CursorVerdict::pinned_bytes>},
     {"tidemark_cursor_reclaimable_bytes",
      "Bytes freed by deleting this abandoned, unused, suspect or idle subscription. Those that must be deleted "
      "together all report the same bytes.",
-     cursor_reclaimable},
+     export_cursor_reclaimable_bytes},
     {"tidemark_cursor_reclaimable_offloaded_bytes",
-     "Part of tidemark_cursor_reclaimable_bytes that is in tiered storage. Absent if 0.", cursor_offloaded},
+     "Part of tidemark_cursor_reclaimable_bytes that is in tiered storage. Absent if 0.",
+     export_cursor_offloaded_bytes},
     {"tidemark_cursor_mark_delete_ledger_id", "Ledger ID of the cursor's mark-delete position.",
      mark_delete<&model::Position::ledger_id>},
     {"tidemark_cursor_mark_delete_entry_id",
@@ -145,24 +147,24 @@ constexpr auto kCursorFamilies = std::to_array<FamilyDefinition>({
      mark_delete<&model::Position::entry_id>},
     {"tidemark_cursor_individually_acknowledged_entries",
      "Acknowledged entries after the cursor's mark-delete position. Absent if the cursor has no acknowledgment hole.",
-     acked_entries},
+     export_individually_acked_entries},
     {"tidemark_topic_reclaimable_bytes",
      "Bytes that the default cleanup plan frees on the topic, counting one copy. A partition's value ignores the other "
      "partitions.",
-     topic_reclaimable},
+     export_topic_reclaimable_bytes},
     {"tidemark_group_pinned_bytes",
      "Lower bound on the bytes that the group's subscriptions without a consumer pin. Each topic counts once.",
-     group_pinned},
+     export_group_pinned_bytes},
     {"tidemark_group_reclaimable_bytes",
      "Bytes freed by deleting the group's subscriptions that the default cleanup plan lists, while other groups "
      "remain.",
-     group_reclaimable},
+     export_group_reclaimable_bytes},
     {"tidemark_group_reclaimable_offloaded_bytes",
-     "Part of tidemark_group_reclaimable_bytes that is in tiered storage. Absent if 0.", group_offloaded},
+     "Part of tidemark_group_reclaimable_bytes that is in tiered storage. Absent if 0.", export_group_offloaded_bytes},
     {"tidemark_group_subscriptions",
      "Abandoned, unused, suspect and idle subscriptions, except those in tidemark_subscriptions_muted. A "
      "subscription on a partitioned topic counts once.",
-     group_subscriptions},
+     export_group_subscription_counts},
 });
 
 }  // namespace

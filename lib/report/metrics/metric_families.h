@@ -22,7 +22,7 @@ namespace tidemark::report {
 
 struct LabelSet {
   std::vector<prometheus::ClientMetric::Label> labels;
-  std::size_t hash = 0;  // of `labels`; with() updates it
+  std::size_t hash = 0;  // Hash of `labels`, kept up to date by with().
 
   bool operator<(const LabelSet& other) const { return labels < other.labels; }
 
@@ -35,7 +35,9 @@ struct LabelSet {
 // are overwritten, which reuses the memory of their labels.
 struct Samples {
   std::vector<prometheus::ClientMetric>& metrics;
-  std::size_t hash = 0;  // of the family's name and the samples so far
+  // Hash of the family's name and of the samples added so far. It detects a family that is unchanged since the last
+  // poll.
+  std::size_t hash = 0;
   std::size_t count = 0;
 
   void add(const LabelSet& set, double value);
@@ -50,11 +52,12 @@ struct Samples {
   }
 };
 
-// The input for computing one cluster's metrics: its last poll result (not owned) and what it exports.
+// The input for one cluster's metrics: its last poll result (not owned), and the objects that get their own series.
 struct MetricSource {
   const model::Snapshot* snapshot = nullptr;
   const results::Evaluation* evaluation = nullptr;
   MetricLimits limits;
+  // The `pulsar_cluster` label, which every series has.
   LabelSet cluster;
 
   // The cursors, topics and subscription groups that get their own Prometheus series, with their labels. `topics` owns
@@ -62,6 +65,7 @@ struct MetricSource {
   std::vector<std::pair<const model::CursorVerdict*, LabelSet>> cursors;
   std::vector<std::pair<results::TopicPtr, LabelSet>> topics;
   std::map<results::GroupKey, std::pair<results::PinnedTotals, LabelSet>> groups;
+  // Number of cursors with a finding that get no series of their own because of metrics.max_cursor_series.
   std::size_t suppressed_cursors = 0;
 
   // Returns the cluster, tenant and namespace labels for "tenant/namespace".

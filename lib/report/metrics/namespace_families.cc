@@ -9,26 +9,28 @@
 namespace tidemark::report {
 namespace {
 
-// Exports one sample of `counts`, even if it is 0, for each state that has a nonzero count in `present`.
-void add_states(Samples& out, const LabelSet& labels, const results::StateCounts& counts,
-                const results::StateCounts& present) {
+// Exports `counts` with a `state` label. Only the states that occur in `present` get a sample, which can be 0. For
+// example, a namespace with abandoned subscriptions reports that 0 of them are muted.
+void export_counts_by_state(Samples& out, const LabelSet& labels, const results::StateCounts& counts,
+                            const results::StateCounts& present) {
   for (const auto& state : model::kStates) {
     if (present[state.state] != 0) out.add(labels.with("state", state.name), counts[state.state]);
   }
 }
 
 template <auto field>
-void subscription_counts(Samples& out, const MetricSource& source) {
+void export_subscription_counts(Samples& out, const MetricSource& source) {
   for (const auto& [ns, totals] : source.evaluation->namespaces())
-    add_states(out, source.namespace_labels(ns), totals.subscriptions.*field, totals.subscriptions.by_state);
+    export_counts_by_state(out, source.namespace_labels(ns), totals.subscriptions.*field,
+                           totals.subscriptions.by_state);
 }
 
-void cursor_counts(Samples& out, const MetricSource& source) {
+void export_cursor_counts(Samples& out, const MetricSource& source) {
   for (const auto& [ns, totals] : source.evaluation->namespaces())
-    add_states(out, source.namespace_labels(ns), totals.cursors, totals.cursors);
+    export_counts_by_state(out, source.namespace_labels(ns), totals.cursors, totals.cursors);
 }
 
-void topic_counts(Samples& out, const MetricSource& source) {
+void export_topic_counts(Samples& out, const MetricSource& source) {
   std::map<std::pair<std::string_view, std::string_view>, std::int64_t> counts;  // by namespace and state
   for (const auto& [ns, totals] : source.evaluation->namespaces()) {
     counts[{ns, "listed"}] = totals.topics.listed;
@@ -47,64 +49,64 @@ void topic_counts(Samples& out, const MetricSource& source) {
 }
 
 template <auto field>
-void topic_total(Samples& out, const MetricSource& source) {
+void export_topic_totals_field(Samples& out, const MetricSource& source) {
   for (const auto& [ns, totals] : source.evaluation->namespaces())
     out.add(source.namespace_labels(ns), totals.topics.*field);
 }
 
 template <auto field>
-void per_namespace(Samples& out, const MetricSource& source) {
+void export_pinned_totals_field(Samples& out, const MetricSource& source) {
   for (const auto& [ns, totals] : source.evaluation->namespaces())
     out.add(source.namespace_labels(ns), totals.pinned.*field);
 }
 
 template <auto part>
-void pinned_part(Samples& out, const MetricSource& source) {
+void export_pinned_bytes_in_tier(Samples& out, const MetricSource& source) {
   for (const auto& [ns, totals] : source.evaluation->namespaces())
     out.add(source.namespace_labels(ns),
             results::split_storage(totals.pinned.pinned_bytes, totals.pinned.offloaded.pinned).*part);
 }
 
 template <auto part>
-void reclaimable_part(Samples& out, const MetricSource& source) {
+void export_reclaimable_bytes_in_tier(Samples& out, const MetricSource& source) {
   for (const auto& [ns, totals] : source.evaluation->namespaces())
     out.add(source.namespace_labels(ns),
             results::split_storage(totals.pinned.reclaimable_bytes, totals.pinned.offloaded.reclaimable).*part);
 }
 
-void oldest_abandoned(Samples& out, const MetricSource& source) {
+void export_oldest_abandoned_time(Samples& out, const MetricSource& source) {
   for (const auto& [ns, totals] : source.evaluation->namespaces())
     out.add(source.namespace_labels(ns), seconds(totals.pinned.oldest_abandoned_ms));
 }
 
-void add_causes(Samples& out, const LabelSet& labels, const results::StoredBytes& stored) {
+void export_bytes_by_cause(Samples& out, const LabelSet& labels, const results::StoredBytes& stored) {
   for (const auto& cause : results::kStorageCauses) {
     if (stored[cause.cause] > 0) out.add(labels.with("cause", cause.name), stored[cause.cause]);
   }
 }
 
-void storage_by_namespace(Samples& out, const MetricSource& source) {
+void export_storage_by_namespace(Samples& out, const MetricSource& source) {
   if (source.evaluation->storage.is_first_pass) return;
   for (const auto& [ns, totals] : source.evaluation->namespaces())
-    add_causes(out, source.namespace_labels(ns), totals.topics.stored);
+    export_bytes_by_cause(out, source.namespace_labels(ns), totals.topics.stored);
 }
 
-void storage_by_owner(Samples& out, const MetricSource& source) {
+void export_storage_by_owner(Samples& out, const MetricSource& source) {
   if (source.evaluation->storage.is_first_pass) return;
   constexpr std::size_t kMaxOwners = 100;  // limits the number of series, because clients can set any owner name
   results::StoredBytes others;
   std::size_t exported = 0;
   for (const auto& owner : source.evaluation->storage.owners) {
     if (!owner.name.empty() && ++exported <= kMaxOwners) {
-      add_causes(out, source.cluster.with("owner", owner.name), owner.stored);
+      export_bytes_by_cause(out, source.cluster.with("owner", owner.name), owner.stored);
     } else {
       others += owner.stored;
     }
   }
-  add_causes(out, source.cluster, others);
+  export_bytes_by_cause(out, source.cluster, others);
 }
 
-void unmeasured_topics(Samples& out, const MetricSource& source) {
+void export_unmeasured_topics(Samples& out, const MetricSource& source) {
   for (const auto& [ns, totals] : source.evaluation->namespaces())
     out.add(source.namespace_labels(ns), totals.topics.unknown_size + totals.topics.unknown_last_ledger);
 }
@@ -112,47 +114,47 @@ void unmeasured_topics(Samples& out, const MetricSource& source) {
 constexpr auto kNamespaceFamilies = std::to_array<FamilyDefinition>({
     {"tidemark_subscriptions",
      "Subscriptions by state. A subscription on a partitioned topic counts once, in its worst state.",
-     subscription_counts<&results::SubscriptionCounts::by_state>},
+     export_subscription_counts<&results::SubscriptionCounts::by_state>},
     {"tidemark_subscriptions_muted",
      "Subscriptions in tidemark_subscriptions that raise no alert because they are silenced or protected.",
-     subscription_counts<&results::SubscriptionCounts::muted>},
-    {"tidemark_subscription_cursors", "Subscriptions by state, counted once per partition.", cursor_counts},
+     export_subscription_counts<&results::SubscriptionCounts::muted>},
+    {"tidemark_subscription_cursors", "Subscriptions by state, counted once per partition.", export_cursor_counts},
     {"tidemark_topics",
      "Topics and partitions that are listed, loaded, empty, pending (not read yet), inconclusive (unloaded, and the "
      "metadata does not show the backlog), unknown (could not be "
      "read), or untracked because of memory.max_bytes.",
-     topic_counts},
+     export_topic_counts},
     {"tidemark_namespace_consumers", "Consumers connected to durable subscriptions, counted once per partition.",
-     topic_total<&results::TopicTotals::consumers>},
+     export_topic_totals_field<&results::TopicTotals::consumers>},
     {"tidemark_namespace_publish_bytes_per_second",
      "Publish throughput, estimated from each topic's publish rate and average message size.",
-     topic_total<&results::TopicTotals::published_bytes_per_second>},
+     export_topic_totals_field<&results::TopicTotals::published_bytes_per_second>},
     {"tidemark_namespace_pinned_bytes", "Bytes pinned by the slowest cursor of each topic in the namespace.",
-     per_namespace<&results::PinnedTotals::pinned_bytes>},
+     export_pinned_totals_field<&results::PinnedTotals::pinned_bytes>},
     {"tidemark_namespace_pinned_bookie_bytes", "Part of tidemark_namespace_pinned_bytes that is on the bookies.",
-     pinned_part<&results::StorageSplit::bookie>},
+     export_pinned_bytes_in_tier<&results::StorageSplit::bookie>},
     {"tidemark_namespace_pinned_offloaded_bytes", "Part of tidemark_namespace_pinned_bytes that is in tiered storage.",
-     pinned_part<&results::StorageSplit::offloaded>},
+     export_pinned_bytes_in_tier<&results::StorageSplit::offloaded>},
     {"tidemark_namespace_reclaimable_bytes",
      "Bytes that the default cleanup plan frees in the namespace, counting one copy.",
-     per_namespace<&results::PinnedTotals::reclaimable_bytes>},
+     export_pinned_totals_field<&results::PinnedTotals::reclaimable_bytes>},
     {"tidemark_namespace_reclaimable_bookie_bytes",
      "Part of tidemark_namespace_reclaimable_bytes that is on the bookies.",
-     reclaimable_part<&results::StorageSplit::bookie>},
+     export_reclaimable_bytes_in_tier<&results::StorageSplit::bookie>},
     {"tidemark_namespace_reclaimable_offloaded_bytes",
      "Part of tidemark_namespace_reclaimable_bytes that is in tiered storage.",
-     reclaimable_part<&results::StorageSplit::offloaded>},
+     export_reclaimable_bytes_in_tier<&results::StorageSplit::offloaded>},
     {"tidemark_namespace_storage_bytes", "Topic data on the bookies by the reason why it is stored, counting one copy.",
-     storage_by_namespace},
+     export_storage_by_namespace},
     {"tidemark_namespace_unmeasured_topics",
      "Topics and partitions whose size in tidemark_namespace_storage_bytes is missing, partial or outdated.",
-     unmeasured_topics},
+     export_unmeasured_topics},
     {"tidemark_owner_storage_bytes",
      "Like tidemark_namespace_storage_bytes, for the 100 largest owners. All other data has no owner label.",
-     storage_by_owner},
+     export_storage_by_owner},
     {"tidemark_oldest_abandoned_timestamp_seconds",
      "Estimated time of the last activity of the oldest abandoned subscription that is neither silenced nor protected.",
-     oldest_abandoned},
+     export_oldest_abandoned_time},
 });
 
 }  // namespace

@@ -54,7 +54,7 @@ std::optional<StatFields> parse_stat(std::string_view text) {
   if (name_end == std::string_view::npos) return std::nullopt;
   std::istringstream stream{std::string(text.substr(name_end + 1))};
   const std::vector<std::string> fields(std::istream_iterator<std::string>(stream), {});
-  // In the numbering of proc(5), the field after the process name is 3.
+  // Returns a field of /proc/self/stat by its number in proc(5). `fields` starts at number 3, after the process name.
   const auto field = [&](std::size_t number) { return std::strtod(fields[number - 3].c_str(), nullptr); };
   if (fields.size() <= 24 - 3) return std::nullopt;
   return StatFields{field(14) + field(15), field(22), field(23), field(24)};

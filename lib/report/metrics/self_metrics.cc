@@ -24,8 +24,8 @@ using prometheus::Labels;
 using prometheus::MetricType;
 using prometheus::Registry;
 
-const Histogram::BucketBoundaries kPollBounds{0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 120, 300};
-const Histogram::BucketBoundaries kRequestBounds{0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30};
+const Histogram::BucketBoundaries kPollSecondsBuckets{0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 120, 300};
+const Histogram::BucketBoundaries kRequestSecondsBuckets{0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30};
 
 Labels cluster_labels(const std::string& cluster) { return {{"pulsar_cluster", formats::escape_name(cluster)}}; }
 
@@ -50,7 +50,7 @@ void add_process_metrics(std::vector<prometheus::MetricFamily>& families) {
 }
 
 template <class Builder>
-auto& family(Registry& registry, Builder builder, const char* name, const char* help) {
+auto& register_family(Registry& registry, Builder builder, const char* name, const char* help) {
   return builder.Name(name).Help(help).Register(registry);
 }
 
@@ -58,31 +58,33 @@ auto& family(Registry& registry, Builder builder, const char* name, const char* 
 
 struct SelfMetrics::Impl {
   Registry registry;
-  Family<Gauge>& up = family(registry, prometheus::BuildGauge(), "tidemark_up",
-                             "1 if at least one broker responded in the last completed poll.");
-  Family<Gauge>& build_info = family(registry, prometheus::BuildGauge(), "tidemark_build_info",
-                                     "Version of the running binary. The value is always 1.");
+  Family<Gauge>& up = register_family(registry, prometheus::BuildGauge(), "tidemark_up",
+                                      "1 if at least one broker responded in the last completed poll.");
+  Family<Gauge>& build_info = register_family(registry, prometheus::BuildGauge(), "tidemark_build_info",
+                                              "Version of the running binary. The value is always 1.");
   Family<Histogram>& poll_duration =
-      family(registry, prometheus::BuildHistogram(), "tidemark_poll_duration_seconds", "Duration of polls.");
+      register_family(registry, prometheus::BuildHistogram(), "tidemark_poll_duration_seconds", "Duration of polls.");
   Family<Counter>& requests =
-      family(registry, prometheus::BuildCounter(), "tidemark_requests_total",
-             "Requests sent to the cluster. The code label is the HTTP status or the kind of error.");
+      register_family(registry, prometheus::BuildCounter(), "tidemark_requests_total",
+                      "Requests sent to the cluster. The code label is the HTTP status or the kind of error.");
   Family<Histogram>& request_duration =
-      family(registry, prometheus::BuildHistogram(), "tidemark_request_duration_seconds",
-             "Duration of requests to the cluster, including the response body.");
+      register_family(registry, prometheus::BuildHistogram(), "tidemark_request_duration_seconds",
+                      "Duration of requests to the cluster, including the response body.");
   Family<Counter>& decode_errors =
-      family(registry, prometheus::BuildCounter(), "tidemark_decode_errors_total",
-             "Responses, or topics within a response, that were malformed, truncated or too large.");
-  Family<Gauge>& history_bytes =
-      family(registry, prometheus::BuildGauge(), "tidemark_history_bytes", "Memory used by the cursor history.");
-  Family<Gauge>& untracked = family(registry, prometheus::BuildGauge(), "tidemark_history_untracked",
-                                    "Cursors, topics and series that have no history because of memory.max_bytes.");
-  Family<Gauge>& state_time = family(registry, prometheus::BuildGauge(), "tidemark_state_last_write_timestamp_seconds",
-                                     "Time of the last successful write of the state file.");
-  Family<Counter>& state_errors = family(registry, prometheus::BuildCounter(), "tidemark_state_write_errors_total",
-                                         "Failed writes of the state file.");
-  Family<Gauge>& reload_success = family(registry, prometheus::BuildGauge(), "tidemark_config_reload_success",
-                                         "1 if the last configuration load succeeded, 0 if it failed.");
+      register_family(registry, prometheus::BuildCounter(), "tidemark_decode_errors_total",
+                      "Responses, or topics within a response, that were malformed, truncated or too large.");
+  Family<Gauge>& history_bytes = register_family(registry, prometheus::BuildGauge(), "tidemark_history_bytes",
+                                                 "Memory used by the cursor history.");
+  Family<Gauge>& untracked =
+      register_family(registry, prometheus::BuildGauge(), "tidemark_history_untracked",
+                      "Cursors, topics and series that have no history because of memory.max_bytes.");
+  Family<Gauge>& state_file_write_time =
+      register_family(registry, prometheus::BuildGauge(), "tidemark_state_last_write_timestamp_seconds",
+                      "Time of the last successful write of the state file.");
+  Family<Counter>& state_file_write_errors = register_family(
+      registry, prometheus::BuildCounter(), "tidemark_state_write_errors_total", "Failed writes of the state file.");
+  Family<Gauge>& reload_success = register_family(registry, prometheus::BuildGauge(), "tidemark_config_reload_success",
+                                                  "1 if the last configuration load succeeded, 0 if it failed.");
 
   // Creates the error counters at zero. Otherwise PromQL's rate() would miss the first error.
   void initialize_decode_error_counters(Labels labels) {
@@ -95,7 +97,7 @@ struct SelfMetrics::Impl {
   void count_request(const std::string& cluster, const std::string& endpoint, std::string code, Duration duration) {
     auto labels = endpoint_labels(cluster, endpoint);
     if (!request_duration.Has(labels)) initialize_decode_error_counters(labels);
-    request_duration.Add(labels, kRequestBounds).Observe(seconds(duration.count()));
+    request_duration.Add(labels, kRequestSecondsBuckets).Observe(seconds(duration.count()));
     labels.emplace("code", std::move(code));
     requests.Add(labels).Increment();
   }
@@ -110,8 +112,8 @@ SelfMetrics::~SelfMetrics() = default;
 void SelfMetrics::add_cluster(const std::string& cluster) {
   const auto labels = cluster_labels(cluster);
   impl_->up.Add(labels);
-  impl_->state_errors.Add(labels);
-  impl_->poll_duration.Add(labels, kPollBounds);
+  impl_->state_file_write_errors.Add(labels);
+  impl_->poll_duration.Add(labels, kPollSecondsBuckets);
 }
 
 void SelfMetrics::retain_clusters(const std::set<std::string>& clusters) {
@@ -127,16 +129,16 @@ void SelfMetrics::retain_clusters(const std::set<std::string>& clusters) {
     }
   };
   auto& m = *impl_;
-  for (auto* gauges : {&m.up, &m.history_bytes, &m.untracked, &m.state_time}) prune(*gauges);
-  for (auto* counters : {&m.requests, &m.decode_errors, &m.state_errors}) prune(*counters);
-  prune(m.poll_duration, kPollBounds);
-  prune(m.request_duration, kRequestBounds);
+  for (auto* gauges : {&m.up, &m.history_bytes, &m.untracked, &m.state_file_write_time}) prune(*gauges);
+  for (auto* counters : {&m.requests, &m.decode_errors, &m.state_file_write_errors}) prune(*counters);
+  prune(m.poll_duration, kPollSecondsBuckets);
+  prune(m.request_duration, kRequestSecondsBuckets);
 }
 
 void SelfMetrics::poll_done(const std::string& cluster, Duration duration, bool reached) {
   const auto labels = cluster_labels(cluster);
   impl_->up.Add(labels).Set(reached ? 1 : 0);
-  impl_->poll_duration.Add(labels, kPollBounds).Observe(seconds(duration.count()));
+  impl_->poll_duration.Add(labels, kPollSecondsBuckets).Observe(seconds(duration.count()));
 }
 
 void SelfMetrics::request_done(const std::string& cluster, const std::string& endpoint, int status, Duration duration) {
@@ -169,11 +171,11 @@ void SelfMetrics::record_history_usage(const std::string& cluster, const History
 }
 
 void SelfMetrics::record_state_write(const std::string& cluster, TimeMs now) {
-  impl_->state_time.Add(cluster_labels(cluster)).Set(seconds(now));
+  impl_->state_file_write_time.Add(cluster_labels(cluster)).Set(seconds(now));
 }
 
 void SelfMetrics::record_state_write_failure(const std::string& cluster) {
-  impl_->state_errors.Add(cluster_labels(cluster)).Increment();
+  impl_->state_file_write_errors.Add(cluster_labels(cluster)).Increment();
 }
 
 void SelfMetrics::config_loaded(bool succeeded) { impl_->reload_success.Add({}).Set(succeeded ? 1 : 0); }

@@ -11,7 +11,8 @@
 
 namespace tidemark::report {
 
-// Memory used to track a cluster across polls, and counts of what did not fit memory.max_bytes in the last poll.
+// The memory used by a cluster's history across polls. The `untracked_` fields count the topics, cursors and time
+// series that got no history in the last poll, because memory.max_bytes was reached.
 struct HistoryUsage {
   std::int64_t bytes = 0;
   std::int64_t untracked_topics = 0;

@@ -38,7 +38,7 @@ class Row {
   Row& number(const std::optional<Number>& value) {
     return raw(value ? fmt::format("{}", *value) : "");
   }
-  Row& split(const results::StorageSplit& bytes) { return number(bytes.bookie).number(bytes.offloaded); }
+  Row& bookie_and_offloaded(const results::StorageSplit& bytes) { return number(bytes.bookie).number(bytes.offloaded); }
   Row& seconds(const std::optional<std::int64_t>& ms) {
     return raw(ms ? fmt::format("{}", static_cast<double>(*ms) / 1000) : "");
   }
@@ -78,9 +78,9 @@ void write_row(std::string& out, TimeMs at, const model::CursorVerdict& cursor) 
   row.text(cursor.silence ? cursor.silence->reason : std::string_view{});
   row.number(cursor.silence ? cursor.silence->until_ms : std::nullopt);
   const auto offloaded = offloaded_of(cursor);
-  row.split(results::split_storage(cursor.pinned_bytes, offloaded.pinned));
-  row.split(results::split_storage(cursor.reclaimable_bytes, offloaded.reclaimable));
-  row.split(results::split_storage(cursor.topic_reclaimable_bytes, offloaded.topic_reclaimable));
+  row.bookie_and_offloaded(results::split_storage(cursor.pinned_bytes, offloaded.pinned));
+  row.bookie_and_offloaded(results::split_storage(cursor.reclaimable_bytes, offloaded.reclaimable));
+  row.bookie_and_offloaded(results::split_storage(cursor.topic_reclaimable_bytes, offloaded.topic_reclaimable));
   row.raw(descriptor_of(cursor.protection).name).raw(cursor.age.confirmed_since_ms ? "false" : "true");
   row.seconds(cursor.backlog_age_ms).number(cursor.measured_ms.get());
   out += kLineEnd;

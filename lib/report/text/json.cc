@@ -33,7 +33,7 @@ void write_details(JsonWriter& json, std::string_view name, const model::Details
   });
 }
 
-void write_hole(JsonWriter& json, const model::CursorVerdict& cursor) {
+void write_ack_hole(JsonWriter& json, const model::CursorVerdict& cursor) {
   const auto& hole = cursor.hole;
   json.object_or_null("hole", hole, [&] {
     json.member("first", model::to_string(hole->first));
@@ -46,25 +46,25 @@ void write_hole(JsonWriter& json, const model::CursorVerdict& cursor) {
   });
 }
 
-void write_split(JsonWriter& json, std::string_view bookie_key, std::string_view offloaded_key,
-                 const StorageSplit& bytes) {
+void write_bookie_and_offloaded_bytes(JsonWriter& json, std::string_view bookie_key, std::string_view offloaded_key,
+                                      const StorageSplit& bytes) {
   json.member(bookie_key, bytes.bookie);
   json.member(offloaded_key, bytes.offloaded);
 }
 
-void write_bytes(JsonWriter& json, const model::CursorVerdict& cursor) {
+void write_cursor_sizes(JsonWriter& json, const model::CursorVerdict& cursor) {
   json.member("backlog_entries", cursor.backlog_entries.get());
   json.member("pinned_entries", cursor.pinned_entries.get());
   json.member("pinned_bytes", cursor.pinned_bytes.get());
   json.member("reclaimable_bytes", cursor.reclaimable_bytes.get());
   json.member("topic_reclaimable_bytes", cursor.topic_reclaimable_bytes.get());
   const auto offloaded = offloaded_of(cursor);
-  write_split(json, "pinned_bookie_bytes", "pinned_offloaded_bytes",
-              split_storage(cursor.pinned_bytes, offloaded.pinned));
-  write_split(json, "reclaimable_bookie_bytes", "reclaimable_offloaded_bytes",
-              split_storage(cursor.reclaimable_bytes, offloaded.reclaimable));
-  write_split(json, "topic_reclaimable_bookie_bytes", "topic_reclaimable_offloaded_bytes",
-              split_storage(cursor.topic_reclaimable_bytes, offloaded.topic_reclaimable));
+  write_bookie_and_offloaded_bytes(json, "pinned_bookie_bytes", "pinned_offloaded_bytes",
+                                   split_storage(cursor.pinned_bytes, offloaded.pinned));
+  write_bookie_and_offloaded_bytes(json, "reclaimable_bookie_bytes", "reclaimable_offloaded_bytes",
+                                   split_storage(cursor.reclaimable_bytes, offloaded.reclaimable));
+  write_bookie_and_offloaded_bytes(json, "topic_reclaimable_bookie_bytes", "topic_reclaimable_offloaded_bytes",
+                                   split_storage(cursor.topic_reclaimable_bytes, offloaded.topic_reclaimable));
   json.values("reclaimable_shared_with", tied_with(cursor));
 }
 
@@ -103,10 +103,10 @@ void write_cursor(JsonWriter& json, const model::CursorVerdict& cursor) {
   json.member("mark_delete", position_text(cursor.mark_delete));
   json.member("last_confirmed", position_text(cursor.last_confirmed));
   json.member("consumers", cursor.consumers);
-  write_bytes(json, cursor);
+  write_cursor_sizes(json, cursor);
   json.member("sizes_estimated", has_estimated_sizes(cursor));
   json.member("measured_ms", cursor.measured_ms.get());
-  write_hole(json, cursor);
+  write_ack_hole(json, cursor);
   json.member("stale", cursor.stale);
   write_details(json, "evidence_facts", cursor.details);
   json.end_object();
@@ -119,13 +119,13 @@ void write_finding(JsonWriter& json, const model::Finding& finding) {
 }
 
 // Writes the numbers of listed, evaluated and unknown topics into the JSON object that is currently open.
-void write_counts(JsonWriter& json, const model::Coverage& coverage) {
+void write_coverage_counts(JsonWriter& json, const model::Coverage& coverage) {
   json.member("listed", coverage.listed);
   json.member("evaluated", coverage.evaluated);
   json.member("unknown", coverage.unknown);
 }
 
-void write_unattributed(JsonWriter& json, const std::optional<model::UnattributedLedgers>& ledgers) {
+void write_unattributed_ledgers(JsonWriter& json, const std::optional<model::UnattributedLedgers>& ledgers) {
   json.object_or_null("unattributed_ledgers", ledgers, [&] {
     json.member("count", ledgers->count);
     json.member("bytes", ledgers->bytes);
@@ -133,18 +133,18 @@ void write_unattributed(JsonWriter& json, const std::optional<model::Unattribute
   });
 }
 
-// Adds the member `coverage` and ends the document.
+// Adds the field "coverage", which counts the topics that could and could not be evaluated, and closes the document.
 void end_with_coverage(JsonStream& stream, const results::Evaluation& evaluation) {
   stream.add([&evaluation](JsonWriter& json) {
     json.key("coverage");
     json.begin_object();
-    write_counts(json, evaluation.coverage);
-    write_unattributed(json, evaluation.unattributed_ledgers);
+    write_coverage_counts(json, evaluation.coverage);
+    write_unattributed_ledgers(json, evaluation.unattributed_ledgers);
     json.key("by_namespace");
     json.begin_object();
   });
   stream.add_each(evaluation.coverage_by_namespace, [](JsonWriter& json, const auto& entry) {
-    json.object(entry.first, [&] { write_counts(json, entry.second); });
+    json.object(entry.first, [&] { write_coverage_counts(json, entry.second); });
   });
   stream.add([](JsonWriter& json) {
     json.end_object();
@@ -153,7 +153,7 @@ void end_with_coverage(JsonStream& stream, const results::Evaluation& evaluation
   });
 }
 
-void write_removed(JsonWriter& json, const model::RemovedCursor& cursor) {
+void write_removed_cursor(JsonWriter& json, const model::RemovedCursor& cursor) {
   json.begin_object();
   json.member("topic", cursor.topic);
   json.member("cursor", cursor.cursor);
@@ -190,7 +190,7 @@ void add_cursors(JsonStream& stream, results::CursorReader reader, std::function
   stream.add(&JsonWriter::end_array);
 }
 
-void write_omitted(JsonWriter& json, const results::OmittedFindings& omitted) {
+void write_omitted_finding_counts(JsonWriter& json, const results::OmittedFindings& omitted) {
   if (omitted.topics == 0) return;
   std::int64_t findings = 0;
   for (const auto& [rule, count] : omitted.by_rule) findings += count;
@@ -201,18 +201,18 @@ void write_omitted(JsonWriter& json, const results::OmittedFindings& omitted) {
   });
 }
 
-void write_stored(JsonWriter& json, const results::StoredBytes& stored) {
+void write_bytes_by_cause(JsonWriter& json, const results::StoredBytes& stored) {
   json.object("by_cause", [&] {
     for (const auto& cause : results::kStorageCauses) json.member(cause.name, stored[cause.cause]);
   });
   json.member("estimated_bytes", stored.estimated);
 }
 
-void write_shares(JsonWriter& json, std::string_view name, const std::vector<results::StorageShare>& shares) {
+void write_storage_ranking(JsonWriter& json, std::string_view name, const std::vector<results::StorageShare>& shares) {
   json.objects(name, shares, [&](const results::StorageShare& share) {
     json.member("name", formats::or_null(share.name));
     json.member("topic_bytes", share.stored.total());
-    write_stored(json, share.stored);
+    write_bytes_by_cause(json, share.stored);
   });
 }
 
@@ -234,14 +234,14 @@ void write_storage(JsonWriter& json, const results::Evaluation& evaluation) {
   const auto& storage = evaluation.storage;
   json.object("storage", [&] {
     json.member("topic_bytes", storage.measured(storage.stored.total()).at_least());
-    write_stored(json, storage.stored);
+    write_bytes_by_cause(json, storage.stored);
     json.member("unmeasured_topics", storage.unmeasured_topics);
     json.member("unmeasured_last_ledgers", storage.unmeasured_last_ledgers);
     json.member("reclaimable_bytes", evaluation.totals().pinned.reclaimable_bytes);
     write_disk_use(json, storage.disks);
-    write_shares(json, "namespaces", storage.namespaces);
-    write_shares(json, "owners", storage.owners);
-    write_shares(json, "largest_topics", storage.largest_topics);
+    write_storage_ranking(json, "namespaces", storage.namespaces);
+    write_storage_ranking(json, "owners", storage.owners);
+    write_storage_ranking(json, "largest_topics", storage.largest_topics);
     json.values("not_seen", storage.not_seen);
   });
 }
@@ -287,8 +287,8 @@ JsonStream findings_stream(const results::Evaluation& evaluation, HealthyCursors
     filter.states = model::StateSet::where([](model::State state) { return state != model::State::kOk; });
   add_cursors(stream, results::CursorReader(evaluation, filter), [] { return true; });
   add_array(stream, "findings", evaluation.findings, write_finding);
-  stream.add([&evaluation](JsonWriter& json) { write_omitted(json, evaluation.omitted); });
-  add_array(stream, "removed", evaluation.removed, write_removed);
+  stream.add([&evaluation](JsonWriter& json) { write_omitted_finding_counts(json, evaluation.omitted); });
+  add_array(stream, "removed", evaluation.removed, write_removed_cursor);
   stream.add([&evaluation](JsonWriter& json) { write_storage(json, evaluation); });
   end_with_coverage(stream, evaluation);
   return stream;

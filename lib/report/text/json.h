@@ -17,13 +17,13 @@ inline std::optional<std::string> position_text(const std::optional<model::Posit
   return position ? std::optional(model::to_string(*position)) : std::nullopt;
 }
 
-// Writes the fields of `finding` into the JSON object that is open. `cursor_key` names the field of the cursor's name.
+// Adds the fields of `finding` to the current JSON object. The cursor's name is written under the key `cursor_key`.
 void write_finding_members(formats::JsonWriter& json, const model::Finding& finding, std::string_view cursor_key);
 
-// Writes the member `storage` into the JSON object that is open.
+// Adds the field "storage" to the current JSON object: the stored bytes by cause, namespace, owner and topic.
 void write_storage(formats::JsonWriter& json, const results::Evaluation& evaluation);
 
-// Writes the member `actions` into the JSON object that is open.
+// Adds the field "actions" to the current JSON object: the recommended next steps and their commands.
 void write_actions(formats::JsonWriter& json, const std::vector<advice::Action>& actions);
 
 enum class HealthyCursors { kOmit, kInclude };

@@ -10,22 +10,24 @@
 
 namespace tidemark::report {
 
-// Decides which items are left out if the report is longer than a screen. kHidden ones appear only with --all.
+// How important a row or sentence of the report is. If the report is longer than the screen, the lowest priority is
+// left out first. kHidden items appear only with --all.
 enum class Priority { kHidden, kLow, kNormal, kAlways };
 
 struct Section {
-  std::vector<Priority> priorities;  // one for each item
-  // Returns the escaped text of the section with the items at these indices.
+  std::vector<Priority> priorities;  // The priority of each item (a table row or a sentence) in this section.
+  // Renders the section with only the items in `shown`, which are indices into `priorities`. The text is escaped.
   std::function<std::string(const std::vector<std::size_t>& shown)> text;
 };
 
 // Joins the sections, and leaves out the items with the lowest priority until they fit in `max_lines` lines.
 std::string fit(const std::vector<Section>& sections, std::size_t max_lines, const TableOptions& options);
 
-// Returns an empty line and a heading. `text` must be escaped.
+// Formats `text` as a section heading after an empty line. Unprintable characters in it must already be escaped.
 std::string title(const std::string& text, const TableOptions& options);
 
-// The groups of subscriptions that have a finding. The arguments must outlive the section.
+// Returns the report's table of subscriptions with findings, one row per group of similar names. The arguments must
+// outlive the section.
 Section subscriptions_section(const results::Evaluation& evaluation, const TableOptions& options);
 
 }  // namespace tidemark::report

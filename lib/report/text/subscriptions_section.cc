@@ -17,8 +17,8 @@
 namespace tidemark::report {
 namespace {
 
-// Converts a group's sizes from one copy to all replicas on the bookies, as in the rest of the report. Data in tiered
-// storage still counts once.
+// Multiplies a subscription group's sizes by the number of replicas on the bookies, so that they show disk space, like
+// the rest of the report. Data in tiered storage still counts once.
 results::Group with_all_copies(results::Group group, const results::Evaluation& evaluation) {
   const auto convert = [&](auto& bytes, std::int64_t offloaded) {
     if (bytes > offloaded) bytes = offloaded + advice::disk_bytes(evaluation, group.worst.topic, *bytes - offloaded);
@@ -38,7 +38,7 @@ results::Group with_all_copies(results::Group group, const results::Evaluation& 
   return group;
 }
 
-// Formats one of the group's sizes, marked as a lower bound or an estimate where that applies.
+// Formats a size of a subscription group, with ">= " before a lower bound and "~ " before an estimate.
 std::string size_cell(const results::Group& group, std::optional<std::int64_t> bytes, bool is_complete) {
   if (bytes.value_or(0) == 0) return is_complete ? bytes_text(bytes) : "-";
   if (is_unverified(group.worst)) return "~ " + bytes_text(bytes);
@@ -59,7 +59,7 @@ std::vector<std::string> value_cells(const results::Group& group, TimeMs now) {
           size_cell(group, group.frees_bytes, group.frees_complete)};
 }
 
-// Returns the row with all topic names and notes.
+// Returns the detailed table row that --all shows for a subscription group, with full topic names and explanations.
 TableRow full_row(const results::Group& group, TimeMs now) {
   auto worst = group.worst;
   // Do not list the subscriptions that share the oldest ledger twice: overlap_text() below names them too.
@@ -79,7 +79,7 @@ TableRow full_row(const results::Group& group, TimeMs now) {
   return row;
 }
 
-// True if removing the group frees at least half of what it pins.
+// True if deleting the group's subscriptions frees at least half of the bytes that they keep from being deleted.
 bool frees_half_of_pinned_bytes(const results::Group& group) {
   return group.frees_bytes >= group.pinned.pinned_bytes.value_or(0) / 2;
 }
@@ -102,10 +102,10 @@ TableRow short_row(const results::Group& group, TimeMs now) {
   return row;
 }
 
-// Returns the priority of each row. Besides the largest groups, two kinds are always shown: the group that pins the
-// most, even if retention keeps its data, and the first group with each kind of warning, even if it is small.
+// Decides which subscription groups stay in the table when the report is shortened. It always keeps the first few
+// groups, the group that pins the most bytes, and one group for each cursor state and kind that has a warning.
 std::vector<Priority> priorities_of(const std::vector<results::Group>& groups, std::int64_t stored_bytes) {
-  constexpr std::size_t kMaxAlwaysShownLeaks = 8;
+  constexpr std::size_t kAlwaysShownCleanupCandidates = 8;
   const auto pins_most = std::ranges::max_element(groups, {}, [](const auto& one) { return one.pinned.pinned_bytes; });
   std::set<std::pair<model::State, model::CursorKind>> kinds;
   std::vector<Priority> priorities;
@@ -114,7 +114,7 @@ std::vector<Priority> priorities_of(const std::vector<results::Group>& groups, s
                                 kinds.emplace(last_known_state(group.worst), group.worst.kind).second;
     const bool may_be_leak =
         group.listed > 0 || group.members[model::State::kSuspect] > 0 || is_unverified(group.worst);
-    const bool is_among_largest = priorities.size() < (may_be_leak ? kMaxAlwaysShownLeaks : 3);
+    const bool is_among_largest = priorities.size() < (may_be_leak ? kAlwaysShownCleanupCandidates : 3);
     const bool is_essential = is_new_warning || is_among_largest || &group == &*pins_most;
     priorities.push_back(is_essential ? Priority::kAlways : Priority::kNormal);
     const bool is_small = advice::is_minor(group.pinned.pinned_bytes.value_or(stored_bytes), stored_bytes);

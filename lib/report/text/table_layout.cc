@@ -8,7 +8,7 @@
 namespace tidemark::report {
 namespace {
 
-constexpr std::string_view kGap = "  ";
+constexpr std::string_view kColumnGap = "  ";
 // If a name column would be narrower than this many characters, each table row is split over two lines.
 constexpr std::size_t kMinNameWidth = 16;
 
@@ -31,30 +31,30 @@ struct Widths {
   std::vector<std::size_t> values;
 };
 
-void widen(std::vector<std::size_t>& widths, const std::vector<std::string>& cells) {
+void widen_to_fit_cells(std::vector<std::size_t>& widths, const std::vector<std::string>& cells) {
   widths.resize(std::max(widths.size(), cells.size()));
   for (std::size_t i = 0; i < cells.size(); ++i) widths[i] = std::max(widths[i], columns(cells[i]));
 }
 
-Widths measure(const std::vector<TableRow>& rows) {
+Widths measure_column_widths(const std::vector<TableRow>& rows) {
   Widths widths;
   for (const auto& row : rows) {
     widths.head = std::max(widths.head, columns(row.head));
-    widen(widths.names, row.names);
-    widen(widths.values, row.values);
+    widen_to_fit_cells(widths.names, row.names);
+    widen_to_fit_cells(widths.values, row.values);
   }
   return widths;
 }
 
-std::size_t sum_of(const std::vector<std::size_t>& widths) {
+std::size_t total_width_with_gaps(const std::vector<std::size_t>& widths) {
   std::size_t sum = 0;
-  for (const auto item : widths) sum += kGap.size() + item;
+  for (const auto item : widths) sum += kColumnGap.size() + item;
   return sum;
 }
 
 // Narrows the widest column repeatedly until all columns and gaps fit into the available width.
 void shrink(std::vector<std::size_t>& widths, std::size_t available) {
-  while (!widths.empty() && sum_of(widths) > available) {
+  while (!widths.empty() && total_width_with_gaps(widths) > available) {
     auto& widest = *std::ranges::max_element(widths);
     if (widest <= 1) return;
     --widest;
@@ -64,7 +64,7 @@ void shrink(std::vector<std::size_t>& widths, std::size_t available) {
 std::string names_line(const TableRow& row, const std::vector<std::size_t>& widths) {
   std::string line;
   for (std::size_t i = 0; i < row.names.size(); ++i) {
-    line += kGap;
+    line += kColumnGap;
     line += pad_right(shorten(row.names[i], widths[i]), widths[i]);
   }
   return line;
@@ -73,14 +73,14 @@ std::string names_line(const TableRow& row, const std::vector<std::size_t>& widt
 std::string values_line(const TableRow& row, const std::vector<std::size_t>& widths) {
   std::string line;
   for (std::size_t i = 0; i < row.values.size(); ++i) {
-    line += kGap;
+    line += kColumnGap;
     line += pad_left(row.values[i], widths[i]);
   }
   return line;
 }
 
 // Removes trailing spaces, shortens the line to `width` and appends a newline.
-std::string finish(std::string line, std::size_t width) {
+std::string finish_table_line(std::string line, std::size_t width) {
   line.erase(line.find_last_not_of(' ') + 1);
   return shorten(line, width) + "\n";
 }
@@ -92,13 +92,14 @@ void escape(TableRow& row) {
   row.head = escape_unprintable(row.head);
 }
 
-std::string colored(std::string line, std::size_t head_bytes, model::Severity severity) {
+std::string color_first_cell(std::string line, std::size_t head_bytes, model::Severity severity) {
   const auto end = std::min(line.size() - 1, head_bytes);
   line.insert(end, "\x1b[0m");
   return line.insert(0, color_of(severity));
 }
 
-// Removes the optional columns that are empty, and then more of them until the table fits. The first row is the header.
+// Removes columns whose titles are in `optional`: first the empty ones, then others until the table fits in `width`.
+// rows[0] must be the header.
 void omit_optional_columns(std::vector<TableRow>& rows, const std::vector<std::string>& optional, std::size_t width) {
   const auto omit_if = [&](auto is_dispensable) {
     for (const auto& title : optional) {
@@ -112,8 +113,9 @@ void omit_optional_columns(std::vector<TableRow>& rows, const std::vector<std::s
     return std::all_of(rows.begin() + 1, rows.end(), [&](const auto& row) { return row.values[index].empty(); });
   });
   omit_if([&](std::size_t) {
-    const auto widths = measure(rows);
-    return width > 0 && widths.head + sum_of(widths.names) + sum_of(widths.values) > width;
+    const auto widths = measure_column_widths(rows);
+    return width > 0 &&
+           widths.head + total_width_with_gaps(widths.names) + total_width_with_gaps(widths.values) > width;
   });
 }
 
@@ -123,10 +125,10 @@ std::string render_table(const TableHeader& header, std::vector<TableRow> rows, 
   rows.insert(rows.begin(), TableRow{header.head, model::Severity::kInfo, header.names, header.values, {}});
   for (auto& row : rows) escape(row);
   omit_optional_columns(rows, header.optional, width);
-  auto widths = measure(rows);
-  const auto fixed = widths.head + sum_of(widths.values);
-  const bool in_one_line =
-      width == 0 || fixed + sum_of(widths.names) <= width || fixed + header.names.size() * kMinNameWidth <= width;
+  auto widths = measure_column_widths(rows);
+  const auto fixed = widths.head + total_width_with_gaps(widths.values);
+  const bool in_one_line = width == 0 || fixed + total_width_with_gaps(widths.names) <= width ||
+                           fixed + header.names.size() * kMinNameWidth <= width;
   const auto taken = in_one_line ? fixed : widths.head;
   if (width > 0) shrink(widths.names, width > taken ? width - taken : 0);
 
@@ -137,10 +139,10 @@ std::string render_table(const TableHeader& header, std::vector<TableRow> rows, 
     auto line = pad_right(row.head, widths.head) + names_line(row, widths.names);
     const auto values = values_line(row, widths.values);
     if (in_one_line) line += values;
-    line = finish(std::move(line), width);
-    text += color && i > 0 ? colored(line, row.head.size(), row.severity) : line;
-    if (!in_one_line && !row.values.empty()) text += finish(indent + values, width);
-    const auto margin = indent.size() + kGap.size();
+    line = finish_table_line(std::move(line), width);
+    text += color && i > 0 ? color_first_cell(line, row.head.size(), row.severity) : line;
+    if (!in_one_line && !row.values.empty()) text += finish_table_line(indent + values, width);
+    const auto margin = indent.size() + kColumnGap.size();
     for (std::size_t n = 0; i > 0 && n < row.names.size(); ++n) {
       if (columns(row.names[n]) > widths.names[n]) text += wrap(header.names[n] + ": " + row.names[n], width, margin);
     }
@@ -158,7 +160,7 @@ std::string wrap(std::string_view escaped_text, std::size_t width, std::size_t i
   std::string text;
   std::string line;
   const auto end_line = [&] {
-    text += finish(margin + line, width);
+    text += finish_table_line(margin + line, width);
     line.clear();
   };
   while (!escaped_text.empty()) {

@@ -21,11 +21,13 @@ struct TableRow {
   std::vector<std::string> notes;   // Paragraphs printed below the table row, word-wrapped.
 };
 
+// The column titles of a table, in the same three groups as the cells of a TableRow.
 struct TableHeader {
   std::string head;
   std::vector<std::string> names;
   std::vector<std::string> values;
-  std::vector<std::string> optional = {};  // The `values` that may be omitted, least important first.
+  // Titles of the value columns that may be dropped if the table is too wide, least important first.
+  std::vector<std::string> optional = {};
 };
 
 // Renders a table at most `width` characters wide, where 0 means unlimited. Each row needs as many cells as the header.

@@ -26,11 +26,12 @@ std::string paragraph(const std::string& text, const TableOptions& options) {
   return wrap(escape_unprintable(text), options.width);
 }
 
+// Returns a report section that always shows `text`, even when the report is shortened to fit the screen.
 Section fixed_section(std::string text) {
   return {{}, [text = std::move(text)](const auto&) { return text; }};
 }
 
-std::string causes_table(const results::Evaluation& evaluation, const TableOptions& options) {
+std::string storage_causes_table(const results::Evaluation& evaluation, const TableOptions& options) {
   constexpr std::size_t kMaxCauses = 5;
   auto shares = advice::disk_shares(evaluation);
   if (shares.empty()) return {};
@@ -51,8 +52,8 @@ std::string causes_table(const results::Evaluation& evaluation, const TableOptio
          render_table({"CAUSE", {"MEANING"}, {"ALL COPIES", "SHARE"}, {"SHARE"}}, rows, options.width, options.color);
 }
 
-std::string largest_text(std::string_view noun, const std::vector<results::StorageShare>& shares,
-                         const TableOptions& options) {
+std::string storage_ranking_text(std::string_view noun, const std::vector<results::StorageShare>& shares,
+                                 const TableOptions& options) {
   if (std::ranges::all_of(shares, [](const auto& share) { return share.name.empty(); })) return {};
   auto text = paragraph(fmt::format("Largest {}, counting one copy:", noun), options);
   for (const auto& [name, stored] : shares) {
@@ -63,7 +64,7 @@ std::string largest_text(std::string_view noun, const std::vector<results::Stora
   return text;
 }
 
-// The totals and rankings that only --all shows.
+// Formats the storage totals and the largest namespaces, topics and owners. They are shown only with --all.
 std::string storage_details(const results::Storage& storage, const TableOptions& options) {
   std::string text = "\n";
   if (const auto& disks = storage.disks) {
@@ -73,11 +74,13 @@ std::string storage_details(const results::Storage& storage, const TableOptions&
   }
   text += paragraph(fmt::format("Topic data, counting one copy: {}.", storage.measured(storage.stored.total()).text()),
                     options);
-  return text + largest_text("namespaces", storage.namespaces, options) +
-         largest_text("topics", storage.largest_topics, options) + largest_text("owners", storage.owners, options);
+  return text + storage_ranking_text("namespaces", storage.namespaces, options) +
+         storage_ranking_text("topics", storage.largest_topics, options) +
+         storage_ranking_text("owners", storage.owners, options);
 }
 
-// Lists what could not be measured. Omits gaps that are too small to matter.
+// Returns the report section that says which storage figures are missing or estimated. Inaccuracies that affect only a
+// minor part of the stored bytes are left out.
 Section caveats_section(const advice::Situation& situation, const TableOptions& options) {
   const auto& evaluation = situation.evaluation;
   const auto& storage = evaluation.storage;
@@ -95,7 +98,8 @@ Section caveats_section(const advice::Situation& situation, const TableOptions& 
   const auto disks = storage.disks.value_or(results::DiskUse{});
   if (const auto excess = -disks.remainder_bytes.value_or(0); matters(excess))
     sentences.push_back(fmt::format("These figures exceed the used space by {}.", format_bytes(excess)));
-  // Hide the notes on unexplained disk space if it is below 5%, because indexes and entry headers take a few percent.
+  // Show the notes on disk space that no topic explains only if it is at least 5% of the used space. A few percent are
+  // normal, because of indexes and entry headers.
   const auto unexplained = disks.remainder_bytes.value_or(disks.used_bytes) + disks.unreferenced_bytes.value_or(0);
   const auto remainder_note_priority = unexplained < disks.used_bytes / 20 ? Priority::kHidden : Priority::kLow;
   const auto other_note_priority = storage.lacks_topics() ? Priority::kAlways : Priority::kNormal;
@@ -117,7 +121,7 @@ struct SimilarFindings {
   std::size_t others = 0;
 };
 
-std::vector<SimilarFindings> other_findings(const results::Evaluation& evaluation, bool merge) {
+std::vector<SimilarFindings> ranked_rule_findings(const results::Evaluation& evaluation, bool merge) {
   std::vector<SimilarFindings> list;
   std::map<std::tuple<std::string_view, model::Severity, std::string>, std::size_t> index;
   const auto size_of = [](const model::Finding& finding) { return std::pair(finding.bytes, finding.usage_percent); };
@@ -132,8 +136,8 @@ std::vector<SimilarFindings> other_findings(const results::Evaluation& evaluatio
     ++repeats.others;
     if (size_of(finding) > size_of(*repeats.largest)) repeats.largest = &finding;
   }
-  // Among findings of equal severity, those about a bookie matter most when a disk is filling. Advice on policies
-  // matters least.
+  // Sort by severity. Within a severity, bookie findings come first, because they matter most when a disk is filling,
+  // and policy advice comes last.
   std::ranges::stable_sort(list, std::greater{}, [&](const SimilarFindings& repeats) {
     const auto& finding = *repeats.largest;
     return std::tuple(finding.severity, finding.level == model::Level::kBookie, finding.rule != "policy_audit",
@@ -143,24 +147,26 @@ std::vector<SimilarFindings> other_findings(const results::Evaluation& evaluatio
 }
 
 Section findings_section(const results::Evaluation& evaluation, const TableOptions& options) {
-  constexpr std::size_t kAlwaysShown = 2;
+  constexpr std::size_t kAlwaysShownFindings = 2;
   // These warnings get a lower priority, because they mostly repeat the headline and the table of subscriptions.
   static const std::set<std::string_view> kRedundantWarningRules{"disk_growth_flat_traffic",
                                                                  "subscription_count_growth", "writable_bookies_low"};
-  auto findings = other_findings(evaluation, !options.all);
+  auto findings = ranked_rule_findings(evaluation, !options.all);
   Section section;
   std::size_t urgent = 0;
   for (const auto& [finding, others] : findings) {
     const auto min_severity =
         kRedundantWarningRules.contains(finding->rule) ? model::Severity::kCritical : model::Severity::kWarning;
     auto& priority = section.priorities.emplace_back(Priority::kLow);
-    // The headline and the next steps already show these findings.
+    // Leave disk forecasts and blocked producers at low priority: the report's headline and "Next steps" show them.
     if (finding->rule == "disk_full_forecast" || advice::blocks_producers(*finding)) continue;
-    if (finding->severity >= min_severity) priority = ++urgent <= kAlwaysShown ? Priority::kAlways : Priority::kNormal;
+    if (finding->severity >= min_severity)
+      priority = ++urgent <= kAlwaysShownFindings ? Priority::kAlways : Priority::kNormal;
   }
   section.text = [&options, findings = std::move(findings)](const auto& shown) {
     std::vector<TableRow> rows;
-    std::map<std::string, model::Severity> hidden_warnings;  // the highest severity of each rule
+    // The rules whose warnings do not fit on the screen, with the highest severity of each.
+    std::map<std::string, model::Severity> hidden_warnings;
     bool has_topic_sizes = false;
     for (std::size_t i = 0; i < findings.size(); ++i) {
       const auto& finding = *findings[i].largest;
@@ -190,7 +196,7 @@ Section findings_section(const results::Evaluation& evaluation, const TableOptio
   return section;
 }
 
-TableRow removed_row(const model::RemovedCursor& removed) {
+TableRow deleted_cursor_row(const model::RemovedCursor& removed) {
   TableRow row;
   row.head = model::name_of(removed.state);
   row.names = {removed.topic, removed.cursor};
@@ -198,11 +204,11 @@ TableRow removed_row(const model::RemovedCursor& removed) {
   return row;
 }
 
-Section removed_section(const std::vector<model::RemovedCursor>& removed, const TableOptions& options) {
+Section deleted_cursors_section(const std::vector<model::RemovedCursor>& removed, const TableOptions& options) {
   const auto text = [&](const std::vector<std::size_t>& shown) -> std::string {
     if (shown.empty()) return {};
     const TableHeader header{"LAST STATE", {"TOPIC", "SUBSCRIPTION"}, {"PINNED"}};
-    const auto rows = shown | std::views::transform([&](auto index) { return removed_row(removed[index]); });
+    const auto rows = shown | std::views::transform([&](auto index) { return deleted_cursor_row(removed[index]); });
     return title("Deleted in the last 24 hours: " + counted(removed.size(), "cursor"), options) +
            render_table(header, {rows.begin(), rows.end()}, options.width, options.color);
   };
@@ -229,8 +235,8 @@ Section actions_section(std::vector<advice::Action> actions, const TableOptions&
 }
 
 // Returns a sentence that says what the report lacks, or an empty string if it is complete.
-std::string gaps_text(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
-                      const TableOptions& options) {
+std::string incomplete_data_notice(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
+                                   const TableOptions& options) {
   if (options.interrupted) return "PARTIAL: the scan was interrupted.";
   std::vector<std::string> gaps;
   if (const auto& coverage = evaluation.coverage; coverage.unknown > 0)
@@ -286,12 +292,12 @@ std::string findings_table(const advice::Situation& situation, const TableOption
   auto result = advise(situation);
   std::string top;
   for (const auto& line : result.headline) top += title(escape_unprintable(line), options).substr(1);
-  const auto gaps = gaps_text(situation.snapshot, evaluation, options);
+  const auto gaps = incomplete_data_notice(situation.snapshot, evaluation, options);
   if (!gaps.empty()) top += paragraph(gaps, options);
-  top += causes_table(evaluation, options);
+  top += storage_causes_table(evaluation, options);
   if (options.all) top += storage_details(evaluation.storage, options);
   return fit({fixed_section(top), caveats_section(situation, options), subscriptions_section(evaluation, options),
-              findings_section(evaluation, options), removed_section(evaluation.removed, options),
+              findings_section(evaluation, options), deleted_cursors_section(evaluation.removed, options),
               fixed_section(footer(evaluation, options)), actions_section(std::move(result.actions), options)},
              kScreenLines, options);
 }

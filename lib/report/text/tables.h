@@ -19,6 +19,7 @@ struct TableOptions {
   bool interrupted = false;           // Marks the report as the partial result of an interrupted scan.
 };
 
+// Renders the whole terminal report for one poll.
 std::string findings_table(const advice::Situation& situation, const TableOptions& options);
 
 // Formats the recommended actions and their commands as a numbered list. A `width` of 0 means unlimited.
