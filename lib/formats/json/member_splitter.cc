@@ -10,17 +10,17 @@ namespace {
 constexpr std::size_t kMaxKeyBytes = 65536;
 constexpr int kMaxValueDepth = 64;  // Matches kMaxJsonDepth, the nesting limit of the JSON parser.
 
-constexpr std::array<bool, 256> table_of(std::string_view chars) {
+constexpr std::array<bool, 256> make_char_set(std::string_view chars) {
   std::array<bool, 256> table{};
   for (const char c : chars) table[static_cast<unsigned char>(c)] = true;
   return table;
 }
 
-constexpr auto kStructural = table_of("\"{}[]");
-constexpr auto kWhitespace = table_of(" \t\r\n");
-constexpr auto kScalarEnd = table_of(" \t\r\n,:\"{}[]");
+constexpr auto kStructural = make_char_set("\"{}[]");
+constexpr auto kWhitespace = make_char_set(" \t\r\n");
+constexpr auto kScalarEnd = make_char_set(" \t\r\n,:\"{}[]");
 
-bool is(const std::array<bool, 256>& table, char c) { return table[static_cast<unsigned char>(c)]; }
+bool is_in_char_set(const std::array<bool, 256>& table, char c) { return table[static_cast<unsigned char>(c)]; }
 
 // Appends `part` to the string `to`, truncating the result at `limit` bytes. A capacity above half of the limit is
 // rounded up to the limit, because std::string would exceed the limit by doubling it later.
@@ -37,24 +37,24 @@ void append_up_to_limit(std::string& to, std::string_view part, std::size_t limi
 }  // namespace
 
 MemberSplitter::MemberSplitter(int depth, std::size_t max_item_bytes, Sink sink, Resync resync)
-    : depth_(depth),
+    : item_depth_(depth),
       max_item_bytes_(max_item_bytes),
       sink_(std::move(sink)),
       resync_(std::move(resync)),
       path_(static_cast<std::size_t>(depth)) {
   for (const auto& prefix : resync_.key_prefixes) {
-    if (!prefix.empty()) prefix_starts_[static_cast<unsigned char>(prefix.front())] = true;
+    if (!prefix.empty()) prefix_first_bytes_[static_cast<unsigned char>(prefix.front())] = true;
   }
 }
 
 Result<void> MemberSplitter::feed(std::string_view chunk) {
-  if (failed_) return *failed_;
+  if (fatal_error_) return *fatal_error_;
   if (chunk.empty()) return {};
-  from_ = 0;
-  string_from_ = 0;
+  value_start_ = 0;
+  string_start_ = 0;
   std::size_t i = 0;
-  while (i < chunk.size() && !failed_) i = step(chunk, i);
-  if (failed_) return *failed_;
+  while (i < chunk.size() && !fatal_error_) i = step(chunk, i);
+  if (fatal_error_) return *fatal_error_;
   buffer_remainder(chunk);
   offset_ += static_cast<std::int64_t>(chunk.size());
   last_byte_ = chunk.back();
@@ -62,17 +62,17 @@ Result<void> MemberSplitter::feed(std::string_view chunk) {
 }
 
 Result<void> MemberSplitter::finish() {
-  if (failed_) return *failed_;
+  if (fatal_error_) return *fatal_error_;
   if (state_ == State::kDone) return {};
   if (state_ == State::kResyncing) return Error{Errc::kMalformed, resync_reason_ + "; no valid item follows"};
-  return Error{Errc::kTruncated, at_byte(0, "unexpected end of JSON")};
+  return Error{Errc::kTruncated, message_with_offset(0, "unexpected end of JSON")};
 }
 
 std::size_t MemberSplitter::step(std::string_view chunk, std::size_t i) {
   if (state_ == State::kItem || state_ == State::kResyncing) return read_value(chunk, i);
   if (state_ == State::kInKey) return read_key(chunk, i);
   const char c = chunk[i];
-  if (is(kWhitespace, c)) return i + 1;
+  if (is_in_char_set(kWhitespace, c)) return i + 1;
   switch (state_) {
     case State::kStart:
       if (c != '{') return syntax_error(i, "not a JSON object");
@@ -86,7 +86,7 @@ std::size_t MemberSplitter::step(std::string_view chunk, std::size_t i) {
         return begin_string(i);
       }
       if (c != '}' || state_ == State::kKey) return syntax_error(i, "expected a key");
-      end_level();
+      close_parent_object();
       return i + 1;
     case State::kColon:
       if (c != ':') return syntax_error(i, "expected ':'");
@@ -96,7 +96,7 @@ std::size_t MemberSplitter::step(std::string_view chunk, std::size_t i) {
       return begin_value(chunk, i);
     case State::kAfter:
       if (c == '}') {
-        end_level();
+        close_parent_object();
       } else if (c == ',') {
         state_ = State::kKey;
       } else {
@@ -110,15 +110,15 @@ std::size_t MemberSplitter::step(std::string_view chunk, std::size_t i) {
 
 std::size_t MemberSplitter::begin_string(std::size_t i) {
   in_string_ = true;
-  string_split_ = false;
-  string_from_ = i + 1;
+  string_spans_chunks_ = false;
+  string_start_ = i + 1;
   return i + 1;
 }
 
 // Returns the offset after the string's closing quote, or the chunk size if the string continues in the next chunk.
 std::size_t MemberSplitter::skip_string(std::string_view chunk, std::size_t i) {
-  if (escaped_ && i < chunk.size()) {
-    escaped_ = false;
+  if (after_backslash_ && i < chunk.size()) {
+    after_backslash_ = false;
     ++i;
   }
   while (i < chunk.size()) {
@@ -128,7 +128,7 @@ std::size_t MemberSplitter::skip_string(std::string_view chunk, std::size_t i) {
       return i;
     }
     if (c == '\\') {
-      escaped_ = i == chunk.size();
+      after_backslash_ = i == chunk.size();
       ++i;
     }
   }
@@ -137,8 +137,8 @@ std::size_t MemberSplitter::skip_string(std::string_view chunk, std::size_t i) {
 
 // Returns the string whose closing quote is at `end`. A string that spans chunks is truncated to kMaxKeyBytes.
 std::string_view MemberSplitter::string_text(std::string_view chunk, std::size_t end) {
-  const auto part = chunk.substr(string_from_, end - string_from_);
-  if (!string_split_) return part;
+  const auto part = chunk.substr(string_start_, end - string_start_);
+  if (!string_spans_chunks_) return part;
   append_up_to_limit(key_, part, kMaxKeyBytes);
   return key_;
 }
@@ -146,7 +146,8 @@ std::string_view MemberSplitter::string_text(std::string_view chunk, std::size_t
 std::size_t MemberSplitter::read_key(std::string_view chunk, std::size_t i) {
   // Topic names are long and rarely escaped, so jump to the closing quote if possible.
   const std::size_t quote = chunk.find('"', i);
-  if (quote != std::string_view::npos && !escaped_ && chunk.substr(i, quote - i).find('\\') == std::string_view::npos)
+  if (quote != std::string_view::npos && !after_backslash_ &&
+      chunk.substr(i, quote - i).find('\\') == std::string_view::npos)
     i = quote;
   const std::size_t after = skip_string(chunk, i);
   if (in_string_) return after;
@@ -159,10 +160,11 @@ std::size_t MemberSplitter::read_key(std::string_view chunk, std::size_t i) {
 
 std::size_t MemberSplitter::begin_value(std::string_view chunk, std::size_t i) {
   const char c = chunk[i];
-  if (c == '{' && level_ < depth_) {
+  if (c == '{' && level_ < item_depth_) {
     const auto& key = path_[static_cast<std::size_t>(level_ - 1)];
-    // A key such as a topic name at this shallow level means that malformed JSON closed too many brackets.
-    if (has_prefix(key)) {
+    // A topic name (see Resync::key_prefixes) where a parent key is expected means that malformed JSON closed too many
+    // brackets. Treat it as the start of the next member.
+    if (has_recovery_prefix(key)) {
       key_ = key;
       resume_at(i);
       return i;
@@ -172,54 +174,54 @@ std::size_t MemberSplitter::begin_value(std::string_view chunk, std::size_t i) {
     return i + 1;
   }
   if (c == '}' || c == ']' || c == ',' || c == ':') return syntax_error(i, "expected a value");
-  if (fast_path_ && level_ == depth_) {
+  if (fast_path_ && level_ == item_depth_) {
     if (const auto consumed = fast_path_(path_, chunk.substr(i, max_item_bytes_))) {
       state_ = State::kAfter;
       return i + consumed;
     }
   }
-  begin_item(i, level_ == depth_ ? Action::kDeliver : Action::kIgnore);
+  begin_item(i, level_ == item_depth_ ? Action::kDeliver : Action::kIgnore);
   if (c == '"') return begin_string(i);
-  scalar_ = c != '{' && c != '[';
+  in_unquoted_scalar_ = c != '{' && c != '[';
   return i;
 }
 
 void MemberSplitter::begin_item(std::size_t i, Action action) {
   state_ = State::kItem;
   action_ = action;
-  scalar_ = false;
+  in_unquoted_scalar_ = false;
   value_depth_ = 0;
   last_key_is_name_map_ = false;
   in_name_map_ = false;
   partial_item_.clear();
-  from_ = i;
+  value_start_ = i;
   recovery_key_end_ = -1;
 }
 
 std::size_t MemberSplitter::read_value(std::string_view chunk, std::size_t i) {
-  if (scalar_) return read_scalar(chunk, i);
+  if (in_unquoted_scalar_) return read_scalar(chunk, i);
   while (i < chunk.size()) {
     if (in_string_) {
       i = skip_string(chunk, i);
       if (in_string_) return i;
-      note_string(chunk, i - 1);
+      remember_if_recovery_key(chunk, i - 1);
       if (state_ == State::kItem && value_depth_ == 0) {
         end_value(chunk, i);
         return i;
       }
     }
-    while (i < chunk.size() && !is(kStructural, chunk[i])) ++i;
+    while (i < chunk.size() && !is_in_char_set(kStructural, chunk[i])) ++i;
     if (i == chunk.size()) return i;
     const char c = chunk[i];
     if (c == '"') {
       i = begin_string(i);
       continue;
     }
-    if (c == '{' && starts_member(chunk, i)) resume_at(i);
+    if (c == '{' && follows_recovery_key(chunk, i)) resume_at(i);
     if (state_ == State::kItem) {
       if (c == '{' || c == '[') {
-        open(c == '[');
-      } else if (!close(c == ']', i)) {
+        open_bracket(c == '[');
+      } else if (!close_bracket(c == ']', i)) {
         return i;
       } else if (value_depth_ == 0) {
         end_value(chunk, i + 1);
@@ -232,17 +234,17 @@ std::size_t MemberSplitter::read_value(std::string_view chunk, std::size_t i) {
 }
 
 std::size_t MemberSplitter::read_scalar(std::string_view chunk, std::size_t i) {
-  while (i < chunk.size() && !is(kScalarEnd, chunk[i])) ++i;
+  while (i < chunk.size() && !is_in_char_set(kScalarEnd, chunk[i])) ++i;
   if (i < chunk.size()) end_value(chunk, i);
   return i;
 }
 
 void MemberSplitter::end_value(std::string_view chunk, std::size_t end) {
   state_ = State::kAfter;
-  scalar_ = false;
+  in_unquoted_scalar_ = false;
   if (action_ == Action::kDiscard) return report_skipped();
   if (action_ != Action::kDeliver) return;
-  auto item = chunk.substr(from_, end - from_);
+  auto item = chunk.substr(value_start_, end - value_start_);
   if (partial_item_.size() + item.size() > max_item_bytes_) {
     ++skipped_;
     return report_skipped();
@@ -251,13 +253,13 @@ void MemberSplitter::end_value(std::string_view chunk, std::size_t end) {
     append_up_to_limit(partial_item_, item, max_item_bytes_);
     item = partial_item_;
   }
-  if (auto result = sink_(path_, item); result.has_error()) failed_ = result.error();
+  if (auto result = sink_(path_, item); result.has_error()) fatal_error_ = result.error();
 }
 
-void MemberSplitter::open(bool array) {
+void MemberSplitter::open_bracket(bool array) {
   if (value_depth_ < kMaxValueDepth) {
     const auto bit = std::uint64_t{1} << value_depth_;
-    arrays_ = array ? arrays_ | bit : arrays_ & ~bit;
+    array_level_bits_ = array ? array_level_bits_ | bit : array_level_bits_ & ~bit;
   } else if (action_ == Action::kDeliver) {  // Skip a JSON member that is nested too deeply to parse.
     action_ = Action::kDiscard;
     ++skipped_;
@@ -265,14 +267,14 @@ void MemberSplitter::open(bool array) {
   if (++value_depth_ == 2) in_name_map_ = last_key_is_name_map_;
 }
 
-bool MemberSplitter::close(bool array, std::size_t i) {
+bool MemberSplitter::close_bracket(bool array, std::size_t i) {
   --value_depth_;
-  if (value_depth_ >= kMaxValueDepth || ((arrays_ >> value_depth_) & 1) == (array ? 1U : 0U)) return true;
+  if (value_depth_ >= kMaxValueDepth || ((array_level_bits_ >> value_depth_) & 1) == (array ? 1U : 0U)) return true;
   syntax_error(i, array ? "']' closes an object" : "'}' closes an array");
   return false;
 }
 
-void MemberSplitter::end_level() { state_ = --level_ == 0 ? State::kDone : State::kAfter; }
+void MemberSplitter::close_parent_object() { state_ = --level_ == 0 ? State::kDone : State::kAfter; }
 
 // Passes the path of a skipped JSON member to the callback. Call only after the member's closing bracket, because an
 // unclosed member may contain the members that follow it.
@@ -280,28 +282,28 @@ void MemberSplitter::report_skipped() {
   if (on_skipped_) on_skipped_(path_);
 }
 
-void MemberSplitter::note_string(std::string_view chunk, std::size_t end) {
+void MemberSplitter::remember_if_recovery_key(std::string_view chunk, std::size_t end) {
   if (resync_.key_prefixes.empty()) return;
   const auto text = string_text(chunk, end);
   if (value_depth_ == 1) last_key_is_name_map_ = text == resync_.name_map_member;
-  if (text.size() >= kMaxKeyBytes || !has_prefix(text)) return;
-  if (!string_split_) key_.assign(text);
+  if (text.size() >= kMaxKeyBytes || !has_recovery_prefix(text)) return;
+  if (!string_spans_chunks_) key_.assign(text);
   recovery_key_end_ = offset_ + static_cast<std::int64_t>(end);
 }
 
 // Returns true if the '{' at offset `i` follows a key, such as a topic name, at which parsing can resume after
 // malformed JSON.
-bool MemberSplitter::starts_member(std::string_view chunk, std::size_t i) const {
+bool MemberSplitter::follows_recovery_key(std::string_view chunk, std::size_t i) const {
   if (recovery_key_end_ < 0 || recovery_key_end_ + 2 != offset_ + static_cast<std::int64_t>(i)) return false;
   if ((i > 0 ? chunk[i - 1] : last_byte_) != ':') return false;
   const bool is_user_chosen_key =
-      state_ == State::kItem && value_depth_ == 2 && in_name_map_ && has_prefix(path_.back());
+      state_ == State::kItem && value_depth_ == 2 && in_name_map_ && has_recovery_prefix(path_.back());
   return !is_user_chosen_key;
 }
 
-bool MemberSplitter::has_prefix(std::string_view text) const {
+bool MemberSplitter::has_recovery_prefix(std::string_view text) const {
   // Fast path: the first byte of most strings matches none of the key prefixes.
-  if (text.empty() || !is(prefix_starts_, text.front())) return false;
+  if (text.empty() || !is_in_char_set(prefix_first_bytes_, text.front())) return false;
   const auto& prefixes = resync_.key_prefixes;
   return std::any_of(prefixes.begin(), prefixes.end(), [text](const auto& prefix) { return text.starts_with(prefix); });
 }
@@ -312,18 +314,18 @@ void MemberSplitter::resume_at(std::size_t i) {
   if (!counted) ++skipped_;
   for (auto& key : path_) key.clear();
   path_.back() = key_;
-  level_ = depth_;
+  level_ = item_depth_;
   begin_item(i, Action::kDeliver);
 }
 
 void MemberSplitter::buffer_remainder(std::string_view chunk) {
   if (in_string_) {
-    if (!string_split_) key_.clear();
-    string_split_ = true;
-    append_up_to_limit(key_, chunk.substr(std::min(string_from_, chunk.size())), kMaxKeyBytes);
+    if (!string_spans_chunks_) key_.clear();
+    string_spans_chunks_ = true;
+    append_up_to_limit(key_, chunk.substr(std::min(string_start_, chunk.size())), kMaxKeyBytes);
   }
   if (state_ != State::kItem || action_ != Action::kDeliver) return;
-  const auto part = chunk.substr(from_);
+  const auto part = chunk.substr(value_start_);
   if (partial_item_.size() + part.size() > max_item_bytes_) {
     action_ = Action::kDiscard;
     ++skipped_;
@@ -334,11 +336,11 @@ void MemberSplitter::buffer_remainder(std::string_view chunk) {
 }
 
 std::size_t MemberSplitter::syntax_error(std::size_t i, const char* what) {
-  auto text = at_byte(i, what);
+  auto text = message_with_offset(i, what);
   const bool counted = state_ == State::kItem && action_ == Action::kDiscard;
   if (!counted) ++skipped_;
   if (resync_.key_prefixes.empty()) {
-    failed_ = Error{Errc::kMalformed, std::move(text)};
+    fatal_error_ = Error{Errc::kMalformed, std::move(text)};
     return i;
   }
   resync_reason_ = std::move(text);
@@ -347,7 +349,7 @@ std::size_t MemberSplitter::syntax_error(std::size_t i, const char* what) {
   return i;
 }
 
-std::string MemberSplitter::at_byte(std::size_t i, const char* what) const {
+std::string MemberSplitter::message_with_offset(std::size_t i, const char* what) const {
   return "byte " + std::to_string(offset_ + static_cast<std::int64_t>(i)) + ": " + what;
 }
 

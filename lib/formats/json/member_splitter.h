@@ -61,11 +61,14 @@ class MemberSplitter {
   std::size_t item_buffer_capacity() const { return partial_item_.capacity(); }
 
  private:
+  // What the splitter expects next, or is reading. kAfter expects ',' or '}' after a value. kResyncing searches for the
+  // next member after a syntax error.
   enum class State : std::uint8_t { kStart, kFirstKey, kKey, kInKey, kColon, kValue, kItem, kAfter, kResyncing, kDone };
   // What to do with the current JSON value: pass it to the callback, drop it and count it as skipped, or drop it
   // without counting it.
   enum class Action : std::uint8_t { kDeliver, kDiscard, kIgnore };
 
+  // In these functions, `i` is the current offset in `chunk`, and a returned offset is where parsing continues.
   std::size_t step(std::string_view chunk, std::size_t i);
   std::size_t begin_string(std::size_t i);
   std::size_t skip_string(std::string_view chunk, std::size_t i);
@@ -76,29 +79,29 @@ class MemberSplitter {
   std::size_t read_value(std::string_view chunk, std::size_t i);
   std::size_t read_scalar(std::string_view chunk, std::size_t i);
   void end_value(std::string_view chunk, std::size_t end);
-  void open(bool array);
-  bool close(bool array, std::size_t i);
-  void end_level();
+  void open_bracket(bool array);
+  bool close_bracket(bool array, std::size_t i);
+  void close_parent_object();
   void report_skipped();
-  void note_string(std::string_view chunk, std::size_t end);
-  bool starts_member(std::string_view chunk, std::size_t i) const;
-  bool has_prefix(std::string_view text) const;
+  void remember_if_recovery_key(std::string_view chunk, std::size_t end);
+  bool follows_recovery_key(std::string_view chunk, std::size_t i) const;
+  bool has_recovery_prefix(std::string_view text) const;
   void resume_at(std::size_t i);
   void buffer_remainder(std::string_view chunk);
   std::size_t syntax_error(std::size_t i, const char* what);
-  std::string at_byte(std::size_t i, const char* what) const;
+  std::string message_with_offset(std::size_t i, const char* what) const;
 
-  int depth_;
+  int item_depth_;
   std::size_t max_item_bytes_;
   Sink sink_;
   std::function<void(Path path)> on_skipped_;
   FastPath fast_path_;
   Resync resync_;
   // Indexed by byte value. True if one of Resync::key_prefixes starts with that byte.
-  std::array<bool, 256> prefix_starts_{};
+  std::array<bool, 256> prefix_first_bytes_{};
 
   State state_ = State::kStart;
-  std::optional<Error> failed_;
+  std::optional<Error> fatal_error_;
   std::string resync_reason_;
   int level_ = 0;                  // Number of open objects around the current value.
   std::vector<std::string> path_;  // The JSON keys that lead to the current value, outermost first.
@@ -108,23 +111,23 @@ class MemberSplitter {
 
   // Parser state for the JSON value being read.
   Action action_ = Action::kDeliver;
-  bool scalar_ = false;
+  bool in_unquoted_scalar_ = false;
   int value_depth_ = 0;
-  std::uint64_t arrays_ = 0;  // Bit N is set if nesting level N is an array.
+  std::uint64_t array_level_bits_ = 0;  // Bit N is set if nesting level N is an array.
   // True if the last key read names the JSON object with user-chosen keys, e.g. "subscriptions".
   bool last_key_is_name_map_ = false;
-  bool in_name_map_ = false;  // True while reading the JSON object with user-chosen keys, e.g. "subscriptions".
-  std::string partial_item_;  // The part of the current JSON value that arrived in earlier input chunks.
-  std::size_t from_ = 0;      // Offset at which the current JSON value starts in this input chunk.
+  bool in_name_map_ = false;     // True while reading the JSON object with user-chosen keys, e.g. "subscriptions".
+  std::string partial_item_;     // The part of the current JSON value that arrived in earlier input chunks.
+  std::size_t value_start_ = 0;  // Offset at which the current JSON value starts in this input chunk.
 
   // State of the string being read, which may be a key or a value.
   bool in_string_ = false;
-  bool escaped_ = false;
-  bool string_split_ = false;    // The string began in an earlier chunk; key_ holds that part.
-  std::size_t string_from_ = 0;  // Offset of the current string in this chunk.
-  std::string key_;              // The buffered text of a JSON key, truncated to kMaxKeyBytes.
-  // The input offset at which the last possible recovery key ends. A recovery key is a JSON key, such as a topic name,
-  // at which parsing can resume after a syntax error.
+  bool after_backslash_ = false;
+  bool string_spans_chunks_ = false;  // The string began in an earlier chunk; key_ holds that part.
+  std::size_t string_start_ = 0;      // Offset of the current string in this chunk.
+  std::string key_;                   // The buffered text of a JSON key, truncated to kMaxKeyBytes.
+  // The input offset of the closing quote of the last string that started with one of Resync::key_prefixes, such as a
+  // topic name, or -1. If `:{` follows it, splitting can resume there after malformed JSON.
   std::int64_t recovery_key_end_ = -1;
 };
 

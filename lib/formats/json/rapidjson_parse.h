@@ -27,7 +27,7 @@ class SkippingStream : public rapidjson::MemoryStream {
 
   Ch Take() {  // NOLINT(readability-identifier-naming): name required by RapidJSON
     const Ch result = MemoryStream::Take();
-    if (src_ == from_) src_ = to_;
+    if (src_ == skip_begin_) src_ = skip_end_;
     return result;
   }
 
@@ -42,14 +42,14 @@ class SkippingStream : public rapidjson::MemoryStream {
     if (open == std::string_view::npos || rest[open] != '"') return std::nullopt;
     const auto text = rest.substr(open + 1, rest.find('"', open + 1) - (open + 1));
     if (open + 1 + text.size() == rest.size() || text.find('\\') != std::string_view::npos) return std::nullopt;
-    from_ = text.data();
-    to_ = text.data() + text.size();
+    skip_begin_ = text.data();
+    skip_end_ = text.data() + text.size();
     return text;
   }
 
  private:
-  const Ch* from_ = nullptr;
-  const Ch* to_ = nullptr;
+  const Ch* skip_begin_ = nullptr;
+  const Ch* skip_end_ = nullptr;
 };
 
 // Forwards RapidJSON events to a `Sink` with the methods of SaxHandler, and limits the nesting depth.

@@ -87,7 +87,7 @@ class ShapeReader {
     if (skip_depth_ > 0) return skip_container();
     if (frames_.empty()) return push({&root_, nullptr, out_, root_.required_bits()});
     Frame& top = frames_.back();
-    const Field* field = current();
+    const Field* field = current_field();
     if (!field) return skip_container();
     if (is_decoding_struct(top) && field->kind == Kind::kMap) {
       top.missing &= ~field->bit;
@@ -104,7 +104,7 @@ class ShapeReader {
     if (skip_depth_ > 0) return skip_container();
     if (frames_.empty()) return fail("expected an object");
     Frame& top = frames_.back();
-    const Field* field = current();
+    const Field* field = current_field();
     if (requires_object_elements(top)) return fail("expected an object, got an array");
     if (!field || !is_decoding_struct(top) || field->kind != Kind::kList) return skip_container();
     top.missing &= ~field->bit;
@@ -128,7 +128,8 @@ class ShapeReader {
 
   // Returns true if the string value of the current key should be passed without copying.
   bool wants_text_in_place() const {
-    return skip_depth_ == 0 && is_decoding_struct(frames_.back()) && current() != nullptr && current()->in_place;
+    return skip_depth_ == 0 && is_decoding_struct(frames_.back()) && current_field() != nullptr &&
+           current_field()->in_place;
   }
 
   bool integer(std::int64_t value) { return scalar({.kind = Scalar::Kind::kInteger, .integer = value}); }
@@ -153,7 +154,7 @@ class ShapeReader {
   static bool requires_object_elements(const Frame& frame) {
     return !is_decoding_struct(frame) && frame.field->objects_only;
   }
-  const Field* current() const { return frames_.back().field; }
+  const Field* current_field() const { return frames_.back().field; }
 
   bool push(const Frame& frame) {
     frames_.push_back(frame);

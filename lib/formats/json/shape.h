@@ -55,6 +55,7 @@ class ShapeTable {
     void (*scalar)(void* self, const Scalar& value) = nullptr;
     // Adds one scalar element of a JSON array or object to a container in the struct `self`.
     void (*entry)(void* self, std::string_view key, const Scalar& value) = nullptr;
+    // Empties the container in the struct `self` before a JSON list or map is decoded into it.
     void (*clear)(void* self) = nullptr;
     // Returns the struct into which the next nested JSON object is decoded.
     void* (*element)(void* self, std::string_view key) = nullptr;
@@ -62,6 +63,7 @@ class ShapeTable {
     void (*done)(void* self) = nullptr;
     // Describes how to decode nested JSON objects. Must outlive the ShapeTable that holds this field.
     const ShapeTable* inner = nullptr;
+    // If true, a map value that is neither a JSON object nor null is an error instead of being ignored.
     bool objects_only = false;
     bool in_place = false;  // If true, JSON strings are passed as views into the input to avoid a copy.
     std::uint32_t bit = 0;  // This field's bit in required_bits(), or 0 if it is optional.
@@ -163,7 +165,7 @@ class Shape : public ShapeTable {
   template <auto Setter>
   Shape& set(std::string_view key, bool in_place = false) {
     add({.key = key,
-         .scalar = [](void* self, const Scalar& scalar) { Setter(of(self), scalar); },
+         .scalar = [](void* self, const Scalar& scalar) { Setter(as_target(self), scalar); },
          .in_place = in_place});
     return *this;
   }
@@ -180,7 +182,9 @@ class Shape : public ShapeTable {
   Shape& object(std::string_view key, const Shape<C>& inner) {
     add({.key = key,
          .kind = Kind::kObject,
-         .element = [](void* self, std::string_view) -> void* { return fresh(of(self).*Member); },
+         .element = [](void* self, std::string_view) -> void* {
+           return reset_and_get_address(as_target(self).*Member);
+         },
          .inner = &inner});
     return *this;
   }
@@ -199,37 +203,37 @@ class Shape : public ShapeTable {
   Shape& list(std::string_view key, const Shape<C>& inner) {
     add({.key = key,
          .kind = Kind::kList,
-         .clear = [](void* self) { (of(self).*Member).clear(); },
-         .element = [](void* self, std::string_view) -> void* { return &(of(self).*Member).emplace_back(); },
+         .clear = [](void* self) { (as_target(self).*Member).clear(); },
+         .element = [](void* self, std::string_view) -> void* { return &(as_target(self).*Member).emplace_back(); },
          .inner = &inner});
     return *this;
   }
 
-  // Decodes every object of the JSON array `key` into the same T, and stores the number of objects in the field
-  // `Count`.
+  // Decodes the JSON array `key` without storing its elements: `inner` applies each object to the enclosing T, for
+  // example to add up a field. `Count` receives the number of objects.
   template <auto Count>
   Shape& for_each(std::string_view key, const Shape<T>& inner) {
     add({.key = key,
          .kind = Kind::kList,
-         .clear = [](void* self) { of(self).*Count = 0; },
-         .element = [](void* self, std::string_view) { return ++number(of(self).*Count), self; },
+         .clear = [](void* self) { as_target(self).*Count = 0; },
+         .element = [](void* self, std::string_view) { return ++unwrap_count(as_target(self).*Count), self; },
          .inner = &inner});
     return *this;
   }
 
-  // Decodes a map of objects into a std::vector<C> and stores each key in `Name`. With `objects_only`, a value other
-  // than an object or null is an error.
+  // Decodes a JSON object such as {"sub-a": {...}, "sub-b": {...}} into the std::vector<C> `Member`, and stores each
+  // key in the element's field `Name`. With `objects_only`, a value other than an object or null is an error.
   template <auto Member, auto Name, class C>
   Shape& named(std::string_view key, const Shape<C>& inner, bool objects_only = false) {
     add({.key = key,
          .kind = Kind::kMap,
-         .clear = [](void* self) { (of(self).*Member).clear(); },
+         .clear = [](void* self) { (as_target(self).*Member).clear(); },
          .element = [](void* self, std::string_view name) -> void* {
-           auto& element = (of(self).*Member).emplace_back();
+           auto& element = (as_target(self).*Member).emplace_back();
            element.*Name = name;
            return &element;
          },
-         .done = [](void* self) { shape_detail::remove_duplicates(of(self).*Member, Name); },
+         .done = [](void* self) { shape_detail::remove_duplicates(as_target(self).*Member, Name); },
          .inner = &inner,
          .objects_only = objects_only});
     return *this;
@@ -242,9 +246,9 @@ class Shape : public ShapeTable {
          .kind = Kind::kList,
          .entry =
              [](void* self, std::string_view, const Scalar& scalar) {
-               if (const auto text = scalar.as_text()) (of(self).*Member).emplace_back(*text);
+               if (const auto text = scalar.as_text()) (as_target(self).*Member).emplace_back(*text);
              },
-         .clear = [](void* self) { (of(self).*Member).clear(); }});
+         .clear = [](void* self) { (as_target(self).*Member).clear(); }});
     return *this;
   }
 
@@ -255,28 +259,28 @@ class Shape : public ShapeTable {
          .kind = Kind::kMap,
          .entry =
              [](void* self, std::string_view name, const Scalar& scalar) {
-               if (const auto text = scalar.as_text()) (of(self).*Member)[std::string(name)] = *text;
+               if (const auto text = scalar.as_text()) (as_target(self).*Member)[std::string(name)] = *text;
              },
-         .clear = [](void* self) { (of(self).*Member).clear(); }});
+         .clear = [](void* self) { (as_target(self).*Member).clear(); }});
     return *this;
   }
 
  private:
-  static T& of(void* self) { return *static_cast<T*>(self); }
+  static T& as_target(void* self) { return *static_cast<T*>(self); }
   template <class C>
-  static C& number(C& member) {
+  static C& unwrap_count(C& member) {
     return member;
   }
   template <class C>
-  static C& number(std::optional<C>& member) {
+  static C& unwrap_count(std::optional<C>& member) {
     return *member;  // The optional is never empty: it was set when the JSON array began.
   }
   template <class C>
-  static void* fresh(C& member) {
+  static void* reset_and_get_address(C& member) {
     return &(member = C{});
   }
   template <class C>
-  static void* fresh(std::optional<C>& member) {
+  static void* reset_and_get_address(std::optional<C>& member) {
     return &member.emplace();
   }
 };

@@ -9,18 +9,18 @@ namespace {
 
 constexpr std::string_view kBlank = " \t\r";
 
-bool is_name(std::string_view text) {
+bool is_valid_metric_name(std::string_view text) {
   static const Syntax name("[[:alpha:]_:][[:alnum:]_:]*");
   return name.matches(text);
 }
 
-std::optional<double> number(std::string_view text) {
+std::optional<double> parse_sample_number(std::string_view text) {
   if (text.starts_with('+')) text.remove_prefix(1);
   return parse_number<double>(text);
 }
 
 // Parses a trimmed line of the form "name{labels} value [timestamp]". Label values may contain braces and quotes.
-std::optional<MetricSample> sample(std::string_view line) {
+std::optional<MetricSample> parse_sample_line(std::string_view line) {
   MetricSample parsed;
   auto end = line.find_first_of("{ \t");
   if (end == std::string_view::npos) return std::nullopt;
@@ -33,9 +33,10 @@ std::optional<MetricSample> sample(std::string_view line) {
   }
   const auto values = trimmed(line.substr(end));
   const auto blank = values.find_first_of(kBlank);
-  const auto value = number(values.substr(0, blank));
+  const auto value = parse_sample_number(values.substr(0, blank));
   const bool stamped = blank != std::string_view::npos;
-  if (!is_name(parsed.name) || !value || (stamped && !number(trimmed(values.substr(blank))))) return std::nullopt;
+  if (!is_valid_metric_name(parsed.name) || !value || (stamped && !parse_sample_number(trimmed(values.substr(blank)))))
+    return std::nullopt;
   parsed.value = *value;
   return parsed;
 }
@@ -46,7 +47,7 @@ std::optional<MetricSample> MetricsReader::next() {
   while (!rest_.empty()) {
     const auto line = trimmed(take_until(rest_, '\n'));
     if (line.starts_with('#')) continue;
-    if (auto parsed = sample(line)) return parsed;
+    if (auto parsed = parse_sample_line(line)) return parsed;
   }
   return std::nullopt;
 }

@@ -17,7 +17,8 @@ std::optional<std::string> decode_base64(std::string_view text) {
   const int size = EVP_DecodeBlock(reinterpret_cast<unsigned char*>(bytes.data()),
                                    reinterpret_cast<const unsigned char*>(text.data()), static_cast<int>(text.size()));
   if (size <= 0) return std::nullopt;
-  // OpenSSL decodes padding as zero bytes and accepts it anywhere. Encoding the result again detects invalid input.
+  // Drop the zero bytes that OpenSSL decodes from '=' padding. OpenSSL also accepts '=' in the middle of the text, so
+  // validate the input by encoding the result again.
   const auto unpadded_length = text.find_last_not_of('=') + 1;
   bytes.resize(unpadded_length * 3 / 4);
   if (encode_base64(bytes) != text) return std::nullopt;

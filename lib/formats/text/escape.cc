@@ -19,27 +19,27 @@ struct Range {
 };
 
 // Code points that are invisible or change how the rest of a line is displayed.
-constexpr std::array<Range, 14> kHidden{{{0x00, 0x1F},
-                                         {0x7F, 0x9F},
-                                         {0xAD, 0xAD},
-                                         {0x61C, 0x61C},
-                                         {0x115F, 0x1160},
-                                         {0x180E, 0x180E},
-                                         {0x200B, 0x200F},
-                                         {0x2028, 0x202E},
-                                         {0x2060, 0x206F},
-                                         {0x3164, 0x3164},
-                                         {0xFEFF, 0xFEFF},
-                                         {0xFFF9, 0xFFFB},
-                                         {0xE0000, 0xE0FFF},
-                                         {0xF0000, 0x10FFFF}}};
+constexpr std::array<Range, 14> kUnprintableRanges{{{0x00, 0x1F},
+                                                    {0x7F, 0x9F},
+                                                    {0xAD, 0xAD},
+                                                    {0x61C, 0x61C},
+                                                    {0x115F, 0x1160},
+                                                    {0x180E, 0x180E},
+                                                    {0x200B, 0x200F},
+                                                    {0x2028, 0x202E},
+                                                    {0x2060, 0x206F},
+                                                    {0x3164, 0x3164},
+                                                    {0xFEFF, 0xFEFF},
+                                                    {0xFFF9, 0xFFFB},
+                                                    {0xE0000, 0xE0FFF},
+                                                    {0xF0000, 0x10FFFF}}};
 
-bool is_hidden(char32_t value) {
-  return std::ranges::any_of(kHidden,
+bool is_unprintable_code_point(char32_t value) {
+  return std::ranges::any_of(kUnprintableRanges,
                              [value](const Range& range) { return range.first <= value && value <= range.last; });
 }
 
-// The characters that are escaped with a single letter, and those letters in the same order.
+// These characters are escaped as a backslash plus the character at the same index in kEscapeLetters, such as \n.
 constexpr std::u32string_view kLetterEscaped = U"\\\n\r\t";
 constexpr std::string_view kEscapeLetters = "\\nrt";
 
@@ -97,13 +97,14 @@ void append_json_escaped(std::string& out, char32_t value) {
                           : fmt::format("\\u{:04x}\\u{:04x}", 0xD7C0 + (number >> 10), 0xDC00 + (number & 0x3FF));
 }
 
-std::string escape_hidden(std::string_view text, std::u32string_view kept, void (*escape)(std::string&, char32_t)) {
+std::string escape_unprintable_except(std::string_view text, std::u32string_view kept,
+                                      void (*escape)(std::string&, char32_t)) {
   if (std::ranges::all_of(text, [](char c) { return c >= ' ' && c <= '~'; })) return std::string(text);
   std::string out;
   out.reserve(text.size());
   while (!text.empty()) {
     const auto point = first_code_point(text);
-    if (is_hidden(point.value) && kept.find(point.value) == std::u32string_view::npos) {
+    if (is_unprintable_code_point(point.value) && kept.find(point.value) == std::u32string_view::npos) {
       escape(out, point.value);
     } else {
       append_utf8(out, point.value);
@@ -115,9 +116,11 @@ std::string escape_hidden(std::string_view text, std::u32string_view kept, void 
 
 }  // namespace
 
-std::string escape_unprintable(std::string_view text) { return escape_hidden(text, U"", append_escaped); }
-std::string escape_lines(std::string_view text) { return escape_hidden(text, U"\n\t", append_escaped); }
-std::string escape_json(std::string_view json) { return escape_hidden(json, U"\n\t\r", append_json_escaped); }
+std::string escape_unprintable(std::string_view text) { return escape_unprintable_except(text, U"", append_escaped); }
+std::string escape_lines(std::string_view text) { return escape_unprintable_except(text, U"\n\t", append_escaped); }
+std::string escape_json(std::string_view json) {
+  return escape_unprintable_except(json, U"\n\t\r", append_json_escaped);
+}
 
 std::string one_line(std::string_view text) {
   constexpr std::size_t kMaxBytes = 1000;
@@ -134,7 +137,7 @@ std::string escape_name(std::string_view name) {
       fmt::format_to(std::back_inserter(out), "\\x{:02x}", static_cast<unsigned char>(name[0]));
     } else if (point.value == '\\') {
       out += "\\\\";
-    } else if (is_hidden(point.value)) {
+    } else if (is_unprintable_code_point(point.value)) {
       append_escaped(out, point.value);
     } else {
       out += name.substr(0, point.bytes);

@@ -17,8 +17,9 @@ void append_chars(std::string& out, Number number) {
 
 // Appends `number` to `out` as text. The number must be finite.
 inline void append_number(std::string& out, double number) {
-  constexpr double kExact = 9007199254740992;  // 2^53
-  if (std::trunc(number) == number && std::fabs(number) <= kExact) {
+  constexpr double kMaxExactDouble =
+      9007199254740992;  // 2^53. A double represents every integer up to this value exactly.
+  if (std::trunc(number) == number && std::fabs(number) <= kMaxExactDouble) {
     append_chars(out, static_cast<std::int64_t>(number));
   } else {
     append_chars(out, number);
