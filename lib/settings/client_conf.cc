@@ -20,7 +20,7 @@ struct Property {
   std::string value;
   int line = 0;
 
-  bool is(const char* word) const { return strcasecmp(value.c_str(), word) == 0; }
+  bool equals_ignoring_case(const char* word) const { return strcasecmp(value.c_str(), word) == 0; }
 };
 
 std::string strip(std::string_view text) {
@@ -167,7 +167,7 @@ Result<Cluster> parse_client_conf(std::string_view text, const std::string& path
   if (const auto valid = check_broker_url(cluster.url); !valid && !cluster.url.empty())
     return invalid(url_key, valid.error().text());
 
-  if (properties["useKeyStoreTls"].is("true")) {
+  if (properties["useKeyStoreTls"].equals_ignoring_case("true")) {
     return invalid("useKeyStoreTls",
                    "Java key stores are not supported; export the CA with `keytool -list -rfc -keystore FILE > ca.crt` "
                    "and use tlsTrustCertsFilePath=ca.crt instead");
@@ -175,10 +175,11 @@ Result<Cluster> parse_client_conf(std::string_view text, const std::string& path
   cluster.tls.ca_file = properties["tlsTrustCertsFilePath"].value;
   cluster.tls.cert_file = properties["tlsCertificateFilePath"].value;
   cluster.tls.key_file = properties["tlsKeyFilePath"].value;
-  cluster.tls.verify = !properties["tlsAllowInsecureConnection"].is("true");
+  cluster.tls.verify = !properties["tlsAllowInsecureConnection"].equals_ignoring_case("true");
   // Pulsar's default client.conf disables host name verification. Honor that only with a custom CA file, because with
   // the system's CAs any public website's certificate would be accepted.
-  cluster.tls.verify_hostname = cluster.tls.ca_file.empty() || !properties["tlsEnableHostnameVerification"].is("false");
+  cluster.tls.verify_hostname =
+      cluster.tls.ca_file.empty() || !properties["tlsEnableHostnameVerification"].equals_ignoring_case("false");
 
   const auto& class_name = properties["authPlugin"].value;
   const auto plugin = class_name.substr(class_name.rfind('.') + 1);

@@ -36,7 +36,8 @@ struct Key {
   std::function<std::string(Settings, const Index&)> get;
   // Appends an error, prefixed with the key name, for each value of this key that is invalid or missing.
   std::function<void(const Settings&, std::vector<Error>&)> check;
-  // True if `text` holds a secret. --set refuses it, because process lists and printed commands show the command line.
+  // Returns true if the value `text` is a secret. --set rejects such a value, because other users can see command
+  // lines.
   std::function<bool(std::string_view text)> is_secret = [](std::string_view) { return false; };
 };
 

@@ -42,26 +42,26 @@ struct Location {
   }
 };
 
-const char* kind_of(const YAML::Node& node) {
+const char* describe_node_type(const YAML::Node& node) {
   if (node.IsMap()) return "a mapping";
   if (node.IsSequence()) return "a list";
   return node.IsScalar() ? "a single value" : "an empty value";
 }
 
 // Fills Settings from a YAML tree. Continues after an error so that all errors are reported together.
-class Reader {
+class YamlSettingsReader {
  public:
-  Reader(const std::string& name, ValidationErrors& errors) : name_(name), errors_(errors) {}
+  YamlSettingsReader(const std::string& name, ValidationErrors& errors) : config_file_name_(name), errors_(errors) {}
 
   Result<Settings> read_document(const YAML::Node& top) {
     if (!top.IsMap()) return error(top.Mark(), expected_mapping_message(top, Location{}));
-    read_group(top, Location{});
+    read_yaml_mapping(top, Location{});
     return std::move(settings_);
   }
 
   Error error(const YAML::Mark& mark, const std::string& text) const {
-    if (mark.is_null()) return {Errc::kConfig, fmt::format("{}: {}", name_, text)};
-    return {Errc::kConfig, fmt::format("{}:{}:{}: {}", name_, mark.line + 1, mark.column + 1, text)};
+    if (mark.is_null()) return {Errc::kConfig, fmt::format("{}: {}", config_file_name_, text)};
+    return {Errc::kConfig, fmt::format("{}:{}:{}: {}", config_file_name_, mark.line + 1, mark.column + 1, text)};
   }
 
  private:
@@ -76,18 +76,19 @@ class Reader {
     if (const auto* key = find_key(location.path); key != nullptr) return read_value(node, location, *key, mark);
     if (node.IsNull()) return;  // An empty section keeps its defaults.
     if (children(location.path).front() == "[]") return read_list(node, location);
-    read_group(node, location);
+    read_yaml_mapping(node, location);
   }
 
   void read_value(const YAML::Node& node, const Location& location, const Key& key, const YAML::Mark& mark) {
-    ++values_;
+    ++values_read_;
     if (node.IsNull())
       return add_error(mark, location.text(), location.text() + " has no value; set one or remove the key");
     if (!node.IsScalar()) {
-      return add_error(node.Mark(), location.text(),
-                       fmt::format("{} must be a single value ({}), not {}", location.text(), key.kind, kind_of(node)));
+      return add_error(
+          node.Mark(), location.text(),
+          fmt::format("{} must be a single value ({}), not {}", location.text(), key.kind, describe_node_type(node)));
     }
-    if (auto valid = key.set(settings_, location.index, resolved(key, node.Scalar())); !valid) {
+    if (auto valid = key.set(settings_, location.index, resolve_if_file_path(key, node.Scalar())); !valid) {
       add_error(node.Mark(), location.text(), valid.error().at(location.text()).text());
     }
   }
@@ -95,26 +96,27 @@ class Reader {
   // If `key` holds a file path, resolves `value` against the configuration file's directory, as Prometheus does.
   // tidemark-cleanup then finds the same file from any working directory. Returns `value` unchanged if the
   // configuration comes from a pipe, or if the path is invalid, so that validation reports it.
-  std::string resolved(const Key& key, const std::string& value) const {
+  std::string resolve_if_file_path(const Key& key, const std::string& value) const {
     const bool is_path =
         (key.path.ends_with("_file") || key.path.ends_with(".files[]")) && !value.empty() && check_file_path(value);
-    if (std::error_code ignored; !is_path || !std::filesystem::is_regular_file(name_, ignored)) return value;
-    return std::filesystem::path(name_).parent_path() / value;
+    if (std::error_code ignored; !is_path || !std::filesystem::is_regular_file(config_file_name_, ignored))
+      return value;
+    return std::filesystem::path(config_file_name_).parent_path() / value;
   }
 
   void read_list(const YAML::Node& node, const Location& location) {
     if (!node.IsSequence()) {
-      return add_error(
-          node.Mark(), location.text(),
-          fmt::format("{} must be a list (start each entry with '- '), not {}", location.text(), kind_of(node)));
+      return add_error(node.Mark(), location.text(),
+                       fmt::format("{} must be a list (start each entry with '- '), not {}", location.text(),
+                                   describe_node_type(node)));
     }
     std::size_t number = 0;
     for (const auto& entry : node) {
       const auto inner = location.entry(number++);
-      const auto values = values_;
+      const auto values = values_read_;
       const auto error_count = error_count_;
       read(entry, inner, entry.Mark());
-      if (values_ > values) continue;
+      if (values_read_ > values) continue;
       if (error_count_ == error_count) {
         add_error(entry.Mark(), inner.text(), inner.text() + " is empty; complete or remove the entry");
       }
@@ -124,10 +126,10 @@ class Reader {
 
   static std::string expected_mapping_message(const YAML::Node& node, const Location& location) {
     return fmt::format("{} must be a mapping of keys (such as '{}: ...'), not {}", location.text(),
-                       children(location.path).front(), kind_of(node));
+                       children(location.path).front(), describe_node_type(node));
   }
 
-  void read_group(const YAML::Node& node, const Location& location) {
+  void read_yaml_mapping(const YAML::Node& node, const Location& location) {
     if (!node.IsMap()) return add_error(node.Mark(), location.text(), expected_mapping_message(node, location));
     const auto names = children(location.path);
     std::map<std::string, int> lines;  // Line number of each key, for reporting duplicates.
@@ -138,13 +140,14 @@ class Reader {
                    const std::vector<std::string>& names, std::map<std::string, int>& lines) {
     if (!key.IsScalar())
       return add_error(key.Mark(), display_path(location.path, location.index),
-                       "a key must be a string, not " + std::string(kind_of(key)));
+                       "a key must be a string, not " + std::string(describe_node_type(key)));
     const auto& name = key.Scalar();
     const bool is_header = names.front() == kAnyHeader;
     if (const auto valid = is_header ? check_header_name(name) : Result<void>{}; !valid)
       return add_error(key.Mark(), location.text(), valid.error().at(location.text()).text());
     const bool known = is_header || (name != "[]" && std::find(names.begin(), names.end(), name) != names.end());
-    // An unknown key may be a misspelled required key, so suppress further errors for this section.
+    // Report the unknown key and suppress later errors about its section. Otherwise a misspelled `url` would also be
+    // reported as a missing `url`.
     if (!known) {
       return add_error(key.Mark(), display_path(location.path, location.index),
                        unknown_key(location.path, location.index, name).text());
@@ -158,9 +161,9 @@ class Reader {
     read(value, inner, key.Mark());
   }
 
-  std::string name_;
+  std::string config_file_name_;
   Settings settings_;
-  std::size_t values_ = 0;  // Number of configuration values read so far, used to detect empty list entries.
+  std::size_t values_read_ = 0;  // Number of configuration values read so far, used to detect empty list entries.
   std::size_t error_count_ = 0;
   ValidationErrors& errors_;
 };
@@ -211,7 +214,7 @@ YAML::Mark find_tab(const std::string& text) {
 // Parses `text`. Returns kConfig if it is not a single YAML mapping, and adds errors about individual keys to `errors`.
 // Messages start with "NAME:LINE:COLUMN".
 Result<Settings> read_yaml(const std::string& text, const std::string& name, ValidationErrors& errors) {
-  Reader reader(name, errors);
+  YamlSettingsReader reader(name, errors);
   try {
     const auto starts = find_documents(text);
     if (starts.size() > 1)
@@ -252,7 +255,7 @@ std::string find_location(const std::string& text, const std::string& key) {
 
 constexpr std::size_t kMaxFileBytes = 1 << 20;
 
-Error last_error(const std::string& path) {
+Error read_error_from_errno(const std::string& path) {
   const auto why = std::generic_category().message(errno);
   return {Errc::kIo, fmt::format("{}: cannot read the configuration file: {}", path, why)};
 }
@@ -264,10 +267,10 @@ Result<std::string> read_file(const std::string& path) {
     return Error{Errc::kIo, path + ": is a directory; pass a YAML file to --config"};
   }
   const std::unique_ptr<std::FILE, int (*)(std::FILE*)> file(std::fopen(path.c_str(), "rb"), &std::fclose);
-  if (!file) return last_error(path);
+  if (!file) return read_error_from_errno(path);
   std::string text(kMaxFileBytes + 1, '\0');
   text.resize(std::fread(text.data(), 1, text.size(), file.get()));
-  if (std::ferror(file.get()) != 0) return last_error(path);
+  if (std::ferror(file.get()) != 0) return read_error_from_errno(path);
   return text;
 }
 

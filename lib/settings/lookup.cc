@@ -14,7 +14,7 @@ namespace tidemark::settings {
 namespace {
 
 // Splits a key path such as "clusters[].url" into "clusters", "[]" and "url".
-std::vector<std::string_view> parts_of(std::string_view path) {
+std::vector<std::string_view> split_key_path(std::string_view path) {
   std::vector<std::string_view> parts;
   while (!path.empty()) {
     if (path.front() == '.') path.remove_prefix(1);
@@ -34,7 +34,7 @@ std::string file_key_for_secret(std::string_view name) {
   return {};
 }
 
-bool is_plain(std::string_view name) {
+bool looks_like_key_name(std::string_view name) {
   static const Syntax key_name("[a-z0-9_-]{0,32}");
   return key_name.matches(name);
 }
@@ -42,7 +42,7 @@ bool is_plain(std::string_view name) {
 // Returns the path of a key with this name in any section. A match usually means the YAML is wrongly indented.
 std::string find_in_any_section(std::string_view name) {
   for (const auto& key : keys()) {
-    const auto parts = parts_of(key.path);
+    const auto parts = split_key_path(key.path);
     const auto found = std::find(parts.begin(), parts.end(), name);
     if (found == parts.end()) continue;
     return key.path.substr(0, static_cast<std::size_t>(found->data() - key.path.data()) + name.size());
@@ -58,10 +58,10 @@ const Key* find_key(std::string_view path) {
 }
 
 std::vector<std::string> children(std::string_view group) {
-  const auto above = parts_of(group);
+  const auto above = split_key_path(group);
   std::vector<std::string> names;
   for (const auto& key : keys()) {
-    const auto parts = parts_of(key.path);
+    const auto parts = split_key_path(key.path);
     if (parts.size() <= above.size() || !std::equal(above.begin(), above.end(), parts.begin())) continue;
     const std::string name(parts[above.size()]);
     if (std::find(names.begin(), names.end(), name) == names.end()) names.push_back(name);
@@ -72,7 +72,7 @@ std::vector<std::string> children(std::string_view group) {
 std::string display_path(std::string_view path, const Index& index) {
   std::string text;
   std::size_t depth = 0;
-  for (const auto part : parts_of(path)) {
+  for (const auto part : split_key_path(path)) {
     if (!text.empty()) text += '.';
     if (part == "[]") {
       text += std::to_string(index.entries.at(depth++));
@@ -88,7 +88,7 @@ Error unknown_key(std::string_view group, const Index& index, std::string_view n
   const auto location = display_path(group, index);
   const auto list = fmt::format("valid keys: {}", fmt::join(known, ", "));
   const bool near_secrets = group.find("auth") != std::string_view::npos;
-  if ((near_secrets && !is_plain(name)) || group.ends_with(kAnyHeader)) {
+  if ((near_secrets && !looks_like_key_name(name)) || group.ends_with(kAnyHeader)) {
     return {Errc::kConfig,
             fmt::format("unknown key in '{}' (not shown because it may be a secret); {}", location, list)};
   }

@@ -25,6 +25,7 @@ enum class Mode {
 
 enum class Compression { kNone, kGzip };
 
+// HTTP basic authentication.
 struct Basic {
   bool operator==(const Basic&) const = default;
 
@@ -96,11 +97,13 @@ struct Cluster {
   Tls tls;
   std::string proxy_url;  // Can contain a password. Never log it.
   Bookies bookies;
-  std::string prometheus_selector;  // PromQL label matchers, separated by commas.
+  // PromQL label matchers that select this cluster's brokers and bookies in Prometheus, such as env="prod".
+  std::string prometheus_selector;
 };
 
 struct Poll {
   Duration interval = std::chrono::seconds{60};
+  // How often to list the brokers, namespaces, policies and topics.
   Duration topology_interval = std::chrono::minutes{10};
   std::optional<double> topic_requests_per_second;     // Rate limit per broker. Empty means "auto".
   std::optional<double> metadata_requests_per_second;  // Rate limit per cluster. Empty means "auto".
@@ -110,9 +113,11 @@ struct Poll {
   Duration broker_stats_timeout = std::chrono::minutes{5};
   std::int64_t max_response_bytes = 64LL << 20;
   Compression compression = Compression::kNone;
+  // If true, unloaded topics are loaded to get exact stats, which resets their last-activity timestamps.
   bool load_topics = false;
   bool skip_unloaded_namespaces = false;
   bool remember_consumers = true;  // Keep the identity of each subscription's last consumer.
+  // Fraction of topic_requests_per_second that is used to inspect topics that look healthy.
   double healthy_sample_ratio = 0.02;
   Duration ledger_list_interval{0};  // How often to list all BookKeeper ledgers to find orphaned ones; 0 means never.
 };
@@ -138,24 +143,33 @@ struct Detect {
   Duration abandoned_after = std::chrono::hours{8 * 24};
   Overrides overrides;
   Duration stuck_after = std::chrono::minutes{30};
+  // Like stuck_after, for the broker's own cursors.
   Duration internal_stuck_after = std::chrono::hours{24};
+  // A subscription is lagging if its backlog does not shrink for this long.
   Duration lag_window = std::chrono::minutes{30};
+  // The smallest backlog that counts as lag, measured as the time that producers take to publish it.
   Duration lag_floor = std::chrono::minutes{10};
+  // When learning a periodic job's schedule, activity with gaps shorter than this counts as one run.
   Duration rhythm_merge = std::chrono::hours{1};
+  // The period over which a growing number of subscriptions is detected.
   Duration growth_window = std::chrono::hours{7 * 24};
+  // How much disk usage history is kept.
   Duration disk_window = std::chrono::hours{14 * 24};
+  // The period over which to measure disk growth that no topic explains.
   Duration disk_min_history = std::chrono::hours{3 * 24};
+  // Topic storage that no cursor pins is reported only from this size.
   std::int64_t held_min_bytes = 1LL << 30;
 };
 
-// Classifies subscriptions by name. Entries are tried in order, before the built-in patterns.
+// Says which kind of client (`origin`, such as "batch_job") creates the subscriptions whose names match `pattern`.
+// These rules are tried in order, before the built-in patterns.
 struct Origin {
   std::string pattern;
   std::string origin;
 };
 
-// The regular expressions that assign owners and silence findings may match any part of the text
-// "persistent://tenant/namespace/topic [subscription]".
+// Assigns an owner, such as a team, to matching subscriptions. Here and in Silence, `pattern` is a regular expression
+// that may match any part of "persistent://tenant/namespace/topic [subscription]".
 struct Owner {
   std::string pattern;
   std::string owner;
@@ -186,7 +200,7 @@ struct Restore {
   std::string prometheus_url;
   Duration timeout = std::chrono::seconds{15};
   Duration interval = std::chrono::minutes{5};
-  Auth auth;  // Cluster credentials are never sent to Prometheus.
+  Auth auth;  // Credentials for Prometheus. The Pulsar cluster's credentials are never sent there.
   Tls tls;
   std::string proxy_url;  // Can contain a password. Never log it.
   HttpHeaders http_headers;

@@ -13,7 +13,7 @@ constexpr std::size_t kMinPrefixLength = 3;
 constexpr std::size_t kMaxQuoteLength = 60;
 
 // Returns the edit distance, counting a swap of adjacent characters as one edit (optimal string alignment).
-std::size_t distance(std::string_view a, std::string_view b) {
+std::size_t edit_distance(std::string_view a, std::string_view b) {
   std::vector<std::vector<std::size_t>> cost(a.size() + 1, std::vector<std::size_t>(b.size() + 1));
   for (std::size_t i = 0; i <= a.size(); ++i) cost[i][0] = i;
   for (std::size_t j = 0; j <= b.size(); ++j) cost[0][j] = j;
@@ -36,7 +36,7 @@ std::optional<std::string> nearest(std::string_view text, const std::vector<std:
   const std::string* best = nullptr;
   std::size_t best_distance = std::max<std::size_t>(1, text.size() / 3) + 1;
   for (const auto& word : words) {
-    const auto steps = distance(text, word);
+    const auto steps = edit_distance(text, word);
     if (steps < best_distance && steps < word.size()) {
       best_distance = steps;
       best = &word;

@@ -21,11 +21,12 @@ namespace {
 // Collects validation errors, omitting those caused by an error that was already reported.
 class Validator {
  public:
-  explicit Validator(const ValidationErrors& before) : before_(before) {}
+  explicit Validator(const ValidationErrors& before) : earlier_errors_(before) {}
 
   // Adds an error unless one of the keys in `depends_on` is already invalid. `message` must start with a key name.
   void reject(const std::vector<std::string>& depends_on, std::string message) {
-    if (std::any_of(depends_on.begin(), depends_on.end(), [&](const auto& key) { return before_.affects(key); }))
+    if (std::any_of(depends_on.begin(), depends_on.end(),
+                    [&](const auto& key) { return earlier_errors_.affects(key); }))
       return;
     found_.add(Error(Errc::kConfig, std::move(message)));
   }
@@ -35,7 +36,7 @@ class Validator {
   const ValidationErrors& found() const { return found_; }
 
  private:
-  const ValidationErrors& before_;
+  const ValidationErrors& earlier_errors_;
   ValidationErrors found_;
 };
 
@@ -65,7 +66,7 @@ void check_credentials(const Auth& auth, const Tls& tls, const std::string& loca
 
 std::string without_trailing_slashes(const std::string& url) { return url.substr(0, url.find_last_not_of('/') + 1); }
 
-void check_scope(const Cluster& cluster, const std::string& location, Validator& validator) {
+void check_mode_and_shards(const Cluster& cluster, const std::string& location, Validator& validator) {
   if (cluster.mode == Mode::kSidecar && !cluster.bookies.urls.empty()) {
     validator.reject(
         {location + ".mode"},
@@ -82,7 +83,8 @@ void check_scope(const Cluster& cluster, const std::string& location, Validator&
   }
 }
 
-// Multiple clusters need explicit, unique names. Their self-reported names could collide and mix their metrics.
+// Validates the `clusters` list. With several clusters, each needs a unique `name`, because the names that the clusters
+// report could be equal, which would mix their metrics.
 void check_clusters(const Settings& settings, Validator& validator) {
   if (settings.clusters.empty()) {
     return validator.reject({"clusters"},
@@ -94,7 +96,7 @@ void check_clusters(const Settings& settings, Validator& validator) {
     const auto& cluster = settings.clusters[i];
     const auto location = fmt::format("clusters.{}", i);
     check_credentials(cluster.auth, cluster.tls, location, validator);
-    check_scope(cluster, location, validator);
+    check_mode_and_shards(cluster, location, validator);
     const auto [same_url, new_url] = urls.emplace(without_trailing_slashes(cluster.url), location);
     if (!new_url && !cluster.url.empty()) {
       validator.reject({location + ".url"},
@@ -147,8 +149,8 @@ Result<void> validate(const Settings& settings, const ValidationErrors& before) 
     validator.reject({"detect.disk_min_history", "detect.disk_window"},
                      "detect.disk_min_history: must not exceed 'detect.disk_window'");
   }
-  // A fixed number of disk usage samples covers disk_window. 1/20 of the window holds about ten of them, which is just
-  // enough to measure disk growth over disk_min_history.
+  // Require disk_min_history to span about ten disk usage samples, the fewest from which growth can be measured. A
+  // fixed number of samples is spread over disk_window, and ten of them span about 1/20 of it.
   const auto minimum = settings.detect.disk_window / 20;
   if (settings.detect.disk_min_history < minimum) {
     validator.reject({"detect.disk_min_history", "detect.disk_window"},

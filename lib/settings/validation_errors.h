@@ -16,37 +16,37 @@ class ValidationErrors {
  public:
   // Records an error. `key`, e.g. "clusters.0.url", marks that key and everything under it as invalid.
   void add(Error error, std::string key = {}) {
-    list_.push_back(std::move(error));
-    if (!key.empty()) keys_.push_back(std::move(key));
+    recorded_errors_.push_back(std::move(error));
+    if (!key.empty()) invalid_keys_.push_back(std::move(key));
   }
 
   // Returns true if an error was recorded for `key`, one of its parents or one of its children.
   bool affects(std::string_view key) const {
-    return std::any_of(keys_.begin(), keys_.end(), [key](const std::string& invalid) {
-      return key == invalid || is_in(invalid, key) || is_in(key, invalid);
+    return std::any_of(invalid_keys_.begin(), invalid_keys_.end(), [key](const std::string& invalid) {
+      return key == invalid || is_parent_key(invalid, key) || is_parent_key(key, invalid);
     });
   }
 
-  bool empty() const { return list_.empty(); }
+  bool empty() const { return recorded_errors_.empty(); }
 
   // Combines the first 20 errors into one kConfig error with a line for each.
   Error all() const {
     constexpr std::size_t kMaxShown = 20;
     std::string text;
-    for (std::size_t i = 0; i < std::min(list_.size(), kMaxShown); ++i) {
-      text += fmt::format("{}{}", i > 0 ? "\n" : "", list_[i].text());
+    for (std::size_t i = 0; i < std::min(recorded_errors_.size(), kMaxShown); ++i) {
+      text += fmt::format("{}{}", i > 0 ? "\n" : "", recorded_errors_[i].text());
     }
-    if (list_.size() > kMaxShown) text += fmt::format("\nand {} more", list_.size() - kMaxShown);
+    if (recorded_errors_.size() > kMaxShown) text += fmt::format("\nand {} more", recorded_errors_.size() - kMaxShown);
     return {Errc::kConfig, text};
   }
 
  private:
-  static bool is_in(std::string_view group, std::string_view key) {
+  static bool is_parent_key(std::string_view group, std::string_view key) {
     return key.size() > group.size() && key.starts_with(group) && key[group.size()] == '.';
   }
 
-  std::vector<Error> list_;
-  std::vector<std::string> keys_;
+  std::vector<Error> recorded_errors_;
+  std::vector<std::string> invalid_keys_;
 };
 
 }  // namespace tidemark::settings

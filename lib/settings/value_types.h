@@ -22,7 +22,7 @@
 
 namespace tidemark::settings {
 
-// A string validated by `test`. An empty string is accepted unless the key is required.
+// The type of a string setting, which the function `test` validates. It may be empty unless `required` is true.
 struct Text {
   using Test = Result<void> (*)(std::string_view);
   Test test;
@@ -133,7 +133,7 @@ using Size = Ranged<std::int64_t>;
 using IntegerRange = Ranged<int>;
 using Real = Ranged<double>;
 
-// A duration in `range` that has no default.
+// The type of a duration setting that has no default, so the user must set it to a value in `range`.
 struct RequiredDuration {
   DurationRange range;
 
