@@ -22,13 +22,13 @@ namespace {
 
 using pulsar::Endpoint;
 
-std::string raw_text(std::string_view raw) {
+std::string unescape_or_keep(std::string_view raw) {
   auto text = formats::unescape_json(raw);
   return text ? std::move(*text) : std::string(raw);
 }
 
 // Replaces the directory in a disk usage metric name, for example "_data_ledgers" with "dir_1".
-std::string metric_name(std::string_view name, AnonymousNames& names) {
+std::string anonymize_metric_name(std::string_view name, AnonymousNames& names) {
   constexpr std::string_view kUsage = "_usage";
   static const Syntax disk_usage("bookie_(?:ledger_|index_)?dir_(.+)_usage");
   const auto dir = disk_usage.capture(name);
@@ -37,7 +37,7 @@ std::string metric_name(std::string_view name, AnonymousNames& names) {
   return std::string(prefix) + names.replace(NameKind::kDirectory, dir) + std::string(kUsage);
 }
 
-std::string metric_labels(std::string_view labels) {
+std::string allowed_metric_labels(std::string_view labels) {
   constexpr std::array<std::string_view, 4> kAllowedLabels{"quantile", "success", "le", "journalIndex"};
   std::string kept;
   for (const auto name : kAllowedLabels) {
@@ -63,9 +63,9 @@ std::string managed_ledger(std::string_view topic) {
   return std::string(name->ns) + "/persistent/" + std::string(name->local);
 }
 
-std::string schema(std::string_view topic) { return std::string(topic.substr(topic.find("://") + 3)); }
+std::string schema_id_of_topic(std::string_view topic) { return std::string(topic.substr(topic.find("://") + 3)); }
 
-void write_tags(JsonWriter& json, const model::StoredLedger& ledger, AnonymousNames& names) {
+void write_ledger_custom_metadata(JsonWriter& json, const model::StoredLedger& ledger, AnonymousNames& names) {
   const auto tag = [&](std::string_view name, std::string_view value) {
     json.member(name, formats::encode_base64(value));
   };
@@ -82,7 +82,7 @@ void write_tags(JsonWriter& json, const model::StoredLedger& ledger, AnonymousNa
       return tag("pulsar/managed-ledger", managed_ledger(topic));
     case LedgerUse::kSchema:
       tag("component", "schema");
-      return tag("pulsar/schemaId", schema(topic));
+      return tag("pulsar/schemaId", schema_id_of_topic(topic));
     case LedgerUse::kCompacted:
       tag("component", "compacted-ledger");
       return tag("pulsar/compactedTopic", topic);
@@ -103,7 +103,7 @@ void write_ledger(JsonWriter& json, const model::StoredLedger& ledger, Anonymous
   json.member("ctime", ledger.created_ms);
   json.key("customMetadata");
   json.begin_object();
-  write_tags(json, ledger, names);
+  write_ledger_custom_metadata(json, ledger, names);
   json.end_object();
   json.end_object();
 }
@@ -133,7 +133,8 @@ std::string anonymous_metrics(std::string_view text, AnonymousNames& names) {
     if (!sample->name.starts_with("bookie_") && !sample->name.starts_with("bookkeeper_") &&
         sample->name != bookie::kStartTimeMetric)
       continue;
-    out += metric_name(sample->name, names) + metric_labels(sample->labels) + " " + metric_value(sample->value) + "\n";
+    out += anonymize_metric_name(sample->name, names) + allowed_metric_labels(sample->labels) + " " +
+           metric_value(sample->value) + "\n";
   }
   return out;
 }
@@ -164,8 +165,8 @@ std::string Anonymizer::path(std::string_view path) {
       return pulsar::scalable_topics_path(ns());
     case Endpoint::kSegmentStats:
       return pulsar::segment_stats_path(topic(), route.segment);
-    // Anonymize the namespace as a cursor name, because it is part of a function's default subscription name and both
-    // must still match on replay.
+    // A Pulsar function's default subscription is named "tenant/namespace/function". Anonymize the namespace in this
+    // path like a subscription name, so that the two still match on replay.
     case Endpoint::kFunctions:
       return pulsar::functions_path(names_.replace(NameKind::kCursor, route.ns), pulsar::requests_sinks(path));
     case Endpoint::kLedgerList: {
@@ -195,13 +196,13 @@ std::string Anonymizer::body(const model::Exchange& exchange) {
 std::string Anonymizer::broker_stats_key(std::size_t depth, std::string_view raw) {
   switch (depth) {
     case 0:
-      return names_.replace(NameKind::kNamespace, raw_text(raw));
+      return names_.replace(NameKind::kNamespace, unescape_or_keep(raw));
     case 1:
       return is_bundle(raw) ? std::string(raw) : std::string{};
     case 2:
       return is_domain(raw) ? std::string(raw) : std::string{};
     default:
-      return names_.replace(NameKind::kTopic, raw_text(raw));
+      return names_.replace(NameKind::kTopic, unescape_or_keep(raw));
   }
 }
 

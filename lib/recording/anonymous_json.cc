@@ -67,28 +67,28 @@ class JsonAnonymizer final : public formats::SaxHandler {
   bool end_array() override { return close(); }
 
   bool key(std::string_view name) override {
-    if (hidden_ > 0) return true;
-    const auto& parent = levels_.back().rule;
+    if (dropped_depth_ > 0) return true;
+    const auto& parent = open_containers_.back().rule;
     const bool is_name = parent.shape == Shape::kNames || parent.shape == Shape::kNamespaces;
     rule_ = rule_for_key(parent.shape, name);
     key_ = is_name ? names_.replace(parent.kind, name) : std::string(name);
     if (parent.shape == Shape::kDomains && !is_domain(name)) key_ = "unknown";
     return true;
   }
-  bool integer(std::int64_t v) override { return put(v); }
-  bool real(double v) override { return put(v); }
-  bool boolean(bool v) override { return put(v); }
-  bool null() override { return put(nullptr); }
+  bool integer(std::int64_t v) override { return write_if_kept(v); }
+  bool real(double v) override { return write_if_kept(v); }
+  bool boolean(bool v) override { return write_if_kept(v); }
+  bool null() override { return write_if_kept(nullptr); }
   bool text(std::string_view v) override {
     switch (rule_.strings) {
       case StringAction::kCopy:
-        return put(v);
+        return write_if_kept(v);
       case StringAction::kCopyNumbers:
-        return !is_number_or_boolean(v) || put(v);
+        return !is_number_or_boolean(v) || write_if_kept(v);
       case StringAction::kFlag:
-        return put(v == "false" ? v : "true");
+        return write_if_kept(v == "false" ? v : "true");
       case StringAction::kReplace:
-        return !is_shown() || put(names_.replace(rule_.kind, v));
+        return !is_value_kept() || write_if_kept(names_.replace(rule_.kind, v));
       case StringAction::kOmit:
         break;
     }
@@ -96,24 +96,24 @@ class JsonAnonymizer final : public formats::SaxHandler {
   }
 
  private:
-  struct Level {
+  struct OpenContainer {
     bool array = false;
     FieldRule rule;
   };
 
-  bool is_shown() const { return hidden_ == 0 && rule_.kept; }
+  bool is_value_kept() const { return dropped_depth_ == 0 && rule_.kept; }
 
   void write_key() {
-    if (!levels_.empty() && !levels_.back().array) writer_.key(key_);
+    if (!open_containers_.empty() && !open_containers_.back().array) writer_.key(key_);
   }
 
   bool open(bool array) {
-    if (!is_shown()) {
-      ++hidden_;
+    if (!is_value_kept()) {
+      ++dropped_depth_;
       return true;
     }
     write_key();
-    levels_.push_back({array, rule_});
+    open_containers_.push_back({array, rule_});
     if (array) {
       writer_.begin_array();
     } else {
@@ -123,24 +123,24 @@ class JsonAnonymizer final : public formats::SaxHandler {
   }
 
   bool close() {
-    if (hidden_ > 0) {
-      --hidden_;
+    if (dropped_depth_ > 0) {
+      --dropped_depth_;
       return true;
     }
-    if (levels_.back().array) {
+    if (open_containers_.back().array) {
       writer_.end_array();
     } else {
       writer_.end_object();
     }
-    levels_.pop_back();
+    open_containers_.pop_back();
     // All elements of a JSON array are anonymized in the same way, so restore the enclosing array's FieldRule.
-    if (!levels_.empty()) rule_ = levels_.back().rule;
+    if (!open_containers_.empty()) rule_ = open_containers_.back().rule;
     return true;
   }
 
   template <class Value>
-  bool put(const Value& value) {
-    if (!is_shown()) return true;
+  bool write_if_kept(const Value& value) {
+    if (!is_value_kept()) return true;
     write_key();
     writer_.value(value);
     return true;
@@ -148,10 +148,11 @@ class JsonAnonymizer final : public formats::SaxHandler {
 
   AnonymousNames& names_;
   formats::JsonWriter writer_;
-  std::vector<Level> levels_;  // JSON objects and arrays that enclose the current value, outermost first
-  std::string key_;            // object key of the next JSON value
-  FieldRule rule_;             // how to anonymize the next JSON value
-  int hidden_ = 0;             // nesting depth inside an omitted object or array
+  std::vector<OpenContainer>
+      open_containers_;    // JSON objects and arrays that enclose the current value, outermost first
+  std::string key_;        // object key of the next JSON value
+  FieldRule rule_;         // how to anonymize the next JSON value
+  int dropped_depth_ = 0;  // nesting depth inside an omitted object or array
 };
 
 }  // namespace

@@ -10,7 +10,7 @@ namespace tidemark::recording {
 namespace {
 
 // Fields whose string values or object keys are names that must be replaced.
-constexpr std::array<std::pair<std::string_view, FieldRule>, 18> kNamed{{
+constexpr std::array<std::pair<std::string_view, FieldRule>, 18> kFieldsWithNames{{
     {"activeConsumerName", named(NameKind::kConsumer)},
     {"allowed_clusters", named(NameKind::kCluster)},
     {"bookieId", named(NameKind::kHost)},
@@ -89,8 +89,8 @@ std::set<std::string_view> words_of(std::string_view text) {
 }  // namespace
 
 FieldRule rule_for_field(std::string_view name) {
-  const auto* at = std::ranges::find(kNamed, name, [](const auto& entry) { return entry.first; });
-  if (at != kNamed.end()) return at->second;
+  const auto* at = std::ranges::find(kFieldsWithNames, name, [](const auto& entry) { return entry.first; });
+  if (at != kFieldsWithNames.end()) return at->second;
   static const auto copied = words_of(kUnchangedFields);
   return copied.contains(name) ? kUnchanged : kDropped;
 }

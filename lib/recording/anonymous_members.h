@@ -19,6 +19,8 @@ enum class Shape {
   kNames,  // names of the kind FieldRule::kind, such as topics or cursors
 };
 
+// How to anonymize a JSON string. kCopyNumbers keeps it only if it is a number or a boolean, kFlag reduces it to "true"
+// or "false", and kReplace substitutes an alias such as "topic-3".
 enum class StringAction { kOmit, kCopy, kCopyNumbers, kFlag, kReplace };
 
 // How to anonymize a JSON value. It is omitted unless `kept` is true. For an object, `shape` says what its keys are.
@@ -33,6 +35,7 @@ struct FieldRule {
 inline constexpr FieldRule kDropped{};
 inline constexpr FieldRule kUnchanged{true, Shape::kMembers, StringAction::kCopy, {}};
 
+// These functions return the rule for a JSON object that is kept. The arguments say what its keys are.
 constexpr FieldRule map_of(Shape shape) { return {true, shape, StringAction::kOmit, {}}; }
 constexpr FieldRule map_of(NameKind keys, Shape shape = Shape::kNames) {
   return {true, shape, StringAction::kOmit, keys};

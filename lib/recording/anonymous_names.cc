@@ -35,16 +35,17 @@ bool is_reserved(std::string_view name) { return std::ranges::find(kReservedName
 
 }  // namespace
 
-std::string AnonymousNames::numbered(std::string_view prefix, std::string_view name) {
+std::string AnonymousNames::numbered_alias(std::string_view prefix, std::string_view name) {
   if (name.empty() || is_reserved(name)) return std::string(name);
-  if (const auto at = known_.find(name); at != known_.end()) return at->second;
-  auto replacement = std::string(prefix) + "-" + std::to_string(++counts_[std::string(prefix)]);
-  return known_.emplace(name, std::move(replacement)).first->second;
+  if (const auto at = alias_by_name_.find(name); at != alias_by_name_.end()) return at->second;
+  auto replacement = std::string(prefix) + "-" + std::to_string(++last_number_by_prefix_[std::string(prefix)]);
+  return alias_by_name_.emplace(name, std::move(replacement)).first->second;
 }
 
 // Anonymizes a slash-separated name segment by segment, for example to "tenant-1/namespace-2". The replacement starts
 // with `first_prefix` for the first segment and with `prefix` for the others.
-std::string AnonymousNames::segments(std::string_view first_prefix, std::string_view prefix, std::string_view name) {
+std::string AnonymousNames::anonymize_segments(std::string_view first_prefix, std::string_view prefix,
+                                               std::string_view name) {
   std::string out;
   auto current_prefix = first_prefix;
   while (true) {
@@ -52,7 +53,7 @@ std::string AnonymousNames::segments(std::string_view first_prefix, std::string_
     const auto part = name.substr(0, slash);
     // Anonymize a segment with a colon as "host:port". The name of a heartbeat namespace contains such a broker
     // address.
-    out += part.find(':') == std::string_view::npos ? numbered(current_prefix, part) : host(part);
+    out += part.find(':') == std::string_view::npos ? numbered_alias(current_prefix, part) : anonymize_host(part);
     if (slash == std::string_view::npos) return out;
     out += '/';
     name.remove_prefix(slash + 1);
@@ -60,61 +61,63 @@ std::string AnonymousNames::segments(std::string_view first_prefix, std::string_
   }
 }
 
-std::string AnonymousNames::host(std::string_view name) {
+std::string AnonymousNames::anonymize_host(std::string_view name) {
   if (const auto scheme = name.find("://"); scheme != std::string_view::npos) {
-    return std::string(name.substr(0, scheme + 3)) + host(name.substr(scheme + 3));
+    return std::string(name.substr(0, scheme + 3)) + anonymize_host(name.substr(scheme + 3));
   }
   static const Syntax with_port(R"((?:[^:]+|.*\])(:\d+))");  // an IPv6 address has a port only after a bracket
   const auto port = with_port.capture(name);
   name.remove_suffix(port.size());
-  return numbered("host", name).append(port);
+  return numbered_alias("host", name).append(port);
 }
 
 // Anonymizes the part of a topic name after the namespace. Keeps the prefixes and suffixes that mark partitions,
 // dead-letter topics and system topics.
-std::string AnonymousNames::local_part(std::string_view name) {
+std::string AnonymousNames::anonymize_local_name(std::string_view name) {
   if (const auto slash = name.find('/'); slash != std::string_view::npos) {
     const auto first = name.substr(0, slash);
-    const auto result = first.find(':') == std::string_view::npos ? local_part(first) : host(first);
-    return result + "/" + local_part(name.substr(slash + 1));
+    const auto result = first.find(':') == std::string_view::npos ? anonymize_local_name(first) : anonymize_host(first);
+    return result + "/" + anonymize_local_name(name.substr(slash + 1));
   }
   static const Syntax partition(R"(.*(-partition-\d+))");
   if (const auto suffix = partition.capture(name); !suffix.empty()) {
-    return local_part(name.substr(0, name.size() - suffix.size())).append(suffix);
+    return anonymize_local_name(name.substr(0, name.size() - suffix.size())).append(suffix);
   }
   if (const auto suffix = model::dead_letter_suffix(name); !suffix.empty()) {
-    return local_part(name.substr(0, name.size() - suffix.size())).append(suffix);
+    return anonymize_local_name(name.substr(0, name.size() - suffix.size())).append(suffix);
   }
   if (name.size() > kPendingAck.size() && name.ends_with(kPendingAck)) {
     name.remove_suffix(kPendingAck.size());
-    return numbered("topic", name) + std::string(kPendingAck);
+    return numbered_alias("topic", name) + std::string(kPendingAck);
   }
   if (is_reserved(name)) return std::string(name);
-  if (name.starts_with("__")) return "__" + numbered("topic", name.substr(2));
-  return numbered("topic", name);
+  if (name.starts_with("__")) return "__" + numbered_alias("topic", name.substr(2));
+  return numbered_alias("topic", name);
 }
 
-std::string AnonymousNames::topic(std::string_view name) {
+std::string AnonymousNames::anonymize_topic(std::string_view name) {
   if (const auto segment = model::parse_segment(name)) {
-    return std::string("segment://").append(model::without_domain(topic(segment->topic))) + "/-" +
+    return std::string("segment://").append(model::without_domain(anonymize_topic(segment->topic))) + "/-" +
            std::to_string(segment->id);
   }
   const auto parsed = model::parse_topic(name);
-  // Keep an unrecognized topic domain, such as "queue://", unrecognized, so that a replay treats the topic the same
-  // way.
-  if (!parsed && name.find("://") != std::string_view::npos) return "unknown://" + numbered("topic", name);
-  if (!parsed) return numbered("topic", name);
+  // A topic with an unsupported domain, such as "queue://", gets the domain "unknown://", so that it is also
+  // unsupported when the recording is replayed.
+  if (!parsed && name.find("://") != std::string_view::npos) return "unknown://" + numbered_alias("topic", name);
+  if (!parsed) return numbered_alias("topic", name);
   const auto domain = name.substr(0, name.find("://") + 3);
-  // Replacement names are numbered in call order. Use two statements, because C++ leaves operand order unspecified.
-  auto result = std::string(domain) + segments("tenant", "namespace", parsed->ns) + "/";
-  return result += local_part(parsed->local);
+  // Anonymize the namespace and the local name in separate statements. Aliases are numbered in call order, and within
+  // one expression that order would depend on the compiler.
+  auto result = std::string(domain) + anonymize_segments("tenant", "namespace", parsed->ns) + "/";
+  return result += anonymize_local_name(parsed->local);
 }
 
-std::string AnonymousNames::cursor(std::string_view name) {
+std::string AnonymousNames::anonymize_cursor(std::string_view name) {
   if (is_reserved(name)) return std::string(name);
   if (name.starts_with(replicator_prefix_)) {
     const auto remote = name.substr(replicator_prefix_.size());
-    if (remote.starts_with('.')) return std::string(kReplicatorPrefix) + "." + numbered("cluster", remote.substr(1));
+    if (remote.starts_with('.'))
+      return std::string(kReplicatorPrefix) + "." + numbered_alias("cluster", remote.substr(1));
     if (remote.starts_with('-')) {
       // The cursor of a shadow replicator contains the shadow topic's name, which may be URL-encoded.
       const auto shadow = urls::form_decode(remote.substr(1));
@@ -125,58 +128,59 @@ std::string AnonymousNames::cursor(std::string_view name) {
   }
   if (const auto front = model::generated_reader_prefix(name); !front.empty()) {
     // The number is zero-padded, because Tidemark recognizes reader names by their digit count.
-    const auto number = readers_.try_emplace(std::string(name.substr(front.size())), readers_.size() + 1).first->second;
+    const auto number =
+        reader_numbers_.try_emplace(std::string(name.substr(front.size())), reader_numbers_.size() + 1).first->second;
     return fmt::format("{}{:0{}}", front, number, model::kReaderDigits);
   }
-  if (model::parse_topic(name)) return topic(name);
-  return segments("sub", "sub", name);
+  if (model::parse_topic(name)) return anonymize_topic(name);
+  return anonymize_segments("sub", "sub", name);
 }
 
 // Anonymizes a producer name. The markers that identify shadow topic and dead-letter producers are kept.
-std::string AnonymousNames::producer(std::string_view name) {
-  auto replacement = numbered("producer", name);
+std::string AnonymousNames::anonymize_producer(std::string_view name) {
+  auto replacement = numbered_alias("producer", name);
   const auto source = model::shadow_source_of_producer(name);
-  if (!source.empty()) replacement.append("-").append(topic(source)).append("-->");
+  if (!source.empty()) replacement.append("-").append(anonymize_topic(source)).append("-->");
   return replacement.append(model::dead_letter_suffix(name));
 }
 
-std::string AnonymousNames::cursors(std::string_view set) {
+std::string AnonymousNames::anonymize_cursor_set(std::string_view set) {
   std::string out;
-  for (const auto& name : model::parse_java_set(set)) out += (out.empty() ? "" : ", ") + cursor(name);
+  for (const auto& name : model::parse_java_set(set)) out += (out.empty() ? "" : ", ") + anonymize_cursor(name);
   return "[" + out + "]";
 }
 
 std::string AnonymousNames::replace(NameKind kind, std::string_view name) {
   switch (kind) {
     case NameKind::kCluster:
-      return numbered("cluster", name);
+      return numbered_alias("cluster", name);
     case NameKind::kTenant:
-      return numbered("tenant", name);
+      return numbered_alias("tenant", name);
     case NameKind::kNamespace:
-      return segments("tenant", "namespace", name);
+      return anonymize_segments("tenant", "namespace", name);
     case NameKind::kTopic:
-      return topic(name);
+      return anonymize_topic(name);
     case NameKind::kShadowTopic:
-      return topic(model::full_topic_name(name));
+      return anonymize_topic(model::full_topic_name(name));
     case NameKind::kCursor:
-      return cursor(name);
+      return anonymize_cursor(name);
     case NameKind::kEncodedCursor:
-      return urls::form_encode(cursor(urls::form_decode(name)));
+      return urls::form_encode(anonymize_cursor(urls::form_decode(name)));
     case NameKind::kCursorSet:
-      return cursors(name);
+      return anonymize_cursor_set(name);
     case NameKind::kReplicatorPrefix:
       replicator_prefix_ = name;
       return std::string(kReplicatorPrefix);
     case NameKind::kHost:
-      return host(name);
+      return anonymize_host(name);
     case NameKind::kProducer:
-      return producer(name);
+      return anonymize_producer(name);
     case NameKind::kConsumer:
-      return numbered("consumer", name);
+      return numbered_alias("consumer", name);
     case NameKind::kOwner:
-      return numbered("owner", name);
+      return numbered_alias("owner", name);
     case NameKind::kDirectory: {
-      auto result = numbered("dir", name);
+      auto result = numbered_alias("dir", name);
       std::ranges::replace(result, '-', '_');
       return result;
     }

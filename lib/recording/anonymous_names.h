@@ -35,22 +35,22 @@ class AnonymousNames {
 
  private:
   // Returns the replacement for `name`, assigning the next "<prefix>-N" if the name is new.
-  std::string numbered(std::string_view prefix, std::string_view name);
-  std::string segments(std::string_view first_prefix, std::string_view prefix, std::string_view name);
-  std::string host(std::string_view name);
-  std::string topic(std::string_view name);
-  std::string local_part(std::string_view name);
-  std::string cursor(std::string_view name);
-  std::string producer(std::string_view name);
-  std::string cursors(std::string_view set);
+  std::string numbered_alias(std::string_view prefix, std::string_view name);
+  std::string anonymize_segments(std::string_view first_prefix, std::string_view prefix, std::string_view name);
+  std::string anonymize_host(std::string_view name);
+  std::string anonymize_topic(std::string_view name);
+  std::string anonymize_local_name(std::string_view name);
+  std::string anonymize_cursor(std::string_view name);
+  std::string anonymize_producer(std::string_view name);
+  std::string anonymize_cursor_set(std::string_view set);
 
   std::string replicator_prefix_ = "pulsar.repl";
-  // Maps the random digits of each reader name to the sequence number that replaces them.
-  std::map<std::string, std::size_t> readers_;
+  // Pulsar names a reader's cursor "reader-" plus random digits. Maps those digits to the number that replaces them.
+  std::map<std::string, std::size_t> reader_numbers_;
   // Maps each original name to its replacement.
-  std::map<std::string, std::string, std::less<>> known_;
+  std::map<std::string, std::string, std::less<>> alias_by_name_;
   // Last number used in a replacement name, by prefix. For example, "topic" maps to 3 once "topic-3" is assigned.
-  std::map<std::string, std::int64_t, std::less<>> counts_;
+  std::map<std::string, std::int64_t, std::less<>> last_number_by_prefix_;
 };
 
 }  // namespace tidemark::recording

@@ -24,7 +24,7 @@ namespace tidemark::recording {
 namespace {
 
 // This placeholder is recorded instead of a malformed response body. Like the original, it fails to parse on replay.
-constexpr std::string_view kDamaged = "damaged";
+constexpr std::string_view kMalformedBodyPlaceholder = "damaged";
 
 // Splits a JSON object into its keys and unparsed values.
 Result<std::map<std::string, std::string>> members_of(std::string_view line) {
@@ -40,13 +40,13 @@ Result<std::map<std::string, std::string>> members_of(std::string_view line) {
   return members;
 }
 
-Result<std::string> text_of(std::string_view raw) {
+Result<std::string> unquote_if_json_string(std::string_view raw) {
   if (raw.size() < 2 || raw.front() != '"') return std::string(raw);
   return formats::unescape_json(raw.substr(1, raw.size() - 2));
 }
 
-std::string text_or_empty(std::string_view raw) {
-  auto text = text_of(raw);
+std::string unquote_or_empty(std::string_view raw) {
+  auto text = unquote_if_json_string(raw);
   return text ? std::move(*text) : std::string{};
 }
 
@@ -76,7 +76,7 @@ void RecordingWriter::begin_line(const model::Exchange& exchange) {
        << R"(,"body":)";
 }
 
-std::string RecordingWriter::body_of(const model::Exchange& exchange) {
+std::string RecordingWriter::body_to_record(const model::Exchange& exchange) {
   // Error bodies are not needed for detection and may echo the request's credentials.
   if (exchange.status != 200) return "null";
   // Pulsar sends an empty body when asked for the schema of a topic that has none.
@@ -84,7 +84,7 @@ std::string RecordingWriter::body_of(const model::Exchange& exchange) {
   const auto endpoint = pulsar::parse_path(exchange.path).endpoint;
   const bool is_text = endpoint == pulsar::Endpoint::kVersion || endpoint == pulsar::Endpoint::kBookieMetrics;
   auto known = sanitize(endpoint, exchange.body);
-  if (!known) return formats::quote_json(kDamaged);
+  if (!known) return formats::quote_json(kMalformedBodyPlaceholder);
   if (!anonymizer_) return is_text || known->empty() ? formats::quote_json(*known) : *known;
   return anonymizer_->body(
       {exchange.at_ms, exchange.target, exchange.name, exchange.path, exchange.status, std::move(*known)});
@@ -92,7 +92,7 @@ std::string RecordingWriter::body_of(const model::Exchange& exchange) {
 
 void RecordingWriter::write(const model::Exchange& exchange) {
   begin_line(exchange);
-  out_ << formats::escape_json(body_of(exchange));
+  out_ << formats::escape_json(body_to_record(exchange));
   if (exchange.took) out_ << R"(,"took_ms":)" << exchange.took->count();
   if (exchange.timed_out) out_ << R"(,"timed_out":true)";
   if (exchange.per_topic) out_ << R"(,"per_topic":true)";
@@ -102,25 +102,25 @@ void RecordingWriter::write(const model::Exchange& exchange) {
 void RecordingWriter::begin_broker_stats(const model::Exchange& exchange) {
   begin_line(exchange);
   out_ << '{';
-  open_.clear();
+  open_object_keys_.clear();
   first_in_level_ = true;
 }
 
 void RecordingWriter::close_objects_to_depth(std::size_t depth) {
-  while (open_.size() > depth) {
+  while (open_object_keys_.size() > depth) {
     out_ << '}';
-    open_.pop_back();
+    open_object_keys_.pop_back();
     first_in_level_ = false;
   }
 }
 
-void RecordingWriter::descend(std::span<const std::string> path) {
+void RecordingWriter::open_parent_objects(std::span<const std::string> path) {
   std::size_t same = 0;
-  while (same < open_.size() && same + 1 < path.size() && open_[same] == path[same]) ++same;
+  while (same < open_object_keys_.size() && same + 1 < path.size() && open_object_keys_[same] == path[same]) ++same;
   close_objects_to_depth(same);
   for (std::size_t i = same; i + 1 < path.size(); ++i) {
     out_ << (first_in_level_ ? "" : ",") << '"' << formats::escape_json(path[i]) << "\":{";
-    open_.push_back(path[i]);
+    open_object_keys_.push_back(path[i]);
     first_in_level_ = true;
   }
 }
@@ -135,7 +135,7 @@ void RecordingWriter::write_topic(std::span<const std::string> path, std::string
 }
 
 void RecordingWriter::append_topic(std::span<const std::string> path, std::string_view json) {
-  descend(path);
+  open_parent_objects(path);
   out_ << (first_in_level_ ? "" : ",") << '"' << formats::escape_json(path.back())
        << "\":" << formats::escape_json(json);
   first_in_level_ = false;
@@ -156,8 +156,8 @@ Result<RecordingHead> RecordingReader::parse_head(std::string_view line, const s
                                        "; Tidemark supports only format 1"};
   }
   RecordingHead head;
-  head.cluster = text_or_empty((*members)["pulsar_cluster"]);
-  head.version = text_or_empty((*members)["pulsar_version"]);
+  head.cluster = unquote_or_empty((*members)["pulsar_cluster"]);
+  head.version = unquote_or_empty((*members)["pulsar_version"]);
   head.filtered = (*members)["filtered"] == "true";
   return head;
 }
@@ -179,7 +179,7 @@ Result<model::Exchange> RecordingReader::parse_line(std::string_view line, const
   }
   exchange.at_ms = at;
   exchange.status = status;
-  const auto target = text_or_empty((*members)["target"]);
+  const auto target = unquote_or_empty((*members)["target"]);
   if (target != "broker" && target != "bookie")
     return Error{Errc::kMalformed, where + ": target must be 'broker' or 'bookie'"};
   exchange.target = target == "bookie" ? model::Target::kBookie : model::Target::kBroker;
@@ -187,11 +187,11 @@ Result<model::Exchange> RecordingReader::parse_line(std::string_view line, const
     exchange.took = Duration{*took};
   exchange.timed_out = (*members)["timed_out"] == "true";
   exchange.per_topic = (*members)["per_topic"] == "true";
-  exchange.name = text_or_empty((*members)["name"]);
-  exchange.path = text_or_empty((*members)["path"]);
+  exchange.name = unquote_or_empty((*members)["name"]);
+  exchange.path = unquote_or_empty((*members)["path"]);
   const auto& body = (*members)["body"];
   if (body == "null") return exchange;
-  auto text = text_of(body);
+  auto text = unquote_if_json_string(body);
   if (!text) return text.error().at(where);
   exchange.body = std::move(*text);
   return exchange;

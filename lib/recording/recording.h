@@ -34,19 +34,21 @@ class RecordingWriter {
 
  private:
   void begin_line(const model::Exchange& exchange);
-  std::string body_of(const model::Exchange& exchange);
+  std::string body_to_record(const model::Exchange& exchange);
   void append_topic(std::span<const std::string> path, std::string_view json);
-  void descend(std::span<const std::string> path);
+  void open_parent_objects(std::span<const std::string> path);
   void close_objects_to_depth(std::size_t depth);
 
   std::ostream& out_;
   Anonymizer* anonymizer_;
   // Keys (namespace, bundle, domain) of the broker stats JSON objects whose closing brace is not written yet. The keys
   // are JSON-escaped.
-  std::vector<std::string> open_;
+  std::vector<std::string> open_object_keys_;
+  // True if the innermost open JSON object is still empty, so that its next member needs no comma.
   bool first_in_level_ = true;
 };
 
+// The first line of a recording: the name and the Pulsar version of the recorded cluster.
 struct RecordingHead {
   std::string cluster;
   std::string version;

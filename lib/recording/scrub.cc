@@ -19,8 +19,9 @@ constexpr std::array<std::string_view, 12> kSensitiveFields{
     "address",       "clientAddress", "proxyAddress", "clientHost",    "connectedSinceHost", "password",
     "authorization", "Authorization", "metadata",     "auth_policies", "authPolicies",       "appId"};
 
-// Objects whose keys are names chosen by users. A subscription named "metadata" is not a sensitive field.
-constexpr std::array<std::string_view, 3> kNameMaps{"subscriptions", "cursors", "replication"};
+// JSON objects whose keys are names chosen by users. Their keys are not checked against kSensitiveFields, so that a
+// subscription named "metadata" is still recorded.
+constexpr std::array<std::string_view, 3> kObjectsKeyedByName{"subscriptions", "cursors", "replication"};
 
 template <std::size_t N>
 bool has(const std::array<std::string_view, N>& names, std::string_view name) {
@@ -30,7 +31,7 @@ bool has(const std::array<std::string_view, N>& names, std::string_view name) {
 // SAX handler that copies a JSON document without its sensitive values, such as client addresses and passwords.
 class Scrubber final : public formats::SaxHandler {
  public:
-  explicit Scrubber(bool configuration) : configuration_(configuration) {}
+  explicit Scrubber(bool configuration) : is_configuration_response_(configuration) {}
 
   std::string release() { return writer_.take(); }
 
@@ -40,49 +41,49 @@ class Scrubber final : public formats::SaxHandler {
   bool end_array() override { return close(&formats::JsonWriter::end_array); }
 
   bool key(std::string_view name) override {
-    if (hidden_depth_ > 0) return true;
-    action_ = action_for(name);
-    if (action_ != Action::kDrop) writer_.key(name);
+    if (omitted_depth_ > 0) return true;
+    next_value_action_ = action_for(name);
+    if (next_value_action_ != Action::kDrop) writer_.key(name);
     return true;
   }
-  bool integer(std::int64_t value) override { return put(value, nullptr); }
-  bool real(double value) override { return put(value, nullptr); }
-  bool text(std::string_view value) override { return put(value, std::string_view()); }
-  bool boolean(bool value) override { return put(value, nullptr); }
-  bool null() override { return put(nullptr, nullptr); }
+  bool integer(std::int64_t value) override { return write_scrubbed_scalar(value, nullptr); }
+  bool real(double value) override { return write_scrubbed_scalar(value, nullptr); }
+  bool text(std::string_view value) override { return write_scrubbed_scalar(value, std::string_view()); }
+  bool boolean(bool value) override { return write_scrubbed_scalar(value, nullptr); }
+  bool null() override { return write_scrubbed_scalar(nullptr, nullptr); }
 
  private:
-  using Bracket = void (formats::JsonWriter::*)();
+  using WriteBracket = void (formats::JsonWriter::*)();
   enum class Action { kCopy, kCopyNameMap, kEmpty, kDrop };
 
   Action action_for(std::string_view key) const {
-    if (configuration_) {
+    if (is_configuration_response_) {
       return pulsar::is_decoded_setting(key) || bookie::is_decoded_setting(key) ? Action::kCopy : Action::kDrop;
     }
     if (parents_.back() == Action::kCopyNameMap) return Action::kCopy;
     if (has(kSensitiveFields, key)) return Action::kEmpty;
-    return has(kNameMaps, key) ? Action::kCopyNameMap : Action::kCopy;
+    return has(kObjectsKeyedByName, key) ? Action::kCopyNameMap : Action::kCopy;
   }
 
-  bool open(Bracket begin, Bracket end) {
-    const auto action = std::exchange(action_, Action::kCopy);
-    if (hidden_depth_ > 0 || action == Action::kDrop) {
-      ++hidden_depth_;
+  bool open(WriteBracket begin, WriteBracket end) {
+    const auto action = std::exchange(next_value_action_, Action::kCopy);
+    if (omitted_depth_ > 0 || action == Action::kDrop) {
+      ++omitted_depth_;
       return true;
     }
     (writer_.*begin)();
     if (action == Action::kEmpty) {
       (writer_.*end)();
-      hidden_depth_ = 1;
+      omitted_depth_ = 1;
     } else {
       parents_.push_back(action);
     }
     return true;
   }
 
-  bool close(Bracket end) {
-    if (hidden_depth_ > 0) {
-      --hidden_depth_;
+  bool close(WriteBracket end) {
+    if (omitted_depth_ > 0) {
+      --omitted_depth_;
       return true;
     }
     parents_.pop_back();
@@ -91,9 +92,9 @@ class Scrubber final : public formats::SaxHandler {
   }
 
   template <class Value, class Empty>
-  bool put(Value value, Empty empty) {
-    const auto action = std::exchange(action_, Action::kCopy);
-    if (hidden_depth_ > 0 || action == Action::kDrop) return true;
+  bool write_scrubbed_scalar(Value value, Empty empty) {
+    const auto action = std::exchange(next_value_action_, Action::kCopy);
+    if (omitted_depth_ > 0 || action == Action::kDrop) return true;
     if (action == Action::kEmpty) {
       writer_.value(empty);
     } else {
@@ -103,10 +104,10 @@ class Scrubber final : public formats::SaxHandler {
   }
 
   formats::JsonWriter writer_;
-  bool configuration_;
-  std::vector<Action> parents_;    // the Action of each enclosing JSON object or array, outermost first
-  Action action_ = Action::kCopy;  // whether to copy, empty or drop the next JSON value
-  int hidden_depth_ = 0;           // nesting depth inside an omitted object or array
+  bool is_configuration_response_;
+  std::vector<Action> parents_;               // the Action of each enclosing JSON object or array, outermost first
+  Action next_value_action_ = Action::kCopy;  // whether to copy, empty or drop the next JSON value
+  int omitted_depth_ = 0;                     // nesting depth inside an omitted object or array
 };
 
 }  // namespace
