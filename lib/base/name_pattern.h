@@ -18,8 +18,8 @@ class NamePattern {
   static Result<NamePattern> compile(std::string_view text);
 
   bool matches(std::string_view name) const { return !anchored_ || anchored_->found_in(name); }
-  // Like matches(), but a three-part namespace "a/b/c" also matches if "a/b" does. Pulsar reports such a namespace for
-  // a topic in "a/b" whose name contains a slash, such as "c/d".
+  // Like matches(), but "tenant/ns/extra" also matches if "tenant/ns" does. Pulsar reports that three-part namespace
+  // for a topic in "tenant/ns" whose own name contains a slash, such as "extra/orders".
   bool matches_namespace(std::string_view ns) const;
 
   const std::string& text() const { return text_; }
@@ -27,6 +27,7 @@ class NamePattern {
 
  private:
   std::string text_;
+  // The pattern compiled as "^(?:text)$". Empty if the text is empty.
   std::optional<Pattern> anchored_;
 };
 

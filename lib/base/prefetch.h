@@ -4,7 +4,7 @@
 
 namespace tidemark {
 
-// How many topics ahead a loop over all topics should prefetch.
+// A loop over all topics prefetches the data of topic i + kPrefetchDistance while it processes topic i.
 inline constexpr std::size_t kPrefetchDistance = 24;
 
 // Starts loading memory into the CPU cache. Per-topic data is scattered over the heap, so without this a loop over all
@@ -16,7 +16,8 @@ inline void prefetch(const void* start, std::size_t bytes) {
   const auto* first = static_cast<const char*>(start);
   for (std::size_t offset = 0; offset < bytes; offset += kCacheLineBytes) __builtin_prefetch(first + offset);
   __builtin_prefetch(first + bytes);
-  // The empty asm statement stops GCC from removing calls to this function as free of side effects.
+  // GCC treats a function that only prefetches as having no effect, and removes calls to it. This statement prevents
+  // that.
   asm volatile("");
 }
 

@@ -45,6 +45,7 @@ std::int64_t bytes_per_unit(std::string_view unit) {
   return std::int64_t{1024} << (10 * power);
 }
 
+// True if number * factor exceeds a quarter of the int64 maximum. The margin lets callers add such values safely.
 bool overflows(std::int64_t number, std::int64_t factor) {
   return number > std::numeric_limits<std::int64_t>::max() / 4 / factor;
 }

@@ -37,8 +37,8 @@ std::optional<HostPort> parse_host_port(std::string_view text) {
   constexpr std::size_t kMaxHostLength = 253;
   constexpr auto kHostChars = unreserved_chars - grammar::lut_chars('~') + grammar::lut_chars(':');
   const bool ipv6 = text.starts_with('[');
-  // Boost 1.81 rejects IPv6 zones ("%eth0") and host names that start with an IPv4 address ("10.0.0.1.nip.io").
-  // The parser therefore gets an IPv6 address without its zone, or a host name with a letter prepended.
+  // Boost.URL 1.81 rejects IPv6 zones ("%eth0") and host names that start with an IPv4 address ("10.0.0.1.nip.io"). To
+  // work around that, remove the zone or prepend an "x" to the host name, and undo the change after parsing.
   auto input = std::string(ipv6 ? "" : "x").append(text);
   std::string zone;
   if (const auto percent = input.find('%'); ipv6 && percent < input.find(']')) {
