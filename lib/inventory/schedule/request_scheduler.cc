@@ -121,7 +121,9 @@ void RequestScheduler::rebuild_queues() {
   ledger_scan_info_queue_.clear();
   schema_queue_.clear();
   partition_count_queue_.clear();
-  for (auto* entry : state_.topics.entries()) entry->first_reads.on_queues_cleared();
+  if (unread_at_poll_start_ > 0) {
+    for (auto* entry : state_.topics.entries()) entry->first_reads.on_queues_cleared();
+  }
   scheduled_reads_ = 0;
   sweep_.rebuild();
   std::vector<TopicCacheEntry*> infos(sweep_.queue().begin(), sweep_.queue().end());

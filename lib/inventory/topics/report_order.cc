@@ -25,9 +25,11 @@ void ReportOrder::add(TopicCacheEntry& entry) {
   const auto found = std::ranges::find(nearby, &entry);
   if (found == nearby.end()) return;
   next_index_ += static_cast<std::size_t>(found - nearby.begin()) + 1;
-  if (next_index_ + kPrefetchDistance >= previous_order_.size()) return;
-  prefetch(previous_order_[next_index_ + kPrefetchDistance], sizeof entry);
-  const auto& name = previous_order_[next_index_ + kPrefetchDistance / 2]->name;
+  // Each topic streams kilobytes of JSON through the CPU cache, which would evict an entry that is prefetched earlier.
+  constexpr std::size_t kTopicsAhead = 4;
+  if (next_index_ + kTopicsAhead >= previous_order_.size()) return;
+  prefetch(previous_order_[next_index_ + kTopicsAhead], sizeof entry);
+  const auto& name = previous_order_[next_index_ + kTopicsAhead / 2]->name;
   prefetch(name.data(), name.size());
 }
 

@@ -168,7 +168,7 @@ bool TopicCacheEntry::ingest_broker_stats(pulsar::BrokerStatsTopic response, con
   sort_by_name(response.subscriptions);
   const auto is_listed = [&](const auto& cursor) { return find_named(response.subscriptions, cursor) != nullptr; };
   restored.modify([&](RestoredTopic& saved) { std::erase_if(saved.cursors, is_listed); });
-  pulsar::BrokerStatsTopic buffer;
+  thread_local pulsar::BrokerStatsTopic buffer;  // reused to avoid allocations
   const auto* before = broker_stats.response.unpack(buffer);
   if (before != nullptr) {
     const bool reloaded = response.bytes_in < before->bytes_in || response.messages_in < before->messages_in;
