@@ -8,6 +8,7 @@
 #include <functional>
 #include <ostream>
 #include <streambuf>
+#include <tuple>
 #include <utility>
 
 #include "formats/text/escape.h"
@@ -86,6 +87,16 @@ class StringAppender final : public std::streambuf {
   std::string& text_;
 };
 
+void copy_samples(const Samples& samples, std::vector<prometheus::ClientMetric>& metrics) {
+  metrics.resize(samples.values.size());
+  for (std::size_t i = 0; i < metrics.size(); ++i) {
+    const auto& [labels, value] = samples.values[i];
+    labels.copy_to(metrics[i].label);
+    // Set both values. The serializer reads the one that matches the family's type.
+    metrics[i].gauge.value = metrics[i].counter.value = value;
+  }
+}
+
 // Serializes one family at a time, because a MetricFamily takes several times the memory of its text.
 void write_families(RenderedMetrics& rendered, std::span<const FamilyDefinition> definitions,
                     const std::vector<MetricSource>& sources, const RenderedMetrics& previous) {
@@ -96,15 +107,15 @@ void write_families(RenderedMetrics& rendered, std::span<const FamilyDefinition>
   std::vector<prometheus::MetricFamily> batch(1);
   auto& family = batch.front();
   for (const auto& [name, help, collect] : definitions) {
-    Samples samples{family.metric, std::hash<std::string_view>{}(name)};
+    Samples samples{.hash = std::hash<std::string_view>{}(name)};
     for (const auto& source : sources) collect(samples, source);
-    if (samples.count == 0) continue;
+    if (samples.values.empty()) continue;
     const auto hash = samples.hash;
     const auto offset = text.size();
     if (const auto unchanged = previous.families.find(hash); unchanged != previous.families.end()) {
       text.append(previous.text, unchanged->second.offset, unchanged->second.size);
     } else {
-      family.metric.resize(samples.count);
+      copy_samples(samples, family.metric);
       family.name = name;
       family.help = help;
       family.type = name.ends_with("_total") ? prometheus::MetricType::Counter : prometheus::MetricType::Gauge;
@@ -116,33 +127,41 @@ void write_families(RenderedMetrics& rendered, std::span<const FamilyDefinition>
 
 }  // namespace
 
-LabelSet LabelSet::with(std::string_view name, std::string_view value) const& {
-  LabelSet copy;
-  copy.hash = hash;
-  copy.labels.reserve(labels.size() + 1);
-  copy.labels.assign(labels.begin(), labels.end());
-  return std::move(copy).with(name, value);
+struct LabelSet::Node {
+  LabelSet earlier_labels;
+  Label label;
+};
+
+LabelSet LabelSet::with(std::string_view name, std::string_view value) const {
+  if (value.empty()) return *this;
+  LabelSet extended;
+  // prometheus-cpp passes invalid UTF-8 through, and Prometheus would reject the whole scrape.
+  extended.last_label_ = std::make_shared<const Node>(Node{*this, {std::string(name), formats::escape_name(value)}});
+  extended.size_ = size_ + 1;
+  extended.hash_ = hash_;
+  boost::hash_combine(extended.hash_, std::hash<std::string_view>{}(name));
+  boost::hash_combine(extended.hash_, std::hash<std::string_view>{}(value));
+  return extended;
 }
 
-LabelSet LabelSet::with(std::string_view name, std::string_view value) && {
-  if (value.empty()) return std::move(*this);
-  boost::hash_combine(hash, std::hash<std::string_view>{}(name));
-  boost::hash_combine(hash, std::hash<std::string_view>{}(value));
-  // prometheus-cpp passes invalid UTF-8 through, and Prometheus would reject the whole scrape.
-  labels.push_back({std::string(name), formats::escape_name(value)});
-  return std::move(*this);
+void LabelSet::copy_to(std::vector<Label>& labels) const {
+  labels.resize(size_);
+  for (const auto* set = this; set->size_ > 0; set = &set->last_label_->earlier_labels)
+    labels[set->size_ - 1] = set->last_label_->label;
+}
+
+std::strong_ordering LabelSet::operator<=>(const LabelSet& other) const {
+  if (size_ != other.size_ || last_label_ == other.last_label_) return size_ <=> other.size_;
+  const auto& [earlier, label] = *last_label_;
+  const auto& [other_earlier, other_label] = *other.last_label_;
+  if (const auto order = earlier <=> other_earlier; std::is_neq(order)) return order;
+  return std::tie(label.name, label.value) <=> std::tie(other_label.name, other_label.value);
 }
 
 void Samples::add(const LabelSet& set, double value) {
-  boost::hash_combine(hash, set.hash);
+  boost::hash_combine(hash, set.hash());
   boost::hash_combine(hash, value);
-  if (count == metrics.size()) metrics.emplace_back();
-  auto& metric = metrics[count++];
-  // Resize and copy, so that the label strings reuse their memory. Assigning a longer vector would reallocate them.
-  metric.label.resize(set.labels.size());
-  std::ranges::copy(set.labels, metric.label.begin());
-  // Set both values. The serializer reads the one that matches the family's type.
-  metric.gauge.value = metric.counter.value = value;
+  values.emplace_back(set, value);
 }
 
 LabelSet MetricSource::namespace_labels(std::string_view ns) const {

@@ -5,8 +5,10 @@
 
 #include <prometheus/client_metric.h>
 
+#include <compare>
 #include <cstddef>
 #include <map>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -20,25 +22,32 @@
 
 namespace tidemark::report {
 
-struct LabelSet {
-  std::vector<prometheus::ClientMetric::Label> labels;
-  std::size_t hash = 0;  // Hash of `labels`, kept up to date by with().
+// The labels of a Prometheus series. Immutable and cheap to copy: a set shares its labels with the set that it extends.
+class LabelSet {
+ public:
+  using Label = prometheus::ClientMetric::Label;
 
-  bool operator<(const LabelSet& other) const { return labels < other.labels; }
+  // Returns a set with one more label, with unprintable characters escaped. An empty value adds no label.
+  LabelSet with(std::string_view name, std::string_view value) const;
+  // Overwrites `labels` with this set's labels in the order they were added, and reuses the memory of its strings.
+  void copy_to(std::vector<Label>& labels) const;
+  std::size_t hash() const { return hash_; }
+  // Orders sets by their number of labels, and then by the labels in the order they were added.
+  std::strong_ordering operator<=>(const LabelSet& other) const;
 
-  // Returns a copy with one more label, with unprintable characters escaped. An empty value adds no label.
-  LabelSet with(std::string_view name, std::string_view value) const&;
-  LabelSet with(std::string_view name, std::string_view value) &&;
+ private:
+  struct Node;
+  std::shared_ptr<const Node> last_label_;
+  std::size_t size_ = 0;
+  std::size_t hash_ = 0;
 };
 
-// Collects the samples of one gauge or counter family in the first `count` elements of `metrics`. Existing elements
-// are overwritten, which reuses the memory of their labels.
+// Collects the samples of one gauge or counter family.
 struct Samples {
-  std::vector<prometheus::ClientMetric>& metrics;
   // Hash of the family's name and of the samples added so far. It detects a family that is unchanged since the last
   // poll.
   std::size_t hash = 0;
-  std::size_t count = 0;
+  std::vector<std::pair<LabelSet, double>> values = {};
 
   void add(const LabelSet& set, double value);
   template <class Number>
