@@ -42,9 +42,11 @@ int run(const ServeArguments& arguments) {
   auto settings = load_settings(common);
   if (!settings) return fail(settings.error());
 #ifdef __GLIBC__
-  // Keep the mmap threshold at 1 MiB. By default glibc raises it over time, and the large buffers of each poll then
-  // fragment the heap.
-  mallopt(M_MMAP_THRESHOLD, 1 << 20);  // NOLINT(concurrency-mt-unsafe)
+  // Each poll frees buffers of a few megabytes and allocates them again. Keep those in the heap, because fresh pages
+  // from the kernel are slow. Larger buffers would fragment the heap, so glibc must not raise the limit over time.
+  constexpr int kMaxHeapBufferBytes = 8 << 20;
+  mallopt(M_MMAP_THRESHOLD, kMaxHeapBufferBytes);      // NOLINT(concurrency-mt-unsafe)
+  mallopt(M_TRIM_THRESHOLD, 2 * kMaxHeapBufferBytes);  // NOLINT(concurrency-mt-unsafe)
   // With one heap for all threads, the inventory can reuse the memory that the evaluation thread has freed. This must
   // be set before the other threads start.
   mallopt(M_ARENA_MAX, 1);  // NOLINT(concurrency-mt-unsafe)
