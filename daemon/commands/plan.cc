@@ -38,6 +38,8 @@ struct PlanInput {
   std::shared_ptr<const model::Snapshot> snapshot;
   std::shared_ptr<const results::Evaluation> evaluation;
   bool has_failed_reads = false;  // a selected topic could not be read from the cluster
+  // The errors of the safety checks that could not be completed, by topic or namespace.
+  std::map<std::string, Error> failed_checks = {};
 };
 
 bool has_unread_topics(const results::Evaluation& evaluation) {
@@ -117,14 +119,7 @@ Result<void> add_source_and_run_lookups(const PlanArguments& command, const sett
                           !state_file::StateFolder::other_file(state_file::StateFolder::file_in(state, "")).empty();
   if (!state.empty() && uses_state) options.source.state = std::filesystem::absolute(state);
   auto snapshot = std::make_shared<model::Snapshot>(*input.snapshot);
-  const auto errors = (*session)->run_lookups(cleanup::plan_lookups(*snapshot, *input.evaluation, options));
-  if (!errors.empty()) {
-    const auto& [subject, error] = *errors.begin();
-    print_note(fmt::format("{} failed. tidemark-cleanup keeps any subscription that it cannot check. Example: {}: {}",
-                           counted(errors.size(), "safety check"), subject, error.text()));
-  }
-  input.has_failed_reads |=
-      std::ranges::any_of(options.lookups, [](const auto& lookup) { return !lookup.second.empty(); });
+  input.failed_checks = (*session)->run_lookups(cleanup::plan_lookups(*snapshot, *input.evaluation, options));
   input.snapshot = std::move(snapshot);
   return {};
 }
@@ -283,12 +278,22 @@ void print_omitted_subscription_counts(const results::Evaluation& evaluation) {
   if (unknown > 0) std::cerr << counted(unknown, "subscription") << " could not be evaluated. See `tidemark scan`.\n";
 }
 
-// Prints what could not be read, so that an empty plan is not mistaken for a cluster without leaks.
-void print_incomplete_plan_notes(const PlanInput& input) {
-  const auto& evaluation = *input.evaluation;
-  if (input.has_failed_reads || has_unread_topics(evaluation))
-    print_note("The plan is incomplete, because some topics could not be read.");
-  if (const auto& outage = evaluation.outage) print_note(fmt::format("{} First, {}.", outage->cause, outage->remedy));
+// Describes what could not be read, so that an empty plan is not mistaken for a cluster without leaks, or an unchecked
+// subscription for a safe one. The lines are not escaped.
+std::vector<std::string> incomplete_plan_notes(const PlanInput& input) {
+  constexpr std::size_t kMaxChecks = 5;
+  std::vector<std::string> notes;
+  if (input.has_failed_reads || has_unread_topics(*input.evaluation))
+    notes.emplace_back("The plan is incomplete, because some topics could not be read.");
+  const auto& checks = input.failed_checks;
+  if (checks.empty()) return notes;
+  notes.push_back(fmt::format(
+      "The plan is incomplete, because {} failed. tidemark-cleanup keeps any subscription that it cannot check.",
+      counted(checks.size(), "safety check")));
+  for (const auto& [subject, error] : checks | std::views::take(kMaxChecks))
+    notes.push_back(fmt::format("  {}: {}", subject, error.text()));
+  if (checks.size() > kMaxChecks) notes.push_back(fmt::format("  and {} more", checks.size() - kMaxChecks));
+  return notes;
 }
 
 // After an empty plan, prints the best next step other than writing the same plan again.
@@ -339,7 +344,9 @@ int run(const PlanArguments& command) {
   auto input = recorded ? replay_recording(command, *settings, *filter) : scan_cluster(command, *settings, *filter);
   if (!input) return recorded ? fail_recording(input.error()) : fail(input.error());
 
-  const auto status = [&]() -> int { return input->has_failed_reads ? kPartial : kClean; };
+  const auto status = [&]() -> int {
+    return input->has_failed_reads || !input->failed_checks.empty() ? kPartial : kClean;
+  };
   if (const auto& note = input->snapshot->selection_note; !note.empty()) print_note(note);
   const bool json = command.format == "json";
   if (*expire) {
@@ -355,10 +362,14 @@ int run(const PlanArguments& command) {
   }
   auto plan = cleanup::make_plan(*input->snapshot, *input->evaluation, *options);
   carry_over_declines(command.out, plan);
+  const auto missed = incomplete_plan_notes(*input);
+  plan.notes.insert(plan.notes.end(), missed.begin(), missed.end());
   if (const auto written = back_up_and_write(plan_text(plan, command.format), command.out); !written)
     return fail(written.error());
   print_contents(plan);
-  print_incomplete_plan_notes(*input);
+  for (const auto& line : missed) print_note(line);
+  if (const auto& outage = input->evaluation->outage)
+    print_note(fmt::format("{} First, {}.", outage->cause, outage->remedy));
   if (options->globs.empty()) {
     print_reclaimable_shortfall(plan, *input->evaluation, options->min_bytes > 0);
     print_omitted_subscription_counts(*input->evaluation);

@@ -74,7 +74,7 @@ def test_protected_subscription_is_skipped_by_both_the_cleanup_and_a_new_plan(cl
 
 def test_unavailable_function_worker_blocks_every_removal(cleanup, broker):
     broker.override("/admin/v3/.*", status=503, body='{"reason":"Function worker service is not done initializing."}')
-    cleanup.plan(Topic("orders", *map(abandoned, [FUNCTION, "custom", *PODS]), live()))
+    cleanup.plan(Topic("orders", *map(abandoned, [FUNCTION, "custom", *PODS]), live()), code=4)
     out = cleanup.apply(failed=5)
     assert out.count("cannot check whether a function or sink uses the subscription") == 5
     assert broker.methods == {"GET"}
@@ -87,7 +87,7 @@ def test_server_error_means_no_function_worker_only_if_an_old_broker_has_it_disa
     broker.override("/admin/v3/.*", status=500, body="<h2>HTTP ERROR 500 Request failed.</h2>", content_type="text/html")
     if worker_enabled:
         broker.configuration["functionsWorkerEnabled"] = worker_enabled
-    cleanup.plan(Topic("orders", abandoned("custom"), live()))
+    cleanup.plan(Topic("orders", abandoned("custom"), live()), code=0 if result == "removed" else 4)
     cleanup.apply(**{result: 1})
     assert broker.removed == ([("orders", "custom")] if result == "removed" else [])
 

@@ -120,11 +120,11 @@ class Cleanup:
         self.broker, self.file, self.log = broker, folder / "plan.yaml", folder / "plan.yaml.audit.jsonl"
         self.summary = ""
 
-    def plan(self, *topics, arguments=(), approve=True):
+    def plan(self, *topics, arguments=(), approve=True, code=0):
         """Writes the plan, approves all of its groups if `approve` is true, and returns it. Keeps standard error in `summary`."""
         self.broker.topics = list(topics) or self.broker.topics
         result = run("plan", self.broker.url, "--out", self.file, *options(FAST), *arguments)
-        assert result.code == 0, result
+        assert result.code == code, result
         self.summary = result.err
         if approve:
             self.file.write_text(self.file.read_text().replace("approved: false", "approved: true"))

@@ -33,6 +33,23 @@ def test_plan_lists_the_readable_topics_and_names_the_others(broker, fault, endp
     assert run("plan", broker.url, "--topic", "acme/shop/t1").code == 0
 
 
+@pytest.mark.parametrize("status", [403, 500])
+@pytest.mark.parametrize("path, missed", [(".*/entry/.*", "acme/shop/orders: cannot check for dead letters and delayed messages"),
+                                          ("/admin/v3/.*", "acme/shop: cannot check whether a function or sink")], ids=["messages", "functions"])
+def test_plan_with_a_failed_safety_check_is_incomplete(cleanup, broker, path, missed, status):
+    broker.override(path, status=status, body="")
+    assert len(cleanup.plan(code=4)["remove"]) == 1
+    for text in (cleanup.summary, cleanup.file.read_text()):
+        assert "The plan is incomplete, because 1 safety check failed" in text and missed in text
+
+
+@pytest.mark.parametrize("status", [404, 409])
+def test_plan_of_a_cluster_without_a_function_worker_is_complete(cleanup, broker, status):
+    broker.override("/admin/v3/.*", status=status, body="")
+    cleanup.plan(code=0)
+    assert "incomplete" not in cleanup.summary
+
+
 def test_cleanup_finishes_under_a_rate_limit(cleanup, broker):
     seconds = []
 
