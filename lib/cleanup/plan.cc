@@ -75,6 +75,25 @@ bool may_have_moved_without_consumer(const model::CursorVerdict& verdict) {
   return !verdict.inactivity.since_ms || *verdict.inactivity.since_ms > *verdict.no_consumer_since_ms + kMaxLoadTimeMs;
 }
 
+bool has_current_position(const model::CursorVerdict& verdict, const model::CursorView& cursor) {
+  return !verdict.stale && (verdict.mark_delete || !cursor.segments.empty());
+}
+
+// True if the topic's stats, which show the cursor's last use, exist but were not read.
+bool lacks_stats(const model::TopicView& topic, const model::CursorView& cursor) {
+  return topic.loaded == model::Loaded::kYes && !topic.scalable && cursor.stats_at_ms == 0;
+}
+
+// Returns the skip reason for a partition on which the consumer is not known to be gone. A cursor whose position or
+// stats are missing looks idle however long it has been inactive, so its state is not given as the reason.
+std::string partition_skip_reason(const model::CursorVerdict& verdict, const model::TopicView* topic) {
+  const auto* cursor = topic != nullptr ? model::find_cursor(*topic, verdict.cursor) : nullptr;
+  const bool is_read = cursor != nullptr && has_current_position(verdict, *cursor) && !lacks_stats(*topic, *cursor);
+  if (model::is_consumerless(verdict.state) && !is_read)
+    return fmt::format("partition {} was not read completely, so its last use is unknown", verdict.topic);
+  return fmt::format("the state on partition {} is {}", verdict.topic, model::name_of(verdict.state));
+}
+
 class Planner {
  public:
   Planner(const model::Snapshot& snapshot, const results::Evaluation& evaluation, const PlanOptions& options)
@@ -148,7 +167,7 @@ class Planner {
       if (!options_.globs.empty() || verdict->consumer_gone) {
         add_cursor(*verdict, partition->view.get(), candidate);
       } else {
-        candidate.skip(fmt::format("the state on partition {} is {}", verdict->topic, model::name_of(verdict->state)));
+        candidate.skip(partition_skip_reason(*verdict, partition->view.get()));
       }
     }
     if (!options_.globs.empty()) skip_or_warn_if_possibly_in_use(subscription, partitions, candidate);
@@ -173,8 +192,8 @@ class Planner {
       const Duration age{std::max<TimeMs>(0, snapshot_.at_ms - *used_ms)};
       if (age < window) return fmt::format("its last activity was {} ago", format_duration(age));
     }
-    const bool lacks_stats = topic->loaded == model::Loaded::kYes && !topic->scalable && cursor->stats_at_ms == 0;
-    if (lacks_stats && !verdict.consumer_gone) return "the topic's stats, which show its last use, were not read";
+    if (lacks_stats(*topic, *cursor) && !verdict.consumer_gone)
+      return "the topic's stats, which show its last use, were not read";
     const Duration inactive{snapshot_.at_ms - verdict.inactivity.since_ms.value_or(snapshot_.at_ms)};
     if (inactive < window && !verdict.consumer_gone)
       return "the time of its last use is unknown (a topic load resets it)";
@@ -275,8 +294,7 @@ class Planner {
                             const model::CursorView& cursor, Candidate& candidate) const {
     if (topic.has_unseen_segments)
       candidate.skip("not all segments of the topic were read; to load them, plan with --set poll.load_topics=true");
-    if (verdict.stale || (!verdict.mark_delete && cursor.segments.empty()))
-      candidate.skip("the current mark-delete position is unknown");
+    if (!has_current_position(verdict, cursor)) candidate.skip("the current mark-delete position is unknown");
     if (!are_names_safe_in_url(verdict.topic, verdict.cursor))
       candidate.skip("the topic or subscription name cannot be used safely in a URL");
     if (options_.require_metadata && topic.info_at_ms == 0)

@@ -3,7 +3,7 @@ import time
 
 import pytest
 
-from integration.daemon.cleanup.plan_file import abandoned, live
+from integration.daemon.cleanup.plan_file import abandoned, live, partitions
 from support.fake_broker import Override, Topic, topic_path
 from support.program import run
 
@@ -48,6 +48,12 @@ def test_plan_of_a_cluster_without_a_function_worker_is_complete(cleanup, broker
     broker.override("/admin/v3/.*", status=status, body="")
     cleanup.plan(code=0)
     assert "incomplete" not in cleanup.summary
+
+
+def test_unreadable_partition_is_not_called_idle(cleanup, broker):
+    broker.override(topic_path("parts-partition-1", ".*"), status=500, body='{"reason":"Internal error"}')
+    assert not cleanup.plan(*partitions(2), code=4)["remove"]
+    assert "parts-partition-1 was not read completely" in cleanup.summary and "idle" not in cleanup.summary
 
 
 def test_cleanup_finishes_under_a_rate_limit(cleanup, broker):
