@@ -232,7 +232,8 @@ void print_contents(const cleanup::Plan& plan) {
   const auto print = [](const std::string& line) { std::cerr << report::escape_unprintable(line) << "\n"; };
   std::ranges::for_each(cleanup::plan_summary(plan), print);
   for (const auto& group : plan.groups | std::views::take(kMaxGroups)) {
-    print(fmt::format("  {:>9}  {}: {}{}", to_text(group.frees), group.name, cleanup::members_text(group.members),
+    print(fmt::format("  {:>9}  {}: {}{}{}", to_text(group.frees), group.name, cleanup::members_text(group.members),
+                      group.members.front().has_delayed_messages ? ", with delayed messages" : "",
                       group.overlap.empty() ? "" : ". " + group.overlap));
   }
   if (plan.groups.size() > kMaxGroups) print("  and " + counted(plan.groups.size() - kMaxGroups, "smaller group"));

@@ -13,7 +13,7 @@ namespace tidemark::cleanup {
 // Returns the value of `approved` that stores the answer: "false", "unconfirmed", "true" or "declined".
 std::string_view value_of(Answer answer);
 
-// Returns sentences on what the whole plan frees, and on the fullest disk afterward. They are not escaped.
+// Returns sentences on what the plan frees, the fullest disk afterward, and delayed messages. They are not escaped.
 std::vector<std::string> plan_summary(const Plan& plan);
 
 // Renders the editable plan file that tidemark-cleanup applies.

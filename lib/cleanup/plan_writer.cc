@@ -236,6 +236,10 @@ std::vector<std::string> plan_summary(const Plan& plan) {
                                 counted(plan.removals().size(), "subscription"), counted(plan.groups.size(), "group"),
                                 to_text(frees)),
                     disk_estimate_text(plan.disk, frees)};
+  if (const auto delayed = std::ranges::count_if(plan.removals(), &PlannedRemoval::has_delayed_messages); delayed > 0) {
+    lines.push_back(
+        fmt::format("{} would lose delayed messages that are not yet due.", counted(delayed, "subscription")));
+  }
   if (!plan.disk) return lines;
   for (const auto& refusal : plan.compaction.refusals) lines.push_back("Cannot compact " + refusal);
   return lines;

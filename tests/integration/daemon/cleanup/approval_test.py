@@ -170,6 +170,8 @@ def test_plan_finds_delayed_messages_that_the_statistics_omit(cleanup, broker):
     broker.override(topic_path("orders", "ledger/11/entry/99"), raw=f"HTTP/1.1 200 OK\r\n{header}\r\nContent-Length: 0\r\nConnection: close\r\n\r\n".encode())
     plan = cleanup.plan(Topic("orders", *named(PODS), live()), approve=False)
     assert [(entry["approved"], DELAYED in entry["risks"][0]) for entry in plan["remove"]] == [(False, True)] * 3
+    assert "3 subscriptions would lose delayed messages" in cleanup.summary
+    assert cleanup.summary.count(", with delayed messages") == 3
 
 
 @pytest.mark.parametrize("arguments", [[], ["--include", "dead-letter"]], ids=str)
