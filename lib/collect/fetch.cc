@@ -112,8 +112,10 @@ Error Fetcher::status_error(const inventory::Request& request, const http::Head&
   }
   auto text = name_of(method) + " " + url_of(request) + ": " + std::to_string(head.status);
   if (head.status != 401 && head.status != 403) {
-    const auto reason = reason_of(head);
-    return {Errc::kHttpStatus, reason.empty() ? text : text + ", " + reason};
+    if (const auto reason = reason_of(head); !reason.empty()) text += ", " + reason;
+    // A request about a topic may have been redirected, so its URL does not show which server failed.
+    if (head.status >= 500 && request.topic.empty()) text += "; look for the cause in this server's log, and try again";
+    return {Errc::kHttpStatus, text};
   }
   if (request.target == model::Target::kBroker)
     text += ", " + explain_denial(request.path, head, credentials_.identity(), SystemClock().now());

@@ -58,7 +58,7 @@ class Scan(unittest.TestCase):
                 self.broker.override(".*", status=status, body="no")
                 self.assert_unreachable(scan(self.broker.url), self.broker.url + BROKER_STATS, f": {status}")
 
-    def test_failed_broker_stats_request_fails_the_scan_with_advice_for_401_and_403(self):
+    def test_failed_broker_stats_request_fails_the_scan_with_a_next_step(self):
         for status in (401, 403, 429, 500, 503):
             with self.subTest(status):
                 self.broker.clear_overrides()
@@ -67,6 +67,7 @@ class Scan(unittest.TestCase):
                 self.assert_unreachable(result, self.broker.url + BROKER_STATS, f": {status}")
                 if status in (401, 403):
                     self.assertIn("--token-file" if status == 401 else "superUserRoles", result.err)
+                self.assertEqual("look for the cause in this server's log" in result.err, status >= 500, result)
 
     def test_http_error_from_one_endpoint_gives_a_partial_result(self):
         for endpoint, path in {**TOPOLOGY, **TOPIC_PATHS}.items():
