@@ -75,6 +75,8 @@ std::vector<model::Position> sample_positions(const model::Ledgers& ledgers, mod
 
 }  // namespace
 
+Reply AdminApi::wait_for(boost::asio::awaitable<Reply> work) { return wait_for<Reply>(std::move(work)); }
+
 boost::asio::awaitable<Result<std::optional<model::Position>>> sample_messages(Get get, const model::TopicView* topic,
                                                                                model::Position from,
                                                                                model::ProtectionMarks* marks) {

@@ -56,6 +56,9 @@ class AdminApi {
     wait_for_completion(store(std::move(work), &result));
     return std::move(*result);
   }
+  // Several files wait for a Reply. This overload instantiates store<Reply> only once, because g++ 12 names the
+  // members of a coroutine frame differently in each file, which -Wodr reports in an LTO build.
+  Reply wait_for(boost::asio::awaitable<Reply> work);
 
   Reply get(const std::string& path) { return wait_for(async_get()(path)); }
 
