@@ -22,6 +22,7 @@
 #include "daemon/commands/commands.h"
 #include "daemon/server/service.h"
 #include "report/text/display_text.h"
+#include "settings/string_checks.h"
 #include "sim/clock.h"
 #include "sim/http_front.h"
 #include "sim/scenarios/scenarios.h"
@@ -137,7 +138,8 @@ class Demo {
     ServiceOptions options;
     options.invocation = demo_invocation(arguments_, front);
     options.on_poll = [this](const std::string&, const PollResult& result) { last_poll_ = result; };
-    options.on_listening = [this, host = urls::parse_host_port(settings->listen).value().host](std::uint16_t port) {
+    options.on_listening = [this,
+                            host = settings::parse_listen_address(settings->listen).value().host](std::uint16_t port) {
       url_ = urls::Origin(false, host == "0.0.0.0" ? "127.0.0.1" : host, port).url() + "/";
     };
     if (playback_clock_) {

@@ -190,11 +190,8 @@ CLI::Option* add_state(CLI::App& command, ConfigArguments& common,
   return command.add_option_function<std::string>("--state", store, help)->type_name("DIR");
 }
 
-// Adds --listen. As in Prometheus, ":PORT" listens on all interfaces.
 void add_listen(CLI::App& command, ConfigArguments& common, std::string_view default_address) {
-  const auto store = [&common](const std::string& address) {
-    common.sets.push_back(fmt::format("listen={}{}", address.starts_with(':') ? "0.0.0.0" : "", address));
-  };
+  const auto store = [&common](const std::string& address) { common.sets.push_back("listen=" + address); };
   const auto help =
       fmt::format("Address of the web UI, metrics and API; :PORT means 0.0.0.0:PORT (default: {})", default_address);
   command.add_option_function<std::string>("--listen", store, help)->type_name("IP:PORT");

@@ -12,6 +12,7 @@
 #include "base/log.h"
 #include "base/url.h"
 #include "daemon/web/routes.h"
+#include "settings/string_checks.h"
 
 namespace tidemark::daemon {
 namespace {
@@ -81,7 +82,7 @@ Result<void> Service::listen() {
     if (auto loaded = web_config_.emplace(web.config_file).load(); !loaded) return loaded;
   }
   // Both listen addresses have already been validated.
-  const auto [host, port] = urls::parse_host_port(initial_settings_.listen).value();
+  const auto [host, port] = settings::parse_listen_address(initial_settings_.listen).value();
   RouteContext routes{context_.cache, context_.metrics, {}};
   if (context_.options.enable_http_reload) routes.reload = [this] { reloader_.reload(); };
   routes.local_only = !web_config_ && (host.starts_with("127.") || host == "::1");
@@ -93,7 +94,7 @@ Result<void> Service::listen() {
   server_ = std::move(*server);
   if (web_config_) server_->set_policy(web_config_->policy());
   if (!web.probe_listen.empty()) {
-    const auto address = urls::parse_host_port(web.probe_listen).value();
+    const auto address = settings::parse_listen_address(web.probe_listen).value();
     // Allow only a few probe connections, so that the two HTTP servers leave file descriptors for polling. A process is
     // often limited to 1,024.
     auto probes = http::Server::listen(context_.io, address.host, address.port.value(),

@@ -138,7 +138,7 @@ std::vector<Key> poll_section_keys() {
 
 std::vector<Key> other_section_keys() {
   return {
-      row("listen", at(&Settings::listen), Text{check_listen_address, true}, "IP address and port for metrics, the API and the web page; use `[::]:10920` for IPv6 or port 0 for any free port."),
+      row("listen", at(&Settings::listen), Text{check_listen_address, true}, "IP address and port for metrics, the API and the web page; use `:10920` for all IPv4 interfaces, `[::]:10920` for IPv6, or port 0 for any free port."),
       row("web.config_file", at(&Settings::web, &Web::config_file), kFilePathType, "Prometheus web configuration file that enables TLS and authentication on `listen`, reloaded when it changes."),
       row("web.probe_listen", at(&Settings::web, &Web::probe_listen), Text{check_listen_address}, "Additional IP address and port that serves only `/-/healthy` and `/-/ready`, without TLS or authentication."),
       row("detect.abandoned_after", at(&Settings::detect, &Detect::abandoned_after), kDetectionPeriodRange, "Time without consumers or activity after which a subscription is abandoned; the default allows for weekly jobs."),

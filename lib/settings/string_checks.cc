@@ -94,8 +94,13 @@ Result<void> check_header_name(std::string_view text) {
       fmt::format("the header {} is reserved; set credentials under 'auth' or in 'proxy_url'", in_quotes(text)));
 }
 
+std::optional<urls::HostPort> parse_listen_address(std::string_view text) {
+  const auto address = urls::parse_host_port(fmt::format("{}{}", text.starts_with(':') ? "0.0.0.0" : "", text));
+  return address && address->port ? address : std::nullopt;
+}
+
 Result<void> check_listen_address(std::string_view text) {
-  if (const auto address = urls::parse_host_port(text); address && address->port) return {};
+  if (parse_listen_address(text)) return {};
   return invalid_string(in_quotes(text) + " is not a valid listen address; use IP:PORT, e.g. 0.0.0.0:10920");
 }
 

@@ -1,9 +1,11 @@
 #pragma once
 // Validators for string settings. Each returns kConfig with a suggested fix and avoids quoting possible secrets.
 
+#include <optional>
 #include <string_view>
 
 #include "base/result.h"
+#include "base/url.h"
 
 namespace tidemark::settings {
 
@@ -24,7 +26,10 @@ Result<void> check_proxy_url(std::string_view text);
 // Accepts an HTTP header name. Rejects headers that the HTTP client manages itself, such as Host and Authorization.
 Result<void> check_header_name(std::string_view text);
 
-// Accepts host:port or [IPv6]:port with a port from 0 to 65535.
+// Parses HOST:PORT, [IPv6]:PORT or :PORT, which means 0.0.0.0:PORT. The result always has a port, from 0 to 65535.
+// Returns nullopt if the text is invalid.
+std::optional<urls::HostPort> parse_listen_address(std::string_view text);
+// Accepts what parse_listen_address() can parse.
 Result<void> check_listen_address(std::string_view text);
 
 // Accepts a file path. Rejects URLs and inline secrets.

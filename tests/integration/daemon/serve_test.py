@@ -67,6 +67,13 @@ class Options(unittest.TestCase):
             daemon.wait_ready()
             self.assertRegex(daemon.log_text(), r" warning .*History is not saved.*--state DIR")
 
+    def test_listen_keys_without_a_host_mean_all_interfaces(self):
+        with Broker() as broker:
+            config = f"listen: :0\nclusters: [{{url: {broker.url}}}]\n"
+            with Daemon(broker.url, config=config, overrides={"web.probe_listen": ":0"}) as daemon:
+                self.assertIn("listening on 0.0.0.0,", daemon.log_text())
+                self.assertIn("Health probes enabled", daemon.log_text())
+
     def test_listen_address_with_only_a_port_number_is_rejected(self):
         result = run("serve", "http://127.0.0.1:1", "--listen", "10920")
         self.assertEqual(result.code, 2, result)
