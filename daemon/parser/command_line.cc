@@ -203,7 +203,8 @@ void add_output(CLI::App& command, OutputArguments& output) {
   add_choice(command, "--fail-on", {"info", "warning", "critical", "never"}, output.fail_on,
              "Exit with 1 if a finding has at least this severity (default: warning)");
   command.add_flag("--all", output.all, "List everything in the table, instead of what fits on one screen");
-  command.add_flag("--strict", output.strict, "Exit with 4 if part of the cluster could not be evaluated");
+  command.add_flag("--strict", output.strict,
+                   "Exit with 4 if part of the cluster could not be evaluated, unless a finding causes status 1");
 }
 
 CLI::Option* add_until(CLI::App& command, Recording& recording) {
@@ -361,7 +362,9 @@ Exit status:
   1  A finding has the --fail-on severity or higher, or check found a problem
   2  Invalid arguments, configuration or input file
   3  No broker responded or accepted the credentials, or the run stopped early
-  4  Most topics could not be evaluated; for plan and --strict, any topic)");
+  4  The result is incomplete, and status 1 does not apply. For example:
+     scan could not evaluate most topics, scan --strict missed at least one,
+     or plan could not read a topic or finish a safety check)");
   add(app.get_subcommand("scan"), R"(
   tidemark scan http://localhost:8080
   tidemark scan https://pulsar:8443 --token-file token --ca-file ca.pem
@@ -384,9 +387,10 @@ With --state or the daemon's configuration, explain uses the daemon's history.)"
   tidemark plan http://localhost:8080 --subscription 'cache-*' --out plan.yaml
   tidemark plan http://localhost:8080 --what-if expire=7d
 
-In a GLOB, * matches any text. To select only one group of the scan, write {id}
-for each *. A subscription that is ok, or was used within the last hour, is
-selected only by its exact name.)");
+In a GLOB, * matches any text, so 'cache-*' also matches cache-admin. To select
+only the group that the scan shows as cache-*, write 'cache-{id}'.
+A subscription that is ok, or was used within the last hour, is selected only
+by its exact name.)");
   add(app.get_subcommand("check"), R"(
   tidemark check http://localhost:8080
   tidemark check --config tidemark.yml)");
@@ -508,15 +512,15 @@ std::optional<int> parse_cleanup_command_line(int argc, const char* const* argv,
   add_nonempty_option(app, "plan", "FILE", arguments.plan, "Plan written by `tidemark plan`; optional with --compact");
   auto* apply = app.add_flag(
       "--apply", arguments.apply,
-      "Remove the approved subscriptions; on a terminal, ask about each other group. This cannot be undone");
+      "Remove the approved subscriptions, which cannot be undone. On a terminal, first ask about each undecided group");
   app.add_flag("--dry-run")->description("Only show what would be removed (the default)")->excludes(apply);
   app.add_flag(
          "--yes", arguments.yes,
          "With --apply, ask nothing, and remove only the groups with `approved: true`, or the matches of --approve")
       ->needs(apply);
   add_globs(app, "--approve", arguments.approve,
-            "Approve only this group, or the subscriptions whose whole name matches, and ignore the plan's approvals "
-            "(repeatable)")
+            "Approve the group with this name, or else the subscriptions that match GLOB. Approvals in the plan file "
+            "are then ignored (repeatable)")
       ->needs("plan");
   app.add_flag("--compact", arguments.compact, "After the removals, compact each bookie where that is safe");
   app.add_option("--rate", arguments.rate, "Maximum removals per second (default: 100)")->type_name("NUMBER");

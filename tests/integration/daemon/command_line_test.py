@@ -162,6 +162,12 @@ class ScanStatus(unittest.TestCase):
             self.assertEqual(self.status(broker, "--fail-on", "never"), 0)
             self.assertEqual(self.status(broker, "--strict", "--fail-on", "never"), 4)
 
+    def test_finding_takes_precedence_over_the_strict_option_as_the_help_says(self):
+        with Broker() as broker:  # produces one warning
+            broker.override(".*/internal-info", status=403)
+            self.assertEqual([self.status(broker, "--strict", "--fail-on", name) for name in ("warning", "never")], [1, 4])
+        self.assertIn("unless a finding causes status 1", " ".join(run("scan", "--help").out.split()))
+
     def test_topic_namespace_and_tenant_filters_limit_the_reported_cursors(self):
         with Broker() as broker:
             for arguments, expected in ((("--topic", "persistent://acme/shop/payments"), {"billing"}), (("--topic", "acme/shop/payments"), {"billing"}),
