@@ -41,14 +41,16 @@ def recreate(poll, topic, at_ms):
         bodies["internalStats"]["cursors"][SUBSCRIPTION].update(lastLedgerSwitchTimestamp=created)
 
 
-@pytest.mark.parametrize("polls", [1, 2])
-def test_migration_keeps_every_age(replay, polls):
-    def ages(responses):
-        return {topic: (row["state"], row["age_confirmed"], row["since_ms"]) for topic, row in replay(responses).items()}
+@pytest.mark.parametrize("polls_after_migration", [1, 2])
+def test_migration_does_not_reset_the_age_of_an_abandoned_subscription(replay, polls_after_migration):
+    def abandoned_since_ms(responses):
+        rows = replay(responses)
+        assert [(row["state"], row["age_confirmed"]) for row in rows.values()] == [("abandoned", True)] * 8
+        return {topic: row["since_ms"] for topic, row in rows.items()}
 
-    before = ages(read_poll("before"))
-    assert [age[:2] for age in before.values()] == [("abandoned", True)] * 8
-    assert ages(read_poll("before") + [line for i in range(polls) for line in read_poll("after", i * MINUTE_MS)]) == before
+    before = read_poll("before")
+    after = [line for poll in range(polls_after_migration) for line in read_poll("after", later_ms=poll * MINUTE_MS)]
+    assert abandoned_since_ms(before + after) == abandoned_since_ms(before)
 
 
 @pytest.mark.parametrize("topic", ["loaded-0", "unloaded-0"])

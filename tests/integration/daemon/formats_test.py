@@ -134,8 +134,8 @@ class Replay(unittest.TestCase):
         line = {"at_ms": 1, "target": "broker", "name": "b:8080", "path": "/admin/v2/what/is/this", "status": 200, "body": {}}
         odd = self.folder.write("odd.ndjson", head + json.dumps(line) + "\n")
         self.assert_rejected(run("replay", str(odd)), "odd.ndjson: the recorded responses contain no cluster data")
-        assert_rejected = self.folder.write("refused.ndjson", head + json.dumps(dict(line, path=BROKER_STATS, status=401, body=None)) + "\n")
-        result = run("replay", str(assert_rejected))
+        refused = self.folder.write("refused.ndjson", head + json.dumps(dict(line, path=BROKER_STATS, status=401, body=None)) + "\n")
+        result = run("replay", str(refused))
         self.assertEqual((result.code, result.out, len(result.err.splitlines())), (3, "", 1), result)
         self.assertIn(f"every recorded request failed; the first error is HTTP 401 on {BROKER_STATS}", result.err)
         self.assert_rejected(run("replay", RECORDING, "--cluster", "c"), "--cluster")

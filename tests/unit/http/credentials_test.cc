@@ -25,13 +25,18 @@ TEST_CASE("a token file is read again when it changed") {
   CHECK(header_of(token).value() == "Bearer first");
   CHECK(header_of(token).value() == "Bearer first");
 
-  folder.write("token", "the second one\r\n");  // Changes the file size.
-  CHECK(header_of(token).value() == "Bearer the second one");
+  const auto modified = std::filesystem::last_write_time(path);
 
-  folder.write("token", "the third one\r\n");
-  folder.write("token", "the fourth 1\r\n\n");  // Keeps the size, so only the modification time changes.
-  std::filesystem::last_write_time(path, std::filesystem::file_time_type::clock::now() + std::chrono::hours(1));
-  CHECK(header_of(token).value() == "Bearer the fourth 1");
+  SECTION("only the size changes") {
+    folder.write("token", "second\r\n");
+    std::filesystem::last_write_time(path, modified);
+    CHECK(header_of(token).value() == "Bearer second");
+  }
+  SECTION("only the modification time changes") {
+    folder.write("token", "other\n");
+    std::filesystem::last_write_time(path, modified + std::chrono::hours(1));
+    CHECK(header_of(token).value() == "Bearer other");
+  }
 }
 
 TEST_CASE("a token is reloaded after a Kubernetes-style symlink swap") {

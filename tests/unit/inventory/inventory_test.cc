@@ -1,6 +1,7 @@
 #include "inventory/inventory.h"
 
 #include <algorithm>
+#include <map>
 #include <set>
 
 #include "model/policies.h"
@@ -398,6 +399,13 @@ TEST_CASE("requests for ten thousand namespaces are spread over several polls") 
   std::string namespaces = "[";
   for (int i = 0; i < 10000; ++i) namespaces += fmt::format(R"({}"acme/ns-{}")", i > 0 ? "," : "", i);
   namespaces += "]";
+  const std::map<pulsar::Endpoint, std::string> bodies{
+      {pulsar::Endpoint::kVersion, "4.0.7"},
+      {pulsar::Endpoint::kRuntimeConfiguration, R"({"clusterName":"c1"})"},
+      {pulsar::Endpoint::kBookies, R"({"bookies":[]})"},
+      {pulsar::Endpoint::kTenants, R"(["acme"])"},
+      {pulsar::Endpoint::kNamespaces, namespaces},
+      {pulsar::Endpoint::kPolicies, "{}"}};
   std::set<std::string> requested;
   int polls = 0;
   while (requested.size() < 20000 && polls < 40) {
@@ -410,9 +418,9 @@ TEST_CASE("requests for ten thousand namespaces are spread over several polls") 
         const bool of_namespace =
             request.endpoint == pulsar::Endpoint::kPolicies || request.endpoint == pulsar::Endpoint::kTopics;
         if (of_namespace) CHECK(requested.insert(request.path).second);
-        const auto* body = request.endpoint == pulsar::Endpoint::kTenants ? R"(["acme"])" : "[]";
-        (void)inventory.ingest(
-            from_broker(kStart, request.path, request.endpoint == pulsar::Endpoint::kNamespaces ? namespaces : body));
+        const auto body = bodies.contains(request.endpoint) ? bodies.at(request.endpoint) : "[]";
+        CAPTURE(request.path);
+        REQUIRE(inventory.ingest(from_broker(kStart, request.path, body)).has_value());
       }
     }
     CHECK(in_this_poll <= 6000);

@@ -58,9 +58,14 @@ def test_topic_is_checked_again_after_the_broker_refuses_a_removal(cleanup, brok
     cleanup.apply(removed=1, skipped=2)
 
 
-@pytest.mark.parametrize("times, failed", [(1, 0), (None, 10)])
-def test_failed_read_is_repeated_once_for_the_whole_topic(cleanup, broker, times, failed):
+def test_one_failed_read_of_a_topic_fails_no_removal(cleanup, broker):
     cleanup.plan(crowded(10))
-    broker.override(".*/internalStats", status=500, times=times)
-    cleanup.apply(removed=10 - failed, failed=failed)
-    assert times or len(broker.requests_to(".*/internalStats")) == 2
+    broker.override(".*/internalStats", status=500, times=1)
+    cleanup.apply(removed=10)
+
+
+def test_unreadable_topic_is_requested_twice_in_total_and_not_once_per_subscription(cleanup, broker):
+    cleanup.plan(crowded(10))
+    broker.override(".*/internalStats", status=500)
+    cleanup.apply(failed=10)
+    assert len(broker.requests_to(".*/internalStats")) == 2

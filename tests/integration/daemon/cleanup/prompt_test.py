@@ -101,10 +101,12 @@ def test_question_mentions_members_that_are_connected_to_other_topics(cleanup):
     assert "; 1 in the whole namespace when the plan was written" in cleanup.review("q")
 
 
-@pytest.mark.parametrize("answer, frees", [("y", "20.0 kB, given your other answers"), ("n", "0 B")])
-def test_freed_size_of_a_group_depends_on_whether_the_slower_group_was_approved(cleanup, answer, frees):
+@pytest.mark.parametrize("remove_pods, report_frees", [("y", "20.0 kB, given your other answers"), ("n", "0 B")])
+def test_group_frees_a_shared_ledger_only_if_the_other_group_is_approved(cleanup, remove_pods, report_frees):
+    """The first question is about the pods. They also pin the only ledger that `report` pins."""
     cleanup.plan(rolling_deployment(), approve=False)
-    assert f"Frees: {frees}" in cleanup.review(answer, "y", "yes").split(QUESTION)[1]
+    _, about_report, _ = cleanup.review(remove_pods, "y", "yes").split(QUESTION)
+    assert "[2/2] report" in about_report and f"Frees: {report_frees}" in about_report
 
 
 def test_answers_survive_an_interrupt(three_groups, broker):
