@@ -81,18 +81,17 @@ boost::asio::awaitable<Result<std::optional<model::Position>>> sample_messages(G
                                                                                model::Position from,
                                                                                model::ProtectionMarks* marks) {
   std::optional<model::Position> delayed;
-  Reply reply;
   for (const auto& position : sample_positions(topic->ledgers, from)) {
     const auto entry = fmt::format("ledger/{}/entry/{}", position.ledger_id, position.entry_id);
-    reply = co_await get(pulsar::topic_resource_path(topic->name, entry));
+    const auto reply = co_await get(pulsar::topic_resource_path(topic->name, entry));
     if (!reply.ok() && reply.status != 404) co_return reply.error;
     if (delivery_time(reply.message_headers) > SystemClock{}.now()) delayed = position;
+    // Pulsar's clients add the property REAL_TOPIC to every message that they send to a dead-letter or retry topic. The
+    // properties of a batched message are in the body.
+    if (reply.message_headers.find("REAL_TOPIC") != std::string::npos ||
+        reply.body.find("REAL_TOPIC") != std::string::npos)
+      marks->all.emplace(model::without_partition(topic->name), model::Protection::kDeadLetter, "");
   }
-  // Pulsar's clients add the property REAL_TOPIC to every message that they send to a dead-letter or retry topic. The
-  // properties of a batched message are in the body.
-  if (reply.message_headers.find("REAL_TOPIC") != std::string::npos ||
-      reply.body.find("REAL_TOPIC") != std::string::npos)
-    marks->all.emplace(model::without_partition(topic->name), model::Protection::kDeadLetter, "");
   co_return delayed;
 }
 

@@ -179,6 +179,14 @@ def test_subscription_that_became_protected_since_the_plan_is_skipped_unless_its
     assert sorted(topic for topic, _ in broker.removed) == ["failed", "replicated"]
 
 
+def test_dead_letters_are_kept_even_if_the_newest_message_is_an_ordinary_one(cleanup, broker):
+    cleanup.plan(Topic("failed", abandoned("old", 50)))
+    oldest_backlog_entry = topic_path("failed", "ledger/11/entry/50")
+    broker.override(oldest_backlog_entry, body="a batch with the property REAL_TOPIC")
+    assert "dead-letter" in cleanup.apply(skipped=1)
+    assert broker.removed == []
+
+
 @pytest.mark.parametrize("change", ["entry deleted", "consumer returned"])
 def test_prediction_drops_when_the_slowest_subscription_stays(cleanup, broker, change):
     slow = abandoned("slow", 180)
