@@ -41,7 +41,7 @@ std::string shell_word(std::string_view word) {
     return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
            std::string_view("-_./:=,+").find(c) != std::string_view::npos;
   };
-  if (std::ranges::all_of(word, is_plain)) return std::string(word);
+  if (!word.empty() && std::ranges::all_of(word, is_plain)) return std::string(word);
   std::string text = "'";
   for (const char c : escape_unprintable(word)) text += c == '\'' ? std::string("'\\''") : std::string(1, c);
   return text + "'";
