@@ -92,13 +92,13 @@ void add_help_and_version(CLI::App& program) {
       ->description("Print the version");
 }
 
-// Adds a string option that rejects an empty value. Otherwise an unset shell variable would act as an omitted option,
-// which can widen a cleanup plan, select another cluster or skip the configured silences.
+// Rejects an empty option value. Otherwise an unset shell variable would act as an omitted option, which can widen a
+// cleanup plan, select another cluster, or skip the configured silences or the daemon's history.
+std::string check_not_empty(const std::string& text) { return text.empty() ? "the value must not be empty" : ""; }
+
 CLI::Option* add_nonempty_option(CLI::App& command, const char* name, const char* type, std::string& value,
                                  const char* help) {
-  return command.add_option(name, value, help)->type_name(type)->check([](const std::string& text) -> std::string {
-    return text.empty() ? "the value must not be empty" : "";
-  });
+  return command.add_option(name, value, help)->type_name(type)->check(check_not_empty);
 }
 
 CLI::Option* add_globs(CLI::App& command, const char* name, std::vector<std::string>& globs, const char* help) {
@@ -187,7 +187,7 @@ void add_abandoned_after(CLI::App& command, ConfigArguments& common) {
 CLI::Option* add_state(CLI::App& command, ConfigArguments& common,
                        const char* help = "Use the history that `tidemark serve` saves in this directory") {
   const auto store = [&common](const std::string& path) { common.sets.push_back("state.path=" + path); };
-  return command.add_option_function<std::string>("--state", store, help)->type_name("DIR");
+  return command.add_option_function<std::string>("--state", store, help)->type_name("DIR")->check(check_not_empty);
 }
 
 void add_listen(CLI::App& command, ConfigArguments& common, std::string_view default_address) {

@@ -81,7 +81,7 @@ class Usage(unittest.TestCase):
                 self.assert_rejected(run(command, "http://127.0.0.1:1", option + "="), option)
 
     def test_empty_value_does_not_act_as_an_omitted_option(self):
-        for option in ("--config", "--what-if", "--from", "--cluster", "--prometheus", "--token-file", "--client-conf", "--out"):
+        for option in ("--config", "--what-if", "--from", "--cluster", "--prometheus", "--token-file", "--client-conf", "--out", "--state"):
             self.assert_rejected(run("plan", "http://127.0.0.1:1", option, ""), option, "empty")
         self.assert_rejected(run("plan", "", "--set", "clusters.0.url=http://127.0.0.1:1"), "url", "empty")
 
