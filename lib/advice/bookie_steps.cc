@@ -141,7 +141,10 @@ std::vector<Action> unreferenced_data_steps(const Situation& situation, const Ho
   return {
       {.step = Step::kListLedgers,
        .object = "the bookies",
-       .summary = "List the ledgers on the bookies, to tell orphans from newly deleted data, which a compaction frees.",
+       .summary =
+           situation.evaluation.storage.unmeasured_last_ledgers > 0
+               ? "List the ledgers on the bookies, to check whether the uncounted data belongs to unloaded topics."
+               : "List the ledgers on the bookies, to tell orphans from newly deleted data, which a compaction frees.",
        .command = situation.invocation.scan_with_ledger_list(),
        .held_bytes = unlisted > 0 ? unlisted : holding.bytes}};
 }

@@ -32,12 +32,18 @@ std::int64_t disk_bytes(const results::Evaluation& evaluation, results::StorageC
 
 std::vector<DiskShare> disk_shares(const results::Evaluation& evaluation) {
   const auto disks = evaluation.storage.known_disk_use();
+  // A last ledger of unknown size is missing from its topic's data, so it cannot be told from an orphan.
+  const auto unless_unmeasured = [&](std::string_view orphans) {
+    return evaluation.storage.unmeasured_last_ledgers > 0 ? "in the last ledgers of unloaded topics, or in no topic"
+                                                          : orphans;
+  };
   std::vector<DiskShare> shares{
       {"deleted", "deleted data that awaits compaction", disks.deleted_bytes.value_or(0)},
-      {"unreferenced", "in no topic: newly deleted or orphan ledgers", disks.unreferenced_bytes.value_or(0)},
+      {"unreferenced", unless_unmeasured("in no topic: newly deleted or orphan ledgers"),
+       disks.unreferenced_bytes.value_or(0)},
       {"remainder",
        disks.unreferenced_bytes ? "indexes, deleted data or other files"
-                                : "indexes, deleted data, orphan ledgers or other files",
+                                : unless_unmeasured("indexes, deleted data, orphan ledgers or other files"),
        disks.remainder_bytes.value_or(0)}};
   for (const auto& [cause, name, description] : results::kStorageCauses)
     shares.push_back(

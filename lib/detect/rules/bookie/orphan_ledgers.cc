@@ -180,8 +180,12 @@ void report_unreferenced(const ClusterContext& c, const Cause& cause, std::int64
   if (!all_measured || bytes < disks.used_bytes / 2) finding.severity = model::Severity::kInfo;
   finding.cause = cause.name;
   finding.bytes = bytes;
-  finding.summary = fmt::format("{} {} is live on the bookies, but in no topic. {}", all_measured ? "About" : "Up to",
-                                format_bytes(bytes), cause.text);
+  finding.summary = all_measured ? fmt::format("About {} is live on the bookies, but in no topic. {}",
+                                               format_bytes(bytes), cause.text)
+                                 : fmt::format(
+                                       "Up to {} is live on the bookies, but in no topic. It may instead be the last "
+                                       "ledger of {}, whose size is unknown. Do not delete it.",
+                                       format_bytes(bytes), counted(storage.unmeasured_last_ledgers, "unloaded topic"));
   finding.details = {{"cause", finding.cause},
                      {"physical_bytes", bytes},
                      {"unmeasured_last_ledgers", storage.unmeasured_last_ledgers}};
