@@ -126,7 +126,8 @@ void add_cause_lines(const Situation& situation, const Backlogs& backlogs, bool 
     if (consumerless_is_main_cause) return;
   }
   if (!consumerless_is_main_cause) return lines.push_back(share_line(largest.bytes, largest.description));
-  lines.push_back(share_line(consumerless.freed_bytes, "held by subscriptions without a consumer"));
+  lines.push_back(
+      share_line(consumerless.freed_bytes, "held by subscriptions without a consumer, counting what a removal frees"));
   if (is_healthy) return;
   lines.push_back(fmt::format("Removing them all would {}. Some may still be needed.",
                               outcome_of_removal(evaluation, consumerless)));
@@ -166,6 +167,8 @@ std::vector<std::string> headline_of(const Situation& situation, const Backlogs&
                                                     : "Nothing is urgent in the data that was read.");
   }
   if (evaluation.disks.empty()) lines.push_back(missing_disks_line(situation.snapshot));
+  if (situation.snapshot.filtered && situation.snapshot.selection_note.empty())
+    lines.emplace_back("Scan the whole cluster for a complete disk forecast.");
   if (!situation.snapshot.selection_note.empty()) lines.push_back(situation.snapshot.selection_note);
   return lines;
 }

@@ -45,8 +45,8 @@ std::string summary_of(const WriteCapacity& bookies, std::int64_t filling, std::
                        failing.size() > 1 ? ", including" : ":", failing.front());
   const auto all = counted(bookies.all, "bookie");
   if (filling > bookies.spare()) {
-    return fmt::format("{} of {} will run out of disk space. Writes need {}.", filling,
-                       counted(bookies.writable(), "writable bookie"), *bookies.ensemble);
+    return fmt::format("{} will run out of disk space. Writes will then fail, because they need {}.",
+                       counted(filling, "bookie"), counted(*bookies.ensemble, "writable bookie"));
   }
   return fmt::format("Only {} of {} can accept writes. Writes will fail if one more bookie is lost.",
                      bookies.writable(), all);
