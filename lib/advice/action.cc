@@ -21,7 +21,6 @@ std::string time_until_full_text(const Outcome& outcome) {
   const bool is_near = outcome.days_left <= detect::in_days(detect::kForecastHorizon);
   const auto date = is_near ? "fill " + detect::time_left_text(Duration{rounded(outcome.days_left * detect::kDayMs)})
                             : "last over 30 days";
-  if (outcome.is_uncertain) return date + ", counting only the known growth";
   return is_near && outcome.is_conditional ? date + ", or later if the other backlogs shrink" : date;
 }
 
@@ -34,8 +33,9 @@ std::string size_text(const Action& action) {
     return fmt::format("Frees about {}.", action.format.size_and_growth(*action.frees_bytes, action.bytes_per_day));
   if (action.frees_bytes == 0)
     return fmt::format("Frees no space, because retention, other cursors or open ledgers keep the {}.", held);
-  return fmt::format("Frees about {} of {}. Retention, other cursors or open ledgers keep the rest.",
-                     action.format.size(*action.frees_bytes), held);
+  return fmt::format(
+      "Frees about {} of the data. Retention, other cursors or open ledgers may keep the rest. The total is {}.",
+      action.format.size(*action.frees_bytes), held);
 }
 
 std::string_view sufficiency_text(const Outcome& outcome) {
@@ -47,10 +47,14 @@ std::string_view sufficiency_text(const Outcome& outcome) {
 std::string outcome_text(const Action& action) {
   if (!predicts_outcome(action)) return {};
   const auto& outcome = action.outcome.value();
-  if (traits_of(action.step).effect == Effect::kStopsGrowth)
+  const bool has_date = !outcome.is_uncertain || outcome.days_left == 0;
+  if (traits_of(action.step).effect == Effect::kStopsGrowth) {
+    if (!has_date) return "If that growth stopped, other data might still fill the disk.";
     return fmt::format("If that growth stopped, the disk would {}.", time_until_full_text(outcome));
-  return fmt::format("{}: once compacted, the disk would be {:.0f}% full and {}.", sufficiency_text(outcome),
-                     100 * outcome.usage, time_until_full_text(outcome));
+  }
+  return fmt::format("{}: once compacted, the disk would be {:.0f}% full{}.", sufficiency_text(outcome),
+                     100 * outcome.usage,
+                     has_date ? " and " + time_until_full_text(outcome) : ", but its growth is partly unknown");
 }
 
 }  // namespace

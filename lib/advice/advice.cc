@@ -16,6 +16,8 @@
 #include "advice/topic_steps.h"
 #include "cleanup/compaction_safety.h"
 #include "detect/forecast/disks.h"
+#include "detect/forecast/rates.h"
+#include "detect/forecast/topic_projection.h"
 
 namespace tidemark::advice {
 namespace {
@@ -274,6 +276,17 @@ class Advisor {
     actions_.push_back(with_outcome(std::move(action), holding, assumed_cleanup));
   }
 
+  // True if a retention policy that was not read could keep enough new data to fill a disk sooner than in `outcome`.
+  bool depends_on_unread_retention(const Outcome& outcome, const detect::AssumedCleanup& assumed_cleanup) const {
+    if (!assumed_cleanup.is_removed || !has_partly_read_topics_) return false;
+    auto worst_case = assumed_cleanup;
+    worst_case.is_removed = [&](const model::CursorVerdict& cursor) {
+      return assumed_cleanup.is_removed(cursor) && detect::has_known_retention(situation_.snapshot, cursor.topic);
+    };
+    return outcome_of(evaluation_, worst_case).value().days_left <
+           std::min(outcome.days_left, detect::in_days(detect::kForecastHorizon));
+  }
+
   // Returns `action` with the holding's size and growth, and with the disk forecast after `assumed_cleanup`.
   Action with_outcome(Action action, const Holding& holding, const detect::AssumedCleanup& assumed_cleanup) const {
     action.held_bytes = std::max(action.held_bytes, holding.bytes);
@@ -282,6 +295,8 @@ class Advisor {
     const auto topic = holding.cause == Cause::kRetention ? holding.retained.largest_partition : holding.name;
     if (!topic.empty()) action.format = format_for(situation_, topic);
     if (disk_headroom_ == DiskHeadroom::kAtRisk) action.outcome = outcome_of(evaluation_, assumed_cleanup);
+    if (action.outcome && depends_on_unread_retention(*action.outcome, assumed_cleanup))
+      action.outcome->is_uncertain = true;
     if (is_removal(action.step) && action.outcome && action.frees_bytes > 0) {
       const cleanup::ClusterCompactionCheck compaction(situation_.snapshot.bookies, *action.frees_bytes);
       if (compaction.has_admin_api && !compaction.refusals.empty()) action.summary += " Compaction is not safe yet.";
@@ -351,6 +366,7 @@ class Advisor {
   const DiskHeadroom disk_headroom_ = disk_headroom_of(situation_);
   const bool has_read_only_bookie_ =
       std::ranges::count(situation_.snapshot.bookies, model::BookieState::kReadOnly, &model::BookieView::state) > 0;
+  const bool has_partly_read_topics_ = detect::partly_read_bytes(situation_.snapshot, evaluation_) > 0;
   const Backlogs backlogs_ = find_backlogs(evaluation_);
   const std::vector<Holding> holdings_ = find_holdings(situation_, backlogs_);
   std::vector<const Holding*> backlog_holdings_;  // the backlog holdings that need a step

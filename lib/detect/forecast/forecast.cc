@@ -237,15 +237,15 @@ void add_fast_rise(DiskForecast& disk, const history::TimeSeriesStore& store, Ti
   disk.severity = Severity::kCritical;
 }
 
-// Returns a warning if the forecast omits much of the data, or else an empty string. No warning is needed once the
+// Returns a warning without a period if the forecast omits much data, or else an empty string. None is needed once the
 // disks have enough history, because their measured growth includes all data.
 std::string caveat_of(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
   constexpr double kMuchTopicData = 0.2;
   constexpr double kMuchUsedSpace = 1.0 / 3;
+  constexpr double kMuchPartlyReadData = 0.05;  // lower, because a small backlog can cause most of the growth
   const auto is_measured = [](const auto& disk) { return disk.unexplained_per_day || disk.usage_per_new_byte == 0; };
   if (std::ranges::all_of(evaluation.disks, is_measured)) return {};
-  if (!cluster_topic_bytes(snapshot, evaluation))
-    return "This counts only some of the cluster's topics, so a disk may fill sooner.";
+  if (!cluster_topic_bytes(snapshot, evaluation)) return "This counts only some of the cluster's topics";
   double used = 0;
   for (const auto& disk : evaluation.disks) used += disk.usage * disk.size_bytes;
   const auto& topics = evaluation.totals().topics;
@@ -254,9 +254,13 @@ std::string caveat_of(const model::Snapshot& snapshot, const results::Evaluation
   const auto other = std::max(0.0, used - evaluation.growth.projected_bytes - unknown_topics);
   // If some topics could not be read, all used space beyond the known topics may belong to them.
   const auto unread = evaluation.storage.lacks_topics() ? std::max(0.0, used - topic_bytes) : 0;
-  if (unknown_topics + unread <= kMuchTopicData * used && unknown_topics + other <= kMuchUsedSpace * used) return {};
-  return fmt::format("The growth rate is unknown for {:.0f}% of the stored data, so a disk may fill sooner.",
-                     kPercent * (unknown_topics + other) / std::max({1.0, used, topic_bytes}));
+  const auto stored = std::max({1.0, used, topic_bytes});
+  if (unknown_topics + unread > kMuchTopicData * used || unknown_topics + other > kMuchUsedSpace * used)
+    return fmt::format("The growth rate is unknown for {:.0f}% of the stored data",
+                       kPercent * (unknown_topics + other) / stored);
+  const auto partly_read = partly_read_bytes(snapshot, evaluation) / stored;
+  if (partly_read <= kMuchPartlyReadData) return {};
+  return fmt::format("Topics with {:.0f}% of the stored data were only partly read", kPercent * partly_read);
 }
 
 }  // namespace

@@ -12,6 +12,7 @@
 #include "detect/forecast/disks.h"
 #include "detect/forecast/forecast.h"
 #include "detect/forecast/rates.h"
+#include "detect/forecast/topic_projection.h"
 #include "detect/rules/constants.h"
 
 namespace tidemark::detect {
@@ -45,7 +46,7 @@ std::string no_fill_date_text(const model::Snapshot& snapshot, const results::Ev
   }
   if (!evaluation.growth.caveat.empty()) {
     const bool knows_topics = cluster_topic_bytes(snapshot, evaluation) && !evaluation.storage.lacks_topics() &&
-                              evaluation.growth.unknown_bytes == 0;
+                              evaluation.growth.unknown_bytes == 0 && partly_read_bytes(snapshot, evaluation) == 0;
     if (!knows_topics) return "There is no forecast.";
     return fmt::format("At the current traffic, backlogs and retained data will not fill it within {:.0f} days.",
                        in_days(kForecastHorizon));
@@ -118,7 +119,9 @@ std::string outlook_text(const model::Snapshot& snapshot, const results::Evaluat
 
 std::string caveats_text(const results::Evaluation& evaluation, const results::DiskForecast& disk) {
   std::string text;
-  if (!evaluation.growth.caveat.empty() && disk.is_known()) text += " " + evaluation.growth.caveat;
+  if (!evaluation.growth.caveat.empty() && disk.is_known())
+    text +=
+        fmt::format(" {}, so a disk may {}.", evaluation.growth.caveat, disk.full_ms ? "fill sooner" : "still fill");
   if (disk.size_estimated && disk.full_ms && !disk.unexplained_per_day)
     text += " The disk size is unknown, so this assumes that the disk holds only topic data.";
   return text;

@@ -9,6 +9,7 @@
 #include "detect/forecast/rates.h"
 #include "detect/forecast/traffic.h"
 #include "detect/rules/constants.h"
+#include "model/names.h"
 #include "model/policies.h"
 
 namespace tidemark::detect {
@@ -415,6 +416,25 @@ std::optional<results::TopicProjection> project_topic(const EvaluatedTopic& c, s
                                                       const results::TopicTotals& totals,
                                                       const Thresholds& thresholds) {
   return TopicProjector(c, cursors, store, totals, thresholds).project();
+}
+
+bool has_known_retention(const model::Snapshot& snapshot, std::string_view topic) {
+  model::TopicView view;
+  view.name = topic;
+  view.ns = model::namespace_of(topic);
+  return model::retention_of(snapshot, view).value.has_value();
+}
+
+double partly_read_bytes(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
+  const auto lacks_position = [](const CursorVerdict& cursor) { return is_notable(cursor) && !cursor.mark_delete; };
+  double bytes = 0;
+  for (const auto& topic : evaluation.detailed_topics()) {
+    const auto& totals = topic->totals.topics;
+    const bool is_unread = totals.evaluated == 0 && std::ranges::any_of(topic->cursors, lacks_position);
+    if (is_unread || (topic->projection && !has_known_retention(snapshot, topic->name)))
+      bytes += static_cast<double>(totals.disk_bytes());
+  }
+  return bytes;
 }
 
 results::TopicProjection project_namespace(const RemainingTopics& topics, const model::Retention& retention) {

@@ -4,12 +4,12 @@
 
 namespace forecast_test {
 
-TEST_CASE("if other files use most of a disk, the forecast covers only the topics and warns that it may fill sooner") {
+TEST_CASE("if other files use most of a disk, the forecast covers only the topics and warns that it may still fill") {
   TestCluster cluster;
   cluster.topics = {{.stored_days = 1, .backlog_days = {}, .set_policies = retention({.days = 1})}};
   const auto evaluation = cluster.scan();
   CHECK(detect::outlook_text(cluster.snapshot, evaluation, evaluation.disks.at(0)).ends_with("within 30 days."));
-  CHECK(detect::caveats_text(evaluation, evaluation.disks.at(0)).ends_with("may fill sooner."));
+  CHECK(detect::caveats_text(evaluation, evaluation.disks.at(0)).ends_with("may still fill."));
 }
 
 TEST_CASE("if a topic's growth is unknown, a distant disk-full date is omitted and a near one gets a caveat") {

@@ -1,0 +1,68 @@
+"""The first screen claims no more than was read. The recordings in partly_read/ show one Pulsar 4.0.7 cluster that fills in two days.
+
+complete   All requests succeed.
+ledgers    internalStats and internal-info fail for the topics with two thirds of the data.
+one-topic  Requests time out for the topic that has 19% of the data and most of the growth.
+retention  The policy requests fail for a topic with an abandoned subscription.
+restarted  The broker has restarted, and has not loaded the topics.
+"""
+import lzma
+import pathlib
+
+import pytest
+
+from support.program import run
+
+
+@pytest.fixture
+def screen(tmp_path):
+    """Returns a function that replays a recording and returns the output on one line."""
+    def replay(name, *arguments):
+        packed = pathlib.Path(__file__).parent / "partly_read" / f"{name}.ndjson.xz"
+        (tmp_path / packed.stem).write_bytes(lzma.decompress(packed.read_bytes()))
+        return " ".join(run("replay", tmp_path / packed.stem, *arguments).out.split())
+    return replay
+
+
+def test_complete_scan_has_no_caveat(screen):
+    text = screen("complete")
+    assert "so a disk may" not in text and "That is enough" in text and "whole cluster" not in text
+
+
+@pytest.mark.parametrize("name", ["ledgers", "one-topic", "retention"])
+def test_partly_read_topics_add_a_caveat_and_steps_promise_no_date(screen, name):
+    top, _, steps = screen(name, "--all").partition("Next steps")
+    assert "only partly read, so a disk may fill sooner" in top.partition("CAUSE")[0]
+    assert "its growth is partly unknown" in steps
+    assert not any(claim in steps for claim in ("That is enough", "fill in about", "last over")), steps
+
+
+def test_last_ledgers_of_unloaded_topics_are_not_called_orphans(screen):
+    text = screen("restarted", "--all")
+    assert "in the last ledgers of unloaded topics" in text and "the last ledger of 17 unloaded topics" in text
+    assert "orphan" not in text.replace("orphan_ledgers", "") and "Force a compaction" not in text
+
+
+def test_headline_says_why_its_share_differs_from_the_table(screen):
+    text = screen("complete")
+    assert "80% of the used space is held by subscriptions without a consumer, counting what a removal frees." in text
+    assert "205.1 MB 85%" in text
+
+
+def test_scan_of_one_namespace_points_to_the_whole_cluster_for_a_forecast(screen):
+    text = screen("complete", "--namespace", "ops/audit")
+    assert "There is no forecast." in text and "sooner" not in text
+    assert "Scan the whole cluster for a complete disk forecast." in text
+
+
+def test_only_critical_findings_are_marked_among_the_hidden_warnings(screen):
+    assert "(see --all): disk_full_forecast (critical), disk_growth_flat_traffic, writable_bookies_low." in screen("complete")
+
+
+def test_filling_bookie_warning_says_that_writes_will_fail(screen):
+    assert "1 bookie will run out of disk space. Writes will then fail, because they need 1 writable bookie." in screen("complete", "--all")
+
+
+def test_step_that_frees_part_of_a_backlog_gives_the_two_sizes_in_separate_sentences(screen):
+    text = screen("retention")
+    assert "Frees about 46.0 MB of the data." in text and "The total is 128.7 MB (all copies, growing by 24.5 MB per day)." in text
