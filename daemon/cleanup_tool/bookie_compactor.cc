@@ -14,14 +14,14 @@ namespace {
 
 using cleanup::CompactionVerdict;
 
-bool has_compacted(const bookie::Collector& before, const bookie::Collector& now) {
-  return now.major_runs > before.major_runs;
+bool has_compacted(const bookie::GarbageCollectorStatus& before, const bookie::GarbageCollectorStatus& now) {
+  return now.major_compaction_count > before.major_compaction_count;
 }
 
-Result<std::vector<bookie::Collector>> read_collectors(AdminSession& session, const std::string& name) {
-  const auto reply = session.get_from_bookie(name, pulsar::fixed_path(pulsar::Endpoint::kBookieCollectors));
+Result<std::vector<bookie::GarbageCollectorStatus>> read_collectors(AdminSession& session, const std::string& name) {
+  const auto reply = session.get_from_bookie(name, pulsar::fixed_path(pulsar::Endpoint::kBookieGcDetails));
   if (!reply.ok()) return reply.error;
-  return bookie::decode_collectors(reply.body);
+  return bookie::decode_gc_details(reply.body);
 }
 
 std::string explain_skipped_compaction(const BookieReading& before, const BookieReading& now) {
@@ -137,7 +137,7 @@ Result<void> BookieCompactor::start_compaction_if_safe(WaitUntil goal) {
   if (latest_.view.compaction.forced_when_full == true) {
     if (auto resumed = resume_suspended_compaction(); !resumed || !failure_.empty()) return resumed;
   }
-  was_forced_ = true;
+  was_compaction_requested_ = true;
   return force_garbage_collection(CollectionKind::kMajor);
 }
 
@@ -194,10 +194,10 @@ Result<bool> BookieCompactor::wait_for_collection(const BookieReading& since, Du
   constexpr Duration kProgressInterval{16'000};
   constexpr int kMaxFailures = 10;
   Duration waited{0};
-  const auto has_ended = [&](const bookie::Collector& old, const bookie::Collector& now) {
+  const auto has_ended = [&](const bookie::GarbageCollectorStatus& old, const bookie::GarbageCollectorStatus& now) {
     // With isForceGCAllowWhenNoSpace, a nearly full bookie compacts continuously and may never be seen idle. So also
     // stop waiting after two major compactions: the first may have begun before this wait, but the second did not.
-    const bool ran_twice = now.major_runs - old.major_runs >= 2 * std::ssize(since.collectors);
+    const bool ran_twice = now.major_compaction_count - old.major_compaction_count >= 2 * std::ssize(since.collectors);
     const bool may_yet_begin = !has_compacted(old, now) && waited < max_start_delay;
     return ran_twice || !(now.is_busy() || may_yet_begin);
   };
@@ -246,7 +246,7 @@ Result<void> BookieCompactor::send_audited_put(std::string_view event, const std
 }
 
 void BookieCompactor::print(const std::string& text) const {
-  context_->out << "  " << formats::one_line(name_) << ": " << text << '\n' << std::flush;
+  context_->out << "  " << formats::escape_for_log(name_) << ": " << text << '\n' << std::flush;
 }
 
 }  // namespace tidemark::daemon

@@ -59,7 +59,7 @@ class BookieCompactor {
   std::string refusal() const;
 
   // Whether a major compaction was requested.
-  bool was_forced() const { return was_forced_; }
+  bool was_compaction_requested() const { return was_compaction_requested_; }
   // True from the request for a garbage collection until this object has seen that collection end.
   bool is_running() const { return reading_before_forced_run_.has_value(); }
   bool is_compacted() const { return is_compacted_; }
@@ -99,7 +99,7 @@ class BookieCompactor {
   std::string failure_;                  // why a request or a forced run failed, and the fix
   double written_bytes_per_second_ = 0;  // the bookie's write rate just before the compaction
   bool tried_deleting_unused_logs_ = false;
-  bool was_forced_ = false;
+  bool was_compaction_requested_ = false;
   bool is_compacted_ = false;
 };
 

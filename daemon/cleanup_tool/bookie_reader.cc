@@ -16,7 +16,9 @@ bool BookieReading::is_suspended() const {
 // bookie reports its start time there.
 TimeMs BookieReading::started_ms() const {
   if (view.started_ms) return *view.started_ms;
-  return !collectors.empty() && collectors.front().major_runs == 0 ? collectors.front().major_ms : 0;
+  return !collectors.empty() && collectors.front().major_compaction_count == 0
+             ? collectors.front().last_major_compaction_ms
+             : 0;
 }
 
 BookieReading read_bookie(AdminSession& session, const std::string& name) {
@@ -32,11 +34,12 @@ BookieReading read_bookie(AdminSession& session, const std::string& name) {
       const auto reply = session.get_from_bookie(name, request.path);
       const auto ingested =
           known.ingest({now, request.target, name, request.path, reply.status, reply.body}, request.endpoint);
-      const bool is_optional = request.endpoint == pulsar::Endpoint::kBookieSuspension;  // since BookKeeper 4.16
+      const bool is_optional =
+          request.endpoint == pulsar::Endpoint::kBookieCompactionSuspension;  // since BookKeeper 4.16
       if (ingested && reply.status == 200) {
         // Keep the garbage collector of each directory, because BookieView has only a summary.
-        if (request.endpoint == pulsar::Endpoint::kBookieCollectors)
-          reading.collectors = bookie::decode_collectors(reply.body).value();
+        if (request.endpoint == pulsar::Endpoint::kBookieGcDetails)
+          reading.collectors = bookie::decode_gc_details(reply.body).value();
       } else if (!is_optional && reading.error.empty()) {
         reading.error = ingested ? reply.error.text() : ingested.error().text();
       }

@@ -14,7 +14,7 @@ namespace tidemark::daemon {
 struct BookieReading {
   model::BookieView view;  // has_admin_api() is true only if every request that a compaction needs has succeeded
   // The garbage collection status of each ledger directory.
-  std::vector<bookie::Collector> collectors;
+  std::vector<bookie::GarbageCollectorStatus> collectors;
   TimeMs read_ms = 0;  // when the bookie was read, on this machine's clock
   std::string error;   // the error of the first failed request, or empty; not escaped
 

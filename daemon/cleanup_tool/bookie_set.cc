@@ -82,7 +82,7 @@ std::string format_disk_changes(const BookieCompactor& bookie) {
   std::string text;
   for (const auto& [dir, unused] : dirs) {
     const auto disk = dirs.size() > 1 ? bookie.name() + " " + dir : bookie.name();
-    text += fmt::format("  {}: {} -> {}{}\n", formats::one_line(disk), format_disk_usage(before[dir]),
+    text += fmt::format("  {}: {} -> {}{}\n", formats::escape_for_log(disk), format_disk_usage(before[dir]),
                         format_disk_usage(after[dir]), bookie.latest().is_read_only() ? ", read-only" : "");
   }
   return text;
@@ -91,7 +91,7 @@ std::string format_disk_changes(const BookieCompactor& bookie) {
 // Fails if the compaction has filled the disk or made the bookie read-only. The run must then stop, because the same
 // could happen to the next bookie, which holds another copy of the data.
 Result<void> check_bookie_after_compaction(const BookieCompactor& bookie) {
-  if (!bookie.was_forced() || bookie.is_running()) return {};
+  if (!bookie.was_compaction_requested() || bookie.is_running()) return {};
   if (bookie.check().needs_restart()) return Error{Errc::kIo, "the disk of " + bookie.name() + " is full"};
   if (bookie.became_read_only()) return Error{Errc::kIo, bookie.name() + " has become read-only"};
   return {};
@@ -119,7 +119,7 @@ Result<BookieSet> BookieSet::find(const CompactionContext& context, const settin
     set.has_every_bookie_ = false;
     set.unlisted_bookies_note_ =
         fmt::format("Several bookies run on {}, but only one port is known. List all in clusters[].bookies.urls.\n",
-                    formats::one_line(host));
+                    formats::escape_for_log(host));
   }
   for (const auto& name : topology.bookies()) {
     auto& bookie = set.bookies_.emplace_back(context, name, std::move(records[name]));
@@ -179,7 +179,7 @@ std::string BookieSet::removal_warning() const {
       return text + "To prevent that, first set isForceGCAllowWhenNoSpace=false, and restart one bookie at a time.\n";
     commands += fmt::format(
         "  {} --fail -X PUT -d '{{\"suspendMajor\":true,\"suspendMinor\":true}}' {}\n", context_->curl_command,
-        formats::shell_word(context_->session.bookie_url(bookie.name()) + "/api/v1/bookie/gc/suspend_compaction"));
+        formats::quote_for_shell(context_->session.bookie_url(bookie.name()) + "/api/v1/bookie/gc/suspend_compaction"));
   }
   return text + "To prevent that, suspend their compaction first:\n" + commands +
          "To resume it, run tidemark-cleanup with --compact, which does so once it is safe. A restart also resumes "
@@ -197,7 +197,7 @@ std::string BookieSet::preview() const {
   std::string text = "Bookies to compact:\n";
   for (const auto& bookie : bookies_) {
     const bool resumes = bookie.latest().is_suspended() && bookie.check().is_safe();
-    text += fmt::format("  {}: disk usage {}{}\n", formats::one_line(bookie.name()),
+    text += fmt::format("  {}: disk usage {}{}\n", formats::escape_for_log(bookie.name()),
                         format_disk_usage(bookie.latest().usage()),
                         resumes ? "; its suspended compaction will be resumed" : "");
   }
@@ -234,8 +234,8 @@ std::string BookieSet::newly_read_only_advice() const {
 
 bool BookieSet::compact() {
   if (const auto done = compact_all(); !done) {
-    early_stop_message_ =
-        fmt::format("Compaction stopped: {}. No further bookie was started.\n", formats::one_line(done.error().text()));
+    early_stop_message_ = fmt::format("Compaction stopped: {}. No further bookie was started.\n",
+                                      formats::escape_for_log(done.error().text()));
   }
   // Read all bookies again for the summary, because even those that were not compacted may have changed.
   const bool is_current = read_again().has_value();
@@ -275,7 +275,7 @@ Result<void> BookieSet::compact_all() {
       if (auto done = bookie.compact(); !done) return done;
       if (auto harmless = check_bookie_after_compaction(bookie); !harmless) return harmless;
     } else if (bookie.check().is_safe() &&
-               std::ranges::any_of(bookie.latest().collectors, &bookie::Collector::forced)) {
+               std::ranges::any_of(bookie.latest().collectors, &bookie::GarbageCollectorStatus::forced)) {
       if (auto idle = bookie.wait_until_idle(); !idle) return idle;
     }
   }

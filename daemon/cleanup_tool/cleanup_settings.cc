@@ -63,7 +63,7 @@ Result<CleanupSettings> CleanupSettings::load(const ConfigArguments& given, cons
       return Error{Errc::kConfig,
                    fmt::format("{}: the plan's configuration has credentials, but the proxy is only in the plan. To "
                                "use it, pass --set {}",
-                               source.config, report::shell_word("clusters.0.proxy_url=" + source.proxy_url))};
+                               source.config, report::quote_for_shell("clusters.0.proxy_url=" + source.proxy_url))};
     }
     arguments.sets.push_back("clusters.0.proxy_url=" + source.proxy_url);
   }
@@ -86,7 +86,7 @@ Result<CleanupSettings> CleanupSettings::load(const ConfigArguments& given, cons
 std::string CleanupSettings::compact_command(const std::string& audit_log) const {
   std::string command = "tidemark-cleanup";
   const auto add = [&](std::string_view option, const std::string& value) {
-    if (!value.empty()) command += fmt::format(" {} {}", option, report::shell_word(value));
+    if (!value.empty()) command += fmt::format(" {} {}", option, report::quote_for_shell(value));
   };
   add("--url", arguments.url);
   add("--config", arguments.config);

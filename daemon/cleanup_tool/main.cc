@@ -100,7 +100,7 @@ class Cleanup {
     if (auto found = find_bookies(); !found) return found;
     if (!arguments_.apply) return {};
     Preview preview(plan_, cluster_, options_);
-    const auto questions = arguments_.approve.empty() ? Questions::kEachGroup : Questions::kOnlyConfirmation;
+    const auto questions = arguments_.approve.empty() ? PromptMode::kEachGroup : PromptMode::kOnlyConfirmation;
     auto confirmed =
         arguments_.yes ? print_bookie_effects(preview)
                        : review_and_confirm(file_, preview, questions, std::bind_front(&Cleanup::check_bookies, this));
@@ -144,7 +144,9 @@ class Cleanup {
       "docs/disk-full.md#with-the-helm-charts-settings.\n";
 
   bool has_plan() const { return !arguments_.plan.empty(); }
-  bool should_compact_bookies() const { return arguments_.compact && (!has_plan() || cluster_.is_identified()); }
+  bool should_compact_bookies() const {
+    return arguments_.compact && (!has_plan() || cluster_.is_proven_plan_cluster());
+  }
 
   std::string audit_log_path() const {
     if (!arguments_.audit_log.empty()) return arguments_.audit_log;
@@ -371,7 +373,7 @@ class Cleanup {
     if (!scan) return {};
     drop_bookie_problems(*scan);
     const bool is_complete =
-        scan->problems.empty() && scan->snapshot->not_seen.empty() && scan->evaluation->coverage.unknown == 0;
+        scan->problems.empty() && scan->snapshot->missing_data_notes.empty() && scan->evaluation->coverage.unknown == 0;
     if (!is_complete) return {};
     return cleanup::expiration_advice(ns, *scan->snapshot, *scan->evaluation, options_.silences);
   }

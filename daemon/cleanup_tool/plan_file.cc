@@ -68,8 +68,8 @@ Result<void> PlanFile::save() {
     values[group.answer_position] = value_of(group.answer);
     for (const auto& member : group.members) {
       for (const auto& cursor : member.cursors) {
-        if (cursor.keep_position) {
-          values[*cursor.keep_position] = member.kept ? "true" : "false";
+        if (cursor.keep_flag_location) {
+          values[*cursor.keep_flag_location] = member.kept ? "true" : "false";
         } else if (member.kept) {
           return Error{Errc::kIo, fmt::format("the plan has no `keep` for '{}'", member.subscription)};
         }

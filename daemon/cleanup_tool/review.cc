@@ -149,11 +149,11 @@ bool keep_members(PlannedGroup& group, const std::vector<std::string>& words) {
 // The interactive dialog that asks the user about each group of subscriptions, and then for a final confirmation.
 class Review {
  public:
-  Review(PlanFile& file, Preview& preview, Questions questions)
+  Review(PlanFile& file, Preview& preview, PromptMode questions)
       : file_(file),
         plan_(file.plan),
         preview_(preview),
-        asks_about_groups_(questions == Questions::kEachGroup && isatty(STDIN_FILENO) != 0) {}
+        asks_about_groups_(questions == PromptMode::kEachGroup && isatty(STDIN_FILENO) != 0) {}
 
   Result<void> run(const BookieCheck& check_bookies) && {
     const auto count = asks_about_groups_ ? plan_.groups.size() : 0;
@@ -476,7 +476,7 @@ std::string unconfirmed_groups_text(const cleanup::Plan& plan) {
          "To review the answers, use --apply on a terminal, without --yes or --approve.\n";
 }
 
-Result<void> review_and_confirm(PlanFile& file, Preview& preview, Questions questions,
+Result<void> review_and_confirm(PlanFile& file, Preview& preview, PromptMode questions,
                                 const BookieCheck& check_bookies) {
   return Review(file, preview, questions).run(check_bookies);
 }

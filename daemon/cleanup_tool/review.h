@@ -27,7 +27,7 @@ Result<std::string> approve_matching(const std::vector<std::string>& globs, Plan
 std::string unconfirmed_groups_text(const cleanup::Plan& plan);
 
 // Whether review_and_confirm() asks about each group, or only for the final confirmation.
-enum class Questions : std::uint8_t { kEachGroup, kOnlyConfirmation };
+enum class PromptMode : std::uint8_t { kEachGroup, kOnlyConfirmation };
 
 // A callback that describes how the approved removals and a compaction affect the bookies, in lines ready to print. If
 // it returns an error, nothing is removed.
@@ -36,7 +36,7 @@ using BookieCheck = std::function<Result<std::string>(const cleanup::RemovalTota
 // Asks the user, on standard error, to confirm the approved removals and their effects on the bookies. Returns kConfig
 // if the user does not confirm. With kEachGroup and a terminal as standard input, first asks about each unanswered
 // group and saves the answers in `file`. Only in that mode do "yes" answers from an earlier, unconfirmed run count.
-Result<void> review_and_confirm(PlanFile& file, Preview& preview, Questions questions,
+Result<void> review_and_confirm(PlanFile& file, Preview& preview, PromptMode questions,
                                 const BookieCheck& check_bookies);
 
 }  // namespace tidemark::daemon

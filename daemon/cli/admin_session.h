@@ -25,7 +25,7 @@ class AdminSession final : public cleanup::AdminApi {
   static Result<std::unique_ptr<AdminSession>> create(const settings::Settings& settings,
                                                       const settings::Cluster& cluster);
 
-  std::int64_t delays() const override { return delayed_request_count_; }
+  std::int64_t delayed_request_count() const override { return delayed_request_count_; }
   cleanup::Get async_get() override;
   void wait_for_completion(boost::asio::awaitable<void> work) override;
   std::string broker_metric(const std::string& broker, std::string_view name) override;

@@ -252,7 +252,7 @@ std::string connection_options(const ConfigArguments& common) {
   std::string text;
   for (const auto& assignment : common.sets) {
     const bool is_for_bookies = assignment.find(".bookies.") < assignment.find('=');
-    if (assignment.starts_with("clusters.") && !is_for_bookies) text += " --set " + report::shell_word(assignment);
+    if (assignment.starts_with("clusters.") && !is_for_bookies) text += " --set " + report::quote_for_shell(assignment);
   }
   for (const auto& [name, value] : {std::pair{" --client-conf ", credentials.client_conf},
                                     {" --token-file ", credentials.token_file},
@@ -262,14 +262,14 @@ std::string connection_options(const ConfigArguments& common) {
                                     {" --oauth2-audience ", oauth2.audience},
                                     {" --oauth2-scope ", oauth2.scope},
                                     {" --oauth2-ca-file ", oauth2.ca_file}}) {
-    if (!value.empty()) text += name + report::shell_word(value);
+    if (!value.empty()) text += name + report::quote_for_shell(value);
   }
   return text;
 }
 
 void print_note(std::string_view text) { std::cerr << "tidemark: " << formats::escape_unprintable(text) << "\n"; }
 
-int fail_input(const Error& error) {
+int report_input_error(const Error& error) {
   fail(error);
   return kUsage;
 }

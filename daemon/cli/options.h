@@ -86,6 +86,6 @@ void print_note(std::string_view text);
 // Prints the error to stderr and returns the exit code for it.
 int fail(const Error& error);
 // Prints an error about an input file to stderr and returns kUsage.
-int fail_input(const Error& error);
+int report_input_error(const Error& error);
 
 }  // namespace tidemark::daemon

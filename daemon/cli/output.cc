@@ -49,7 +49,7 @@ void print_findings(const PrintablePoll& printable, const OutputArguments& outpu
     if (options.width == 0 && !output.all) options.width = kRedirectedWidth;
     options.problems = printable.problems;
     options.interrupted = printable.interrupted;
-    std::cout << report::findings_table(printable.situation, options);
+    std::cout << report::render_terminal_report(printable.situation, options);
   }
   std::cout << std::flush;
 }
@@ -67,6 +67,8 @@ int exit_status(const PrintablePoll& printable, const OutputArguments& output) {
   return output.strict && printable.partial ? kPartial : kClean;
 }
 
-int fail_recording(const Error& error) { return error.code() == Errc::kNetwork ? fail(error) : fail_input(error); }
+int report_replay_error(const Error& error) {
+  return error.code() == Errc::kNetwork ? fail(error) : report_input_error(error);
+}
 
 }  // namespace tidemark::daemon

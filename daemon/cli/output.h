@@ -37,6 +37,6 @@ int exit_status(const PrintablePoll& printable, const OutputArguments& output);
 
 // Prints an error from replaying a recording and returns the exit code. The code is kUnreachable if the recorded
 // cluster did not respond, otherwise kUsage.
-int fail_recording(const Error& error);
+int report_replay_error(const Error& error);
 
 }  // namespace tidemark::daemon

@@ -114,7 +114,7 @@ boost::asio::awaitable<PollResult> resume_and_poll(ClusterMonitor* monitor) {
 
 }  // namespace
 
-std::string first_problem(const PollResult& result) {
+std::string unreachable_cluster_reason(const PollResult& result) {
   // Prefer an error from listing namespaces, which reveals a wrong tenant name. A tenant admin is always denied the
   // broker stats, so that error would not help.
   for (const auto& [key, text] : result.problems) {
@@ -173,7 +173,7 @@ Result<PollResult> scan_once(const settings::Settings& settings, const settings:
   const auto with_cause = [&outage = result.evaluation->outage](const Error& error) {
     return outage ? Error{error.code(), error.text() + ". " + outage->cause} : error;
   };
-  if (!result.reached()) return with_cause({Errc::kNetwork, first_problem(result)});
+  if (!result.reached()) return with_cause({Errc::kNetwork, unreachable_cluster_reason(result)});
   for (const auto& notice : access_notices(cluster_state)) print_note(notice);
   if (auto error = empty_scan_error(cluster_state.options.filter, result)) return with_cause(*error);
   return result;

@@ -11,7 +11,7 @@
 namespace tidemark::daemon {
 
 // Returns the error message that best explains why a poll could not read any broker.
-std::string first_problem(const PollResult& result);
+std::string unreachable_cluster_reason(const PollResult& result);
 
 // What a scan does on SIGINT or SIGTERM.
 enum class OnInterrupt { kFail, kReturnPartial };

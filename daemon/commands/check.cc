@@ -152,7 +152,7 @@ void print_prometheus_check(const ClusterMonitor& monitor, const PollResult& res
     ++failures;
     std::cout << fmt::format("  FAIL  {:<30} {}\n        impact: idle times and trends are not read from Prometheus\n",
                              "Prometheus history", problem->second);
-  } else if (const auto cursors = monitor.exported_cursors()) {
+  } else if (const auto cursors = monitor.cursor_count_in_prometheus()) {
     std::cout << fmt::format("  ok    Prometheus history of {}\n", counted(*cursors, "cursor"));
     const auto labels = monitor.broker_metric_labels();
     std::cout << (labels.empty() ? "  -     Prometheus has no broker metrics for this cluster\n"
@@ -224,7 +224,8 @@ int check_cluster(const settings::Cluster& cluster, ClusterCheck& check) {
   if (result.reached()) {
     std::cout << "  " << describe_access(state) << "\n";
     for (const auto& limit : access_limits(state)) std::cout << "  cannot see: " << limit << "\n";
-    for (const auto& gap : result.snapshot->not_seen) std::cout << "  " << report::escape_unprintable(gap) << "\n";
+    for (const auto& gap : result.snapshot->missing_data_notes)
+      std::cout << "  " << report::escape_unprintable(gap) << "\n";
     if (const auto& note = result.snapshot->selection_note; !note.empty())
       std::cout << "  " << report::escape_unprintable(note) << "\n";
     if (const auto warning = version_warning(result.snapshot->version)) std::cout << "  " << *warning << "\n";

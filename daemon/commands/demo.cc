@@ -51,7 +51,7 @@ class CatchUpClock final : public Clock {
   std::atomic<TimeMs> lag_ms_{Duration{kFastForward}.count()};
 };
 
-Result<settings::Settings> demo_settings(const DemoArguments& arguments, const sim::HttpFront& front) {
+Result<settings::Settings> demo_settings(const DemoArguments& arguments, const sim::ClusterHttpServers& front) {
   // Polls are hours apart in simulated time, so the detection windows must be longer than their defaults.
   std::vector<std::string> defaults{fmt::format("listen={}", DemoArguments::kDefaultListen), "detect.lag_window=1d",
                                     "detect.lag_floor=6h", "log.level=error"};
@@ -75,7 +75,7 @@ Result<settings::Settings> demo_settings(const DemoArguments& arguments, const s
 }
 
 // Returns the arguments with which the suggested commands reach the simulated brokers and bookies.
-advice::Invocation demo_invocation(const DemoArguments& arguments, const sim::HttpFront& front) {
+advice::Invocation demo_invocation(const DemoArguments& arguments, const sim::ClusterHttpServers& front) {
   auto invocation = arguments.invocation;
   for (auto& given : invocation.by_command | std::views::values) {
     given.insert(given.begin(), advice::GivenArgument{"", front.url()});
@@ -92,7 +92,7 @@ void print_how_to_try_commands() {
   const auto program = std::filesystem::read_symlink("/proc/self/exe", error);
   if (error) return;
   std::cout << fmt::format("If Tidemark is not installed, run this there first:\n  export PATH={}:\"$PATH\"\n",
-                           report::shell_word(program.parent_path().string()));
+                           report::quote_for_shell(program.parent_path().string()));
 }
 
 // Runs the daemon against a simulated cluster. By default it fast-forwards by kFastForward and then continues in real
@@ -114,11 +114,11 @@ class Demo {
       scenario.world.settings.stats_period = std::chrono::seconds{5};
     }
     cluster_.emplace(scenario, clock());
-    sim::HttpFrontOptions front_options;
+    sim::ClusterHttpOptions front_options;
     if (playback_clock_) front_options.clock_to_pause = &*playback_clock_;
-    auto front = sim::HttpFront::open(io_.get_executor(), *cluster_, front_options);
+    auto front = sim::ClusterHttpServers::open(io_.get_executor(), *cluster_, front_options);
     if (!front) return fail(front.error());
-    if (auto started = start_service(**front); !started) return fail_input(started.error());
+    if (auto started = start_service(**front); !started) return report_input_error(started.error());
     const auto pace = playback_clock_ ? fmt::format("playing {} days per second", *arguments_.days_per_second)
                                       : fmt::format("fast-forwarding {} days", kFastForward.count());
     std::cout << fmt::format("Monitoring a simulated cluster at {},\n{}...", (*front)->url(), pace) << std::endl;
@@ -132,7 +132,7 @@ class Demo {
  private:
   const Clock& clock() const { return playback_clock_ ? static_cast<const Clock&>(*playback_clock_) : catch_up_clock_; }
 
-  Result<void> start_service(const sim::HttpFront& front) {
+  Result<void> start_service(const sim::ClusterHttpServers& front) {
     auto settings = demo_settings(arguments_, front);
     if (!settings) return settings.error();
     ServiceOptions options;

@@ -93,7 +93,7 @@ int run(const ExplainArguments& arguments) {
   // If the topic has been migrated to a scalable topic, look for the subscription there.
   if (const auto migrated = model::scalable_name_of(topic); !found && result->evaluation->find_topic(migrated))
     found = result->evaluation->find_subscription(migrated, arguments.subscription);
-  for (const auto& line : result->snapshot->not_seen) print_note(line);
+  for (const auto& line : result->snapshot->missing_data_notes) print_note(line);
   const auto groups =
       found ? std::vector<results::Group>() : matching_groups(*result->evaluation, arguments.subscription);
   if (!found && groups.empty()) {

@@ -57,7 +57,8 @@ bool has_failed_reads(const PollResult& result) {
   };
   // A topic's size is missing and the snapshot gives no reason, so assume that a request failed. This catches an HTTP
   // 500 without an error message, which `result.problems` omits because brokers also return it for a deleted topic.
-  const bool has_unexplained_gap = result.evaluation->storage.lacks_topics() && result.snapshot->not_seen.empty();
+  const bool has_unexplained_gap =
+      result.evaluation->storage.lacks_topics() && result.snapshot->missing_data_notes.empty();
   return has_unexplained_gap || std::ranges::any_of(result.problems, hides_topics);
 }
 
@@ -75,7 +76,7 @@ Result<PlanInput> scan_cluster(const PlanArguments& command, const settings::Set
   if (!result) return result.error();
   drop_bookie_problems(*result);
   for (const auto& line : result->problem_lines()) print_note(line);
-  for (const auto& line : result->snapshot->not_seen) print_note(line);
+  for (const auto& line : result->snapshot->missing_data_notes) print_note(line);
   return PlanInput{result->snapshot, result->evaluation, has_failed_reads(*result)};
 }
 
@@ -343,7 +344,7 @@ int run(const PlanArguments& command) {
   if (auto writable = OutputFile::check(command.out, {command.from.file, command.common.config}); !writable)
     return fail(writable.error());
   auto input = recorded ? replay_recording(command, *settings, *filter) : scan_cluster(command, *settings, *filter);
-  if (!input) return recorded ? fail_recording(input.error()) : fail(input.error());
+  if (!input) return recorded ? report_replay_error(input.error()) : fail(input.error());
 
   const auto status = [&]() -> int {
     return input->has_failed_reads || !input->failed_checks.empty() ? kPartial : kClean;
@@ -386,7 +387,7 @@ int run(const PlanArguments& command) {
   if (command.format == "yaml" && std::filesystem::is_regular_file(command.out, ignored)) {
     std::cerr << "To leave a needed subscription out of future plans, see docs/configuration.md#owners-and-silences.\n"
               << "\nNothing is approved yet. Next, decide on each group; nothing is removed until you confirm:\n"
-              << "  tidemark-cleanup " << report::shell_word(command.out) << " --apply"
+              << "  tidemark-cleanup " << report::quote_for_shell(command.out) << " --apply"
               << (plan.compaction.has_admin_api ? " --compact" : "") << connection_options(command.common) << "\n";
   }
   return status();

@@ -62,7 +62,7 @@ asio::awaitable<int> record(RecordingJob* job) {
     const auto result = co_await job->monitor->poll(at);
     ++polls;
     job->reached = job->reached || result.reached();
-    if (!job->reached) job->problem = first_problem(result);
+    if (!job->reached) job->problem = unreachable_cluster_reason(result);
     job->out->flush();
     const auto next = at + job->interval.count();
     if (!*job->out || next - start > job->duration.count()) break;
@@ -123,7 +123,7 @@ int copy_recording(const RecordArguments& options) {
   if (!done && done.error().code() == Errc::kTruncated)
     done = Error{Errc::kTruncated, done.error().text() + "; delete the incomplete last line and try again"};
   if (done) done = file.finish();
-  if (!done) return fail_input(done.error());
+  if (!done) return report_input_error(done.error());
   std::cerr << "copied " << counted(lines, "response") << " from " << options.from << std::endl;
   return kClean;
 }

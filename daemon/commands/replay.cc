@@ -41,7 +41,7 @@ int run(const ReplayArguments& arguments) {
     if (output.format == "table") std::cout << "\nPoll of " << format_iso8601(poll.evaluation.at_ms) << "\n";
     print_findings(printable(poll), output);
   });
-  if (!played) return fail_recording(played.error());
+  if (!played) return report_replay_error(played.error());
   if (!arguments.each) print_findings(printable(*played), output);
   const auto is_held = [](const auto& finding) { return finding.rule == "held_without_cursor"; };
   if (recording.report_unpinned_storage_of_any_size && output.format == "table" &&

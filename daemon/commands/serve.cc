@@ -59,7 +59,7 @@ int run(const ServeArguments& arguments) {
   options.invocation = invocation_for_ui(arguments);
   const bool keeps_state = !settings->state.path.empty();
   Service service(io, clock, std::move(*settings), std::move(options));
-  if (auto started = service.start(); !started) return fail_input(started.error());
+  if (auto started = service.start(); !started) return report_input_error(started.error());
   if (!keeps_state)
     log::warning("state", "History is not saved and will be lost on restart. Pass --state DIR or set state.path.");
   io.run();

@@ -195,14 +195,14 @@ asio::awaitable<std::shared_ptr<const model::Snapshot>> ClusterMonitor::backfill
     idle_topics = inventory_.topics().next_idle_topics(is_daemon_ ? kMaxTopics : SIZE_MAX);
   };
   co_await async::offload(pool_.get_executor(), job);
-  auto response =
-      co_await backfill_->read(snapshot, std::move(idle_topics), inventory_.state().topology.pulsar_name(), deadline);
+  auto response = co_await backfill_->read(snapshot, std::move(idle_topics),
+                                           inventory_.state().topology.pulsar_cluster_name(), deadline);
   // Missing broker metrics are not an error if Prometheus has Tidemark's own series: it may scrape only Tidemark.
   const bool expected = response.no_metrics && cursor_count_in_prometheus_.value_or(0) > 0;
   backfill_error_ = failed_without_cancellation(response.problem) && !expected ? response.problem->text() : "";
   if (response.backfill.trends && inventory_.options().single_scan) {
     snapshot = std::make_shared<const model::Snapshot>(
-        prometheus_reader::with_scraped_disks(*snapshot, *response.backfill.trends));
+        prometheus_reader::with_disk_usage_from_prometheus(*snapshot, *response.backfill.trends));
   }
   history_.set_backfill(std::move(response.backfill));
   co_return snapshot;
@@ -251,7 +251,7 @@ asio::awaitable<PollResult> ClusterMonitor::poll(TimeMs at) {
   result.problems = poller_.problems();
   result.access = inventory_.state().access.mode();
   add_unmonitored_bookies_problem(result.problems);
-  if (inventory_.release_new_topic_count() > 0) restore_needed_ = true;
+  if (inventory_.take_new_topic_count() > 0) restore_needed_ = true;
   if (prometheus_) {
     const auto deadline = prometheus_->new_deadline();
     co_await restore_cursors_from_prometheus(result.snapshot, deadline);

@@ -113,7 +113,7 @@ class ClusterMonitor {
   void inherit_charts_and_errors(const ClusterMonitor& previous) { details_ = previous.details_; }
   const history::HistoryOptions& history_options() const { return history_options_; }
   // Returns how many cursors the latest successful history query found in Prometheus, or nullopt if none has succeeded.
-  std::optional<std::size_t> exported_cursors() const { return cursor_count_in_prometheus_; }
+  std::optional<std::size_t> cursor_count_in_prometheus() const { return cursor_count_in_prometheus_; }
   // Returns the label matchers of the cluster's broker metrics in Prometheus, or an empty string if none were found.
   std::string broker_metric_labels() const {
     return backfill_ && backfill_->labels() ? backfill_->labels()->matchers : "";

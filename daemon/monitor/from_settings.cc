@@ -176,7 +176,7 @@ Result<Connection> connection_of(const settings::Settings& settings, const setti
 std::string curl_command_of(const settings::Cluster& cluster) {
   const auto proxy = proxy_of(cluster.proxy_url);
   if (!proxy) return "curl";
-  return fmt::format("curl --proxy {}{}", formats::shell_word(proxy->url()),
+  return fmt::format("curl --proxy {}{}", formats::quote_for_shell(proxy->url()),
                      proxy->has_credentials() ? " --proxy-user USER:PASSWORD" : "");
 }
 

@@ -38,14 +38,14 @@ PollDetails::PollDetails(const PollDetails& previous, const PollResult& result, 
       errors(merge_recent_errors(result, previous.errors)),
       access_description(describe_access(state)),
       not_visible(access_limits(state)) {
-  series[detect::kPublished] = detect::points_in(history.series(), detect::kPublished);
+  series[detect::kPublishRateSeries] = detect::points_in(history.series(), detect::kPublishRateSeries);
   // Include the latest measurement, so that a disk usage chart ends where the forecast starts.
   const auto copy = [&](const std::string& name) {
     if (const auto* measured = history.series().find(name)) series[name] = measured->points_with_latest();
   };
-  copy(detect::kAllDisks);
+  copy(detect::kMeanDiskUsageSeries);
   for (const auto& bookie : result.snapshot->bookies) {
-    for (const auto& [dir, ratio] : detect::all_directories(bookie)) copy(detect::disk_series(bookie.name, dir));
+    for (const auto& [dir, ratio] : detect::all_directories(bookie)) copy(detect::disk_series_name(bookie.name, dir));
   }
 }
 

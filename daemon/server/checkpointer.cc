@@ -106,10 +106,10 @@ Checkpointer::Checkpointer(ServiceContext& context, const settings::Settings& se
 asio::awaitable<void> Checkpointer::restore(ClusterMonitor* monitor) {
   if (!has_read_file_) disk_tasks_.spawn("state", read(shared_from_this(), monitor->history_options()));
   co_await wait_for_disk();
-  apply_restored(*monitor);
+  apply_restored_history(*monitor);
 }
 
-bool Checkpointer::apply_restored(ClusterMonitor& monitor) {
+bool Checkpointer::apply_restored_history(ClusterMonitor& monitor) {
   if (!pending_history_) return false;
   monitor.set_history(std::move(*pending_history_));
   pending_history_.reset();
@@ -125,7 +125,7 @@ void Checkpointer::inherit(Checkpointer& previous) {
 }
 
 asio::awaitable<void> Checkpointer::save(ClusterMonitor* monitor, TimeMs at) {
-  // Do not overwrite the state file until apply_restored() has passed its contents to `monitor`.
+  // Do not overwrite the state file until apply_restored_history() has passed its contents to `monitor`.
   if (pending_history_) co_return;
   bool done = disk_tasks_.running() == 0;
   if (done) {

@@ -28,7 +28,7 @@ class Checkpointer : public std::enable_shared_from_this<Checkpointer> {
 
   // If the state file has been read but its history is not in `monitor` yet, moves it there and returns true. This
   // happens when a slow disk finishes the read after restore() has timed out. Call between polls.
-  bool apply_restored(ClusterMonitor& monitor);
+  bool apply_restored_history(ClusterMonitor& monitor);
 
   // Takes over the cluster's state file from `previous` after a configuration reload, with any history that `previous`
   // has read but not applied.

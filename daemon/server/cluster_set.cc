@@ -86,7 +86,7 @@ boost::asio::awaitable<void> ClusterSet::poll_loop(Cluster* cluster) {
   co_await monitor.restore_inventory_from_history();
   TimeMs poll_ms = 0;
   while (!stopped_) {
-    const bool history_replaced = checkpointer != nullptr && checkpointer->apply_restored(monitor);
+    const bool history_replaced = checkpointer != nullptr && checkpointer->apply_restored_history(monitor);
     if (history_replaced || detect_clock_step()) restart_();
     if (stopped_) break;
     const auto next_poll = std::chrono::steady_clock::now() + settings_.poll.interval;
@@ -108,9 +108,9 @@ boost::asio::awaitable<void> ClusterSet::checkpoint(Cluster* cluster, TimeMs pol
   co_await cluster->checkpointer->save(cluster->monitor.get(), poll_ms);
   auto problem = cluster->checkpointer->problem();
   auto& published = cluster->published;
-  if (problem == published.state_problem) co_return;
-  published.state_problem = std::move(problem);
-  published.state_problem_ms = poll_ms;
+  if (problem == published.state_file_error) co_return;
+  published.state_file_error = std::move(problem);
+  published.state_file_error_since_ms = poll_ms;
   co_await publish();
 }
 

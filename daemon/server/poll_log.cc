@@ -60,7 +60,7 @@ void PollLog::log_problems(const collect::Problems& problems) {
   std::erase_if(problems_, [&](const auto& key) {
     if (problems.contains(key)) return false;
     log::info("poll", fmt::format("Request recovered. cluster={} request=\"{} {}\"", cluster_,
-                                  formats::one_line(key.server), key.kind()));
+                                  formats::escape_for_log(key.server), key.kind()));
     return true;
   });
 }
@@ -74,11 +74,12 @@ void PollLog::log_access(const PollResult& result) {
     log::info("poll", fmt::format("Selected access mode; `tidemark check` explains it. cluster={} mode={}", cluster_,
                                   name_of(last_access_mode_)));
   }
-  const auto& not_seen = result.snapshot->not_seen;
+  const auto& missing_data_notes = result.snapshot->missing_data_notes;
   // Log why topics could not be read only when the number of reasons grows. Comparing the text would log in every poll,
   // because the text contains changing counts.
-  if (std::exchange(unread_reason_count_, not_seen.size()) < not_seen.size()) {
-    for (const auto& gap : not_seen) log::warning("poll", formats::one_line(gap) + " cluster=" + cluster_);
+  if (std::exchange(unread_reason_count_, missing_data_notes.size()) < missing_data_notes.size()) {
+    for (const auto& gap : missing_data_notes)
+      log::warning("poll", formats::escape_for_log(gap) + " cluster=" + cluster_);
   }
   if (const auto warning = version_warning(result.snapshot->version); warning && !std::exchange(version_logged_, true))
     log::warning("poll", *warning + " cluster=" + cluster_);

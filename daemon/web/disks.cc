@@ -71,7 +71,8 @@ void write_bookie(JsonWriter& json, const PollResult& poll, const model::BookieV
     json.member("directory", disk.first.substr(index ? model::kIndexDirPrefix.size() : 0));
     json.member("index", index);
     json.member("usage_ratio", disk.second);
-    write_series(json, "history", poll.details->points(detect::disk_series(bookie.name, disk.first)), detect::kMillion);
+    write_series(json, "history", poll.details->points(detect::disk_series_name(bookie.name, disk.first)),
+                 detect::kMillion);
     write_forecast(json, poll, bookie.name, disk.first);
   });
 }
@@ -90,8 +91,8 @@ const model::BookieView* first_bookie_to_fill(const PollResult& poll) {
 }  // namespace
 
 void write_disk_trends(JsonWriter& json, const PollResult& poll) {
-  write_series(json, "disk_usage_ratio", poll.details->points(detect::kAllDisks), detect::kMillion);
-  write_series(json, "published_bytes_per_second", poll.details->points(detect::kPublished), 1);
+  write_series(json, "disk_usage_ratio", poll.details->points(detect::kMeanDiskUsageSeries), detect::kMillion);
+  write_series(json, "published_bytes_per_second", poll.details->points(detect::kPublishRateSeries), 1);
   const auto* bookie = first_bookie_to_fill(poll);
   json.object_or_null("first_full", bookie, [&] { write_bookie(json, poll, *bookie); });
 }

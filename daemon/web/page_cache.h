@@ -23,8 +23,8 @@ struct PublishedCluster {
   // exports the poll time.
   bool expired = false;
   std::shared_ptr<report::CardinalityLimiter> limiter = std::make_shared<report::CardinalityLimiter>();
-  std::string state_problem = {};  // Why the state file cannot be written. Empty if it can.
-  TimeMs state_problem_ms = 0;     // Start of the poll after which `state_problem` appeared.
+  std::string state_file_error = {};     // Why the state file cannot be written. Empty if it can.
+  TimeMs state_file_error_since_ms = 0;  // Start of the poll after which `state_file_error` appeared.
 };
 
 // The immutable data from which HTTP responses are built.

@@ -16,8 +16,8 @@ const char* mode_name(model::DeploymentMode mode) {
 void write_problems(JsonWriter& json, const PublishedCluster& cluster) {
   const auto& poll = cluster.result;
   auto errors = poll.details->errors;
-  if (!cluster.state_problem.empty())
-    errors.insert(errors.begin(), {cluster.state_problem, cluster.state_problem_ms, poll.snapshot->at_ms});
+  if (!cluster.state_file_error.empty())
+    errors.insert(errors.begin(), {cluster.state_file_error, cluster.state_file_error_since_ms, poll.snapshot->at_ms});
   json.objects("brokers", poll.snapshot->brokers, [&](const model::BrokerView& broker) {
     json.member("name", broker.name);
     json.member("reachable", broker.reachable);

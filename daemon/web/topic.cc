@@ -118,7 +118,7 @@ void write_cursors(JsonWriter& json, const model::TopicView* view, Cursors curso
 struct Partition {
   std::string_view name;
   results::PinnedTotals pinned;
-  cleanup::Freed freed;  // what removing the subscriptions in the `remove` parameter frees
+  cleanup::FreedStorage freed;  // what removing the subscriptions in the `remove` parameter frees
 };
 
 // Returns the subscriptions of a topic or partition, each merged across all partitions.
@@ -158,7 +158,7 @@ std::vector<Partition> partitions_of(const PollResult& poll, std::string_view to
 
 void write_bytes_freed_by_selection(JsonWriter& json, const Partition& shown,
                                     const std::vector<Partition>& partitions) {
-  cleanup::Freed all;
+  cleanup::FreedStorage all;
   for (const auto& partition : partitions) all += partition.freed;
   json.object("selection", [&] {
     json.object("partition", [&] { cleanup::write_members(json, shown.freed); });

@@ -39,9 +39,10 @@ std::string size_text(const Action& action) {
 }
 
 std::string_view sufficiency_text(const Outcome& outcome) {
-  if (outcome.is_uncertain) return outcome.ends_risk ? "That may be enough" : "That alone may not be enough";
-  if (outcome.ends_risk && outcome.room <= detect::kNearLimitMargin) return "That buys time, but leaves little room";
-  return outcome.ends_risk ? "That is enough" : "That alone is not enough";
+  if (outcome.is_uncertain) return outcome.ends_disk_risk ? "That may be enough" : "That alone may not be enough";
+  if (outcome.ends_disk_risk && outcome.room <= detect::kNearLimitMargin)
+    return "That buys time, but leaves little room";
+  return outcome.ends_disk_risk ? "That is enough" : "That alone is not enough";
 }
 
 std::string outcome_text(const Action& action) {

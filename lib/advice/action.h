@@ -103,9 +103,9 @@ struct Action {
   bool is_essential = false;  // shown even when the list of actions is shortened
 };
 
-// True if this action alone is predicted to keep the disks from filling soon; see Outcome::ends_risk.
-inline bool ends_risk(const Action& action) {
-  return action.outcome && action.outcome->ends_risk && traits_of(action.step).effect != Effect::kUnknown;
+// True if this action alone is predicted to keep the disks from filling soon; see Outcome::ends_disk_risk.
+inline bool ends_disk_risk(const Action& action) {
+  return action.outcome && action.outcome->ends_disk_risk && traits_of(action.step).effect != Effect::kUnknown;
 }
 
 // True if `action.outcome` should be shown to the user. False if it is empty or is only used for ranking.

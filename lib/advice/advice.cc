@@ -30,7 +30,7 @@ constexpr std::size_t kMaxActionsPerKind = 40;
 enum class ActionTier : std::uint8_t { kEndsRisk, kHelps, kFallback, kMinor };
 
 ActionTier tier_of(const Action& action, DiskHeadroom space) {
-  if (ends_risk(action)) return ActionTier::kEndsRisk;
+  if (ends_disk_risk(action)) return ActionTier::kEndsRisk;
   if (action.step == Step::kAddSpace) return ActionTier::kFallback;
   return action.is_major || space != DiskHeadroom::kAtRisk ? ActionTier::kHelps : ActionTier::kMinor;
 }
@@ -46,7 +46,7 @@ double importance_of(const Action& action, DiskHeadroom space) {
 auto rank_of(const Action& action, DiskHeadroom space) {
   // Among equally urgent actions, raising a quota comes first, because it unblocks the producers at once.
   return std::tuple(-static_cast<int>(action.urgency), action.step != Step::kRaiseQuota, tier_of(action, space),
-                    ends_risk(action) ? traits_of(action.step).loss : Loss::kNothing,
+                    ends_disk_risk(action) ? traits_of(action.step).loss : Loss::kNothing,
                     action.outcome ? -action.outcome->days_gained : 0, -importance_of(action, space),
                     -action.held_bytes);
 }
@@ -216,7 +216,7 @@ class Advisor {
   // True if an action that was already added keeps the disks from filling, with a less serious data loss than `loss`.
   bool ends_risk_with_loss_below(Loss loss) const {
     return std::ranges::any_of(
-        actions_, [&](const Action& action) { return ends_risk(action) && traits_of(action.step).loss < loss; });
+        actions_, [&](const Action& action) { return ends_disk_risk(action) && traits_of(action.step).loss < loss; });
   }
 
   // Adds the actions for idle subscriptions. These may belong to periodic jobs, so suggesting their removal is a last
@@ -226,14 +226,14 @@ class Advisor {
     std::vector<Action> steps;
     for (const auto* holding : idle) {
       auto step = backlog_step(*holding, true);
-      const bool would_help = ends_risk(step) || !expects_jobs_to_return(evaluation_);
+      const bool would_help = ends_disk_risk(step) || !expects_jobs_to_return(evaluation_);
       if (!(needs_space && would_help) && !most_urgent_backlog(*holding).has_warning())
         step = backlog_step(*holding, false);
       if (!would_help) step.outcome.reset();
       steps.push_back(std::move(step));
     }
-    if (needs_space && idle.size() > 1 && std::ranges::none_of(steps, ends_risk)) {
-      if (auto joint = backlog_step(merge_holdings(idle), true); ends_risk(joint)) steps = {std::move(joint)};
+    if (needs_space && idle.size() > 1 && std::ranges::none_of(steps, ends_disk_risk)) {
+      if (auto joint = backlog_step(merge_holdings(idle), true); ends_disk_risk(joint)) steps = {std::move(joint)};
     }
     std::ranges::move(steps, std::back_inserter(actions_));
   }
@@ -301,7 +301,7 @@ class Advisor {
       const cleanup::ClusterCompactionCheck compaction(situation_.snapshot.bookies, *action.frees_bytes);
       if (compaction.has_admin_api && !compaction.refusals.empty()) action.summary += " Compaction is not safe yet.";
     }
-    if (has_read_only_bookie_ && ends_risk(action)) action.urgency = Urgency::kBlocksWrites;
+    if (has_read_only_bookie_ && ends_disk_risk(action)) action.urgency = Urgency::kBlocksWrites;
     return action;
   }
 
@@ -357,7 +357,8 @@ class Advisor {
     mark_essential(Step::kCheckAccess, &Action::step);
     // Urgent actions sort first, but may free little space. If the first action leaves the disks at risk, also show the
     // best action that is not urgent.
-    if (disk_headroom_ == DiskHeadroom::kAtRisk && !ends_risk(first)) mark_essential(Urgency::kNone, &Action::urgency);
+    if (disk_headroom_ == DiskHeadroom::kAtRisk && !ends_disk_risk(first))
+      mark_essential(Urgency::kNone, &Action::urgency);
   }
 
   const Situation& situation_;

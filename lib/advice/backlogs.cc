@@ -159,7 +159,7 @@ class BacklogFinder {
       backlogs_.retained_bytes[name] = held;
       owner.retained_bytes += held;
     } else {
-      owner.own_bytes += held;
+      owner.bytes_as_slowest_cursor += held;
     }
     pinned.erase(indices.at(slowest->cursor));
     for (const auto& [index, bytes] : pinned) owner.shared_bytes[index] += bytes;

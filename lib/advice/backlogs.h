@@ -48,10 +48,11 @@ struct Backlog {
   model::Severity severity = model::Severity::kInfo;
   const model::Finding* quota = nullptr;  // a quota that a member has reached; preferably one that blocks producers
 
-  std::int64_t pinned_bytes = 0;    // bytes that the members pin; other backlogs may pin the same data
-  std::int64_t own_bytes = 0;       // the backlog on the partitions where a member is the slowest cursor
-  std::int64_t retained_bytes = 0;  // like `own_bytes`, for partitions whose retention would keep the backlog anyway
-  double bytes_per_day = 0;         // this backlog's contribution to the disks' growth
+  std::int64_t pinned_bytes = 0;             // bytes that the members pin; other backlogs may pin the same data
+  std::int64_t bytes_as_slowest_cursor = 0;  // the backlog on the partitions where a member is the slowest cursor
+  std::int64_t retained_bytes =
+      0;  // like `bytes_as_slowest_cursor`, for partitions whose retention would keep the backlog anyway
+  double bytes_per_day = 0;  // this backlog's contribution to the disks' growth
   // How much of this backlog's data each other Backlog pins too, keyed by its index in Backlogs::list. Covers only the
   // partitions where a member of this backlog is the slowest cursor.
   std::map<std::size_t, std::int64_t> shared_bytes;

@@ -27,7 +27,7 @@ std::string arguments(const Invocation& invocation, const std::string& command,
     // suggested command sets its own.
     if (name == "--out" || name == "--subscription" || name == "--min-bytes") continue;
     auto words = name.empty() ? std::string(url_option) : name;
-    if (!value.empty()) words += " " + formats::shell_word(value);
+    if (!value.empty()) words += " " + formats::quote_for_shell(value);
     if (std::ranges::none_of(except, [&](auto prefix) { return words.starts_with(prefix); }))
       text += "\n" + words.substr(words.starts_with(' ') ? 1 : 0);
   }
@@ -59,7 +59,7 @@ std::string Command::wrapped(std::size_t width, std::size_t indent) const {
 }
 
 Command pulsar_admin(std::string_view subcommand, std::string_view target) {
-  return Command(fmt::format("pulsar-admin {}\n{}", subcommand, formats::shell_word(target)));
+  return Command(fmt::format("pulsar-admin {}\n{}", subcommand, formats::quote_for_shell(target)));
 }
 
 Command Invocation::scan() const { return Command("tidemark scan" + arguments(*this, "scan", {kListLedgersOption})); }
@@ -75,7 +75,7 @@ Command Invocation::scan_cluster() const {
 Command Invocation::scan_and_load(std::string_view topic) const {
   return Command(fmt::format("tidemark scan{}\n--topic {}\n{}=true",
                              arguments(*this, "scan", {"--topic", "--namespace", kLoadTopicsOption}),
-                             formats::shell_word(topic), kLoadTopicsOption));
+                             formats::quote_for_shell(topic), kLoadTopicsOption));
 }
 
 Command Invocation::scan_with_ledger_list(std::string_view suffix) const {
@@ -102,8 +102,9 @@ Command Invocation::plan_prefix() const {
 Command Invocation::explain(std::string_view topic, std::string_view subscription) const {
   if (subscription.starts_with('-') || model::short_topic_name(topic).starts_with('-'))
     return {};  // A name that starts with '-' would be parsed as an option.
-  return Command(fmt::format("tidemark explain {}\n{}{}", formats::shell_word(model::short_topic_name(topic)),
-                             formats::shell_word(subscription), arguments(*this, "explain", {kListLedgersOption})));
+  return Command(fmt::format("tidemark explain {}\n{}{}", formats::quote_for_shell(model::short_topic_name(topic)),
+                             formats::quote_for_shell(subscription),
+                             arguments(*this, "explain", {kListLedgersOption})));
 }
 
 Command Invocation::check() const { return Command("tidemark check" + arguments(*this, "check", {})); }

@@ -18,7 +18,7 @@
 namespace tidemark::advice {
 namespace {
 
-using formats::shell_word;
+using formats::quote_for_shell;
 
 std::string glob_of(const Backlog& backlog) {
   const auto& one = backlog.largest;
@@ -31,8 +31,8 @@ std::string topic_or_namespace_option(std::span<const Backlog* const> backlogs) 
   const auto is_on_topic = [&](const Backlog* one) {
     return !one->has_several_topics && results::topic_of(one->largest) == topic;
   };
-  if (std::ranges::all_of(backlogs, is_on_topic)) return "\n--topic " + shell_word(topic);
-  return "\n--namespace " + shell_word(model::namespace_of(topic));
+  if (std::ranges::all_of(backlogs, is_on_topic)) return "\n--topic " + quote_for_shell(topic);
+  return "\n--namespace " + quote_for_shell(model::namespace_of(topic));
 }
 
 // Returns the options that make `tidemark plan` select these backlogs.
@@ -40,7 +40,7 @@ std::string plan_filter_options(std::span<const Backlog* const> backlogs) {
   std::set<std::string> globs;
   for (const auto* backlog : backlogs) globs.insert(glob_of(*backlog));
   auto options = topic_or_namespace_option(backlogs);
-  for (const auto& glob : globs) options += "\n--subscription " + shell_word(glob);
+  for (const auto& glob : globs) options += "\n--subscription " + quote_for_shell(glob);
   return options;
 }
 
@@ -71,10 +71,10 @@ class CursorSteps {
       case BacklogCause::kKept:
         return ask_about_kept_backlog();
       case BacklogCause::kPartlyConsumed:
-        return {
-            Step::kSubscribeToAllPartitions, display_name_,
-            fmt::format("Make the consumers of {} subscribe to every partition. It is {} on {} of {}.", display_name_,
-                        model::name_of(cursor_.state), cursor_.partitions.in_state, cursor_.partitions.count)};
+        return {Step::kSubscribeToAllPartitions, display_name_,
+                fmt::format("Make the consumers of {} subscribe to every partition. It is {} on {} of {}.",
+                            display_name_, model::name_of(cursor_.state), cursor_.partitions.count_in_worst_state,
+                            cursor_.partitions.count)};
       case BacklogCause::kUnread:
         return reach_brokers();
       case BacklogCause::kUnloaded:
@@ -195,10 +195,10 @@ class CursorSteps {
           cursor_.holder ? holder_text(*cursor_.holder) : "the consumer", display_name_,
           time_since(*cursor_.age.since_ms), time_since(*dispatch.connected_since_ms),
           counted(cursor_.hole ? cursor_.hole->holes : 1, "ack hole"));
-      return {
-          Step::kFixAcknowledgments, display_name_, summary,
-          pulsar_admin(fmt::format("topics peek-messages\n--subscription {}\n--count 1", shell_word(cursor_.cursor)),
-                       cursor_.topic)};
+      return {Step::kFixAcknowledgments, display_name_, summary,
+              pulsar_admin(
+                  fmt::format("topics peek-messages\n--subscription {}\n--count 1", quote_for_shell(cursor_.cursor)),
+                  cursor_.topic)};
     }
     if (cursor_.symptom == model::Symptom::kNoAcknowledgment) {
       return {
@@ -239,7 +239,7 @@ class CursorSteps {
                           display_name_, dispatch.text()),
               Command(fmt::format("pulsar-admin topicPolicies get-dispatch-rate --applied\n{0}\n&& pulsar-admin "
                                   "topicPolicies get-subscription-dispatch-rate --applied\n--subscription {1}\n{0}",
-                                  shell_word(topic_), shell_word(cursor_.cursor)))};
+                                  quote_for_shell(topic_), quote_for_shell(cursor_.cursor)))};
     }
     const bool falls_behind = cursor_.state == model::State::kLagging || cursor_.growth_bytes_per_day > 0;
     if (!falls_behind && dispatch.rate_out >= dispatch.rate_in)

@@ -85,7 +85,8 @@ ConsumerlessTotals consumerless_totals(const Situation& situation, const Backlog
     const bool stays = backlog.cause == BacklogCause::kScheduledJob || backlog.cause == BacklogCause::kKept;
     if (stays || !results::could_be_removed(backlog.largest)) continue;
     cursors.insert(backlog.members.begin(), backlog.members.end());
-    if (backlog.cause != BacklogCause::kUnread) sum.held_bytes += backlog.own_bytes + backlog.retained_bytes;
+    if (backlog.cause != BacklogCause::kUnread)
+      sum.held_bytes += backlog.bytes_as_slowest_cursor + backlog.retained_bytes;
     sum.bytes_per_day += backlog.bytes_per_day;
   }
   sum.freed_bytes = freed_without(situation.evaluation, cursors).value_or(0);

@@ -108,13 +108,14 @@ class HoldingFinder {
 
   Holding holding_of(BacklogCause cause, std::vector<const Backlog*> backlogs) const {
     std::ranges::stable_sort(backlogs, std::greater{}, [&](const Backlog* one) {
-      return std::tuple(one->cause == cause, weight_of(one->own_bytes, one->bytes_per_day), one->pinned_bytes);
+      return std::tuple(one->cause == cause, weight_of(one->bytes_as_slowest_cursor, one->bytes_per_day),
+                        one->pinned_bytes);
     });
     Holding holding{.cause = Cause::kBacklog, .backlogs = std::move(backlogs)};
     std::int64_t most_pinned = 0;
     for (const auto* backlog : holding.backlogs) {
       if (backlog->cause != cause) continue;
-      holding.bytes += backlog->own_bytes;
+      holding.bytes += backlog->bytes_as_slowest_cursor;
       holding.bytes_per_day += backlog->bytes_per_day;
       most_pinned = std::max(most_pinned, backlog->pinned_bytes);
     }

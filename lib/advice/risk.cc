@@ -57,7 +57,7 @@ bool has_disk_warning(const results::Evaluation& evaluation) {
 
 bool expects_jobs_to_return(const results::Evaluation& evaluation) {
   const auto* disk = detect::most_urgent_disk(evaluation);
-  return disk != nullptr && disk->scenario == results::Scenario::kJobsReturn && disk->earlier_ms;
+  return disk != nullptr && disk->scenario == results::Scenario::kJobsReturn && disk->pessimistic_full_ms;
 }
 
 bool may_be_standalone(const model::Snapshot& snapshot) {
@@ -95,7 +95,7 @@ std::optional<Outcome> outcome_of(const results::Evaluation& evaluation,
   if (ledger_disks(evaluation.disks).empty() || std::ranges::any_of(ledger_disks(evaluation.disks), lacks_size))
     return std::nullopt;
   const auto before = worst_disk_values(evaluation.disks, evaluation.at_ms);
-  const auto disks = detect::forecast_without(evaluation, assumed_cleanup);
+  const auto disks = detect::forecast_after_cleanup(evaluation, assumed_cleanup);
   auto outcome = worst_disk_values(disks, evaluation.at_ms);
   outcome.urgent_disk =
       disks.at(static_cast<std::size_t>(detect::most_urgent_disk(evaluation) - evaluation.disks.data()));
@@ -104,7 +104,7 @@ std::optional<Outcome> outcome_of(const results::Evaluation& evaluation,
       before.days_left > 0 && before.days_left <= detect::in_days(detect::kForecastHorizon);
   const bool has_improved = was_forecast_to_fill ? outcome.days_left >= 2 * before.days_left
                                                  : std::ranges::none_of(ledger_disks(disks), is_near_limit);
-  outcome.ends_risk =
+  outcome.ends_disk_risk =
       has_improved && outcome.days_left >= kMinDaysLeft && (!outcome.is_uncertain || outcome.room >= 2 * before.room);
   const auto gained = std::min(outcome.days_left, kMaxDays) - before.days_left;
   if (gained > kMinGain * before.days_left) outcome.days_gained = gained;

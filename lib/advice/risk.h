@@ -52,7 +52,7 @@ struct Outcome {
   // True if the action keeps the disks from filling soon: at least 14 days must be left afterwards. If a disk was
   // forecast to fill within 30 days, the time left must also double. Otherwise every disk must end up well below its
   // limit. If the growth is uncertain, `room` must double too.
-  bool ends_risk = false;
+  bool ends_disk_risk = false;
   results::DiskForecast urgent_disk = {};  // the new forecast for the disk that is currently the most urgent
 };
 

@@ -59,7 +59,7 @@ Action open_ledger_step(const Situation& situation, const std::string& topic) {
       Step::kCloseLedger, object,
       fmt::format("Reload {} to close its open ledger. Its clients reconnect, and its activity timestamps are reset.",
                   object),
-      Command(fmt::format("pulsar-admin topics unload\n{0}\n&& pulsar-admin {1}\n{0}", formats::shell_word(topic),
+      Command(fmt::format("pulsar-admin topics unload\n{0}\n&& pulsar-admin {1}\n{0}", formats::quote_for_shell(topic),
                           subcommand_that_loads(evaluation, topic)))};
 }
 

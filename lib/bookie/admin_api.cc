@@ -76,7 +76,7 @@ const Shape<Configuration>& configuration_shape() {
                                 .set<set_flag<&C::forced_when_full, C>>("isForceGCAllowWhenNoSpace")
                                 .set<set_flag<&C::read_only_on_any_disk, C>>("readOnlyModeOnAnyDiskFullEnabled")
                                 .set<set_flag<&C::read_only_mode, C>>("readOnlyModeEnabled")
-                                .set<set_interval<&C::gc_pause, Duration>>("gcWaitTime")
+                                .set<set_interval<&C::gc_wait_time, Duration>>("gcWaitTime")
                                 .set<set_interval<&C::minor_interval, std::chrono::seconds>>("minorCompactionInterval")
                                 .set<set_max_log_bytes>("logSizeLimit");
   return shape;
@@ -126,11 +126,12 @@ Result<Info> decode_info(std::string_view body) {
   return read;
 }
 
-Result<Suspension> decode_suspension(std::string_view body) {
-  static const auto shape = Shape<Suspension>()
-                                .set<set_flag<&Suspension::major, Suspension>>("isMajorGcSuspended")
-                                .set<set_flag<&Suspension::minor, Suspension>>("isMinorGcSuspended");
-  Suspension read;
+Result<CompactionSuspension> decode_suspension(std::string_view body) {
+  static const auto shape =
+      Shape<CompactionSuspension>()
+          .set<set_flag<&CompactionSuspension::major, CompactionSuspension>>("isMajorGcSuspended")
+          .set<set_flag<&CompactionSuspension::minor, CompactionSuspension>>("isMinorGcSuspended");
+  CompactionSuspension read;
   if (auto done = read_shape("bookie suspension", body, shape, read); done.has_error()) return done.error();
   if (!read.major && !read.minor)
     return Error{Errc::kMalformed, "bookie suspension: isMajorGcSuspended and isMinorGcSuspended are missing"};

@@ -25,7 +25,7 @@ struct Configuration {
   std::optional<bool> read_only_on_any_disk;
   std::optional<bool> read_only_mode;  // readOnlyModeEnabled: a full bookie becomes read-only instead of shutting down
   std::optional<std::int64_t> max_log_bytes;       // logSizeLimit: the size at which an entry log is closed
-  std::optional<Duration> gc_pause;                // gcWaitTime: the time between two garbage collections
+  std::optional<Duration> gc_wait_time;            // gcWaitTime: the time between two garbage collections
   std::optional<Duration> minor_interval;          // minorCompactionInterval: the time between minor compactions
   std::optional<Duration> disk_check_interval;     // diskCheckInterval: how often the bookie measures disk usage
   std::optional<std::int64_t> write_cache_bytes;   // dbStorage_writeCacheMaxSizeMb
@@ -53,13 +53,13 @@ Result<Info> decode_info(std::string_view body);
 
 // Whether a bookie has suspended major and minor compaction. A flag is true only if that holds for all of the bookie's
 // ledger directories.
-struct Suspension {
+struct CompactionSuspension {
   std::optional<bool> major;
   std::optional<bool> minor;
 };
 
 // Decodes GET /api/v1/bookie/gc/suspend_compaction (BookKeeper 4.16+). Fails with kMalformed if it has neither flag.
-Result<Suspension> decode_suspension(std::string_view body);
+Result<CompactionSuspension> decode_suspension(std::string_view body);
 
 // Decodes GET /api/v1/bookie/list_bookies: the writable or read-only bookies that are registered in the metadata store.
 // Any bookie can serve the list, so it also shows whether an unreachable bookie is still registered. Returns the bookie

@@ -8,19 +8,19 @@ namespace tidemark::bookie {
 namespace {
 
 struct CollectorList {
-  std::vector<Collector> items;
+  std::vector<GarbageCollectorStatus> items;
 };
 
 }  // namespace
 
-Result<std::vector<Collector>> decode_collectors(std::string_view body) {
-  static const auto item = formats::Shape<Collector>()
-                               .value<&Collector::forced>("forceCompacting")
-                               .value<&Collector::major_running>("majorCompacting")
-                               .value<&Collector::minor_running>("minorCompacting")
-                               .value<&Collector::major_ms>("lastMajorCompactionTime")
-                               .value<&Collector::minor_ms>("lastMinorCompactionTime")
-                               .value<&Collector::major_runs>("majorCompactionCounter");
+Result<std::vector<GarbageCollectorStatus>> decode_gc_details(std::string_view body) {
+  static const auto item = formats::Shape<GarbageCollectorStatus>()
+                               .value<&GarbageCollectorStatus::forced>("forceCompacting")
+                               .value<&GarbageCollectorStatus::major_running>("majorCompacting")
+                               .value<&GarbageCollectorStatus::minor_running>("minorCompacting")
+                               .value<&GarbageCollectorStatus::last_major_compaction_ms>("lastMajorCompactionTime")
+                               .value<&GarbageCollectorStatus::last_minor_compaction_ms>("lastMinorCompactionTime")
+                               .value<&GarbageCollectorStatus::major_compaction_count>("majorCompactionCounter");
   static const auto shape = formats::Shape<CollectorList>().list<&CollectorList::items>("items", item);
   // Wrap the JSON array in an object, because read_shape() cannot decode a top-level array.
   const auto object = R"({"items":)" + std::string(body) + "}";

@@ -11,22 +11,22 @@
 namespace tidemark::bookie {
 
 // The garbage collection and compaction status of one of a bookie's ledger directories.
-struct Collector {
+struct GarbageCollectorStatus {
   bool forced = false;  // a garbage collection requested through the admin API is queued or running
   bool major_running = false;
   bool minor_running = false;
   // Major compactions that have ended since the bookie started, even if they failed. BookKeeper 4.14 and older report
   // the sum over all directories.
-  std::int64_t major_runs = 0;
+  std::int64_t major_compaction_count = 0;
   // When the last major and minor compaction ended, in Unix milliseconds. Initially the bookie's start time.
-  std::int64_t major_ms = 0;
-  std::int64_t minor_ms = 0;
+  std::int64_t last_major_compaction_ms = 0;
+  std::int64_t last_minor_compaction_ms = 0;
 
   bool is_compacting() const { return major_running || minor_running; }
   bool is_busy() const { return forced || is_compacting(); }
 };
 
 // Decodes GET /api/v1/bookie/gc_details. Fails with kMalformed if it lists no directory.
-Result<std::vector<Collector>> decode_collectors(std::string_view body);
+Result<std::vector<GarbageCollectorStatus>> decode_gc_details(std::string_view body);
 
 }  // namespace tidemark::bookie

@@ -197,7 +197,7 @@ boost::asio::awaitable<Result<void>> look_up_messages(const model::TopicView* to
                                                       model::ProtectionMarks* marks, PlanOptions* options, Get get) {
   const auto delayed = co_await sample_messages(get, topic, from, marks);
   if (!delayed) co_return delayed.error().at("cannot check for dead letters and delayed messages");
-  if (*delayed) options->last_delayed.emplace(topic->name, **delayed);
+  if (*delayed) options->newest_delayed_position.emplace(topic->name, **delayed);
   co_return kDone;
 }
 

@@ -45,7 +45,7 @@ class AdminApi {
 
   // Returns how many requests so far were delayed for seconds, or were DELETEs that must be retried. If the count has
   // risen since a subscription's safety checks, repeat them, because a consumer may have connected meanwhile.
-  virtual std::int64_t delays() const = 0;
+  virtual std::int64_t delayed_request_count() const = 0;
 
   virtual Get async_get() = 0;
   // These block until the coroutine has finished. Do not call them from a coroutine.

@@ -44,7 +44,7 @@ struct DiskLimits {
   explicit DiskLimits(const model::BookieView& bookie)
       : read_only_above(detect::usage_limit_of(bookie)),
         writable_below(bookie.when_full.low_water_mark.value_or(read_only_above)),
-        warn_above(detect::suspends_at(bookie)),
+        warn_above(detect::suspension_usage_ratio(bookie)),
         max_live_share(bookie.compaction.major_threshold.value_or(0.8)),
         entry_log_limit_bytes(static_cast<double>(detect::entry_log_size_limit(bookie))),
         write_cache_bytes(write_cache_of_directory(bookie)),
@@ -300,8 +300,8 @@ CompactionCheck check_compaction(const model::BookieView& bookie, const Compacti
   auto check = CompactionSafetyRules(bookie, history, directories).check();
   const auto& compaction = bookie.compaction;
   const bool is_suspended = compaction.major_suspended == true && compaction.minor_suspended == true;
-  check.compacts_automatically =
-      compaction.forced_when_full == true && !is_suspended && detect::usage_of(bookie) > detect::suspends_at(bookie);
+  check.compacts_automatically = compaction.forced_when_full == true && !is_suspended &&
+                                 detect::usage_of(bookie) > detect::suspension_usage_ratio(bookie);
   return check;
 }
 

@@ -19,10 +19,10 @@ std::optional<results::Disk> fullest_disk(std::span<const model::BookieView> boo
   return fullest_so_far;
 }
 
-std::string disk_estimate_text(const std::optional<results::Disk>& disk, const Freed& freed) {
+std::string disk_estimate_text(const std::optional<results::Disk>& disk, const FreedStorage& freed) {
   if (!disk) return "Disk usage cannot be estimated, because no bookie reported it.";
   const auto now = fmt::format("The fullest disk ({}) is {:.0f}% full", disk->bookie, 100 * disk->usage);
-  const auto after = detect::usage_without(*disk, static_cast<double>(freed.disk_bytes));
+  const auto after = detect::usage_after_freeing(*disk, static_cast<double>(freed.disk_bytes));
   if (!after) return now + ". An estimate needs the disk size (httpServerEnabled=true).";
   if (freed == kUnknownSize) return now + ".";
   return fmt::format("{}. Removal and compaction would leave it about {:.0f}% full{}.", now, 100 * *after,

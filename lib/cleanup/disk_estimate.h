@@ -18,6 +18,6 @@ std::optional<results::Disk> fullest_disk(std::span<const model::BookieView> boo
                                           std::optional<std::int64_t> topic_bytes = {});
 
 // Returns a sentence on the disk's usage after `freed` is deleted and compacted, or on why that is unknown.
-std::string disk_estimate_text(const std::optional<results::Disk>& disk, const Freed& freed);
+std::string disk_estimate_text(const std::optional<results::Disk>& disk, const FreedStorage& freed);
 
 }  // namespace tidemark::cleanup

@@ -23,7 +23,7 @@ std::string expiration_advice(const std::string& ns, const model::Snapshot& snap
       "subscription there that has had no consumer for that long, with its unread messages.\n"
       "Ask the owners for their longest pause, and replace MINUTES with a longer time:\n"
       "  pulsar-admin namespaces set-subscription-expiration-time -t MINUTES {0}\n",
-      formats::shell_word(ns));
+      formats::quote_for_shell(ns));
 }
 
 }  // namespace tidemark::cleanup

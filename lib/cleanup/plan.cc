@@ -224,7 +224,7 @@ class Planner {
     } else {
       candidate.skip(fmt::format(
           "{}, so its application may be running; if you are sure that it is not, select it by its exact name, {}",
-          sign, formats::shell_word(name)));
+          sign, formats::quote_for_shell(name)));
     }
   }
 
@@ -284,9 +284,9 @@ class Planner {
     const bool is_estimate = verdict.relies_on_estimate && is_abandoned_or_unused(verdict.state);
     if (is_estimate || may_have_moved_without_consumer(verdict)) candidate.add_risk(kUnconfirmedAgeRisk);
     candidate.has_acknowledged = candidate.has_acknowledged || !may_never_have_acknowledged(snapshot_, *topic, *cursor);
-    const auto delayed = options_.last_delayed.find(planned.topic);
+    const auto delayed = options_.newest_delayed_position.find(planned.topic);
     if (verdict.has_delayed_messages ||
-        (delayed != options_.last_delayed.end() && delayed->second > planned.mark_delete))
+        (delayed != options_.newest_delayed_position.end() && delayed->second > planned.mark_delete))
       removal.has_delayed_messages = true;
   }
 
@@ -297,7 +297,7 @@ class Planner {
     if (!has_current_position(verdict, cursor)) candidate.skip("the current mark-delete position is unknown");
     if (!are_names_safe_in_url(verdict.topic, verdict.cursor))
       candidate.skip("the topic or subscription name cannot be used safely in a URL");
-    if (options_.require_metadata && topic.info_at_ms == 0)
+    if (options_.require_metadata && topic.internal_info_at_ms == 0)
       candidate.skip("the topic's internal-info could not be read, so it may be a shadow topic");
     if (options_.require_metadata && topic.loaded == model::Loaded::kNo && !topic.scalable &&
         !options_.lookups.contains(model::without_partition(topic.name))) {
@@ -336,7 +336,8 @@ class Planner {
   }
 
   void fill_removal_effects(const model::TopicView& topic, const TopicRemovals& removals) const {
-    const auto emptied = emptied_topic(snapshot_, topic, subscriptions_of<std::set<std::string_view>>(removals));
+    const auto emptied =
+        predict_topic_deletion(snapshot_, topic, subscriptions_of<std::set<std::string_view>>(removals));
     if (emptied) {
       removals.back().second->last_subscription = emptied->last_subscription;
       removals.back().second->topic_deleted = emptied->deleted;
@@ -361,8 +362,8 @@ class Planner {
 
 }  // namespace
 
-Freed PlannedRemoval::frees() const {
-  Freed total;
+FreedStorage PlannedRemoval::frees() const {
+  FreedStorage total;
   for (const auto& cursor : cursors) total += cursor.frees;
   return total;
 }
@@ -390,8 +391,8 @@ Removals Plan::removals() const {
   return all;
 }
 
-Freed Plan::frees() const {
-  Freed total;
+FreedStorage Plan::frees() const {
+  FreedStorage total;
   for (const auto* removal : removals()) total += removal->frees();
   return total;
 }

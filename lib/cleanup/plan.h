@@ -56,12 +56,12 @@ struct PlannedCursor {
   std::optional<model::Position> cursor_ledger;  // the last entry of the cursor's own ledger, if it has one
   // When `mark_delete` was read. The plan file stores this time only if `moved_by_ttl` or `cursor_ledger` is set.
   TimeMs position_ms = 0;
-  Freed frees;                                      // bytes freed by this removal after the earlier ones in the plan
+  FreedStorage frees;                               // bytes freed by this removal after the earlier ones in the plan
   std::optional<std::int64_t> backlog_age_seconds;  // a lower bound on the age of the oldest unread message
   // The backlog that the removal discards. It is an estimate on an unloaded topic, whose last ledger has no known size.
   std::optional<std::int64_t> backlog_bytes;
   std::optional<std::int64_t> backlog_entries;
-  std::optional<FilePosition> keep_position;  // where the value of `keep` is in the plan file, if present
+  std::optional<FilePosition> keep_flag_location;  // where the value of `keep` is in the plan file, if present
 
   // The remaining members are only displayed, and parse_plan() does not restore them.
   model::State state = model::State::kAbandoned;
@@ -103,7 +103,7 @@ struct PlannedRemoval {
   std::set<std::string> risks;     // why the subscription may still be needed, in sentences
   std::set<std::string> warnings;  // the effects on the topic if the whole plan is applied
 
-  Freed frees() const;
+  FreedStorage frees() const;
   Duration backlog_age() const;  // a lower bound for the partition with the oldest backlog
 };
 using Removals = std::vector<const PlannedRemoval*>;
@@ -126,7 +126,7 @@ struct PlannedGroup {
   FilePosition answer_position;  // where the value of `approved` is in the plan file; set by parse_plan()
 
   // parse_plan() leaves `frees` and `warnings` empty, because tidemark-cleanup computes them again from the cluster.
-  Freed frees;  // what removing only this group frees
+  FreedStorage frees;  // what removing only this group frees
   std::set<std::string> warnings;
 
   // Sets `answer`, and derives each member's `approved` and `declined` from it and from the member's `kept`.
@@ -143,7 +143,7 @@ struct SkippedSubscription {
 // A number of subscriptions, and the bytes that their removal frees.
 struct RemovalTotals {
   std::size_t subscriptions = 0;
-  Freed frees;
+  FreedStorage frees;
 };
 
 // Describes in one line what the approved removals free, how much more waits for approval, and how many subscriptions
@@ -176,7 +176,7 @@ struct Plan {
   // Returns the members of all groups, in order.
   Removals removals() const;
   // Returns what removing all groups frees.
-  Freed frees() const;
+  FreedStorage frees() const;
 };
 
 // The topics that plan_lookups() has checked, without "-partition-N". The value is why a check failed, or empty.
@@ -194,7 +194,7 @@ struct PlanOptions {
   std::int64_t min_bytes = 0;  // groups that free fewer bytes are left out of the plan
   TopicLookups lookups;
   // For each partition or topic, the newest sampled message that is delayed and not yet due.
-  std::map<std::string, model::Position, std::less<>> last_delayed;
+  std::map<std::string, model::Position, std::less<>> newest_delayed_position;
   // If true, the plan skips each topic that has not been checked for being a shadow topic or the source of one. The
   // check needs the topic's internal-info and, for an unloaded topic, an entry in `lookups`.
   bool require_metadata = true;

@@ -147,7 +147,7 @@ PlannedCursor read_cursor(YamlMapReader& fields) {
   }
   const auto bytes = fields.optional("frees_bytes", as_count);
   const auto offloaded = fields.optional("frees_offloaded_bytes", as_count).value_or(0);
-  cursor.frees = bytes ? Freed{*bytes, std::min(offloaded, *bytes), true} : kUnknownSize;
+  cursor.frees = bytes ? FreedStorage{*bytes, std::min(offloaded, *bytes), true} : kUnknownSize;
   cursor.topic_created_ms = fields.optional("topic_created", as_time);
   cursor.unloaded = fields.optional("unloaded", as_flag).value_or(false);
   cursor.moved_by_ttl = fields.optional("moved_by_ttl", as_flag).value_or(false);
@@ -169,7 +169,7 @@ PlannedRemoval read_removal(const YamlValue& node) {
   removal.no_consumer_since_ms = fields.required("no_consumer_since", as_time);
   auto& cursor = removal.cursors.emplace_back(read_cursor(fields));
   if (fields.has("keep")) {
-    cursor.keep_position = position_of(fields.peek("keep"));
+    cursor.keep_flag_location = position_of(fields.peek("keep"));
     removal.kept = fields.required("keep", as_flag);
   }
   if (!are_names_safe_in_url(cursor.topic, removal.subscription))

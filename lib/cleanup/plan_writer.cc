@@ -61,7 +61,7 @@ std::string yaml_line(std::string_view key, std::string_view value) {
 
 std::string yaml_number(std::optional<std::int64_t> number) { return number ? std::to_string(*number) : "null"; }
 
-std::optional<std::int64_t> known_bytes(const Freed& freed) {
+std::optional<std::int64_t> known_bytes(const FreedStorage& freed) {
   return freed.known ? std::optional(freed.bytes) : std::nullopt;
 }
 

@@ -54,8 +54,9 @@ bool are_names_safe_in_url(std::string_view topic, std::string_view subscription
   return name && supported && path.find("/./") == std::string::npos && path.find("/../") == std::string::npos;
 }
 
-std::optional<EmptiedTopic> emptied_topic(const model::Snapshot& snapshot, const model::TopicView& topic,
-                                          const std::set<std::string_view>& removed) {
+std::optional<TopicDeletionPrediction> predict_topic_deletion(const model::Snapshot& snapshot,
+                                                              const model::TopicView& topic,
+                                                              const std::set<std::string_view>& removed) {
   if (topic.scalable) return std::nullopt;  // brokers do not delete an inactive scalable topic
   const auto stays = [&](const model::CursorView& cursor) {
     return cursor.kind == model::CursorKind::kSubscription && !removed.contains(cursor.name);
@@ -74,11 +75,12 @@ std::optional<EmptiedTopic> emptied_topic(const model::Snapshot& snapshot, const
       loses_backlog = loses_backlog || removed.contains(cursor.name);
     }
     if (!loses_backlog) return std::nullopt;
-    return EmptiedTopic{false, true,
-                        "The topic loses its last backlog. Once its producers disconnect, the broker will delete the "
-                        "topic with its other subscriptions, schema, permissions and policies."};
+    return TopicDeletionPrediction{
+        false, true,
+        "The topic loses its last backlog. Once its producers disconnect, the broker will delete the "
+        "topic with its other subscriptions, schema, permissions and policies."};
   }
-  EmptiedTopic emptied;
+  TopicDeletionPrediction emptied;
   emptied.warning = "The topic loses its last subscription. ";
   // Under the policy delete_when_no_subscriptions, the broker keeps a compacted topic, because it counts the
   // __compaction cursor as a subscription (PersistentTopic.isActive).

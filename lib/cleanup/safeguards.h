@@ -30,15 +30,16 @@ bool are_names_safe_in_url(std::string_view topic, std::string_view subscription
 
 // Whether the broker's inactive topic deletion will delete a topic once a cleanup removes its last subscription, or its
 // last subscription with a backlog.
-struct EmptiedTopic {
+struct TopicDeletionPrediction {
   bool last_subscription = true;
   std::optional<bool> deleted;  // whether the broker deletes the topic once it has no producer; empty if unknown
   std::string warning;
 };
 // Predicts whether the broker deletes `topic` as inactive once the subscriptions in `removed` are gone. Returns nullopt
 // if there is nothing to warn about, as when other subscriptions keep the topic alive.
-std::optional<EmptiedTopic> emptied_topic(const model::Snapshot& snapshot, const model::TopicView& topic,
-                                          const std::set<std::string_view>& removed);
+std::optional<TopicDeletionPrediction> predict_topic_deletion(const model::Snapshot& snapshot,
+                                                              const model::TopicView& topic,
+                                                              const std::set<std::string_view>& removed);
 
 // Returns the skip reason for a subscription that detect.overrides allows to be idle for `abandoned_after`.
 std::string allowed_pause_text(Duration abandoned_after);

@@ -13,7 +13,7 @@
 
 namespace tidemark::cleanup {
 
-Freed& Freed::operator+=(const Freed& other) {
+FreedStorage& FreedStorage::operator+=(const FreedStorage& other) {
   // Saturate, because the sizes can come from an edited plan file.
   constexpr auto kMax = std::numeric_limits<std::int64_t>::max();
   bytes += std::min(other.bytes, kMax - bytes);
@@ -23,21 +23,21 @@ Freed& Freed::operator+=(const Freed& other) {
   return *this;
 }
 
-std::string to_text(const Freed& freed) {
+std::string to_text(const FreedStorage& freed) {
   if (freed == kUnknownSize) return "an unknown number of bytes";
   return (freed.known ? "" : "at least ") + format_stored_bytes(freed.bytes, freed.offloaded_bytes);
 }
 
-void write_members(formats::JsonWriter& json, const Freed& freed) {
+void write_members(formats::JsonWriter& json, const FreedStorage& freed) {
   const auto if_known = [&](std::int64_t bytes) { return freed.known ? std::optional(bytes) : std::nullopt; };
   json.member("frees_bytes", if_known(freed.bytes));
   json.member("frees_bookie_bytes", if_known(freed.bytes - freed.offloaded_bytes));
   json.member("frees_offloaded_bytes", if_known(freed.offloaded_bytes));
 }
 
-std::vector<Freed> freed_in_order(const model::Snapshot& snapshot, const model::TopicView* view,
-                                  const std::vector<std::string_view>& subscriptions) {
-  std::vector<Freed> freed(subscriptions.size(), kUnknownSize);
+std::vector<FreedStorage> freed_in_order(const model::Snapshot& snapshot, const model::TopicView* view,
+                                         const std::vector<std::string_view>& subscriptions) {
+  std::vector<FreedStorage> freed(subscriptions.size(), kUnknownSize);
   if (view == nullptr) return freed;
   retention::Topic trimmed;
   trimmed.behavior = retention::trim_behavior_of(snapshot.version);

@@ -13,26 +13,26 @@
 namespace tidemark::cleanup {
 
 // The storage that removing subscriptions frees, either predicted or measured.
-struct Freed {
+struct FreedStorage {
   std::int64_t bytes = 0;
   std::int64_t offloaded_bytes = 0;  // the part of `bytes` that is in tiered storage; the rest is on bookies
   bool known = true;                 // if false, the sizes are lower bounds
   std::int64_t disk_bytes = 0;       // the part on bookies, with all copies; an unknown write quorum counts as 1
 
-  Freed& operator+=(const Freed& other);
-  bool operator==(const Freed&) const = default;
+  FreedStorage& operator+=(const FreedStorage& other);
+  bool operator==(const FreedStorage&) const = default;
 };
-inline constexpr Freed kUnknownSize{0, 0, false};
+inline constexpr FreedStorage kUnknownSize{0, 0, false};
 
 // Formats a size for display. The text gives the part in tiered storage, and says if the size is a lower bound.
-std::string to_text(const Freed& freed);
+std::string to_text(const FreedStorage& freed);
 
 // Writes the members `frees_bytes`, `frees_bookie_bytes` and `frees_offloaded_bytes`, which are null if unknown.
-void write_members(formats::JsonWriter& json, const Freed& freed);
+void write_members(formats::JsonWriter& json, const FreedStorage& freed);
 
 // Returns the bytes that each subscription frees when they are removed in order. All results are unknown if `view` is
 // null, or if one of the subscriptions or the position of any durable cursor is unknown.
-std::vector<Freed> freed_in_order(const model::Snapshot& snapshot, const model::TopicView* view,
-                                  const std::vector<std::string_view>& subscriptions);
+std::vector<FreedStorage> freed_in_order(const model::Snapshot& snapshot, const model::TopicView* view,
+                                         const std::vector<std::string_view>& subscriptions);
 
 }  // namespace tidemark::cleanup

@@ -105,7 +105,7 @@ std::size_t sort_and_truncate(std::vector<ExpiringSubscription>& list, std::size
   return size - list.size();
 }
 
-void add_to_preview(WhatIf& result, ExpiringSubscription entry, std::size_t max_entries) {
+void add_to_preview(ExpirationPreview& result, ExpiringSubscription entry, std::size_t max_entries) {
   if (entry.expiry == Expiry::kConnected) return;
   if (entry.expiry != Expiry::kReplicated) {
     ++result.expiring;
@@ -157,12 +157,12 @@ Result<Duration> parse_expiration(std::string_view text) {
   return length;
 }
 
-WhatIf what_if(const model::Snapshot& snapshot, const results::Evaluation& evaluation, Duration expire,
-               std::size_t max_entries) {
-  WhatIf result;
+ExpirationPreview what_if(const model::Snapshot& snapshot, const results::Evaluation& evaluation, Duration expire,
+                          std::size_t max_entries) {
+  ExpirationPreview result;
   result.expire = expire;
   result.subscriptions = evaluation.totals().subscriptions.by_state.total();
-  result.not_evaluated = snapshot.not_seen;
+  result.not_evaluated = snapshot.missing_data_notes;
   if (!snapshot.selection_note.empty()) result.not_evaluated.push_back(snapshot.selection_note);
   if (const auto& coverage = evaluation.coverage; coverage.unknown > 0) {
     result.not_evaluated.push_back(fmt::format("{} of {} could not be evaluated, so more subscriptions may expire.",
@@ -183,7 +183,7 @@ WhatIf what_if(const model::Snapshot& snapshot, const results::Evaluation& evalu
   return result;
 }
 
-std::string what_if_text(const WhatIf& result) {
+std::string what_if_text(const ExpirationPreview& result) {
   std::string text;
   if (result.must_keep > 0) {
     text += fmt::format("Do not set this expiration time: it would delete {}.\n",
@@ -204,7 +204,7 @@ std::string what_if_text(const WhatIf& result) {
   return text + "\nA consumer that is connected now may pause later. Ask the owners for their longest pause.\n";
 }
 
-std::string what_if_json(const WhatIf& result) {
+std::string what_if_json(const ExpirationPreview& result) {
   return formats::json_object([&](formats::JsonWriter& json) {
     json.member("expire_seconds", std::int64_t{result.expire.count() / 1000});
     json.member("subscriptions", result.subscriptions);

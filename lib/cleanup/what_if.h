@@ -38,13 +38,13 @@ struct ExpiringSubscription {
   std::int64_t affected_partitions = 0;
   std::optional<std::int64_t> longest_pause_seconds;  // the longest pause after which a consumer returned
   std::optional<std::int64_t> pinned_bytes;
-  Freed frees;                             // bytes freed on the partitions where it expires at once; 0 if protected
+  FreedStorage frees;                      // bytes freed on the partitions where it expires at once; 0 if protected
   std::optional<std::string> keep_reason;  // the reason of the silence, if the subscription is silenced
   model::Protection protection = model::Protection::kNone;
 };
 
 // The subscriptions that a subscription expiration time of `expire` would affect.
-struct WhatIf {
+struct ExpirationPreview {
   Duration expire{0};
   // Each list starts with the protected and silenced subscriptions, and is then sorted by date and by size.
   std::map<Expiry, std::vector<ExpiringSubscription>> lists;
@@ -52,7 +52,7 @@ struct WhatIf {
   std::int64_t subscriptions = 0;
   std::int64_t expiring = 0;   // listed subscriptions that are not replicated
   std::int64_t must_keep = 0;  // expiring subscriptions that are protected or silenced
-  Freed frees;
+  FreedStorage frees;
   std::vector<std::string> not_evaluated;  // one sentence for each reason why subscriptions may be missing
 };
 
@@ -61,11 +61,11 @@ Result<Duration> parse_expiration(std::string_view text);
 
 // Predicts which subscriptions the brokers would delete with the expiration time `expire`. To bound memory, each list
 // keeps only its first `max_entries` entries; the totals still count all subscriptions.
-WhatIf what_if(const model::Snapshot& snapshot, const results::Evaluation& evaluation, Duration expire,
-               std::size_t max_entries = SIZE_MAX);
+ExpirationPreview what_if(const model::Snapshot& snapshot, const results::Evaluation& evaluation, Duration expire,
+                          std::size_t max_entries = SIZE_MAX);
 
 // These functions render a preview as text, with unprintable characters escaped, or as JSON.
-std::string what_if_text(const WhatIf& result);
-std::string what_if_json(const WhatIf& result);
+std::string what_if_text(const ExpirationPreview& result);
+std::string what_if_json(const ExpirationPreview& result);
 
 }  // namespace tidemark::cleanup

@@ -36,7 +36,7 @@ FailureKind failure_kind_of(const inventory::Request& request, const Attempt& at
   // Pulsar 2.8 returns HTTP 500 if it runs no function worker.
   if (status == 500 && request.endpoint == Endpoint::kFunctions) return FailureKind::kPermanent;
   if (status == 500 && request.endpoint == Endpoint::kInternalInfo && attempt.took < std::chrono::seconds{3} &&
-      inventory::may_mean_no_topic(status, reason_of(*attempt.head)))
+      inventory::may_mean_topic_not_found(status, reason_of(*attempt.head)))
     return FailureKind::kTopicMaybeDeleted;
   return status >= 500 ? FailureKind::kError : FailureKind::kNone;
 }
@@ -52,10 +52,10 @@ std::string error_text(const inventory::Request& request, const Attempt& attempt
 // True for the bookie requests that read the metadata store. While the store is down, such a request blocks the
 // bookie's whole HTTP server.
 bool can_block_bookie(const inventory::Request& request) {
-  return request.endpoint == Endpoint::kLedgerList || request.endpoint == Endpoint::kBookiesRegistered;
+  return request.endpoint == Endpoint::kLedgerList || request.endpoint == Endpoint::kRegisteredBookies;
 }
 
-bool can_postpone_in(Pass pass) { return pass == Pass::kFirst || pass == Pass::kUntried; }
+bool can_postpone_in(Pass pass) { return pass == Pass::kFirst || pass == Pass::kUnsentRequests; }
 
 Error skipped_request_error(FailureScope blame, const std::string& cause) {
   switch (blame) {
@@ -273,7 +273,7 @@ asio::awaitable<Attempt> AdminClient::send_to_owner(const Call* call, http::Body
     if (!attempt.ended_at_redirect() || !call->follows_redirects) co_return attempt;
     if (attempt.connect_failed) eject(attempt);
     auto& owner = servers_[*attempt.server];
-    const auto brokers = transport_.brokers_behind_url();
+    const auto brokers = transport_.broker_count_behind_url();
     if (!brokers || !owner.refuses_connections || now() < owner.missed_by_balancer_until) co_return attempt;
     if (attempts >= kAttemptsPerBroker * std::max(*brokers, servers_.size())) {
       owner.missed_by_balancer_until = now() + std::chrono::seconds{1} + 30 * (now() - started);
@@ -442,7 +442,7 @@ asio::awaitable<bool> AdminClient::wait_out_outage(const Call* call, const Attem
   auto canaries = health_probes_for(*call);
   // If no request has succeeded yet, there is none to repeat as a health check. Use the failed request itself.
   if (failure_kind_of(call->request, *failed) == FailureKind::kBusy && call->method == http::Method::kGet &&
-      !queue.health.has_given_up && queue.breakers.has_only_failures({call->request, call->method}))
+      !queue.health.has_given_up && queue.breakers.has_many_failures_and_no_success({call->request, call->method}))
     canaries.push_back({call->request, transport_.origin_of(call->request), timeout_ / 3});
   if (!is_being_checked && !has_recovered() && !canaries.empty()) {
     const bool is_healthy = co_await check_health(&queue.health, canaries, give_up);

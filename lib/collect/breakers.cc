@@ -123,7 +123,7 @@ bool Breakers::has_timeouts(const Scope& scope) const {
   return operation.timeouts > tolerated || (topic_fails && has_timeouts_);
 }
 
-bool Breakers::has_only_failures(const Scope& scope) const {
+bool Breakers::has_many_failures_and_no_success(const Scope& scope) const {
   const auto& operation = find_or_empty(operations_, scope.operation);
   std::size_t failures = 0;
   for (const auto& [name, ns] : operation.namespaces) failures += ns.failed_names.size();

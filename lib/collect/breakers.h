@@ -15,10 +15,10 @@ namespace tidemark::collect {
 
 // A request queue is processed in up to three passes, so that failing requests do not delay the others.
 enum class Pass : std::uint8_t {
-  kFirst,    // postpones each failed request, and the related requests that would probably fail too
-  kUntried,  // sends the postponed requests that have not been sent yet
-  kLast,     // repeats the failed requests, and postpones nothing
-  kEnded,    // sends nothing, because the poll's time is up
+  kFirst,           // postpones each failed request, and the related requests that would probably fail too
+  kUnsentRequests,  // sends the postponed requests that have not been sent yet
+  kLast,            // repeats the failed requests, and postpones nothing
+  kEnded,           // sends nothing, because the poll's time is up
 };
 
 // Whether a series of failures points to a broken topic, a broken namespace or a broken server.
@@ -59,7 +59,7 @@ class Breakers {
   bool has_timeouts(const Scope& scope) const;
   // Whether no request with this method and endpoint has succeeded in this poll, and at least eight topics have failed
   // in this pass over the queue.
-  bool has_only_failures(const Scope& scope) const;
+  bool has_many_failures_and_no_success(const Scope& scope) const;
 
  private:
   // The consecutive failures of a topic, namespace or server since its last successful request.

@@ -128,12 +128,12 @@ class Dispatcher::Run {
   std::optional<Job> next_job(Queue& queue) {
     // Start running the postponed jobs halfway to the poll's deadline, even if new jobs are still queued. On a large
     // cluster, the queue may never become empty.
-    if (queue.pass == Pass::kFirst && client_.now() >= first_pass_deadline_) begin_pass(queue, Pass::kUntried);
+    if (queue.pass == Pass::kFirst && client_.now() >= first_pass_deadline_) begin_pass(queue, Pass::kUnsentRequests);
     const bool is_late = client_.now() >= client_.deadline();
     if (queue.resumed.empty() || is_late) {
       if (auto job = source_.next_job(queue.id)) return job;
       if (queue.running > 0 || (queue.postponed.empty() && queue.resumed.empty())) return std::nullopt;
-      const auto next = queue.pass == Pass::kFirst ? Pass::kUntried : Pass::kLast;
+      const auto next = queue.pass == Pass::kFirst ? Pass::kUnsentRequests : Pass::kLast;
       begin_pass(queue, is_late ? Pass::kEnded : next);
     }
     auto job = std::move(queue.resumed.front());

@@ -52,7 +52,7 @@ std::string reason_of(const http::Head& head) {
     const auto start = head.reason.find(marker);
     if (start == std::string::npos) continue;
     const auto text = std::string_view(head.reason).substr(start + marker.size(), kMaxBytes);
-    return formats::one_line(text.substr(0, std::min({text.find("\\n"), text.find('\n'), text.find("\"}")})));
+    return formats::escape_for_log(text.substr(0, std::min({text.find("\\n"), text.find('\n'), text.find("\"}")})));
   }
   return {};
 }

@@ -62,7 +62,7 @@ class Fetcher final : public Transport {
   // credentials and rejected redirects.
   boost::asio::awaitable<Attempt> send(inventory::Request request, AttemptOptions options,
                                        http::BodySink sink) override;
-  std::optional<std::size_t> brokers_behind_url() const override {
+  std::optional<std::size_t> broker_count_behind_url() const override {
     return uses_configured_url_ ? std::optional(brokers_.size()) : std::nullopt;
   }
   Instant now() const override { return steady_now(); }

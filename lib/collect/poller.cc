@@ -29,7 +29,7 @@ bool is_decode_error(const Error& error) {
 
 // Brokers return HTTP 500 instead of 404 for the internal-info of a deleted topic.
 int normalized_status(Endpoint endpoint, const model::Exchange& exchange) {
-  return endpoint == Endpoint::kInternalInfo && inventory::may_mean_no_topic(exchange.status, exchange.reason)
+  return endpoint == Endpoint::kInternalInfo && inventory::may_mean_topic_not_found(exchange.status, exchange.reason)
              ? 404
              : exchange.status;
 }
@@ -122,10 +122,10 @@ asio::awaitable<JobStatus> Poller::preload_change_events(Request next, QueueId q
   while (!preloading.expired()) co_await async::sleep_for(kRecheckDelay);
   const auto turn = std::make_shared<bool>();
   preloading = turn;
-  if (const auto events = scheduler.events_request_before(next)) {
+  if (const auto events = scheduler.change_events_request_before(next)) {
     const auto status = co_await send_buffered(*events, queue);
     if (status == JobStatus::kPostponed) {
-      scheduler.on_events_request_postponed(*events);
+      scheduler.on_change_events_request_postponed(*events);
       co_return status;
     }
   }
@@ -147,7 +147,7 @@ asio::awaitable<void> Poller::poll_topology() {
   const auto& topology = inventory_.state().topology;
   while (!stopped_) {
     // Update the broker list first, because the next requests may be redirected to these brokers.
-    co_await fetcher_.update_brokers(&client_, topology.pulsar_name(), topology.brokers());
+    co_await fetcher_.update_brokers(&client_, topology.pulsar_cluster_name(), topology.brokers());
     auto requests = inventory_.scheduler().topology_requests();
     if (requests.empty()) break;
     co_await send_all(std::move(requests));
@@ -298,7 +298,7 @@ asio::awaitable<Poller::Outcome> Poller::fetch(Call call) {
   if (!attempt.head) {
     outcome.error = attempt.head.error();
     outcome.connect_failed = attempt.connect_failed;
-    outcome.exchange.error = formats::one_line(outcome.error->text());
+    outcome.exchange.error = formats::escape_for_log(outcome.error->text());
     outcome.exchange.timed_out = attempt.timed_out();
     co_return outcome;
   }
@@ -444,7 +444,7 @@ void Poller::report_error(const Request& request, const std::optional<Error>& er
   const bool unreachable =
       error->code() == Errc::kNetwork || error->code() == Errc::kTls || error->code() == Errc::kConfig;
   new_problems_.try_emplace({request.name, unreachable ? std::nullopt : std::optional(request.endpoint)},
-                            formats::one_line(error->text()));
+                            formats::escape_for_log(error->text()));
 }
 
 // Updates problems() after a poll: adds new request errors and clears those of requests that now succeed. Also drops
@@ -459,7 +459,7 @@ void Poller::update_problems() {
   problems_.insert(new_problems_.begin(), new_problems_.end());
   if (!stopped_ && (missed_topics_.size() > 1 || !skip_reason_.empty())) {
     constexpr std::size_t kMaxNames = 5;
-    problems_[kMissedTopicsProblem] = formats::one_line(
+    problems_[kMissedTopicsProblem] = formats::escape_for_log(
         fmt::format("{} could not be read completely: {}{}{}{}", counted(missed_topics_.size(), "topic"),
                     fmt::join(missed_topics_ | std::views::take(kMaxNames), ", "),
                     missed_topics_.size() > kMaxNames ? " and others" : "", skip_reason_.empty() ? "" : ". Some were ",

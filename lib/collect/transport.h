@@ -52,7 +52,7 @@ class Transport {
                                                http::BodySink sink) = 0;
   // Returns the number of known brokers if all requests go through the configured URL, such as a load balancer. Returns
   // nullopt if requests go directly to each broker.
-  virtual std::optional<std::size_t> brokers_behind_url() const = 0;
+  virtual std::optional<std::size_t> broker_count_behind_url() const = 0;
 
   virtual Instant now() const = 0;
   // Waits for `length`. Returns false immediately if the program is stopping.

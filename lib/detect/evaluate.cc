@@ -79,8 +79,8 @@ class AllTopicsEvaluator {
       topics_.prefetch_after(i);
       const auto name = topics_.name(i);
       const auto* before = builder_.start(name);
-      const bool comparable =
-          before != nullptr && topics_.change(i) != model::TopicChange::kOther && reuse_.has_same_context(name);
+      const bool comparable = before != nullptr && topics_.change(i) != model::TopicChange::kOther &&
+                              reuse_.has_same_settings_and_no_poll_gap(name);
       if (!comparable || !try_reuse_verdicts(i, *before)) evaluate(i, comparable);
     }
     std::move(builder_).finish(context_.snapshot);
@@ -212,7 +212,7 @@ results::Evaluation evaluate(const model::Snapshot& snapshot, model::TopicSource
   add_deleted_topics(snapshot, history, evaluation);
   evaluation.outage = find_outage(snapshot, evaluation.storage);
   track_first_pass(history.series(), evaluation);
-  account_for_disks(snapshot, history.series(), evaluation);
+  break_down_disk_usage(snapshot, history.series(), evaluation);
   add_forecast(snapshot, thresholds, history, evaluation);
   run_cluster_rules(options.cluster_rule_prefix, snapshot, thresholds, history, evaluation);
   sort_by_severity(evaluation.findings);

@@ -58,7 +58,7 @@ void RowReuse::find_changed_namespaces(const model::Snapshot& before) {
   add_differences(before, snapshot_);
 }
 
-bool RowReuse::has_same_context(std::string_view topic) const {
+bool RowReuse::has_same_settings_and_no_poll_gap(std::string_view topic) const {
   return previous_poll_is_comparable_ &&
          (changed_namespaces_.empty() || !changed_namespaces_.contains(namespace_of(topic)));
 }

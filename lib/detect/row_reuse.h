@@ -28,7 +28,7 @@ class RowReuse {
 
   // True if no poll was missed, and neither the broker settings nor any policy in the topic's namespace has changed
   // since the previous poll.
-  bool has_same_context(std::string_view topic) const;
+  bool has_same_settings_and_no_poll_gap(std::string_view topic) const;
 
   // True if all cursors are healthy and caught up, and only broker-wide stats describe the topic. Neither the passing
   // of time nor a change in traffic can then change the cursors' states.

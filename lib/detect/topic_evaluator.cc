@@ -56,8 +56,8 @@ void record_backlog_counter(const CursorContext& c, history::CursorHistory& hist
   const auto acked = c.hole ? c.hole->acked_entries_behind : 0;
   constexpr double kSecondsBetweenRequests = 5;  // generous, because traffic comes in bursts
   const auto in_flight = std::ceil(kSecondsBetweenRequests * std::max(c.topic.rate_in, cursor.rate_out));
-  history.backlog.compare_counter({at, *cursor.backlog_entries - (*c.pin.entries - acked), *c.pin.entries, acked},
-                                  history.position.unchanged_since_ms, in_flight);
+  history.backlog.check_backlog_counter({at, *cursor.backlog_entries - (*c.pin.entries - acked), *c.pin.entries, acked},
+                                        history.position.unchanged_since_ms, in_flight);
 }
 
 // Returns the Tie that lists equally slow cursors, or null for fewer than two. `tied` holds indices into `verdicts`.
@@ -85,7 +85,7 @@ void fill_offloaded(const TrimView& trim, const std::vector<std::size_t>& planna
   if (std::ranges::none_of(trim.topic.ledgers->list(), &model::Ledger::offloaded)) return;
   const auto part = retention::offloaded_part(trim.topic);
   const auto by_slowest = retention::slowest(part).bytes.value_or(0);
-  const auto together = retention::reclaimable_together(part, plannable).value_or(0);
+  const auto together = retention::bytes_freed_by_removing(part, plannable).value_or(0);
   for (auto& verdict : verdicts) {
     const bool frees = verdict.reclaimable_bytes.value_or(0) > 0;
     verdict.offloaded = model::OffloadedBytes{offloaded_of(verdict).pinned, frees ? by_slowest : 0, together};
@@ -212,7 +212,7 @@ bool TopicEvaluator::run_rules(const history::Topic& topic_history) {
   for (const auto& cursor : cursors_) classify(cursor, result_.cursors.emplace_back());
   fill_protections();
   if (slowest_) fill_reclaimable();
-  if (topic_->scalable) estimate_reclaimable();
+  if (topic_->scalable) estimate_scalable_topic_reclaimable();
   const bool shadow = !slowest_ && protections_.is_shadow(*topic_);
   for (auto& verdict : result_.cursors) {
     verdict.on_shadow_topic = shadow;
@@ -373,18 +373,18 @@ void TopicEvaluator::fill_storage_owners() {
   if (owners.backlog.empty()) owners.backlog = owners.acknowledged;
 }
 
-// Sets `freed_if_kept_bytes` and `freed_by_all_bytes` of each verdict. From these, results::TrimOrder computes what
-// removing any set of cursors frees.
-void TopicEvaluator::fill_trim_order() {
+// Sets `freed_without_slower_cursors_bytes` and `freed_without_any_cursor_bytes` of each verdict. From these,
+// results::TrimOrder computes what removing any set of cursors frees.
+void TopicEvaluator::fill_bytes_freed_by_removals() {
   if (std::ranges::none_of(result_.cursors, model::is_notable)) return;
   std::vector<std::size_t> all(trim_.cursor_of.size());
   std::iota(all.begin(), all.end(), 0);
   const auto if_kept = retention::freed_by_slower_cursors(trim_.topic, all);
-  const auto by_all = retention::reclaimable_together(trim_.topic, all);
+  const auto by_all = retention::bytes_freed_by_removing(trim_.topic, all);
   for (const auto i : all) {
     auto& verdict = result_.cursors[trim_.cursor_of[i]];
-    verdict.freed_if_kept_bytes = if_kept[i];
-    verdict.freed_by_all_bytes = by_all;
+    verdict.freed_without_slower_cursors_bytes = if_kept[i];
+    verdict.freed_without_any_cursor_bytes = by_all;
   }
 }
 
@@ -407,7 +407,7 @@ void TopicEvaluator::fill_growth(const EvaluatedTopic& evaluated) {
 }
 
 // Like fill_reclaimable(), for a scalable topic: estimates the reclaimable bytes from each segment's backlog sizes.
-void TopicEvaluator::estimate_reclaimable() {
+void TopicEvaluator::estimate_scalable_topic_reclaimable() {
   auto& verdicts = result_.cursors;
   const auto select = [&](const auto& predicate) {
     std::vector<std::size_t> selected;
@@ -443,8 +443,8 @@ void TopicEvaluator::estimate_reclaimable() {
   const auto by_all = freed_by(order);
   std::int64_t by_slower = 0;
   for (std::size_t i = 0; i < order.size(); ++i) {
-    verdicts[order[i]].freed_if_kept_bytes = by_slower;
-    verdicts[order[i]].freed_by_all_bytes = by_all;
+    verdicts[order[i]].freed_without_slower_cursors_bytes = by_slower;
+    verdicts[order[i]].freed_without_any_cursor_bytes = by_all;
     if (!steps[i]) break;
     by_slower += *steps[i];
   }
@@ -470,14 +470,14 @@ void TopicEvaluator::fill_reclaimable() {
     if (verdict.kept_by_retention) verdict.details.emplace_back("kept_by_retention", true);
     verdict.tie = tie;
   }
-  const auto together = retention::reclaimable_together(trim_.topic, plannable);
+  const auto together = retention::bytes_freed_by_removing(trim_.topic, plannable);
   for (auto& verdict : result_.cursors) verdict.topic_reclaimable_bytes = together;
   fill_offloaded(trim_, plannable, result_.cursors);
-  fill_trim_order();
+  fill_bytes_freed_by_removals();
   if (plannable.empty()) return;
   const auto copies = model::write_quorum_of(snapshot_, *topic_).value;
   if (copies.value_or(0) < 1) return;
-  const auto physical = retention::reclaimable_together(trim_.topic, plannable, *copies);
+  const auto physical = retention::bytes_freed_by_removing(trim_.topic, plannable, *copies);
   for (const auto i : plannable) verdict_at(i).details.add_known("topic_reclaimable_physical_bytes", physical);
 }
 

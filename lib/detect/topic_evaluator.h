@@ -39,9 +39,9 @@ class TopicEvaluator {
   void annotate(const history::Topic& topic_history, model::Finding& finding) const;
   void fill_protections();
   void fill_reclaimable();
-  void fill_trim_order();
+  void fill_bytes_freed_by_removals();
   void fill_growth(const EvaluatedTopic& evaluated);
-  void estimate_reclaimable();
+  void estimate_scalable_topic_reclaimable();
   void fill_storage_owners();
 
   const model::Snapshot& snapshot_;

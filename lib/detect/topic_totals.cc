@@ -40,7 +40,7 @@ bool has_unread_position(const EvaluatedTopic& c) {
 // subscription's state can still be unknown, because the metadata does not say where the last ledger ends.
 bool has_exact_stored_positions(const model::TopicView& topic, const model::Snapshot& snapshot) {
   const bool is_still_unloaded = topic.loaded == model::Loaded::kNo && consumers_are_fresh(snapshot, topic, {});
-  return is_still_unloaded && topic.read_since_absent && !topic.scalable &&
+  return is_still_unloaded && topic.positions_read_since_unload && !topic.scalable &&
          std::ranges::none_of(topic.cursors, &model::CursorView::position_is_lower_bound);
 }
 
@@ -67,11 +67,11 @@ results::TopicTotals totals_of(const EvaluatedTopic& c) {
   const auto unknown = std::ranges::count(verdicts, model::State::kUnknown, &model::CursorVerdict::state);
   if (history::cursors_listed_ms(topic) != 0 && unknown == 0 && !topic.has_unseen_segments)
     ++(has_unread_position(c) ? totals.unread_positions : totals.evaluated);
-  totals.unsafe_expiration = std::ranges::any_of(verdicts, model::must_not_expire) ? 1 : 0;
+  totals.topics_unsafe_for_expiration = std::ranges::any_of(verdicts, model::must_not_expire) ? 1 : 0;
   add_storage(c, totals);
   if (topic.pending) {
     totals.pending = 1 - totals.evaluated;
-    totals.pending_size = totals.unknown_size;
+    totals.topics_awaiting_size = totals.unknown_size;
   } else if (has_exact_stored_positions(topic, c.snapshot)) {
     totals.inconclusive = 1 - totals.evaluated;
   }

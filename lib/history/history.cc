@@ -76,7 +76,7 @@ PackedTopic* History::Walk::find_if_seen_in_previous_poll(std::string_view topic
 
 bool History::Walk::repeat(std::string_view topic, TimeMs previous_ms) {
   auto* known = find_if_seen_in_previous_poll(topic, previous_ms);
-  if (known != nullptr) known->seen_again(snapshot_.at_ms);
+  if (known != nullptr) known->mark_seen_unchanged(snapshot_.at_ms);
   return known != nullptr;
 }
 
@@ -205,7 +205,7 @@ void History::Walk::add_prometheus_results(Observation& seen) const {
     if (const auto* exports = find_in(&topic->cursors, seen.cursor.name)) seen.exports = *exports;
   }
   if (const auto* traced = find_in(find_in(&history_.backfill_.inactivity, seen.topic.name), seen.cursor.name))
-    seen.by_broker_metrics = *traced;
+    seen.inactivity_from_broker_metrics = *traced;
 }
 
 // Drops a cursor's values from Prometheus once they have been compared with its current position.

@@ -73,7 +73,7 @@ Result<void> check_metrics(const bookie::Metrics& metrics) {
 // The endpoints to request from each bookie, in order. The admin API is used only after valid metrics show that the
 // server is a bookie.
 constexpr std::array kBookieEndpoints{Endpoint::kBookieMetrics, Endpoint::kBookieConfiguration, Endpoint::kBookieInfo,
-                                      Endpoint::kBookieSuspension, Endpoint::kBookieCollectors};
+                                      Endpoint::kBookieCompactionSuspension, Endpoint::kBookieGcDetails};
 
 }  // namespace
 
@@ -122,7 +122,7 @@ std::string Bookies::metadata_store_symptom() const {
   return {};
 }
 
-bool Bookies::has_unwritable() const {
+bool Bookies::has_unwritable_bookie() const {
   return std::ranges::any_of(std::views::values(bookies_), [&](const Bookie& bookie) {
     return (bookie.unresponsive && any_responded_) || bookie.view.status.value_or(kWritable) != kWritable;
   });
@@ -137,10 +137,10 @@ bool Bookies::is_due(const Bookie& bookie, Endpoint endpoint) const {
   // Repeat the request after the bookie's status changes: the operator may have raised the usage threshold or enlarged
   // the disk.
   if (requested->second < bookie.view.status_since_ms) return true;
-  if (endpoint == Endpoint::kBookieSuspension && may_have_suspended_compaction(bookie.view)) return true;
+  if (endpoint == Endpoint::kBookieCompactionSuspension && may_have_suspended_compaction(bookie.view)) return true;
   // Read gc_details in every poll, because an outdated response would make a long compaction look like a stopped
   // garbage collector.
-  if (endpoint == Endpoint::kBookieCollectors && bookie.view.collector.compacted_ms) return true;
+  if (endpoint == Endpoint::kBookieGcDetails && bookie.view.collector.compacted_ms) return true;
   return endpoint == Endpoint::kBookieMetrics || now_ - requested->second >= kAdminApiInterval.count();
 }
 
@@ -174,7 +174,7 @@ void Bookies::add_bookie_list_requests(std::vector<Request>& requests, const std
     registrations_requested_ms_ = now_;
     for (const bool read_only : {false, true}) {
       requests.push_back(
-          {{Endpoint::kBookiesRegistered}, model::Target::kBookie, name, pulsar::bookies_registered_path(read_only)});
+          {{Endpoint::kRegisteredBookies}, model::Target::kBookie, name, pulsar::bookies_registered_path(read_only)});
     }
     return;
   }
@@ -189,20 +189,20 @@ Result<void> Bookies::ingest_registered_bookies(const model::Exchange& exchange)
 }
 
 Result<void> Bookies::ingest(const model::Exchange& exchange, Endpoint endpoint) {
-  const bool queries_store = endpoint == Endpoint::kBookiesRegistered || endpoint == Endpoint::kLedgerList;
+  const bool queries_store = endpoint == Endpoint::kRegisteredBookies || endpoint == Endpoint::kLedgerList;
   if (queries_store && exchange.timed_out && bookies_.contains(exchange.name)) {
     bookies_.at(exchange.name).blocked_by_store_query = true;
     store_queries_resume_ms_ = now_ + kStoreQueryPause.count();
   }
-  if (endpoint == Endpoint::kBookiesRegistered) return ingest_registered_bookies(exchange);
+  if (endpoint == Endpoint::kRegisteredBookies) return ingest_registered_bookies(exchange);
   if (std::ranges::count(kBookieEndpoints, endpoint) == 0) return {};
   auto& bookie = bookies_[exchange.name];
   bookie.view.name = exchange.name;
   if (endpoint == Endpoint::kBookieMetrics) return ingest_metrics(bookie, exchange);
   if (endpoint == Endpoint::kBookieInfo) return ingest_info(bookie, exchange);
-  if (endpoint == Endpoint::kBookieSuspension) return ingest_compaction_suspension(bookie, exchange);
+  if (endpoint == Endpoint::kBookieCompactionSuspension) return ingest_compaction_suspension(bookie, exchange);
   if (exchange.status != 200) return {};
-  if (endpoint == Endpoint::kBookieCollectors) return ingest_gc_details(bookie, exchange);
+  if (endpoint == Endpoint::kBookieGcDetails) return ingest_gc_details(bookie, exchange);
   return ingest_configuration(bookie, exchange);
 }
 
@@ -258,25 +258,26 @@ Result<void> Bookies::ingest_configuration(Bookie& bookie, const model::Exchange
   if (!decoded) return decoded.error();
   bookie.view.usage_threshold = decoded->disk_usage_threshold;
   bookie.view.when_full = {decoded->read_only_on_any_disk, decoded->read_only_mode, decoded->disk_usage_lwm_threshold};
-  bookie.view.compaction.suspends_at = decoded->disk_usage_warn_threshold;
+  bookie.view.compaction.suspension_usage_ratio = decoded->disk_usage_warn_threshold;
   bookie.view.compaction.forced_when_full = decoded->forced_when_full;
   bookie.view.compaction.max_log_bytes = decoded->max_log_bytes;
   bookie.view.compaction.major_threshold = decoded->major_compaction_threshold;
   bookie.view.compaction.disk_check_interval = decoded->disk_check_interval;
   bookie.view.compaction.write_cache_bytes = decoded->write_cache_bytes;
   bookie.view.compaction.index_buffer_bytes = decoded->index_buffer_bytes;
-  bookie.view.collector.pause = decoded->gc_pause;
+  bookie.view.collector.pause = decoded->gc_wait_time;
   bookie.view.collector.minor_interval = decoded->minor_interval;
   return {};
 }
 
 Result<void> Bookies::ingest_gc_details(Bookie& bookie, const model::Exchange& exchange) {
-  const auto dirs = bookie::decode_collectors(exchange.body);
+  const auto dirs = bookie::decode_gc_details(exchange.body);
   if (!dirs) return dirs.error();
   const auto earliest = [&](auto time_of) { return std::ranges::min(*dirs | std::views::transform(time_of)); };
   auto& collector = bookie.view.collector;
-  collector.compacted_ms = earliest([](const auto& dir) { return std::max(dir.major_ms, dir.minor_ms); });
-  collector.compacting = std::ranges::any_of(*dirs, &bookie::Collector::is_compacting);
+  collector.compacted_ms =
+      earliest([](const auto& dir) { return std::max(dir.last_major_compaction_ms, dir.last_minor_compaction_ms); });
+  collector.compacting = std::ranges::any_of(*dirs, &bookie::GarbageCollectorStatus::is_compacting);
   collector.directories = dirs->size();
   return {};
 }

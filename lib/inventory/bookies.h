@@ -43,7 +43,7 @@ class Bookies {
   // empty string if there is none.
   std::string metadata_store_symptom() const;
   // Whether a bookie is read-only, unregistered or down.
-  bool has_unwritable() const;
+  bool has_unwritable_bookie() const;
 
   // Returns the metrics and admin API requests to send now to the bookies in `names` ("host:port"). A request is
   // returned at most once per poll.

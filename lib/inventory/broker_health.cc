@@ -59,7 +59,7 @@ void BrokerHealth::end_stats(const std::string& name, const std::optional<Error>
   broker.lacks_most_topics_since_ms =
       depleted ? std::optional(broker.lacks_most_topics_since_ms.value_or(now_)) : std::nullopt;
   poll.trusted = !depleted || now_ - *broker.lacks_most_topics_since_ms >= settle_time.count();
-  poll.complete = poll.trusted && skipped.all_named();
+  poll.complete = poll.trusted && skipped.has_all_names();
   poll.topic_count_dropped =
       exceeds_percent(broker.last_trusted_topic_count - poll.topics, broker.last_trusted_topic_count, 10);
   if (poll.trusted) broker.last_trusted_topic_count = poll.topics;
@@ -90,7 +90,7 @@ void BrokerHealth::retain(const std::vector<std::string>& names) {
   std::erase_if(brokers_, [&](const auto& item) { return std::ranges::count(names, item.first) == 0; });
 }
 
-bool BrokerHealth::is_backing_off(const std::string& broker) const {
+bool BrokerHealth::are_topic_requests_paused(const std::string& broker) const {
   const auto found = brokers_.find(broker);
   return found != brokers_.end() && found->second.paused_polls_left > 0;
 }
@@ -103,7 +103,7 @@ bool BrokerHealth::all_stats_empty() const {
   return std::ranges::all_of(brokers_, [](const auto& item) { return item.second.poll.is_empty(); });
 }
 
-bool BrokerHealth::has_large_stats(const std::string& broker) const {
+bool BrokerHealth::has_large_stats_response(const std::string& broker) const {
   constexpr std::int64_t kMaxSmallTopics = 1000;  // a few megabytes
   const auto found = brokers_.find(broker);
   return found != brokers_.end() && found->second.poll.topics > kMaxSmallTopics;
@@ -120,7 +120,7 @@ void BrokerHealth::confirm_empty_stats(const std::string& broker) {
   poll.problem.clear();
 }
 
-bool BrokerHealth::lacks_only_empty_stats() const {
+bool BrokerHealth::stats_complete_except_empty_brokers() const {
   return !brokers_.empty() && !stats_complete() && std::ranges::all_of(brokers_, [](const auto& item) {
     return item.second.poll.complete || (item.second.poll.is_empty() && item.second.last_trusted_topic_count == 0);
   });

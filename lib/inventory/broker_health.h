@@ -35,13 +35,13 @@ class BrokerHealth {
   // Records a request's timeout or latency. The latency of a response that `may_be_large` is ignored.
   void record_timing(const model::Exchange& exchange, bool may_be_large);
   // Whether the broker stats of this poll had so many topics that their latency says nothing about the broker's health.
-  bool has_large_stats(const std::string& broker) const;
+  bool has_large_stats_response(const std::string& broker) const;
 
   // Discards the health data of brokers that are not in `names`.
   void retain(const std::vector<std::string>& names);
 
   // Whether per-topic requests, such as internalStats, are paused because this broker is unstable.
-  bool is_backing_off(const std::string& broker) const;
+  bool are_topic_requests_paused(const std::string& broker) const;
   // Whether every broker reported all its topics in this poll, so that any other topic is not loaded.
   bool stats_complete() const;
   // Whether every broker returned valid stats without a topic in this poll, as in the first minute after a restart.
@@ -52,7 +52,7 @@ class BrokerHealth {
   void confirm_empty_stats(const std::string& broker);
   // Whether the only brokers with incomplete stats are those that report no topics and had none before. Such a broker
   // is either idle or has just started. False if all stats are complete.
-  bool lacks_only_empty_stats() const;
+  bool stats_complete_except_empty_brokers() const;
   // Whether any broker stats request has finished. It may stay false when replaying recorded responses.
   bool has_stats() const { return has_stats_; }
   // Start of the last poll in which any broker was reachable, or 0.

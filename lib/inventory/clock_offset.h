@@ -19,7 +19,7 @@ class ClockOffset {
   void add_sample(const std::string& broker, TimeMs date, TimeMs sent, TimeMs received);
   bool measured() const { return !offset_by_broker_.empty(); }
   // Whether any clock offset changed since the last call.
-  bool release_changed() { return std::exchange(changed_, false); }
+  bool take_changed_flag() { return std::exchange(changed_, false); }
 
   // Drops the brokers for which `keep` returns false.
   void retain(const std::function<bool(const std::string& broker)>& keep) {

@@ -32,13 +32,14 @@ struct ClusterState {
   // True if a scan or replay must infer from stored metadata which topics are unloaded. That is needed when a broker's
   // stats are empty for an unknown reason. The daemon instead waits for a later poll.
   bool infers_unloaded_topics() const {
-    return (options.single_scan || options.replay) && !access.is_per_topic() && brokers.lacks_only_empty_stats();
+    return (options.single_scan || options.replay) && !access.is_per_topic() &&
+           brokers.stats_complete_except_empty_brokers();
   }
 
   // Reserves `bytes` of memory for the response of `endpoint` about `subject`, replacing the previous reservation.
   // `subject` is a topic, namespace or tenant, or empty for the cluster. Fails with kTooLarge if the memory budget is
   // exhausted.
-  Result<void> reserve_response(pulsar::Endpoint endpoint, const std::string& subject, std::size_t bytes) {
+  Result<void> reserve_response_memory(pulsar::Endpoint endpoint, const std::string& subject, std::size_t bytes) {
     if (bytes == 0 && !reserved_bytes.contains({subject, endpoint})) return {};
     auto& reserved = reserved_bytes[{subject, endpoint}];
     if (bytes > unreserved_bytes + reserved) return Error{Errc::kTooLarge, "the response exceeds memory.max_bytes"};
@@ -60,7 +61,7 @@ struct ClusterState {
   Bookies bookies;
   ListCheck list_check;
   TopicPolicyCache topic_policies;
-  std::map<std::pair<std::string, pulsar::Endpoint>, std::size_t> reserved_bytes;  // see reserve_response()
+  std::map<std::pair<std::string, pulsar::Endpoint>, std::size_t> reserved_bytes;  // see reserve_response_memory()
   std::size_t unreserved_bytes = options.memory.max_large_response_bytes();
   // The default subscription names of registered functions and sinks, by the request path that listed them.
   std::map<std::string, std::vector<std::string>> function_subscriptions;

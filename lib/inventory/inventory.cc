@@ -80,7 +80,7 @@ Result<void> ingest_topology(ClusterState& state, const model::Exchange& exchang
   if (exchange.status != 200) return {};
   const auto bytes = estimate_topology_bytes(route.endpoint, exchange.body);
   const auto& subject = route.ns.empty() ? route.tenant : route.ns;
-  if (auto fits = state.reserve_response(route.endpoint, subject, bytes); !fits) return fits;
+  if (auto fits = state.reserve_response_memory(route.endpoint, subject, bytes); !fits) return fits;
   auto& topology = state.topology;
   const auto with_names = [&](auto use) { return if_decoded(pulsar::decode_string_list(exchange.body), use); };
   switch (route.endpoint) {
@@ -101,7 +101,8 @@ Result<void> ingest_topology(ClusterState& state, const model::Exchange& exchang
     case Endpoint::kNamespaces:
       return with_names([&](auto names) { topology.ingest_namespaces(route.tenant, std::move(names)); });
     case Endpoint::kPartitionedTopics:
-      return with_names([&](const auto& names) { state.list_check.ingest_partitioned(route.ns, names, state.now); });
+      return with_names(
+          [&](const auto& names) { state.list_check.ingest_partitioned_topics(route.ns, names, state.now); });
     case Endpoint::kFunctions:
       return with_names([&](auto names) {
         for (auto& name : names) name.insert(0, route.ns + "/");
@@ -137,7 +138,7 @@ Result<void> ingest_topology(ClusterState& state, const model::Exchange& exchang
 
 Result<void> ingest_partition_count(ClusterState& state, const model::Exchange& exchange, const pulsar::Route& route) {
   const auto record = [&](const pulsar::PartitionedMetadata& metadata) {
-    state.list_check.ingest_count(route.ns, route.topic, metadata.partitions, state.now);
+    state.list_check.ingest_topic_partition_count(route.ns, route.topic, metadata.partitions, state.now);
     for (auto* entry : state.topics.with_partitions(route.topic)) {
       // Skip the write if the value is unchanged, because mutable_rare() would allocate memory for every partition.
       if (entry->rare().parent_shadow_source.unpack() == metadata.shadow_source) continue;
@@ -147,7 +148,8 @@ Result<void> ingest_partition_count(ClusterState& state, const model::Exchange& 
   };
   // After any HTTP response, wait a day before requesting this partition count again. If there was no response, retry
   // in the next poll.
-  if (exchange.status != 0) state.list_check.ingest_count(route.ns, route.topic, std::nullopt, state.now);
+  if (exchange.status != 0)
+    state.list_check.ingest_topic_partition_count(route.ns, route.topic, std::nullopt, state.now);
   return exchange.status == 200 ? if_decoded(pulsar::decode_partitions(exchange.body), record) : Result<void>{};
 }
 
@@ -159,7 +161,7 @@ bool timeout_suggests_store_outage(ClusterState& state, const pulsar::Route& rou
                                       Endpoint::kNamespaces};
   if (route.endpoint != Endpoint::kInternalInfo) return std::ranges::count(kListEndpoints, route.endpoint) > 0;
   const auto* topic = state.topics.find(route.topic);
-  if (topic == nullptr || topic->broker_stats.at_ms != state.now || state.bookies.has_unwritable()) return false;
+  if (topic == nullptr || topic->broker_stats.at_ms != state.now || state.bookies.has_unwritable_bookie()) return false;
   // The store works if another topic's metadata was read in this poll, or since this topic's last failed request.
   const auto requested_ms = topic->rare().info_schedule.requested_ms;
   const auto since_ms = requested_ms > topic->info.at_ms ? requested_ms : state.now;
@@ -198,7 +200,7 @@ void compare_topic_lists(ClusterState& state) {
   for (const auto& ns : state.list_check.due()) {
     // Skip the topic list check if topics were filtered out or did not fit in the cache. It would wrongly report them
     // as missing.
-    if (!state.options.filter.topic.empty() || state.topics.rejected_in(ns) > 0) continue;
+    if (!state.options.filter.topic.empty() || state.topics.rejected_topics_in(ns) > 0) continue;
     state.list_check.compare(ns, state.topics.in_namespace(ns), state.now, state.metadata_read_ms);
   }
 }
@@ -242,12 +244,12 @@ void Inventory::reconcile() {
   state_.topology.add_implicit_namespaces();
   ingester_.resolve_owners();
   state_.brokers.pause_unstable_brokers();
-  if (state_.brokers.stats_complete() || state_.infers_unloaded_topics()) state_.topics.mark_missing();
+  if (state_.brokers.stats_complete() || state_.infers_unloaded_topics()) state_.topics.mark_unreported_as_unloaded();
   if (scheduler_) ingester_.schedule_largest_topics();
   state_.scalable.update(state_.access.is_per_topic());
   state_.topics.evict(state_.metadata_read_ms);
   state_.topics.limit_inspections();
-  state_.new_topics += state_.topics.hand_over();
+  state_.new_topics += state_.topics.exchange_topics_with_sidecars();
   if (scheduler_) scheduler_->rebuild_queues();
 }
 
@@ -265,7 +267,7 @@ std::shared_ptr<const model::Snapshot> Inventory::end_poll() {
 
 std::shared_ptr<const model::Snapshot> Inventory::preview(std::size_t max_topics) {
   auto snapshot = build_snapshot(state_);
-  state_.views.keep_newly_read(max_topics);
+  state_.views.keep_topics_for_preview(max_topics);
   return snapshot;
 }
 
@@ -276,7 +278,7 @@ Result<void> Inventory::ingest(const model::Exchange& exchange, const pulsar::Ro
     if (route.endpoint != Endpoint::kLedgerList) return result;
     return if_decoded(state_.ledger_scan.ingest_page(exchange), [&](bool last_page) {
       if (last_page) begin_ledger_audit(state_);
-      if (last_page && scheduler_) scheduler_->queue_ledger_references();
+      if (last_page && scheduler_) scheduler_->queue_ledger_scan_requests();
     });
   }
   detect_metadata_store_outage(state_, exchange, route);
@@ -320,7 +322,7 @@ void Inventory::end_broker_stats(const model::Exchange& exchange, const std::opt
   // trusts them, because recorded polls can be far apart.
   const auto settle_time = options().replay ? Duration::max() : 2 * state_.topology.stats_period();
   state_.brokers.end_stats(exchange.name, error, skipped, settle_time);
-  state_.brokers.record_timing(exchange, state_.brokers.has_large_stats(exchange.name));
+  state_.brokers.record_timing(exchange, state_.brokers.has_large_stats_response(exchange.name));
 }
 
 void Inventory::ingest_listed_topic(const std::string& topic) {

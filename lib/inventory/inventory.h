@@ -80,7 +80,7 @@ class Inventory {
   }
 
   // Returns and resets the number of new topics whose history may be available in Prometheus.
-  std::size_t release_new_topic_count() { return std::exchange(state_.new_topics, 0); }
+  std::size_t take_new_topic_count() { return std::exchange(state_.new_topics, 0); }
 
   // Throws std::bad_optional_access if Options::replay is set, because a replay has no scheduler.
   RequestScheduler& scheduler() { return scheduler_.value(); }

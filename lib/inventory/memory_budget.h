@@ -21,7 +21,9 @@ class MemoryBudget {
 
   // Returns how many objects a topic or subscription with this name counts as. A long name counts as several, because
   // it uses about four times its length in memory.
-  static std::size_t objects_of(const std::string& name) { return std::max<std::size_t>(1, name.size() / 64); }
+  static std::size_t object_count_for_name(const std::string& name) {
+    return std::max<std::size_t>(1, name.size() / 64);
+  }
 
   // Returns how many objects can be monitored. It leaves at least a fifth of the memory for inspections and findings.
   std::size_t max_objects() const { return bytes_ == SIZE_MAX ? 5'000'000 : bytes_ / 5 * 4 / kBytesPerObject; }

@@ -16,13 +16,13 @@ void describe_unseen_topics(const ClusterState& state, const std::vector<std::st
   std::int64_t unanalyzed = 0;
   for (const auto& [ns, count] : state.unanalyzed_topics) unanalyzed += count;
   if (unanalyzed > 0) {
-    snapshot.not_seen.push_back(
+    snapshot.missing_data_notes.push_back(
         fmt::format("This version of Tidemark cannot analyze {} of an unknown kind, such as {}.",
                     counted(unanalyzed, "topic"), state.unanalyzed_example));
   }
   const auto is_unseen = [&](auto name) { return state.scalable.has_unseen_segments(name); };
   if (const auto example = std::ranges::find_if(scalable, is_unseen); example != scalable.end()) {
-    snapshot.not_seen.push_back(fmt::format(
+    snapshot.missing_data_notes.push_back(fmt::format(
         "No broker reported all segments of {}, such as {}. Pulsar describes a segment only while it is loaded.{}",
         counted(std::count_if(example, scalable.end(), is_unseen), "scalable topic"), *example,
         state.options.load_topics ? "" : " To load and read them, add --set poll.load_topics=true."));
@@ -52,7 +52,7 @@ void add_topics(ClusterState& state, model::Snapshot& snapshot) {
                                 snapshot.defaults.cursor_names,
                                 state.access.is_per_topic() ? std::optional(2 * snapshot.interval) : std::nullopt,
                                 state.infers_unloaded_topics()};
-  const bool clocks_changed = state.clocks.release_changed();
+  const bool clocks_changed = state.clocks.take_changed_flag();
   auto scalable = state.scalable.finish_poll();
   describe_unseen_topics(state, scalable, snapshot);
   state.views.reset(context, std::move(scalable));
@@ -82,7 +82,8 @@ void add_topics(ClusterState& state, model::Snapshot& snapshot) {
     if (entry->may_need_protection) marks.add(*state.views.peek(index));
   }
   snapshot.deferred_inspections = state.topics.deferred_inspections();
-  for (auto& [name, ns] : snapshot.namespaces) ns.untracked_topics = ns.deleted ? 0 : state.topics.rejected_in(name);
+  for (auto& [name, ns] : snapshot.namespaces)
+    ns.untracked_topics = ns.deleted ? 0 : state.topics.rejected_topics_in(name);
 }
 
 // Without broker stats, the configured URL is the only server whose health is known.
@@ -147,7 +148,7 @@ std::shared_ptr<model::Snapshot> build_snapshot(ClusterState& state) {
   add_bookies(state, *snapshot);
   snapshot->has_unread_lists = state.topology.has_unread_lists();
   snapshot->metadata_store_symptom = metadata_store_symptom(state, *snapshot);
-  snapshot->largest_by_ledgers = state.ledger_scan.largest_topics();
+  snapshot->largest_topics_in_ledger_list = state.ledger_scan.largest_topics();
   snapshot->ledgers = state.ledger_scan.result();
   snapshot->previous_ledger_scan = state.ledger_scan.previous_result();
   snapshot->triggered_topic_loads = state.triggered_topic_loads;

@@ -92,7 +92,7 @@ class Topology {
     if (frozen_cluster_label_.empty()) frozen_cluster_label_ = reported_cluster_name_;
   }
   // The cluster name to use in admin API paths.
-  const std::string& pulsar_name() const {
+  const std::string& pulsar_cluster_name() const {
     return reported_cluster_name_.empty() ? options_.cluster : reported_cluster_name_;
   }
 

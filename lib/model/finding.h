@@ -55,9 +55,9 @@ struct Tie {
 // Summarizes a subscription's states on the partitions of its topic; see results::Subscription.
 struct MergedPartitions {
   std::int32_t count = 0;
-  std::int32_t in_state = 0;  // partitions whose state equals the merged subscription's state
-  StateSet states;            // the last_known_state() of each partition
-  bool unsized = false;       // the backlog or pinned bytes of an unhealthy partition are unknown
+  std::int32_t count_in_worst_state = 0;  // partitions whose state equals the merged subscription's state
+  StateSet states;                        // the last_known_state() of each partition
+  bool unsized = false;                   // the backlog or pinned bytes of an unhealthy partition are unknown
 };
 
 // A detail of a cursor's state that selects the summary text and the suggested remedy. Each comment below starts with
@@ -153,9 +153,9 @@ struct CursorVerdict {
   OptionalInt64 topic_reclaimable_bytes;
   // Bytes that the broker would delete if every cursor that is slower than this one were removed. Computed only for
   // topics with a cursor that appears in reports; see is_notable().
-  OptionalInt64 freed_if_kept_bytes;
+  OptionalInt64 freed_without_slower_cursors_bytes;
   // Bytes that the broker would delete if all of the topic's cursors were removed. Computed for the same topics.
-  OptionalInt64 freed_by_all_bytes;
+  OptionalInt64 freed_without_any_cursor_bytes;
   // The backlog's forecast growth, averaged over the next ten days. Set only if the backlog is older than a day and its
   // consumer is not known to run on a schedule.
   OptionalInt64 growth_bytes_per_day;

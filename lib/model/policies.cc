@@ -109,7 +109,7 @@ Policy<std::int64_t> ttl_seconds_of(const Snapshot& snapshot, const TopicView& t
 
 Duration expiry_check_interval(const BrokerDefaults& broker) {
   constexpr std::int64_t kDefaultMinutes = 5;  // default of messageExpiryCheckIntervalInMinutes
-  return std::chrono::minutes{broker.expiry_check_minutes.value_or(kDefaultMinutes)};
+  return std::chrono::minutes{broker.message_expiry_check_minutes.value_or(kDefaultMinutes)};
 }
 
 Policy<std::int64_t> compaction_threshold_of(const Snapshot& snapshot, const TopicView& topic) {

@@ -61,11 +61,11 @@ struct CursorView {
   TimeMs position_at_ms = 0;  // when the cursor position was read
   // True if the position comes from the metadata store and the cursor ledger may hold a newer one.
   bool position_is_lower_bound = false;
-  bool position_outdated = false;  // true if the backlog has shrunk since the cursor position was read
-  std::vector<AckRange> acked;     // individually acknowledged ranges; the list may be truncated
-  std::int64_t acked_ranges = 0;   // the number of ranges, including those missing from `acked`
-  std::int64_t read_ahead = 0;     // entries between the mark-delete and read positions; 0 if unknown
-  bool lacks_segments = false;     // the subscription has no cursor on the newest segment of its scalable topic
+  bool position_outdated = false;          // true if the backlog has shrunk since the cursor position was read
+  std::vector<AckRange> acked;             // individually acknowledged ranges; the list may be truncated
+  std::int64_t acked_ranges = 0;           // the number of ranges, including those missing from `acked`
+  std::int64_t read_ahead = 0;             // entries between the mark-delete and read positions; 0 if unknown
+  bool missing_on_newest_segment = false;  // the subscription has no cursor on the newest segment of its scalable topic
   std::int64_t cursor_ledger = -1;
   std::int64_t cursor_ledger_last_entry = -1;
   std::string cursor_state;                  // managed cursor state, such as "Open" or "NoLedger"
@@ -189,8 +189,8 @@ struct TopicView {
   // When broker stats, topic stats, internalStats and internal-info were last read for this topic.
   TimeMs broker_stats_at_ms = 0;
   TimeMs stats_at_ms = 0;
-  TimeMs internal_at_ms = 0;
-  TimeMs info_at_ms = 0;
+  TimeMs internal_stats_at_ms = 0;
+  TimeMs internal_info_at_ms = 0;
 
   // The topic's ledgers. The size of an open ledger covers the entries confirmed so far.
   Ledgers ledgers;
@@ -216,9 +216,9 @@ struct TopicView {
   bool last_ledger_failed = false;  // true if the broker failed to create a ledger and the topic has no open ledger
 
   // The last time that the topic was confirmed to be unloaded, because no broker's stats listed it.
-  TimeMs absent_at_ms = 0;
+  TimeMs confirmed_unloaded_ms = 0;
   // True if the topic's stored cursor positions have been read since the topic was unloaded.
-  bool read_since_absent = false;
+  bool positions_read_since_unload = false;
   // True if the topic may be loaded on a broker that sent no statistics.
   bool owner_unreachable = false;
 
@@ -304,9 +304,9 @@ struct BrokerDefaults {
   std::optional<Retention> retention;
   std::optional<std::int64_t> ttl_seconds;
   std::optional<std::int64_t> expiration_minutes;
-  std::optional<std::int64_t> expiration_check_minutes;
-  std::optional<std::int64_t> expiry_check_minutes;  // interval between message expiry checks
-  std::optional<std::int64_t> stats_period_seconds;  // interval at which the broker refreshes its broker stats
+  std::optional<std::int64_t> subscription_expiration_check_minutes;
+  std::optional<std::int64_t> message_expiry_check_minutes;  // interval between message expiry checks
+  std::optional<std::int64_t> stats_period_seconds;          // interval at which the broker refreshes its broker stats
   std::optional<std::int64_t> compaction_threshold_bytes;
   std::optional<std::int64_t> dedup_interval_entries;  // entries between deduplication snapshots
   // The broker's default backlog quota. Its limits are empty if no default is set.
@@ -363,10 +363,10 @@ struct ReadCache {
 struct Compaction {
   std::optional<bool> major_suspended;
   std::optional<bool> minor_suspended;
-  std::optional<bool> forced_when_full;       // bookie setting isForceGCAllowWhenNoSpace
-  std::optional<double> suspends_at;          // disk usage ratio (0 to 1) above which major compaction is suspended
-  std::optional<std::int64_t> max_log_bytes;  // bookie setting logSizeLimit
-  std::optional<double> major_threshold;      // major compaction rewrites entry logs with a smaller share of live data
+  std::optional<bool> forced_when_full;          // bookie setting isForceGCAllowWhenNoSpace
+  std::optional<double> suspension_usage_ratio;  // disk usage ratio (0 to 1) above which major compaction is suspended
+  std::optional<std::int64_t> max_log_bytes;     // bookie setting logSizeLimit
+  std::optional<double> major_threshold;  // major compaction rewrites entry logs with a smaller share of live data
   std::optional<Duration> disk_check_interval;     // bookie setting diskCheckInterval
   std::optional<std::int64_t> write_cache_bytes;   // bookie setting dbStorage_writeCacheMaxSizeMb, for all directories
   std::optional<std::int64_t> index_buffer_bytes;  // bookie setting dbStorage_rocksDB_writeBufferSizeMB
@@ -384,8 +384,9 @@ struct GarbageCollector {
 
 // Bookie settings that decide the effect of a full disk. A field is empty unless the bookie reports it as set.
 struct FullDiskPolicy {
-  std::optional<bool> any_disk;   // readOnlyModeOnAnyDiskFullEnabled: one full directory stops all writes
-  std::optional<bool> read_only;  // readOnlyModeEnabled: if false, the bookie shuts down instead of becoming read-only
+  std::optional<bool>
+      read_only_if_any_disk_full;  // readOnlyModeOnAnyDiskFullEnabled: one full directory stops all writes
+  std::optional<bool> read_only;   // readOnlyModeEnabled: if false, the bookie shuts down instead of becoming read-only
   std::optional<double> low_water_mark;  // diskUsageLwmThreshold: the usage ratio below which writes resume
 };
 
@@ -483,7 +484,8 @@ struct Snapshot {
   std::set<std::string, std::less<>> without_topic_policies;
   // Topics in the broker stats that Tidemark cannot analyze, such as those of an unknown domain, counted by namespace.
   std::map<std::string, std::int64_t> unanalyzed_topics;
-  std::vector<std::string> not_seen;  // one sentence for each kind of topic that could not be read, with the reason
+  std::vector<std::string>
+      missing_data_notes;  // one sentence for each kind of topic that could not be read, with the reason
   BrokerDefaults defaults;
   std::vector<BrokerView> brokers;
   std::vector<BookieView> bookies;
@@ -492,7 +494,7 @@ struct Snapshot {
   // Text for the operator that says why the metadata store appears to be down. Empty if it appears to work.
   std::string metadata_store_symptom;
   // The largest topics according to BookKeeper's ledger list, largest first. Empty if no list has been read.
-  std::vector<TopicLedgers> largest_by_ledgers;
+  std::vector<TopicLedgers> largest_topics_in_ledger_list;
   std::shared_ptr<const LedgerScanResult> ledgers;               // latest scan of all BookKeeper ledgers; may be null
   std::shared_ptr<const LedgerScanResult> previous_ledger_scan;  // previous ledger scan; may be null
 

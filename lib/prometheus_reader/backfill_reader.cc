@@ -16,7 +16,7 @@ namespace tidemark::prometheus_reader {
 namespace {
 
 Result<void> require_subscription_metrics(const ClusterLabels& labels) {
-  for (const auto* metric : {kBacklogMetric, kFlowMetric, labels.consumer_metric()}) {
+  for (const auto* metric : {kBacklogMetric, kLastFlowTimeMetric, labels.consumer_metric()}) {
     if (labels.metrics.contains(metric)) continue;
     return Error{Errc::kConfig,
                  fmt::format("Prometheus has no {} for cluster '{}', so idle times come from the brokers only; set "
@@ -87,7 +87,8 @@ boost::asio::awaitable<Result<void>> BackfillReader::find_labels(std::string clu
       if (!result) co_return result.error();
       if (result->empty()) continue;
       auto labels = complete_labels(candidate, *result);
-      if (!labels) co_return Error(Errc::kConfig, formats::one_line(labels.error().text())).at(client_.base_url());
+      if (!labels)
+        co_return Error(Errc::kConfig, formats::escape_for_log(labels.error().text())).at(client_.base_url());
       labels_ = std::move(*labels);
       break;
     }

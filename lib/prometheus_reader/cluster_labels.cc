@@ -30,8 +30,8 @@ std::vector<ClusterLabels> candidate_labels(const std::string& name, const std::
 }
 
 Query labels_query(const ClusterLabels& candidate, Duration window, TimeMs now) {
-  const auto metrics =
-      promql_any_of({kBacklogMetric, kFlowMetric, kConsumersMetric, kConsumedMetric, kPublishedMetric});
+  const auto metrics = promql_any_of(
+      {kBacklogMetric, kLastFlowTimeMetric, kConsumersMetric, kLastConsumedTimeMetric, kThroughputInMetric});
   return {.promql = fmt::format("count by (__name__,cluster,namespace,exported_namespace,kubernetes_namespace) "
                                 "(last_over_time({{__name__=~{},{}}}[{}]))",
                                 metrics, candidate.matchers, promql_duration(window)),

@@ -13,12 +13,12 @@
 namespace tidemark::prometheus_reader {
 
 inline constexpr const char* kBacklogMetric = "pulsar_subscription_back_log";
-inline constexpr const char* kFlowMetric = "pulsar_subscription_last_consumed_flow_timestamp";
-inline constexpr const char* kAdvanceMetric = "pulsar_subscription_last_mark_delete_advanced_timestamp";
+inline constexpr const char* kLastFlowTimeMetric = "pulsar_subscription_last_consumed_flow_timestamp";
+inline constexpr const char* kLastMarkDeleteTimeMetric = "pulsar_subscription_last_mark_delete_advanced_timestamp";
 inline constexpr const char* kConsumersMetric = "pulsar_subscription_consumers_count";  // Pulsar 2.11 and later
 // The latest time at which any connected consumer received a message. It is 0 if no consumer is connected.
-inline constexpr const char* kConsumedMetric = "pulsar_subscription_last_consumed_timestamp";
-inline constexpr const char* kPublishedMetric = "pulsar_throughput_in";
+inline constexpr const char* kLastConsumedTimeMetric = "pulsar_subscription_last_consumed_timestamp";
+inline constexpr const char* kThroughputInMetric = "pulsar_throughput_in";
 
 struct ClusterLabels {
   std::string name;      // the broker setting clusterName
@@ -28,11 +28,11 @@ struct ClusterLabels {
   // The `cluster` label and Kubernetes namespace of the brokers' scrape targets. Either may be empty.
   std::string target_cluster;
   std::string target_namespace;
-  std::set<std::string> metrics;  // which of kBacklogMetric, kFlowMetric etc. have samples in Prometheus
+  std::set<std::string> metrics;  // which of kBacklogMetric, kLastFlowTimeMetric etc. have samples in Prometheus
 
   // Returns the name of a metric that is positive while a subscription has a consumer.
   const char* consumer_metric() const {
-    return metrics.contains(kConsumersMetric) ? kConsumersMetric : kConsumedMetric;
+    return metrics.contains(kConsumersMetric) ? kConsumersMetric : kLastConsumedTimeMetric;
   }
 };
 

@@ -18,7 +18,7 @@ constexpr std::size_t kMaxSubscriptionsPerQuery = 50;
 // Estimates the backlog of a subscription on an unloaded topic by counting the entries after its stored position. Also
 // sets an upper bound if the size of a ledger is unknown.
 void estimate_unloaded_backlog(const model::Snapshot& snapshot, const model::TopicView& topic,
-                               const model::CursorView& cursor, CurrentState& current) {
+                               const model::CursorView& cursor, CurrentBacklog& current) {
   constexpr std::int64_t kUnlimited = std::int64_t{1} << 53;
   // managedLedgerMaxEntriesPerLedger bounds a ledger's size only if the minimum rollover time is 0. Otherwise the
   // ledger keeps growing until that time has passed.
@@ -37,10 +37,10 @@ void estimate_unloaded_backlog(const model::Snapshot& snapshot, const model::Top
   if (!complete) current.max_backlog = current.backlog + std::min(kUnlimited, max_entries);
 }
 
-std::optional<CurrentState> current_backlog_of(const model::Snapshot& snapshot, const model::TopicView& topic,
-                                               const model::CursorView& cursor) {
+std::optional<CurrentBacklog> current_backlog_of(const model::Snapshot& snapshot, const model::TopicView& topic,
+                                                 const model::CursorView& cursor) {
   if (!cursor.mark_delete || cursor.position_is_lower_bound) return std::nullopt;
-  CurrentState current;
+  CurrentBacklog current;
   if (topic.loaded == model::Loaded::kNo) {
     current.at = snapshot.at_ms;
     current.reload_ms = later_of(cursor.modified_ms, cursor.copied_ms).get();
@@ -119,8 +119,8 @@ Query InactivitySearch::summary_query() const {
   auto promql = fmt::format(
       "0 * {0} (resets({2}{1}) > 0 or max_over_time({3}{1}) > 0 or changes({4}{1}) > 0 or changes({5}{1}) > 0) "
       "or {0} (count_over_time({3}{1}))",
-      "max by (topic,partition,subscription)", range, kBacklogMetric, labels_.consumer_metric(), kFlowMetric,
-      kAdvanceMetric);
+      "max by (topic,partition,subscription)", range, kBacklogMetric, labels_.consumer_metric(), kLastFlowTimeMetric,
+      kLastMarkDeleteTimeMetric);
   return {std::move(promql), oldest_window_end_, window_end_ - step_.count(), step_};
 }
 
@@ -136,7 +136,8 @@ std::optional<Query> InactivitySearch::next_query() {
         queried_subscriptions_.push_back(key);
     }
     if (queried_subscriptions_.empty()) continue;
-    const auto metrics = promql_any_of({kBacklogMetric, labels_.consumer_metric(), kFlowMetric, kAdvanceMetric});
+    const auto metrics =
+        promql_any_of({kBacklogMetric, labels_.consumer_metric(), kLastFlowTimeMetric, kLastMarkDeleteTimeMetric});
     return Query{.promql = fmt::format("{{__name__=~{},{}}}[{}]", metrics, matchers(), promql_duration(length)),
                  .end = window_end_};
   }

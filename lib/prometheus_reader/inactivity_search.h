@@ -24,7 +24,7 @@ using SubscriptionKey = std::pair<std::string, std::string>;
 
 struct IdleSubscription {
   SubscriptionKey key;
-  CurrentState current;
+  CurrentBacklog current;
   Duration abandoned_after{0};
 };
 

@@ -18,7 +18,7 @@ constexpr std::int64_t kBrokerShutdownTimeoutMs = 60000;
 
 }  // namespace
 
-InactivityTracer::InactivityTracer(const CurrentState& current)
+InactivityTracer::InactivityTracer(const CurrentBacklog& current)
     : current_(current), inactive_since_ms_(current.at), backlog_(static_cast<double>(current.backlog)) {
   if (current.reload_ms) topic_reload_times_.insert(*current.reload_ms);
 }
@@ -44,8 +44,8 @@ void InactivityTracer::add_samples(std::span<const TimeSeries* const> window) {
     return selected;
   };
   const auto backlogs = select({kBacklogMetric});
-  const auto consumers = select({kConsumersMetric, kConsumedMetric});
-  const auto timestamps = select({kFlowMetric, kAdvanceMetric});
+  const auto consumers = select({kConsumersMetric, kLastConsumedTimeMetric});
+  const auto timestamps = select({kLastFlowTimeMetric, kLastMarkDeleteTimeMetric});
   if (backlogs.empty()) return;
   if (consumers.empty() || timestamps.empty()) {
     search_stopped_ = true;
@@ -100,7 +100,7 @@ void InactivityTracer::add_timestamps(const TimeSeries& series) {
     previous = sample;
   }
   last_activity_ms_ = std::max(last_activity_ms_, latest);
-  if (series.label("__name__") == kFlowMetric) last_flow_request_ms_ = std::max(last_flow_request_ms_, latest);
+  if (series.label("__name__") == kLastFlowTimeMetric) last_flow_request_ms_ = std::max(last_flow_request_ms_, latest);
 }
 
 void InactivityTracer::add_consumers(const TimeSeries& series) {

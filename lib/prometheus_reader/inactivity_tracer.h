@@ -15,7 +15,7 @@
 namespace tidemark::prometheus_reader {
 
 // What the admin API reports about a subscription that has no consumer. Times use the brokers' clock.
-struct CurrentState {
+struct CurrentBacklog {
   TimeMs at = 0;             // when the backlog was measured
   std::int64_t backlog = 0;  // in entries; a lower bound if `max_backlog` is set
   // Upper bound of the backlog in entries. Set for an unloaded topic whose metadata lacks the size of its last ledger.
@@ -25,7 +25,7 @@ struct CurrentState {
 
 class InactivityTracer {
  public:
-  explicit InactivityTracer(const CurrentState& current);
+  explicit InactivityTracer(const CurrentBacklog& current);
 
   // Call skip_quiet_window() or add_samples() for each time window, newest first. The windows must overlap.
 
@@ -57,7 +57,7 @@ class InactivityTracer {
   bool is_continuous(TimeMs from, TimeMs to) const;
   bool try_bridge_gap(const Sample& before);
 
-  CurrentState current_;
+  CurrentBacklog current_;
   TimeMs inactive_since_ms_;  // how far back in time the search has reached
   double backlog_;            // backlog at `inactive_since_ms_`; an upper bound after skip_quiet_window()
   // End of the newest gap in the samples during which the subscription is assumed to have been inactive.

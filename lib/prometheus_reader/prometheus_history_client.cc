@@ -99,7 +99,7 @@ Error PrometheusHistoryClient::sanitize_error(const Error& error) const {
   for (const auto& [name, value] : headers_) {
     if (!value.empty()) text = replace_all(text, value, "<secret>");
   }
-  return {error.code(), formats::one_line(text)};
+  return {error.code(), formats::escape_for_log(text)};
 }
 
 asio::awaitable<Result<QueryResult>> PrometheusHistoryClient::query(Query request, Deadline deadline) {

@@ -130,7 +130,7 @@ void add_storage_queries(const ClusterLabels& labels, const model::Snapshot& sna
   };
   queries.push_back({trend_range_query(stored, snapshot, window), add_stored});
   queries.push_back(
-      {trend_range_query("sum" + one_series_per_topic(labels, kPublishedMetric), snapshot, window), add_published});
+      {trend_range_query("sum" + one_series_per_topic(labels, kThroughputInMetric), snapshot, window), add_published});
 }
 
 }  // namespace
@@ -146,7 +146,7 @@ std::vector<TrendQuery> trend_queries(const ClusterLabels& labels, const model::
   return queries;
 }
 
-model::Snapshot with_scraped_disks(model::Snapshot snapshot, const TrendBackfill& trends) {
+model::Snapshot with_disk_usage_from_prometheus(model::Snapshot snapshot, const TrendBackfill& trends) {
   constexpr Duration kMaxAge = std::chrono::hours{2};
   // If a bookie is down, use no samples from Prometheus. Its old samples would make it look reachable.
   if (std::ranges::any_of(snapshot.bookies, &model::BookieView::down)) return snapshot;

@@ -25,6 +25,6 @@ std::vector<TrendQuery> trend_queries(const ClusterLabels& labels, const model::
 
 // Returns a copy of `snapshot` in which bookies that Tidemark cannot reach have their latest disk usage from `trends`.
 // A scan can then forecast disk usage even if it reaches only the brokers, as through a proxy or port forward.
-model::Snapshot with_scraped_disks(model::Snapshot snapshot, const history::TrendBackfill& trends);
+model::Snapshot with_disk_usage_from_prometheus(model::Snapshot snapshot, const history::TrendBackfill& trends);
 
 }  // namespace tidemark::prometheus_reader

@@ -70,7 +70,7 @@ struct SkippedTopics {
   std::int64_t count = 0;
   std::vector<std::string> names;
 
-  bool all_named() const { return count == static_cast<std::int64_t>(names.size()); }
+  bool has_all_names() const { return count == static_cast<std::int64_t>(names.size()); }
 };
 
 // Decodes one topic of the broker stats. `raw_name` is its JSON-escaped key and `object` its JSON object. Errors name

@@ -101,10 +101,10 @@ constexpr auto kEndpoints = std::to_array<EndpointNames>({
     {Endpoint::kBookieMetrics, "bookie_metrics", "/metrics"},
     {Endpoint::kBookieConfiguration, "bookie_configuration", "/api/v1/config/server_config"},
     {Endpoint::kBookieInfo, "bookie_info", "/api/v1/bookie/info"},
-    {Endpoint::kBookieSuspension, "bookie_suspension", "/api/v1/bookie/gc/suspend_compaction"},
-    {Endpoint::kBookieCollectors, "bookie_collectors", "/api/v1/bookie/gc_details"},
+    {Endpoint::kBookieCompactionSuspension, "bookie_suspension", "/api/v1/bookie/gc/suspend_compaction"},
+    {Endpoint::kBookieGcDetails, "bookie_collectors", "/api/v1/bookie/gc_details"},
     {Endpoint::kLedgerList, "ledger_list"},
-    {Endpoint::kBookiesRegistered, "bookies_registered"},
+    {Endpoint::kRegisteredBookies, "bookies_registered"},
     {Endpoint::kOther, "other"},
 });
 static_assert(kEndpoints.size() == static_cast<std::size_t>(Endpoint::kOther) + 1);
@@ -194,7 +194,7 @@ const std::vector<PathPattern>& path_patterns() {
       // Paths of the bookie HTTP API.
       {compile_path_pattern("/metrics/"), Endpoint::kBookieMetrics},
       {compile_path_pattern(std::string(kLedgerList)), Endpoint::kLedgerList},
-      {compile_path_pattern(std::string(kListBookiesPath)), Endpoint::kBookiesRegistered},
+      {compile_path_pattern(std::string(kListBookiesPath)), Endpoint::kRegisteredBookies},
   };
   return patterns;
 }
@@ -234,10 +234,10 @@ std::string segment_stats_path(std::string_view topic, std::int64_t segment) {
   return topic_resource_path(topic, "segments/" + std::to_string(segment) + "/stats");
 }
 std::string stats_path(std::string_view topic) { return topic_path(topic, Endpoint::kStats); }
-std::string stats_with_earliest_path(std::string_view topic) {
+std::string stats_with_backlog_age_path(std::string_view topic) {
   return topic_path(topic, Endpoint::kStats).append("?").append(kBacklogAgeParameter);
 }
-bool requests_earliest_time(std::string_view path) { return path.find(kBacklogAgeParameter) != std::string_view::npos; }
+bool requests_backlog_age(std::string_view path) { return path.find(kBacklogAgeParameter) != std::string_view::npos; }
 std::string internal_stats_path(std::string_view topic) { return topic_path(topic, Endpoint::kInternalStats); }
 std::string internal_info_path(std::string_view topic) { return topic_path(topic, Endpoint::kInternalInfo); }
 std::string partitions_path(std::string_view topic) { return topic_path(topic, Endpoint::kPartitions); }

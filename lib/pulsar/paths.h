@@ -41,11 +41,11 @@ enum class Endpoint {
   kBookieMetrics,
   kBookieConfiguration,
   kBookieInfo,
-  kBookieSuspension,   // whether a bookie has suspended compaction
-  kBookieCollectors,   // the state of a bookie's garbage collectors
-  kLedgerList,         // all ledgers of the cluster, served by any bookie
-  kBookiesRegistered,  // registered bookies, served by any bookie
-  kOther,              // unrecognized path; ignored when replaying a recording
+  kBookieCompactionSuspension,  // whether a bookie has suspended compaction
+  kBookieGcDetails,             // the state of a bookie's garbage collectors
+  kLedgerList,                  // all ledgers of the cluster, served by any bookie
+  kRegisteredBookies,           // registered bookies, served by any bookie
+  kOther,                       // unrecognized path; ignored when replaying a recording
 };
 
 // Returns the endpoint's name for metric labels and messages, such as "internal_stats".
@@ -86,8 +86,8 @@ std::string segment_stats_path(std::string_view topic, std::int64_t segment);
 // Path of topic stats. The request loads the topic, or all segments of a scalable topic.
 std::string stats_path(std::string_view topic);
 // Path of topic stats with getEarliestTimeInBacklog=true (Pulsar 2.10+). The broker reads one entry per subscription.
-std::string stats_with_earliest_path(std::string_view topic);
-bool requests_earliest_time(std::string_view path);
+std::string stats_with_backlog_age_path(std::string_view topic);
+bool requests_backlog_age(std::string_view path);
 std::string internal_stats_path(std::string_view topic);
 std::string internal_info_path(std::string_view topic);
 // Path of a topic's partition count. Requesting it does not auto-create the topic.

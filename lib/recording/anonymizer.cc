@@ -173,7 +173,7 @@ std::string Anonymizer::path(std::string_view path) {
       const auto page = pulsar::page_of(path);
       return page ? pulsar::ledger_list_path(*page) : pulsar::ledger_list_path();
     }
-    case Endpoint::kBookiesRegistered:
+    case Endpoint::kRegisteredBookies:
       return pulsar::bookies_registered_path(pulsar::requests_read_only(path));
     case Endpoint::kOther:
       return "/other";

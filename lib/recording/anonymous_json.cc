@@ -41,7 +41,7 @@ FieldRule rule_for_response(Endpoint endpoint) {
   switch (endpoint) {
     case Endpoint::kBrokerStats:
       return map_of(NameKind::kNamespace, Shape::kNamespaces);
-    case Endpoint::kBookiesRegistered:
+    case Endpoint::kRegisteredBookies:
       return map_of(NameKind::kHost);
     case Endpoint::kLoadedTopics:
       return kDropped;  // this endpoint's responses are never recorded
@@ -85,7 +85,7 @@ class JsonAnonymizer final : public formats::SaxHandler {
         return write_if_kept(v);
       case StringAction::kCopyNumbers:
         return !is_number_or_boolean(v) || write_if_kept(v);
-      case StringAction::kFlag:
+      case StringAction::kReduceToBoolean:
         return write_if_kept(v == "false" ? v : "true");
       case StringAction::kReplace:
         return !is_value_kept() || write_if_kept(names_.replace(rule_.kind, v));

@@ -100,7 +100,7 @@ FieldRule rule_for_field(std::string_view name) {
 FieldRule rule_for_property(std::string_view name) {
   if (name == "owner") return named(NameKind::kOwner);
   // Users can put free text in tidemark.keep, so its value is reduced to "true" or "false".
-  if (name == "tidemark.keep") return {true, Shape::kMembers, StringAction::kFlag, {}};
+  if (name == "tidemark.keep") return {true, Shape::kMembers, StringAction::kReduceToBoolean, {}};
   if (name == "PULSAR.SHADOW_SOURCE") return named(NameKind::kShadowTopic);
   return name == "CompactedTopicLedger" || name == "pulsar.replicated.subscription" ? map_of(Shape::kMembers)
                                                                                     : kDropped;

@@ -19,9 +19,9 @@ enum class Shape {
   kNames,  // names of the kind FieldRule::kind, such as topics or cursors
 };
 
-// How to anonymize a JSON string. kCopyNumbers keeps it only if it is a number or a boolean, kFlag reduces it to "true"
-// or "false", and kReplace substitutes an alias such as "topic-3".
-enum class StringAction { kOmit, kCopy, kCopyNumbers, kFlag, kReplace };
+// How to anonymize a JSON string. kCopyNumbers keeps it only if it is a number or a boolean, kReduceToBoolean reduces
+// it to "true" or "false", and kReplace substitutes an alias such as "topic-3".
+enum class StringAction { kOmit, kCopy, kCopyNumbers, kReduceToBoolean, kReplace };
 
 // How to anonymize a JSON value. It is omitted unless `kept` is true. For an object, `shape` says what its keys are.
 // For a string, `strings` says what to do. If the keys or the string are names, `kind` says what they name.

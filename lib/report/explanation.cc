@@ -39,7 +39,8 @@ class Explainer {
     if (const auto& partitions = verdict_.partitions; partitions.count > 1) {
       add("The subscription is in this state on {} of {} partitions. Consumers, backlog and sizes are totals. "
           "Positions and times are those of {}.",
-          partitions.in_state, partitions.count, verdict_.topic.substr(results::topic_of(verdict_).size() + 1));
+          partitions.count_in_worst_state, partitions.count,
+          verdict_.topic.substr(results::topic_of(verdict_).size() + 1));
     }
     if (verdict_.state != state_) add("The last confirmed state is {}.", model::name_of(state_));
     if (verdict_.stale) add("Some values are missing or outdated.");

@@ -73,7 +73,7 @@ std::vector<std::string> subscription_notes(const results::Subscription& subscri
   }
   if (const auto& partitions = subscription.partitions; partitions.count > 1) {
     details.push_back(fmt::format("{} on {} of {} partitions", model::name_of(last_known_state(subscription)),
-                                  partitions.in_state, partitions.count));
+                                  partitions.count_in_worst_state, partitions.count));
   }
   if (const Duration age{now - subscription.measured_ms.value_or(now)}; age >= kMinSizeAgeToMention)
     details.push_back(fmt::format("sizes measured {} ago", coarse_duration(age)));

@@ -167,12 +167,12 @@ struct DiskForecast : Disk {
   // When the disk reaches its limit. Empty if it does not, or if that is far off and much of the growth is unknown.
   std::optional<TimeMs> full_ms = {};
   Scenario scenario = Scenario::kJobsReturn;  // what `full_ms` assumes about the growth of recent backlogs
-  // When the disk fills in the more pessimistic `earlier_scenario`. Set only if noticeably earlier than `full_ms`.
-  std::optional<TimeMs> earlier_ms = {};
-  Scenario earlier_scenario = Scenario::kYoungBacklogsGrow;
+  // When the disk fills in the more pessimistic `pessimistic_scenario`. Set only if noticeably earlier than `full_ms`.
+  std::optional<TimeMs> pessimistic_full_ms = {};
+  Scenario pessimistic_scenario = Scenario::kYoungBacklogsGrow;
   // When the disk fills even if recent backlogs stop growing. Set only if that is within 30 days and `full_ms` assumes
   // that they keep growing.
-  std::optional<TimeMs> later_ms = {};
+  std::optional<TimeMs> optimistic_full_ms = {};
   // True if usage has risen so fast in the last hours that `full_ms` is based on that rise, not on the topics' growth.
   bool rises_fast = false;
   double per_day = 0;  // mean daily usage growth until `full_ms`, or over ten days if that is empty

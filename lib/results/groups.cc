@@ -95,8 +95,8 @@ class JointRemoval {
     for (const auto& cursor : partition.cursors) {
       if (!to_remove.contains(cursor.cursor)) continue;
       auto& dependent_bytes = dependent_bytes_by_group[to_remove.at(cursor.cursor)];
-      dependent_bytes = std::max(dependent_bytes,
-                                 joint ? *joint - cursor.freed_if_kept_bytes.value_or(0) : known_pinned_bytes(cursor));
+      dependent_bytes = std::max(dependent_bytes, joint ? *joint - cursor.freed_without_slower_cursors_bytes.value_or(0)
+                                                        : known_pinned_bytes(cursor));
     }
     std::shared_ptr<OverlappingGroups> merged;
     for (const auto& [group, dependent_bytes] : dependent_bytes_by_group) {

@@ -113,8 +113,9 @@ struct DiskUse {
 struct Storage {
   // Whether whole topics may be missing from `stored`.
   bool lacks_topics() const { return unmeasured_topics > 0 || has_unread_lists; }
-  // Returns the best available breakdown of the disk space: `disks`, else `unsized_disks`, else an empty DiskUse.
-  DiskUse known_disk_use() const { return disks.value_or(unsized_disks.value_or(DiskUse{})); }
+  // Returns the best available breakdown of the disk space: `disks`, else `disks_of_unknown_size`, else an empty
+  // DiskUse.
+  DiskUse known_disk_use() const { return disks.value_or(disks_of_unknown_size.value_or(DiskUse{})); }
   // Wraps a sum over the topics, marking it as a lower bound if topics may be missing.
   MeasuredBytes measured(std::int64_t bytes) const { return {bytes, !lacks_topics() && unmeasured_last_ledgers == 0}; }
 
@@ -138,12 +139,13 @@ struct Storage {
   // recording rules subtract those topics.
   std::optional<DiskUse> shared_disks;
   // Set instead of `disks` if a disk size is unknown. Its capacity, used space and remainder are too rough to be shown.
-  std::optional<DiskUse> unsized_disks;
+  std::optional<DiskUse> disks_of_unknown_size;
   // One sentence for each part of the storage that could not be measured, with the reason.
-  std::vector<std::string> not_seen;
-  // The sentences of `not_seen` that explain DiskUse::remainder_bytes. They matter only if the remainder is large.
+  std::vector<std::string> missing_data_notes;
+  // The sentences of `missing_data_notes` that explain DiskUse::remainder_bytes. They matter only if the remainder is
+  // large.
   std::vector<std::string> remainder_notes;
-  std::string why_no_disks;  // the sentence of `not_seen` that says why `disks` is empty
+  std::string why_no_disks;  // the sentence of `missing_data_notes` that says why `disks` is empty
 };
 
 }  // namespace tidemark::results

@@ -22,7 +22,7 @@ class StorageRanking {
   void add_topic(std::string_view name, const StoredBytes& stored);
   // True if add_topic() would ignore a topic of this size.
   bool is_too_small(std::int64_t stored_bytes) const { return stored_bytes <= min_topic_bytes_; }
-  // Returns all of Storage except `disks` and `not_seen`. The totals of `evaluation` must be complete.
+  // Returns all of Storage except `disks` and `missing_data_notes`. The totals of `evaluation` must be complete.
   Storage finish(const Evaluation& evaluation) &&;
 
  private:

@@ -85,13 +85,13 @@ void PartitionMerger::add(const model::CursorVerdict& partition) {
   } else if (is_worst) {
     const auto earlier = std::exchange(merged, partition);
     add_partition(merged, earlier);
-    if (state != merged_state) partitions.in_state = 0;
+    if (state != merged_state) partitions.count_in_worst_state = 0;
     worst_pinned_bytes = partition.pinned_bytes;
   } else {
     add_partition(merged, partition);
   }
   ++partitions.count;
-  partitions.in_state += state == last_known_state(merged) ? 1 : 0;
+  partitions.count_in_worst_state += state == last_known_state(merged) ? 1 : 0;
   partitions.states.add(state);
   if (state != model::State::kOk && (!partition.pinned_bytes || !partition.backlog_entries)) partitions.unsized = true;
   merged.partitions = partitions;

@@ -64,21 +64,22 @@ PinnedTotals PinnedTotals::of_topic(std::span<const CursorVerdict> cursors,
       // The plan keeps this cursor, so only the data before it can be freed. Without merged partitions,
       // `topic_reclaimable_bytes` already accounts for that.
       if (&subscription == &cursor) continue;
-      const auto limit = cursor.freed_if_kept_bytes.value_or(is_plannable(cursor) ? 0 : INT64_MAX);
+      const auto limit = cursor.freed_without_slower_cursors_bytes.value_or(is_plannable(cursor) ? 0 : INT64_MAX);
       max_reclaimable = std::min(max_reclaimable, limit);
       continue;
     }
     has_plannable = true;
-    if (!is_plannable(cursor) && cursor.freed_if_kept_bytes) uncounted = &cursor;
+    if (!is_plannable(cursor) && cursor.freed_without_slower_cursors_bytes) uncounted = &cursor;
     if (last_known_state(cursor) == State::kAbandoned)
       sum.oldest_abandoned_ms = earlier_of(sum.oldest_abandoned_ms, cursor.inactivity.since_ms).get();
   }
   if (uncounted != nullptr) {
-    sum.reclaimable_bytes = max_reclaimable < INT64_MAX ? max_reclaimable : uncounted->freed_by_all_bytes.get();
+    sum.reclaimable_bytes =
+        max_reclaimable < INT64_MAX ? max_reclaimable : uncounted->freed_without_any_cursor_bytes.get();
     sum.offloaded.reclaimable =
         std::max(sum.offloaded.reclaimable, std::min(sum.offloaded.pinned, sum.reclaimable_bytes.value_or(0)));
   }
-  if (has_plannable && !sum.reclaimable_bytes) sum.unsized_topics = 1;
+  if (has_plannable && !sum.reclaimable_bytes) sum.topics_with_unknown_reclaimable = 1;
   if (sum.reclaimable_bytes > max_reclaimable) sum.reclaimable_bytes = max_reclaimable;
   // The same cap applies to the offloaded part, because brokers both offload and delete the oldest ledgers first.
   sum.offloaded.reclaimable = std::min(sum.offloaded.reclaimable, max_reclaimable);
@@ -91,7 +92,7 @@ PinnedTotals& PinnedTotals::operator+=(const PinnedTotals& other) {
   oldest_abandoned_ms = earlier_of(oldest_abandoned_ms, other.oldest_abandoned_ms).get();
   add_members(offloaded, other.offloaded);
   pinned_complete = pinned_complete && other.pinned_complete;
-  unsized_topics += other.unsized_topics;
+  topics_with_unknown_reclaimable += other.topics_with_unknown_reclaimable;
   stale_topics += other.stale_topics;
   return *this;
 }

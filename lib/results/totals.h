@@ -36,16 +36,16 @@ struct TopicTotals {
   std::int64_t system = 0;  // topics that the broker creates, such as __change_events
   std::int64_t listed = 0;  // topics that are in their namespace's topic list
   std::int64_t loaded = 0;
-  std::int64_t empty = 0;                // topics that are known to store no data
-  std::int64_t long_empty = 0;           // unloaded, empty topics that have long been unmodified
-  std::int64_t evaluated = 0;            // topics whose cursor states and needed positions are all known
-  std::int64_t pending = 0;              // topics that are not evaluated because their first request is still queued
-  std::int64_t pending_size = 0;         // topics whose size is unknown because their request is still queued
-  std::int64_t inconclusive = 0;         // cleanly unloaded topics that were read, but still have an unknown state
-  std::int64_t unread_positions = 0;     // topics not evaluated only because an idle cursor's position is unread
-  std::int64_t unknown_size = 0;         // topics that are missing from `stored`, or have an outdated size there
-  std::int64_t unknown_last_ledger = 0;  // topics whose last ledger is missing from `stored`
-  std::int64_t unsafe_expiration = 0;    // topics with a subscription that expiration must not delete
+  std::int64_t empty = 0;                 // topics that are known to store no data
+  std::int64_t long_empty = 0;            // unloaded, empty topics that have long been unmodified
+  std::int64_t evaluated = 0;             // topics whose cursor states and needed positions are all known
+  std::int64_t pending = 0;               // topics that are not evaluated because their first request is still queued
+  std::int64_t topics_awaiting_size = 0;  // topics whose size is unknown because their request is still queued
+  std::int64_t inconclusive = 0;          // cleanly unloaded topics that were read, but still have an unknown state
+  std::int64_t unread_positions = 0;      // topics not evaluated only because an idle cursor's position is unread
+  std::int64_t unknown_size = 0;          // topics that are missing from `stored`, or have an outdated size there
+  std::int64_t unknown_last_ledger = 0;   // topics whose last ledger is missing from `stored`
+  std::int64_t topics_unsafe_for_expiration = 0;  // topics with a subscription that expiration must not delete
   StoredBytes stored;
   std::int64_t extra_copies_bytes = 0;  // the size of `stored` times (write quorum - 1)
 
@@ -85,10 +85,10 @@ struct PinnedTotals {
   // Bytes that the default cleanup plan frees; see model::is_plannable().
   std::optional<std::int64_t> reclaimable_bytes;
   OffloadedSum offloaded;
-  std::optional<TimeMs> oldest_abandoned_ms;  // last activity of the oldest plannable abandoned subscription
-  bool pinned_complete = true;                // false if the pinned bytes of an unhealthy cursor are unknown
-  std::size_t unsized_topics = 0;             // topics with subscriptions to delete but unknown reclaimable bytes
-  std::size_t stale_topics = 0;               // topics with a durable cursor whose stats are out of date
+  std::optional<TimeMs> oldest_abandoned_ms;        // last activity of the oldest plannable abandoned subscription
+  bool pinned_complete = true;                      // false if the pinned bytes of an unhealthy cursor are unknown
+  std::size_t topics_with_unknown_reclaimable = 0;  // topics with subscriptions to delete but unknown reclaimable bytes
+  std::size_t stale_topics = 0;                     // topics with a durable cursor whose stats are out of date
 
   // Returns the totals for one topic or partition. Its cursors pin overlapping data, so the largest value counts, not
   // the sum. For a partition, also pass `subscriptions`, merged over all partitions and sorted by name. They are needed

@@ -10,11 +10,12 @@ TrimOrder::TrimOrder(const Topic& partition) : partition_(partition) {
   }
   // The more data lies before a cursor, the further ahead it is. That amount is unknown for cursors that have passed a
   // ledger of unknown size, so they sort last.
-  std::ranges::sort(slowest_first_, {}, [](const auto* one) { return one->freed_if_kept_bytes.value_or(INT64_MAX); });
+  std::ranges::sort(slowest_first_, {},
+                    [](const auto* one) { return one->freed_without_slower_cursors_bytes.value_or(INT64_MAX); });
 }
 
 std::optional<std::int64_t> TrimOrder::freed_by(const IsRemoved& is_removed) const {
-  const bool has_positions = !slowest_first_.empty() && slowest_first_.front()->freed_if_kept_bytes;
+  const bool has_positions = !slowest_first_.empty() && slowest_first_.front()->freed_without_slower_cursors_bytes;
   if (!has_positions) {
     // Without cursor positions, fall back to the reclaimable bytes saved by an earlier poll. That value was computed
     // for the default cleanup plan, so it is valid only if the caller removes the same subscriptions.
@@ -24,9 +25,9 @@ std::optional<std::int64_t> TrimOrder::freed_by(const IsRemoved& is_removed) con
     return matches_saved_size ? partition_.totals.pinned.reclaimable_bytes : std::nullopt;
   }
   for (const auto* cursor : slowest_first_) {
-    if (!is_removed(*cursor)) return cursor->freed_if_kept_bytes.get();
+    if (!is_removed(*cursor)) return cursor->freed_without_slower_cursors_bytes.get();
   }
-  return slowest_first_.front()->freed_by_all_bytes.get();
+  return slowest_first_.front()->freed_without_any_cursor_bytes.get();
 }
 
 }  // namespace tidemark::results

@@ -199,8 +199,8 @@ std::int64_t first_needed_ledger_without(const Topic& topic, const std::vector<s
   return remaining;
 }
 
-std::optional<std::int64_t> reclaimable_together(const Topic& topic, const std::vector<std::size_t>& removed,
-                                                 std::int64_t copies) {
+std::optional<std::int64_t> bytes_freed_by_removing(const Topic& topic, const std::vector<std::size_t>& removed,
+                                                    std::int64_t copies) {
   if (removed.empty() && !topic.ledgers->empty()) return 0;
   return TrimForecast(topic, copies).freed(oldest_needed_ledger(topic), first_needed_ledger_without(topic, removed));
 }

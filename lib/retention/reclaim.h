@@ -62,8 +62,8 @@ SlowestCursors slowest(const Topic& topic);
 
 // Returns the bytes freed by removing all cursors in `removed`, which must be sorted. Pass the write quorum as `copies`
 // to get physical bytes; offloaded ledgers always count once.
-std::optional<std::int64_t> reclaimable_together(const Topic& topic, const std::vector<std::size_t>& removed,
-                                                 std::int64_t copies = 1);
+std::optional<std::int64_t> bytes_freed_by_removing(const Topic& topic, const std::vector<std::size_t>& removed,
+                                                    std::int64_t copies = 1);
 
 // Returns the bytes freed at each step if the cursors in `order` are removed one by one. No cursor may appear twice.
 std::vector<std::optional<std::int64_t>> freed_in_order(const Topic& topic, const std::vector<std::size_t>& order);

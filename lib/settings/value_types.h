@@ -162,7 +162,7 @@ struct RealOrAuto {
 };
 
 // Returns an error that lists the allowed values and suggests the closest one.
-inline Error not_one_of(std::string_view text, const std::vector<std::string>& words) {
+inline Error invalid_choice_error(std::string_view text, const std::vector<std::string>& words) {
   auto line = fmt::format("{} is not one of: {}", in_quotes(text), fmt::join(words, ", "));
   if (text.empty()) line = fmt::format("a value is required; use one of: {}", fmt::join(words, ", "));
   if (const auto near = nearest(text, words)) line += fmt::format("; did you mean '{}'?", *near);
@@ -184,13 +184,13 @@ struct Choice {
     for (const auto& [word, value] : options) {
       if (word == text) return value;
     }
-    return not_one_of(text, words());
+    return invalid_choice_error(text, words());
   }
   Result<void> check(const T& wanted) const {
     for (const auto& [word, value] : options) {
       if (value == wanted) return {};
     }
-    return not_one_of(print(wanted), words());
+    return invalid_choice_error(print(wanted), words());
   }
   std::string print(const T& wanted) const {
     for (const auto& [word, value] : options) {

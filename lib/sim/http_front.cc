@@ -35,9 +35,10 @@ boost::asio::awaitable<bool> send_reply(Reply reply, HttpServer::Socket* socket)
 
 }  // namespace
 
-Result<std::unique_ptr<HttpFront>> HttpFront::open(boost::asio::any_io_executor executor, SimulatedCluster& cluster,
-                                                   HttpFrontOptions options) {
-  std::unique_ptr<HttpFront> front(new HttpFront(std::move(executor), cluster, options));
+Result<std::unique_ptr<ClusterHttpServers>> ClusterHttpServers::open(boost::asio::any_io_executor executor,
+                                                                     SimulatedCluster& cluster,
+                                                                     ClusterHttpOptions options) {
+  std::unique_ptr<ClusterHttpServers> front(new ClusterHttpServers(std::move(executor), cluster, options));
   auto& brokers = cluster.world().brokers();
   auto& bookies = cluster.world().bookies().list();
   front->brokers_.resize(brokers.size());
@@ -57,12 +58,13 @@ Result<std::unique_ptr<HttpFront>> HttpFront::open(boost::asio::any_io_executor 
   return front;
 }
 
-HttpFront::HttpFront(boost::asio::any_io_executor executor, SimulatedCluster& cluster, HttpFrontOptions options)
+ClusterHttpServers::ClusterHttpServers(boost::asio::any_io_executor executor, SimulatedCluster& cluster,
+                                       ClusterHttpOptions options)
     : executor_(std::move(executor)), cluster_(cluster), options_(options) {}
 
-std::string HttpFront::name_of(const Node& node) { return node.host + ':' + std::to_string(node.port); }
+std::string ClusterHttpServers::name_of(const Node& node) { return node.host + ':' + std::to_string(node.port); }
 
-Result<void> HttpFront::listen(Node& node, model::Target target, std::size_t index) {
+Result<void> ClusterHttpServers::listen(Node& node, model::Target target, std::size_t index) {
   auto server = HttpServer::listen(executor_, node.host, node.port, [=, this](const auto& request, auto* socket) {
     return send_reply(handle(target, index, request), socket);
   });
@@ -72,7 +74,7 @@ Result<void> HttpFront::listen(Node& node, model::Target target, std::size_t ind
   return {};
 }
 
-Reply HttpFront::handle(model::Target target, std::size_t index, const HttpServer::Request& request) {
+Reply ClusterHttpServers::handle(model::Target target, std::size_t index, const HttpServer::Request& request) {
   ++requests_;
   if (options_.clock_to_pause != nullptr) options_.clock_to_pause->pause();
   cluster_.advance_to(cluster_.clock().now());
@@ -85,7 +87,7 @@ Reply HttpFront::handle(model::Target target, std::size_t index, const HttpServe
 
 // Closes the ports of stopped brokers and reopens those of restarted brokers. Skips broker `except`, which is handling
 // the current request.
-void HttpFront::sync_broker_ports(std::size_t except) {
+void ClusterHttpServers::sync_broker_ports(std::size_t except) {
   const auto& brokers = cluster_.world().brokers();
   for (std::size_t i = 0; i < brokers_.size(); ++i) {
     if (i == except) continue;
@@ -98,13 +100,13 @@ void HttpFront::sync_broker_ports(std::size_t except) {
   }
 }
 
-std::vector<std::string> HttpFront::urls_of(const std::vector<Node>& nodes) {
+std::vector<std::string> ClusterHttpServers::urls_of(const std::vector<Node>& nodes) {
   std::vector<std::string> urls;
   for (const auto& node : nodes) urls.push_back("http://" + name_of(node));
   return urls;
 }
 
-void HttpFront::stop() {
+void ClusterHttpServers::stop() {
   for (auto* nodes : {&brokers_, &bookies_}) {
     for (auto& node : *nodes) node.server.reset();
   }

@@ -1,5 +1,5 @@
 #pragma once
-// Serves a simulated cluster over HTTP, on loopback addresses. Use HttpFront and the cluster only from the
+// Serves a simulated cluster over HTTP, on loopback addresses. Use ClusterHttpServers and the cluster only from the
 // executor's thread.
 
 #include <boost/asio/any_io_executor.hpp>
@@ -15,19 +15,19 @@
 
 namespace tidemark::sim {
 
-struct HttpFrontOptions {
+struct ClusterHttpOptions {
   // If set, this clock is paused while the simulation computes the steps up to the time of a request. Not owned.
   ScaledClock* clock_to_pause = nullptr;
 };
 
-class HttpFront {
+class ClusterHttpServers {
  public:
   // Listens on one port per simulated broker and bookie, and updates their addresses to match. Fails if a port cannot
   // be opened. `cluster` must outlive the result.
-  static Result<std::unique_ptr<HttpFront>> open(boost::asio::any_io_executor executor, SimulatedCluster& cluster,
-                                                 HttpFrontOptions options = {});
-  HttpFront(const HttpFront&) = delete;
-  HttpFront& operator=(const HttpFront&) = delete;
+  static Result<std::unique_ptr<ClusterHttpServers>> open(boost::asio::any_io_executor executor,
+                                                          SimulatedCluster& cluster, ClusterHttpOptions options = {});
+  ClusterHttpServers(const ClusterHttpServers&) = delete;
+  ClusterHttpServers& operator=(const ClusterHttpServers&) = delete;
 
   std::string url() const { return broker_urls().front(); }  // Admin URL of the first broker.
   std::vector<std::string> broker_urls() const { return urls_of(brokers_); }
@@ -50,7 +50,7 @@ class HttpFront {
     std::unique_ptr<HttpServer> server;
   };
 
-  HttpFront(boost::asio::any_io_executor executor, SimulatedCluster& cluster, HttpFrontOptions options);
+  ClusterHttpServers(boost::asio::any_io_executor executor, SimulatedCluster& cluster, ClusterHttpOptions options);
   Result<void> listen(Node& node, model::Target target, std::size_t index);
   Reply handle(model::Target target, std::size_t index, const HttpServer::Request& request);
   void sync_broker_ports(std::size_t except);
@@ -59,7 +59,7 @@ class HttpFront {
 
   boost::asio::any_io_executor executor_;
   SimulatedCluster& cluster_;
-  HttpFrontOptions options_;
+  ClusterHttpOptions options_;
   std::vector<Node> brokers_;
   std::vector<Node> bookies_;
   std::uint64_t requests_ = 0;

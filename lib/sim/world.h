@@ -92,7 +92,9 @@ class World {
   void add_client(Client client);
 
   // Returns the record of a subscription's true state, creating it if needed. Simulated clients keep it up to date.
-  GroundTruth& truth_of(const std::string& topic, const std::string& name) { return ground_truths_[{topic, name}]; }
+  GroundTruth& ground_truth_of(const std::string& topic, const std::string& name) {
+    return ground_truths_[{topic, name}];
+  }
   // Returns the true state of every subscription, including deleted ones, keyed by topic and subscription name.
   const std::map<std::pair<std::string, std::string>, GroundTruth>& truths() const { return ground_truths_; }
 
@@ -127,7 +129,7 @@ class World {
   std::map<std::string, TopicSlot, std::less<>> topics_;
   std::map<std::string, int> partitioned_;
   std::vector<SimBroker> brokers_;
-  Ownership ownership_;
+  BundleOwnership ownership_;
   Bookies bookies_;
   // A deque is used so that a running client callback can add a client without invalidating itself.
   std::deque<Client> clients_;

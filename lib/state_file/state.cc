@@ -61,7 +61,7 @@ class Restorer final : public StateVisitor {
       if (topic.saved() != history::PackedTopic::Saved::kSeen) return;
       // A topic seen after the last completely saved poll comes from an interrupted write, so save it again.
       if (topic.seen_ms() > last_complete_poll_ms_) topic.mark(history::PackedTopic::Saved::kDirty);
-      if (topic.seen_ms() < last_complete_poll_ms_) topic.seen_again(last_complete_poll_ms_);
+      if (topic.seen_ms() < last_complete_poll_ms_) topic.mark_seen_unchanged(last_complete_poll_ms_);
     });
   }
 

@@ -294,7 +294,8 @@ bool StateFile::should_rewrite(TimeMs at) const {
          size() - size_after_rewrite_ >= std::max(size_after_rewrite_, kMinAppendedBytes);
 }
 
-Result<void> StateFile::pack(TimeMs at, std::uint64_t topics, const Fill& changes, const Fill& all) {
+Result<void> StateFile::pack(TimeMs at, std::uint64_t topics, const RecordProducer& changes,
+                             const RecordProducer& all) {
   needs_rewrite_ = should_rewrite(at) || !encode_poll(at, topics, changes);
   if (needs_rewrite_) {
     write_buffer_.clear();
@@ -314,7 +315,7 @@ Result<void> StateFile::pack(TimeMs at, std::uint64_t topics, const Fill& change
 }
 
 // Encodes one poll into the write buffer. Returns false if the file would exceed Options::max_bytes.
-bool StateFile::encode_poll(TimeMs at, std::uint64_t topics, const Fill& fill) {
+bool StateFile::encode_poll(TimeMs at, std::uint64_t topics, const RecordProducer& fill) {
   FrameInfo info{at, 0, options_.cluster, options_.version};
   std::string records;
   const auto end_frame = [&] {

@@ -70,13 +70,13 @@ class StateFile {
 
   // A callback that produces the records to save after a poll. To save them, call check_ownership(), pack() and flush()
   // in that order.
-  using Fill = std::function<void(const StateSink&)>;
+  using RecordProducer = std::function<void(const StateSink&)>;
   // Checks that no other process has written the state file, and returns kIo if one has. Schedules a full rewrite if
   // the file was deleted.
   Result<void> check_ownership();
   // Encodes the poll at time `at` into the write buffer. The records come from `changes` when appending to the file,
   // and from `all` when rewriting it. Returns kTooLarge if the file would exceed max_bytes.
-  Result<void> pack(TimeMs at, std::uint64_t topics, const Fill& changes, const Fill& all);
+  Result<void> pack(TimeMs at, std::uint64_t topics, const RecordProducer& changes, const RecordProducer& all);
   // Makes the next pack() replace the file, which removes all outdated records from the disk.
   void schedule_rewrite() { needs_rewrite_ = true; }
   // Writes the buffer to disk. On failure, returns kIo and keeps the data for the next call.
@@ -92,7 +92,7 @@ class StateFile {
   struct Reader;
 
   bool should_rewrite(TimeMs at) const;
-  bool encode_poll(TimeMs at, std::uint64_t topics, const Fill& fill);
+  bool encode_poll(TimeMs at, std::uint64_t topics, const RecordProducer& fill);
   Result<void> append();
   Result<void> replace();
   std::string back_up();

@@ -54,7 +54,7 @@ inline model::TopicView topic_of(std::size_t topic, TimeMs now, std::size_t poll
   view.name = topic_name(topic);
   view.ns = "acme/shop";
   view.loaded = model::Loaded::kYes;
-  view.broker_stats_at_ms = view.stats_at_ms = view.internal_at_ms = now;
+  view.broker_stats_at_ms = view.stats_at_ms = view.internal_stats_at_ms = now;
   view.ledgers = model::Ledgers{{{101, 100, 1000, {}, false}, {102, 100, 1000, {}, false}, {103, 50, 500, {}, false}}};
   for (std::size_t c = 0; c < kCursorsPerTopic; ++c)
     view.cursors.push_back(cursor_of(topic, c, now, poll, idle_percent));

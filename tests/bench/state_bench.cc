@@ -105,7 +105,7 @@ GeneratedTopic make_topic(std::size_t index, TimeMs now) {
 void change(history::History& history, const Arguments& arguments, TimeMs now) {
   history.for_each_packed([&](history::PackedTopic& topic) {
     const bool change = arguments.spread ? generator() % 2 == 0 : generator() % 10 == 0;
-    if (!change) return topic.seen_again(now);
+    if (!change) return topic.mark_seen_unchanged(now);
     const auto generated = make_topic(static_cast<std::size_t>(generator() % 1000000), now);
     topic = {topic.name(), now, generated.cursors, generated.packed};
   });

@@ -83,9 +83,9 @@ struct AgeReport {
   std::string subscription;
   int consumers = 0;
   TimeMs consumers_at_ms = 0;
-  TimeMs inspected_at_ms = 0;     // When both stats and internalStats were read; 0 if the last inspection was partial.
-  TimeMs info_at_ms = 0;          // When internal-info was read.
-  TimeMs confirmed_since_ms = 0;  // Set only if the subscription is abandoned, idle or unused.
+  TimeMs inspected_at_ms = 0;      // When both stats and internalStats were read; 0 if the last inspection was partial.
+  TimeMs internal_info_at_ms = 0;  // When internal-info was read.
+  TimeMs confirmed_since_ms = 0;   // Set only if the subscription is abandoned, idle or unused.
   const model::CursorVerdict* verdict = nullptr;  // Optional, for messages. Points into the evaluation.
 };
 
@@ -94,12 +94,16 @@ inline std::vector<AgeReport> age_reports(const results::Evaluation& evaluation)
   std::vector<AgeReport> reports;
   for (const auto& result : evaluation.detailed_topics()) {
     const auto& topic = *result->view;
-    const TimeMs inspected_at_ms = topic.internal_at_ms == topic.stats_at_ms ? topic.stats_at_ms : 0;
+    const TimeMs inspected_at_ms = topic.internal_stats_at_ms == topic.stats_at_ms ? topic.stats_at_ms : 0;
     for (const auto& cursor : topic.cursors) {
       if (cursor.kind != model::CursorKind::kSubscription) continue;
-      AgeReport report{topic.name,      cursor.name,     cursor.consumers.value_or(0), cursor.consumers_at_ms,
-                       inspected_at_ms, topic.info_at_ms};
-      if (topic.loaded == model::Loaded::kNo) report.consumers_at_ms = topic.absent_at_ms;  // a count of zero
+      AgeReport report{topic.name,
+                       cursor.name,
+                       cursor.consumers.value_or(0),
+                       cursor.consumers_at_ms,
+                       inspected_at_ms,
+                       topic.internal_info_at_ms};
+      if (topic.loaded == model::Loaded::kNo) report.consumers_at_ms = topic.confirmed_unloaded_ms;  // a count of zero
       if (const auto* verdict = result->find(cursor.name);
           verdict->inactivity.since_ms && is_consumerless(verdict->state)) {
         report.verdict = verdict;
@@ -173,7 +177,7 @@ class AgeCheck {
     std::int64_t poll = 0;  // Number of the last poll that listed the subscription.
     TimeMs consumers_at_ms = 0;
     TimeMs inspected_at_ms = 0;
-    TimeMs info_at_ms = 0;
+    TimeMs internal_info_at_ms = 0;
     TimeMs inspected_ms = 0;     // Reading::until_ms of the last inspection.
     bool consumer_seen = false;  // Whether the last consumer count that Tidemark read was positive.
 
@@ -212,7 +216,7 @@ class AgeCheck {
     const auto step_ms = world.step_length().count();
     if (world.now() / step_ms != poll.started_ms / step_ms) reading.until_ms -= step_ms / 4;
     if (is_new(record.consumers_at_ms, report.consumers_at_ms)) reading.consumers = report.consumers;
-    reading.info = is_new(record.info_at_ms, report.info_at_ms);
+    reading.info = is_new(record.internal_info_at_ms, report.internal_info_at_ms);
     const bool unloaded = topic != nullptr && !topic->loaded() && topic->unloaded_ms() <= reading.until_ms;
     reading.inspected = is_new(record.inspected_at_ms, report.inspected_at_ms) || (reading.info && unloaded);
     return reading;

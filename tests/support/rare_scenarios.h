@@ -103,7 +103,7 @@ class RareScenarios : private ScenarioBuilder {
   }
 
   void fanout(int i) {
-    const auto name = busy_topic("shop/events", "all-" + std::to_string(i), random_rate(10, 60), false);
+    const auto name = create_topic_with_traffic("shop/events", "all-" + std::to_string(i), random_rate(10, 60), false);
     for (int s = 0; s < 30; ++s) {
       const auto type = s % 2 == 0 ? SubscriptionType::kShared : SubscriptionType::kExclusive;
       steady({name, "service-" + std::to_string(s), "live", type}, 1);
@@ -111,44 +111,44 @@ class RareScenarios : private ScenarioBuilder {
   }
 
   void failover(int i) {
-    const auto name = busy_topic("shop/core", "ledger-" + std::to_string(i), random_rate(5, 50), false);
+    const auto name = create_topic_with_traffic("shop/core", "ledger-" + std::to_string(i), random_rate(5, 50), false);
     steady({name, "booking", "failover", SubscriptionType::kFailover}, 3);
   }
 
   void key_shared_slow(int i) {
-    const auto name = busy_topic("shop/events", "by-customer-" + std::to_string(i), random_rate(5, 20));
+    const auto name = create_topic_with_traffic("shop/events", "by-customer-" + std::to_string(i), random_rate(5, 20));
     add(slow_key_service({name, "per-customer", "key_shared_slow", SubscriptionType::kKeyShared}, 3, hours{6 + 70 * i},
                          random_.next()));
   }
 
   void paused(int i) {
-    const auto name = busy_topic("shop/events", "mail-" + std::to_string(i), random_rate(2, 8));
+    const auto name = create_topic_with_traffic("shop/events", "mail-" + std::to_string(i), random_rate(2, 8));
     add(pausing_service({name, "mailer", "paused", SubscriptionType::kShared}, 2, hours{24}, hours{24 * (4 + 10 * i)},
                         random_.next()));
   }
 
   void function(int i) {
-    const auto name = busy_topic("shop/events", "raw-" + std::to_string(i), random_rate(5, 20));
+    const auto name = create_topic_with_traffic("shop/events", "raw-" + std::to_string(i), random_rate(5, 20));
     steady({name, "shop/events/enrich-" + std::to_string(i), "function", SubscriptionType::kShared}, 2);
   }
 
   void replicator(int i) {
-    const auto name = busy_topic("shop/geo", "replicated-" + std::to_string(i), random_rate(5, 20));
+    const auto name = create_topic_with_traffic("shop/geo", "replicated-" + std::to_string(i), random_rate(5, 20));
     add(geo_replicator(name, "west", hours{24 * 12}, hours{72}, random_.next()));
   }
 
   void transaction(int i) {
-    const auto name = busy_topic("shop/pay", "transfers-" + std::to_string(i), random_rate(5, 20));
+    const auto name = create_topic_with_traffic("shop/pay", "transfers-" + std::to_string(i), random_rate(5, 20));
     add(transaction_owner(name, hours{12}, hours{3}, random_.next()));
   }
 
   void transaction_hung(int i) {
-    const auto name = busy_topic("shop/pay", "settlements-" + std::to_string(i), random_rate(2, 5));
+    const auto name = create_topic_with_traffic("shop/pay", "settlements-" + std::to_string(i), random_rate(2, 5));
     add(transaction_owner(name, hours{24 * 9}, hours{240}, random_.next()));
   }
 
   std::string mixed_topic(const std::string& local) {
-    auto name = busy_topic("shop/events", local, random_rate(2, 6), false);
+    auto name = create_topic_with_traffic("shop/events", local, random_rate(2, 6), false);
     auto late = random_rate(1, 3);
     late.deliver_after = hours{5};
     publisher(*world_.find(name), late);
@@ -160,39 +160,41 @@ class RareScenarios : private ScenarioBuilder {
   }
 
   void offload(int i) {
-    const auto name = busy_topic("analytics/lake", "facts-" + std::to_string(i), random_rate(20, 60));
+    const auto name = create_topic_with_traffic("analytics/lake", "facts-" + std::to_string(i), random_rate(20, 60));
     add(offloader(name, hours{4}, hours{24}));
     add(retired_service({name, "warehouse-loader", "offload_leftover", SubscriptionType::kFailover},
                         RetirementPlan{day(3 + i), 1}, random_.next()));
   }
 
   void changelog(int i) {
-    const auto name = busy_topic("analytics/state", "store-changelog-" + std::to_string(i), random_rate(5, 20), false);
+    const auto name =
+        create_topic_with_traffic("analytics/state", "store-changelog-" + std::to_string(i), random_rate(5, 20), false);
     add(system_cursor({name, "__compaction", "compaction"}, hours{6}, 1));
   }
 
   void dedup(int i) {
     PublishRate rate{.per_minute = 10.0 / 1440};
-    const auto name = busy_topic("shop/pay", "exactly-once-" + std::to_string(i), rate);
+    const auto name = create_topic_with_traffic("shop/pay", "exactly-once-" + std::to_string(i), rate);
     add(system_cursor({name, "pulsar.dedup", "dedup"}, minutes{10}, 1000));
   }
 
   void spark_daily(int i) {
-    const auto name = busy_topic("analytics/streams", "daily-" + std::to_string(i), random_rate(5, 20));
-    add(reset_committer({name, "spark-daily-" + std::to_string(i), "spark_daily"}, hours{24}, std::nullopt,
-                        random_.next()));
+    const auto name = create_topic_with_traffic("analytics/streams", "daily-" + std::to_string(i), random_rate(5, 20));
+    add(cursor_resetting_job({name, "spark-daily-" + std::to_string(i), "spark_daily"}, hours{24}, std::nullopt,
+                             random_.next()));
   }
 
   void spark_on_ttl(int i) {
     world_.ns("analytics/short").ttl_seconds = 2 * 86'400;
-    const auto name = busy_topic("analytics/short", "window-" + std::to_string(i), random_rate(5, 20));
-    add(reset_committer({name, "flink-" + std::to_string(i), "spark_on_ttl"}, i % 2 == 0 ? hours{24} : hours{1},
-                        std::nullopt, random_.next()));
+    const auto name = create_topic_with_traffic("analytics/short", "window-" + std::to_string(i), random_rate(5, 20));
+    add(cursor_resetting_job({name, "flink-" + std::to_string(i), "spark_on_ttl"}, i % 2 == 0 ? hours{24} : hours{1},
+                             std::nullopt, random_.next()));
   }
 
   // Adds a batch job whose first run is in `first` days.
   void batch(const std::string& scenario, Duration period, std::int64_t first, std::optional<TimeMs> stops, int i) {
-    const auto name = busy_topic("analytics/batch", scenario + "-feed-" + std::to_string(i), random_rate(2, 10));
+    const auto name =
+        create_topic_with_traffic("analytics/batch", scenario + "-feed-" + std::to_string(i), random_rate(2, 10));
     const Duration offset{(world_.now() + first * kDay) % period.count()};
     add(periodic_job({name, scenario + "-export", scenario, SubscriptionType::kFailover}, period, offset, minutes{30},
                      stops, random_.next()));
@@ -204,7 +206,7 @@ class RareScenarios : private ScenarioBuilder {
 
   void services_ended(int i) {
     const auto number = std::to_string(i);
-    const auto core = busy_topic("shop/core", "retired-" + number, random_rate(5, 20));
+    const auto core = create_topic_with_traffic("shop/core", "retired-" + number, random_rate(5, 20));
     const auto retire = [&](const std::string& topic, const std::string& name, SubscriptionType type,
                             RetirementPlan plan) {
       add(retired_service({topic, name, "service_ended", type}, plan, random_.next()));

@@ -55,7 +55,7 @@ Result<void> ClusterReader::verify_cluster_by_topic_creation(const Plan& plan, c
     if (!stored) verification_error = stored.error();
     if (!stored || stored->empty()) continue;
     if (std::ranges::count(*stored, cursor.topic_created_ms) > 0) {
-      is_identified_ = true;
+      is_proven_plan_cluster_ = true;
       return {};
     }
     verification_error =

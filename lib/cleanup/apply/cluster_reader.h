@@ -26,7 +26,7 @@ class ClusterReader {
   Result<void> connect(const Plan& plan, const NamespaceSelection& namespaces);
   // True if this is certainly the cluster that the plan was written for, because a topic has the creation time recorded
   // in the plan. Compacting the bookies requires this proof. Removals do not, because each is checked against the plan.
-  bool is_identified() const { return is_identified_; }
+  bool is_proven_plan_cluster() const { return is_proven_plan_cluster_; }
 
   // Returns the topic's internal-info, or nullopt if the topic does not exist.
   Result<std::optional<pulsar::InternalInfo>> metadata(const std::string& topic);
@@ -46,7 +46,7 @@ class ClusterReader {
   AdminApi& api_;
   FunctionRegistry functions_;
   model::Snapshot settings_;
-  bool is_identified_ = false;
+  bool is_proven_plan_cluster_ = false;
   std::set<std::string> namespaces_with_change_events_loaded_;
   std::map<std::string, std::set<std::string>> topics_by_namespace_;
 };

@@ -180,7 +180,7 @@ class TopicCleanup {
   // remaining removals, because the client has already retried the request.
   void read_topic() {
     read_error_.reset();
-    delay_count_at_last_check_ = run_.api.delays();
+    delay_count_at_last_check_ = run_.api.delayed_request_count();
     checks_valid_until_ = SteadyClock::time_point::max();
     for (const auto& [name, partition] : topic_.partitions()) {
       const bool must_stay_unloaded = run_.is_dry() && !is_loaded(name, partition);
@@ -240,7 +240,7 @@ class TopicCleanup {
     }
     const auto freed = freed_in_order(snapshot, &view, order);
     std::set<std::string_view> removed;
-    Freed by_removed;
+    FreedStorage by_removed;
     for (const auto& [index, outcome] : outcomes) {
       outcome->frees += freed[index];
       if (outcome->kind != Outcome::kRemoved) continue;
@@ -293,12 +293,12 @@ class TopicCleanup {
     }
     // If retries have delayed a request since the last check, check all remaining partitions again, because a consumer
     // may have reconnected meanwhile.
-    for (int checks = 0; delay_count_at_last_check_ != run_.api.delays(); ++checks) {
+    for (int checks = 0; delay_count_at_last_check_ != run_.api.delayed_request_count(); ++checks) {
       checks_valid_until_ = SteadyClock::now();
       if (checks == kMaxDelayedChecks)
         return {Outcome::kFailed,
                 "failing requests keep delaying the check; repeat the command when the broker is stable"};
-      delay_count_at_last_check_ = run_.api.delays();
+      delay_count_at_last_check_ = run_.api.delayed_request_count();
       if (auto outcome = check_again(removal, remaining)) return *outcome;
     }
     run_.audit("removing", removal, cursor, {});

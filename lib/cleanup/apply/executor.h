@@ -30,7 +30,7 @@ struct Outcome {
   enum Kind { kRemoved, kSkipped, kGone, kFailed, kUnapproved } kind;
   std::string detail = {};
   std::set<std::string> warnings = {};
-  Freed frees = {};  // what this removal frees after the earlier ones from the same topic
+  FreedStorage frees = {};  // what this removal frees after the earlier ones from the same topic
 
   // True if the subscription passed all checks, whether or not its removal is approved.
   bool passed_checks() const { return kind == kRemoved || kind == kUnapproved; }

@@ -210,7 +210,7 @@ Result<void> LiveTopic::refresh(const std::string& name) {
       return delayed.error().at(
           "cannot check for dead letters and delayed messages (see docs/cleanup.md if this persists)");
     }
-    partition.last_delayed = *delayed;
+    partition.newest_delayed_position = *delayed;
     partition.sampled = true;
   }
   // Read the consumers last, as close to the removal as possible.

@@ -181,8 +181,10 @@ Recheck recheck(const Plan& plan, const PlannedRemoval& removal, const LiveTopic
     auto found =
         removing.protections(plan, snapshot, partition.view)[static_cast<std::size_t>(cursor - view.cursors.data())];
     protections.merge(found);
-    if (const auto emptied = emptied_topic(snapshot, view, removing.removed)) result.warnings.insert(emptied->warning);
-    if (cursor->delayed_entries > 0 || partition.last_delayed > cursor->mark_delete) has_delayed_messages = true;
+    if (const auto emptied = predict_topic_deletion(snapshot, view, removing.removed))
+      result.warnings.insert(emptied->warning);
+    if (cursor->delayed_entries > 0 || partition.newest_delayed_position > cursor->mark_delete)
+      has_delayed_messages = true;
   }
   result.skip_reason = protection_skip_reason(protections, plan.include);
   if (removal.may_be_in_use) result.warnings.insert(in_use_warning(removal.subscription));

@@ -30,7 +30,7 @@ std::vector<model::Ledger> released_ledgers(const model::Snapshot& snapshot, con
 }  // namespace
 
 void StorageMeter::add(const model::Snapshot& before, const model::TopicView& topic,
-                       const std::set<std::string_view>& subscriptions, const Freed& frees) {
+                       const std::set<std::string_view>& subscriptions, const FreedStorage& frees) {
   auto& known = topics_[topic.name];
   known.predicted += frees;
   if (topic.scalable && !known.size_before) known.size_before = topic.total_bytes;
@@ -42,13 +42,14 @@ bool StorageMeter::measure(ClusterReader& cluster) {
   for (auto& [name, topic] : topics_) {
     if (topic.size_before) {
       const auto stats = cluster.api().read(pulsar::stats_path(name), pulsar::decode_topic_stats);
-      topic.freed = stats ? Freed{std::max<std::int64_t>(0, *topic.size_before - stats->storage_bytes)} : kUnknownSize;
+      topic.freed =
+          stats ? FreedStorage{std::max<std::int64_t>(0, *topic.size_before - stats->storage_bytes)} : kUnknownSize;
       if (topic.freed.bytes >= topic.predicted.bytes) topic.size_before.reset();
       complete = complete && !topic.size_before;
     }
     if (topic.released.empty()) continue;
     const auto stored = cluster.metadata(name);
-    topic.freed = stored ? Freed{} : kUnknownSize;
+    topic.freed = stored ? FreedStorage{} : kUnknownSize;
     if (stored) {
       const auto remaining = *stored ? model::Ledgers((*stored)->ledgers) : model::Ledgers();
       for (const auto& [id, ledger] : topic.released) {
@@ -62,14 +63,14 @@ bool StorageMeter::measure(ClusterReader& cluster) {
   return complete;
 }
 
-Freed StorageMeter::predicted() const {
-  Freed total;
+FreedStorage StorageMeter::predicted() const {
+  FreedStorage total;
   for (const auto& [name, topic] : topics_) total += topic.predicted;
   return total;
 }
 
-Freed StorageMeter::freed() const {
-  Freed total;
+FreedStorage StorageMeter::freed() const {
+  FreedStorage total;
   for (const auto& [name, topic] : topics_) total += topic.freed;
   return total;
 }

@@ -16,14 +16,14 @@ class StorageMeter {
   // Records that `subscriptions` were removed from `topic`, which should free `frees`. `before` and `topic` are from
   // before the removal.
   void add(const model::Snapshot& before, const model::TopicView& topic,
-           const std::set<std::string_view>& subscriptions, const Freed& frees);
+           const std::set<std::string_view>& subscriptions, const FreedStorage& frees);
 
   // Measures how much the brokers have deleted so far. Returns true once every topic that can be measured has freed at
   // least its predicted bytes.
   bool measure(ClusterReader& cluster);
 
-  Freed predicted() const;
-  Freed freed() const;  // as of the last measure()
+  FreedStorage predicted() const;
+  FreedStorage freed() const;  // as of the last measure()
 
  private:
   struct Topic {
@@ -31,8 +31,8 @@ class StorageMeter {
     // The size of a scalable topic before the removals. Such a topic lists no ledgers, so the drop in size is measured
     // instead. Cleared once the predicted bytes are freed.
     std::optional<std::int64_t> size_before;
-    Freed predicted;
-    Freed freed;
+    FreedStorage predicted;
+    FreedStorage freed;
   };
   std::map<std::string, Topic> topics_;
 };

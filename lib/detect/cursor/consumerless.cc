@@ -46,7 +46,7 @@ OptionalTime no_consumer_since(const CursorContext& c) {
   OptionalTime since = c.inactivity.confirmed_since_ms.value_or(c.now);
   // The broker does not record when a consumer disconnects. A past consumer that acknowledged nothing may therefore
   // have stayed connected until Tidemark's first poll.
-  if (c.cursor.flow_ms) since = later_of(since, c.history.coverage.first_check_ms);
+  if (c.cursor.flow_ms) since = later_of(since, c.history.coverage.first_position_check_ms);
   // The type "None" means that no consumer has connected since the topic was loaded.
   if (c.cursor.type == "None") since = earlier_of(since, not_before(c.topic.epoch_started_ms, c.cursor.created_ms));
   return earlier_of(since, history::clean_unload_ms(c.topic, c.cursor));

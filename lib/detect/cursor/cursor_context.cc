@@ -13,14 +13,14 @@ bool is_fresh_response(TimeMs response_ms, TimeMs now, Duration allowed) {
 }
 
 bool topic_is_fresh(const model::Snapshot& snapshot, const model::TopicView& topic) {
-  const auto newest = std::max({topic.broker_stats_at_ms, topic.stats_at_ms, topic.internal_at_ms});
+  const auto newest = std::max({topic.broker_stats_at_ms, topic.stats_at_ms, topic.internal_stats_at_ms});
   return is_fresh_response(newest, snapshot.at_ms, 2 * snapshot.interval);
 }
 
 // True if the backlog consists of entries published after the ledger list was last fetched.
 bool backlog_is_newer_than_ledgers(const model::Snapshot& snapshot, const model::TopicView& topic,
                                    const model::CursorView& cursor, const history::CursorHistory& history) {
-  const auto ledgers_ms = topic.internal_at_ms != 0 ? topic.internal_at_ms : topic.info_at_ms;
+  const auto ledgers_ms = topic.internal_stats_at_ms != 0 ? topic.internal_stats_at_ms : topic.internal_info_at_ms;
   const auto counted_ms = cursor.backlog_at_ms - 1000 * snapshot.defaults.stats_period_seconds.value_or(60);
   return cursor.backlog_entries.value_or(0) > std::max<std::int64_t>(0, history.backlog.counter_error) &&
          counted_ms > ledgers_ms;
@@ -28,7 +28,8 @@ bool backlog_is_newer_than_ledgers(const model::Snapshot& snapshot, const model:
 
 bool position_is_fresh(const CursorContext& c) {
   if (!history::has_exact_position(c.cursor) || c.cursor.position_outdated) return false;
-  if (c.was_read_after_unload()) return is_fresh_response(c.topic.absent_at_ms, c.now, 2 * c.snapshot.interval);
+  if (c.was_read_after_unload())
+    return is_fresh_response(c.topic.confirmed_unloaded_ms, c.now, 2 * c.snapshot.interval);
   return is_fresh_response(c.cursor.position_at_ms, c.now, c.topic.refresh_interval + 2 * c.snapshot.interval);
 }
 
@@ -89,7 +90,7 @@ bool consumers_are_fresh(const model::Snapshot& snapshot, const model::TopicView
                          const model::CursorView& cursor) {
   // An unloaded topic has no consumers.
   if (topic.loaded == model::Loaded::kNo)
-    return is_fresh_response(topic.absent_at_ms, snapshot.at_ms, 2 * snapshot.interval);
+    return is_fresh_response(topic.confirmed_unloaded_ms, snapshot.at_ms, 2 * snapshot.interval);
   return cursor.consumers && is_fresh_response(cursor.consumers_at_ms, snapshot.at_ms, 2 * snapshot.interval);
 }
 
@@ -97,7 +98,7 @@ bool has_only_broker_stats(const model::Snapshot& snapshot, const model::TopicVi
   // Brokers refresh their bulk stats only once per period, and may omit new cursors until then. So keep using a
   // per-topic response for one extra period.
   const std::chrono::seconds stats_period{snapshot.defaults.stats_period_seconds.value_or(60)};
-  const auto inspected_ms = std::max({topic.stats_at_ms, topic.internal_at_ms, topic.info_at_ms});
+  const auto inspected_ms = std::max({topic.stats_at_ms, topic.internal_stats_at_ms, topic.internal_info_at_ms});
   return topic.loaded == model::Loaded::kYes &&
          !is_fresh_response(inspected_ms, snapshot.at_ms,
                             topic.refresh_interval + 2 * snapshot.interval + stats_period);

@@ -53,7 +53,7 @@ struct CursorContext {
   bool is_replicator() const { return cursor.kind == model::CursorKind::kReplicator; }
   bool is_unloaded() const { return topic.loaded == model::Loaded::kNo; }
   // True if the topic is unloaded and its metadata was read after the unload, so that the position is still current.
-  bool was_read_after_unload() const { return is_unloaded() && topic.read_since_absent; }
+  bool was_read_after_unload() const { return is_unloaded() && topic.positions_read_since_unload; }
   bool consumerless() const { return consumers_fresh && !history::has_consumer(cursor); }
   // True if `state` is the cursor's last known state.
   bool was(model::State state) const { return history.verdict.state == state; }
@@ -64,7 +64,9 @@ struct CursorContext {
   // Returns an upper bound on the publish time of the oldest unacknowledged message.
   OptionalTime backlog_since_ms() const { return oldest ? OptionalTime(oldest->published_ms) : std::nullopt; }
   // True if `since` is no later than the first poll that read the cursor's position.
-  bool predates_polls(OptionalTime since) const { return is_at_or_before(since, history.position.first_read_ms); }
+  bool unmoved_since_first_read(OptionalTime since) const {
+    return is_at_or_before(since, history.position.first_read_ms);
+  }
   std::int64_t delayed_entries() const { return history.backlog.delayed.value_or(0); }
   // True if nothing shows activity within the last `length`.
   bool inactive_for(Duration length) const { return is_at_or_before(inactivity.since_ms + length, now); }

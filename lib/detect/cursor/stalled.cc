@@ -25,7 +25,8 @@ bool had_backlog_for(const CursorContext& c, Duration length) {
 bool was_stopped_before_first_poll(const CursorContext& c, Duration length) {
   const auto waiting_ms = not_before(c.topic.epoch_started_ms, c.backlog_since_ms().or_else(c.now));
   const bool has_waited = is_at_or_before(waiting_ms + length, c.cursor.position_at_ms);
-  return c.predates_polls(c.history.dispatch.disconnected_since_ms) && (has_waited || c.stationary_for(length));
+  return c.unmoved_since_first_read(c.history.dispatch.disconnected_since_ms) &&
+         (has_waited || c.stationary_for(length));
 }
 
 bool replicator_stalled(const CursorContext& c) {
@@ -94,7 +95,7 @@ bool dispatch_stalled(const CursorContext& c) {
 }  // namespace
 
 OptionalTime dispatch_stopped_ms(const CursorContext& c, OptionalTime observed_ms) {
-  return c.predates_polls(observed_ms) ? earlier_of(observed_ms, undispatched_since(c)) : observed_ms;
+  return c.unmoved_since_first_read(observed_ms) ? earlier_of(observed_ms, undispatched_since(c)) : observed_ms;
 }
 
 bool has_growing_backlog(const CursorContext& c) {
@@ -131,7 +132,7 @@ bool needs_more_history(const CursorContext& c) {
   // Delayed messages can make a healthy backlog look old. If polls already cover detect.lag_window, and no backlog
   // sample is that old, the consumers caught up with all due messages meanwhile. More history is then not needed.
   const bool is_mostly_delayed = c.delayed_entries() > c.cursor.backlog_entries.value_or(0) / 2;
-  if (is_mostly_delayed && !c.predates_polls(c.now - c.thresholds.lag_window.count())) return false;
+  if (is_mostly_delayed && !c.unmoved_since_first_read(c.now - c.thresholds.lag_window.count())) return false;
   // The known age of the backlog is only a lower bound, so also consider how long the position has not moved.
   const auto since_ms = earlier_of(c.backlog_since_ms(), c.position_age.unchanged_since_ms);
   return is_at_or_before(since_ms + c.thresholds.stuck_after, c.cursor.position_at_ms);

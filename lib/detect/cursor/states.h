@@ -28,7 +28,7 @@ OptionalTime dispatch_stopped_ms(const CursorContext& c, OptionalTime observed_m
 
 // Returns the consumer whose unacknowledged messages keep the cursor from advancing, or null if the statistics do not
 // identify one. The result points into `c.cursor`.
-const model::Consumer* find_holder(const CursorContext& c);
+const model::Consumer* find_blocking_consumer(const CursorContext& c);
 
 // True if a subscription has provably been inactive for detect.abandoned_after, but its exact backlog is unknown
 // because its topic is unloaded.

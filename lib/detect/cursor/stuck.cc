@@ -80,7 +80,7 @@ OptionalTime unacknowledged_since(const CursorContext& c) {
 
 // Prefers a consumer that has stopped acknowledging to the one with the most unacknowledged messages. A busy consumer
 // can have more messages in flight than a hung one.
-const model::Consumer* find_holder(const CursorContext& c) {
+const model::Consumer* find_blocking_consumer(const CursorContext& c) {
   const auto& cursor = c.cursor;
   const auto max_pause = std::min<Duration>(std::chrono::minutes{1}, c.thresholds.stuck_after);
   const auto holds = [&](const model::Consumer& one) {

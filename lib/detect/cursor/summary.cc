@@ -38,8 +38,8 @@ std::string pinned_text(const model::CursorVerdict& verdict) {
 std::string consumerless_text(const model::CursorVerdict& verdict) {
   const auto& partitions = verdict.partitions;
   std::string connected = "consumer is connected";
-  if (partitions.in_state < partitions.count)
-    connected += fmt::format(" to {} of {} partitions", partitions.in_state, partitions.count);
+  if (partitions.count_in_worst_state < partitions.count)
+    connected += fmt::format(" to {} of {} partitions", partitions.count_in_worst_state, partitions.count);
   if (verdict.state == State::kUnused)
     return fmt::format("Inactive{}, and no {}.", verdict.relies_on_estimate ? " (age unconfirmed)" : "", connected);
   if (verdict.state == State::kSuspect) {

@@ -43,7 +43,7 @@ bool pins_more_than_before(const CursorContext& c) {
 }
 
 model::DisplayedAge displayed_age(const CursorContext& c, OptionalTime earliest, OptionalTime latest) {
-  const bool is_observed = c.inactivity.since_ms && c.inactivity.since_source == history::kPollsId;
+  const bool is_observed = c.inactivity.since_ms && c.inactivity.since_source == history::kPollsSourceId;
   return {latest.get(),
           {},
           elapsed_ms(latest, c.now),
@@ -88,14 +88,14 @@ OptionalTime expiration_start(const CursorContext& c) {
 // Returns when the cursor's sizes were measured, if they may be out of date. Returns nullopt if they are from the last
 // poll interval, or if the topic has not changed since.
 std::optional<TimeMs> size_read_ms_if_stale(const CursorContext& c) {
-  const auto at = history::response_time(c.topic.internal_at_ms);
+  const auto at = history::response_time(c.topic.internal_stats_at_ms);
   if (c.is_unloaded() || !is_before(at + c.snapshot.interval, c.now)) return std::nullopt;
   const bool unchanged = c.consumerless() && c.position_fresh && c.topic.total_bytes == c.topic.ledgers.sums().bytes;
   return unchanged ? std::nullopt : at.get();
 }
 
 std::shared_ptr<const model::ConsumerIdentity> identify_blocking_consumer(const CursorContext& c) {
-  const auto* consumer = states::find_holder(c);
+  const auto* consumer = states::find_blocking_consumer(c);
   if (consumer == nullptr || consumer->name.empty()) return nullptr;
   auto holder = std::make_shared<model::ConsumerIdentity>();
   holder->name = consumer->name;
@@ -127,7 +127,7 @@ model::Details common_details(const CursorContext& c, const model::CursorVerdict
                          to_string(*backward_move.from));
   details.add_known("delayed_entries", c.history.backlog.delayed);
   if (c.is_unloaded()) details.emplace_back("topic_loaded", false);
-  if (c.cursor.lacks_segments && c.consumerless()) details.emplace_back("lacks_segments", true);
+  if (c.cursor.missing_on_newest_segment && c.consumerless()) details.emplace_back("lacks_segments", true);
   details.add_known("holder", name_of(verdict.holder));
   details.add_known("max_pinned_bytes", verdict.max_pinned_bytes);
   details.add_known("min_pinned_bytes", verdict.min_pinned_bytes);
@@ -190,7 +190,7 @@ void add_abandoned_after_detail(const CursorContext& c, model::CursorVerdict& ve
 
 void describe_unused(const CursorContext& c, model::CursorVerdict& verdict) {
   if (!verdict.pinned_bytes) verdict.symptom = Symptom::kTopicUnloaded;
-  if (c.cursor.lacks_segments) verdict.symptom = Symptom::kLacksSegments;
+  if (c.cursor.missing_on_newest_segment) verdict.symptom = Symptom::kLacksSegments;
 }
 
 void describe_blocked(const CursorContext& c, model::CursorVerdict& verdict) {

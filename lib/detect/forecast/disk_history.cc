@@ -14,7 +14,7 @@
 namespace tidemark::detect {
 namespace {
 
-// Time series per disk, keyed by disk_series(). kUsedBytes is recorded only if the bookie reports its disk size.
+// Time series per disk, keyed by disk_series_name(). kUsedBytes is recorded only if the bookie reports its disk size.
 // kLatestUsage holds the usage of the last hours, with one point per poll.
 constexpr SeriesTable kUsedBytes{"used"};
 constexpr SeriesTable kLatestUsage{"latest"};
@@ -75,7 +75,7 @@ void backfill_cluster_usage(const model::Snapshot& snapshot, const history::Tren
     }
   }
   for (auto& [at, value] : usage) value /= weights.at(at);
-  store.prepend(kAllDisks, to_points(usage), window);
+  store.prepend(kMeanDiskUsageSeries, to_points(usage), window);
 }
 
 // Prepends the topic sizes from Prometheus to the recorded series. Broker metrics omit unloaded topics, so the imported
@@ -101,7 +101,7 @@ void backfill_topics(const model::Snapshot& snapshot, const history::TrendBackfi
 
 }  // namespace
 
-std::string disk_series(std::string_view bookie, std::string_view dir) {
+std::string disk_series_name(std::string_view bookie, std::string_view dir) {
   return "disk " + std::string(bookie) + " " + std::string(dir);
 }
 
@@ -113,7 +113,7 @@ void observe_disks(const model::Snapshot& snapshot, const results::Evaluation& e
   const auto latest_window = std::min(kFastRiseWindow, 2 * snapshot.interval * history::Series::kSlots);
   for (const auto& bookie : model::reachable_bookies(snapshot)) {
     for (const auto& disk : disks_of({&bookie, 1}, snapshot.at_ms, std::nullopt)) {
-      const auto name = disk_series(disk.bookie, disk.dir);
+      const auto name = disk_series_name(disk.bookie, disk.dir);
       add(name, disk.usage * kMillion);
       if (disk.size_bytes > 0) add(kUsedBytes.name(name), disk.usage * disk.size_bytes);
       store.add(kLatestUsage.name(name), snapshot.at_ms, rounded(disk.usage * kMillion), latest_window);
@@ -121,10 +121,10 @@ void observe_disks(const model::Snapshot& snapshot, const results::Evaluation& e
   }
   const auto usage = cluster_usage(snapshot);
   if (!usage) return;
-  add(kAllDisks, *usage * kMillion);
+  add(kMeanDiskUsageSeries, *usage * kMillion);
   const auto& topics = evaluation.totals().topics;
   add(kProjectedBytes, evaluation.growth.projected_bytes);
-  if (snapshot.covers_all_topics() && topics.loaded > 0) add(kPublished, topics.published_bytes_per_second);
+  if (snapshot.covers_all_topics() && topics.loaded > 0) add(kPublishRateSeries, topics.published_bytes_per_second);
 }
 
 void backfill_disks(const model::Snapshot& snapshot, const history::TrendBackfill& trends, const Thresholds& thresholds,
@@ -134,17 +134,17 @@ void backfill_disks(const model::Snapshot& snapshot, const history::TrendBackfil
     const auto dirs = trends.disks.find(disk.bookie);
     if (dirs == trends.disks.end() || !dirs->second.contains(disk.dir)) continue;
     const auto& usage = dirs->second.at(disk.dir);
-    const auto name = disk_series(disk.bookie, disk.dir);
+    const auto name = disk_series_name(disk.bookie, disk.dir);
     store.prepend(name, usage, window);
     if (disk.size_bytes > 0) store.prepend(kUsedBytes.name(name), scaled(usage, disk.size_bytes / kMillion), window);
   }
   backfill_cluster_usage(snapshot, trends, window, store);
   backfill_topics(snapshot, trends, window, store);
-  store.prepend(kPublished, trends.published, window);
+  store.prepend(kPublishRateSeries, trends.published, window);
 }
 
 std::vector<history::Point> usage_history(const results::Disk& disk, const history::TimeSeriesStore& store) {
-  const auto name = disk_series(disk.bookie, disk.dir);
+  const auto name = disk_series_name(disk.bookie, disk.dir);
   if (disk.size_bytes == 0 || disk.size_estimated) return samples_including_latest(store, name);
   return scaled(samples_including_latest(store, kUsedBytes.name(name)), kMillion / disk.size_bytes);
 }
@@ -156,7 +156,7 @@ std::vector<history::Point> topic_history(const history::TimeSeriesStore& store)
 std::optional<double> fast_rise_per_day(const results::Disk& disk, const history::TimeSeriesStore& store) {
   const auto room = disk.limit - disk.usage;
   if (room > 2 * kNearLimitMargin || is_daily_peak(disk, store)) return std::nullopt;
-  const auto usage = samples_including_latest(store, kLatestUsage.name(disk_series(disk.bookie, disk.dir)));
+  const auto usage = samples_including_latest(store, kLatestUsage.name(disk_series_name(disk.bookie, disk.dir)));
   const auto start_value = rounded((disk.usage - std::max(room, kMinRise)) * kMillion);
   const auto start =
       std::find_if(usage.rbegin(), usage.rend(), [&](const auto& point) { return point.value <= start_value; });

@@ -16,11 +16,11 @@
 namespace tidemark::detect {
 
 // Time series for charts: the mean usage of all ledger disks in millionths, and the publish rate in bytes per second.
-inline constexpr const char* kAllDisks = "disks";
-inline constexpr const char* kPublished = "published";
+inline constexpr const char* kMeanDiskUsageSeries = "disks";
+inline constexpr const char* kPublishRateSeries = "published";
 
 // Returns the name of the time series that holds the usage of one directory, in millionths.
-std::string disk_series(std::string_view bookie, std::string_view dir);
+std::string disk_series_name(std::string_view bookie, std::string_view dir);
 
 // Records the disk usage of every reachable bookie, and the total size of the topics whose growth is forecast.
 // `evaluation.growth` must be set.

@@ -104,7 +104,7 @@ std::optional<double> cluster_usage(const model::Snapshot& snapshot) {
 // If the bookie does not report this setting, infer its default from the version. The setting is on by default since
 // BookKeeper 4.18, which is also the first release to export the entry log size.
 bool stops_on_any_disk(const model::BookieView& bookie) {
-  return bookie.when_full.any_disk.value_or(bookie.logs.total_bytes.has_value());
+  return bookie.when_full.read_only_if_any_disk_full.value_or(bookie.logs.total_bytes.has_value());
 }
 
 bool stops_writes(const model::BookieView& bookie, const std::function<bool(std::string_view dir)>& fills) {
@@ -144,7 +144,7 @@ std::vector<results::Disk> disks_of(std::span<const model::BookieView> bookies, 
   return disks;
 }
 
-std::optional<double> usage_without(const results::Disk& disk, double freed) {
+std::optional<double> usage_after_freeing(const results::Disk& disk, double freed) {
   if (disk.usage_per_old_byte <= 0) return std::nullopt;
   return std::max(0.0, disk.usage - freed * disk.usage_per_old_byte);
 }

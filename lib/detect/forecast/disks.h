@@ -52,6 +52,6 @@ std::vector<results::Disk> disks_of(std::span<const model::BookieView> bookies, 
 
 // Returns the disk's usage after `freed` bytes of the cluster's topic data, counting all copies, are deleted and
 // compacted. Returns nullopt if the disk size is unknown.
-std::optional<double> usage_without(const results::Disk& disk, double freed);
+std::optional<double> usage_after_freeing(const results::Disk& disk, double freed);
 
 }  // namespace tidemark::detect

@@ -53,7 +53,7 @@ struct LastForecast : RuleState {
 
   auto fields() { return std::tie(severity, full); }
 };
-// Each disk's forecast from the previous poll, keyed by disk_series().
+// Each disk's forecast from the previous poll, keyed by disk_series_name().
 constexpr StateTable<LastForecast> kLastForecast{"forecast"};
 
 const std::vector<double>& gained_bytes_in_scenario(Scenario scenario, const results::Growth& growth) {
@@ -204,13 +204,14 @@ void forecast_fill_date(DiskForecast& disk, const results::Growth& growth, TimeM
   if (only_worst_case_is_critical || (all.days <= kOutlookDays && shown.days > in_days(kForecastHorizon))) shown = all;
   disk.scenario = shown.scenario;
   const auto earlier = all.severity > std::max(shown.severity, young.severity) ? all : young;
-  disk.earlier_scenario = earlier.scenario;
-  disk.earlier_ms.reset();
-  if (earlier.days < kNoticeablyEarlierRatio * shown.days) disk.earlier_ms = now + rounded(earlier.days * kDayMs);
+  disk.pessimistic_scenario = earlier.scenario;
+  disk.pessimistic_full_ms.reset();
+  if (earlier.days < kNoticeablyEarlierRatio * shown.days)
+    disk.pessimistic_full_ms = now + rounded(earlier.days * kDayMs);
   const auto later = std::max(shown.days, days_left(disk, growth, Scenario::kNone));
-  disk.later_ms.reset();
+  disk.optimistic_full_ms.reset();
   if (shown.scenario != Scenario::kJobsReturn && later <= in_days(kForecastHorizon))
-    disk.later_ms = now + rounded(later * kDayMs);
+    disk.optimistic_full_ms = now + rounded(later * kDayMs);
 
   const auto outlook =
       static_cast<std::size_t>(std::ranges::lower_bound(forecast_days(), kOutlookDays) - forecast_days().begin());
@@ -231,8 +232,8 @@ void add_fast_rise(DiskForecast& disk, const history::TimeSeriesStore& store, Ti
   set_fill_date(disk, days, now);
   disk.per_day = *per_day;
   disk.scenario = Scenario::kJobsReturn;
-  disk.earlier_ms.reset();
-  disk.later_ms.reset();
+  disk.pessimistic_full_ms.reset();
+  disk.optimistic_full_ms.reset();
   disk.rises_fast = true;
   disk.severity = Severity::kCritical;
 }
@@ -273,10 +274,10 @@ void forecast_disks(const model::Snapshot& snapshot, const Thresholds& threshold
     if (std::ranges::find(snapshot.bookies, disk.bookie, &model::BookieView::name)->status == kUnregistered) continue;
     static_cast<results::Disk&>(evaluation.disks.emplace_back()) = std::move(disk);
   }
-  measure_unexplained(evaluation.disks, store, thresholds);
+  measure_unexplained_growth(evaluation.disks, store, thresholds);
   evaluation.growth.caveat = caveat_of(snapshot, evaluation);
   for (auto& disk : evaluation.disks) {
-    const auto key = disk_series(disk.bookie, disk.dir);
+    const auto key = disk_series_name(disk.bookie, disk.dir);
     auto last = kLastForecast.load(store, key);
     disk.peaks = daily_peaks(disk, gained_bytes_in_scenario(Scenario::kJobsReturn, evaluation.growth), store,
                              daily_cycle_length(thresholds));
@@ -292,15 +293,15 @@ std::optional<TimeMs> earliest_warned_fill_ms(const history::TimeSeriesStore& st
   OptionalTime first;
   for (const auto& bookie : snapshot.bookies) {
     for (const auto& [dir, usage] : all_directories(bookie)) {
-      const auto last = kLastForecast.load(store, disk_series(bookie.name, dir));
+      const auto last = kLastForecast.load(store, disk_series_name(bookie.name, dir));
       if (static_cast<Severity>(last.severity) != Severity::kInfo) first = earlier_of(first, last.full.ms);
     }
   }
   return first.get();
 }
 
-std::vector<DiskForecast> forecast_without(const results::Evaluation& evaluation,
-                                           const AssumedCleanup& assumed_cleanup) {
+std::vector<DiskForecast> forecast_after_cleanup(const results::Evaluation& evaluation,
+                                                 const AssumedCleanup& assumed_cleanup) {
   auto growth = evaluation.growth;
   double freed = 0;
   for (const auto& topic : evaluation.detailed_topics()) {
@@ -325,7 +326,7 @@ std::vector<DiskForecast> forecast_without(const results::Evaluation& evaluation
   }
   auto disks = evaluation.disks;
   for (auto& disk : disks) {
-    disk.usage = usage_without(disk, freed).value_or(disk.usage);
+    disk.usage = usage_after_freeing(disk, freed).value_or(disk.usage);
     // Assume that a read-only bookie becomes writable once the space is freed.
     if (disk.usage_per_new_byte == 0) disk.usage_per_new_byte = disk.usage_per_old_byte;
     if (assumed_cleanup.stops_unexplained && disk.unexplained_per_day) disk.unexplained_per_day = 0;

@@ -24,7 +24,7 @@ void forecast_disks(const model::Snapshot& snapshot, const Thresholds& threshold
 // Returns the earliest fill date among the disks whose last forecast was a warning or critical, or nullopt if none was.
 std::optional<TimeMs> earliest_warned_fill_ms(const history::TimeSeriesStore& store, const model::Snapshot& snapshot);
 
-// A hypothetical cleanup for forecast_without(): the data that it frees and the growth that it stops.
+// A hypothetical cleanup for forecast_after_cleanup(): the data that it frees and the growth that it stops.
 struct AssumedCleanup {
   // Selects the cursors that are deleted or catch up. Only those of Evaluation::detailed_topics() can be selected.
   std::function<bool(const model::CursorVerdict&)> is_removed = {};
@@ -35,8 +35,8 @@ struct AssumedCleanup {
 };
 
 // Returns the disk forecasts as they would be after the given cleanup and a bookie compaction.
-std::vector<results::DiskForecast> forecast_without(const results::Evaluation& evaluation,
-                                                    const AssumedCleanup& assumed_cleanup);
+std::vector<results::DiskForecast> forecast_after_cleanup(const results::Evaluation& evaluation,
+                                                          const AssumedCleanup& assumed_cleanup);
 
 // Returns true if the disk is forecast to fill within kForecastHorizon.
 bool fills_within_horizon(const results::DiskForecast& disk, TimeMs now);

@@ -108,11 +108,12 @@ std::string outlook_text(const model::Snapshot& snapshot, const results::Evaluat
   if (condition.empty())
     condition = disk.rises_fast ? "If it keeps rising as in the last hours" : "At the current traffic";
   auto text = fmt::format("{}, {}.", condition, date_text(snapshot, disk));
-  if (disk.later_ms)
-    text += fmt::format(" Other growth alone fills it {}.", time_left_text(Duration{*disk.later_ms - snapshot.at_ms}));
-  if (disk.earlier_ms) {
-    text += fmt::format(" {}, it fills {}.", condition_text(evaluation, disk.earlier_scenario),
-                        time_left_text(Duration{*disk.earlier_ms - snapshot.at_ms}));
+  if (disk.optimistic_full_ms)
+    text += fmt::format(" Other growth alone fills it {}.",
+                        time_left_text(Duration{*disk.optimistic_full_ms - snapshot.at_ms}));
+  if (disk.pessimistic_full_ms) {
+    text += fmt::format(" {}, it fills {}.", condition_text(evaluation, disk.pessimistic_scenario),
+                        time_left_text(Duration{*disk.pessimistic_full_ms - snapshot.at_ms}));
   }
   return text;
 }

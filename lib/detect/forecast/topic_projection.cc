@@ -89,7 +89,7 @@ double learned_period_days(const CursorContext& cursor, double week_days) {
 // True if the cursor was seen in use too often to belong to a job that runs only every `period_days`.
 bool was_used_more_often(const CursorContext& cursor, double period_days) {
   const Duration watched{cursor.inactivity.used_ms.value_or(0) -
-                         cursor.history.coverage.first_check_ms.value_or(cursor.now)};
+                         cursor.history.coverage.first_position_check_ms.value_or(cursor.now)};
   const bool is_known = cursor.history.pauses.longest() || in_days(watched) > kTolerance * period_days;
   return is_known && 2 * longest_pause_days(cursor) < period_days;
 }
@@ -171,7 +171,8 @@ class TopicProjector {
   std::vector<history::Point> published_over_time() const {
     const bool is_loaded = c_.topic.loaded != model::Loaded::kNo;
     // Only internalStats has the size of the open ledger.
-    const auto inspected_ms = c_.topic.internal_at_ms != 0 ? c_.topic.internal_at_ms : c_.topic.info_at_ms;
+    const auto inspected_ms =
+        c_.topic.internal_stats_at_ms != 0 ? c_.topic.internal_stats_at_ms : c_.topic.internal_info_at_ms;
     const auto read_ms = is_loaded ? inspected_ms : c_.snapshot.at_ms;
     if (ledgers_.empty() || read_ms == 0) return {};
     std::vector<history::Point> points;
@@ -401,7 +402,7 @@ bool needs_own_projection(const EvaluatedTopic& c, const history::TimeSeriesStor
   if (totals.stored.total() == 0) return false;
   if (std::ranges::any_of(c.verdicts, backlog_may_grow)) return true;
   if (has_only_broker_stats(c.snapshot, c.topic)) {
-    const bool is_recent = Duration{c.snapshot.at_ms - c.topic.internal_at_ms} < daily_cycle_length(thresholds);
+    const bool is_recent = Duration{c.snapshot.at_ms - c.topic.internal_stats_at_ms} < daily_cycle_length(thresholds);
     if (!is_recent || totals.stored[results::StorageCause::kRetention] == 0) return false;
     // Polls may skip evaluating a topic whose publish history is not recorded (see RowReuse). Always forecast such a
     // topic with its namespace, so that skipping does not change the result.

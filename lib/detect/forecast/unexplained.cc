@@ -229,8 +229,8 @@ std::vector<HourlyUsage> detrended_days(const UsageSeries& usage, Duration day) 
 
 }  // namespace
 
-void measure_unexplained(std::span<DiskForecast> disks, const history::TimeSeriesStore& store,
-                         const Thresholds& thresholds) {
+void measure_unexplained_growth(std::span<DiskForecast> disks, const history::TimeSeriesStore& store,
+                                const Thresholds& thresholds) {
   const auto topics = topic_history(store);
   const auto weights = weights_of(disks);
   const auto histories = usage_histories(disks, store);

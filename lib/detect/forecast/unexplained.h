@@ -17,8 +17,8 @@ namespace tidemark::detect {
 
 // Sets each disk's `unexplained_per_day`: its daily growth beyond that of the topics' data. Skips disks whose usage
 // history is shorter than two thirds of detect.disk_min_history.
-void measure_unexplained(std::span<results::DiskForecast> disks, const history::TimeSeriesStore& store,
-                         const Thresholds& thresholds);
+void measure_unexplained_growth(std::span<results::DiskForecast> disks, const history::TimeSeriesStore& store,
+                                const Thresholds& thresholds);
 
 // Returns the daily growth beyond the topics' data, averaged over the ledger disks, that has lasted for half of
 // detect.disk_window. Returns 0 if bookie overhead for new topic data, such as indexes, can account for it.
@@ -27,8 +27,8 @@ double lasting_unexplained_rate(std::span<const results::DiskForecast> disks, co
 
 // Returns, for each of forecast_days(), how much the daily fluctuation from open ledgers and compactions adds to the
 // disk's usage. Uses the median daily pattern of the last week. Higher peaks that occurred on only some days are
-// expected again within three days. The result is empty with less than two days of history. Call measure_unexplained()
-// first. `gained_bytes` is the topics' growth in Scenario::kJobsReturn.
+// expected again within three days. The result is empty with less than two days of history. Call
+// measure_unexplained_growth() first. `gained_bytes` is the topics' growth in Scenario::kJobsReturn.
 std::vector<double> daily_peaks(const results::DiskForecast& disk, std::span<const double> gained_bytes,
                                 const history::TimeSeriesStore& store, Duration day);
 

@@ -36,7 +36,7 @@ Generated find_generated(std::string_view name) {
   bool after_part = false;
   std::size_t star_end = 0;  // the length of the group up to its last wildcard
   for (std::size_t at = 0; at < name.size();) {
-    if (!is_word(name[at])) {
+    if (!is_token_char(name[at])) {
       found.group += glob_of_name(name.substr(at++, 1));
       continue;
     }

@@ -10,7 +10,7 @@
 namespace tidemark::detect {
 namespace {
 
-// A regular expression for a character that is_word() rejects.
+// A regular expression for a character that is_token_char() rejects.
 constexpr std::string_view kNonWord = R"([^[:alnum:]\x80-\xff])";
 
 // Matches an IPv4 address such as 10.0.13.7 or 10-0-13-7. Returns the match length, or 0.

@@ -12,7 +12,7 @@
 namespace tidemark::detect {
 
 inline bool is_letter(char c) { return is_upper(c) || is_lower(c) || static_cast<unsigned char>(c) >= 0x80; }
-inline bool is_word(char c) { return is_digit(c) || is_letter(c); }
+inline bool is_token_char(char c) { return is_digit(c) || is_letter(c); }
 inline bool is_hex(char c) { return is_digit(c) || (lower(c) >= 'a' && lower(c) <= 'f'); }
 
 template <bool (*test)(char)>
@@ -50,7 +50,7 @@ class NameScanner {
 
   std::string_view token() const {
     const auto text = rest();
-    return text.substr(0, static_cast<std::size_t>(std::ranges::find_if_not(text, is_word) - text.begin()));
+    return text.substr(0, static_cast<std::size_t>(std::ranges::find_if_not(text, is_token_char) - text.begin()));
   }
   // Skips `length` characters and one separator, and returns the token found there, or an empty string.
   std::string_view token_after(std::size_t length) const {
@@ -61,11 +61,11 @@ class NameScanner {
   std::string_view token_before() const {
     if (at_ < 2) return {};
     auto begin = at_ - 1;
-    while (begin > 0 && is_word(name_[begin - 1])) --begin;
+    while (begin > 0 && is_token_char(name_[begin - 1])) --begin;
     return name_.substr(begin, at_ - 1 - begin);
   }
 
-  bool ends_token(std::size_t length) const { return at_ + length <= name_.size() && !is_word(after(length)); }
+  bool ends_token(std::size_t length) const { return at_ + length <= name_.size() && !is_token_char(after(length)); }
   // True if, after `length` characters, the name ends or continues with a host or domain ("4711@host",
   // "web-0.web.svc").
   bool ends_name(std::size_t length) const {

@@ -20,41 +20,48 @@ namespace {
 // For use when brokers cannot report topic sizes: adds a note with the largest topics according to the bookies' ledger
 // list, or on how to enable that list. It is off by default, because listing can exhaust a small bookie's memory.
 void add_ledger_ranking(const model::Snapshot& snapshot, results::Evaluation& evaluation) {
-  auto& not_seen = evaluation.storage.not_seen;
+  auto& missing_data_notes = evaluation.storage.missing_data_notes;
   std::vector<std::string> topics;
-  topics.reserve(snapshot.largest_by_ledgers.size());
-  for (const auto& [topic, bytes] : snapshot.largest_by_ledgers) topics.push_back(topic + " " + format_bytes(bytes));
+  topics.reserve(snapshot.largest_topics_in_ledger_list.size());
+  for (const auto& [topic, bytes] : snapshot.largest_topics_in_ledger_list)
+    topics.push_back(topic + " " + format_bytes(bytes));
   const auto can_list = [](const auto& bookie) {
     return bookie.state() == model::BookieState::kReadOnly && bookie.capacity_bytes;
   };
   if (!topics.empty()) {
-    not_seen.push_back(
+    missing_data_notes.push_back(
         fmt::format("Largest topics by their closed ledgers on the bookies: {}.", fmt::join(topics, ", ")));
   } else if (std::ranges::any_of(snapshot.bookies, can_list)) {
-    not_seen.emplace_back("To rank the topics by the bookies' ledger list, add --set poll.ledger_list_interval=1h.");
+    missing_data_notes.emplace_back(
+        "To rank the topics by the bookies' ledger list, add --set poll.ledger_list_interval=1h.");
   }
 }
 
 void add_notes_on_unmeasured_topics(const model::Snapshot& snapshot, results::Evaluation& evaluation) {
   auto& storage = evaluation.storage;
-  auto& not_seen = storage.not_seen;
-  if (evaluation.outage) not_seen.push_back(evaluation.outage->cause);
-  if (storage.has_unread_lists) not_seen.emplace_back("Topics may be missing, because some could not be listed.");
+  auto& missing_data_notes = storage.missing_data_notes;
+  if (evaluation.outage) missing_data_notes.push_back(evaluation.outage->cause);
+  if (storage.has_unread_lists)
+    missing_data_notes.emplace_back("Topics may be missing, because some could not be listed.");
   if (const auto brokers = std::ranges::count_if(snapshot.brokers, &model::BrokerView::partial)) {
-    not_seen.push_back(fmt::format("Topic sizes may be missing or outdated: the statistics of {} of {} are incomplete.",
-                                   brokers, counted(snapshot.brokers.size(), "broker")));
+    missing_data_notes.push_back(
+        fmt::format("Topic sizes may be missing or outdated: the statistics of {} of {} are incomplete.", brokers,
+                    counted(snapshot.brokers.size(), "broker")));
   }
   const auto& topics = evaluation.totals().topics;
-  if (topics.pending > 0) not_seen.push_back(fmt::format("Not read yet: {}.", counted(topics.pending, "topic")));
-  if (const auto failed = storage.unmeasured_topics - topics.pending_size)
-    not_seen.push_back(fmt::format("The size of {} could not be read.", counted(failed, "topic")));
+  if (topics.pending > 0)
+    missing_data_notes.push_back(fmt::format("Not read yet: {}.", counted(topics.pending, "topic")));
+  if (const auto failed = storage.unmeasured_topics - topics.topics_awaiting_size)
+    missing_data_notes.push_back(fmt::format("The size of {} could not be read.", counted(failed, "topic")));
   if (storage.lacks_topics()) add_ledger_ranking(snapshot, evaluation);
-  not_seen.insert(not_seen.end(), snapshot.not_seen.begin(), snapshot.not_seen.end());
-  if (!snapshot.selection_note.empty()) not_seen.push_back(snapshot.selection_note);
+  missing_data_notes.insert(missing_data_notes.end(), snapshot.missing_data_notes.begin(),
+                            snapshot.missing_data_notes.end());
+  if (!snapshot.selection_note.empty()) missing_data_notes.push_back(snapshot.selection_note);
   if (storage.unmeasured_last_ledgers > 0) {
-    not_seen.push_back(fmt::format("The last ledger of {} is not counted: the stored metadata does not have its size.",
-                                   counted(storage.unmeasured_last_ledgers, "topic")));
-    storage.remainder_notes.push_back(not_seen.back());
+    missing_data_notes.push_back(
+        fmt::format("The last ledger of {} is not counted: the stored metadata does not have its size.",
+                    counted(storage.unmeasured_last_ledgers, "topic")));
+    storage.remainder_notes.push_back(missing_data_notes.back());
   }
 }
 
@@ -103,7 +110,7 @@ results::DiskUse disk_space(const model::Snapshot& snapshot) {
 
 results::DiskUse disk_use(const model::Snapshot& snapshot, const history::TimeSeriesStore& store,
                           results::Evaluation& evaluation) {
-  auto& not_seen = evaluation.storage.not_seen;
+  auto& missing_data_notes = evaluation.storage.missing_data_notes;
   const auto stopped = find_stopped_collectors(snapshot, evaluation);
   const auto uncounted = uncounted_live_bytes(snapshot, evaluation);
   auto disks = disk_space(snapshot);
@@ -125,10 +132,10 @@ results::DiskUse disk_use(const model::Snapshot& snapshot, const history::TimeSe
   const auto topic_bytes = disks.topic_bytes.at_least();
   if (!topic_bytes || evaluation.storage.lacks_topics()) return disks;
   if (bookies_without_deleted_size > 0 && capacity_of(snapshot) > 0) {
-    not_seen.push_back(fmt::format(
+    missing_data_notes.push_back(fmt::format(
         "The remainder includes any deleted data on {} of {}, because no garbage collection has measured it yet.",
         bookies_without_deleted_size, counted(snapshot.bookies.size(), "bookie")));
-    evaluation.storage.remainder_notes.push_back(not_seen.back());
+    evaluation.storage.remainder_notes.push_back(missing_data_notes.back());
   }
   const auto unexplained = disks.used_bytes - *topic_bytes - disks.deleted_bytes.value_or(0);
   const auto unreferenced = std::max<std::int64_t>(0, std::min(rounded(live), disks.used_bytes) - *topic_bytes);
@@ -146,26 +153,27 @@ results::DiskUse disk_use(const model::Snapshot& snapshot, const history::TimeSe
 void track_first_pass(history::TimeSeriesStore& store, results::Evaluation& evaluation) {
   constexpr std::string_view kEnded = "first pass ended";
   auto& storage = evaluation.storage;
-  storage.is_first_pass = evaluation.totals().topics.pending_size > 0 && store.find(kEnded) == nullptr;
+  storage.is_first_pass = evaluation.totals().topics.topics_awaiting_size > 0 && store.find(kEnded) == nullptr;
   if (!storage.is_first_pass && storage.stored.total() > 0) store.add(kEnded, evaluation.at_ms, 1, Duration{1});
 }
 
-void account_for_disks(const model::Snapshot& snapshot, const history::TimeSeriesStore& store,
-                       results::Evaluation& evaluation) {
+void break_down_disk_usage(const model::Snapshot& snapshot, const history::TimeSeriesStore& store,
+                           results::Evaluation& evaluation) {
   auto& storage = evaluation.storage;
   add_notes_on_unmeasured_topics(snapshot, evaluation);
   auto reason = why_not_comparable(snapshot, evaluation);
   const auto unsized = std::ranges::find_if(snapshot.bookies, [](const auto& one) { return one.capacity_bytes <= 0; });
   if (!reason && unsized != snapshot.bookies.end()) {
     reason = fmt::format("bookie {} reports no disk size; that needs httpServerEnabled=true", unsized->name);
-    storage.unsized_disks = disk_use(snapshot, store, evaluation);
+    storage.disks_of_unknown_size = disk_use(snapshot, store, evaluation);
   }
   if (!snapshot.scope.is_whole_cluster()) {
-    storage.not_seen.emplace_back("Used disk space is broken down only in the dashboards, which add up all instances.");
+    storage.missing_data_notes.emplace_back(
+        "Used disk space is broken down only in the dashboards, which add up all instances.");
     if (!reason) storage.shared_disks = disk_use(snapshot, store, evaluation);
   } else if (reason) {
     storage.why_no_disks = fmt::format("Used disk space is not broken down: {}.", *reason);
-    storage.not_seen.push_back(storage.why_no_disks);
+    storage.missing_data_notes.push_back(storage.why_no_disks);
   } else {
     storage.disks = disk_use(snapshot, store, evaluation);
   }

@@ -13,7 +13,7 @@ void track_first_pass(history::TimeSeriesStore& store, results::Evaluation& eval
 
 // Splits the bookies' used disk space into topic data, deleted data and the rest, and notes what could not be measured.
 // Writes to `evaluation.storage`. All topics must have been evaluated. Thread-safe for distinct evaluations.
-void account_for_disks(const model::Snapshot& snapshot, const history::TimeSeriesStore& store,
-                       results::Evaluation& evaluation);
+void break_down_disk_usage(const model::Snapshot& snapshot, const history::TimeSeriesStore& store,
+                           results::Evaluation& evaluation);
 
 }  // namespace tidemark::detect

@@ -87,7 +87,7 @@ void assign_causes_from_ledgers(const EvaluatedTopic& c, const BytesAroundPositi
 // True if the ledger list and the cursor positions are at least as new as the topic's size and backlog size.
 bool has_current_ledgers(const model::TopicView& topic) {
   if (topic.loaded == model::Loaded::kNo || !topic.total_bytes) return true;
-  if (topic.internal_at_ms >= std::max(topic.broker_stats_at_ms, topic.stats_at_ms)) return true;
+  if (topic.internal_stats_at_ms >= std::max(topic.broker_stats_at_ms, topic.stats_at_ms)) return true;
   return topic.total_bytes == topic.ledgers.sums().bytes &&
          std::ranges::none_of(topic.cursors, &model::CursorView::position_outdated);
 }
@@ -97,12 +97,12 @@ bool has_compactor(const model::TopicView& topic) { return model::find_cursor(to
 // Returns the size of the compacted ledger, which only internalStats reports. Without that response, uses the last
 // known size, unless the compaction cursor is gone: the ledger is deleted with that cursor.
 std::int64_t compacted_size(const EvaluatedTopic& c) {
-  if (c.topic.internal_at_ms != 0) return c.topic.compacted_bytes;
-  return c.topic.info_at_ms == 0 || has_compactor(c.topic) ? c.last_size.compacted_bytes : 0;
+  if (c.topic.internal_stats_at_ms != 0) return c.topic.compacted_bytes;
+  return c.topic.internal_info_at_ms == 0 || has_compactor(c.topic) ? c.last_size.compacted_bytes : 0;
 }
 
 bool awaits_compacted_size(const EvaluatedTopic& c) {
-  return c.topic.pending && c.topic.loaded == model::Loaded::kYes && c.topic.internal_at_ms == 0 &&
+  return c.topic.pending && c.topic.loaded == model::Loaded::kYes && c.topic.internal_stats_at_ms == 0 &&
          has_compactor(c.topic) && c.last_size.compacted_bytes == 0;
 }
 

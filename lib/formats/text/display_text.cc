@@ -36,7 +36,7 @@ std::size_t suffix_offset(std::string_view text, std::size_t width) {
 
 }  // namespace
 
-std::string shell_word(std::string_view word) {
+std::string quote_for_shell(std::string_view word) {
   const auto is_plain = [](char c) {
     return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
            std::string_view("-_./:=,+").find(c) != std::string_view::npos;

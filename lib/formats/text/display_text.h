@@ -8,7 +8,7 @@
 namespace tidemark::formats {
 
 // Quotes `word` for a POSIX shell if necessary, and escapes unprintable characters.
-std::string shell_word(std::string_view word);
+std::string quote_for_shell(std::string_view word);
 
 // Returns the width of `text` in terminal columns.
 std::size_t columns(std::string_view text);

@@ -122,7 +122,7 @@ std::string escape_json(std::string_view json) {
   return escape_unprintable_except(json, U"\n\t\r", append_json_escaped);
 }
 
-std::string one_line(std::string_view text) {
+std::string escape_for_log(std::string_view text) {
   constexpr std::size_t kMaxBytes = 1000;
   return escape_unprintable(text.substr(0, kMaxBytes)) + (text.size() > kMaxBytes ? "..." : "");
 }

@@ -11,7 +11,7 @@ namespace tidemark::formats {
 std::string escape_unprintable(std::string_view text);
 
 // Like escape_unprintable(), but truncates to 1,000 bytes first. Use it to log text from a remote server.
-std::string one_line(std::string_view text);
+std::string escape_for_log(std::string_view text);
 // Like escape_unprintable(), but keeps line feeds and tabs.
 std::string escape_lines(std::string_view text);
 // Replaces control and invisible characters in a JSON document with \uXXXX escapes, so that it is safe to display and

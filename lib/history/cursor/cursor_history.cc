@@ -27,13 +27,13 @@ void CursorHistory::observe(const Observation& seen, const HistoryOptions& optio
   if (lifetime.was_replaced_by(cursor)) *this = history_after_recreation(*this, cursor);
   const bool has_new_creation_date = lifetime.observe(seen);
 
-  const auto visit = consumers.observe(seen, coverage.first_check_ms);
-  const auto move = position.observe(seen, {has_consumer(cursor) || visit.has_new_request, coverage.use_end_ms});
+  const auto visit = consumers.observe(seen, coverage.first_position_check_ms);
+  const auto move = position.observe(seen, {has_consumer(cursor) || visit.has_new_flow_request, coverage.use_end_ms});
   const auto reset = cursor_ledger.observe(seen, move);
   dispatch.observe(seen);
   backlog.observe(seen, move.entries != 0, options.lag_window);
 
-  auto use = later_use({visit.present_ms, visit.present_ms}, later_use(move.use, reset));
+  auto use = later_use({visit.consumer_present_ms, visit.consumer_present_ms}, later_use(move.use, reset));
   if (use.latest) {
     const auto connected_ms = has_consumer(cursor) ? cursor.connected_since_ms : std::nullopt;
     const auto dated_ms = move.is_dated ? use.earliest : use.latest;
@@ -51,11 +51,12 @@ void CursorHistory::observe(const Observation& seen, const HistoryOptions& optio
 SourcedInactivity CursorHistory::inactivity(const BacklogStart& backlog_start) const {
   if (!lifetime.seen_ms) return {};
   const auto now = *lifetime.seen_ms;
-  const auto unchecked_ms = consumers.is_connected() ? now : later_of(coverage.check_ms, coverage.use_end_ms);
+  const auto unchecked_ms =
+      consumers.is_connected() ? now : later_of(coverage.last_position_check_ms, coverage.use_end_ms);
   auto current = evidence;
   current.add({.quiet = {{unchecked_ms, now, Certainty::kLikely},
                          {not_before(unchecked_ms, coverage.gap_end_ms), now, Certainty::kProven}}},
-              kPollsId, now);
+              kPollsSourceId, now);
   return current.inactivity(now, not_after(backlog_start.estimate(), backlog.began_ms));
 }
 

@@ -39,7 +39,7 @@ void ExportedCursors::shift(Duration by) {
 }
 
 TimeMs cursors_listed_ms(const model::TopicView& topic) {
-  return std::max({topic.broker_stats_at_ms, topic.stats_at_ms, topic.internal_at_ms, topic.info_at_ms});
+  return std::max({topic.broker_stats_at_ms, topic.stats_at_ms, topic.internal_stats_at_ms, topic.internal_info_at_ms});
 }
 
 void ExportedCursors::retain_monitored(model::TopicSource& monitored, TimeMs now) {
@@ -52,7 +52,7 @@ void ExportedCursors::retain_monitored(model::TopicSource& monitored, TimeMs now
     auto& [queried_ms, cursors, taken_over_ms] = known->second;
     if (topic->loaded != model::Loaded::kUnknown) taken_over_ms = taken_over_ms.or_else(now);
     const auto listed_ms = cursors_listed_ms(*topic);
-    const auto monitored_ms = std::max({queried_ms, listed_ms, topic->absent_at_ms});
+    const auto monitored_ms = std::max({queried_ms, listed_ms, topic->confirmed_unloaded_ms});
     if (now - monitored_ms > kMaxMonitoringGap.count()) continue;
     // Drop samples of deleted cursors: a later cursor with the same name is a different subscription.
     if (listed_ms != 0)

@@ -24,7 +24,7 @@ void LegacyCursors::pass_on(Observation& scalable, ConsumerHistory& consumers) c
   // Copy the inactivity only if the subscription exists solely on the migrated partitions. Otherwise a client may have
   // used it on a segment that was created after the migration.
   if (!scalable.topic.has_unseen_segments && segments == scalable.cursor.segments.size())
-    scalable.on_legacy_segments = inactivity;
+    scalable.inactivity_on_legacy_segments = inactivity;
 }
 
 }  // namespace tidemark::history

@@ -25,7 +25,7 @@ bool last_advance_may_be_expiry(const model::CursorView& cursor) {
 bool is_advanced_only_by_ttl(const Observation& seen) {
   constexpr Duration kMaxPublishPause = std::chrono::days{3};  // producers may pause for a long weekend
   const auto& cursor = seen.cursor;
-  if (!last_advance_may_be_expiry(cursor) || !has_matching_stats(cursor) || seen.is_unloaded()) return false;
+  if (!last_advance_may_be_expiry(cursor) || !stats_as_recent_as_position(cursor) || seen.is_unloaded()) return false;
   const auto backlog_ms = backlog_start(seen.topic, cursor).latest;
   if (!backlog_ms || has_consumer(cursor) || is_after(cursor.flow_ms, backlog_ms)) return false;
   const auto read = model::with_bounded_entry(cursor.read_position.value_or(*cursor.mark_delete));
@@ -93,7 +93,7 @@ BacklogStart backlog_start(const model::TopicView& topic, const model::CursorVie
   auto opened = previous_ledger_close(topic.ledgers, {ledger->id, 0});
   if (topic.ledger_open && ledger == &topic.ledgers.list().back())
     opened = opened.or_else(topic.last_ledger_created_ms);
-  const auto published = has_matching_stats(cursor) ? cursor.earliest_publish_ms : std::nullopt;
+  const auto published = stats_as_recent_as_position(cursor) ? cursor.earliest_publish_ms : std::nullopt;
   // The publish time comes from the producer's clock, so clamp it to the time during which the ledger was open.
   const auto existed = not_before(clean_unload_ms(topic, cursor).or_else(published), opened);
   return {opened, earlier_of(existed, ledger->closed_ms)};

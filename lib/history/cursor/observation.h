@@ -33,16 +33,16 @@ struct Observation {
   std::span<const ExportedCursorValues> exports = {};
   OptionalTime taken_over_ms = {};  // when this instance began to monitor the topic; see ExportedTopic
   // The cursor's inactivity according to the brokers' metrics in Prometheus.
-  model::Inactivity by_broker_metrics = {};
+  model::Inactivity inactivity_from_broker_metrics = {};
   // For a scalable topic: the subscription's inactivity on the partitions that the topic was migrated from.
-  model::Inactivity on_legacy_segments = {};
+  model::Inactivity inactivity_on_legacy_segments = {};
 
   bool is_unloaded() const { return topic.loaded == model::Loaded::kNo; }
   // True if the topic is unloaded and its metadata was read after the unload.
-  bool was_read_after_unload() const { return is_unloaded() && topic.read_since_absent; }
+  bool was_read_after_unload() const { return is_unloaded() && topic.positions_read_since_unload; }
   // True if the topic is unloaded but was not closed cleanly, as after a broker crash. The cursor's exact position is
   // then stored only in its cursor ledger, which the admin API does not show.
-  bool has_crashed() const { return was_read_after_unload() && cursor.cursor_ledger != -1; }
+  bool was_closed_uncleanly() const { return was_read_after_unload() && cursor.cursor_ledger != -1; }
 };
 
 // Converts a response time from a TopicView or CursorView, where 0 means "no response", to an optional.
@@ -57,7 +57,9 @@ inline bool has_exact_position(const model::CursorView& cursor) {
 }
 // True if the topic stats were read no earlier than the cursor's position. Only then do the activity timestamps in the
 // stats include the move to that position.
-inline bool has_matching_stats(const model::CursorView& cursor) { return cursor.stats_at_ms >= cursor.position_at_ms; }
+inline bool stats_as_recent_as_position(const model::CursorView& cursor) {
+  return cursor.stats_at_ms >= cursor.position_at_ms;
+}
 
 // True if the cursor's last advance happened within a second of its last message expiry.
 bool last_advance_was_expiry(const model::CursorView& cursor);

@@ -38,9 +38,10 @@ Use reported_use(const CursorHistory& history, OptionalTime earliest, OptionalTi
 }
 
 Facts use_before_polls(const CursorHistory& history, OptionalTime used_ms) {
-  const auto first_check_ms = history.coverage.first_check_ms;
-  if (!used_ms || is_after(used_ms, first_check_ms + kClockError)) return {.possible_use_ms = used_ms};
-  return {.uses = {reported_use(history, not_after(used_ms, first_check_ms), first_check_ms, kMaxClockSkew)}};
+  const auto first_position_check_ms = history.coverage.first_position_check_ms;
+  if (!used_ms || is_after(used_ms, first_position_check_ms + kClockError)) return {.possible_use_ms = used_ms};
+  return {.uses = {reported_use(history, not_after(used_ms, first_position_check_ms), first_position_check_ms,
+                                kMaxClockSkew)}};
 }
 
 // A write to the cursor ledger suggests a reset only if neither the TTL nor the backlog quota has moved the cursor. The

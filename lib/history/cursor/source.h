@@ -32,7 +32,7 @@ struct Source {
 };
 
 // IDs and names of the sources of evidence that are needed outside their own files.
-inline constexpr SourceId kPollsId = 0;
+inline constexpr SourceId kPollsSourceId = 0;
 inline constexpr std::string_view kObserved = "observed";
 inline constexpr SourceId kStoredMetadataId = 10;
 

@@ -56,7 +56,7 @@ void Packer::next_text(std::string_view text) {
   reserve();
 }
 
-void Packer::similar_text(const std::string& value) {
+void Packer::prefix_compressed_text(const std::string& value) {
   if (!presence(!value.empty())) return;
   const auto shared = static_cast<std::size_t>(std::ranges::mismatch(value, last_text_).in1 - value.begin());
   varint(shared);
@@ -93,7 +93,7 @@ std::string_view Unpacker::text() {
   return text;
 }
 
-void Unpacker::similar_text(std::string& value) {
+void Unpacker::prefix_compressed_text(std::string& value) {
   if (!presence()) return;
   const auto shared = varint();
   if (shared > last_text_.size()) return fail();

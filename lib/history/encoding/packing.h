@@ -35,14 +35,14 @@ inline std::int64_t zigzag_decode(std::uint64_t value) {
 }
 
 // The encoded value of a timestamp that equals the poll time. All other timestamps are encoded as differences.
-constexpr std::uint64_t kPollCode = 1;
+constexpr std::uint64_t kPollTimeCode = 1;
 // Returns the value that the poll time would have if it were encoded as its difference from `last`.
 inline std::uint64_t poll_code(TimeMs poll_ms, TimeMs last) { return zigzag_encode(wrapping_add(poll_ms, -1, last)); }
-// Exchanges the values kPollCode and `poll_time_code`, and returns any other `code` unchanged. This gives kPollCode to
-// the poll time without colliding with another timestamp. Applying the function twice restores `code`.
+// Exchanges the values kPollTimeCode and `poll_time_code`, and returns any other `code` unchanged. This gives
+// kPollTimeCode to the poll time without colliding with another timestamp. Applying the function twice restores `code`.
 inline std::uint64_t swap_poll_code(std::uint64_t code, std::uint64_t poll_time_code) {
-  if (code == kPollCode) return poll_time_code;
-  return code == poll_time_code ? kPollCode : code;
+  if (code == kPollTimeCode) return poll_time_code;
+  return code == poll_time_code ? kPollTimeCode : code;
 }
 
 // Marks which fields an encoded record contains: one bit per field, starting at the least significant bit.
@@ -115,9 +115,9 @@ class Packer {
   }
   // Writes `value` unless it is empty, omitting the prefix that it shares with the string of the previous call. That
   // string must still be alive.
-  void similar_text(const std::string& value);
+  void prefix_compressed_text(const std::string& value);
   // Makes the encoding of all later timestamps independent of the earlier ones.
-  void restart_times() {
+  void reset_time_base() {
     presence(true);
     last_time_ = kTimeBase;
   }
@@ -238,8 +238,8 @@ class Unpacker {
     if (presence()) value = next_position();
   }
   // Reads a string that was stored without the prefix that it shares with the previous string.
-  void similar_text(std::string& value);
-  void restart_times() {
+  void prefix_compressed_text(std::string& value);
+  void reset_time_base() {
     if (presence()) last_time_ = kTimeBase;
   }
   template <class Part>

@@ -36,7 +36,7 @@ void PackedTopic::mark(Saved saved) {
   std::memcpy(buffer_.get(), &changed, sizeof changed);
 }
 
-void PackedTopic::seen_again(TimeMs now) {
+void PackedTopic::mark_seen_unchanged(TimeMs now) {
   auto changed = head();
   changed.seen_ms = now;
   std::memcpy(buffer_.get(), &changed, sizeof changed);

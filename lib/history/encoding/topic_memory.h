@@ -50,7 +50,7 @@ class PackedTopic {
   Saved saved() const { return head().saved; }
   void mark(Saved saved);
   // Marks the topic as present and unchanged in the poll at `now`.
-  void seen_again(TimeMs now);
+  void mark_seen_unchanged(TimeMs now);
 
   // Which part of the encoded history was changed by packing. A timestamp that only advances with the poll time is not
   // a change.

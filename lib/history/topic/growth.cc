@@ -60,7 +60,7 @@ void Growth::observe(const model::TopicView& topic, Duration window, Duration ma
   if (!topic.total_bytes || !topic.bytes_in || at <= newest_.at) return;
   const Sample now{at, *topic.total_bytes, max_published_bytes(topic)};
   if (now.total < newest_.total && may_be_outdated(topic)) return;
-  const bool read = at - topic.internal_at_ms <= max_gap.count();
+  const bool read = at - topic.internal_stats_at_ms <= max_gap.count();
   const bool continuous = at - newest_.at <= max_gap.count() || (read && loaded_since(topic, newest_.at));
   const bool comparable = continuous && topic.epoch == epoch_ && now.published >= newest_.published;
   const bool restart = now.total < newest_.total || (!comparable && !unexplained(window));

@@ -26,8 +26,8 @@ void TopicHistory::observe(const model::TopicView& topic, Duration growth_window
 void TopicHistory::observe_producers(const model::TopicView& topic) {
   if (topic.loaded == model::Loaded::kNo) {
     // An unloaded topic has no producers.
-    if (topic.absent_at_ms <= producers_read_ms_) return;
-    producers_read_ms_ = topic.absent_at_ms;
+    if (topic.confirmed_unloaded_ms <= producers_read_ms_) return;
+    producers_read_ms_ = topic.confirmed_unloaded_ms;
     if (!no_producer_since_ms_) no_producer_since_ms_ = producers_read_ms_;
     return;
   }
@@ -48,7 +48,7 @@ void TopicHistory::observe_producers(const model::TopicView& topic) {
 
 void TopicHistory::observe_ledgers(const model::TopicView& topic) {
   const auto& list = topic.ledgers.list();
-  const auto at = topic.loaded == model::Loaded::kNo ? topic.info_at_ms : topic.internal_at_ms;
+  const auto at = topic.loaded == model::Loaded::kNo ? topic.internal_info_at_ms : topic.internal_stats_at_ms;
   if (list.empty() || at <= ledgers_read_ms_) return;
   std::vector<std::pair<std::int64_t, TimeMs>> closings;
   for (const auto& ledger : list) {

@@ -91,7 +91,7 @@ class TopicHistory {
     archive.number(last_size.compacted_bytes);
     // Make the timestamps of the following cursor records independent of this record. PackedTopic can then replace this
     // record without encoding the cursors again.
-    archive.restart_times();
+    archive.reset_time_base();
   }
 
  private:

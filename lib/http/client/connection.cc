@@ -83,7 +83,7 @@ asio::awaitable<Result<void>> Connection::connect_to(std::string address, std::u
 asio::awaitable<Result<void>> Connection::handshake(TlsContext tls, Deadline deadline) {
   auto& stream = *stream_;
   auto* session = stream.enable_tls(*tls->context);
-  if (auto set = expect_host(session, origin_.host, tls->options); !set) co_return set;
+  if (auto set = set_expected_host(session, origin_.host, tls->options); !set) co_return set;
   stream.expires_at(deadline);
   const auto ec = co_await stream.handshake(Stream::Role::kClient);
   if (!ec) co_return Result<void>{};

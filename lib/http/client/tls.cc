@@ -86,7 +86,7 @@ Result<TlsContext> make_tls_context(const TlsOptions& options) {
   return std::make_shared<const ClientTls>(ClientTls{std::move(context), options});
 }
 
-Result<void> expect_host(ssl_st* session, const std::string& host, const TlsOptions& options) {
+Result<void> set_expected_host(ssl_st* session, const std::string& host, const TlsOptions& options) {
   const bool address = is_ip_literal(host);
   // RFC 6066 forbids IP addresses in SNI. SSL_ctrl is called directly because OpenSSL's macro uses a C-style cast.
   if (!address && SSL_ctrl(session, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name,

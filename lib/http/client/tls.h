@@ -22,7 +22,7 @@ using TlsContext = std::shared_ptr<const ClientTls>;
 Result<TlsContext> make_tls_context(const TlsOptions& options);
 
 // Sets the host name for SNI and certificate verification. Call before the handshake.
-Result<void> expect_host(ssl_st* session, const std::string& host, const TlsOptions& options);
+Result<void> set_expected_host(ssl_st* session, const std::string& host, const TlsOptions& options);
 
 // Returns a kTls error that explains a failed handshake and suggests a fix.
 Error explain_handshake(ssl_st* session, const std::string& host, const TlsOptions& options,

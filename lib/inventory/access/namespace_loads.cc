@@ -75,7 +75,7 @@ std::vector<std::string> NamespaceLoads::pending_preloads(const std::string& ns)
   return topics;
 }
 
-bool NamespaceLoads::preloaded_no_policies(const std::string& ns) const {
+bool NamespaceLoads::is_change_events_empty(const std::string& ns) const {
   const auto& events = find(ns).events;
   return !events.empty() && std::ranges::all_of(events, [&](const auto& item) {
     return item.second.poll_ms == now_ && item.second.empty;

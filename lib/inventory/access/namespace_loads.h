@@ -36,9 +36,11 @@ class NamespaceLoads {
   // The namespace's __change_events topic, or its first partition. Empty if the namespace has none.
   std::string change_events_topic(const std::string& ns) const;
   // Whether the internal-info of change_events_topic() has been requested in this poll.
-  bool has_requested_events(const std::string& ns) const { return find(ns).change_events_requested_ms == now_; }
-  void on_events_requested(const std::string& ns) { namespaces_[ns].change_events_requested_ms = now_; }
-  void on_events_postponed(const std::string& ns) { namespaces_[ns].change_events_requested_ms = 0; }
+  bool has_requested_change_events_info(const std::string& ns) const {
+    return find(ns).change_events_requested_ms == now_;
+  }
+  void on_change_events_info_requested(const std::string& ns) { namespaces_[ns].change_events_requested_ms = now_; }
+  void on_change_events_info_postponed(const std::string& ns) { namespaces_[ns].change_events_requested_ms = 0; }
   // Whether no topic of the namespace is loaded. Pass `per_topic` if broker stats are unavailable; the answer is then
   // inferred from the metadata of the namespace's __change_events topic.
   bool is_unloaded(const std::string& ns, bool per_topic) const;
@@ -55,7 +57,7 @@ class NamespaceLoads {
   bool on_preload(const model::Exchange& exchange, const pulsar::Route& route, TimeMs sent_ms);
   // Whether this poll found __change_events empty, which means that the namespace has no topic policies. Policy
   // requests should then be skipped, because they can make another broker acquire a bundle and open a reader.
-  bool preloaded_no_policies(const std::string& ns) const;
+  bool is_change_events_empty(const std::string& ns) const;
   // Whether an internalStats request for __change_events failed in this poll, so that its bundle may still have no
   // owner.
   bool preload_failed(const std::string& ns) const { return find(ns).preload_failed_ms == now_; }

@@ -24,9 +24,9 @@ void add_saturating(std::optional<std::int64_t>& sum, std::int64_t value) {
 
 // Returns the last time at which the segment's consumers were known.
 TimeMs consumers_known_at_ms(const SegmentView& part) {
-  if (!part.view) return part.absent_at_ms;
+  if (!part.view) return part.confirmed_unloaded_ms;
   const auto& view = *part.view;
-  return view.loaded == Loaded::kNo ? view.absent_at_ms : std::max(view.broker_stats_at_ms, view.stats_at_ms);
+  return view.loaded == Loaded::kNo ? view.confirmed_unloaded_ms : std::max(view.broker_stats_at_ms, view.stats_at_ms);
 }
 
 bool should_merge_cursor(const TopicView& segment, const CursorView& cursor) {
@@ -132,11 +132,12 @@ TopicView merge_segments(const std::string& name, std::span<const SegmentView> s
   }
   if (at_ms != 0) topic.loaded = any_loaded ? Loaded::kYes : Loaded::kNo;
   topic.broker_stats_at_ms = at_ms;
-  if (!any_loaded) topic.absent_at_ms = at_ms;
+  if (!any_loaded) topic.confirmed_unloaded_ms = at_ms;
   for (auto& [cursor_name, cursor] : cursors) {
     if (cursor.consumers == 0) cursor.consumers_at_ms = at_ms;
     cursor.backlog_at_ms = at_ms;
-    cursor.lacks_segments = segments.back().view && cursor.segments.back().segment != segments.back().segment.id;
+    cursor.missing_on_newest_segment =
+        segments.back().view && cursor.segments.back().segment != segments.back().segment.id;
     topic.cursors.push_back(std::move(cursor));
   }
   return topic;

@@ -231,7 +231,7 @@ std::shared_ptr<const model::TopicView> ScalableTopics::view(std::string_view na
     // A new segment takes up to one stats period to appear in the broker stats.
     const bool settled = segment.created_ms && Duration{now_ + offset_ms - *segment.created_ms} > context.stats_period;
     const bool loaded = topic.entries.contains(segment.id) || is_loaded_in_this_poll(cache_.find(segment.legacy_topic));
-    if (context.broker_stats_complete && settled && !loaded) part.absent_at_ms = now_;
+    if (context.broker_stats_complete && settled && !loaded) part.confirmed_unloaded_ms = now_;
   }
   // If the list of segments could not be read, add a placeholder for the segments that may be missing. It counts as
   // having no consumers only if every broker has returned its stats.
@@ -240,7 +240,7 @@ std::shared_ptr<const model::TopicView> ScalableTopics::view(std::string_view na
   auto view = merge_segments(key, parts);
   view.has_unseen_segments = view.has_unseen_segments || parts.empty();
   view.listed = static_cast<bool>(topic.layout);
-  view.info_at_ms = topic.layout ? topic.layout_ms : 0;
+  view.internal_info_at_ms = topic.layout ? topic.layout_ms : 0;
   view.metadata_created_ms = newest_created_ms;
   if (!view.has_unseen_segments) topic.restored_cursors.clear();
   std::erase_if(topic.restored_cursors, [&](const auto& cursor) { return model::find_cursor(view, cursor); });

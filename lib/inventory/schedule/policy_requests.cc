@@ -113,7 +113,7 @@ void PolicyRequests::forget_policies_of(const std::string& topic) {
     requested_ms_.erase(request_key(topic, purpose));
 }
 
-bool PolicyRequests::can_skip_namespace(const std::string& ns) const {
+bool PolicyRequests::can_skip_topic_policies_in(const std::string& ns) const {
   // Topic policies must be requested if the namespace policies or the broker defaults are unknown; a tenant admin
   // cannot read the defaults. Only a request with applied=true then shows the effective values.
   const auto& namespaces = state_.topology.namespaces();
@@ -124,7 +124,7 @@ bool PolicyRequests::can_skip_namespace(const std::string& ns) const {
   // to request.
   const auto log_name = "persistent://" + ns + "/__change_events";
   const auto logs = state_.topics.with_partitions(log_name);
-  return state_.namespace_loads.preloaded_no_policies(ns) ||
+  return state_.namespace_loads.is_change_events_empty(ns) ||
          (logs.size() == 1 && logs[0]->name == log_name && is_proven_empty(*logs[0], state_.now));
 }
 
@@ -135,7 +135,7 @@ bool PolicyRequests::should_request(const model::TopicName& name, bool loaded) {
   // A sidecar skips partitions. It contacts only its own broker, but the policy request is redirected to the broker
   // that owns the partitioned topic's name.
   if (name.partition && !state_.options.scope.discovers_topology()) return false;
-  if (can_skip_namespace(std::string(name.ns))) {
+  if (can_skip_topic_policies_in(std::string(name.ns))) {
     forget_policies_of(std::string(name.parent));
     return false;
   }
@@ -156,7 +156,7 @@ void PolicyRequests::queue_backlog_age(TopicCacheEntry& entry, pulsar::Endpoint 
   entry.mutable_rare().backlog_age_read_ms = now;
   const bool from_owner = after == pulsar::Endpoint::kStats;
   queue_request({pulsar::topic_route(pulsar::Endpoint::kStats, entry.name), model::Target::kBroker,
-                 from_owner ? broker : entry.owner.get(), pulsar::stats_with_earliest_path(entry.name)},
+                 from_owner ? broker : entry.owner.get(), pulsar::stats_with_backlog_age_path(entry.name)},
                 from_owner);
 }
 
@@ -231,7 +231,7 @@ void PolicyRequests::queue_after(const pulsar::Route& route, const std::string& 
     queue(Endpoint::kTopicTtl, RequestKind::kTtl);
 }
 
-std::vector<Request> PolicyRequests::take_for(const std::string& broker) {
+std::vector<Request> PolicyRequests::take_for_broker(const std::string& broker) {
   return std::exchange(requests_by_broker_[broker], {});
 }
 

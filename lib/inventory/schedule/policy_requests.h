@@ -28,13 +28,13 @@ class PolicyRequests {
   void queue_after(const pulsar::Route& route, const std::string& broker);
 
   // Removes and returns the queued policy requests that must be sent to `broker`.
-  std::vector<Request> take_for(const std::string& broker);
+  std::vector<Request> take_for_broker(const std::string& broker);
   // Removes and returns the next request whose owning broker is unknown. Requires queued_for_any_broker() > 0.
   Request take_for_any_broker();
   std::size_t queued_for_any_broker() const { return requests_for_any_broker_.size(); }
 
   // Whether this poll's responses show that a request for a topic policy in `ns` would return nothing new.
-  bool can_skip_namespace(const std::string& ns) const;
+  bool can_skip_topic_policies_in(const std::string& ns) const;
 
  private:
   enum class RequestKind : std::uint8_t { kRetention, kTtl, kInactivity, kPersistence, kQuota, kRetry };

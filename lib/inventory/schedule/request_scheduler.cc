@@ -50,7 +50,7 @@ const char* queue_reason(const TopicCacheEntry& entry) {
   return entry.schedule.due_ms == 0 ? "healthy_sample" : "ledger_scan";
 }
 
-TopicCacheEntry& dequeue(std::deque<TopicCacheEntry*>& queue, FirstReads::Kind kind) {
+TopicCacheEntry& dequeue(std::deque<TopicCacheEntry*>& queue, FirstReadTracker::Kind kind) {
   auto& entry = *queue.front();
   queue.pop_front();
   entry.first_reads.on_dequeued(kind);
@@ -160,7 +160,7 @@ void RequestScheduler::rebuild_queues() {
         partition_count_queue_.push_back(std::move(topic));
     }
   }
-  queue_ledger_references();
+  queue_ledger_scan_requests();
 }
 
 void RequestScheduler::queue_due_inspections() {
@@ -171,14 +171,14 @@ void RequestScheduler::queue_due_inspections() {
     // A stats request loads an unloaded topic, so queue only topics that a broker reported as loaded in this poll.
     if ((due || unread) && entry->broker_stats.at_ms == state_.now) {
       inspection_queues_[entry->owner].push_back(entry);
-      entry->first_reads.on_queued(FirstReads::kInspection);
+      entry->first_reads.on_queued(FirstReadTracker::kInspection);
       if (!entry->schedule.forced && entry->schedule.reason != InspectionReason::kAnomaly) ++scheduled_reads_;
     }
     const bool unloaded = entry->missing_since_ms && entry->listed_ms != 0;
     if (state_.options.load_topics && unloaded && entry->schedule.requested_ms == 0) {
       // An unloaded topic has no known owner. Any broker accepts the request and redirects it.
       inspection_queues_[brokers[std::hash<std::string>{}(entry->name) % brokers.size()]].push_back(entry);
-      entry->first_reads.on_queued(FirstReads::kInspection);
+      entry->first_reads.on_queued(FirstReadTracker::kInspection);
     }
   }
   // Read system topics first: if __change_events is empty, its namespace needs no topic policy requests.
@@ -252,7 +252,7 @@ std::vector<TopicCacheEntry*> RequestScheduler::queue_internal_info_requests() {
     const auto& schedule = entry->rare().info_schedule;
     // Read an unloaded topic rarely (daily by default) once a topic list has confirmed that it still exists. Until
     // then, read it more often, because only internal-info can show that it was deleted.
-    const bool is_settled = entry->missing_since_ms && state_.topics.has_current_list(*entry);
+    const bool is_settled = entry->missing_since_ms && state_.topics.has_list_since_unload(*entry);
     const auto interval =
         std::min(schedule.interval, is_settled ? intervals.of(*entry).unloaded : intervals.of(*entry).info);
     const bool expired = state_.now - schedule.requested_ms >= interval.count();
@@ -273,7 +273,7 @@ std::vector<TopicCacheEntry*> RequestScheduler::queue_internal_info_requests() {
   });
   for (auto* entry : alternate_loaded_and_unloaded(due)) {
     internal_info_queues_[internal_info_server(entry->ns, entry->name)].push_back(entry);
-    entry->first_reads.on_queued(FirstReads::kInfo);
+    entry->first_reads.on_queued(FirstReadTracker::kInfo);
   }
   const auto is_daily = [&](const auto* entry) {
     return Duration{state_.now - entry->rare().info_schedule.requested_ms} >= intervals.of(*entry).unloaded;
@@ -282,7 +282,7 @@ std::vector<TopicCacheEntry*> RequestScheduler::queue_internal_info_requests() {
   return due;
 }
 
-void RequestScheduler::queue_ledger_references() {
+void RequestScheduler::queue_ledger_scan_requests() {
   if (!state_.ledger_scan.has_list()) return;
   auto& pending = state_.ledger_scan.pending();
   std::set<std::string_view> queued(ledger_scan_info_queue_.begin(), ledger_scan_info_queue_.end());
@@ -321,10 +321,10 @@ bool RequestScheduler::ttl_needs_backlog_age(const TopicCacheEntry& entry) const
 }
 
 std::vector<Request> RequestScheduler::next_inspection(const std::string& broker) {
-  if (auto policies = policies_.take_for(broker); !policies.empty()) return policies;
+  if (auto policies = policies_.take_for_broker(broker); !policies.empty()) return policies;
   auto& queue = inspection_queues_[broker];
   if (queue.empty() || is_paused(broker)) return {};
-  const auto& entry = dequeue(queue, FirstReads::kInspection);
+  const auto& entry = dequeue(queue, FirstReadTracker::kInspection);
   log_inspection(entry.name, queue_reason(entry));
   return inspection_requests_for(entry, broker);
 }
@@ -347,10 +347,10 @@ bool RequestScheduler::should_send(const Request& request) const {
   const bool per_topic = state_.access.is_per_topic();
   const auto& loads = state_.namespace_loads;
   const bool skips = state_.options.skip_unloaded_namespaces || loads.preload_failed(request.ns);
-  // Request the internal-info of __change_events only once per poll. events_request_before() may already have returned
-  // that request.
+  // Request the internal-info of __change_events only once per poll. change_events_request_before() may already have
+  // returned that request.
   if (request.endpoint == Endpoint::kInternalInfo && request.topic == loads.change_events_topic(request.ns))
-    return !loads.has_requested_events(request.ns);
+    return !loads.has_requested_change_events_info(request.ns);
   if (skips && loads.is_unloaded(request.ns, per_topic || reaches_only_some_brokers(state_))) return false;
   const bool loads_topic = request.endpoint == Endpoint::kStats || request.endpoint == Endpoint::kInternalStats;
   return !per_topic || !loads_topic || sweep_.should_request(request);
@@ -371,11 +371,12 @@ bool RequestScheduler::may_be_unloaded(const std::string& ns) const {
 
 // The metadata of __change_events must be read before the requests from preloads_before() load that topic. Afterward,
 // the metadata no longer shows that the topic was unloaded.
-std::optional<Request> RequestScheduler::events_request_before(const Request& request) {
+std::optional<Request> RequestScheduler::change_events_request_before(const Request& request) {
   auto& loads = state_.namespace_loads;
   const auto events = loads.change_events_topic(request.ns);
-  if (events.empty() || loads.has_requested_events(request.ns) || !may_be_unloaded(request.ns)) return std::nullopt;
-  loads.on_events_requested(request.ns);
+  if (events.empty() || loads.has_requested_change_events_info(request.ns) || !may_be_unloaded(request.ns))
+    return std::nullopt;
+  loads.on_change_events_info_requested(request.ns);
   return topic_request(Endpoint::kInternalInfo, request.name, events);
 }
 
@@ -426,7 +427,7 @@ std::string RequestScheduler::other_server_for(const Request& request) {
 std::vector<Request> RequestScheduler::inspection_requests_for(const TopicCacheEntry& entry,
                                                                const std::string& server) const {
   auto stats = topic_request(Endpoint::kStats, server, entry.name);
-  if (ttl_needs_backlog_age(entry)) stats.path = pulsar::stats_with_earliest_path(entry.name);
+  if (ttl_needs_backlog_age(entry)) stats.path = pulsar::stats_with_backlog_age_path(entry.name);
   return {topic_request(Endpoint::kInternalStats, server, entry.name), std::move(stats)};
 }
 
@@ -439,7 +440,7 @@ std::vector<Request> RequestScheduler::next_metadata_requests(const std::string&
   if (auto request = is_seed ? state_.scalable.next_request() : std::nullopt) return {std::move(*request)};
   auto& queue = internal_info_queues_[server];
   if (queue.empty()) return is_seed ? next_for_any_broker() : std::vector<Request>{};
-  const auto& entry = dequeue(queue, FirstReads::kInfo);
+  const auto& entry = dequeue(queue, FirstReadTracker::kInfo);
   if (entry.missing_since_ms) log_inspection(entry.name, "unloaded");
   return {topic_request(Endpoint::kInternalInfo, state_.options.seed, entry.name)};
 }
@@ -476,7 +477,7 @@ std::size_t RequestScheduler::metadata_queue_length(const std::string& server) c
 
 std::int64_t RequestScheduler::count_unread_topics() const {
   if (inspection_queue_length() == 0) return 0;  // saves a pass over all topics in most polls
-  return std::ranges::count_if(state_.topics.entries(), &FirstReads::is_pending, &TopicCacheEntry::first_reads);
+  return std::ranges::count_if(state_.topics.entries(), &FirstReadTracker::is_pending, &TopicCacheEntry::first_reads);
 }
 
 void RequestScheduler::describe(model::Snapshot& snapshot) const {
@@ -485,7 +486,7 @@ void RequestScheduler::describe(model::Snapshot& snapshot) const {
   if (pending < unread_at_poll_start_)
     snapshot.pending_time_left_ms = state_.options.interval.count() * pending / (unread_at_poll_start_ - pending);
   for (const auto& [name, ns] : snapshot.namespaces) {
-    if (policies_.can_skip_namespace(name)) snapshot.without_topic_policies.insert(name);
+    if (policies_.can_skip_topic_policies_in(name)) snapshot.without_topic_policies.insert(name);
   }
 }
 

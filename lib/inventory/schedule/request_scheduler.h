@@ -37,7 +37,7 @@ class RequestScheduler {
   // topics that have waited equally long, the largest backlog comes first.
   void rebuild_queues();
   // Queues the requests that the ledger scan is waiting for.
-  void queue_ledger_references();
+  void queue_ledger_scan_requests();
   // Queues requests for a topic's retention and TTL, if needed, after `broker` has sent a response about that topic.
   // next_inspection() and next_metadata_requests() return them ahead of other requests.
   void queue_policies(const pulsar::Route& route, const std::string& broker) { policies_.queue_after(route, broker); }
@@ -60,10 +60,12 @@ class RequestScheduler {
   // Both methods return requests about the namespace's __change_events topic, which must finish before the
   // internal-info `request` is sent. The first reads that topic's metadata, and the second then loads the topic.
   // Without them, Pulsar 4 would load a whole bundle of topics; see NamespaceLoads.
-  std::optional<Request> events_request_before(const Request& request);
+  std::optional<Request> change_events_request_before(const Request& request);
   std::vector<Request> preloads_before(const Request& request) const;
-  // Call if the request from events_request_before() was postponed, so that the next call returns it again.
-  void on_events_request_postponed(const Request& request) { state_.namespace_loads.on_events_postponed(request.ns); }
+  // Call if the request from change_events_request_before() was postponed, so that the next call returns it again.
+  void on_change_events_request_postponed(const Request& request) {
+    state_.namespace_loads.on_change_events_info_postponed(request.ns);
+  }
   // Returns the server to send `request` to. Call after the requests from preloads_before(), which can reveal the
   // namespace's broker; see NamespaceLoads.
   std::string server_for(const Request& request) const;
@@ -101,7 +103,7 @@ class RequestScheduler {
   std::vector<Request> next_in_sweep();
   std::vector<Request> inspection_requests_for(const TopicCacheEntry& entry, const std::string& server) const;
   bool is_paused(const std::string& broker) const {
-    return !state_.options.single_scan && state_.brokers.is_backing_off(broker);
+    return !state_.options.single_scan && state_.brokers.are_topic_requests_paused(broker);
   }
   bool ttl_needs_backlog_age(const TopicCacheEntry& entry) const;
 

@@ -35,13 +35,13 @@ Duration initial_interval(InspectionReason reason, const RefreshIntervals& inter
     case InspectionReason::kNoConsumer:
       return intervals.no_consumer;
     case InspectionReason::kUnconsumedBacklog:
-      return intervals.backlog_min;
+      return intervals.min_for_idle_backlog;
     case InspectionReason::kAnomaly:
       return intervals.anomaly;
     case InspectionReason::kNone:
       break;
   }
-  return intervals.backlog_max;
+  return intervals.max_for_idle_backlog;
 }
 
 }  // namespace
@@ -50,10 +50,10 @@ Duration initial_interval(InspectionReason reason, const RefreshIntervals& inter
 // reported. Thresholds above the defaults do not lengthen the intervals.
 RefreshIntervals::RefreshIntervals(Duration abandoned_after, Duration stuck_after)
     : no_consumer(std::min(24 * kHour, abandoned_after / 8)),
-      backlog_min(std::min(kHour, abandoned_after / 192)),
-      backlog_max(std::min(6 * kHour, abandoned_after / 32)),
+      min_for_idle_backlog(std::min(kHour, abandoned_after / 192)),
+      max_for_idle_backlog(std::min(6 * kHour, abandoned_after / 32)),
       anomaly(std::min(kHour / 6, stuck_after / 3)),
-      info(backlog_min),
+      info(min_for_idle_backlog),
       unloaded(no_consumer) {}
 
 InspectionReason inspection_reason(const pulsar::BrokerStatsTopic& topic) {
@@ -105,7 +105,7 @@ InspectionReason current_inspection_reason(const TopicCacheEntry& entry, TimeMs 
   if (!entry.broker_stats.response) return InspectionReason::kUnconsumedBacklog;
   const bool needs_stats = backlog_is_not_shrinking(entry, now, intervals) || may_have_delayed_backlog(entry) ||
                            backlog_exceeds_dispatch(entry, intervals);
-  const bool only_large = entry.among_largest && entry.broker_stats_reason == InspectionReason::kNone;
+  const bool only_large = entry.among_largest_topics && entry.broker_stats_reason == InspectionReason::kNone;
   return needs_stats || only_large ? InspectionReason::kAnomaly : entry.broker_stats_reason;
 }
 
@@ -154,7 +154,7 @@ void schedule_after_inspection(TopicCacheEntry& entry, TimeMs now, const Refresh
   }
   const bool grows = reason == InspectionReason::kUnconsumedBacklog && schedule.interval.count() > 0;
   schedule.interval =
-      grows ? std::min(2 * schedule.interval, intervals.backlog_max) : initial_interval(reason, intervals);
+      grows ? std::min(2 * schedule.interval, intervals.max_for_idle_backlog) : initial_interval(reason, intervals);
 }
 
 void schedule_after_info(TopicCacheEntry& entry, TimeMs now, const RefreshIntervals& intervals) {

@@ -20,9 +20,10 @@ struct RefreshIntervals {
   RefreshIntervals(Duration abandoned_after, Duration stuck_after);
 
   Duration no_consumer;
-  // The initial request interval for a backlog without consumers. It doubles up to backlog_max while no cursor moves.
-  Duration backlog_min;
-  Duration backlog_max;
+  // The initial request interval for a backlog without consumers. It doubles up to max_for_idle_backlog while no cursor
+  // moves.
+  Duration min_for_idle_backlog;
+  Duration max_for_idle_backlog;
   Duration anomaly;
   Duration info;  // the shortest interval between internal-info requests for a topic
   // The interval between internal-info requests for an unloaded topic. It can be long, because the topic changes only

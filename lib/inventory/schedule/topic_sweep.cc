@@ -14,10 +14,11 @@ void TopicSweep::rebuild() {
                          Duration{state_.now - entry->rare().not_found_ms} < state_.options.topology_interval;
     if (waiting) continue;
     queue_.push_back(entry);
-    entry->first_reads.on_queued(FirstReads::kInfo);
+    entry->first_reads.on_queued(FirstReadTracker::kInfo);
   }
   std::rotate(queue_.begin(), std::ranges::upper_bound(queue_, last_topic_, {}, &TopicCacheEntry::name), queue_.end());
-  const auto rotation = std::ranges::stable_partition(queue_, &FirstReads::is_pending, &TopicCacheEntry::first_reads);
+  const auto rotation =
+      std::ranges::stable_partition(queue_, &FirstReadTracker::is_pending, &TopicCacheEntry::first_reads);
   std::ranges::stable_partition(queue_.begin(), rotation.begin(), &TopicCacheEntry::lacks_saved_size);
   // If there is no topic to read, refresh the topology, because no other request would show that the cluster still
   // responds.
@@ -28,7 +29,7 @@ const TopicCacheEntry& TopicSweep::next() {
   auto& entry = *queue_.front();
   queue_.pop_front();
   if (!entry.first_reads.is_pending()) last_topic_ = entry.name;
-  entry.first_reads.on_dequeued(FirstReads::kInfo);
+  entry.first_reads.on_dequeued(FirstReadTracker::kInfo);
   return entry;
 }
 

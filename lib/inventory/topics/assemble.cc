@@ -133,7 +133,7 @@ void disconnect_consumers(TopicView& view) {
   for (auto& cursor : view.cursors) {
     if (cursor.consumers.value_or(0) == 0) continue;
     cursor.consumers = 0;
-    cursor.consumers_at_ms = view.absent_at_ms;
+    cursor.consumers_at_ms = view.confirmed_unloaded_ms;
     cursor.consumer_list.clear();
     cursor.connected_since_ms.reset();
   }
@@ -164,12 +164,12 @@ void assemble_into(TopicView& view, const TopicCacheEntry& entry, const TopicRes
   view.loaded = loaded_state(entry, responses, context);
   view.broker_stats_at_ms = entry.broker_stats.at_ms;
   view.stats_at_ms = entry.stats.at_ms;
-  view.internal_at_ms = entry.internal.at_ms;
-  view.info_at_ms = entry.info.at_ms;
+  view.internal_stats_at_ms = entry.internal.at_ms;
+  view.internal_info_at_ms = entry.info.at_ms;
   view.refresh_interval = view.loaded == Loaded::kNo ? entry.rare().info_schedule.interval : entry.schedule.interval;
   // Without broker stats, only internal-info can show that the topic is unloaded.
-  view.absent_at_ms = context.has_broker_stats ? entry.rare().missing_ms : entry.info.at_ms;
-  view.read_since_absent =
+  view.confirmed_unloaded_ms = context.has_broker_stats ? entry.rare().missing_ms : entry.info.at_ms;
+  view.positions_read_since_unload =
       !context.has_broker_stats || (entry.missing_since_ms && entry.info.at_ms >= *entry.missing_since_ms);
   view.epoch = entry.epoch;
   view.owner_unreachable = view.loaded == Loaded::kUnknown && !entry.missing_since_ms;

@@ -49,7 +49,7 @@ void add_excess_partitions(ListCheckResult& result, const std::string& topic, co
 
 }  // namespace
 
-void ListCheck::ingest_partitioned(const std::string& ns, const std::vector<std::string>& topics, TimeMs at) {
+void ListCheck::ingest_partitioned_topics(const std::string& ns, const std::vector<std::string>& topics, TimeMs at) {
   auto& known = namespaces_[ns];
   known.partitioned.clear();
   std::remove_copy_if(topics.begin(), topics.end(), std::inserter(known.partitioned, known.partitioned.end()),
@@ -71,8 +71,8 @@ std::vector<std::string> ListCheck::due_partition_counts(TimeMs now) const {
   return topics;
 }
 
-void ListCheck::ingest_count(const std::string& ns, const std::string& topic, std::optional<int> partitions,
-                             TimeMs at) {
+void ListCheck::ingest_topic_partition_count(const std::string& ns, const std::string& topic,
+                                             std::optional<int> partitions, TimeMs at) {
   auto& known = namespaces_[ns];
   auto& count = known.counts[topic];
   count.requested_ms = at;

@@ -23,13 +23,14 @@ class ListCheck {
   // These two methods record that a namespace's topic list, or its partitioned topic list, was read completely in the
   // poll at `at`.
   void ingest_topics(const std::string& ns, TimeMs at) { namespaces_[ns].topic_list_read_ms = at; }
-  void ingest_partitioned(const std::string& ns, const std::vector<std::string>& topics, TimeMs at);
+  void ingest_partitioned_topics(const std::string& ns, const std::vector<std::string>& topics, TimeMs at);
 
   // Returns the partitioned topics whose partition count must be requested: once a day, and again if it disagrees with
   // the topic list.
   std::vector<std::string> due_partition_counts(TimeMs now) const;
   // Records a partition count response. If `partitions` is empty, the previous count is kept.
-  void ingest_count(const std::string& ns, const std::string& topic, std::optional<int> partitions, TimeMs at);
+  void ingest_topic_partition_count(const std::string& ns, const std::string& topic, std::optional<int> partitions,
+                                    TimeMs at);
 
   // Returns the namespaces whose topic list and partitioned topic list have both been read at least a minute after
   // their last compare().

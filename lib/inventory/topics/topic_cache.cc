@@ -28,12 +28,12 @@ TopicCacheEntry* TopicCache::admit(const std::string& topic, Source source) {
   const bool ns_fits = topology_.add_active_namespace(ns);
   if (!ns_fits) ns.resize(ns.rfind('/'));  // A topic with a slash in its name is counted in the enclosing namespace.
   if (!ns_fits && !topology_.lists(ns)) return nullptr;
-  if (!ns_fits || objects() + MemoryBudget::objects_of(topic) > capacity()) {
+  if (!ns_fits || objects() + MemoryBudget::object_count_for_name(topic) > capacity()) {
     if (source == Source::kBrokerStats) ++rejected_[ns].in_broker_stats;
     if (source == Source::kTopicList) ++rejected_[ns].in_current_list;
     return nullptr;
   }
-  topic_objects_ += MemoryBudget::objects_of(topic);
+  topic_objects_ += MemoryBudget::object_count_for_name(topic);
   auto& entry = entries_.add(topic);
   entry.epoch = initial_epoch_;
   entry.ns = ns;
@@ -48,7 +48,8 @@ bool TopicCache::reserve_objects(TopicCacheEntry& entry, std::size_t needed) {
   entry.oversized = needed > entry.tracked_objects && others + needed > capacity();
   // A topic whose subscriptions do not fit still uses memory for its own entry. Count that entry, to limit the number
   // of such topics.
-  if (entry.oversized) needed = std::max<std::size_t>(entry.tracked_objects, MemoryBudget::objects_of(entry.name));
+  if (entry.oversized)
+    needed = std::max<std::size_t>(entry.tracked_objects, MemoryBudget::object_count_for_name(entry.name));
   tracked_objects_ = others + needed;
   entry.tracked_objects = static_cast<std::uint32_t>(needed);
   return !entry.oversized;
@@ -73,7 +74,7 @@ void TopicCache::end_list(const std::string& ns, bool complete) {
   if (complete) listed_ms_[ns] = now_;
 }
 
-void TopicCache::mark_missing() {
+void TopicCache::mark_unreported_as_unloaded() {
   const auto max_gap = std::max<Duration>(std::chrono::hours{1}, 3 * options_.interval);
   for (auto* entry : entries_.sorted()) {
     if (entry->broker_stats.at_ms == now_ || entry->rare().seen_loaded_ms == now_) continue;
@@ -106,7 +107,7 @@ bool TopicCache::should_evict(const TopicCacheEntry& entry, TimeMs metadata_read
   const auto seen_ms = std::max({entry.listed_ms, entry.broker_stats.at_ms, entry.stats.at_ms, entry.internal.at_ms,
                                  entry.rare().seen_loaded_ms});
   if (seen_ms < listed_ms(entry.ns)) return true;
-  if (!missing_since || options_.replay || has_current_list(entry)) return false;
+  if (!missing_since || options_.replay || has_list_since_unload(entry)) return false;
   // No topic list has been read since the topic left the broker stats, so only internal-info can confirm a deletion. If
   // that is unreadable too, evict the topic after kEvictUnreadableAfter.
   if (entry.lacks_metadata(metadata_read_ms)) return true;
@@ -122,7 +123,7 @@ void TopicCache::evict(TimeMs metadata_read_ms) {
   entries_.erase_if([&](const TopicCacheEntry& entry) {
     if (!should_evict(entry, metadata_read_ms)) return false;
     tracked_objects_ -= entry.tracked_objects;
-    topic_objects_ -= MemoryBudget::objects_of(entry.name);
+    topic_objects_ -= MemoryBudget::object_count_for_name(entry.name);
     initial_epoch_ = std::max(initial_epoch_, entry.epoch + 1);
     return true;
   });
@@ -161,7 +162,7 @@ void TopicCache::limit_inspections() {
   }
 }
 
-std::size_t TopicCache::hand_over() {
+std::size_t TopicCache::exchange_topics_with_sidecars() {
   if (options_.scope.sees_loaded_topics()) return 0;
   std::size_t adopted = 0;
   for (auto* entry : entries()) {
@@ -196,7 +197,7 @@ std::optional<TimeMs> TopicCache::listed_ms(const std::string& ns) const {
 
 // Returns the larger of two counts, not their sum, because a rejected topic can be in both the broker stats and the
 // topic list.
-std::int64_t TopicCache::rejected_in(const std::string& ns) const {
+std::int64_t TopicCache::rejected_topics_in(const std::string& ns) const {
   const auto found = rejected_.find(ns);
   return found == rejected_.end() ? 0 : std::max(found->second.in_broker_stats, found->second.in_last_list);
 }

@@ -37,10 +37,11 @@ class TopicCache {
   // Reserves cache capacity for a topic and its subscriptions, whose names `name_of` returns. If they do not fit, marks
   // the topic as oversized and returns false.
   bool reserve(TopicCacheEntry& entry, const auto& subscriptions, auto name_of) {
-    auto needed = MemoryBudget::objects_of(entry.name);
+    auto needed = MemoryBudget::object_count_for_name(entry.name);
     // A very long topic name is counted again for each subscription, because each finding stores a copy of it.
     const auto repeats = entry.name.size() / 256;
-    for (const auto& item : subscriptions) needed += MemoryBudget::objects_of(std::invoke(name_of, item)) + repeats;
+    for (const auto& item : subscriptions)
+      needed += MemoryBudget::object_count_for_name(std::invoke(name_of, item)) + repeats;
     return reserve_objects(entry, needed);
   }
   void restore(RestoredTopic topic);
@@ -50,26 +51,26 @@ class TopicCache {
   void end_list(const std::string& ns, bool complete);
   // Marks every topic that no broker reported in this poll as not loaded. Call it only if all broker stats are
   // complete.
-  void mark_missing();
+  void mark_unreported_as_unloaded();
   // Evicts deleted topics, and topics that left a sidecar's broker. `metadata_read_ms` is the last poll in which the
   // metadata store was readable.
   void evict(TimeMs metadata_read_ms);
   // In sidecar_companion mode, makes this instance responsible for unloaded topics and leaves loaded ones to the
   // Tidemark sidecars on the brokers. Returns the number of topics newly taken over.
-  std::size_t hand_over();
+  std::size_t exchange_topics_with_sidecars();
 
   // Keeps the per-topic responses within Options::memory. If they do not fit, drops those of healthy topics and of the
   // smallest backlogs, and defers inspecting these topics.
   void limit_inspections();
   // The number of unhealthy topics whose inspection is deferred.
   std::int64_t deferred_inspections() const { return deferred_inspections_; }
-  // The number of topics and subscriptions. A long name counts as several; see MemoryBudget::objects_of().
+  // The number of topics and subscriptions. A long name counts as several; see MemoryBudget::object_count_for_name().
   std::size_t objects() const { return std::max(tracked_objects_, topic_objects_); }
 
   // Returns nullptr if the topic is not in the cache.
   TopicCacheEntry* find(std::string_view topic) const { return entries_.find(topic); }
-  TopicCacheEntry* find_reported(const std::string& broker, std::string_view topic) {
-    return entries_.find_reported(broker, topic);
+  TopicCacheEntry* find_in_stats_order(const std::string& broker, std::string_view topic) {
+    return entries_.find_in_stats_order(broker, topic);
   }  // see TopicTable
   // entries() returns the "persistent://" topics and segments() the segments of scalable topics, in name order. They
   // are separate because the ordinary topic endpoints do not work for segments. A span is valid until a topic is added
@@ -84,11 +85,11 @@ class TopicCache {
   // When the namespace's topic list was last read completely.
   std::optional<TimeMs> listed_ms(const std::string& ns) const;
   // Whether the namespace's topic list was read after the topic disappeared from the broker stats.
-  bool has_current_list(const TopicCacheEntry& entry) const {
+  bool has_list_since_unload(const TopicCacheEntry& entry) const {
     return listed_ms(entry.ns) >= entry.missing_since_ms.value_or(0);
   }
   // The number of topics in a namespace that were rejected because the cache is full.
-  std::int64_t rejected_in(const std::string& ns) const;
+  std::int64_t rejected_topics_in(const std::string& ns) const;
 
  private:
   struct RejectedTopicCounts {

@@ -173,9 +173,9 @@ bool TopicCacheEntry::ingest_broker_stats(pulsar::BrokerStatsTopic response, con
   if (before != nullptr) {
     const bool reloaded = response.bytes_in < before->bytes_in || response.messages_in < before->messages_in;
     if (reloaded) count_topic_load(broker_stats.at_ms - age.count(), at);
-    if (idle_subscription_deleted(*before, response)) mutable_rare().cleanup_seen_ms = at;
-    const bool storage_freed = rare().cleanup_seen_ms != 0 &&
-                               at - rare().cleanup_seen_ms < kWatchAfterDeletion.count() &&
+    if (idle_subscription_deleted(*before, response)) mutable_rare().subscription_deletion_seen_ms = at;
+    const bool storage_freed = rare().subscription_deletion_seen_ms != 0 &&
+                               at - rare().subscription_deletion_seen_ms < kWatchAfterDeletion.count() &&
                                response.storage_bytes < before->storage_bytes;
     // A change in the broker stats triggers an internalStats request only if there is an earlier internalStats response
     // to compare cursor positions with.
@@ -189,7 +189,7 @@ bool TopicCacheEntry::ingest_broker_stats(pulsar::BrokerStatsTopic response, con
     // Request the topic's stats now, because an operator may have deleted a subscription while the topic was unloaded
     // or Tidemark was stopped.
     inspect = true;
-    mutable_rare().cleanup_seen_ms = at;
+    mutable_rare().subscription_deletion_seen_ms = at;
   }
   if (before == nullptr && response.messages_in < restored.unpack().messages_in) count_topic_load(0, at);
   if (!json.empty() && (before == nullptr || !lists_same_consumers(*before, response)))
@@ -218,7 +218,7 @@ void TopicCacheEntry::confirm_broker_stats(const std::string& broker, TimeMs at)
   changed = true;
 }
 
-void TopicCacheEntry::schedule_creation_times(Duration clock_offset) {
+void TopicCacheEntry::schedule_info_for_new_subscriptions(Duration clock_offset) {
   // A cursor that was opened after internal-info was read may belong to a re-created subscription, which must not
   // inherit the old one's age. Move that read time back by a margin, because `clock_offset` is inexact. At worst, the
   // margin causes one extra request.

@@ -55,7 +55,7 @@ struct Schedule {
 
 // Tracks whether a topic's first requests are still queued, so that reports can tell "not read yet" from "could not be
 // read".
-class FirstReads {
+class FirstReadTracker {
  public:
   enum Kind : std::uint8_t { kInspection = 1, kInfo = 2 };
 
@@ -99,7 +99,7 @@ struct RareTopicState {
   model::Packed<std::set<std::string>> outdated_positions;
   model::Packed<std::string> parent_shadow_source;  // source topic if this is a partition of a shadow topic
   // When a subscription without consumers was last seen to be deleted.
-  TimeMs cleanup_seen_ms = 0;
+  TimeMs subscription_deletion_seen_ms = 0;
   TimeMs missing_ms = 0;          // last poll in which no broker had the topic loaded
   TimeMs not_found_since_ms = 0;  // first poll in which internal-info reported the topic as not found
   TimeMs not_found_ms = 0;        // last poll in which internal-info reported the topic as not found
@@ -134,10 +134,10 @@ struct TopicCacheEntry {
   bool changed = true;                // something other than the traffic has changed
   bool inspection_deferred = false;   // the topic is not inspected, because larger backlogs use up memory.max_bytes
   bool has_delayed_messages = false;  // some subscription had delayed messages in the latest stats
-  bool among_largest = false;         // the topic holds a large share of the cluster's acknowledged data
+  bool among_largest_topics = false;  // the topic holds a large share of the cluster's acknowledged data
   bool may_need_protection = false;   // a response suggests that cleanup must skip the topic
-  bool previewed = false;             // the topic was already part of a scan's partial results
-  FirstReads first_reads;
+  bool in_earlier_preview = false;    // the topic was already part of a scan's partial results
+  FirstReadTracker first_reads;
 
   // Values derived from the latest broker stats, so that scheduling need not unpack them.
   InspectionReason broker_stats_reason = InspectionReason::kUnconsumedBacklog;
@@ -200,7 +200,7 @@ struct TopicCacheEntry {
   // Schedules an internal-info request if the creation time of a durable subscription without consumers is unknown. The
   // request is due at once if the subscription may have been deleted and re-created, which a newly opened cursor
   // suggests. Call after ingest_stats(). `clock_offset` is the broker's clock minus the local clock.
-  void schedule_creation_times(Duration clock_offset);
+  void schedule_info_for_new_subscriptions(Duration clock_offset);
   // Stores the topic's broker stats, which can be up to `age` old. Returns true if the topic's stats and internalStats
   // should be requested immediately. If the consumers have changed, they are read from `json` unless it is empty.
   bool ingest_broker_stats(pulsar::BrokerStatsTopic response, const std::string& broker, TimeMs at,

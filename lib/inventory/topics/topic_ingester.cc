@@ -62,7 +62,7 @@ Result<void> reserve_excess_memory(ClusterState& state, const TopicCacheEntry& e
   packed.write(response);
   const auto bytes = packed.bytes().size();
   const auto usual = kUsualBytesPerObject * (1 + entry.tracked_objects);
-  return state.reserve_response(endpoint, entry.name, bytes - std::min(bytes, usual));
+  return state.reserve_response_memory(endpoint, entry.name, bytes - std::min(bytes, usual));
 }
 
 }  // namespace
@@ -99,7 +99,7 @@ bool TopicIngester::needs_stats_after_gap(const TopicCacheEntry& entry) const {
 }
 
 std::size_t TopicIngester::ingest_unchanged(const std::string& broker, std::string_view topic, std::string_view text) {
-  auto* entry = state_.topics.find_reported(broker, topic);
+  auto* entry = state_.topics.find_in_stats_order(broker, topic);
   if (entry == nullptr) return 0;
   if (!entry->fingerprint.matches_start_of(text) || entry->owner != broker) {
     // The topic has changed. Prefetch its previous stats into the CPU cache while the caller decodes the new JSON.
@@ -144,7 +144,7 @@ void TopicIngester::schedule_largest_topics() {
     const auto* largest = sum >= threshold ? *std::ranges::max_element(begin, end, {}, acknowledged) : nullptr;
     for (auto* entry : std::ranges::subrange(begin, end)) {
       const bool large = entry == largest || (largest != nullptr && acknowledged(entry) >= kMinPartitionShare * total);
-      if (is_loaded(entry) && std::exchange(entry->among_largest, large) != large)
+      if (is_loaded(entry) && std::exchange(entry->among_largest_topics, large) != large)
         schedule_after_broker_stats(*entry, /*force=*/false, state_.now, intervals_.of(*entry));
     }
   }
@@ -205,7 +205,7 @@ Result<void> TopicIngester::ingest_stats(TopicCacheEntry& entry, const model::Ex
   if (entry.stats.at_ms != state_.now) schedule_after_inspection(entry, state_.now, intervals_.of(entry));
   if (!stats) return stats.error();
   if (auto fits = reserve_excess_memory(state_, entry, pulsar::Endpoint::kStats, *stats); !fits) return fits;
-  if (pulsar::requests_earliest_time(exchange.path)) entry.mutable_rare().backlog_age_read_ms = state_.now;
+  if (pulsar::requests_backlog_age(exchange.path)) entry.mutable_rare().backlog_age_read_ms = state_.now;
   if (state_.options.remember_consumers && has_durable_consumer(*stats)) {
     // Keep the consumers that only the broker stats list. They have just disconnected.
     auto consumers = pulsar::decode_consumers(exchange.body);
@@ -214,7 +214,7 @@ Result<void> TopicIngester::ingest_stats(TopicCacheEntry& entry, const model::Ex
   }
   entry.ingest_stats(std::move(*stats), state_.now);
   entry.load_hint = pulsar::LoadHint::kLoaded;
-  entry.schedule_creation_times(state_.clocks.of(exchange.name));
+  entry.schedule_info_for_new_subscriptions(state_.clocks.of(exchange.name));
   return {};
 }
 
@@ -286,8 +286,8 @@ void TopicIngester::ingest_failure(TopicCacheEntry& entry, const model::Exchange
   using pulsar::Endpoint;
   // Without writable bookies, internal-info also returns HTTP 500 for a topic that exists.
   const bool may_be_deleted = endpoint == Endpoint::kInternalInfo &&
-                              may_mean_no_topic(exchange.status, exchange.reason) &&
-                              (exchange.status == 404 || !state_.bookies.has_unwritable());
+                              may_mean_topic_not_found(exchange.status, exchange.reason) &&
+                              (exchange.status == 404 || !state_.bookies.has_unwritable_bookie());
   if (may_be_deleted) {  // A new topic list can confirm the deletion.
     state_.topology.refresh_soon();
     if (entry.rare().not_found_since_ms == 0) entry.mutable_rare().not_found_since_ms = state_.now;

@@ -38,7 +38,7 @@ TopicCacheEntry* TopicTable::find(std::string_view topic) const {
   return slot != slots.end() ? slot->entry.get() : nullptr;
 }
 
-TopicCacheEntry* TopicTable::find_reported(const std::string& broker, std::string_view topic) {
+TopicCacheEntry* TopicTable::find_in_stats_order(const std::string& broker, std::string_view topic) {
   auto& order = report_orders_[broker];
   auto* entry = order.predicted(topic);
   if (entry == nullptr) entry = find(topic);

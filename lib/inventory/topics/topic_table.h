@@ -25,11 +25,11 @@ class TopicTable {
   // Returns nullptr if the topic is not in the table.
   TopicCacheEntry* find(std::string_view topic) const;
   // Like find(), but faster for the topics of a broker stats response; see ReportOrder.
-  TopicCacheEntry* find_reported(const std::string& broker, std::string_view topic);
+  TopicCacheEntry* find_in_stats_order(const std::string& broker, std::string_view topic);
   // Adds an empty entry for `topic`, which must not be in the table yet.
   TopicCacheEntry& add(const std::string& topic);
-  // Erases the matching entries, and saves this poll's topic order for find_reported(). Call once per poll, after the
-  // broker stats.
+  // Erases the matching entries, and saves this poll's topic order for find_in_stats_order(). Call once per poll, after
+  // the broker stats.
   void erase_if(const std::function<bool(const TopicCacheEntry&)>& should_erase);
   // Returns all entries in name order. The span is valid until the table changes.
   std::span<TopicCacheEntry* const> sorted();

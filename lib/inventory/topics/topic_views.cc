@@ -25,13 +25,13 @@ std::size_t TopicViews::add(TopicCacheEntry& entry) {
   return entries_.size() - 1;
 }
 
-void TopicViews::keep_newly_read(std::size_t count) {
+void TopicViews::keep_topics_for_preview(std::size_t count) {
   std::erase_if(entries_, [](const auto* entry) {
     const bool expects_stats = entry->schedule.due_ms != 0 || entry->load_hint == pulsar::LoadHint::kLoaded;
-    return entry->previewed || !entry->info.response || (expects_stats && !entry->stats.response);
+    return entry->in_earlier_preview || !entry->info.response || (expects_stats && !entry->stats.response);
   });
   entries_.resize(std::min(entries_.size(), count));
-  for (auto* entry : entries_) entry->previewed = true;
+  for (auto* entry : entries_) entry->in_earlier_preview = true;
   changes_.assign(entries_.size(), model::TopicChange::kOther);
   scalable_names_.clear();
   is_preview_ = true;

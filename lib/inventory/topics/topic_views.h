@@ -23,7 +23,7 @@ class TopicViews final : public model::TopicSource {
   std::size_t add(TopicCacheEntry& entry);
   // Reduces the list to the topics for a running scan's next partial result: up to `count` non-scalable topics that
   // have been read and were in no earlier result. Until reset(), view() leaves the consumer identities in the cache.
-  void keep_newly_read(std::size_t count);
+  void keep_topics_for_preview(std::size_t count);
 
   std::size_t size() const override { return entries_.size() + scalable_names_.size(); }
   std::string_view name(std::size_t index) const override {

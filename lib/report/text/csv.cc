@@ -33,7 +33,7 @@ class Row {
     out_ += field;
     return *this;
   }
-  Row& text(std::string_view value) { return raw(csv_text(value)); }
+  Row& text(std::string_view value) { return raw(escape_csv_field(value)); }
   template <class Number>
   Row& number(const std::optional<Number>& value) {
     return raw(value ? fmt::format("{}", *value) : "");
@@ -93,7 +93,7 @@ bool could_be_formula(char first) {
 
 }  // namespace
 
-std::string csv_text(std::string_view text) {
+std::string escape_csv_field(std::string_view text) {
   std::string field;
   for (const char c : formats::escape_lines(text)) field.append(c == '"' ? 2 : 1, c);
   if (!field.empty() && could_be_formula(field.front())) field.insert(0, 1, '\'');

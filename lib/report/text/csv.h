@@ -16,6 +16,6 @@ void write_csv_rows(std::ostream& out, const results::Evaluation& evaluation);
 
 // Escapes untrusted text as a CSV field, with formats::escape_lines(). Text that starts with = + - @ ', a tab or a line
 // feed gets a leading apostrophe, so that spreadsheets do not run it as a formula.
-std::string csv_text(std::string_view text);
+std::string escape_csv_field(std::string_view text);
 
 }  // namespace tidemark::report

@@ -11,7 +11,7 @@ using formats::columns;
 using formats::escape_unprintable;
 using formats::pad_left;
 using formats::pad_right;
-using formats::shell_word;
+using formats::quote_for_shell;
 using formats::shorten;
 using model::short_topic_name;
 

@@ -242,7 +242,7 @@ void write_storage(JsonWriter& json, const results::Evaluation& evaluation) {
     write_storage_ranking(json, "namespaces", storage.namespaces);
     write_storage_ranking(json, "owners", storage.owners);
     write_storage_ranking(json, "largest_topics", storage.largest_topics);
-    json.values("not_seen", storage.not_seen);
+    json.values("not_seen", storage.missing_data_notes);
   });
 }
 

@@ -84,7 +84,7 @@ std::string storage_details(const results::Storage& storage, const TableOptions&
 Section caveats_section(const advice::Situation& situation, const TableOptions& options) {
   const auto& evaluation = situation.evaluation;
   const auto& storage = evaluation.storage;
-  auto sentences = storage.not_seen;
+  auto sentences = storage.missing_data_notes;
   // Leave out the sentences that the report's headline already shows.
   std::erase(sentences, evaluation.outage.value_or(results::Outage{}).cause);
   std::erase(sentences, situation.snapshot.selection_note);
@@ -287,7 +287,7 @@ std::string actions_text(std::span<const advice::Action> actions, std::size_t wi
   return text;
 }
 
-std::string findings_table(const advice::Situation& situation, const TableOptions& options) {
+std::string render_terminal_report(const advice::Situation& situation, const TableOptions& options) {
   const auto& evaluation = situation.evaluation;
   auto result = advise(situation);
   std::string top;

@@ -20,7 +20,7 @@ struct TableOptions {
 };
 
 // Renders the whole terminal report for one poll.
-std::string findings_table(const advice::Situation& situation, const TableOptions& options);
+std::string render_terminal_report(const advice::Situation& situation, const TableOptions& options);
 
 // Formats the recommended actions and their commands as a numbered list. A `width` of 0 means unlimited.
 std::string actions_text(std::span<const advice::Action> actions, std::size_t width);

@@ -103,7 +103,7 @@ void SimBookie::collect(TimeMs now) {
   count_backlog_reads(now);
   if (interval_elapsed(settings_.gc_wait, last_gc_ms_, now)) {
     ++gc_runs_;
-    const auto dead_logs = options_.mixed_logs ? 0 : settings_.share_freed_by_gc;
+    const auto dead_logs = options_.all_entry_logs_have_live_data ? 0 : settings_.share_freed_by_gc;
     const auto dead = static_cast<std::int64_t>(dead_logs * static_cast<double>(bytes_awaiting_gc_));
     bytes_freed_by_gc_ += dead;
     bytes_awaiting_compaction_ += bytes_awaiting_gc_ - dead;
@@ -123,7 +123,8 @@ void SimBookie::collect(TimeMs now) {
     }
   }
   const double used = usage_percent() / 100;
-  writable_ = !manual_read_only_ && (writable_ ? used <= settings_.threshold : used < settings_.low_water);
+  writable_ =
+      !manual_read_only_ && (writable_ ? used <= settings_.threshold : used < settings_.writable_again_threshold);
 }
 
 void SimBookie::set_read_only(bool read_only) {

@@ -13,12 +13,13 @@ namespace tidemark::sim {
 struct BookieOptions {
   std::int64_t capacity_bytes = std::int64_t{100} << 30;
   std::string directory = "/pulsar/data/bookkeeper/ledgers";
-  bool mixed_logs = false;  // If true, every entry log contains live data, so only compaction frees space.
+  bool all_entry_logs_have_live_data =
+      false;  // If true, every entry log contains live data, so only compaction frees space.
 };
 
 struct BookieSettings {
-  double threshold = 0.95;  // Disk usage above which the bookie becomes read-only (diskUsageThreshold).
-  double low_water = 0.90;  // Disk usage below which it becomes writable again (diskUsageLwmThreshold).
+  double threshold = 0.95;                 // Disk usage above which the bookie becomes read-only (diskUsageThreshold).
+  double writable_again_threshold = 0.90;  // Disk usage below which it becomes writable again (diskUsageLwmThreshold).
   // How often garbage collection, minor compaction and major compaction run.
   Duration gc_wait{std::chrono::minutes{15}};
   Duration minor_compaction{std::chrono::hours{1}};

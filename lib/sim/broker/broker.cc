@@ -25,8 +25,8 @@ TimeMs SimBroker::last_stats_refresh(const BrokerSettings& settings, TimeMs now)
   return first + (now - first) / settings.stats_period.count() * settings.stats_period.count();
 }
 
-std::size_t Ownership::owner_of(const std::string& ns, const std::string& bundle,
-                                const std::vector<SimBroker>& brokers) {
+std::size_t BundleOwnership::owner_of(const std::string& ns, const std::string& bundle,
+                                      const std::vector<SimBroker>& brokers) {
   const auto known = owners_.find({ns, bundle});
   if (known != owners_.end()) return known->second;
   std::vector<std::size_t> up;
@@ -38,7 +38,7 @@ std::size_t Ownership::owner_of(const std::string& ns, const std::string& bundle
   return chosen;
 }
 
-void Ownership::drop_broker(std::size_t broker) {
+void BundleOwnership::drop_broker(std::size_t broker) {
   std::erase_if(owners_, [&](const auto& owner) { return owner.second == broker; });
 }
 

@@ -51,7 +51,7 @@ class SimBroker {
 };
 
 // Maps bundles to brokers. The first lookup of an unowned bundle assigns it to a running broker by hash.
-class Ownership {
+class BundleOwnership {
  public:
   std::size_t owner_of(const std::string& ns, const std::string& bundle, const std::vector<SimBroker>& brokers);
   void assign(const std::string& ns, const std::string& bundle, std::size_t broker) { owners_[{ns, bundle}] = broker; }

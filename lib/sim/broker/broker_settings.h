@@ -24,9 +24,9 @@ struct BrokerSettings {
   // If true, reloading a topic does not reset its subscription expiration timers, as in Pulsar 2.x, 3.0 and 5.0.
   bool expiration_survives_load = false;
   // How often the broker applies retention, expires messages, expires subscriptions and refreshes its stats.
-  Duration retention_check{std::chrono::seconds{120}};
-  Duration ttl_check{std::chrono::minutes{5}};
-  Duration expiration_check{std::chrono::minutes{5}};
+  Duration retention_check_interval{std::chrono::seconds{120}};
+  Duration ttl_check_interval{std::chrono::minutes{5}};
+  Duration expiration_check_interval{std::chrono::minutes{5}};
   Duration stats_period{std::chrono::seconds{60}};
   Duration stats_initial_delay{std::chrono::seconds{60}};
   int bundles = 4;

@@ -78,7 +78,7 @@ struct SimSubscription {
   std::int64_t expired_total = 0;
   std::int64_t messages_out = 0;
   std::int64_t bytes_out = 0;
-  std::int64_t held_back = 0;  // Delayed entries that were read but not yet dispatched.
+  std::int64_t undispatched_delayed_entries = 0;  // Delayed entries that were read but not yet dispatched.
 
   // Traffic in the topic's last simulation step, used to compute the subscription's rates.
   std::int64_t sent_in_period = 0;
@@ -93,7 +93,7 @@ struct SimSubscription {
   }
   // Returns the number of consumers that share the messages: all of them on a Shared or Key_Shared subscription,
   // otherwise 1. Never returns 0, so it is safe as a divisor.
-  std::int64_t receivers() const { return shared() && !consumers.empty() ? std::ssize(consumers) : 1; }
+  std::int64_t receiving_consumer_count() const { return shared() && !consumers.empty() ? std::ssize(consumers) : 1; }
   // Returns true for replication and deduplication cursors, which the stats do not list as subscriptions. A
   // replicator's connection to the remote cluster is modeled as a consumer.
   bool internal() const { return name().starts_with("pulsar."); }

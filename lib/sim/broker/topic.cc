@@ -83,7 +83,7 @@ void Topic::load(TimeMs now) {
     s.cursor.load(now);
     s.dispatcher = false;
     s.flow_ms = s.mark_delete_advanced_ms = s.expire_ms = 0;
-    s.expired_total = s.messages_out = s.bytes_out = s.held_back = 0;
+    s.expired_total = s.messages_out = s.bytes_out = s.undispatched_delayed_entries = 0;
     s.sent_in_period = s.bytes_in_period = s.acked_in_period = s.expired_in_period = 0;
     if (!settings_.expiration_survives_load) s.last_active_ms = now;
     for (auto& consumer : s.consumers) start_consumer_session(s, consumer, now);
@@ -188,7 +188,7 @@ void Topic::record_dispatch(SimSubscription& subscription, std::int64_t entries,
   messages_out_ += entries;
   bytes_out_ += bytes;
   if (subscription.consumers.empty()) return;
-  const auto sharing = subscription.receivers();
+  const auto sharing = subscription.receiving_consumer_count();
   std::int64_t left = entries;
   for (std::int64_t i = 0; i < sharing; ++i) {
     auto& consumer = subscription.consumers[static_cast<std::size_t>(i)];
@@ -239,7 +239,7 @@ void Topic::reset(std::string_view subscription, std::int64_t index, TimeMs now)
   s.activity.reset_ms = now;
   if (index != s.cursor.index() || !s.cursor.acked().empty()) s.activity.moved_ms = now;
   s.cursor.move(ledger_.position_at(index), index);
-  s.held_back = delayed(s, now);
+  s.undispatched_delayed_entries = delayed(s, now);
   s.cursor.persist(storage_, settings_.cursors, 1, now);
   trim_pending_ = true;
 }
@@ -256,7 +256,7 @@ void Topic::expire(std::string_view subscription, std::int64_t older_than_second
   const std::int64_t expired = backlog - s.cursor.backlog(ledger_);
   s.expired_total += expired;
   s.expired_in_period += expired;
-  s.held_back = delayed(s, now);
+  s.undispatched_delayed_entries = delayed(s, now);
   s.mark_delete_advanced_ms = now - 1;
   s.cursor.persist(storage_, settings_.cursors, 1, now);
   trim_pending_ = true;

@@ -21,7 +21,7 @@ namespace tidemark::sim {
 struct PublishRate {
   // Average number of entries published per minute.
   double per_minute = 0;
-  std::int64_t bytes = 1024;  // Size of each published entry, not a rate.
+  std::int64_t entry_bytes = 1024;
   // Daily variation of the rate. 0 keeps it constant; 1 varies it from zero at midnight to twice the average at noon.
   double swing = 0;
   Duration deliver_after{0};  // Delivery delay of each message; 0 disables delayed delivery.

@@ -41,7 +41,7 @@ void Topic::step(const EffectivePolicies& policies, TimeMs from, TimeMs now, dou
   run_expiry(policies, from, now);
   enforce_quota(policies, now);
   if (ledger_.roll_if_old(now)) trim_pending_ = true;
-  const bool periodic_check = is_periodic_task_due(settings_.retention_check, from, now);
+  const bool periodic_check = is_periodic_task_due(settings_.retention_check_interval, from, now);
   if (trim_pending_ || periodic_check) trim(policies, now);
   if (!periodic_check) return;
   for (auto& sub : subscriptions_) sub->cursor.roll_over_if_due(storage_, settings_.cursors, now);
@@ -59,7 +59,7 @@ void Topic::run_publishers(TimeMs from, TimeMs now, double daily_traffic_level) 
     if (entries <= 0) continue;
     publisher.carry -= static_cast<double>(entries);
     publisher.published_in_period = entries;
-    publish(entries, publisher.rate.bytes, from, now, publisher.rate.deliver_after);
+    publish(entries, publisher.rate.entry_bytes, from, now, publisher.rate.deliver_after);
   }
 }
 
@@ -99,8 +99,8 @@ void Topic::consume(SimSubscription& subscription, std::int64_t fresh, TimeMs fr
   const std::int64_t until = is_slow ? std::min(end, cursor.index() + first.receiver_queue) : end;
   const std::int64_t sent = std::max<std::int64_t>(until - read_before, 0);
   cursor.read_up_to(until);
-  const std::int64_t held_before = std::exchange(subscription.held_back, delayed(subscription, now));
-  record_dispatch(subscription, sent - subscription.held_back + held_before, now);
+  const std::int64_t held_before = std::exchange(subscription.undispatched_delayed_entries, delayed(subscription, now));
+  record_dispatch(subscription, sent - subscription.undispatched_delayed_entries + held_before, now);
   const std::int64_t entries = before - cursor.backlog(ledger_);
   // The broker persists a cursor position at most once per second.
   record_acknowledgments(subscription, entries, std::min(entries, std::max<std::int64_t>((now - from) / 1000, 1)),
@@ -108,7 +108,7 @@ void Topic::consume(SimSubscription& subscription, std::int64_t fresh, TimeMs fr
 }
 
 void Topic::run_expiry(const EffectivePolicies& policies, TimeMs from, TimeMs now) {
-  if (policies.ttl_seconds > 0 && !expiry_suspended_ && is_periodic_task_due(settings_.ttl_check, from, now)) {
+  if (policies.ttl_seconds > 0 && !expiry_suspended_ && is_periodic_task_due(settings_.ttl_check_interval, from, now)) {
     for (auto& sub : subscriptions_) {
       const auto& cursor = sub->cursor;
       const std::int64_t backlog = cursor.backlog(ledger_);
@@ -120,7 +120,7 @@ void Topic::run_expiry(const EffectivePolicies& policies, TimeMs from, TimeMs no
       expire(sub->name(), policies.ttl_seconds, now);
     }
   }
-  if (policies.expiration_minutes > 0 && is_periodic_task_due(settings_.expiration_check, from, now)) {
+  if (policies.expiration_minutes > 0 && is_periodic_task_due(settings_.expiration_check_interval, from, now)) {
     const auto expired = std::erase_if(subscriptions_, [&](const auto& sub) {
       return sub->durable() && sub->consumers.empty() && !sub->replicated &&
              now - sub->last_active_ms > policies.expiration_minutes * 60'000;

@@ -45,7 +45,8 @@ Client pod_deployment(const std::string& topic, const std::string& app, int repl
                   });
 }
 
-Client reset_committer(const SubscriptionSpec& spec, Duration every, std::optional<TimeMs> stops, std::uint64_t seed) {
+Client cursor_resetting_job(const SubscriptionSpec& spec, Duration every, std::optional<TimeMs> stops,
+                            std::uint64_t seed) {
   return on_topic(spec, seed, [=](const ClientContext& c) -> TimeMs {
     if (const auto* subscription = c.subscription()) {
       // The job commits a position slightly before the end of the topic and never moves backwards.
@@ -77,7 +78,7 @@ Client periodic_job(const SubscriptionSpec& spec, Duration period, Duration offs
   });
 }
 
-Client one_shot_consumer(const SubscriptionSpec& spec, const OneShotPlan& plan, std::uint64_t seed) {
+Client one_shot_consumer(const SubscriptionSpec& spec, const OneShotSchedule& plan, std::uint64_t seed) {
   return on_topic(spec, seed, [=](const ClientContext& c) -> TimeMs {
     if (c.now < plan.at) return plan.at;
     if (c.connected()) {

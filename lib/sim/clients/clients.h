@@ -16,7 +16,7 @@ struct SubscriptionSpec {
 };
 
 // When and how a one_shot_consumer() uses its subscription.
-struct OneShotPlan {
+struct OneShotSchedule {
   TimeMs at = 0;  // When the consumer first connects.
   // How long the consumer stays connected.
   Duration duration{std::chrono::minutes{10}};
@@ -39,14 +39,15 @@ Client pod_deployment(const std::string& topic, const std::string& app, int repl
                       std::uint64_t seed);
 
 // A Spark or Flink job that never connects a consumer and commits by resetting the cursor, until the time `stops`.
-Client reset_committer(const SubscriptionSpec& spec, Duration every, std::optional<TimeMs> stops, std::uint64_t seed);
+Client cursor_resetting_job(const SubscriptionSpec& spec, Duration every, std::optional<TimeMs> stops,
+                            std::uint64_t seed);
 
 // A batch job that connects for `duration` once per period and consumes the backlog, until the time `stops`.
 Client periodic_job(const SubscriptionSpec& spec, Duration period, Duration offset, Duration duration,
                     std::optional<TimeMs> stops, std::uint64_t seed);
 
 // A consumer that subscribes, reads for a while and never uses that subscription again.
-Client one_shot_consumer(const SubscriptionSpec& spec, const OneShotPlan& plan, std::uint64_t seed);
+Client one_shot_consumer(const SubscriptionSpec& spec, const OneShotSchedule& plan, std::uint64_t seed);
 
 // A connected service that alternates between consuming normally and acknowledging nothing.
 Client pausing_service(const SubscriptionSpec& spec, int consumers, Duration works_for, Duration pauses_for,

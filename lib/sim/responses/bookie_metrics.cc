@@ -157,7 +157,7 @@ std::string SimBookie::configuration() const {
   "diskUsageThreshold" : "{}",
   "diskUsageLwmThreshold" : "{}"
 }})",
-                     settings_.threshold, settings_.low_water);
+                     settings_.threshold, settings_.writable_again_threshold);
 }
 
 }  // namespace tidemark::sim

@@ -17,7 +17,7 @@ void write_broker_stats_publisher(JavaJson& json, const Topic& topic, const Publ
   const double rate = static_cast<double>(publisher.published_in_period) / topic.seconds_in_period();
   json.begin_object();
   json.member("msgRateIn", rate);
-  json.member("msgThroughputIn", rate * static_cast<double>(publisher.rate.bytes));
+  json.member("msgThroughputIn", rate * static_cast<double>(publisher.rate.entry_bytes));
   json.member("averageMsgSize", average_message_size(publisher));
   json.member("address", publisher.address);
   json.member("producerId", publisher.id);
@@ -117,7 +117,7 @@ std::string broker_stats_response(World& world, std::size_t broker) {
     if (!topic->loaded() || world.owner_of(*topic) != broker) continue;
     by_bundle[topic->ns()][topic->bundle()].push_back(topic);
   }
-  JavaJson json(JavaStyle::kBulk);
+  JavaJson json(JavaStyle::kBrokerStatsFormat);
   json.begin_object();
   for (const auto& [ns, bundles] : by_bundle) {
     json.key(ns).begin_object();

@@ -107,11 +107,11 @@ std::string runtime_configuration_response(const World& world) {
   number("statsUpdateInitialDelayInSecs", duration_cast<seconds>(s.stats_initial_delay).count());
   number("defaultRetentionTimeInMinutes", s.retention.minutes);
   number("defaultRetentionSizeInMB", s.retention.megabytes);
-  number("retentionCheckIntervalInSeconds", duration_cast<seconds>(s.retention_check).count());
+  number("retentionCheckIntervalInSeconds", duration_cast<seconds>(s.retention_check_interval).count());
   number("ttlDurationDefaultInSeconds", s.ttl_seconds);
-  number("messageExpiryCheckIntervalInMinutes", duration_cast<minutes>(s.ttl_check).count());
+  number("messageExpiryCheckIntervalInMinutes", duration_cast<minutes>(s.ttl_check_interval).count());
   number("subscriptionExpirationTimeMinutes", s.expiration_minutes);
-  number("subscriptionExpiryCheckIntervalInMinutes", duration_cast<minutes>(s.expiration_check).count());
+  number("subscriptionExpiryCheckIntervalInMinutes", duration_cast<minutes>(s.expiration_check_interval).count());
   number("managedLedgerMaxEntriesPerLedger", s.ledgers.max_entries);
   number("managedLedgerMaxSizePerLedgerMbytes", s.ledgers.max_bytes >> 20);
   number("managedLedgerMinLedgerRolloverTimeMinutes", duration_cast<minutes>(s.ledgers.min_rollover).count());

@@ -35,7 +35,7 @@ void JavaJson::value(std::int64_t number) {
 }
 
 void JavaJson::value(double number) {
-  if (style_ == JavaStyle::kBulk) number = std::trunc(number * 1000) / 1000;
+  if (style_ == JavaStyle::kBrokerStatsFormat) number = std::trunc(number * 1000) / 1000;
   std::array<char, 32> digits{};
   append({digits.data(), fmt::format_to(digits.data(), FMT_COMPILE("{}"), number)});
   // Java prints whole doubles as "2.0", whereas fmt prints "2".
@@ -45,7 +45,7 @@ void JavaJson::value(double number) {
 void JavaJson::value(std::string_view text) {
   append("\"");
   const auto needs_escape = [&](unsigned char c) {
-    return c < 0x20 || c == '"' || c == '\\' || (c >= 0x80 && style_ == JavaStyle::kBulk);
+    return c < 0x20 || c == '"' || c == '\\' || (c >= 0x80 && style_ == JavaStyle::kBrokerStatsFormat);
   };
   while (true) {
     const auto plain = static_cast<std::size_t>(std::find_if(text.begin(), text.end(), needs_escape) - text.begin());

@@ -1,6 +1,6 @@
 #pragma once
-// Writes JSON in the format of a Pulsar broker. Doubles always have a decimal point. The kBulk style imitates
-// broker-stats/topics, which also truncates doubles to three decimals and escapes non-ASCII characters.
+// Writes JSON in the format of a Pulsar broker. Doubles always have a decimal point. The kBrokerStatsFormat style
+// imitates broker-stats/topics, which also truncates doubles to three decimals and escapes non-ASCII characters.
 
 #include <cstddef>
 #include <cstdint>
@@ -10,8 +10,8 @@
 
 namespace tidemark::sim {
 
-// Pulsar's two JSON formats: kBulk is used by broker-stats/topics, and kJackson by all other endpoints.
-enum class JavaStyle { kJackson, kBulk };
+// Pulsar's two JSON formats: kBrokerStatsFormat is used by broker-stats/topics, and kJackson by all other endpoints.
+enum class JavaStyle { kJackson, kBrokerStatsFormat };
 
 class JavaJson {
  public:

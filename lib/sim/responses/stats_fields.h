@@ -11,7 +11,7 @@ namespace tidemark::sim {
 
 // Both overloads return the average message size in the last simulation step, or 0 if nothing was published.
 inline double average_message_size(const Publisher& publisher) {
-  return publisher.published_in_period > 0 ? static_cast<double>(publisher.rate.bytes) : 0.0;
+  return publisher.published_in_period > 0 ? static_cast<double>(publisher.rate.entry_bytes) : 0.0;
 }
 inline double average_message_size(const Topic& topic) {
   if (topic.published_in_period() <= 0) return 0;

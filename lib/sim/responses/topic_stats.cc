@@ -13,7 +13,7 @@ void write_publisher(JavaJson& json, const Topic& topic, const Publisher& publis
   json.begin_object();
   json.member("accessMode", "Shared");
   json.member("msgRateIn", rate);
-  json.member("msgThroughputIn", rate * static_cast<double>(publisher.rate.bytes));
+  json.member("msgThroughputIn", rate * static_cast<double>(publisher.rate.entry_bytes));
   json.member("averageMsgSize", average_message_size(publisher));
   json.member("chunkedMessageRate", 0.0);
   json.member("producerId", publisher.id);
@@ -28,7 +28,7 @@ void write_publisher(JavaJson& json, const Topic& topic, const Publisher& publis
 
 void write_consumer(JavaJson& json, const Topic& topic, const SimSubscription& subscription,
                     const SimConsumer& consumer) {
-  const double seconds = topic.seconds_in_period() * static_cast<double>(subscription.receivers());
+  const double seconds = topic.seconds_in_period() * static_cast<double>(subscription.receiving_consumer_count());
   json.begin_object();
   json.member("msgRateOut", static_cast<double>(subscription.sent_in_period) / seconds);
   json.member("msgThroughputOut", static_cast<double>(subscription.bytes_in_period) / seconds);
@@ -66,7 +66,8 @@ void write_subscription_traffic_and_backlog(JavaJson& json, const Topic& topic, 
   const double seconds = topic.seconds_in_period();
   const std::int64_t backlog = subscription.cursor.backlog(topic.ledger());
   const std::int64_t delayed = topic.delayed(subscription, now);
-  const bool shared = subscription.receivers() > 1 || subscription.requested_type == SubscriptionType::kShared;
+  const bool shared =
+      subscription.receiving_consumer_count() > 1 || subscription.requested_type == SubscriptionType::kShared;
   const auto [unacked, consumed, acked] = consumer_totals(subscription);
   json.member("msgRateOut", static_cast<double>(subscription.sent_in_period) / seconds);
   json.member("msgThroughputOut", static_cast<double>(subscription.bytes_in_period) / seconds);

@@ -44,7 +44,7 @@ class IncidentScenarios : private ScenarioBuilder {
 
   // Adds a consumer that connects once, on day 1 of the simulation. It unsubscribes only if `clean` is true.
   void one_time_consumer(const std::string& topic, const std::string& name, const std::string& scenario, bool clean) {
-    const OneShotPlan plan{.at = day_to_time(1), .unsubscribes = clean};
+    const OneShotSchedule plan{.at = day_to_time(1), .unsubscribes = clean};
     add(one_shot_consumer({topic, name, scenario_name(scenario, clean)}, plan, random_.next()));
   }
 
@@ -58,7 +58,7 @@ class IncidentScenarios : private ScenarioBuilder {
   // space is freed until entry log compaction is forced on day 34.
   void add_full_disk_incident() {
     for (const bool clean : {false, true}) {
-      const auto topic = busy_topic("shop/clicks", local_name("raw", clean), rate(500, 2048));
+      const auto topic = create_topic_with_traffic("shop/clicks", local_name("raw", clean), rate(500, 2048));
       one_time_consumer(topic, "dashboard-trial", "full_disk", clean);
       if (!clean) unsubscribe_on_day(27, topic, "dashboard-trial");
     }
@@ -92,7 +92,7 @@ class IncidentScenarios : private ScenarioBuilder {
   void add_backlog_near_quota() {
     world_.ns("shop/limited").quota_bytes = std::int64_t{5} << 30;
     for (const bool clean : {false, true}) {
-      const auto topic = busy_topic("shop/limited", local_name("orders", clean), rate(60, 2048));
+      const auto topic = create_topic_with_traffic("shop/limited", local_name("orders", clean), rate(60, 2048));
       one_time_consumer(topic, "audit", "quota", clean);
       if (!clean) {
         unsubscribe_on_day(26, topic, "audit");
@@ -105,7 +105,7 @@ class IncidentScenarios : private ScenarioBuilder {
     const std::string ns = "iot/gps";
     world_.ns(ns).ttl_seconds = 2 * 86'400;
     for (const bool clean : {false, true}) {
-      const auto topic = busy_topic(ns, local_name("tracks", clean), rate(20, 1024));
+      const auto topic = create_topic_with_traffic(ns, local_name("tracks", clean), rate(20, 1024));
       one_time_consumer(topic, "map", "ttl_dead", false);
       if (clean) continue;
       world_.find(topic)->suspend_expiry(true);
@@ -119,7 +119,7 @@ class IncidentScenarios : private ScenarioBuilder {
     for (const bool clean : {false, true}) {
       auto late = rate(2, 1024);
       late.deliver_after = clean ? hours{12} : hours{24 * 5};
-      const auto topic = busy_topic("shop/invitations", local_name("sent", clean), late, false);
+      const auto topic = create_topic_with_traffic("shop/invitations", local_name("sent", clean), late, false);
       steady({topic, "sender", "invitations", SubscriptionType::kShared}, 1);
       add(stop_publishers(topic, day_to_time(12), std::nullopt));
     }
@@ -143,7 +143,7 @@ class IncidentScenarios : private ScenarioBuilder {
   // Adds consumers that lag, pause for days or leave acknowledgment holes. They stay connected, so their subscriptions
   // must not be reported as abandoned.
   void add_slow_consumers() {
-    const auto topic = busy_topic("shop/events", "mails-0", rate(20, 1024));
+    const auto topic = create_topic_with_traffic("shop/events", "mails-0", rate(20, 1024));
     run_on_day(3, [topic](World& world) {
       auto& mails = *world.find(topic);
       mails.subscribe("mailer", SubscriptionType::kShared, Start::kLatest, world.at(mails));
@@ -157,17 +157,17 @@ class IncidentScenarios : private ScenarioBuilder {
     run_on_day(16, [topic](World& world) {
       for (auto& consumer : world.find(topic)->find("mailer")->consumers) consumer.ack_mode = AckMode::kAll;
     });
-    add(pausing_service(
-        {busy_topic("shop/events", "letters-0", rate(5, 1024)), "printer", "paused", SubscriptionType::kShared}, 1,
-        hours{24 * 3}, hours{24 * 4}, random_.next()));
-    add(slow_key_service({busy_topic("shop/events", "parcels-0", rate(10, 1024)), "by-customer", "key_shared_slow",
-                          SubscriptionType::kKeyShared},
+    add(pausing_service({create_topic_with_traffic("shop/events", "letters-0", rate(5, 1024)), "printer", "paused",
+                         SubscriptionType::kShared},
+                        1, hours{24 * 3}, hours{24 * 4}, random_.next()));
+    add(slow_key_service({create_topic_with_traffic("shop/events", "parcels-0", rate(10, 1024)), "by-customer",
+                          "key_shared_slow", SubscriptionType::kKeyShared},
                          3, hours{24 * 10}, random_.next()));
   }
 
   // Deletes an abandoned subscription on simulated day 14.5, so that `tidemark demo` can show freed storage.
   void add_subscription_cleanup() {
-    const auto topic = busy_topic("shop/events", "returns-0", rate(20, 1024));
+    const auto topic = create_topic_with_traffic("shop/events", "returns-0", rate(20, 1024));
     one_time_consumer(topic, "migration", "cleanup", false);
     unsubscribe_on_day(14.5, topic, "migration");
   }
@@ -185,7 +185,7 @@ class IncidentScenarios : private ScenarioBuilder {
   void add_leftover_replicator() {
     world_.ns("shop/geo").remote_clusters = {"east", "west"};
     for (const char* remote : {"east", "west"}) {
-      const auto topic = busy_topic("shop/geo", std::string("orders-") + remote + "-0", rate(10, 1024));
+      const auto topic = create_topic_with_traffic("shop/geo", std::string("orders-") + remote + "-0", rate(10, 1024));
       add(geo_replicator(topic, remote, hours{24 * 1000}, hours{1}, random_.next()));
       if (std::string_view{remote} != "west") continue;
       const auto cursor = std::string(SimSubscription::kReplicatorPrefix) + remote;

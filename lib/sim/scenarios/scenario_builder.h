@@ -36,7 +36,8 @@ class ScenarioBuilder {
   TimeMs day(std::int64_t number) { return world_.now() + number * kDay + random_.between(0, kDay / 2); }
 
   // Creates a topic with one publisher and, if `live` is true, a healthy subscription. Returns the full topic name.
-  std::string busy_topic(const std::string& ns, const std::string& local, const PublishRate& rate, bool live = true) {
+  std::string create_topic_with_traffic(const std::string& ns, const std::string& local, const PublishRate& rate,
+                                        bool live = true) {
     const std::string name = topic_of(ns, local);
     auto& topic = world_.create_topic(name);
     publisher(topic, rate);
@@ -55,7 +56,7 @@ class ScenarioBuilder {
 
   PublishRate random_rate(double min_per_minute, double max_per_minute) {
     PublishRate rate{.per_minute = min_per_minute + (max_per_minute - min_per_minute) * random_.fraction(),
-                     .bytes = random_.between(400, 3000),
+                     .entry_bytes = random_.between(400, 3000),
                      .swing = 0.2 + 0.6 * random_.fraction()};
     return rate;
   }

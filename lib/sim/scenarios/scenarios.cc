@@ -32,9 +32,9 @@ class LeakScenarios : private ScenarioBuilder {
  private:
   void add_load_test(bool clean) {
     constexpr int kClients = 8;
-    const auto name = busy_topic("shop/loadtest", local_name("checkout", clean), random_rate(5, 20));
+    const auto name = create_topic_with_traffic("shop/loadtest", local_name("checkout", clean), random_rate(5, 20));
     const std::string run = "load-test-" + random_.letters(10, kPodLetters) + '-';
-    const OneShotPlan plan{.at = day(12), .unsubscribes = clean};
+    const OneShotSchedule plan{.at = day(12), .unsubscribes = clean};
     for (int client = 0; client < kClients; ++client) {
       add(one_shot_consumer({name, run + random_.letters(5, kPodLetters), scenario_name("burst", clean)}, plan,
                             random_.next()));
@@ -42,12 +42,12 @@ class LeakScenarios : private ScenarioBuilder {
   }
 
   void add_job_with_subscription_per_run(bool clean) {
-    const auto name = busy_topic("analytics/reports", local_name("sales", clean), random_rate(2, 10));
-    const OneShotPlan plan{.at = day(1),
-                           .duration = minutes{20},
-                           .entries_per_minute = 0,
-                           .unsubscribes = clean,
-                           .repeat_every = hours{24}};
+    const auto name = create_topic_with_traffic("analytics/reports", local_name("sales", clean), random_rate(2, 10));
+    const OneShotSchedule plan{.at = day(1),
+                               .duration = minutes{20},
+                               .entries_per_minute = 0,
+                               .unsubscribes = clean,
+                               .repeat_every = hours{24}};
     add(one_shot_consumer({name, "report", scenario_name("per_run", clean)}, plan, random_.next()));
   }
 };
@@ -94,7 +94,7 @@ class CommonScenarios : private ScenarioBuilder {
                                                      SubscriptionType::kExclusive};
     const auto number = static_cast<std::size_t>(i);
     const std::string local = std::string(kNames[number % kNames.size()]) + '-' + std::to_string(i / 6);
-    const auto name = busy_topic("shop/core", local, random_rate(20, 300), false);
+    const auto name = create_topic_with_traffic("shop/core", local, random_rate(20, 300), false);
     for (std::size_t s = 0; s <= number % 3; ++s) {
       const auto type = kTypes[(number + s) % kTypes.size()];
       const int consumers = type == SubscriptionType::kExclusive ? 1 : 2;
@@ -113,29 +113,31 @@ class CommonScenarios : private ScenarioBuilder {
   }
 
   void add_pod_deployment(int i) {
-    PublishRate rate{.per_minute = i == 0 ? 60.0 : 15.0, .bytes = 4096, .swing = 0.5};
+    PublishRate rate{.per_minute = i == 0 ? 60.0 : 15.0, .entry_bytes = 4096, .swing = 0.5};
     const char* app = i % 2 == 0 ? "orders" : "notifier";
-    const auto name = busy_topic("shop/orders", std::string(app) + "-events-" + std::to_string(i), rate);
+    const auto name = create_topic_with_traffic("shop/orders", std::string(app) + "-events-" + std::to_string(i), rate);
     add(pod_deployment(name, app, 3, hours{24 * 9}, random_.next()));
   }
 
   void add_spark_job(int i) {
     const bool dead = i >= scenarios_.spark_alive;
-    const auto name = busy_topic("analytics/streams", "events-" + std::to_string(i), random_rate(10, 30));
+    const auto name =
+        create_topic_with_traffic("analytics/streams", "events-" + std::to_string(i), random_rate(10, 30));
     const std::string job = "spark-" + random_.letters(8, kHexDigits) + "-driver-" + std::to_string(i);
     const std::optional<TimeMs> stops = dead ? std::optional<TimeMs>(day(40 + 30 * (i % 3))) : std::nullopt;
-    add(reset_committer({name, job, dead ? "spark_dead" : "spark_alive"}, minutes{10}, stops, random_.next()));
+    add(cursor_resetting_job({name, job, dead ? "spark_dead" : "spark_alive"}, minutes{10}, stops, random_.next()));
   }
 
   void add_forgotten_test_subscription(int i) {
     constexpr std::array<const char*, 3> kNames{"test", "debug-anna", "my-sub"};
-    const auto name = busy_topic("shop/dev", "trial-" + std::to_string(i), random_rate(1, 6));
-    const OneShotPlan plan{.at = day(20 + 25 * (i % 6))};
+    const auto name = create_topic_with_traffic("shop/dev", "trial-" + std::to_string(i), random_rate(1, 6));
+    const OneShotSchedule plan{.at = day(20 + 25 * (i % 6))};
     add(one_shot_consumer({name, kNames[static_cast<std::size_t>(i) % kNames.size()], "test"}, plan, random_.next()));
   }
 
   void add_periodic_batch_job(const std::string& scenario, Duration period, std::optional<TimeMs> stops, int i) {
-    const auto name = busy_topic("analytics/batch", scenario + "-feed-" + std::to_string(i), random_rate(5, 40));
+    const auto name =
+        create_topic_with_traffic("analytics/batch", scenario + "-feed-" + std::to_string(i), random_rate(5, 40));
     add(periodic_job({name, scenario + "-export", scenario, SubscriptionType::kFailover}, period, hours{2 + i % 20},
                      minutes{30}, stops, random_.next()));
   }
@@ -146,45 +148,46 @@ class CommonScenarios : private ScenarioBuilder {
 
   void add_abandoned_subscription_with_ttl(int i) {
     world_.ns("iot/metrics").ttl_seconds = 3 * 86'400;
-    const auto name = busy_topic("iot/metrics", "sensors-" + std::to_string(i), random_rate(20, 60));
-    const OneShotPlan plan{.at = day(5 + i % 10), .duration = hours{30}, .entries_per_minute = 0};
+    const auto name = create_topic_with_traffic("iot/metrics", "sensors-" + std::to_string(i), random_rate(20, 60));
+    const OneShotSchedule plan{.at = day(5 + i % 10), .duration = hours{30}, .entries_per_minute = 0};
     add(one_shot_consumer({name, "dashboard-" + std::to_string(i), "ttl_dead"}, plan, random_.next()));
   }
 
   void add_topic_with_reader(int i) {
-    const auto name = busy_topic("shop/core", "catalog-" + std::to_string(i), random_rate(5, 20));
+    const auto name = create_topic_with_traffic("shop/core", "catalog-" + std::to_string(i), random_rate(5, 20));
     steady({name, "reader-", "reader"}, 1, false);
   }
 
   void add_delayed_message_topic(int i) {
     auto rate = random_rate(5, 15);
     rate.deliver_after = hours{12};
-    const auto name = busy_topic("shop/orders", "reminders-" + std::to_string(i), rate, false);
+    const auto name = create_topic_with_traffic("shop/orders", "reminders-" + std::to_string(i), rate, false);
     steady({name, "reminder-sender", "delayed", SubscriptionType::kShared}, 1);
   }
 
   void add_unloaded_archive_topic(int i) {
-    const auto name = busy_topic("analytics/archive", "year-" + std::to_string(2018 + i), random_rate(20, 60), false);
-    const OneShotPlan plan{.at = world_.now() + kDay / 4, .duration = hours{6}, .entries_per_minute = 30};
+    const auto name =
+        create_topic_with_traffic("analytics/archive", "year-" + std::to_string(2018 + i), random_rate(20, 60), false);
+    const OneShotSchedule plan{.at = world_.now() + kDay / 4, .duration = hours{6}, .entries_per_minute = 30};
     add(one_shot_consumer({.topic = name, .subscription = "loader", .scenario = "archive", .team = "team-archive"},
                           plan, random_.next()));
     add(stop_publishers(name, day(10 + 7 * (i % 8)), hours{30}));
   }
 
   void add_unused_subscription(int i) {
-    const auto name = busy_topic("shop/dev", "spike-" + std::to_string(i), random_rate(1, 3), false);
-    const OneShotPlan plan{.duration = hours{24 * (12 + 3 * (i % 6))}, .entries_per_minute = 0};
+    const auto name = create_topic_with_traffic("shop/dev", "spike-" + std::to_string(i), random_rate(1, 3), false);
+    const OneShotSchedule plan{.duration = hours{24 * (12 + 3 * (i % 6))}, .entries_per_minute = 0};
     add(one_shot_consumer({name, "spike-consumer", "unused"}, plan, random_.next()));
     add(stop_publishers(name, day(8 + 2 * (i % 6)), std::nullopt));
   }
 
   void add_ci_job(int i) {
-    const auto name = busy_topic("shop/ci", "pipeline-" + std::to_string(i), random_rate(2, 10));
-    const OneShotPlan plan{.at = world_.now() + kDay / 8 * (i % 8 + 1),
-                           .duration = minutes{20},
-                           .entries_per_minute = 0,
-                           .unsubscribes = true,
-                           .repeat_every = hours{24}};
+    const auto name = create_topic_with_traffic("shop/ci", "pipeline-" + std::to_string(i), random_rate(2, 10));
+    const OneShotSchedule plan{.at = world_.now() + kDay / 8 * (i % 8 + 1),
+                               .duration = minutes{20},
+                               .entries_per_minute = 0,
+                               .unsubscribes = true,
+                               .repeat_every = hours{24}};
     add(one_shot_consumer({name, "ci-build", "ci_job"}, plan, random_.next()));
   }
 
@@ -228,7 +231,7 @@ ClusterOptions demo(TimeMs start, std::uint64_t seed) {
   // Delay the first bundle unload until day 12, when the demo's broker with the hanging admin API has recovered.
   options.scenarios.unload_every = hours{24 * 12};
   const BookieOptions large{.capacity_bytes = std::int64_t{200} << 30};
-  const BookieOptions small{.capacity_bytes = std::int64_t{36} << 30, .mixed_logs = true};
+  const BookieOptions small{.capacity_bytes = std::int64_t{36} << 30, .all_entry_logs_have_live_data = true};
   options.world.bookies = {large, large, small};
   return options;
 }

@@ -99,7 +99,7 @@ class ClusterScorer {
  private:
   struct Removal {
     double freed_bytes = 0;
-    bool ends_risk = false;
+    bool ends_disk_risk = false;
   };
 
   void score(const Scan& scan) {
@@ -166,7 +166,7 @@ class ClusterScorer {
       return true;
     const TimeMs safe_until = now_ + std::max(14 * kDay, 2 * (*truth_.full_ms(now_) - now_));
     return (is_removal(action.step) || action.step == advice::Step::kCatchUp) &&
-           carry_out(scan, action, safe_until).ends_risk;
+           carry_out(scan, action, safe_until).ends_disk_risk;
   }
 
   // Repeats the simulation with the removal. The risk has ended if no disk fills before `until`. A disk is not enlarged
@@ -180,7 +180,7 @@ class ClusterScorer {
     sim::World world(world_options(plan));
     populate(world, plan);
     world.advance_to(now_);
-    Removal removal{.ends_risk = true};
+    Removal removal{.ends_disk_risk = true};
     for (const auto& [partition, name] : cursors_to_remove(scan, action)) {
       auto& topic = *world.find(partition);
       const auto before = topic.ledger().total_bytes();
@@ -191,10 +191,10 @@ class ClusterScorer {
       removal.freed_bytes += static_cast<double>(copies * (before - topic.ledger().total_bytes()));
     }
     const auto is_full = [](const sim::SimBookie& bookie) { return bookie.usage_percent() >= 100 * kDiskLimit; };
-    for (TimeMs at = now_ + kStep; at < until && removal.ends_risk; at += kStep) {
+    for (TimeMs at = now_ + kStep; at < until && removal.ends_disk_risk; at += kStep) {
       world.advance_to(at);
       if (at == now_ + kStep) std::ranges::for_each(world.bookies().list(), &sim::SimBookie::force_compaction);
-      removal.ends_risk = std::ranges::none_of(world.bookies().list(), is_full);
+      removal.ends_disk_risk = std::ranges::none_of(world.bookies().list(), is_full);
     }
     return removal;
   }

@@ -25,7 +25,9 @@ struct Pipeline {
   explicit Pipeline(const inventory::Options& options) : inventory(options) {}
 
   std::string metrics() { return report::render_cluster_metrics({{&snapshot, &evaluation, &limiter}}, {}); }
-  std::string table() const { return report::findings_table({snapshot, evaluation}, {.all = true, .problems = {}}); }
+  std::string table() const {
+    return report::render_terminal_report({snapshot, evaluation}, {.all = true, .problems = {}});
+  }
   std::string what_if() const {
     return cleanup::what_if_json(cleanup::what_if(snapshot, evaluation, std::chrono::minutes{5}));
   }

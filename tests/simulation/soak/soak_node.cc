@@ -128,7 +128,7 @@ int run_cluster(std::uint64_t seed, TimeMs start) {
   options.world.settings.ledgers.max_rollover = std::chrono::hours{12};
   options.scenarios = sim::all_scenarios();
   sim::SimulatedCluster cluster(options, clock);
-  auto front = sim::HttpFront::open(io.get_executor(), cluster);
+  auto front = sim::ClusterHttpServers::open(io.get_executor(), cluster);
   if (!front) return daemon::fail(front.error());
   std::cout << (*front)->url();
   for (const auto& bookie : (*front)->bookie_urls()) std::cout << ' ' << bookie;

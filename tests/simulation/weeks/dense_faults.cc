@@ -135,7 +135,7 @@ class Run {
     const auto& topic = *cluster_.world().find(view->name);
     fmt::print("{} topic: loaded={} unloaded={} broker_stats={} stats={} internal={} info={}\n", snapshot_->at_ms,
                topic.loaded_ms(), topic.unloaded_ms(), view->broker_stats_at_ms, view->stats_at_ms,
-               view->internal_at_ms, view->info_at_ms);
+               view->internal_stats_at_ms, view->internal_info_at_ms);
   }
 
   void restart(TimeMs now) {

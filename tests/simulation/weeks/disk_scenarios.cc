@@ -68,8 +68,8 @@ class DiskScenarioBuilder : private sim::ScenarioBuilder {
 
   std::string topic(const std::string& ns, const std::string& local, double per_minute, std::int64_t bytes,
                     bool live = true) {
-    sim::PublishRate rate{.per_minute = per_minute, .bytes = bytes, .swing = 0.5};
-    const auto name = busy_topic(ns, local, rate, live);
+    sim::PublishRate rate{.per_minute = per_minute, .entry_bytes = bytes, .swing = 0.5};
+    const auto name = create_topic_with_traffic(ns, local, rate, live);
     rates_[name] = rate;
     return name;
   }
@@ -96,7 +96,7 @@ class DiskScenarioBuilder : private sim::ScenarioBuilder {
   // Adds a topic with `immediate_per_minute` normal messages. Delayed messages start on day `from`.
   void delayed(const std::string& local, double immediate_per_minute, Duration delay, double from) {
     sim::PublishRate rate{.per_minute = immediate_per_minute};
-    const auto name = busy_topic("shop/reminders", local, rate);
+    const auto name = create_topic_with_traffic("shop/reminders", local, rate);
     rate.per_minute = 3;
     rate.deliver_after = delay;
     at(from, [name, rate](sim::World& world) {
@@ -119,7 +119,7 @@ class DiskScenarioBuilder : private sim::ScenarioBuilder {
       world_.create_topic(name);
       at(kFreshDay, [name](sim::World& world) {
         auto& topic = *world.find(name);
-        sim::PublishRate rate{.per_minute = 40, .bytes = 2048, .swing = 0.5};
+        sim::PublishRate rate{.per_minute = 40, .entry_bytes = 2048, .swing = 0.5};
         topic.add_publisher("fresh", "/10.10.9.9:41000", rate, world.at(topic));
       });
     }
@@ -168,7 +168,7 @@ class DiskScenarioBuilder : private sim::ScenarioBuilder {
   // Adds a busy topic with a subscription that is abandoned on kLeakDay.
   void pinned(double per_minute) {
     const auto name = topic(kLeakingNamespace, "orders", per_minute, 2048);
-    const sim::OneShotPlan plan{.at = on_day(kLeakDay)};
+    const sim::OneShotSchedule plan{.at = on_day(kLeakDay)};
     add(sim::one_shot_consumer({name, "debug-anna", "test"}, plan, random_.next()));
   }
 

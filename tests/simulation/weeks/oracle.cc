@@ -131,9 +131,10 @@ void Oracle::check_flapping(const model::Finding& finding) {
 
 void Oracle::check_cursor(CursorCheck& c) {
   const auto& view = c.view;
-  const bool unloaded = view.loaded == model::Loaded::kNo && view.absent_at_ms == poll_ms_;
+  const bool unloaded = view.loaded == model::Loaded::kNo && view.confirmed_unloaded_ms == poll_ms_;
   c.fresh = view.broker_stats_at_ms == poll_ms_ || unloaded;
-  const bool read = unloaded ? view.read_since_absent : view.internal_at_ms == poll_ms_ && view.stats_at_ms == poll_ms_;
+  const bool read = unloaded ? view.positions_read_since_unload
+                             : view.internal_stats_at_ms == poll_ms_ && view.stats_at_ms == poll_ms_;
   if (read) c.record.last_inspection_ms = now_;
   c.record.polls_connected = c.truth.connected ? c.record.polls_connected + (c.fresh ? 1 : 0) : 0;
   if (c.verdict != nullptr && c.verdict->state == State::kAbandoned) check_false_positive(c);
@@ -179,7 +180,8 @@ void Oracle::check_unloaded_after_crash(CursorCheck& c) {
   auto& watched_since_ms = c.record.unloaded_since_ms;
   const bool crashed = topic.find(c.truth.subscription)->cursor.stored().modified_ms < topic.unloaded_ms();
   if (topic.loaded() || !crashed || watched_since_ms < topic.unloaded_ms()) watched_since_ms = 0;
-  if (topic.loaded() || !crashed || !c.fresh || c.view.loaded != model::Loaded::kNo || !c.view.read_since_absent)
+  if (topic.loaded() || !crashed || !c.fresh || c.view.loaded != model::Loaded::kNo ||
+      !c.view.positions_read_since_unload)
     return;
   if (watched_since_ms == 0) watched_since_ms = now_;
   if (Duration{now_ - watched_since_ms} < idle_threshold(c.truth) + kClockTolerance + interval_) return;

@@ -100,10 +100,10 @@ std::string describe(const model::TopicView& topic, const model::CursorView& cur
       "loaded={} epoch={} refresh={} internal={} stats={} info={} consumers={} type={} outdated={} flow={} advanced={} "
       "expired={} "
       "at {}",
-      static_cast<int>(topic.loaded), topic.epoch, topic.refresh_interval.count() / 1000, topic.internal_at_ms,
-      topic.stats_at_ms, topic.info_at_ms, cursor.consumers.value_or(-1), cursor.type, cursor.position_outdated,
-      time(cursor.flow_ms), time(cursor.mark_delete_advanced_ms), cursor.expired_total.value_or(-1),
-      time(cursor.expired_ms));
+      static_cast<int>(topic.loaded), topic.epoch, topic.refresh_interval.count() / 1000, topic.internal_stats_at_ms,
+      topic.stats_at_ms, topic.internal_info_at_ms, cursor.consumers.value_or(-1), cursor.type,
+      cursor.position_outdated, time(cursor.flow_ms), time(cursor.mark_delete_advanced_ms),
+      cursor.expired_total.value_or(-1), time(cursor.expired_ms));
 }
 
 class Run {

@@ -93,11 +93,12 @@ struct ClusterBuilder : PolledCluster {
   std::shared_ptr<model::TopicView> fetch(TimeMs now) {
     auto view = std::make_shared<model::TopicView>(topic);
     if (view->loaded == model::Loaded::kNo) {
-      view->absent_at_ms = view->info_at_ms = now;
-      view->read_since_absent = true;
+      view->confirmed_unloaded_ms = view->internal_info_at_ms = now;
+      view->positions_read_since_unload = true;
     } else {
       view->broker_stats_at_ms = now;
-      if (!broker_stats_only) topic.stats_at_ms = topic.internal_at_ms = view->stats_at_ms = view->internal_at_ms = now;
+      if (!broker_stats_only)
+        topic.stats_at_ms = topic.internal_stats_at_ms = view->stats_at_ms = view->internal_stats_at_ms = now;
     }
     for (std::size_t i = 0; i < view->cursors.size(); ++i) {
       auto& cursor = view->cursors[i];

@@ -29,8 +29,8 @@ struct SubscriptionBuilder : PolledCluster, CursorBuilder {
   // Evaluates a poll in which `cursor` keeps its values and the times at which they were read.
   Evaluated poll_without_reading(TimeMs now) {
     auto view = std::make_shared<model::TopicView>(topic);
-    view->broker_stats_at_ms = view->internal_at_ms = cursor.position_at_ms;
-    view->absent_at_ms = std::max(topic.absent_at_ms, cursor.position_at_ms);
+    view->broker_stats_at_ms = view->internal_stats_at_ms = cursor.position_at_ms;
+    view->confirmed_unloaded_ms = std::max(topic.confirmed_unloaded_ms, cursor.position_at_ms);
     if (is_listed) view->cursors = {cursor};
     snapshot.topics = {view};
     snapshot.namespaces[topic.ns] = ns;

@@ -69,9 +69,9 @@ struct BookieModel {
     view.reachable = true;
     view.status = is_read_only ? 0 : 1;
     view.usage_threshold = limit;
-    view.when_full.any_disk = stops_on_any_disk;
+    view.when_full.read_only_if_any_disk_full = stops_on_any_disk;
     view.when_full.low_water_mark = low_water_mark;
-    view.compaction.suspends_at = warn;
+    view.compaction.suspension_usage_ratio = warn;
     view.compaction.major_threshold = threshold;
     view.compaction.write_cache_bytes = bytes(write_cache);
     view.compaction.disk_check_interval = Duration{std::llround(1000 * disk_check_seconds)};

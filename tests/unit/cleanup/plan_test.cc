@@ -40,7 +40,7 @@ struct Cluster {
   model::TopicView& topic(const std::string& name, std::vector<model::CursorVerdict> cursors) {
     auto view = std::make_shared<model::TopicView>();
     view->name = name;
-    view->info_at_ms = 1;
+    view->internal_info_at_ms = 1;
     view->ns = "acme/orders";
     view->ledgers = model::Ledgers({{.id = 1, .entries = 10, .bytes = 100, .closed_ms = 1000},
                                     {.id = 2, .entries = 10, .bytes = 100, .closed_ms = 2000},
@@ -324,7 +324,7 @@ TEST_CASE("data in tiered storage is reported separately") {
   CHECK(contains(plan_json(plan), R"("frees_bytes":300,"frees_bookie_bytes":200,"frees_offloaded_bytes":100)"));
   CHECK(contains(plan_markdown(plan), "deletes data from tiered storage."));
   CHECK(parse_plan(plan_yaml(plan), "plan").value().frees() ==
-        Freed{.bytes = 300, .offloaded_bytes = 100, .known = true});
+        FreedStorage{.bytes = 300, .offloaded_bytes = 100, .known = true});
 }
 
 TEST_CASE("untrusted text cannot add lines to a plan, and names survive a round trip") {

@@ -65,7 +65,7 @@ struct Cluster {
   }
 
   // Completes the verdicts from the topics as detect::evaluate() does, and runs the simulation.
-  WhatIf expire_after_days(std::int64_t days, std::size_t max_entries = SIZE_MAX) const {
+  ExpirationPreview expire_after_days(std::int64_t days, std::size_t max_entries = SIZE_MAX) const {
     const auto marked = snapshot.with_marks();
     auto complete = verdicts;
     std::size_t next = 0;
@@ -80,12 +80,12 @@ struct Cluster {
   }
 };
 
-ExpiringSubscription only(const WhatIf& result, Expiry expiry) {
+ExpiringSubscription only(const ExpirationPreview& result, Expiry expiry) {
   REQUIRE(result.lists.at(expiry).size() == 1);
   return result.lists.at(expiry)[0];
 }
 
-bool mentions(const WhatIf& result, std::string_view text) {
+bool mentions(const ExpirationPreview& result, std::string_view text) {
   return what_if_text(result).find(text) != std::string::npos;
 }
 

@@ -250,7 +250,7 @@ TEST_CASE("failed ledger list and bookie list requests are not retried, because 
   cluster.stalls.push_back({.length = kHangs, .status = GENERATE(0, 429, 503)});
   collect::Call call;
   call.request.target = model::Target::kBookie;
-  call.request.endpoint = GENERATE(pulsar::Endpoint::kLedgerList, pulsar::Endpoint::kBookiesRegistered);
+  call.request.endpoint = GENERATE(pulsar::Endpoint::kLedgerList, pulsar::Endpoint::kRegisteredBookies);
   cluster.run(send(&cluster, call, collect::Delivery::kFinal));
   CHECK(cluster.requests == 1);
 }

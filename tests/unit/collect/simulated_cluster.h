@@ -90,7 +90,7 @@ class SimulatedCluster final : public collect::Transport {
   urls::Origin origin_of(const inventory::Request& request) const override {
     return {/*tls_in=*/false, request.name, 8080};
   }
-  std::optional<std::size_t> brokers_behind_url() const override { return std::nullopt; }
+  std::optional<std::size_t> broker_count_behind_url() const override { return std::nullopt; }
   collect::Instant now() const override { return collect::Instant{std::chrono::hours{1000} + elapsed_}; }
 
   boost::asio::awaitable<bool> sleep_for(Duration length) override {

@@ -276,7 +276,7 @@ TEST_CASE("a stored position stays valid while the topic is known to be unloaded
   SubscriptionBuilder sub;
   sub.topic.loaded = model::Loaded::kNo;
   sub.topic.ledgers = model::Ledgers{{{.id = 101, .entries = 100, .bytes = 1000}, {.id = 102}}};
-  sub.topic.read_since_absent = true;
+  sub.topic.positions_read_since_unload = true;
   sub.cursor.modified_ms = kStart - 7 * kDay;
   CHECK(sub.state_at(kStart) == State::kIdle);
   // Without recent broker stats, the state does not escalate.
@@ -286,7 +286,7 @@ TEST_CASE("a stored position stays valid while the topic is known to be unloaded
   // New broker stats confirm that the topic is still unloaded, so the old position is usable.
   sub.at(kStart + 3 * kDay);
   sub.cursor.position_at_ms = kStart;
-  sub.topic.absent_at_ms = kStart + 3 * kDay;
+  sub.topic.confirmed_unloaded_ms = kStart + 3 * kDay;
   cursor = sub.poll_without_reading(kStart + 3 * kDay).cursors.at(0);
   CHECK(cursor.state == State::kAbandoned);
   // The finding remains when broker stats become unavailable again.

@@ -25,7 +25,7 @@ struct ClusterWithDanglingCursor : ClusterBuilder {
     }
     topic.loaded = model::Loaded::kUnknown;
     topic.ledgers = {};
-    topic.stats_at_ms = topic.internal_at_ms = 0;
+    topic.stats_at_ms = topic.internal_stats_at_ms = 0;
     snapshot.topics = {std::make_shared<model::TopicView>(topic)};
   }
 

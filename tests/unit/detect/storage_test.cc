@@ -30,7 +30,8 @@ ClusterBuilder storing_2500_bytes() {
 }
 
 bool mentions(const results::Storage& storage, std::string_view words) {
-  return std::ranges::any_of(storage.not_seen, [&](const auto& text) { return text.find(words) != std::string::npos; });
+  return std::ranges::any_of(storage.missing_data_notes,
+                             [&](const auto& text) { return text.find(words) != std::string::npos; });
 }
 
 }  // namespace
@@ -159,7 +160,7 @@ TEST_CASE("used disk space is topic data times the write quorum, deleted data an
     const auto disks = storage.disks.value();
     CHECK((disks.capacity_bytes == 200'000 && disks.used_bytes == 30'000));
     CHECK((disks.topic_bytes.at_least() == 5000 && disks.deleted_bytes == 8000 && disks.remainder_bytes == 17'000));
-    CHECK((!disks.deleted_is_estimate && storage.not_seen.empty()));
+    CHECK((!disks.deleted_is_estimate && storage.missing_data_notes.empty()));
   }
   SECTION("a bookie does not report deleted data") {
     cluster.add_bookie({.usage = 0.1, .capacity_bytes = 100'000});

@@ -25,7 +25,7 @@ std::shared_ptr<model::TopicView> topic_of(const std::string& name, std::vector<
   seen.at(now);
   auto topic = std::make_shared<model::TopicView>(seen.topic);
   topic->name = name;
-  topic->internal_at_ms = now;
+  topic->internal_stats_at_ms = now;
   std::sort(cursors.begin(), cursors.end());
   for (auto& cursor : cursors) {
     seen.cursor.name = cursor;

@@ -304,7 +304,7 @@ TEST_CASE("a Prometheus sample waits for the cursor's position only while the cu
     CHECK(activity_of(history, seen).since_ms == kStart - 20 * kDay);
   }
   SECTION("the topic is unloaded") {
-    for (auto now = kStart; now < kStart + kHour; now += kMinute) sample(seen.topic.absent_at_ms = now);
+    for (auto now = kStart; now < kStart + kHour; now += kMinute) sample(seen.topic.confirmed_unloaded_ms = now);
     seen.at(kStart + kHour, {.mark_delete = kPosition});
     sample(kStart + kHour);
     CHECK(activity_of(history, seen).since_ms == kStart - 20 * kDay);

@@ -46,8 +46,8 @@ void set_evaluation(CursorHistory& history, TimeMs now, std::int64_t number) {
   history.verdict.state_since_ms = now - number;
   history.pinned.bytes = number * 1000;
   history.pinned.samples.add({.at = now, .value = number * 1000, .counter = 0}, Duration{kHour});
-  history.backlog.compare_counter({.at = now, .excess = number % 5 - 2, .behind = number, .acked = 0}, {},
-                                  /*in_flight=*/0);
+  history.backlog.check_backlog_counter({.at = now, .excess = number % 5 - 2, .behind = number, .acked = 0}, {},
+                                        /*in_flight=*/0);
   const history::ExpiredCounter expired{now, 3, number};
   history.rules = {{expired, now - 1, now - 2}, {expired, number, 1, number, 2, now - 3}, {4, now - 4}};
   history.verdict.findings = {{"dangling_position", static_cast<model::Severity>(number % 3), now - number}};

@@ -17,7 +17,7 @@ class RandomTopic {
     topic_ = orders_topic();
     topic_.publishers = 0;
     topic_.messages_in = 0;
-    topic_.internal_at_ms = kStart;
+    topic_.internal_stats_at_ms = kStart;
   }
 
   std::shared_ptr<const model::TopicView> at(TimeMs now) {
@@ -27,8 +27,8 @@ class RandomTopic {
     topic_.publishers = one_in(3) ? 1 : 0;
     topic_.total_bytes = topic_.total_bytes.value_or(0) + roll(0, 900);
     topic_.bytes_in = topic_.bytes_in.value_or(0) + roll(0, 900);
-    topic_.broker_stats_at_ms = topic_.stats_at_ms = topic_.internal_at_ms = topic_.info_at_ms = topic_.absent_at_ms =
-        now;
+    topic_.broker_stats_at_ms = topic_.stats_at_ms = topic_.internal_stats_at_ms = topic_.internal_info_at_ms =
+        topic_.confirmed_unloaded_ms = now;
     auto list = topic_.ledgers.list();
     list.back().entries = *list.back().entries + roll(0, 30);
     if (one_in(10)) list.push_back({.id = list.back().id + roll(1, 1000), .entries = 0, .bytes = 0});

@@ -44,7 +44,7 @@ struct StoppedConsumer : CursorBuilder {
   void unload(TimeMs now) {
     ++topic.epoch;
     topic.loaded = model::Loaded::kNo;
-    topic.read_since_absent = true;
+    topic.positions_read_since_unload = true;
     cursor.cursor_ledger = -1;
     cursor.modified_ms = now;
     cursor.flow_ms = cursor.mark_delete_advanced_ms = std::nullopt;
@@ -54,7 +54,7 @@ struct StoppedConsumer : CursorBuilder {
     at(now, {.mark_delete = *cursor.mark_delete});
     if (topic.loaded == model::Loaded::kNo) {
       cursor.stats_at_ms = 0;
-      topic.absent_at_ms = now;
+      topic.confirmed_unloaded_ms = now;
     }
     history.observe({topic, cursor, now, drains, std::exchange(follows_gap, false)}, {});
     return history.inactivity(history::backlog_start(topic, cursor));
@@ -323,7 +323,7 @@ TEST_CASE("a cursor's modification date proves no inactivity if the topic was lo
 TEST_CASE("watching a topic stay unloaded after a crash counts as inactivity") {
   StoppedConsumer seen;
   seen.topic.loaded = model::Loaded::kNo;
-  seen.topic.read_since_absent = seen.cursor.position_is_lower_bound = true;
+  seen.topic.positions_read_since_unload = seen.cursor.position_is_lower_bound = true;
   seen.cursor.flow_ms = seen.cursor.mark_delete_advanced_ms = std::nullopt;
   seen.poll(kStart);
   CHECK(seen.poll(kStart + 9 * kDay).confirmed_since_ms == kStart);
@@ -350,7 +350,7 @@ TEST_CASE("after a broker crash, earlier inactivity is only an estimate until th
   StoppedConsumer seen;
   seen.poll(kStart);
   seen.topic.loaded = model::Loaded::kNo;
-  seen.topic.read_since_absent = true;
+  seen.topic.positions_read_since_unload = true;
   const auto bounds = seen.poll(kStart + kHour);
   CHECK(bounds.since_ms == kBacklogBegan);
   CHECK(bounds.confirmed_since_ms == kStart + kHour);
@@ -501,7 +501,7 @@ TEST_CASE("inactivity does not start while the most recent consumer count is abo
   seen.topic.loaded = model::Loaded::kNo;
   seen.cursor.consumers.reset();
   for (const auto now : {kStart + 11 * kMinute, kStart + 12 * kMinute})
-    seen.history.observe({seen.topic, seen.cursor, seen.topic.absent_at_ms = now}, {});
+    seen.history.observe({seen.topic, seen.cursor, seen.topic.confirmed_unloaded_ms = now}, {});
   CHECK(seen.history.inactivity().since_ms == kStart + 11 * kMinute);
 }
 

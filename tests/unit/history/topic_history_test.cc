@@ -23,7 +23,7 @@ struct ObservedTopic {
   }
 
   void read_ledgers(TimeMs now, std::vector<model::Ledger> list) {
-    topic.internal_at_ms = now;
+    topic.internal_stats_at_ms = now;
     topic.ledgers = model::Ledgers(std::move(list));
     history.observe(topic, Duration{kHour}, Duration{kHour});
   }
@@ -50,7 +50,7 @@ TEST_CASE("producer inactivity starts at the first poll without producers") {
   }
   SECTION("an unloaded topic has no producers") {
     observed.topic.loaded = model::Loaded::kNo;
-    observed.topic.absent_at_ms = kStart + 5 * kMinute;
+    observed.topic.confirmed_unloaded_ms = kStart + 5 * kMinute;
     observed.history.observe(observed.topic, Duration{kHour}, Duration{kHour});
     CHECK(observed.history.no_producer_since() == kStart + kMinute);
   }

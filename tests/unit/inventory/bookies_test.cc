@@ -125,7 +125,7 @@ TEST_CASE("the bookie admin API is requested hourly, even after a failure") {
     return endpoints;
   };
   const std::vector<Endpoint> all{Endpoint::kBookieMetrics, Endpoint::kBookieConfiguration, Endpoint::kBookieInfo,
-                                  Endpoint::kBookieSuspension, Endpoint::kBookieCollectors};
+                                  Endpoint::kBookieCompactionSuspension, Endpoint::kBookieGcDetails};
   CHECK(kinds(kStart) == all);
   REQUIRE(ingest(bookies, kStart, Endpoint::kBookieConfiguration, "<html>", 404).has_value());
   CHECK(kinds(kStart + kMinute) == std::vector{Endpoint::kBookieMetrics});
@@ -155,9 +155,9 @@ TEST_CASE("an unreachable bookie is unregistered once another bookie stops listi
         auto body = request.endpoint == Endpoint::kBookieMetrics
                         ? metrics({.status = 1, .usage = "50.0", .writable_dirs = 1})
                         : kInfo;
-        if (request.endpoint == Endpoint::kBookieSuspension) body = R"({"isMajorGcSuspended":"false"})";
-        if (request.endpoint == Endpoint::kBookieCollectors) body = "[{}]";
-        if (request.endpoint == Endpoint::kBookiesRegistered) {
+        if (request.endpoint == Endpoint::kBookieCompactionSuspension) body = R"({"isMajorGcSuspended":"false"})";
+        if (request.endpoint == Endpoint::kBookieGcDetails) body = "[{}]";
+        if (request.endpoint == Endpoint::kRegisteredBookies) {
           requested += request.name.front();
           body = request.path.ends_with("=ro") ? read_only : writable;
         }
@@ -206,7 +206,7 @@ TEST_CASE("a bookie that was down before Tidemark started is reported as unregis
       std::string body = request.endpoint == Endpoint::kBookieMetrics
                              ? metrics({.status = 1, .usage = "50.0", .writable_dirs = 1})
                              : kInfo;
-      if (request.endpoint == Endpoint::kBookiesRegistered)
+      if (request.endpoint == Endpoint::kRegisteredBookies)
         body = request.path.ends_with("=ro") ? "{}" : R"({"b-0:3181":null})";
       (void)inventory.ingest(
           {kStart, request.target, request.name, request.path, request.name == "b-0:8000" ? 200 : 0, body});
@@ -303,7 +303,7 @@ TEST_CASE("compaction status is read in every poll while a bookie is nearly full
       for (const auto& request : requests) {
         if (request.endpoint == Endpoint::kBookieMetrics)
           REQUIRE(ingest(bookies, at, request.endpoint, text).has_value());
-        if (request.endpoint != Endpoint::kBookieSuspension) continue;
+        if (request.endpoint != Endpoint::kBookieCompactionSuspension) continue;
         requested = true;
         (void)ingest(bookies, at, request.endpoint, fmt::format(R"({{"isMajorGcSuspended":"{}"}})", major), status);
       }

@@ -50,18 +50,18 @@ TEST_CASE("the cluster's clock offset is the median over its brokers") {
 TEST_CASE("offsets are tracked per broker and default to the median") {
   inventory::ClockOffset clocks;
   CHECK_FALSE(clocks.measured());
-  CHECK_FALSE(clocks.release_changed());
+  CHECK_FALSE(clocks.take_changed_flag());
   for (const auto* name : {"a", "b", "c"}) clocks.add_sample(name, kNow, kNow, kNow);
   CHECK(clocks.measured());
-  CHECK(clocks.release_changed());
-  CHECK_FALSE(clocks.release_changed());
+  CHECK(clocks.take_changed_flag());
+  CHECK_FALSE(clocks.take_changed_flag());
   clocks.add_sample("b", kNow - 3600 * kSecond, kNow, kNow);
-  CHECK(clocks.release_changed());
+  CHECK(clocks.take_changed_flag());
   CHECK(clocks.of("a") == Duration{0});
   CHECK(clocks.of("b") == Duration{500 - 3600 * kSecond});
   CHECK(clocks.of("d") == Duration{0});
   clocks.retain([](const std::string& broker) { return broker != "b"; });
-  CHECK(clocks.release_changed());
+  CHECK(clocks.take_changed_flag());
   CHECK(clocks.of("b") == Duration{0});
 }
 

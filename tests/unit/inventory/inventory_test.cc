@@ -540,7 +540,7 @@ TEST_CASE("the backlog age is requested once a day if a TTL applies") {
       REQUIRE(inventory.ingest(from_broker(at, requests[0].path, internal_stats_json("7:19"))).has_value());
       REQUIRE(inventory.ingest(from_broker(at, requests[1].path, stats_of({.name = "sub", .backlog = 5}))).has_value());
       (void)inventory.end_poll();
-      return pulsar::requests_earliest_time(requests[1].path);
+      return pulsar::requests_backlog_age(requests[1].path);
     };
     CHECK(requested(kStart) == row.expected);
     CHECK_FALSE(requested(kStart + 7 * kHour));
@@ -569,7 +569,7 @@ TEST_CASE("the backlog age is requested again for a new backlog of delayed messa
       for (const auto& request : inventory.scheduler().next_inspection(kBroker)) {
         const auto body = request.endpoint == pulsar::Endpoint::kStats ? stats : internal_stats_json("7:19");
         (void)inventory.ingest(from_broker(now, request.path, body));
-        if (pulsar::requests_earliest_time(request.path)) ++count;
+        if (pulsar::requests_backlog_age(request.path)) ++count;
       }
       (void)inventory.end_poll();
     }

@@ -29,9 +29,9 @@ auto faults(const std::vector<Topic>& topics, const std::map<std::string, int>& 
   check.ingest_topics(kNs, kStart);
   std::vector<std::string> partitioned;
   for (const auto& [local, count] : counts) partitioned.push_back(full(local));
-  check.ingest_partitioned(kNs, partitioned, kStart);
+  check.ingest_partitioned_topics(kNs, partitioned, kStart);
   for (const auto& [local, count] : counts) {
-    if (count > 0) check.ingest_count(kNs, full(local), count, kStart);
+    if (count > 0) check.ingest_topic_partition_count(kNs, full(local), count, kStart);
   }
   std::vector<TopicCacheEntry> entries(topics.size());
   std::vector<TopicCacheEntry*> compared;
@@ -61,7 +61,7 @@ TEST_CASE("a late partition count triggers another list check only if it differs
   const int count = GENERATE(1, 2);
   inventory::ListCheck check;
   check.ingest_topics(kNs, kStart);
-  check.ingest_partitioned(kNs, {full("p")}, kStart);
+  check.ingest_partitioned_topics(kNs, {full("p")}, kStart);
   std::vector<TopicCacheEntry> partitions(2);
   std::vector<TopicCacheEntry*> listed;
   for (auto& partition : partitions) {
@@ -71,7 +71,7 @@ TEST_CASE("a late partition count triggers another list check only if it differs
     listed.push_back(&partition);
   }
   check.compare(kNs, listed, kStart, kStart);
-  check.ingest_count(kNs, full("p"), count, kStart + kMinute);
+  check.ingest_topic_partition_count(kNs, full("p"), count, kStart + kMinute);
   CHECK(check.take_due_rechecks(kStart + 2 * kMinute).empty() == (count == 2));
 }
 
@@ -149,16 +149,16 @@ TEST_CASE("a namespace's list check is due once both its topic list and its part
   CHECK(check.due().empty());
   check.ingest_topics(kNs, kStart);
   CHECK(check.due().empty());
-  check.ingest_partitioned(kNs, {}, kStart + kMinute);
+  check.ingest_partitioned_topics(kNs, {}, kStart + kMinute);
   CHECK(check.due() == std::vector{kNs});
   check.compare(kNs, {}, kStart + kMinute, kStart);
   CHECK(check.due().empty());
   check.ingest_topics(kNs, kStart + 2 * kMinute - 1);
-  check.ingest_partitioned(kNs, {}, kStart + 2 * kMinute - 1);
+  check.ingest_partitioned_topics(kNs, {}, kStart + 2 * kMinute - 1);
   CHECK(check.due().empty());  // too early to confirm a mismatch
   check.ingest_topics(kNs, kStart + kHour);
   CHECK(check.due().empty());
-  check.ingest_partitioned(kNs, {}, kStart + kHour);
+  check.ingest_partitioned_topics(kNs, {}, kStart + kHour);
   check.compare(kNs, {}, kStart + kHour, kStart);
   std::map<std::string, model::NamespaceView> views{{kNs, {}}, {"other/one", {}}};
   check.add_results(views);
@@ -181,9 +181,9 @@ TEST_CASE("a list check that finds an excess partition is repeated after a minut
   const auto has_excess = [&](TimeMs at, std::optional<int> count) {
     first.listed_ms = second.listed_ms = at;
     check.ingest_topics(kNs, at);
-    check.ingest_partitioned(kNs, {full("p")}, at);
+    check.ingest_partitioned_topics(kNs, {full("p")}, at);
     REQUIRE(check.due_partition_counts(at) == std::vector{full("p")});
-    check.ingest_count(kNs, full("p"), count, at);
+    check.ingest_topic_partition_count(kNs, full("p"), count, at);
     check.compare(kNs, std::vector{&first, &second}, at, at);
     std::map<std::string, model::NamespaceView> views{{kNs, {}}};
     check.add_results(views);
@@ -206,15 +206,15 @@ TEST_CASE("a list check that finds an excess partition is repeated after a minut
 TEST_CASE("the partition count of a listed topic is requested once a day") {
   inventory::ListCheck check;
   const auto topic = full("p");
-  check.ingest_partitioned(kNs, {topic}, kStart);
+  check.ingest_partitioned_topics(kNs, {topic}, kStart);
   CHECK(check.due_partition_counts(kStart) == std::vector{topic});
-  check.ingest_count(kNs, topic, /*partitions=*/3, kStart);
+  check.ingest_topic_partition_count(kNs, topic, /*partitions=*/3, kStart);
   CHECK(check.due_partition_counts(kStart + 23 * kHour).empty());
-  check.ingest_partitioned(kNs, {topic}, kStart + 23 * kHour);
+  check.ingest_partitioned_topics(kNs, {topic}, kStart + 23 * kHour);
   CHECK(check.due_partition_counts(kStart + 23 * kHour).empty());
   CHECK(check.due_partition_counts(kStart + 24 * kHour) == std::vector{topic});
-  check.ingest_partitioned(kNs, {}, kStart + 24 * kHour);
-  check.ingest_count(kNs, topic, /*partitions=*/3, kStart + 24 * kHour);
+  check.ingest_partitioned_topics(kNs, {}, kStart + 24 * kHour);
+  check.ingest_topic_partition_count(kNs, topic, /*partitions=*/3, kStart + 24 * kHour);
   CHECK(check.due_partition_counts(kStart + 24 * kHour).empty());
 }
 

@@ -245,14 +245,14 @@ TEST_CASE("refresh intervals shrink with the thresholds but never exceed their d
   const inventory::RefreshIntervals short_windows(/*abandoned_after=*/std::chrono::hours{8},
                                                   /*stuck_after=*/std::chrono::minutes{3});
   CHECK(short_windows.no_consumer == Duration{kHour});
-  CHECK(short_windows.backlog_min == Duration{150'000});
-  CHECK(short_windows.backlog_max == Duration{15 * kMinute});
+  CHECK(short_windows.min_for_idle_backlog == Duration{150'000});
+  CHECK(short_windows.max_for_idle_backlog == Duration{15 * kMinute});
   CHECK(short_windows.anomaly == Duration{kMinute});
   const inventory::RefreshIntervals long_windows(/*abandoned_after=*/std::chrono::hours{24 * 365},
                                                  /*stuck_after=*/std::chrono::hours{24});
   CHECK(long_windows.no_consumer == kIntervals.no_consumer);
-  CHECK(long_windows.backlog_min == kIntervals.backlog_min);
-  CHECK(long_windows.backlog_max == kIntervals.backlog_max);
+  CHECK(long_windows.min_for_idle_backlog == kIntervals.min_for_idle_backlog);
+  CHECK(long_windows.max_for_idle_backlog == kIntervals.max_for_idle_backlog);
   CHECK(long_windows.anomaly == kIntervals.anomaly);
 }
 

@@ -122,7 +122,7 @@ TEST_CASE("a sidecar companion takes over topics that are unloaded in two polls"
     const auto snapshot = poll_companion(inventory, kStart + poll * kMinute, {kOther});
     CHECK(snapshot->namespaces.at("acme/shop").evaluated_elsewhere == (poll < 1 ? 2 : 1));
     REQUIRE(snapshot->topics.size() == (poll < 1 ? 0 : 1));
-    CHECK(inventory.release_new_topic_count() == (poll == 1 ? 1 : 0));
+    CHECK(inventory.take_new_topic_count() == (poll == 1 ? 1 : 0));
     if (poll < 1) continue;
     CHECK(snapshot->topics[0]->name == kOrders);
     CHECK(snapshot->topics[0]->loaded == model::Loaded::kNo);

@@ -12,7 +12,7 @@ using tidemark::inventory::ReportOrder;
 using tidemark::inventory::TopicCacheEntry;
 using tidemark::inventory::TopicTable;
 
-TEST_CASE("find_reported agrees with find while topics are added, erased and reported in a new order") {
+TEST_CASE("find_in_stats_order agrees with find while topics are added, erased and reported in a new order") {
   std::mt19937 random(1);
   std::vector<std::string> names;
   for (int i = 0; i < 50; ++i) names.push_back("persistent://acme/shop/topic-" + std::to_string(i));
@@ -21,7 +21,7 @@ TEST_CASE("find_reported agrees with find while topics are added, erased and rep
   for (int poll = 0; poll < 100; ++poll) {
     if (poll % 10 == 0) std::ranges::shuffle(names, random);
     for (const auto& name : names) {
-      const auto* entry = table.find_reported(name.size() % 2 == 0 ? "broker-0" : "broker-1", name);
+      const auto* entry = table.find_in_stats_order(name.size() % 2 == 0 ? "broker-0" : "broker-1", name);
       REQUIRE((entry != nullptr) == present.contains(name));
       REQUIRE(entry == table.find(name));
       if (entry != nullptr) REQUIRE(entry->name == name);

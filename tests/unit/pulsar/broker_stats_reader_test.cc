@@ -94,7 +94,7 @@ TEST_CASE("malformed and oversized topics are skipped and reported") {
     CHECK(got.topics == std::vector<std::string>{"persistent://t/n/a", "persistent://t/n/z"});
     CHECK(got.rejected == 1);
     CHECK(got.skipped.count == 1);
-    CHECK(got.skipped.all_named() == damaged.named);
+    CHECK(got.skipped.has_all_names() == damaged.named);
     const std::string name = damaged.named ? ": persistent://t/n/b" : "";
     CHECK(got.error == "1 topic was malformed or too large and was skipped" + name);
   }

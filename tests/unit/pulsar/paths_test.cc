@@ -58,10 +58,10 @@ TEST_CASE("request paths match the admin API") {
   CHECK(partitions_path("persistent://acme/ns-1/sl/ash") == "/admin/v2/persistent/acme/ns-1/sl%2Fash/partitions");
   CHECK(parse_path(partitions_path("persistent://a/b/c")).endpoint == Endpoint::kPartitions);
   CHECK(parse_path(partitions_path("persistent://a/b/c")).topic == "persistent://a/b/c");
-  const auto earliest = stats_with_earliest_path("persistent://a/b/c");
+  const auto earliest = stats_with_backlog_age_path("persistent://a/b/c");
   CHECK(earliest == "/admin/v2/persistent/a/b/c/stats?getEarliestTimeInBacklog=true");
-  CHECK(requests_earliest_time(earliest));
-  CHECK_FALSE(requests_earliest_time(stats_path("persistent://a/b/c")));
+  CHECK(requests_backlog_age(earliest));
+  CHECK_FALSE(requests_backlog_age(stats_path("persistent://a/b/c")));
   CHECK(parse_path(earliest).endpoint == Endpoint::kStats);
   CHECK(ledger_list_path(3) == "/api/v1/ledger/list?print_metadata=true&decode_meta=true&page=3");
   CHECK(page_of(ledger_list_path(3)) == 3);
@@ -77,11 +77,12 @@ TEST_CASE("request paths match the admin API") {
   CHECK(parse_path(fixed_path(Endpoint::kBookieConfiguration)).endpoint == Endpoint::kBookieConfiguration);
   CHECK(parse_path(fixed_path(Endpoint::kBookieMetrics)).endpoint == Endpoint::kBookieMetrics);
   CHECK(bookies_registered_path(/*read_only=*/false) == "/api/v1/bookie/list_bookies?type=rw");
-  CHECK(parse_path(bookies_registered_path(/*read_only=*/true)).endpoint == Endpoint::kBookiesRegistered);
+  CHECK(parse_path(bookies_registered_path(/*read_only=*/true)).endpoint == Endpoint::kRegisteredBookies);
   CHECK(requests_read_only(bookies_registered_path(/*read_only=*/true)));
   CHECK_FALSE(requests_read_only(bookies_registered_path(/*read_only=*/false)));
   CHECK(parse_path(fixed_path(Endpoint::kBookieInfo)).endpoint == Endpoint::kBookieInfo);
-  CHECK(parse_path(fixed_path(Endpoint::kBookieSuspension)).endpoint == Endpoint::kBookieSuspension);
+  CHECK(parse_path(fixed_path(Endpoint::kBookieCompactionSuspension)).endpoint ==
+        Endpoint::kBookieCompactionSuspension);
 }
 
 TEST_CASE("topic names survive building and parsing a path") {

@@ -49,8 +49,8 @@ TEST_CASE("scrubbing does not change the decoded broker configuration") {
       R"("additionalSystemCursorNames":"[auditor]"})";
   const auto valid = pulsar::decode_runtime_configuration(text).value();
   REQUIRE(valid.compaction_threshold_bytes == 6);
-  REQUIRE(valid.expiry_check_minutes == 10);
-  REQUIRE(valid.expiration_check_minutes == 11);
+  REQUIRE(valid.message_expiry_check_minutes == 10);
+  REQUIRE(valid.subscription_expiration_check_minutes == 11);
   REQUIRE(valid.cursor_names.system.size() == 1);
   const auto clean = recording::scrub(Endpoint::kRuntimeConfiguration, text);
   REQUIRE(clean.has_value());

@@ -51,7 +51,7 @@ TEST_CASE("CSV fields are quoted and protected against formula injection") {
   };
   for (const auto& row : rows) {
     INFO(row.text);
-    CHECK(csv_text(row.text) == row.field);
+    CHECK(escape_csv_field(row.text) == row.field);
   }
 }
 

@@ -40,9 +40,9 @@ TEST_CASE("terminal control characters are escaped") {
 }
 
 TEST_CASE("shell_word quotes only words with special characters") {
-  CHECK(shell_word("persistent://a/b/c-1") == "persistent://a/b/c-1");
-  CHECK(shell_word("") == "''");  // Pulsar allows an empty subscription name.
-  CHECK(shell_word("it's $(x)") == R"('it'\''s $(x)')");
+  CHECK(quote_for_shell("persistent://a/b/c-1") == "persistent://a/b/c-1");
+  CHECK(quote_for_shell("") == "''");  // Pulsar allows an empty subscription name.
+  CHECK(quote_for_shell("it's $(x)") == R"('it'\''s $(x)')");
 }
 
 TEST_CASE("columns() counts terminal columns, including wide and combining characters") {

@@ -38,7 +38,7 @@ bool contains(const std::string& text, const std::string& words) { return text.f
 
 std::string table_of(const results::Evaluation& evaluation,
                      const TableOptions& options = {.all = true, .problems = {}}) {
-  return findings_table({report_samples::snapshot(), evaluation}, options);
+  return render_terminal_report({report_samples::snapshot(), evaluation}, options);
 }
 
 }  // namespace
@@ -121,7 +121,7 @@ TEST_CASE("no line is wider than the terminal") {
 TEST_CASE("at 80 columns a row keeps its size, its topic and its backlog age") {
   const std::string topic = "logistics/warehouse-europe/shipment-status-updates";
   auto cursor = report_samples::cursor("persistent://" + topic, "billing", State::kSuspect);
-  cursor.freed_if_kept_bytes = cursor.freed_by_all_bytes = 0;
+  cursor.freed_without_slower_cursors_bytes = cursor.freed_without_any_cursor_bytes = 0;
   cursor.backlog_age_ms = 30 * report_samples::kDay;
   cursor.measured_ms = report_samples::kNow - 17 * 60'000;
   TableOptions options;
@@ -134,7 +134,7 @@ TEST_CASE("at 80 columns a row keeps its size, its topic and its backlog age") {
 TEST_CASE("the headline names the disk that fills first, or the fullest disk if there is no forecast") {
   const auto snapshot = report_samples::snapshot();
   auto evaluation = report_samples::evaluation();
-  const auto disk_line = [&] { return line_with(findings_table({snapshot, evaluation}, {}), {"% full on"}); };
+  const auto disk_line = [&] { return line_with(render_terminal_report({snapshot, evaluation}, {}), {"% full on"}); };
   auto& fullest = evaluation.disks.emplace_back(evaluation.disks.front());
   fullest.dir = "index:/data/c";
   fullest.usage = 0.88;
@@ -170,8 +170,8 @@ TEST_CASE("a truncated section keeps the largest rows and each kind of warning")
   for (int i = 0; i < 30; ++i) {
     auto cursor =
         report_samples::cursor("persistent://t/n/x" + std::to_string(i), "s" + std::to_string(i), State::kIdle);
-    cursor.freed_if_kept_bytes = 0;
-    cursor.pinned_bytes = cursor.freed_by_all_bytes = i;
+    cursor.freed_without_slower_cursors_bytes = 0;
+    cursor.pinned_bytes = cursor.freed_without_any_cursor_bytes = i;
     cursors.push_back(cursor);
   }
   cursors[2].pinned_bytes = 5000;
@@ -204,7 +204,7 @@ TEST_CASE("the short table merges findings with the same cause, and drops info f
   CHECK(text.find("topic-9 (and 2 more)") < text.find("topic-5 "));
   CHECK((contains(text, "topic-5 ") && !contains(text, "topic-1 ") && contains(table_of(evaluation), "topic-1 ")));
   evaluation.storage.has_unread_lists = true;
-  evaluation.storage.not_seen.assign(40, "This line leaves no room.");
+  evaluation.storage.missing_data_notes.assign(40, "This line leaves no room.");
   text = table_of(evaluation, {});
   CHECK((contains(text, "urgent_2") && !contains(text, "held_without_cursor")));
 }

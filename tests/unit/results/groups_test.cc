@@ -15,8 +15,8 @@ CursorVerdict leftover(const std::string& name, const std::string& group, std::i
                        const std::string& topic = "x") {
   auto cursor = verdict(topic, name);
   cursor.group = group;
-  cursor.freed_if_kept_bytes = passed_bytes;
-  cursor.freed_by_all_bytes = 1000;
+  cursor.freed_without_slower_cursors_bytes = passed_bytes;
+  cursor.freed_without_any_cursor_bytes = 1000;
   return cursor;
 }
 
@@ -57,14 +57,14 @@ TEST_CASE("removing a subscription group frees the ledgers before the slowest re
   silenced.silence = model::Silence{.reason = "kept"};
   CHECK(ranking({leftover("a", "g", /*passed_bytes=*/0), silenced}) == "g=300");
   auto unsized = leftover("a", "g", /*passed_bytes=*/0);
-  unsized.freed_by_all_bytes = std::nullopt;
+  unsized.freed_without_any_cursor_bytes = std::nullopt;
   CHECK(ranking({unsized}) == "g=?");
 }
 
 // "g=0+f+h=2000" means that removing group g frees nothing, and removing it together with f and h frees 2000 bytes.
 TEST_CASE("groups that free nothing alone are ranked by the bytes that they free together") {
   auto small = leftover("a", "a", /*passed_bytes=*/0, "small");
-  small.freed_by_all_bytes = 10;
+  small.freed_without_any_cursor_bytes = 10;
   CHECK(ranking_of({small, leftover("f", "f", /*passed_bytes=*/0), leftover("g", "g", /*passed_bytes=*/0),
                     leftover("g", "g", /*passed_bytes=*/0, "y"), leftover("h", "h", /*passed_bytes=*/0, "y")},
                    generate_detail_modes()) == "g=0+f+h=2000 f=0+g+h=2000 h=0+f+g=2000 a=10");

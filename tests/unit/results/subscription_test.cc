@@ -43,7 +43,7 @@ TEST_CASE("merging partitions in any order gives their worst state and the sums 
     CHECK(merged.state == State::kAbandoned);
     CHECK(merged.topic == topic_name("x-partition-2"));
     CHECK(results::topic_of(merged) == topic_name("x"));
-    CHECK((merged.partitions.count == 4 && merged.partitions.in_state == 2));
+    CHECK((merged.partitions.count == 4 && merged.partitions.count_in_worst_state == 2));
     CHECK(merged.partitions.states.bits == states({State::kOk, State::kAbandoned, State::kIdle}).bits);
     CHECK(merged.pinned_bytes == 112);
     CHECK((merged.backlog_entries == 40 && merged.pinned_entries == 80 && merged.reclaimable_bytes == 4));

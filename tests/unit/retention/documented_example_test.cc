@@ -20,14 +20,14 @@ TEST_CASE("pinned and reclaimable bytes match the example in docs/detection.md")
   CHECK(retention::pinned(ledgers, topic.durable[0]).bytes == 330 * kMiB);
   CHECK(retention::pinned(ledgers, topic.durable[1]).bytes == 200 * kMiB);
   CHECK(retention::pinned(ledgers, topic.durable[2]).bytes == 40 * kMiB);
-  CHECK(retention::reclaimable_together(topic, /*removed=*/{0}) == 100 * kMiB);
-  CHECK(retention::reclaimable_together(topic, /*removed=*/{1}) == 0);
-  CHECK(retention::reclaimable_together(topic, /*removed=*/{2}) == 0);
-  CHECK(retention::reclaimable_together(topic, /*removed=*/{0, 1}) == 300 * kMiB);
-  CHECK(retention::reclaimable_together(topic, /*removed=*/{0, 1}, /*copies=*/2) == 600 * kMiB);
+  CHECK(retention::bytes_freed_by_removing(topic, /*removed=*/{0}) == 100 * kMiB);
+  CHECK(retention::bytes_freed_by_removing(topic, /*removed=*/{1}) == 0);
+  CHECK(retention::bytes_freed_by_removing(topic, /*removed=*/{2}) == 0);
+  CHECK(retention::bytes_freed_by_removing(topic, /*removed=*/{0, 1}) == 300 * kMiB);
+  CHECK(retention::bytes_freed_by_removing(topic, /*removed=*/{0, 1}, /*copies=*/2) == 600 * kMiB);
 
   topic.retention = model::Retention{.minutes = -1, .megabytes = 200};
-  CHECK(retention::reclaimable_together(topic, /*removed=*/{0, 1}) == 100 * kMiB);
+  CHECK(retention::bytes_freed_by_removing(topic, /*removed=*/{0, 1}) == 100 * kMiB);
 }
 
 }  // namespace documented_example_test

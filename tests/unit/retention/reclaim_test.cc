@@ -54,7 +54,7 @@ TEST_CASE("sequential removals free the same total as a combined removal") {
   CHECK(retention::freed_in_order(topic, /*order=*/{0, 2, 1}) == Expected{0, 2 * kMb, 2 * kMb});
   CHECK(retention::freed_in_order(topic, /*order=*/{1, 0, 2}) == Expected{0, 0, 4 * kMb});
   CHECK(retention::freed_in_order(topic, /*order=*/{0, 1, 2, 3}) == Expected{0, 0, 4 * kMb, 0});
-  CHECK(retention::reclaimable_together(topic, /*removed=*/{0, 1, 2}) == 4 * kMb);
+  CHECK(retention::bytes_freed_by_removing(topic, /*removed=*/{0, 1, 2}) == 4 * kMb);
   CHECK(retention::freed_in_order(with_cursors_at({Position{1, 3}}, std::nullopt), {0}) == Expected{std::nullopt});
   CHECK(retention::freed_in_order(topic, /*order=*/{}).empty());
 }
@@ -106,9 +106,9 @@ TEST_CASE("an unknown close time makes the result unknown under time-based reten
 
 TEST_CASE("reclaimable_together frees ledgers only if the removed cursors include the slowest one") {
   const auto topic = with_cursors_at({Position{1, 3}, Position{3, 5}, Position{5, 4}});
-  CHECK(retention::reclaimable_together(topic, /*removed=*/{0, 1}) == 4 * kMb);
-  CHECK(retention::reclaimable_together(topic, /*removed=*/{1}) == 0);
-  CHECK(retention::reclaimable_together(topic, /*removed=*/{}) == 0);
+  CHECK(retention::bytes_freed_by_removing(topic, /*removed=*/{0, 1}) == 4 * kMb);
+  CHECK(retention::bytes_freed_by_removing(topic, /*removed=*/{1}) == 0);
+  CHECK(retention::bytes_freed_by_removing(topic, /*removed=*/{}) == 0);
 }
 
 TEST_CASE("physical bytes count every replica, but offloaded ledgers only once") {
@@ -119,8 +119,8 @@ TEST_CASE("physical bytes count every replica, but offloaded ledgers only once")
                     .durable = {Position{1, 3}},
                     .retention = Retention{.minutes = 0, .megabytes = 0},
                     .now = kNow};
-  CHECK(retention::reclaimable_together(topic, /*removed=*/{0}) == 2 * kMb);
-  CHECK(retention::reclaimable_together(topic, /*removed=*/{0}, /*copies=*/3) == 4 * kMb);
+  CHECK(retention::bytes_freed_by_removing(topic, /*removed=*/{0}) == 2 * kMb);
+  CHECK(retention::bytes_freed_by_removing(topic, /*removed=*/{0}, /*copies=*/3) == 4 * kMb);
 }
 
 TEST_CASE("an unknown last ledger size makes the result unknown under size-based retention") {
@@ -140,20 +140,20 @@ TEST_CASE("an unknown last ledger size makes the result unknown under size-based
 
 TEST_CASE("on an unloaded topic, the last ledger is reclaimable too, because a removal loads the topic and closes it") {
   auto topic = with_cursors_at({Position{1, 3}, Position{5, 1}, Position{5, 4}});
-  CHECK(retention::reclaimable_together(topic, /*removed=*/{0, 1}) == 4 * kMb);
+  CHECK(retention::bytes_freed_by_removing(topic, /*removed=*/{0, 1}) == 4 * kMb);
   topic.unloaded = true;
   CHECK(reclaimable_by(topic, /*cursor=*/0).bytes == 4 * kMb);
   CHECK(reclaimable_by(topic, /*cursor=*/1).shared_with.empty());
-  CHECK(retention::reclaimable_together(topic, /*removed=*/{0, 1}) ==
+  CHECK(retention::bytes_freed_by_removing(topic, /*removed=*/{0, 1}) ==
         4 * kMb + kMb / 2);  // the remaining cursor is caught up
-  CHECK(retention::reclaimable_together(topic, /*removed=*/{0, 1, 2}) == 4 * kMb + kMb / 2);
+  CHECK(retention::bytes_freed_by_removing(topic, /*removed=*/{0, 1, 2}) == 4 * kMb + kMb / 2);
   CHECK(retention::unpinned(topic).deletable == 0);
   CHECK(retention::unpinned(with_cursors_at({Position{5, 4}})).last == kMb / 2);
   SECTION("the age of the last ledger is reset") {
     topic.retention = Retention{.minutes = 1, .megabytes = -1};
-    CHECK(retention::reclaimable_together(topic, /*removed=*/{0, 1}) == 4 * kMb);
+    CHECK(retention::bytes_freed_by_removing(topic, /*removed=*/{0, 1}) == 4 * kMb);
     topic.retention = Retention{.minutes = 1, .megabytes = 0};
-    CHECK(retention::reclaimable_together(topic, /*removed=*/{0, 1}) == 4 * kMb + kMb / 2);
+    CHECK(retention::bytes_freed_by_removing(topic, /*removed=*/{0, 1}) == 4 * kMb + kMb / 2);
   }
   SECTION("a fully acknowledged last ledger is deletable") {
     topic.durable = {Position{5, 4}};

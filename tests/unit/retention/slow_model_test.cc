@@ -196,11 +196,11 @@ TEST_CASE("reclaimable bytes equal the bytes that the naive broker model deletes
       if (dice.roll(0, 1) == 1) some.push_back(i);
     }
     const auto freed = broker.freed_without(some);
-    REQUIRE(retention::reclaimable_together(topic, some) == freed);
+    REQUIRE(retention::bytes_freed_by_removing(topic, some) == freed);
     // The smallest freed_by_slower_cursors() value of the remaining cursors must give the same result.
     std::vector<std::size_t> all(broker.cursors.size());
     std::iota(all.begin(), all.end(), std::size_t{0});
-    auto lowest = retention::reclaimable_together(topic, all);
+    auto lowest = retention::bytes_freed_by_removing(topic, all);
     const auto behind = retention::freed_by_slower_cursors(topic, all);
     for (const auto i : all) {
       if (std::find(some.begin(), some.end(), i) == some.end()) lowest = std::min(lowest, behind[i]);

@@ -72,7 +72,7 @@ TEST_CASE("a replacement bookie recovers all ledgers except those deleted in the
 TEST_CASE("a full disk with live data in every entry log frees space only after forced compaction") {
   BookieOptions options;
   options.capacity_bytes = 1'000'000;
-  options.mixed_logs = true;
+  options.all_entry_logs_have_live_data = true;
   BookieSettings settings;
   settings.overhead_disk_share = 0;
   SimBookie bookie("b:8000", options, settings, kStart);

@@ -26,7 +26,7 @@ struct DemoOverHttp {
     return result;
   }
   DemoOverHttp() : cluster(options(), clock) {
-    front = HttpFront::open(io.executor(), cluster).value();
+    front = ClusterHttpServers::open(io.executor(), cluster).value();
     client = http::Client::create(io.executor(), {}).value();
     clock.advance(std::chrono::hours{48});
   }
@@ -40,7 +40,7 @@ struct DemoOverHttp {
   test::Io io;
   test::VirtualClock clock{kStart};
   test::FaultyCluster cluster;
-  std::unique_ptr<HttpFront> front;
+  std::unique_ptr<ClusterHttpServers> front;
   std::unique_ptr<http::Client> client;
 };
 
@@ -139,9 +139,9 @@ TEST_CASE("the demo's accelerated clock is paused while overdue simulation steps
     paused = clock.now() == before;
     return kNever;
   });
-  HttpFrontOptions options;
+  ClusterHttpOptions options;
   options.clock_to_pause = &clock;
-  const auto front = HttpFront::open(io.executor(), cluster, options).value();
+  const auto front = ClusterHttpServers::open(io.executor(), cluster, options).value();
   const auto client = http::Client::create(io.executor(), {}).value();
   const urls::Origin origin(/*tls_in=*/false, "127.0.0.1",
                             static_cast<std::uint16_t>(std::stoi(front->url().substr(17))));

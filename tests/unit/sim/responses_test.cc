@@ -24,8 +24,8 @@ TEST_CASE("the simulator writes doubles in full for Jackson responses, and with 
   CHECK(render(JavaStyle::kJackson, 0) == "0.0");
   CHECK(render(JavaStyle::kJackson, 2) == "2.0");
   CHECK(render(JavaStyle::kJackson, 0.0625) == "0.0625");
-  CHECK(render(JavaStyle::kBulk, 0.0625) == "0.062");
-  CHECK(render(JavaStyle::kBulk, 6.0248) == "6.024");
+  CHECK(render(JavaStyle::kBrokerStatsFormat, 0.0625) == "0.062");
+  CHECK(render(JavaStyle::kBrokerStatsFormat, 6.0248) == "6.024");
 }
 
 TEST_CASE("the simulator escapes non-ASCII characters in broker stats but not in Jackson responses") {
@@ -35,8 +35,8 @@ TEST_CASE("the simulator escapes non-ASCII characters in broker stats but not in
     return json.take();
   };
   CHECK(render(JavaStyle::kJackson, "a\"b\\\xc3\xa9") == "\"a\\\"b\\\\\xc3\xa9\"");
-  CHECK(render(JavaStyle::kBulk, "\xc3\xa9\n") == "\"\\u00e9\\u000a\"");
-  CHECK(render(JavaStyle::kBulk, "\xf0\x9f\x8c\x8a") == "\"\\ud83c\\udf0a\"");
+  CHECK(render(JavaStyle::kBrokerStatsFormat, "\xc3\xa9\n") == "\"\\u00e9\\u000a\"");
+  CHECK(render(JavaStyle::kBrokerStatsFormat, "\xf0\x9f\x8c\x8a") == "\"\\ud83c\\udf0a\"");
   CHECK(urls::form_encode("team/a%b+c d \xc3\xa9") == "team%2Fa%25b%2Bc+d+%C3%A9");  // Recorded from a real broker.
 }
 

@@ -105,7 +105,7 @@ TEST_CASE_METHOD(EmptyWorld, "disk usage grows with pinned data and falls after 
   auto& topic = world.create_topic("persistent://acme/ns/orders");
   PublishRate rate;
   rate.per_minute = 600;
-  rate.bytes = 100'000;
+  rate.entry_bytes = 100'000;
   topic.add_publisher("p", "/10.0.0.1:1", rate, world.at(topic));
   topic.subscribe("gone", SubscriptionType::kExclusive, Start::kEarliest, world.now());
   const auto used = [&] {

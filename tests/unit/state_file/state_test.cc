@@ -290,7 +290,7 @@ history::History write_sample_file(const std::string& path) {
     auto topic = std::make_shared<model::TopicView>(seen.topic);
     topic->publishers = 0;
     topic->messages_in = 5000;
-    topic->broker_stats_at_ms = topic->internal_at_ms = now;
+    topic->broker_stats_at_ms = topic->internal_stats_at_ms = now;
     topic->epoch = 2;
     seen.cursor.name = "gone";
     topic->cursors.push_back(seen.at(now, {.mark_delete = {101, 19}}).cursor);

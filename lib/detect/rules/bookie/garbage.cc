@@ -24,7 +24,7 @@ constexpr Duration kMinorCompactionWait{90LL * 60000};  // default minor compact
 constexpr Duration kMaxWait{2LL * 3600000};
 
 bool is_nearly_full(const model::BookieView& bookie) {
-  return bookie.status == kReadOnly || usage_of(bookie).value_or(0) >= suspends_at(bookie);
+  return bookie.status == kReadOnly || usage_of(bookie).value_or(0) >= suspension_usage_ratio(bookie);
 }
 
 // Returns the used space of the ledger disks as of the bookie's last response.
@@ -226,8 +226,9 @@ Garbage garbage_of_stopped_collector(const model::BookieView& bookie, const Stop
 
 }  // namespace
 
-double suspends_at(const model::BookieView& bookie) {
-  return std::min(bookie.compaction.suspends_at.value_or(kDefaultSuspendCompactionUsage), usage_limit_of(bookie));
+double suspension_usage_ratio(const model::BookieView& bookie) {
+  return std::min(bookie.compaction.suspension_usage_ratio.value_or(kDefaultSuspendCompactionUsage),
+                  usage_limit_of(bookie));
 }
 
 std::int64_t entry_log_size_limit(const model::BookieView& bookie) {
@@ -262,7 +263,7 @@ std::optional<DeletedBytes> deleted_bytes_of(const model::BookieView& bookie, co
 
 std::string compaction_hint(const model::BookieView& bookie, const ClusterContext& c) {
   const auto used = used_bytes_of(bookie);
-  if (!used || !bookie.live_bytes || usage_of(bookie) < suspends_at(bookie)) return {};
+  if (!used || !bookie.live_bytes || usage_of(bookie) < suspension_usage_ratio(bookie)) return {};
   const auto uncounted = uncounted_live_bytes(c.snapshot, c.evaluation);
   const auto deleted = deleted_bytes_of(bookie, c.store, uncounted);
   if (deleted && is_most_of_used_space(bookie, static_cast<double>(deleted->bytes)))

@@ -34,7 +34,7 @@ std::optional<DeletedBytes> deleted_bytes_of(const model::BookieView& bookie, co
 std::string compaction_hint(const model::BookieView& bookie, const ClusterContext& c);
 
 // Returns the disk usage above which the bookie suspends major compaction, or forces it with isForceGCAllowWhenNoSpace.
-double suspends_at(const model::BookieView& bookie);
+double suspension_usage_ratio(const model::BookieView& bookie);
 // Returns the size at which the bookie closes an entry log, or BookKeeper's default if it is not reported.
 std::int64_t entry_log_size_limit(const model::BookieView& bookie);
 

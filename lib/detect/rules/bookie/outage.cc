@@ -48,7 +48,7 @@ std::optional<results::Outage> find_outage(const model::Snapshot& snapshot, cons
                            "check the metadata store, such as ZooKeeper"};
   }
   const WriteCapacity bookies(snapshot);
-  if (!bookies.is_short()) return std::nullopt;
+  if (!bookies.has_too_few_writable()) return std::nullopt;
   const bool needs_read_only_bookies = bookies.all - bookies.read_only < bookies.ensemble;
   if (bookies.read_only == 0 || !needs_read_only_bookies) {
     return results::Outage{"Brokers cannot write or load topics, because too few bookies are writable.",

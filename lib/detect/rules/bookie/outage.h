@@ -19,8 +19,8 @@ struct WriteCapacity {
   std::int64_t writable() const { return all - lost(); }
   // How many more bookies can be lost. Negative if too few are writable, and empty if that cannot be told.
   std::optional<std::int64_t> spare() const;
-  bool is_short() const { return spare().value_or(0) < 0; }
-  // Describes the shortage in whole sentences. Requires is_short().
+  bool has_too_few_writable() const { return spare().value_or(0) < 0; }
+  // Describes the shortage in whole sentences. Requires has_too_few_writable().
   std::string shortage_text() const;
 
   std::int64_t all = 0;

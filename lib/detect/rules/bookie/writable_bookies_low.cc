@@ -31,7 +31,7 @@ std::vector<std::string_view> failing_topics(const model::Snapshot& snapshot, co
     if (!detailed->needed_by_rule) continue;
     const auto& topic = detailed->view;
     const bool fresh =
-        snapshot.at_ms - topic->internal_at_ms <= (topic->refresh_interval + 2 * snapshot.interval).count();
+        snapshot.at_ms - topic->internal_stats_at_ms <= (topic->refresh_interval + 2 * snapshot.interval).count();
     if (!topic->last_ledger_failed || !fresh || topic->loaded == model::Loaded::kNo) continue;
     failing.emplace_back(topic->name);
   }
@@ -39,7 +39,7 @@ std::vector<std::string_view> failing_topics(const model::Snapshot& snapshot, co
 }
 
 std::string summary_of(const WriteCapacity& bookies, std::int64_t filling, std::span<const std::string_view> failing) {
-  if (bookies.is_short()) return bookies.shortage_text();
+  if (bookies.has_too_few_writable()) return bookies.shortage_text();
   if (!failing.empty())
     return fmt::format("{} cannot create a ledger{} {}.", counted(failing.size(), "topic"),
                        failing.size() > 1 ? ", including" : ":", failing.front());
@@ -56,7 +56,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
   const WriteCapacity bookies(c.snapshot);
   const auto filling = count_filling_bookies(c);
   const auto failing = failing_topics(c.snapshot, c.evaluation);
-  const bool low = !failing.empty() || bookies.is_short();
+  const bool low = !failing.empty() || bookies.has_too_few_writable();
   // A small cluster may have no spare bookie by design, so warn only after one has been lost.
   const bool no_spare = bookies.lost() > 0 && bookies.spare() == 0;
   const bool shortage_forecast = bookies.spare() && filling > bookies.spare();
@@ -74,9 +74,9 @@ void check(const ClusterContext& c, RuleOutput& out) {
                      {"ensemble_size", value_or_null(bookies.ensemble)},
                      {"topics_without_ledger", std::ssize(failing)}};
   if (!bookies.too_large.empty()) finding.details.emplace_back("ensemble_too_large", bookies.too_large);
-  if (c.snapshot.largest_by_ledgers.empty()) return;
-  finding.details.emplace_back("largest_topic", c.snapshot.largest_by_ledgers.front().topic);
-  finding.details.emplace_back("largest_topic_bytes", c.snapshot.largest_by_ledgers.front().bytes);
+  if (c.snapshot.largest_topics_in_ledger_list.empty()) return;
+  finding.details.emplace_back("largest_topic", c.snapshot.largest_topics_in_ledger_list.front().topic);
+  finding.details.emplace_back("largest_topic_bytes", c.snapshot.largest_topics_in_ledger_list.front().bytes);
 }
 
 }  // namespace

@@ -12,7 +12,7 @@ bool may_expire_before_return(const ConsumerAbsence& absence, Duration limit) {
 
 bool expiration_is_unsafe(const results::Evaluation& evaluation, std::string_view ns) {
   const auto totals = evaluation.namespaces().find(ns);
-  return totals != evaluation.namespaces().end() && totals->second.topics.unsafe_expiration > 0;
+  return totals != evaluation.namespaces().end() && totals->second.topics.topics_unsafe_for_expiration > 0;
 }
 
 }  // namespace tidemark::detect

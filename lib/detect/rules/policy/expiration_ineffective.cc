@@ -107,7 +107,7 @@ std::vector<UnexpiredSubscription> find_unexpired_subscriptions(const model::Sna
   const auto minutes = model::expiration_minutes_of(snapshot, ns->second).value.value_or(0);
   if (minutes <= 0) return {};
   const Duration allowed = std::chrono::minutes{
-      minutes + snapshot.defaults.expiration_check_minutes.value_or(kDefaultExpirationCheckMinutes)};
+      minutes + snapshot.defaults.subscription_expiration_check_minutes.value_or(kDefaultExpirationCheckMinutes)};
   std::vector<UnexpiredSubscription> survivors;
   for (std::size_t i = 0; i < verdicts.size(); ++i) {
     const auto& cursor = topic.cursors[i];

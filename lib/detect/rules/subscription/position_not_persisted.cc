@@ -9,7 +9,7 @@ namespace {
 
 void check(const TopicContext& c, RuleOutput& out) {
   for (const auto& context : c.cursors) {
-    const auto from = context.history.cursor_ledger.unsaved_from();
+    const auto from = context.history.cursor_ledger.outdated_persisted_position();
     if (!from || !context.position_fresh || context.cursor.cursor_state.empty()) continue;
     const auto entries = model::entries_between(c.topic.ledgers, *from, false, *context.cursor.mark_delete);
     auto& finding = out.add_cursor(c.topic, context.cursor);

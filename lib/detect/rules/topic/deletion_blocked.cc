@@ -20,7 +20,7 @@ struct InactivityBound {
 
 bool has_no_producer(const TopicContext& c) {
   const auto allowed = 2 * c.snapshot.interval.count();
-  if (c.topic.loaded == model::Loaded::kNo) return c.snapshot.at_ms - c.topic.absent_at_ms <= allowed;
+  if (c.topic.loaded == model::Loaded::kNo) return c.snapshot.at_ms - c.topic.confirmed_unloaded_ms <= allowed;
   const auto updated_ms = std::max(c.topic.broker_stats_at_ms, c.topic.stats_at_ms);
   return updated_ms != 0 && c.snapshot.at_ms - updated_ms <= allowed && c.topic.publishers == 0 && c.topic.rate_in <= 0;
 }

@@ -71,7 +71,7 @@ bool is_fresh(const TopicContext& c) {
     if (!context.position_fresh) return false;
     durable = true;
   }
-  const auto read_ms = std::max(c.topic.internal_at_ms, c.topic.info_at_ms);
+  const auto read_ms = std::max(c.topic.internal_stats_at_ms, c.topic.internal_info_at_ms);
   return durable || c.snapshot.at_ms - read_ms <= (c.topic.refresh_interval + 2 * c.snapshot.interval).count();
 }
 
@@ -90,7 +90,7 @@ bool rollover_is_overdue(const TopicContext& c) {
   if (!c.topic.ledger_open || !c.topic.last_ledger_created_ms) return false;
   const auto& broker = c.snapshot.defaults;
   const auto age =
-      c.topic.internal_at_ms - *c.topic.last_ledger_created_ms - 1000 * retention_check_seconds(c.snapshot);
+      c.topic.internal_stats_at_ms - *c.topic.last_ledger_created_ms - 1000 * retention_check_seconds(c.snapshot);
   if (broker.max_rollover_minutes.value_or(0) > 0 && age > minutes_to_ms(*broker.max_rollover_minutes) / 20 * 21)
     return true;
   const bool may_roll = broker.min_rollover_minutes && age > minutes_to_ms(*broker.min_rollover_minutes);
@@ -171,7 +171,7 @@ void report_deletable_ledgers(const TopicContext& c, const retention::UnpinnedBy
 
 void report_unloaded(const TopicContext& c, const retention::UnpinnedBytes& held, RuleOutput& out) {
   const auto add_details = [&](model::Details& details) {
-    if (c.topic.absent_at_ms != 0) details.emplace_back("not_loaded_at_ms", c.topic.absent_at_ms);
+    if (c.topic.confirmed_unloaded_ms != 0) details.emplace_back("not_loaded_at_ms", c.topic.confirmed_unloaded_ms);
   };
   report(c, kUnloaded, held.deletable, add_details, out, held.deletable_offloaded);
 }

@@ -60,7 +60,7 @@ std::optional<std::int64_t> BacklogHistory::due_entries(const model::CursorView&
   return cursor.backlog_entries.value_or(0) - delayed.value_or(0);
 }
 
-void BacklogHistory::compare_counter(const CounterCheck& check, OptionalTime moved_ms, double in_flight) {
+void BacklogHistory::check_backlog_counter(const BacklogCounterCheck& check, OptionalTime moved_ms, double in_flight) {
   assert(check.at);
   if (is_at_or_before(check.at, counter.at)) return;
   const auto before = std::exchange(counter, check);

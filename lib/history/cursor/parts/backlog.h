@@ -10,13 +10,13 @@
 namespace tidemark::history {
 
 // A comparison of the broker's backlog counter with the backlog computed from positions.
-struct CounterCheck {
+struct BacklogCounterCheck {
   OptionalTime at;
   std::int64_t excess = 0;  // the broker's counter minus the computed backlog
   std::int64_t behind = 0;  // entries after the mark-delete position
   std::int64_t acked = 0;   // the part of `behind` that is individually acknowledged
 
-  bool operator==(const CounterCheck&) const = default;
+  bool operator==(const BacklogCounterCheck&) const = default;
 };
 
 struct BacklogHistory {
@@ -32,7 +32,7 @@ struct BacklogHistory {
   // With a TTL: the publish time of the oldest message, and when the broker reported it.
   OptionalTime oldest_publish_ms;
   OptionalTime oldest_reported_ms;
-  CounterCheck counter;            // the latest check of the broker's backlog counter
+  BacklogCounterCheck counter;     // the latest check of the broker's backlog counter
   std::int64_t counter_error = 0;  // entries by which that counter is confirmed to be too high; negative if too low
 
   void observe(const Observation& seen, bool has_moved, Duration lag_window);
@@ -44,7 +44,7 @@ struct BacklogHistory {
   // Sets `counter_error` if this check and the previous one agree that the broker's backlog counter is wrong. Small
   // differences are ignored, because traffic causes them too. If the cursor has moved (at `moved_ms`) since the
   // previous check, the tolerance is `in_flight` entries. Otherwise it is the number of entries published since then.
-  void compare_counter(const CounterCheck& check, OptionalTime moved_ms, double in_flight);
+  void check_backlog_counter(const BacklogCounterCheck& check, OptionalTime moved_ms, double in_flight);
 
   bool operator==(const BacklogHistory&) const = default;
 

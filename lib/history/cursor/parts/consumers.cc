@@ -13,18 +13,18 @@ ConsumerChange ConsumerHistory::observe(const Observation& seen, OptionalTime ch
   ConsumerChange change{{}, counted_ms, flow_ms && flow_ms != flow_ms_};
   // An unloaded topic has no consumers.
   const auto count_ms =
-      seen.is_unloaded() ? std::max(seen.topic.absent_at_ms, cursor.consumers_at_ms) : cursor.consumers_at_ms;
+      seen.is_unloaded() ? std::max(seen.topic.confirmed_unloaded_ms, cursor.consumers_at_ms) : cursor.consumers_at_ms;
   if (is_new_response(count_ms, counted_ms)) {
-    if (is_connected()) change.present_ms = connected_ms;
+    if (is_connected()) change.consumer_present_ms = connected_ms;
     counted_ms = count_ms;
-    if (has_consumer(cursor)) change.present_ms = connected_ms = counted_ms;
+    if (has_consumer(cursor)) change.consumer_present_ms = connected_ms = counted_ms;
   }
   if (is_new_response(cursor.stats_at_ms, stats_read_ms_)) {
     // A flow request is new if it was made after the previous stats were read. Accept a slightly earlier timestamp too,
     // because the broker's clock may be behind.
     const auto unseen_ms = earlier_of(stats_read_ms_, later_of(stats_read_ms_ - kMaxClockSkew, flow_ms_ + kClockError));
-    if (change.has_new_request && is_after(flow_ms, unseen_ms.or_else(checked_ms)))
-      change.present_ms = later_of(change.present_ms, flow_ms);
+    if (change.has_new_flow_request && is_after(flow_ms, unseen_ms.or_else(checked_ms)))
+      change.consumer_present_ms = later_of(change.consumer_present_ms, flow_ms);
     stats_read_ms_ = cursor.stats_at_ms;
     flow_ms_ = flow_ms;
   }

@@ -14,9 +14,9 @@ namespace tidemark::history {
 
 // The consumer activity that a poll has found since the previous poll.
 struct ConsumerChange {
-  OptionalTime present_ms;         // the latest time at which a consumer was connected; empty without new activity
-  OptionalTime previous_count_ms;  // when the consumers were counted before this poll
-  bool has_new_request = false;    // lastConsumedFlowTimestamp has changed
+  OptionalTime consumer_present_ms;   // the latest time at which a consumer was connected; empty without new activity
+  OptionalTime previous_count_ms;     // when the consumers were counted before this poll
+  bool has_new_flow_request = false;  // lastConsumedFlowTimestamp has changed
 };
 
 struct ConsumerHistory {
@@ -41,7 +41,7 @@ struct ConsumerHistory {
   void fields(Archive& archive) {
     archive.time(counted_ms);
     archive.time(connected_ms);
-    archive.similar_text(encoded_last_consumer_);
+    archive.prefix_compressed_text(encoded_last_consumer_);
     archive.time(last_seen_ms_);
     archive.time(stats_read_ms_);
     archive.time(flow_ms_);

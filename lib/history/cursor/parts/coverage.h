@@ -18,8 +18,8 @@ struct PositionCheck {
 
 // When Tidemark read a cursor's position, and when its monitoring was last interrupted.
 struct Coverage {
-  OptionalTime first_check_ms;
-  OptionalTime check_ms;
+  OptionalTime first_position_check_ms;
+  OptionalTime last_position_check_ms;
   OptionalTime gap_end_ms;    // end of the last monitoring gap
   OptionalTime use_end_ms;    // the last use that polls detected ended at or before this time
   bool was_unloaded = false;  // the topic was unloaded when the position was last read
@@ -34,8 +34,8 @@ struct Coverage {
   void fields(Archive& archive) {
     archive.time(use_end_ms);
     archive.time(gap_end_ms);
-    archive.time(first_check_ms);
-    archive.time(check_ms);
+    archive.time(first_position_check_ms);
+    archive.time(last_position_check_ms);
     archive.flag(was_unloaded);
   }
 };

@@ -17,7 +17,7 @@ class CursorLedgerHistory {
   Use observe(const Observation& seen, const PositionChange& change);
 
   // Returns the last persisted position, if later advances were not persisted.
-  std::optional<model::Position> unsaved_from() const {
+  std::optional<model::Position> outdated_persisted_position() const {
     return may_be_rolling_over_ ? std::nullopt : last_persisted_position_;
   }
 

@@ -47,7 +47,7 @@ PositionChange PositionHistory::observe(const Observation& seen, const KnownClie
   return seen.cursor.segments.empty() ? observe_mark_delete(seen, clients) : observe_segments(seen);
 }
 
-bool PositionHistory::predates_polls(const model::CursorView& cursor) const {
+bool PositionHistory::unmoved_since_first_read(const model::CursorView& cursor) const {
   return !mark_delete || (cursor.mark_delete == mark_delete && !was_seen_to_move());
 }
 
@@ -102,7 +102,7 @@ PositionChange PositionHistory::observe_mark_delete(const Observation& seen, con
   const auto& cursor = seen.cursor;
   const auto& ledgers = seen.topic.ledgers;
   const bool is_new = is_new_response(cursor.position_at_ms, read_ms) && has_exact_position(cursor);
-  if (!is_new || seen.has_crashed() || must_wait_for_stats(seen)) return {.previous = mark_delete};
+  if (!is_new || seen.was_closed_uncleanly() || must_wait_for_stats(seen)) return {.previous = mark_delete};
 
   PositionChange change{cursor.position_at_ms, read_ms, mark_delete};
   const Use between_reads{change.previous_ms, change.read_ms};

@@ -51,7 +51,7 @@ struct PositionHistory {
   bool was_seen_to_move() const { return unchanged_since_ms != first_read_ms; }
   // True if the cursor has not moved since Tidemark first read its position. Tidemark has then not observed whether a
   // client or the broker moved it there.
-  bool predates_polls(const model::CursorView& cursor) const;
+  bool unmoved_since_first_read(const model::CursorView& cursor) const;
 
   bool operator==(const PositionHistory&) const = default;
 

@@ -8,13 +8,14 @@ namespace tidemark::history::sources::broker_metrics {
 namespace {
 
 Facts facts(const SourceInput& in) {
-  const auto& [consumer_ms, since_ms, confirmed_ms] = in.seen.by_broker_metrics;
+  const auto& [consumer_ms, since_ms, confirmed_ms] = in.seen.inactivity_from_broker_metrics;
   if (!since_ms) return {};
   Facts facts{.uses = {{consumer_ms}}};
   if (in.history.evidence.has_use_after(since_ms)) return facts;
   // After a broker crash the inactivity is only likely: the cursor's exact position is unknown, so a client may have
   // moved it since Prometheus last scraped the broker.
-  facts.quiet.push_back({confirmed_ms, in.seen.now, in.seen.has_crashed() ? Certainty::kLikely : Certainty::kProven});
+  facts.quiet.push_back(
+      {confirmed_ms, in.seen.now, in.seen.was_closed_uncleanly() ? Certainty::kLikely : Certainty::kProven});
   // Add the estimated inactivity only if it is clearly longer than the proven inactivity. A negligible difference would
   // make a proven age appear as an estimate.
   const auto proven_ms = earlier_of(confirmed_ms, in.history.inactivity().confirmed_since_ms);

@@ -87,7 +87,7 @@ OptionalTime first_undelivered_message_ms(const Observation& seen, OptionalTime 
 Facts signs_of_use(const SourceInput& in) {
   const auto& cursor = in.seen.cursor;
   const auto& position = in.history.position;
-  const bool may_be_client = position.predates_polls(cursor) && !is_advanced_only_by_ttl(in.seen);
+  const bool may_be_client = position.unmoved_since_first_read(cursor) && !is_advanced_only_by_ttl(in.seen);
   const auto acknowledged_ms = may_be_client ? last_acknowledgment_ms(cursor) : std::nullopt;
   // If TTL expiry may have caused the advance, report only a possible use, because a definite use cannot be removed
   // from the history later.
@@ -95,7 +95,7 @@ Facts signs_of_use(const SourceInput& in) {
   auto facts = use_before_polls(in.history, later_of(cursor.flow_ms, certain_ms));
   // Also count a flow request that a consumer made during Tidemark's first poll. The call above misses it, because the
   // position read is dated at the start of that poll, before the request.
-  facts.uses.push_back({not_after(cursor.flow_ms, in.history.coverage.first_check_ms)});
+  facts.uses.push_back({not_after(cursor.flow_ms, in.history.coverage.first_position_check_ms)});
   facts.possible_use_ms = later_of(facts.possible_use_ms, later_of(acknowledged_ms, possible_reset_ms(in)));
   return facts;
 }

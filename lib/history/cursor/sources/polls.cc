@@ -39,6 +39,6 @@ Facts facts(const SourceInput& in) {
 
 }  // namespace
 
-extern constexpr Source kSource{.id = kPollsId, .name = kObserved, .facts = facts};
+extern constexpr Source kSource{.id = kPollsSourceId, .name = kObserved, .facts = facts};
 
 }  // namespace tidemark::history::sources::polls

@@ -79,7 +79,8 @@ TEST_CASE("forecast_without divides a removed backlog among the disks in proport
   cluster.snapshot.bookies[0].live_bytes = 100 * kGb;
   cluster.snapshot.bookies[1].live_bytes = 60 * kGb;
   const auto evaluation = cluster.scan();
-  const auto disks = detect::forecast_without(evaluation, {[](const auto& one) { return one.cursor == "crm-sync"; }});
+  const auto disks =
+      detect::forecast_after_cleanup(evaluation, {[](const auto& one) { return one.cursor == "crm-sync"; }});
   // Two copies of 60 GB are freed, which is 1.2 times the size of a disk. "audit" still grows by 1 GB per day.
   CHECK(is_about(disks.at(0).usage, 0.86 - 1.2 * 100 / 160, 0.01));
   CHECK(is_about(disks.at(1).usage, 0.86 - 1.2 * 60 / 160, 0.01));

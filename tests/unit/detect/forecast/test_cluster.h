@@ -108,10 +108,10 @@ struct TestCluster : ClusterBuilder {
       spec.edit_cursor(cursor);
     }
     broker_stats_only = spec.has_only_broker_stats;
-    if (broker_stats_only) topic.ledgers = {}, topic.stats_at_ms = topic.internal_at_ms = 0;
+    if (broker_stats_only) topic.ledgers = {}, topic.stats_at_ms = topic.internal_stats_at_ms = 0;
     const auto view = fetch(now);
     view->stats_at_ms -= spec.inspection_age_ms;
-    view->internal_at_ms -= spec.inspection_age_ms;
+    view->internal_stats_at_ms -= spec.inspection_age_ms;
     for (auto& cursor : view->cursors) cursor.position_at_ms -= spec.inspection_age_ms;
     if (spec.backlog_bytes) view->backlog_bytes = spec.backlog_bytes;
     snapshot.topics.push_back(view);

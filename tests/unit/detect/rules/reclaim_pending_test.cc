@@ -31,7 +31,7 @@ TEST_CASE("reclaim_pending reports why a bookie has not yet freed its deleted da
        "garbage"},
       {"its compaction is suspended, and its disk is not full any more", [](auto& b) { b.dir_usage_ratio["_a"] = 0.8; },
        "compaction_suspended"},
-      {"usage is below a custom suspension threshold", [](auto& b) { b.compaction.suspends_at = 0.93; },
+      {"usage is below a custom suspension threshold", [](auto& b) { b.compaction.suspension_usage_ratio = 0.93; },
        "compaction_suspended"},
       {"garbage is a small part of the disk", [](auto& b) { b.capacity_bytes = 2000 * kGb, b.compaction = {}; }, ""},
       {"live bytes are unknown", [](auto& b) { b.live_bytes.reset(), b.compaction = {}; }, ""},

@@ -57,7 +57,7 @@ TEST_CASE("reclaim_stuck requires a full disk and suspended compaction") {
        .change = [](auto& b) { b.dir_usage_ratio["_a"] = 0.8, b.status = kReadOnly; },
        .stuck = true},
       {.why = "usage is below a custom suspension threshold",
-       .change = [](auto& b) { b.compaction.suspends_at = 0.93; },
+       .change = [](auto& b) { b.compaction.suspension_usage_ratio = 0.93; },
        .stuck = false},
       {.why = "isForceGCAllowWhenNoSpace is set",
        .change = [](auto& b) { b.compaction = {}, b.compaction.forced_when_full = true; },

@@ -389,8 +389,8 @@ TEST_CASE("ttl_retention requires metadata that was read after the unload") {
     CHECK_FALSE(cluster.fires(kStart, "ttl_retention"));
     auto view = std::make_shared<model::TopicView>(*cluster.snapshot.topics[0]);
     view->loaded = model::Loaded::kNo;
-    view->absent_at_ms = kStart + kHour;
-    view->read_since_absent = read;
+    view->confirmed_unloaded_ms = kStart + kHour;
+    view->positions_read_since_unload = read;
     cluster.snapshot.topics = {view};
     CHECK(findings_of(cluster.poll_without_data(kStart + kHour), "ttl_retention").empty() != read);
   }
