@@ -201,6 +201,7 @@ void compare_topic_lists(ClusterState& state) {
     // Skip the topic list check if topics were filtered out or did not fit in the cache. It would wrongly report them
     // as missing.
     if (!state.options.filter.topic.empty() || state.topics.rejected_topics_in(ns) > 0) continue;
+    if (!state.options.filter.matches_namespace(ns)) continue;
     state.list_check.compare(ns, state.topics.in_namespace(ns), state.now, state.metadata_read_ms);
   }
 }

@@ -66,3 +66,7 @@ def test_filling_bookie_warning_says_that_writes_will_fail(screen):
 def test_step_that_frees_part_of_a_backlog_gives_the_two_sizes_in_separate_sentences(screen):
     text = screen("retention")
     assert "Frees about 46.0 MB of the data." in text and "The total is 128.7 MB (all copies, growing by 24.5 MB per day)." in text
+
+
+def test_replay_of_one_namespace_does_not_report_the_other_namespaces_topics_as_missing(screen):
+    assert "stale_topic_metadata" not in screen("complete", "--namespace", "ops/audit", "--all")
