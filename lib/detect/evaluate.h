@@ -27,6 +27,7 @@ enum class DetailLevel : std::uint8_t {
 
 struct EvaluateOptions {
   DetailLevel detail = DetailLevel::kFindings;
+  // Memory limit for the topic details that the result keeps.
   std::size_t max_detail_bytes = SIZE_MAX;
   // The previous poll of the same cluster, with the same history and settings. Healthy topics keep their verdicts from
   // it while only their traffic changes; see RowReuse. If both are null, every topic is evaluated.

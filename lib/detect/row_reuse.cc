@@ -11,7 +11,7 @@ namespace {
 using model::namespace_of;
 
 // Returns `ns` without its fetch time and topic list checks, so that comparing two polls finds only relevant changes.
-model::NamespaceView policies_of(model::NamespaceView ns) {
+model::NamespaceView without_fetch_details(model::NamespaceView ns) {
   ns.policies_at_ms = 0;
   ns.latest_list_check = ns.previous_list_check = nullptr;
   return ns;
@@ -42,7 +42,7 @@ void RowReuse::find_changed_namespaces(const model::Snapshot& before) {
   const auto add_differences = [this](const model::Snapshot& a, const model::Snapshot& b) {
     for (const auto& [name, ns] : a.namespaces) {
       const auto other = b.namespaces.find(name);
-      if (other == b.namespaces.end() || policies_of(other->second) != policies_of(ns))
+      if (other == b.namespaces.end() || without_fetch_details(other->second) != without_fetch_details(ns))
         changed_namespaces_.insert(name);
     }
     for (const auto& [topic, policies] : a.topic_policies) {

@@ -43,8 +43,8 @@ class RowReuse {
     return history.growth.unexplained(growth_window_).has_value();
   }
 
-  // Returns until when updating the topic's history can be skipped, provided that its broker stats stay the same.
-  // Returns 0 if the next poll must update it.
+  // Returns the time until which polls need not update the topic's history, provided that its broker stats stay the
+  // same. Returns 0 if the next poll must update the history.
   TimeMs valid_until(const history::TopicHistory& history) const { return history.growth.steady_until(growth_window_); }
 
  private:

@@ -9,7 +9,7 @@ using model::Finding;
 using model::Level;
 using model::MonitoringScope;
 
-unsigned inputs_of(const Finding& finding) {
+unsigned rule_input_flags(const Finding& finding) {
   const auto* rule = find_rule(finding.rule);
   return rule != nullptr ? rule->inputs : ~0U;
 }
@@ -18,7 +18,7 @@ unsigned inputs_of(const Finding& finding) {
 // namespace then produces the same finding.
 bool reads_only_namespaces(const Finding& finding) {
   constexpr unsigned kNamespaceInputs = kPolicies | kBrokerConfiguration | kTopicList | kPartitionedTopics;
-  return (inputs_of(finding) & ~kNamespaceInputs) == 0;
+  return (rule_input_flags(finding) & ~kNamespaceInputs) == 0;
 }
 
 bool is_in_scope(const MonitoringScope& scope, const Finding& finding) {

@@ -16,7 +16,7 @@ struct OriginPattern {
   model::Origin origin = model::Origin::kNamed;
 };
 
-// Silences findings. The pattern is matched in the same way as that of settings::Owner.
+// A configured silence, and the regular expression that selects its topics or subscriptions (see CursorPattern).
 struct SilencePattern {
   std::string pattern;
   model::Silence silence;

@@ -60,9 +60,10 @@ void record_backlog_counter(const CursorContext& c, history::CursorHistory& hist
                                         history.position.unchanged_since_ms, in_flight);
 }
 
-// Returns the Tie that lists equally slow cursors, or null for fewer than two. `tied` holds indices into `verdicts`.
-std::shared_ptr<const model::Tie> tie_of(const std::vector<std::size_t>& tied,
-                                         std::span<const model::CursorVerdict> verdicts) {
+// Returns the list of cursors that are tied for slowest, or null if there are fewer than two. `tied` holds their
+// indices into `verdicts`.
+std::shared_ptr<const model::Tie> make_slowest_cursor_tie(const std::vector<std::size_t>& tied,
+                                                          std::span<const model::CursorVerdict> verdicts) {
   if (tied.size() < 2) return nullptr;
   auto tie = std::make_shared<model::Tie>();
   tie->count = tied.size();
@@ -72,7 +73,7 @@ std::shared_ptr<const model::Tie> tie_of(const std::vector<std::size_t>& tied,
   return tie;
 }
 
-// True if removing the slowest cursors frees nothing only because of the retention policy.
+// True if removing the slowest cursors frees no storage, but would free some without the retention policy.
 bool is_kept_by_retention(retention::Topic topic) {
   if (topic.retention == model::Retention{} || retention::slowest(topic).bytes != 0) return false;
   topic.retention = model::Retention{};
@@ -199,7 +200,8 @@ void TopicEvaluator::update_history(std::shared_ptr<const model::TopicView> topi
   if (protections_.is_shadow(*topic_) || !build_trim_view(snapshot_, *topic_, unpacked.topic.topic_level, trim_))
     return;
   slowest_ = retention::slowest(trim_.topic);
-  // Sampling outdated positions again would add nothing, but would change the history in every poll.
+  // Broker-wide stats contain no cursor positions. Skip recording the old positions again, which would modify the
+  // history in every poll without adding information.
   if (has_only_broker_stats(snapshot_, *topic_)) return;
   const Duration two_checks{2000 * retention_check_seconds(snapshot_)};
   unpacked.topic.topic_level.bound.add({snapshot_.at_ms, slowest_->bound}, two_checks);
@@ -236,8 +238,8 @@ bool TopicEvaluator::run_rules(const history::Topic& topic_history) {
   const auto min_age =
       find_override(thresholds_.overrides, evaluated.topic.ns, "").value_or(thresholds_.abandoned_after);
   result_.totals.topics.long_empty = is_long_empty(evaluated, result_.totals.topics, min_age) ? 1 : 0;
-  fill_growth(evaluated);
-  fill_storage_owners();
+  project_topic_growth(evaluated);
+  assign_storage_to_teams();
   const auto needs_topic = [&](const Rule* rule) { return rule->needs_topic != nullptr && rule->needs_topic(context); };
   result_.needed_by_rule = std::ranges::any_of(all_rules(), needs_topic);
   return !findings_.empty() || std::ranges::any_of(result_.cursors, model::is_notable) || result_.needed_by_rule ||
@@ -315,7 +317,7 @@ void TopicEvaluator::annotate(const model::CursorView& cursor, const history::Su
   if (verdict.silence) verdict.severity = model::Severity::kInfo;
 }
 
-// Applies the owner, protection and silence of the topic or cursor to a rule's finding.
+// Adds to a rule's finding the responsible team, any reason to keep the subscription, and any matching silence.
 void TopicEvaluator::annotate(const history::Topic& topic_history, model::Finding& finding) const {
   const auto name = finding.affected_cursor();
   const Subject subject(topic_->name, name);
@@ -356,7 +358,7 @@ void TopicEvaluator::fill_protections() {
   }
 }
 
-void TopicEvaluator::fill_storage_owners() {
+void TopicEvaluator::assign_storage_to_teams() {
   const auto by_pattern = [&](std::string_view cursor) {
     return patterns_.owners.empty() ? std::nullopt : patterns_.owners.by_pattern(Subject(topic_->name, cursor));
   };
@@ -373,8 +375,8 @@ void TopicEvaluator::fill_storage_owners() {
   if (owners.backlog.empty()) owners.backlog = owners.acknowledged;
 }
 
-// Sets `freed_without_slower_cursors_bytes` and `freed_without_any_cursor_bytes` of each verdict. From these,
-// results::TrimOrder computes what removing any set of cursors frees.
+// Sets `freed_without_slower_cursors_bytes` and `freed_without_any_cursor_bytes` of each verdict. results::TrimOrder
+// uses them to compute how many bytes are freed when any set of cursors is removed.
 void TopicEvaluator::fill_bytes_freed_by_removals() {
   if (std::ranges::none_of(result_.cursors, model::is_notable)) return;
   std::vector<std::size_t> all(trim_.cursor_of.size());
@@ -388,7 +390,7 @@ void TopicEvaluator::fill_bytes_freed_by_removals() {
   }
 }
 
-void TopicEvaluator::fill_growth(const EvaluatedTopic& evaluated) {
+void TopicEvaluator::project_topic_growth(const EvaluatedTopic& evaluated) {
   result_.projection.reset();
   if (!needs_own_projection(evaluated, store_, result_.totals.topics, thresholds_)) return;
   result_.projection = project_topic(evaluated, cursors_, store_, result_.totals.topics, thresholds_);
@@ -428,7 +430,7 @@ void TopicEvaluator::estimate_scalable_topic_reclaimable() {
   if (sized.empty()) return;
   const auto most = *std::ranges::max(verdicts, {}, &model::CursorVerdict::pinned_bytes).pinned_bytes;
   const auto slowest = select([&](const auto& verdict) { return verdict.pinned_bytes == most; });
-  const auto tie = tie_of(slowest, verdicts);
+  const auto tie = make_slowest_cursor_tie(slowest, verdicts);
   const auto by_slowest = freed_by(slowest);
   const auto by_plan = freed_by(select(model::is_plannable));
   for (auto& verdict : verdicts) verdict.topic_reclaimable_bytes = by_plan;
@@ -460,7 +462,7 @@ void TopicEvaluator::fill_reclaimable() {
   }
   auto slowest = slowest_->cursors;
   for (auto& i : slowest) i = trim_.cursor_of[i];
-  const auto tie = tie_of(slowest, result_.cursors);
+  const auto tie = make_slowest_cursor_tie(slowest, result_.cursors);
   const auto is_inactive = [&](std::size_t i) { return is_consumerless(result_.cursors[i].state); };
   const bool retained = std::ranges::any_of(slowest, is_inactive) && is_kept_by_retention(trim_.topic);
   for (const auto i : slowest) {

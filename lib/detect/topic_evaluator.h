@@ -37,12 +37,14 @@ class TopicEvaluator {
   void annotate(const model::CursorView& cursor, const history::SubscriptionAnnotations& annotations,
                 model::CursorVerdict& verdict) const;
   void annotate(const history::Topic& topic_history, model::Finding& finding) const;
+  // Records for each cursor why a cleanup should keep it, if there is a reason.
   void fill_protections();
+  // Computes the bytes freed by removing the slowest cursors, and by removing all cleanup candidates.
   void fill_reclaimable();
   void fill_bytes_freed_by_removals();
-  void fill_growth(const EvaluatedTopic& evaluated);
+  void project_topic_growth(const EvaluatedTopic& evaluated);
   void estimate_scalable_topic_reclaimable();
-  void fill_storage_owners();
+  void assign_storage_to_teams();
 
   const model::Snapshot& snapshot_;
   const history::TimeSeriesStore& store_;
@@ -59,7 +61,7 @@ class TopicEvaluator {
   const model::TopicView* topic_ = nullptr;  // the current topic's view, owned by `result_.view`
   const Properties* ns_properties_ = nullptr;
   std::vector<CursorContext> cursors_;
-  // The cursors' severities before silences and protections are applied.
+  // Each cursor's severity before it is lowered by a silence or by a reason to keep the subscription.
   std::vector<model::Severity> unmuted_severities_;
   TrimView trim_;
   // The topic's slowest cursors. If any cursor position is unknown, this is empty and `trim_` must not be used.

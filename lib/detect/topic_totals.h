@@ -6,6 +6,7 @@
 
 namespace tidemark::detect {
 
+// Returns one topic's contribution to the cluster's topic counts, stored bytes and traffic rates.
 results::TopicTotals totals_of(const EvaluatedTopic& c);
 
 // True if an application's topic is unloaded, shows no data, and has not been modified for `min_age`. Its last ledger

@@ -10,6 +10,7 @@
 
 namespace tidemark::retention {
 
+// The data that one cursor keeps from being deleted.
 struct Pin {
   std::optional<std::int64_t> entries;  // entries after the mark-delete position, acknowledged or not
   std::optional<std::int64_t> bytes;    // size of one replica of the entries after the mark-delete position

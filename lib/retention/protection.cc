@@ -100,8 +100,8 @@ void protect_against_topic_deletion(const model::Snapshot& snapshot, const model
     const auto backlog = has_backlog(topic, cursor);
     if (!to_be_removed[i] && backlog == true && !has_consumer(topic, cursor)) return;
     if (to_be_removed[i] && backlog != false) last_backlogs.push_back(i);
-    // A subscription without a backlog is at risk even if it is proposed for removal: the operator may decide to keep
-    // it, and it would still be deleted with the topic.
+    // Deleting the topic also endangers a subscription without a backlog that is proposed for removal, because the
+    // operator may decide to keep that subscription.
     has_others = has_others || !to_be_removed[i] || backlog == false;
   }
   if (!has_others) return;

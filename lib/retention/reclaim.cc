@@ -20,7 +20,7 @@ constexpr std::int64_t kMaxMinutes = std::int64_t{1} << 40;
 // Stands for the first needed ledger ID if no cursor needs any ledger. It is higher than every real ID.
 constexpr std::int64_t kNoCursor = std::numeric_limits<std::int64_t>::max();
 
-bool within(const Version& version, const Version& from, const Version& before) {
+bool is_in_version_range(const Version& version, const Version& from, const Version& before) {
   return version >= from && version < before;
 }
 
@@ -157,8 +157,9 @@ TrimBehavior trim_behavior_of(std::string_view text) {
   behavior.last_entry_pins_ledger = version->major < 3;
   behavior.readers_pin = *version < Version{2, 8, 2};
   behavior.compares_whole_size = *version < Version{2, 8, 1};
-  behavior.skips_retained = within(*version, {2, 8, 1}, {2, 10, 6}) || within(*version, {2, 11, 0}, {2, 11, 3}) ||
-                            within(*version, {3, 0, 0}, {3, 0, 2}) || within(*version, {3, 1, 0}, {3, 2, 0});
+  behavior.skips_retained =
+      is_in_version_range(*version, {2, 8, 1}, {2, 10, 6}) || is_in_version_range(*version, {2, 11, 0}, {2, 11, 3}) ||
+      is_in_version_range(*version, {3, 0, 0}, {3, 0, 2}) || is_in_version_range(*version, {3, 1, 0}, {3, 2, 0});
   return behavior;
 }
 

@@ -30,6 +30,7 @@ struct TrimBehavior {
   bool readers_pin = false;
 };
 
+// Returns how the given Pulsar version trims ledgers.
 TrimBehavior trim_behavior_of(std::string_view version);
 
 // The inputs for predicting which of a topic's ledgers the broker deletes.
@@ -58,6 +59,7 @@ struct SlowestCursors {
   std::optional<std::int64_t> bytes;  // bytes freed by removing all of the slowest cursors; empty if unknown
   std::int64_t bound = 0;             // ID of the first ledger that the slowest cursors need
 };
+// Finds the topic's slowest cursors and the bytes freed by removing them all.
 SlowestCursors slowest(const Topic& topic);
 
 // Returns the bytes freed by removing all cursors in `removed`, which must be sorted. Pass the write quorum as `copies`

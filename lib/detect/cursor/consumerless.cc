@@ -13,8 +13,8 @@ bool is_long_inactive(const CursorContext& c) {
   return is_subscription_without_consumer(c) && c.inactive_for(c.abandoned_after) && !c.within_usual_pause();
 }
 
-// True if reporting the subscription as abandoned must wait because the topic's `stats` are outdated. Only `stats`
-// reveal a consumer that connected and left without acknowledging. False if it is already abandoned or unused.
+// True if the topic's `stats` are too old to newly report the subscription as abandoned. Only `stats` reveal a consumer
+// that connected and left without acknowledging. False if the subscription is already abandoned or unused.
 bool awaits_topic_stats(const CursorContext& c) {
   const bool stats_have_stopped = c.history.dispatch.read_ms && !c.consumer_stats_fresh && !c.is_unloaded();
   return stats_have_stopped && !is_abandoned_or_unused(c.history.verdict.state);

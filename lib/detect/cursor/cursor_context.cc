@@ -62,8 +62,9 @@ model::PositionAge position_age_of(const CursorContext& c) {
 OptionalTime backlog_unmoved_since(const CursorContext& c) {
   const auto& cursor = c.cursor;
   if (c.topic.stats_at_ms < cursor.position_at_ms || c.history.position.was_seen_to_move()) return {};
-  // The broker's timestamps say nothing about the time before it opened the cursor. The cursor was certainly open when
-  // it last switched its ledger, when its oldest consumer connected, and once it existed on the loaded topic.
+  // Find the earliest time at which the broker is known to have had the cursor open, because its timestamps miss any
+  // earlier activity. Evidence is a cursor ledger switch, a consumer's connection, or the cursor's existence on the
+  // loaded topic.
   const auto opened_ms = earlier_of(earlier_of(cursor.ledger_switched_ms, cursor.connected_since_ms),
                                     not_before(cursor.created_ms, c.topic.epoch_started_ms.value_or(c.now)));
   const auto unmoved_ms = later_of(opened_ms.or_else(c.now), cursor.mark_delete_advanced_ms);

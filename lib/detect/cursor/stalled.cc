@@ -68,7 +68,7 @@ bool has_undispatched_entries(const CursorContext& c) {
 }
 
 // Returns since when a connected consumer has received nothing despite a backlog, according to the broker's timestamps.
-// A cursor advance counts as a dispatch, because the dispatch time omits consumers that have left.
+// The last dispatch time omits consumers that have disconnected, so a cursor advance also counts as a dispatch.
 OptionalTime undispatched_since(const CursorContext& c) {
   const auto& cursor = c.cursor;
   if (c.delayed_entries() > 0) return {};  // the age of the backlog does not tell when it became due
@@ -129,8 +129,8 @@ bool needs_more_history(const CursorContext& c) {
   const bool was_observed =
       c.history.backlog.samples.before(c.cursor.backlog_at_ms - c.thresholds.lag_window.count()).has_value();
   if (was_observed || !c.position_fresh || runs_on_demand(c) || !has_work_due(c)) return false;
-  // Delayed messages can make a healthy backlog look old. If polls already cover detect.lag_window, and no backlog
-  // sample is that old, the consumers caught up with all due messages meanwhile. More history is then not needed.
+  // Delayed messages can make a healthy backlog look old. No more history is needed if polls cover detect.lag_window
+  // and all backlog samples are newer than that, because the consumers have then caught up within the window.
   const bool is_mostly_delayed = c.delayed_entries() > c.cursor.backlog_entries.value_or(0) / 2;
   if (is_mostly_delayed && !c.unmoved_since_first_read(c.now - c.thresholds.lag_window.count())) return false;
   // The known age of the backlog is only a lower bound, so also consider how long the position has not moved.

@@ -6,24 +6,35 @@
 
 namespace tidemark::detect::states {
 
+// True if the data needed to classify the cursor is missing or outdated.
 bool is_unknown(const CursorContext& c);
+// True if a seek or reset recently moved the cursor back.
 bool is_rewound(const CursorContext& c);
+// True if the whole backlog consists of delayed messages that are not yet due.
 bool is_delayed(const CursorContext& c);
+// True if the subscription pins storage, has no consumer and has been inactive for detect.abandoned_after.
 bool is_abandoned(const CursorContext& c);
+// True if the subscription has no consumer, no sign of recent use, and a backlog older than detect.abandoned_after.
 bool is_suspect(const CursorContext& c);
+// True if the subscription has a backlog but no consumer.
 bool is_idle(const CursorContext& c);
+// True if the subscription is as inactive as an abandoned one, but is not known to pin storage.
 bool is_unused(const CursorContext& c);
+// True if unacknowledged messages block delivery, or the consumers receive messages but acknowledge none.
 bool is_unacked_blocked(const CursorContext& c);
+// True if an unacknowledged message holds the cursor back although later messages are acknowledged.
 bool is_ack_hole(const CursorContext& c);
+// True if the broker is failing to dispatch, replicate, compact or take deduplication snapshots.
 bool is_stalled(const CursorContext& c);
+// True if the cursor is not keeping up with the producers.
 bool is_lagging(const CursorContext& c);
 
 // For a cursor that is otherwise `ok`, true if its backlog may be older than detect.stuck_after, and polls have not
 // observed it for long enough to rule out `stalled` and `lagging`.
 bool needs_more_history(const CursorContext& c);
 
-// Returns when dispatch stopped. That is `observed_ms`, when polls first saw it stopped. If it had stopped before the
-// first poll, the broker's timestamps may give an earlier time.
+// Returns when the broker stopped dispatching. This is normally `observed_ms`, the time when a poll first noticed. If
+// dispatch had stopped before the first poll, the broker's timestamps may give an earlier time.
 OptionalTime dispatch_stopped_ms(const CursorContext& c, OptionalTime observed_ms);
 
 // Returns the consumer whose unacknowledged messages keep the cursor from advancing, or null if the statistics do not

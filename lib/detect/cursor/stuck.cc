@@ -117,7 +117,7 @@ bool is_unacked_blocked(const CursorContext& c) {
 
 bool is_ack_hole(const CursorContext& c) {
   if (!has_long_unmoved_backlog(c) || !c.hole || has_long_transaction(c)) return false;
-  // Two kinds of holes are expected: delayed messages, and those left when Pulsar 2.x acknowledges replication markers.
+  // Ignore harmless acknowledgment holes. Delayed messages cause them, and so do replication markers on Pulsar 2.x.
   const bool delayed = c.history.backlog.delayed.value_or(0) >= c.hole->entries;
   const bool markers = c.cursor.replicated && c.snapshot.version.starts_with("2.");
   return !delayed && !markers;

@@ -28,7 +28,7 @@ bool was_moved_by_ttl(const CursorContext& c) {
 }
 
 // Returns which broker policy, TTL or quota eviction, has recently discarded backlog of a cursor without consumers.
-model::Drain drain_of(const CursorContext& c) {
+model::Drain policy_discarding_backlog(const CursorContext& c) {
   if (!c.consumerless()) return model::Drain::kNone;
   if (c.is_recent(c.history.position.eviction_moved_ms)) return model::Drain::kEviction;
   auto expired_ms = c.history.position.expiry_moved_ms;
@@ -163,6 +163,7 @@ bool has_only_stored_position(const CursorContext& c) {
          states::is_unknown(c);
 }
 
+// Fills in the verdict from the cursor's stored position alone, for a topic whose broker is unreachable.
 void describe_unverified(const CursorContext& c, model::CursorVerdict& verdict) {
   describe_unknown(c, verdict);
   verdict.symptom = Symptom::kUnverified;
@@ -330,7 +331,7 @@ void fill_verdict(const CursorContext& c, model::CursorVerdict& verdict) {
   verdict.has_delayed_messages = c.delayed_entries() != 0;
   verdict.replicated = c.cursor.replicated;
   verdict.backlog_entries = c.cursor.backlog_entries;
-  verdict.drain = drain_of(c);
+  verdict.drain = policy_discarding_backlog(c);
   verdict.inactivity = static_cast<const model::Inactivity&>(c.inactivity);
   fill_consumers(c, verdict);
   fill_position(c, verdict);

@@ -23,7 +23,7 @@ constexpr SeriesTable kLatestUsage{"latest"};
 constexpr const char* kProjectedBytes = "projected topics";
 
 constexpr Duration kFastRiseWindow = std::chrono::hours{6};
-constexpr double kMinRise = 0.02;  // fraction of the disk size; a smaller rise can be a single entry log
+constexpr double kMinFastRise = 0.02;  // fraction of the disk size; a smaller rise can be a single entry log
 
 std::vector<history::Point> samples_including_latest(const history::TimeSeriesStore& store, std::string_view name) {
   const auto* series = store.find(name);
@@ -42,7 +42,7 @@ bool is_daily_peak(const results::Disk& disk, const history::TimeSeriesStore& st
   const auto was_as_full = [&](int days_ago) {
     return std::ranges::any_of(usage, [&](const history::Point& point) {
       const auto distance = std::chrono::abs(Duration{usage.back().at - point.at} - days_ago * kDay);
-      return distance <= kFastRiseWindow && static_cast<double>(point.value) >= (disk.usage - kMinRise) * kMillion;
+      return distance <= kFastRiseWindow && static_cast<double>(point.value) >= (disk.usage - kMinFastRise) * kMillion;
     });
   };
   return was_as_full(1) && was_as_full(2);
@@ -157,7 +157,7 @@ std::optional<double> fast_rise_per_day(const results::Disk& disk, const history
   const auto room = disk.limit - disk.usage;
   if (room > 2 * kNearLimitMargin || is_daily_peak(disk, store)) return std::nullopt;
   const auto usage = samples_including_latest(store, kLatestUsage.name(disk_series_name(disk.bookie, disk.dir)));
-  const auto start_value = rounded((disk.usage - std::max(room, kMinRise)) * kMillion);
+  const auto start_value = rounded((disk.usage - std::max(room, kMinFastRise)) * kMillion);
   const auto start =
       std::find_if(usage.rbegin(), usage.rend(), [&](const auto& point) { return point.value <= start_value; });
   // Require at least three samples after the start, so that a single jump between two polls does not count as a rise.

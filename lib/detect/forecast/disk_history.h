@@ -27,7 +27,7 @@ std::string disk_series_name(std::string_view bookie, std::string_view dir);
 void observe_disks(const model::Snapshot& snapshot, const results::Evaluation& evaluation, const Thresholds& thresholds,
                    history::TimeSeriesStore& store);
 
-// Extends what observe_disks() has recorded into the past, with samples from Prometheus.
+// Adds disk usage samples from Prometheus for the time before observe_disks() began recording.
 void backfill_disks(const model::Snapshot& snapshot, const history::TrendBackfill& trends, const Thresholds& thresholds,
                     history::TimeSeriesStore& store);
 

@@ -103,7 +103,7 @@ double days_left(const DiskForecast& disk, const results::Growth& growth, Scenar
   return nearly_full <= in_days(kForecastHorizon) && full > kFarLaterFactor * nearly_full ? nearly_full : full;
 }
 
-Severity severity_of(double days, const SeverityThresholds& day_limits, Severity before) {
+Severity severity_for_days_left(double days, const SeverityThresholds& day_limits, Severity before) {
   if (days < day_limits.critical * (before >= Severity::kCritical ? kHysteresis : 1)) return Severity::kCritical;
   if (days <= day_limits.warning * (before >= Severity::kWarning ? kHysteresis : 1)) return Severity::kWarning;
   return Severity::kInfo;
@@ -168,16 +168,16 @@ double critical_days(const SeverityThresholds& day_limits, const DiskForecast& d
   return day_limits.critical;
 }
 
-// The days left and their severity in one scenario.
+// The days until a disk is full in one forecast scenario, and the resulting severity.
 struct ScenarioOutcome {
   Scenario scenario;
   double days;
   Severity severity;
 };
 
-// Chooses between two forecasts: `jobs` assumes that periodic jobs consume the recent backlogs, and `young` that those
-// backlogs keep growing. `jobs` is more likely, so it is shown instead of an earlier `young` if it also fills the disk
-// soon, unless `young` is critical or far earlier.
+// Returns true to show the likelier forecast `jobs` (periodic jobs consume the recent backlogs) although the forecast
+// `young` (those backlogs keep growing) fills the disk earlier. For that, `jobs` must also fill the disk soon, and
+// `young` must be neither critical nor far earlier.
 bool prefers_jobs_return_outcome(const ScenarioOutcome& jobs, const ScenarioOutcome& young) {
   const bool fills_anyway = jobs.days <= std::min(kHysteresis * kOutlookDays, kFarLaterFactor * young.days);
   return fills_anyway && young.days < kNoticeablyEarlierRatio * jobs.days && young.severity != Severity::kCritical;
@@ -190,7 +190,7 @@ void forecast_fill_date(DiskForecast& disk, const results::Growth& growth, TimeM
   std::ranges::transform(kSeverityThresholds, outcomes.begin(), [&](SeverityThresholds day_limits) {
     day_limits.critical = critical_days(day_limits, disk, growth, before);
     const auto days = days_left(disk, growth, day_limits.scenario);
-    return ScenarioOutcome{day_limits.scenario, days, severity_of(days, day_limits, before)};
+    return ScenarioOutcome{day_limits.scenario, days, severity_for_days_left(days, day_limits, before)};
   });
   const auto [jobs, level_off, young, all] = outcomes;
   disk.severity = std::ranges::max(outcomes, {}, &ScenarioOutcome::severity).severity;
@@ -224,6 +224,7 @@ void forecast_fill_date(DiskForecast& disk, const results::Growth& growth, TimeM
   if (shown.days != results::kUnlimited && !is_misleadingly_distant) set_fill_date(disk, shown.days, now);
 }
 
+// If a sudden rise in usage would fill the disk earlier than forecast, uses that date and makes the forecast critical.
 void add_fast_rise(DiskForecast& disk, const history::TimeSeriesStore& store, TimeMs now) {
   const auto per_day = fast_rise_per_day(disk, store);
   if (!per_day) return;
@@ -238,9 +239,9 @@ void add_fast_rise(DiskForecast& disk, const history::TimeSeriesStore& store, Ti
   disk.severity = Severity::kCritical;
 }
 
-// Returns a warning without a period if the forecast omits much data, or else an empty string. None is needed once the
-// disks have enough history, because their measured growth includes all data.
-std::string caveat_of(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
+// Returns a warning, with no trailing full stop, if the forecast omits much data. Returns an empty string otherwise, or
+// if the disks have enough usage history, because their measured growth includes all data.
+std::string omitted_data_warning(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
   constexpr double kMuchTopicData = 0.2;
   constexpr double kMuchUsedSpace = 1.0 / 3;
   constexpr double kMuchPartlyReadData = 0.05;  // lower, because a small backlog can cause most of the growth
@@ -275,7 +276,7 @@ void forecast_disks(const model::Snapshot& snapshot, const Thresholds& threshold
     static_cast<results::Disk&>(evaluation.disks.emplace_back()) = std::move(disk);
   }
   measure_unexplained_growth(evaluation.disks, store, thresholds);
-  evaluation.growth.caveat = caveat_of(snapshot, evaluation);
+  evaluation.growth.caveat = omitted_data_warning(snapshot, evaluation);
   for (auto& disk : evaluation.disks) {
     const auto key = disk_series_name(disk.bookie, disk.dir);
     auto last = kLastForecast.load(store, key);

@@ -12,8 +12,8 @@
 
 namespace tidemark::detect {
 
-// A disk that is forecast to fill later than this causes no finding. If the growth of much data is unknown, such a
-// distant date is not shown either.
+// A disk that is forecast to fill later than this causes no finding. Such a distant date is also hidden if the growth
+// rate is unknown for much of the stored data.
 inline constexpr Duration kForecastHorizon = std::chrono::days{30};
 
 // Forecasts when each disk fills, and writes the results to `evaluation.disks` and `evaluation.growth.caveat`. The rest

@@ -112,8 +112,9 @@ void GrowthSum::add(const results::Topic& topic) {
   }
 }
 
-// Adds the topic's growth to the total, and records which backlog or retention policy causes it. The scenarios are
-// visited from optimistic to pessimistic. What each adds is attributed to its largest backlog, or else to retention.
+// Adds the topic's growth to the total, and records which backlog or retention policy causes it. Goes through the
+// scenarios from optimistic to pessimistic, and attributes each one's additional growth to the topic's largest backlog
+// in that scenario, or else to retention.
 void GrowthSum::add_projection(results::TopicProjection topic, const std::string& ns, std::string_view name,
                                std::span<const model::CursorVerdict> cursors) {
   if (has_bookies_) add_projected_growth(topic, 1, growth_);

@@ -13,7 +13,7 @@
 
 namespace tidemark::detect {
 
-// The number of days over which growth rates are averaged. A disk that is likely to fill within them gets a warning.
+// How many days ahead the predicted growth is averaged. A disk that is likely to fill in that time gets a warning.
 inline constexpr double kOutlookDays = 10;
 
 // Returns the forecast's time axis in days from now: 0 to about 365, in steps that start at two hours and get longer.

@@ -7,6 +7,7 @@ namespace {
 
 using Samples = std::span<const history::Point>;
 
+// Returns how much the series rose in the period of `length` that ends at `end`.
 double rise_before(Samples points, TimeMs end, Duration length) {
   return value_at(points, end) - value_at(points, end - length.count());
 }

@@ -44,14 +44,14 @@ bool is_not_advancing(const CursorVerdict& cursor) {
   return std::ranges::count(kNotAdvancingStates, last_known_state(cursor)) > 0;
 }
 
-bool may_be_slow(const CursorVerdict& cursor) {
+bool may_be_lagging(const CursorVerdict& cursor) {
   return last_known_state(cursor) == model::State::kLagging || needs_more_history(cursor);
 }
 
-bool backlog_may_grow(const CursorVerdict& cursor) { return is_not_advancing(cursor) || may_be_slow(cursor); }
+bool backlog_may_grow(const CursorVerdict& cursor) { return is_not_advancing(cursor) || may_be_lagging(cursor); }
 
-// Estimates when the backlog of a cursor that no longer advances began: at the cursor's last use. Returns nullopt if
-// that time is unknown, or over twice as long ago as the oldest backlog message was published.
+// Estimates when a stopped cursor's backlog began to build up, as the time of the cursor's last use. Returns nullopt if
+// that time is unknown, or if the cursor has been unused for more than twice the age of its backlog.
 std::optional<TimeMs> backlog_start(const CursorVerdict& cursor, TimeMs now) {
   const auto used_ms = cursor.inactivity.used_ms.get();
   if (!is_not_advancing(cursor) || !used_ms || now - *used_ms > 2 * cursor.backlog_age_ms.value_or(0))
@@ -60,14 +60,15 @@ std::optional<TimeMs> backlog_start(const CursorVerdict& cursor, TimeMs now) {
 }
 
 // Returns how long a backlog has been growing.
-double age_days_of(const CursorVerdict& cursor, const BacklogProjection& backlog, TimeMs now) {
+double days_of_backlog_growth(const CursorVerdict& cursor, const BacklogProjection& backlog, TimeMs now) {
   const auto by_size = backlog.bytes / backlog.bytes_per_day;
-  // Use the oldest message's age only for a stopped cursor. A slow consumer has been falling behind for longer.
+  // The oldest message's age tells how long the backlog has grown only if the cursor has stopped. A slow consumer began
+  // to fall behind before that message was published.
   if (is_not_advancing(cursor) && cursor.backlog_age_ms > 0) return in_days(Duration{*cursor.backlog_age_ms});
   if (!is_consumerless(last_known_state(cursor))) return by_size;
-  // Dividing size by rate overestimates the age after a burst, or if the rate is from a weekend. So cap the age at the
-  // time since the cursor's last use. Skip the cap if the two differ by more than traffic can vary, because the last
-  // consumer must then have left a backlog behind.
+  // `by_size` overestimates the backlog's age after a burst, or if the rate was measured on a weekend. So cap it at the
+  // time since the cursor's last use. Do not cap it if it is five or more times that long: traffic does not vary that
+  // much, so the backlog must already have existed when the last consumer left.
   constexpr double kBusiestToQuietest = 5;
   const auto by_use = in_days(Duration{now - cursor.inactivity.used_ms.value_or(now)});
   return kBusiestToQuietest * by_use > by_size ? std::min(by_use, by_size) : by_size;
@@ -109,7 +110,7 @@ double job_backlog_bytes(const BacklogProjection& job, const results::Traffic& t
                   : published_by(traffic, end) - published_by(traffic, run(last));
 }
 
-// Returns backlog_bytes() without a TTL or quota.
+// Returns the backlog's predicted size like backlog_bytes(), but as if no TTL or quota limited it.
 double uncapped_backlog_bytes(const BacklogProjection& backlog, const results::Traffic& traffic,
                               results::Scenario scenario, DayRange days) {
   using enum results::Scenario;
@@ -184,7 +185,7 @@ class TopicProjector {
     if (start_ms && !ledgers_.list().front().closed_ms && known_pinned_bytes(*slowest_) > 0)
       add(*start_ms, ledgers_.sums().bytes - known_pinned_bytes(*slowest_));
     const auto& list = ledgers_.list();
-    // No response tells when the first ledger was opened. It probably lasted as long as the second.
+    // Pulsar does not report when the first ledger was opened. Assume that it was open for as long as the second.
     if (list.size() > 1 && list[0].closed_ms > 0 && list[1].closed_ms > list[0].closed_ms &&
         list[1].closed_ms <= read_ms)
       add(2 * *list[0].closed_ms - *list[1].closed_ms, 0);
@@ -250,8 +251,9 @@ class TopicProjector {
   void add_retention(const model::Retention& retention, double size, results::TopicProjection& topic) const {
     if (!retains_acknowledged_data(retention)) return;
     const auto overdue = static_cast<double>(totals_.stored[results::StorageCause::kAwaitingTrim]);
-    // Decide whether the broker enforces retention. A lot of data awaiting deletion does not prove the opposite,
-    // because that also happens briefly when a burst of messages expires. So check the topic's size and age too.
+    // Decide whether the broker enforces retention. Even when it does, much data can briefly await deletion after a
+    // burst of messages expires. So retention also counts as enforced if the topic's size and age are within the
+    // limits.
     const bool is_within_limits =
         !cumulative_published_.empty() && size <= kTolerance * retention_bytes(retention) &&
         is_within_age_limit(retention_days(retention),
@@ -346,7 +348,7 @@ class TopicProjector {
       if (idle_days > pause_days + (kTolerance - 1) * day) backlog.permanence = Permanence::kYoung;
       return;
     }
-    const auto age_days = age_days_of(cursor, backlog, now);
+    const auto age_days = days_of_backlog_growth(cursor, backlog, now);
     backlog.days_until_old = std::max(0.0, in_days(context.abandoned_after) - age_days);
     if (backlog.days_until_old == 0 || state == model::State::kAbandoned) return;
     const bool is_same_day = age_days < kTolerance * day;
@@ -393,7 +395,8 @@ bool is_within_schedule(const results::Topic& topic, const CursorVerdict& cursor
            backlog.period_days > 0;
   };
   if (topic.projection && std::ranges::any_of(topic.projection->backlogs, is_its_schedule)) return true;
-  // The projection has schedules only for growing backlogs, so fall back to the cursor's longest pause.
+  // The projection knows a job's schedule only if its backlog is growing. Otherwise assume that the time between two
+  // runs equals the cursor's longest pause.
   return may_be_between_job_runs(cursor, in_days(Duration{cursor.longest_pause_ms.value_or(0)}), now);
 }
 

@@ -57,7 +57,7 @@ struct RemainingTopics {
   double stored_days = 0;  // the size of the whole namespace divided by its publish rate
 };
 
-// Predicts the data that retention keeps for `topics`, treating them as a single topic without replicas.
+// Predicts the data that retention keeps for `topics`, treating them as a single topic. Sizes count one copy.
 results::TopicProjection project_namespace(const RemainingTopics& topics, const model::Retention& retention);
 
 // A future time interval. Both ends are in days from now.

@@ -20,7 +20,8 @@ constexpr std::size_t kDaySlots = 12;
 constexpr std::size_t kWeekSlots = 7 * kDaySlots;
 constexpr std::size_t kLullSlots = 3 * kDaySlots;  // a "lull" is three quiet days, which is longer than a weekend
 
-Slots slots_of(std::span<const history::Point> published, Duration slot) {
+// Converts cumulative published bytes into the bytes per time slot, newest first, for up to four weeks.
+Slots split_into_time_slots(std::span<const history::Point> published, Duration slot) {
   auto [end_ms, last_bytes] = published.back();
   Slots slots(std::min(4 * kWeekSlots, static_cast<std::size_t>(Duration{end_ms - published.front().at} / slot)));
   auto later = static_cast<double>(last_bytes);
@@ -59,8 +60,8 @@ bool traffic_has_surged(const Slots& slots) {
   constexpr std::size_t kPart = 2;  // By default, a broker closes a ledger after at most four hours.
   const auto earlier_days = slots.size() / kDaySlots - 1;
   if (earlier_days < 3) return false;
-  // Each part must also have a fifth of the day's mean traffic. Otherwise, on a quiet topic, one burst followed by a
-  // trickle would count as a surge.
+  // To count as a surge, every four-hour period must also reach a fifth of the day's mean rate. Otherwise one burst
+  // followed by a trickle would qualify on a quiet topic.
   const auto trickle = sum_of_slots(slots, 0, kDaySlots) * kPart / kDaySlots / 5;
   const auto exceeds = [&](std::size_t days_ago) {
     for (std::size_t age = 0; age < kDaySlots; age += kPart) {
@@ -113,7 +114,7 @@ void remove_burst(Slots& all, std::size_t length) {
     if (is_earlier || age + length <= busiest) other = std::max(other, bytes_at(age));
   }
   if (most <= 2 * other) return;
-  // With under three days of other traffic to compare, allow more, because those days may be a quiet weekend.
+  // Double the cap on each time slot if it is based on under three days of traffic, which may be just a quiet weekend.
   if (slots.size() - length < kLullSlots) highest *= 2;
   for (auto& bytes : slots.subspan(busiest, length)) bytes = std::min(bytes, highest);
   const auto left = sum_of_slots(slots, busiest, length);
@@ -121,9 +122,9 @@ void remove_burst(Slots& all, std::size_t length) {
   for (auto& bytes : slots.subspan(busiest, length)) bytes *= 2 * other / left;
 }
 
-// Returns the length of the traffic cycle in slots. This is a week, unless the last two weeks differ by half a week's
-// traffic and a shorter period fits far better.
-std::size_t period_of(const Slots& slots) {
+// Returns the number of time slots after which the traffic repeats. This is a week, unless the last two weeks differ
+// greatly and a cycle of four to six days fits far better.
+std::size_t detect_cycle_length(const Slots& slots) {
   if (slots.size() < 2 * kWeekSlots) return kWeekSlots;
   const auto misfit = [&](std::size_t period) {
     double sum = 0;
@@ -159,8 +160,8 @@ void complete_week(Slots& slots, TimeMs end_ms, Duration slot) {
   }
 }
 
-// If each of the last seven days was busier than a week earlier, traffic is growing. Then scales up the last week's
-// slots, the oldest most, so that the forecast repeats today's level of traffic.
+// Adjusts for growing traffic: if each of the last seven days was busier than the same day a week earlier, scales last
+// week's time slots up to today's traffic level. Older slots are scaled more.
 void apply_weekly_growth(Slots& slots) {
   if (slots.size() < 2 * kWeekSlots) return;
   double factor = 2;
@@ -173,13 +174,13 @@ void apply_weekly_growth(Slots& slots) {
 }
 
 // Returns one cycle of traffic, which the forecast assumes to repeat.
-Slots cycle_of(Slots slots, TimeMs end_ms, Duration slot, bool last_day_has_no_gap) {
+Slots build_traffic_cycle(Slots slots, TimeMs end_ms, Duration slot, bool last_day_has_no_gap) {
   const bool surged = traffic_has_surged(slots);
   // If ledger close times are far apart, interpolation spreads a single batch over the day, and it looks like a lasting
   // surge. In that case, require the surge on two consecutive days.
   const bool is_new_level =
       surged && (last_day_has_no_gap || traffic_has_surged(Slots(slots.begin() + kDaySlots, slots.end())));
-  if (const auto period = period_of(slots); period < kWeekSlots) {
+  if (const auto period = detect_cycle_length(slots); period < kWeekSlots) {
     slots.resize(period);
   } else if (is_new_level && sum_of_slots(slots, 0, kDaySlots) > mean_slot_bytes_of_last_week(slots) * kDaySlots) {
     slots.resize(last_day_has_no_gap ? kDaySlots : 2 * kDaySlots);
@@ -214,7 +215,7 @@ double repeated_bytes(const results::Traffic& traffic, double days) {
 std::optional<results::Traffic> predict_traffic(std::span<const history::Point> published, Duration day) {
   if (published.size() < 2) return std::nullopt;
   const auto slot = std::max(Duration{1}, day / static_cast<int>(kDaySlots));
-  auto slots = slots_of(published, slot);
+  auto slots = split_into_time_slots(published, slot);
   if (slots.size() < kDaySlots) {
     const Duration length{published.back().at - published.front().at};
     const auto rates = published.size() > 2 && length >= day / 24 ? rates_by_third(published, length) : std::nullopt;
@@ -222,7 +223,7 @@ std::optional<results::Traffic> predict_traffic(std::span<const history::Point> 
     return results::Traffic{.bytes_per_day =
                                 std::min(std::reduce(rates->begin(), rates->end()) / 3, 3 * std::ranges::min(*rates))};
   }
-  slots = cycle_of(std::move(slots), published.back().at, slot, last_day_has_no_long_gap(published, day));
+  slots = build_traffic_cycle(std::move(slots), published.back().at, slot, last_day_has_no_long_gap(published, day));
   const auto count = static_cast<double>(slots.size());
   const auto mean = sum_of_slots(slots, 0, slots.size()) / count;
   results::Traffic traffic{.bytes_per_day = mean / in_days(slot), .cycle_days = count * in_days(slot)};

@@ -42,7 +42,7 @@ UsageSeries without_topics(UsageSeries usage, double usage_per_byte, const std::
 
 // Returns the weights for averaging the disks' usage: proportional to size if all sizes are known, otherwise equal.
 // Index disks get 0.
-std::vector<double> weights_of(std::span<const DiskForecast> disks) {
+std::vector<double> disk_averaging_weights(std::span<const DiskForecast> disks) {
   const bool sized = std::ranges::all_of(disks, [](const auto& disk) { return is_index(disk) || disk.size_bytes > 0; });
   std::vector<double> weights;
   double sum = 0;
@@ -69,7 +69,7 @@ MeanDisk mean_disk(std::span<const DiskForecast> disks, std::span<const UsageSer
     if (time_covered_by(usage) > time_covered_by(mean.usage)) mean.usage = usage;
   }
   for (auto& point : mean.usage) point.value = 0;
-  const auto weights = weights_of(disks);
+  const auto weights = disk_averaging_weights(disks);
   for (std::size_t i = 0; i < disks.size(); ++i) {
     if (histories[i].empty()) continue;
     mean.usage_per_byte += weights[i] * disks[i].usage_per_new_byte;
@@ -232,7 +232,7 @@ std::vector<HourlyUsage> detrended_days(const UsageSeries& usage, Duration day) 
 void measure_unexplained_growth(std::span<DiskForecast> disks, const history::TimeSeriesStore& store,
                                 const Thresholds& thresholds) {
   const auto topics = topic_history(store);
-  const auto weights = weights_of(disks);
+  const auto weights = disk_averaging_weights(disks);
   const auto histories = usage_histories(disks, store);
   std::vector<UsageSeries> unexplained;
   std::vector<double> own_rates;

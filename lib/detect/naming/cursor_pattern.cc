@@ -5,7 +5,7 @@
 namespace tidemark::detect {
 namespace {
 
-std::string text_of(std::string_view topic, std::string_view cursor) {
+std::string format_topic_and_cursor(std::string_view topic, std::string_view cursor) {
   std::string text(topic);
   if (cursor.empty()) return text;
   text.append(" [").append(cursor).append("]");
@@ -14,9 +14,9 @@ std::string text_of(std::string_view topic, std::string_view cursor) {
 
 }  // namespace
 
-Subject::Subject(std::string_view topic, std::string_view cursor) : text(text_of(topic, cursor)) {
+Subject::Subject(std::string_view topic, std::string_view cursor) : text(format_topic_and_cursor(topic, cursor)) {
   const auto name = model::parse_topic(topic);
-  if (name && name->partition) logical = text_of(name->parent, cursor);
+  if (name && name->partition) logical = format_topic_and_cursor(name->parent, cursor);
 }
 
 Result<CursorPattern> CursorPattern::compile(const std::string& text) {

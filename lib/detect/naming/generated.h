@@ -7,6 +7,7 @@
 
 namespace tidemark::detect {
 
+// What find_generated() learned about the machine-generated parts of a subscription name.
 struct Generated {
   std::string group;  // a glob: the name with each run of generated parts replaced by '*'
   bool any = false;   // the name contains a generated part

@@ -141,7 +141,7 @@ results::DiskUse disk_use(const model::Snapshot& snapshot, const history::TimeSe
   const auto unreferenced = std::max<std::int64_t>(0, std::min(rounded(live), disks.used_bytes) - *topic_bytes);
   const bool all_measured =
       std::ranges::all_of(snapshot.bookies, [](const auto& one) { return one.live_bytes.has_value(); });
-  // Without any topic data, it is more likely that no broker was read than that every ledger is an orphan.
+  // Do not report orphaned data if the topics' total size is 0, which more likely means that no broker was read.
   if (snapshot.scope.is_whole_cluster() && *topic_bytes > 0)
     disks.unreferenced_bytes = results::MeasuredBytes(unreferenced, all_measured).at_least();
   disks.remainder_bytes = unexplained - disks.unreferenced_bytes.value_or(0);

@@ -15,7 +15,7 @@ using model::CursorVerdict;
 using model::State;
 using results::StorageCause;
 
-std::int64_t backlog_of(const CursorVerdict& verdict) {
+std::int64_t known_backlog_entries(const CursorVerdict& verdict) {
   return std::max(verdict.pinned_entries.value_or(0), verdict.backlog_entries.value_or(0));
 }
 
@@ -56,7 +56,8 @@ BytesAroundPosition bytes_around(const model::Ledgers& ledgers, const model::Pos
   return {backlog, bytes_on_bookies(ledgers.sums_from(ledger)) - backlog, ledger >= ledgers.list().back().id};
 }
 
-// Hands out a topic's bytes to causes until none are left, so that the causes always add up to the topic's size.
+// The part of a topic's size that is not yet assigned to a storage cause, such as backlog or retention. take() never
+// assigns more than is left, so that the causes add up to the topic's size.
 struct UnassignedBytes {
   void take(StorageCause cause, std::int64_t bytes, bool estimated = false) {
     bytes = std::clamp<std::int64_t>(bytes, 0, left);
@@ -78,7 +79,8 @@ void assign_causes_from_ledgers(const EvaluatedTopic& c, const BytesAroundPositi
   const auto closed = bytes_on_bookies(c.topic.ledgers.sums()) - slowest.backlog - slowest.acknowledged;
   bytes.take(StorageCause::kRetention, retained);
   bytes.take(cause_by_policy(c), closed - retained - deletable, true);  // ledgers whose close time or policy is unknown
-  // Assign the deletable ledgers last. If the topic has shrunk since its ledgers were read, they are what was deleted.
+  // Assign the deletable ledgers last, so that they get fewer bytes if the broker has deleted some of them since the
+  // ledger list was read.
   const auto in_use = slowest.in_last_ledger ? StorageCause::kOpenLedger : StorageCause::kPartialLedger;
   bytes.take(in_use, std::min(slowest.acknowledged, closed + slowest.acknowledged - retained - deletable));
   bytes.take(StorageCause::kAwaitingTrim, deletable);
@@ -134,7 +136,8 @@ results::StoredBytes split_bytes_by_cause(const EvaluatedTopic& c, std::int64_t 
   if (slowest && (exact || !backlog)) backlog = slowest->backlog;
 
   UnassignedBytes bytes{total, {}};
-  // The oldest ledgers are offloaded first, so a backlog that is larger than `total` covers all of it.
+  // The backlog can exceed `total`, the size on the bookies, if its oldest ledgers are offloaded. All data on the
+  // bookies is then backlog.
   bytes.take(holder != nullptr ? backlog_cause(*holder) : StorageCause::kLagging, backlog.value_or(0),
              c.topic.scalable);
   if (slowest && c.trim != nullptr) assign_causes_from_ledgers(c, *slowest, bytes);
@@ -174,10 +177,10 @@ StorageCause backlog_cause(const CursorVerdict& verdict) {
 
 const CursorVerdict* slowest_cursor(std::span<const CursorVerdict> cursors) {
   const auto* positioned = slowest_by(cursors, true, [](const auto& cursor) { return *cursor.mark_delete; });
-  const auto* other = slowest_by(cursors, false, [](const auto& cursor) { return -backlog_of(cursor); });
+  const auto* other = slowest_by(cursors, false, [](const auto& cursor) { return -known_backlog_entries(cursor); });
   if (positioned == nullptr || other == nullptr) return positioned != nullptr ? positioned : other;
   const bool healthy = last_known_state(*other) == State::kOk && last_known_state(*positioned) != State::kOk;
-  return !healthy && backlog_of(*other) > backlog_of(*positioned) ? other : positioned;
+  return !healthy && known_backlog_entries(*other) > known_backlog_entries(*positioned) ? other : positioned;
 }
 
 void add_storage(const EvaluatedTopic& c, results::TopicTotals& totals) {
@@ -197,7 +200,7 @@ void add_storage(const EvaluatedTopic& c, results::TopicTotals& totals) {
     total_bytes = std::min(*c.last_size.total_bytes, kMaxTopicBytes) + listed.offloaded_bytes;
     backlog_bytes = c.last_size.backlog_bytes;
   }
-  // The metadata store has the sizes of all ledgers but the last, which only a broker that loads the topic learns.
+  // The size of an unloaded topic's last ledger is unknown: it is not in the metadata until a broker loads the topic.
   const bool unloaded = topic.loaded == model::Loaded::kNo && !topic.ledgers.empty();
   const bool by_metadata = !total_bytes || (unloaded && (listed.known || listed.bytes > *total_bytes));
   totals.unknown_last_ledger = by_metadata && !listed.known ? 1 : 0;

@@ -1,4 +1,5 @@
-// An unreachable bookie keeps its last status, so the finding stays until the bookie reports that it is writable.
+// Reports read-only bookies. An unreachable bookie keeps its last status, so the finding stays until the bookie reports
+// that it is writable.
 #include <fmt/format.h>
 
 #include "detect/forecast/disks.h"

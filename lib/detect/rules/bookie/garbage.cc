@@ -60,7 +60,8 @@ std::optional<std::int64_t> estimate_logs_bytes(const model::BookieView& bookie,
     const auto open = static_cast<double>(std::max<std::size_t>(1, bookie.dir_usage_ratio.size()));
     return rounded(std::min({kept * closed / (closed + open), max, used.value_or(max)}));
   }
-  // Otherwise assume full entry logs if that agrees with the used space. A nearly full bookie closes its logs early.
+  // Without usable counters, assume that every closed entry log has the maximum size, if that agrees with the used
+  // space. Do not assume so for a nearly full bookie, which closes its logs early.
   if (!is_nearly_full(bookie) && is_most_of_used_space(bookie, max) && max <= *used) return rounded(max);
   return std::nullopt;
 }
@@ -257,7 +258,8 @@ std::optional<std::int64_t> uncounted_live_bytes(const model::Snapshot& snapshot
 std::optional<DeletedBytes> deleted_bytes_of(const model::BookieView& bookie, const history::TimeSeriesStore& store,
                                              std::optional<std::int64_t> uncounted) {
   const auto deleted = deleted_bytes(bookie, kGarbage.load(store, bookie.name), uncounted.value_or(0));
-  // Without `uncounted`, an estimate would mistake the new data of unread topics for deleted data.
+  // Discard an estimate if the size of the newly written data (`uncounted`) is unknown, because the estimate would
+  // mistake that data for deleted data.
   return deleted && deleted->estimated && !uncounted ? std::nullopt : deleted;
 }
 
@@ -268,7 +270,8 @@ std::string compaction_hint(const model::BookieView& bookie, const ClusterContex
   const auto deleted = deleted_bytes_of(bookie, c.store, uncounted);
   if (deleted && is_most_of_used_space(bookie, static_cast<double>(deleted->bytes)))
     return " Most of the used space is deleted data that awaits compaction.";
-  // `deleted` misses data that was written before the bookie's last restart, so also check an upper bound.
+  // The estimate `deleted` omits data written before the bookie's last restart, so also compute the most that could be
+  // deleted data.
   const auto max_deleted =
       std::min(max_logs_bytes(bookie), *used) - static_cast<double>(*bookie.live_bytes + uncounted.value_or(0));
   if (bookie.logs.total_bytes || !is_most_of_used_space(bookie, max_deleted)) return {};

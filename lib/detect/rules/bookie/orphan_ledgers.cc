@@ -36,7 +36,7 @@ bool is_proven_orphan(const UnreferencedLedger& unreferenced, TimeMs at_ms) {
 using Orphans = std::vector<const UnreferencedLedger*>;
 
 // Returns the old ledgers that one scan shows to be unreferenced, sorted by ID.
-Orphans orphans_of(const model::LedgerScanResult& scan) {
+Orphans find_orphans_in_scan(const model::LedgerScanResult& scan) {
   Orphans orphans;
   for (const auto& unreferenced : scan.unreferenced) {
     if (is_proven_orphan(unreferenced, scan.at_ms)) orphans.push_back(&unreferenced);
@@ -119,7 +119,7 @@ void report_orphans(const ClusterContext& c, Orphans orphans, RuleOutput& out) {
   const auto& now = c.snapshot.ledgers;
   const auto& before = c.snapshot.previous_ledger_scan;
   const bool confirmed = before && now->at_ms - before->at_ms >= kMinScanGap.count();
-  if (confirmed) orphans = orphans_in_both_scans(orphans, orphans_of(*before));
+  if (confirmed) orphans = orphans_in_both_scans(orphans, find_orphans_in_scan(*before));
   if (orphans.empty()) return;
   std::ranges::stable_sort(orphans, std::greater{}, [](const auto* orphan) { return orphan->ledger.bytes; });
   const auto sums = total_orphans(orphans);
@@ -175,7 +175,7 @@ void report_unreferenced(const ClusterContext& c, const Cause& cause, std::int64
   const auto disks = storage.known_disk_use();
   if (bytes <= std::max(disks.used_bytes / 10, disks.capacity_bytes / 20)) return;
   auto& finding = out.add(c.snapshot.cluster);
-  // The last ledger of an unloaded topic has an unknown size, and could explain the bytes.
+  // The seemingly unreferenced bytes may be in the last ledgers of unloaded topics, whose sizes are unknown.
   const bool all_measured = storage.unmeasured_last_ledgers == 0;
   if (!all_measured || bytes < disks.used_bytes / 2) finding.severity = model::Severity::kInfo;
   finding.cause = cause.name;
@@ -204,7 +204,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
     return report_unreferenced(c, can_list_ledgers(c.snapshot) ? kLedgerListNotFetched : kNotCompacted, unreferenced,
                                out);
 
-  const auto orphans = orphans_of(*scan);
+  const auto orphans = find_orphans_in_scan(*scan);
   const auto doubtful = possible_orphans(*scan);
   const auto rest = unreferenced - total_orphans(orphans).physical_bytes;
   out.measurements.unattributed_ledgers = doubtful.unattributed;

@@ -10,7 +10,7 @@
 
 namespace tidemark::detect {
 
-// The numbers of bookies by model::BookieState, and how many a new ledger needs.
+// Counts the writable and unavailable bookies, to tell whether enough remain to create a ledger.
 struct WriteCapacity {
   explicit WriteCapacity(const model::Snapshot& snapshot);
 

@@ -24,7 +24,7 @@ struct Counter {
   }
 };
 
-struct State : RuleState {
+struct ReadCacheState : RuleState {
   // Read cache counters. `fills` counts read-ahead operations, and `entries` the entries that they prefetched.
   Counter hits, misses, fills, entries;
   std::int64_t interval_ms = 0;  // time since the previous poll
@@ -35,19 +35,19 @@ struct State : RuleState {
                     entries.total, entries.increase, interval_ms, thrashing_since);
   }
 };
-constexpr StateTable<State> kState{"read_cache_thrash"};
+constexpr StateTable<ReadCacheState> kState{"read_cache_thrash"};
 
 double ratio(std::int64_t count, std::int64_t total) {
   return total == 0 ? 0 : static_cast<double>(count) / static_cast<double>(total);
 }
 
-double unread_per_second(const State& state) {
+double wasted_prefetches_per_second(const ReadCacheState& state) {
   return 1000 * ratio(state.entries.increase - state.hits.increase, state.interval_ms);
 }
 
-bool is_thrashing(const State& state) {
+bool is_thrashing(const ReadCacheState& state) {
   const bool prefetches = state.entries.increase > state.fills.increase;
-  return prefetches && unread_per_second(state) >= kMinUnreadPerSecond &&
+  return prefetches && wasted_prefetches_per_second(state) >= kMinUnreadPerSecond &&
          ratio(state.hits.increase, state.entries.increase) <= kMaxUsedRatio;
 }
 
@@ -67,7 +67,7 @@ void update(const UpdateContext& c) {
 }
 
 void check(const ClusterContext& c, RuleOutput& out) {
-  // Thrashing makes consumers lag, so it must not take longer to report than the lag itself.
+  // Report thrashing within detect.lag_window, so that it appears no later than the consumer lag that it causes.
   const auto min_duration = std::min<Duration>(std::chrono::minutes{10}, c.thresholds.lag_window);
   for (const auto& bookie : c.snapshot.bookies) {
     const auto state = kState.load(c.store, bookie.name);
@@ -82,8 +82,8 @@ void check(const ClusterContext& c, RuleOutput& out) {
     finding.summary = fmt::format(
         "Bookie prefetches {:.0f} entries per second that are never read. "
         "An average cache miss prefetches {:.0f} entries, of which {:.1f} are read.",
-        unread_per_second(state), batch, used);
-    finding.details = {{"unread_per_second", unread_per_second(state)},
+        wasted_prefetches_per_second(state), batch, used);
+    finding.details = {{"unread_per_second", wasted_prefetches_per_second(state)},
                        {"hit_percent", kPercent * ratio(hits, hits + state.misses.increase)},
                        {"misses_per_second", misses_per_second},
                        {"entries_per_fill", batch},

@@ -1,5 +1,5 @@
-// Space returns in three stages: brokers trim ledgers, bookie garbage collection deletes the entry logs without live
-// data, and compaction rewrites the rest.
+// Reports deleted data that still occupies bookie disks. Space is freed in three stages: brokers trim ledgers, bookie
+// garbage collection deletes the entry logs without live data, and compaction rewrites the partly live logs.
 #include "detect/rules/bookie/garbage.h"
 #include "detect/rules/rule.h"
 

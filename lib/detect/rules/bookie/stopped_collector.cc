@@ -49,7 +49,7 @@ struct PeerDisks {
   double total_live_bytes = 0;
 };
 
-PeerDisks disks_of(std::span<const CollectorReading> peers) {
+PeerDisks summarize_peer_disks(std::span<const CollectorReading> peers) {
   PeerDisks disks;
   const auto count = static_cast<double>(peers.size());
   for (const auto& peer : peers) {
@@ -77,13 +77,13 @@ std::map<std::string, StoppedCollector> find_stopped_collectors(const model::Sna
     latest_run_ms = std::max(latest_run_ms, reading->last_run_ms);
   }
   const auto late = std::ranges::partition(readings, [&](const auto& one) { return one.overdue_ms >= latest_run_ms; });
-  const auto peers = disks_of({readings.begin(), late.begin()});
+  const auto peers = summarize_peer_disks({readings.begin(), late.begin()});
   const auto topic_bytes = static_cast<double>(evaluation.totals().topics.disk_bytes());
 
   std::map<std::string, StoppedCollector> stopped;
   for (const auto& reading : late) {
-    // The bookie's own figure for live data is outdated, so estimate the space it needs. Use the mean of the other
-    // bookies, or its share of the topic data that they do not hold, if that is larger.
+    // A bookie updates its live data size only during garbage collection, so estimate the size. Use the larger of the
+    // healthy bookies' mean and this bookie's share of the topic data that is not on healthy bookies.
     const auto share = (topic_bytes - peers.total_live_bytes) / static_cast<double>(late.size());
     const auto needed_bytes = std::max(peers.mean_used_bytes, share);
     const bool has_size = reading.capacity_bytes > 0;

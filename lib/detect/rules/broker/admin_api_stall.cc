@@ -18,7 +18,7 @@ constexpr std::int64_t kMinLatencyMs = 1000;
 constexpr std::int64_t kSlowdownFactor = 3;
 constexpr std::int64_t kLimitWithoutBaselineMs = 5000;
 
-struct State : RuleState {
+struct BrokerLatencyState : RuleState {
   std::optional<std::int64_t> baseline_ms;  // normal p90 latency, kept across monitoring gaps
   std::int64_t timeouts = 0;                // request timeouts in the last poll that updated `slow_polls`
   std::int64_t slow_polls = 0;              // number of consecutive slow polls
@@ -26,8 +26,8 @@ struct State : RuleState {
 
   auto fields() { return std::tie(baseline_ms, timeouts, slow_polls, slow_since); }
 };
-constexpr StateTable<State> kState{"admin_api_stall"};
-constexpr SeriesTable kLatency{"calls p90"};
+constexpr StateTable<BrokerLatencyState> kState{"admin_api_stall"};
+constexpr SeriesTable kP90LatencySeries{"calls p90"};
 
 struct MetadataStoreState : RuleState {
   Timestamp down_since;
@@ -51,13 +51,13 @@ std::optional<std::int64_t> daily_median(std::vector<history::Point> points, con
   return median->value;
 }
 
-std::int64_t slow_threshold_ms(const State& state) {
+std::int64_t slow_threshold_ms(const BrokerLatencyState& state) {
   return state.baseline_ms ? std::max(kMinLatencyMs, kSlowdownFactor * *state.baseline_ms) : kLimitWithoutBaselineMs;
 }
 
 // Returns the latency to compare with the threshold. Without a baseline, it uses only this poll's median, because the
 // 90th percentile may just reflect large topics.
-std::optional<std::int64_t> latency_to_compare_ms(const model::BrokerView& broker, const State& state) {
+std::optional<std::int64_t> latency_to_compare_ms(const model::BrokerView& broker, const BrokerLatencyState& state) {
   return state.baseline_ms ? std::max(broker.latency_p90_ms, broker.poll_latency_ms) : broker.poll_latency_ms;
 }
 
@@ -75,9 +75,9 @@ void update(const UpdateContext& c) {
   for (const auto& broker : c.snapshot.brokers) {
     auto state = kState.load(c.store, broker.name);
     const auto& p90 = broker.latency_p90_ms;
-    if (const auto median = daily_median(points_in(c.store, kLatency.name(broker.name)), c.snapshot))
+    if (const auto median = daily_median(points_in(c.store, kP90LatencySeries.name(broker.name)), c.snapshot))
       state.baseline_ms = median;
-    if (p90) c.store.add(kLatency.name(broker.name), now, *p90, kOneDay);
+    if (p90) c.store.add(kP90LatencySeries.name(broker.name), now, *p90, kOneDay);
     const auto latency_ms = latency_to_compare_ms(broker, state);
     // A poll without latency samples or timeouts says nothing about the broker's speed. It leaves `slow_polls`
     // unchanged, unless the broker has just recovered from timeouts.
@@ -91,7 +91,7 @@ void update(const UpdateContext& c) {
   }
 }
 
-std::string summary_of(const model::BrokerView& broker, const State& state) {
+std::string summary_of(const model::BrokerView& broker, const BrokerLatencyState& state) {
   if (broker.request_timeouts > 0)
     return counted(broker.request_timeouts, "admin API request") + " timed out in the last poll.";
   if (state.baseline_ms && broker.latency_p90_ms >= slow_threshold_ms(state)) {
@@ -104,8 +104,8 @@ std::string summary_of(const model::BrokerView& broker, const State& state) {
                      format_duration(Duration{*broker.poll_latency_ms}));
 }
 
-// Reports a metadata store outage from its second poll on, because one broken topic can look like an outage for one
-// poll. A scan reports it in the headline instead.
+// Reports a metadata store outage once it has lasted two polls, because in a single poll one broken topic can look like
+// an outage. `tidemark scan` reports the outage in its headline instead.
 void check_metadata_store(const ClusterContext& c, RuleOutput& out) {
   const auto since_ms = kMetadataStoreState.load(c.store, "").down_since.ms;
   if (c.snapshot.is_scan || !c.evaluation.outage || since_ms == 0 || since_ms == c.snapshot.at_ms) return;

@@ -17,12 +17,12 @@ namespace {
 // Hysteresis: a disk stops counting as near its limit once its usage is this far below the limit.
 constexpr double kRecoveryMargin = 0.07;
 
-struct State : RuleState {
+struct NearLimitState : RuleState {
   Timestamp near_limit_since;
 
   auto fields() { return std::tie(near_limit_since); }
 };
-constexpr StateTable<State> kState{"disk_near_limit"};
+constexpr StateTable<NearLimitState> kState{"disk_near_limit"};
 
 // Returns the bookie's fullest ledger or index directory, or nullptr if none is known.
 const results::DiskForecast* fullest_disk(const results::Evaluation& evaluation, const model::BookieView& bookie) {
@@ -39,8 +39,8 @@ std::string usage_text(const model::BookieView& bookie, const results::Disk& dis
   return fmt::format("{} is {:.1f}% full", name, disk.usage * kPercent);
 }
 
-void describe(const ClusterContext& c, const model::BookieView& bookie, const results::DiskForecast& disk,
-              model::Finding& finding) {
+void fill_disk_finding(const ClusterContext& c, const model::BookieView& bookie, const results::DiskForecast& disk,
+                       model::Finding& finding) {
   const auto state = disk.full_ms && disk.per_day > 0 ? " and growing " + growth_rate_text(disk.per_day) : "";
   finding.summary =
       fmt::format("{}{}. Its limit is {:.0f}%. {}{}", usage_text(bookie, disk), state, disk.limit * kPercent,
@@ -83,12 +83,12 @@ void check(const ClusterContext& c, RuleOutput& out) {
     if (!is_near_limit && !fills_within_horizon(*urgent, c.snapshot.at_ms)) continue;
     auto& finding = out.add(bookie.name);
     if (is_near_limit && urgent->severity == model::Severity::kInfo) {
-      describe(c, bookie, fullest, finding);
+      fill_disk_finding(c, bookie, fullest, finding);
       finding.cause = "near_limit";
       finding.details.emplace_back("cause", finding.cause);
       if (since_ms != 0) finding.since_ms = since_ms;
     } else {
-      describe(c, bookie, *urgent, finding);
+      fill_disk_finding(c, bookie, *urgent, finding);
       finding.severity = urgent->severity;
       if (is_near_limit && &fullest != urgent) finding.summary += " " + usage_text(bookie, fullest) + ".";
     }

@@ -24,13 +24,13 @@ using results::GrowthCause;
 // The finding resolves when the growth falls below half of this value.
 constexpr double kMinRise = 0.02;
 
-struct State : RuleState {
+struct ReportedCauseState : RuleState {
   Timestamp since;
 
   auto fields() { return std::tie(since); }
 };
 // Since when each GrowthCause has been reported, keyed by the cause's name.
-constexpr StateTable<State> kState{"disk_growth"};
+constexpr StateTable<ReportedCauseState> kState{"disk_growth"};
 
 // The growth per day of each GrowthCause, as a fraction of the mean ledger disk.
 using GrowthRateByCause = std::array<double, results::kGrowthCauses.size()>;
@@ -83,7 +83,7 @@ bool is_lasting(const results::GrowthSource& source) {
   return source.permanence == results::Permanence::kLasting && source.cause != GrowthCause::kIdle;
 }
 
-GrowthRateByCause lasting_rates(const auto& context) {
+GrowthRateByCause lasting_growth_by_cause(const auto& context) {
   const auto& evaluation = context.evaluation;
   const auto usage_per_byte = mean_over_disks(evaluation, [](const auto& disk) { return disk.usage_per_new_byte; });
   GrowthRateByCause rates{};
@@ -95,7 +95,7 @@ GrowthRateByCause lasting_rates(const auto& context) {
 }
 
 void update(const UpdateContext& c) {
-  const auto rates = lasting_rates(c);
+  const auto rates = lasting_growth_by_cause(c);
   for (const auto cause : results::kGrowthCauses) {
     auto state = kState.load(c.store, name_of(cause));
     const bool was_growing = state.since.ms != 0;
@@ -123,7 +123,7 @@ std::string sources_text(const ClusterContext& c, GrowthCause cause) {
 }
 
 void check(const ClusterContext& c, RuleOutput& out) {
-  auto rates = lasting_rates(c);
+  auto rates = lasting_growth_by_cause(c);
   const auto since_ms = [&](GrowthCause cause) { return kState.load(c.store, name_of(cause)).since.ms; };
   const auto is_leak = [&](GrowthCause cause) {
     return cause == GrowthCause::kPinned || (cause == GrowthCause::kUnexplained && c.snapshot.covers_all_topics());

@@ -1,5 +1,6 @@
-// The admin API does not expose delivery times. The rule warns when a cursor with delayed messages has not advanced for
-// 75% of the TTL, and becomes critical once such messages expire undelivered.
+// Reports delayed messages that may expire before they are due. The admin API does not expose delivery times, so the
+// rule warns when a cursor with delayed messages has not advanced for 75% of the TTL. The finding becomes critical once
+// such messages expire undelivered.
 #include <fmt/format.h>
 
 #include <algorithm>

@@ -16,7 +16,7 @@ bool can_expire(const TopicContext& c, const CursorContext& context) {
          !context.cursor.replicated;
 }
 
-ConsumerAbsence absence_of(const CursorContext& context) {
+ConsumerAbsence measure_consumer_absence(const CursorContext& context) {
   ConsumerAbsence absence;
   if (context.inactivity.since_ms) absence.present = Duration{context.now - *context.inactivity.since_ms};
   absence.longest = context.history.pauses.longest();
@@ -32,7 +32,7 @@ void check(const TopicContext& c, RuleOutput& out) {
   const std::chrono::minutes limit{*expiration.value};
   for (const auto& context : c.cursors) {
     if (!can_expire(c, context) || !context.consumerless() || context.has_backlog() != true) continue;
-    const auto absence = absence_of(context);
+    const auto absence = measure_consumer_absence(context);
     if (!may_expire_before_return(absence, limit)) continue;
     auto& finding = out.add_cursor(c.topic, context.cursor);
     finding.since_ms = context.inactivity.since_ms.get();

@@ -1,5 +1,5 @@
-// Before Pulsar 2.8.1, a subscription expiration time of 0 selected the broker default. Older namespaces may still
-// store that value.
+// Reports namespaces whose subscription expiration time is 0, which disables expiration. The value may be left over
+// from before Pulsar 2.8.1, when 0 selected the broker default.
 #include "detect/rules/policy/expiration.h"
 #include "detect/rules/rule.h"
 #include "model/policies.h"

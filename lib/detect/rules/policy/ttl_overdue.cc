@@ -1,5 +1,5 @@
-// Brokers apply the message TTL to loaded topics every few minutes. They skip a subscription with connected consumers
-// and a small backlog until its messages reach 1.5 times the TTL.
+// Reports messages that have outlived their TTL. Brokers apply the TTL to loaded topics every few minutes. They skip a
+// subscription with connected consumers and a small backlog until its messages reach 1.5 times the TTL.
 #include <fmt/format.h>
 
 #include <algorithm>

@@ -31,7 +31,7 @@ std::optional<Duration> retained_for(const std::optional<model::Retention>& rete
   return std::chrono::minutes{retention->minutes};
 }
 
-Lifetime lifetime_of(const model::Snapshot& snapshot, const model::TopicView& topic) {
+Lifetime allowed_data_lifetime(const model::Snapshot& snapshot, const model::TopicView& topic) {
   const auto retention = retained_for(model::retention_of(snapshot, topic).value);
   const auto rollover = std::chrono::minutes{snapshot.defaults.max_rollover_minutes.value_or(kDefaultRolloverMinutes)};
   if (!retention || rollover.count() <= 0) return {};
@@ -53,8 +53,8 @@ struct OverdueData {
   std::string cursor;
 };
 
-std::optional<OverdueData> oldest_unacknowledged_of(const auto& c, const model::TopicView& topic,
-                                                    const history::Topic& topic_history, const Lifetime& lifetime) {
+std::optional<OverdueData> find_overdue_backlog(const auto& c, const model::TopicView& topic,
+                                                const history::Topic& topic_history, const Lifetime& lifetime) {
   if (!lifetime.unacknowledged) return std::nullopt;
   std::optional<OverdueData> worst;
   for (const auto& cursor : topic.cursors) {
@@ -74,10 +74,10 @@ std::optional<OverdueData> oldest_unacknowledged_of(const auto& c, const model::
   return worst;
 }
 
-// Returns the age details of the topic's oldest ledger if it is older than `allowed` and still exists two broker
-// retention checks after all cursors passed it.
-std::optional<OverdueData> oldest_acknowledged_of(const auto& c, const model::TopicView& topic,
-                                                  const history::TopicHistory& topic_history, Duration allowed) {
+// Returns the topic's oldest ledger as overdue if it is older than `allowed` and no cursor has needed it for two of the
+// broker's retention check intervals.
+std::optional<OverdueData> find_overdue_ledger(const auto& c, const model::TopicView& topic,
+                                               const history::TopicHistory& topic_history, Duration allowed) {
   const auto unneeded = topic_history.oldest_ledger_unneeded_period();
   if (!unneeded) return std::nullopt;
   const auto [since, seen] = *unneeded;
@@ -132,10 +132,10 @@ void report(const std::string& ns, const std::string& cause, const OldestOverdue
 
 bool has_overdue_data(const TopicContext& c) {
   if (c.topic.ledgers.empty()) return false;
-  const auto lifetime = lifetime_of(c.snapshot, c.topic);
+  const auto lifetime = allowed_data_lifetime(c.snapshot, c.topic);
   if (!may_have_overdue_data(c.snapshot, c.topic, lifetime)) return false;
-  return oldest_unacknowledged_of(c, c.topic, c.history, lifetime) ||
-         oldest_acknowledged_of(c, c.topic, c.history.topic_level, *lifetime.acknowledged);
+  return find_overdue_backlog(c, c.topic, c.history, lifetime) ||
+         find_overdue_ledger(c, c.topic, c.history.topic_level, *lifetime.acknowledged);
 }
 
 void check(const ClusterContext& c, RuleOutput& out) {
@@ -143,13 +143,13 @@ void check(const ClusterContext& c, RuleOutput& out) {
   for (const auto& detailed : c.evaluation.detailed_topics()) {
     if (!detailed->needed_by_rule) continue;
     const auto& topic = detailed->view;
-    const auto lifetime = lifetime_of(c.snapshot, *topic);
+    const auto lifetime = allowed_data_lifetime(c.snapshot, *topic);
     if (!may_have_overdue_data(c.snapshot, *topic, lifetime)) continue;
     const auto topic_history = c.history.all_of(topic->name);
     if (!topic_history) continue;
-    add_overdue(by_cause, "unacknowledged", oldest_unacknowledged_of(c, *topic, *topic_history, lifetime));
+    add_overdue(by_cause, "unacknowledged", find_overdue_backlog(c, *topic, *topic_history, lifetime));
     add_overdue(by_cause, "acknowledged",
-                oldest_acknowledged_of(c, *topic, topic_history->topic_level, *lifetime.acknowledged));
+                find_overdue_ledger(c, *topic, topic_history->topic_level, *lifetime.acknowledged));
   }
   for (const auto& [key, worst] : by_cause) report(key.first, key.second, worst, out);
 }

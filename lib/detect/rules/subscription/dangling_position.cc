@@ -1,5 +1,5 @@
-// Since Pulsar 3.0, a mark-delete position in a fully consumed and deleted ledger is normal. Only a cursor that moved
-// backward to such a position is reported.
+// Reports a cursor that moved backward into a deleted ledger. Without a backward move, a mark-delete position in a
+// deleted ledger is normal since Pulsar 3.0.
 #include <fmt/format.h>
 
 #include "detect/rules/rule.h"

@@ -1,5 +1,5 @@
-// Topic-level replication policies are not fetched. A replicator that was connected within the last day is assumed to
-// be configured by such a policy.
+// Reports replicator cursors for clusters that the namespace no longer replicates to. A replicator that was connected
+// within the last day is assumed to come from a topic-level replication policy, which Tidemark does not fetch.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -12,7 +12,7 @@ namespace tidemark::detect::rules::leftover_replicator {
 namespace {
 
 // Returns the remote cluster in a replicator's cursor name, or an empty string for a shadow topic replicator.
-std::string_view cluster_of(std::string_view cursor, std::string_view prefix) {
+std::string_view parse_remote_cluster(std::string_view cursor, std::string_view prefix) {
   const bool to_cluster = cursor.starts_with(std::string(prefix) + '.');
   return to_cluster ? cursor.substr(prefix.size() + 1) : std::string_view{};
 }
@@ -35,7 +35,7 @@ void check(const TopicContext& c, RuleOutput& out) {
     // Skip a replicator that appeared after the namespace policies were fetched: they may not list its remote cluster
     // yet.
     if (!is_at_or_before(context.history.position.first_read_ms, ns->second.policies_at_ms)) continue;
-    const auto cluster = cluster_of(cursor.name, c.snapshot.defaults.cursor_names.replicator_prefix);
+    const auto cluster = parse_remote_cluster(cursor.name, c.snapshot.defaults.cursor_names.replicator_prefix);
     if (cluster.empty() || std::find(clusters.begin(), clusters.end(), cluster) != clusters.end()) continue;
     auto& finding = out.add_cursor(c.topic, cursor);
     finding.summary =

@@ -58,7 +58,7 @@ std::map<std::string, LeftoversByNamePattern> leftovers_by_namespace(const Clust
 
 // Returns a chain of subscriptions that replaced one another, oldest first. Each was created at about or after the last
 // use of its predecessor.
-Leftovers generations_of(Leftovers members, Duration window) {
+Leftovers find_replacement_chain(Leftovers members, Duration window) {
   // The time that one rollout may take, during which old and new pods overlap. Six hours by default.
   const auto rollout_ms = window.count() / 28;
   std::ranges::sort(members, {}, &LeftoverSubscription::used_ms);
@@ -93,7 +93,7 @@ std::string common_owner(const Leftovers& members) {
 void check_accumulating_subscriptions(const ClusterContext& c, const std::string& ns, const std::string& pattern,
                                       const Leftovers& members, RuleOutput& out) {
   const auto window = c.thresholds.growth_window;
-  const auto generations = generations_of(members, window);
+  const auto generations = find_replacement_chain(members, window);
   if (members.size() < kMinSubscriptions || generations.size() < kMinGenerations) return;
   const Duration oldest{c.snapshot.at_ms - generations.front().used_ms};
   const Duration newest{c.snapshot.at_ms - generations.back().used_ms};
@@ -121,7 +121,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
     Leftovers unrelated;
     for (const auto& [pattern, members] : patterns) {
       check_accumulating_subscriptions(c, ns, pattern, members, out);
-      const auto generations = generations_of(members, window);
+      const auto generations = find_replacement_chain(members, window);
       const Duration unused_for{c.snapshot.at_ms - generations.front().used_ms};
       if (generations.size() == 1 && unused_for >= window / 2 && unused_for <= 8 * window)
         unrelated.push_back(generations.front());

@@ -25,7 +25,8 @@ bool has_no_producer(const TopicContext& c) {
   return updated_ms != 0 && c.snapshot.at_ms - updated_ms <= allowed && c.topic.publishers == 0 && c.topic.rate_in <= 0;
 }
 
-// Returns true if only abandoned or unused subscriptions that the default plan lists prevent the topic's deletion.
+// True if the topic's deletion is prevented only by abandoned or unused subscriptions, all of which `tidemark plan`
+// would propose for removal by default.
 bool is_kept_only_by_inactive_subscriptions(const TopicContext& c) {
   bool kept = false;
   for (std::size_t i = 0; i < c.cursors.size(); ++i) {

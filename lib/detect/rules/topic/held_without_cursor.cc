@@ -149,8 +149,8 @@ bool released_recently(const TopicContext& c, std::int64_t ledger) {
 }
 
 void report_deletable_ledgers(const TopicContext& c, const retention::UnpinnedBytes& held, RuleOutput& out) {
-  // A binary search works here: if a ledger is unread by a reader or was released recently, so are all newer ledgers.
-  // It avoids checking every cursor for every ledger.
+  // Find the first ledger that a reader still needs, and the first that the cursors passed only recently. Each
+  // condition also holds for all newer ledgers, so a binary search avoids checking every cursor for every ledger.
   const auto& ids = held.deletable_ids;
   const auto first_unread = std::ranges::partition_point(
       ids, [&](auto id) { return !c.trim->topic.behavior.readers_pin || reader_behind(c, id) == nullptr; });
@@ -176,7 +176,7 @@ void report_unloaded(const TopicContext& c, const retention::UnpinnedBytes& held
   report(c, kUnloaded, held.deletable, add_details, out, held.deletable_offloaded);
 }
 
-// Names the durable cursors that are on the last entry of a closed ledger that no cursor needs.
+// Adds to `details` the durable cursors that are on the last entry of a closed, fully acknowledged ledger.
 void add_boundary_cursors(const TopicContext& c, model::Details& details) {
   constexpr std::int64_t kMaxNames = 20;
   const auto& topic = c.trim->topic;

@@ -14,7 +14,7 @@ namespace tidemark::detect::rules::quota_eviction {
 namespace {
 
 // Returns the used share of a quota, or 0 if there is no limit.
-double share_of(std::int64_t used, std::optional<std::int64_t> limit) {
+double used_quota_share(std::int64_t used, std::optional<std::int64_t> limit) {
   return limit > 0 ? static_cast<double>(used) / static_cast<double>(*limit) : 0;
 }
 
@@ -45,8 +45,8 @@ void check(const TopicContext& c, RuleOutput& out) {
     if (cursor.backlog_entries <= 0 || cursor.kind == model::CursorKind::kReader) continue;
     // Every poll reads the size of the largest backlog. The other sizes are from the topic's last inspection.
     const auto bytes = &cursor == slowest ? largest_bytes : std::min(largest_bytes, known_pinned_bytes(cursor));
-    const auto by_size = share_of(bytes, limits.bytes);
-    const auto by_age = share_of(cursor.backlog_age_ms.value_or(0) / 1000, limits.seconds);
+    const auto by_size = used_quota_share(bytes, limits.bytes);
+    const auto by_age = used_quota_share(cursor.backlog_age_ms.value_or(0) / 1000, limits.seconds);
     if (limits.evicts_by_size && by_size >= kAtQuotaRatio) {
       auto& details = report(c, cursor, by_size, "quota of " + format_bytes(*limits.bytes), out);
       details.add_known("limit_bytes", limits.bytes);

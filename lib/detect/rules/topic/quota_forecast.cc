@@ -20,16 +20,17 @@ namespace {
 constexpr const char* kBlocksProducers = "blocks_producers";
 constexpr SeriesTable kQuotaUsageSeries{"quota"};  // backlog size per topic, in millionths of the quota
 
-bool size_blocks_producers(const model::BacklogQuota& quota) { return quota.bytes > 0 && !quota.evicts_by_size; }
+bool size_quota_blocks_producers(const model::BacklogQuota& quota) { return quota.bytes > 0 && !quota.evicts_by_size; }
 
 // Starts a time series for a topic once its backlog reaches 5% of the quota.
 void update(const UpdateContext& c, const model::TopicView& topic) {
   constexpr double kMinUsage = 0.05 * kMillion;
-  // Repeating an unreachable broker's last value would turn steady growth into a step and hide the trend.
+  // Record only backlog sizes read in this poll. Repeating the last size while a broker is unreachable would make
+  // steady growth look like a single jump.
   const bool is_new = std::max(topic.broker_stats_at_ms, topic.stats_at_ms) == c.snapshot.at_ms;
   if (topic.loaded != model::Loaded::kYes || !is_new || topic.backlog_bytes.value_or(-1) < 0) return;
   const auto quota = model::quota_of(c.snapshot, topic).limits;
-  if (!size_blocks_producers(quota)) return;
+  if (!size_quota_blocks_producers(quota)) return;
   const auto used = kMillion * static_cast<double>(*topic.backlog_bytes) / static_cast<double>(*quota.bytes);
   const auto name = kQuotaUsageSeries.name(topic.name);
   if (used < kMinUsage && c.store.find(name) == nullptr) return;
@@ -135,7 +136,7 @@ void check_size_quota(const TopicContext& c, RuleOutput& out) {
   const bool loaded = c.topic.loaded == model::Loaded::kYes;
   if (loaded && now - series->last_ms() > 2 * c.snapshot.interval.count()) return;
   const auto quota = model::quota_of(c.snapshot, c.topic);
-  if (!size_blocks_producers(quota.limits)) return;
+  if (!size_quota_blocks_producers(quota.limits)) return;
   const auto limit = *quota.limits.bytes;
   const auto used = static_cast<double>(series->last_value());
   const bool reached = used >= kMillion;
@@ -167,8 +168,8 @@ void check_size_quota(const TopicContext& c, RuleOutput& out) {
   add_largest_backlog(c, finding);
 }
 
-// Reports a backlog age quota that is reached or will be soon. A quota that is N hours away is reported only if the
-// cursor has not moved for N hours, and does not belong to a periodic consumer that is expected to return.
+// Reports a backlog age quota that is reached or will be soon. If the quota will be reached in N hours, the cursor must
+// already have been still for N hours, and must not belong to a periodic consumer that is expected to return.
 void check_age_quota(const TopicContext& c, RuleOutput& out) {
   const auto [holder, oldest] = find_oldest_backlog(c);
   if (holder == nullptr) return;

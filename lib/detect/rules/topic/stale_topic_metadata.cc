@@ -22,7 +22,8 @@ using model::ListFault;
 constexpr std::int64_t kMinTopics = 100;
 constexpr std::size_t kMaxListed = 10;  // maximum number of topic names in a finding
 
-std::vector<std::string> in_both(const std::vector<std::string>& current, const std::vector<std::string>& previous) {
+std::vector<std::string> names_in_both_lists(const std::vector<std::string>& current,
+                                             const std::vector<std::string>& previous) {
   std::vector<std::string> names;
   std::set_intersection(current.begin(), current.end(), previous.begin(), previous.end(), std::back_inserter(names));
   return names;
@@ -74,7 +75,7 @@ void report_topic_list_mismatches(const ClusterContext& c, const std::string& ns
   if (!view.latest_list_check || (!before && !c.snapshot.is_scan)) return;
   const auto& now = *view.latest_list_check;
   for (const auto fault : model::kListFaults) {
-    const auto names = before ? in_both(now.of(fault), before->of(fault)) : now.of(fault);
+    const auto names = before ? names_in_both_lists(now.of(fault), before->of(fault)) : now.of(fault);
     if (names.empty()) continue;
     auto& finding = out.add_namespace(ns);
     finding.summary = summary_of(fault, names.size());
