@@ -19,10 +19,13 @@ namespace {
 
 using pulsar::Endpoint;
 
+// How often the rarely changing parts of a bookie's admin API, such as its configuration, are requested.
 constexpr Duration kAdminApiInterval{3600000};
 // Time allowed for a bookie's first disk check after it starts. The default diskCheckInterval is 10 seconds.
 constexpr Duration kFirstDiskCheckTimeout{60000};
+// After a bookie times out reading the metadata store, bookie requests that read the store pause for this long.
 constexpr Duration kStoreQueryPause = std::chrono::minutes{10};
+// Values of the bookie_SERVER_STATUS metric.
 constexpr int kWritable = 1;
 constexpr int kUnregistered = -1;
 
@@ -35,7 +38,8 @@ bool usage_has_jumped(const model::BookieView& before, const model::BookieView& 
 }
 constexpr double kNearlyFullRatio = 0.8;
 
-// Whether compaction is suspended, or could be because a disk is nearly full. False if the bookie does not report it.
+// Whether the bookie's compaction may be suspended: it was suspended when last checked, the bookie is read-only, or a
+// disk is nearly full. Always false if the bookie has not reported its suspension state.
 bool may_have_suspended_compaction(const model::BookieView& view) {
   const auto& major = view.compaction.major_suspended;
   const auto& minor = view.compaction.minor_suspended;
@@ -115,8 +119,8 @@ std::string Bookies::metadata_store_symptom() const {
   const auto responding = std::ranges::count_if(all, &model::BookieView::reachable, &Bookie::view);
   if (2 * std::ranges::count_if(all, reports_unregistered, &Bookie::view) > responding)
     return "running bookies are not registered in it";
-  // A bookie that timed out reading the metadata store indicates a store outage only for kStoreQueryPause. If it
-  // stays unresponsive for longer, the bookie itself may have failed.
+  // Blame a bookie's timeout on the metadata store only until kStoreQueryPause has passed. If the bookie stays
+  // unresponsive for longer, the bookie itself may have failed.
   if (now_ < store_queries_resume_ms_ && std::ranges::any_of(all, &Bookie::blocked_by_store_query))
     return "a bookie timed out reading it";
   return {};
@@ -244,7 +248,8 @@ Result<void> Bookies::ingest_metrics(Bookie& bookie, const model::Exchange& exch
   view.when_full = before.when_full;
   view.compaction = before.compaction;
   view.collector = before.collector;
-  // Keep the ledger directory names only if all of the bookie's metrics were valid. Otherwise some may be missing.
+  // Remember the ledger directories whose usage the bookie has not measured yet. Skip this if any metric was invalid,
+  // because the list of directories may then be incomplete.
   if (decoded->unchecked() && decoded->invalid_values == 0)
     bookie.unmeasured_dirs = std::move(decoded->unmeasured_dirs);
   // A jump in disk usage may mean that the disk was resized, so request the disk size again.

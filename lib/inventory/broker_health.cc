@@ -9,9 +9,10 @@
 namespace tidemark::inventory {
 namespace {
 
+// For how many polls a broker gets no per-topic requests after it unloads or reloads many topics.
 constexpr int kPausedPolls = 2;
-// Signs of a broker restart are ignored if the previous poll is older than this, because a restart takes only a few
-// minutes.
+// How long a broker restart is assumed to take at most. After a longer gap between two polls, a restart is probably
+// over, so reloaded topics are no reason to pause requests to the broker.
 constexpr Duration kMaxRestartTime = std::chrono::minutes{10};
 
 // Returns true if `count` exceeds both 1 and `percent` percent of `topics`.
@@ -43,8 +44,8 @@ void BrokerHealth::end_stats(const std::string& name, const std::optional<Error>
   auto& broker = brokers_[name];
   auto& poll = broker.poll;
   poll.topics += std::ssize(skipped.names);
-  // Invalid broker stats show that the broker is reachable only if they contain a topic. Otherwise another service may
-  // be listening on the broker's port.
+  // A malformed response counts as coming from the broker only if it contains at least one topic. Otherwise another
+  // service may be listening on the broker's port.
   const bool invalid = error && (error->code() == Errc::kMalformed || error->code() == Errc::kTruncated);
   poll.reachable = !error || (invalid && poll.topics + skipped.count > 0);
   poll.partial = skipped.count > 0;

@@ -44,14 +44,14 @@ class BrokerHealth {
   bool are_topic_requests_paused(const std::string& broker) const;
   // Whether every broker reported all its topics in this poll, so that any other topic is not loaded.
   bool stats_complete() const;
-  // Whether every broker returned valid stats without a topic in this poll, as in the first minute after a restart.
+  // Whether every broker's stats in this poll were valid but listed no topics, as in the first minute after a restart.
   bool all_stats_empty() const;
-  // Whether this broker returned valid stats without a topic in this poll.
+  // Whether this broker's stats in this poll were valid but listed no topics.
   bool has_empty_stats(const std::string& broker) const;
   // Trusts the broker's empty stats at once. Call if another request shows that it has no topic loaded.
   void confirm_empty_stats(const std::string& broker);
-  // Whether the only brokers with incomplete stats are those that report no topics and had none before. Such a broker
-  // is either idle or has just started. False if all stats are complete.
+  // True if some brokers' stats are incomplete, but only because they are empty and those brokers had no topics before
+  // either. Such a broker is idle or has just started.
   bool stats_complete_except_empty_brokers() const;
   // Whether any broker stats request has finished. It may stay false when replaying recorded responses.
   bool has_stats() const { return has_stats_; }

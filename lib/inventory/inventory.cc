@@ -25,7 +25,7 @@ Result<void> if_decoded(Result<T> decoded, Use use) {
 }
 
 template <class Reader>
-Result<void> read_body(Reader& reader, const model::Exchange& exchange) {
+Result<void> feed_whole_body(Reader& reader, const model::Exchange& exchange) {
   if (exchange.status != 200) return {};
   const auto result = reader.feed(exchange.body);
   return result ? reader.finish() : result;
@@ -41,7 +41,7 @@ Result<void> ingest_buffered_broker_stats(Inventory& inventory, const model::Exc
                                                      : pulsar::BrokerStatsContent::kNames);
   if (inventory.options().skip_unchanged)
     reader.skip_unchanged(std::bind_front(&Inventory::ingest_unchanged_topic, &inventory, exchange.name));
-  auto result = read_body(reader, exchange);
+  auto result = feed_whole_body(reader, exchange);
   auto error = result ? std::nullopt : std::optional(result.error());
   if (exchange.status != 200) error = Error{Errc::kHttpStatus, describe_failure(exchange)};
   inventory.end_broker_stats(exchange, error, reader.skipped());
@@ -51,7 +51,7 @@ Result<void> ingest_buffered_broker_stats(Inventory& inventory, const model::Exc
 Result<void> ingest_buffered_topic_list(Inventory& inventory, const model::Exchange& exchange,
                                         const pulsar::Route& route) {
   pulsar::StringListReader reader([&](const std::string& topic) { inventory.ingest_listed_topic(topic); });
-  auto result = read_body(reader, exchange);
+  auto result = feed_whole_body(reader, exchange);
   inventory.end_topic_list(exchange, route, result.has_value());
   return result;
 }
@@ -61,8 +61,7 @@ std::size_t estimate_topology_bytes(Endpoint endpoint, std::string_view body) {
   const auto strings = static_cast<std::size_t>(std::ranges::count(body, '"')) / 2;
   if (endpoint == Endpoint::kBrokers || endpoint == Endpoint::kBookies) return 8 * body.size() + 16384 * strings;
   if (endpoint == Endpoint::kTenants || endpoint == Endpoint::kNamespaces) return 8 * body.size() + 1024 * strings;
-  // Do not count the first 32 KiB of the estimate for namespace policies. An ordinary response consists mostly of
-  // fields that Tidemark does not store.
+  // Subtract 32 KiB from the estimate for namespace policies, because Tidemark discards most of their fields.
   const std::size_t unused = endpoint == Endpoint::kPolicies ? 32768 : 0;
   return std::max(3 * body.size() + 128 * strings, unused) - unused;
 }
@@ -162,7 +161,8 @@ bool timeout_suggests_store_outage(ClusterState& state, const pulsar::Route& rou
   if (route.endpoint != Endpoint::kInternalInfo) return std::ranges::count(kListEndpoints, route.endpoint) > 0;
   const auto* topic = state.topics.find(route.topic);
   if (topic == nullptr || topic->broker_stats.at_ms != state.now || state.bookies.has_unwritable_bookie()) return false;
-  // The store works if another topic's metadata was read in this poll, or since this topic's last failed request.
+  // Do not suspect an outage if the metadata of any topic was read recently: since this topic's previous request if
+  // that request failed, and otherwise in this poll.
   const auto requested_ms = topic->rare().info_schedule.requested_ms;
   const auto since_ms = requested_ms > topic->info.at_ms ? requested_ms : state.now;
   return std::ranges::none_of(state.topics.entries(), [&](const auto* entry) { return entry->info.at_ms >= since_ms; });
@@ -328,7 +328,8 @@ void Inventory::end_broker_stats(const model::Exchange& exchange, const std::opt
 
 void Inventory::ingest_listed_topic(const std::string& topic) {
   auto* entry = state_.topics.admit(topic, TopicCache::Source::kTopicList);
-  // A topic filter or the memory limit can exclude __change_events, which is still needed to read the other topics.
+  // Recognize __change_events even if a filter or the memory limit keeps it out of the cache. Tidemark needs it to read
+  // the namespace's other topics without loading them.
   const auto is_events = [&] {
     return topic.ends_with("/__change_events") && state_.topology.lists(std::string(model::namespace_of(topic)));
   };

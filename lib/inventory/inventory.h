@@ -72,7 +72,7 @@ class Inventory {
 
   // Ingests the response to a request that loaded a namespace's __change_events topic; see NamespaceLoads.
   void ingest_preload(const model::Exchange& exchange, const pulsar::Route& route);
-  // Records when a request was sent, to detect topic loads that it caused.
+  // Records when a request was sent, to detect later whether the request made the broker load the topic.
   void on_request_sent(const Request& request, TimeMs sent);
   // Records the Date header of a response, to measure the broker's clock offset.
   void on_server_time(const std::string& broker, TimeMs date, TimeMs sent, TimeMs received) {

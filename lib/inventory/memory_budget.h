@@ -45,8 +45,7 @@ class MemoryBudget {
   // The memory limit for all responses that are being received, including their estimated size after decoding.
   std::size_t max_buffer_bytes() const { return kBaseBytes / 2 + bytes_ / 8; }
 
-  // The memory limit of the history. kBytesPerObject already includes the history, so this limit is reached before
-  // max_objects() only if names are long.
+  // The memory limit of the history. It matters only if names are long; otherwise max_objects() is reached first.
   std::size_t max_history_bytes() const { return bytes_ / 4; }
   // The maximum number of deleted topics and cursors that the history remembers.
   std::size_t max_removed() const { return bytes_ / (32 << 10); }

@@ -36,14 +36,14 @@ struct Filter {
 
 // The settings for one cluster: the poll.* keys, and what the inventory needs from the other keys.
 struct Options : settings::Poll {
-  // The rate limits in requests per second: topic_rate() for each broker's stats requests, and metadata_rate() for the
-  // cluster. The setting "auto" means 5 or 20 plus one for each queued read (`backlog`), up to 500. If several Tidemark
-  // shards monitor the cluster, each gets an equal share.
-  double topic_rate(std::size_t backlog = 0) const {
-    return requests_per_second(topic_requests_per_second, 5, backlog);
+  // Rate limits in requests per second. topic_rate() limits each broker's stats requests, and metadata_rate() the
+  // cluster's metadata requests. With the setting "auto", the limit is a base rate plus `queued_reads`, up to 500. If
+  // several Tidemark shards monitor the cluster, each gets an equal share.
+  double topic_rate(std::size_t queued_reads = 0) const {
+    return requests_per_second(topic_requests_per_second, 5, queued_reads);
   }
-  double metadata_rate(std::size_t backlog = 0) const {
-    return requests_per_second(metadata_requests_per_second, 20, backlog);
+  double metadata_rate(std::size_t queued_reads = 0) const {
+    return requests_per_second(metadata_requests_per_second, 20, queued_reads);
   }
 
   std::string seed;     // "host:port" of the configured URL
@@ -65,9 +65,9 @@ struct Options : settings::Poll {
   std::string curl_command = "curl";  // prefix of the curl commands that are suggested to the operator
 
  private:
-  double requests_per_second(std::optional<double> configured, double lowest, std::size_t backlog) const {
+  double requests_per_second(std::optional<double> configured, double lowest, std::size_t queued_reads) const {
     constexpr double kMaxAutoRate = 500;
-    return configured.value_or(std::min(lowest + static_cast<double>(backlog), kMaxAutoRate)) / scope.shard.count;
+    return configured.value_or(std::min(lowest + static_cast<double>(queued_reads), kMaxAutoRate)) / scope.shard.count;
   }
 };
 

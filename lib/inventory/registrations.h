@@ -29,6 +29,7 @@ class BookieRegistrations {
   TimeMs missing_since_ms(std::string_view name) const;
 
  private:
+  // Records which known bookies are in neither the writable nor the read-only list, and since when.
   void update_missing(TimeMs now);
 
   std::string reporting_bookie_;

@@ -9,6 +9,7 @@ namespace {
 
 using pulsar::Endpoint;
 
+// The limit on topology requests per poll is never lower than this.
 constexpr std::size_t kMinRequestsPerPoll = 200;
 constexpr Duration kPartitionedListInterval{3600000};
 
@@ -131,7 +132,7 @@ void Topology::add_namespace_requests(std::vector<Request>& requests, const std:
     add_request(requests, {Endpoint::kScalableTopics, {}, ns}, pulsar::scalable_topics_path(ns));
 }
 
-void Topology::add_partitioned_requests(std::vector<Request>& requests) {
+void Topology::add_partitioned_list_requests(std::vector<Request>& requests) {
   for (const auto& [tenant, namespaces] : namespaces_by_tenant_) {
     for (const auto& ns : namespaces) {
       if (is_monitored(ns) && options_.scope.owns_namespace(ns))
@@ -158,8 +159,8 @@ std::vector<Request> Topology::next_requests() {
   add_request(requests, {Endpoint::kRuntimeConfiguration});
   add_request(requests, {Endpoint::kClusters});
   const auto& scope = options_.scope;
-  // The broker list's path needs the real cluster name if authorization is enabled. Use the configured cluster label
-  // only if Pulsar was asked for its name and gave none.
+  // Prefer the cluster name that Pulsar reports, because with authorization enabled, only that name can list the
+  // brokers. Fall back to the configured label if Pulsar was asked and reported no name.
   const auto& name = reported_cluster_name_.empty() && name_requested ? options_.cluster : reported_cluster_name_;
   if (scope.discovers_topology() && !name.empty())
     add_request(requests, {Endpoint::kBrokers}, pulsar::brokers_path(name));
@@ -171,7 +172,7 @@ std::vector<Request> Topology::next_requests() {
     return requests;
   }
   add_request(requests, {Endpoint::kTenants});
-  // A tenant admin cannot list tenants, but can read the one that the user names.
+  // A tenant admin cannot list tenants, so use the tenant from the user's filter instead.
   if (const auto named = options_.filter.tenant_name(); tenants_denied_ && !named.empty())
     add_request(requests, {Endpoint::kNamespaces, named}, pulsar::namespaces_path(named));
   for (const auto& tenant : tenants_) {
@@ -181,7 +182,7 @@ std::vector<Request> Topology::next_requests() {
   for (const auto& [tenant, namespaces] : namespaces_by_tenant_) {
     for (const auto& ns : namespaces) add_namespace_requests(requests, ns);
   }
-  if (lists_partitioned_topics_) add_partitioned_requests(requests);
+  if (lists_partitioned_topics_) add_partitioned_list_requests(requests);
   return requests;
 }
 

@@ -101,7 +101,7 @@ class Topology {
   void add_request(std::vector<Request>& requests, pulsar::Route route, std::string path = {});
   bool is_monitored(const std::string& ns) const;
   void add_namespace_requests(std::vector<Request>& requests, const std::string& ns);
-  void add_partitioned_requests(std::vector<Request>& requests);
+  void add_partitioned_list_requests(std::vector<Request>& requests);
 
   const Options& options_;
   TimeMs next_refresh_ms_ = 0;

@@ -26,8 +26,8 @@ void AccessDetector::decide(TimeMs now, bool succeeded, bool all_empty) {
   const auto& brokers = topology_.brokers();
   const bool advertised = brokers.size() > 1;
   if (succeeded) {
-    // Brokers report empty stats just after a restart. The restart has also reset their activity timestamps, so reading
-    // topics one by one is useful only if Prometheus has the history.
+    // Just after a restart, all broker stats are empty. A one-time scan then reads topics one by one, but only if
+    // Prometheus can supply the activity history, which the brokers lost in the restart.
     const bool restarted = all_empty && options_.single_scan && options_.has_prometheus;
     mode_ = restarted ? AccessMode::kRestarted : AccessMode::kDirect;
     has_read_broker_stats_ = true;
@@ -53,7 +53,7 @@ bool AccessDetector::lacks(pulsar::Endpoint endpoint) const {
   if (endpoint == Endpoint::kBrokerStats) return is_per_topic();
   if (mode_ != AccessMode::kTenantAdmin) return false;
   if (endpoint == Endpoint::kTenants) return !options_.filter.tenant_name().empty();
-  // A tenant admin may not read these endpoints. The cluster list is denied from Pulsar 5 on.
+  // A tenant admin has no permission for these endpoints (for the cluster list, only since Pulsar 5).
   return endpoint == Endpoint::kClusters || endpoint == Endpoint::kBrokers ||
          endpoint == Endpoint::kRuntimeConfiguration || endpoint == Endpoint::kBookies;
 }

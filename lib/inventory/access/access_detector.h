@@ -30,13 +30,14 @@ class AccessDetector {
   // Records the result of one broker stats request. `status` is 0 if there was no response.
   void on_broker_stats(int status, bool connect_failed);
   // Selects the access mode. Call after the last broker stats response of a poll. `succeeded` is whether any broker
-  // returned its stats, and `all_empty` whether all brokers returned stats without a topic.
+  // returned its stats, and `all_empty` whether the stats of all brokers listed no topics.
   void decide(TimeMs now, bool succeeded, bool all_empty);
   // Sets the access mode while replaying a recording. A recording stores only whether topics were read one by one, so
   // kProxy stands for all such modes.
   void replay(bool per_topic) { mode_ = per_topic ? AccessMode::kProxy : AccessMode::kDirect; }
 
   AccessMode mode() const { return mode_; }
+  // Whether topics are read one by one through the configured URL, instead of in bulk from broker stats.
   bool is_per_topic() const { return mode_ != AccessMode::kDirect; }
   // Whether the current mode is expected to lack access to this endpoint, so that a failure is not an error.
   bool lacks(pulsar::Endpoint endpoint) const;

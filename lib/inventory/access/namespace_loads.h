@@ -82,7 +82,8 @@ class NamespaceLoads {
   const Namespace& find(const std::string& ns) const;
 
   std::map<std::string, Namespace, std::less<>> namespaces_;
-  // "persistent://tenant/namespace/" of the last on_loaded() call, to skip most lookups.
+  // The "persistent://tenant/namespace/" prefix of the last topic passed to on_loaded(). Consecutive topics usually
+  // share it, which saves a namespace lookup.
   std::string last_topic_prefix_;
   std::string last_broker_;  // the broker of the last on_loaded() call
   TimeMs now_ = 0;

@@ -76,7 +76,7 @@ bool is_topic_deleted(const ClusterState& state, const std::string& topic,
   });
 }
 
-std::deque<TopicResponses> responses_of(const std::vector<TopicCacheEntry*>& entries) {
+std::deque<TopicResponses> unpack_responses(const std::vector<TopicCacheEntry*>& entries) {
   std::deque<TopicResponses> responses;
   for (const auto* entry : entries) responses.emplace_back(*entry);
   return responses;
@@ -119,7 +119,7 @@ void begin_ledger_audit(ClusterState& state) {
     const auto name = model::parse_topic(topic);
     if (!name || model::is_excluded_topic(*name) || !state.options.filter.matches_topic(topic)) continue;
     const auto entries = state.topics.with_partitions(topic);
-    const auto responses = responses_of(entries);
+    const auto responses = unpack_responses(entries);
     for (const auto& ledger : ledgers) {
       if (!model::is_at_least_a_day_old(ledger, state.ledger_scan.began_ms())) continue;
       if (why_unreferenced(state, ledger, entries, responses) != Unreferenced::kUnproven) continue;
@@ -140,7 +140,7 @@ void finish_ledger_audit(ClusterState& state) {
     scan_result->ledgers += std::ssize(ledgers);
     if (!topic.empty() && !state.options.filter.matches_topic(topic)) continue;
     const auto entries = state.topics.with_partitions(topic);
-    const auto responses = responses_of(entries);
+    const auto responses = unpack_responses(entries);
     for (const auto& ledger : ledgers) {
       if (const auto reason = why_unreferenced(state, ledger, entries, responses)) by_id[ledger.id] = {ledger, *reason};
     }

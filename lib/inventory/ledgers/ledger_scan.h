@@ -106,8 +106,8 @@ class LedgerScan {
   std::vector<model::TopicLedgers> largest_topics_;
   std::shared_ptr<const model::LedgerScanResult> result_;
   std::shared_ptr<const model::LedgerScanResult> previous_result_;
-  // The next three members are not part of `scan_`, which the first page of the ledger list resets. In a replayed
-  // recording, their responses can arrive before that page.
+  // The next three members are kept outside `scan_`, because `scan_` is reset when the first page of the ledger list
+  // arrives. A replay can fill these members before that page.
   std::map<std::string, TimeMs> topics_not_found_;
   std::map<std::string, SchemaLedgers> schema_ledgers_;
   std::map<int, Page> early_pages_;  // pages that a recording holds out of order, by page number

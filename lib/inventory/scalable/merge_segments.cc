@@ -22,7 +22,7 @@ void add_saturating(std::optional<std::int64_t>& sum, std::int64_t value) {
   sum = std::min(kMax, sum.value_or(0) + std::clamp<std::int64_t>(value, 0, kMax));
 }
 
-// Returns the last time at which the segment's consumers were known.
+// Returns when Tidemark last had current information about the segment's consumers.
 TimeMs consumers_known_at_ms(const SegmentView& part) {
   if (!part.view) return part.confirmed_unloaded_ms;
   const auto& view = *part.view;
@@ -86,7 +86,7 @@ void add_cursor(const CursorView& cursor, const model::SegmentCursor& own, Curso
       merged.connected_since_ms = cursor.connected_since_ms;
   }
   if (cursor.consumer_identity) merged.consumer_identity = cursor.consumer_identity;
-  // Only segments that are partitions from before the topic's migration report the following fields.
+  // The following fields are known only for legacy segments, which were partitions before the topic became scalable.
   merged.stats_at_ms = std::max(merged.stats_at_ms, cursor.stats_at_ms);
   merged.flow_ms = std::max(merged.flow_ms, cursor.flow_ms);
   merged.properties.insert(cursor.properties.begin(), cursor.properties.end());

@@ -45,7 +45,7 @@ bool ScalableTopics::is_loaded_in_this_poll(const TopicCacheEntry* entry) const 
 
 // Returns the segment's cache entry, or nullptr if nothing is known about the segment. A migrated partition is normally
 // cached under its "persistent://" name.
-TopicCacheEntry* ScalableTopics::entry_of(const Topic& topic, const pulsar::Segment& segment) const {
+TopicCacheEntry* ScalableTopics::find_segment_entry(const Topic& topic, const pulsar::Segment& segment) const {
   const auto name = topic.entries.find(segment.id);
   auto* own = name != topic.entries.end() ? cache_.find(name->second) : nullptr;
   auto* classic = segment.legacy_topic.empty() ? nullptr : cache_.find(segment.legacy_topic);
@@ -112,7 +112,7 @@ void ScalableTopics::queue_segment_stats(const std::string& name, const Topic& t
     const auto linked = topic.entries.find(segment.id);
     const bool loaded = is_loaded_in_this_poll(cache_.find(segment.legacy_topic)) ||
                         (linked != topic.entries.end() && is_loaded_in_this_poll(cache_.find(linked->second)));
-    const auto read_ms = last_stats_read_ms(entry_of(topic, segment));
+    const auto read_ms = last_stats_read_ms(find_segment_entry(topic, segment));
     if (read_ms == now_ || !(loaded || (options_.load_topics && (per_topic_ || read_ms == 0)))) continue;
     auto& request = requests_.emplace_back(topic_request(Endpoint::kSegmentStats, options_.seed, name));
     request.segment = segment.id;
@@ -210,7 +210,9 @@ std::string_view ScalableTopics::scalable_topic_containing(std::string_view clas
 
 bool ScalableTopics::has_unseen_segments(std::string_view name) const {
   const auto& topic = topics_.find(name)->second;
-  const auto is_unseen = [&](const auto& segment) { return last_stats_read_ms(entry_of(topic, segment)) == 0; };
+  const auto is_unseen = [&](const auto& segment) {
+    return last_stats_read_ms(find_segment_entry(topic, segment)) == 0;
+  };
   return !topic.layout || std::ranges::any_of(segments_of(topic), is_unseen);
 }
 
@@ -223,7 +225,7 @@ std::shared_ptr<const model::TopicView> ScalableTopics::view(std::string_view na
     newest_created_ms = std::max(newest_created_ms, segment.created_ms);
     if (segment.sealed_ms) *segment.sealed_ms -= offset_ms;
     auto& part = parts.emplace_back(SegmentView{segment});
-    if (auto* entry = entry_of(topic, segment)) {
+    if (auto* entry = find_segment_entry(topic, segment)) {
       part.view = assemble(*entry, context);
       entry->new_consumers.reset();
       continue;
@@ -233,8 +235,8 @@ std::shared_ptr<const model::TopicView> ScalableTopics::view(std::string_view na
     const bool loaded = topic.entries.contains(segment.id) || is_loaded_in_this_poll(cache_.find(segment.legacy_topic));
     if (context.broker_stats_complete && settled && !loaded) part.confirmed_unloaded_ms = now_;
   }
-  // If the list of segments could not be read, add a placeholder for the segments that may be missing. It counts as
-  // having no consumers only if every broker has returned its stats.
+  // If the list of segments could not be read, add one placeholder segment for any unknown segments. If all broker
+  // stats are complete, the unknown segments must be unloaded, and so have no consumers.
   if (!topic.layout && !parts.empty())
     parts.push_back({{.id = INT64_MAX}, nullptr, context.broker_stats_complete ? now_ : 0});
   auto view = merge_segments(key, parts);

@@ -71,7 +71,7 @@ class ScalableTopics {
 
   Topic* admit(const std::string& name);
   bool is_loaded_in_this_poll(const TopicCacheEntry* entry) const;
-  TopicCacheEntry* entry_of(const Topic& topic, const pulsar::Segment& segment) const;
+  TopicCacheEntry* find_segment_entry(const Topic& topic, const pulsar::Segment& segment) const;
   std::vector<pulsar::Segment> segments_of(const Topic& topic) const;
   void assign_segments_to_topics();
   void queue_segment_stats(const std::string& name, const Topic& topic);

@@ -24,7 +24,7 @@ class PolicyRequests {
 
   // Queues retries and forgets deleted topics.
   void begin_poll();
-  // Queues the requests for the topic of a stats or internal-info response that `broker` has just sent.
+  // Call after `broker` has returned a topic's stats or internal-info. Queues any follow-up requests for that topic.
   void queue_after(const pulsar::Route& route, const std::string& broker);
 
   // Removes and returns the queued policy requests that must be sent to `broker`.
@@ -56,8 +56,8 @@ class PolicyRequests {
   // Lists the functions and sinks of each namespace that appears in a subscription name. A function's subscription is
   // named "tenant/namespace/function" by default.
   void queue_functions(const std::vector<std::string>& subscriptions, bool loaded, const std::string& broker);
-  // Queues `request` for its own broker if the topic is `loaded` and brokers are contacted directly, and otherwise for
-  // any broker.
+  // Queues `request` for the broker that it names if the topic is `loaded` and brokers are contacted directly.
+  // Otherwise queues it for any broker.
   void queue_request(Request request, bool loaded);
 
   ClusterState& state_;

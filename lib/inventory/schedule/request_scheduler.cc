@@ -57,7 +57,7 @@ TopicCacheEntry& dequeue(std::deque<TopicCacheEntry*>& queue, FirstReadTracker::
   return entry;
 }
 
-std::size_t length_of(const auto& queues, const std::string& server) {
+std::size_t server_queue_length(const auto& queues, const std::string& server) {
   const auto queue = queues.find(server);
   return queue == queues.end() ? 0 : queue->second.size();
 }
@@ -134,16 +134,15 @@ void RequestScheduler::rebuild_queues() {
   unread_at_poll_start_ = count_unread_topics();
   scheduled_reads_ += static_cast<std::size_t>(unread_at_poll_start_);
 
-  // Only the daemon spot-checks healthy topics, because a spot check is useful only if a later poll can compare with
-  // it.
+  // A one-time scan does not sample healthy topics, because their stats are useful only for comparison in a later poll.
   if (!state_.options.single_scan) {
     queue_healthy_samples();
     queue_metadata_store_probe();
     for (auto& topic : state_.list_check.due_partition_counts(state_.now))
       partition_count_queue_.push_back(std::move(topic));
   } else {
-    // Request the metadata of each queued partition's partitioned topic. Nothing else shows that an unloaded partition
-    // belongs to a shadow topic.
+    // For each queued partition, also request the metadata of its parent (the partitioned topic). Only that metadata
+    // shows whether an unloaded partition belongs to a shadow topic.
     std::set<std::string_view> parents;
     const auto queue_parent = [&](const std::string& topic) {
       const auto name = model::parse_topic(topic);
@@ -262,8 +261,8 @@ std::vector<TopicCacheEntry*> RequestScheduler::queue_internal_info_requests() {
     // A topic that looks unhealthy needs internal-info for its cursor creation times and ledger close times.
     const bool is_unreported = entry->broker_stats.at_ms == 0 && reads_unreported;
     const bool needs_times = (entry->looks_unhealthy() || is_unreported) && !entry->inspection_deferred;
-    // The first internal-info request for a topic waits while its broker is unstable, as during a restart. A repeated
-    // request does not wait: it checks whether a subscription was re-created, which would make its reported age wrong.
+    // Delay a topic's first internal-info request while its broker is unstable, as during a restart. Do not delay later
+    // requests, because they detect re-created subscriptions, whose reported age would otherwise be wrong.
     const bool is_due = schedule.requested_ms == 0 ? !is_paused(entry->owner) : schedule.forced && expired;
     if (refresh || (needs_times && is_due)) due.push_back(entry);
   }
@@ -466,12 +465,12 @@ std::size_t RequestScheduler::inspection_queue_length() const {
 }
 
 std::size_t RequestScheduler::inspection_queue_length(const std::string& broker) const {
-  return length_of(inspection_queues_, broker);
+  return server_queue_length(inspection_queues_, broker);
 }
 
 std::size_t RequestScheduler::metadata_queue_length(const std::string& server) const {
-  if (server != state_.options.seed) return length_of(internal_info_queues_, server);
-  return length_of(internal_info_queues_, server) + sweep_.queue().size() + ledger_scan_info_queue_.size() +
+  if (server != state_.options.seed) return server_queue_length(internal_info_queues_, server);
+  return server_queue_length(internal_info_queues_, server) + sweep_.queue().size() + ledger_scan_info_queue_.size() +
          schema_queue_.size() + partition_count_queue_.size() + state_.scalable.queue_length();
 }
 

@@ -97,6 +97,7 @@ class RequestScheduler {
   void queue_due_inspections();
   void queue_healthy_samples();
   void queue_metadata_store_probe();
+  // Whether the cluster has several brokers and Tidemark can send requests directly to each.
   bool can_choose_broker() const;
   // Queues the internal-info requests that are due, and returns their topics.
   std::vector<TopicCacheEntry*> queue_internal_info_requests();

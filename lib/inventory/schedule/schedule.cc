@@ -7,6 +7,7 @@ namespace tidemark::inventory {
 namespace {
 
 constexpr Duration kHour{3600000};
+// A topic that stores more than this in addition to its backlog counts as an anomaly.
 constexpr std::int64_t kMaxBytesOutsideBacklog = 1LL << 30;
 
 // Whether a subscription with consumers, or a replicator, shows signs of not making progress.
@@ -20,6 +21,7 @@ bool may_be_stuck(const pulsar::BrokerStatsTopic& topic) {
                      [](const auto& replicator) { return replicator.backlog_entries > 0; });
 }
 
+// Whether the stats show a negative backlog, acknowledgement holes, or storage that no subscription's backlog explains.
 bool has_anomaly(const pulsar::BrokerStatsTopic& topic) {
   std::int64_t backlog = 0;
   for (const auto& subscription : topic.subscriptions) {
@@ -74,9 +76,8 @@ bool backlog_is_not_shrinking(const TopicCacheEntry& entry, TimeMs now, const Re
   return entry.backlog_since_ms && now - *entry.backlog_since_ms >= intervals.anomaly.count();
 }
 
-// Whether a subscription's backlog exceeds what its consumers receive in `intervals.anomaly`. Unlike
-// backlog_is_not_shrinking(), this needs only one poll to find consumers that keep receiving messages without
-// acknowledging them.
+// Whether a subscription's consumers would need longer than `intervals.anomaly` to receive its backlog. This finds
+// consumers that receive messages without acknowledging them, and needs only one poll.
 bool backlog_exceeds_dispatch(const TopicCacheEntry& entry, const RefreshIntervals& intervals) {
   if (!entry.backlog_since_ms) return false;
   const auto topic = entry.broker_stats.response.unpack();
@@ -95,7 +96,7 @@ bool backlog_exceeds_dispatch(const TopicCacheEntry& entry, const RefreshInterva
   });
 }
 
-// Whether a backlog may consist of delayed messages. Only the per-topic stats count those.
+// Whether a backlog may consist of delayed messages, which are counted in the topic's stats but not in broker stats.
 bool may_have_delayed_backlog(const TopicCacheEntry& entry) {
   return entry.backlog_since_ms && entry.has_delayed_messages;
 }

@@ -19,11 +19,13 @@ InspectionReason inspection_reason(const pulsar::BrokerStatsTopic& topic);
 struct RefreshIntervals {
   RefreshIntervals(Duration abandoned_after, Duration stuck_after);
 
+  // The request interval for a topic with a subscription that has neither consumers nor a backlog.
   Duration no_consumer;
   // The initial request interval for a backlog without consumers. It doubles up to max_for_idle_backlog while no cursor
   // moves.
   Duration min_for_idle_backlog;
   Duration max_for_idle_backlog;
+  // The request interval for a topic with an anomaly, such as acknowledgement holes or a consumer that looks stuck.
   Duration anomaly;
   Duration info;  // the shortest interval between internal-info requests for a topic
   // The interval between internal-info requests for an unloaded topic. It can be long, because the topic changes only
@@ -31,8 +33,8 @@ struct RefreshIntervals {
   Duration unloaded;
 };
 
-// Selects a topic's RefreshIntervals. A namespace for which detect.overrides lowers `abandoned_after` gets the
-// intervals of its lowest threshold. Immutable.
+// Selects a topic's RefreshIntervals. If detect.overrides lowers `abandoned_after` in the topic's namespace, the
+// intervals are derived from the lowest such value. Immutable.
 class IntervalsByNamespace {
  public:
   explicit IntervalsByNamespace(const Options& options);

@@ -8,8 +8,8 @@ void TopicSweep::rebuild() {
   queue_.clear();
   if (!state_.access.is_per_topic()) return;
   for (auto* entry : state_.topics.entries()) {
-    // Retry a topic whose metadata was not found only once per topology interval, because each "not found" response
-    // makes Tidemark list all namespaces and topics again.
+    // If a topic's metadata was not found, wait one topology interval before retrying. Each "not found" response makes
+    // Tidemark list all namespaces and topics again.
     const bool waiting = entry->lacks_metadata(state_.metadata_read_ms) &&
                          Duration{state_.now - entry->rare().not_found_ms} < state_.options.topology_interval;
     if (waiting) continue;

@@ -20,14 +20,14 @@ bool closed_gracefully(const pulsar::InternalInfo& info) {
                      [](const auto& cursor) { return cursor.cursor_ledger == -1; });
 }
 
-Loaded loaded_without_broker_stats(const TopicCacheEntry& entry, const TopicResponses& responses, TimeMs now) {
+Loaded load_state_without_broker_stats(const TopicCacheEntry& entry, const TopicResponses& responses, TimeMs now) {
   const auto own = std::max(entry.stats.at_ms, entry.internal.at_ms);
   if (own == now) return Loaded::kYes;
   if (responses.info != nullptr && entry.info.at_ms > own && closed_gracefully(*responses.info)) return Loaded::kNo;
   return Loaded::kUnknown;
 }
 
-Loaded loaded_in_per_topic_mode(const TopicCacheEntry& entry, TimeMs now, Duration max_age) {
+Loaded load_state_in_per_topic_mode(const TopicCacheEntry& entry, TimeMs now, Duration max_age) {
   if (entry.load_hint == pulsar::LoadHint::kUnloaded) return Loaded::kNo;
   return Duration{now - entry.stats.at_ms} <= max_age ? Loaded::kYes : Loaded::kUnknown;
 }
@@ -83,8 +83,8 @@ std::optional<TimeMs> estimate_load_ms_from_ledgers(const TopicView& view, std::
   return loaded_ms;
 }
 
-// Sets the time of the topic's last load from the times at which its cursors were opened. A rollover of a cursor ledger
-// overwrites the opening time, so the topic's ledgers serve as a fallback.
+// Estimates when the topic was last loaded. A load opens every cursor, so the earliest opening time is used. If a
+// cursor ledger rollover has overwritten that time, the estimate also uses the topic's ledgers.
 void fill_load_time(const pulsar::InternalStats& internal, TopicView& view) {
   constexpr TimeMs kMaxCursorCreationMs = 2000;  // from opening a new cursor to storing its metadata
   OptionalTime loaded_ms;
@@ -111,8 +111,8 @@ bool was_just_loaded(const pulsar::InternalInfo& info, TimeMs missing_ms, const 
 
 // Whether a broker has the topic loaded. Returns kUnknown unless the responses prove one or the other.
 Loaded loaded_state(const TopicCacheEntry& entry, const TopicResponses& responses, const AssembleContext& context) {
-  if (context.per_topic_max_age) return loaded_in_per_topic_mode(entry, context.now, *context.per_topic_max_age);
-  if (!context.has_broker_stats) return loaded_without_broker_stats(entry, responses, context.now);
+  if (context.per_topic_max_age) return load_state_in_per_topic_mode(entry, context.now, *context.per_topic_max_age);
+  if (!context.has_broker_stats) return load_state_without_broker_stats(entry, responses, context.now);
   if (std::max({entry.broker_stats.at_ms, entry.stats.at_ms, entry.internal.at_ms}) == context.now) return Loaded::kYes;
   if (!entry.missing_since_ms) return Loaded::kUnknown;
   const bool has_new_info = responses.info != nullptr && entry.info.at_ms >= *entry.missing_since_ms;

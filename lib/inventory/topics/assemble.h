@@ -12,6 +12,7 @@
 
 namespace tidemark::inventory {
 
+// The information about the poll and the cluster that assemble() needs to build a TopicView.
 struct AssembleContext {
   TimeMs now = 0;
   Duration stats_period{60000};         // maximum age of broker stats when they are read
@@ -33,7 +34,7 @@ std::shared_ptr<const model::TopicView> assemble(const TopicCacheEntry& entry, c
 void assemble_into(model::TopicView& view, const TopicCacheEntry& entry, const TopicResponses& responses,
                    const AssembleContext& context);
 
-// A cheap form of assemble_into() for a topic whose traffic is its only change. Sets just the load state, sizes,
+// A faster assemble_into() for a topic in which only the traffic figures have changed. Sets just the load state, sizes,
 // counters and rates; see TopicSource::traffic_view().
 void assemble_traffic_into(model::TopicView& view, const TopicCacheEntry& entry,
                            const pulsar::BrokerStatsTopic& broker_stats);

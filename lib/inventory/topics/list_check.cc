@@ -98,7 +98,7 @@ std::vector<std::string> ListCheck::due() const {
 }
 
 std::vector<std::string> ListCheck::take_due_rechecks(TimeMs now) {
-  if (std::exchange(rechecks_taken_ms_, now) == now) return {};
+  if (std::exchange(last_recheck_poll_ms_, now) == now) return {};
   std::vector<std::string> names;
   for (const auto& [ns, known] : namespaces_) {
     const bool was_read = std::min(known.topic_list_read_ms, known.partitioned_list_read_ms) == now;
@@ -140,8 +140,8 @@ void ListCheck::compare(const std::string& ns, std::span<TopicCacheEntry* const>
     add_missing_partitions(*result, topic, indices, count.partitions);
     count.listed = indices.empty() ? 0 : std::int64_t{*indices.rbegin()} + 1;
     if (count.partitions <= 0 || count.listed == 0 || count.listed == count.partitions) continue;
-    // Report partitions beyond the partition count only in the first check that finds them, until the count is read
-    // again. The cached count is outdated if an operator has added partitions.
+    // The topic list disagrees with the cached partition count, which is outdated if an operator has added partitions.
+    // Report excess partitions only once for each time that the count is read.
     if (!std::exchange(count.disagrees_with_list, true))
       add_excess_partitions(*result, topic, indices, count.partitions);
     count.due_ms = std::min(count.due_ms, next_ms);

@@ -18,6 +18,7 @@
 
 namespace tidemark::inventory {
 
+// Finds stale topic metadata, such as a missing partition, by cross-checking each namespace's topic lists.
 class ListCheck {
  public:
   // These two methods record that a namespace's topic list, or its partitioned topic list, was read completely in the
@@ -32,15 +33,15 @@ class ListCheck {
   void ingest_topic_partition_count(const std::string& ns, const std::string& topic, std::optional<int> partitions,
                                     TimeMs at);
 
-  // Returns the namespaces whose topic list and partitioned topic list have both been read at least a minute after
-  // their last compare().
+  // Returns the namespaces that are ready for another compare(). Both their topic list and their partitioned topic list
+  // must have been read a minute or more after the previous compare().
   std::vector<std::string> due() const;
   // Records inconsistencies (ListFault) between a namespace's topic list, its partitioned topic list and its cached
   // `topics`, such as a missing partition. Ignores system topics. `at` is the start of the current poll.
   void compare(const std::string& ns, std::span<TopicCacheEntry* const> topics, TimeMs at, TimeMs metadata_read_ms);
 
-  // Returns the namespaces whose two lists must be requested again, because their last compare() found a mismatch a
-  // minute ago. Only the first call in a poll returns any.
+  // Returns the namespaces whose topic list and partitioned topic list must be requested again, to confirm a mismatch
+  // that compare() found. Further calls in the same poll return nothing.
   std::vector<std::string> take_due_rechecks(TimeMs now);
 
   void retain(const std::function<bool(const std::string& ns)>& keep);
@@ -64,12 +65,13 @@ class ListCheck {
     // Partition counts by topic. Separate from `partitioned`, because a count can arrive before the partitioned topic
     // list.
     std::map<std::string, PartitionCount, std::less<>> counts;
+    // The results of the latest compare() and of the previous one.
     std::shared_ptr<const model::ListCheckResult> now;
     std::shared_ptr<const model::ListCheckResult> before;
   };
 
   std::map<std::string, Namespace> namespaces_;
-  TimeMs rechecks_taken_ms_ = 0;
+  TimeMs last_recheck_poll_ms_ = 0;
 };
 
 }  // namespace tidemark::inventory

@@ -25,7 +25,8 @@ void ReportOrder::add(TopicCacheEntry& entry) {
   const auto found = std::ranges::find(nearby, &entry);
   if (found == nearby.end()) return;
   next_index_ += static_cast<std::size_t>(found - nearby.begin()) + 1;
-  // Each topic streams kilobytes of JSON through the CPU cache, which would evict an entry that is prefetched earlier.
+  // How many topics ahead to prefetch. If entries were prefetched earlier, the JSON of the topics in between would push
+  // them out of the CPU cache again.
   constexpr std::size_t kTopicsAhead = 4;
   if (next_index_ + kTopicsAhead >= previous_order_.size()) return;
   prefetch(previous_order_[next_index_ + kTopicsAhead], sizeof entry);

@@ -46,8 +46,8 @@ TopicCacheEntry* TopicCache::admit(const std::string& topic, Source source) {
 bool TopicCache::reserve_objects(TopicCacheEntry& entry, std::size_t needed) {
   const auto others = tracked_objects_ - entry.tracked_objects;
   entry.oversized = needed > entry.tracked_objects && others + needed > capacity();
-  // A topic whose subscriptions do not fit still uses memory for its own entry. Count that entry, to limit the number
-  // of such topics.
+  // An oversized topic is cached without its subscriptions. Still count the topic itself toward the cache limit, so
+  // that oversized topics cannot use unlimited memory.
   if (entry.oversized)
     needed = std::max<std::size_t>(entry.tracked_objects, MemoryBudget::object_count_for_name(entry.name));
   tracked_objects_ = others + needed;

@@ -38,7 +38,7 @@ class TopicCache {
   // the topic as oversized and returns false.
   bool reserve(TopicCacheEntry& entry, const auto& subscriptions, auto name_of) {
     auto needed = MemoryBudget::object_count_for_name(entry.name);
-    // A very long topic name is counted again for each subscription, because each finding stores a copy of it.
+    // Reserve extra capacity per subscription if the topic name is very long, because each finding copies that name.
     const auto repeats = entry.name.size() / 256;
     for (const auto& item : subscriptions)
       needed += MemoryBudget::object_count_for_name(std::invoke(name_of, item)) + repeats;
@@ -59,10 +59,10 @@ class TopicCache {
   // Tidemark sidecars on the brokers. Returns the number of topics newly taken over.
   std::size_t exchange_topics_with_sidecars();
 
-  // Keeps the per-topic responses within Options::memory. If they do not fit, drops those of healthy topics and of the
-  // smallest backlogs, and defers inspecting these topics.
+  // Keeps the cached stats and internalStats responses within Options::memory. If they do not fit, drops the responses
+  // of healthy topics and of topics with the smallest backlogs, and puts off requesting them again.
   void limit_inspections();
-  // The number of unhealthy topics whose inspection is deferred.
+  // The number of unhealthy topics whose stats and internalStats requests are put off for lack of memory.
   std::int64_t deferred_inspections() const { return deferred_inspections_; }
   // The number of topics and subscriptions. A long name counts as several; see MemoryBudget::object_count_for_name().
   std::size_t objects() const { return std::max(tracked_objects_, topic_objects_); }

@@ -57,7 +57,7 @@ bool idle_subscription_deleted(const pulsar::BrokerStatsTopic& before, const pul
 bool differs_only_in_traffic(pulsar::BrokerStatsTopic& before, const pulsar::BrokerStatsTopic& now) {
   if (before.subscriptions.size() != now.subscriptions.size()) return false;
   before.storage_bytes = now.storage_bytes;
-  // A lower counter means that the topic was reloaded. Keeping the higher value makes the comparison fail.
+  // Ignore counters that have grown. A counter that has dropped must remain a difference, because it shows a reload.
   before.messages_in = std::max(before.messages_in, now.messages_in);
   before.bytes_in = std::max(before.bytes_in, now.bytes_in);
   before.rate_in = now.rate_in;
@@ -74,7 +74,7 @@ bool lists_same_consumers(const pulsar::BrokerStatsTopic& before, const pulsar::
   });
 }
 
-// Whether any of the cursors is a subscription. Broker stats do not list other cursors.
+// Whether any of the cursors belongs to a subscription, the only kind of cursor that broker stats list.
 bool any_subscription(const std::vector<std::string>& cursors, bool system) {
   return std::any_of(cursors.begin(), cursors.end(), [&](const auto& name) {
     return model::kind_of_cursor(name, system, {}) == model::CursorKind::kSubscription;
@@ -220,8 +220,7 @@ void TopicCacheEntry::confirm_broker_stats(const std::string& broker, TimeMs at)
 
 void TopicCacheEntry::schedule_info_for_new_subscriptions(Duration clock_offset) {
   // A cursor that was opened after internal-info was read may belong to a re-created subscription, which must not
-  // inherit the old one's age. Move that read time back by a margin, because `clock_offset` is inexact. At worst, the
-  // margin causes one extra request.
+  // inherit the old subscription's age. Compare the two times with this margin, because `clock_offset` is inexact.
   constexpr Duration kClockMargin = std::chrono::minutes{2};
   const auto info_read_ms = info.at_ms + (clock_offset - kClockMargin).count();
   const TopicResponses responses(*this);
@@ -305,7 +304,8 @@ void TopicResponses::unpack(const TopicCacheEntry& entry) {
 model::Ledgers known_ledgers(const TopicCacheEntry& entry, const TopicResponses& responses, model::Loaded loaded) {
   const auto* info = responses.info;
   const auto* internal = responses.internal;
-  // An internal-info response older than internalStats may lack recently created ledgers.
+  // For an unloaded topic, take the ledgers from internal-info, unless internalStats is newer and may list more
+  // ledgers.
   const bool unloaded_since =
       loaded == model::Loaded::kNo && info != nullptr && entry.info.at_ms >= entry.internal.at_ms;
   if (internal == nullptr || unloaded_since) {

@@ -66,6 +66,7 @@ class FirstReadTracker {
   bool is_pending() const { return (queued_ & ~attempted_) != 0; }
 
  private:
+  // Bit masks of Kind: the requests that are in a queue now, and those that have ever been taken from a queue.
   std::uint8_t queued_ = 0;
   std::uint8_t attempted_ = 0;
 };
@@ -82,7 +83,7 @@ struct RestoredTopic {
   TimeMs seen_ms = 0;  // when the previous run last saw the topic; 0 if there is no saved state
   std::uint64_t epoch = 0;
   std::int64_t messages_in = 0;  // messages published since the topic was loaded
-  // Names of the saved cursors that Pulsar has not yet shown to exist or to be deleted.
+  // Cursor names from the state file. A name stays here until a response shows whether the cursor still exists.
   std::vector<std::string> cursors = {};
   // The topic's last ledger, with its size. It is saved because the metadata store has no size for an open ledger.
   std::optional<model::Ledger> last_ledger = {};
@@ -98,7 +99,7 @@ struct RareTopicState {
   // The cursors whose cached position is outdated, because their backlog has shrunk since it was read.
   model::Packed<std::set<std::string>> outdated_positions;
   model::Packed<std::string> parent_shadow_source;  // source topic if this is a partition of a shadow topic
-  // When a subscription without consumers was last seen to be deleted.
+  // When Tidemark last noticed the deletion of a subscription that had no consumers.
   TimeMs subscription_deletion_seen_ms = 0;
   TimeMs missing_ms = 0;          // last poll in which no broker had the topic loaded
   TimeMs not_found_since_ms = 0;  // first poll in which internal-info reported the topic as not found
@@ -184,8 +185,7 @@ struct TopicCacheEntry {
     return !rare().previous_owner.get().empty() && broker == rare().previous_owner && broker_stats.at_ms >= before;
   }
 
-  // Whether the state file has no size for this topic. Such topics are read first, because the storage totals lack
-  // them.
+  // Whether the state file has no size for this topic. Such topics are read first, to complete the storage totals.
   bool lacks_saved_size() const { return !restored.unpack().has_size; }
   // Whether the broker stats show a possible problem, such as a subscription without consumers. The stats and
   // internalStats of such a topic are requested periodically.

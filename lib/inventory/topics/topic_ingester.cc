@@ -13,8 +13,8 @@ namespace {
 // The smallest offset between a broker's clock and the local clock that can be measured.
 constexpr TimeMs kClockToleranceMs = 2000;
 
-// Returns the time of the last topic load, on the broker's clock, or 0 if a cursor ledger has rolled over since. A load
-// opens every cursor, so this is the oldest of their opening times.
+// Returns when the topic was last loaded, on the broker's clock: the earliest time at which one of its cursors was
+// opened. Returns 0 if a cursor ledger rollover has overwritten an opening time.
 std::optional<TimeMs> last_load_ms(const TopicCacheEntry& entry) {
   if (!entry.broker_stats.response) return std::nullopt;
   std::optional<TimeMs> oldest;
@@ -106,8 +106,8 @@ std::size_t TopicIngester::ingest_unchanged(const std::string& broker, std::stri
     entry->broker_stats.response.prefetch();
     return 0;
   }
-  // Decode the topic in rare cases: it is too large for the cache, an internal-info response may have changed its
-  // subscription count, or monitoring was interrupted.
+  // Even though the JSON is unchanged, make the caller decode it if the topic did not fit in the cache, an
+  // internal-info response may have changed its subscription count, or monitoring was interrupted.
   if (entry->oversized || entry->info.at_ms >= entry->broker_stats.at_ms || needs_stats_after_gap(*entry)) return 0;
   state_.brokers.count_topic(broker);
   state_.namespace_loads.on_loaded(topic, broker);
@@ -182,7 +182,8 @@ Result<void> TopicIngester::ingest(const model::Exchange& exchange, const pulsar
   const bool unlisted = is_info && !state_.options.replay && state_.topics.find(route.topic) == nullptr;
   auto* entry = unlisted ? nullptr : state_.topics.admit(route.topic);
   if (entry == nullptr) {
-    // __change_events shows whether its namespace is loaded, even if a filter excludes it.
+    // Use the internal-info of __change_events even if a filter excludes that topic, because it shows whether the
+    // namespace has loaded topics.
     const bool is_events =
         is_info && exchange.status == 200 && route.topic == state_.namespace_loads.change_events_topic(route.ns);
     return is_events ? ingest_info(nullptr, exchange, route) : Result<void>{};
@@ -207,7 +208,8 @@ Result<void> TopicIngester::ingest_stats(TopicCacheEntry& entry, const model::Ex
   if (auto fits = reserve_excess_memory(state_, entry, pulsar::Endpoint::kStats, *stats); !fits) return fits;
   if (pulsar::requests_backlog_age(exchange.path)) entry.mutable_rare().backlog_age_read_ms = state_.now;
   if (state_.options.remember_consumers && has_durable_consumer(*stats)) {
-    // Keep the consumers that only the broker stats list. They have just disconnected.
+    // Merge with the consumer identities that were read earlier, so that a subscription whose consumer has just
+    // disconnected keeps that consumer's identity.
     auto consumers = pulsar::decode_consumers(exchange.body);
     consumers.merge(entry.new_consumers.unpack());
     entry.new_consumers = consumers;
@@ -268,9 +270,9 @@ void TopicIngester::update_load_hint(TopicCacheEntry& entry, const pulsar::Inter
   // often than the others.
   if (!entry.system) state_.sweep_timer.on_topic_read(state_.now, state_.previous_poll_ms, entry.info.at_ms);
   entry.load_hint = pulsar::infer_load_state(info);
-  // An update of its properties can make a loaded topic's metadata look unloaded. Keep reading the stats of a topic
-  // that had consumers, so that an active subscription is not reported as inactive. At worst, this loads the topic
-  // once.
+  // Updating subscription properties can make a loaded topic look unloaded in its metadata. Treat a topic that had
+  // consumers as still loaded, so that an active subscription is not reported as inactive. At worst, the next stats
+  // request loads the topic once.
   if (entry.load_hint == LoadHint::kUnloaded && entry.stats.response &&
       has_durable_consumer(entry.stats.response.unpack()))
     entry.load_hint = LoadHint::kLoaded;

@@ -16,8 +16,8 @@ class TopicViews final : public model::TopicSource {
   // `scalable` must outlive the views.
   explicit TopicViews(ScalableTopics& scalable) : scalable_(scalable) {}
 
-  // Starts the topic list of a new poll with only the scalable topics. `scalable_names` comes from
-  // ScalableTopics::finish_poll(). The topics from add() are placed before them.
+  // Clears the list for a new poll, and fills it with `scalable_names` from ScalableTopics::finish_poll(). Topics that
+  // add() inserts later come before these scalable topics.
   void reset(AssembleContext context, std::vector<std::string_view> scalable_names);
   // Appends a classic topic and clears its change flags. Topics must be added in name order. Returns its index.
   std::size_t add(TopicCacheEntry& entry);
