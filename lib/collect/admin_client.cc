@@ -21,7 +21,7 @@ enum class FailureKind {
   kNoResponse,         // a timeout, or a refused or broken connection
 };
 
-FailureKind failure_kind_of(const inventory::Request& request, const Attempt& attempt) {
+FailureKind classify_failure(const inventory::Request& request, const Attempt& attempt) {
   if (!attempt.server || attempt.ended_at_redirect()) return FailureKind::kPermanent;
   if (!attempt.head) {
     const auto code = attempt.head.error().code();
@@ -109,7 +109,7 @@ void AdminClient::retain_servers(const std::function<bool(const std::string&)>& 
   });
 }
 
-AdminClient::Queue& AdminClient::queue_of(const QueueId& id) {
+AdminClient::Queue& AdminClient::find_or_create_queue(const QueueId& id) {
   auto found = queues_.find(id);
   if (found == queues_.end())
     found = queues_.emplace(id, Queue{ConcurrencyLimit(limits_.stats_in_flight), Breakers(timeout_)}).first;
@@ -130,8 +130,8 @@ std::string AdminClient::ejection_reason(const urls::Origin& origin) const {
   return found != servers_.end() && now() < found->second.ejected_until ? found->second.ejection_reason : "";
 }
 
-// Stops topic requests to a server for a time that grows with the duration of the failed attempt: one second after a
-// refused connection, and two minutes after a default timeout.
+// Temporarily stops topic requests to the server of a failed attempt. The longer the attempt took, the longer the
+// pause: one second after a refused connection, and two minutes after a default timeout.
 void AdminClient::eject(const Attempt& attempt) {
   auto& server = servers_[*attempt.server];
   server.ejected_until = now() + std::chrono::seconds{1} + std::min(10 * (now() - attempt.sent), 4 * timeout_);
@@ -151,11 +151,11 @@ Duration AdminClient::health_check_timeout(const urls::Origin& origin) {
   return std::max(timeout_ / 10, short_timeout(origin));
 }
 
-std::optional<Duration> AdminClient::timeout_of(const Call& call) {
+std::optional<Duration> AdminClient::choose_timeout(const Call& call) {
   if (call.method != http::Method::kGet || call.request.target == model::Target::kBookie) return std::nullopt;
   const auto origin = transport_.origin_of(call.request);
   if (call.request.is_optional || is_ejected(call.request)) return health_check_timeout(origin);
-  const auto& breakers = queue_of(call.queue).breakers;
+  const auto& breakers = find_or_create_queue(call.queue).breakers;
   if (!breakers.has_timeouts({call.request, call.method})) return std::nullopt;
   return can_postpone_in(breakers.pass()) ? short_timeout(origin) : std::max(timeout_ / 3, short_timeout(origin));
 }
@@ -166,10 +166,11 @@ std::optional<Response> AdminClient::response_if_blocked(const Call& call, const
     if (failures.last) return Response{Delivery::kFinal, *failures.last};
     return Response{Delivery::kSkipped, {skipped_request_error(blame, cause)}};
   };
-  // Refuse only topic requests to an ejected server. Other requests, such as for broker stats, detect its recovery.
+  // While a server is ejected as unresponsive, block its topic requests. Still send other requests, such as for broker
+  // stats, to notice when the server recovers.
   if (!call.request.topic.empty() && is_ejected(call.request))
     return give_up(FailureScope::kServer, ejection_reason(transport_.origin_of(call.request)));
-  const auto& queue = queue_of(call.queue);
+  const auto& queue = find_or_create_queue(call.queue);
   const auto pass = queue.breakers.pass();
   const bool lacks_time = pass == Pass::kEnded || (failures.last && now() + failures.last->took >= deadline_);
   if (lacks_time) return give_up(FailureScope::kNothing, queue.last_error);
@@ -181,7 +182,7 @@ std::optional<Response> AdminClient::response_if_blocked(const Call& call, const
 }
 
 asio::awaitable<Response> AdminClient::send(Call call) {
-  auto& earlier_failures = queue_of(call.queue).earlier_failures;
+  auto& earlier_failures = find_or_create_queue(call.queue).earlier_failures;
   FailedAttempts failures;
   if (auto earlier = earlier_failures.extract(call.request.path)) failures = std::move(earlier.mapped());
   auto response = co_await send_with_retries(&call, &failures);
@@ -192,7 +193,7 @@ asio::awaitable<Response> AdminClient::send(Call call) {
 
 asio::awaitable<Response> AdminClient::send_with_retries(const Call* call, FailedAttempts* failures) {
   const auto& request = call->request;
-  auto& queue = queue_of(call->queue);
+  auto& queue = find_or_create_queue(call->queue);
   bool may_repeat = !request.is_optional && !can_block_bookie(request);
   const http::BodySink sink = [&](std::string_view chunk) {
     // A streamed response cannot be retried once the caller has consumed part of it.
@@ -207,7 +208,7 @@ asio::awaitable<Response> AdminClient::send_with_retries(const Call* call, Faile
       // internalStats request reads the metadata store. The stats queue cannot detect that outage itself: its health
       // check repeats a request that the broker answers from its cache.
       const QueueId metadata{call->queue.server, QueueKind::kMetadata};
-      co_await wait_while(&queue_of(metadata).health.is_failing);
+      co_await wait_while(&find_or_create_queue(metadata).health.is_failing);
     }
     if (auto refusal = response_if_blocked(*call, *failures)) co_return std::move(*refusal);
     if (!failures->last) retry_budget_.on_first_attempt();
@@ -216,7 +217,7 @@ asio::awaitable<Response> AdminClient::send_with_retries(const Call* call, Faile
 
     Response response;
     response.attempt = co_await send_to_owner(call, sink);
-    const auto fault = failure_kind_of(request, response.attempt);
+    const auto fault = classify_failure(request, response.attempt);
     if (fault == FailureKind::kNone) co_await on_success(call, &response.attempt);
     if (fault == FailureKind::kNone || fault == FailureKind::kPermanent || !may_repeat) co_return response;
 
@@ -236,7 +237,7 @@ asio::awaitable<Response> AdminClient::send_with_retries(const Call* call, Faile
 
 asio::awaitable<void> AdminClient::wait_for_rate_limits(const Call* call) {
   constexpr Spacing kSecond{1000};
-  auto& queue = queue_of(call->queue);
+  auto& queue = find_or_create_queue(call->queue);
   // Do not slow down DELETE requests. Cleanup has just checked that the subscription is unused, and a pause would give
   // a consumer time to connect.
   auto spacing = call->method == http::Method::kGet ? queue.limit.spacing() : Spacing{0};
@@ -264,7 +265,7 @@ asio::awaitable<Attempt> AdminClient::send_to_owner(const Call* call, http::Body
   constexpr std::size_t kAttemptsPerBroker = 16;
   // Use a new connection for a request that can block a bookie. On a pooled connection, the HTTP client would repeat
   // the request after a failure.
-  AttemptOptions options{transport_.origin_of(call->request), call->method, timeout_of(*call),
+  AttemptOptions options{transport_.origin_of(call->request), call->method, choose_timeout(*call),
                          /*new_connection=*/can_block_bookie(call->request), call->follows_redirects};
   const auto started = now();
   for (std::size_t attempts = 1;; ++attempts) {
@@ -279,8 +280,8 @@ asio::awaitable<Attempt> AdminClient::send_to_owner(const Call* call, http::Body
       owner.missed_by_balancer_until = now() + std::chrono::seconds{1} + 30 * (now() - started);
       co_return attempt;
     }
-    // Usually open a new connection, so that the load balancer picks a broker again. Reuse one at random, so that
-    // concurrent requests cannot fall into step with a round-robin balancer and always reach the same broker.
+    // Open a new connection three times out of four, so that the load balancer picks a broker again. The randomness
+    // keeps concurrent requests from always reaching the same broker through a round-robin balancer.
     options.new_connection = random_() % 4 != 0;
   }
 }
@@ -314,7 +315,7 @@ asio::awaitable<Attempt> AdminClient::send_probe(HealthProbe probe) {
 
 asio::awaitable<void> AdminClient::on_success(const Call* call, const Attempt* attempt) {
   const auto& request = call->request;
-  auto& queue = queue_of(call->queue);
+  auto& queue = find_or_create_queue(call->queue);
   auto& server = servers_[transport_.origin_of(request)];
   server.has_succeeded = true;
   server.failed_last_poll = false;
@@ -338,7 +339,7 @@ asio::awaitable<void> AdminClient::on_success(const Call* call, const Attempt* a
     const auto& fastest = endpoint.canaries.fastest()->request;
     const HealthProbe probe{fastest, transport_.origin_of(fastest), timeout_};
     const auto repeated = co_await send_probe(probe);
-    const auto fault = failure_kind_of(probe.request, repeated);
+    const auto fault = classify_failure(probe.request, repeated);
     if (fault != FailureKind::kNone && fault != FailureKind::kBusy) {
       endpoint.canaries = {};
     } else if (repeated.took > tolerated) {
@@ -356,8 +357,8 @@ asio::awaitable<AdminClient::FailureAction> AdminClient::on_failure(const Call* 
   constexpr int kMaxBusyAttempts = 6;
   constexpr int kMaxOutages = 3;
   const auto& attempt = *failures->last;
-  const auto fault = failure_kind_of(call->request, attempt);
-  auto& queue = queue_of(call->queue);
+  const auto fault = classify_failure(call->request, attempt);
+  auto& queue = find_or_create_queue(call->queue);
   queue.last_error = error_text(call->request, attempt);
   ++failures->count;
 
@@ -401,7 +402,7 @@ asio::awaitable<AdminClient::FailureAction> AdminClient::on_failure(const Call* 
 // Returns the requests for a health check: earlier successful requests to the same endpoint as `call`, but about other
 // topics.
 std::vector<AdminClient::HealthProbe> AdminClient::health_probes_for(const Call& call) {
-  const auto& canaries = queue_of(call.queue).endpoints[call.request.endpoint].canaries;
+  const auto& canaries = find_or_create_queue(call.queue).endpoints[call.request.endpoint].canaries;
   std::vector<HealthProbe> probes;
   for (const auto& canary : {canaries.fastest(), canaries.latest()}) {
     if (!canary || is_ejected(canary->request)) continue;
@@ -415,7 +416,7 @@ std::vector<AdminClient::HealthProbe> AdminClient::health_probes_for(const Call&
 // Checks the server's health after a failed request, and waits while the server is down. Returns true if there was an
 // outage and it has ended. Ejects a server that still does not respond.
 asio::awaitable<bool> AdminClient::wait_out_outage(const Call* call, const Attempt* failed) {
-  auto& queue = queue_of(call->queue);
+  auto& queue = find_or_create_queue(call->queue);
   auto& server = servers_[*failed->server];
   const auto has_recovered = [&] { return failed->sent < std::max(server.health.recovered, queue.health.recovered); };
   const auto is_down = [&] { return !ejection_reason(*failed->server).empty(); };
@@ -423,8 +424,8 @@ asio::awaitable<bool> AdminClient::wait_out_outage(const Call* call, const Attem
 
   co_await wait_while(&server.health.is_running);
   if (!failed->head && !has_recovered() && !is_down()) {
-    // Wait longest for a server that timed out. Wait less if it refuses connections, because its topics move to other
-    // brokers. Do not wait for one that has not responded in this poll.
+    // Choose how long to wait for the server to recover: longest after a timeout, less after a refused connection (its
+    // topics will move to other brokers), and not at all if it has not responded in this poll.
     auto until = failed->timed_out() ? give_up : failed->sent + timeout_ / 3;
     if (!server.has_responded) until = now();
     const inventory::Request version{
@@ -441,7 +442,7 @@ asio::awaitable<bool> AdminClient::wait_out_outage(const Call* call, const Attem
   co_await wait_while(&queue.health.is_running);
   auto canaries = health_probes_for(*call);
   // If no request has succeeded yet, there is none to repeat as a health check. Use the failed request itself.
-  if (failure_kind_of(call->request, *failed) == FailureKind::kBusy && call->method == http::Method::kGet &&
+  if (classify_failure(call->request, *failed) == FailureKind::kBusy && call->method == http::Method::kGet &&
       !queue.health.has_given_up && queue.breakers.has_many_failures_and_no_success({call->request, call->method}))
     canaries.push_back({call->request, transport_.origin_of(call->request), timeout_ / 3});
   if (!is_being_checked && !has_recovered() && !canaries.empty()) {
@@ -466,7 +467,7 @@ asio::awaitable<bool> AdminClient::check_health(HealthCheck* check, std::vector<
       // For the version endpoint, any HTTP status shows that the server is alive.
       is_healthy = probe.request.endpoint == Endpoint::kVersion
                        ? attempt.status() != 0
-                       : failure_kind_of(probe.request, attempt) == FailureKind::kNone;
+                       : classify_failure(probe.request, attempt) == FailureKind::kNone;
       if (is_healthy || (check->is_failing && now() >= give_up)) break;
       if (attempt.timed_out()) probe.timeout = std::max(probe.timeout, std::min(2 * probe.timeout, timeout_ / 3));
     }

@@ -98,8 +98,8 @@ class AdminClient {
   bool is_ejected(const inventory::Request& request) const;
 
   // Only the Dispatcher calls the following functions.
-  int allowed_in_flight(const QueueId& id) { return queue_of(id).limit.in_flight(); }
-  void begin_pass(const QueueId& id, Pass pass) { queue_of(id).breakers.begin(pass); }
+  int allowed_in_flight(const QueueId& id) { return find_or_create_queue(id).limit.in_flight(); }
+  void begin_pass(const QueueId& id, Pass pass) { find_or_create_queue(id).breakers.begin(pass); }
   Instant now() const { return transport_.now(); }
   Instant deadline() const { return deadline_; }
 
@@ -146,8 +146,8 @@ class AdminClient {
     Instant ejected_until;
     std::string ejection_reason;
     bool refuses_connections = false;
-    // Set if many attempts through a load balancer all failed to reach this server. Until this time, requests are not
-    // repeated to reach it.
+    // Set when repeated requests through a load balancer never reached this server. Until this time, the client does
+    // not try that again.
     Instant missed_by_balancer_until;
   };
   struct HealthProbe {
@@ -157,12 +157,13 @@ class AdminClient {
   };
   enum class FailureAction : std::uint8_t { kRetry, kPostpone, kGiveUp };
 
-  Queue& queue_of(const QueueId& id);
+  Queue& find_or_create_queue(const QueueId& id);
   std::string ejection_reason(const urls::Origin& origin) const;
   void eject(const Attempt& attempt);
   Duration short_timeout(const urls::Origin& origin);
   Duration health_check_timeout(const urls::Origin& origin);
-  std::optional<Duration> timeout_of(const Call& call);
+  // Returns a special timeout for the request, such as after earlier timeouts, or nullopt for the configured timeout.
+  std::optional<Duration> choose_timeout(const Call& call);
   std::optional<Response> response_if_blocked(const Call& call, const FailedAttempts& failures);
   std::vector<HealthProbe> health_probes_for(const Call& call);
 

@@ -11,8 +11,8 @@ namespace {
 // kFailuresToOpen, a circuit breaker can open.
 constexpr std::size_t kFailuresToPostpone = 3;
 constexpr std::size_t kFailuresToOpen = 8;
-// Replaces kFailuresToOpen for a namespace in which some requests have succeeded, because its failing topics may only
-// be slow.
+// How many failures open the circuit breaker of a namespace in which some requests have succeeded. It is higher than
+// kFailuresToOpen, because the failing topics may only be slow.
 constexpr std::size_t kFailuresToOpenIfReadable = 32;
 
 template <class Map>

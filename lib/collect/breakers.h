@@ -65,6 +65,7 @@ class Breakers {
   // The consecutive failures of a topic, namespace or server since its last successful request.
   struct FailureStreak {
     std::set<std::string> failed_names = {};
+    // When the first failed request was sent, and when the latest one failed.
     Instant first = {};
     Instant last = {};
     bool opened_breaker_before = false;  // the failures were enough to open the breaker in an earlier pass

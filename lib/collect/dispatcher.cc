@@ -46,7 +46,7 @@ struct Dispatcher::Queue {
   QueueId id;
   Pass pass = Pass::kFirst;
   int running = 0;
-  // When this queue last started a job, as a count of all started jobs. Lets queues take turns.
+  // The sequence number, across all queues, of the job that this queue started last. Used to let queues take turns.
   std::int64_t last_job_number = 0;
   std::deque<Job> resumed = {};     // jobs that the previous pass postponed, to be run in this pass
   std::vector<Job> postponed = {};  // jobs that this pass has postponed

@@ -79,6 +79,7 @@ class Fetcher final : public Transport {
   std::map<std::string, urls::Origin> bookies_;
   settings::Poll options_;
   bool uses_configured_url_ = false;
+  // Whether redirects to unknown brokers may be followed, because the broker list is unavailable.
   bool allows_unlisted_brokers_ = false;
   async::Timers timers_;
 };

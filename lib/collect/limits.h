@@ -42,7 +42,9 @@ class ConcurrencyLimit {
   explicit ConcurrencyLimit(int initial) : limit_(initial) {}
 
   void set_max(int max);
+  // How many requests may be in flight at once. At least 1.
   int in_flight() const;
+  // The minimum time between two requests. Zero unless the limit is below 1.
   Spacing spacing() const;
   // True if a request was sent after the latest decrease of the limit, so that its result reflects that decrease.
   bool is_current(Instant sent) const { return sent >= last_decrease_time_; }

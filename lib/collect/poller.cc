@@ -273,7 +273,7 @@ asio::awaitable<JobStatus> Poller::send_job(std::vector<Request>* requests, Queu
 asio::awaitable<void> Poller::send_all(std::vector<Request> requests) {
   std::vector<Job> jobs;
   for (const auto& request : requests) {
-    // The bookies share one queue, because their responses are large and must fit in memory together.
+    // All bookies share one queue, which limits how many of their large responses are in memory at once.
     const QueueId queue{request.target == model::Target::kBookie ? "bookies" : request.name};
     jobs.push_back({queue, request.ns, [this, request, queue] {
                       return request.endpoint == Endpoint::kTopics ? stream_topic_list(request, queue)

@@ -33,6 +33,7 @@ struct Attempt {
   // cause.
   bool ended_at_redirect() const { return status() / 100 == 3; }
 
+  // The response's status and headers, or the error that prevented a response.
   Result<http::Head> head = Error{};
   std::optional<urls::Origin> server = {};  // the last server contacted, after redirects; empty if nothing was sent
   bool connect_failed = false;              // `server` accepted no connection
