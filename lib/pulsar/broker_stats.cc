@@ -70,8 +70,8 @@ const Shape<BrokerStatsSubscription>& broker_stats_subscription_shape() {
 const Shape<TopicBeingDecoded>& broker_stats_topic_shape() {
   static const Shape<TopicBeingDecoded> no_fields;
   using T = TopicBeingDecoded;
-  // Reject the topic if `subscriptions` contains a value that is not an object. This happens when the broker omits a
-  // subscription's closing brace.
+  // Reject the topic if `subscriptions` contains a value that is not an object. This happens when the broker sends
+  // malformed JSON that lacks a subscription's closing brace.
   constexpr bool kObjectsOnly = true;
   static const auto shape =
       Shape<T>()

@@ -10,7 +10,7 @@ namespace tidemark::pulsar {
 
 namespace {
 
-// Decoding fails if this many times the maximum topic size arrives without a topic.
+// Stops an endless response: decoding fails after (this factor * maximum topic size) bytes that contain no topic.
 constexpr std::uint64_t kMaxGapFactor = 64;
 constexpr std::uint64_t kAssumedMaxTopicBytes = std::uint64_t{8} << 20;
 // Every topic name contains "//". Slashes are otherwise rare in broker stats, so searching for them is fast.

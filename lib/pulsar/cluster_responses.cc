@@ -56,7 +56,7 @@ std::optional<std::int64_t> positive_limit(std::optional<std::int64_t> value) {
   return value.value_or(0) > 0 ? value : std::nullopt;
 }
 
-std::optional<model::BacklogQuota> quota_of(const QuotaMap& read) {
+std::optional<model::BacklogQuota> to_backlog_quota(const QuotaMap& read) {
   if (!read.by_size && !read.by_age) return std::nullopt;
   model::BacklogQuota quota;
   quota.size_configured = read.by_size.has_value();
@@ -105,7 +105,7 @@ struct RuntimeConfiguration : model::BrokerDefaults {
 
 // Builds the default backlog quota. As in the broker, a limit in gigabytes overrides a limit in bytes, and one policy
 // applies to both the size and the age limit.
-std::optional<model::BacklogQuota> quota_of(const RuntimeConfiguration& read) {
+std::optional<model::BacklogQuota> to_backlog_quota(const RuntimeConfiguration& read) {
   if (!read.quota_bytes && !read.quota_gigabytes && !read.quota_seconds) return std::nullopt;
   model::BacklogQuota quota;
   quota.size_configured = quota.age_configured = true;
@@ -243,7 +243,7 @@ Result<model::NamespaceView> decode_policies(std::string_view body) {
                                 .texts<&P::properties>("properties");
   Policies read;
   if (auto done = read_shape("policies", body, shape, read); done.has_error()) return done.error();
-  read.quota = quota_of(read.quotas);
+  read.quota = to_backlog_quota(read.quotas);
   read.policies_known = true;
   return model::NamespaceView(std::move(read));
 }
@@ -275,7 +275,7 @@ Result<void> decode_topic_policy(Endpoint endpoint, std::string_view body, model
   policies.quota.reset();
   std::optional<QuotaMap> quotas;
   auto done = object(quotas, quota_shape());
-  if (done) policies.quota = quota_of(quotas.value_or(QuotaMap{}));
+  if (done) policies.quota = to_backlog_quota(quotas.value_or(QuotaMap{}));
   return done;
 }
 
@@ -286,7 +286,7 @@ Result<model::BrokerDefaults> decode_runtime_configuration(std::string_view body
   }
   if (read.deletes_inactive == "true" || read.deletes_inactive == "false")
     read.inactive_topics = {read.deletes_inactive == "true", read.delete_mode == kDeleteWhenCaughtUpMode};
-  read.quota = quota_of(read);
+  read.quota = to_backlog_quota(read);
   if (!read.precise_quota_check.empty()) read.precise_age_quota = read.precise_quota_check == "true";
   if (read.retention_minutes || read.retention_megabytes) {
     read.retention = model::Retention{read.retention_minutes.value_or(0), read.retention_megabytes.value_or(0)};

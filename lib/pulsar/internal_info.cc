@@ -33,6 +33,7 @@ struct RawCursor : InfoCursor {
   std::vector<RangeParts> ranges;
 };
 
+// Marks that the response has a "partitions" field, as for a partitioned topic. The field's content is ignored.
 struct PartitionsField {};
 
 struct RawInternalInfo : InternalInfo {
@@ -54,7 +55,7 @@ bool is_unmodified_copy(const Record& record) {
 // time of the copy, so it is moved to `copied_ms`.
 void mark_migrated_cursors(RawInternalInfo& info) {
   constexpr Duration kTimestampTolerance{5000};
-  // A cursor created more than this long after its topic was copied counts as a new subscription.
+  // The longest time that a metadata store migration is assumed to take between copying a topic and its cursors.
   constexpr Duration kMaxMigrationTime = std::chrono::minutes{5};
   const bool has_older_ledger =
       !info.ledgers.empty() && is_before(info.ledgers.front().closed_ms + kTimestampTolerance, info.created_ms);

@@ -25,6 +25,7 @@ struct InternalCursor {
   std::optional<std::int64_t> cursor_ledger;  // ID of the cursor's ledger; -1 if it has none
   std::int64_t cursor_ledger_last_entry = -1;
   std::string state;
+  // When the cursor was opened, or its cursor ledger last rolled over (lastLedgerSwitchTimestamp).
   std::optional<TimeMs> ledger_switched_ms;
   bool replicated = false;
 };
@@ -42,6 +43,7 @@ struct InternalStats {
   std::optional<model::Position> last_confirmed;
   std::string state;  // managed ledger state, such as "LedgerOpened"
   std::optional<TimeMs> last_ledger_created_ms;
+  // When the broker last failed to create a ledger for the topic.
   std::optional<TimeMs> last_ledger_failed_ms;
   std::vector<model::Ledger> ledgers;  // the broker reports 0 entries and 0 bytes for the open ledger
   std::vector<InternalCursor> cursors;

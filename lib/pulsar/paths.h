@@ -103,6 +103,7 @@ PolicyQuery policy_query_of(std::string_view path);
 std::string topic_path(std::string_view topic, Endpoint endpoint, PolicyQuery query = PolicyQuery::kLocal);
 // Path that lists a namespace's sinks if `sinks` is true, otherwise its functions.
 std::string functions_path(std::string_view ns, bool sinks);
+// True if a path from functions_path() asks for sinks instead of functions.
 bool requests_sinks(std::string_view functions_path);
 // True if `status`, in response to listing functions or sinks, means that the broker runs no function worker.
 inline bool means_no_function_worker(int status) { return status == 404 || status == 409; }
@@ -114,9 +115,11 @@ std::string topic_resource_path(std::string_view topic, std::string_view resourc
 // appears only in recordings.
 std::string ledger_list_path();
 std::string ledger_list_path(int page);
+// Returns the page number in a path from ledger_list_path(), or nullopt if it has none.
 std::optional<int> page_of(std::string_view path);
 // Path that lists the read-only bookies if `read_only` is true, otherwise the writable bookies.
 std::string bookies_registered_path(bool read_only);
+// True if a path from bookies_registered_path() asks for the read-only bookies.
 bool requests_read_only(std::string_view registered_path);
 
 }  // namespace tidemark::pulsar
