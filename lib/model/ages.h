@@ -11,8 +11,8 @@
 
 namespace tidemark::model {
 
-// How long no client has used a cursor. history::ActivityEvidence::inactivity() derives it. Those times that are
-// known are in the order `used_ms` <= `since_ms` <= `confirmed_since_ms`.
+// For how long a cursor has had no client activity, as computed by history::ActivityEvidence::inactivity(). If set, the
+// times satisfy `used_ms` <= `since_ms` <= `confirmed_since_ms`.
 struct Inactivity {
   OptionalTime used_ms;             // a client used the cursor at or after this time
   OptionalTime since_ms;            // estimated start of the inactivity: no later use is known

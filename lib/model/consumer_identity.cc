@@ -39,7 +39,8 @@ std::string take_field(std::string_view& encoded) {
 
 }  // namespace
 
-// The fields are the client version, the role, the metadata keys and values, an empty key, the address and the name.
+// Encodes these strings in order: client version, role, metadata keys and values, an empty key that ends the metadata,
+// address and consumer name.
 std::string encode_consumer(const ConsumerIdentity& consumer) {
   std::string out;
   append_field(consumer.client_version, out);

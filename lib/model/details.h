@@ -43,7 +43,7 @@ class Details {
   bool contains(std::string_view name) const { return std::ranges::count(*this, name, &value_type::first) > 0; }
 
   void emplace_back(std::string_view name, DetailValue value) { mutable_values().emplace_back(name, std::move(value)); }
-  // Adds nothing if the value is unknown.
+  // Appends the named value, unless the optional is empty.
   template <class Optional>
   void add_known(std::string_view name, const Optional& value) {
     if (value) emplace_back(name, *value);

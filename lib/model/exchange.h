@@ -8,10 +8,12 @@
 
 namespace tidemark::model {
 
+// The kind of server to which a request is sent.
 enum class Target { kBroker, kBookie };
 
 inline const char* name_of(Target target) { return target == Target::kBroker ? "broker" : "bookie"; }
 
+// One HTTP request to a broker or bookie, and its response.
 struct Exchange {
   TimeMs at_ms = 0;  // start time of the poll that sent the request
   Target target = Target::kBroker;

@@ -104,13 +104,13 @@ struct CursorVerdict {
   bool stale = false;              // true if the cursor's values come from an earlier poll
   // True if this poll restored the cursor's finding from metrics stored in Prometheus.
   bool restored_from_prometheus = false;
-  // True if only an estimate, and no proof, says that the cursor has been inactive for detect.abandoned_after.
+  // True if the cursor is estimated, but not proven, to have been inactive for the period detect.abandoned_after.
   bool relies_on_estimate = false;
   // True if the cursor was inactive earlier and is assumed to still be, because this poll has no consumer count.
   bool assumes_inactivity = false;
-  // True if no use within detect.abandoned_after is known, and the consumer has been gone for too long to be
-  // reconnecting. Always true for an abandoned or unused cursor. A cursor in the state `unknown` keeps the last known
-  // value. For a partitioned subscription, true only if it is true on every partition.
+  // True if the consumer appears to be gone: no activity is known within the period detect.abandoned_after,
+  // and the absence is too long for a reconnect. Always true for an abandoned or unused cursor. A cursor in the state
+  // `unknown` keeps the last known value. For a partitioned subscription, it must be true on every partition.
   bool consumer_gone = false;
   // True if the setting detect.overrides lets this subscription stay inactive for longer than detect.abandoned_after.
   bool has_longer_threshold = false;
@@ -121,8 +121,8 @@ struct CursorVerdict {
   std::shared_ptr<const ConsumerIdentity> holder;
   // Group name shared by subscriptions with similar generated names. Empty for a healthy cursor with a consumer.
   std::string group;
-  SharedOptional<std::string> owner;
-  SharedOptional<Silence> silence;  // set if the finding is silenced
+  SharedOptional<std::string> owner;  // the team that is responsible for the subscription
+  SharedOptional<Silence> silence;    // set if the finding is silenced
   Inactivity inactivity;
   DisplayedAge age;
   OptionalInt64 no_consumer_since_ms;  // it is proven that no consumer has been connected after this time
@@ -136,7 +136,7 @@ struct CursorVerdict {
   // The longest recent inactivity after which a consumer returned. Empty until two such pauses have been seen.
   OptionalInt64 longest_pause_ms;
   std::optional<Position> mark_delete;
-  std::optional<Position> last_confirmed;
+  std::optional<Position> last_confirmed;  // the topic's last confirmed entry
   OptionalInt64 backlog_entries;
   OptionalInt64 pinned_entries;
   OptionalInt64 pinned_bytes;
@@ -154,7 +154,8 @@ struct CursorVerdict {
   // Bytes that the broker would delete if every cursor that is slower than this one were removed. Computed only for
   // topics with a cursor that appears in reports; see is_notable().
   OptionalInt64 freed_without_slower_cursors_bytes;
-  // Bytes that the broker would delete if all of the topic's cursors were removed. Computed for the same topics.
+  // Bytes that the broker would delete if all of the topic's cursors were removed. Computed only for topics with a
+  // cursor that appears in reports.
   OptionalInt64 freed_without_any_cursor_bytes;
   // The backlog's forecast growth, averaged over the next ten days. Set only if the backlog is older than a day and its
   // consumer is not known to run on a schedule.
@@ -185,7 +186,7 @@ inline bool is_notable(const CursorVerdict& verdict) {
   return is_finding(last_known_state(verdict)) || needs_more_history(verdict) || is_unverified(verdict);
 }
 
-// True if a partitioned subscription's total backlog or pinned bytes are too low, because a partition's are unknown.
+// True if the backlog or pinned bytes of some partition are unknown, so that the subscription's totals are too low.
 inline bool has_partial_sums(const CursorVerdict& verdict) {
   return verdict.partitions.count > 1 && verdict.partitions.unsized;
 }
@@ -221,20 +222,21 @@ inline std::int64_t known_pinned_bytes(const CursorVerdict& verdict) {
   return verdict.pinned_bytes.value_or(0) + verdict.min_pinned_bytes.value_or(0);
 }
 
-// True if a silence or a protection lowers the cursor's finding to `info`, so that it raises no alert.
+// True if the cursor's finding raises no alert, because the subscription is silenced or is expected to have no consumer
+// (see Protection). The finding then has the severity `info`.
 inline bool is_muted(const CursorVerdict& verdict) {
   return verdict.silence || descriptor_of(verdict.protection).mutes_finding;
 }
 
-// True if subscription expiration could delete a subscription that is protected or silenced. Brokers never expire
-// replicated subscriptions.
+// True if the subscription must be kept (it is protected or silenced), but Pulsar's subscription expiration could
+// delete it. False for replicated subscriptions, which brokers never expire.
 inline bool must_not_expire(const CursorVerdict& verdict) {
   return verdict.kind == CursorKind::kSubscription && !verdict.replicated &&
          (verdict.expiration_protection != Protection::kNone ||
           (is_muted(verdict) && verdict.protection != Protection::kReplicated));
 }
 
-// Returns the length of the cursor's DisplayedAge, if it is known.
+// Returns the age that reports show beside the cursor's state, or nullopt if it is unknown.
 inline std::optional<Duration> age_of(const CursorVerdict& verdict, TimeMs now) {
   // age.low_ms is 0 for a cursor without backlog, so fall back to the time since its last activity.
   if (verdict.age.low_ms.value_or(0) <= 0 && verdict.age.since_ms)
@@ -256,7 +258,7 @@ inline OffloadedBytes offloaded_of(const CursorVerdict& verdict) {
 
 // A problem reported by a rule or implied by a cursor state.
 struct Finding {
-  // True if `rule` is a cursor state, such as "abandoned".
+  // True if the finding reports a cursor state, such as "abandoned", and not the result of a detection rule.
   bool is_state() const { return state_named(rule).has_value(); }
 
   // Returns the name of the cursor that this finding is about, for looking up its silence, protection and history.

@@ -11,6 +11,7 @@
 
 namespace tidemark::model {
 
+// A kind of inconsistency in a namespace's topic list.
 enum class ListFault : std::uint8_t {
   kNoPartitions,        // none of a partitioned topic's partitions is listed
   kMissingPartition,    // a partition is not listed although other partitions of the topic are
@@ -31,6 +32,7 @@ struct ListCheckResult {
   // Sorted names of the affected topics, with one list per kind of inconsistency (ListFault).
   std::array<std::vector<std::string>, kListFaults.size()> names;
 
+  // Returns the names of the topics that have this inconsistency.
   std::vector<std::string>& of(ListFault fault) { return names.at(static_cast<std::size_t>(fault)); }
   const std::vector<std::string>& of(ListFault fault) const { return names.at(static_cast<std::size_t>(fault)); }
 };

@@ -9,7 +9,7 @@ namespace tidemark::model {
 namespace {
 
 // 64-bit FNV-1a hash.
-std::uint64_t hash_of(std::string_view text) {
+std::uint64_t fnv1a_hash(std::string_view text) {
   std::uint64_t hash = 0xcbf29ce484222325;
   for (const char c : text) hash = (hash ^ static_cast<unsigned char>(c)) * 0x100000001b3;
   return hash;
@@ -26,7 +26,7 @@ std::uint64_t mix_bits(std::uint64_t x) {
 
 bool Shard::owns(std::string_view ns) const {
   if (count <= 1) return true;
-  const auto name = hash_of(ns);
+  const auto name = fnv1a_hash(ns);
   const auto score_of = [&](int shard) {
     return mix_bits(name + 0x9e3779b97f4a7c15 * (static_cast<std::uint64_t>(shard) + 1));
   };

@@ -32,6 +32,7 @@ struct MonitoringScope {
   // True unless sharding or sidecars divide the cluster among several processes.
   bool is_whole_cluster() const { return *this == MonitoringScope{}; }
   bool owns_namespace(std::string_view ns) const { return shard.owns(ns); }
+  // True if this process monitors loaded topics. A sidecar companion leaves them to the per-broker sidecars.
   bool sees_loaded_topics() const { return mode != DeploymentMode::kSidecarCompanion; }
   // True if this process lists the cluster's brokers, namespaces and topics. A sidecar knows only its own broker.
   bool discovers_topology() const { return mode != DeploymentMode::kSidecar; }

@@ -9,8 +9,8 @@
 
 namespace tidemark::model {
 
-// If several reasons apply, the first in this list is reported. The state file stores the numeric values, so add new
-// enumerators at the end.
+// A reason why cleanup must keep a subscription. If several reasons apply, the first in this list is reported. The
+// state file stores the numeric values, so add new enumerators at the end.
 enum class Protection : std::uint8_t {
   kNone,
   kShadow,        // the subscription is on a shadow topic
@@ -27,7 +27,8 @@ using ProtectionSet = std::set<Protection>;  // never contains kNone
 
 struct ProtectionDescriptor {
   std::string_view name;  // used in JSON and CSV
-  // True if such a subscription normally has no consumer. Its finding then has severity `info` and raises no alert.
+  // True if it is normal for a subscription with this protection to have no consumer. Its finding then has the severity
+  // `info` and raises no alert.
   bool mutes_finding;
   std::string_view include;  // the value of `plan --include` that waives the protection; empty if there is none
   std::string_view reason;   // the explanation for the operator, as a lowercase clause

@@ -21,7 +21,7 @@ struct ProtectionMarks {
 
   // Records the topic's shadow topic relations, dead-letter producer and replicated subscriptions.
   void add(const TopicView& topic);
-  // Returns whether the given mark exists. A "-partition-N" suffix of `topic` is ignored.
+  // True if `protection` was recorded for this topic and subscription. A "-partition-N" suffix of `topic` is ignored.
   bool contains(std::string_view topic, Protection protection, std::string_view subscription = {}) const;
 };
 

@@ -12,8 +12,8 @@ SegmentProgress progress_between(std::span<const SegmentCursor> before, std::spa
     if (now.had_consumer && !(known && old->had_consumer)) return SegmentProgress::kClient;
     if (!known) continue;
     if (old->created != 0 && now.created != 0 && old->created != now.created) return SegmentProgress::kClient;
-    // Compare read positions only if `had_consumer` is set. A segment reload also moves the read position, but clears
-    // that flag.
+    // A changed read position indicates a consumer only if `had_consumer` is set. Reloading a segment also moves the
+    // read position, but clears `had_consumer`.
     const bool read =
         now.had_consumer && old->read_ahead != 0 && now.read_ahead != 0 && old->read_ahead != now.read_ahead;
     // Any number of new messages may have been batched into one entry, so expect only one more backlog entry.

@@ -174,6 +174,7 @@ struct TopicPolicies {
   bool operator==(const TopicPolicies&) const = default;
 };
 
+// Whether a broker currently has the topic loaded.
 enum class Loaded { kUnknown, kYes, kNo };
 
 // What the admin API reports about one partition or non-partitioned topic, merged from several responses.
@@ -410,7 +411,7 @@ struct BookieView {
 
   std::string name;
   bool reachable = false;
-  std::string problem;
+  std::string problem;                            // why the bookie's metrics could not be read
   std::optional<int> status;                      // bookie_SERVER_STATUS: 1 writable, 0 read-only, -1 unregistered
   TimeMs status_since_ms = 0;                     // when the bookie first reported its current `status`
   std::map<std::string, double> dir_usage_ratio;  // usage ratio (0 to 1) by ledger directory
@@ -433,8 +434,8 @@ struct BookieView {
   Compaction compaction;
   GarbageCollector collector;
   std::optional<TimeMs> started_ms;  // start of the process, on the bookie's clock
-  // True if the bookie does not respond. Stays false until some bookie has responded, because Tidemark may have no
-  // route to the bookies, as through a port-forward.
+  // True if the bookie does not respond. Never set before at least one bookie has responded, because Tidemark may have
+  // no network route to the bookies, for example when it connects through a port-forward.
   bool down = false;
   bool refuses_connection = false;  // its HTTP port refuses connections
 };

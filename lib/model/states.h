@@ -77,7 +77,7 @@ std::optional<State> state_named(std::string_view name);
 // so is a candidate for deletion.
 constexpr bool is_abandoned_or_unused(State state) { return state == State::kAbandoned || state == State::kUnused; }
 
-// True for the states in which no use within detect.abandoned_after is known.
+// True for the states of a subscription that has no known activity within the period detect.abandoned_after.
 constexpr bool is_abandoned_unused_or_suspect(State state) {
   return is_abandoned_or_unused(state) || state == State::kSuspect;
 }
@@ -101,7 +101,7 @@ struct StateSet {
 // wins, so one connected partition makes the subscription connected.
 enum class Connection : std::uint8_t { kIdle, kUnknown, kConnected };
 
-// Orders states for display: states that are findings first, by severity, then `unknown`, then `ok`.
+// True if `a` is the more serious state. Problem states rank by severity, followed by `unknown` and then `ok`.
 bool is_worse(State a, State b);
 
 // The broker mechanism, if any, that discards a subscription's backlog without a consumer.
