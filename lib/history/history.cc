@@ -13,7 +13,7 @@
 namespace tidemark::history {
 namespace {
 
-DrainPolicies drain_policies_of(const model::Snapshot& snapshot, const model::TopicView& topic) {
+DrainPolicies resolve_drain_policies(const model::Snapshot& snapshot, const model::TopicView& topic) {
   DrainPolicies drains{model::ttl_seconds_of(snapshot, topic).value.value_or(0),
                        model::quota_of(snapshot, topic).limits};
   if (!drains.quota.evicts_by_size && !drains.quota.evicts_by_age) return drains;
@@ -208,7 +208,8 @@ void History::Walk::add_prometheus_results(Observation& seen) const {
     seen.inactivity_from_broker_metrics = *traced;
 }
 
-// Drops a cursor's values from Prometheus once they have been compared with its current position.
+// Discards the cursor metrics that were read back from Prometheus, once they have been compared with the cursor's
+// current position.
 void History::Walk::finish_prometheus_restore(const Observation& seen, CursorHistory& history) {
   const auto& newest = seen.exports.front();
   history.lifetime.restored_from_prometheus = is_finding(newest.state);
@@ -219,7 +220,7 @@ void History::Walk::finish_prometheus_restore(const Observation& seen, CursorHis
     topic->second.cursors.erase(seen.cursor.name);
     if (topic->second.cursors.empty()) topics.erase(topic);
   } else if (!history.verdict.is_known() && is_abandoned_unused_or_suspect(newest.state)) {
-    // Until the position is read, report the state that was exported to Prometheus.
+    // Until the cursor's position is read from Pulsar, use the last state that Tidemark exported to Prometheus.
     history.verdict.state = newest.state;
     history.verdict.severity = model::descriptor_of(newest.state).severity;
     history.verdict.state_since_ms = newest.state_since_ms;
@@ -249,7 +250,7 @@ History::OpenTopic History::Walk::observe(const model::TopicView& topic) {
   add_new_cursors(topic);
   const bool had_gap = follows_gap();
   observe_topic_level(topic);
-  const auto drains = drain_policies_of(snapshot_, topic);
+  const auto drains = resolve_drain_policies(snapshot_, topic);
   for (std::size_t i = 0; i < topic.cursors.size(); ++i) {
     if (cursor_histories_[i] == nullptr) continue;
     auto& history = *cursor_histories_[i];

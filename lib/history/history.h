@@ -67,7 +67,7 @@ class History {
     // Encodes and stores the history that observe() returned, and returns which part changed. The next observe() and
     // the destructor do this automatically.
     PackedTopic::Change store_current();
-    // Discards the history that observe() returned, unless the topic had a history before this poll.
+    // Cancels the last observe() call if it added a new topic to the history. Does nothing for an already known topic.
     void discard_if_new();
 
     // Marks a topic as seen again and unchanged since the poll at `previous_ms`. This is faster than observe(), because
@@ -87,6 +87,7 @@ class History {
    private:
     PackedTopic* find_if_seen_in_previous_poll(std::string_view topic, TimeMs previous_ms);
     void observe_topic_level(const model::TopicView& topic);
+    // Decodes the topic's history into `unpacked_topic_`. A new topic starts with an empty history.
     void open(const model::TopicView& topic);
     PackedTopic* seek(std::string_view topic);
     // Fills `cursor_histories_` with the history of each of the topic's cursors.
@@ -129,7 +130,7 @@ class History {
     std::size_t topics = 0;
     // Number of cursors left without history, including those whose whole topic did not fit in memory.
     std::size_t cursors = 0;
-    std::size_t series = 0;
+    std::size_t series = 0;   // time series samples that were rejected
     std::size_t evicted = 0;  // number of deleted cursors and topics whose history was dropped early
   };
   Overflow release_overflow();
@@ -150,6 +151,7 @@ class History {
 
   // These give access to the encoded topic histories, to save and load the state file.
   void for_each_packed(const std::function<void(PackedTopic&)>& visit);
+  // Inserts a topic's encoded history, replacing any history of the same topic.
   void put_packed(PackedTopic topic);
   // Inserts topics that are not yet in the history. Faster than calling put_packed() for each.
   void add_packed(std::vector<PackedTopic> topics);
@@ -160,11 +162,13 @@ class History {
   std::size_t bytes() const { return bytes_; }  // approximate memory use, excluding time series
 
  private:
+  // Returns the topic's encoded history, or nullptr if there is none.
   const PackedTopic* packed(std::string_view topic) const;
   PackedTopic::Change repack(PackedTopic& packed, Topic& topic);
   // Adds the topic's cursor count and memory use to the totals if `sign` is 1, or subtracts them if it is -1.
   void adjust_totals(const PackedTopic& topic, int sign);
   std::size_t available_bytes() const { return options_.max_bytes > bytes_ ? options_.max_bytes - bytes_ : 0; }
+  // Adds `by` to the stored timestamps after a jump of the local clock.
   void shift(Duration by);
   void erase_consumers();
   // Erases the cursors that do not fit in memory, and the deleted cursors that are too old or too many to keep.

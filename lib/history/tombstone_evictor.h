@@ -18,11 +18,13 @@ namespace tidemark::history {
 // Maximum time for which a cursor that had a finding is still reported after its deletion.
 inline constexpr Duration kReportRemovedFor{24LL * 3600000};
 
+// Decides which deleted cursors and topics (tombstones) are dropped from the history when there are too many.
 class TombstoneEvictor {
  public:
   // Sort key for evicting the history of deleted cursors and topics: lowest priority first, then oldest first.
   struct Rank {
-    // kFinding is for a cursor that had a finding and whose deletion is still being reported.
+    // Deleted cursors with the priority kFinding are evicted last. They had a finding, and reports still show their
+    // deletion.
     enum class Priority : std::uint8_t { kNone, kFinding };
     Priority priority = Priority::kNone;
     TimeMs removed_ms = 0;

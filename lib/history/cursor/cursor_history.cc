@@ -46,8 +46,8 @@ void CursorHistory::observe(const Observation& seen, const HistoryOptions& optio
   for (const auto& source : all_sources()) evidence.add(source.facts({seen, changes, *this}), source.id, seen.now);
 }
 
-// Treats the time since the last position read as inactive, if no poll has seen a consumer in it. This assumption is
-// added only to a copy of the evidence, because the next position read may show that the cursor has moved.
+// Assumes that the cursor has stayed inactive since its position was last read, unless a poll has seen a consumer since
+// then. The assumption is not stored, because the next read may show that the cursor has moved.
 SourcedInactivity CursorHistory::inactivity(const BacklogStart& backlog_start) const {
   if (!lifetime.seen_ms) return {};
   const auto now = *lifetime.seen_ms;

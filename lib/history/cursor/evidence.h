@@ -39,14 +39,14 @@ struct Quiet {
 struct Facts {
   boost::container::small_vector<Use, 2> uses = {};
   boost::container::small_vector<Quiet, 3> quiet = {};
-  // The time of an event that may or may not have been a client's use. It does not shorten the inactivity, but keeps
-  // the cursor out of the state `suspect`.
+  // The time of an event that a client may have caused. Such an event does not reset the cursor's inactivity, but
+  // prevents the cursor from being reported as `suspect`.
   OptionalTime possible_use_ms = {};
   // When a response last contradicted the broker's activity timestamps. Timestamps up to then are not trusted.
   OptionalTime timestamps_doubted_ms = {};
 };
 
-// The number under which the state file stores a source of evidence; see source.h.
+// Identifies a source of evidence, such as the broker's timestamps; see source.h. The state file stores these IDs.
 using SourceId = std::uint8_t;
 
 // An Inactivity, plus the IDs of the sources of evidence that supplied its `used_ms` and `since_ms`.
@@ -65,7 +65,7 @@ class ActivityEvidence {
  public:
   static constexpr std::size_t kMaxPeriods = 3;
 
-  // Merges `facts`. A time after `now` counts as `now`.
+  // Records the uses and inactive periods that `source` reports. Times in the future are clamped to `now`.
   void add(const Facts& facts, SourceId source, TimeMs now);
 
   // Returns since when the cursor has been inactive without interruption, both as an estimate and as a proven time.
@@ -121,7 +121,8 @@ class ActivityEvidence {
 
   // Inserts `added` into `periods`, joining it with the periods that it overlaps. Drops the oldest if the list is full.
   void merge(Period added, Periods& periods) const;
-  // Returns the start of the inactivity that lasts until `now` with at least this certainty. Empty if there is none.
+  // Returns since when the cursor has been continuously inactive, using only evidence of at least the given certainty.
+  // Empty if no inactive period reaches `now`.
   SourcedTime inactive_since(Certainty certainty, TimeMs now) const;
 
   SourcedTime used_from_;   // lower bound on the time of the last known use
@@ -132,8 +133,8 @@ class ActivityEvidence {
   OptionalTime timestamps_doubted_ms_;
 };
 
-// Two times that are this close can describe the same event, because the offset of a broker's clock is known only to
-// about a second.
+// Tolerance for comparing broker times with local times. The offset of a broker's clock is known only to about a
+// second.
 inline constexpr Duration kClockError{2000};
 // The largest uncorrected difference to expect between a broker's clock and the local clock. Larger differences are
 // measured and corrected.

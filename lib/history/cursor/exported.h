@@ -31,8 +31,8 @@ struct ExportedCursorValues {
 struct ExportedTopic {
   TimeMs queried_ms = 0;
   std::map<std::string, std::vector<ExportedCursorValues>, std::less<>> cursors;
-  // When this instance began to monitor the topic: the first poll after the Prometheus query that knew whether the
-  // topic is loaded.
+  // When this Tidemark instance began to monitor the topic. It is set after the Prometheus query, as soon as a poll
+  // finds out whether the topic is loaded.
   OptionalTime taken_over_ms = {};
 
   bool operator==(const ExportedTopic&) const = default;

@@ -32,7 +32,8 @@ bool is_advanced_only_by_ttl(const Observation& seen) {
   const bool was_delivered =
       model::entries_between(seen.topic.ledgers, model::with_bounded_entry(*cursor.mark_delete), true, read) > 1;
   if (was_delivered || cursor.acked_ranges > 0) return false;
-  // If the oldest backlog message was published after the expiry, a later reset may have moved the cursor.
+  // TTL expiry cannot move a cursor to a message that was published after the expiry. If the cursor is at such a
+  // message, a client may have reset it.
   if (last_advance_was_expiry(cursor)) return is_at_or_before(backlog_ms, cursor.mark_delete_advanced_ms);
   // Expiry leaves the cursor at a message that is almost as old as the TTL. If the oldest backlog message was much
   // younger when the cursor advanced, a client acknowledged instead.

@@ -76,8 +76,8 @@ OptionalTime last_acknowledgment_ms(const model::CursorView& cursor);
 // Returns the close time of the last listed ledger before the one that contains `position`. The entry at `position`
 // was written after that time.
 OptionalTime previous_ledger_close(const model::Ledgers& ledgers, const model::Position& position);
-// Returns a time after which the entry at `position` was written. Empty if unknown, or if `position` is before the
-// first entry of a ledger.
+// Returns a lower bound on the time at which the entry at `position` was written. Empty if unknown, or if `position` is
+// before the first entry of a ledger.
 OptionalTime written_after(const model::Ledgers& ledgers, const model::Position& position);
 
 // Counts the individually acknowledged entries after the mark-delete position. Each range beyond model::kMaxAckRanges

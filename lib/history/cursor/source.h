@@ -18,20 +18,22 @@ struct CursorChanges {
   bool has_new_creation_date = false;
 };
 
-// The input of a Source. It holds references, and must not outlive the poll.
+// The data from which a source of evidence infers a cursor's activity. It holds references, and must not outlive the
+// poll.
 struct SourceInput {
   const Observation& seen;  // this poll's data about the cursor
   const CursorChanges& changes;
   const CursorHistory& history;  // already updated by this poll, and by the sources that ran before this one
 };
 
+// A source of evidence: one way to tell when a cursor was used, such as from the broker's timestamps.
 struct Source {
   SourceId id;                         // unique; sources run in ascending order
   std::string_view name;               // shown to operators as the source of an age
   Facts (*facts)(const SourceInput&);  // derives when the cursor was and was not used
 };
 
-// IDs and names of the sources of evidence that are needed outside their own files.
+// The IDs and names of those evidence sources (see sources/) that other code refers to.
 inline constexpr SourceId kPollsSourceId = 0;
 inline constexpr std::string_view kObserved = "observed";
 inline constexpr SourceId kStoredMetadataId = 10;
@@ -41,15 +43,15 @@ std::span<const Source> all_sources();
 // Returns an empty name if no source has this ID. Thread-safe.
 std::string_view source_name(SourceId id);
 
-// Returns the Use to record when a source of evidence says that a client used the cursor at or after `earliest`, give
-// or take `tolerance`. If `history` had the cursor as inactive at that time, it has missed activity. The Use then lasts
-// until `latest`, so that the inactivity starts again from there.
+// Builds the Use for client activity that happened at or after `earliest`. If `history` had the cursor as inactive for
+// more than `tolerance` before that time, Tidemark missed the activity and cannot know when it ended. In that case the
+// Use ends at `latest`, which restarts the cursor's inactivity from `latest`.
 Use reported_use(const CursorHistory& history, OptionalTime earliest, OptionalTime latest,
                  Duration tolerance = kClockError);
 
-// Converts a broker's activity timestamp to Facts. A time before Tidemark first read the position counts as a use. A
-// later time counts only as a possible use, because from then on polls detect uses without relying on the broker's
-// clock.
+// Converts `used_ms`, a broker's timestamp of client activity, to Facts. The timestamp proves a use only if it precedes
+// Tidemark's first read of the cursor's position. A later timestamp counts only as a possible use, because polling
+// detects later uses without relying on the broker's clock.
 Facts use_before_polls(const CursorHistory& history, OptionalTime used_ms);
 
 // Returns a time after which a client may have reset the cursor, judging by a write to the cursor ledger. A reset

@@ -38,8 +38,9 @@ inline std::int64_t zigzag_decode(std::uint64_t value) {
 constexpr std::uint64_t kPollTimeCode = 1;
 // Returns the value that the poll time would have if it were encoded as its difference from `last`.
 inline std::uint64_t poll_code(TimeMs poll_ms, TimeMs last) { return zigzag_encode(wrapping_add(poll_ms, -1, last)); }
-// Exchanges the values kPollTimeCode and `poll_time_code`, and returns any other `code` unchanged. This gives
-// kPollTimeCode to the poll time without colliding with another timestamp. Applying the function twice restores `code`.
+// Makes the poll time encode as the one-byte value kPollTimeCode instead of its normal encoding, `poll_time_code`. The
+// two values are swapped, so that no two timestamps share an encoding. Other values are returned unchanged. Decoding
+// uses the same function.
 inline std::uint64_t swap_poll_code(std::uint64_t code, std::uint64_t poll_time_code) {
   if (code == kPollTimeCode) return poll_time_code;
   return code == poll_time_code ? kPollTimeCode : code;
@@ -101,6 +102,7 @@ class Packer {
   void near(std::int64_t value, std::int64_t other) {
     if (presence(value != other)) signed_number(wrapping_add(value, -1, other));
   }
+  // Writes an optional value as its difference from `other`.
   void near(const std::optional<std::int64_t>& value, std::int64_t other) {
     if (presence(value.has_value())) next_delta(*value, other);
   }
@@ -195,6 +197,7 @@ class Unpacker {
     return !failed_;
   }
   char byte() { return next_byte_ != end_ ? *next_byte_++ : '\0'; }
+  // Reads a length-prefixed string.
   std::string_view text();
   // Consumes and returns the remaining bytes.
   std::string_view rest();
@@ -219,6 +222,7 @@ class Unpacker {
   void near(std::int64_t& value, std::int64_t other) {
     value = presence() ? wrapping_add(other, 1, signed_number()) : other;
   }
+  // Reads an optional value that was stored as its difference from `other`.
   void near(std::optional<std::int64_t>& value, std::int64_t other) {
     if (presence()) next_delta(value.emplace(), other);
   }
@@ -242,6 +246,7 @@ class Unpacker {
   void reset_time_base() {
     if (presence()) last_time_ = kTimeBase;
   }
+  // Reads an optional nested object using its fields() function.
   template <class Part>
   void part(std::optional<Part>& value) {
     if (!presence()) return;
@@ -283,6 +288,7 @@ class Unpacker {
   bool presence(bool = false) { return ((present_fields_ >> next_field_bit_++) & 1U) != 0; }
 
  private:
+  // Marks the input as malformed; see failed().
   void fail();
   std::uint64_t varint() {
     if (next_byte_ != end_ && static_cast<unsigned char>(*next_byte_) < 0x80)

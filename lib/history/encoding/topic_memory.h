@@ -18,6 +18,7 @@
 
 namespace tidemark::history {
 
+// The decoded history of one topic and its cursors.
 struct Topic {
   // The history of each cursor, sorted by name. A deleted cursor sorts after a live cursor with the same name.
   std::vector<std::pair<std::string, CursorHistory>> cursors;
@@ -41,13 +42,14 @@ class PackedTopic {
 
   std::string_view packed() const { return {buffer_.get() + sizeof(Head) + head().name, head().packed}; }
 
-  // How the topic compares with its copy in the state file.
+  // Whether the state file has an up-to-date copy of this topic's history.
   enum class Saved : std::uint8_t {
     kDirty,   // The topic's history has changed and must be written to the state file.
     kSeen,    // The state file has the same history and records the topic as present in the latest poll.
     kMissed,  // The state file has the same history and records the topic as missing from the latest poll.
   };
   Saved saved() const { return head().saved; }
+  // Sets the value that saved() returns.
   void mark(Saved saved);
   // Marks the topic as present and unchanged in the poll at `now`.
   void mark_seen_unchanged(TimeMs now);

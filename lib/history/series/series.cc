@@ -58,14 +58,16 @@ void Series::accumulate_last_value(TimeMs from, TimeMs to) {
     const auto length = until - from;
     slot_covered_ms_ += length;
     const auto share = static_cast<double>(length) / static_cast<double>(slot_covered_ms_);
-    mean_ += (static_cast<double>(last_sample_.value) - mean_) * share;
+    slot_mean_ += (static_cast<double>(last_sample_.value) - slot_mean_) * share;
     const auto before_end = static_cast<double>(slot_end_ - from) - static_cast<double>(length) / 2;
     mean_ms_before_slot_end_ += (before_end - mean_ms_before_slot_end_) * share;
     from = until;
   }
 }
 
-Point Series::current_slot_point() const { return {slot_end_ - rounded(mean_ms_before_slot_end_), rounded(mean_)}; }
+Point Series::current_slot_point() const {
+  return {slot_end_ - rounded(mean_ms_before_slot_end_), rounded(slot_mean_)};
+}
 
 void Series::finish_slot() {
   if (slot_covered_ms_ == 0) return;
@@ -77,7 +79,7 @@ void Series::finish_slot() {
     runs_.push_back({at, at, value});
   }
   slot_covered_ms_ = 0;
-  mean_ = mean_ms_before_slot_end_ = 0;
+  slot_mean_ = mean_ms_before_slot_end_ = 0;
 }
 
 void Series::drop_before(TimeMs before) {
@@ -131,7 +133,7 @@ void Series::fields(Archive& archive) {
   });
   archive.near(slot_end_, last_sample_.at);
   archive.number(slot_covered_ms_);
-  serialize_double(archive, mean_);
+  serialize_double(archive, slot_mean_);
   serialize_double(archive, mean_ms_before_slot_end_);
 }
 
@@ -151,7 +153,7 @@ bool Series::unpack(std::string_view bytes) {
   };  // the range check also rejects NaN
   const auto in_order = [&](const Run& run) { return near(run.first) && near(run.last) && run.first <= run.last; };
   const bool valid = !unpacker.failed() && unpacker.at_end() && near(last_sample_.at) && near(slot_end_) &&
-                     near(slot_ms_) && near(slot_covered_ms_) && in_range(mean_) &&
+                     near(slot_ms_) && near(slot_covered_ms_) && in_range(slot_mean_) &&
                      in_range(mean_ms_before_slot_end_) && mean_ms_before_slot_end_ >= 0 &&
                      (slot_ms_ > 0 || runs_.empty()) && std::all_of(runs_.begin(), runs_.end(), in_order);
   if (!valid) *this = {};

@@ -59,7 +59,7 @@ class Series {
   // Serialization for the state file. On corrupt input, unpack() returns false and leaves the series empty.
   void pack(std::string& out) const;
   bool unpack(std::string_view bytes);
-  // Used by pack() and unpack(); see history/encoding/packing.h.
+  // Lists the members that pack() and unpack() serialize; see history/encoding/packing.h.
   template <class Archive>
   void fields(Archive& archive);
 
@@ -86,7 +86,7 @@ class Series {
   // Running values for the mean of the current downsampling interval.
   TimeMs slot_end_ = 0;
   std::int64_t slot_covered_ms_ = 0;
-  double mean_ = 0;
+  double slot_mean_ = 0;
   // Mean time of the data in the current downsampling interval, in milliseconds before the end of that interval.
   double mean_ms_before_slot_end_ = 0;
 };

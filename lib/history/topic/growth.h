@@ -9,6 +9,7 @@
 
 namespace tidemark::history {
 
+// Detects whether a topic's storage grows by more than the bytes published to it.
 class Growth {
  public:
   // Updates from the topic's stats if they are new. Samples more than `max_gap` apart are compared only if the topic is
@@ -59,6 +60,7 @@ class Growth {
     bool operator==(const Sample&) const = default;
   };
 
+  // Bytes of storage growth, and bytes published, since the `baseline_` sample.
   std::int64_t grown() const;
   std::int64_t published() const;
   bool has_excess_growth() const;

@@ -98,6 +98,7 @@ class TopicHistory {
   void observe_producers(const model::TopicView& topic);
   void observe_ledgers(const model::TopicView& topic);
   void observe_last_ledger(const model::Ledger& last);
+  // Tracks since when no durable cursor has needed the topic's oldest ledger.
   void observe_first_ledger(const model::TopicView& topic);
 
   TimeMs producers_read_ms_ = 0;

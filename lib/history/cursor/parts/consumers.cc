@@ -45,8 +45,8 @@ void ConsumerHistory::remember(model::ConsumerIdentity consumer, TimeMs seen_ms)
   const bool is_same = consumer.name == known.name && consumer.address == known.address;
   if (is_same && consumer.role.empty()) consumer.role = known.role;
   encoded_last_consumer_ = model::encode_consumer(consumer);
-  // If no consumer is connected now, `connected_ms` may not say when this one was seen, so store `seen_ms`. This
-  // happens because brokers cache their stats, which can then name a consumer that has already left.
+  // Cached broker stats can name a consumer that has already disconnected. `connected_ms` may not apply to such a
+  // consumer, so store its last-seen time separately.
   last_seen_ms_ = is_connected() ? OptionalTime{} : seen_ms;
 }
 

@@ -54,7 +54,7 @@ struct ConsumerHistory {
   OptionalTime flow_ms_;  // lastConsumedFlowTimestamp as of `stats_read_ms_`
 };
 
-// The most recent pauses between the uses of a cursor.
+// The lengths of a cursor's most recent idle periods, such as the time between two runs of a nightly job.
 class Pauses {
  public:
   // Records a use that lasted from `from` to `until`. The time since the previous use is stored as a pause if it

@@ -21,7 +21,8 @@ Use CursorLedgerHistory::observe(const Observation& seen, const PositionChange& 
   const bool persists_nothing = !is_open_ && last_entry_ == before.last_entry_;
   if (before.last_persisted_position_) {
     if (persists_nothing) last_persisted_position_ = before.last_persisted_position_;
-    // A write to the cursor ledger now only saves the earlier unsaved advances, so it does not indicate a reset.
+    // The broker has not yet persisted earlier advances of the cursor. They explain any write to the cursor ledger, so
+    // do not report a cursor reset.
     return {};
   }
   if (persists_nothing && change.entries > 0) last_persisted_position_ = change.previous;

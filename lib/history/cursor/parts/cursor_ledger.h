@@ -39,7 +39,8 @@ class CursorLedgerHistory {
   std::uint64_t epoch_ = 0;  // the topic's reload count at `read_ms_`
   model::Position last_entry_{-1, -1};
   bool is_open_ = false;  // in the state Open, the broker persists every advance
-  // True if the cursor was Open at the previous read. Missing writes may then be due to a ledger rollover in progress.
+  // True if the cursor's state was "Open" at the previous read. If it is not "Open" now, the broker may only be in the
+  // middle of a cursor ledger rollover.
   bool may_be_rolling_over_ = false;
   std::optional<model::Position> last_persisted_position_;
 };

@@ -33,7 +33,7 @@ struct DispatchHistory {
  private:
   // The values that are compared between polls. If none has changed, nothing was dispatched.
   struct Progress {
-    std::uint64_t epoch = 0;
+    std::uint64_t epoch = 0;  // the topic's reload count
     std::optional<model::Position> read_position;
     std::optional<std::int64_t> messages_out;
 

@@ -10,6 +10,7 @@
 
 namespace tidemark::history {
 
+// When a cursor was created, last seen and found deleted.
 struct Lifetime {
   // The cursor's creation time in the metadata store. It tells apart successive subscriptions with the same name.
   std::optional<std::int64_t> identity;

@@ -93,8 +93,8 @@ void PositionHistory::record_advance(const Observation& seen, const KnownClientA
   } else {
     return set_use_interval(seen.cursor, change);
   }
-  // The broker advanced the cursor, but a consumer may also have acknowledged messages. After a topic reload, no
-  // timestamp would show that consumer.
+  // TTL expiry or quota eviction advanced the cursor. If the topic was reloaded, a consumer may also have been active
+  // unnoticed, because a reload erases the activity timestamps.
   if (!expired_counter_continues(seen)) change.may_hide_use = true;
 }
 

@@ -49,8 +49,8 @@ struct PositionHistory {
 
   PositionChange observe(const Observation& seen, const KnownClientActivity& clients);
   bool was_seen_to_move() const { return unchanged_since_ms != first_read_ms; }
-  // True if the cursor has not moved since Tidemark first read its position. Tidemark has then not observed whether a
-  // client or the broker moved it there.
+  // True if the cursor has not moved since Tidemark first read its position. Polling then cannot tell whether a client
+  // or the broker caused the cursor's last move.
   bool unmoved_since_first_read(const model::CursorView& cursor) const;
 
   bool operator==(const PositionHistory&) const = default;
@@ -91,6 +91,7 @@ struct PositionHistory {
   bool expired_counter_continues(const Observation& seen) const;
   std::int64_t newly_expired_messages(const Observation& seen) const;
   bool topic_stayed_loaded(const Observation& seen) const { return seen.topic.epoch == epoch_ && !seen.is_unloaded(); }
+  // Records that the cursor's position was read at time `at`.
   void record_read(TimeMs at, bool has_moved);
 
   // The following members describe the cursor at `read_ms`.

@@ -41,27 +41,29 @@ struct ExpiredCounter {
 struct RuleMemory {
   struct TtlOverdue {
     ExpiredCounter expired;
-    OptionalTime unchanged_since_ms;
-    // The last poll that found that no message had expired for a whole expiry check interval. Cleared when a message
-    // expires, but not by a topic reload.
+    OptionalTime unchanged_since_ms;  // since when the `expired` counter has not changed
+    // When a poll last found the `expired` counter unchanged for a whole message expiry check interval. Cleared when a
+    // message expires, but not by a topic reload.
     OptionalTime nothing_expired_ms;
 
     bool operator==(const TtlOverdue&) const = default;
   } ttl_overdue;
 
+  // State of the rule that detects delayed messages that expire before they are delivered.
   struct DelayedOutlivesTtl {
     ExpiredCounter expired;
     // Message counts from the previous topic stats. `sent` is empty if the counts were unreliable.
     std::int64_t delayed = 0;
-    std::int64_t due = 0;
+    std::int64_t due = 0;  // the backlog without the delayed messages
     std::optional<std::int64_t> sent;
-    // Delayed messages that expired before delivery, and when that was last seen.
+    // The number of delayed messages that expired before delivery, and when such a loss was last detected.
     std::int64_t lost = 0;
     OptionalTime lost_ms;
 
     bool operator==(const DelayedOutlivesTtl&) const = default;
   } delayed_outlives_ttl;
 
+  // State of the rule that detects subscriptions that Pulsar's subscription expiration fails to delete.
   struct ExpirationIneffective {
     std::uint64_t active_epoch = 0;  // the topic's reload count at the cursor's last use, or else at the first poll
     OptionalTime active_ms;

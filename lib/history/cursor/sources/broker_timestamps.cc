@@ -28,8 +28,8 @@ OptionalTime last_traffic_ms(const Observation& seen, OptionalTime acknowledged_
   // Without timestamps, no consumer has been active since the cursor was opened. An admin may still have reset the
   // cursor, which adds an entry to the cursor ledger.
   const bool was_written = cursor.cursor_state != "NoLedger" && cursor.cursor_ledger_last_entry > 1;
-  // If the stats are newer than internalStats, a topic reload in between may have erased the timestamps. The opening
-  // time from internalStats would then be outdated.
+  // If the topic stats are newer than internalStats, the topic may have been reloaded between the two responses. The
+  // missing activity timestamps would then prove nothing, because a reload erases them.
   const bool may_be_reloaded = cursor.stats_at_ms > cursor.position_at_ms;
   if (was_written || may_be_reloaded || !cursor.mark_delete) return {};
   const auto loaded_ms = not_before(seen.topic.epoch_started_ms, cursor.created_ms);
@@ -66,9 +66,9 @@ bool counters_suggest_use(const model::CursorView& cursor, OptionalTime traffic_
   // further entry suggests a reset.
   const bool was_reopened = is_after(cursor.ledger_switched_ms, cursor.created_ms + kMaxWriteDelay);
   if (!has_acknowledged && cursor.cursor_ledger_last_entry > (was_reopened ? 0 : 1)) return true;
-  // A later rollover of the cursor ledger counts as a possible reset, because it hides the entry that a reset writes.
-  // The exception is a periodic rollover on a subscription that has had a consumer: jobs that save their progress with
-  // resets do not connect a consumer.
+  // A rollover of the cursor ledger erases the trace of a cursor reset, so assume that a reset may have happened.
+  // Ignore a periodic rollover if the subscription has had a consumer, because clients that save their progress by
+  // resetting the cursor never connect a consumer.
   if (cursor.flow_ms && may_be_idle_rollover(cursor)) return false;
   return is_after(later_of(cursor.ledger_switched_ms, cursor.modified_ms), traffic_ms + kMaxWriteDelay);
 }
@@ -83,7 +83,8 @@ OptionalTime first_undelivered_message_ms(const Observation& seen, OptionalTime 
   return unread != nullptr ? not_before(unread->closed_ms, backlog_ms) : std::nullopt;
 }
 
-// Returns the certain and possible uses that the broker's timestamps and the cursor ledger show.
+// Returns the times at which a client used, or may have used, the cursor, according to the broker's timestamps and the
+// cursor ledger.
 Facts signs_of_use(const SourceInput& in) {
   const auto& cursor = in.seen.cursor;
   const auto& position = in.history.position;
@@ -100,6 +101,7 @@ Facts signs_of_use(const SourceInput& in) {
   return facts;
 }
 
+// Returns when clients did and did not use the cursor, according to this file's source of evidence.
 Facts facts(const SourceInput& in) {
   const auto& seen = in.seen;
   const auto& cursor = seen.cursor;

@@ -20,18 +20,20 @@ double share_of_lifetime(const Observation& seen) {
   return static_cast<double>(seen.now - *cursor_ms) / static_cast<double>(seen.now - *topic_ms);
 }
 
-// True if too many published messages were neither delivered nor expired. A job may have skipped them with cursor
-// resets.
+// True if more than 10% of the undelivered messages are unaccounted for. A client may have skipped them by resetting
+// the cursor.
 bool resets_may_have_skipped_messages(const Observation& seen, double missed_entries) {
   constexpr double kMinCountedShare = 0.9;  // the expired counter can be too low
   const auto& topic = seen.topic;
-  // Exclude the messages from before the subscription was created, but only if it has had an ordinary consumer.
+  // If a consumer has ever requested messages, count only the messages published during the subscription's lifetime.
+  // Otherwise count all messages, which errs towards suspecting a reset.
   const auto published =
       static_cast<double>(topic.messages_in.value_or(0)) * (seen.cursor.flow_ms ? share_of_lifetime(seen) : 1);
   const auto undelivered = published - static_cast<double>(seen.cursor.messages_out.value_or(0));
   return missed_entries < kMinCountedShare * undelivered * topic.entries_per_message.value_or(1);
 }
 
+// Returns when clients did and did not use the cursor, according to this file's source of evidence.
 Facts facts(const SourceInput& in) {
   const auto& seen = in.seen;
   const auto& cursor = seen.cursor;
@@ -49,9 +51,9 @@ Facts facts(const SourceInput& in) {
   const auto read_ms = cursor.position_at_ms;
   const auto since_request_ms = static_cast<double>(read_ms - *request_ms);
   const auto by_ratio_ms = since_request_ms * missed / (received + missed);
-  // The publish rate may have varied, so apply two limits based on the rate at which the current backlog grew. The
-  // consumer stayed long enough for the `received` messages to be published. It has been absent for at most twice the
-  // time needed to publish the `missed` messages.
+  // The publish rate may have varied, so limit the estimate by using the growth rate of the current backlog. First,
+  // assume that the consumer stayed for as long as it takes to publish `received` messages. Second, cap its absence at
+  // twice the time that it takes to publish `missed` messages.
   const auto ms_per_entry = static_cast<double>(read_ms - *backlog_start(seen.topic, cursor).latest) / backlog;
   const auto absent_ms = std::min({by_ratio_ms, since_request_ms - received * ms_per_entry, 2 * missed * ms_per_entry});
   if (absent_ms <= 0) return {};

@@ -38,6 +38,7 @@ OptionalTime monitored_until(const ExportedCursorValues& exported, const SourceI
   return is_at_or_before(taken_over_ms, until) ? compared_ms : not_after(compared_ms, exported.at);
 }
 
+// Returns when clients did and did not use the cursor, according to this file's source of evidence.
 Facts facts(const SourceInput& in) {
   const auto exports = in.seen.exports;
   if (exports.empty()) return {};

@@ -6,6 +6,7 @@
 namespace tidemark::history::sources::legacy_segments {
 namespace {
 
+// Returns when clients did and did not use the cursor, according to this file's source of evidence.
 Facts facts(const SourceInput& in) {
   const auto& [used_ms, since_ms, confirmed_ms] = in.seen.inactivity_on_legacy_segments;
   if (!since_ms || in.history.evidence.has_use_after(since_ms)) return {};

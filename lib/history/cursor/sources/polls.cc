@@ -6,20 +6,21 @@
 namespace tidemark::history::sources::polls {
 namespace {
 
-// True if the cursor had a backlog of messages that were due. Even a briefly connected consumer would then probably
-// have moved the cursor. The state `abandoned` implies a backlog, even if its size is unknown.
+// True if the cursor had a backlog of deliverable (not delayed) messages. With such a backlog, even a briefly connected
+// consumer would probably have moved the cursor. The state `abandoned` implies a backlog, even if its size is unknown.
 bool had_backlog(const CursorHistory& history) {
   const auto state = history.verdict.state;
   return state == model::State::kAbandoned || (history.pinned.bytes.value_or(0) > 0 && state != model::State::kDelayed);
 }
 
+// Returns when clients did and did not use the cursor, according to this file's source of evidence.
 Facts facts(const SourceInput& in) {
   const auto& use = in.changes.use;
   const auto& position = in.changes.position;
   const auto& check = in.changes.check;
   const auto& coverage = in.history.coverage;
-  // If the polls before and after a use are far apart, report only the earliest possible time. Another source of
-  // evidence may know when the use ended.
+  // If a client used the cursor during a long gap between polls, record only the earliest possible time of that use.
+  // Other evidence, such as the broker's timestamps, may show when the use ended.
   const bool is_use_time_imprecise = is_after(use.latest, use.earliest + kMaxMonitoringGap);
   Facts facts{.uses = {is_use_time_imprecise ? Use{use.earliest} : use}, .possible_use_ms = use.latest};
   if (!check.at) return facts;
