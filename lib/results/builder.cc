@@ -19,7 +19,7 @@ constexpr std::size_t kBytesPerVerdict = sizeof(model::CursorVerdict) + 250;
 constexpr std::size_t kBytesPerLedger = sizeof(model::Ledger) + sizeof(model::LedgerSums);
 constexpr std::size_t kBytesPerFinding = sizeof(model::Finding) + 1300;
 
-std::size_t memory_of(const model::TopicView& topic) {
+std::size_t estimate_view_memory_bytes(const model::TopicView& topic) {
   auto bytes = sizeof(Topic) + sizeof topic + 4 * topic.name.size() + topic.ledgers.list().size() * kBytesPerLedger;
   for (const auto& cursor : topic.cursors) {
     bytes += sizeof cursor + sizeof(BacklogProjection) + kBytesPerVerdict + 4 * cursor.name.size() +
@@ -132,7 +132,7 @@ void Builder::keep_details(Topic topic, std::vector<model::Finding> findings) {
   assert(topic.view && topic.name == rows_->back().name());
   DetailedTopic details;
   details.row = rows_->size() - 1;
-  details.memory_bytes = memory_of(*topic.view) + findings.size() * kBytesPerFinding;
+  details.memory_bytes = estimate_view_memory_bytes(*topic.view) + findings.size() * kBytesPerFinding;
   details.critical = std::ranges::count(findings, model::Severity::kCritical, &model::Finding::severity) > 0;
   details.topic = std::make_shared<const Topic>(std::move(topic));
   details.findings = std::move(findings);
@@ -191,7 +191,7 @@ void Builder::add_partitioned_topic(std::span<const std::size_t> partitions, Tot
   of_topic.subscriptions = alike ? totals.subscriptions : SubscriptionCounts{};
   if (!alike) {
     out_.subscriptions_by_topic({.topic = std::string(topic)}, [&](std::span<const Subscription> subscriptions) {
-      // A non-partitioned topic can have the same name. It is added separately.
+      // Skip a non-partitioned topic that has the same name as this partitioned topic. It is counted separately.
       if (subscriptions.front().topic == topic) return;
       for (const auto& subscription : subscriptions) of_topic.subscriptions.add(subscription);
       if (std::ranges::none_of(subscriptions, differs_by_partition)) return;

@@ -18,15 +18,16 @@ struct ReuseHints {
   bool steady = false;  // the cursors need no new evaluation if only the topic's size and message rates change
 };
 
-// Stores the topics of one poll in an Evaluation, and adds them up. Topics must be added in name order. Not
-// thread-safe.
+// Builds an Evaluation from the per-topic results of one poll, and computes the namespace and cluster totals. Topics
+// must be added in name order. Not thread-safe.
 class Builder {
  public:
   // `previous` is the result of the previous poll, or null. `previous` and `out` must outlive the builder, and
   // `out.at_ms` must be set. `max_detail_bytes` limits the memory used by keep_details().
   Builder(Evaluation& out, const Evaluation* previous, std::size_t topics, std::size_t max_detail_bytes);
 
-  // Makes `name` the current topic. Returns its hints from the previous poll, or nullptr if it is new.
+  // Begins adding the topic `name`. Returns the ReuseHints that the previous poll stored for it, or nullptr if the
+  // topic is new.
   const ReuseHints* start(std::string_view name);
   // Adds the current topic by copying its result from the previous poll. If `traffic` is not null, it replaces the
   // copied size and message rates.
@@ -34,7 +35,7 @@ class Builder {
   // Adds the current topic, and completes `topic.totals` from its cursors. Returns true if only its traffic differs
   // from the previous poll.
   bool add(Topic& topic);
-  // Stores the hints of the topic that was added last.
+  // Records whether the next poll may reuse the result of the most recently added topic.
   void set_hints(ReuseHints hints);
   // Keeps the view, verdict details and findings of the topic that was added last. If memory runs out, topics with a
   // critical finding are kept first, followed by those with the most reclaimable bytes. The others are counted in
@@ -58,7 +59,7 @@ class Builder {
   };
 
   static bool ranks_higher(const DetailedTopic& a, const DetailedTopic& b);
-  // Counts a topic whose findings do not fit in memory in Evaluation::omitted.
+  // Updates Evaluation::omitted for a topic whose findings are dropped because of the memory limit.
   void count_as_omitted(const DetailedTopic& details);
   void store_detailed_topic(std::size_t row, TopicPtr topic, std::vector<model::Finding> findings);
   // Adds the totals of one partitioned topic to `sum`. `partitions` are indices in `rows_`.

@@ -25,7 +25,7 @@ namespace tidemark::results {
 
 class TopicRow;
 
-// The owners of a topic's data. A name is empty if the owner is unknown.
+// The teams that are responsible for a topic's data (not the owning broker). A name is empty if the team is unknown.
 struct StorageOwners {
   std::string backlog;       // the owner of the slowest cursor
   std::string acknowledged;  // the owner of the topic
@@ -132,7 +132,8 @@ class Evaluation : public model::Measurements {
   void merge_partitions(std::span<const TopicRow> candidates, const Filter& filter,
                         const std::function<void(std::span<const Subscription>)>& visit) const;
   const TopicPtr* find_detailed(std::string_view name) const;
-  // Returns the stored topic if `row` is detailed. Otherwise unpacks the row into `buffer` and returns that.
+  // Returns the result of the topic in `row`. Uses the copy in detailed_topics() if there is one, and otherwise unpacks
+  // the row into `buffer`.
   const Topic& read(const TopicRow& row, Topic& buffer) const;
 
   std::shared_ptr<const std::vector<TopicRow>> rows_;  // one for each monitored topic, sorted by name

@@ -87,7 +87,7 @@ struct BacklogProjection {
   double days_until_run = 0;
 };
 
-// What a topic has published and is expected to publish; see detect::published_by(). Sizes are logical.
+// A topic's past and forecast publish volume; see detect::published_by(). Sizes count one replica.
 struct Traffic {
   // A point in the publish history, relative to when the ledgers were read. For example, {-2, -500} means that 500
   // bytes were published in the two days before that read.
@@ -106,7 +106,7 @@ struct Traffic {
   std::vector<Point> past = {};  // publish history, oldest first; empty unless data expires by age
 };
 
-// What determines the future size of one topic or partition. Sizes are logical and include tiered storage.
+// The inputs for forecasting the size of one topic or partition. Sizes count one replica and include tiered storage.
 struct TopicProjection {
   double copies = 1;  // the write quorum
   Traffic traffic;
@@ -137,7 +137,7 @@ struct Growth {
   std::vector<GrowthSource> sources;  // fastest first
   double projected_bytes = 0;         // the current size of the topic data that `gained_bytes` covers
   double unknown_bytes = 0;           // the current size of the topic data whose growth is unknown
-  // An estimate of how much the topics without lasting growth can temporarily exceed their current size.
+  // Estimated bytes by which storage can rise temporarily on the topics that do not grow in the long term.
   double fluctuation_bytes = 0;
   // A warning for the user that the forecast omits some growth. Empty if it omits little.
   std::string caveat;
@@ -164,14 +164,15 @@ struct DiskForecast : Disk {
   std::optional<double> unexplained_per_day;
   // How far the daily usage peak rises above the trend, for each day in detect::forecast_days(). May be empty.
   std::vector<double> peaks = {};
-  // When the disk reaches its limit. Empty if it does not, or if that is far off and much of the growth is unknown.
+  // When the disk is forecast to reach its usage limit. Empty if it is not forecast to fill. Also empty if the date is
+  // unreliable, because it is far off and much of the growth is unknown.
   std::optional<TimeMs> full_ms = {};
   Scenario scenario = Scenario::kJobsReturn;  // what `full_ms` assumes about the growth of recent backlogs
   // When the disk fills in the more pessimistic `pessimistic_scenario`. Set only if noticeably earlier than `full_ms`.
   std::optional<TimeMs> pessimistic_full_ms = {};
   Scenario pessimistic_scenario = Scenario::kYoungBacklogsGrow;
-  // When the disk fills even if recent backlogs stop growing. Set only if that is within 30 days and `full_ms` assumes
-  // that they keep growing.
+  // The best-case time at which the disk fills, assuming that recent backlogs stop growing. Set only if this time is
+  // within 30 days and `full_ms` assumes that those backlogs keep growing.
   std::optional<TimeMs> optimistic_full_ms = {};
   // True if usage has risen so fast in the last hours that `full_ms` is based on that rise, not on the topics' growth.
   bool rises_fast = false;

@@ -45,7 +45,8 @@ std::optional<std::int64_t> freed_by_plan(const TrimOrder& order, const Members&
       [&](const auto& cursor) { return members.contains(cursor.cursor) && is_plannable(*members.at(cursor.cursor)); });
 }
 
-// Returns what the members pin on one partition, and what deleting them frees.
+// Returns how many bytes a group's members pin on one partition, and how many the default cleanup plan would free by
+// removing them.
 PinnedTotals sizes_on_partition(const Topic& partition, const TrimOrder& order, const Members& members) {
   PinnedTotals sizes;
   for (const auto& [name, member] : members) {
@@ -86,7 +87,8 @@ void add_topic(const Evaluation& evaluation, std::string_view topic, const std::
 // The subscriptions of one topic that are assumed to be removed, each with its group.
 using RemovedSubscriptions = std::map<std::string_view, Group*>;
 
-// Adds up what several groups free when all of them are removed, and finds the groups that pin the same ledgers.
+// Computes the bytes that would be freed by removing several groups of subscriptions together. Also finds the groups
+// that pin the same ledgers.
 class JointRemoval {
  public:
   void add(const Topic& partition, const TrimOrder& order, const RemovedSubscriptions& to_remove) {
@@ -121,6 +123,7 @@ class JointRemoval {
   }
 
  private:
+  // A set of subscription groups that pin some of the same ledgers.
   struct OverlappingGroups {
     std::multimap<std::string_view, const Group*> groups;  // by name
     std::int64_t joint_bytes = 0;
@@ -147,7 +150,8 @@ class JointRemoval {
   std::map<const Group*, std::shared_ptr<OverlappingGroups>> overlaps_by_group_;
 };
 
-// Adds to each group what removing only its own members frees on one partition.
+// For each group, computes the bytes that would be freed on one partition if only that group were removed. Adds the
+// result to Group::frees_bytes.
 void add_bytes_freed_per_group(const TrimOrder& order, const RemovedSubscriptions& to_remove) {
   std::map<Group*, std::set<std::string_view>> members;
   for (const auto& [name, group] : to_remove) members[group].insert(name);

@@ -29,7 +29,8 @@ struct Overlap {
 struct Group {
   static constexpr std::size_t kMaxTopics = 5;
 
-  // The name pattern, or the subscription's name if there is only one member and that name has no wildcard.
+  // Returns the group's name pattern, such as "web-*". For a group with one subscription, returns the subscription's
+  // name, unless that name could be mistaken for a pattern.
   std::string_view name() const;
 
   Subscription worst;      // the most urgent member; see compare_urgency()
@@ -58,8 +59,9 @@ struct Group {
 
   // The fields below are set by ranked_groups(), but not by find_groups().
 
-  // Bytes freed by removing the members that the cleanup plan lists, or the idle and suspect members if it lists none.
-  // Empty for an ungrouped subscription, unless lacks_consumer() is true for it.
+  // Bytes that would be freed by removing the group's subscriptions that are in the cleanup plan. If none is in the
+  // plan, the idle and suspect subscriptions are counted instead. Empty for an ungrouped subscription, unless
+  // lacks_consumer() is true for it.
   std::optional<std::int64_t> frees_bytes;
   bool frees_complete = true;  // false if `frees_bytes` leaves out a partition
   std::optional<Overlap> overlap;
@@ -70,6 +72,7 @@ struct Group {
 
 using GroupKey = std::pair<std::string_view, std::string>;  // namespace and GroupQuery::key_of
 
+// Selects the subscriptions that find_groups() considers, and how it groups them.
 struct GroupQuery {
   Filter filter = {};
   // If set, it is called for each matching subscription that is in no group.

@@ -61,14 +61,14 @@ struct StoredBytes {
   std::int64_t& operator[](StorageCause cause) { return by_cause[static_cast<std::size_t>(cause)]; }
   std::int64_t operator[](StorageCause cause) const { return by_cause[static_cast<std::size_t>(cause)]; }
   std::int64_t total() const;
-  // Returns the sum of all causes that are not a backlog.
+  // Returns the bytes that are still stored although all cursors have acknowledged them.
   std::int64_t acknowledged() const;
   // Returns the cause with the most bytes. Among equals, returns the first.
   StorageCause largest_cause() const;
   StoredBytes& operator+=(const StoredBytes& other);
 };
 
-// The data of one topic, namespace or owner. A partitioned topic counts as one topic.
+// The bytes stored by one topic, namespace or owning team. A partitioned topic counts as one topic.
 struct StorageShare {
   std::string name;
   StoredBytes stored;
@@ -97,7 +97,8 @@ struct DiskUse {
   std::int64_t capacity_bytes = 0;
   std::int64_t used_bytes = 0;
   MeasuredBytes topic_bytes;  // each topic's data times its write quorum
-  // Deleted ledgers in entry logs that await compaction. Empty if the bookies report too little to tell.
+  // Bytes of deleted ledgers that remain in entry logs until compaction. Empty if the bookies do not report the
+  // necessary statistics.
   std::optional<std::int64_t> deleted_bytes;
   bool deleted_is_estimate = false;
   // Ledgers that the bookies kept at their last garbage collection, but that belong to no topic: orphan ledgers, and
@@ -116,7 +117,8 @@ struct Storage {
   // Returns the best available breakdown of the disk space: `disks`, else `disks_of_unknown_size`, else an empty
   // DiskUse.
   DiskUse known_disk_use() const { return disks.value_or(disks_of_unknown_size.value_or(DiskUse{})); }
-  // Wraps a sum over the topics, marking it as a lower bound if topics may be missing.
+  // Converts `bytes`, a total over all topics, to MeasuredBytes. The result is marked as a lower bound if some topic
+  // sizes are unknown or incomplete.
   MeasuredBytes measured(std::int64_t bytes) const { return {bytes, !lacks_topics() && unmeasured_last_ledgers == 0}; }
 
   StoredBytes stored;  // the data of all monitored topics
@@ -142,8 +144,8 @@ struct Storage {
   std::optional<DiskUse> disks_of_unknown_size;
   // One sentence for each part of the storage that could not be measured, with the reason.
   std::vector<std::string> missing_data_notes;
-  // The sentences of `missing_data_notes` that explain DiskUse::remainder_bytes. They matter only if the remainder is
-  // large.
+  // Notes for the operator that may explain a large amount of unaccounted disk space (DiskUse::remainder_bytes). They
+  // are a subset of `missing_data_notes`.
   std::vector<std::string> remainder_notes;
   std::string why_no_disks;  // the sentence of `missing_data_notes` that says why `disks` is empty
 };

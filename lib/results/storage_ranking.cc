@@ -6,11 +6,11 @@
 namespace tidemark::results {
 namespace {
 
-std::int64_t total_of(const StorageShare& share) { return share.stored.total(); }
+std::int64_t total_share_bytes(const StorageShare& share) { return share.stored.total(); }
 
 void sort_largest_first(std::vector<StorageShare>& shares) {
-  std::erase_if(shares, [](const auto& share) { return total_of(share) == 0; });
-  std::ranges::stable_sort(shares, std::greater{}, total_of);
+  std::erase_if(shares, [](const auto& share) { return total_share_bytes(share) == 0; });
+  std::ranges::stable_sort(shares, std::greater{}, total_share_bytes);
 }
 
 }  // namespace
@@ -28,17 +28,17 @@ void StorageRanking::add_owners(const StorageOwners& owners, const StoredBytes& 
 
 void StorageRanking::add_topic(std::string_view name, const StoredBytes& stored) {
   if (is_too_small(stored.total())) return;
-  topics_.insert(std::ranges::upper_bound(topics_, stored.total(), std::greater{}, total_of),
+  topics_.insert(std::ranges::upper_bound(topics_, stored.total(), std::greater{}, total_share_bytes),
                  {std::string(name), stored});
   if (topics_.size() > kLargestTopics) topics_.pop_back();
-  if (topics_.size() == kLargestTopics) min_topic_bytes_ = total_of(topics_.back());
+  if (topics_.size() == kLargestTopics) min_topic_bytes_ = total_share_bytes(topics_.back());
 }
 
 Storage StorageRanking::finish(const Evaluation& evaluation) && {
   Storage storage;
   const auto& all = evaluation.totals().topics;
   storage.stored = all.stored;
-  // Topics that are listed but not tracked have no known size either.
+  // Also count the topics that Pulsar lists but that have no result in this poll, because their size is unknown too.
   storage.unmeasured_topics = all.unknown_size + evaluation.coverage.listed - all.topics;
   storage.unmeasured_last_ledgers = all.unknown_last_ledger;
   for (const auto& [name, ns] : evaluation.namespaces()) storage.namespaces.push_back({name, ns.topics.stored});

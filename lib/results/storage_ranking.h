@@ -11,12 +11,13 @@
 
 namespace tidemark::results {
 
-// Finds the topics, namespaces and owners that store the most. Not thread-safe.
+// Finds the topics, namespaces and owning teams that store the most data. Not thread-safe.
 class StorageRanking {
  public:
   static constexpr std::size_t kLargestTopics = 20;
 
-  // Attributes the stored bytes to their owners. Call once for each partition or non-partitioned topic.
+  // Adds the stored bytes to the totals of the teams that own them. Call once for each partition or non-partitioned
+  // topic.
   void add_owners(const StorageOwners& owners, const StoredBytes& stored);
   // Adds the topic to the ranking if it is among the largest. Call once per topic, with the sum of its partitions.
   void add_topic(std::string_view name, const StoredBytes& stored);

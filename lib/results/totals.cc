@@ -47,8 +47,8 @@ PinnedTotals PinnedTotals::of_topic(std::span<const CursorVerdict> cursors,
                                     std::span<const CursorVerdict> subscriptions) {
   PinnedTotals sum;
   bool has_plannable = false;
-  // A cursor that the plan removes only because of the subscription's state on another partition. This partition's
-  // `topic_reclaimable_bytes` does not account for that removal.
+  // Set if the cleanup plan removes a cursor here only because of its subscription's state on another partition. This
+  // partition's `topic_reclaimable_bytes` was computed without that removal, and is corrected below.
   const CursorVerdict* uncounted = nullptr;
   auto max_reclaimable = INT64_MAX;
   for (const auto& cursor : cursors) {
@@ -61,8 +61,8 @@ PinnedTotals PinnedTotals::of_topic(std::span<const CursorVerdict> cursors,
     const auto* merged = find_sorted(subscriptions, cursor.cursor, &CursorVerdict::cursor);
     const auto& subscription = merged != nullptr ? *merged : cursor;
     if (!is_plannable(subscription)) {
-      // The plan keeps this cursor, so only the data before it can be freed. Without merged partitions,
-      // `topic_reclaimable_bytes` already accounts for that.
+      // The cleanup plan keeps this cursor, so only older data can be freed. Apply this limit only to partitioned
+      // topics: for other topics, `topic_reclaimable_bytes` already respects it.
       if (&subscription == &cursor) continue;
       const auto limit = cursor.freed_without_slower_cursors_bytes.value_or(is_plannable(cursor) ? 0 : INT64_MAX);
       max_reclaimable = std::min(max_reclaimable, limit);
@@ -81,7 +81,7 @@ PinnedTotals PinnedTotals::of_topic(std::span<const CursorVerdict> cursors,
   }
   if (has_plannable && !sum.reclaimable_bytes) sum.topics_with_unknown_reclaimable = 1;
   if (sum.reclaimable_bytes > max_reclaimable) sum.reclaimable_bytes = max_reclaimable;
-  // The same cap applies to the offloaded part, because brokers both offload and delete the oldest ledgers first.
+  // Cap the offloaded bytes too, because they are a part of the reclaimable bytes.
   sum.offloaded.reclaimable = std::min(sum.offloaded.reclaimable, max_reclaimable);
   return sum;
 }

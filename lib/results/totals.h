@@ -23,7 +23,8 @@ inline std::optional<std::int64_t> plus(std::optional<std::int64_t> a, std::opti
 // reclaimable bytes only for these.
 bool lacks_consumer(const model::CursorVerdict& subscription);
 
-// True if the subscription lacks a consumer and is neither silenced nor protected. A plan can select it by name.
+// True if the operator could add the subscription to a cleanup plan by name: it has no consumer and is neither silenced
+// nor protected.
 bool could_be_removed(const model::CursorVerdict& subscription);
 
 // Sizes and rates of one topic, or their sums over several topics.
@@ -49,7 +50,7 @@ struct TopicTotals {
   StoredBytes stored;
   std::int64_t extra_copies_bytes = 0;  // the size of `stored` times (write quorum - 1)
 
-  // These count only loaded topics. Byte rates are estimated from the average message size.
+  // Consumers and byte rates cover only loaded topics. The rates are estimated from the average message size.
   std::int64_t consumers = 0;
   double published_bytes_per_second = 0;
   double dispatched_bytes_per_second = 0;
@@ -66,8 +67,8 @@ struct TopicTraffic {
 
 // A byte count split by where the data is stored. Both parts are empty if the total is unknown.
 struct StorageSplit {
-  std::optional<std::int64_t> bookie;
-  std::optional<std::int64_t> offloaded;
+  std::optional<std::int64_t> bookie;     // bytes on the bookies
+  std::optional<std::int64_t> offloaded;  // bytes in tiered storage
 };
 inline StorageSplit split_storage(std::optional<std::int64_t> total, std::int64_t offloaded) {
   return total ? StorageSplit{*total - offloaded, offloaded} : StorageSplit{};
@@ -101,7 +102,7 @@ struct PinnedTotals {
   PinnedTotals& operator+=(const PinnedTotals& other);
 };
 
-// A number for each cursor state.
+// Counts cursors or subscriptions by state.
 struct StateCounts {
   std::array<std::int32_t, model::kStates.size()> values{};
 

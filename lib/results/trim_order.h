@@ -9,8 +9,8 @@
 
 namespace tidemark::results {
 
-// The durable cursors of one partition, slowest first. The broker deletes the ledgers before the slowest cursor that
-// remains, so that cursor alone decides what a removal frees. Immutable and thread-safe.
+// Computes how many bytes are freed by removing some of a partition's durable cursors. It sorts the cursors by
+// position, because the broker deletes only the ledgers before the slowest remaining cursor. Immutable and thread-safe.
 class TrimOrder {
  public:
   using IsRemoved = std::function<bool(const model::CursorVerdict&)>;

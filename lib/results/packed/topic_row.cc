@@ -44,9 +44,9 @@ void scale_byte_counts(TopicTotals& totals, Scale scale) {
   scale(totals.extra_copies_bytes);
 }
 
-// Moves the topic's size and message rates out of `totals`, so that the rest stays the same from poll to poll. The size
-// is moved only if all bytes have one StorageCause. The byte counts in `totals` are then divided by the size, and
-// restore_traffic() multiplies them again.
+// Moves the frequently changing values (size and message rates) out of `totals`, so that `totals` packs to the same
+// bytes in every poll. The size is extracted by dividing the byte counts by it, which works only if all bytes have the
+// same StorageCause. restore_traffic() reverses this function.
 TopicTraffic take_traffic(TopicTotals& totals) {
   const auto size = totals.stored.total();
   const bool uniform = size > 0 && totals.stored[totals.stored.largest_cause()] == size &&
@@ -176,7 +176,8 @@ void SameSummaryRows::read_totals(Totals& sum, StorageOwners& owners) const {
   Totals each;
   read_summary(summary_, each, owners);
   sum = multiplied(each, count_);
-  // These two fields are packed as values per stored byte, so scale them by the stored bytes instead of the row count.
+  // These two fields were divided by the topic's size before packing. Do not multiply them by the row count, because
+  // restore_traffic() multiplies them by the total size of all rows.
   sum.topics.stored = each.topics.stored;
   sum.topics.extra_copies_bytes = each.topics.extra_copies_bytes;
   restore_traffic(traffic_, sum.topics);

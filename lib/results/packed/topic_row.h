@@ -21,7 +21,7 @@ class TopicRow {
 
   // All returned names are valid as long as the row or a copy of it exists.
   std::string_view name() const;
-  // The packed totals and owners, without `traffic`.
+  // Returns the encoded Totals and StorageOwners of the topic. They exclude the values that are stored in `traffic`.
   std::string_view summary() const;
   // Unpacks the topic's totals and owners, and its cursor names unless `cursor_names` is null.
   void read_totals(Totals& totals, StorageOwners& owners, std::vector<std::string_view>* cursor_names = nullptr) const;
@@ -30,7 +30,7 @@ class TopicRow {
 
   // True if both rows hold the same packed result. Does not compare `traffic`.
   bool has_same_result(const TopicRow& other) const { return bytes_.view() == other.bytes_.view(); }
-  // Prefetches the name and the totals.
+  // Loads the topic's name and totals into the CPU cache.
   void prefetch() const { bytes_.prefetch(kPrefetchBytes); }
 
   TopicTraffic traffic;
