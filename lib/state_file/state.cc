@@ -59,7 +59,8 @@ class Restorer final : public StateVisitor {
     history_.add_packed(std::move(later));
     history_.for_each_packed([this](history::PackedTopic& topic) {
       if (topic.saved() != history::PackedTopic::Saved::kSeen) return;
-      // A topic seen after the last completely saved poll comes from an interrupted write, so save it again.
+      // If the topic's record is newer than the last completely saved poll, it comes from an interrupted write. Save
+      // the topic again.
       if (topic.seen_ms() > last_complete_poll_ms_) topic.mark(history::PackedTopic::Saved::kDirty);
       if (topic.seen_ms() < last_complete_poll_ms_) topic.mark_seen_unchanged(last_complete_poll_ms_);
     });
@@ -95,7 +96,8 @@ class Restorer final : public StateVisitor {
 
   history::History& history_;
   const TopicFilter& topic_filter_;
-  // Topics that first appear after the state file's first poll. finish_restore() adds them to `history_` in one batch.
+  // Restored topics that are missing from the oldest poll in the state file. finish_restore() adds them to `history_`
+  // in one batch.
   std::map<std::string, history::PackedTopic> topics_to_add_;
   // Scratch space for checking that a topic's record can be decoded.
   history::Topic scratch_topic_;

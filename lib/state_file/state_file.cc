@@ -191,7 +191,8 @@ Result<StateFile::ReadResult> StateFile::read(StateVisitor& visitor) {
   file_ = ::open(options_.path.c_str(), flags | (options_.read_only ? O_RDONLY : O_RDWR));
   if (file_ < 0 && errno == ENOENT) return ReadResult{};
   if (file_ < 0) {
-    // A file without write permission, such as a backup restored by root, can still be read and later replaced.
+    // Fall back to read-only access, for example for a backup that root restored. The next write must then replace the
+    // file instead of appending to it.
     needs_rewrite_ = true;
     file_ = ::open(options_.path.c_str(), flags | O_RDONLY);
   }

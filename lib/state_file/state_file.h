@@ -24,7 +24,7 @@ class StateVisitor {
  public:
   virtual ~StateVisitor() = default;
   virtual void record(const FrameInfo& info, const Record& record) = 0;
-  // Called after the last record of a completely written poll.
+  // Called after the last record of each poll, unless saving that poll was interrupted.
   virtual void end_of_poll(const FrameInfo& info) = 0;
   // Called for each corrupt or missing part of the state file.
   virtual void gap() = 0;
@@ -93,7 +93,9 @@ class StateFile {
 
   bool should_rewrite(TimeMs at) const;
   bool encode_poll(TimeMs at, std::uint64_t topics, const RecordProducer& fill);
+  // Appends the write buffer to the state file.
   Result<void> append();
+  // Atomically replaces the state file with the contents of the write buffer.
   Result<void> replace();
   std::string back_up();
   // Returns the size that the file will have after the next flush().

@@ -21,7 +21,7 @@ namespace {
 constexpr std::size_t kMaxNameLength = 160;
 
 // Returns a checksum suffix that keeps truncated file names distinct.
-std::string checksum_of(std::string_view name) {
+std::string checksum_suffix(std::string_view name) {
   boost::crc_32_type check;
   check.process_bytes(name.data(), name.size());
   return fmt::format("~{:08x}", check.checksum());
@@ -67,7 +67,7 @@ std::string StateFolder::file_in(const std::string& folder, std::string_view clu
   // Encode '~' too, because it introduces the checksum suffix of a truncated name.
   name = replace_all(name, "~", "%7E");
   if (name.starts_with('.')) name.replace(0, 1, "%2E");
-  if (name.size() > kMaxNameLength) name = name.substr(0, kMaxNameLength) + checksum_of(cluster);
+  if (name.size() > kMaxNameLength) name = name.substr(0, kMaxNameLength) + checksum_suffix(cluster);
   return fmt::format("{}/{}.state", folder, name);
 }
 

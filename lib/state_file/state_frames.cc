@@ -26,7 +26,7 @@ std::uint32_t uint32_at(std::string_view bytes, std::size_t at) {
 }
 
 // Returns the checksum of a frame header. It detects any single-bit error in `format` or `size`.
-std::uint32_t checksum_of(std::uint32_t format, std::uint32_t size) {
+std::uint32_t frame_header_checksum(std::uint32_t format, std::uint32_t size) {
   return ~(size ^ (format << 16U | format >> 16U));
 }
 
@@ -35,7 +35,7 @@ std::uint32_t checksum_of(std::uint32_t format, std::uint32_t size) {
 std::optional<FrameHeader> read_frame_header(std::string_view bytes) {
   if (bytes.size() < kFrameHeaderBytes || !bytes.starts_with(kFrameMark)) return std::nullopt;
   const FrameHeader head{uint32_at(bytes, 16), uint32_at(bytes, 20)};
-  const bool checksum_matches = uint32_at(bytes, 24) == checksum_of(head.format, head.size);
+  const bool checksum_matches = uint32_at(bytes, 24) == frame_header_checksum(head.format, head.size);
   if (!checksum_matches || head.size == 0 || head.size > kMaxFrameBytes) return std::nullopt;
   return head;
 }
@@ -62,7 +62,7 @@ void put_frame(FrameInfo info, std::string_view records, std::string& out) {
   out += kFrameMark;
   append_uint32(kStateFormat, out);
   append_uint32(static_cast<std::uint32_t>(size), out);
-  append_uint32(checksum_of(kStateFormat, static_cast<std::uint32_t>(size)), out);
+  append_uint32(frame_header_checksum(kStateFormat, static_cast<std::uint32_t>(size)), out);
   out.append(body, 0, size);
 }
 
