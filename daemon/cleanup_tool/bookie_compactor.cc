@@ -49,8 +49,8 @@ BookieCompactor::BookieCompactor(const CompactionContext& context, std::string n
 Result<void> BookieCompactor::read() {
   latest_ = read_bookie(context_->session, name_);
   if (first_.view.dir_usage_ratio.empty()) first_ = latest_;
-  // The safety check uses a directory's live bytes as a lower bound for its disk size. Removing subscriptions lowers
-  // the live bytes but not the disk size, so keep the first reading if it is larger.
+  // The safety check assumes that a disk is at least as large as its live (not deleted) data. Removing subscriptions
+  // shrinks that data but not the disk, so use the larger of the first and the latest value.
   for (const auto& [directory, bytes] : first_.view.dir_live_bytes)
     latest_.view.dir_live_bytes[directory] = std::max(latest_.view.dir_live_bytes[directory], bytes);
   if (auto recorded = record_full_disk(); !recorded) return recorded;
@@ -185,8 +185,8 @@ Result<void> BookieCompactor::await_forced_collection(CollectionKind pass, WaitU
   return {};
 }
 
-// Waits for the bookie's garbage collection to end and returns true. Returns false if `goal` is reached first. If the
-// bookie is idle but has not compacted yet, waits up to `max_start_delay` for a major compaction to begin.
+// Waits for the bookie's garbage collection to end and returns true. With WaitUntil::kWritable, returns false early
+// once the bookie is writable. An idle bookie that has not compacted yet gets `max_start_delay` to begin.
 Result<bool> BookieCompactor::wait_for_collection(const BookieReading& since, Duration max_start_delay,
                                                   WaitUntil goal) {
   constexpr Duration kInterval{500};

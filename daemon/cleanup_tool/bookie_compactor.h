@@ -36,8 +36,8 @@ class BookieCompactor {
   // `context` must outlive the compactor.
   BookieCompactor(const CompactionContext& context, std::string name, cleanup::BookieRecord record);
 
-  // Reads the bookie's state. For later runs, records in the audit log whether the disk is full, and how much space is
-  // used outside the closed entry logs.
+  // Reads the bookie's state. Also writes two facts to the audit log, which later cleanup runs read: whether the disk
+  // is full, and how much of it holds files other than closed entry logs.
   Result<void> read();
   // Predicts the disk usage after removing subscriptions frees `bytes` on this bookie. check() uses the prediction.
   void expect_removal(std::int64_t bytes);
@@ -46,7 +46,8 @@ class BookieCompactor {
   Result<void> wait_until_idle();
   // Like compact(), but returns as soon as the bookie is writable.
   Result<void> make_writable();
-  // Forces a major compaction unless one was forced already, waits for its end, and resumes suspended compaction.
+  // Forces a major compaction, unless this object has already done so, and waits for it to end. Then resumes the
+  // bookie's scheduled compactions if they are suspended.
   Result<void> compact();
 
   const std::string& name() const { return name_; }
@@ -81,6 +82,7 @@ class BookieCompactor {
   Result<bool> wait_for_collection(const BookieReading& since, Duration max_start_delay, WaitUntil goal);
   Result<void> resume_suspended_compaction();
   Result<void> send_audited_put(std::string_view event, const std::string& path, const std::string& json);
+  // If the disk is full, records that in the audit log, once per bookie start.
   Result<void> record_full_disk();
   Result<void> record_bytes_outside_entry_logs();
   // True if the bookie's disk has been recorded as full since the bookie last started.

@@ -22,11 +22,12 @@ class BookieSet {
   static Result<BookieSet> find(const CompactionContext& context, const settings::Cluster& cluster,
                                 cleanup::BookieRecords records);
 
-  // Returns the latest readings, fullest first.
+  // Returns the most recently read state of each bookie, fullest disk first.
   std::vector<model::BookieView> views() const;
+  // True if the admin API of at least one bookie could be read.
   bool has_admin_api() const;
 
-  // Refreshes the readings of the bookies that responded before.
+  // Reads the bookies' state again. Skips bookies that were unreachable or are running a forced garbage collection.
   Result<void> read_again();
   // True if the safety verdict or the warning for any bookie depends on the size passed to expect_removal().
   bool depends_on_freed_bytes() const;
@@ -46,12 +47,14 @@ class BookieSet {
   // Returns the advice to restart each bookie whose open entry log may be damaged. Once a removal frees space, such a
   // bookie would append new messages to the damaged log.
   std::string restart_advice() const;
-  // Returns the next step for each bookie that was writable when it was first read, and is read-only now.
+  // Returns advice for the operator on each bookie that has become read-only during this run.
   std::string newly_read_only_advice() const;
 
-  // Compacts the bookies that are safe, fullest first. Returns true if all were compacted and none is read-only.
+  // Compacts each bookie that passes the safety check, fullest first. Returns true if all bookies were compacted and
+  // none is read-only.
   bool compact();
-  // Returns the next step for each bookie that needs one after compact(), and each disk's usage before and after.
+  // Returns the report to print after compact(): what the operator must still do for each bookie, and each disk's usage
+  // before and after.
   std::string summary() const;
 
  private:

@@ -18,7 +18,8 @@ bool is_same_server(const std::string& a, const std::string& b) {
   return first && second && first->origin == second->origin;
 }
 
-// Adds the plan's configuration file to `arguments`. Returns the file's entry for the plan's cluster, or an empty one.
+// Unless --config is given, makes `arguments` use the configuration file that the plan was created with. Returns that
+// file's settings for the plan's cluster, or empty settings if the file is not used or lists no clusters.
 Result<settings::Cluster> use_recorded_config(const cleanup::PlanSource& source, ConfigArguments& arguments) {
   if (!arguments.config.empty() || source.config.empty()) return settings::Cluster{};
   settings::ValidationErrors reported_later;

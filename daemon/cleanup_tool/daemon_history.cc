@@ -44,7 +44,7 @@ Result<const history::History*> DaemonHistory::current() {
 
 DaemonHistory::FileFingerprint DaemonHistory::file_fingerprint() const {
   namespace fs = std::filesystem;
-  // Errors can be ignored: each call returns a fixed value for a missing file, so creating the file counts as a change.
+  // Ignore file system errors. A missing file always yields the same fingerprint, which changes once the file exists.
   std::error_code ignored;
   return {fs::last_write_time(path_, ignored), fs::file_size(path_, ignored), fs::status(path_, ignored).permissions()};
 }

@@ -78,7 +78,7 @@ std::string state_file_of(const CleanupSettings& settings, const AdminSession& s
   return folder.empty() ? "" : state_file::StateFolder::file_in(folder, name.empty() ? session.authority() : name);
 }
 
-// One run of the program. The arguments of the constructor must outlive it.
+// One run of tidemark-cleanup. The constructor's arguments must outlive this object.
 class Cleanup {
  public:
   Cleanup(const CleanupArguments& arguments, const CleanupSettings& settings, PlanFile& file, AdminSession& session)
@@ -111,7 +111,7 @@ class Cleanup {
   // True if prepare() has failed because the removal is unsafe for a bookie.
   bool is_removal_refused() const { return is_removal_refused_; }
 
-  // Returns the exit code. `wait` limits the wait for the brokers to delete ledgers.
+  // Runs the cleanup and returns the exit code. `wait` is the longest time to wait for the brokers to delete ledgers.
   int run(Duration wait) {
     handle_signals();
     auto summary = has_plan() ? execute_removals(wait) : cleanup::ExecuteSummary{};
@@ -153,9 +153,9 @@ class Cleanup {
     return (has_plan() ? arguments_.plan : "tidemark-cleanup") + ".audit.jsonl";
   }
 
-  // Finds and reads the bookies. This is needed even without --compact, because removing subscriptions can make a
-  // bookie start compacting on its own. If no compaction is due and the plan has no disk usage, the bookies are
-  // probably unreachable, so they are skipped to avoid the timeouts.
+  // Finds and reads the bookies, even without --compact: removing subscriptions can make a bookie compact on its own.
+  // Does nothing if this run will not compact and the plan has no disk usage. `tidemark plan` then probably could not
+  // reach the bookies, so requests would only time out.
   Result<void> find_bookies() {
     if (!should_compact_bookies() && !plan_.disk) return {};
     auto records = cleanup::read_bookie_records(audit_log_path());
@@ -206,8 +206,8 @@ class Cleanup {
     return {};
   }
 
-  // Returns the command with which the user can compact the bookies later. The command includes --audit-log unless it
-  // would find the log by default, because the log records which bookies must be restarted first.
+  // Returns the shell command with which the user can compact the bookies later. That command needs this run's audit
+  // log to know which bookies must be restarted first, so a non-default log path is passed with --audit-log.
   std::string compact_command() const {
     const bool is_found = arguments_.audit_log.empty() && !std::filesystem::path(arguments_.plan).has_parent_path();
     return "  " + settings_.compact_command(is_found ? "" : audit_log_path()) + "\n";

@@ -14,8 +14,8 @@ class PlanFile {
   // Returns kIo if the file is unreadable, kMalformed if it is invalid, and kConfig if it is older than `max_age`.
   static Result<PlanFile> load(const std::string& path, Duration max_age);
 
-  // Writes each group's `answer` and each member's `kept` to the file, and changes nothing else in it. After an error,
-  // the file is unchanged.
+  // Saves the user's answer for each group, and which subscriptions to keep, in the plan file. The rest of the file
+  // stays as it is. After an error, the file is unchanged.
   Result<void> save();
 
   // Returns kConfig if the file was edited after it was loaded, because the user may have marked a subscription to

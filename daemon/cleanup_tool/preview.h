@@ -15,13 +15,15 @@ namespace tidemark::daemon {
 // approvals change, so the final confirmation sends no requests. Not thread-safe.
 class Preview {
  public:
+  // What a dry run predicts for the approved removals.
   struct Effects {
     std::map<const cleanup::PlannedRemoval*, cleanup::Outcome> outcomes;
     cleanup::RemovalTotals removed;
     std::vector<std::string> connected;  // the name of each subscription on these topics that has a consumer
   };
 
-  // The references must outlive the preview. `options` must have no write access.
+  // `plan` and `cluster` must outlive this object. `options` must be for a dry run, without write access to the
+  // cluster.
   Preview(const cleanup::Plan& plan, cleanup::ClusterReader& cluster, cleanup::ExecuteOptions options)
       : plan_(plan), cluster_(cluster), options_(std::move(options)) {}
 

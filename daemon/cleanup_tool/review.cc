@@ -43,7 +43,7 @@ void print_labeled_field(std::string_view label, const std::string& value) {
 }
 
 // Splits a line into words at spaces and commas.
-std::vector<std::string> words_of(std::string line) {
+std::vector<std::string> split_answer_into_words(std::string line) {
   std::ranges::replace(line, ',', ' ');
   std::istringstream stream(line);
   std::vector<std::string> words;
@@ -60,7 +60,7 @@ std::string ask(const std::string& question) {
     return "quit";
   }
   std::ranges::transform(line, line.begin(), [](unsigned char c) { return std::tolower(c); });
-  return fmt::to_string(fmt::join(words_of(line), " "));
+  return fmt::to_string(fmt::join(split_answer_into_words(line), " "));
 }
 
 // True if `answer` is `word` or its first letter.
@@ -86,7 +86,8 @@ struct GroupEffects {
       const auto& outcome = effects.outcomes.at(&member);
       ++approved;
       removed.frees += outcome.frees;
-      // Count a subscription whose check failed, because the real run checks it again and may remove it.
+      // Also count a subscription whose check ended in an error, because the real run repeats the check and may remove
+      // it.
       if (outcome.passed_checks() || outcome.kind == Outcome::kFailed) ++removed.subscriptions;
       if (outcome.kind == Outcome::kSkipped) kept[outcome.detail].insert(member.subscription);
       if (outcome.kind == Outcome::kFailed) {
@@ -123,13 +124,15 @@ void print_warnings(const Preview::Effects& effects) {
     print_labeled_field("Warning:", fmt::format("{}: {}", abbreviated_name_list(names), warning));
 }
 
-// Marks the group's members as approved, except the kept ones. The user must still confirm the whole run.
+// Approves the removal of the group's subscriptions, except those that the user chose to keep. The user must still
+// confirm the whole run.
 void approve_members(PlannedGroup& group) {
   for (auto& member : group.members) member.approved = !member.kept;
 }
 
-// Handles the answer "keep 2 5", which excludes those rows of member_table() from the removal, and "keep none", which
-// includes all again. `words` follow "keep". Returns false and changes nothing if a word is invalid.
+// Handles the user's answer "keep ...". "keep 2 5" protects the subscriptions in table rows 2 and 5 from removal, and
+// "keep none" clears that choice. `words` are the words after "keep". Returns false and changes nothing if one is
+// invalid.
 bool keep_members(PlannedGroup& group, const std::vector<std::string>& words) {
   if (words == std::vector<std::string>{"none"}) {
     for (auto& member : group.members) member.kept = false;
@@ -157,7 +160,7 @@ class Review {
 
   Result<void> run(const BookieCheck& check_bookies) && {
     const auto count = asks_about_groups_ ? plan_.groups.size() : 0;
-    // If an earlier run declined every group, the user must want to reconsider, so ask about them again.
+    // If the user declined every group in an earlier run, nothing else is left to review, so ask about them again.
     asks_about_declined_groups_ =
         std::ranges::all_of(plan_.groups, [](const auto& one) { return one.answer == Answer::kDeclined; });
     std::size_t index = 0;
@@ -186,6 +189,7 @@ class Review {
   }
 
  private:
+  // Where the approval dialog goes after an answer.
   enum class Step { kNext, kBack, kQuit };
 
   // Returns the index of the next group to ask about, starting at `index`. Prints the saved answer of each skipped
@@ -224,7 +228,8 @@ class Review {
     return effects;
   }
 
-  // Prints a group's details. `without` and `with` are the dry run results without and with this group approved.
+  // Prints a subscription group's details. `without` is the dry run's result if the group is not approved, and `with`
+  // is the result if it is.
   void print_group_details(const PlannedGroup& group, const Preview::Effects& without,
                            const Preview::Effects& with) const {
     const GroupEffects own(group, with);
@@ -282,7 +287,7 @@ class Review {
       if (matches_answer(answer, "no")) return record_group_answer(group, Answer::kDeclined);
       if (matches_answer(answer, "back")) return Step::kBack;
       if (matches_answer(answer, "quit")) return Step::kQuit;
-      const auto words = words_of(answer);
+      const auto words = split_answer_into_words(answer);
       if (words.empty()) continue;
       if (matches_answer(answer, "list")) {
         list_members(group, group.members.size());
@@ -411,7 +416,7 @@ std::vector<PlannedRemoval*> removals_matching_glob(const std::string& glob, cle
   return matches;
 }
 
-// Returns why --approve does not apply to a subscription that `glob` matches, or an empty string if it applies.
+// Returns why `--approve GLOB` must not approve `member` although its name matches, or an empty string if it may.
 std::string_view approval_objection(const std::string& glob, std::size_t match_count, const PlannedRemoval& member) {
   if (member.kept) return "not approved where the plan says `keep: true`";
   const bool is_exact_name = glob == detect::glob_of_name(member.subscription);

@@ -16,7 +16,7 @@ namespace tidemark::daemon {
 namespace {
 
 // Like parse_path(), but also finds the topic in the paths that only plans and cleanups use.
-pulsar::Route cleanup_route_of(const std::string& path) {
+pulsar::Route parse_cleanup_path(const std::string& path) {
   static const Syntax resource(R"((.*)/(?:ledger/\d+/entry/\d+|shadowTopics|subscriptions|subscription/[^/]+))");
   if (!resource.matches(path)) return pulsar::parse_path(path);
   auto route = pulsar::parse_path(std::string(resource.capture(path)) + "/stats");
@@ -106,9 +106,9 @@ std::string AdminSession::broker_metric(const std::string& broker, std::string_v
     const inventory::Request request{{pulsar::Endpoint::kBrokerStats}, target, broker, "/metrics/"};
     return wait_for(admin_client_->send({request, {broker}, sink})).attempt.status() == 200;
   };
-  // Without a broker list, the kBroker request goes to the configured URL, so a different broker may answer. In that
-  // case, also request `broker` directly. Its address is unverified and must not receive credentials, so the second
-  // request uses Target::kBookie, which sends none.
+  // Without a broker list, the first request goes to the cluster's URL, where a different broker may answer. In that
+  // case, retry at `broker` directly. That address is unverified, so the retry uses Target::kBookie, which sends no
+  // credentials.
   bool succeeded = read(model::Target::kBroker);
   if (!has_broker_list_ && broker != configured_origin_.authority()) succeeded = read(model::Target::kBookie);
   if (!succeeded) brokers_without_metrics_.insert(broker);
@@ -173,7 +173,7 @@ boost::asio::awaitable<cleanup::Reply> AdminSession::fetch(http::Method method, 
                                                            collect::QueueId queue, collect::JobStatus* status) {
   cleanup::Reply reply;
   if (*status == collect::JobStatus::kPostponed) co_return reply;
-  const inventory::Request request{cleanup_route_of(path), model::Target::kBroker, configured_origin_.authority(),
+  const inventory::Request request{parse_cleanup_path(path), model::Target::kBroker, configured_origin_.authority(),
                                    path};
   const collect::Call call{request, queue, http::append_to(reply.body), [&reply] { reply.body.clear(); }, method};
   const auto started = admin_client_->now();

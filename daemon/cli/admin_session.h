@@ -48,6 +48,7 @@ class AdminSession final : public cleanup::AdminApi {
 
  private:
   boost::asio::awaitable<void> read_broker_list();
+  // Sends a GET request to the cluster's URL and returns the response body.
   boost::asio::awaitable<std::string> read_body(std::string path);
   // Sends one request. All requests of a job, such as one topic's lookups, share `*status`. If the client postpones a
   // request, `*status` becomes kPostponed and the job's remaining requests are not sent.

@@ -40,6 +40,7 @@ struct ConfigArguments {
   bool overrides_config_key(std::string_view part) const;
 };
 
+// The values of --tenant, --namespace and --topic.
 struct FilterArguments {
   std::string tenant;
   std::string ns;
@@ -48,7 +49,7 @@ struct FilterArguments {
 
 struct OutputArguments {
   std::string format = "table";
-  std::string fail_on = "warning";
+  std::string fail_on = "warning";  // The lowest severity of a finding that causes the exit code kFindings.
   // --strict: exit with kPartial if part of the cluster could not be evaluated.
   bool strict = false;
   bool all = false;  // The table lists everything, instead of what fits on one screen.

@@ -13,7 +13,7 @@
 
 namespace tidemark::daemon {
 
-// The labels that the progress bar shows before, while and after the queued requests are sent.
+// The progress bar's text for the three phases of a scan: before, during and after the per-topic requests.
 struct ProgressLabels {
   std::string before = "Listing topics";
   std::string during = "Inspecting topics";
@@ -45,10 +45,11 @@ class ProgressBar : public collect::Observer {
   struct PendingRequest {
     pulsar::Endpoint endpoint;
     std::string server;
-    Duration sent;
+    Duration sent;  // When the request was sent, on the steady clock.
   };
 
   void print_preview(std::size_t width);
+  // Formats the progress line for a terminal of `width` columns.
   std::string line(std::size_t width) const;
 
   boost::asio::steady_timer timer_;

@@ -62,7 +62,7 @@ std::optional<Error> empty_scan_error(const inventory::Filter& filter, const Pol
   const auto unknown = [](const std::string& flag, const std::string& name) {
     return Error{Errc::kConfig, flag + ": '" + name + "' was not found in this cluster"};
   };
-  // It is not an error if the only topics found are of a kind that Tidemark cannot analyze.
+  // The cluster is not empty if it has topics of a kind that Tidemark lists but cannot analyze.
   if (result.evaluation->coverage.listed > topics.topics) return std::nullopt;
   if (snapshot.namespaces.empty() && !snapshot.selection_note.empty())
     return Error{Errc::kConfig, "no namespace is selected. " + snapshot.selection_note};

@@ -28,7 +28,7 @@ inline bool has_history_source(const settings::Settings& settings) {
   return !settings.state.path.empty() || !settings.restore.prometheus_url.empty();
 }
 
-// The next step for a user whose scan has no history source.
+// Advice to print when a scan has history from neither a state file nor Prometheus.
 inline constexpr std::string_view kHistoryHint = "For more history, pass --prometheus URL or the daemon's --state DIR";
 
 // Removes the errors about bookies, for commands whose result does not depend on them.

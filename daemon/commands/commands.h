@@ -16,7 +16,7 @@ struct ServeArguments {
   ConfigArguments common;
   bool enable_reload = false;
   std::string web_config_file;
-  advice::Invocation invocation;
+  advice::Invocation invocation;  // the user's arguments, repeated in suggested commands
 };
 int run(const ServeArguments& arguments);
 
@@ -24,7 +24,7 @@ struct ScanArguments {
   ConfigArguments common;
   FilterArguments filter;
   OutputArguments output;
-  advice::Invocation invocation;
+  advice::Invocation invocation;  // the user's arguments, repeated in suggested commands
 };
 int run(const ScanArguments& arguments);
 
@@ -32,7 +32,7 @@ struct ExplainArguments {
   ConfigArguments common;
   std::string topic;
   std::string subscription;
-  advice::Invocation invocation;
+  advice::Invocation invocation;  // the user's arguments, repeated in suggested commands
 };
 int run(const ExplainArguments& arguments);
 
@@ -42,14 +42,14 @@ struct CheckArguments {
 int run(const CheckArguments& arguments);
 
 struct PlanArguments {
-  advice::Invocation invocation;
+  advice::Invocation invocation;  // the user's arguments, repeated in suggested commands
   ConfigArguments common;
   FilterArguments filter;
-  Recording from;
-  std::vector<std::string> include;
+  Recording from;                    // a recording to read instead of a cluster
+  std::vector<std::string> include;  // protected kinds of subscriptions to list too, such as "dead-letter"
   std::vector<std::string> subscriptions;
   std::string min_bytes = "0";
-  std::string what_if;
+  std::string what_if;  // an expiration time to simulate, such as "expire=7d"
   std::string format = "yaml";
   std::string out;
 };
@@ -60,7 +60,7 @@ struct RecordArguments {
   FilterArguments filter;
   std::string out;
   std::string duration = "0s";
-  std::string from;
+  std::string from;  // a recording to copy instead of polling a cluster
   bool anonymize = false;
 };
 int run(const RecordArguments& arguments);
@@ -70,7 +70,7 @@ struct ReplayArguments {
   FilterArguments filter;
   OutputArguments output;
   Recording recording;
-  bool each = false;
+  bool each = false;  // print the findings of every poll, not only the last
 };
 int run(const ReplayArguments& arguments);
 
@@ -78,11 +78,11 @@ struct DemoArguments {
   static constexpr const char* kDefaultListen = "127.0.0.1:10920";
 
   ConfigArguments common;
-  bool serve = false;
+  bool serve = false;  // keep serving the web UI after the scan
   std::string duration;
   std::optional<double> days_per_second;
   std::uint64_t seed = 1;
-  advice::Invocation invocation;
+  advice::Invocation invocation;  // the user's arguments, repeated in suggested commands
 };
 int run(const DemoArguments& arguments);
 

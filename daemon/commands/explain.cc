@@ -35,7 +35,8 @@ void print_explanation(model::State state, std::string_view scope, std::string_v
   for (const auto& command : explanation.commands) std::cout << "\nNext step:\n  " << command << "\n";
 }
 
-// Returns the group that has the name `glob`, or else the groups with a member that `glob` matches.
+// Returns the subscription group whose name equals `glob`, such as "web-*". If there is none, returns the groups that
+// contain a subscription matching `glob`.
 std::vector<results::Group> matching_groups(const results::Evaluation& evaluation, const std::string& glob) {
   std::set<std::string> names;
   evaluation.for_each_subscription({.notable = true}, [&](const results::Subscription& one) {
@@ -51,7 +52,7 @@ std::vector<results::Group> matching_groups(const results::Evaluation& evaluatio
 
 // Returns the topic or namespace to scan. A subscription pattern such as "web-*" needs the whole namespace, because its
 // group can have members on any topic there.
-Result<inventory::Filter> scope_of(const ExplainArguments& arguments) {
+Result<inventory::Filter> scan_filter_for_explain(const ExplainArguments& arguments) {
   if (std::ranges::count(arguments.topic, '/') == 1) return parse_filter({"", arguments.topic, ""});
   const auto topic = model::full_topic_name(arguments.topic);
   auto filter = parse_filter({"", "", std::string(model::without_partition(topic))});
@@ -76,7 +77,7 @@ int run(const ExplainArguments& arguments) {
   const auto cluster = chosen_cluster(*settings, arguments.common);
   if (!cluster) return fail(cluster.error());
   const auto topic = model::full_topic_name(arguments.topic);
-  const auto filter = scope_of(arguments);
+  const auto filter = scan_filter_for_explain(arguments);
   if (!filter)
     return fail(Error{Errc::kConfig,
                       "'" + arguments.topic +

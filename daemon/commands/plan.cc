@@ -46,8 +46,8 @@ bool has_unread_topics(const results::Evaluation& evaluation) {
   return evaluation.coverage.unknown > evaluation.totals().topics.inconclusive || evaluation.storage.lacks_topics();
 }
 
-// True if a failed request may have hidden subscriptions from the plan. A topic that could not be evaluated does not
-// count by itself: that also happens without any failure, when a broker loads the topic during the scan.
+// True if subscriptions may be missing from the plan because a request failed. An unevaluated topic alone does not
+// prove a failure, because a broker may simply have loaded that topic during the scan.
 bool has_failed_reads(const PollResult& result) {
   const auto hides_topics = [&](const auto& problem) {
     const auto& key = problem.first;
@@ -55,8 +55,8 @@ bool has_failed_reads(const PollResult& result) {
       return true;
     return key != kPrometheusHistoryProblem && has_unread_topics(*result.evaluation);
   };
-  // A topic's size is missing and the snapshot gives no reason, so assume that a request failed. This catches an HTTP
-  // 500 without an error message, which `result.problems` omits because brokers also return it for a deleted topic.
+  // If a topic's size is missing and the snapshot gives no reason, assume that a request failed. `result.problems` is
+  // not enough: it omits an HTTP 500 with no error message, because brokers also respond that way for a deleted topic.
   const bool has_unexplained_gap =
       result.evaluation->storage.lacks_topics() && result.snapshot->missing_data_notes.empty();
   return has_unexplained_gap || std::ranges::any_of(result.problems, hides_topics);
@@ -113,8 +113,8 @@ Result<void> add_source_and_run_lookups(const PlanArguments& command, const sett
   options.source.bookies = cluster.bookies;
   if (std::ranges::count(command.common.sets, "clusters.0.proxy_url=" + cluster.proxy_url) > 0)
     options.source.proxy_url = cluster.proxy_url;
-  // tidemark-cleanup fails if the plan names a state directory without a state file, as when the daemon's configuration
-  // was copied to another host. So record the directory only if it has state files, or the command line names it.
+  // Put the state directory in the plan only if it has state files or the command line names it. A configuration copied
+  // from the daemon's host can name a directory that is empty here, which would make tidemark-cleanup fail.
   const auto& state = settings.state.path;
   const bool uses_state = command.common.overrides_config_key("state.path") ||
                           !state_file::StateFolder::other_file(state_file::StateFolder::file_in(state, "")).empty();
@@ -125,7 +125,7 @@ Result<void> add_source_and_run_lookups(const PlanArguments& command, const sett
   return {};
 }
 
-std::string plan_text(const cleanup::Plan& plan, const std::string& format) {
+std::string format_plan_as(const cleanup::Plan& plan, const std::string& format) {
   if (format == "json") return cleanup::plan_json(plan) + "\n";
   return format == "markdown" ? cleanup::plan_markdown(plan) : cleanup::plan_yaml(plan);
 }
@@ -151,6 +151,7 @@ std::vector<std::string> backups_of(const std::string& file) {
 void carry_over_declines(const std::string& file, cleanup::Plan& plan) {
   auto names = backups_of(file);
   names.push_back(file);
+  // The user's answers about one subscription in an earlier plan.
   struct Decision {
     bool group_declined = false;
     bool kept = false;
@@ -226,8 +227,8 @@ Result<void> check_each_glob_matches(const std::vector<std::string>& globs, cons
       .at("--subscription");
 }
 
-// Prints the largest groups and the first reasons for skipping a subscription.
-void print_contents(const cleanup::Plan& plan) {
+// Prints the plan's largest subscription groups, and the first few reasons why subscriptions were left out.
+void print_plan_overview(const cleanup::Plan& plan) {
   constexpr std::size_t kMaxGroups = 10;
   constexpr std::size_t kMaxSkipped = 3;
   const auto print = [](const std::string& line) { std::cerr << report::escape_unprintable(line) << "\n"; };
@@ -366,9 +367,9 @@ int run(const PlanArguments& command) {
   carry_over_declines(command.out, plan);
   const auto missed = incomplete_plan_notes(*input);
   plan.notes.insert(plan.notes.end(), missed.begin(), missed.end());
-  if (const auto written = back_up_and_write(plan_text(plan, command.format), command.out); !written)
+  if (const auto written = back_up_and_write(format_plan_as(plan, command.format), command.out); !written)
     return fail(written.error());
-  print_contents(plan);
+  print_plan_overview(plan);
   for (const auto& line : missed) print_note(line);
   if (const auto& outage = input->evaluation->outage)
     print_note(fmt::format("{} First, {}.", outage->cause, outage->remedy));

@@ -42,8 +42,9 @@ int run(const ServeArguments& arguments) {
   auto settings = load_settings(common);
   if (!settings) return fail(settings.error());
 #ifdef __GLIBC__
-  // Each poll frees buffers of a few megabytes and allocates them again. Keep those in the heap, because fresh pages
-  // from the kernel are slow. Larger buffers would fragment the heap, so glibc must not raise the limit over time.
+  // Each poll frees and reallocates buffers of a few megabytes. Allocate buffers up to this size from the heap, which
+  // is faster than mmap(). A fixed limit also stops glibc from raising its mmap threshold, which would fragment the
+  // heap.
   constexpr int kMaxHeapBufferBytes = 8 << 20;
   mallopt(M_MMAP_THRESHOLD, kMaxHeapBufferBytes);      // NOLINT(concurrency-mt-unsafe)
   mallopt(M_TRIM_THRESHOLD, 2 * kMaxHeapBufferBytes);  // NOLINT(concurrency-mt-unsafe)

@@ -21,9 +21,9 @@ namespace {
 
 namespace asio = boost::asio;
 
-// Adds to `inventory` the topics that existed when `history` was saved: those seen at most `max_age` before the most
-// recently seen topic. Their times can differ, because a state file may hold only part of the last poll. Runs on the
-// worker thread.
+// Adds to `inventory` the topics that still existed when `history` was saved. A topic qualifies if its last-seen time
+// is within `max_age` of the newest such time. This tolerance is needed because a state file may hold only part of the
+// last poll. Runs on the worker thread.
 void restore_recent_topics(history::History& history, Duration max_age, inventory::Inventory& inventory) {
   TimeMs newest_ms = 0;
   history.for_each_packed([&](const history::PackedTopic& topic) { newest_ms = std::max(newest_ms, topic.seen_ms()); });

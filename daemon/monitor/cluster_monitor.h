@@ -37,7 +37,7 @@ struct PollResult {
   std::shared_ptr<const PollDetails> details;  // Null unless MonitorOptions::serving is set.
   collect::Problems problems;
   inventory::AccessMode access = inventory::AccessMode::kDirect;
-  Duration took{0};
+  Duration took{0};          // Duration of the poll.
   Duration clock_shift{0};   // How far stored timestamps were shifted after a system clock change.
   bool interrupted = false;  // True if a signal ended a one-time scan early.
 
@@ -48,7 +48,7 @@ struct PollResult {
 
 // ClusterMonitor options that are set by the subcommand, such as `scan` or `serve`, and not by the configuration.
 struct MonitorOptions {
-  bool single_scan = false;
+  bool single_scan = false;  // True if the cluster is polled only once, as by `tidemark scan`.
   // True in the daemon. memory.max_bytes then applies, and no step of a poll may block the I/O thread, which serves
   // HTTP.
   bool serving = false;

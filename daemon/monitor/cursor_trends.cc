@@ -19,7 +19,7 @@ bool has_finding(const model::CursorVerdict& verdict) { return is_finding(last_k
 
 using Samples = CursorTrends::Samples;
 
-Samples::value_type sample_of(const model::CursorVerdict& verdict, TimeMs at_ms) {
+Samples::value_type make_chart_sample(const model::CursorVerdict& verdict, TimeMs at_ms) {
   model::CursorVerdict charted;
   charted.mark_delete = verdict.mark_delete;
   charted.last_confirmed = verdict.last_confirmed;
@@ -63,13 +63,13 @@ std::vector<model::CursorVerdict> tracked_cursors(const results::Evaluation& eva
   return tracked;
 }
 
-Samples saved_samples(const history::CursorHistory& history) {
+Samples samples_from_history(const history::CursorHistory& history) {
   Samples samples;
   for (auto saved = history.pinned.samples.newest(); saved; saved = history.pinned.samples.before(saved->at - 1)) {
     model::CursorVerdict known;
     known.pinned_bytes = saved->value;
     if (!is_before(saved->at, history.position.unchanged_since_ms)) known.mark_delete = history.position.mark_delete;
-    samples.insert(samples.begin(), sample_of(known, saved->at));
+    samples.insert(samples.begin(), make_chart_sample(known, saved->at));
   }
   return samples;
 }
@@ -104,9 +104,9 @@ CursorTrends::CursorTrends(const CursorTrends& previous, const results::Evaluati
         saved_topic = verdict.topic;
         saved = history.all_of(saved_topic);
       }
-      if (const auto* cursor = saved ? saved->find(verdict.cursor) : nullptr) samples = saved_samples(*cursor);
+      if (const auto* cursor = saved ? saved->find(verdict.cursor) : nullptr) samples = samples_from_history(*cursor);
     }
-    if (verdict.state != model::State::kUnknown) append(samples, sample_of(verdict, evaluation.at_ms));
+    if (verdict.state != model::State::kUnknown) append(samples, make_chart_sample(verdict, evaluation.at_ms));
     trends_.push_back({std::string(verdict.topic), std::string(verdict.cursor), std::move(samples)});
   }
 }
@@ -119,7 +119,7 @@ const CursorTrends::Trend* CursorTrends::find(const model::CursorVerdict& verdic
 Samples CursorTrends::samples(const model::CursorVerdict& verdict, TimeMs now) const {
   if (const auto* trend = find(verdict)) return trend->samples;
   if (verdict.state == model::State::kUnknown) return {};
-  return {sample_of(verdict, now)};
+  return {make_chart_sample(verdict, now)};
 }
 
 }  // namespace tidemark::daemon

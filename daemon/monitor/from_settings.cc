@@ -19,13 +19,13 @@ namespace tidemark::daemon {
 namespace {
 
 // Parses a proxy URL that settings::validate() has accepted. Returns nullopt if `url` is empty.
-std::optional<urls::Proxy> proxy_of(const std::string& url) {
+std::optional<urls::Proxy> parse_optional_proxy(const std::string& url) {
   if (url.empty()) return std::nullopt;
   return urls::parse_proxy_url(url).value();
 }
 
-http::Credentials credentials_of(const settings::Auth& auth, const settings::Tls& tls,
-                                 const std::optional<urls::Proxy>& proxy) {
+http::Credentials make_http_credentials(const settings::Auth& auth, const settings::Tls& tls,
+                                        const std::optional<urls::Proxy>& proxy) {
   const auto& secrets = auth.inline_secrets;
   if (auth.uses_oauth2()) {
     const auto& oauth2 = auth.oauth2;
@@ -45,7 +45,7 @@ http::Credentials credentials_of(const settings::Auth& auth, const settings::Tls
   return {};
 }
 
-http::TlsOptions tls_of(const settings::Tls& tls) {
+http::TlsOptions make_tls_options(const settings::Tls& tls) {
   return {tls.ca_file, tls.verify, tls.cert_file, tls.key_file, tls.verify_hostname};
 }
 
@@ -62,7 +62,7 @@ std::string sidecar_broker_name(const urls::Origin& seed) {
   return host.empty() ? seed.authority() : urls::Origin(seed.tls, host, seed.port).authority();
 }
 
-Result<model::MonitoringScope> scope_of(const settings::Cluster& cluster, const urls::Origin& seed) {
+Result<model::MonitoringScope> make_monitoring_scope(const settings::Cluster& cluster, const urls::Origin& seed) {
   model::MonitoringScope scope;
   auto shard = shard_of(cluster, host_name());
   if (!shard) return shard.error().at(cluster.url);
@@ -152,7 +152,7 @@ Result<Connection> connection_of(const settings::Settings& settings, const setti
   auto url = urls::parse_url(cluster.url);
   if (!url) return url.error();
   connection.seed = url->origin;
-  auto scope = scope_of(cluster, connection.seed);
+  auto scope = make_monitoring_scope(cluster, connection.seed);
   if (!scope) return scope.error();
   connection.scope = std::move(*scope);
   for (const auto& text : cluster.bookies.urls) {
@@ -160,9 +160,9 @@ Result<Connection> connection_of(const settings::Settings& settings, const setti
     if (!bookie) return bookie.error();
     connection.bookies[bookie->origin.authority()] = bookie->origin;
   }
-  connection.proxy = proxy_of(cluster.proxy_url);
-  connection.credentials = credentials_of(cluster.auth, cluster.tls, connection.proxy);
-  connection.tls = tls_of(cluster.tls);
+  connection.proxy = parse_optional_proxy(cluster.proxy_url);
+  connection.credentials = make_http_credentials(cluster.auth, cluster.tls, connection.proxy);
+  connection.tls = make_tls_options(cluster.tls);
   connection.tls.ca_advice = "pass --ca-file ca.crt (tls.ca_file)";
   if (!cluster.tls.ca_file.empty()) {
     const auto index =
@@ -174,7 +174,7 @@ Result<Connection> connection_of(const settings::Settings& settings, const setti
 }
 
 std::string curl_command_of(const settings::Cluster& cluster) {
-  const auto proxy = proxy_of(cluster.proxy_url);
+  const auto proxy = parse_optional_proxy(cluster.proxy_url);
   if (!proxy) return "curl";
   return fmt::format("curl --proxy {}{}", formats::quote_for_shell(proxy->url()),
                      proxy->has_credentials() ? " --proxy-user USER:PASSWORD" : "");
@@ -188,9 +188,9 @@ Result<std::unique_ptr<prometheus_reader::PrometheusHistoryClient>> history_clie
   prometheus_reader::PrometheusClientOptions options;
   options.base = *base;
   options.headers = restore.http_headers;
-  options.proxy = proxy_of(restore.proxy_url);
-  options.credentials = credentials_of(restore.auth, restore.tls, options.proxy);
-  options.tls = tls_of(restore.tls);
+  options.proxy = parse_optional_proxy(restore.proxy_url);
+  options.credentials = make_http_credentials(restore.auth, restore.tls, options.proxy);
+  options.tls = make_tls_options(restore.tls);
   options.tls.ca_advice = "pass --set restore.tls.ca_file=ca.crt";
   options.timeout = restore.timeout;
   return prometheus_reader::PrometheusHistoryClient::create(std::move(io), std::move(options));

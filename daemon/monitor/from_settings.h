@@ -34,7 +34,7 @@ std::string host_name();
 Result<model::Shard> shard_of(const settings::Cluster& cluster, std::string_view host);
 Result<Connection> connection_of(const settings::Settings& settings, const settings::Cluster& cluster);
 
-// Returns the start of a printed curl command that reaches the cluster's servers. It holds no secret.
+// Returns "curl" with the cluster's proxy options, if any, for commands suggested to the user. Contains no secrets.
 std::string curl_command_of(const settings::Cluster& cluster);
 
 // Creates the client that restores cursor history from Prometheus. Returns nullptr if restore.prometheus_url is not

@@ -18,7 +18,8 @@ class MetricsObserver final : public collect::Observer {
 
   // Sets the pulsar_cluster label of the request metrics. Updates to them are queued until the first call.
   void set_cluster(std::string cluster);
-  // Applies a few milliseconds' worth of the queued updates. Returns false if none are left. Call after set_cluster().
+  // Applies one batch of the queued metric updates, which takes a few milliseconds. Returns false if no updates are
+  // left. Call after set_cluster().
   bool apply_queued_updates();
   // Returns the cluster name, which is empty until set_cluster() is called.
   const std::string& cluster() const { return cluster_; }

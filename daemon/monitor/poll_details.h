@@ -18,8 +18,8 @@ struct PollResult;
 
 struct RecentError {
   std::string message;
-  TimeMs first_ms = 0;
-  TimeMs last_ms = 0;
+  TimeMs first_ms = 0;  // when the error first occurred
+  TimeMs last_ms = 0;   // when the error last occurred
 };
 
 // Chart data, recent errors and access details for the HTTP API. They are copied after each poll, because the API

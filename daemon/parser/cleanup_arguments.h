@@ -14,10 +14,10 @@ struct CleanupArguments {
   std::vector<std::string> approve;
   bool compact = false;
   bool apply = false;
-  bool yes = false;
-  double rate = 100;
-  std::string max_age = "7d";
-  std::string wait;  // how long to wait for ledger deletion; if empty, the default depends on `compact`
+  bool yes = false;            // do not ask for confirmation
+  double rate = 100;           // maximum removals per second
+  std::string max_age = "7d";  // an older plan is refused
+  std::string wait;            // how long to wait for ledger deletion; if empty, the default depends on `compact`
   std::string audit_log;
 };
 

@@ -101,12 +101,13 @@ CLI::Option* add_nonempty_option(CLI::App& command, const char* name, const char
   return command.add_option(name, value, help)->type_name(type)->check(check_not_empty);
 }
 
-CLI::Option* add_globs(CLI::App& command, const char* name, std::vector<std::string>& globs, const char* help) {
+CLI::Option* add_glob_list_option(CLI::App& command, const char* name, std::vector<std::string>& globs,
+                                  const char* help) {
   return command.add_option(name, globs, help)->type_name("GLOB")->allow_extra_args(false)->take_all();
 }
 
-void add_choice(CLI::App& command, const char* name, const std::vector<std::string>& choices, std::string& value,
-                const char* help) {
+void add_choice_option(CLI::App& command, const char* name, const std::vector<std::string>& choices, std::string& value,
+                       const char* help) {
   command.add_option(name, value, help)
       ->type_name(fmt::to_string(fmt::join(choices, "|")))
       ->check([choices](const std::string& text) -> std::string {
@@ -115,7 +116,7 @@ void add_choice(CLI::App& command, const char* name, const std::vector<std::stri
       });
 }
 
-void add_credentials(CLI::App& command, CredentialArguments& credentials) {
+void add_credential_options(CLI::App& command, CredentialArguments& credentials) {
   const auto add = [&](const char* name, const char* type, std::string& value, const char* help) {
     // If an option is repeated, use its last value. The user can then append the option that an error message suggests,
     // such as --ca-file, to the failed command.
@@ -132,27 +133,27 @@ void add_credentials(CLI::App& command, CredentialArguments& credentials) {
   add("--oauth2-ca-file", "FILE", credentials.oauth2.ca_file, "PEM file of the issuer's CA (default: --ca-file)");
 }
 
-void add_url(CLI::App& command, ConfigArguments& common) {
+void add_url_argument(CLI::App& command, ConfigArguments& common) {
   add_nonempty_option(command, "url", "URL", common.url,
                       "Web service URL of a broker or proxy, e.g. http://localhost:8080");
-  add_credentials(command, common.credentials);
+  add_credential_options(command, common.credentials);
 }
 
-void add_cluster(CLI::App& command, ConfigArguments& common) {
-  add_url(command, common);
+void add_cluster_option(CLI::App& command, ConfigArguments& common) {
+  add_url_argument(command, common);
   add_nonempty_option(command, "--cluster", "NAME", common.cluster, "Select a configured cluster by name or URL");
 }
 
-void add_tenant(CLI::App& command, std::string& tenant) {
+void add_tenant_option(CLI::App& command, std::string& tenant) {
   add_nonempty_option(command, "--tenant", "TENANT", tenant, "Include only this tenant; required for a tenant admin");
 }
 
-CLI::Option* add_prometheus(CLI::App& command, ConfigArguments& common) {
+CLI::Option* add_prometheus_option(CLI::App& command, ConfigArguments& common) {
   return add_nonempty_option(command, "--prometheus", "URL", common.prometheus,
                              "Read idle times and trends from the Prometheus that scrapes the cluster");
 }
 
-void add_config(CLI::App& command, ConfigArguments& common) {
+void add_config_options(CLI::App& command, ConfigArguments& common) {
   add_nonempty_option(command, "--config,-c", "FILE", common.config, "YAML configuration file");
   command.add_option("--set", common.sets,
                      "Set a configuration key, e.g. detect.stuck_after=1h (repeatable)")
@@ -164,14 +165,15 @@ void add_config(CLI::App& command, ConfigArguments& common) {
       "Log outgoing requests and state changes to standard error");
 }
 
-void add_filter(CLI::App& command, FilterArguments& filter) {
-  add_tenant(command, filter.tenant);
+void add_filter_options(CLI::App& command, FilterArguments& filter) {
+  add_tenant_option(command, filter.tenant);
   add_nonempty_option(command, "--namespace", "TENANT/NS", filter.ns, "Include only this namespace");
   add_nonempty_option(command, "--topic", "TOPIC", filter.topic,
                       "Include only this topic; write a scalable one as topic://TENANT/NS/NAME");
 }
 
-// Adds --abandoned-after. Call it after add_config(): CLI11 stores options in the order of their definition, so a later
+// Adds --abandoned-after. Call it after add_config_options(): CLI11 stores options in the order of their definition, so
+// a later
 // --set would overwrite `common.sets`.
 void add_abandoned_after(CLI::App& command, ConfigArguments& common) {
   const auto store = [&common](const std::string& text) {
@@ -184,53 +186,53 @@ void add_abandoned_after(CLI::App& command, ConfigArguments& common) {
       ->type_name("TIME");
 }
 
-CLI::Option* add_state(CLI::App& command, ConfigArguments& common,
-                       const char* help = "Use the history that `tidemark serve` saves in this directory") {
+CLI::Option* add_state_option(CLI::App& command, ConfigArguments& common,
+                              const char* help = "Use the history that `tidemark serve` saves in this directory") {
   const auto store = [&common](const std::string& path) { common.sets.push_back("state.path=" + path); };
   return command.add_option_function<std::string>("--state", store, help)->type_name("DIR")->check(check_not_empty);
 }
 
-void add_listen(CLI::App& command, ConfigArguments& common, std::string_view default_address) {
+void add_listen_option(CLI::App& command, ConfigArguments& common, std::string_view default_address) {
   const auto store = [&common](const std::string& address) { common.sets.push_back("listen=" + address); };
   const auto help =
       fmt::format("Address of the web UI, metrics and API; :PORT means 0.0.0.0:PORT (default: {})", default_address);
   command.add_option_function<std::string>("--listen", store, help)->type_name("IP:PORT");
 }
 
-void add_output(CLI::App& command, OutputArguments& output) {
-  add_choice(command, "--format", {"table", "json", "csv", "prometheus"}, output.format,
-             "Output format (default: table)");
-  add_choice(command, "--fail-on", {"info", "warning", "critical", "never"}, output.fail_on,
-             "Exit with 1 if a finding has at least this severity (default: warning)");
+void add_output_options(CLI::App& command, OutputArguments& output) {
+  add_choice_option(command, "--format", {"table", "json", "csv", "prometheus"}, output.format,
+                    "Output format (default: table)");
+  add_choice_option(command, "--fail-on", {"info", "warning", "critical", "never"}, output.fail_on,
+                    "Exit with 1 if a finding has at least this severity (default: warning)");
   command.add_flag("--all", output.all, "List everything in the table, instead of what fits on one screen");
   command.add_flag("--strict", output.strict,
                    "Exit with 4 if part of the cluster could not be evaluated, unless a finding causes status 1");
 }
 
-CLI::Option* add_until(CLI::App& command, Recording& recording) {
+CLI::Option* add_until_option(CLI::App& command, Recording& recording) {
   return command.add_option("--until", recording.until, "Ignore polls recorded after this Unix time in milliseconds")
       ->type_name("MS");
 }
 
 void add_options(CLI::App& command, ServeArguments& serve) {
-  add_url(command, serve.common);
+  add_url_argument(command, serve.common);
   add_abandoned_after(command, serve.common);
-  add_tenant(command, serve.common.tenant);
-  add_listen(command, serve.common, settings::Settings{}.listen);
-  add_state(command, serve.common, "Directory in which history is saved across restarts");
+  add_tenant_option(command, serve.common.tenant);
+  add_listen_option(command, serve.common, settings::Settings{}.listen);
+  add_state_option(command, serve.common, "Directory in which history is saved across restarts");
   command.add_flag("--enable-reload", serve.enable_reload, "Allow reloads with POST /-/reload");
   add_nonempty_option(command, "--web.config.file", "FILE", serve.web_config_file,
                       "Prometheus web configuration file that enables TLS or authentication");
-  add_prometheus(command, serve.common);
+  add_prometheus_option(command, serve.common);
 }
 
 void add_options(CLI::App& command, ScanArguments& scan) {
-  add_cluster(command, scan.common);
-  add_prometheus(command, scan.common);
-  add_state(command, scan.common);
-  add_filter(command, scan.filter);
+  add_cluster_option(command, scan.common);
+  add_prometheus_option(command, scan.common);
+  add_state_option(command, scan.common);
+  add_filter_options(command, scan.filter);
   add_abandoned_after(command, scan.common);
-  add_output(command, scan.output);
+  add_output_options(command, scan.output);
 }
 
 void add_options(CLI::App& command, ExplainArguments& explain) {
@@ -241,27 +243,27 @@ void add_options(CLI::App& command, ExplainArguments& explain) {
   command.add_option("subscription", explain.subscription, "Name of the subscription, or a pattern from the scan")
       ->type_name("SUBSCRIPTION")
       ->required();
-  add_cluster(command, explain.common);
-  add_prometheus(command, explain.common);
-  add_state(command, explain.common);
+  add_cluster_option(command, explain.common);
+  add_prometheus_option(command, explain.common);
+  add_state_option(command, explain.common);
   add_abandoned_after(command, explain.common);
 }
 
 void add_options(CLI::App& command, CheckArguments& check) {
-  add_url(command, check.common);
-  add_tenant(command, check.common.tenant);
-  add_prometheus(command, check.common);
+  add_url_argument(command, check.common);
+  add_tenant_option(command, check.common.tenant);
+  add_prometheus_option(command, check.common);
 }
 
 void add_options(CLI::App& command, PlanArguments& plan) {
-  add_cluster(command, plan.common);
-  add_filter(command, plan.filter);
+  add_cluster_option(command, plan.common);
+  add_filter_options(command, plan.filter);
   add_abandoned_after(command, plan.common);
   add_nonempty_option(command, "--from", "FILE", plan.from.file, "Read a recording instead of a cluster")
       ->excludes("--cluster");
-  add_until(command, plan.from)->needs("--from");
-  add_prometheus(command, plan.common)->excludes("--from");
-  add_state(command, plan.common)->excludes("--from");
+  add_until_option(command, plan.from)->needs("--from");
+  add_prometheus_option(command, plan.common)->excludes("--from");
+  add_state_option(command, plan.common)->excludes("--from");
   command
       .add_option("--include", plan.include,
                   "Also list these protected kinds, for approval: dead-letter, replicated (repeatable)")
@@ -272,20 +274,20 @@ void add_options(CLI::App& command, PlanArguments& plan) {
   add_nonempty_option(command, "--what-if", "expire=TIME", plan.what_if,
                       "List the subscriptions that this expiration time would delete")
       ->excludes("--include");
-  add_globs(command, "--subscription", plan.subscriptions,
-            "List only the matching subscriptions, even if they are only idle (repeatable)")
+  add_glob_list_option(command, "--subscription", plan.subscriptions,
+                       "List only the matching subscriptions, even if they are only idle (repeatable)")
       ->excludes("--what-if");
   add_nonempty_option(command, "--min-bytes", "SIZE", plan.min_bytes, "Leave out the groups that free less, e.g. 100MB")
       ->excludes("--what-if");
-  add_choice(command, "--format", {"yaml", "json", "markdown", "text"}, plan.format,
-             "Output format (default: yaml, or text with --what-if)");
+  add_choice_option(command, "--format", {"yaml", "json", "markdown", "text"}, plan.format,
+                    "Output format (default: yaml, or text with --what-if)");
   command.add_flag_callback("--json", [&plan] { plan.format = "json"; }, "Same as --format json")->excludes("--format");
   add_nonempty_option(command, "--out,-o", "FILE", plan.out, "Output file (default: standard output)");
 }
 
 void add_options(CLI::App& command, RecordArguments& record) {
-  add_cluster(command, record.common);
-  add_filter(command, record.filter);
+  add_cluster_option(command, record.common);
+  add_filter_options(command, record.filter);
   add_nonempty_option(command, "--out,-o", "FILE", record.out, "Output file, or - for standard output")->required();
   add_nonempty_option(command, "--for", "TIME", record.duration,
                       "Record for this long, e.g. 10m (default: one complete scan)");
@@ -300,11 +302,11 @@ void add_options(CLI::App& command, RecordArguments& record) {
 void add_options(CLI::App& command, ReplayArguments& replay) {
   add_nonempty_option(command, "file", "FILE", replay.recording.file, "Recording made by `tidemark record`")
       ->required();
-  add_until(command, replay.recording);
+  add_until_option(command, replay.recording);
   command.add_flag("--each", replay.each, "Print the findings of every poll instead of only the last");
-  add_filter(command, replay.filter);
+  add_filter_options(command, replay.filter);
   add_abandoned_after(command, replay.common);
-  add_output(command, replay.output);
+  add_output_options(command, replay.output);
   command.footer(
       "By default, replay reports held_without_cursor of any size. With --config or\n"
       "--set detect.held_min_bytes=SIZE, it uses the same thresholds as serve.");
@@ -312,7 +314,7 @@ void add_options(CLI::App& command, ReplayArguments& replay) {
 
 void add_options(CLI::App& command, DemoArguments& demo) {
   command.add_flag("--serve", demo.serve, "Keep serving after the scan (the default on a terminal)");
-  add_listen(command, demo.common, DemoArguments::kDefaultListen);
+  add_listen_option(command, demo.common, DemoArguments::kDefaultListen);
   add_nonempty_option(command, "--for", "TIME", demo.duration, "Serve for this long and then exit, e.g. 60s");
   command
       .add_option("--days-per-second", demo.days_per_second,
@@ -325,7 +327,7 @@ void add_options(CLI::App& command, DemoArguments& demo) {
 // Collects the user's arguments for reuse in suggested commands: after `scan URL --token-file t`, the suggested `plan`
 // command has the same URL and token file. Each subcommand gets only the options that it accepts. The arguments are
 // safe to print, because secrets are passed in files and are rejected in --set and in URLs.
-advice::Invocation invocation_of(const CLI::App& command) {
+advice::Invocation collect_reusable_arguments(const CLI::App& command) {
   advice::Invocation invocation;
   for (const auto* other : command.get_parent()->get_subcommands({})) {
     auto& given = invocation.by_command[other->get_name()];
@@ -411,10 +413,10 @@ template <class Arguments>
 void add_command(CLI::App& app, int& status, const char* name, const char* help) {
   auto arguments = std::make_shared<Arguments>();
   auto& command = *app.add_subcommand(name, help);
-  add_config(command, arguments->common);
+  add_config_options(command, arguments->common);
   add_options(command, *arguments);
   command.callback([&, arguments] {
-    if constexpr (requires { arguments->invocation; }) arguments->invocation = invocation_of(command);
+    if constexpr (requires { arguments->invocation; }) arguments->invocation = collect_reusable_arguments(command);
     status = run(*arguments);
   });
 }
@@ -460,7 +462,7 @@ void parse_without_echoing_secrets(CLI::App& app, const std::vector<const char*>
 
 // Returns the error's message, and rewords CLI11's text for a repeated option ("--tenant: At Most 1 required but
 // received 2"). The capitalization of that text depends on the CLI11 version.
-std::string message_of(const CLI::ParseError& error) {
+std::string parse_error_message(const CLI::ParseError& error) {
   const std::string message = error.what();
   const auto name_length = std::min(message.find(": At Most 1 required"), message.find(": At most 1 required"));
   return name_length == std::string::npos ? message : message.substr(0, name_length) + " can be given only once";
@@ -495,7 +497,7 @@ int run_command_line(int argc, const char* const* argv) {
     return app.exit(help);
   } catch (const CLI::ParseError& error) {
     const bool unknown = app.parsed() && app.get_subcommands().empty() && argc > 1 && *argv[1] != '-';
-    const auto message = unknown ? std::string("unknown command '") + argv[1] + "'" : message_of(error);
+    const auto message = unknown ? std::string("unknown command '") + argv[1] + "'" : parse_error_message(error);
     const auto command = app.get_subcommands().empty() ? "" : app.get_subcommands().front()->get_name() + " ";
     return fail(Error{Errc::kConfig, message + "; see tidemark " + command + "--help"});
   } catch (const std::exception& error) {
@@ -518,9 +520,10 @@ std::optional<int> parse_cleanup_command_line(int argc, const char* const* argv,
          "--yes", arguments.yes,
          "With --apply, ask nothing, and remove only the groups with `approved: true`, or the matches of --approve")
       ->needs(apply);
-  add_globs(app, "--approve", arguments.approve,
-            "Approve the group with this name, or else the subscriptions that match GLOB. Approvals in the plan file "
-            "are then ignored (repeatable)")
+  add_glob_list_option(
+      app, "--approve", arguments.approve,
+      "Approve the group with this name, or else the subscriptions that match GLOB. Approvals in the plan file "
+      "are then ignored (repeatable)")
       ->needs("plan");
   app.add_flag("--compact", arguments.compact, "After the removals, compact each bookie where that is safe");
   app.add_option("--rate", arguments.rate, "Maximum removals per second (default: 100)")->type_name("NUMBER");
@@ -532,10 +535,10 @@ std::optional<int> parse_cleanup_command_line(int argc, const char* const* argv,
   add_nonempty_option(app, "--url", "URL", arguments.common.url,
                       "Web service URL (default: from the configuration, or else the plan)");
   add_nonempty_option(app, "--cluster", "NAME", arguments.common.cluster, "Select a configured cluster by name or URL");
-  add_config(app, arguments.common);
-  add_state(app, arguments.common,
-            "Check the history that `tidemark serve` saves in this directory (default: the plan's)");
-  add_credentials(app, arguments.common.credentials);
+  add_config_options(app, arguments.common);
+  add_state_option(app, arguments.common,
+                   "Check the history that `tidemark serve` saves in this directory (default: the plan's)");
+  add_credential_options(app, arguments.common.credentials);
   app.footer(R"(Examples:
   tidemark-cleanup plan.yaml
   tidemark-cleanup plan.yaml --apply --compact
@@ -553,7 +556,7 @@ Exit status:
   } catch (const CLI::Success& help) {
     return app.exit(help);
   } catch (const CLI::ParseError& error) {
-    std::cerr << "tidemark-cleanup: " << message_of(error) << "; see tidemark-cleanup --help" << std::endl;
+    std::cerr << "tidemark-cleanup: " << parse_error_message(error) << "; see tidemark-cleanup --help" << std::endl;
     return kUsage;
   }
   return std::nullopt;

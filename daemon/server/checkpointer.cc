@@ -37,7 +37,7 @@ asio::awaitable<Result<void>> serialize_history_job(File file, history::History*
   co_return state_file::pack(*file, *history, at);
 }
 
-asio::awaitable<ReadResult> read_job(File file, history::HistoryOptions options) {
+asio::awaitable<ReadResult> read_state_file_job(File file, history::HistoryOptions options) {
   ReadResult read;
   read.history = history::History(options);
   auto restored = state_file::restore(*file, read.history);
@@ -56,7 +56,7 @@ asio::awaitable<Result<void>> check_ownership_job(File file, File previous) {
   co_return file->check_ownership();
 }
 
-asio::awaitable<Result<void>> flush_job(File file) { co_return file->flush(); }
+asio::awaitable<Result<void>> flush_state_file_job(File file) { co_return file->flush(); }
 
 void log_restore(const std::string& path, bool named, const ReadResult& read, TimeMs now) {
   const auto backup = [](const std::string& file) { return file.empty() ? "pending" : file; };
@@ -119,8 +119,8 @@ bool Checkpointer::apply_restored_history(ClusterMonitor& monitor) {
 void Checkpointer::inherit(Checkpointer& previous) {
   has_read_file_ = previous.has_read_file_;
   pending_history_ = std::exchange(previous.pending_history_, std::nullopt);
-  // Keep the StateFile object that last read or wrote the file, because only that object knows the file's contents. If
-  // `previous` was replaced before its first save, that is the object which `previous` itself inherited.
+  // Only the StateFile object that last read or wrote the file knows its contents, so take over that object. After two
+  // reloads with no save in between, it is still in `previous.previous_file_`.
   if (has_read_file_) previous_file_ = previous.previous_file_ ? previous.previous_file_ : previous.file_;
 }
 
@@ -161,7 +161,7 @@ std::string Checkpointer::problem() const {
 }
 
 asio::awaitable<void> Checkpointer::read(Self self, history::HistoryOptions options) {
-  auto job = read_job(self->file_, options);
+  auto job = read_state_file_job(self->file_, options);
   auto read = co_await asio::co_spawn(self->context_.disk, std::move(job), asio::use_awaitable);
   self->has_read_file_ = true;
   if (read.restored.written_ms != 0) self->pending_history_ = std::move(read.history);
@@ -178,7 +178,7 @@ asio::awaitable<void> Checkpointer::check_file_ownership(Self self, std::string 
 }
 
 asio::awaitable<void> Checkpointer::flush(Self self, std::string cluster) {
-  auto job = flush_job(self->file_);
+  auto job = flush_state_file_job(self->file_);
   const auto flushed = co_await asio::co_spawn(self->context_.disk, std::move(job), asio::use_awaitable);
   self->log_disk_recovery();
   self->record_write(cluster, flushed);

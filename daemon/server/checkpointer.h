@@ -51,6 +51,7 @@ class Checkpointer : public std::enable_shared_from_this<Checkpointer> {
   static boost::asio::awaitable<void> flush(Self self, std::string cluster);
   boost::asio::awaitable<bool> wait_for_disk();
   void log_disk_recovery();
+  // Reports the result of a state file write in the metrics and the log.
   void record_write(const std::string& cluster, const Result<void>& saved);
 
   ServiceContext& context_;

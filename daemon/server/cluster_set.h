@@ -49,7 +49,9 @@ class ClusterSet {
 
   ClusterSet(ServiceContext& context, settings::Settings settings);
   boost::asio::awaitable<void> poll_loop(Cluster* cluster);
+  // Writes the cluster's state file, and publishes any change in its write error over HTTP.
   boost::asio::awaitable<void> checkpoint(Cluster* cluster, TimeMs poll_ms);
+  // Updates the daemon's metrics and log after a poll, and stores `result` for publish().
   void record_poll(Cluster& cluster, PollResult result);
   bool detect_clock_step();
   // Serves each monitored cluster's latest poll result over HTTP, and drops the metrics of clusters that are no longer

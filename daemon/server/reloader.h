@@ -25,6 +25,7 @@ class Reloader {
   boost::asio::awaitable<bool> stop(Duration timeout);
 
  private:
+  // Stops the current poll loops, and starts new ones with `settings` in the background.
   Result<void> replace(settings::Settings settings);
   boost::asio::awaitable<void> switch_to_next_cluster_set();
 

@@ -21,7 +21,7 @@ namespace asio = boost::asio;
 
 // Shutdown waits this long for HTTP responses, and then this long again for the poll loops.
 constexpr Duration kDrainTimeout{2000};
-constexpr Duration kExpiryCheckInterval{250};
+constexpr Duration kMetricsExpiryCheckInterval{250};
 constexpr Duration kWebConfigCheckInterval{1000};
 
 // Handles a request on the web.probe_listen port, which serves only the health endpoints. That port has no TLS or
@@ -140,7 +140,7 @@ asio::awaitable<void> Service::handle_signals() {
 asio::awaitable<void> Service::expire_cached_metrics_periodically() {
   while (!stopping_) {
     co_await context_.cache.expire();
-    co_await timers_.sleep_for(kExpiryCheckInterval);
+    co_await timers_.sleep_for(kMetricsExpiryCheckInterval);
   }
 }
 

@@ -39,6 +39,7 @@ class Service {
   boost::asio::awaitable<void> handle_signals();
   boost::asio::awaitable<void> expire_cached_metrics_periodically();
   boost::asio::awaitable<void> watch_web_config();
+  // Waits for pending HTTP responses and for the poll loops to end, then stops the event loop.
   boost::asio::awaitable<void> drain(boost::asio::awaitable<bool> polls_stopped);
 
   boost::asio::io_context& io_;

@@ -29,7 +29,7 @@ struct ServiceOptions {
   std::function<void(std::uint16_t port)> on_listening;
   // Simulated seconds per real second. Only simulations such as `tidemark demo` change it.
   double time_scale = 1;
-  // The arguments for the commands that the web UI suggests.
+  // The connection arguments, such as the URL, for the shell commands that the web UI suggests.
   advice::Invocation invocation;
   // Lets a simulation advance its clock between polls. Receives the time until the next poll is due, and returns how
   // long to actually wait.

@@ -42,7 +42,7 @@ inline advice::Situation situation_of(const PollResult& poll) {
   return {*poll.snapshot, *poll.evaluation, poll.details->invocation, !poll.problems.empty()};
 }
 
-// Writes the members of /api/v1/overview that describe disks and throughput.
+// Writes the JSON fields of /api/v1/overview that describe disks and throughput.
 void write_disk_trends(formats::JsonWriter& json, const PollResult& poll);
 
 http::ServerResponse json_response(std::string json);

@@ -9,8 +9,8 @@
 namespace tidemark::daemon::web {
 namespace {
 
-// Returns the name pattern, such as "web-*", of the subscription whose state the finding reports, or an empty view. The
-// view stays valid, because `evaluation` owns the cursors of every topic with a finding.
+// If the finding reports a subscription's state, returns that subscription's name pattern, such as "web-*". Otherwise
+// returns an empty string. The result points into `evaluation`.
 std::string_view pattern_of(const results::Evaluation& evaluation, const model::Finding& finding) {
   if (!finding.is_state()) return {};
   const auto* cursor = evaluation.find_topic(finding.topic.value())->find(finding.cursor.value());

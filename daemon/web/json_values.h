@@ -14,7 +14,7 @@ using formats::JsonWriter;
 using formats::or_null;
 using report::position_text;
 
-// Writes the members that name a cursor, its state and its owner.
+// Writes the JSON fields that identify a cursor, its state and the team that owns it.
 inline void write_identity(JsonWriter& json, const model::CursorVerdict& cursor) {
   json.member("subscription", cursor.cursor);
   json.member("kind", model::name_of(cursor.kind));

@@ -12,7 +12,7 @@
 namespace tidemark::daemon::web {
 namespace {
 
-// The most namespaces, and the most owners, that the overview lists for the web UI's filters.
+// Maximum number of entries in each of the web UI's filter lists: namespaces and owning teams.
 constexpr std::size_t kMaxFilterValues = 1000;
 
 using results::StateCounts;

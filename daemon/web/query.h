@@ -19,6 +19,7 @@ class Query {
   // `encoded` is the part of the URL after the '?'.
   explicit Query(std::string_view encoded);
 
+  // Returns the value of parameter `name`, or an empty string if it is absent.
   std::string text(std::string_view name);
   // Returns the values of a parameter that may be repeated.
   std::vector<std::string> repeated(std::string_view name);
@@ -27,9 +28,9 @@ class Query {
   // Returns the parameter as an integer from 0 to `max`, or `fallback` if it is absent or invalid.
   std::size_t count(std::string_view name, std::size_t fallback, std::size_t max);
   bool flag(std::string_view name, bool fallback);
-  // Returns the index of the value in `allowed`.
+  // Returns the position in `allowed` of the value of parameter `name`.
   std::optional<std::size_t> choice(std::string_view name, std::span<const std::string_view> allowed);
-  // These read the parameters `topic` and `namespace`.
+  // Return the values of the query parameters `topic` and `namespace`.
   std::string topic();
   std::string ns();
   // Reads the parameter `state`, a list of cursor states.

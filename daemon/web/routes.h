@@ -8,6 +8,7 @@
 
 namespace tidemark::daemon {
 
+// The data and settings from which respond() answers HTTP requests.
 struct RouteContext {
   const PageCache& cache;
   const report::SelfMetrics& metrics;

@@ -22,8 +22,8 @@ enum class SortKey { kState, kReclaimable, kPinned, kBacklog, kBacklogAge, kAge,
 constexpr std::array<std::string_view, 8> kSortKeys{"state",       "reclaimable", "pinned", "backlog",
                                                     "backlog_age", "age",         "topic",  "subscription"};
 
-// One row of the list: a single subscription, or a group of similarly named subscriptions such as "web-*". The JSON
-// shows one representative member, `Row::worst`, whose sizes row_of() replaces with the group's totals.
+// One row of the subscription list: a single subscription, or a group such as "web-*". A group is shown as one of its
+// subscriptions, `Row::worst`, but with the backlog and sizes of the whole group.
 using Row = results::Group;
 
 // Compares rows by the requested sort key. Ties are broken by name, so that pages neither overlap nor skip rows.
@@ -64,7 +64,7 @@ struct RowOrder {
   }
 };
 
-// Keeps only the `capacity` rows that sort first, to bound memory, and counts all rows offered.
+// Collects the first `capacity` rows in sort order. Other rows are only counted, to limit memory.
 class TopRowCollector {
  public:
   TopRowCollector(RowOrder order, std::size_t capacity) : order_(order), capacity_(capacity) {
@@ -95,7 +95,7 @@ class TopRowCollector {
   std::int64_t total_ = 0;
 };
 
-Row row_of(results::Group group) {
+Row row_with_group_totals(results::Group group) {
   group.worst.backlog_entries = group.backlog_entries;
   group.worst.backlog_age_ms = group.backlog_age_ms;
   group.worst.pinned_bytes = group.pinned.pinned_bytes;
@@ -114,7 +114,7 @@ void write_row(JsonWriter& json, const Row& row, TimeMs now) {
   });
 }
 
-RowOrder read_order(Query& query, TimeMs now) {
+RowOrder parse_sort_order(Query& query, TimeMs now) {
   constexpr std::array<std::string_view, 2> kOrders{"asc", "desc"};
   const auto key = static_cast<SortKey>(query.choice("sort", kSortKeys).value_or(0));
   const bool is_name = key == SortKey::kTopic || key == SortKey::kSubscription;
@@ -127,7 +127,7 @@ http::ServerResponse get_subscriptions(const PollResult& poll, Query& query) {
   const auto& evaluation = *poll.evaluation;
   const auto filter = query.subscription_filter();
   const bool collapse = query.flag("collapse", false);
-  const auto order = read_order(query, evaluation.at_ms);
+  const auto order = parse_sort_order(query, evaluation.at_ms);
   const auto limit = query.count("limit", kDefaultLimit, kMaxLimit);
   const auto offset = query.count("offset", 0, kMaxOffset);
   if (const auto error = query.error()) return error_response(400, *error);
@@ -136,12 +136,12 @@ http::ServerResponse get_subscriptions(const PollResult& poll, Query& query) {
   std::int64_t subscriptions = 0;
   const auto add = [&](const Subscription& subscription) {
     subscriptions += subscription.kind == model::CursorKind::kSubscription ? 1 : 0;
-    rows.offer(row_of(results::group_of_one(subscription, evaluation.at_ms)));
+    rows.offer(row_with_group_totals(results::group_of_one(subscription, evaluation.at_ms)));
   };
   if (collapse) {
     for (auto& group : results::ranked_groups(evaluation, {filter, add, kMaxGroups})) {
       subscriptions += group.members.total();
-      rows.offer(row_of(std::move(group)));
+      rows.offer(row_with_group_totals(std::move(group)));
     }
   } else {
     evaluation.for_each_subscription(filter, add);

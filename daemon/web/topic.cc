@@ -19,12 +19,12 @@ constexpr std::size_t kMaxTopicCursors = 1000;
 using Cursors = std::span<const model::CursorVerdict>;
 using Names = std::set<std::string_view>;
 
-// Predicts which ledgers of a topic the broker deletes. The constructor's arguments must outlive it.
+// Predicts which ledgers of a topic the broker deletes. The constructor's arguments must outlive the predictor.
 class LedgerDeletionPredictor {
  public:
   LedgerDeletionPredictor(const model::Snapshot& snapshot, const model::TopicView& view) : view_(view) {
     topic_.behavior = retention::trim_behavior_of(snapshot.version);
-    can_predict_ = retention::fill_trim_inputs(snapshot, view, topic_, cursor_of_);
+    can_predict_ = retention::fill_trim_inputs(snapshot, view, topic_, view_cursor_indexes_);
     if (!can_predict_) return;
     unpinned_ = retention::unpinned(topic_);
     oldest_needed_ledger_id_ = retention::oldest_needed_ledger(topic_);
@@ -35,8 +35,8 @@ class LedgerDeletionPredictor {
     if (!can_predict_ || removed.empty()) return {};
     auto after = topic_;
     after.durable.clear();
-    for (std::size_t i = 0; i < cursor_of_.size(); ++i) {
-      if (!removed.contains(view_.cursors[cursor_of_[i]].name)) after.durable.push_back(topic_.durable[i]);
+    for (std::size_t i = 0; i < view_cursor_indexes_.size(); ++i) {
+      if (!removed.contains(view_.cursors[view_cursor_indexes_[i]].name)) after.durable.push_back(topic_.durable[i]);
     }
     std::vector<std::int64_t> freed;
     std::ranges::set_difference(retention::unpinned(after).deletable_ids, unpinned_.deletable_ids,
@@ -44,8 +44,8 @@ class LedgerDeletionPredictor {
     return freed;
   }
 
-  // Returns why the broker keeps a ledger that the default plan does not free: "pinned" if a cursor needs it,
-  // "retained" if none does, or "unknown".
+  // For a ledger that would remain after the default cleanup plan, returns why: "pinned" if a cursor needs it,
+  // "retained" if no cursor does, or "unknown".
   const char* reason_ledger_is_kept(const model::Ledger& ledger) const {
     if (!can_predict_) return "unknown";
     const bool acknowledged = unpinned_.last > 0 && ledger.id == view_.ledgers.list().back().id;
@@ -56,7 +56,7 @@ class LedgerDeletionPredictor {
   const model::TopicView& view_;
   retention::Topic topic_;
   // For each cursor in `topic_.durable`, its index in `view_.cursors`.
-  std::vector<std::size_t> cursor_of_;
+  std::vector<std::size_t> view_cursor_indexes_;
   bool can_predict_ = false;
   retention::UnpinnedBytes unpinned_;
   std::int64_t oldest_needed_ledger_id_ = 0;
@@ -133,8 +133,8 @@ std::vector<results::Subscription> subscriptions_of(const results::Evaluation& e
   return merged;
 }
 
-// Returns the sizes of each partition of `topic`, or of the topic itself if it is not partitioned. They include what
-// removing the `selected` subscriptions would free. Each selected subscription that is found is erased from `missing`.
+// Returns the storage sizes of each partition of `topic` (one entry if it is not partitioned), including the bytes
+// freed if the `selected` subscriptions are removed. Erases from `missing` each selected subscription that exists.
 std::vector<Partition> partitions_of(const PollResult& poll, std::string_view topic, const Names& selected,
                                      Names& missing) {
   std::vector<Partition> partitions;
