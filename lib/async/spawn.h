@@ -31,6 +31,7 @@ class Tasks {
   ~Tasks();
 
   void spawn(std::string name, boost::asio::awaitable<void> task);
+  // Returns the number of tasks that have not finished.
   std::size_t running() const;
 
   // Waits until all tasks have finished. Returns false on timeout. Do not await this from a task in the group.
@@ -54,6 +55,7 @@ class Timers {
   // Sleeps for `length`. Returns false if close() is called during or before the sleep.
   boost::asio::awaitable<bool> sleep_for(Duration length);
 
+  // Cancels all current and future sleeps.
   void close();
 
  private:

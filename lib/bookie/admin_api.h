@@ -13,12 +13,13 @@
 
 namespace tidemark::bookie {
 
+// The settings of a bookie that affect its disk limits and compaction.
 struct Configuration {
   // Thresholds are disk usage ratios between 0 and 1. An empty field means that BookKeeper's default applies.
   std::optional<double> disk_usage_threshold;       // a directory above this usage counts as full
   std::optional<double> disk_usage_warn_threshold;  // major compaction is suspended above this usage
   std::optional<double> disk_usage_lwm_threshold;   // a read-only bookie accepts writes again below this usage
-  // Major compaction rewrites entry logs with a lower share of live data.
+  // Major compaction rewrites the entry logs whose share of live data is below this ratio.
   std::optional<double> major_compaction_threshold;
   std::optional<bool> forced_when_full;  // isForceGCAllowWhenNoSpace: compact even on a full disk
   // readOnlyModeOnAnyDiskFullEnabled: one full disk makes the bookie read-only.

@@ -81,7 +81,7 @@ void set_ledger_use_and_topic(const CustomMetadata& tags, StoredLedger& ledger) 
   if (ledger.topic.empty()) ledger.use = LedgerUse::kUnknown;
 }
 
-StoredLedger ledger_of(std::int64_t id, std::string_view item) {
+StoredLedger decode_ledger_metadata(std::int64_t id, std::string_view item) {
   using M = Metadata;
   static const auto shape = Shape<M>()
                                 .value<&M::length>("length")
@@ -108,7 +108,7 @@ Result<std::vector<StoredLedger>> decode_ledger_list(std::string_view body) {
   formats::MemberSplitter splitter(1, std::numeric_limits<std::size_t>::max(),
                                    [&](formats::MemberSplitter::Path path, std::string_view item) -> Result<void> {
                                      if (const auto id = parse_number<std::int64_t>(path.back()))
-                                       ledgers.push_back(ledger_of(*id, item));
+                                       ledgers.push_back(decode_ledger_metadata(*id, item));
                                      return {};
                                    });
   auto done = splitter.feed(body);

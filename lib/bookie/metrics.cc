@@ -17,7 +17,7 @@
 namespace tidemark::bookie {
 namespace {
 
-constexpr double kPercent = 100;
+constexpr double kHundredPercent = 100;
 
 using formats::MetricSample;
 
@@ -75,7 +75,7 @@ constexpr std::array kSummedMetrics{
 };
 
 // Returns DIR if `metric` is named "<prefix>DIR_usage", or else an empty string.
-std::string_view directory_of(std::string_view metric, std::string_view prefix) {
+std::string_view directory_in_metric_name(std::string_view metric, std::string_view prefix) {
   constexpr std::string_view kSuffix = "_usage";
   if (!metric.starts_with(prefix)) return {};
   metric.remove_prefix(prefix.size());
@@ -83,7 +83,7 @@ std::string_view directory_of(std::string_view metric, std::string_view prefix) 
 }
 
 // Converts a label such as "/data/bk-1/current" to the directory's name in its usage metric, "_data_bk_1".
-std::string directory_of_label(std::string_view path) {
+std::string path_to_metric_directory(std::string_view path) {
   constexpr std::string_view kSuffix = "/current";
   if (path.ends_with(kSuffix)) path.remove_suffix(kSuffix.size());
   std::string name(path);
@@ -103,9 +103,9 @@ class MetricsDecoder {
     } else if (sample.name == kStartTimeMetric) {
       constexpr std::int64_t kMaxSeconds = 100'000'000'000;
       metrics_.view.started_ms = 1000 * std::clamp<std::int64_t>(rounded(sample.value), 0, kMaxSeconds);
-    } else if (const auto dir = directory_of(sample.name, "bookie_ledger_dir_"); !dir.empty()) {
+    } else if (const auto dir = directory_in_metric_name(sample.name, "bookie_ledger_dir_"); !dir.empty()) {
       ingest_usage(sample, std::string(dir), metrics_.view.dir_usage_ratio, metrics_.unmeasured_dirs);
-    } else if (const auto index = directory_of(sample.name, "bookie_index_dir_"); !index.empty()) {
+    } else if (const auto index = directory_in_metric_name(sample.name, "bookie_index_dir_"); !index.empty()) {
       ingest_usage(sample, std::string(model::kIndexDirPrefix).append(index), metrics_.view.index_usage_ratio,
                    unmeasured_index_dirs_);
     } else {
@@ -137,12 +137,12 @@ class MetricsDecoder {
   // A bookie reports usage 0 until its first disk check, 10 seconds after it starts, so 0 is treated as unknown.
   void ingest_usage(const MetricSample& sample, const std::string& dir, std::map<std::string, double>& known,
                     std::vector<std::string>& dirs_without_usage) {
-    const bool good = sample.value >= 0 && sample.value <= kPercent;
+    const bool good = sample.value >= 0 && sample.value <= kHundredPercent;
     if (!good) return record_invalid_sample(sample);
     if (known.size() + dirs_without_usage.size() >= kMaxDirs && !known.contains(dir)) {
       ++metrics_.ignored_dirs;
     } else if (sample.value > 0) {
-      known.insert_or_assign(dir, sample.value / kPercent);
+      known.insert_or_assign(dir, sample.value / kHundredPercent);
     } else {
       dirs_without_usage.emplace_back(dir);
     }
@@ -170,7 +170,7 @@ class MetricsDecoder {
     sums_.gc_ran_in_all_dirs = sums_.gc_ran_in_all_dirs && sample.value > 0;
     auto& by_dir = metrics_.view.dir_live_bytes;
     if (const auto label = formats::label_of(sample.labels, "ledgerDir"); label && by_dir.size() < kMaxDirs)
-      by_dir[directory_of_label(*label)] = rounded(sample.value);
+      by_dir[path_to_metric_directory(*label)] = rounded(sample.value);
   }
 
   void record_invalid_sample(const MetricSample& sample) {

@@ -19,6 +19,7 @@ inline constexpr std::string_view kStartTimeMetric = "process_start_time_seconds
 // Maximum number of ledger directories, and of index directories, per bookie. Further ones are counted and ignored.
 inline constexpr std::size_t kMaxDirs = 256;
 
+// The values decoded from a bookie's /metrics page.
 struct Metrics {
   model::BookieView view;         // decoded bookie state; the caller must fill in the bookie name
   std::int64_t ignored_dirs = 0;  // number of directories ignored because of the kMaxDirs limit

@@ -26,7 +26,7 @@ Result<void> require_subscription_metrics(const ClusterLabels& labels) {
   return {};
 }
 
-std::size_t hash_of(const SubscriptionKey& key) {
+std::size_t hash_subscription_key(const SubscriptionKey& key) {
   const auto& [topic, name] = key;
   return std::hash<std::string>{}(topic + '\n' + name);
 }
@@ -114,14 +114,15 @@ std::vector<IdleSubscription> BackfillReader::subscriptions_to_search(const mode
                                                                       const model::TopicViewList& topics) {
   auto idle = idle_subscriptions(snapshot, topics, thresholds_);
   for (const auto& subscription : idle) {
-    if (const auto found = searched_subscriptions_.find(hash_of(subscription.key));
+    if (const auto found = searched_subscriptions_.find(hash_subscription_key(subscription.key));
         found != searched_subscriptions_.end())
       found->second = snapshot.at_ms;
   }
   std::erase_if(searched_subscriptions_,
                 [&](const auto& item) { return Duration{snapshot.at_ms - item.second} > std::chrono::days{1}; });
-  std::erase_if(idle,
-                [&](const auto& subscription) { return searched_subscriptions_.contains(hash_of(subscription.key)); });
+  std::erase_if(idle, [&](const auto& subscription) {
+    return searched_subscriptions_.contains(hash_subscription_key(subscription.key));
+  });
   return idle;
 }
 
@@ -148,7 +149,7 @@ boost::asio::awaitable<Result<void>> BackfillReader::read_inactivity(const model
     }
     search.add_results(*backfill, snapshot->clock_offset);
     for (const auto& subscription : remaining.first(search.size()))
-      searched_subscriptions_[hash_of(subscription.key)] = snapshot->at_ms;
+      searched_subscriptions_[hash_subscription_key(subscription.key)] = snapshot->at_ms;
     remaining = remaining.subspan(search.size());
   }
   co_return Result<void>{};

@@ -19,6 +19,7 @@
 
 namespace tidemark::prometheus_reader {
 
+// Reads past broker and bookie metrics from Prometheus to fill in Tidemark's history.
 class BackfillReader {
  public:
   // `client` must outlive the reader. `selector` is the setting clusters[].prometheus_selector.
@@ -31,8 +32,8 @@ class BackfillReader {
     bool no_metrics = false;       // true if the problem is that Prometheus has no metrics of this cluster
   };
 
-  // Fetches the history that earlier calls have not: the cluster's trends, and the inactivity of the subscriptions in
-  // `idle_topics` that have no consumer. `cluster` is the broker setting clusterName.
+  // Fetches the cluster's disk and storage trends, and how long the subscriptions without a consumer in `idle_topics`
+  // have been inactive. Skips data that an earlier call has fetched. `cluster` is the broker setting clusterName.
   boost::asio::awaitable<Response> read(std::shared_ptr<const model::Snapshot> snapshot,
                                         model::TopicViewList idle_topics, std::string cluster, Deadline deadline);
 

@@ -20,6 +20,7 @@ inline constexpr const char* kConsumersMetric = "pulsar_subscription_consumers_c
 inline constexpr const char* kLastConsumedTimeMetric = "pulsar_subscription_last_consumed_timestamp";
 inline constexpr const char* kThroughputInMetric = "pulsar_throughput_in";
 
+// The Prometheus labels that select one Pulsar cluster's metrics.
 struct ClusterLabels {
   std::string name;      // the broker setting clusterName
   std::string selector;  // the setting clusters[].prometheus_selector

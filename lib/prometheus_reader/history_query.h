@@ -15,7 +15,7 @@
 
 namespace tidemark::prometheus_reader {
 
-// Names each PromQL query by its index in the array that export_queries() returns.
+// Identifies one of the PromQL queries from export_queries(). The value is the query's index in that array.
 enum class ExportQuery : std::uint8_t { kActivity, kActivityTime, kLedger, kEntry, kState, kAcked };
 
 // How far back each query for Tidemark's cursor metrics looks. A longer range would be slow, because Prometheus 2.42
@@ -46,7 +46,7 @@ class ExportResponses {
     std::string topic;
     std::string cursor;
     std::map<ExportQuery, double> values;
-    std::optional<double> earliest;
+    std::optional<double> earliest;  // earliest possible time of the cursor's last activity, in Unix seconds
     model::State state = model::State::kUnknown;  // the cursor's most recent exported state
     double state_since = 0;
   };

@@ -47,8 +47,8 @@ std::optional<CurrentBacklog> current_backlog_of(const model::Snapshot& snapshot
     estimate_unloaded_backlog(snapshot, topic, cursor, current);
   } else {
     if (cursor.consumers != 0 || !cursor.backlog_entries || cursor.stats_at_ms == 0) return std::nullopt;
-    // A backlog from the cached broker stats can be one stats period old, so backdate it. Topic stats are always
-    // current.
+    // A broker refreshes its bulk stats only periodically, so treat a backlog from them as one refresh period older. A
+    // backlog from a topic's own stats endpoint is always current.
     const bool cached = cursor.backlog_at_ms != cursor.stats_at_ms;
     current.at = cursor.backlog_at_ms - (cached ? 1000 * snapshot.defaults.stats_period_seconds.value_or(60) : 0);
     current.backlog = *cursor.backlog_entries;
@@ -96,8 +96,8 @@ InactivitySearch::InactivitySearch(ClusterLabels labels, std::span<const IdleSub
       queried_subscriptions_.pop_back();
       break;
     }
-    // The summary query does not cover the newest, unfinished time window. A count of 0 forces its samples to be
-    // fetched.
+    // summary_query() does not cover the newest, unfinished time window. Mark that window as possibly active (0), so
+    // that its raw samples are fetched.
     searches_.emplace(key, SubscriptionSearch{InactivityTracer(current), {{window_end_, 0}}});
   }
 }
@@ -154,8 +154,8 @@ void InactivitySearch::ingest(const QueryResult& result) {
       trace.tracer.add_samples(by_subscription[key]);
       continue;
     }
-    // A subscription has two series if splitTopicAndPartitionLabelInPrometheus was changed. Where they overlap, a count
-    // of 0 forces the window's samples to be fetched.
+    // A subscription has two series if splitTopicAndPartitionLabelInPrometheus was changed. Mark a time window that
+    // appears in both as possibly active (0), so that its raw samples are fetched.
     for (const auto* series : by_subscription[key]) {
       for (const auto& [at, count] : series->samples) trace.windows[at] = trace.windows.contains(at) ? 0 : count;
     }

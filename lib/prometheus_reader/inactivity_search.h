@@ -33,6 +33,7 @@ struct IdleSubscription {
 std::vector<IdleSubscription> idle_subscriptions(const model::Snapshot& snapshot, const model::TopicViewList& topics,
                                                  const detect::Thresholds& thresholds);
 
+// Builds the Prometheus queries that find how long a batch of subscriptions has been inactive.
 class InactivitySearch {
  public:
   // Prepares a search of the period `lookback` before `now`. The search covers only as many of the first

@@ -138,9 +138,9 @@ bool InactivityTracer::is_continuous(TimeMs from, TimeMs to) const {
 // Returns true if the subscription counts as inactive from the backlog sample `before` to `inactive_since_ms_`.
 bool InactivityTracer::try_bridge_gap(const Sample& before) {
   const bool is_newest = inactive_since_ms_ == current_.at;
-  // An unloaded topic's backlog may be known only as a range. If Prometheus scraped the topic up to its unload, a
-  // consumer had almost no time to go unnoticed. The backlog then counts as having shrunk only if the last sample is
-  // above the whole range.
+  // Normally, a backlog that may have shrunk since sample `before` counts as consumer activity. An unloaded topic's
+  // backlog may be known only as a range. Use the range's upper bound if Prometheus scraped the topic until its unload,
+  // because a consumer then had almost no time to connect unnoticed.
   const bool scraped_until_unload = is_newest && current_.max_backlog && current_.reload_ms &&
                                     *current_.reload_ms - before.at <= scrape_interval_ms_ + kBrokerShutdownTimeoutMs;
   const auto after = scraped_until_unload ? static_cast<double>(*current_.max_backlog) : backlog_;

@@ -23,6 +23,7 @@ struct CurrentBacklog {
   std::optional<TimeMs> reload_ms;  // when the topic was last loaded or unloaded
 };
 
+// Reads one subscription's metric samples from newest to oldest, to find when it was last active.
 class InactivityTracer {
  public:
   explicit InactivityTracer(const CurrentBacklog& current);

@@ -44,11 +44,11 @@ Error with_settings_advice(const Error& error) {
   return {error.code(), error.text() + "; reduce metrics.max_cursor_series"};
 }
 
-const char* endpoint_of(const Query& request) {
+const char* query_api_path(const Query& request) {
   return request.step.count() > 0 ? "/api/v1/query_range" : "/api/v1/query";
 }
 
-std::string parameters_of(const Query& request) {
+std::string encode_query_string(const Query& request) {
   const auto text = "?query=" + urls::percent_encode(request.promql);
   if (request.step.count() > 0) {
     return fmt::format("{}&start={}&end={}&step={}", text, request.start / 1000, request.end / 1000,
@@ -92,7 +92,7 @@ PrometheusHistoryClient::PrometheusHistoryClient(PrometheusClientOptions options
   if (base_path_.ends_with('/')) base_path_.pop_back();
 }
 
-std::string PrometheusHistoryClient::url(const Query& request) const { return base_url() + endpoint_of(request); }
+std::string PrometheusHistoryClient::url(const Query& request) const { return base_url() + query_api_path(request); }
 
 Error PrometheusHistoryClient::sanitize_error(const Error& error) const {
   auto text = error.text();
@@ -117,9 +117,8 @@ asio::awaitable<Result<PrometheusHistoryClient::Response>> PrometheusHistoryClie
   auto result = co_await fetch_until(task, 0);
   if (!result && first_failure_ms_ == 0) first_failure_ms_ = now;
   if (!result || first_failure_ms_ == 0) co_return result;
-  // Prometheus works again after a failed fetch(), so also query it as of that failure. A query for the present returns
-  // only the latest sample of each series, which by now comes from this process. The history to restore is in the
-  // samples of the previous Tidemark process.
+  // An earlier fetch() failed, so also query Prometheus for the time of that failure. The history to restore is in the
+  // previous Tidemark process's samples. A query for the present would return only this process's newer samples.
   auto missed = co_await fetch_until(task, first_failure_ms_);
   if (missed) {
     first_failure_ms_ = 0;
@@ -180,7 +179,7 @@ asio::awaitable<Result<std::string>> PrometheusHistoryClient::send_query(Query r
   get.total = get.idle = std::chrono::duration_cast<Duration>(deadline - std::chrono::steady_clock::now());
   get.connect = std::min(get.connect, get.total);
   if (get.total.count() <= 0) co_return with_settings_advice({Errc::kTimeout, "GET " + url(request) + ": timed out"});
-  auto target = base_path_ + endpoint_of(request) + parameters_of(request);
+  auto target = base_path_ + query_api_path(request) + encode_query_string(request);
   auto response = co_await client_->get(options_.base.origin, std::move(target), get);
   if (!response) co_return with_settings_advice(response.error());
   if (response->head.status != 200) co_return status_error(url(request), response->head);

@@ -52,7 +52,7 @@ class PrometheusHistoryClient {
   // Runs one query. Errors include the URL.
   boost::asio::awaitable<Result<QueryResult>> query(Query request, Deadline deadline);
 
-  // Returns the deadline for a restore attempt that starts now.
+  // Returns now plus the configured timeout, as the shared deadline for a sequence of queries.
   Deadline new_deadline() const { return std::chrono::steady_clock::now() + options_.timeout; }
   std::string base_url() const { return options_.base.origin.url() + base_path_; }
 

@@ -37,7 +37,7 @@ void merge_samples(const TimeSeries& series, double scale, Duration clock_offset
   points.erase(std::unique(points.begin(), points.end(), same_time), points.end());
 }
 
-std::string host_in(const std::string& address) {
+std::string host_of_address(const std::string& address) {
   return urls::parse_host_port(address).value_or(urls::HostPort{}).host;
 }
 
@@ -57,7 +57,7 @@ std::vector<const TimeSeries*> series_of_bookie(const std::string& bookie, const
                                                 const QueryResult& result) {
   std::vector<const TimeSeries*> exact;
   std::map<std::string, std::vector<const TimeSeries*>> by_target;
-  const auto host = host_in(bookie);
+  const auto host = host_of_address(bookie);
   for (const auto& series : result) {
     const auto ns = target_namespace_of(series);
     if (!ns.empty() && !labels.target_namespace.empty() && ns != labels.target_namespace) continue;
@@ -67,7 +67,7 @@ std::vector<const TimeSeries*> series_of_bookie(const std::string& bookie, const
       by_target[ns].push_back(&series);
     } else if (instance == bookie) {
       exact.push_back(&series);
-    } else if (is_same_host(host, host_in(instance))) {
+    } else if (is_same_host(host, host_of_address(instance))) {
       by_target[instance].push_back(&series);
     }
   }
@@ -148,7 +148,8 @@ std::vector<TrendQuery> trend_queries(const ClusterLabels& labels, const model::
 
 model::Snapshot with_disk_usage_from_prometheus(model::Snapshot snapshot, const TrendBackfill& trends) {
   constexpr Duration kMaxAge = std::chrono::hours{2};
-  // If a bookie is down, use no samples from Prometheus. Its old samples would make it look reachable.
+  // If any bookie is known to be down, leave the snapshot unchanged. Old Prometheus samples would make that bookie look
+  // reachable.
   if (std::ranges::any_of(snapshot.bookies, &model::BookieView::down)) return snapshot;
   for (const auto& [name, dirs] : trends.disks) {
     model::BookieView scraped;
