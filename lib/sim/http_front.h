@@ -16,7 +16,7 @@
 namespace tidemark::sim {
 
 struct ClusterHttpOptions {
-  // If set, this clock is paused while the simulation computes the steps up to the time of a request. Not owned.
+  // If set, this clock is paused while the simulation catches up to the time of a request. Not owned.
   ScaledClock* clock_to_pause = nullptr;
 };
 

@@ -187,12 +187,13 @@ void World::cache_stats(std::size_t broker, TimeMs refreshed_ms) {
     node.cached_stats = {broker_stats_response(*this, broker), refreshed_ms};
 }
 
-// Caches each broker's stats if its last stats refresh up to `target` falls just before the simulation step at time
-// `before`. A request at `target` then gets the cluster's state as of that refresh, as from a real broker.
+// Call before the simulation step at time `before`, while advancing to `target`. If a broker's last stats refresh up to
+// `target` falls between the previous step and this step, caches the broker's stats now. A request at `target` then
+// sees the cluster as it was at that refresh, as with a real broker.
 void World::cache_stats_before_step(TimeMs target, TimeMs before) {
   for (std::size_t i = 0; i < brokers_.size(); ++i) {
     const TimeMs refreshed_ms = brokers_[i].last_stats_refresh(options_.settings, target);
-    // A refresh before last_step_ms_ was already cached before an earlier simulation step.
+    // Skip a stats refresh that is older than the previous simulation step, because those stats are already cached.
     if (refreshed_ms >= last_step_ms_ && refreshed_ms < before) cache_stats(i, refreshed_ms);
   }
 }

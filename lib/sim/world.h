@@ -76,10 +76,12 @@ class World {
   void unsubscribe_and_trim(Topic& topic, std::string_view subscription);
   // Unloads all topics in the bundle that contains `topic`, and assigns the bundle to `broker`.
   void move_bundle(const Topic& topic, std::size_t broker);
+  // Returns the body of the broker's /admin/v2/broker-stats/topics response.
   std::string broker_stats(std::size_t broker);
 
   // Loads a topic as the side effect of a GET request and counts the load.
   void load_for_get(Topic& topic, TimeMs now);
+  // Returns how many GET requests have loaded an unloaded topic.
   std::int64_t loads_by_get() const { return loads_by_get_; }
   // Returns how many GET requests loaded a topic that had been unloaded for more than one stats period. These loads
   // were avoidable, because the broker stats no longer listed the topic.
@@ -116,6 +118,7 @@ class World {
   void step();
   void run_due_clients();
   void step_topic(TopicSlot& slot, double daily_traffic_level);
+  // Like at(const Topic&): returns the timestamp to use for an operation on the slot's topic now.
   TimeMs at(const TopicSlot& slot) const;
   void cache_stats(std::size_t broker, TimeMs refreshed_ms);
   void cache_stats_before_step(TimeMs target, TimeMs before);

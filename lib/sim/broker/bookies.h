@@ -43,13 +43,14 @@ class SimBookie {
   void set_address(std::string address) { address_ = std::move(address); }
   const BookieOptions& options() const { return options_; }
   bool writable() const { return writable_ && registered_; }
-  // Sets read-only mode manually. After it is cleared, the bookie accepts writes if it has enough disk space.
+  // Switches the bookie to read-only mode as an operator would. After set_read_only(false), the bookie accepts writes
+  // again if it has enough disk space.
   void set_read_only(bool read_only);
   // While compaction is suspended, only entry logs without any live data are freed.
   void suspend_compaction(bool suspended) { compaction_suspended_ = suspended; }
   // Runs a major compaction that frees the space of all deleted ledgers, even if the disk is full.
   void force_compaction();
-  // An unregistered bookie keeps running but receives no writes.
+  // Adds the bookie to the cluster's registry or removes it. An unregistered bookie keeps running but gets no writes.
   void set_registered(bool registered) { registered_ = registered; }
   // Simulates consumers that read old backlog. The bookie loads `fills_per_second` read-ahead batches from disk into
   // its read cache, and each batch causes `hits_per_fill` cache hits.
@@ -77,6 +78,7 @@ class SimBookie {
   std::int64_t active_bytes() const { return live_bytes_at_last_gc_; }
   std::int64_t recovered_bytes() const { return recovered_total_; }
   std::int64_t reclaimed_bytes() const { return bytes_freed_by_gc_ + bytes_freed_by_compaction_; }
+  // Returns the number of garbage collection runs.
   std::int64_t collections() const { return gc_runs_; }
 
   // Returns the body of /metrics in the format of BookKeeper 4.17.
@@ -85,14 +87,17 @@ class SimBookie {
   std::string info() const;
   // Returns the body of /api/v1/bookie/gc_details. A simulated compaction takes no time, so none is ever running.
   std::string gc_details() const;
-  // Return the bodies of /api/v1/bookie/gc/suspend_compaction and /api/v1/config/server_config.
+  // These functions return the response bodies of /api/v1/bookie/gc/suspend_compaction and
+  // /api/v1/config/server_config, respectively.
   std::string suspension() const;
   std::string configuration() const;
 
  private:
+  // If `interval` has passed since `last`, sets `last` to `now` and returns true.
   bool interval_elapsed(Duration interval, TimeMs& last, TimeMs now) const;
-  // Restores the ledger bytes that autorecovery has copied to this bookie since the last call.
+  // Simulates autorecovery since the last call, which copies lost ledger data back to this bookie.
   void run_autorecovery(TimeMs now);
+  // Adds the simulated backlog reads since the previous call to the read-ahead and cache hit counters.
   void count_backlog_reads(TimeMs now);
   // True if entry log compaction may run. By default, BookKeeper suspends it while the disk is full.
   bool is_compaction_allowed() const { return writable_ && !compaction_suspended_; }
@@ -110,6 +115,7 @@ class SimBookie {
   bool manual_read_only_ = false;
   bool compaction_suspended_ = false;
   bool registered_ = true;
+  // Read-ahead batches loaded per second, and the read cache hits that each batch causes.
   double fills_per_second_ = 0;
   double hits_per_fill_ = 0;
   TimeMs backlog_reads_counted_ms_ = 0;
@@ -121,6 +127,7 @@ class SimBookie {
   std::int64_t bytes_awaiting_gc_ = 0;          // Bytes deleted since the last garbage collection.
   std::int64_t bytes_awaiting_compaction_ = 0;  // Deleted bytes in entry logs that also contain live data.
   std::int64_t written_total_ = 0;
+  // Bytes that autorecovery has copied to this bookie.
   std::int64_t recovered_total_ = 0;
   std::int64_t entries_total_ = 0;
   std::int64_t bytes_freed_by_gc_ = 0;

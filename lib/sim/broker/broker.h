@@ -55,6 +55,7 @@ class BundleOwnership {
  public:
   std::size_t owner_of(const std::string& ns, const std::string& bundle, const std::vector<SimBroker>& brokers);
   void assign(const std::string& ns, const std::string& bundle, std::size_t broker) { owners_[{ns, bundle}] = broker; }
+  // Makes all bundles of `broker` unowned.
   void drop_broker(std::size_t broker);
 
  private:

@@ -20,6 +20,7 @@ struct BrokerSettings {
   CursorLimits cursors;
   RetentionPolicy retention;
   std::int64_t ttl_seconds = 0;
+  // Inactivity after which the broker deletes a subscription (subscriptionExpirationTimeMinutes); 0 means never.
   std::int64_t expiration_minutes = 0;
   // If true, reloading a topic does not reset its subscription expiration timers, as in Pulsar 2.x, 3.0 and 5.0.
   bool expiration_survives_load = false;
@@ -62,6 +63,7 @@ struct EffectivePolicies {
   QuotaPolicy quota_policy = QuotaPolicy::kHoldProducers;
 };
 
+// Returns the namespace's policies, with the broker default in place of each unset policy.
 inline EffectivePolicies effective(const BrokerSettings& settings, const NamespacePolicies& policies) {
   return {policies.retention.value_or(settings.retention), policies.ttl_seconds.value_or(settings.ttl_seconds),
           policies.expiration_minutes.value_or(settings.expiration_minutes), policies.quota_bytes.value_or(-1),

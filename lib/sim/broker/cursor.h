@@ -24,7 +24,9 @@ struct PositionRange {
 
 struct CursorLimits {
   std::int64_t max_entries_per_ledger = 50'000;
+  // Age at which a cursor ledger is replaced with a new one.
   Duration rollover{std::chrono::hours{4}};
+  // Maximum number of individually acknowledged ranges that are saved in the metadata store.
   std::int64_t max_ranges_in_metadata = 1000;
 };
 
@@ -33,6 +35,7 @@ struct StoredCursor {
   std::int64_t version = 0;
   TimeMs created_ms = 0;
   TimeMs modified_ms = 0;
+  // ID of the cursor ledger, or -1 if there is none. Pulsar calls this field cursorsLedgerId.
   std::int64_t cursors_ledger_id = -1;
   Position mark_delete;
   std::vector<PositionRange> acked;
@@ -63,7 +66,9 @@ class Cursor {
 
   // Resets the cursor to a position and discards its individually acknowledged ranges.
   void move(Position mark_delete, std::int64_t index);
+  // Advances the read position to the entry `index`. Never moves it backwards.
   void read_up_to(std::int64_t index) { read_index_ = index > read_index_ ? index : read_index_; }
+  // Moves the read position back to the first entry after the mark-delete position.
   void rewind_read() { read_index_ = index_; }
 
   // Appends `writes` position updates to the cursor ledger, creating it or rolling it over as needed.

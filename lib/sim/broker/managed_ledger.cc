@@ -232,7 +232,7 @@ void ManagedLedger::load(TimeMs now) {
   SimLedger before = ledgers_.back();
   ledgers_.back().closed_ms = now;
   if (before.entries == 0) {
-    // Delete an empty last ledger. Entry indexes continue in the new ledger.
+    // Delete the last ledger because it is empty. The next ledger starts at the same entry index.
     storage_.deleted(before.placement, 0);
     ledgers_.pop_back();
   }

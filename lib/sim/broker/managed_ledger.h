@@ -100,6 +100,7 @@ class ManagedLedger {
   std::int64_t begin_index() const { return ledgers_.front().first_index; }
   std::int64_t total_bytes() const;
   std::int64_t total_entries() const { return end_index() - begin_index(); }
+  // The entries and bytes written since the topic was loaded.
   std::int64_t added_since_load() const { return added_since_load_; }
   std::int64_t bytes_since_load() const { return bytes_since_load_; }
   Position last_confirmed() const;
@@ -108,6 +109,7 @@ class ManagedLedger {
   // position in a deleted ledger resolves to the start of the next ledger.
   std::int64_t index_of(const Position& position) const;
   Position position_at(std::int64_t index) const;
+  // Returns the read position of a cursor that has read the topic's first `index` entries.
   Position read_position_at(std::int64_t index) const;
   // Returns the ledger that contains the entry at `index`, or the last ledger if `index` is past the end.
   const SimLedger& ledger_at(std::int64_t index) const;
@@ -129,7 +131,7 @@ class ManagedLedger {
   // Returns the position of the last entry of the most recently trimmed ledger.
   Position last_deleted() const { return last_deleted_; }
 
-  // Moves the ledgers that were closed by `closed_until` to tiered storage.
+  // Moves the ledgers that were closed at or before the time `closed_until` to tiered storage.
   void offload(TimeMs closed_until);
   std::int64_t offloaded_bytes() const;
 
@@ -154,6 +156,7 @@ class ManagedLedger {
   void open_ledger(TimeMs now);
   void roll_over_ledger(TimeMs now);
   void record_metadata_update(TimeMs now);
+  // Returns how many more entries of `entry_bytes` fit in the open ledger. Unlimited until it is min_rollover old.
   std::int64_t remaining_capacity(std::int64_t entry_bytes, TimeMs now) const;
 
   Storage& storage_;

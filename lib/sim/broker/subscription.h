@@ -29,6 +29,7 @@ struct SimConsumer {
   std::string client_version = "Pulsar-Java-v4.0.7";
   std::string team = {};  // Value of the "team" key in the consumer's metadata. If empty, the consumer has no metadata.
   AckMode ack_mode = AckMode::kAll;
+  // The acknowledgment rate if ack_mode is kRateLimited.
   std::int64_t entries_per_minute = 0;
   std::int64_t receiver_queue = 1000;
 
@@ -48,8 +49,8 @@ struct SimConsumer {
   }
 };
 
-// When clients really last used a subscription, or 0 if they never did. The simulated admin API does not expose these
-// times; they let tests check Tidemark's conclusions.
+// The true times at which clients last used a subscription; 0 means never. The simulated admin API does not expose
+// these times. Tests use them to check Tidemark's conclusions.
 struct TrueActivity {
   TimeMs disconnected_ms = 0;
   TimeMs acked_ms = 0;

@@ -70,8 +70,8 @@ void Topic::load(TimeMs now) {
   if (loaded_) return;
   loaded_ = true;
   loaded_ms_ = now;
-  // Date the load at least 1 ms after the unload. As on a real broker, the topic's metadata is then newer than the
-  // cursor metadata that the unload wrote.
+  // Use a load time at least 1 ms after the unload. As on a real broker, the topic's metadata is then newer than the
+  // cursor metadata that was written during the unload.
   ledger_.load(std::max(now, unloaded_ms_ + 1));
   messages_out_ = 0;
   bytes_out_ = 0;

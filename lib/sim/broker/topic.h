@@ -91,9 +91,10 @@ class Topic {
   void reset(std::string_view subscription, std::int64_t index, TimeMs now);
   void expire(std::string_view subscription, std::int64_t older_than_seconds, TimeMs now);
 
-  // An open transaction blocks the dispatch of all later entries. Only one transaction can be open.
+  // Opens a transaction, which blocks the dispatch of all later entries. Only one transaction can be open.
   void begin_transaction() { transaction_start_index_ = ledger_.end_index(); }
   void end_transaction() { transaction_start_index_.reset(); }
+  // True while a transaction is open.
   bool open_transaction() const { return transaction_start_index_.has_value(); }
   void offload(TimeMs closed_until) { ledger_.offload(closed_until); }
 
@@ -110,9 +111,10 @@ class Topic {
   std::int64_t backlog_bytes() const;  // Backlog of the slowest durable cursor.
   // Returns the subscription with the slowest durable cursor, or null if the topic has no durable cursor.
   const SimSubscription* slowest() const;
-  // Returns how many entries the subscription has read whose delivery time is still in the future (msgDelayed).
+  // Returns msgDelayed: the number of entries that the subscription has read but that are not yet due for delivery.
   std::int64_t delayed(const SimSubscription& subscription, TimeMs now) const;
-  // The "period" is the last simulation step, over which the rates in the topic's stats are computed.
+  // Returns the length of the last simulation step. The `_in_period` counters and the rates in the stats cover that
+  // step.
   double seconds_in_period() const { return period_seconds_; }
   std::int64_t published_in_period() const { return published_in_period_; }
   std::int64_t messages_in() const { return ledger_.added_since_load() - markers_; }
@@ -134,8 +136,10 @@ class Topic {
   // is true if the mark-delete position advanced.
   void record_acknowledgments(SimSubscription& subscription, std::int64_t entries, std::int64_t writes, bool moved,
                               TimeMs now);
+  // Simulates the subscription's consumers during (from, now]. `fresh` is the number of newly published entries.
   void consume(SimSubscription& subscription, std::int64_t fresh, TimeMs from, TimeMs now);
   void run_publishers(TimeMs from, TimeMs now, double daily_traffic_level);
+  // Applies the message TTL and deletes inactive subscriptions, if those periodic checks are due in (from, now].
   void run_expiry(const EffectivePolicies& policies, TimeMs from, TimeMs now);
   void enforce_quota(const EffectivePolicies& policies, TimeMs now);
   void start_consumer_session(SimSubscription& subscription, SimConsumer& consumer, TimeMs now);
@@ -153,6 +157,7 @@ class Topic {
   std::deque<DelayedEntryRange> delayed_ranges_;
   std::optional<std::int64_t> transaction_start_index_;
   bool loaded_ = true;
+  // True if the next simulation step must look for ledgers to delete, e.g. because a cursor has advanced.
   bool trim_pending_ = false;
   bool expiry_suspended_ = false;
   bool holds_producers_ = false;

@@ -94,7 +94,7 @@ void Topic::consume(SimSubscription& subscription, std::int64_t fresh, TimeMs fr
     }
     if (target > at) moved |= cursor.ack(ledger_, at, target);
   }
-  // The broker dispatches to a rate-limited consumer at most one receiver queue beyond its mark-delete position.
+  // The read position of a rate-limited consumer is at most one receiver queue ahead of the mark-delete position.
   const bool is_slow = first.ack_mode == AckMode::kRateLimited;
   const std::int64_t until = is_slow ? std::min(end, cursor.index() + first.receiver_queue) : end;
   const std::int64_t sent = std::max<std::int64_t>(until - read_before, 0);
@@ -113,7 +113,8 @@ void Topic::run_expiry(const EffectivePolicies& policies, TimeMs from, TimeMs no
       const auto& cursor = sub->cursor;
       const std::int64_t backlog = cursor.backlog(ledger_);
       if (backlog == 0 || !cursor.durable()) continue;
-      // Pulsar does not expire a small backlog with connected consumers until it is 1.5 times as old as the TTL.
+      // While consumers are connected, Pulsar expires a small backlog only once its oldest message reaches 1.5 times
+      // the TTL.
       const TimeMs oldest = ledger_.published_ms(cursor.index());
       const bool far_over = now - oldest > policies.ttl_seconds * 1500;
       if (!sub->consumers.empty() && backlog < kMinExpiryBacklog && !far_over) continue;
@@ -156,7 +157,7 @@ void Topic::trim(const EffectivePolicies& policies, TimeMs now) {
   const auto* holder = slowest();
   if (!ledger_.trim(holder != nullptr ? holder->cursor.index() : INT64_MAX, policies.retention, now)) return;
   for (auto& sub : subscriptions_) {
-    // Readers do not pin ledgers, so trimming moves their cursors forward.
+    // A reader's cursor does not prevent ledger deletion, so move it forward if it points into a deleted ledger.
     if (!sub->durable() && sub->cursor.index() < ledger_.begin_index()) {
       sub->cursor.move(ledger_.last_deleted(), ledger_.begin_index());
     }

@@ -38,7 +38,8 @@ Client steady_service(const SubscriptionSpec& spec, int consumers, Duration rest
 Client pod_deployment(const std::string& topic, const std::string& app, int replicas, Duration deploy_every,
                       std::uint64_t seed);
 
-// A Spark or Flink job that never connects a consumer and commits by resetting the cursor, until the time `stops`.
+// Simulates a Spark or Flink job that connects no consumer and saves its progress by resetting the cursor. The job ends
+// at the time `stops`.
 Client cursor_resetting_job(const SubscriptionSpec& spec, Duration every, std::optional<TimeMs> stops,
                             std::uint64_t seed);
 

@@ -19,7 +19,7 @@ bool waits_for_entries(const SimSubscription& subscription, const ManagedLedger&
   return !subscription.consumers.empty() && subscription.cursor.read_index() >= ledger.end_index();
 }
 
-std::string range_text(const PositionRange& range) {
+std::string format_position_range(const PositionRange& range) {
   return fmt::format("({}..{}]", to_string(range.after), to_string(range.through));
 }
 
@@ -29,7 +29,7 @@ void write_cursor(JavaJson& json, const Topic& topic, const SimSubscription& sub
   const bool attached = !subscription.consumers.empty();
   const bool waiting = waits_for_entries(subscription, ledger);
   const auto ranges = cursor.acked_ranges(ledger);
-  const auto text = fmt::format("[{}]", fmt::join(ranges | std::views::transform(range_text), ","));
+  const auto text = fmt::format("[{}]", fmt::join(ranges | std::views::transform(format_position_range), ","));
   json.key(urls::form_encode(subscription.name())).begin_object();
   json.member("markDeletePosition", to_string(cursor.mark_delete()));
   json.member("readPosition", to_string(ledger.read_position_at(std::max(cursor.read_index(), ledger.begin_index()))));

@@ -31,7 +31,7 @@ Reply json_error_reply(int status, const std::string& text) {
   return {status, "application/json", reason_response(text)};
 }
 
-bool is_system(const std::string& topic) { return topic.compare(topic.rfind('/') + 1, 2, "__") == 0; }
+bool has_system_topic_name(const std::string& topic) { return topic.compare(topic.rfind('/') + 1, 2, "__") == 0; }
 
 // Routes one admin API request to its handler.
 class AdminRequestRouter {
@@ -143,7 +143,7 @@ class AdminRequestRouter {
     const bool with_system = query_.find("includeSystemTopic=true") != std::string_view::npos;
     std::vector<std::string> names;
     for (const auto* topic : world_.topics()) {
-      if (topic->ns() == ns && (with_system || !is_system(topic->name()))) names.push_back(topic->name());
+      if (topic->ns() == ns && (with_system || !has_system_topic_name(topic->name()))) names.push_back(topic->name());
     }
     return json_ok_reply(list_response(names));
   }

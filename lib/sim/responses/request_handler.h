@@ -1,6 +1,6 @@
 #pragma once
-// Handles admin API requests to simulated brokers and bookies. It shares no code with the client in lib/pulsar, so
-// tests can detect a wrong URL path in that client.
+// Handles admin API requests to simulated brokers and bookies. It shares no code with Tidemark's admin client in
+// lib/pulsar, so tests can detect a wrong URL path in that client.
 
 #include <cstddef>
 #include <string>

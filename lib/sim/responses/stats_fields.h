@@ -23,6 +23,7 @@ inline const char* type_name(const SimSubscription& subscription) {
   return subscription.dispatcher ? name_of(subscription.requested_type) : "None";
 }
 
+// The messages and bytes that the broker sent to consumers.
 struct Dispatched {
   double messages = 0;
   double bytes = 0;

@@ -23,12 +23,13 @@ class ScenarioBuilder {
 
   static constexpr TimeMs kDay = 86'400'000;
 
+  // Returns the full name of the topic `local` in the namespace `ns`.
   static std::string topic_of(const std::string& ns, const std::string& local) {
     return "persistent://" + ns + '/' + local;
   }
 
-  // These functions name a scenario's topic and its label: "orders" gives "orders-0" and "orders". `clean` selects the
-  // variant without the fault, which is named "orders-clean-0" and "orders_clean".
+  // For the `base` "orders", local_name() returns the topic name "orders-0" and scenario_name() returns "orders". If
+  // `clean` is true, they name the scenario's fault-free variant: "orders-clean-0" and "orders_clean".
   static std::string local_name(const std::string& base, bool clean) { return base + (clean ? "-clean-0" : "-0"); }
   static std::string scenario_name(const std::string& base, bool clean) { return clean ? base + "_clean" : base; }
 

@@ -191,8 +191,8 @@ class CommonScenarios : private ScenarioBuilder {
     add(one_shot_consumer({name, "ci-build", "ci_job"}, plan, random_.next()));
   }
 
-  // Sets one day of retention on iot/ingest, and an owner property on most namespaces. In analytics/archive, only
-  // the consumers' metadata names the owner.
+  // Sets one day of retention on iot/ingest, and names the responsible team in the `owner` property of most namespaces.
+  // In analytics/archive, the team appears only in the consumers' metadata.
   void set_retention_and_owners() {
     for (const auto& [ns, unused] : world_.namespaces()) {
       auto& policy = world_.ns(ns);
