@@ -26,7 +26,8 @@ class Stream {
   Stream(boost::asio::ip::tcp::socket socket, std::size_t buffer_bytes);
   ~Stream();
 
-  // Sets the time at which later operations close the socket and fail with beast::error::timeout.
+  // Sets the deadline for subsequent operations. An operation that misses it closes the socket and fails with
+  // beast::error::timeout.
   void expires_at(std::chrono::steady_clock::time_point deadline);
   void expires_after(std::chrono::milliseconds timeout) { expires_at(std::chrono::steady_clock::now() + timeout); }
 

@@ -144,9 +144,8 @@ Error to_request_error(const Error& error, const Call& call, const ResponseReade
   return error;
 }
 
-// Makes concurrent downloads take turns, so that only one decodes a buffer per round of the event loop. Decoding a
-// buffer of broker stats takes up to a millisecond. Without turns, other I/O handlers would wait that long once for
-// every broker.
+// Lets only one download decode a buffer in each iteration of the event loop. Decoding a buffer of broker stats takes
+// up to 1 ms, so without this queue other I/O would be delayed by up to 1 ms per broker.
 class TurnQueue {
  public:
   explicit TurnQueue(const asio::any_io_executor& executor) : slot_(executor, 1) {}
@@ -212,7 +211,8 @@ struct Client::State {
   static asio::awaitable<Result<Response>> run_and_buffer_body(std::shared_ptr<State> self, std::shared_ptr<Call> call);
 };
 
-// Opens a connection. Cached addresses get half of the connect timeout; if they fail, the host name is resolved again.
+// Opens a connection. First tries the IP addresses in the DNS cache for half of the connect timeout. If that fails,
+// resolves the host name again.
 asio::awaitable<Result<std::shared_ptr<Connection>>> Client::State::connect(CallPointer call) {
   const auto& host = proxy ? proxy->server.host : call->origin.host;
   for (;;) {
@@ -248,8 +248,8 @@ asio::awaitable<AttemptResult> Client::State::send_on_connection(std::shared_ptr
     ok = co_await read_response(connection, call, reader, turns);
   }
   if (ok && !buffered.empty()) {
-    // Mask the secret, unless the body contains the whole Authorization value. That means that the server echoes
-    // request headers, so the secret is left for with_echo_guard() to find and fail the request.
+    // Mask the secret, unless the body contains the whole Authorization header value. In that case the server echoes
+    // request headers, so leave the body unchanged: with_echo_guard() then detects the secret and fails the request.
     if (buffered.find(authorization) == std::string::npos) mask_secret(authorization, buffered);
     ok = with_echo_guard(authorization, call->sink)(buffered);
   }

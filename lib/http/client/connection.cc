@@ -25,7 +25,7 @@ Error timeout_error() { return {Errc::kTimeout, "timeout"}; }
 
 }  // namespace
 
-Error Connection::error_of(const error_code& ec) const {
+Error Connection::to_connection_error(const error_code& ec) const {
   if (closed_) return {Errc::kCancelled, "shutting down"};
   if (ec == beast::error::timeout) return timeout_error();
   if (ec.category() == asio::error::get_ssl_category()) return {Errc::kTls, "TLS: " + ec.message()};
@@ -73,7 +73,7 @@ asio::awaitable<Result<void>> Connection::connect_to(std::string address, std::u
     if (!ec) stream.socket().set_option(tcp::no_delay(true), ec);
   }
   if (!ec) co_return Result<void>{};
-  const auto error = error_of(ec);
+  const auto error = to_connection_error(ec);
   if (error.code() == Errc::kTimeout)
     co_return Error{Errc::kTimeout, "connection to " + address + " timed out; check the address and firewall rules"};
   const char* fix = error.code() == Errc::kNetwork ? "; check the address and that the server is running" : "";
@@ -87,7 +87,7 @@ asio::awaitable<Result<void>> Connection::handshake(TlsContext tls, Deadline dea
   stream.expires_at(deadline);
   const auto ec = co_await stream.handshake(Stream::Role::kClient);
   if (!ec) co_return Result<void>{};
-  const auto error = error_of(ec);
+  const auto error = to_connection_error(ec);
   if (error.code() == Errc::kCancelled) co_return error;
   if (error.code() == Errc::kTimeout) co_return Error{Errc::kTimeout, "TLS handshake timed out"};
   co_return explain_handshake(session, origin_.host, tls->options, ec);
@@ -97,7 +97,7 @@ asio::awaitable<Result<void>> Connection::write(std::string_view bytes, Deadline
   if (is_past_deadline(deadline)) co_return timeout_error();
   stream_->expires_at(deadline);
   const auto ec = co_await stream_->write(bytes);
-  if (ec) co_return error_of(ec);
+  if (ec) co_return to_connection_error(ec);
   co_return Result<void>{};
 }
 
@@ -108,7 +108,7 @@ asio::awaitable<Result<std::size_t>> Connection::read(Deadline deadline) {
   stream_->expires_at(deadline);
   const auto ec = co_await stream_->read();
   if (ec == asio::error::eof && !closed_) co_return std::size_t{0};
-  if (ec) co_return error_of(ec);
+  if (ec) co_return to_connection_error(ec);
   co_return stream_->buffered().size() - buffered;
 }
 

@@ -38,7 +38,7 @@ class Connection {
   void close();
 
  private:
-  Error error_of(const boost::system::error_code& ec) const;
+  Error to_connection_error(const boost::system::error_code& ec) const;
 
   boost::asio::awaitable<Result<void>> connect_to(std::string address, std::uint16_t port, Deadline deadline);
   boost::asio::awaitable<Result<void>> handshake(TlsContext tls, Deadline deadline);

@@ -14,7 +14,7 @@ namespace {
 constexpr std::size_t kMinSecretLength = 8;
 
 // Extracts the secret from an Authorization value. Drops base64 padding, which a server may echo in escaped form.
-std::string_view secret_of(std::string_view authorization) {
+std::string_view extract_secret(std::string_view authorization) {
   auto secret = authorization.substr(std::min(authorization.find(' '), authorization.size() - 1) + 1);
   secret = secret.substr(0, secret.find_last_not_of('=') + 1);
   return secret.size() < kMinSecretLength ? std::string_view{} : secret;
@@ -56,20 +56,20 @@ class CredentialEchoGuard {
 }  // namespace
 
 BodySink with_echo_guard(std::string_view authorization, BodySink sink) {
-  const auto secret = secret_of(authorization);
+  const auto secret = extract_secret(authorization);
   if (secret.empty()) return sink;
   auto guard = std::make_shared<CredentialEchoGuard>(secret, std::move(sink));
   return [guard](std::string_view bytes) { return guard->feed(bytes); };
 }
 
 void mask_secret(std::string_view authorization, std::string& text) {
-  const auto secret = secret_of(authorization);
+  const auto secret = extract_secret(authorization);
   if (secret.empty()) return;
   text = replace_all(text, secret, std::string(secret.size(), '*'));
 }
 
 bool contains_secret(std::string_view authorization, std::string_view text) {
-  const auto secret = secret_of(authorization);
+  const auto secret = extract_secret(authorization);
   return !secret.empty() && text.find(secret) != std::string_view::npos;
 }
 

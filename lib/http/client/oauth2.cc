@@ -19,6 +19,7 @@ namespace {
 
 constexpr Duration kIssuerTimeout{15'000};
 constexpr TimeMs kRetryDelayMs = 5'000;
+// Minimum time between the last renewal attempt and a renewal that is caused by a rejected token.
 constexpr TimeMs kEarlyRenewalDelayMs = 30'000;
 constexpr TimeMs kDefaultLifetimeMs = 300'000;  // Assumed if neither the response nor the token has an expiry.
 
@@ -38,6 +39,7 @@ std::string explain_refusal(const Head& head, const std::string& key_file) {
   return "unexpected response; see the issuer's log";
 }
 
+// Extracts the token endpoint URL from the issuer's OpenID discovery response.
 Result<urls::Url> token_endpoint(const urls::Url& discovery, const Response& response) {
   auto metadata = formats::read_flat_object(response.body).value_or(formats::FlatObject{});
   auto url = urls::parse_url(metadata["token_endpoint"]);
@@ -143,8 +145,8 @@ boost::asio::awaitable<Result<void>> OAuth2Client::renew() {
 
 boost::asio::awaitable<Result<std::string>> OAuth2Client::token() {
   while (!waiters_.expired() && clock_.steady() >= expires_ms_) {
-    // Wait for the renewal that another coroutine is running. Destroying its Timers wakes this coroutine, so do not
-    // hold a shared_ptr to them across the co_await.
+    // Wait while another coroutine renews the token. The sleep ends when that coroutine destroys its Timers object, so
+    // do not keep the object alive with a shared_ptr across the co_await.
     auto wait = waiters_.lock()->sleep_for(kIssuerTimeout);
     co_await std::move(wait);
   }

@@ -34,7 +34,7 @@ class OAuth2Client {
   // `clock` must outlive the client.
   OAuth2Client(OAuth2Options options, const tidemark::Clock& clock);
 
-  // Returns kConfig if the key is unreadable or incomplete. Sends no request.
+  // Returns kConfig if the OAuth2 key file is unreadable or incomplete. Sends no request.
   Result<void> check() const;
 
   // Returns a valid access token. A token is renewed after half of its lifetime, and is used until it expires if the

@@ -19,7 +19,7 @@ namespace {
 namespace beast = boost::beast;
 
 constexpr std::uint32_t kMaxResponseHeaderBytes = 32 * 1024;
-constexpr std::size_t kMaxErrorPage = std::size_t{64} * 1024;
+constexpr std::size_t kMaxErrorBodyBytes = std::size_t{64} * 1024;
 constexpr std::size_t kMaxErrorExcerptBytes = std::size_t{2} * 1024;
 
 }  // namespace
@@ -92,7 +92,7 @@ class ResponseReader::Parser final : public beast::http::basic_parser<false> {
       return sink_(bytes);
     }
     head_.reason.append(bytes.substr(0, kMaxErrorExcerptBytes - head_.reason.size()));
-    error_body_too_long_ = head_.body_bytes > kMaxErrorPage;
+    error_body_too_long_ = head_.body_bytes > kMaxErrorBodyBytes;
     return {};
   }
 
@@ -171,7 +171,7 @@ class ResponseReader::Parser final : public beast::http::basic_parser<false> {
   Head head_;
   std::unique_ptr<formats::Inflater> inflater_;
   std::size_t received_body_bytes_ = 0;
-  // True if reading stopped early because the body of an error response exceeds kMaxErrorPage.
+  // True if reading stopped early because the body of an error response exceeds kMaxErrorBodyBytes.
   bool error_body_too_long_ = false;
   Error failure_;
 };

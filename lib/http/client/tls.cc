@@ -67,7 +67,7 @@ Result<void> load_client_certificate(ssl::context& context, const TlsOptions& op
 }
 
 // Names the CA that signed the last certificate in the server's chain.
-std::string signer_of(ssl_st* session) {
+std::string describe_signing_ca(ssl_st* session) {
   auto* chain = SSL_get_peer_cert_chain(session);
   const int length = sk_X509_num(chain);
   if (length <= 0) return "the CA that signed it";
@@ -117,7 +117,7 @@ Error explain_handshake(ssl_st* session, const std::string& host, const TlsOptio
   if (status != X509_V_OK) {
     return {Errc::kTls, std::string("the server's certificate cannot be verified (") +
                             X509_verify_cert_error_string(status) + "); " + options.ca_advice +
-                            " with the certificate of " + signer_of(session)};
+                            " with the certificate of " + describe_signing_ca(session)};
   }
   if (ec == asio::error::eof || ec == asio::error::connection_reset || ec == ssl::error::stream_truncated) {
     return {Errc::kTls, "the server closed the connection during the TLS handshake"};

@@ -20,9 +20,9 @@ namespace socks {
 
 // Byte values of the SOCKS5 protocol (RFC 1928) and of its password authentication (RFC 1929).
 constexpr char kVersion = 5;
-constexpr char kLoginVersion = 1;
-constexpr char kNoLogin = 0;
-constexpr char kPasswordLogin = 2;
+constexpr char kPasswordAuthVersion = 1;
+constexpr char kAuthMethodNone = 0;
+constexpr char kAuthMethodPassword = 2;
 constexpr char kConnect = 1;
 constexpr char kIpv4 = 1;
 constexpr char kHostName = 3;
@@ -39,9 +39,10 @@ std::string encode_address(const std::string& host) {
   return ip.is_v4() ? kIpv4 + as_text(ip.to_v4().to_bytes()) : kIpv6 + as_text(ip.to_v6().to_bytes());
 }
 
+// Builds the first SOCKS5 message, which lists the client's authentication methods.
 std::string greeting(const urls::Proxy& proxy) {
-  return proxy.has_credentials() ? std::string{kVersion, 2, kNoLogin, kPasswordLogin}
-                                 : std::string{kVersion, 1, kNoLogin};
+  return proxy.has_credentials() ? std::string{kVersion, 2, kAuthMethodNone, kAuthMethodPassword}
+                                 : std::string{kVersion, 1, kAuthMethodNone};
 }
 
 std::string connect_request(const urls::Origin& origin) {
@@ -139,10 +140,10 @@ class TunnelHandshake {
     const auto method = co_await send_and_receive(socks::greeting(proxy_), 2);
     if (!method) co_return Error(method.error().code(), "no SOCKS5 response; check the scheme and port in proxy_url");
     if (method->front() != socks::kVersion) co_return protocol_error();
-    if (method->back() == socks::kNoLogin) co_return Result<void>{};
-    if (method->back() != socks::kPasswordLogin) co_return login_error();
-    const auto login =
-        socks::kLoginVersion + socks::with_length_prefix(proxy_.user) + socks::with_length_prefix(proxy_.password);
+    if (method->back() == socks::kAuthMethodNone) co_return Result<void>{};
+    if (method->back() != socks::kAuthMethodPassword) co_return login_error();
+    const auto login = socks::kPasswordAuthVersion + socks::with_length_prefix(proxy_.user) +
+                       socks::with_length_prefix(proxy_.password);
     const auto status = co_await send_and_receive(login, 2);
     if (!status) co_return status.error();
     if (status->back() != socks::kSuccess) co_return login_error();
@@ -188,8 +189,8 @@ class TunnelHandshake {
 asio::awaitable<Result<void>> open_tunnel(Connection* connection, urls::Proxy proxy, Deadline deadline) {
   TunnelHandshake handshake(*connection, std::move(proxy), deadline);
   auto opened = co_await handshake.run();
-  // Reject extra bytes after the proxy's reply. An HTTP or TLS server never sends first, so they did not come from the
-  // server, but they would later be read as its response without passing through TLS.
+  // Reject extra bytes after the proxy's reply. They cannot be from the server, which waits for the client to send
+  // first. If they stayed in the buffer, they would be mistaken for the server's response and bypass TLS.
   if (opened && !connection->stream().buffered().empty()) co_return protocol_error();
   co_return opened;
 }

@@ -10,9 +10,9 @@
 
 namespace tidemark::http {
 
-// Asks `proxy`, to which `connection` is connected, for a tunnel to the server connection->origin(). Fails with
-// kNetwork, kTimeout or kCancelled. Errors never quote the proxy's response, which could echo the credentials.
-// `connection` must outlive the call. I/O thread only.
+// Opens a tunnel to the server connection->origin(). `connection` must already be connected to `proxy`, and must
+// outlive the call. Fails with kNetwork, kTimeout or kCancelled. Errors never quote the proxy's response, which could
+// echo the credentials. I/O thread only.
 boost::asio::awaitable<Result<void>> open_tunnel(Connection* connection, urls::Proxy proxy, Deadline deadline);
 
 }  // namespace tidemark::http

@@ -33,6 +33,7 @@ class AccessPolicy {
   boost::asio::awaitable<int> admit(std::string authorization, boost::asio::ip::address client);
 
  private:
+  // Takes one token from the rate limit's bucket. Returns false if the bucket is empty.
   bool within_rate_limit();
 
   WebConfig config_;

@@ -258,8 +258,8 @@ asio::awaitable<bool> Session::send_pieces(std::function<std::string()> next_pie
     log::error("http", "Response aborted error=\"" + async::exception_message(std::current_exception()) + "\"");
     sent = false;
   }
-  // Destroy the callback on a worker thread. It may be the last owner of a large poll result, and freeing that would
-  // stall the I/O thread.
+  // Destroy the callback on a worker thread. The callback may hold the last reference to a large poll result, which
+  // would take too long to free on the I/O thread.
   asio::post(limits.workers, [finished = std::move(next_piece)] {});
   co_return sent;
 }

@@ -24,6 +24,7 @@ struct ServerRequest {
   std::string path;   // Percent-encoded path without the query.
   std::string query;  // Percent-encoded query without the '?'.
   bool accepts_gzip = false;
+  // Values of the Host and Origin headers.
   std::string host;
   std::string origin;
   std::string fetch_site;     // Value of the Sec-Fetch-Site header.
@@ -42,8 +43,8 @@ struct ServerResponse {
   // end. It runs on ServerLimits::workers once the previous piece has been sent, and never for HEAD requests. An
   // exception is logged and closes the connection.
   std::function<std::string()> next_piece;
-  // Identifies the poll result that stays in memory while this response is sent; higher is newer, and 0 means none. If
-  // responses hold three different poll results, the server aborts those with the oldest to bound memory.
+  // The version of the poll result that this response keeps in memory while it is sent; higher is newer, and 0 means
+  // none. To limit memory, the server allows two versions at a time and aborts the responses with an older version.
   std::int64_t data_version = 0;
   bool gzip_body = false;  // True if the body is already gzip-compressed.
   std::vector<std::pair<std::string, std::string>> headers;
@@ -73,7 +74,7 @@ struct ServerLimits {
   // executor's threads before destroying the io_context.
   boost::asio::any_io_executor workers = {};
   Duration idle{60'000};  // Timeout for receiving a complete request, and for sending each 64 KiB of a response.
-  // Timeout for a whole response that uses next_piece, so that a slow client cannot keep its data in memory forever.
+  // Timeout for sending a whole streamed response, so that a slow client cannot keep the response in memory forever.
   Duration streaming{300'000};
 };
 

@@ -40,8 +40,9 @@ struct WebConfig {
   int rate_burst = 1;
 };
 
-// Reads the file and the PEM files that it names, which are relative to its folder. Returns kConfig with the file and
-// line of the first error. Errors contain no keys, hashes or passwords. Blocking and thread-safe.
+// Reads the web configuration file and the PEM files that it refers to. Relative paths start at the directory of
+// `path`. Returns kConfig with the file and line of the first error. Errors contain no keys, hashes or passwords.
+// Blocking and thread-safe.
 Result<WebConfig> load_web_config(const std::string& path);
 
 }  // namespace tidemark::http
