@@ -14,10 +14,10 @@ namespace tidemark::formats {
 // Not thread-safe.
 class JsonStream {
  public:
-  // Adds a step that runs repeatedly until it returns false. Each call should write one small value.
+  // Appends a callback that writes the next part of the document, one small value per call, until it returns false.
   void add_loop(std::function<bool(JsonWriter&)> step) { steps_.push_back(std::move(step)); }
 
-  // Adds a step that runs once.
+  // Appends a callback that writes the next part of the document in a single call.
   void add(std::function<void(JsonWriter&)> step);
 
   // Adds a step that calls `write(json, item)` for each of `items`.

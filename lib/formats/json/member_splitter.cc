@@ -16,14 +16,14 @@ constexpr std::array<bool, 256> make_char_set(std::string_view chars) {
   return table;
 }
 
-constexpr auto kStructural = make_char_set("\"{}[]");
+constexpr auto kQuoteAndBrackets = make_char_set("\"{}[]");
 constexpr auto kWhitespace = make_char_set(" \t\r\n");
-constexpr auto kScalarEnd = make_char_set(" \t\r\n,:\"{}[]");
+constexpr auto kScalarTerminators = make_char_set(" \t\r\n,:\"{}[]");
 
 bool is_in_char_set(const std::array<bool, 256>& table, char c) { return table[static_cast<unsigned char>(c)]; }
 
-// Appends `part` to the string `to`, truncating the result at `limit` bytes. A capacity above half of the limit is
-// rounded up to the limit, because std::string would exceed the limit by doubling it later.
+// Appends `part` to the string `to`, truncating the result at `limit` bytes. If the new capacity is above half of the
+// limit, reserves the whole limit. Otherwise std::string could later double its capacity beyond the limit.
 void append_up_to_limit(std::string& to, std::string_view part, std::size_t limit) {
   part = part.substr(0, limit - std::min(limit, to.size()));
   const std::size_t needed = to.size() + part.size();
@@ -162,8 +162,8 @@ std::size_t MemberSplitter::begin_value(std::string_view chunk, std::size_t i) {
   const char c = chunk[i];
   if (c == '{' && level_ < item_depth_) {
     const auto& key = path_[static_cast<std::size_t>(level_ - 1)];
-    // A topic name (see Resync::key_prefixes) where a parent key is expected means that malformed JSON closed too many
-    // brackets. Treat it as the start of the next member.
+    // This key should name an enclosing object, but looks like a topic name (see Resync::key_prefixes). The JSON must
+    // have closed too many brackets, so treat the key as the start of the next member.
     if (has_recovery_prefix(key)) {
       key_ = key;
       resume_at(i);
@@ -210,7 +210,7 @@ std::size_t MemberSplitter::read_value(std::string_view chunk, std::size_t i) {
         return i;
       }
     }
-    while (i < chunk.size() && !is_in_char_set(kStructural, chunk[i])) ++i;
+    while (i < chunk.size() && !is_in_char_set(kQuoteAndBrackets, chunk[i])) ++i;
     if (i == chunk.size()) return i;
     const char c = chunk[i];
     if (c == '"') {
@@ -234,7 +234,7 @@ std::size_t MemberSplitter::read_value(std::string_view chunk, std::size_t i) {
 }
 
 std::size_t MemberSplitter::read_scalar(std::string_view chunk, std::size_t i) {
-  while (i < chunk.size() && !is_in_char_set(kScalarEnd, chunk[i])) ++i;
+  while (i < chunk.size() && !is_in_char_set(kScalarTerminators, chunk[i])) ++i;
   if (i < chunk.size()) end_value(chunk, i);
   return i;
 }
@@ -276,8 +276,8 @@ bool MemberSplitter::close_bracket(bool array, std::size_t i) {
 
 void MemberSplitter::close_parent_object() { state_ = --level_ == 0 ? State::kDone : State::kAfter; }
 
-// Passes the path of a skipped JSON member to the callback. Call only after the member's closing bracket, because an
-// unclosed member may contain the members that follow it.
+// Passes the path of a skipped JSON member to the callback. Call only after the member's closing bracket: if that
+// bracket is missing, the skipped text may include other members too.
 void MemberSplitter::report_skipped() {
   if (on_skipped_) on_skipped_(path_);
 }
@@ -291,8 +291,8 @@ void MemberSplitter::remember_if_recovery_key(std::string_view chunk, std::size_
   recovery_key_end_ = offset_ + static_cast<std::int64_t>(end);
 }
 
-// Returns true if the '{' at offset `i` follows a key, such as a topic name, at which parsing can resume after
-// malformed JSON.
+// Returns true if the '{' at offset `i` directly follows a recovery key. A recovery key, such as a topic name, marks
+// where parsing can resume after malformed JSON.
 bool MemberSplitter::follows_recovery_key(std::string_view chunk, std::size_t i) const {
   if (recovery_key_end_ < 0 || recovery_key_end_ + 2 != offset_ + static_cast<std::int64_t>(i)) return false;
   if ((i > 0 ? chunk[i - 1] : last_byte_) != ':') return false;

@@ -80,14 +80,18 @@ class MemberSplitter {
   std::size_t read_scalar(std::string_view chunk, std::size_t i);
   void end_value(std::string_view chunk, std::size_t end);
   void open_bracket(bool array);
+  // Leaves one nesting level. Reports a syntax error and returns false if the bracket does not match the opening one.
   bool close_bracket(bool array, std::size_t i);
   void close_parent_object();
   void report_skipped();
+  // A recovery key is a JSON key, such as a topic name, at which parsing can resume after a syntax error.
   void remember_if_recovery_key(std::string_view chunk, std::size_t end);
   bool follows_recovery_key(std::string_view chunk, std::size_t i) const;
   bool has_recovery_prefix(std::string_view text) const;
   void resume_at(std::size_t i);
+  // Saves the unfinished string or member at the end of `chunk`, to be continued in the next chunk.
   void buffer_remainder(std::string_view chunk);
+  // Starts error recovery, or records a fatal error if recovery is disabled. Returns `i`.
   std::size_t syntax_error(std::size_t i, const char* what);
   std::string message_with_offset(std::size_t i, const char* what) const;
 
@@ -102,6 +106,7 @@ class MemberSplitter {
 
   State state_ = State::kStart;
   std::optional<Error> fatal_error_;
+  // The message of the syntax error from which the splitter is recovering.
   std::string resync_reason_;
   int level_ = 0;                  // Number of open objects around the current value.
   std::vector<std::string> path_;  // The JSON keys that lead to the current value, outermost first.

@@ -103,6 +103,7 @@ class SaxBridge {
   bool string_delivered_ = false;
 };
 
+// Parses `json` and passes its SAX events to `sink`. `source` names the input in error messages.
 template <class Stream = rapidjson::MemoryStream, class Sink>
 Result<void> parse_json(std::string_view source, std::string_view json, Sink& sink) {
   Stream stream(json.data(), json.size());

@@ -29,7 +29,7 @@ void ShapeTable::add(const Field& field) {
   fields_.push_back(field);
   key_lengths_ |= length_bit(field.key);
   reads_in_place_ = reads_in_place_ || field.in_place || (field.inner != nullptr && field.inner->reads_in_place());
-  std::size_t slot = slot_of(field.key);
+  std::size_t slot = hash_to_slot(field.key);
   while (slots_[slot] != 0) slot = (slot + 1) % kSlots;
   slots_[slot] = static_cast<std::uint8_t>(fields_.size());
 }
@@ -212,7 +212,7 @@ class ShapeReader {
 bool read_members(simdjson::dom::object members, const ShapeTable& shape, void* self);
 
 // Converts a simdjson value to a Scalar. Returns nullopt for an object or array.
-std::optional<Scalar> scalar_of(simdjson::dom::element value) {
+std::optional<Scalar> convert_to_scalar(simdjson::dom::element value) {
   using Type = simdjson::dom::element_type;
   switch (value.type()) {
     case Type::INT64:
@@ -238,7 +238,7 @@ bool read_element(std::string_view key, simdjson::dom::element value, const Fiel
            read_members(value.get_object().value_unsafe(), *field.inner, field.element(self, key));
   }
   if (field.objects_only && !value.is_null()) return false;
-  if (const auto scalar = scalar_of(value); scalar && field.entry != nullptr) field.entry(self, key, *scalar);
+  if (const auto scalar = convert_to_scalar(value); scalar && field.entry != nullptr) field.entry(self, key, *scalar);
   return true;
 }
 
@@ -268,7 +268,7 @@ bool read_members(simdjson::dom::object members, const ShapeTable& shape, void* 
     if (field == nullptr) continue;
     const auto value = member.value();
     if (field->kind == Kind::kScalar) {
-      if (const auto scalar = scalar_of(value)) field->scalar(self, *scalar);
+      if (const auto scalar = convert_to_scalar(value)) field->scalar(self, *scalar);
     } else if (field->kind == Kind::kList ? value.is_array() : value.is_object()) {
       missing &= ~field->bit;
       if (!read_nested(value, *field, self)) return false;

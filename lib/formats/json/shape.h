@@ -71,7 +71,7 @@ class ShapeTable {
 
   const Field* find(std::string_view key) const {
     if ((key_lengths_ & length_bit(key)) == 0) return nullptr;
-    for (std::size_t slot = slot_of(key); slots_[slot] != 0; slot = (slot + 1) % kSlots) {
+    for (std::size_t slot = hash_to_slot(key); slots_[slot] != 0; slot = (slot + 1) % kSlots) {
       const auto& field = fields_[slots_[slot] - 1U];
       if (field.key == key) return &field;
     }
@@ -89,14 +89,16 @@ class ShapeTable {
  protected:
   // Adds a field, whose key must be a non-empty string literal. Throws std::logic_error beyond kSlots / 2 fields.
   void add(const Field& field);
+  // Marks the most recently added field as required.
   void require_last();
 
  private:
   static constexpr std::size_t kSlots = 64;
+  // Returns the bit of key_lengths_ that stands for the length of `key`.
   static std::uint64_t length_bit(std::string_view key) {
     return std::uint64_t{1} << std::min<std::size_t>(key.size(), 63);
   }
-  static std::size_t slot_of(std::string_view key) {
+  static std::size_t hash_to_slot(std::string_view key) {
     const auto byte = [](char c) { return static_cast<std::size_t>(static_cast<unsigned char>(c)); };
     return (key.size() * 7 + byte(key.front()) + byte(key.back()) * 3 + byte(key[key.size() / 2]) * 5) % kSlots;
   }
@@ -126,7 +128,7 @@ bool assign(std::optional<V>& to, const Scalar& value) {
   return true;
 }
 
-// Removes the elements of `list` whose member `name` occurs again later, so the last duplicate wins.
+// Removes duplicates from `list`. Of the elements with the same `name`, only the last is kept.
 template <class C, class Name>
 void remove_duplicates(std::vector<C>& list, Name name) {
   // Fast path for a short list without duplicates: compare all pairs, which needs no allocation.
@@ -209,14 +211,14 @@ class Shape : public ShapeTable {
     return *this;
   }
 
-  // Decodes the JSON array `key` without storing its elements: `inner` applies each object to the enclosing T, for
-  // example to add up a field. `Count` receives the number of objects.
+  // Decodes the JSON array `key` without storing its elements. Each element is decoded with `inner` directly into the
+  // enclosing T, for example to sum a field. The member `Count` receives the number of objects.
   template <auto Count>
   Shape& for_each(std::string_view key, const Shape<T>& inner) {
     add({.key = key,
          .kind = Kind::kList,
          .clear = [](void* self) { as_target(self).*Count = 0; },
-         .element = [](void* self, std::string_view) { return ++unwrap_count(as_target(self).*Count), self; },
+         .element = [](void* self, std::string_view) { return ++unwrap_if_optional(as_target(self).*Count), self; },
          .inner = &inner});
     return *this;
   }
@@ -268,11 +270,11 @@ class Shape : public ShapeTable {
  private:
   static T& as_target(void* self) { return *static_cast<T*>(self); }
   template <class C>
-  static C& unwrap_count(C& member) {
+  static C& unwrap_if_optional(C& member) {
     return member;
   }
   template <class C>
-  static C& unwrap_count(std::optional<C>& member) {
+  static C& unwrap_if_optional(std::optional<C>& member) {
     return *member;  // The optional is never empty: it was set when the JSON array began.
   }
   template <class C>

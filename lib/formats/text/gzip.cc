@@ -13,7 +13,7 @@ namespace {
 constexpr int kGzipWindow = 15 + 16;  // zlib's windowBits value for the largest window with a gzip header.
 
 // zlib takes a non-const input pointer but does not write through it.
-Bytef* input_of(std::string_view text) { return reinterpret_cast<Bytef*>(const_cast<char*>(text.data())); }
+Bytef* as_zlib_input(std::string_view text) { return reinterpret_cast<Bytef*>(const_cast<char*>(text.data())); }
 
 std::shared_ptr<z_stream> new_deflate_stream() {
   return {new z_stream{}, [](z_stream* stream) {
@@ -23,7 +23,7 @@ std::shared_ptr<z_stream> new_deflate_stream() {
 }
 
 std::string deflate_text(z_stream& stream, std::string_view text, int flush) {
-  stream.next_in = input_of(text);
+  stream.next_in = as_zlib_input(text);
   stream.avail_in = static_cast<uInt>(text.size());
   std::string output;
   std::array<char, 16384> buffer{};
@@ -45,7 +45,7 @@ Inflater::Inflater() : stream_(std::make_unique<z_stream_s>()) {
 Inflater::~Inflater() { inflateEnd(stream_.get()); }
 
 Result<void> Inflater::feed(std::string_view bytes, const std::function<Result<void>(std::string_view)>& sink) {
-  stream_->next_in = input_of(bytes);
+  stream_->next_in = as_zlib_input(bytes);
   stream_->avail_in = static_cast<uInt>(bytes.size());
   while (stream_->avail_in > 0 || (stream_->avail_out == 0 && !complete_)) {
     if (complete_) inflateReset(stream_.get());
