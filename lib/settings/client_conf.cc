@@ -176,8 +176,8 @@ Result<Cluster> parse_client_conf(std::string_view text, const std::string& path
   cluster.tls.cert_file = properties["tlsCertificateFilePath"].value;
   cluster.tls.key_file = properties["tlsKeyFilePath"].value;
   cluster.tls.verify = !properties["tlsAllowInsecureConnection"].equals_ignoring_case("true");
-  // Pulsar's default client.conf disables host name verification. Honor that only with a custom CA file, because with
-  // the system's CAs any public website's certificate would be accepted.
+  // Pulsar's default client.conf disables host name verification. Apply that setting only if a custom CA file is set.
+  // With the system's CAs and no host name check, any public website's certificate would be accepted.
   cluster.tls.verify_hostname =
       cluster.tls.ca_file.empty() || !properties["tlsEnableHostnameVerification"].equals_ignoring_case("false");
 

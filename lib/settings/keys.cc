@@ -14,19 +14,20 @@ using namespace std::chrono_literals;
 constexpr DurationRange kTimeoutRange{100ms, 1h};
 constexpr DurationRange kIntervalRange{100ms, 24h};
 constexpr DurationRange kDetectionPeriodRange{1s, 24h * 3650};
-constexpr Real kRequestRate{0.01, 10000};
+constexpr Real kRequestRateRange{0.01, 10000};
 constexpr Text kFilePathType{check_file_path};
 constexpr Text kOptionalText{check_no_control_characters};
 
-const Choice<Mode> kMode{
+const Choice<Mode> kModeChoices{
     {{"cluster", Mode::kCluster}, {"sidecar", Mode::kSidecar}, {"sidecar_companion", Mode::kSidecarCompanion}}};
-const Choice<Compression> kCompression{{{"none", Compression::kNone}, {"gzip", Compression::kGzip}}};
-const Choice<log::Level> kLevel{{{"debug", log::Level::kDebug},
-                                 {"info", log::Level::kInfo},
-                                 {"warning", log::Level::kWarning},
-                                 {"error", log::Level::kError},
-                                 {"off", log::Level::kOff}}};
+const Choice<Compression> kCompressionChoices{{{"none", Compression::kNone}, {"gzip", Compression::kGzip}}};
+const Choice<log::Level> kLogLevelChoices{{{"debug", log::Level::kDebug},
+                                           {"info", log::Level::kInfo},
+                                           {"warning", log::Level::kWarning},
+                                           {"error", log::Level::kError},
+                                           {"off", log::Level::kOff}}};
 
+// Makes --set reject a value of the configuration key `url` if the value contains credentials.
 Key mark_url_credentials_secret(Key url) {
   url.is_secret = [](std::string_view text) { return text.find('@') != std::string_view::npos; };
   return url;
@@ -83,7 +84,7 @@ std::vector<Key> cluster_section_keys() {
       row("clusters[].tenant", in(&Cluster::tenant), kOptionalText, "Monitor only this tenant; required with a tenant admin's credentials."),
       row("clusters[].namespaces.include[]", in(&Cluster::namespaces, &NamespaceSelection::include), WholeNamePattern{true}, "RE2 patterns for the whole `tenant/namespace`; if any is given, only the [matching namespaces](reach-and-select.md#namespaces) are monitored."),
       row("clusters[].namespaces.exclude[]", in(&Cluster::namespaces, &NamespaceSelection::exclude), WholeNamePattern{true}, "RE2 patterns for the whole `tenant/namespace`; matching namespaces are neither monitored nor cleaned up, even if they are included."),
-      row("clusters[].mode", in(&Cluster::mode), kMode, "What to monitor: everything (`cluster`), the topics loaded on the broker at `url` (`sidecar`), or unloaded topics, bookies and policies (`sidecar_companion`)."),
+      row("clusters[].mode", in(&Cluster::mode), kModeChoices, "What to monitor: everything (`cluster`), the topics loaded on the broker at `url` (`sidecar`), or unloaded topics, bookies and policies (`sidecar_companion`)."),
       row("clusters[].shards", in(&Cluster::shards), IntegerRange{1, 1000}, "Number of Tidemark instances that divide the cluster's namespaces between them."),
       row("clusters[].shard", in(&Cluster::shard), Text{check_shard_index}, "Zero-based shard index of this instance; defaults to the number at the end of the host name, as in a StatefulSet."),
       row("clusters[].prometheus_selector", in(&Cluster::prometheus_selector), kOptionalText, "Label matchers, such as `env=\"prod\"`, that select this cluster's brokers and bookies in Prometheus if the cluster name is not enough."),
@@ -120,14 +121,14 @@ std::vector<Key> poll_section_keys() {
   return {
       row("poll.interval", in(&Poll::interval), kIntervalRange, "How often to fetch broker stats, which brokers refresh once per minute by default."),
       row("poll.topology_interval", in(&Poll::topology_interval), kIntervalRange, "How often to list brokers, namespaces, policies and topics."),
-      row("poll.topic_requests_per_second", in(&Poll::topic_requests_per_second), RealOrAuto{kRequestRate}, "Rate limit per broker for detailed stats requests about individual topics; `auto` starts at 5 and rises to 500 as requests queue up."),
-      row("poll.metadata_requests_per_second", in(&Poll::metadata_requests_per_second), RealOrAuto{kRequestRate}, "Rate limit per cluster for `internal-info` requests, which read unloaded topics from the metadata store; `auto` starts at 20 and rises to 500 as requests queue up."),
+      row("poll.topic_requests_per_second", in(&Poll::topic_requests_per_second), RealOrAuto{kRequestRateRange}, "Rate limit per broker for detailed stats requests about individual topics; `auto` starts at 5 and rises to 500 as requests queue up."),
+      row("poll.metadata_requests_per_second", in(&Poll::metadata_requests_per_second), RealOrAuto{kRequestRateRange}, "Rate limit per cluster for `internal-info` requests, which read unloaded topics from the metadata store; `auto` starts at 20 and rises to 500 as requests queue up."),
       row("poll.requests_in_flight", in(&Poll::requests_in_flight), IntegerRange{1, 64}, "Maximum number of concurrent stats requests per broker."),
       row("poll.request_timeout", in(&Poll::request_timeout), kTimeoutRange, "Timeout for each request other than broker stats."),
       row("poll.broker_stats_idle_timeout", in(&Poll::broker_stats_idle_timeout), kTimeoutRange, "Maximum time without receiving data during a broker stats request."),
       row("poll.broker_stats_timeout", in(&Poll::broker_stats_timeout), kTimeoutRange, "Timeout for a complete broker stats request."),
       row("poll.max_response_bytes", in(&Poll::max_response_bytes), Size{64LL << 10, 8LL << 30}, "Maximum size of a response other than broker stats; each topic in broker stats may use an eighth of this size."),
-      row("poll.compression", in(&Poll::compression), kCompression, "Compression of broker stats; `gzip` (Pulsar 3.0 or later) saves bandwidth but costs broker CPU."),
+      row("poll.compression", in(&Poll::compression), kCompressionChoices, "Compression of broker stats; `gzip` (Pulsar 3.0 or later) saves bandwidth but costs broker CPU."),
       row("poll.load_topics", in(&Poll::load_topics), Flag{}, "Load unloaded topics to get exact stats, which writes metadata and resets their last-activity timestamps."),
       row("poll.skip_unloaded_namespaces", in(&Poll::skip_unloaded_namespaces), Flag{}, "Report namespaces without a loaded topic as unknown, because reading them makes Pulsar 4 load their `__change_events` topic."),
       row("poll.remember_consumers", in(&Poll::remember_consumers), Flag{}, "Keep the name, address, client version, role and metadata of each subscription's last consumer; `false` also erases the saved ones."),
@@ -165,7 +166,7 @@ std::vector<Key> other_section_keys() {
       row("metrics.max_finding_series", at(&Settings::metrics, &Metrics::max_finding_series), IntegerRange{0, 1000000}, "Maximum number of findings per rule exported as individual series; the most severe come first."),
       row("memory.max_bytes", at(&Settings::memory, &Memory::max_bytes), Size{41LL << 20, 1LL << 50}, "Approximate memory limit of the daemon, from which the limits on topics, findings, history and the state file are derived."),
       row("state.path", at(&Settings::state, &State::path), kFilePathType, "Directory in which history is saved, one file per cluster; if omitted, history is lost on restart."),
-      row("log.level", at(&Settings::log, &Log::level), kLevel, "Minimum severity of the log messages written to stderr."),
+      row("log.level", at(&Settings::log, &Log::level), kLogLevelChoices, "Minimum severity of the log messages written to stderr."),
   };
 }
 // clang-format on

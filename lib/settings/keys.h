@@ -41,6 +41,7 @@ struct Key {
   std::function<bool(std::string_view text)> is_secret = [](std::string_view) { return false; };
 };
 
+// Returns the definitions of all configuration keys.
 const std::vector<Key>& keys();
 
 // Returns the definition of the configuration key with a path such as "clusters[].url", or nullptr if there is none.

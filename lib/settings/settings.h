@@ -115,6 +115,7 @@ struct Poll {
   Compression compression = Compression::kNone;
   // If true, unloaded topics are loaded to get exact stats, which resets their last-activity timestamps.
   bool load_topics = false;
+  // If true, namespaces without a loaded topic are not read, because Pulsar 4 would load their __change_events topic.
   bool skip_unloaded_namespaces = false;
   bool remember_consumers = true;  // Keep the identity of each subscription's last consumer.
   // Fraction of topic_requests_per_second that is used to inspect topics that look healthy.
@@ -139,30 +140,31 @@ inline std::optional<Duration> find_override(const Overrides& overrides, std::st
   return std::nullopt;
 }
 
+// Thresholds and time windows of the detection rules.
 struct Detect {
   Duration abandoned_after = std::chrono::hours{8 * 24};
   Overrides overrides;
   Duration stuck_after = std::chrono::minutes{30};
-  // Like stuck_after, for the broker's own cursors.
+  // Time without progress after which one of the broker's internal cursors counts as stalled, if it has a backlog.
   Duration internal_stuck_after = std::chrono::hours{24};
   // A subscription is lagging if its backlog does not shrink for this long.
   Duration lag_window = std::chrono::minutes{30};
   // The smallest backlog that counts as lag, measured as the time that producers take to publish it.
   Duration lag_floor = std::chrono::minutes{10};
-  // When learning a periodic job's schedule, activity with gaps shorter than this counts as one run.
+  // Bursts of activity less than this far apart count as one run when Tidemark learns a periodic job's schedule.
   Duration rhythm_merge = std::chrono::hours{1};
   // The period over which a growing number of subscriptions is detected.
   Duration growth_window = std::chrono::hours{7 * 24};
   // How much disk usage history is kept.
   Duration disk_window = std::chrono::hours{14 * 24};
-  // The period over which to measure disk growth that no topic explains.
+  // The period over which Tidemark measures the part of disk growth that cannot be attributed to any topic.
   Duration disk_min_history = std::chrono::hours{3 * 24};
-  // Topic storage that no cursor pins is reported only from this size.
+  // Minimum size at which Tidemark reports storage that a topic keeps although no cursor needs it.
   std::int64_t held_min_bytes = 1LL << 30;
 };
 
-// Says which kind of client (`origin`, such as "batch_job") creates the subscriptions whose names match `pattern`.
-// These rules are tried in order, before the built-in patterns.
+// A rule that attributes subscriptions to a kind of client: names that match `pattern` get the `origin`, such as
+// "batch_job". These rules are tried in order, before the built-in patterns.
 struct Origin {
   std::string pattern;
   std::string origin;
@@ -175,6 +177,7 @@ struct Owner {
   std::string owner;
 };
 
+// Lowers the severity of matching findings to `info`.
 struct Silence {
   std::string pattern;
   std::string until;  // Last day of the silence as YYYY-MM-DD in UTC. Empty means no expiry.
@@ -220,6 +223,7 @@ struct Web {
   bool operator==(const Web&) const = default;
 
   std::string config_file;
+  // An additional address that serves only /-/healthy and /-/ready, without TLS or authentication.
   std::string probe_listen;
 };
 

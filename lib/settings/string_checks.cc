@@ -26,7 +26,8 @@ bool looks_like_inline_secret(std::string_view text) {
   return text.size() > kMaxPathLength || !check_no_control_characters(text);
 }
 
-// Returns the URL with Pulsar's default web service port for the first host of a pulsar:// or pulsar+ssl:// URL.
+// Converts a pulsar:// or pulsar+ssl:// URL to an admin URL, using its first host and Pulsar's default web service
+// port.
 std::string default_admin_url(std::string_view binary_url) {
   const bool tls = binary_url.starts_with("pulsar+ssl");
   const auto hosts = binary_url.substr(binary_url.find("://") + 3);

@@ -8,7 +8,9 @@
 namespace tidemark::settings {
 namespace {
 
+// Longer text gets no spelling suggestion.
 constexpr std::size_t kMaxWordLength = 64;
+// Shorter text is not completed to a word that starts with it.
 constexpr std::size_t kMinPrefixLength = 3;
 constexpr std::size_t kMaxQuoteLength = 60;
 

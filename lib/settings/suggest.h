@@ -8,7 +8,8 @@
 
 namespace tidemark::settings {
 
-// Returns the word that `text` most likely misspells, or else a word that starts with `text`, or nullopt.
+// Picks a "did you mean" suggestion from `words`: the closest spelling of `text`, or else a word that starts with
+// `text`. Returns nullopt if there is neither.
 std::optional<std::string> nearest(std::string_view text, const std::vector<std::string>& words);
 
 // Quotes `text` for an error message. Replaces control characters and truncates after 60 bytes.

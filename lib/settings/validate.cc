@@ -83,8 +83,8 @@ void check_mode_and_shards(const Cluster& cluster, const std::string& location, 
   }
 }
 
-// Validates the `clusters` list. With several clusters, each needs a unique `name`, because the names that the clusters
-// report could be equal, which would mix their metrics.
+// Validates the `clusters` list. With several clusters, each needs a unique `name` in the configuration. Otherwise two
+// clusters could report the same name, and their metrics would be mixed.
 void check_clusters(const Settings& settings, Validator& validator) {
   if (settings.clusters.empty()) {
     return validator.reject({"clusters"},
@@ -149,8 +149,8 @@ Result<void> validate(const Settings& settings, const ValidationErrors& before) 
     validator.reject({"detect.disk_min_history", "detect.disk_window"},
                      "detect.disk_min_history: must not exceed 'detect.disk_window'");
   }
-  // Require disk_min_history to span about ten disk usage samples, the fewest from which growth can be measured. A
-  // fixed number of samples is spread over disk_window, and ten of them span about 1/20 of it.
+  // Measuring disk growth needs about ten samples within disk_min_history. The sampling interval is proportional to
+  // disk_window, and ten samples take about disk_window / 20.
   const auto minimum = settings.detect.disk_window / 20;
   if (settings.detect.disk_min_history < minimum) {
     validator.reject({"detect.disk_min_history", "detect.disk_window"},
