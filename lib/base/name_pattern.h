@@ -14,7 +14,7 @@ namespace tidemark {
 // An RE2 pattern that must match a whole name, as in Prometheus. An empty pattern matches every name.
 class NamePattern {
  public:
-  // Returns kConfig, without quoting `text`, if it is invalid or looks like a glob.
+  // Compiles `text`. Returns kConfig if the pattern is invalid or looks like a glob. The error does not include `text`.
   static Result<NamePattern> compile(std::string_view text);
 
   bool matches(std::string_view name) const { return !anchored_ || anchored_->found_in(name); }

@@ -16,8 +16,7 @@ inline void prefetch(const void* start, std::size_t bytes) {
   const auto* first = static_cast<const char*>(start);
   for (std::size_t offset = 0; offset < bytes; offset += kCacheLineBytes) __builtin_prefetch(first + offset);
   __builtin_prefetch(first + bytes);
-  // GCC treats a function that only prefetches as having no effect, and removes calls to it. This statement prevents
-  // that.
+  // This empty statement counts as a side effect. Without it, GCC removes calls to a function that only prefetches.
   asm volatile("");
 }
 

@@ -35,8 +35,8 @@ std::string counted(Count count, std::string_view singular, std::string_view plu
 // Formats a size for display with powers of 1000, e.g. "3.4 MB".
 std::string format_bytes(std::int64_t bytes);
 
-// Formats a size of which `offloaded` bytes are in tiered storage: "TOTAL (X on bookies, Y offloaded)", or only the
-// total if nothing is offloaded.
+// Formats a size as "TOTAL (X on bookies, Y offloaded)", or as "TOTAL" if nothing is offloaded. `offloaded` is the part
+// of `total` that is in tiered storage.
 std::string format_stored_bytes(std::int64_t total, std::int64_t offloaded);
 
 }  // namespace tidemark
