@@ -112,7 +112,7 @@ boost::asio::awaitable<Result<void>> read_topic_policy(Get get, std::string topi
 
 boost::asio::awaitable<Result<void>> read_protecting_policies(Get get, std::string topic, model::ProtectionMarks* marks,
                                                               model::TopicPolicies* policies) {
-  // The shadowTopics policy is the only sign that an unloaded topic is the source of a shadow topic.
+  // While a topic is unloaded, only its shadowTopics policy shows that it is the source of a shadow topic.
   const auto reply = co_await get(pulsar::topic_resource_path(topic, "shadowTopics"));
   if (!reply.ok() && !has_no_policies(reply)) co_return reply.error.at("the topic may be the source of a shadow topic");
   if (reply.ok() && !reply.body.empty()) {

@@ -43,8 +43,8 @@ class AdminApi {
  public:
   virtual ~AdminApi() = default;
 
-  // Returns how many requests so far were delayed for seconds, or were DELETEs that must be retried. If the count has
-  // risen since a subscription's safety checks, repeat them, because a consumer may have connected meanwhile.
+  // Counts the requests that were delayed for seconds, plus the failed DELETEs that need a retry. If the count rises
+  // after a subscription's safety checks, repeat the checks, because a consumer may have connected during the delay.
   virtual std::int64_t delayed_request_count() const = 0;
 
   virtual Get async_get() = 0;
@@ -56,8 +56,8 @@ class AdminApi {
     wait_for_completion(store(std::move(work), &result));
     return std::move(*result);
   }
-  // Several files wait for a Reply. This overload instantiates store<Reply> only once, because g++ 12 names the
-  // members of a coroutine frame differently in each file, which -Wodr reports in an LTO build.
+  // A non-template overload, so that store<Reply> is instantiated in only one source file. g++ 12 names the members of
+  // a coroutine frame differently in each file, which triggers -Wodr in an LTO build.
   Reply wait_for(boost::asio::awaitable<Reply> work);
 
   Reply get(const std::string& path) { return wait_for(async_get()(path)); }
@@ -115,6 +115,7 @@ class FunctionRegistry {
 
  private:
   using Functions = std::map<std::string, pulsar::FunctionConfig>;  // by default subscription name
+  // The functions of one namespace, and the time when they were read.
   struct Cached {
     std::chrono::steady_clock::time_point read;
     Result<Functions> functions;

@@ -33,7 +33,7 @@ double write_cache_of_directory(const model::BookieView& bookie) {
 
 // Returns the disk space that RocksDB preallocates at its first write after a bookie starts: 1.1 times the write buffer
 // size for each of a directory's two indexes.
-double index_allocation_of(const model::BookieView& bookie) {
+double rocksdb_preallocated_bytes(const model::BookieView& bookie) {
   constexpr std::int64_t kDefaultWriteBufferBytes = 64 << 20;
   return 1.1 * static_cast<double>(kDefaultWriteBufferBytes +
                                    bookie.compaction.index_buffer_bytes.value_or(kDefaultWriteBufferBytes));
@@ -48,7 +48,7 @@ struct DiskLimits {
         max_live_share(bookie.compaction.major_threshold.value_or(0.8)),
         entry_log_limit_bytes(static_cast<double>(detect::entry_log_size_limit(bookie))),
         write_cache_bytes(write_cache_of_directory(bookie)),
-        index_allocation_bytes(index_allocation_of(bookie)),
+        index_allocation_bytes(rocksdb_preallocated_bytes(bookie)),
         disk_check_period(std::max(kDefaultDiskCheckInterval, disk_check_interval_of(bookie))) {}
 
   // Returns the extra space that a compaction needs: it copies an entry log's live data before it deletes that log.
@@ -130,8 +130,9 @@ class CompactionSafetyRules {
                           "pause them.",
                           size_text(history_.written_bytes_per_second), size_text(*max_rate))};
     }
-    // A compaction may briefly push the disk over the read-only limit. That is harmless unless diskUsageLwmThreshold is
-    // below the limit, because the bookie is writable again as soon as it deletes the entry log that it has copied.
+    // A compaction may briefly push the disk over the read-only limit. Normally that is harmless: the bookie is
+    // writable again once it deletes the entry log that it has copied. With a lower diskUsageLwmThreshold, it may stay
+    // read-only.
     if (!has_low_water_mark(bookie_) || !may_become_read_only()) return {.max_bytes_per_second = max_rate};
     if (expected_usage_after_compaction() >= limits_.writable_below) return {kStaysReadOnly, low_water_advice()};
     return {.caution = fmt::format("The bookie may reject writes until the compaction has brought its disk below "
@@ -320,7 +321,7 @@ std::int64_t bytes_freed_on_bookie(const model::BookieView& bookie, std::span<co
                                    std::int64_t freed_bytes) {
   const auto used = used_bytes(bookie);
   double cluster_used = 0;
-  // If a bookie does not report its used space, assume the same as for `bookie`.
+  // If another bookie does not report its used space, assume that it uses as much as `bookie`.
   for (const auto& one : cluster) cluster_used += one.has_admin_api() ? used_bytes(one) : used;
   return cluster_used > 0 ? rounded(static_cast<double>(freed_bytes) * used / cluster_used) : 0;
 }

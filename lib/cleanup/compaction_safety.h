@@ -84,7 +84,7 @@ bool has_low_water_mark(const model::BookieView& bookie);
 // Returns how often the bookie compares its disk usage with its limit.
 Duration disk_check_interval_of(const model::BookieView& bookie);
 
-// Returns how to make a read-only bookie writable when a compaction has not done so.
+// Returns advice for the operator on a bookie that is still read-only after a compaction.
 std::string read_only_advice(const model::BookieView& bookie);
 
 // A message for the operator about one bookie, such as why it cannot be compacted.
@@ -93,7 +93,7 @@ struct BookieNote {
   std::string text;
 };
 
-// Returns one line for each distinct text, with the names of its bookies in front. Omits empty texts.
+// Merges notes with the same text into one line, which starts with the names of their bookies. Omits empty notes.
 std::vector<std::string> lines_of(std::span<const BookieNote> notes);
 
 // Summarizes check_compaction() for all bookies, for plans and reports that suggest a compaction.

@@ -8,9 +8,9 @@
 
 namespace tidemark::cleanup {
 
-// Returns lines of text with a command that sets a subscription expiration time for `ns`. The time is a placeholder,
-// because only the owners know how long a job can pause. Returns an empty string unless expiration is off, and every
-// subscription has a consumer and is neither silenced nor protected.
+// Returns advice with a command that enables subscription expiration for `ns`. The time in the command is a
+// placeholder, because only the application teams know how long a job can pause. Returns an empty string unless
+// expiration is known to be off. It is also empty if any subscription lacks a consumer, is silenced or is protected.
 // `evaluation` must cover the whole namespace. The text is escaped. Thread-safe.
 std::string expiration_advice(const std::string& ns, const model::Snapshot& snapshot,
                               const results::Evaluation& evaluation, const detect::Silences& silences);

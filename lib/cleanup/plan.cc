@@ -28,7 +28,8 @@ struct Candidate {
   std::string skip_reason;  // empty if the subscription is planned
   model::ProtectionSet protections;
   bool has_acknowledged = false;
-  // A skip reason for a topic whose shadow topic check has not run. Any other skip reason takes precedence.
+  // The reason to skip the subscription if its topic has not been checked for shadow topics. It is shown only if there
+  // is no other reason.
   std::string_view missing_lookup_reason;
 
   void skip(std::string_view reason) {
@@ -84,8 +85,8 @@ bool lacks_stats(const model::TopicView& topic, const model::CursorView& cursor)
   return topic.loaded == model::Loaded::kYes && !topic.scalable && cursor.stats_at_ms == 0;
 }
 
-// Returns the skip reason for a partition on which the consumer is not known to be gone. A cursor whose position or
-// stats are missing looks idle however long it has been inactive, so its state is not given as the reason.
+// Returns why a subscription is skipped when it may still be in use on this partition. If the cursor's position or
+// stats were not read, the text says so. It then omits the state, which would be `idle` even for an abandoned cursor.
 std::string partition_skip_reason(const model::CursorVerdict& verdict, const model::TopicView* topic) {
   const auto* cursor = topic != nullptr ? model::find_cursor(*topic, verdict.cursor) : nullptr;
   const bool is_read = cursor != nullptr && has_current_position(verdict, *cursor) && !lacks_stats(*topic, *cursor);

@@ -85,7 +85,8 @@ struct PlannedRemoval {
   bool kept = false;      // the user has excluded it from its group's approval; `keep` in the plan file
   bool approved = false;  // this run removes the subscription if it passes the checks
   bool declined = false;  // the user chose not to remove it; never set together with `approved`
-  // The plan warned of delayed messages. If this is false and the cleanup finds some, it skips the subscription.
+  // True if the plan warned of delayed messages. tidemark-cleanup skips the subscription if it finds delayed messages
+  // that the plan did not warn of.
   bool has_delayed_messages = false;
   // The application may still be running, so --subscription and --approve need the exact name, not a wildcard.
   bool may_be_in_use = false;
@@ -146,8 +147,8 @@ struct RemovalTotals {
   FreedStorage frees;
 };
 
-// Describes in one line what the approved removals free, how much more waits for approval, and how many subscriptions
-// were declined.
+// Returns a one-line summary: the size of the approved removals, the size of those that await approval, and the number
+// of declined subscriptions.
 std::string approval_text(const RemovalTotals& approved, const RemovalTotals& waiting, std::size_t declined);
 
 // Where a plan's settings came from. It never holds a secret.
@@ -175,15 +176,17 @@ struct Plan {
 
   // Returns the members of all groups, in order.
   Removals removals() const;
-  // Returns what removing all groups frees.
+  // Returns the storage that is freed if all groups are removed.
   FreedStorage frees() const;
 };
 
-// The topics that plan_lookups() has checked, without "-partition-N". The value is why a check failed, or empty.
+// Maps each topic that plan_lookups() has checked (without "-partition-N") to an error message, which is empty on
+// success.
 using TopicLookups = std::map<std::string, std::string, std::less<>>;
 
 struct PlanOptions {
   PlanSource source;
+  // The protections that the user has waived with --include.
   model::ProtectionSet include;
   // The values of --subscription. If any are given, the plan lists only subscriptions whose names match. A wildcard
   // does not select a subscription that may be in use: one whose state is `ok` on any partition, whose idle time

@@ -10,10 +10,11 @@
 
 namespace tidemark::cleanup {
 
-// Returns the value of `approved` that stores the answer: "false", "unconfirmed", "true" or "declined".
+// Returns the text that a plan file's `approved` field has for `answer`: "false", "unconfirmed", "true" or "declined".
 std::string_view value_of(Answer answer);
 
-// Returns sentences on what the plan frees, the fullest disk afterward, and delayed messages. They are not escaped.
+// Returns the plan's summary as unescaped sentences: the storage freed, the usage of the fullest disk after the
+// cleanup, and any delayed messages.
 std::vector<std::string> plan_summary(const Plan& plan);
 
 // Renders the editable plan file that tidemark-cleanup applies.

@@ -16,7 +16,7 @@ namespace tidemark::cleanup {
 std::vector<PlannedGroup> group_removals(std::vector<PlannedRemoval> removals, const results::Evaluation& evaluation,
                                          std::int64_t min_bytes);
 
-// Adds each risk and warning of the group's members to the group, once.
+// Copies the risks and warnings of the group's subscriptions to the group, without duplicates.
 void collect_risks(PlannedGroup& group);
 
 // Returns the subscription's name with its generated parts replaced by "*", such as "web-*". Ignores configured

@@ -101,7 +101,7 @@ std::optional<Answer> as_answer(const std::string& text) {
   return std::nullopt;
 }
 
-FilePosition position_of(const YamlValue& node) {
+FilePosition position_in_plan_file(const YamlValue& node) {
   return {static_cast<std::size_t>(node.mark.line), static_cast<std::size_t>(node.mark.column)};
 }
 
@@ -169,7 +169,7 @@ PlannedRemoval read_removal(const YamlValue& node) {
   removal.no_consumer_since_ms = fields.required("no_consumer_since", as_time);
   auto& cursor = removal.cursors.emplace_back(read_cursor(fields));
   if (fields.has("keep")) {
-    cursor.keep_flag_location = position_of(fields.peek("keep"));
+    cursor.keep_flag_location = position_in_plan_file(fields.peek("keep"));
     removal.kept = fields.required("keep", as_flag);
   }
   if (!are_names_safe_in_url(cursor.topic, removal.subscription))
@@ -189,7 +189,7 @@ PlannedGroup read_group(const YamlValue& node, std::set<SubscriptionKey>& seen) 
   PlannedGroup group;
   group.name = fields.required("group", as_text);
   group.ns = fields.required("namespace", as_text);
-  group.answer_position = position_of(fields.peek("approved"));
+  group.answer_position = position_in_plan_file(fields.peek("approved"));
   const auto answer = fields.required("approved", as_answer);
   const auto pattern = fields.optional("pattern", as_text).value_or(group.name);
   const bool has_delayed_messages = fields.optional("delayed_messages", as_flag).value_or(false);

@@ -21,7 +21,7 @@
 namespace tidemark::cleanup {
 namespace {
 
-std::string with_backslashes(std::string_view text, std::string_view special) {
+std::string escape_with_backslashes(std::string_view text, std::string_view special) {
   std::string out;
   for (const char c : text) {
     if (special.find(c) != std::string_view::npos) out += '\\';
@@ -33,11 +33,11 @@ std::string with_backslashes(std::string_view text, std::string_view special) {
 // Returns a double-quoted YAML string. Unlike yaml-cpp's emitter, this also escapes invisible and bidirectional
 // characters, which could make a reviewer misread a name.
 std::string yaml_string(std::string_view text) {
-  return '"' + with_backslashes(formats::escape_name(text), "\"") + '"';
+  return '"' + escape_with_backslashes(formats::escape_name(text), "\"") + '"';
 }
 
 std::string markdown_text(std::string_view text) {
-  auto out = with_backslashes(formats::escape_name(text), "\\`*_[]<>&~|#$");
+  auto out = escape_with_backslashes(formats::escape_name(text), "\\`*_[]<>&~|#$");
   // Put "@" and URL prefixes in code spans, so that issue trackers neither create links nor notify users. A backslash
   // does not prevent that.
   for (const std::string start : {"@", "http://", "https://", "ftp://", "www."}) {
@@ -102,7 +102,7 @@ std::string yaml_cursor(const PlannedRemoval& removal, const PlannedCursor& curs
   return fmt::format("      - {{{}}}\n", fmt::join(fields, ", "));
 }
 
-// Describes the members, their ages and what they free.
+// Describes the group's subscriptions, their ages, and the storage that their removal frees.
 std::string group_summary(const PlannedGroup& group, TimeMs now) {
   auto text =
       fmt::format("{}. {} Frees {}.", members_text(group.members), ages_text(group.members, now), to_text(group.frees));

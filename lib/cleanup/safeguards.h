@@ -41,7 +41,8 @@ std::optional<TopicDeletionPrediction> predict_topic_deletion(const model::Snaps
                                                               const model::TopicView& topic,
                                                               const std::set<std::string_view>& removed);
 
-// Returns the skip reason for a subscription that detect.overrides allows to be idle for `abandoned_after`.
+// Returns the message for a subscription that is skipped because the setting detect.overrides lets it stay idle for
+// `abandoned_after`.
 std::string allowed_pause_text(Duration abandoned_after);
 
 // Returns the warning for a subscription with PlannedRemoval::may_be_in_use. It is not escaped.

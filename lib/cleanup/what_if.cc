@@ -84,8 +84,8 @@ void preview_partition(const model::Snapshot& snapshot, const ExpirationPolicy& 
     ++entry.affected_partitions;
     entry.expiry = std::min(entry.expiry, expiry);
     if (at) entry.expires_ms = std::min(*at, entry.expires_ms.value_or(*at));
-    // Compute freed bytes only for unprotected subscriptions that expire at once. The cursor must also have a finding,
-    // because the ledger lists of healthy topics are not kept.
+    // Compute freed bytes only for unprotected subscriptions that would expire immediately. Skip cursors without a
+    // finding, because Tidemark does not keep the ledger lists of healthy topics.
     if (expiry != Expiry::kNow || !is_finding(cursor->state) || entry.protection != model::Protection::kNone) continue;
     names.push_back(cursor->cursor);
     freeing.push_back(&entry);

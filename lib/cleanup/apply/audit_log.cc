@@ -44,7 +44,7 @@ void add_entry(const BookieEntry& entry, BookieRecords& records) {
   bytes = std::min(entry.other_bytes, bytes.value_or(entry.other_bytes));
 }
 
-Result<void> add_entries(const std::filesystem::path& path, BookieRecords& records) {
+Result<void> read_audit_file_into(const std::filesystem::path& path, BookieRecords& records) {
   static const auto shape = formats::Shape<BookieEntry>()
                                 .value<&BookieEntry::time>("time")
                                 .value<&BookieEntry::event>("event")
@@ -75,7 +75,7 @@ Result<BookieRecords> read_bookie_records(const std::string& path) {
   }
   BookieRecords found;
   for (const auto& file : files) {
-    if (const auto added = add_entries(file, found); !added) return added.error();
+    if (const auto added = read_audit_file_into(file, found); !added) return added.error();
   }
   return found;
 }

@@ -16,8 +16,8 @@ namespace tidemark::cleanup {
 
 // What earlier runs of tidemark-cleanup have recorded about a bookie in their audit logs.
 struct BookieRecord {
-  // The bookie's process start time at each occasion when its disk was found full. If the current start time is among
-  // them, the bookie still needs a restart. Unix milliseconds on the bookie's clock, or 0 if unknown.
+  // The start times of the bookie processes that were seen with a full disk. If the running process is among them, the
+  // bookie still needs a restart. Unix milliseconds on the bookie's clock, or 0 if unknown.
   std::set<TimeMs> start_times_with_full_disk;
   // The disk space used by files other than closed entry logs, such as the journal. This is the smallest value recorded
   // within the last day.
@@ -41,8 +41,9 @@ class AuditLog {
                      std::string_view reason);
   // Appends an entry for a request to `bookie` ("host:port") with the body `request`.
   Result<void> write(std::string_view event, std::string_view bookie, std::string_view request);
-  // These record, for read_bookie_records(), that a bookie's disk is full, and the space used outside its entry logs.
+  // Records that a bookie's disk is full. Later runs get this entry from read_bookie_records().
   Result<void> write_full_disk(std::string_view bookie, TimeMs started_ms);
+  // Records the disk space that a bookie uses outside its entry logs, also for read_bookie_records().
   Result<void> write_other_bytes(std::string_view bookie, std::int64_t bytes);
 
  private:

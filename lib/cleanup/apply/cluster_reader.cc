@@ -67,7 +67,7 @@ Result<void> ClusterReader::verify_cluster_by_topic_creation(const Plan& plan, c
   return {};
 }
 
-// Returns the creation time of a classic topic or of each segment, or nothing if the topic does not exist.
+// Returns the topic's creation time, or one time per segment for a scalable topic. Empty if the topic does not exist.
 Result<std::vector<std::optional<TimeMs>>> ClusterReader::creation_times(const std::string& topic) {
   std::vector<std::optional<TimeMs>> times;
   if (model::is_scalable(topic)) {

@@ -22,7 +22,7 @@ namespace {
 // A topic's positions and consumers are read again after this many removals, or after this much time.
 constexpr std::size_t kMaxBatchSize = 50;
 constexpr Duration kMaxBatchTime = std::chrono::seconds{1};
-constexpr const char* kStillExists = "the broker accepted the removal, but the subscription exists";
+constexpr const char* kSubscriptionStillExistsError = "the broker accepted the removal, but the subscription exists";
 
 using SteadyClock = std::chrono::steady_clock;
 using Cursors = std::span<const PlannedCursor>;
@@ -214,11 +214,12 @@ class TopicCleanup {
 
   void confirm_deletions() {
     read_topic();
-    // Trust the successful DELETEs if the read fails: the broker may have deleted the topic with its last subscription.
+    // If the topic can no longer be read, trust the successful DELETE responses. The broker may have deleted the topic
+    // after its last subscription was removed.
     if (read_error_) return;
     for (auto& [removal, outcome] : batch_) {
       if (outcome.kind != Outcome::kRemoved || !subscription_exists(*removal)) continue;
-      outcome = run_.audit_not_removed(*removal, {Outcome::kFailed, kStillExists});
+      outcome = run_.audit_not_removed(*removal, {Outcome::kFailed, kSubscriptionStillExistsError});
       removal_tracker_.keep(removal->subscription);
     }
   }
@@ -340,7 +341,7 @@ class TopicCleanup {
     if (reply.status == 500 && is_scalable)
       return {Outcome::kFailed,
               reply.error.text() + "; if a consumer left in the last few minutes, apply the plan again later"};
-    return reply.ok() ? Outcome{Outcome::kFailed, kStillExists} : run_.fail(reply.error);
+    return reply.ok() ? Outcome{Outcome::kFailed, kSubscriptionStillExistsError} : run_.fail(reply.error);
   }
 
   ExecutionState& run_;

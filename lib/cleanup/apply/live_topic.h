@@ -32,11 +32,12 @@ class LiveTopic {
     std::vector<pulsar::Segment> segments;  // set only for a scalable topic, which has no `stored` metadata
   };
 
-  // Reads the policies and metadata of the topic that all `removals` belong to. A classic topic stays unloaded. A
-  // scalable topic is loaded, because only its statistics list its subscriptions. `cluster` must outlive the result.
+  // Reads the policies and metadata of the topic that all `removals` belong to. This loads the topic only if it is
+  // scalable, because such a topic lists its subscriptions only in its statistics. `cluster` must outlive the result.
   static Result<LiveTopic> read(ClusterReader& cluster, const Removals& removals);
 
-  // Reads a partition's positions and consumers, which loads it. The first call also reads some messages.
+  // Reads a partition's cursor positions and consumers, which makes the broker load the partition. The first call also
+  // samples a few messages.
   Result<void> refresh(const std::string& name);
   // Checks whether a Pulsar function or sink uses the subscription. If so, snapshot() lists it as protected.
   Result<void> check_functions(const std::string& subscription);

@@ -18,7 +18,7 @@ constexpr TimeMs kClockToleranceMs = 60000;
 bool has_moved(const PlannedCursor& planned, const LiveTopic::Partition& partition, const model::CursorView& cursor) {
   const auto now = *cursor.mark_delete;
   if (now == planned.mark_delete) return false;
-  // A dry run may see only the stored position, which can lag behind the planned position.
+  // A dry run may see only the position in the metadata store, which can be older than the position in the plan.
   if (cursor.position_is_lower_bound && now < planned.mark_delete) return false;
   // A topic load or ledger rollover can move a cursor without any consumer, from the end of one ledger to the start of
   // the next. normalise() treats those two positions as equal, but needs the old ledger to do so. If that ledger has
@@ -46,8 +46,8 @@ bool has_moved_only_by_ttl(const PlannedCursor& planned, const model::TopicView&
   const auto& ledgers = topic.ledgers.list();
   if (position.entry_id >= 0 && !ledgers.empty() && position.ledger_id == ledgers.back().id)
     written_ms = written_ms.or_else(topic.last_ledger_created_ms);
-  // The plan does not record the TTL, so estimate it from the backlog's age. If the cursor has passed a message of less
-  // than half that age, it was reset.
+  // The plan does not record the TTL, so the backlog's age serves as an estimate. If the cursor has skipped a message
+  // younger than half that estimate, assume a cursor reset rather than expiry.
   const std::chrono::seconds age{std::min<std::int64_t>(planned.backlog_age_seconds.value_or(0), INT32_MAX)};
   return !is_after(written_ms + std::max(Duration{0}, (age - kMaxExpiryDelay) / 2), advanced_ms);
 }
@@ -60,9 +60,9 @@ std::string describe_segment_change(Duration plan_age, const PlannedCursor& plan
   for (auto& own : segments) {
     const auto before = std::ranges::find(planned.segments, own.segment, &model::SegmentCursor::segment);
     if (before == planned.segments.end()) continue;
-    // `verified` is true if any consumer that connected after the plan was written would be detected. Either the broker
-    // reports the time of the last consumer request, which the caller has checked, or `had_consumer` was false in the
-    // plan and would now be true.
+    // A consumer that connected after the plan was written can be detected in two ways. The broker may report the time
+    // of the last consumer request (`flow_ms`), which the caller has checked. Or `had_consumer` was false in the plan,
+    // so a new consumer would have set it.
     const bool verified = own.flow_ms != 0 || !before->had_consumer;
     unverified = unverified || (!verified && own.backlog_entries != before->backlog_entries);
     own.has_expired = verified && planned.moved_by_ttl;  // segment stats do not report expiry
@@ -108,8 +108,8 @@ std::string describe_change_since_plan(TimeMs inactive_ms, Duration plan_age, co
                      model::to_string(*cursor.mark_delete));
 }
 
-// Describes activity after `inactive_ms` that the daemon recorded, or returns an empty string. The broker's timestamps
-// no longer show it once the topic has been unloaded.
+// Describes the cursor's activity after `inactive_ms` according to the daemon's history, or returns an empty string.
+// The history is needed because a broker forgets activity times when it unloads a topic.
 std::string describe_recorded_activity(TimeMs inactive_ms, const history::History& history, std::string_view partition,
                                        std::string_view subscription) {
   const auto topic = history.all_of(partition);

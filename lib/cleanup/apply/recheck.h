@@ -20,7 +20,8 @@ struct Recheck {
   std::set<std::string> warnings;  // side effects of the removal, given the topic's current state
 };
 
-// Tracks which subscriptions of one topic a cleanup removes. Their names must outlive it. Not thread-safe.
+// Tracks which subscriptions of one topic a cleanup removes. The subscription names must outlive the tracker. Not
+// thread-safe.
 class RemovalTracker {
  public:
   // Adds a subscription that is expected to be removed.

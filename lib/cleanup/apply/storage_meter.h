@@ -13,8 +13,8 @@ namespace tidemark::cleanup {
 // Compares the storage that removals should free with what the brokers delete. Not thread-safe.
 class StorageMeter {
  public:
-  // Records that `subscriptions` were removed from `topic`, which should free `frees`. `before` and `topic` are from
-  // before the removal.
+  // Records the removal of `subscriptions` from `topic`. `frees` is the storage that the removal is predicted to free.
+  // `before` and `topic` describe the state before the removal.
   void add(const model::Snapshot& before, const model::TopicView& topic,
            const std::set<std::string_view>& subscriptions, const FreedStorage& frees);
 
