@@ -24,6 +24,7 @@ std::string time_until_full_text(const Outcome& outcome) {
   return is_near && outcome.is_conditional ? date + ", or later if the other backlogs shrink" : date;
 }
 
+// Returns sentences on how much space the action frees or affects, such as "Frees no space yet."
 std::string size_text(const Action& action) {
   const auto held = action.format.size_and_growth(action.held_bytes, action.bytes_per_day);
   if (!action.frees_bytes)
@@ -38,6 +39,7 @@ std::string size_text(const Action& action) {
       action.format.size(*action.frees_bytes), held);
 }
 
+// Returns whether an action keeps the disks from filling, as text such as "That alone is not enough".
 std::string_view sufficiency_text(const Outcome& outcome) {
   if (outcome.is_uncertain) return outcome.ends_disk_risk ? "That may be enough" : "That alone may not be enough";
   if (outcome.ends_disk_risk && outcome.room <= detect::kNearLimitMargin)
@@ -45,6 +47,7 @@ std::string_view sufficiency_text(const Outcome& outcome) {
   return outcome.ends_disk_risk ? "That is enough" : "That alone is not enough";
 }
 
+// Describes the action's predicted effect on the disks, or returns an empty string.
 std::string outcome_text(const Action& action) {
   if (!predicts_outcome(action)) return {};
   const auto& outcome = action.outcome.value();

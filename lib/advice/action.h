@@ -78,7 +78,7 @@ struct StepTraits {
 
 StepTraits traits_of(Step step);
 
-// True if the step leads to a cleanup plan.
+// True if the step recommends removing subscriptions with a cleanup plan.
 inline bool is_removal(Step step) { return step == Step::kRemoveLeaks || step == Step::kStartOrRemove; }
 
 // How urgent an action is, in ascending order.

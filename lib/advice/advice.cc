@@ -22,8 +22,8 @@
 namespace tidemark::advice {
 namespace {
 
-// The maximum number of actions of one kind. It is enough for every backlog with over 5% of the used space or of the
-// growth, because there can be at most 19 of each.
+// The maximum number of recommended actions of one kind. 40 covers all large backlogs: at most 19 can each exceed 5% of
+// the used space, and at most 19 can each exceed 5% of the growth.
 constexpr std::size_t kMaxActionsPerKind = 40;
 
 // How much an action helps against a filling disk, best first. kFallback is adding disk space.
@@ -43,7 +43,7 @@ double importance_of(const Action& action, DiskHeadroom space) {
 }
 
 // Returns the action's sort key. Actions with lower keys are listed first.
-auto rank_of(const Action& action, DiskHeadroom space) {
+auto action_sort_key(const Action& action, DiskHeadroom space) {
   // Among equally urgent actions, raising a quota comes first, because it unblocks the producers at once.
   return std::tuple(-static_cast<int>(action.urgency), action.step != Step::kRaiseQuota, tier_of(action, space),
                     ends_disk_risk(action) ? traits_of(action.step).loss : Loss::kNothing,
@@ -64,7 +64,7 @@ const Backlog& most_urgent_backlog(const Holding& holding) {
   });
 }
 
-// Combines the backlogs and sizes of several holdings, so that one action can address them all.
+// Merges several parts of the used disk space into one Holding, so that one action can address them all.
 Holding merge_holdings(const std::vector<const Holding*>& holdings) {
   Holding all{.cause = Cause::kBacklog, .is_major = true};
   for (const auto* holding : holdings) {
@@ -100,7 +100,8 @@ class Advisor {
       actions_.push_back({Step::kEndOutage, "the cluster", fmt::format("First, {}. Then scan again.", outage->remedy),
                           invocation_.scan(), Urgency::kOutage});
     } else if (bookies_may_be_down(situation_.snapshot)) {
-      // This is urgent only if other requests failed too. Otherwise the bookies probably just use another port.
+      // Unreachable bookies count as an outage only if other requests failed too. Otherwise the bookies probably just
+      // use another HTTP port.
       actions_.push_back({Step::kCheckBookies, "the bookies",
                           fmt::format("Check that the bookies are running, starting with {}. If they use another HTTP "
                                       "port, scan with --set clusters.0.bookies.metrics_port=PORT.",
@@ -155,7 +156,8 @@ class Advisor {
               holding);
         break;
       case Cause::kSmallTopics:
-        // No single change frees this data, so predict no effect on the disk forecast.
+        // This data is spread over many small topics and no single change frees it, so the action predicts no freed
+        // space.
         if (is_needed)
           add({Step::kListTopics, "the smaller topics",
                "Compare the namespaces and owners of the data that is spread over many smaller topics.",
@@ -190,7 +192,8 @@ class Advisor {
     const auto& backlog = most_urgent_backlog(holding);
     if (backlog.cause == BacklogCause::kLeak || backlog.quota != nullptr) return true;
     if (backlog.cause == BacklogCause::kScheduledJob) return false;
-    // A silence means that the operator has decided to keep the backlog. Mention it only if space may be short.
+    // If the operator has chosen to keep a backlog by silencing its subscription, mention it only if disk space may be
+    // short.
     const bool is_kept_and_harmless = backlog.cause == BacklogCause::kKept && disk_headroom_ == DiskHeadroom::kAmple;
     return backlog.has_warning() || (holding.is_major && !is_kept_and_harmless);
   }
@@ -219,8 +222,8 @@ class Advisor {
         actions_, [&](const Action& action) { return ends_disk_risk(action) && traits_of(action.step).loss < loss; });
   }
 
-  // Adds the actions for idle subscriptions. These may belong to periodic jobs, so suggesting their removal is a last
-  // resort: a disk must have a warning that no less destructive action resolves, or the backlog itself must have one.
+  // Adds the actions for idle subscriptions, which may belong to periodic jobs. Their removal is suggested in only two
+  // cases: the backlog has a warning, or a disk has a warning that no less destructive action resolves.
   void add_idle_steps(const std::vector<const Holding*>& idle) {
     const bool needs_space = has_disk_warning(evaluation_) && !ends_risk_with_loss_below(Loss::kIdleBacklog);
     std::vector<Action> steps;
@@ -257,7 +260,7 @@ class Advisor {
                         {[&](const model::CursorVerdict& cursor) { return contains(cursors, cursor); }, freed});
   }
 
-  // Adds an action that applies to all of the holding's bytes.
+  // Adds an action that affects all the disk space in `holding`.
   void add_for_whole_holding(Action action, const Holding& holding) {
     if (traits_of(action.step).effect == Effect::kFrees) action.frees_bytes = holding.bytes;
     add(std::move(action), holding, {.freed_bytes = holding.bytes});
@@ -276,7 +279,8 @@ class Advisor {
     actions_.push_back(with_outcome(std::move(action), holding, assumed_cleanup));
   }
 
-  // True if a retention policy that was not read could keep enough new data to fill a disk sooner than in `outcome`.
+  // True if a disk could fill sooner than `outcome` predicts, because Tidemark has not read a retention policy that may
+  // keep new data.
   bool depends_on_unread_retention(const Outcome& outcome, const detect::AssumedCleanup& assumed_cleanup) const {
     if (!assumed_cleanup.is_removed || !has_partly_read_topics_) return false;
     auto worst_case = assumed_cleanup;
@@ -310,7 +314,7 @@ class Advisor {
     const auto is_full_index = [&](const auto& disk) {
       return detect::is_index(disk) && is_at_risk(disk, evaluation_.at_ms);
     };
-    // Suggest more disk space also if the only other solution is to delete retained data.
+    // Deleting retained data does not count as a solution here, so that more disk space is suggested as an alternative.
     const bool is_solved = ends_risk_with_loss_below(Loss::kRetainedData);
     const bool is_full = disk_headroom_ == DiskHeadroom::kAtRisk || has_read_only_bookie_;
     if (situation_.snapshot.selection.has_patterns() && is_short_of_space(disk_headroom_)) {
@@ -341,7 +345,8 @@ class Advisor {
   }
 
   void sort_and_mark_essential_actions() {
-    std::ranges::stable_sort(actions_, {}, [&](const Action& action) { return rank_of(action, disk_headroom_); });
+    std::ranges::stable_sort(actions_, {},
+                             [&](const Action& action) { return action_sort_key(action, disk_headroom_); });
     if (actions_.empty()) return;
     auto& first = actions_.front();
     first.is_essential = true;

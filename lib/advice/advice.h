@@ -1,6 +1,6 @@
 #pragma once
-// Decides what an operator should do about a poll's results. Every output only formats this result. "Next steps" in
-// docs/reference/commands.md gives the rules. The functions do no I/O and are thread-safe.
+// Decides what an operator should do about a poll's results. All output formats show this same advice. The section
+// "Next steps" in docs/reference/commands.md gives the rules. The functions do no I/O and are thread-safe.
 
 #include <string>
 #include <vector>

@@ -165,8 +165,9 @@ class BacklogFinder {
     for (const auto& [index, bytes] : pinned) owner.shared_bytes[index] += bytes;
   }
 
-  // Adds the forecast growth of a subscription group, such as "web-*", to its Backlog. The group can have several, such
-  // as an idle and a lagging one. Prefer a Backlog that is idle exactly if the growth is, and then the largest.
+  // Adds the forecast growth of a subscription group, such as "web-*", to one of the group's Backlogs (it has one per
+  // cause). Growth from idle subscriptions prefers an idle Backlog, and other growth prefers a non-idle one. Ties go to
+  // the Backlog that pins the most bytes.
   void add_growth(const results::GrowthSource& source) {
     const auto by_cause = index_.find({source.ns, source.group});
     if (by_cause == index_.end() || !is_expected_growth(source)) return;

@@ -53,8 +53,8 @@ struct Backlog {
   std::int64_t retained_bytes =
       0;  // like `bytes_as_slowest_cursor`, for partitions whose retention would keep the backlog anyway
   double bytes_per_day = 0;  // this backlog's contribution to the disks' growth
-  // How much of this backlog's data each other Backlog pins too, keyed by its index in Backlogs::list. Covers only the
-  // partitions where a member of this backlog is the slowest cursor.
+  // The bytes that both this Backlog and another one pin, keyed by the other's index in Backlogs::list. Counts only
+  // partitions whose slowest cursor belongs to this Backlog.
   std::map<std::size_t, std::int64_t> shared_bytes;
 };
 
@@ -73,7 +73,8 @@ Backlog backlog_of(const results::Evaluation& evaluation, const results::Group& 
 // Returns the logical bytes that a topic keeps for its slowest cursor.
 std::int64_t backlog_bytes(const results::StoredBytes& stored);
 
-// Returns the name pattern, or the name if the cursor has none. It matches results::GrowthSource::group.
+// Returns the cursor's name pattern, such as "web-*", or its name if it has no pattern. results::GrowthSource::group
+// holds the same value.
 inline std::string_view pattern_of(const model::CursorVerdict& cursor) {
   return cursor.group.empty() ? cursor.cursor : std::string_view(cursor.group);
 }

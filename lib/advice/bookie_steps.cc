@@ -18,8 +18,8 @@ namespace {
 using model::Finding;
 
 // Returns the findings of the rules whose names start with `rule`, with one of the `causes`.
-std::vector<const Finding*> findings_of(const Situation& situation, std::string_view rule,
-                                        std::initializer_list<std::string_view> causes) {
+std::vector<const Finding*> findings_with_rule_prefix(const Situation& situation, std::string_view rule,
+                                                      std::initializer_list<std::string_view> causes) {
   std::vector<const Finding*> found;
   for (const auto& finding : situation.evaluation.findings) {
     if (finding.rule.starts_with(rule) && std::ranges::count(causes, finding.cause) > 0) found.push_back(&finding);
@@ -27,7 +27,7 @@ std::vector<const Finding*> findings_of(const Situation& situation, std::string_
   return found;
 }
 
-std::int64_t bytes_of(const std::vector<const Finding*>& findings) {
+std::int64_t sum_finding_bytes(const std::vector<const Finding*>& findings) {
   std::int64_t bytes = 0;
   for (const auto* finding : findings) bytes += finding->bytes.value_or(0);
   return bytes;
@@ -60,15 +60,16 @@ Action compaction_step(const Situation& situation, const std::string& summary) {
           situation.invocation.scan()};
 }
 
-// Adds the step that compacts the bookies. It leaves out the data of bookies whose garbage collector has stopped,
-// because a compaction cannot free that.
+// Adds the action that compacts the bookies. Its predicted size excludes bookies whose garbage collector has stopped,
+// because a compaction frees nothing on them.
 void add_compaction(const Situation& situation, const Holding& holding, bool is_needed, std::vector<Action>& out) {
-  auto garbage = findings_of(situation, "reclaim_", {"compaction_suspended", "garbage", "reclaiming", ""});
+  auto garbage =
+      findings_with_rule_prefix(situation, "reclaim_", {"compaction_suspended", "garbage", "reclaiming", ""});
   std::erase_if(garbage, [](const Finding* finding) { return finding->level != model::Level::kBookie; });
-  const auto stopped = bytes_of(findings_of(situation, "reclaim_", {"collector_stopped"}));
-  const auto deleted = std::max(holding.bytes - stopped, bytes_of(garbage));
+  const auto stopped = sum_finding_bytes(findings_with_rule_prefix(situation, "reclaim_", {"collector_stopped"}));
+  const auto deleted = std::max(holding.bytes - stopped, sum_finding_bytes(garbage));
   // Until the next garbage collection, newly deleted ledgers look like orphans.
-  const auto uncollected = bytes_of(findings_of(situation, "orphan_ledgers", {"uncollected"}));
+  const auto uncollected = sum_finding_bytes(findings_with_rule_prefix(situation, "orphan_ledgers", {"uncollected"}));
   if (garbage.empty() && uncollected == 0 && (!is_needed || deleted == 0)) return;
   auto& action = out.emplace_back(compaction_step(
       situation, uncollected > deleted ? "Compact the bookies. The data that is in no topic was probably just deleted."
@@ -88,7 +89,7 @@ void add_compaction(const Situation& situation, const Holding& holding, bool is_
     action.urgency = Urgency::kBlocksWrites;
 }
 
-Action restart_step(const Situation& situation, const Finding& finding) {
+Action restart_bookie_step(const Situation& situation, const Finding& finding) {
   const auto bookie = bookie_named(situation, finding.subject);
   return {.step = Step::kRestartBookie,
           .object = finding.subject,
@@ -101,7 +102,7 @@ Action restart_step(const Situation& situation, const Finding& finding) {
           .frees_bytes = finding.bytes};
 }
 
-Action resume_step(const Situation& situation, const Finding& finding) {
+Action resume_compaction_step(const Situation& situation, const Finding& finding) {
   auto command = formats::escape_unprintable(detect::resume_command(situation.snapshot, finding.subject));
   command.at(command.rfind(" 'http")) = '\n';  // a newline marks where Command may wrap the line
   return {.step = Step::kResumeCompaction,
@@ -116,19 +117,20 @@ Action resume_step(const Situation& situation, const Finding& finding) {
 std::vector<Action> deleted_data_steps(const Situation& situation, const Holding& holding, bool is_needed) {
   std::vector<Action> steps;
   add_compaction(situation, holding, is_needed, steps);
-  for (const auto* finding : findings_of(situation, "reclaim_", {"collector_stopped"}))
-    steps.push_back(restart_step(situation, *finding));
+  for (const auto* finding : findings_with_rule_prefix(situation, "reclaim_", {"collector_stopped"}))
+    steps.push_back(restart_bookie_step(situation, *finding));
   // Do not suggest resuming compaction while a disk is nearly full, because the bookie would suspend it again.
   if (is_short_of_space(disk_headroom_of(situation))) return steps;
-  for (const auto* finding : findings_of(situation, "reclaim_pending", {"compaction_suspended"})) {
+  for (const auto* finding : findings_with_rule_prefix(situation, "reclaim_pending", {"compaction_suspended"})) {
     if (cleanup::check_compaction(bookie_named(situation, finding->subject)).is_safe())
-      steps.push_back(resume_step(situation, *finding));
+      steps.push_back(resume_compaction_step(situation, *finding));
   }
   return steps;
 }
 
 std::vector<Action> unreferenced_data_steps(const Situation& situation, const Holding& holding, bool is_needed) {
-  if (const auto orphans = bytes_of(findings_of(situation, "orphan_ledgers", {"unconfirmed", "unattributed", ""}))) {
+  if (const auto orphans = sum_finding_bytes(
+          findings_with_rule_prefix(situation, "orphan_ledgers", {"unconfirmed", "unattributed", ""}))) {
     return {{.step = Step::kInspectOrphans,
              .object = "the bookies",
              .summary = "List the orphan ledgers, and check them as in docs/runbooks/storage.md#orphan_ledgers.",
@@ -136,7 +138,8 @@ std::vector<Action> unreferenced_data_steps(const Situation& situation, const Ho
                  "\n--format json\n| jq '.findings[] | select(.rule == \"orphan_ledgers\")'"),
              .held_bytes = orphans}};
   }
-  const auto unlisted = bytes_of(findings_of(situation, "orphan_ledgers", {"uncollected", "unlisted"}));
+  const auto unlisted =
+      sum_finding_bytes(findings_with_rule_prefix(situation, "orphan_ledgers", {"uncollected", "unlisted"}));
   if (situation.snapshot.ledgers || (unlisted == 0 && !is_needed)) return {};
   return {
       {.step = Step::kListLedgers,

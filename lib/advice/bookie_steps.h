@@ -9,7 +9,9 @@
 
 namespace tidemark::advice {
 
+// Returns the actions for deleted data that the bookies have not compacted yet.
 std::vector<Action> deleted_data_steps(const Situation& situation, const Holding& holding, bool is_needed);
+// Returns the actions for ledgers that belong to no topic.
 std::vector<Action> unreferenced_data_steps(const Situation& situation, const Holding& holding, bool is_needed);
 
 }  // namespace tidemark::advice

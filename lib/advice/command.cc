@@ -109,7 +109,7 @@ Command Invocation::explain(std::string_view topic, std::string_view subscriptio
 
 Command Invocation::check() const { return Command("tidemark check" + arguments(*this, "check", {})); }
 
-// Omits the option that loads topics, because a daemon would keep loading them.
+// Omits `--set poll.load_topics` from the suggested command, because a daemon would load the topics again and again.
 Command Invocation::serve() const {
   return Command(fmt::format("tidemark serve{}\n--state state", arguments(*this, "serve", {kLoadTopicsOption})));
 }

@@ -50,8 +50,10 @@ struct Invocation {
   Command default_plan() const;
   Command plan_prefix() const;  // without --out, so that the web UI can add a filter
   Command explain(std::string_view topic, std::string_view subscription) const;
+  // Returns the `tidemark check` command.
   Command check() const;
   Command serve() const;
+  // Returns the `tidemark-cleanup --apply --compact` command, which compacts the bookies.
   Command compact() const;
 
   // The user's arguments to repeat in each suggested subcommand, keyed by its name, such as "plan".

@@ -20,6 +20,7 @@ namespace {
 
 using formats::quote_for_shell;
 
+// Returns a --subscription pattern that matches the backlog's subscriptions.
 std::string glob_of(const Backlog& backlog) {
   const auto& one = backlog.largest;
   return backlog.has_several_names ? detect::glob_of_group(one.group) : detect::glob_of_name(one.cursor);

@@ -13,7 +13,7 @@ namespace tidemark::advice {
 // a removal if `offers_removal` is set, and otherwise asking the owner whether the consumer will return.
 Action cursor_step(const Situation& situation, std::span<const Backlog* const> backlogs, bool offers_removal);
 
-// Returns the step that plans the removal of only this backlog.
+// Returns an action that suggests a cleanup plan for only the subscriptions of `backlog`.
 Action single_removal_step(const Situation& situation, const Backlog& backlog);
 
 // Describes a consumer, such as "consumer sender-1 at /10.0.0.7:41234".

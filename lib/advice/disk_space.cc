@@ -32,7 +32,8 @@ std::int64_t disk_bytes(const results::Evaluation& evaluation, results::StorageC
 
 std::vector<DiskShare> disk_shares(const results::Evaluation& evaluation) {
   const auto disks = evaluation.storage.known_disk_use();
-  // A last ledger of unknown size is missing from its topic's data, so it cannot be told from an orphan.
+  // Pulsar does not report the size of an unloaded topic's last ledger, so that space looks like orphan ledgers. If
+  // there are such topics, the description names both possibilities.
   const auto unless_unmeasured = [&](std::string_view orphans) {
     return evaluation.storage.unmeasured_last_ledgers > 0 ? "in the last ledgers of unloaded topics, or in no topic"
                                                           : orphans;

@@ -40,8 +40,8 @@ std::int64_t total_of(std::span<const DiskShare> shares);
 // Formats `bytes` as a share of `total`, such as "82%" or "<1%". `total` must be positive.
 std::string share_text(std::int64_t bytes, std::int64_t total);
 
-// True if the source is expected to keep growing. A backlog of less than a day is not, because it may belong to a
-// nightly job.
+// True if this source of disk growth is expected to continue. A backlog less than a day old does not count, because a
+// nightly job may consume it.
 inline bool is_expected_growth(const results::GrowthSource& source) {
   return source.bytes_per_day > 0 && source.permanence != results::Permanence::kSameDay;
 }
@@ -53,12 +53,12 @@ inline bool contains(const CursorSet& cursors, const model::CursorVerdict& curso
   return cursors.contains({results::topic_of(cursor), cursor.cursor});
 }
 
-// Returns the bytes on the bookies that are freed once the cursors are removed or have caught up. Skips partitions with
-// an unknown result. Returns nullopt if no partition has a known one.
+// Returns the bytes that the bookies free once `cursors` are removed or have caught up. Sums the partitions for which
+// this can be predicted, and returns nullopt if there are none.
 std::optional<std::int64_t> freed_without(const results::Evaluation& evaluation, const CursorSet& cursors,
                                           Copies copies = Copies::kAll);
 
-// Formats sizes with one copy or with all copies, according to Situation::copies.
+// Formats data sizes for display, counting either one copy or all copies on the bookies (see Situation::copies).
 struct SizeFormat {
   std::string size(std::int64_t bytes) const;
   // Returns text such as "2.0 GB (all copies, growing by 30.0 MB per day)".

@@ -28,6 +28,7 @@ struct Dispatch {
   std::string reached_limit;   // the namespace's dispatch rate limit if it is reached, such as "1/s" or "2.0 MB/s"
 };
 
+// Returns the subscription's message rates, consumers and dispatch limit.
 Dispatch dispatch_of(const Situation& situation, const results::Subscription& subscription);
 
 }  // namespace tidemark::advice

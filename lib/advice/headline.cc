@@ -42,7 +42,7 @@ std::string disk_line(const model::Snapshot& snapshot, const results::Evaluation
   return fmt::to_string(fmt::join(sentences, " "));
 }
 
-// Says why no bookie has reported its usage, and what can help.
+// Returns a report line that says why no bookie has reported its disk usage, and what the operator can try.
 std::string missing_disks_line(const model::Snapshot& snapshot) {
   constexpr std::string_view kStandaloneFiles =
       "Its journal and entry logs keep space after messages are deleted, so check its data folder with du.";
@@ -72,7 +72,7 @@ std::string missing_disks_line(const model::Snapshot& snapshot) {
 // The totals of the subscriptions without a consumer that a plan could remove.
 struct ConsumerlessTotals {
   std::int64_t freed_bytes = 0;
-  // The size of their backlogs. If a removal frees at least 75% of it, `freed_bytes` is reported here instead.
+  // The size of these subscriptions' backlogs. Set to `freed_bytes` if a removal frees at least 75% of that size.
   std::int64_t held_bytes = 0;
   double bytes_per_day = 0;
   SizeFormat format;
@@ -95,8 +95,9 @@ ConsumerlessTotals consumerless_totals(const Situation& situation, const Backlog
   return sum;
 }
 
-// Describes the fullest ledger disk after the removal.
-std::string outcome_of_removal(const results::Evaluation& evaluation, const ConsumerlessTotals& removed) {
+// Returns what the removal would do, such as "leave the disk about 16% full". If a disk size is unknown or estimated,
+// gives the freed size instead.
+std::string removal_effect_text(const results::Evaluation& evaluation, const ConsumerlessTotals& removed) {
   const auto outcome = outcome_of(evaluation, {.freed_bytes = removed.freed_bytes});
   if (!outcome || std::ranges::any_of(evaluation.disks, &results::Disk::size_estimated))
     return "free about " + removed.format.size_and_growth(removed.freed_bytes, 0);
@@ -111,8 +112,9 @@ void add_cause_lines(const Situation& situation, const Backlogs& backlogs, bool 
   if (shares.empty()) return;
   const auto consumerless = consumerless_totals(situation, backlogs);
   const auto& largest = shares.front();
-  // Subscriptions without a consumer are the main cause if removing them frees at least as much as the largest category
-  // of disk usage. If that category is a backlog, 80% of it is enough, because it may be mostly theirs.
+  // Subscriptions without a consumer are the main cause if their removal frees at least as many bytes as the largest
+  // category of disk usage holds. If that category is a backlog, freeing 80% is enough, because the category may
+  // consist mostly of these same subscriptions.
   const bool consumerless_is_main_cause =
       consumerless.freed_bytes >= largest.bytes - (largest.is_backlog ? largest.bytes / 5 : 0);
   const auto share_line = [&](std::int64_t bytes, std::string_view description) {
@@ -131,7 +133,7 @@ void add_cause_lines(const Situation& situation, const Backlogs& backlogs, bool 
       share_line(consumerless.freed_bytes, "held by subscriptions without a consumer, counting what a removal frees"));
   if (is_healthy) return;
   lines.push_back(fmt::format("Removing them all would {}. Some may still be needed.",
-                              outcome_of_removal(evaluation, consumerless)));
+                              removal_effect_text(evaluation, consumerless)));
 }
 
 // True if all topics and bookies were read, and the disk forecast has no caveat.

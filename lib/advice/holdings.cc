@@ -25,7 +25,7 @@ bool is_leak_or_idle(const Backlog& backlog) {
 
 // Divides the backlogs of inactive subscriptions into sets that must be removed together. Two backlogs are in one set
 // if they pin mostly the same ledgers, or if they have the same namespace and name pattern.
-std::map<std::size_t, std::vector<const Backlog*>> joint_removals(const std::vector<Backlog>& backlogs) {
+std::map<std::size_t, std::vector<const Backlog*>> sets_to_remove_together(const std::vector<Backlog>& backlogs) {
   boost::disjoint_sets_with_storage<> sets(backlogs.size());
   std::map<std::pair<std::string_view, std::string_view>, std::size_t> by_pattern;
   for (std::size_t i = 0; i < backlogs.size(); ++i) {
@@ -123,8 +123,8 @@ class HoldingFinder {
     return holding;
   }
 
-  // Adds a Holding for each backlog that is not idle. All kLeak backlogs share one Holding, because one cleanup plan
-  // removes them. All backlogs on unreadable brokers share another.
+  // Adds a Holding for each backlog that is not idle. Leaked subscriptions (kLeak) share one Holding, because one
+  // cleanup plan removes them all. The backlogs on brokers that could not be read also share one.
   void add_backlogs() {
     std::map<BacklogCause, std::vector<const Backlog*>> joined;
     for (const auto& backlog : backlogs_.list) {
@@ -141,7 +141,7 @@ class HoldingFinder {
   void add_idle_backlogs() {
     std::vector<const Backlog*> small;
     const auto is_idle = [](const Backlog* one) { return one->cause == BacklogCause::kIdle; };
-    for (const auto& [root, backlogs] : joint_removals(backlogs_.list)) {
+    for (const auto& [root, backlogs] : sets_to_remove_together(backlogs_.list)) {
       auto idle = backlogs | std::views::filter(is_idle);
       if (idle.empty()) continue;
       auto holding = holding_of(BacklogCause::kIdle, backlogs);

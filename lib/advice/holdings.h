@@ -56,12 +56,13 @@ struct Holding {
   RetainedData retained = {};  // for Cause::kRetention
 };
 
-// Combines a size and a growth rate for ranking: the result is the size in two weeks.
+// Returns the size projected two weeks ahead, so that a ranking considers both size and growth.
 inline double weight_of(std::int64_t bytes, double bytes_per_day) {
   return static_cast<double>(bytes) + 14 * bytes_per_day;
 }
 
-// Returns the holdings. They point into `backlogs`, which must outlive them.
+// Divides the used disk space into parts that one action each can address. The result points into `backlogs`, which
+// must outlive it.
 std::vector<Holding> find_holdings(const Situation& situation, const Backlogs& backlogs);
 
 }  // namespace tidemark::advice

@@ -53,7 +53,7 @@ BlockingQuota blocking_quota(const model::Snapshot& snapshot, const model::Topic
   return found;
 }
 
-Action raise_quota(std::string_view scope, const BlockingQuota& quota) {
+Action raise_quota_step(std::string_view scope, const BlockingQuota& quota) {
   const auto percent = 100 * static_cast<double>(quota.used) / static_cast<double>(quota.limit);
   auto summary = fmt::format(
       "Raise the backlog quota that blocks the producers of {}. The backlog is at {:.0f}% of the {} limit. The command "
@@ -100,7 +100,7 @@ std::vector<Action> quota_steps(const Situation& situation) {
   }
   std::vector<Action> steps;
   steps.reserve(worst_quotas.size());
-  for (const auto& [key, quota] : worst_quotas) steps.push_back(raise_quota(key.first, quota));
+  for (const auto& [key, quota] : worst_quotas) steps.push_back(raise_quota_step(key.first, quota));
   return steps;
 }
 

@@ -25,8 +25,8 @@ inline bool is_short_of_space(DiskHeadroom space) {
 
 bool is_near_limit(const results::Disk& disk);
 
-// True if the disk is near its limit or is forecast to fill within 30 days. A forecast that depends on a consumer not
-// returning counts only if it raises a warning.
+// True if the disk is near its limit or is forecast to fill within 30 days. If the forecast assumes that disconnected
+// consumers never return, the disk must fill soon enough for a warning.
 bool is_at_risk(const results::DiskForecast& disk, TimeMs now);
 
 // True if a ledger disk is near its limit, or is forecast to fill soon enough for a warning.
@@ -38,7 +38,8 @@ bool expects_jobs_to_return(const results::Evaluation& evaluation);
 // True if the cluster may be Pulsar standalone, whose bookie has no HTTP port: its only bookie has never responded.
 bool may_be_standalone(const model::Snapshot& snapshot);
 
-// True if every bookie refuses HTTP connections, unless this may be Pulsar standalone, which has no such port.
+// True if every bookie refuses HTTP connections. False if the cluster may be Pulsar standalone, whose bookie has no
+// HTTP port.
 bool bookies_may_be_down(const model::Snapshot& snapshot);
 
 // The predicted state of the ledger disks after an action and a bookie compaction.
