@@ -86,7 +86,7 @@ std::vector<std::string> subscription_notes(const results::Subscription& subscri
   return details;
 }
 
-// Counts the subscriptions whose state is `ok`, although their backlog is old or has reached a quota.
+// Counts the subscriptions that are in state `ok` but whose backlog is old or has reached a quota.
 std::int32_t count_ok_with_backlog_problem(const results::Evaluation& evaluation) {
   std::set<std::pair<std::string, std::string>> doubtful;
   const auto add = [&](const results::Subscription& one) {

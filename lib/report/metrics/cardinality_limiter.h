@@ -25,9 +25,8 @@ class CardinalityLimiter {
     std::map<std::string_view, results::TopicPtr> topics;
   };
 
-  // Selects the cursors that get their own Prometheus series: the `max` cursors with findings whose topics have the
-  // most reclaimable bytes. Any room that is left goes to those selected in the last 24 hours. The result points into
-  // `evaluation`.
+  // Selects up to `max` cursors with findings to get their own Prometheus series, preferring topics with the most
+  // reclaimable bytes. Unused slots go to cursors selected in the last 24 hours. The result points into `evaluation`.
   Selection select(const results::Evaluation& evaluation, std::size_t max, TimeMs now);
 
  private:

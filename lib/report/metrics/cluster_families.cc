@@ -65,8 +65,8 @@ void export_disk_used_bytes(Samples& out, const MetricSource& source) {
   out.add(source.cluster.with("part", "remainder"), disks->remainder_bytes);
 }
 
-// True if this source of disk growth is expected to continue. A backlog less than a day old is not, because a nightly
-// job usually consumes it.
+// True if this source of disk growth is expected to continue. A backlog less than a day old does not count, because a
+// nightly job usually consumes it.
 bool is_expected_to_continue(const results::GrowthSource& source) {
   return source.permanence != results::Permanence::kSameDay;
 }
@@ -122,7 +122,7 @@ void export_broker_up(Samples& out, const MetricSource& source) {
   }
 }
 
-void stale_topics(Samples& out, const MetricSource& source) {
+void export_stale_topic_count(Samples& out, const MetricSource& source) {
   out.add(source.cluster, source.evaluation->totals().pinned.stale_topics);
 }
 
@@ -165,7 +165,7 @@ constexpr auto kBookieFamilies = std::to_array<FamilyDefinition>({
 constexpr auto kPollFamilies = std::to_array<FamilyDefinition>({
     {"tidemark_broker_up", "1 if the last poll read the broker's topic stats completely.", export_broker_up},
     {"tidemark_topics_stale", "Topics with a cursor that keeps its previous state because fresh stats are missing.",
-     stale_topics},
+     export_stale_topic_count},
     {"tidemark_inspection_queue_length", "Queued reads of a topic's cursor positions or stored metadata.",
      [](auto& out, const auto& source) { out.add(source.cluster, source.snapshot->inspection_queue_length); }},
     {"tidemark_clock_offset_seconds", "Broker time minus local time, measured from HTTP Date headers.",

@@ -17,7 +17,7 @@ void export_cursor_field(Samples& out, const MetricSource& source) {
 }
 
 template <auto field>
-void mark_delete(Samples& out, const MetricSource& source) {
+void export_mark_delete_field(Samples& out, const MetricSource& source) {
   for (const auto& [cursor, labels] : source.cursors) {
     if (cursor->mark_delete) out.add(labels, (*cursor->mark_delete).*field);
   }
@@ -97,7 +97,8 @@ void export_group_pinned_bytes(Samples& out, const MetricSource& source) {
 // Exports the number of subscriptions without a consumer per name pattern, such as "web-*". Silenced and protected ones
 // are left out. Patterns beyond metrics.max_cursor_series get no `group` label, but still count in the totals.
 void export_group_subscription_counts(Samples& out, const MetricSource& source) {
-  // Limits the number of series, because clients can set any owner in a subscription property or consumer metadata.
+  // Limits the number of series. The owner (a team) comes from a subscription property or consumer metadata, so clients
+  // can create any number of values.
   constexpr std::size_t kMaxOwners = 1000;
   std::set<std::string> owners;
   std::map<std::tuple<results::GroupKey, std::string, std::string_view>, int> counts;
@@ -141,10 +142,10 @@ constexpr auto kCursorFamilies = std::to_array<FamilyDefinition>({
      "Part of tidemark_cursor_reclaimable_bytes that is in tiered storage. Absent if 0.",
      export_cursor_offloaded_bytes},
     {"tidemark_cursor_mark_delete_ledger_id", "Ledger ID of the cursor's mark-delete position.",
-     mark_delete<&model::Position::ledger_id>},
+     export_mark_delete_field<&model::Position::ledger_id>},
     {"tidemark_cursor_mark_delete_entry_id",
      "Entry ID of the cursor's mark-delete position; -1 means the start of the ledger.",
-     mark_delete<&model::Position::entry_id>},
+     export_mark_delete_field<&model::Position::entry_id>},
     {"tidemark_cursor_individually_acknowledged_entries",
      "Acknowledged entries after the cursor's mark-delete position. Absent if the cursor has no acknowledgment hole.",
      export_individually_acked_entries},

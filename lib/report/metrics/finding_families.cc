@@ -1,4 +1,4 @@
-// Metrics for findings. Most alerts are based on them.
+// Metrics for findings. Most of the alerting rules use these metrics.
 #include <array>
 #include <string>
 

@@ -62,7 +62,8 @@ std::vector<std::string> value_cells(const results::Group& group, TimeMs now) {
 // Returns the detailed table row that --all shows for a subscription group, with full topic names and explanations.
 TableRow full_row(const results::Group& group, TimeMs now) {
   auto worst = group.worst;
-  // Do not list the subscriptions that share the oldest ledger twice: overlap_text() below names them too.
+  // Clear `tie`, the other subscriptions that pin the same oldest ledger, because overlap_text() below already names
+  // them.
   if (group.overlap) worst.tie = nullptr;
   TableRow row{state_text(worst), group.severity, {}, value_cells(group, now), {}};
   if (group.members.total() == 1) {

@@ -21,7 +21,7 @@ struct TableRow {
   std::vector<std::string> notes;   // Paragraphs printed below the table row, word-wrapped.
 };
 
-// The column titles of a table, in the same three groups as the cells of a TableRow.
+// The column titles of a table: for the first column (`head`), the name columns and the value columns.
 struct TableHeader {
   std::string head;
   std::vector<std::string> names;

@@ -98,8 +98,8 @@ Section caveats_section(const advice::Situation& situation, const TableOptions& 
   const auto disks = storage.disks.value_or(results::DiskUse{});
   if (const auto excess = -disks.remainder_bytes.value_or(0); matters(excess))
     sentences.push_back(fmt::format("These figures exceed the used space by {}.", format_bytes(excess)));
-  // Show the notes on disk space that no topic explains only if it is at least 5% of the used space. A few percent are
-  // normal, because of indexes and entry headers.
+  // Mention disk space that belongs to no topic only if it is at least 5% of the used space. A few percent are normal,
+  // because of indexes and entry headers.
   const auto unexplained = disks.remainder_bytes.value_or(disks.used_bytes) + disks.unreferenced_bytes.value_or(0);
   const auto remainder_note_priority = unexplained < disks.used_bytes / 20 ? Priority::kHidden : Priority::kLow;
   const auto other_note_priority = storage.lacks_topics() ? Priority::kAlways : Priority::kNormal;
@@ -247,7 +247,7 @@ std::string incomplete_data_notice(const model::Snapshot& snapshot, const result
   if (const auto brokers = std::ranges::count_if(snapshot.brokers, &model::BrokerView::partial))
     gaps.push_back(fmt::format("no complete statistics from {}", counted(brokers, "broker")));
   const auto lacks_usage = [](const auto& bookie) { return !bookie.reachable || bookie.dir_usage_ratio.empty(); };
-  // Count the bookies without a disk usage, unless no bookie has one: the report's headline already says that.
+  // Count the bookies that did not report their disk usage. If none reported it, the report's headline already says so.
   if (const auto bookies = std::ranges::count_if(snapshot.bookies, lacks_usage);
       bookies > 0 && !evaluation.disks.empty())
     gaps.push_back(fmt::format("no disk usage from {}", counted(bookies, "bookie")));
