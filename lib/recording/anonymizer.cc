@@ -47,7 +47,7 @@ std::string allowed_metric_labels(std::string_view labels) {
   return kept.empty() ? "" : "{" + kept + "}";
 }
 
-std::string metric_value(double value) {
+std::string format_metric_value(double value) {
   if (std::isnan(value)) return "NaN";
   if (std::isinf(value)) return value > 0 ? "+Inf" : "-Inf";
   return fmt::format("{}", value);
@@ -110,7 +110,7 @@ void write_ledger(JsonWriter& json, const model::StoredLedger& ledger, Anonymous
 
 // Anonymizes a bookie's ledger list. The names in it are base64-encoded, so the list is decoded and written again.
 // Returns the JSON string "damaged" if `json` is malformed.
-std::string anonymous_ledgers(std::string_view json, AnonymousNames& names) {
+std::string anonymize_ledger_list(std::string_view json, AnonymousNames& names) {
   const auto ledgers = bookie::decode_ledger_list(json);
   if (!ledgers) return "\"damaged\"";
   JsonWriter writer;
@@ -134,7 +134,7 @@ std::string anonymous_metrics(std::string_view text, AnonymousNames& names) {
         sample->name != bookie::kStartTimeMetric)
       continue;
     out += anonymize_metric_name(sample->name, names) + allowed_metric_labels(sample->labels) + " " +
-           metric_value(sample->value) + "\n";
+           format_metric_value(sample->value) + "\n";
   }
   return out;
 }
@@ -186,7 +186,7 @@ std::string Anonymizer::body(const model::Exchange& exchange) {
   const auto endpoint = pulsar::parse_path(exchange.path).endpoint;
   if (endpoint == Endpoint::kOther) return "null";
   if (endpoint == Endpoint::kBookieMetrics) return formats::quote_json(anonymous_metrics(exchange.body, names_));
-  if (endpoint == Endpoint::kLedgerList) return anonymous_ledgers(exchange.body, names_);
+  if (endpoint == Endpoint::kLedgerList) return anonymize_ledger_list(exchange.body, names_);
   if (endpoint == Endpoint::kVersion)
     return formats::quote_json(anonymous_version(pulsar::decode_version(exchange.body)));
   const auto result = anonymous_json(endpoint, exchange.body, names_);

@@ -80,7 +80,7 @@ constexpr std::string_view kUnchangedFields =
     "type "
     "unackedMessages underReplicated version waitingCursorsCount waitingPublishers waitingReadOp";
 
-std::set<std::string_view> words_of(std::string_view text) {
+std::set<std::string_view> split_into_word_set(std::string_view text) {
   std::set<std::string_view> words;
   for (const auto word : std::views::split(text, ' ')) words.emplace(word.begin(), word.end());
   return words;
@@ -91,7 +91,7 @@ std::set<std::string_view> words_of(std::string_view text) {
 FieldRule rule_for_field(std::string_view name) {
   const auto* at = std::ranges::find(kFieldsWithNames, name, [](const auto& entry) { return entry.first; });
   if (at != kFieldsWithNames.end()) return at->second;
-  static const auto copied = words_of(kUnchangedFields);
+  static const auto copied = split_into_word_set(kUnchangedFields);
   return copied.contains(name) ? kUnchanged : kDropped;
 }
 

@@ -23,8 +23,8 @@ enum class Shape {
 // it to "true" or "false", and kReplace substitutes an alias such as "topic-3".
 enum class StringAction { kOmit, kCopy, kCopyNumbers, kReduceToBoolean, kReplace };
 
-// How to anonymize a JSON value. It is omitted unless `kept` is true. For an object, `shape` says what its keys are.
-// For a string, `strings` says what to do. If the keys or the string are names, `kind` says what they name.
+// How to anonymize a JSON value. The value is omitted unless `kept` is true. `shape` applies to the keys of an object,
+// and `strings` to a string value. `kind` is the type of name to replace, such as a topic or a cursor.
 struct FieldRule {
   bool kept = false;
   Shape shape = Shape::kMembers;

@@ -42,6 +42,7 @@ class AnonymousNames {
   std::string anonymize_local_name(std::string_view name);
   std::string anonymize_cursor(std::string_view name);
   std::string anonymize_producer(std::string_view name);
+  // Anonymizes cursor names in the text form of a Java set, such as "[audit, billing]".
   std::string anonymize_cursor_set(std::string_view set);
 
   std::string replicator_prefix_ = "pulsar.repl";

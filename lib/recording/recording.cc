@@ -27,7 +27,7 @@ namespace {
 constexpr std::string_view kMalformedBodyPlaceholder = "damaged";
 
 // Splits a JSON object into its keys and unparsed values.
-Result<std::map<std::string, std::string>> members_of(std::string_view line) {
+Result<std::map<std::string, std::string>> split_json_object(std::string_view line) {
   std::map<std::string, std::string> members;
   formats::MemberSplitter splitter(1, std::numeric_limits<std::size_t>::max(),
                                    [&](formats::MemberSplitter::Path path, std::string_view item) -> Result<void> {
@@ -103,14 +103,14 @@ void RecordingWriter::begin_broker_stats(const model::Exchange& exchange) {
   begin_line(exchange);
   out_ << '{';
   open_object_keys_.clear();
-  first_in_level_ = true;
+  innermost_object_is_empty_ = true;
 }
 
 void RecordingWriter::close_objects_to_depth(std::size_t depth) {
   while (open_object_keys_.size() > depth) {
     out_ << '}';
     open_object_keys_.pop_back();
-    first_in_level_ = false;
+    innermost_object_is_empty_ = false;
   }
 }
 
@@ -119,9 +119,9 @@ void RecordingWriter::open_parent_objects(std::span<const std::string> path) {
   while (same < open_object_keys_.size() && same + 1 < path.size() && open_object_keys_[same] == path[same]) ++same;
   close_objects_to_depth(same);
   for (std::size_t i = same; i + 1 < path.size(); ++i) {
-    out_ << (first_in_level_ ? "" : ",") << '"' << formats::escape_json(path[i]) << "\":{";
+    out_ << (innermost_object_is_empty_ ? "" : ",") << '"' << formats::escape_json(path[i]) << "\":{";
     open_object_keys_.push_back(path[i]);
-    first_in_level_ = true;
+    innermost_object_is_empty_ = true;
   }
 }
 
@@ -136,9 +136,9 @@ void RecordingWriter::write_topic(std::span<const std::string> path, std::string
 
 void RecordingWriter::append_topic(std::span<const std::string> path, std::string_view json) {
   open_parent_objects(path);
-  out_ << (first_in_level_ ? "" : ",") << '"' << formats::escape_json(path.back())
+  out_ << (innermost_object_is_empty_ ? "" : ",") << '"' << formats::escape_json(path.back())
        << "\":" << formats::escape_json(json);
-  first_in_level_ = false;
+  innermost_object_is_empty_ = false;
 }
 
 void RecordingWriter::end_broker_stats() {
@@ -147,7 +147,7 @@ void RecordingWriter::end_broker_stats() {
 }
 
 Result<RecordingHead> RecordingReader::parse_head(std::string_view line, const std::string& name) {
-  auto members = members_of(line);
+  auto members = split_json_object(line);
   if (!members || !members->contains("tidemark_recording")) {
     return Error{Errc::kMalformed, name + ":1: not a tidemark recording (its first line has no tidemark_recording)"};
   }
@@ -165,7 +165,7 @@ Result<RecordingHead> RecordingReader::parse_head(std::string_view line, const s
 Result<model::Exchange> RecordingReader::parse_line(std::string_view line, const std::string& name,
                                                     std::int64_t number) {
   const auto where = fmt::format("{}:{}", name, number);
-  auto members = members_of(line);
+  auto members = split_json_object(line);
   if (!members) return members.error().at(where);
   for (const auto* wanted : {"at_ms", "target", "name", "path", "status"}) {
     if (!members->contains(wanted)) return Error{Errc::kMalformed, where + ": missing field " + wanted};

@@ -45,7 +45,7 @@ class RecordingWriter {
   // are JSON-escaped.
   std::vector<std::string> open_object_keys_;
   // True if the innermost open JSON object is still empty, so that its next member needs no comma.
-  bool first_in_level_ = true;
+  bool innermost_object_is_empty_ = true;
 };
 
 // The first line of a recording: the name and the Pulsar version of the recorded cluster.

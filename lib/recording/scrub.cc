@@ -54,6 +54,7 @@ class Scrubber final : public formats::SaxHandler {
 
  private:
   using WriteBracket = void (formats::JsonWriter::*)();
+  // What to do with a JSON value. kCopyNameMap copies an object whose keys are user-chosen names.
   enum class Action { kCopy, kCopyNameMap, kEmpty, kDrop };
 
   Action action_for(std::string_view key) const {
