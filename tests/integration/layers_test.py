@@ -127,7 +127,7 @@ def test_module_follows_the_dependency_rules(folder):
     ("model", "tidemark_library(model)", '#include "base/a.h"', "add base to DEPS"),
     ("unlisted", "", "", "add unlisted to LAYERS"),
 ])
-def test_violation_is_reported(module, cmake, source, expected):
+def test_dependency_check_reports_a_module_that_breaks_a_rule(module, cmake, source, expected):
     [violation] = violations(module, cmake, {"file.cc": source})
     assert expected in violation
 

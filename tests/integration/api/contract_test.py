@@ -35,7 +35,7 @@ def test_examples_match_their_schemas(endpoint):
 
 @pytest.mark.parametrize("value", [{"listed": 1, "evaluated": 1}, {"listed": 1, "evaluated": 1, "unknown": 0, "more": 0},
                                    {"listed": 1, "evaluated": 1, "unknown": None}], ids=["missing", "extra", "type"])
-def test_validation_detects_a_wrong_property(value):
+def test_api_schema_validation_rejects_an_invalid_object(value):
     with pytest.raises(jsonschema.ValidationError):
         validate(value, {"$ref": "#/components/schemas/TopicCounts"})
 

@@ -231,7 +231,7 @@ def test_remedy_says_why_a_subscription_is_kept(api, topic, name, reason):
     assert explanation["commands"] == []
 
 
-def test_protected_is_distinct_from_silenced(api):
+def test_api_reports_protection_and_silence_reasons_in_separate_fields(api):
     kept = {row["subscription"]: pick(row, "protected", "silenced") for row in api.get("subscriptions")["subscriptions"] if row["protected"] or row["silenced"]}
     assert kept == {"hold": ("the subscription keeps the failed messages of a dead-letter or retry topic", None), "yearly": (None, "read once a year")}
 

@@ -82,7 +82,7 @@ def test_order_of_responses_within_a_poll_does_not_matter(case, seeds, tmp_path)
 
 @pytest.mark.slow
 @pytest.mark.parametrize("mode, sizes", [("in-process", (1, 7, 4096)), ("http", (97, 4096))], ids=["in-process", "http"])
-def test_chunk_size_does_not_matter(case, mode, sizes):
+def test_poll_result_is_the_same_for_any_response_chunk_size(case, mode, sizes):
     expected = poll(case, mode)
     for size in sizes:
         assert poll(case, mode, "--chunk", str(size)) == expected, f"chunks of {size} bytes"

@@ -151,7 +151,7 @@ def test_cause_of_the_orphan_ledgers_finding_depends_on_the_available_evidence(t
     assert all(one["evidence"]["physical_bytes"] == pytest.approx(1200 * MB, rel=0.02) for one in found)
 
 
-def test_data_that_may_be_orphaned_is_not_promised_to_a_compaction(tmp_path):
+def test_possibly_orphaned_data_is_reported_as_unreferenced_and_not_as_deleted(tmp_path):
     """Recording 26a has orphan ledgers, which only its ledger list shows."""
     actions = Case("26a").drop("ledger/list").compacted(DAY).run(tmp_path, "--format", "json").json()["actions"]
     assert actions[0]["cause"] == "unreferenced" and "deleted" not in [action["cause"] for action in actions]

@@ -46,7 +46,7 @@ def replay(name, *arguments):
 
 
 @pytest.mark.parametrize("name", FIRST_ACTIONS)
-def test_the_first_action_addresses_the_cause(name):
+def test_first_suggested_action_matches_the_known_cause_of_each_recorded_incident(name):
     cause, words = FIRST_ACTIONS[name]
     actions = replay(name, "--format", "json").json()["actions"]
     first = f"{actions[0]['summary']} {actions[0]['command']}".strip()
@@ -152,7 +152,7 @@ def test_empty_plan_suggests_compaction_if_the_disk_is_full_of_deleted_data():
     assert "--url BROKER_URL --apply --compact" in run("plan", "--from", next(FIELD.glob("16a*.ndjson"))).err
 
 
-def test_a_stopped_collector_on_a_read_only_bookie_blocks_writes(tmp_path):
+def test_hung_garbage_collector_on_a_read_only_bookie_is_reported_as_blocking_writes(tmp_path):
     """In recording 27a, the garbage collector of bookie-3 hangs. The edit also makes that bookie read-only."""
     lines = next(FIELD.glob("27a*.ndjson")).read_text().splitlines(keepends=True)
     edited = (re.sub(r"(SERVER_STATUS\S*) 1", r"\1 0", line) if '"bookie-3:8000"' in line else line for line in lines)

@@ -43,7 +43,7 @@ def test_last_ledgers_of_unloaded_topics_are_not_called_orphans(screen):
     assert "orphan" not in text.replace("orphan_ledgers", "") and "Force a compaction" not in text
 
 
-def test_headline_says_why_its_share_differs_from_the_table(screen):
+def test_headline_explains_why_its_percentage_of_used_space_differs_from_the_table(screen):
     text = screen("complete")
     assert "80% of the used space is held by subscriptions without a consumer, counting what a removal frees." in text
     assert "205.1 MB 85%" in text
@@ -55,7 +55,7 @@ def test_scan_of_one_namespace_points_to_the_whole_cluster_for_a_forecast(screen
     assert "Scan the whole cluster for a complete disk forecast." in text
 
 
-def test_only_critical_findings_are_marked_among_the_hidden_warnings(screen):
+def test_list_of_findings_omitted_from_the_table_labels_only_the_critical_ones(screen):
     assert "(see --all): disk_full_forecast (critical), disk_growth_flat_traffic, writable_bookies_low." in screen("complete")
 
 

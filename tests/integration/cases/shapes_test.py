@@ -77,7 +77,7 @@ def test_first_step_names_what_really_filled_the_disks(name, recording):
 
 
 @shapes(lambda truth: truth.get("healthy"))
-def test_a_healthy_cluster_is_told_so_and_is_offered_no_removal(recording):
+def test_report_for_a_healthy_cluster_says_nothing_is_urgent_and_suggests_no_removal(recording):
     screen = run("replay", recording, "--all").out
     assert re.search(r"Nothing is urgent( yet)?\.", headline_of(screen)) and "Removing" not in headline_of(screen) and "tidemark plan" not in screen
 

@@ -10,7 +10,7 @@ FOLDERS = sorted(path.parent for path in (ROOT / "tests" / "data").glob("pulsar-
 
 
 @pytest.mark.parametrize("folder", FOLDERS, ids=lambda folder: folder.name)
-def test_replay_matches_the_broker(folder):
+def test_replay_of_a_real_workload_reports_the_known_cursor_states_and_sizes(folder):
     expectations = json.loads((folder / "situation.truth.json").read_text())
     result = run("replay", str(folder / "situation.ndjson"), "--format", "json", "--set", f"detect.abandoned_after={expectations['abandoned_after']}")
     report = Report(result.json())

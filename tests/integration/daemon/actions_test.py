@@ -79,7 +79,7 @@ def test_step_for_retained_data_reports_offloaded_bytes_separately():
 
 @pytest.mark.parametrize("percent, causes", [pytest.param(20, ["no_consumer", "retention"], id="full in 75 days"),
                                              pytest.param(40, ["retention", "capacity", "no_consumer"], id="full in 28 days")])
-def test_retention_ranks_below_a_small_leak_while_the_disk_has_room(percent, causes):
+def test_removing_a_small_leak_is_suggested_before_reducing_retention_while_the_disk_has_room(percent, causes):
     with cluster([Archive("archive"), Topic("orders", leak("gone"), ns="acme/other")], percent, retention_policies=FOREVER) as (_, target):
         actions = actions_of(*target)
     assert [action["cause"] for action in actions] == causes
@@ -120,7 +120,7 @@ def test_a_quota_action_names_the_other_subscription_that_blocks_producers():
     assert second["blocks_writes"] and "'audit' blocks producers. So does that of 'billing'" in second["summary"]
 
 
-def test_a_quota_is_not_raised_while_a_disk_is_at_risk():
+def test_raising_the_backlog_quota_is_not_suggested_while_a_disk_is_nearly_full():
     quota = {"message_age": {"limitSize": -1, "limitTime": 3600, "policy": "producer_request_hold"}}
     with cluster([Topic("orders", leak("audit"))], 92, backlog_quota_map=quota) as (_, target):
         actions = actions_of(*target)
@@ -206,7 +206,7 @@ def test_commands_suggested_by_a_daemon_have_the_absolute_path_of_its_token_file
 
 
 @pytest.mark.parametrize("percent, has_room", [(18, True), (88, False)])
-def test_a_silenced_subscription_has_a_step_only_on_a_disk_at_risk(percent, has_room):
+def test_silenced_subscription_gets_its_own_suggested_action_only_if_the_disk_is_short_of_space(percent, has_room):
     monthly = leak("monthly", 190, properties={"tidemark.keep": "monthly job"})
     with cluster([AgedTopic("books", monthly), Topic("orders", leak("gone"))], percent) as (_, target):
         summaries = {action["cause"]: action["summary"] for action in actions_of(*target)}
@@ -260,7 +260,7 @@ def test_idle_backlogs_that_free_enough_only_together_share_one_step_with_a_plan
     assert "That is enough" in step["summary"] and sorted(re.findall(r"--topic persistent://(\S+)", step["command"])) == ["acme/other/events", "acme/shop/events"]
 
 
-def test_many_small_idle_groups_get_one_step():
+def test_scan_suggests_one_action_for_many_small_groups_of_idle_subscriptions():
     names = [first + second for first in ("red", "blue", "green", "gray", "pink") for second in ("wood", "stone", "field", "lake", "hill")]
     first = steps_at(88, *(DailyTopic(name, stopped(name, days=5), days=5, gb=0.32) for name in names))[0]
     assert "and 24 more groups" in first["object"] and "--subscription '*'" in first["command"]

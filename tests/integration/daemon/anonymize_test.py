@@ -143,7 +143,7 @@ class Anonymize(unittest.TestCase):
             mapping.line(item, other)
         return mapping
 
-    def test_no_original_name_remains(self):
+    def test_anonymized_recording_contains_no_original_name(self):
         self.assertGreater(len(RECORDINGS), 20)
         for recording in RECORDINGS:
             with self.subTest(recording.name):
@@ -199,7 +199,7 @@ class Copy(unittest.TestCase):
         for word in words:
             self.assertIn(word, result.err)
 
-    def test_copying_is_idempotent(self):
+    def test_copying_an_already_copied_recording_changes_nothing(self):
         first = run("record", "--from", str(RECORDINGS[0]), "--out", str(self.file))
         self.assertEqual(first.code, 0, first)
         again = run("record", "--from", str(self.file), "--out", "-")

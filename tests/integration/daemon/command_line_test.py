@@ -243,6 +243,6 @@ class Check(unittest.TestCase):
         self.assertEqual(result.code, 3, result)
         self.assertIn("refused", result.out + result.err)
 
-    def test_accepts_the_configuration_of_a_running_daemon(self):
+    def test_check_accepts_a_configuration_file_that_a_running_daemon_uses(self):
         with Broker() as broker, Daemon(broker.url) as daemon:
             self.assertEqual(run("check", "--config", str(daemon.config)).code, 0)

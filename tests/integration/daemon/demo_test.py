@@ -18,7 +18,7 @@ from support.waiting import wait_until
 DEADLINE = 300
 
 
-def test_prints_the_scan_and_exits_without_a_terminal():
+def test_demo_prints_a_scan_and_exits_if_it_has_no_terminal():
     result = run("demo", timeout=DEADLINE)
     assert (result.code, result.err) == (0, "")
     for line in (r"Disk \d+% full", "CAUSE ", r"abandoned .* dashboard-trial", "Next steps", r"Run with --serve .* http://127.0.0.1:\d+/"):
@@ -55,7 +55,7 @@ def test_pasted_commands_free_the_disk_as_the_overview_predicts(tmp_path):
 
 
 @pytest.mark.parametrize("open_output, arguments", [(pty.openpty, []), (os.pipe, ["--serve"])], ids=["terminal", "serve"])
-def test_serves_current_findings_until_interrupted(tidemark, open_output, arguments):
+def test_demo_serves_current_findings_until_interrupted(tidemark, open_output, arguments):
     reader, writer = open_output()
     os.set_blocking(reader, False)
     process = subprocess.Popen([tidemark, "demo", "--listen", ":0", *arguments], stdout=writer)

@@ -14,13 +14,13 @@ def leaked_globals(monkeypatch):
     monkeypatch.setenv("LSAN_OPTIONS", "use_globals=0:symbolize=0")
 
 
-def test_leak_in_the_daemon_fails_the_test(broker):
+def test_memory_leak_in_the_daemon_fails_the_test(broker):
     with pytest.raises(AssertionError, match=f"the daemon exited with {SANITIZER_EXIT_CODE}"), Daemon(broker.url) as daemon:
         daemon.wait_ready()
         daemon.end()
         assert "detected memory leaks" in daemon.log_text()
 
 
-def test_leak_in_a_command_fails_the_test(broker):
+def test_memory_leak_in_a_command_fails_the_test(broker):
     with pytest.raises(AssertionError, match="detected memory leaks"):
         scan(broker.url)

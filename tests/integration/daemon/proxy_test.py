@@ -70,7 +70,7 @@ def test_printed_curl_command_reaches_a_discovered_bookie(proxy, broker):
         assert [path for path, _ in bookie.puts] == [RESUME]
 
 
-def test_daemon_reaches_the_issuer_and_prometheus(proxy, tmp_path):
+def test_daemon_reaches_the_oauth2_issuer_and_prometheus_through_the_proxy(proxy, tmp_path):
     with Issuer("access-token") as issuer, Broker(token="access-token") as broker, Broker([]) as prometheus:
         issuer.token_endpoint = hidden(issuer.token_endpoint)
         (tmp_path / "key.json").write_text(issuer.key(issuer_url=hidden(issuer.url)))
@@ -100,7 +100,7 @@ def test_socks_carries_an_ipv6_address(broker, tmp_path):
         assert states(scan(f"http://[::1]:{broker.port}", clusters__0__proxy_url=url).json())["orders", "gone"] == "abandoned"
 
 
-def test_a_forbidden_port_is_not_blamed_on_pulsar(broker, tmp_path):
+def test_proxy_refusing_a_port_is_reported_as_a_connect_error_and_not_as_a_token_problem(broker, tmp_path):
     with proxies.tinyproxy(tmp_path, rules="ConnectPort 443") as url:
         result = scan(broker.url, clusters__0__proxy_url=url)
         assert result.code == 3 and "HTTP 403 for CONNECT" in result.err and "token" not in result.err, result

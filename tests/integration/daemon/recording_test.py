@@ -24,7 +24,7 @@ class Recording(unittest.TestCase):
     def lines(self):
         return [json.loads(line) for line in self.file.read_text().splitlines()]
 
-    def test_replay_equals_scan(self):
+    def test_replaying_a_recording_gives_the_same_states_and_sizes_as_a_live_scan(self):
         result = self.record()
         self.assertEqual((result.code, result.out), (0, ""), result)
         live = scan(self.broker.url)

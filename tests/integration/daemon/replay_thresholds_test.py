@@ -22,6 +22,6 @@ def test_held_min_bytes_in_a_configuration_file_hides_smaller_findings(tmp_path)
     assert count_held("--config", str(config)) == 0
 
 
-def test_notice_about_findings_of_any_size_appears_only_without_held_min_bytes():
+def test_replay_says_that_it_shows_findings_of_any_size_unless_held_min_bytes_is_set():
     assert "findings of any size" in run("replay", RECORDING).err
     assert run("replay", RECORDING, "--set", "detect.held_min_bytes=1").err == ""

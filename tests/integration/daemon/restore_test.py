@@ -50,7 +50,7 @@ class FromPrometheus(unittest.TestCase):
             cls.prometheus.wait_for(f"count(max_over_time(timestamp({LATEST})[1h:15s])) == 2")
         reset_timestamps(cls.broker)
 
-    def test_age_is_lost_without_restore(self):
+    def test_inactivity_age_is_lost_if_it_is_not_restored_from_prometheus(self):
         result = scan(self.broker.url, detect__abandoned_after="5d")
         self.assertLess(cursor(result.json())["age_seconds"]["low"], DAY, result)
         self.assertNotEqual(cursor(result.json())["state"], "abandoned")
@@ -65,7 +65,7 @@ class FromPrometheus(unittest.TestCase):
             self.assertEqual(finding["evidence"]["not_active_after_source"], "Prometheus history")
             self.assertEqual(daemon.log_lines("restore"), [])
 
-    def test_last_state_is_abandoned_until_the_position_is_read(self):
+    def test_restored_cursor_is_unknown_with_last_state_abandoned_while_its_position_cannot_be_read(self):
         self.broker.override(topic_path("orders", "internalStats"), status=503)
         self.addCleanup(reset_timestamps, self.broker)  # runs last, and restores the override that all tests share
         self.addCleanup(self.broker.clear_overrides)
@@ -75,7 +75,7 @@ class FromPrometheus(unittest.TestCase):
             self.assertEqual((found["state"], found["last_state"]), ("unknown", "abandoned"))
             self.assertEqual(daemon.total("tidemark_subscriptions", state="abandoned"), 2)
 
-    def test_last_state_is_idle_if_the_broker_shows_later_activity(self):
+    def test_restored_last_state_is_idle_if_the_broker_shows_newer_activity_than_prometheus(self):
         with broker_with(idle_days=2) as used:
             used.override(topic_path("orders", "internalStats"), status=503)
             found = cursor(scan(used.url, detect__abandoned_after="5d", restore__prometheus_url=self.prometheus.url).json())
@@ -99,7 +99,7 @@ class FromPrometheus(unittest.TestCase):
             result = scan(moved.url, detect__abandoned_after="5d", restore__prometheus_url=self.prometheus.url)
         self.assertLess(cursor(result.json())["age_seconds"]["low"], DAY, result)
 
-    def test_newer_broker_timestamp_takes_precedence(self):
+    def test_newer_broker_timestamp_overrides_the_age_restored_from_prometheus(self):
         with broker_with(idle_days=2) as used:
             result = scan(used.url, detect__abandoned_after="5d", restore__prometheus_url=self.prometheus.url)
         self.assertAlmostEqual(cursor(result.json())["age_seconds"]["low"], 2 * DAY, delta=120)
@@ -201,7 +201,7 @@ class TwoHandovers(unittest.TestCase):
 
 @pytest.mark.slow
 class RestartWithSameLabels(unittest.TestCase):
-    def test_retry_ignores_the_samples_of_the_new_daemon(self):
+    def test_retried_restore_from_prometheus_ignores_the_samples_that_the_daemon_itself_exported(self):
         """The restore fails until the token file exists. By then, the new daemon has exported a recent time under the same labels."""
         with Folder() as folder, broker_with() as broker, Daemon(broker.url) as first, Prometheus(folder.path, [f"127.0.0.1:{first.port}"]) as prometheus:
             prometheus.wait_for(f"max_over_time(timestamp({LATEST})[1h:15s] offset 2s)")

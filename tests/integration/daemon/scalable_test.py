@@ -160,7 +160,7 @@ def test_topic_whose_segment_list_cannot_be_read_is_reported_as_not_seen(broker)
     assert result.code == 4 and CLICKS in " ".join(result.json()["storage"]["not_seen"]), result
 
 
-def test_expiry_keeps_the_age_but_makes_it_an_estimate(broker, serve):
+def test_message_expiry_keeps_the_inactivity_age_but_marks_it_as_unconfirmed(broker, serve):
     daemon = serve(broker.url, **SHORT)
     daemon.wait_states(gone="abandoned")
     before = gone(daemon)
@@ -244,7 +244,7 @@ def test_subscription_used_after_the_migration_does_not_inherit_the_age_of_its_o
     assert states(scan(broker.url).json())[CLICKS, "moved"] == "idle"
 
 
-def test_migration_is_not_reported_as_a_deletion(broker, serve):
+def test_migration_to_a_scalable_topic_is_not_reported_as_a_deleted_subscription(broker, serve):
     migrate(broker, "clicks")
     segments, broker.scalable = broker.scalable, {}
     daemon = serve(broker.url)
@@ -254,7 +254,7 @@ def test_migration_is_not_reported_as_a_deletion(broker, serve):
     assert (len(daemon.findings()["cursors"]), daemon.findings()["removed"]) == (2, [])
 
 
-def test_classic_topic_of_the_same_name_stays_separate(broker):
+def test_persistent_topic_and_scalable_topic_with_the_same_name_are_reported_separately(broker):
     broker.topics = [Topic("clicks", Subscription("gone", backlog=120, idle_days=30))]
     classic = {("persistent://acme/shop/clicks", "gone"): "abandoned"}
     assert states(scan(broker.url, "--topic", "acme/shop/clicks").json()) == classic
@@ -308,7 +308,7 @@ class TestCleanup:
         assert cleanup.plan()["remove"] == []
 
     @pytest.mark.parametrize("change", ["connected", "acknowledged", "came and went", "new segment", "reader"])
-    def test_use_after_the_plan_prevents_the_removal(self, broker, cleanup, change):
+    def test_cleanup_skips_a_scalable_topic_subscription_that_changed_after_the_plan(self, broker, cleanup, change):
         cleanup.plan(arguments=self.RELEASED)
         if change == "connected":
             cursor(broker, 1, "gone").consumers = 1
@@ -352,7 +352,7 @@ class TestCleanup:
         assert "apply the plan again later" in cleanup.apply(failed=1)
         cleanup.apply(removed=1)
 
-    def test_plan_without_segments_is_refused(self, cleanup):
+    def test_plan_that_omits_the_segments_of_a_scalable_topic_is_refused(self, cleanup):
         cleanup.plan(arguments=self.RELEASED)
         cleanup.edit(r", segments: \[.*\]", "")
         cleanup.assert_refused("needs 'segments'")

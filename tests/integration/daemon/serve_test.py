@@ -23,7 +23,7 @@ class WithDaemon(unittest.TestCase):
 
 
 class Health(unittest.TestCase):
-    def test_healthy_at_once_and_ready_after_the_first_poll(self):
+    def test_daemon_is_healthy_but_not_ready_before_its_first_poll_ends(self):
         with Broker() as broker:
             broker.override("/admin/v2/broker-stats/topics", hang=True)
             with Daemon(broker.url, url_settings="    name: fake", poll__broker_stats_idle_timeout="1h") as daemon:
@@ -35,7 +35,7 @@ class Health(unittest.TestCase):
                 self.assertNotIn("tidemark_subscriptions", families(daemon.get("/metrics")[1]))
                 self.assertIn("tidemark_up", families(daemon.get("/metrics")[1]))
 
-    def test_ready_when_no_broker_responds(self):
+    def test_daemon_becomes_ready_even_if_every_broker_request_fails(self):
         """Readiness means that the first poll has finished. tidemark_up shows whether it succeeded."""
         with Broker() as broker:
             broker.override(".*", status=503)

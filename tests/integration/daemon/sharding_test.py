@@ -107,7 +107,7 @@ class SplitMonitoring(unittest.TestCase):
 
 
 class Shards(SplitMonitoring):
-    def test_three_shards_equal_one_daemon(self):
+    def test_three_shards_together_report_the_same_findings_and_metrics_as_one_daemon(self):
         names = [{"HOSTNAME": f"tidemark-{index}"} for index in range(3)]
         daemons = [self.enterContext(Daemon(self.cluster.brokers[0].url, url_settings="    shards: 3", environment=name, **SETTINGS))
                    for name in names]
@@ -191,7 +191,7 @@ class Sidecars(SplitMonitoring):
         return [self.enterContext(item) for item in (sidecar(self.cluster, 0, **settings), sidecar(self.cluster, 1, **settings),
                                                    companion(self.cluster, **settings))]
 
-    def test_two_sidecars_and_a_companion_equal_one_daemon(self):
+    def test_two_sidecars_and_a_companion_together_report_the_same_findings_as_one_daemon(self):
         """Each sidecar monitors one broker. The companion covers unloaded topics and namespace policies."""
         daemons = self.watch()
         self.wait_complete(daemons)

@@ -105,7 +105,7 @@ class Reload(unittest.TestCase):
     def since(self, daemon, cursor):
         return next(item["state_since_ms"] for item in daemon.findings()["cursors"] if item["cursor"] == cursor)
 
-    def test_valid_change_is_applied_and_history_is_kept(self):
+    def test_configuration_reload_applies_a_new_threshold_and_keeps_the_history(self):
         for trigger in ("SIGHUP", "POST", "PUT"):
             with self.subTest(trigger), Broker() as broker, Daemon(broker.url, detect__abandoned_after="5d") as daemon:
                 daemon.wait_states(gone="abandoned", live="ok")
@@ -127,7 +127,7 @@ class Reload(unittest.TestCase):
                 self.assertLessEqual(facts["position_first_seen_ms"], before["gone"], "the reload reset the history")
                 self.assertEqual(daemon.total("tidemark_config_reload_success"), 1)
 
-    def test_a_bad_file_keeps_the_old_configuration(self):
+    def test_reloading_an_invalid_file_logs_an_error_and_keeps_the_old_configuration(self):
         bad = {"unknown key": "detcet: {}\n", "wrong type": "metrics: 3\n", "not YAML": "  x: [\n", "no token file setting": "listen: nowhere\n"}
         with Broker() as broker, Daemon(broker.url, detect__abandoned_after="5d") as daemon:
             daemon.wait_states(gone="abandoned")

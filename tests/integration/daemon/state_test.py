@@ -61,7 +61,7 @@ class State(unittest.TestCase):
 
 
 class Restart(State):
-    def test_ages_and_states_are_preserved(self):
+    def test_subscription_ages_and_states_survive_a_daemon_restart(self):
         with self.daemon() as daemon:
             before = cursor(daemon.wait_states(gone="abandoned", live="ok"))
             self.written(daemon)
@@ -139,7 +139,7 @@ class Restart(State):
                 daemon.wait_states(gone=state)
                 self.assertEqual(len(daemon.log_lines("discarding its history")), forgotten, daemon.log_text())
 
-    def test_renaming_a_cluster_backs_up_the_file_it_replaces(self):
+    def test_renaming_a_cluster_backs_up_the_state_file_it_replaces(self):
         with self.daemon() as daemon:
             self.written(daemon)
         before = (self.path / FILE).read_bytes()
@@ -172,7 +172,7 @@ class Restart(State):
         with Daemon(moved, url_settings=NAMED, state__path=str(self.path)) as daemon:
             daemon.wait_states(gone="abandoned")
 
-    def test_cluster_that_is_added_again_reuses_its_file(self):
+    def test_cluster_that_is_removed_and_configured_again_reuses_its_state_file(self):
         with self.daemon() as daemon:
             daemon.wait_states(gone="abandoned")
             self.written(daemon)

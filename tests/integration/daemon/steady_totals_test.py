@@ -86,7 +86,7 @@ def test_compacted_bytes_survive_a_restart(tmp_path, loaded):
             assert daemon.total(STORAGE, cause="compacted") == 3000
 
 
-def test_totals_remain_while_new_topics_are_queued(broker, tmp_path):
+def test_storage_totals_stay_exported_while_new_topics_wait_for_their_first_read(broker, tmp_path):
     def check(daemon):
         daemon.wait_total(0, "tidemark_topics", state="pending")
         assert daemon.total(STORAGE) >= 2 * CLOSED_BYTES

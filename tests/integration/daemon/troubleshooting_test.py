@@ -157,16 +157,16 @@ def full_bookie(broker, folder):
         return compact(broker, bookie.url)
 
 
-def test_the_guide_and_this_file_have_the_same_messages():
+def test_tested_messages_are_exactly_those_in_the_troubleshooting_guide():
     assert sorted(MESSAGES) == sorted(CAUSES)
 
 
 @pytest.mark.parametrize("message", MESSAGES)
-def test_the_program_prints_the_message(message, broker, tmp_path):
+def test_each_message_in_the_troubleshooting_guide_is_printed_when_its_cause_occurs(message, broker, tmp_path):
     result = CAUSES[message](broker, tmp_path)
     assert message in unwrapped(result.out + result.err), result
 
 
-def test_step_of_an_empty_plan_names_one_output_file(broker, tmp_path):
+def test_command_suggested_after_an_empty_plan_has_exactly_one_out_option(broker, tmp_path):
     step = recent_broker_restart(broker, tmp_path).err.partition("Next step:")[2]
     assert "tidemark plan" in step and step.count("--out") == 1, step

@@ -14,7 +14,7 @@ from support.conda import debian_only
 EXAMPLE = DEPLOY / "alertmanager.example.yml"
 
 
-def test_example_is_valid():
+def test_example_alertmanager_configuration_passes_amtool():
     subprocess.run([debian_only("amtool"), "check-config", EXAMPLE], check=True)
 
 

@@ -98,7 +98,7 @@ def unsubscribe(stack, namespace, prefix=""):
     return len(unused)
 
 
-def test_read_only_bookies_page(stack):
+def test_read_only_bookie_alerts_reach_the_pager_and_resolve_when_the_bookies_are_writable(stack):
     stack.wait(lambda: len(demo_bookies(stack)) == 3, "the demo exports three bookies")
     first, second, _ = demo_bookies(stack)
     set_read_only(first, True)
@@ -173,7 +173,7 @@ def test_unresponsive_brokers_make_the_snapshot_stale(stack, clusters):
         stack.wait_resolved(name, pulsar_cluster="healthy")
 
 
-def test_faults_fire_and_resolve_after_repair(stack, clusters):
+def test_alerts_fire_for_a_faulty_cluster_and_resolve_after_its_repair(stack, clusters):
     for name, receiver, labels in FAULT_ALERTS:
         stack.wait_delivered(receiver, name, pulsar_cluster="faulty", **labels)
     clusters.repair()

@@ -32,7 +32,7 @@ def test_dashboards_open_with_the_default_data_source():
     assert {dashboard["templating"]["list"][0]["current"]["value"] for dashboard in DASHBOARDS.values()} == {"default"}
 
 
-def test_causes_have_the_colors_of_the_web_ui():
+def test_dashboard_uses_the_same_colors_for_storage_causes_as_the_web_ui():
     ui = "".join(path.read_text() for pattern in ("*.css", "storage.js") for path in (ROOT / "daemon/web/ui").glob(pattern))
     tones = dict(re.findall(r"--([\w-]+): light-dark\(#\w+, (#\w+)\)", ui))
     expected = {cause: tones[tone] for cause, tone in re.findall(r'^  \["(\w+)", ".*?", "([\w-]+)', ui, re.M)}
@@ -78,7 +78,7 @@ def test_panels_are_unique_and_do_not_overlap(uid):
 
 
 @pytest.mark.slow
-def test_committed_files_match_the_generator(tmp_path, build_dir):
+def test_committed_dashboards_match_the_output_of_their_generator(tmp_path, build_dir):
     venv = build_dir / "grafana-venv"
     subprocess.run([sys.executable, "-m", "venv", venv], check=True)
     subprocess.run([venv / "bin/pip", "install", "-q", "--no-compile", "-r", FOLDER / "requirements.txt"], check=True)
@@ -147,7 +147,7 @@ def test_grafana_transformations_join_each_table_even_if_queries_are_empty(grafa
 
 
 @pytest.mark.slow
-def test_missing_data_looks_neither_healthy_nor_critical(grafana):
+def test_panels_without_data_have_a_neutral_color_except_instances_polling(grafana):
     stats = {name: panel for name, panel in PANELS.items() if panel["type"] == "stat"}
     colors = dict(zip(stats, grafana("colors", [[panel, []] for panel in stats.values()])))
     assert colors == dict.fromkeys(stats, "text") | {"health/Instances polling": "red"}

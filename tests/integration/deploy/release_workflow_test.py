@@ -47,7 +47,7 @@ def checkout():
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="acting as two users needs root")
-def test_the_runner_publishes_what_root_built_in_the_container(checkout):
+def test_release_workflow_publishes_as_the_runner_user_even_though_root_built_the_files(checkout):
     environment = {"PATH": f"{checkout}:{os.defpath}", "USER": RUNNER, "GITHUB_REF_NAME": f"v{VERSION}",
                    "GITHUB_REPOSITORY": "Acme/tidemark", "GITHUB_ACTOR": "test"}
     for step in yaml.safe_load((ROOT / ".github/workflows/release.yml").read_text())["jobs"]["publish"]["steps"]:

@@ -393,7 +393,7 @@ def test_disk_full_alert_calculates_the_time_left_from_the_summed_growth_of_all_
 
 @pytest.mark.parametrize("cause, rate, expected", [
     ("pinned", 10000, "Cause: pinned. The fastest-growing namespace is shop/eu, at 1.73 GB per day."), ("unexplained", 0, "Cause: unexplained.")])
-def test_flat_traffic_alert_names_what_grows(tmp_path, cause, rate, expected):
+def test_alert_for_disk_growth_with_flat_traffic_describes_the_source_of_the_growth(tmp_path, cause, rate, expected):
     growth = "tidemark_namespace_disk_growth_bytes_per_second"
     check(tmp_path, [constant("tidemark_finding", 1, severity="warning", cause=cause, **GROWTH), constant(growth, 1.5 * rate, pulsar_namespace="shop/us"),
                      *(constant(growth, rate, instance=instance, **NAMESPACE) for instance in "ab")], [
@@ -401,14 +401,14 @@ def test_flat_traffic_alert_names_what_grows(tmp_path, cause, rate, expected):
                      description=f"If the growth continues, bookies become read-only. {expected}", largest_disk_use="Unknown.")])
 
 
-def test_lost_bookie_alert_says_when_none_is_spare(tmp_path):
+def test_lost_bookie_alert_says_if_the_cluster_is_running_out_of_writable_bookies(tmp_path):
     lost = BOOKIE | {"rule": "bookie_unregistered"}
     check(tmp_path, [constant("tidemark_finding", 1, severity="critical", **lost), constant("tidemark_finding", 1, rule="writable_bookies_low", severity="warning")], [
         notification("TidemarkBookieLost", lost, "bookies?cluster=prod&bookie=bookie-0%3A8000",
                      summary="Bookie bookie-0:8000 in cluster prod is not registered in the metadata store. The cluster is running out of writable bookies.")])
 
 
-def test_subscription_that_changes_its_state_counts_once(tmp_path):
+def test_group_metric_counts_a_subscription_once_when_it_turns_from_suspect_to_abandoned(tmp_path):
     *_, inputs = SCENARIOS["suspects become abandoned"]
     check(tmp_path, inputs, [query("group:tidemark_group_subscriptions:sum", 21, (LEAK | {"state": "abandoned"}, 3))])
 
@@ -456,7 +456,7 @@ def test_small_groups_of_one_owner_alert_if_their_total_reaches_the_minimum_size
                   constant("tidemark_cursor_pinned_bytes", GB, pulsar_namespace="shop/many", topic="one-of-30", subscription="small")],
                  GROUP, 20.68, id="another namespace has more in small backlogs"),
 ])
-def test_largest_backlog_is_never_misnamed_by_late_recording_rules(tmp_path, backlogs, labels, size):
+def test_largest_backlog_metric_names_the_right_subscription_even_if_recording_rules_run_late(tmp_path, backlogs, labels, size):
     check(tmp_path, filling_disk() + backlogs, [query("max_over_time(cluster:tidemark_cursor_pinned_bytes:largest[1h])", 30, (labels, size * GB))], delayed=True)
 
 

@@ -40,7 +40,7 @@ TEST_CASE("join rethrows a task's exception after all tasks have ended") {
   log::set_level(log::Level::kInfo);
 }
 
-TEST_CASE("idle waits for all tasks") {
+TEST_CASE("Tasks::idle() waits until all spawned tasks have ended") {
   Io io;
   Tasks tasks(io.executor());
   CHECK(io.run(tasks.idle(Duration{0})));
@@ -52,7 +52,7 @@ TEST_CASE("idle waits for all tasks") {
   CHECK(tasks.running() == 0);
 }
 
-TEST_CASE("idle returns false at its deadline") {
+TEST_CASE("Tasks::idle() returns false if a task is still running at the deadline") {
   Io io;
   Tasks tasks(io.executor());
   int ended = 0;
@@ -61,7 +61,7 @@ TEST_CASE("idle returns false at its deadline") {
   CHECK(tasks.running() == 1);
 }
 
-TEST_CASE("tasks can outlive their group") {
+TEST_CASE("a spawned task runs to completion after its Tasks object is destroyed") {
   Io io;
   int ended = 0;
   {

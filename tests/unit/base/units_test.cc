@@ -39,7 +39,7 @@ TEST_CASE("durations and sizes are formatted for display") {
   CHECK(format_bytes(999960) == "1.0 MB");
 }
 
-TEST_CASE("counted selects the singular or plural") {
+TEST_CASE("counted() writes a number with the singular or plural form of a noun") {
   CHECK(counted(0, "topic") == "0 topics");
   CHECK(counted(1, "topic") == "1 topic");
   CHECK(counted(std::size_t{2}, "topic") == "2 topics");

@@ -25,7 +25,7 @@ TEST_CASE("the remaining time is that of the slowest parallel queue") {
   CHECK(estimate.time_left(5s) == 25s);
 }
 
-TEST_CASE("the remaining time follows a change in the rate") {
+TEST_CASE("the estimate of the time left grows when work slows down") {
   ProgressEstimate estimate;
   estimate.update("broker", /*completed=*/0, /*remaining=*/1110, 0s);
   estimate.update("broker", /*completed=*/1000, /*remaining=*/110, 10s);
@@ -34,7 +34,7 @@ TEST_CASE("the remaining time follows a change in the rate") {
   CHECK(estimate.time_left(30s) == 200s);
 }
 
-TEST_CASE("the time in which a queue was empty does not lower its rate") {
+TEST_CASE("the estimate of the time left ignores periods in which no work was queued") {
   ProgressEstimate estimate;
   estimate.update("broker", /*completed=*/0, /*remaining=*/0, 0s);
   estimate.update("broker", /*completed=*/0, /*remaining=*/30, 60s);

@@ -98,7 +98,7 @@ TEST_CASE("invalid UTF-8 is replaced") {
   CHECK(json.take() == "{\"\xEF\xBF\xBD\":1}");
 }
 
-TEST_CASE("a writer can be moved") {
+TEST_CASE("a moved JsonWriter continues the document") {
   JsonWriter first;
   first.begin_array();
   JsonWriter second = std::move(first);

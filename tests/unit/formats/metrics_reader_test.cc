@@ -80,7 +80,7 @@ TEST_CASE("non-standard bookie output is accepted") {
   CHECK(!label_of(R"(a="never closed)", "a"));
 }
 
-TEST_CASE("families may be scattered, repeated and without TYPE") {
+TEST_CASE("metric samples are read even if their family is interleaved, repeated or has no TYPE line") {
   const auto got = read("# TYPE a counter\na 1\nb 1\n# TYPE a counter\na{x=\"1\"} 2\na 1\n");
   CHECK(got.size() == 4);
 }

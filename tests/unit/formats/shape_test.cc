@@ -165,7 +165,7 @@ TEST_CASE("unknown members are skipped") {
   CHECK(root.list.empty());
 }
 
-TEST_CASE("the last duplicate member wins") {
+TEST_CASE("if a JSON object repeats a key, the last value is used") {
   const auto root = read(
       R"({"integer":1,"integer":2,"list":[{},{}],"list":[{}],"leaf":{"name":"x"},"leaf":{"count":1},)"
       R"("named":{"a":{"count":1},"b":{"count":2},"a":{"count":3},"c":{},"b":{"count":4}},"texts":{"k":"1","k":"2"}})");
@@ -180,7 +180,7 @@ TEST_CASE("the last duplicate member wins") {
   CHECK(root.texts.at("k") == "2");
 }
 
-TEST_CASE("objects_only rejects other map values") {
+TEST_CASE("a map declared objects_only rejects scalar and array values, and skips null") {
   CHECK(read(R"({"strict":{"a":{},"b":null}})").strict.size() == 1);
   CHECK(error_of(R"({"strict":{"a":{},"storageSize":5}})") == "test: byte 32: expected an object, got a scalar");
   CHECK(error_of(R"({"strict":{"a":{},"b":[]}})") == "test: byte 22: expected an object, got an array");

@@ -88,7 +88,7 @@ void require_ages_not_increased(const model::Inactivity& after, const model::Ina
 
 }  // namespace
 
-TEST_CASE("for random facts, the inactivity age equals a brute-force search for the unbroken time without use") {
+TEST_CASE("the inactivity age matches a brute-force calculation for random activity evidence") {
   unsigned estimates = 0;
   for (unsigned seed = 0; seed < kSeeds; ++seed) {
     CAPTURE(seed);
@@ -101,7 +101,7 @@ TEST_CASE("for random facts, the inactivity age equals a brute-force search for 
   CHECK(estimates > kSeeds / 20);
 }
 
-TEST_CASE("shuffling or repeating the facts about a cursor does not change its inactivity") {
+TEST_CASE("shuffling or repeating a cursor's activity evidence does not change its inactivity") {
   for (unsigned seed = 0; seed < kSeeds; ++seed) {
     CAPTURE(seed);
     RandomFacts facts(seed);

@@ -187,7 +187,7 @@ TEST_CASE("a recreated subscription does not inherit its predecessor's age from 
             .since_ms == kStart);
 }
 
-TEST_CASE("a Prometheus sample is used even if its last activity is milliseconds before the cursor's creation") {
+TEST_CASE("Prometheus activity dated just before a cursor's creation makes the cursor idle since its creation") {
   auto seen = idle_cursor();
   seen.cursor.created_ms = kStart - 20 * kDay + 6;
   CHECK(
@@ -291,7 +291,7 @@ TEST_CASE("Prometheus samples that were fetched before a topic moved to this ins
   CHECK(activity_of(history, seen).since_ms == activity_ms - kMinute);
 }
 
-TEST_CASE("a Prometheus sample waits for the cursor's position only while the cursor is continuously monitored") {
+TEST_CASE("an age from Prometheus is restored after a late position read only if monitoring had no gap") {
   history::History history;
   history.expect(exports_of({{.at = kStart, .mark_delete = kPosition, .latest = kStart - 20 * kDay}}, kStart));
   auto seen = idle_cursor();

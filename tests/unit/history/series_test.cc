@@ -19,7 +19,7 @@ constexpr TimeMs kFullHour = kStart / kHour * kHour;
 }  // namespace
 
 // 45 minutes at 10 and 15 minutes at 50 have a mean of 20.
-TEST_CASE("a slot holds the time-weighted mean of its samples") {
+TEST_CASE("Series merges the samples of one time slot into their time-weighted mean") {
   Series series;
   series.add(kFullHour, /*value=*/10, kWindow);
   series.add(kFullHour + 45 * kMinute, /*value=*/50, kWindow);

@@ -392,7 +392,7 @@ TEST_CASE("if a cursor advanced during a monitoring gap, inactivity starts no ea
   CHECK(seen.poll(end).since_ms == end - kMinute);
 }
 
-TEST_CASE("old broker timestamps prove no inactivity during a monitoring gap if a poll saw a consumer after them") {
+TEST_CASE("a monitoring gap restarts inactivity if the broker's timestamps predate the last consumer seen") {
   StoppedConsumer seen;
   seen.history.observe({seen.at(kStart, {.consumers = 1}).topic, seen.cursor, kStart}, {});
   seen.poll(kStart + kMinute);
@@ -404,7 +404,7 @@ TEST_CASE("old broker timestamps prove no inactivity during a monitoring gap if 
   CHECK(bounds.confirmed_since_ms == end);
 }
 
-TEST_CASE("a flow timestamp read after a monitoring gap cannot start inactivity before the last seen consumer") {
+TEST_CASE("after a monitoring gap, inactivity never starts before the last poll that saw a consumer") {
   StoppedConsumer seen;
   seen.poll(kStart);
   const auto poll_broker_stats = [&](TimeMs now, int consumers) {
@@ -484,7 +484,7 @@ TEST_CASE("an abandoned subscription of unknown size keeps its estimated age acr
   CHECK(inactivity.confirmed_since_ms == kStart + kDay);
 }
 
-TEST_CASE("a caught-up cursor's inactivity from broker timestamps restarts at the first poll once a message arrives") {
+TEST_CASE("when a caught-up cursor gets a backlog, inactivity counts from the first poll, not the last ack") {
   StoppedConsumer seen;
   seen.topic.ledgers = model::Ledgers{{{.id = 101, .entries = 20, .bytes = 200}}};
   CHECK(seen.poll(kStart).since_ms == kLastAcknowledged);
@@ -505,7 +505,7 @@ TEST_CASE("inactivity does not start while the most recent consumer count is abo
   CHECK(seen.history.inactivity().since_ms == kStart + 11 * kMinute);
 }
 
-TEST_CASE("copying a cursor's metadata is not client activity, even if the copy later looks like a creation") {
+TEST_CASE("inactivity continues if the broker copies a cursor's metadata and the copy gets a new creation date") {
   StoppedConsumer seen;
   seen.poll(kStart);
   seen.cursor.copied_ms = seen.cursor.metadata_created_ms = kStart + kMinute;

@@ -70,7 +70,7 @@ TEST_CASE("close cancels pending lookups") {
   CHECK(io.run(resolver.find("localhost", in(Duration{20'000}))).error().code() == Errc::kCancelled);
 }
 
-TEST_CASE("cached lookups also fail after close") {
+TEST_CASE("a closed Resolver fails with kCancelled even for a cached host") {
   Io io;
   Resolver resolver(io.executor());
   REQUIRE(io.run(resolver.find("localhost", in(Duration{20'000}))).has_value());

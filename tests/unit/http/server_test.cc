@@ -401,7 +401,7 @@ TEST_CASE("stop completes active requests and closes idle connections") {
   CHECK(ec == asio::error::connection_refused);
 }
 
-TEST_CASE("drained closes connections that outlast the deadline") {
+TEST_CASE("Server::drained() closes the connections that are still open at its deadline") {
   RecordingServer local;
   local.response.body = shared(std::string(std::size_t{32} << 20, 'x'));
   auto stuck = local.connect();

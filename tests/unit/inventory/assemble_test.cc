@@ -362,7 +362,7 @@ TEST_CASE("topic loads are detected across a Tidemark restart") {
   CHECK(idle.epoch == 5);
 }
 
-TEST_CASE("internalStats reveals a second topic load even if only the broker stats revealed the first") {
+TEST_CASE("a topic load seen in the broker stats and a later one seen in internalStats count as two loads") {
   auto entry = orders();
   ingest_all(entry, kStart);
   auto reloaded = summary_of({{.name = "sub", .backlog = 80, .consumers = 0}});

@@ -244,7 +244,7 @@ TEST_CASE("the ledger list is read once per interval, and only if enabled") {
   CHECK(snapshot->previous_ledger_scan == first);
 }
 
-TEST_CASE("a failed page is retried, and five failures abort the scan") {
+TEST_CASE("a failed page of the ledger list is retried, and five failures abort the ledger scan") {
   Cluster cluster(options());
   cluster.list({data_ledger(5)});
   cluster.responses[pulsar::ledger_list_path(2)] = {500, ""};

@@ -23,7 +23,7 @@ TEST_CASE("a topic restored from saved state is kept until its namespace's topic
   CHECK(find(*testing::end_poll(inventory), kOrders) == nullptr);
 }
 
-TEST_CASE("a cursor restored from saved state is dropped once a newer response that covers its kind omits it") {
+TEST_CASE("a cursor restored from saved state is dropped once a newer response that should list it does not") {
   inventory::Inventory inventory(options());
   inventory.restore_topic(
       {.name = kOrders, .seen_ms = kStart - kMinute / 4, .cursors = {"gone", "pulsar.dedup", "sub"}});

@@ -32,14 +32,14 @@ TEST_CASE("equivalent positions normalise to the same value") {
   CHECK(Ledgers{}.normalise(Position{1, 2}) == Position{1, 2});
 }
 
-TEST_CASE("normalise skips an empty ledger") {
+TEST_CASE("normalise() moves a position at the end of a ledger past an empty ledger") {
   const Ledgers ledgers{{{.id = 1, .entries = 10, .bytes = 10},
                          {.id = 2, .entries = 0, .bytes = 0},
                          {.id = 3, .entries = 5, .bytes = 5}}};
   CHECK(ledgers.normalise(Position{1, 9}) == Position{3, -1});
 }
 
-TEST_CASE("normalise skips any number of empty ledgers") {
+TEST_CASE("normalise() moves a position past 300,000 empty ledgers") {
   std::vector<Ledger> list;
   for (int id = 0; id < 300000; ++id) list.push_back({.id = id, .entries = 0, .bytes = 0});
   CHECK(Ledgers{list}.normalise(Position{0, -1}) == Position{299999, -1});

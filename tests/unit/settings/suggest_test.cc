@@ -6,7 +6,7 @@ namespace suggest_test {
 
 using namespace tidemark::settings;
 
-TEST_CASE("nearest suggests a word only for a likely typo or prefix") {
+TEST_CASE("nearest() suggests a known word only for a likely typo or prefix") {
   const std::vector<std::string> words{"interval", "topology_interval", "url", "tls"};
   CHECK(nearest("intervall", words) == "interval");
   CHECK(nearest("intevral", words) == "interval");

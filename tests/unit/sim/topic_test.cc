@@ -362,7 +362,7 @@ TEST_CASE_METHOD(EmptyTopic, "a consumer with a full queue regains permits by ac
   CHECK(sub().consumers[0].permits() == 300);
 }
 
-TEST_CASE_METHOD(EmptyTopic, "markers use storage but do not count as published messages") {
+TEST_CASE_METHOD(EmptyTopic, "internal marker entries use storage but do not count as published messages") {
   subscribe();
   topic->publish(/*entries=*/3, /*entry_bytes=*/100, now, now + kMinute);
   topic->write_markers(/*entries=*/10, /*entry_bytes=*/60, now, now + kMinute);

@@ -129,7 +129,7 @@ TEST_CASE("a corrupt file is not replaced until it has been backed up") {
   CHECK(testing::save_state(next, history, kStart).has_value());
 }
 
-TEST_CASE("renaming a cluster backs up an existing file with the new name") {
+TEST_CASE("renaming a cluster backs up a state file that already has the new name") {
   const Folder folder;
   const auto path = folder / "green.state";
   write_bytes(path, "green's");

@@ -136,7 +136,7 @@ def test_disk_forecast_comes_from_prometheus_if_no_bookie_is_reachable(prometheu
         assert_leak(trends(scan(broker, "--prometheus", prometheus, *arguments, **SETTINGS).json()))
 
 
-def test_rising_traffic_is_not_a_leak(prometheus):
+def test_disk_growth_from_rising_traffic_is_attributed_to_retention(prometheus):
     found = scan_trends(prometheus, "busy")
     assert found["disk_growth_flat_traffic", "cluster"]["cause"] == "retention"
     assert found["disk_full_forecast", "bookie"]["unexplained_percent_per_day"] == pytest.approx(0, abs=0.3)

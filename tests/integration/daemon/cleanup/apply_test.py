@@ -188,7 +188,7 @@ def test_dead_letters_are_kept_even_if_the_newest_message_is_an_ordinary_one(cle
 
 
 @pytest.mark.parametrize("change", ["entry deleted", "consumer returned"])
-def test_prediction_drops_when_the_slowest_subscription_stays(cleanup, broker, change):
+def test_predicted_freed_bytes_drop_to_zero_if_the_slowest_subscription_is_not_removed(cleanup, broker, change):
     slow = abandoned("slow", 180)
     plan = cleanup.plan(Topic("orders", abandoned("fast", 50), slow))
     assert [group["group"] for group in plan["remove"]] == ["slow", "fast"]
@@ -261,7 +261,7 @@ def test_message_expiry_is_not_activity_unless_the_topic_was_reloaded(cleanup, b
     assert "which would hide a consumer" in cleanup.apply(skipped=1)
 
 
-def test_run_continues_after_failures(cleanup, broker):
+def test_cleanup_continues_with_the_next_topic_after_a_failed_check_or_removal(cleanup, broker):
     cleanup.plan(*[Topic(name, abandoned("old")) for name in "abcdefg"])
     broker.override(topic_path("a", "internal-info"), status=500)
     broker.override(topic_path("b", "internalStats"), body="{}")
@@ -288,7 +288,7 @@ def test_nothing_is_removed_without_an_audit_entry(cleanup, full_device):
     assert cleanup.broker.methods == {"GET"}
 
 
-def test_run_can_be_repeated_after_a_kill(cleanup, broker):
+def test_rerunning_a_killed_cleanup_removes_the_remaining_partitions(cleanup, broker):
     cleanup.plan(*partitions(3))
     second = topic_path("parts-partition-1", "subscription/gone")
     broker.override(second, hang=True, times=1)

@@ -46,7 +46,7 @@ def test_plan_shows_the_risks_and_approves_nothing(cleanup, broker, case):
     assert broker.methods == {"GET"}
 
 
-def test_approved_and_waiting_bytes_follow_an_edit(cleanup, broker):
+def test_reported_freed_bytes_change_when_approvals_are_edited_in_the_plan_file(cleanup, broker):
     cleanup.plan(rolling_deployment(), approve=False)
     for text in (cleanup.summary, cleanup.file.read_text()):
         assert "The plan lists 4 subscriptions in 2 groups. Approving all would free 40.0 kB." in text
@@ -77,7 +77,7 @@ def test_approve_pattern_matches_whole_names_and_does_not_extend_to_other_group_
 
 
 @pytest.mark.parametrize("pods", [PODS, PODS[:1]], ids=len)
-def test_name_of_a_group_approves_only_that_group(cleanup, broker, pods):
+def test_approve_option_with_a_group_name_removes_only_the_members_of_that_group(cleanup, broker, pods):
     cleanup.plan(Topic("orders", *named([*pods, "web-admin"]), live()), approve=False)
     cleanup.apply("--approve", "web-*", removed=len(pods), waiting=1)
     assert sorted(name for _, name in broker.removed) == sorted(pods)
@@ -89,7 +89,7 @@ def test_approving_a_skipped_group_does_not_match_other_names_as_a_wildcard(clea
     cleanup.assert_refused("matches no subscription", "--approve", "web-*")
 
 
-def test_keep_on_one_partition_keeps_a_subscription(cleanup):
+def test_subscription_is_not_removed_if_the_plan_sets_keep_on_one_of_its_partitions(cleanup):
     cleanup.plan(*[Topic(f"parts-partition-{i}", abandoned("report"), live()) for i in range(2)])
     cleanup.edit('partition-1", keep: false', 'partition-1", keep: true')
     cleanup.apply(declined=1)
@@ -206,7 +206,7 @@ def test_finding_survives_a_failed_request_for_the_backlog_age(broker, status, c
     assert ["getEarliestTimeInBacklog=true" in path for path, _ in broker.requests_to(TOPIC_PATHS["stats"])] == [False] + [True] * (1 if confirmed else 2)
 
 
-def test_name_of_a_group_does_not_cover_its_member_with_delayed_messages(cleanup, broker):
+def test_approving_a_group_by_name_does_not_remove_a_member_with_delayed_messages(cleanup, broker):
     cleanup.plan(Topic("a", abandoned("mailer")), Topic("b", abandoned("mailer", extra_stats={"msgDelayed": 5})), approve=False)
     cleanup.apply("--approve", "mailer", removed=1, waiting=1)
     assert broker.removed == [("a", "mailer")]

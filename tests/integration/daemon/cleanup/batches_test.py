@@ -14,7 +14,7 @@ def crowded(count):
     return Topic("orders", *[abandoned(f"export-1760000000{i:03}") for i in range(count)], live())
 
 
-def test_topic_is_read_once_per_batch(cleanup, broker):
+def test_cleanup_reads_a_topic_once_per_batch_of_removals(cleanup, broker):
     cleanup.plan(crowded(4 * BATCH))
     result = cleanup.run("--apply", "--yes")
     assert (result.code, len(broker.removed), "Predicted: 20000 bytes" in result.out) == (0, 4 * BATCH, True), result
@@ -39,7 +39,7 @@ def test_subscription_that_changes_during_one_batch_is_skipped_in_the_next(clean
     assert changed in broker.topics[0].subscriptions
 
 
-def test_slow_run_checks_again_after_a_second_and_shows_its_progress(cleanup, broker):
+def test_slow_cleanup_rechecks_the_remaining_subscriptions_after_a_second_and_prints_progress(cleanup, broker):
     cleanup.plan(crowded(4))
     changed = broker.topics[0].subscriptions[1]
     after_removal(broker, 1, lambda: changed.properties.update({"tidemark.keep": "audit"}))

@@ -88,7 +88,7 @@ def test_compaction_waits_for_a_forced_garbage_collection_that_is_already_runnin
     assert full.events == in_turn(other, full, other)
 
 
-def test_next_bookie_waits_even_if_the_first_does_not_report_its_running_compaction(target, full, other):
+def test_bookies_are_compacted_one_at_a_time_even_if_one_does_not_report_its_running_compaction(target, full, other):
     full.configuration["isForceGCAllowWhenNoSpace"] = "true"
     full.hides_runs, full.run_length = True, 5
     assert run_cleanup(*target(), *APPLY).code == 0
@@ -103,13 +103,13 @@ def test_compaction_finishes_on_a_bookie_that_collects_garbage_continuously(targ
 
 @pytest.mark.parametrize("path, status, text", [("/api/.*", 404, "httpServerEnabled=true"), ("/api/.*", 405, "httpServerEnabled=true"),
                                                 ("/metrics", 503, "metrics_port"), (DETAILS, 200, "no ledger directory"), (GC, 403, "403")])
-def test_unusable_bookie_is_skipped(target, full, other, path, status, text):
+def test_compaction_skips_a_bookie_whose_admin_api_fails_and_exits_with_1(target, full, other, path, status, text):
     full.override(path, status=status, body="[]")
     result = run_cleanup(*target(), *APPLY)
     assert (result.code, full.events) == (1, in_turn(other)) and text in result.out, result
 
 
-def test_skipped_compaction_is_a_failure(target, full):
+def test_cleanup_exits_with_1_if_the_bookie_skips_the_major_compaction(target, full):
     full.skips_major = True
     result = run_cleanup(*target(), *APPLY)
     assert result.code == 1 and "skipped the major compaction" in result.out, result
@@ -208,7 +208,7 @@ def test_exit_code_is_1_if_a_suspended_compaction_cannot_be_resumed(target, full
 
 
 @pytest.mark.parametrize("failures, code", [(2, 0), (None, 1)])
-def test_next_bookie_waits_for_one_that_stops_responding(target, full, other, failures, code):
+def test_next_bookie_is_not_compacted_while_the_current_one_is_not_responding(target, full, other, failures, code):
     full.on_start = lambda: full.override(DETAILS, status=503, body="", times=failures)
     assert run_cleanup(*target(), *APPLY).code == code
     assert bool(other.puts) == (code == 0)
@@ -233,7 +233,7 @@ def test_nothing_is_compacted_without_an_audit_entry(target, full, full_device):
     assert result.code != 0 and "audit log" in result.out + result.err and not full.events, result
 
 
-def test_redirect_is_not_followed(target, broker, full):
+def test_compaction_request_does_not_follow_a_redirect(target, broker, full):
     full.override(GC, status=307, body="", location=broker.url + GC)
     assert run_cleanup(*target(), *APPLY).code == 1
     assert "PUT" not in broker.methods
@@ -265,7 +265,7 @@ def planned(cleanup, broker, full):
     return plan
 
 
-def test_compaction_is_offered_only_with_the_admin_api(cleanup, planned, full):
+def test_compaction_is_offered_only_if_the_bookie_admin_api_is_enabled(cleanup, planned, full):
     planned(gb=1)
     assert "--apply --compact" in cleanup.summary
     full.override("/api/.*", status=404, body="")
@@ -284,7 +284,7 @@ def test_dry_run_says_that_the_bookies_were_not_checked(cleanup):
     assert "The bookies were not checked" in cleanup.run().out
 
 
-def test_cluster_without_any_topic_of_the_plan_is_not_compacted(cleanup, broker, planned, full):
+def test_compaction_is_refused_if_none_of_the_planned_topics_exists_in_the_cluster(cleanup, broker, planned, full):
     planned(gb=1)
     broker.topics = [Topic("unrelated", live())]
     result = cleanup.run(*APPLY, "--compact")

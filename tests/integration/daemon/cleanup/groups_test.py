@@ -103,7 +103,7 @@ def test_scan_suggests_a_working_command_for_an_idle_group(broker, monkeypatch, 
     assert "The plan lists 3 subscriptions in 1 group" in run("plan", *shlex.split(explanation.partition("tidemark plan ")[2])).err
 
 
-def test_plan_says_which_members_are_suspects(cleanup, broker):
+def test_plan_shows_which_subscriptions_are_only_suspected_of_being_abandoned(cleanup, broker):
     plan = cleanup.plan(Topic("orders", abandoned("gone"), abandoned("empty", 0), live()), Topic("restarted", suspect("old", minutes=150)))
     assert {cursor["subscription"]: cursor["state"] for cursor in cursors(plan)} == {"gone": "abandoned", "empty": "unused", "old": "suspect"}
     assert "1 suspect subscription on acme/shop/restarted. No consumer for at least 2h 3" in cleanup.file.read_text()
@@ -118,7 +118,7 @@ def test_suspect_is_omitted_while_its_consumer_may_be_reconnecting(cleanup, minu
 
 
 @pytest.mark.parametrize("minutes, consumers, is_listed", [(120, 0, True), (5, 0, False), (120, 1, False)], ids=["dormant", "just loaded", "connected"])
-def test_suspect_is_removed_only_if_its_caught_up_partition_has_also_long_had_no_consumer(cleanup, broker, minutes, consumers, is_listed):
+def test_suspect_subscription_is_not_removed_if_its_caught_up_partition_may_have_had_a_consumer_recently(cleanup, broker, minutes, consumers, is_listed):
     class Reloaded(Topic):
         def internal_stats(self):
             loaded = self.subscriptions[0].extra_cursor["lastLedgerSwitchTimestamp"]

@@ -82,7 +82,7 @@ def test_unavailable_function_worker_blocks_every_removal(cleanup, broker):
 
 @pytest.mark.parametrize("version, worker_enabled, result", [("2.8.2", "false", "removed"), ("2.8.2", "true", "failed"), ("2.8.2", None, "failed"),
                                                              ("4.0.7", "false", "failed")])
-def test_server_error_means_no_function_worker_only_if_an_old_broker_has_it_disabled(cleanup, broker, version, worker_enabled, result):
+def test_http_500_from_the_functions_api_blocks_removal_unless_an_old_broker_has_the_worker_disabled(cleanup, broker, version, worker_enabled, result):
     broker.override(TOPOLOGY["version"], body=version, content_type="text/plain")
     broker.override("/admin/v3/.*", status=500, body="<h2>HTTP ERROR 500 Request failed.</h2>", content_type="text/html")
     if worker_enabled:
@@ -94,7 +94,7 @@ def test_server_error_means_no_function_worker_only_if_an_old_broker_has_it_disa
 
 @pytest.mark.parametrize("before, after, kept", [("", "(10:85..10:86]", True), ("(10:85..10:86]", "(10:85..10:87]", True),
                                                  ("(10:85..10:86]", "(10:85..10:86]", False)])
-def test_changed_acknowledged_ranges_keep_a_subscription(cleanup, before, after, kept):
+def test_cleanup_skips_a_subscription_whose_acknowledged_ranges_changed_since_the_plan(cleanup, before, after, kept):
     def acknowledged(ranges):
         return {"individuallyDeletedMessages": f"[{ranges}]", "totalNonContiguousDeletedMessagesRange": len(ranges.split())}
     gone = abandoned("gone", extra_cursor=acknowledged(before))
@@ -120,7 +120,7 @@ def test_consumer_that_only_the_daemon_saw_during_the_prompt_keeps_a_subscriptio
 
 @pytest.mark.parametrize("damage", [lambda file: file.unlink(), lambda file: file.write_text("damaged"), lambda file: file.write_bytes(file.read_bytes()[:100])],
                          ids=["deleted", "overwritten", "truncated"])
-def test_run_stops_when_the_history_becomes_unreadable(cleanup, broker, tmp_path, damage):
+def test_cleanup_stops_if_the_state_file_becomes_corrupt_between_removals(cleanup, broker, tmp_path, damage):
     cleanup.plan(Topic("orders", *map(abandoned, PODS), live()))
     save_history(broker, tmp_path / "state")
     [file] = tmp_path.glob("state/*.state")

@@ -32,7 +32,7 @@ def test_first_override_that_fully_matches_namespace_and_subscription_applies(br
 
 
 @pytest.mark.parametrize("after, expected", [("45d", ["idle", "idle"]), ("20d", ["abandoned", "suspect"])])
-def test_a_job_is_reported_only_after_its_own_threshold(broker, after, expected):
+def test_subscription_with_a_threshold_override_is_abandoned_only_after_that_threshold(broker, after, expected):
     broker.topics = [jobs()]
     found = states(scan(broker.url, *monthly(after)).json())
     assert [found["orders", name] for name in ("monthly", "monthly-export")] == expected

@@ -122,7 +122,7 @@ class Command(Case):
             self.assertEqual((file.read_text(), link.is_symlink()), (text, True))
             self.assertEqual(sorted(folder.path.iterdir()), [link, file])
 
-    def test_no_input_is_overwritten(self):
+    def test_out_option_refuses_to_overwrite_an_input_file(self):
         text = pathlib.Path(RECORDING).read_text()
         with Folder() as folder:
             file = folder.write("days.ndjson", text)
@@ -143,7 +143,7 @@ class Command(Case):
             self.assertEqual(sorted((item.name, item.read_text()) for item in folder.path.iterdir()), before)
 
     @unittest.skipUnless(os.path.exists("/dev/full"), "no /dev/full")
-    def test_full_disk_is_reported(self):
+    def test_plan_exits_with_2_if_there_is_no_space_for_its_output_file(self):
         result = run("plan", "--from", RECORDING, "--out", "/dev/full")
         self.assertEqual((result.code, result.err), (2, "tidemark: /dev/full: cannot be written: No space left on device\n"))
 

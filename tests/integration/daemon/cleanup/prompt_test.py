@@ -54,7 +54,7 @@ def test_groups_are_not_asked_about_with_the_yes_option_or_piped_input(three_gro
     assert broker.methods == {"GET"}
 
 
-def test_question_describes_the_group_as_it_is_now(cleanup, broker):
+def test_prompt_shows_consumers_that_connected_after_the_plan_was_written(cleanup, broker):
     topic = rolling_deployment()
     topic.subscriptions[0].extra_cursor["readPosition"] = "10:80"
     cleanup.plan(topic, approve=False)
@@ -69,7 +69,7 @@ def test_question_describes_the_group_as_it_is_now(cleanup, broker):
     assert broker.removed == [("orders", PODS[0]), ("orders", PODS[2])]
 
 
-def test_question_shows_the_largest_members_and_list_shows_all(cleanup):
+def test_prompt_shows_the_five_largest_group_members_and_typing_list_shows_all(cleanup):
     cleanup.plan(*[Topic(f"t{i}", abandoned("export", 20 * i), live()) for i in range(1, 8)], approve=False)
     question, listing, kept, _ = cleanup.review("list", "keep 1", "q").split(QUESTION)
     row = r"(\d) t(\d) abandoned (\S+) kB (\d+) \d+d"
@@ -78,7 +78,7 @@ def test_question_shows_the_largest_members_and_list_shows_all(cleanup):
     assert "'list' to see 2 more members" in question and "1 (kept) t7" in kept
 
 
-def test_member_of_an_unloaded_topic_has_an_estimated_size(cleanup, broker):
+def test_prompt_marks_the_size_of_a_subscription_on_an_unloaded_topic_as_an_estimate(cleanup, broker):
     broker.loaded = {"busy"}
     cleanup.plan(Topic("parked", abandoned("export"), parked=True), Topic("busy", live()), approve=False)
     assert re.search(r"1 parked \w+ ~24.0 kB ~120 ", cleanup.review("q"))
@@ -90,26 +90,26 @@ def test_warning_about_monthly_jobs_appears_once_and_not_for_each_group(cleanup)
         assert (text.count("monthly job"), text.count("recent")) == (1, 1)
 
 
-def test_question_mentions_a_geo_replicated_topic(cleanup, broker):
+def test_prompt_warns_that_a_topic_is_geo_replicated(cleanup, broker):
     broker.override(TOPOLOGY["policies"], body='{"replication_clusters": ["fake", "peer"]}')
     cleanup.plan(Topic("orders", abandoned("standby"), live()), approve=False)
     assert "Risk: The topic is geo-replicated" in cleanup.review("q")
 
 
-def test_question_mentions_members_that_are_connected_to_other_topics(cleanup):
+def test_prompt_mentions_group_members_that_have_a_consumer_on_another_topic(cleanup):
     cleanup.plan(*[Topic(f"device{i}", abandoned(pod) if i else Subscription(pod, consumers=1)) for i, pod in enumerate(PODS)], approve=False)
     assert "; 1 in the whole namespace when the plan was written" in cleanup.review("q")
 
 
 @pytest.mark.parametrize("remove_pods, report_frees", [("y", "20.0 kB, given your other answers"), ("n", "0 B")])
-def test_group_frees_a_shared_ledger_only_if_the_other_group_is_approved(cleanup, remove_pods, report_frees):
+def test_prompt_counts_a_ledger_pinned_by_two_groups_as_freed_only_if_the_other_group_is_approved(cleanup, remove_pods, report_frees):
     """The first question is about the pods. They also pin the only ledger that `report` pins."""
     cleanup.plan(rolling_deployment(), approve=False)
     _, about_report, _ = cleanup.review(remove_pods, "y", "yes").split(QUESTION)
     assert "[2/2] report" in about_report and f"Frees: {report_frees}" in about_report
 
 
-def test_answers_survive_an_interrupt(three_groups, broker):
+def test_prompt_answers_given_before_sigint_are_reused_by_the_next_run(three_groups, broker):
     with three_groups.terminal() as terminal:
         terminal.answer("y", "n")
         terminal.wait_for("[3/3]")
@@ -125,7 +125,7 @@ def answers(cleanup):
     return [group["approved"] for group in yaml.safe_load(cleanup.file.read_text())["remove"]]
 
 
-def test_unconfirmed_answer_is_applied_only_after_a_person_confirms_it(three_groups, broker):
+def test_group_approved_in_a_canceled_run_is_removed_only_after_an_interactive_confirmation(three_groups, broker):
     three_groups.review("y", "q", "no", code=2)
     assert answers(three_groups) == ["unconfirmed", False, False]
     for text in (three_groups.apply("--approve", "b", removed=1, waiting=2), three_groups.apply(waiting=3), three_groups.run().out,
@@ -137,7 +137,7 @@ def test_unconfirmed_answer_is_applied_only_after_a_person_confirms_it(three_gro
     assert (removed(broker), answers(three_groups)[0]) == ("bca", True)
 
 
-def test_confirmed_run_continues_after_an_interrupt(three_groups, broker):
+def test_rerun_of_an_interrupted_cleanup_removes_the_remaining_approved_groups(three_groups, broker):
     with three_groups.terminal() as terminal:
         after_removal(broker, 1, lambda: terminal.process.send_signal(signal.SIGINT))
         assert "Run the command again" in terminal.finish("y", "y", "n", "yes", code=1)
@@ -171,7 +171,7 @@ def test_keep_command_excludes_the_numbered_members_from_the_removal(exports, br
     assert f"Remove {len(topics)} subscription" in confirmation and "your choice" in confirmation
 
 
-def test_kept_member_survives_a_new_plan_and_every_approval(exports, broker):
+def test_subscription_kept_at_the_prompt_is_not_removed_by_a_new_plan_or_the_approve_option(exports, broker):
     exports.review("keep 2", "q")
     exports.plan(arguments=["--topic", "acme/shop/clicks"], approve=False)
     exports.plan()
@@ -183,7 +183,7 @@ def test_kept_member_survives_a_new_plan_and_every_approval(exports, broker):
     assert [topic for topic, _ in broker.removed] == ["clicks", "views"]
 
 
-def test_member_that_is_no_longer_kept_needs_a_new_answer(exports):
+def test_typing_keep_none_at_the_prompt_makes_the_group_wait_for_approval_again(exports):
     exports.review("keep 2", "y", "yes")
     exports.review("back", "keep none", "q")
     exports.apply(waiting=3)
@@ -202,7 +202,7 @@ def test_saved_answers_survive_rewriting_the_plan_with_a_yaml_library(cleanup, b
 
 
 @pytest.mark.parametrize("answers, prompt", [("y", "[2/3]"), ("yq", CONFIRMATION)], ids=["question", "confirmation"])
-def test_edit_during_the_review_stops_the_run_and_is_kept(three_groups, broker, answers, prompt):
+def test_editing_the_plan_during_the_prompt_aborts_the_cleanup_and_preserves_the_edit(three_groups, broker, answers, prompt):
     with three_groups.terminal() as terminal:
         terminal.answer(*answers)
         terminal.wait_for(prompt)
@@ -212,7 +212,7 @@ def test_edit_during_the_review_stops_the_run_and_is_kept(three_groups, broker, 
     assert (broker.methods, three_groups.file.read_text()) == ({"GET"}, edited)
 
 
-def test_member_shown_as_kept_is_not_removed_even_if_the_reason_disappears(cleanup, broker):
+def test_subscription_that_the_prompt_showed_as_kept_is_not_removed_even_if_its_delayed_messages_disappear(cleanup, broker):
     cleanup.plan(rolling_deployment(), approve=False)
     delayed = broker.topics[0].subscriptions[0]
     delayed.extra_stats = {"msgDelayed": 5}
@@ -224,12 +224,12 @@ def test_member_shown_as_kept_is_not_removed_even_if_the_reason_disappears(clean
     assert (len(broker.removed), delayed in broker.topics[0].subscriptions) == (2, True)
 
 
-def test_groups_are_asked_about_again_if_all_were_declined(three_groups, broker):
+def test_next_run_prompts_for_every_group_again_if_all_were_declined(three_groups, broker):
     three_groups.review("n", "n", "n")
     assert (asked(three_groups.review("n", "y", "n", "yes")), removed(broker)) == ("abc", "b")
 
 
-def test_failed_check_is_not_shown_as_zero(three_groups, broker):
+def test_prompt_shows_unknown_instead_of_zero_if_internal_stats_cannot_be_read(three_groups, broker):
     broker.override(".*/internalStats", status=500)
     text = three_groups.review("y", "q", "no", code=2)
     assert all(part in text for part in ("Connected: unknown", "Frees: an unknown number of bytes", "Remove 1 subscription and free an unknown number of bytes")), text
@@ -242,19 +242,19 @@ def test_wildcard_does_not_override_a_declined_group(three_groups, broker):
     three_groups.apply("--approve", "a", removed=1, waiting=2)
 
 
-def test_declined_group_does_not_wait_for_approval(three_groups):
+def test_declined_group_is_not_counted_as_waiting_for_approval(three_groups):
     for text in (three_groups.review("n", "q"), three_groups.run().out):
         assert "Waiting for approval: 2 subscriptions. Declined or kept at the prompt: 1 subscription." in text
         assert "[a]" not in text
 
 
-def test_new_plan_keeps_declines_but_not_approvals(three_groups):
+def test_new_plan_remembers_declined_groups_but_forgets_approved_ones(three_groups):
     three_groups.review("n", "y", "q", "no", code=2)
     three_groups.plan(approve=False)
     assert asked(three_groups.review("y", "q", "no", code=2)) == "bc"
 
 
-def test_decline_is_saved_if_a_later_plan_omits_the_group(three_groups):
+def test_declined_group_stays_declined_even_if_an_intermediate_plan_omits_it(three_groups):
     three_groups.review("n", "q")
     for arguments in ([], ["--subscription", "b"]):
         three_groups.plan(arguments=arguments, approve=False)
@@ -263,7 +263,7 @@ def test_decline_is_saved_if_a_later_plan_omits_the_group(three_groups):
     assert asked(three_groups.review("y", "q", "no", code=2)) == "bc"
 
 
-def test_new_plan_says_which_declines_it_keeps(three_groups, broker):
+def test_new_plan_reports_which_groups_stay_declined(three_groups, broker):
     command = ["plan", broker.url, "--out", three_groups.file, *options(FAST)]
     three_groups.review("n", "q")
     assert "a in acme/shop stays declined" in run(*command).err

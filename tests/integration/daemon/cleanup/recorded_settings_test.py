@@ -32,7 +32,7 @@ def test_configuration_named_in_the_plan_supplies_credentials_and_new_silences(c
 
 
 @pytest.mark.parametrize("credentials", [["--token-file", "token"], ["--set", "clusters.0.auth.token_file=token"]])
-def test_printed_command_repeats_the_credentials(cleanup, config, credentials):
+def test_cleanup_command_printed_by_plan_includes_the_credential_options(cleanup, config, credentials):
     cleanup.plan(arguments=credentials)
     cleanup.apply(*shlex.split(cleanup.summary.partition("--apply")[2]), removed=1)
 

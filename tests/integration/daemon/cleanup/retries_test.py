@@ -70,7 +70,7 @@ def test_cleanup_finishes_under_a_rate_limit(cleanup, broker):
 
 @pytest.mark.parametrize("fault", TRANSIENT, ids=str)
 @pytest.mark.parametrize("used_meanwhile", [False, True])
-def test_removal_is_repeated_only_after_a_new_check(cleanup, broker, fault, used_meanwhile):
+def test_failed_removal_is_retried_only_if_the_subscription_is_still_unused(cleanup, broker, fault, used_meanwhile):
     def acknowledge(path):
         if path == REMOVAL and used_meanwhile:
             subscription.backlog -= 1

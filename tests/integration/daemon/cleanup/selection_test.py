@@ -21,8 +21,8 @@ def beside_leftover(subscription):
 
 
 @pytest.mark.parametrize("pattern", ["by-dev-dataNode-{id}", "by-dev-*", "*", "by-dev-dataNode-1?-*"])
-def test_pattern_skips_the_node_that_reconnects_during_an_outage(pattern):
-    """In the recording, the bookies are read-only, so the client of the running node 17 keeps reconnecting. Only node 10 is gone."""
+def test_pattern_does_not_select_the_subscription_of_a_client_that_keeps_reconnecting_during_an_outage(pattern):
+    """In the recording, read-only bookies make the client dataNode-17 reconnect repeatedly. Only the client dataNode-10 is gone."""
     plan = run("plan", "--from", f"{OUTAGE}.ndjson", "--format", "json", "--subscription", pattern).json()
     expected = json.loads(OUTAGE.with_suffix(".plan.json").read_text())
     names = {row["subscription"] for row in plan["remove"]}
@@ -47,7 +47,7 @@ def test_pattern_selects_a_subscription_only_after_an_idle_hour_or_a_shorter_aba
 
 
 @pytest.mark.parametrize("other", [used(5), used(600, backlog=0)], ids=["used", "ok"])
-def test_one_partition_in_use_keeps_the_subscription(cleanup, other):
+def test_pattern_skips_a_subscription_that_is_in_use_on_one_partition(cleanup, other):
     plan = cleanup.plan(Topic("parts-partition-0", abandoned(RUNNING)), Topic("parts-partition-1", other), arguments=["--subscription", "web-*"])
     assert (listed(plan), ["(partition-1)" in entry["reason"] for entry in plan["skipped"]]) == ([], [True, True])
 
@@ -82,7 +82,7 @@ def test_approve_pattern_skips_a_recently_used_subscription_that_was_planned_by_
 
 
 @pytest.mark.parametrize("minutes, selection", [(600, "web-*"), (5, RUNNING)], ids=["pattern", "name"])
-def test_consumer_that_came_and_left_after_the_plan_keeps_its_subscription(cleanup, minutes, selection):
+def test_cleanup_skips_a_subscription_whose_consumer_connected_briefly_after_the_plan(cleanup, minutes, selection):
     subscription = used(minutes)
     cleanup.plan(Topic("orders", subscription, live()), arguments=["--subscription", selection], approve=False)
     subscription.idle_days = 0

@@ -74,7 +74,7 @@ class WhatIf(unittest.TestCase):
         self.assertEqual((result.code, result.err), (0, ""), result)
         return result
 
-    def test_lists_subscriptions_that_expire_now_and_later(self):
+    def test_expiration_preview_lists_subscriptions_that_would_expire_now_and_later(self):
         response = self.what_if("7d", "--json").json()
         # `monthly` is in a ledger that `live` still needs.
         self.assertEqual([(item["subscription"], item["frees_bytes"]) for item in response["deleted"]], [("gone", 20000), ("monthly", 0)], response)

@@ -216,7 +216,7 @@ class TestUnloadedNamespace:
         assert states(result.json())["Logs", "old"] == "abandoned" and "load 1 topic," in result.err, result
         assert [path for path, _ in broker.requests_to(f"{self.PRELOAD}|{self.INFO}")] == [self.PRELOAD, self.INFO]
 
-    def test_topic_metadata_is_not_requested_if_change_events_cannot_be_loaded(self, broker):
+    def test_topic_metadata_is_not_requested_if_the_change_events_topic_cannot_be_loaded(self, broker):
         broker.override(self.PRELOAD, status=503)
         result = scan(broker.url, "--strict", "--fail-on", "never")
         assert result.code == 4 and self.PRELOAD in result.err and broker.requests_to(self.INFO) == [], result

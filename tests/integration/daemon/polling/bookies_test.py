@@ -110,7 +110,7 @@ class Bookies(unittest.TestCase):
                           "clusters[].bookies.metrics_port"):
                 self.assertIn(words, logged[0])
 
-    def test_check_explains_missing_metrics(self):
+    def test_check_explains_why_the_metrics_of_a_bookie_cannot_be_read(self):
         urls = {"clusters.0.bookies.urls.0": self.bookie.url}
         for status, words in ((401, "/metrics returned HTTP 401; Tidemark sends no credentials to bookies"), (403, "returned HTTP 403; Tidemark sends no credentials to bookies"),
                               (503, "/metrics returned HTTP 503")):

@@ -50,7 +50,7 @@ class Serve(WithBroker):
                     self.assertEqual(len(daemon.log_lines(" warning ")), 1)
                     self.assertGreater(daemon.total("tidemark_requests_total", endpoint=endpoint, code="403"), 0)
 
-    def test_recovery_is_not_logged_before_the_next_request(self):
+    def test_failed_request_is_not_logged_as_recovered_before_it_is_sent_again(self):
         self.broker.override(TOPOLOGY["policies"], status=403)
         with Daemon(self.broker.url) as daemon:
             daemon.wait_polls(4)

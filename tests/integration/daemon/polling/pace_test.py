@@ -135,7 +135,7 @@ def test_other_brokers_take_over_the_unloaded_topics_of_one_that_hangs_during_a_
         assert len(hung.requests_to(topic_path(".*", ".*"))) <= 4  # two in each of its queues
 
 
-def test_hung_owner_of_change_events_behind_a_proxy_does_not_hide_the_namespace():
+def test_scan_through_a_proxy_finds_leaks_even_if_the_change_events_topic_hangs():
     with loaded_leaks_behind_a_proxy(3) as proxy:
         proxy.override(topic_path("__change_events", "internalStats"), hang=True)
         assert len(abandoned(run("scan", proxy.url, "--format", "json", "--set", "poll.request_timeout=10s").json())) == 3
@@ -232,7 +232,7 @@ def test_unloaded_namespaces_that_hang_do_not_hide_the_loaded_ones():
 
 
 @pytest.mark.parametrize("proxy", [False, True], ids=["direct", "proxy"])
-def test_metadata_of_change_events_is_read_once_before_internal_stats_loads_the_topic(proxy):
+def test_change_events_topic_gets_one_internal_info_request_and_then_one_internal_stats_request(proxy):
     with StoreBroker(20, lambda n: 0.02) as broker:
         if proxy:
             broker.brokers = [refusing_url().removeprefix("http://") for _ in range(2)]

@@ -137,7 +137,7 @@ class Scan(unittest.TestCase):
         self.broker.override(".*", **HTML)
         self.assert_unreachable(scan(self.broker.url), self.broker.url + BROKER_STATS)
 
-    def test_table_output_shows_the_error(self):
+    def test_scan_table_shows_the_url_and_status_of_a_failed_request(self):
         self.broker.override(TOPIC_PATHS["internal_stats"], status=403)
         result = run("scan", self.broker.url)
         self.assertIn(self.broker.url + TOPIC_PATHS["internal_stats"] + ": 403", result.out)

@@ -63,7 +63,7 @@ def test_unset_policy_is_inherited_and_unreadable_policy_is_unknown(status, body
 
 @pytest.mark.parametrize("loaded", [["__change_events", "Orders"], []])
 @pytest.mark.parametrize("entries, compacted_ledger, requests", [(0, -1, 0), (1, -1, 1), (0, 7, 1)])
-def test_topic_policies_are_not_requested_if_change_events_is_empty(entries, compacted_ledger, requests, loaded):
+def test_topic_policies_are_not_requested_if_the_change_events_topic_is_empty(entries, compacted_ledger, requests, loaded):
     """For an unloaded topic, the request would also assign its bundle to a broker, which then keeps a reader on __change_events."""
     events = Topic("__change_events", Subscription("__compaction"))
     internal = dict(events.internal_stats(), numberOfEntries=entries, entriesAddedCounter=0, compactedLedger={"ledgerId": compacted_ledger})

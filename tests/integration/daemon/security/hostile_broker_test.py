@@ -56,7 +56,7 @@ def test_oversized_response_causes_a_warning_and_memory_stays_below_the_limit(br
     wait_until(lambda: re.search("memory.max_bytes|too large|unknown kind", daemon.log_text()), "a warning about what is not monitored")
 
 
-def test_long_consumer_names_of_many_topics_share_one_limit(broker, serve):
+def test_long_consumer_names_across_many_topics_cause_a_too_large_decode_error(broker, serve):
     broker.topics = [Topic(f"t{i}", Subscription("gone", backlog=120, idle_days=30), Subscription("live", consumers=1)) for i in range(10)]
     for topic in broker.topics:
         topic.subscriptions[1].extra_stats = {"consumers": [{"consumerName": LONG}] * 30}

@@ -38,7 +38,7 @@ def scan_with(mimir, tmp_path):
     return scan
 
 
-def test_every_query_has_the_headers(scan_with, mimir, tmp_path):
+def test_configured_headers_are_sent_with_every_prometheus_query_and_masked_in_errors(scan_with, mimir, tmp_path):
     (tmp_path / "key").write_text(" canary-c\n")
     mimir.override(QUERY, body=json.dumps({"status": "error", "error": "no tenant canary-a"}))
     result = scan_with({"X-Scope-OrgID": {"values": ["canary-a"]}, "X-Key": {"secrets": ["canary-b"], "files": ["key"]}},

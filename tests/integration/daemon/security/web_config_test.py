@@ -120,7 +120,7 @@ def test_configured_tls_versions_and_cipher_suites_are_enforced(serve, ca):
     assert [fetch(strict.port, tls=tls)[0] for tls in (client, ca.client())] == [None, 200]
 
 
-def test_file_that_protects_nothing_gives_a_warning(serve):
+def test_web_config_without_tls_or_authentication_logs_a_warning(serve):
     for users, warnings in (({}, 1), (USERS, 0)):
         assert len(serve(basic_auth_users=users).log_lines("neither TLS nor authentication")) == warnings
 
@@ -145,7 +145,7 @@ def test_certificates_and_passwords_rotate_without_a_restart_but_authentication_
     assert (status(None), status("alice:new")) == (401, 200)
 
 
-def test_prometheus_accepts_the_same_file_and_scrapes(serve, ca, tmp_path):
+def test_promtool_accepts_the_web_config_and_prometheus_scrapes_with_mutual_tls_and_a_password(serve, ca, tmp_path):
     daemon = serve(tls_server_config=MUTUAL, basic_auth_users=USERS)
     subprocess.run([debian_only("promtool"), "check", "web-config", tmp_path / "web.yml"], check=True)
     ca.issue("client")
@@ -169,7 +169,7 @@ def test_prometheus_accepts_the_same_file_and_scrapes(serve, ca, tmp_path):
         ({"key_file": "-----BEGIN hunter2"}, "expected a file path"), ({"client_ca_file": "ca.crt"}, "has no effect"),
         ({"client_auth_type": "RequireAndVerifyClientCert"}, "requires client_ca_file"), ({"cipher_suites": ["RC4"]}, "unknown cipher suite")]],
 ])
-def test_invalid_file_prevents_the_start(ca, tmp_path, text, words):
+def test_serve_exits_with_2_if_the_web_config_file_is_invalid(ca, tmp_path, text, words):
     (tmp_path / "web.yml").write_text(text)
     result = run("serve", "http://127.0.0.1:1", "--set", "listen=127.0.0.1:0", "--web.config.file", tmp_path / "web.yml")
     assert (result.code, len(result.err.splitlines())) == (2, 1), result

@@ -63,7 +63,7 @@ def working_volume(container):
 
 @pytest.mark.parametrize("persistence", [True, False])
 @pytest.mark.parametrize("mode", MODES)
-def test_the_working_directory_is_writable(mode, persistence):
+def test_working_directory_of_the_pod_is_on_a_writable_volume(mode, persistence):
     spec = render(mode=mode, persistence={"enabled": persistence})["StatefulSet/tidemark"]["spec"]
     pod = spec["template"]["spec"]
     claims = [claim["metadata"]["name"] for claim in spec.get("volumeClaimTemplates", [])]
@@ -165,7 +165,7 @@ def test_alerts_name_their_runbook_file_without_a_base_url():
     assert paths and all((ROOT / path).is_file() for path in paths)
 
 
-def test_only_the_disabled_alert_is_left_out():
+def test_disabling_an_alert_in_the_chart_removes_only_that_rule():
     default = rendered_rules()
     disabled, kept, *_ = sorted({rule["alert"] for rule in default if "alert" in rule})
     assert rendered_rules(disabled={disabled: True, kept: False}) == [rule for rule in default if rule.get("alert") != disabled]
@@ -276,7 +276,7 @@ def test_only_sidecar_mode_sets_the_role_label(mode, expected):
     ("mode=sidecar-companion,sidecar.podLabels=null", "missing property 'podLabels'"),
     ("pulsar.tokenSecret=null", "missing property 'tokenSecret'"),
 ])
-def test_values_that_cannot_work_are_rejected(setting, message):
+def test_chart_rejects_invalid_values_with_a_specific_message(setting, message):
     result = run_tool("helm", "template", CHART, *REQUIRED, "--set", setting, check=False)
     assert message in result.stderr.partition("Error:")[2].replace("/", ".")
 
@@ -312,7 +312,7 @@ def test_numeric_image_tag_is_preserved_or_rejected(tag, tmp_path):
     assert "image.tag was read as a number" in run_tool("helm", "template", CHART, *REQUIRED, "--values", unquoted, check=False).stderr
 
 
-def test_optional_defaults_can_be_removed():
+def test_optional_chart_values_can_be_unset_with_null():
     objects = render(resources=None, podSecurityContext={"runAsUser": None}, tolerations=None, config={"memory": None}, mode="sidecar-companion",
                      podLabels=None, commonLabels=None, rules={"additionalRuleLabels": None, "disabled": None},
                      sidecar={"podLabels": {"component": None, "role": "broker"}}, monitoring={"operator": "prometheus"})
@@ -320,7 +320,7 @@ def test_optional_defaults_can_be_removed():
     assert objects["PodMonitor/tidemark-sidecar"]["spec"]["selector"]["matchLabels"] == {"role": "broker"}
 
 
-def test_unusual_valid_values_are_accepted():
+def test_chart_accepts_an_ipv6_url_an_image_digest_and_a_selector_with_quotes():
     render(pulsar={"prometheusSelector": r'{env=~"a|b\"", zone!=""}'},
            config={"restore": {"prometheus_url": "http://vmselect:8481/select/0:1/prometheus", "auth": {"token_file": "/secrets/token"}}})
     tag = "1.0@sha256:" + "a" * 64
@@ -452,7 +452,7 @@ def test_chart_and_program_accept_every_config_key_with_its_default(broker, tmp_
     assert run_test_pod(objects, tmp_path).code == 0
 
 
-def test_tenant_is_set_on_the_cluster():
+def test_pulsar_tenant_value_appears_in_the_rendered_cluster_configuration():
     objects = render(*TLS_EXAMPLE, "--set", "pulsar.tenant=acme")
     assert yaml.safe_load(objects["ConfigMap/tidemark"]["data"]["tidemark.yml"])["clusters"][0]["tenant"] == "acme"
 

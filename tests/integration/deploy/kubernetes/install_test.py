@@ -62,7 +62,7 @@ def test_upgrade_replaces_the_pods_and_a_reinstall_reuses_the_volume_claims(name
     assert namespace.uids("pvc") == claims
 
 
-def test_upgrade_changes_the_mode(namespace):
+def test_helm_upgrade_switches_between_single_sharded_and_sidecar_companion_mode(namespace):
     for mode, replicas in [("single", 1), ("sharded", 3), ("sidecar-companion", 1)]:
         namespace.helm("upgrade", "--install", *RELEASE, "--set", f"mode={mode}")
         wait_for_pods(namespace, replicas)

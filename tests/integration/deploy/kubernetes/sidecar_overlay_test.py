@@ -87,7 +87,7 @@ def test_overlay_has_no_probe_required_volume_or_disk_limit():
 
 @pytest.mark.parametrize("name, content, message", [
     ("token", "wrong-token", "401"), ("token", None, "cannot read the credentials file"), ("tidemark.yml", None, "Restarting Tidemark")])
-def test_recovers_from_a_wrong_or_missing_file(sidecar, name, content, message):
+def test_sidecar_recovers_once_a_wrong_or_missing_mounted_file_is_corrected(sidecar, name, content, message):
     path = sidecar.files / name
     original = path.rename(sidecar.root / "original")
     if content:
@@ -98,7 +98,7 @@ def test_recovers_from_a_wrong_or_missing_file(sidecar, name, content, message):
         sidecar.wait_metric("tidemark_up")
 
 
-def test_waits_for_a_starting_broker(sidecar):
+def test_sidecar_reports_down_while_its_broker_starts_and_up_afterwards(sidecar):
     for path in ALL.values():
         sidecar.broker.override(path, status=503, body="starting")
     with sidecar:

@@ -107,7 +107,7 @@ TEST_CASE("a forecast stays a warning while a weekly job may still consume the b
   }
 }
 
-TEST_CASE("a page does not wait for a possible job if retained data alone fills the disk") {
+TEST_CASE("a forecast is critical if retention alone fills the disk, even if a job may yet consume a backlog") {
   TestCluster cluster;
   cluster.usage = 0.5;
   const TestTopic job{.name = "clicks", .gb_per_day = 6, .stored_days = 2, .backlog_days = 0.5};

@@ -88,7 +88,7 @@ TEST_CASE("without a ledger list or a publish rate, the forecast extrapolates th
   CHECK(is_about(days_left(evaluation), 3));
 }
 
-TEST_CASE("a surge in ledgers that stay open for a day is the new traffic after two days") {
+TEST_CASE("the traffic prediction adopts a higher publish rate after two days, even with one sample per day") {
   std::vector<history::Point> published{{.at = kStart, .value = 0}};
   for (const auto gb : {1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 5, 5})
     published.push_back({.at = published.back().at + kDay, .value = published.back().value + gb * kGb});

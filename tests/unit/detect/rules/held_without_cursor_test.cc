@@ -150,7 +150,7 @@ TEST_CASE("on Pulsar 2.x a cursor on the last entry keeps a closed ledger") {
   }
 }
 
-TEST_CASE("held bytes count in the storage totals even without a finding") {
+TEST_CASE("an open ledger below held_min_bytes has no finding but counts in the storage totals") {
   ClusterBuilder cluster;
   cluster.thresholds.held_min_bytes = 501;
   cluster.add_cursor({.name = "sub", .mark_delete = kCaughtUp});
