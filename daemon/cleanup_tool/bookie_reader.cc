@@ -6,7 +6,7 @@
 
 namespace tidemark::daemon {
 
-double BookieReading::usage() const { return detect::usage_of(view).value_or(0); }
+double BookieReading::usage() const { return detect::fullest_ledger_dir_usage(view).value_or(0); }
 
 bool BookieReading::is_suspended() const {
   return view.compaction.major_suspended == true || view.compaction.minor_suspended == true;

@@ -65,7 +65,7 @@ Result<void> PlanFile::save() {
   // Replace from the end of the file, so that a replacement does not move the values that are still to be replaced.
   std::map<cleanup::FilePosition, std::string_view, std::greater<>> values;
   for (const auto& group : plan.groups) {
-    values[group.answer_position] = value_of(group.answer);
+    values[group.answer_position] = approved_field_text(group.answer);
     for (const auto& member : group.members) {
       for (const auto& cursor : member.cursors) {
         if (cursor.keep_flag_location) {

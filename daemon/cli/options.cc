@@ -196,7 +196,7 @@ Result<settings::Settings> load_settings(const ConfigArguments& common, bool nee
     return Error{Errc::kConfig, path + ": webServiceUrl is not set; also pass a URL such as http://localhost:8080"};
   }
   const auto add = [&](const Error& error) {
-    errors.add(common.config.empty() ? error : settings::with_locations(error, common.config));
+    errors.add(common.config.empty() ? error : settings::with_file_locations(error, common.config));
   };
   if (auto done = settings::validate(settings, errors); !done) add(done.error());
   if (need_cluster) validate_shards(settings, common, errors, add);

@@ -92,7 +92,7 @@ int run(const ExplainArguments& arguments) {
   for (const auto& line : result->problem_lines()) print_note(line);
   auto found = result->evaluation->find_subscription(topic, arguments.subscription);
   // If the topic has been migrated to a scalable topic, look for the subscription there.
-  if (const auto migrated = model::scalable_name_of(topic); !found && result->evaluation->find_topic(migrated))
+  if (const auto migrated = model::to_scalable_topic_name(topic); !found && result->evaluation->find_topic(migrated))
     found = result->evaluation->find_subscription(migrated, arguments.subscription);
   for (const auto& line : result->snapshot->missing_data_notes) print_note(line);
   const auto groups =

@@ -43,7 +43,7 @@ struct PlanInput {
 };
 
 bool has_unread_topics(const results::Evaluation& evaluation) {
-  return evaluation.coverage.unknown > evaluation.totals().topics.inconclusive || evaluation.storage.lacks_topics();
+  return evaluation.coverage.unknown > evaluation.totals().topics.inconclusive || evaluation.storage.may_omit_topics();
 }
 
 // True if subscriptions may be missing from the plan because a request failed. An unevaluated topic alone does not
@@ -58,7 +58,7 @@ bool has_failed_reads(const PollResult& result) {
   // If a topic's size is missing and the snapshot gives no reason, assume that a request failed. `result.problems` is
   // not enough: it omits an HTTP 500 with no error message, because brokers also respond that way for a deleted topic.
   const bool has_unexplained_gap =
-      result.evaluation->storage.lacks_topics() && result.snapshot->missing_data_notes.empty();
+      result.evaluation->storage.may_omit_topics() && result.snapshot->missing_data_notes.empty();
   return has_unexplained_gap || std::ranges::any_of(result.problems, hides_topics);
 }
 

@@ -98,7 +98,7 @@ Checkpointer::Checkpointer(ServiceContext& context, const settings::Settings& se
                            bool named)
     : context_(context),
       file_(std::make_shared<state_file::StateFile>(state_file::StateFile::Options{
-          context.state_folder->file_of(cluster), cluster, TIDEMARK_VERSION, settings.memory.max_bytes / 2})),
+          context.state_folder->cluster_file_path(cluster), cluster, TIDEMARK_VERSION, settings.memory.max_bytes / 2})),
       has_configured_name_(named),
       io_timeout_(std::max(settings.poll.interval, kMinIoTimeout)),
       disk_tasks_(context.io) {}

@@ -106,7 +106,7 @@ http::ServerResponse get_overview(const PollResult& poll, Query& query) {
     json.values("answer", result.headline);
     report::write_actions(json, result.actions);
     write_totals(json, evaluation.totals());
-    json.member("plan_command", poll.details->invocation.plan_prefix().text());
+    json.member("plan_command", poll.details->invocation.plan_without_output_file().text());
     json.member("pinned_complete", evaluation.totals().pinned.pinned_complete);
     json.member("reclaimable_offloaded_bytes", evaluation.totals().pinned.offloaded.reclaimable);
     write_namespaces(json, evaluation);

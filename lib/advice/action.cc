@@ -158,7 +158,7 @@ bool predicts_outcome(const Action& action) {
   return false;
 }
 
-std::string description_of(const Action& action) {
+std::string describe_action(const Action& action) {
   const auto traits = traits_of(action.step);
   const bool is_lossless = traits.effect == Effect::kFrees && traits.loss == Loss::kNothing;
   std::vector<std::string> sentences{action.summary, size_text(action), outcome_text(action),

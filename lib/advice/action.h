@@ -113,6 +113,6 @@ bool predicts_outcome(const Action& action);
 
 // Returns the action's summary, followed by the space that it frees, its effect on the disk forecast,
 // and any data loss.
-std::string description_of(const Action& action);
+std::string describe_action(const Action& action);
 
 }  // namespace tidemark::advice

@@ -179,7 +179,7 @@ class Advisor {
   static bool is_unlimited(const RetainedData& retained) { return retained.policy.value == model::Retention{-1, -1}; }
 
   Action other_files_step() const {
-    if (evaluation_.storage.lacks_topics()) {
+    if (evaluation_.storage.may_omit_topics()) {
       return {Step::kCheckAccess, "the bookies",
               "Find out what else is on the disks. It may be the topics that were not read.", invocation_.check()};
     }
@@ -253,7 +253,7 @@ class Advisor {
     action.held_bytes = std::max(holding.bytes + retained_bytes, holding.backlogs.front()->pinned_bytes);
     CursorSet cursors;
     for (const auto* backlog : holding.backlogs) cursors.insert(backlog->members.begin(), backlog->members.end());
-    action.format = format_for(situation_, cursors);
+    action.format = size_format_for(situation_, cursors);
     const auto freed = freed_without(evaluation_, cursors);
     if (traits_of(action.step).effect == Effect::kFrees) action.frees_bytes = freed;
     return with_outcome(std::move(action), holding,
@@ -287,7 +287,7 @@ class Advisor {
     worst_case.is_removed = [&](const model::CursorVerdict& cursor) {
       return assumed_cleanup.is_removed(cursor) && detect::has_known_retention(situation_.snapshot, cursor.topic);
     };
-    return outcome_of(evaluation_, worst_case).value().days_left <
+    return predict_disk_outcome(evaluation_, worst_case).value().days_left <
            std::min(outcome.days_left, detect::in_days(detect::kForecastHorizon));
   }
 
@@ -297,8 +297,8 @@ class Advisor {
     action.bytes_per_day = holding.bytes_per_day;
     action.is_major = holding.is_major;
     const auto topic = holding.cause == Cause::kRetention ? holding.retained.largest_partition : holding.name;
-    if (!topic.empty()) action.format = format_for(situation_, topic);
-    if (disk_headroom_ == DiskHeadroom::kAtRisk) action.outcome = outcome_of(evaluation_, assumed_cleanup);
+    if (!topic.empty()) action.format = size_format_for(situation_, topic);
+    if (disk_headroom_ == DiskHeadroom::kAtRisk) action.outcome = predict_disk_outcome(evaluation_, assumed_cleanup);
     if (action.outcome && depends_on_unread_retention(*action.outcome, assumed_cleanup))
       action.outcome->is_uncertain = true;
     if (is_removal(action.step) && action.outcome && action.frees_bytes > 0) {

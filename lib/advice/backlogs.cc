@@ -40,7 +40,7 @@ BacklogCause cause_without_consumer(const results::Evaluation& evaluation, const
 }
 
 BacklogCause cause_of(const results::Evaluation& evaluation, const Subscription& one, bool fills_quota) {
-  if (is_kept(one)) return BacklogCause::kKept;
+  if (is_silenced_or_protected(one)) return BacklogCause::kKept;
   if (one.state != State::kUnknown) {
     if (one.kind == model::CursorKind::kReplicator) return BacklogCause::kReplication;
     if (one.kind == model::CursorKind::kCompaction) return BacklogCause::kTopicCompaction;

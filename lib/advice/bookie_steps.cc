@@ -103,7 +103,7 @@ Action restart_bookie_step(const Situation& situation, const Finding& finding) {
 }
 
 Action resume_compaction_step(const Situation& situation, const Finding& finding) {
-  auto command = formats::escape_unprintable(detect::resume_command(situation.snapshot, finding.subject));
+  auto command = formats::escape_unprintable(detect::resume_compaction_command(situation.snapshot, finding.subject));
   command.at(command.rfind(" 'http")) = '\n';  // a newline marks where Command may wrap the line
   return {.step = Step::kResumeCompaction,
           .object = finding.subject,

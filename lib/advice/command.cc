@@ -95,7 +95,7 @@ Command Invocation::default_plan() const {
   return Command(fmt::format("tidemark plan{}\n--out plan.yaml", arguments(*this, "plan", {kListLedgersOption})));
 }
 
-Command Invocation::plan_prefix() const {
+Command Invocation::plan_without_output_file() const {
   return Command("tidemark plan" + arguments(*this, "plan", {kListLedgersOption}));
 }
 

@@ -48,7 +48,7 @@ struct Invocation {
   // Returns one `tidemark plan` per selection, joined by &&. A selection is filter options, such as "\n--topic orders".
   Command plans(const std::vector<std::string>& selections) const;
   Command default_plan() const;
-  Command plan_prefix() const;  // without --out, so that the web UI can add a filter
+  Command plan_without_output_file() const;  // without --out, so that the web UI can add a filter
   Command explain(std::string_view topic, std::string_view subscription) const;
   // Returns the `tidemark check` command.
   Command check() const;

@@ -187,13 +187,13 @@ class CursorSteps {
   }
 
   Action fix_acknowledgments() const {
-    const auto dispatch = dispatch_of(situation_, cursor_);
+    const auto dispatch = dispatch_stats_of(situation_, cursor_);
     if (ack_hole_predates_connection(dispatch.connected_since_ms)) {
       const auto summary = fmt::format(
           "Run this command to see why {} does not acknowledge the oldest message of {}. A restart has not helped: the "
           "cursor has been stuck for {}, and every consumer connected within the last {}. It has {}. Fix the consumer "
           "so that it handles such messages.",
-          cursor_.holder ? holder_text(*cursor_.holder) : "the consumer", display_name_,
+          cursor_.holder ? consumer_identity_text(*cursor_.holder) : "the consumer", display_name_,
           time_since(*cursor_.age.since_ms), time_since(*dispatch.connected_since_ms),
           counted(cursor_.hole ? cursor_.hole->holes : 1, "ack hole"));
       return {Step::kFixAcknowledgments, display_name_, summary,
@@ -202,16 +202,16 @@ class CursorSteps {
                   cursor_.topic)};
     }
     if (cursor_.symptom == model::Symptom::kNoAcknowledgment) {
-      return {
-          Step::kFixAcknowledgments, display_name_,
-          fmt::format("Check that {} acknowledges the messages of {}. A job that commits only at a checkpoint, or "
-                      "by seek, looks the same until its next commit.{}",
-                      cursor_.holder ? holder_text(*cursor_.holder) : "the consumer", display_name_, dispatch.text())};
+      return {Step::kFixAcknowledgments, display_name_,
+              fmt::format("Check that {} acknowledges the messages of {}. A job that commits only at a checkpoint, or "
+                          "by seek, looks the same until its next commit.{}",
+                          cursor_.holder ? consumer_identity_text(*cursor_.holder) : "the consumer", display_name_,
+                          dispatch.text())};
     }
     const auto summary =
         cursor_.holder
-            ? fmt::format("Restart or fix {}, which holds unacknowledged messages of {}.", holder_text(*cursor_.holder),
-                          display_name_)
+            ? fmt::format("Restart or fix {}, which holds unacknowledged messages of {}.",
+                          consumer_identity_text(*cursor_.holder), display_name_)
             : fmt::format("Find the consumer of {} that does not acknowledge, and fix or restart it.", display_name_);
     return {Step::kFixAcknowledgments, display_name_, summary + dispatch.text()};
   }
@@ -219,7 +219,7 @@ class CursorSteps {
   Action end_stall() const {
     const auto& bookies = situation_.snapshot.bookies;
     const auto down = std::ranges::find_if(bookies, &model::BookieView::down);
-    const auto rates = dispatch_of(situation_, cursor_).text();
+    const auto rates = dispatch_stats_of(situation_, cursor_).text();
     if (cursor_.symptom == model::Symptom::kOpenTransaction) {
       return {Step::kEndStall, display_name_,
               fmt::format("Make the producer end the open transaction that blocks {}.{}", display_name_, rates)};
@@ -233,7 +233,7 @@ class CursorSteps {
   }
 
   Action catch_up() const {
-    const auto dispatch = dispatch_of(situation_, cursor_);
+    const auto dispatch = dispatch_stats_of(situation_, cursor_);
     if (dispatch.is_throttled()) {
       return {Step::kCatchUp, display_name_,
               fmt::format("Raise the dispatch rate limit that throttles {}. More consumers would not help.{}",
@@ -280,7 +280,7 @@ Action single_removal_step(const Situation& situation, const Backlog& backlog) {
           situation.invocation.plans({plan_filter_options(std::array{&backlog})})};
 }
 
-std::string holder_text(const model::ConsumerIdentity& consumer) {
+std::string consumer_identity_text(const model::ConsumerIdentity& consumer) {
   return "consumer " + consumer.name + (consumer.address.empty() ? "" : " at " + consumer.address);
 }
 

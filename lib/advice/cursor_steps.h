@@ -17,6 +17,6 @@ Action cursor_step(const Situation& situation, std::span<const Backlog* const> b
 Action single_removal_step(const Situation& situation, const Backlog& backlog);
 
 // Describes a consumer, such as "consumer sender-1 at /10.0.0.7:41234".
-std::string holder_text(const model::ConsumerIdentity& consumer);
+std::string consumer_identity_text(const model::ConsumerIdentity& consumer);
 
 }  // namespace tidemark::advice

@@ -76,17 +76,17 @@ std::string SizeFormat::size_and_growth(std::int64_t bytes, double bytes_per_day
   return fmt::format("{} ({}, growing by {} per day)", size(bytes), unit, size(rounded(bytes_per_day)));
 }
 
-SizeFormat format_for(const Situation& situation, std::string_view topic) {
+SizeFormat size_format_for(const Situation& situation, std::string_view topic) {
   if (situation.copies == Copies::kAll) return {};
   return {"one copy", static_cast<double>(disk_bytes(situation.evaluation, topic, 1))};
 }
 
-SizeFormat format_for(const Situation& situation, const CursorSet& cursors) {
+SizeFormat size_format_for(const Situation& situation, const CursorSet& cursors) {
   if (situation.copies == Copies::kAll || cursors.empty()) return {};
   const auto freed = [&](Copies copies) {
     return static_cast<double>(freed_without(situation.evaluation, cursors, copies).value_or(0));
   };
-  auto format = format_for(situation, cursors.begin()->first);
+  auto format = size_format_for(situation, cursors.begin()->first);
   // The topics can have different write quorums, so use the mean number of copies of the freed data.
   if (const auto one_copy = freed(Copies::kOne); one_copy > 0) format.divisor = freed(Copies::kAll) / one_copy;
   return format;

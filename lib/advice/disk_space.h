@@ -69,7 +69,7 @@ struct SizeFormat {
 };
 
 // Returns the format for the data of a topic, or of the topics that the cursors pin.
-SizeFormat format_for(const Situation& situation, std::string_view topic);
-SizeFormat format_for(const Situation& situation, const CursorSet& cursors);
+SizeFormat size_format_for(const Situation& situation, std::string_view topic);
+SizeFormat size_format_for(const Situation& situation, const CursorSet& cursors);
 
 }  // namespace tidemark::advice

@@ -90,7 +90,7 @@ ConsumerlessTotals consumerless_totals(const Situation& situation, const Backlog
     sum.bytes_per_day += backlog.bytes_per_day;
   }
   sum.freed_bytes = freed_without(situation.evaluation, cursors).value_or(0);
-  sum.format = format_for(situation, cursors);
+  sum.format = size_format_for(situation, cursors);
   if (sum.freed_bytes >= sum.held_bytes / 4 * 3) sum.held_bytes = sum.freed_bytes;
   return sum;
 }
@@ -98,7 +98,7 @@ ConsumerlessTotals consumerless_totals(const Situation& situation, const Backlog
 // Returns what the removal would do, such as "leave the disk about 16% full". If a disk size is unknown or estimated,
 // gives the freed size instead.
 std::string removal_effect_text(const results::Evaluation& evaluation, const ConsumerlessTotals& removed) {
-  const auto outcome = outcome_of(evaluation, {.freed_bytes = removed.freed_bytes});
+  const auto outcome = predict_disk_outcome(evaluation, {.freed_bytes = removed.freed_bytes});
   if (!outcome || std::ranges::any_of(evaluation.disks, &results::Disk::size_estimated))
     return "free about " + removed.format.size_and_growth(removed.freed_bytes, 0);
   return fmt::format("leave the disk about {:.0f}% full", 100 * outcome->usage);
@@ -141,7 +141,7 @@ bool has_complete_data(const Situation& situation) {
   const auto& evaluation = situation.evaluation;
   const bool has_forecast =
       std::ranges::any_of(evaluation.disks, &results::DiskForecast::is_known) && evaluation.growth.caveat.empty();
-  return has_forecast && evaluation.coverage.unknown == 0 && !evaluation.storage.lacks_topics() &&
+  return has_forecast && evaluation.coverage.unknown == 0 && !evaluation.storage.may_omit_topics() &&
          situation.snapshot.selection_note.empty() &&
          std::ranges::all_of(situation.snapshot.bookies, &model::BookieView::reachable);
 }

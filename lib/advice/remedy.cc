@@ -44,7 +44,7 @@ std::string_view advice_on(model::State state) {
 
 std::vector<std::string> remedy_of(const Action& action, const results::Group& group) {
   const auto& worst = group.worst;
-  std::vector remedy{description_of(action)};
+  std::vector remedy{describe_action(action)};
   if (worst.owner && group.has_one_owner) remedy.push_back(fmt::format("Contact the owner, {}.", *worst.owner));
   if (worst.silence) {
     remedy.push_back(fmt::format("Its finding is silenced with the reason \"{}\".", worst.silence->reason));

@@ -86,8 +86,8 @@ DiskHeadroom disk_headroom_of(const Situation& situation) {
   return disks.empty() || may_fill ? DiskHeadroom::kUnknown : DiskHeadroom::kAmple;
 }
 
-std::optional<Outcome> outcome_of(const results::Evaluation& evaluation,
-                                  const detect::AssumedCleanup& assumed_cleanup) {
+std::optional<Outcome> predict_disk_outcome(const results::Evaluation& evaluation,
+                                            const detect::AssumedCleanup& assumed_cleanup) {
   constexpr double kMinDaysLeft = 14;
   constexpr double kMaxDays = 365;
   constexpr double kMinGain = 0.05;  // the smallest gain that counts, as a share of the time left

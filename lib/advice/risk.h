@@ -58,6 +58,7 @@ struct Outcome {
 };
 
 // Predicts the state of the disks after the given cleanup. Returns nullopt if the size of a ledger disk is unknown.
-std::optional<Outcome> outcome_of(const results::Evaluation& evaluation, const detect::AssumedCleanup& assumed_cleanup);
+std::optional<Outcome> predict_disk_outcome(const results::Evaluation& evaluation,
+                                            const detect::AssumedCleanup& assumed_cleanup);
 
 }  // namespace tidemark::advice

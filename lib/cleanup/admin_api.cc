@@ -41,7 +41,7 @@ bool reads_topic(const pulsar::FunctionConfig& function, std::string_view topic)
     // Convert both names to the scalable form, "topic://...", before comparing them. A function's configuration keeps
     // the old "persistent://" name after its input is migrated to a scalable topic.
     return input.is_pattern ||
-           model::scalable_name_of(model::full_topic_name(input.topic)) == model::scalable_name_of(topic);
+           model::to_scalable_topic_name(model::full_topic_name(input.topic)) == model::to_scalable_topic_name(topic);
   });
 }
 

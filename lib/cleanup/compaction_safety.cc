@@ -86,7 +86,7 @@ double used_bytes(const model::BookieView& bookie) {
 // Checks whether one bookie is safe to compact. Its directories must be known, and the arguments must outlive it.
 class CompactionSafetyRules {
  public:
-  CompactionSafetyRules(const model::BookieView& bookie, const CompactionHistory& history,
+  CompactionSafetyRules(const model::BookieView& bookie, const EarlierBookieMeasurements& history,
                         std::span<const LedgerDirectory> directories)
       : bookie_(bookie), history_(history), directories_(directories), limits_(bookie) {}
 
@@ -105,7 +105,7 @@ class CompactionSafetyRules {
               "An earlier run found less than one entry log free, so the open entry log may be damaged. Restart the "
               "bookie now. Until then, new messages can be damaged too."};
     }
-    if (detect::index_usage_of(bookie_) > limits_.read_only_above)
+    if (detect::fullest_index_dir_usage(bookie_) > limits_.read_only_above)
       return {kIndexFull, "An index disk is above its limit. Enlarge it, and then restart the bookie."};
     for (const auto& directory : directories_) {
       if (has_room(directory, directory.max_bytes)) continue;
@@ -143,7 +143,7 @@ class CompactionSafetyRules {
 
  private:
   bool has_ample_room(const LedgerDirectory& directory, double bytes) const {
-    return detect::usage_of(bookie_) < limits_.warn_above &&
+    return detect::fullest_ledger_dir_usage(bookie_) < limits_.warn_above &&
            bytes * (1 - directory.usage) >= kAmpleFreeEntryLogs * limits_.entry_log_limit_bytes;
   }
 
@@ -239,7 +239,7 @@ class CompactionSafetyRules {
   }
 
   const model::BookieView& bookie_;
-  const CompactionHistory& history_;
+  const EarlierBookieMeasurements& history_;
   std::span<const LedgerDirectory> directories_;
   DiskLimits limits_;
 };
@@ -284,7 +284,7 @@ bool CompactionCheck::may_delete_unused_logs() const {
   return false;
 }
 
-CompactionCheck check_compaction(const model::BookieView& bookie, const CompactionHistory& history) {
+CompactionCheck check_compaction(const model::BookieView& bookie, const EarlierBookieMeasurements& history) {
   if (!bookie.reachable) {
     return refuse_unreadable(
         "The bookie's HTTP port did not respond. Use a host that reaches it, such as a pod in the cluster, and check "
@@ -302,7 +302,7 @@ CompactionCheck check_compaction(const model::BookieView& bookie, const Compacti
   const auto& compaction = bookie.compaction;
   const bool is_suspended = compaction.major_suspended == true && compaction.minor_suspended == true;
   check.compacts_automatically = compaction.forced_when_full == true && !is_suspended &&
-                                 detect::usage_of(bookie) > detect::suspension_usage_ratio(bookie);
+                                 detect::fullest_ledger_dir_usage(bookie) > detect::suspension_usage_ratio(bookie);
   return check;
 }
 
@@ -349,7 +349,8 @@ Duration disk_check_interval_of(const model::BookieView& bookie) {
 
 std::string read_only_advice(const model::BookieView& bookie) {
   const DiskLimits limits(bookie);
-  const auto usage = std::max(detect::usage_of(bookie), detect::index_usage_of(bookie)).value_or(1);
+  const auto usage =
+      std::max(detect::fullest_ledger_dir_usage(bookie), detect::fullest_index_dir_usage(bookie)).value_or(1);
   if (usage > limits.read_only_above) {
     return fmt::format(
         "The bookie is read-only, because a disk is more than {:.0f}% full. Remove more data, or enlarge the disk and "

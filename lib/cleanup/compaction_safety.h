@@ -26,7 +26,7 @@ enum class CompactionVerdict : std::uint8_t {
 };
 
 // Earlier measurements of a bookie, which check_compaction() uses in addition to the bookie's current state.
-struct CompactionHistory {
+struct EarlierBookieMeasurements {
   // True if an earlier check found the disk full (kDiskFull), and the bookie has not restarted since.
   bool was_full = false;
   // The disk space used by files other than closed entry logs, such as the journal. Measure it with
@@ -60,7 +60,7 @@ struct CompactionCheck {
   bool may_delete_unused_logs() const;
 };
 
-CompactionCheck check_compaction(const model::BookieView& bookie, const CompactionHistory& history = {});
+CompactionCheck check_compaction(const model::BookieView& bookie, const EarlierBookieMeasurements& history = {});
 
 // Returns an upper bound for the used space that is not in closed entry logs, or nullopt if the bookie has not measured
 // its live data.
@@ -73,7 +73,7 @@ std::int64_t bytes_freed_on_bookie(const model::BookieView& bookie, std::span<co
 
 // Returns an upper bound for the bookie's overall disk usage after it has lost `freed_bytes` of live data and
 // compacted. The bound exceeds the current usage if too little is deleted. Returns nullopt if the disk size is unknown.
-// `other_bytes` is as in CompactionHistory.
+// `other_bytes` is as in EarlierBookieMeasurements.
 std::optional<double> usage_after_compaction(const model::BookieView& bookie, std::int64_t freed_bytes,
                                              std::optional<std::int64_t> other_bytes = {});
 

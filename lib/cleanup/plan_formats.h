@@ -11,7 +11,7 @@
 namespace tidemark::cleanup {
 
 // Returns the text that a plan file's `approved` field has for `answer`: "false", "unconfirmed", "true" or "declined".
-std::string_view value_of(Answer answer);
+std::string_view approved_field_text(Answer answer);
 
 // Returns the plan's summary as unescaped sentences: the storage freed, the usage of the fullest disk after the
 // cleanup, and any delayed messages.

@@ -96,7 +96,7 @@ std::optional<bool> as_flag(const std::string& text) {
 
 std::optional<Answer> as_answer(const std::string& text) {
   for (const auto answer : {Answer::kNone, Answer::kUnconfirmed, Answer::kApproved, Answer::kDeclined}) {
-    if (text == value_of(answer)) return answer;
+    if (text == approved_field_text(answer)) return answer;
   }
   return std::nullopt;
 }

@@ -114,7 +114,7 @@ std::string group_summary(const PlannedGroup& group, TimeMs now) {
 
 std::string group_as_yaml(const PlannedGroup& group, TimeMs now) {
   auto text = yaml_line("  - group", group.name) + yaml_line("    namespace", group.ns);
-  text += fmt::format("    approved: {}\n", value_of(group.answer));
+  text += fmt::format("    approved: {}\n", approved_field_text(group.answer));
   if (const auto& pattern = group.members.front().group; pattern != group.name)
     text += yaml_line("    pattern", pattern);
   if (group.members.front().has_delayed_messages) text += "    delayed_messages: true\n";
@@ -215,7 +215,7 @@ void write_json_entry(formats::JsonWriter& json, const PlannedRemoval& removal, 
 
 }  // namespace
 
-std::string_view value_of(Answer answer) {
+std::string_view approved_field_text(Answer answer) {
   switch (answer) {
     case Answer::kNone:
       return "false";

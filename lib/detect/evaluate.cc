@@ -105,7 +105,7 @@ class AllTopicsEvaluator {
     if (view.total_bytes <= 0) return false;
     const auto update = history_walk_.observe_traffic(name, view, previous_ms);
     if (!update || reuse_.has_unexplained_growth(update->history)) return false;
-    const auto traffic = traffic_of(view);
+    const auto traffic = compute_topic_traffic(view);
     hints.valid_until_ms = update->change == Change::kNone ? reuse_.valid_until(update->history) : 0;
     builder_.repeat(&traffic, hints);
     return true;
@@ -151,7 +151,7 @@ class AllTopicsEvaluator {
   model::TopicSource& topics_;
   const EvaluateOptions& options_;
   UpdateContext context_;
-  const std::int64_t capacity_bytes_ = capacity_of(context_.snapshot);
+  const std::int64_t capacity_bytes_ = total_disk_capacity_bytes(context_.snapshot);
   history::History::Walk history_walk_;
   GrowthSum growth_{context_.snapshot};
   TopicEvaluator evaluator_;
@@ -162,8 +162,8 @@ class AllTopicsEvaluator {
 void add_deleted_topics(const model::Snapshot& snapshot, history::History& history, results::Evaluation& evaluation) {
   history.for_each_missing(snapshot.at_ms, [&](std::string_view topic, history::Topic& topic_history) {
     if (snapshot.scope.can_confirm_deletion(topic) && snapshot.selection.contains(model::namespace_of(topic)))
-      mark_removed(topic_history, snapshot.at_ms);
-    add_removed(topic, topic_history, snapshot.at_ms, evaluation);
+      mark_all_cursors_removed(topic_history, snapshot.at_ms);
+    add_removed_cursors(topic, topic_history, snapshot.at_ms, evaluation);
   });
 }
 

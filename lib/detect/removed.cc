@@ -4,7 +4,8 @@
 
 namespace tidemark::detect {
 
-void add_removed(std::string_view topic, const history::Topic& topic_history, TimeMs now, results::Evaluation& out) {
+void add_removed_cursors(std::string_view topic, const history::Topic& topic_history, TimeMs now,
+                         results::Evaluation& out) {
   for (const auto& [name, history] : topic_history.cursors) {
     const bool shown = history.lifetime.removed_ms && now - *history.lifetime.removed_ms < kReportRemovedFor.count();
     if (!shown || !is_finding(history.verdict.state)) continue;
@@ -19,7 +20,7 @@ void add_removed(std::string_view topic, const history::Topic& topic_history, Ti
   }
 }
 
-void mark_removed(history::Topic& topic_history, TimeMs now) {
+void mark_all_cursors_removed(history::Topic& topic_history, TimeMs now) {
   for (auto& [name, history] : topic_history.cursors) {
     if (!history.lifetime.removed_ms) history.lifetime.removed_ms = now;
   }

@@ -13,9 +13,10 @@ namespace tidemark::detect {
 using history::kReportRemovedFor;
 
 // Appends the recently deleted cursors that had a finding to `out.removed`.
-void add_removed(std::string_view topic, const history::Topic& topic_history, TimeMs now, results::Evaluation& out);
+void add_removed_cursors(std::string_view topic, const history::Topic& topic_history, TimeMs now,
+                         results::Evaluation& out);
 
 // Marks all cursors of a deleted topic as removed.
-void mark_removed(history::Topic& topic_history, TimeMs now);
+void mark_all_cursors_removed(history::Topic& topic_history, TimeMs now);
 
 }  // namespace tidemark::detect

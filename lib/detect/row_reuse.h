@@ -34,7 +34,8 @@ class RowReuse {
   // of time nor a change in traffic can then change the cursors' states.
   bool has_steady_cursors(const results::Topic& topic, const history::Topic& history) const;
 
-  // True if traffic_of() can compute the topic's size and rates from broker stats alone, without a full evaluation.
+  // True if compute_topic_traffic() can compute the topic's size and rates from broker stats alone, without a full
+  // evaluation.
   bool broker_stats_determine_totals(const results::Topic& result) const;
 
   // True if the topic's storage grew by more than its producers published. Such a topic must be evaluated even if all

@@ -256,7 +256,7 @@ std::vector<model::Finding> TopicEvaluator::commit(const history::History::OpenT
     history->verdict.protection = descriptor_of(protection).mutes_finding ? protection : model::Protection::kNone;
   }
   remember_size(*topic_, result_.totals.topics, unpacked.topic.topic_level.last_size);
-  add_removed(topic_->name, unpacked.topic, snapshot_.at_ms, out_);
+  add_removed_cursors(topic_->name, unpacked.topic, snapshot_.at_ms, out_);
   // Save the findings before applying silences. A saved finding is repeated while its topic cannot be read, and must
   // regain its severity when the silence ends.
   store_findings(*topic_, findings_, unpacked);
@@ -339,8 +339,8 @@ void TopicEvaluator::annotate(const history::Topic& topic_history, model::Findin
 }
 
 void TopicEvaluator::fill_protections() {
-  const auto against_expiration = protections_.against_expiration(*topic_);
-  for (std::size_t i = 0; i < cursors_.size(); ++i) result_.cursors[i].expiration_protection = against_expiration[i];
+  const auto reasons_not_to_expire = protections_.reasons_not_to_expire(*topic_);
+  for (std::size_t i = 0; i < cursors_.size(); ++i) result_.cursors[i].expiration_protection = reasons_not_to_expire[i];
   const auto is_inactive = [](const model::CursorVerdict& verdict) {
     return is_consumerless(last_known_state(verdict));
   };

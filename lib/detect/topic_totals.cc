@@ -94,7 +94,7 @@ bool is_long_empty(const EvaluatedTopic& c, const results::TopicTotals& totals, 
          });
 }
 
-results::TopicTraffic traffic_of(const model::TopicView& topic) {
+results::TopicTraffic compute_topic_traffic(const model::TopicView& topic) {
   results::TopicTotals totals;
   add_traffic(topic, totals);
   return {std::min(topic.total_bytes.value_or(0), kMaxTopicBytes), totals.published_bytes_per_second,

@@ -15,6 +15,6 @@ bool is_long_empty(const EvaluatedTopic& c, const results::TopicTotals& totals, 
 
 // Returns the traffic values that totals_of() computes for a loaded topic that has no backlog, has no offloaded ledgers
 // and is not a shadow topic. `topic` may be a TopicSource::traffic_view().
-results::TopicTraffic traffic_of(const model::TopicView& topic);
+results::TopicTraffic compute_topic_traffic(const model::TopicView& topic);
 
 }  // namespace tidemark::detect

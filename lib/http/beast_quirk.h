@@ -10,7 +10,7 @@ namespace tidemark::http {
 // body ("0\r\n\r\n") arrives in parts. Every chunked body has at least five bytes, so waiting for five is safe.
 // Later Beast versions consume that body line by line, so wait only while the leading '0' is still unparsed.
 template <class Parser>
-bool waits_for_first_chunk(const Parser& parser, std::size_t body_bytes_so_far, std::string_view unparsed) {
+bool must_wait_for_first_chunk(const Parser& parser, std::size_t body_bytes_so_far, std::string_view unparsed) {
   constexpr std::size_t kShortestChunkedBody = 5;
   return parser.is_header_done() && parser.chunked() && body_bytes_so_far == 0 && unparsed.starts_with('0') &&
          unparsed.size() < kShortestChunkedBody;

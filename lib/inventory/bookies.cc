@@ -188,7 +188,7 @@ Result<void> Bookies::ingest_registered_bookies(const model::Exchange& exchange)
   if (exchange.status != 200) return {};
   const auto decoded = bookie::decode_registered_bookies(exchange.body);
   if (!decoded) return decoded.error();
-  registrations_.ingest(now_, exchange.name, pulsar::requests_read_only(exchange.path), *decoded);
+  registrations_.ingest(now_, exchange.name, pulsar::requests_read_only_bookies(exchange.path), *decoded);
   return {};
 }
 

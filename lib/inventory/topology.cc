@@ -42,14 +42,15 @@ bool Filter::matches_namespace(const std::string& name) const {
 bool Filter::matches_topic(const std::string& name) const {
   if (namespaces.has_patterns()) {
     const auto parts = model::parse_topic(name);  // empty for an unknown domain
-    if (!namespaces.contains(parts ? parts->ns : model::namespace_of(model::scalable_name_of(name)))) return false;
+    if (!namespaces.contains(parts ? parts->ns : model::namespace_of(model::to_scalable_topic_name(name))))
+      return false;
   }
   if (topic.empty())
     return (tenant.empty() && ns.empty()) || filter_selects(*this, std::string(model::without_domain(name)));
   if (name == topic || model::without_partition(name) == topic) return true;
   if (!model::is_scalable(topic) && name.starts_with("persistent://")) return false;
   const auto segment = model::parse_segment(name);
-  return (segment ? segment->topic : model::scalable_name_of(name)) == model::scalable_name_of(topic);
+  return (segment ? segment->topic : model::to_scalable_topic_name(name)) == model::to_scalable_topic_name(topic);
 }
 
 Topology::Topology(const Options& options) : options_(options), brokers_{options.seed} {

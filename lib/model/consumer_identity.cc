@@ -83,7 +83,7 @@ std::string owner_in_metadata(const ConsumerIdentity& consumer) {
   return {};
 }
 
-std::vector<std::string> fields_of(const ConsumerIdentity& consumer) {
+std::vector<std::string> format_consumer_fields(const ConsumerIdentity& consumer) {
   std::vector<std::string> fields;
   const auto add = [&](const std::string& field, const std::string& value) {
     if (!value.empty()) fields.push_back(field + "=" + value);
@@ -97,7 +97,7 @@ std::vector<std::string> fields_of(const ConsumerIdentity& consumer) {
 }
 
 std::string to_string(const ConsumerIdentity& consumer) {
-  return fmt::format("{}", fmt::join(fields_of(consumer), ", "));
+  return fmt::format("{}", fmt::join(format_consumer_fields(consumer), ", "));
 }
 
 }  // namespace tidemark::model

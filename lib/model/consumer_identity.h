@@ -37,8 +37,8 @@ ConsumerIdentity decode_consumer(std::string_view encoded);
 std::string owner_in_metadata(const ConsumerIdentity& consumer);
 
 // Returns each reported field as FIELD=VALUE, such as "name=worker-1" or "metadata.team=search".
-std::vector<std::string> fields_of(const ConsumerIdentity& consumer);
-// Returns the result of fields_of(), separated by commas.
+std::vector<std::string> format_consumer_fields(const ConsumerIdentity& consumer);
+// Returns the result of format_consumer_fields(), separated by commas.
 std::string to_string(const ConsumerIdentity& consumer);
 
 // Returns the consumer's name, or nullopt if `consumer` is null.

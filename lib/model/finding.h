@@ -195,7 +195,9 @@ inline bool has_partial_sums(const CursorVerdict& verdict) {
 inline bool has_estimated_sizes(const CursorVerdict& verdict) { return is_scalable(verdict.topic); }
 
 // True if a silence or a protection keeps the subscription out of a cleanup plan.
-inline bool is_kept(const CursorVerdict& verdict) { return verdict.silence || verdict.protection != Protection::kNone; }
+inline bool is_silenced_or_protected(const CursorVerdict& verdict) {
+  return verdict.silence || verdict.protection != Protection::kNone;
+}
 
 // True if the default cleanup plan considers removing the subscription. It does so if the subscription is abandoned or
 // unused on any partition, or is suspect and its consumer is gone. The plan may still skip it, such as for a silence.
@@ -214,7 +216,7 @@ inline bool is_in_allowed_pause(const CursorVerdict& verdict) {
 // True if `tidemark plan` proposes to remove the subscription by default, provided that its final safety checks pass.
 // The totals of reclaimable bytes count exactly these subscriptions.
 inline bool is_plannable(const CursorVerdict& verdict) {
-  return is_plan_candidate(verdict) && verdict.consumer_gone && !is_kept(verdict);
+  return is_plan_candidate(verdict) && verdict.consumer_gone && !is_silenced_or_protected(verdict);
 }
 
 // Returns a lower bound on the pinned bytes that includes the closed ledgers of unloaded partitions.

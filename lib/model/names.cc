@@ -58,7 +58,7 @@ std::string_view without_domain(std::string_view topic) {
   return end == std::string_view::npos ? topic : topic.substr(end + 3);
 }
 
-std::string scalable_name_of(std::string_view topic) {
+std::string to_scalable_topic_name(std::string_view topic) {
   return std::string(kScalablePrefix).append(without_domain(without_partition(topic)));
 }
 
@@ -138,7 +138,7 @@ const char* name_of(CursorKind kind) {
   return "subscription";
 }
 
-CursorKind kind_of_cursor(std::string_view name, bool system_topic, const CursorNames& names) {
+CursorKind classify_cursor_name(std::string_view name, bool system_topic, const CursorNames& names) {
   if (name == "__compaction") return CursorKind::kCompaction;
   if (name == "pulsar.dedup") return CursorKind::kDedup;
   if (name.starts_with(names.replicator_prefix)) {

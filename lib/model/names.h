@@ -45,7 +45,7 @@ inline bool is_scalable(std::string_view topic) { return topic.starts_with(kScal
 std::string_view without_domain(std::string_view topic);
 // Returns the "topic://" name that a "persistent://" topic or partition gets when it is migrated to a Pulsar 5 scalable
 // topic.
-std::string scalable_name_of(std::string_view topic);
+std::string to_scalable_topic_name(std::string_view topic);
 
 struct SegmentName {
   std::string topic;  // the scalable topic
@@ -92,7 +92,7 @@ struct CursorNames {
 };
 
 // Classifies a cursor by name. Subscriptions of a system topic are kSystem. Never returns kReader.
-CursorKind kind_of_cursor(std::string_view decoded_name, bool system_topic, const CursorNames& names);
+CursorKind classify_cursor_name(std::string_view decoded_name, bool system_topic, const CursorNames& names);
 
 // Returns the prefix of a generated reader name ("reader-" for "reader-8aa60f73f6"), or an empty string for other
 // names. Used to recognize readers in responses that have no durable flag.

@@ -57,7 +57,7 @@ inline const formats::Shape<Replicator>& replicator_shape() {
 
 // URL-decodes the cursor names in place.
 template <class Cursors>
-void decode_names(Cursors& cursors) {
+void url_decode_cursor_names(Cursors& cursors) {
   for (auto& cursor : cursors) cursor.name = urls::form_decode(cursor.name);
 }
 

@@ -132,7 +132,7 @@ Result<InternalInfo> decode_internal_info(std::string_view body) {
   info.terminated = info.terminated_at.has_value();
   mark_migrated_cursors(info);
   for (auto& cursor : info.read) info.cursors.push_back(finish_cursor(std::move(cursor)));
-  decode_names(info.cursors);
+  url_decode_cursor_names(info.cursors);
   return InternalInfo(std::move(info));
 }
 

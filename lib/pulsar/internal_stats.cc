@@ -65,7 +65,7 @@ Result<InternalStats> decode_internal_stats(std::string_view body) {
           .set<set_position<&S::last_confirmed, S>>("lastConfirmedEntry")
           .value<&S::state>("state")
           .set<set_iso8601_time<&S::last_ledger_created_ms, S>>("lastLedgerCreatedTimestamp")
-          .set<set_iso8601_time<&S::last_ledger_failed_ms, S>>("lastLedgerCreationFailureTimestamp")
+          .set<set_iso8601_time<&S::ledger_creation_failed_ms, S>>("lastLedgerCreationFailureTimestamp")
           .list<&S::ledgers>("ledgers", ledger)
           .required()
           .list<&S::schema_ledgers>("schemaLedgers", ledger)
@@ -79,7 +79,7 @@ Result<InternalStats> decode_internal_stats(std::string_view body) {
     return Error{Errc::kTruncated, "internalStats: " + counted(stats.entries, "entry", "entries") +
                                        " reported, but the ledger list is empty"};
   }
-  decode_names(stats.cursors);
+  url_decode_cursor_names(stats.cursors);
   return stats;
 }
 

@@ -44,7 +44,7 @@ struct InternalStats {
   std::string state;  // managed ledger state, such as "LedgerOpened"
   std::optional<TimeMs> last_ledger_created_ms;
   // When the broker last failed to create a ledger for the topic.
-  std::optional<TimeMs> last_ledger_failed_ms;
+  std::optional<TimeMs> ledger_creation_failed_ms;
   std::vector<model::Ledger> ledgers;  // the broker reports 0 entries and 0 bytes for the open ledger
   std::vector<InternalCursor> cursors;
   std::vector<model::Ledger> schema_ledgers;      // ledgers that store the topic's schema; use only their IDs

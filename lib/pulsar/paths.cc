@@ -241,7 +241,7 @@ bool requests_backlog_age(std::string_view path) { return path.find(kBacklogAgeP
 std::string internal_stats_path(std::string_view topic) { return topic_path(topic, Endpoint::kInternalStats); }
 std::string internal_info_path(std::string_view topic) { return topic_path(topic, Endpoint::kInternalInfo); }
 std::string partitions_path(std::string_view topic) { return topic_path(topic, Endpoint::kPartitions); }
-PolicyQuery policy_query_of(std::string_view path) {
+PolicyQuery parse_policy_query(std::string_view path) {
   if (path.find("isGlobal=true") != std::string_view::npos) return PolicyQuery::kGlobal;
   return path.find("applied=true") != std::string_view::npos ? PolicyQuery::kApplied : PolicyQuery::kLocal;
 }
@@ -278,6 +278,6 @@ std::optional<int> page_of(std::string_view path) {
 std::string bookies_registered_path(bool read_only) {
   return std::string(kListBookiesPath) + (read_only ? "?type=ro" : "?type=rw");
 }
-bool requests_read_only(std::string_view registered_path) { return registered_path.ends_with("?type=ro"); }
+bool requests_read_only_bookies(std::string_view registered_path) { return registered_path.ends_with("?type=ro"); }
 
 }  // namespace tidemark::pulsar

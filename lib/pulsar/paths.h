@@ -98,7 +98,7 @@ enum class PolicyQuery {
   kApplied,  // the effective policy: the topic's own, or else that of its namespace or broker
   kGlobal,   // the topic's policy for all replicated clusters, if any
 };
-PolicyQuery policy_query_of(std::string_view path);
+PolicyQuery parse_policy_query(std::string_view path);
 // Path of a per-topic endpoint. For the policy of a partition, pass the name of the partitioned topic.
 std::string topic_path(std::string_view topic, Endpoint endpoint, PolicyQuery query = PolicyQuery::kLocal);
 // Path that lists a namespace's sinks if `sinks` is true, otherwise its functions.
@@ -120,6 +120,6 @@ std::optional<int> page_of(std::string_view path);
 // Path that lists the read-only bookies if `read_only` is true, otherwise the writable bookies.
 std::string bookies_registered_path(bool read_only);
 // True if a path from bookies_registered_path() asks for the read-only bookies.
-bool requests_read_only(std::string_view registered_path);
+bool requests_read_only_bookies(std::string_view registered_path);
 
 }  // namespace tidemark::pulsar

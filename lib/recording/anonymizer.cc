@@ -122,11 +122,11 @@ std::string anonymize_ledger_list(std::string_view json, AnonymousNames& names) 
 
 }  // namespace
 
-std::string anonymous_version(std::string_view version) {
+std::string strip_version_suffix(std::string_view version) {
   return std::string(version.substr(0, version.find_first_not_of("0123456789.")));
 }
 
-std::string anonymous_metrics(std::string_view text, AnonymousNames& names) {
+std::string anonymize_metrics_page(std::string_view text, AnonymousNames& names) {
   std::string out;
   formats::MetricsReader reader(text);
   while (const auto sample = reader.next()) {
@@ -144,7 +144,7 @@ std::string Anonymizer::path(std::string_view path) {
   const auto topic = [&] { return names_.replace(NameKind::kTopic, route.topic); };
   const auto ns = [&] { return names_.replace(NameKind::kNamespace, route.ns); };
   if (is_topic_policy(route.endpoint))
-    return pulsar::topic_path(topic(), route.endpoint, pulsar::policy_query_of(path));
+    return pulsar::topic_path(topic(), route.endpoint, pulsar::parse_policy_query(path));
   switch (route.endpoint) {
     case Endpoint::kBrokers: {
       constexpr std::string_view kBrokers = "/brokers/";
@@ -174,7 +174,7 @@ std::string Anonymizer::path(std::string_view path) {
       return page ? pulsar::ledger_list_path(*page) : pulsar::ledger_list_path();
     }
     case Endpoint::kRegisteredBookies:
-      return pulsar::bookies_registered_path(pulsar::requests_read_only(path));
+      return pulsar::bookies_registered_path(pulsar::requests_read_only_bookies(path));
     case Endpoint::kOther:
       return "/other";
     default:
@@ -185,10 +185,10 @@ std::string Anonymizer::path(std::string_view path) {
 std::string Anonymizer::body(const model::Exchange& exchange) {
   const auto endpoint = pulsar::parse_path(exchange.path).endpoint;
   if (endpoint == Endpoint::kOther) return "null";
-  if (endpoint == Endpoint::kBookieMetrics) return formats::quote_json(anonymous_metrics(exchange.body, names_));
+  if (endpoint == Endpoint::kBookieMetrics) return formats::quote_json(anonymize_metrics_page(exchange.body, names_));
   if (endpoint == Endpoint::kLedgerList) return anonymize_ledger_list(exchange.body, names_);
   if (endpoint == Endpoint::kVersion)
-    return formats::quote_json(anonymous_version(pulsar::decode_version(exchange.body)));
+    return formats::quote_json(strip_version_suffix(pulsar::decode_version(exchange.body)));
   const auto result = anonymous_json(endpoint, exchange.body, names_);
   return result.valid ? result.text : formats::quote_json(result.text);
 }
@@ -198,9 +198,9 @@ std::string Anonymizer::broker_stats_key(std::size_t depth, std::string_view raw
     case 0:
       return names_.replace(NameKind::kNamespace, unescape_or_keep(raw));
     case 1:
-      return is_bundle(raw) ? std::string(raw) : std::string{};
+      return is_bundle_range(raw) ? std::string(raw) : std::string{};
     case 2:
-      return is_domain(raw) ? std::string(raw) : std::string{};
+      return is_topic_domain(raw) ? std::string(raw) : std::string{};
     default:
       return names_.replace(NameKind::kTopic, unescape_or_keep(raw));
   }

@@ -33,9 +33,9 @@ class Anonymizer {
 };
 
 // Strips the version suffix, which may name a company: "4.0.7-acme-SNAPSHOT" becomes "4.0.7".
-std::string anonymous_version(std::string_view version);
+std::string strip_version_suffix(std::string_view version);
 
 // Keeps only the BookKeeper metrics of a metrics page, and drops labels that could contain names.
-std::string anonymous_metrics(std::string_view text, AnonymousNames& names);
+std::string anonymize_metrics_page(std::string_view text, AnonymousNames& names);
 
 }  // namespace tidemark::recording

@@ -23,30 +23,30 @@ FieldRule rule_for_key(Shape shape, std::string_view key) {
     case Shape::kConfiguration:
       return rule_for_setting(key);
     case Shape::kNamespaces:
-      return map_of(Shape::kBundles);
+      return rule_for_object(Shape::kBundles);
     case Shape::kBundles:
-      return is_bundle(key) ? map_of(Shape::kDomains) : kDropped;
+      return is_bundle_range(key) ? rule_for_object(Shape::kDomains) : kDropped;
     case Shape::kDomains:
-      return map_of(NameKind::kTopic);
+      return rule_for_object(NameKind::kTopic);
     case Shape::kSegments:
-      return parse_number<std::int64_t>(key) ? map_of(Shape::kMembers) : kDropped;
+      return parse_number<std::int64_t>(key) ? rule_for_object(Shape::kMembers) : kDropped;
     default:
-      return map_of(Shape::kMembers);
+      return rule_for_object(Shape::kMembers);
   }
 }
 
 FieldRule rule_for_response(Endpoint endpoint) {
   if (const auto kind = kind_listed_by(endpoint)) return named(*kind);
-  if (is_configuration(endpoint)) return map_of(Shape::kConfiguration);
+  if (is_configuration_endpoint(endpoint)) return rule_for_object(Shape::kConfiguration);
   switch (endpoint) {
     case Endpoint::kBrokerStats:
-      return map_of(NameKind::kNamespace, Shape::kNamespaces);
+      return rule_for_object(NameKind::kNamespace, Shape::kNamespaces);
     case Endpoint::kRegisteredBookies:
-      return map_of(NameKind::kHost);
+      return rule_for_object(NameKind::kHost);
     case Endpoint::kLoadedTopics:
       return kDropped;  // this endpoint's responses are never recorded
     default:
-      return map_of(Shape::kMembers);
+      return rule_for_object(Shape::kMembers);
   }
 }
 
@@ -72,7 +72,7 @@ class JsonAnonymizer final : public formats::SaxHandler {
     const bool is_name = parent.shape == Shape::kNames || parent.shape == Shape::kNamespaces;
     rule_ = rule_for_key(parent.shape, name);
     key_ = is_name ? names_.replace(parent.kind, name) : std::string(name);
-    if (parent.shape == Shape::kDomains && !is_domain(name)) key_ = "unknown";
+    if (parent.shape == Shape::kDomains && !is_topic_domain(name)) key_ = "unknown";
     return true;
   }
   bool integer(std::int64_t v) override { return write_if_kept(v); }
@@ -157,18 +157,18 @@ class JsonAnonymizer final : public formats::SaxHandler {
 
 }  // namespace
 
-bool is_bundle(std::string_view key) {
+bool is_bundle_range(std::string_view key) {
   return key.find_first_not_of("0123456789abcdefABCDEFx_") == std::string_view::npos;
 }
 
-bool is_domain(std::string_view key) { return key == "persistent" || key == "non-persistent"; }
+bool is_topic_domain(std::string_view key) { return key == "persistent" || key == "non-persistent"; }
 
 AnonymousJson anonymous_json(Endpoint endpoint, std::string_view json, AnonymousNames& names) {
   JsonAnonymizer renamer(rule_for_response(endpoint), names);
   const auto done = formats::read_json(pulsar::name_of(endpoint), json, renamer);
   AnonymousJson result{renamer.release(), done.has_value()};
   // Discard a malformed configuration response. scrub() cannot filter it, so it may still contain secrets.
-  if (!result.valid && is_configuration(endpoint)) result.text.clear();
+  if (!result.valid && is_configuration_endpoint(endpoint)) result.text.clear();
   // A malformed response must also fail to parse on replay. Append invalid text, because anonymization may have dropped
   // the part with the syntax error.
   if (!result.valid && (result.text.empty() || done.error().code() != Errc::kTruncated)) result.text += "damaged";

@@ -19,7 +19,7 @@ AnonymousJson anonymous_json(pulsar::Endpoint endpoint, std::string_view json, A
 
 // True if a JSON key of broker stats is a bundle range ("0x00000000_0x40000000") or a topic domain ("persistent"),
 // respectively. Such keys need no anonymization.
-bool is_bundle(std::string_view key);
-bool is_domain(std::string_view key);
+bool is_bundle_range(std::string_view key);
+bool is_topic_domain(std::string_view key);
 
 }  // namespace tidemark::recording

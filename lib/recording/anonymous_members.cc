@@ -15,20 +15,20 @@ constexpr std::array<std::pair<std::string_view, FieldRule>, 18> kFieldsWithName
     {"allowed_clusters", named(NameKind::kCluster)},
     {"bookieId", named(NameKind::kHost)},
     {"consumerName", named(NameKind::kConsumer)},
-    {"cursors", map_of(NameKind::kEncodedCursor)},
+    {"cursors", rule_for_object(NameKind::kEncodedCursor)},
     {"legacyTopicName", named(NameKind::kTopic)},
     {"oldestBacklogMessageSubscriptionName", named(NameKind::kCursor)},
     {"ownerBroker", named(NameKind::kHost)},
-    {"partitions", map_of(NameKind::kTopic)},
+    {"partitions", rule_for_object(NameKind::kTopic)},
     {"producerName", named(NameKind::kProducer)},
-    {"properties", map_of(Shape::kProperties)},
-    {"replication", map_of(NameKind::kCluster)},
+    {"properties", rule_for_object(Shape::kProperties)},
+    {"replication", rule_for_object(NameKind::kCluster)},
     {"replication_clusters", named(NameKind::kCluster)},
-    {"segments", map_of(Shape::kSegments)},
-    {"subscriptionDispatchRate", map_of(NameKind::kCluster)},
-    {"subscriptionProperties", map_of(Shape::kProperties)},
-    {"subscriptions", map_of(NameKind::kCursor)},
-    {"topicDispatchRate", map_of(NameKind::kCluster)},
+    {"segments", rule_for_object(Shape::kSegments)},
+    {"subscriptionDispatchRate", rule_for_object(NameKind::kCluster)},
+    {"subscriptionProperties", rule_for_object(Shape::kProperties)},
+    {"subscriptions", rule_for_object(NameKind::kCursor)},
+    {"topicDispatchRate", rule_for_object(NameKind::kCluster)},
 }};
 
 // Fields that are copied unchanged because they hold only numbers, times, positions or Pulsar's enum values.
@@ -102,7 +102,7 @@ FieldRule rule_for_property(std::string_view name) {
   // Users can put free text in tidemark.keep, so its value is reduced to "true" or "false".
   if (name == "tidemark.keep") return {true, Shape::kMembers, StringAction::kReduceToBoolean, {}};
   if (name == "PULSAR.SHADOW_SOURCE") return named(NameKind::kShadowTopic);
-  return name == "CompactedTopicLedger" || name == "pulsar.replicated.subscription" ? map_of(Shape::kMembers)
+  return name == "CompactedTopicLedger" || name == "pulsar.replicated.subscription" ? rule_for_object(Shape::kMembers)
                                                                                     : kDropped;
 }
 

@@ -36,8 +36,8 @@ inline constexpr FieldRule kDropped{};
 inline constexpr FieldRule kUnchanged{true, Shape::kMembers, StringAction::kCopy, {}};
 
 // These functions return the rule for a JSON object that is kept. The arguments say what its keys are.
-constexpr FieldRule map_of(Shape shape) { return {true, shape, StringAction::kOmit, {}}; }
-constexpr FieldRule map_of(NameKind keys, Shape shape = Shape::kNames) {
+constexpr FieldRule rule_for_object(Shape shape) { return {true, shape, StringAction::kOmit, {}}; }
+constexpr FieldRule rule_for_object(NameKind keys, Shape shape = Shape::kNames) {
   return {true, shape, StringAction::kOmit, keys};
 }
 // Returns the rule for a string value that is a name of this kind and must be replaced.

@@ -64,7 +64,7 @@ Result<std::string> sanitize(pulsar::Endpoint endpoint, const std::string& body)
 void RecordingWriter::head(const std::string& cluster, const std::string& version, bool filtered) {
   out_ << R"({"tidemark_recording":1,"pulsar_cluster":)"
        << formats::quote_json(anonymizer_ ? anonymizer_->cluster(cluster) : cluster) << R"(,"pulsar_version":)"
-       << formats::quote_json(anonymizer_ ? anonymous_version(version) : version)
+       << formats::quote_json(anonymizer_ ? strip_version_suffix(version) : version)
        << (filtered ? R"(,"filtered":true)" : "") << "}\n";
 }
 

@@ -113,7 +113,7 @@ class Scrubber final : public formats::SaxHandler {
 
 }  // namespace
 
-bool is_configuration(pulsar::Endpoint endpoint) {
+bool is_configuration_endpoint(pulsar::Endpoint endpoint) {
   return endpoint == pulsar::Endpoint::kRuntimeConfiguration || endpoint == pulsar::Endpoint::kBookieConfiguration;
 }
 
@@ -143,7 +143,7 @@ Result<std::string> scrub(pulsar::Endpoint endpoint, std::string_view json) {
   if (kind_listed_by(endpoint)) {
     if (auto names = pulsar::decode_string_list(json); !names) return names.error();
   }
-  Scrubber scrubber(is_configuration(endpoint));
+  Scrubber scrubber(is_configuration_endpoint(endpoint));
   if (auto done = formats::read_json(pulsar::name_of(endpoint), json, scrubber); !done) return done.error();
   return scrubber.release();
 }

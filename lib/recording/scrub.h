@@ -16,7 +16,7 @@ namespace tidemark::recording {
 Result<std::string> scrub(pulsar::Endpoint endpoint, std::string_view json);
 
 // True for the broker and bookie configuration endpoints, whose responses contain secrets.
-bool is_configuration(pulsar::Endpoint endpoint);
+bool is_configuration_endpoint(pulsar::Endpoint endpoint);
 
 // Returns the kind of names that `endpoint` lists, or nullopt if its response is not a list of names.
 std::optional<NameKind> kind_listed_by(pulsar::Endpoint endpoint);

@@ -77,11 +77,12 @@ std::vector<std::string> subscription_notes(const results::Subscription& subscri
   }
   if (const Duration age{now - subscription.measured_ms.value_or(now)}; age >= kMinSizeAgeToMention)
     details.push_back(fmt::format("sizes measured {} ago", coarse_duration(age)));
-  if (is_held_by_consumer(subscription)) details.push_back("held by " + advice::holder_text(*subscription.holder));
+  if (is_held_by_consumer(subscription))
+    details.push_back("held by " + advice::consumer_identity_text(*subscription.holder));
   if (subscription.owner) {
     details.push_back("owner " + *subscription.owner);
   } else if (const auto& consumer = subscription.last_consumer; consumer && subscription.consumers <= 0) {
-    details.push_back("last " + advice::holder_text(*consumer));
+    details.push_back("last " + advice::consumer_identity_text(*consumer));
   }
   return details;
 }
@@ -112,7 +113,7 @@ std::vector<results::Group> largest_first(const results::Evaluation& evaluation)
   return groups;
 }
 
-std::string subscriptions_text(const results::Evaluation& evaluation) {
+std::string subscription_counts_text(const results::Evaluation& evaluation) {
   results::StateCounts internal;
   evaluation.for_each_subscription(results::with_findings(), [&](const results::Subscription& one) {
     if (one.kind != model::CursorKind::kSubscription) ++internal[last_known_state(one)];

@@ -16,7 +16,7 @@ namespace tidemark::report {
 std::vector<results::Group> largest_first(const results::Evaluation& evaluation);
 
 // Counts the subscriptions by state, as in "Subscriptions: 3 abandoned, 2 suspect, 3 idle, 97 ok."
-std::string subscriptions_text(const results::Evaluation& evaluation);
+std::string subscription_counts_text(const results::Evaluation& evaluation);
 
 // Formats a cursor's age as "8d 2h", as ">= 8d 2h" for a lower bound, or as "-" if it is unknown or the cursor is in
 // use.

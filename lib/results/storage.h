@@ -113,13 +113,15 @@ struct DiskUse {
 // What the cluster stores, by cause, namespace, owner and topic, and how that compares with the bookies' disks.
 struct Storage {
   // Whether whole topics may be missing from `stored`.
-  bool lacks_topics() const { return unmeasured_topics > 0 || has_unread_lists; }
+  bool may_omit_topics() const { return unmeasured_topics > 0 || has_unread_lists; }
   // Returns the best available breakdown of the disk space: `disks`, else `disks_of_unknown_size`, else an empty
   // DiskUse.
   DiskUse known_disk_use() const { return disks.value_or(disks_of_unknown_size.value_or(DiskUse{})); }
   // Converts `bytes`, a total over all topics, to MeasuredBytes. The result is marked as a lower bound if some topic
   // sizes are unknown or incomplete.
-  MeasuredBytes measured(std::int64_t bytes) const { return {bytes, !lacks_topics() && unmeasured_last_ledgers == 0}; }
+  MeasuredBytes measured(std::int64_t bytes) const {
+    return {bytes, !may_omit_topics() && unmeasured_last_ledgers == 0};
+  }
 
   StoredBytes stored;  // the data of all monitored topics
   // The number of topics and partitions whose size is unknown. `stored` omits them or uses an earlier poll's size.

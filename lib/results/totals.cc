@@ -29,7 +29,7 @@ bool lacks_consumer(const CursorVerdict& subscription) {
 }
 
 bool could_be_removed(const CursorVerdict& subscription) {
-  return lacks_consumer(subscription) && !is_kept(subscription);
+  return lacks_consumer(subscription) && !is_silenced_or_protected(subscription);
 }
 
 TopicTotals& TopicTotals::operator+=(const TopicTotals& other) { return add_members(*this, other); }

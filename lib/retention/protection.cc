@@ -159,7 +159,7 @@ std::vector<model::ProtectionSet> Protections::classify(const model::TopicView& 
   return protections;
 }
 
-std::vector<Protection> Protections::against_expiration(const model::TopicView& topic) const {
+std::vector<Protection> Protections::reasons_not_to_expire(const model::TopicView& topic) const {
   const auto may_expire = [&](std::size_t i) { return !has_consumer(topic, topic.cursors[i]); };
   std::vector<Protection> first;
   first.reserve(topic.cursors.size());

@@ -31,7 +31,7 @@ class Protections {
 
   // Returns, for each cursor, a reason why subscription expiration should not delete it, or kNone. Replicated
   // subscriptions get kNone, because brokers never expire them.
-  std::vector<model::Protection> against_expiration(const model::TopicView& topic) const;
+  std::vector<model::Protection> reasons_not_to_expire(const model::TopicView& topic) const;
 
   // True for a shadow topic. It lists the ledgers of its source topic and has no storage of its own.
   bool is_shadow(const model::TopicView& topic) const;

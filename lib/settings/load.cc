@@ -297,7 +297,7 @@ Result<Settings> load_file(const std::string& path, ValidationErrors& errors) {
   return load_text(*text, path, errors);
 }
 
-Error with_locations(const Error& error, const std::string& path) {
+Error with_file_locations(const Error& error, const std::string& path) {
   std::error_code ignored;
   // Finding line numbers means reading the configuration file again, which is impossible for a pipe.
   const bool rereadable = std::filesystem::is_regular_file(path, ignored);

@@ -16,7 +16,7 @@ namespace tidemark::settings {
 Result<Settings> load_file(const std::string& path, ValidationErrors& errors);
 
 // Prefixes each line of a validate() error with the file, line and column of its key, or of the nearest parent key.
-Error with_locations(const Error& error, const std::string& path);
+Error with_file_locations(const Error& error, const std::string& path);
 
 // Like load_file(), but parses `text`. Errors use `name` as the file name.
 Result<Settings> load_text(std::string_view text, const std::string& name, ValidationErrors& errors);

@@ -18,7 +18,7 @@ class StateFolder {
   StateFolder& operator=(StateFolder&&) = delete;
 
   // Returns the path of a cluster's state file. Long names are truncated and get a checksum suffix.
-  std::string file_of(std::string_view cluster) const { return file_in(path_, cluster); }
+  std::string cluster_file_path(std::string_view cluster) const { return file_in(path_, cluster); }
   // Returns the path of a cluster's state file in `folder`, without locking the directory.
   static std::string file_in(const std::string& folder, std::string_view cluster);
   // Returns the path of any other state file in the directory of `file`. Empty if there is none, or on an I/O error.

@@ -29,7 +29,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (!errors.empty()) require(errors.all().text().starts_with(path), "the error does not name the file");
   if (loaded) {
     const auto valid = settings::validate(*loaded, errors);
-    if (!valid) require(settings::with_locations(valid.error(), path).text().starts_with(path), "no error location");
+    if (!valid)
+      require(settings::with_file_locations(valid.error(), path).text().starts_with(path), "no error location");
   }
 
   settings::Settings overridden;

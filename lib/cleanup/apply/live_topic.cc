@@ -43,7 +43,7 @@ std::shared_ptr<const model::TopicView> merged_view(const std::string& name, con
   entry.system = model::is_system_topic(parts);
   entry.mutable_rare().parent_shadow_source = shadow_source;
   entry.ingest_info(stored, context.now - 1);  // backdate the metadata, so that the statistics override it
-  if (internal != nullptr) entry.ingest_internal(*internal, context.now);
+  if (internal != nullptr) entry.ingest_internal_stats(*internal, context.now);
   if (stats != nullptr) entry.ingest_stats(*stats, context.now);
   return inventory::assemble(entry, context);
 }

@@ -118,7 +118,7 @@ std::string describe_recorded_activity(TimeMs inactive_ms, const history::Histor
   const auto inactivity = cursor->inactivity();
   // Ignore activity that the daemon inferred only from a change in the cursor's stored metadata, because TTL expiry
   // also changes it. describe_change_since_plan() checks for such changes. Use the time of the last consumer instead.
-  const bool is_from_metadata = inactivity.used_source == history::kStoredMetadataId;
+  const bool is_from_metadata = inactivity.used_source == history::kStoredMetadataSourceId;
   const auto active_ms =
       (is_from_metadata ? cursor->consumers.connected_ms : inactivity.used_ms) + history.clock().ahead;
   if (!is_after(active_ms, inactive_ms)) return {};

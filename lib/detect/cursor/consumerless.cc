@@ -27,7 +27,8 @@ bool has_no_recent_use(const CursorContext& c) {
 }  // namespace
 
 bool is_inactive_with_unknown_size(const CursorContext& c) {
-  return c.was_read_after_unload() && c.cursor.mark_delete && !c.pins && c.age_is_confirmed() && is_long_inactive(c);
+  return c.was_read_after_unload() && c.cursor.mark_delete && !c.pins && c.inactivity_is_confirmed() &&
+         is_long_inactive(c);
 }
 
 bool is_abandoned(const CursorContext& c) {

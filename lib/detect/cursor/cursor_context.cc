@@ -105,7 +105,7 @@ bool has_only_broker_stats(const model::Snapshot& snapshot, const model::TopicVi
                             topic.refresh_interval + 2 * snapshot.interval + stats_period);
 }
 
-bool CursorContext::age_is_confirmed() const {
+bool CursorContext::inactivity_is_confirmed() const {
   return is_at_or_before(inactivity.confirmed_since_ms + abandoned_after, now);
 }
 

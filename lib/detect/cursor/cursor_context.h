@@ -71,7 +71,7 @@ struct CursorContext {
   // True if nothing shows activity within the last `length`.
   bool inactive_for(Duration length) const { return is_at_or_before(inactivity.since_ms + length, now); }
   // True if the cursor is known to have had no activity for detect.abandoned_after.
-  bool age_is_confirmed() const;
+  bool inactivity_is_confirmed() const;
   // True if the consumer may just be between two runs, like a weekly job: it has been inactive for at most 1.5 times
   // its longest recent pause.
   bool within_usual_pause() const;

@@ -65,7 +65,7 @@ void set_age_from_inactivity(const CursorContext& c, model::CursorVerdict& verdi
   const auto confirmed_ms = c.inactivity.confirmed_since_ms.value_or(c.now);
   if (is_before(c.inactivity.since_ms, confirmed_ms)) {
     verdict.age.confirmed_since_ms = confirmed_ms;
-    verdict.relies_on_estimate = !c.age_is_confirmed();
+    verdict.relies_on_estimate = !c.inactivity_is_confirmed();
   }
   if (c.has_backlog() == false) verdict.age.low_ms = verdict.age.high_ms = 0;
 }

@@ -59,7 +59,7 @@ std::vector<history::Point> to_points(const std::map<TimeMs, double>& values) {
 // the other disks is not comparable with later samples.
 void backfill_cluster_usage(const model::Snapshot& snapshot, const history::TrendBackfill& trends, Duration window,
                             history::TimeSeriesStore& store) {
-  const bool sized = capacity_of(snapshot) > 0;
+  const bool sized = total_disk_capacity_bytes(snapshot) > 0;
   std::map<TimeMs, double> usage;
   std::map<TimeMs, double> weights;
   for (const auto& bookie : model::reachable_bookies(snapshot)) {

@@ -65,13 +65,15 @@ double usage_limit_of(const model::BookieView& bookie) {
   return bookie.usage_threshold.value_or(kDefaultLimit);
 }
 
-std::optional<double> usage_of(const model::BookieView& bookie) { return highest_usage(bookie.dir_usage_ratio); }
+std::optional<double> fullest_ledger_dir_usage(const model::BookieView& bookie) {
+  return highest_usage(bookie.dir_usage_ratio);
+}
 
-std::optional<double> index_usage_of(const model::BookieView& bookie) {
+std::optional<double> fullest_index_dir_usage(const model::BookieView& bookie) {
   return highest_usage(bookie.index_usage_ratio);
 }
 
-std::int64_t capacity_of(const model::Snapshot& snapshot) {
+std::int64_t total_disk_capacity_bytes(const model::Snapshot& snapshot) {
   std::int64_t sum = 0;
   for (const auto& bookie : model::reachable_bookies(snapshot)) {
     if (bookie.capacity_bytes.value_or(0) <= 0) return 0;
@@ -88,7 +90,7 @@ std::optional<double> mean_usage(const model::BookieView& bookie) {
 }
 
 std::optional<double> cluster_usage(const model::Snapshot& snapshot) {
-  const bool sized = capacity_of(snapshot) > 0;
+  const bool sized = total_disk_capacity_bytes(snapshot) > 0;
   double used = 0;
   double all = 0;
   for (const auto& bookie : snapshot.bookies) {

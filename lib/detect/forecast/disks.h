@@ -22,15 +22,15 @@ std::vector<std::pair<std::string_view, double>> all_directories(const model::Bo
 // Returns the usage above which a directory counts as full, or BookKeeper's default if it is not reported.
 double usage_limit_of(const model::BookieView& bookie);
 // Returns the usage of the bookie's fullest ledger directory, or nullopt if it is unknown.
-std::optional<double> usage_of(const model::BookieView& bookie);
+std::optional<double> fullest_ledger_dir_usage(const model::BookieView& bookie);
 // Returns the usage of the bookie's fullest index directory, or nullopt if it is unknown or there is none.
-std::optional<double> index_usage_of(const model::BookieView& bookie);
+std::optional<double> fullest_index_dir_usage(const model::BookieView& bookie);
 // Returns the mean usage of the bookie's ledger directories, or nullopt if it is unknown or the bookie is unreachable.
 std::optional<double> mean_usage(const model::BookieView& bookie);
 // Returns the mean usage of all reachable bookies, weighted by disk size if all sizes are known.
 std::optional<double> cluster_usage(const model::Snapshot& snapshot);
 // Returns the total disk size of all reachable bookies in bytes, or 0 if any size is unknown.
-std::int64_t capacity_of(const model::Snapshot& snapshot);
+std::int64_t total_disk_capacity_bytes(const model::Snapshot& snapshot);
 
 inline bool is_index(const results::Disk& disk) { return disk.dir.starts_with(model::kIndexDirPrefix); }
 

@@ -255,7 +255,7 @@ std::string omitted_data_warning(const model::Snapshot& snapshot, const results:
   const auto unknown_topics = evaluation.growth.unknown_bytes;
   const auto other = std::max(0.0, used - evaluation.growth.projected_bytes - unknown_topics);
   // If some topics could not be read, all used space beyond the known topics may belong to them.
-  const auto unread = evaluation.storage.lacks_topics() ? std::max(0.0, used - topic_bytes) : 0;
+  const auto unread = evaluation.storage.may_omit_topics() ? std::max(0.0, used - topic_bytes) : 0;
   const auto stored = std::max({1.0, used, topic_bytes});
   if (unknown_topics + unread > kMuchTopicData * used || unknown_topics + other > kMuchUsedSpace * used)
     return fmt::format("The growth rate is unknown for {:.0f}% of the stored data",

@@ -45,7 +45,7 @@ std::string no_fill_date_text(const model::Snapshot& snapshot, const results::Ev
                        format_bytes(per_day));
   }
   if (!evaluation.growth.caveat.empty()) {
-    const bool knows_topics = cluster_topic_bytes(snapshot, evaluation) && !evaluation.storage.lacks_topics() &&
+    const bool knows_topics = cluster_topic_bytes(snapshot, evaluation) && !evaluation.storage.may_omit_topics() &&
                               evaluation.growth.unknown_bytes == 0 && partly_read_bytes(snapshot, evaluation) == 0;
     if (!knows_topics) return "There is no forecast.";
     return fmt::format("At the current traffic, backlogs and retained data will not fill it within {:.0f} days.",

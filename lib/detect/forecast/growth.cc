@@ -151,7 +151,7 @@ void GrowthSum::add_unprojected_topics(const std::string& ns, const results::Top
   const auto day = daily_cycle_length(thresholds);
   const auto mean_rate = mean_rate_of(ns, store, thresholds);
   const bool is_mean = mean_rate.has_value();
-  const auto per_day = mean_rate.value_or(current_rate(all, thresholds));
+  const auto per_day = mean_rate.value_or(current_published_bytes_per_day(all, thresholds));
   const RemainingTopics rest{static_cast<double>(all.topics) - added.count, stored - added.bytes,
                              std::max(0.0, per_day - added.bytes_per_day), stored / per_day};
   // If the topics hold far more than their retention time explains, the broker is not trimming them. Skip the

@@ -218,7 +218,7 @@ class TopicProjector {
     if (c_.topic.terminated) return results::Traffic{};
     if (auto traffic = predict_traffic(publish_history_if_longer(), daily_cycle_length(thresholds_))) return traffic;
     if (auto traffic = predict_traffic(cumulative_published_, daily_cycle_length(thresholds_))) return traffic;
-    const auto current = current_rate(totals_, thresholds_);
+    const auto current = current_published_bytes_per_day(totals_, thresholds_);
     if (current <= 0) return std::nullopt;
     return results::Traffic{.bytes_per_day = current};
   }
@@ -384,7 +384,7 @@ class TopicProjector {
 
 }  // namespace
 
-double current_rate(const results::TopicTotals& totals, const Thresholds& thresholds) {
+double current_published_bytes_per_day(const results::TopicTotals& totals, const Thresholds& thresholds) {
   return std::min(totals.published_bytes_per_second * kSecondsPerDay,
                   static_cast<double>(totals.stored.total()) / in_days(daily_cycle_length(thresholds)));
 }

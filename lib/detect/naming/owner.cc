@@ -32,7 +32,8 @@ std::optional<std::string> OwnerMatcher::by_property(const Properties* subscript
 
 std::optional<std::string> OwnerMatcher::by_pattern(const Subject& subject,
                                                     const model::ConsumerIdentity* consumer) const {
-  const auto fields = consumer != nullptr && !patterns_.empty() ? fields_of(*consumer) : std::vector<std::string>();
+  const auto fields =
+      consumer != nullptr && !patterns_.empty() ? format_consumer_fields(*consumer) : std::vector<std::string>();
   for (const auto& rule : patterns_) {
     const auto matches = [&](const std::string& field) { return rule.first.found_in(field); };
     if (rule.first.matches(subject) || std::ranges::any_of(fields, matches)) return rule.second;

@@ -53,7 +53,7 @@ void add_notes_on_unmeasured_topics(const model::Snapshot& snapshot, results::Ev
     missing_data_notes.push_back(fmt::format("Not read yet: {}.", counted(topics.pending, "topic")));
   if (const auto failed = storage.unmeasured_topics - topics.topics_awaiting_size)
     missing_data_notes.push_back(fmt::format("The size of {} could not be read.", counted(failed, "topic")));
-  if (storage.lacks_topics()) add_ledger_ranking(snapshot, evaluation);
+  if (storage.may_omit_topics()) add_ledger_ranking(snapshot, evaluation);
   missing_data_notes.insert(missing_data_notes.end(), snapshot.missing_data_notes.begin(),
                             snapshot.missing_data_notes.end());
   if (!snapshot.selection_note.empty()) missing_data_notes.push_back(snapshot.selection_note);
@@ -97,7 +97,7 @@ results::DiskUse disk_space(const model::Snapshot& snapshot) {
   constexpr double kMinUsage = 1e-6;
   const auto usage = cluster_usage(snapshot).value_or(0);
   results::DiskUse disks;
-  disks.capacity_bytes = capacity_of(snapshot);
+  disks.capacity_bytes = total_disk_capacity_bytes(snapshot);
   if (disks.capacity_bytes <= 0) {
     const auto live =
         std::transform_reduce(snapshot.bookies.begin(), snapshot.bookies.end(), 0.0, std::plus{},
@@ -130,8 +130,8 @@ results::DiskUse disk_use(const model::Snapshot& snapshot, const history::TimeSe
     disks.deleted_is_estimate = disks.deleted_is_estimate || !deleted || deleted->estimated;
   }
   const auto topic_bytes = disks.topic_bytes.at_least();
-  if (!topic_bytes || evaluation.storage.lacks_topics()) return disks;
-  if (bookies_without_deleted_size > 0 && capacity_of(snapshot) > 0) {
+  if (!topic_bytes || evaluation.storage.may_omit_topics()) return disks;
+  if (bookies_without_deleted_size > 0 && total_disk_capacity_bytes(snapshot) > 0) {
     missing_data_notes.push_back(fmt::format(
         "The remainder includes any deleted data on {} of {}, because no garbage collection has measured it yet.",
         bookies_without_deleted_size, counted(snapshot.bookies.size(), "bookie")));

@@ -37,7 +37,7 @@ Use reported_use(const CursorHistory& history, OptionalTime earliest, OptionalTi
   return {earliest, was_missed ? latest : std::nullopt};
 }
 
-Facts use_before_polls(const CursorHistory& history, OptionalTime used_ms) {
+Facts facts_from_activity_timestamp(const CursorHistory& history, OptionalTime used_ms) {
   const auto first_position_check_ms = history.coverage.first_position_check_ms;
   if (!used_ms || is_after(used_ms, first_position_check_ms + kClockError)) return {.possible_use_ms = used_ms};
   return {.uses = {reported_use(history, not_after(used_ms, first_position_check_ms), first_position_check_ms,

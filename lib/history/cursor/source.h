@@ -36,7 +36,7 @@ struct Source {
 // The IDs and names of those evidence sources (see sources/) that other code refers to.
 inline constexpr SourceId kPollsSourceId = 0;
 inline constexpr std::string_view kObserved = "observed";
-inline constexpr SourceId kStoredMetadataId = 10;
+inline constexpr SourceId kStoredMetadataSourceId = 10;
 
 // Returns the sources in the order of their IDs. Thread-safe.
 std::span<const Source> all_sources();
@@ -52,7 +52,7 @@ Use reported_use(const CursorHistory& history, OptionalTime earliest, OptionalTi
 // Converts `used_ms`, a broker's timestamp of client activity, to Facts. The timestamp proves a use only if it precedes
 // Tidemark's first read of the cursor's position. A later timestamp counts only as a possible use, because polling
 // detects later uses without relying on the broker's clock.
-Facts use_before_polls(const CursorHistory& history, OptionalTime used_ms);
+Facts facts_from_activity_timestamp(const CursorHistory& history, OptionalTime used_ms);
 
 // Returns a time after which a client may have reset the cursor, judging by a write to the cursor ledger. A reset
 // leaves no other trace.

@@ -34,7 +34,7 @@ class ResponseReader::Parser final : public beast::http::basic_parser<false> {
   Result<std::size_t> feed(std::string_view bytes) {
     std::size_t used = 0;
     while (used < bytes.size() && !finished()) {
-      if (waits_for_first_chunk(*this, received_body_bytes_, bytes.substr(used))) break;
+      if (must_wait_for_first_chunk(*this, received_body_bytes_, bytes.substr(used))) break;
       beast::error_code ec;
       used += put({bytes.data() + used, bytes.size() - used}, ec);
       if (failure_.code() != Errc::kNone) return failure_;

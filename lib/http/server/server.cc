@@ -176,7 +176,7 @@ asio::awaitable<bool> Session::write(std::string_view bytes) {
 int Session::parse_buffered(RequestParser& parser) {
   error_code ec;
   while (!ec && !parser.is_done() && !stream.buffered().empty() &&
-         !waits_for_first_chunk(parser, parser.get().body().size(), stream.buffered())) {
+         !must_wait_for_first_chunk(parser, parser.get().body().size(), stream.buffered())) {
     stream.consume(parser.put(asio::buffer(stream.buffered()), ec));
   }
   if (ec == beast::http::error::header_limit) return 431;

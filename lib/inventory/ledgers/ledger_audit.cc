@@ -64,7 +64,8 @@ bool is_topic_deleted(const ClusterState& state, const std::string& topic,
                       const std::vector<TopicCacheEntry*>& entries) {
   // Schema ledgers name their topic without a domain. A missing "persistent://" topic may therefore be an existing
   // scalable topic ("topic://").
-  if (!state.ledger_scan.was_not_found(topic) || state.scalable.may_exist(model::scalable_name_of(topic))) return false;
+  if (!state.ledger_scan.was_not_found(topic) || state.scalable.may_exist(model::to_scalable_topic_name(topic)))
+    return false;
   const auto name = model::parse_topic(topic);
   if (!name) return false;
   const auto listed_ms = state.topics.listed_ms(std::string(name->ns));

@@ -61,7 +61,7 @@ bool needs_backlog_age(const TopicCacheEntry& entry, TimeMs now, const Options& 
   return std::ranges::any_of(responses.stats->subscriptions, [&](const auto& item) {
     const auto* cursor = find_named(responses.internal->cursors, item.name);
     if (!item.durable || cursor == nullptr || !cursor->mark_delete) return false;
-    if (model::kind_of_cursor(item.name, entry.system, {}) != model::CursorKind::kSubscription) return false;
+    if (model::classify_cursor_name(item.name, entry.system, {}) != model::CursorKind::kSubscription) return false;
     const auto* ledger = ledgers.ledger_of_next_entry(*cursor->mark_delete);
     if (ledger == nullptr) return false;
     const auto abandoned_after =

@@ -67,7 +67,7 @@ void fill_from_internal_stats(const pulsar::InternalStats& internal, TopicView& 
   view.last_confirmed = internal.last_confirmed;
   view.ledger_open = internal.state == "LedgerOpened";
   view.last_ledger_created_ms = internal.last_ledger_created_ms;
-  view.last_ledger_failed = internal.state == "ClosedLedger" && internal.last_ledger_failed_ms.has_value();
+  view.last_ledger_failed = internal.state == "ClosedLedger" && internal.ledger_creation_failed_ms.has_value();
 }
 
 // Returns a time at or after the topic's last load. Loading a topic opens a new ledger and resets entriesAddedCounter.

@@ -73,7 +73,7 @@ class CursorMerger {
   };
 
   CursorKind kind_of(const std::string& name) const {
-    return model::kind_of_cursor(name, topic_.system, context_.cursor_names);
+    return model::classify_cursor_name(name, topic_.system, context_.cursor_names);
   }
 
   MergedCursor& record_cursor(const std::string& name, TimeMs at) {

@@ -77,7 +77,7 @@ bool lists_same_consumers(const pulsar::BrokerStatsTopic& before, const pulsar::
 // Whether any of the cursors belongs to a subscription, the only kind of cursor that broker stats list.
 bool any_subscription(const std::vector<std::string>& cursors, bool system) {
   return std::any_of(cursors.begin(), cursors.end(), [&](const auto& name) {
-    return model::kind_of_cursor(name, system, {}) == model::CursorKind::kSubscription;
+    return model::classify_cursor_name(name, system, {}) == model::CursorKind::kSubscription;
   });
 }
 
@@ -258,7 +258,7 @@ void TopicCacheEntry::ingest_stats(pulsar::TopicStats response, TimeMs at) {
   changed = true;
 }
 
-void TopicCacheEntry::ingest_internal(pulsar::InternalStats response, TimeMs at) {
+void TopicCacheEntry::ingest_internal_stats(pulsar::InternalStats response, TimeMs at) {
   std::ranges::sort(response.ledgers, {}, &model::Ledger::id);
   sort_by_name(response.cursors);
   const auto before = internal.response.unpack();

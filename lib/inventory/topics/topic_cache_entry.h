@@ -211,7 +211,7 @@ struct TopicCacheEntry {
   void mark_loaded(const std::string& broker, TimeMs at);
   // Store a stats, internalStats or internal-info response from the poll at `at`.
   void ingest_stats(pulsar::TopicStats response, TimeMs at);
-  void ingest_internal(pulsar::InternalStats response, TimeMs at);
+  void ingest_internal_stats(pulsar::InternalStats response, TimeMs at);
   void ingest_info(pulsar::InternalInfo response, TimeMs at);
 
  private:

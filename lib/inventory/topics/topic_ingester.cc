@@ -83,7 +83,7 @@ void TopicIngester::count_if_unsupported(const std::string& topic) {
   const auto& options = state_.options;
   if (TopicCache::is_supported(topic) || !options.scope.sees_loaded_topics() || !options.filter.matches_topic(topic))
     return;
-  const std::string ns(model::namespace_of(model::scalable_name_of(topic)));
+  const std::string ns(model::namespace_of(model::to_scalable_topic_name(topic)));
   if (!options.scope.owns_namespace(ns)) return;
   // Count the topic under "" if its namespace name is very long or there are too many namespaces, so that a malicious
   // response cannot exhaust the memory.
@@ -195,7 +195,7 @@ Result<void> TopicIngester::ingest(const model::Exchange& exchange, const pulsar
     return {};
   }
   if (route.endpoint == pulsar::Endpoint::kStats) return ingest_stats(*entry, exchange);
-  return is_info ? ingest_info(entry, exchange, route) : ingest_internal(*entry, exchange);
+  return is_info ? ingest_info(entry, exchange, route) : ingest_internal_stats(*entry, exchange);
 }
 
 Result<void> TopicIngester::ingest_stats(TopicCacheEntry& entry, const model::Exchange& exchange) {
@@ -220,7 +220,7 @@ Result<void> TopicIngester::ingest_stats(TopicCacheEntry& entry, const model::Ex
   return {};
 }
 
-Result<void> TopicIngester::ingest_internal(TopicCacheEntry& entry, const model::Exchange& exchange) {
+Result<void> TopicIngester::ingest_internal_stats(TopicCacheEntry& entry, const model::Exchange& exchange) {
   auto internal = pulsar::decode_internal_stats(exchange.body);
   entry.schedule.failures = internal ? 0 : entry.schedule.failures + 1;
   if (!internal) return internal.error();
@@ -232,8 +232,8 @@ Result<void> TopicIngester::ingest_internal(TopicCacheEntry& entry, const model:
   // sign of a migration.
   if (internal->state == "Terminated" && !state_.options.scope.discovers_topology() &&
       state_.topology.has_scalable_topics())
-    state_.scalable.expect(model::scalable_name_of(entry.name));
-  entry.ingest_internal(std::move(*internal), state_.now);
+    state_.scalable.expect(model::to_scalable_topic_name(entry.name));
+  entry.ingest_internal_stats(std::move(*internal), state_.now);
   if (state_.options.replay || (!per_topic && entry.broker_stats.at_ms != state_.now)) return {};
 
   // If the topic was loaded after the request was sent, the request caused the load. Count each load once.

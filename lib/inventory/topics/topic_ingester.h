@@ -43,7 +43,7 @@ class TopicIngester {
   void count_if_unsupported(const std::string& topic);
   bool needs_stats_after_gap(const TopicCacheEntry& entry) const;
   Result<void> ingest_stats(TopicCacheEntry& entry, const model::Exchange& exchange);
-  Result<void> ingest_internal(TopicCacheEntry& entry, const model::Exchange& exchange);
+  Result<void> ingest_internal_stats(TopicCacheEntry& entry, const model::Exchange& exchange);
   Result<void> ingest_info(TopicCacheEntry* entry, const model::Exchange& exchange, const pulsar::Route& route);
   void update_load_hint(TopicCacheEntry& entry, const pulsar::InternalInfo& info);
   void ingest_failure(TopicCacheEntry& entry, const model::Exchange& exchange, pulsar::Endpoint endpoint);

@@ -24,7 +24,7 @@ Result<void> TopicPolicyCache::ingest(const model::Exchange& exchange, const pul
   // partitioned topic is.
   if (!name || (name->partition && exchange.status != 200)) return {};
   const std::string topic(name->parent);
-  const auto query = pulsar::policy_query_of(exchange.path);
+  const auto query = pulsar::parse_policy_query(exchange.path);
   auto& stored = policies_by_query_[query][topic];
   auto updated = stored;
   auto decoded = pulsar::decode_topic_policy(route.endpoint, exchange.status == 200 ? exchange.body : "", updated);

@@ -263,7 +263,7 @@ void write_actions(JsonWriter& json, const std::vector<advice::Action>& actions)
   json.objects("actions", actions, [&](const advice::Action& action) {
     json.member("cause", traits_of(action.step).cause);
     json.member("object", action.object);
-    json.member("summary", description_of(action));
+    json.member("summary", describe_action(action));
     json.member("blocks_writes", action.urgency >= advice::Urgency::kBlocksWrites);
     json.member("held_bytes", action.held_bytes);
     json.member("frees_bytes", action.frees_bytes);

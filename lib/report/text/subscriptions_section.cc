@@ -95,7 +95,7 @@ TableRow short_row(const results::Group& group, TimeMs now) {
   if (group.topics > 1) row.names[0] = fmt::format("{} ({} topics)", model::namespace_of(worst.topic), group.topics);
   if (std::cmp_greater(group.members.total(), std::max<std::size_t>(1, group.topics)))
     row.names[1] += fmt::format(" ({})", group.members.total());
-  if (is_held_by_consumer(worst)) row.notes.push_back("held by " + advice::holder_text(*worst.holder));
+  if (is_held_by_consumer(worst)) row.notes.push_back("held by " + advice::consumer_identity_text(*worst.holder));
   if (worst.kept_by_retention) row.notes.emplace_back(kKeptByRetention);
   if (const auto offloaded = std::max(group.pinned.offloaded.pinned, offloaded_of(worst).pinned))
     row.notes.push_back("pins " + bytes_text(group.pinned.pinned_bytes, offloaded));
@@ -129,7 +129,7 @@ std::vector<Priority> priorities_of(const std::vector<results::Group>& groups, s
 Section subscriptions_section(const results::Evaluation& evaluation, const TableOptions& options) {
   auto ranked = largest_first(evaluation);
   Section section{priorities_of(ranked, evaluation.storage.stored.total()), {}};
-  section.text = [&, groups = std::move(ranked), counts = subscriptions_text(evaluation)](const auto& shown) {
+  section.text = [&, groups = std::move(ranked), counts = subscription_counts_text(evaluation)](const auto& shown) {
     const auto hidden = groups.size() - shown.size();
     const auto more = hidden > 0 ? fmt::format(" Use --all for {}.", counted(hidden, "more row")) : "";
     if (shown.empty()) return title(counts + more, options);

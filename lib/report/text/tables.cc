@@ -102,7 +102,7 @@ Section caveats_section(const advice::Situation& situation, const TableOptions& 
   // because of indexes and entry headers.
   const auto unexplained = disks.remainder_bytes.value_or(disks.used_bytes) + disks.unreferenced_bytes.value_or(0);
   const auto remainder_note_priority = unexplained < disks.used_bytes / 20 ? Priority::kHidden : Priority::kLow;
-  const auto other_note_priority = storage.lacks_topics() ? Priority::kAlways : Priority::kNormal;
+  const auto other_note_priority = storage.may_omit_topics() ? Priority::kAlways : Priority::kNormal;
   Section section{{}, [&options, sentences](const std::vector<std::size_t>& shown) {
                     std::string text;
                     for (const auto index : shown) text += paragraph(sentences[index], options);
@@ -280,7 +280,7 @@ std::string actions_text(std::span<const advice::Action> actions, std::size_t wi
   std::string text;
   int number = 0;
   for (const auto& action : actions) {
-    const auto sentences = escape_unprintable(description_of(action));
+    const auto sentences = escape_unprintable(describe_action(action));
     text += wrap(sentences, width, kIndent).replace(0, kIndent, fmt::format("{:2}. ", ++number));
     text += action.command.wrapped(width, kIndent + 2);
   }

@@ -155,7 +155,7 @@ std::string list_response(const std::vector<std::string>& items) {
   return json.take();
 }
 
-std::string reason_response(std::string_view reason) {
+std::string admin_error_body(std::string_view reason) {
   JavaJson json;
   json.begin_object();
   json.member("reason", reason);

@@ -28,7 +28,7 @@ std::vector<std::string> decoded_path_segments(std::string_view path) {
 
 Reply json_ok_reply(std::string body) { return {200, "application/json", std::move(body)}; }
 Reply json_error_reply(int status, const std::string& text) {
-  return {status, "application/json", reason_response(text)};
+  return {status, "application/json", admin_error_body(text)};
 }
 
 bool has_system_topic_name(const std::string& topic) { return topic.compare(topic.rfind('/') + 1, 2, "__") == 0; }

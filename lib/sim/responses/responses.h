@@ -30,7 +30,7 @@ std::string runtime_configuration_response(const World& world);
 std::string bookies_response(const World& world);
 std::string list_response(const std::vector<std::string>& items);
 // Renders the body of an admin API error: {"reason": "..."}.
-std::string reason_response(std::string_view reason);
+std::string admin_error_body(std::string_view reason);
 
 // Writes the `replication` field, which is the same in topic stats and broker stats.
 void write_replication(JavaJson& json, const Topic& topic);

@@ -110,7 +110,7 @@ class ClusterScorer {
       share.add(passes);
       if (passes) return;
       fmt::print("Seed {}, day {:.1f}: {}.\n    {}\n", plan_.seed, plan_.day_of(now_), fault, result.headline.front());
-      if (!actions.empty()) fmt::print("    {}\n", description_of(actions.front()));
+      if (!actions.empty()) fmt::print("    {}\n", describe_action(actions.front()));
     };
     count(scores_.holdings_add_up, holdings_add_up(situation), "the holdings do not add up");
     if (result.is_healthy) {

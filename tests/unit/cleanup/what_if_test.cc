@@ -70,7 +70,7 @@ struct Cluster {
     auto complete = verdicts;
     std::size_t next = 0;
     for (const auto& view : snapshot.topics) {
-      const auto protections = retention::Protections(marked).against_expiration(*view);
+      const auto protections = retention::Protections(marked).reasons_not_to_expire(*view);
       for (std::size_t i = 0; i < protections.size(); ++i, ++next) {
         complete.at(next).replicated = view->cursors[i].replicated;
         complete.at(next).expiration_protection = protections[i];

@@ -43,7 +43,7 @@ inventory::AssembleContext at(TimeMs now) {
 
 void ingest_all(TopicCacheEntry& entry, TimeMs now) {
   entry.ingest_broker_stats(summary_of({{.name = "sub", .backlog = 80, .consumers = 0}}), "broker-0:8080", now);
-  entry.ingest_internal(pulsar::decode_internal_stats(internal_stats_json("7:19")).value(), now);
+  entry.ingest_internal_stats(pulsar::decode_internal_stats(internal_stats_json("7:19")).value(), now);
   entry.ingest_stats(pulsar::decode_topic_stats(stats_of({.name = "sub", .backlog = 130, .consumers = 0})).value(),
                      now);
   entry.ingest_info(pulsar::decode_internal_info(internal_info_json(/*cursor_ledger=*/9)).value(), now);
@@ -126,7 +126,7 @@ TEST_CASE("a removed subscription is not brought back by older metadata") {
     return found;
   };
   SECTION("newer topic stats omit the subscription") {
-    entry.ingest_internal(pulsar::decode_internal_stats(internal_stats_json("7:19")).value(), kStart + 1000);
+    entry.ingest_internal_stats(pulsar::decode_internal_stats(internal_stats_json("7:19")).value(), kStart + 1000);
     entry.ingest_stats(pulsar::decode_topic_stats(stats_of({.name = "sub", .backlog = 130, .consumers = 0})).value(),
                        kStart + 1000);
     CHECK(names(kStart + 1000) == std::vector<std::string>{"sub"});
@@ -168,7 +168,7 @@ TEST_CASE("a shrinking backlog marks only that subscription's position as outdat
   auto internal = pulsar::decode_internal_stats(internal_stats_json("7:19", "2025-01-01T00:00:00Z", "a")).value();
   internal.cursors.push_back(internal.cursors[0]);
   internal.cursors[1].name = "b";
-  entry.ingest_internal(internal, kStart);
+  entry.ingest_internal_stats(internal, kStart);
   entry.ingest_broker_stats(
       summary_of({{.name = "a", .backlog = 60, .consumers = 0}, {.name = "b", .backlog = 80, .consumers = 0}}),
       "broker-0:8080", kStart + kMinute);
@@ -244,7 +244,7 @@ TEST_CASE("an unloaded topic uses internalStats if internal-info is older") {
   internal.ledgers.back().entries = 50;
   internal.ledgers.back().bytes = 500;
   internal.ledgers.push_back({.id = 9, .entries = 0, .bytes = 0});
-  entry.ingest_internal(internal, kStart);
+  entry.ingest_internal_stats(internal, kStart);
   entry.missing_since_ms = kStart + kMinute;
   const auto view = inventory::assemble(entry, at(kStart + 3 * kMinute));
   REQUIRE(view->loaded == Loaded::kNo);
@@ -299,7 +299,7 @@ TEST_CASE("a cursor ledger rollover is not a topic load") {
   ingest_all(entry, kStart);
   auto internal = switched_on_day_3("Open");
   internal.last_ledger_created_ms = kStart - kHour;
-  entry.ingest_internal(internal, kStart + kMinute);
+  entry.ingest_internal_stats(internal, kStart + kMinute);
   CHECK(entry.epoch == 0);
   inventory::AssembleContext context;
   context.now = kStart + kMinute;
@@ -316,15 +316,15 @@ TEST_CASE("a topic load counts once even if several endpoints show it") {
   reloaded.messages_in = -1;
   entry.ingest_broker_stats(reloaded, "broker-0:8080", kStart + kMinute);
   CHECK(entry.epoch == 1);
-  entry.ingest_internal(pulsar::decode_internal_stats(internal_stats_json("7:19", "2025-01-02T00:00:00Z")).value(),
-                        kStart + 2 * kMinute);
+  entry.ingest_internal_stats(
+      pulsar::decode_internal_stats(internal_stats_json("7:19", "2025-01-02T00:00:00Z")).value(), kStart + 2 * kMinute);
   CHECK(entry.epoch == 1);
   entry.ingest_stats(pulsar::decode_topic_stats(
                          stats_of({.name = "sub", .backlog = 130, .consumers = 0}, /*durable=*/true, /*messages_in=*/0))
                          .value(),
                      kStart + 2 * kMinute);
   CHECK(entry.epoch == 1);
-  entry.ingest_internal(switched_on_day_3("NoLedger"), kStart + 3 * kMinute);
+  entry.ingest_internal_stats(switched_on_day_3("NoLedger"), kStart + 3 * kMinute);
   CHECK(entry.epoch == 2);
 }
 
@@ -343,22 +343,22 @@ TEST_CASE("topic loads are detected across a Tidemark restart") {
 
   auto same = restored_entry(loaded_ms + kMinute, /*messages_in=*/100);
   same.ingest_broker_stats(broker_stats, "broker-0:8080", loaded_ms + 2 * kMinute);
-  same.ingest_internal(internal, loaded_ms + 2 * kMinute);
+  same.ingest_internal_stats(internal, loaded_ms + 2 * kMinute);
   CHECK(same.epoch == 4);
 
   auto fell = restored_entry(loaded_ms - kMinute, /*messages_in=*/101);
   fell.ingest_broker_stats(broker_stats, "broker-0:8080", loaded_ms + 2 * kMinute);
   CHECK(fell.epoch == 5);
-  fell.ingest_internal(internal, loaded_ms + 2 * kMinute);
+  fell.ingest_internal_stats(internal, loaded_ms + 2 * kMinute);
   CHECK(fell.epoch == 5);
 
   // If no counter decreased, only the cursor timestamps reveal the load.
   auto idle = restored_entry(loaded_ms - kMinute, /*messages_in=*/0);
   idle.ingest_broker_stats(broker_stats, "broker-0:8080", loaded_ms + 2 * kMinute);
   CHECK(idle.epoch == 4);
-  idle.ingest_internal(internal, loaded_ms + 2 * kMinute);
+  idle.ingest_internal_stats(internal, loaded_ms + 2 * kMinute);
   CHECK(idle.epoch == 5);
-  idle.ingest_internal(internal, loaded_ms + 3 * kMinute);
+  idle.ingest_internal_stats(internal, loaded_ms + 3 * kMinute);
   CHECK(idle.epoch == 5);
 }
 
@@ -370,8 +370,8 @@ TEST_CASE("a topic load seen in the broker stats and a later one seen in interna
   entry.ingest_broker_stats(reloaded, "broker-0:8080", kStart + 2 * kMinute);
   REQUIRE(entry.epoch == 1);
   // This response shows no decreased counter, so it does not reveal the first load.
-  entry.ingest_internal(pulsar::decode_internal_stats(internal_stats_json("7:19")).value(), kStart + 5 * kMinute);
-  entry.ingest_internal(switched_on_day_3("NoLedger"), kStart + 9 * kMinute);
+  entry.ingest_internal_stats(pulsar::decode_internal_stats(internal_stats_json("7:19")).value(), kStart + 5 * kMinute);
+  entry.ingest_internal_stats(switched_on_day_3("NoLedger"), kStart + 9 * kMinute);
   CHECK(entry.epoch == 2);
 }
 
@@ -381,7 +381,7 @@ TEST_CASE("a backlog that shrinks without consumers marks the position as outdat
   entry.ingest_broker_stats(summary_of({{.name = "sub", .backlog = 60, .consumers = 0}}), "broker-0:8080",
                             kStart + kMinute);
   CHECK(inventory::assemble(entry, at(kStart + kMinute))->cursors.at(0).position_outdated);
-  entry.ingest_internal(pulsar::decode_internal_stats(internal_stats_json("7:39")).value(), kStart + kMinute);
+  entry.ingest_internal_stats(pulsar::decode_internal_stats(internal_stats_json("7:39")).value(), kStart + kMinute);
   CHECK_FALSE(inventory::assemble(entry, at(kStart + kMinute))->cursors.at(0).position_outdated);
 }
 
@@ -390,8 +390,8 @@ TEST_CASE("a reader can have an empty name") {
   entry.ingest_stats(
       pulsar::decode_topic_stats(stats_of({.name = "", .backlog = 5, .consumers = 1}, /*durable=*/false)).value(),
       kStart);
-  entry.ingest_internal(pulsar::decode_internal_stats(internal_stats_json("7:19", "2025-01-01T00:00:00Z", "")).value(),
-                        kStart);
+  entry.ingest_internal_stats(
+      pulsar::decode_internal_stats(internal_stats_json("7:19", "2025-01-01T00:00:00Z", "")).value(), kStart);
   const auto view = inventory::assemble(entry, at(kStart));
   REQUIRE(view->cursors.size() == 1);
   CHECK(view->cursors[0].kind == model::CursorKind::kReader);
@@ -406,7 +406,7 @@ TEST_CASE("without the durable flag, the cursor state identifies a reader") {
   const auto kind = [&](const std::string& state, std::optional<std::int64_t> ledger) {
     internal.cursors[0].state = state;
     internal.cursors[0].cursor_ledger = ledger;
-    entry.ingest_internal(internal, kStart);
+    entry.ingest_internal_stats(internal, kStart);
     return inventory::assemble(entry, at(kStart))->cursors.at(0).kind;
   };
   CHECK(kind("Open", /*ledger=*/-1) == model::CursorKind::kReader);
@@ -448,7 +448,7 @@ TEST_CASE("cursor kinds follow the broker's replicator prefix and system cursor 
       pulsar::decode_internal_stats(internal_stats_json("7:19", "2025-01-01T00:00:00Z", "geo.west")).value();
   internal.cursors.push_back(internal.cursors[0]);
   internal.cursors[1].name = "auditor";
-  entry.ingest_internal(internal, kStart);
+  entry.ingest_internal_stats(internal, kStart);
   auto context = at(kStart);
   context.cursor_names = {.replicator_prefix = "geo", .system = {"auditor"}};
   const auto view = inventory::assemble(entry, context);
@@ -466,7 +466,7 @@ TEST_CASE("during a ledger rollover the last listed ledger keeps its reported si
   auto internal = pulsar::decode_internal_stats(internal_stats_json("7:19")).value();
   internal.ledgers.back() = {.id = 8, .entries = 50, .bytes = 500};  // this ledger is already closed
   internal.last_confirmed = model::Position{9, 3};                   // ledger 9 is not listed yet
-  entry.ingest_internal(internal, kStart);
+  entry.ingest_internal_stats(internal, kStart);
   const auto ledgers = inventory::assemble(entry, at(kStart))->ledgers;
   CHECK(ledgers.find(8)->entries == 50);
   CHECK(ledgers.find(8)->bytes == 500);
@@ -478,7 +478,7 @@ TEST_CASE("extreme ledger sizes do not overflow") {
   internal.ledgers.assign(5000, {.id = 7, .entries = std::int64_t{1} << 53, .bytes = std::int64_t{1} << 53});
   for (const auto total : {-5LL, 1LL << 53}) {
     internal.total_bytes = total;
-    entry.ingest_internal(internal, kStart);
+    entry.ingest_internal_stats(internal, kStart);
     CHECK(inventory::assemble(entry, at(kStart))->ledgers.list().back().bytes >= 0);
   }
 }
@@ -486,7 +486,7 @@ TEST_CASE("extreme ledger sizes do not overflow") {
 TEST_CASE("broker stats do not mark a position from the same poll as outdated") {
   auto entry = orders();
   ingest_all(entry, kStart);
-  entry.ingest_internal(pulsar::decode_internal_stats(internal_stats_json("7:39")).value(), kStart + kMinute);
+  entry.ingest_internal_stats(pulsar::decode_internal_stats(internal_stats_json("7:39")).value(), kStart + kMinute);
   entry.ingest_broker_stats(summary_of({{.name = "sub", .backlog = 60, .consumers = 0}}), "broker-0:8080",
                             kStart + kMinute);
   CHECK_FALSE(inventory::assemble(entry, at(kStart + kMinute))->cursors.at(0).position_outdated);

@@ -31,7 +31,7 @@ TEST_CASE("ledgers that a broker lists out of order get their close times") {
   info.ledgers = {{.id = 7, .entries = 10, .bytes = 100, .closed_ms = 7000},
                   {.id = 6, .entries = 10, .bytes = 100, .closed_ms = 6000}};
   inventory::TopicCacheEntry entry;
-  entry.ingest_internal(internal, 1);
+  entry.ingest_internal_stats(internal, 1);
   entry.ingest_info(info, 1);
   const auto ledgers = inventory::known_ledgers(entry, inventory::TopicResponses(entry), model::Loaded::kYes);
   CHECK(ledgers.find(6)->closed_ms == 6000);

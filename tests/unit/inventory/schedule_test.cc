@@ -101,7 +101,7 @@ TEST_CASE("acknowledgement holes in an unconsumed backlog are not an anomaly") {
 // ingest_broker_stats() returns true if the topic needs an immediate inspection.
 TEST_CASE("shrinking storage triggers inspections for a day after a cleanup") {
   inventory::TopicCacheEntry entry;
-  entry.ingest_internal({}, kStart);
+  entry.ingest_internal_stats({}, kStart);
   auto topic = topic_with({.backlog = 0, .consumers = 1});
   topic.subscriptions.push_back(
       {.name = "gone", .type = pulsar::SubscriptionType::kNone, .consumers = 0, .backlog_entries = 5});
@@ -148,7 +148,7 @@ TEST_CASE("a previously unloaded topic is inspected when it loads and while its 
   pulsar::BrokerStatsTopic topic;
   topic.storage_bytes = 1000;
   CHECK(entry.ingest_broker_stats(topic, "broker-0:8080", kStart + kMinute));
-  entry.ingest_internal({}, kStart + kMinute);
+  entry.ingest_internal_stats({}, kStart + kMinute);
   CHECK_FALSE(entry.ingest_broker_stats(topic, "broker-0:8080", kStart + 2 * kMinute));
   topic.storage_bytes = 0;
   CHECK(entry.ingest_broker_stats(topic, "broker-0:8080", kStart + 3 * kMinute));
@@ -236,7 +236,7 @@ TEST_CASE("an unchanged backlog is inspected after 1, 2, 4, 6 and 6 hours") {
   }
   // A cursor movement resets the interval.
   for (const auto* position : {"7:19", "7:20"})
-    entry.ingest_internal(pulsar::decode_internal_stats(internal_stats_json(position)).value(), now);
+    entry.ingest_internal_stats(pulsar::decode_internal_stats(internal_stats_json(position)).value(), now);
   inventory::schedule_after_inspection(entry, now, kIntervals);
   CHECK(entry.schedule.interval == Duration{kHour});
 }
@@ -290,7 +290,8 @@ TEST_CASE("a new consumer or an unexplained backlog change in the broker stats t
     first.messages_in = 100;
     now.messages_in += 100;
     entry.ingest_broker_stats(first, "b", kStart);
-    if (read_before) entry.ingest_internal(pulsar::decode_internal_stats(internal_stats_json("7:19")).value(), kStart);
+    if (read_before)
+      entry.ingest_internal_stats(pulsar::decode_internal_stats(internal_stats_json("7:19")).value(), kStart);
     return entry.ingest_broker_stats(now, "b", kStart + kMinute);
   };
   CHECK_FALSE(

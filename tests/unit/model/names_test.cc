@@ -50,7 +50,7 @@ TEST_CASE("excluded topics and system topics are recognized") {
 
 TEST_CASE("cursors are classified by name") {
   const auto kind = [](std::string_view name, bool system_topic = false) {
-    return kind_of_cursor(name, system_topic, {});
+    return classify_cursor_name(name, system_topic, {});
   };
   CHECK(kind("orders-sub") == CursorKind::kSubscription);
   CHECK(kind("__compaction") == CursorKind::kCompaction);
@@ -72,12 +72,12 @@ TEST_CASE("cursors are classified by name") {
 
 TEST_CASE("cursor classification follows the broker configuration") {
   const CursorNames names{.replicator_prefix = "geo", .system = {"auditor", "billing sync"}};
-  CHECK(kind_of_cursor("geo.cluster-b", /*system_topic=*/false, names) == CursorKind::kReplicator);
-  CHECK(kind_of_cursor("geo-persistent://a/b/c", /*system_topic=*/false, names) == CursorKind::kReplicator);
-  CHECK(kind_of_cursor("geography", /*system_topic=*/false, names) == CursorKind::kSubscription);
-  CHECK(kind_of_cursor("pulsar.repl.cluster-b", /*system_topic=*/false, names) == CursorKind::kSubscription);
-  CHECK(kind_of_cursor("billing sync", /*system_topic=*/false, names) == CursorKind::kSystem);
-  CHECK(kind_of_cursor("auditor2", /*system_topic=*/false, names) == CursorKind::kSubscription);
+  CHECK(classify_cursor_name("geo.cluster-b", /*system_topic=*/false, names) == CursorKind::kReplicator);
+  CHECK(classify_cursor_name("geo-persistent://a/b/c", /*system_topic=*/false, names) == CursorKind::kReplicator);
+  CHECK(classify_cursor_name("geography", /*system_topic=*/false, names) == CursorKind::kSubscription);
+  CHECK(classify_cursor_name("pulsar.repl.cluster-b", /*system_topic=*/false, names) == CursorKind::kSubscription);
+  CHECK(classify_cursor_name("billing sync", /*system_topic=*/false, names) == CursorKind::kSystem);
+  CHECK(classify_cursor_name("auditor2", /*system_topic=*/false, names) == CursorKind::kSubscription);
 }
 
 TEST_CASE("URL-encoded cursor names are decoded") {

@@ -99,7 +99,7 @@ TEST_CASE("internalStats: ledgers, positions and acknowledged ranges are decoded
     CHECK(stats.last_confirmed == want.last_confirmed);
     CHECK(stats.state == want.state);
     CHECK(stats.last_ledger_created_ms == want.created);
-    CHECK(!stats.last_ledger_failed_ms);
+    CHECK(!stats.ledger_creation_failed_ms);
     REQUIRE(stats.ledgers.size() == want.ledgers);
     CHECK(stats.ledgers[0].id == want.first_ledger);
     CHECK(stats.ledgers[0].entries == 20);
@@ -164,7 +164,7 @@ TEST_CASE("internalStats: ledger creation failures and offloaded ledgers are dec
                 "\"lastLedgerCreationFailureTimestamp\":\"2026-11-29T23:55:24+02:00\",\"lastLedgerCreatedTimestamp\"");
     text = with(text, "\"offloaded\":false", "\"offloaded\":true");
     const auto stats = decode_internal_stats(text).value();
-    CHECK(stats.last_ledger_failed_ms == 1795989324000);
+    CHECK(stats.ledger_creation_failed_ms == 1795989324000);
     CHECK(stats.ledgers[0].offloaded);
   }
 }

@@ -78,8 +78,8 @@ TEST_CASE("request paths match the admin API") {
   CHECK(parse_path(fixed_path(Endpoint::kBookieMetrics)).endpoint == Endpoint::kBookieMetrics);
   CHECK(bookies_registered_path(/*read_only=*/false) == "/api/v1/bookie/list_bookies?type=rw");
   CHECK(parse_path(bookies_registered_path(/*read_only=*/true)).endpoint == Endpoint::kRegisteredBookies);
-  CHECK(requests_read_only(bookies_registered_path(/*read_only=*/true)));
-  CHECK_FALSE(requests_read_only(bookies_registered_path(/*read_only=*/false)));
+  CHECK(requests_read_only_bookies(bookies_registered_path(/*read_only=*/true)));
+  CHECK_FALSE(requests_read_only_bookies(bookies_registered_path(/*read_only=*/false)));
   CHECK(parse_path(fixed_path(Endpoint::kBookieInfo)).endpoint == Endpoint::kBookieInfo);
   CHECK(parse_path(fixed_path(Endpoint::kBookieCompactionSuspension)).endpoint ==
         Endpoint::kBookieCompactionSuspension);

@@ -268,24 +268,25 @@ TEST_CASE("names in a ledger list are replaced") {
 
 TEST_CASE("anonymized bookie metrics keep metric names and values") {
   AnonymousNames names;
-  CHECK(recording::anonymous_metrics("# HELP acme\n"
-                                     "bookie_SERVER_STATUS 1\n"
-                                     "bookie_ledger_dir__data_acme_usage 62.5\n"
-                                     "bookie_ledger_dir__data_acme_usage{instance=\"acme\"} NaN\n"
-                                     "bookie_journal_x{journalIndex=\"0\",host=\"acme\",success=\"true\"} -Inf 17\n"
-                                     "pulsar_topics_count{namespace=\"acme/shop\"} 3\n"
-                                     "bad acme line\n",
-                                     names) ==
-        "bookie_SERVER_STATUS 1\n"
-        "bookie_ledger_dir_dir_1_usage 62.5\n"
-        "bookie_ledger_dir_dir_1_usage NaN\n"
-        "bookie_journal_x{success=\"true\",journalIndex=\"0\"} -Inf\n");
+  CHECK(
+      recording::anonymize_metrics_page("# HELP acme\n"
+                                        "bookie_SERVER_STATUS 1\n"
+                                        "bookie_ledger_dir__data_acme_usage 62.5\n"
+                                        "bookie_ledger_dir__data_acme_usage{instance=\"acme\"} NaN\n"
+                                        "bookie_journal_x{journalIndex=\"0\",host=\"acme\",success=\"true\"} -Inf 17\n"
+                                        "pulsar_topics_count{namespace=\"acme/shop\"} 3\n"
+                                        "bad acme line\n",
+                                        names) ==
+      "bookie_SERVER_STATUS 1\n"
+      "bookie_ledger_dir_dir_1_usage 62.5\n"
+      "bookie_ledger_dir_dir_1_usage NaN\n"
+      "bookie_journal_x{success=\"true\",journalIndex=\"0\"} -Inf\n");
 }
 
 TEST_CASE("version suffixes are removed") {
-  CHECK(recording::anonymous_version("4.0.7") == "4.0.7");
-  CHECK(recording::anonymous_version("4.0.7-acme-SNAPSHOT") == "4.0.7");
-  CHECK(recording::anonymous_version("").empty());
+  CHECK(recording::strip_version_suffix("4.0.7") == "4.0.7");
+  CHECK(recording::strip_version_suffix("4.0.7-acme-SNAPSHOT") == "4.0.7");
+  CHECK(recording::strip_version_suffix("").empty());
 }
 
 TEST_CASE("a whole recording is anonymized, including streamed broker stats") {

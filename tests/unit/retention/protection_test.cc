@@ -50,8 +50,8 @@ struct Topic {
         .at(0);
   }
 
-  Protection against_expiration() const {
-    return retention::Protections(snapshot.with_marks()).against_expiration(*view).at(0);
+  Protection reasons_not_to_expire() const {
+    return retention::Protections(snapshot.with_marks()).reasons_not_to_expire(*view).at(0);
   }
 };
 
@@ -111,14 +111,14 @@ TEST_CASE("on Pulsar 5, the subscriptions of a terminated topic are protected as
 
 TEST_CASE("subscriptions on dead-letter topics are protected against both cleanup and expiration") {
   Topic topic;
-  CHECK(topic.against_expiration() == Protection::kNone);
+  CHECK(topic.reasons_not_to_expire() == Protection::kNone);
   for (const std::string name : {"orders-DLQ", "orders-dead-letter", "orders.dlq"}) {
     topic.view->name = "persistent://acme/shop/" + name;
     CHECK(topic.protections_of_old_cursor() == ProtectionSet{Protection::kDeadLetter});
-    CHECK(topic.against_expiration() == Protection::kDeadLetter);
+    CHECK(topic.reasons_not_to_expire() == Protection::kDeadLetter);
   }
   topic.view->cursors[0].replicated = true;  // never expires
-  CHECK(topic.against_expiration() == Protection::kNone);
+  CHECK(topic.reasons_not_to_expire() == Protection::kNone);
 }
 
 }  // namespace protection_test

@@ -142,10 +142,10 @@ TEST_CASE("unusable files produce a one-line error") {
   std::ofstream(incomplete) << "clusters: [{url: http://h:8080}]\nsilences:\n- {pattern: a, reason: b}\n- pattern: c\n";
   const auto valid = validate(*load_file(incomplete));
   REQUIRE_FALSE(valid.has_value());
-  CHECK(with_locations(valid.error(), incomplete).text() ==
+  CHECK(with_file_locations(valid.error(), incomplete).text() ==
         incomplete + ":4:3: silences.1.reason: a value is required");
-  CHECK(with_locations({Errc::kConfig, "no key: at all"}, incomplete).text() == incomplete + ": no key: at all");
-  CHECK(with_locations({Errc::kConfig, "a.0: b"}, missing).text() == missing + ": a.0: b");
+  CHECK(with_file_locations({Errc::kConfig, "no key: at all"}, incomplete).text() == incomplete + ": no key: at all");
+  CHECK(with_file_locations({Errc::kConfig, "a.0: b"}, missing).text() == missing + ": a.0: b");
   CHECK(failure(folder.path()).text() == folder.path() + ": is a directory; pass a YAML file to --config");
   const auto empty = folder.write("empty.yml", "");
   CHECK(failure(empty).text() ==
@@ -225,7 +225,7 @@ TEST_CASE("all violated constraints between keys are reported together") {
   REQUIRE(loaded.has_value());
   const auto checked = validate(*loaded);
   REQUIRE(checked.has_error());
-  const auto lines = lines_of(with_locations(checked.error(), path));
+  const auto lines = lines_of(with_file_locations(checked.error(), path));
   REQUIRE(lines.size() == 5);
   CHECK(lines[0].starts_with(path + ":4:25: restore.auth.basic: requires both"));
   CHECK(lines[1].starts_with(path + ":3:33: clusters.1.tls: a client certificate"));

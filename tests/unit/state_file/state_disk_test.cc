@@ -289,17 +289,17 @@ TEST_CASE("any cluster name maps to a safe file name") {
   const Folder folder;
   const auto state = state_file::StateFolder::open(folder / "s");
   REQUIRE(state.has_value());
-  CHECK(state->file_of("blue") == (folder / "s/blue.state"));
-  CHECK(state->file_of("broker-0:8080") == (folder / "s/broker-0%3A8080.state"));
-  CHECK(state->file_of("../x") == (folder / "s/%2E.%2Fx.state"));
-  CHECK(state->file_of("%") == (folder / "s/%25.state"));
+  CHECK(state->cluster_file_path("blue") == (folder / "s/blue.state"));
+  CHECK(state->cluster_file_path("broker-0:8080") == (folder / "s/broker-0%3A8080.state"));
+  CHECK(state->cluster_file_path("../x") == (folder / "s/%2E.%2Fx.state"));
+  CHECK(state->cluster_file_path("%") == (folder / "s/%25.state"));
   const std::string all(250, 'x');
-  CHECK(state->file_of(all + "1") != state->file_of(all + "2"));
-  CHECK(state->file_of(all + "1") == state->file_of(all + "1"));
+  CHECK(state->cluster_file_path(all + "1") != state->cluster_file_path(all + "2"));
+  CHECK(state->cluster_file_path(all + "1") == state->cluster_file_path(all + "1"));
   for (const auto* letter : {"x", "é"}) {
     std::string name;
     for (int i = 0; i < 300; ++i) name += letter;
-    const auto path = state->file_of(name);
+    const auto path = state->cluster_file_path(name);
     write_bytes(path + ".unreadable-20261201T000000Z-2", "kept");
     CHECK(bytes_of(path + ".unreadable-20261201T000000Z-2") == "kept");
   }

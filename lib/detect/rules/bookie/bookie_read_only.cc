@@ -12,19 +12,19 @@ namespace {
 
 // Once a directory is full, it stays unwritable until its usage falls to diskUsageLwmThreshold.
 bool is_index_full(const model::BookieView& bookie) {
-  return bookie.writable_index_dirs == 0 || index_usage_of(bookie).value_or(0) >= usage_limit_of(bookie);
+  return bookie.writable_index_dirs == 0 || fullest_index_dir_usage(bookie).value_or(0) >= usage_limit_of(bookie);
 }
 
 // Returns true if the read-only bookie has enough disk space to accept writes again.
 bool has_space_to_be_writable(const model::BookieView& bookie) {
-  const auto usage = usage_of(bookie);
+  const auto usage = fullest_ledger_dir_usage(bookie);
   return usage && *usage < usage_limit_of(bookie) && bookie.writable_dirs.value_or(0) > 0 && !is_index_full(bookie);
 }
 
 std::string summary_of(const model::BookieView& bookie) {
-  const auto usage = usage_of(bookie);
+  const auto usage = fullest_ledger_dir_usage(bookie);
   if (is_index_full(bookie)) {
-    const auto index = index_usage_of(bookie);
+    const auto index = fullest_index_dir_usage(bookie);
     auto text = index ? fmt::format("Bookie is read-only. Its fullest index disk is {:.1f}% full.", *index * kPercent)
                       : "Bookie is read-only. None of its index directories is writable.";
     if (usage) text += fmt::format(" Its fullest ledger disk is {:.1f}% full.", *usage * kPercent);
@@ -43,7 +43,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
     if (bookie.status != kReadOnly) continue;
     auto& finding = out.add_bookie_status(bookie);
     finding.summary = summary_of(bookie) + compaction_hint(bookie, c);
-    auto percent = usage_of(bookie);
+    auto percent = fullest_ledger_dir_usage(bookie);
     if (percent) *percent *= kPercent;
     finding.usage_percent = percent;
     finding.details = {{"stuck", has_space_to_be_writable(bookie)},
@@ -51,7 +51,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
                        {"writable_dirs", value_or_null<std::int64_t>(bookie.writable_dirs)},
                        {"threshold_percent", usage_limit_of(bookie) * kPercent},
                        {"reachable", bookie.reachable}};
-    if (const auto index = index_usage_of(bookie))
+    if (const auto index = fullest_index_dir_usage(bookie))
       finding.details.emplace_back("index_usage_percent", *index * kPercent);
     if (bookie.writable_index_dirs)
       finding.details.emplace_back("writable_index_dirs", std::int64_t{*bookie.writable_index_dirs});

@@ -24,7 +24,7 @@ constexpr Duration kMinorCompactionWait{90LL * 60000};  // default minor compact
 constexpr Duration kMaxWait{2LL * 3600000};
 
 bool is_nearly_full(const model::BookieView& bookie) {
-  return bookie.status == kReadOnly || usage_of(bookie).value_or(0) >= suspension_usage_ratio(bookie);
+  return bookie.status == kReadOnly || fullest_ledger_dir_usage(bookie).value_or(0) >= suspension_usage_ratio(bookie);
 }
 
 // Returns the used space of the ledger disks as of the bookie's last response.
@@ -208,7 +208,7 @@ void add_compaction_command(const model::Snapshot& snapshot, Garbage& garbage) {
     garbage.summary += " To free deleted data, run: " + *garbage.command;
   } else if (garbage.cause == kCompactionSuspendedCause) {
     // BookKeeper resumes compaction automatically only after the disk was full (apache/bookkeeper#4018).
-    garbage.command = resume_command(snapshot, garbage.bookie.name);
+    garbage.command = resume_compaction_command(snapshot, garbage.bookie.name);
     garbage.summary += " Resume it: " + *garbage.command;
   }
 }
@@ -249,7 +249,8 @@ void observe_garbage(const model::Snapshot& snapshot, history::TimeSeriesStore& 
 
 std::optional<std::int64_t> uncounted_live_bytes(const model::Snapshot& snapshot,
                                                  const results::Evaluation& evaluation) {
-  if (snapshot.filtered || (evaluation.storage.lacks_topics() && evaluation.is_mostly_unknown())) return std::nullopt;
+  if (snapshot.filtered || (evaluation.storage.may_omit_topics() && evaluation.is_mostly_unknown()))
+    return std::nullopt;
   auto bytes = evaluation.totals().topics.disk_bytes();
   for (const auto& bookie : snapshot.bookies) bytes -= std::min(bytes, bookie.live_bytes.value_or(0));
   return bytes / std::max<std::int64_t>(1, std::ssize(snapshot.bookies));
@@ -265,7 +266,7 @@ std::optional<DeletedBytes> deleted_bytes_of(const model::BookieView& bookie, co
 
 std::string compaction_hint(const model::BookieView& bookie, const ClusterContext& c) {
   const auto used = used_bytes_of(bookie);
-  if (!used || !bookie.live_bytes || usage_of(bookie) < suspension_usage_ratio(bookie)) return {};
+  if (!used || !bookie.live_bytes || fullest_ledger_dir_usage(bookie) < suspension_usage_ratio(bookie)) return {};
   const auto uncounted = uncounted_live_bytes(c.snapshot, c.evaluation);
   const auto deleted = deleted_bytes_of(bookie, c.store, uncounted);
   if (deleted && is_most_of_used_space(bookie, static_cast<double>(deleted->bytes)))
@@ -280,7 +281,7 @@ std::string compaction_hint(const model::BookieView& bookie, const ClusterContex
       format_bytes(*bookie.live_bytes), kCompactionCommand);
 }
 
-std::string resume_command(const model::Snapshot& snapshot, std::string_view bookie) {
+std::string resume_compaction_command(const model::Snapshot& snapshot, std::string_view bookie) {
   auto url = fmt::format("http://{}/api/v1/bookie/gc/resume_compaction", bookie);
   // The bookie name is untrusted, and must not be able to close the shell quotes.
   std::erase(url, '\'');
@@ -317,7 +318,7 @@ void add_garbage_finding(const Garbage& garbage, RuleOutput& out) {
   finding.cause = garbage.cause;
   finding.summary = garbage.summary;
   finding.since_ms = garbage.since_ms;
-  if (const auto usage = usage_of(bookie)) finding.usage_percent = *usage * kPercent;
+  if (const auto usage = fullest_ledger_dir_usage(bookie)) finding.usage_percent = *usage * kPercent;
   finding.details = {{"cause", finding.cause},
                      {"usage_percent", value_or_null(finding.usage_percent)},
                      {"live_bytes", value_or_null(bookie.live_bytes)},

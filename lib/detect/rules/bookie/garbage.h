@@ -43,7 +43,7 @@ void observe_garbage(const model::Snapshot& snapshot, history::TimeSeriesStore& 
 
 // Returns the shell command that resumes compaction on `bookie` ("host:port"). If its disk is still nearly full, the
 // bookie will suspend compaction again.
-std::string resume_command(const model::Snapshot& snapshot, std::string_view bookie);
+std::string resume_compaction_command(const model::Snapshot& snapshot, std::string_view bookie);
 
 // Why a bookie has not freed the space of deleted ledgers.
 struct Garbage {

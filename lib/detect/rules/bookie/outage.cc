@@ -54,7 +54,7 @@ std::optional<results::Outage> find_outage(const model::Snapshot& snapshot, cons
     return results::Outage{"Brokers cannot write or load topics, because too few bookies are writable.",
                            "start or replace the missing bookies"};
   }
-  if (!storage.lacks_topics()) return std::nullopt;
+  if (!storage.may_omit_topics()) return std::nullopt;
   return results::Outage{"Brokers cannot read unloaded topics while too many bookies are read-only.",
                          "make the bookies writable as in docs/disk-full.md#if-topics-cannot-be-read"};
 }

@@ -64,7 +64,7 @@ void update(const UpdateContext& c) {
   for (const auto& bookie : c.snapshot.bookies) {
     auto state = kState.load(c.store, bookie.name);
     const auto margin = state.near_limit_since.ms != 0 ? kRecoveryMargin : kNearLimitMargin;
-    if (const auto usage = std::max(usage_of(bookie), index_usage_of(bookie)))
+    if (const auto usage = std::max(fullest_ledger_dir_usage(bookie), fullest_index_dir_usage(bookie)))
       state.near_limit_since.track(*usage >= usage_limit_of(bookie) - margin, c.snapshot.at_ms);
     kState.save(c.store, bookie.name, c.snapshot.at_ms, state);
   }

@@ -93,7 +93,7 @@ Facts signs_of_use(const SourceInput& in) {
   // If TTL expiry may have caused the advance, report only a possible use, because a definite use cannot be removed
   // from the history later.
   const auto certain_ms = last_advance_may_be_expiry(cursor) ? std::nullopt : acknowledged_ms;
-  auto facts = use_before_polls(in.history, later_of(cursor.flow_ms, certain_ms));
+  auto facts = facts_from_activity_timestamp(in.history, later_of(cursor.flow_ms, certain_ms));
   // Also count a flow request that a consumer made during Tidemark's first poll. The call above misses it, because the
   // position read is dated at the start of that poll, before the request.
   facts.uses.push_back({not_after(cursor.flow_ms, in.history.coverage.first_position_check_ms)});

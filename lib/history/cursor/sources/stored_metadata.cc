@@ -18,7 +18,7 @@ Facts facts(const SourceInput& in) {
   const bool may_be_client = in.history.position.unmoved_since_first_read(cursor) && !is_advanced_only_by_ttl(in.seen);
   const auto used_ms = may_be_client ? acknowledged_ms : std::nullopt;
   const bool may_be_expiry = last_advance_may_be_expiry(cursor) && is_before(used_ms, cursor.mark_delete_advanced_ms);
-  auto facts = may_be_expiry ? Facts{.possible_use_ms = used_ms} : use_before_polls(in.history, used_ms);
+  auto facts = may_be_expiry ? Facts{.possible_use_ms = used_ms} : facts_from_activity_timestamp(in.history, used_ms);
   if (!cursor.acked.empty()) facts.possible_use_ms = previous_ledger_close(topic.ledgers, cursor.acked.back().through);
   // Creating a subscription counts as a use. Record it only when the creation time is first read, because later polls
   // may mistake the time of a metadata store migration for the creation time.
@@ -38,6 +38,6 @@ Facts facts(const SourceInput& in) {
 
 }  // namespace
 
-extern constexpr Source kSource{.id = kStoredMetadataId, .name = "stored metadata", .facts = facts};
+extern constexpr Source kSource{.id = kStoredMetadataSourceId, .name = "stored metadata", .facts = facts};
 
 }  // namespace tidemark::history::sources::stored_metadata
