@@ -74,7 +74,6 @@ class EndpointObserver final : public collect::Observer {
   void on_response(Endpoint endpoint, int status, Duration) override {
     auto& responses = responses_[endpoint];
     if (!responses.status || status == 200) responses.status = status;
-    if (status == 307) responses.error = "some topics are on unreachable brokers; use the Pulsar proxy's URL";
     if (status != 401 && status != 403) return;
     ++responses.denials;
     responses.denial_status = status;

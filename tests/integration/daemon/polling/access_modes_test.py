@@ -104,13 +104,21 @@ def test_load_balancer_is_retried_until_it_selects_the_owner(broker):
     assert not [path for path, _ in broker.requests if "authoritative" in path]
 
 
+def test_check_succeeds_once_the_load_balancer_selects_the_owner(broker):
+    restrict(broker, "proxy")
+    redirect(broker, "orders", f"http://{broker.brokers[0]}", times=5)
+    result = run("check", broker.url, *options({**FAST, "poll.interval": "60s"}))
+    assert result.code == 0 and "FAIL" not in result.out, result
+
+
 def test_scan_through_a_port_forward_reports_topics_of_other_brokers_as_unknown(broker):
     restrict(broker, "proxy")
     redirect(broker, "orders", f"http://{broker.brokers[0]}")
     result = scan(broker.url, "--fail-on", "never")
     assert result.code == 4 and "use the Pulsar proxy's URL" in result.err, result
     assert states(result.json()) == {**EXPECTED, ("orders", "gone"): "unknown", ("orders", "live"): "unknown"}
-    assert run("check", broker.url, *options({**FAST, "poll.interval": "60s"})).code == 1
+    result = run("check", broker.url, *options({**FAST, "poll.interval": "60s"}))
+    assert result.code == 1 and "FAIL  topic internal stats" in result.out and "use the Pulsar proxy's URL" in result.out, result
 
 
 @pytest.mark.parametrize("mode", ["direct", "proxy", "tenant-admin"])
