@@ -22,6 +22,10 @@ const typename Map::mapped_type& find_or_empty(const Map& map, const typename Ma
   return found == map.end() ? kEmpty : found->second;
 }
 
+bool loads_change_events(const Scope& scope) {
+  return scope.operation.second == pulsar::Endpoint::kInternalStats && scope.topic.ends_with("/__change_events");
+}
+
 }  // namespace
 
 Scope::Scope(const inventory::Request& request, http::Method method)
@@ -49,6 +53,7 @@ void Breakers::begin(Pass pass) {
 
 void Breakers::on_success(const Scope& scope) {
   topics_.erase(scope.topic);
+  if (loads_change_events(scope)) failed_change_events_.erase(scope.ns);
   // A successful read of a system topic's metadata does not reset the namespace and server failures, because it can
   // succeed while all other topics fail.
   if (scope.is_system_topic && scope.operation.second == pulsar::Endpoint::kInternalInfo) return;
@@ -67,6 +72,7 @@ void Breakers::on_failure(const Scope& scope, Instant sent, Instant now, bool ti
     streak.last = now;
   };
   has_timeouts_ |= timed_out;
+  if (loads_change_events(scope)) failed_change_events_.insert(scope.ns);
   auto& operation = operations_[scope.operation];
   if (timed_out) ++operation.timeouts;
   extend(topics_[scope.topic], scope.path);
@@ -107,12 +113,18 @@ FailureScope Breakers::blame(const Scope& scope, Instant now) const {
   };
   const auto min_failures = is_readable ? kFailuresToOpenIfReadable : kFailuresToOpen;
   if (is_open(topic, kFailuresToOpen)) return FailureScope::kTopic;
-  if (is_open(ns, min_failures)) return FailureScope::kNamespace;
+  if (is_open(ns, has_failed_dependency(scope) ? 1 : min_failures)) return FailureScope::kNamespace;
   // Require more failures for the server than for a namespace, so that one broken namespace cannot block the whole
   // server.
   const bool is_server_open = is_readable ? is_open(operation.failures_in_readable, 2 * kFailuresToOpenIfReadable)
                                           : is_open(operation.failures_in_unreadable, kFailuresToOpen);
   return is_server_open ? FailureScope::kServer : FailureScope::kNothing;
+}
+
+bool Breakers::has_failed_dependency(const Scope& scope) const {
+  return scope.operation.second == pulsar::Endpoint::kInternalInfo && !scope.is_system_topic &&
+         failed_change_events_.contains(scope.ns) &&
+         !find_or_empty(operations_, scope.operation).readable.contains(scope.ns);
 }
 
 bool Breakers::has_timeouts(const Scope& scope) const {

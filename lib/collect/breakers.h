@@ -54,6 +54,10 @@ class Breakers {
   // Returns which open circuit breaker blocks a request. The topic is checked first, then the namespace, then the
   // server.
   FailureScope blame(const Scope& scope, Instant now) const;
+  // Whether the request probably waits for a __change_events topic that the broker has failed to load. A broker reads
+  // the topic policies from there before it returns the metadata of the namespace's other topics. False once such a
+  // request has succeeded in the namespace.
+  bool has_failed_dependency(const Scope& scope) const;
   // Whether this request should get a shorter timeout because earlier requests timed out. Before the last pass over the
   // queue, any timeout counts. In the last pass, the request's own endpoint or topic must still be failing.
   bool has_timeouts(const Scope& scope) const;
@@ -91,6 +95,7 @@ class Breakers {
   bool has_timeouts_ = false;
   std::map<std::string, FailureStreak> topics_;  // the failed request paths of each topic
   std::map<std::pair<http::Method, pulsar::Endpoint>, Operation> operations_;
+  std::set<std::string> failed_change_events_;  // the namespaces whose __change_events topic could not be loaded
 };
 
 }  // namespace tidemark::collect

@@ -10,6 +10,7 @@ from support.program import options, run, scan, states
 from support.waiting import wait_until
 
 STORE_QUERIES = "/api/v1/(bookie/list_bookies|ledger/list)"
+USER_TOPIC_INFO = r".*/t\d+/internal-info"
 NO_BOOKIES = "Not enough non-faulty bookies available"
 DEAD = {"raw": b""}
 
@@ -148,6 +149,32 @@ def test_scan_gives_up_on_a_namespace_that_hangs_and_reads_the_others(broker):
     result = scan(broker.url, poll__request_timeout="3s")
     assert ("orders", "gone") in states(result.json()) and "100 topics could not be read completely" in result.err, result
     assert len(broker.requests_to(".*/hung/.*/internal-info")) <= 25
+
+
+def break_change_events(broker, **fault):
+    """Gives the broker 20 unloaded topics in a namespace whose __change_events topic fails to load."""
+    broker.loaded = []
+    broker.topics = [Topic("__change_events"), *(Topic(f"t{i}", Subscription("gone", backlog=120), parked=True) for i in range(20))]
+    broker.override(".*/__change_events/internalStats", **server_error(NO_BOOKIES), **fault)
+
+
+def test_scan_waits_for_one_timeout_in_a_namespace_whose_change_events_cannot_be_loaded(broker):
+    break_change_events(broker)
+    broker.override(USER_TOPIC_INFO, hang=True)
+    result = scan(broker.url, poll__request_timeout="2s")
+    assert "20 topics could not be read completely" in result.err and NO_BOOKIES in result.err, result
+    assert len(broker.requests_to(USER_TOPIC_INFO)) <= 2  # the initial concurrency
+
+
+def test_scan_reads_the_topics_that_respond_although_change_events_cannot_be_loaded(broker):
+    break_change_events(broker)
+    assert len(states(scan(broker.url).json())) == 20
+
+
+def test_scan_retries_timeouts_once_change_events_has_loaded(broker):
+    break_change_events(broker, times=1)
+    broker.override(USER_TOPIC_INFO, hang=True, times=2)
+    assert len(states(scan(broker.url, poll__request_timeout="2s").json())) == 20
 
 
 @pytest.mark.parametrize("readable, code", [(1, 4), (4, 0)])
