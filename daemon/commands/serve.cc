@@ -48,6 +48,9 @@ int run(const ServeArguments& arguments) {
   constexpr int kMaxHeapBufferBytes = 8 << 20;
   mallopt(M_MMAP_THRESHOLD, kMaxHeapBufferBytes);      // NOLINT(concurrency-mt-unsafe)
   mallopt(M_TRIM_THRESHOLD, 2 * kMaxHeapBufferBytes);  // NOLINT(concurrency-mt-unsafe)
+  // Turn off glibc's fastbins. They postpone merging freed blocks until those have left the CPU cache, which is slow
+  // after a poll has freed the previous poll's results.
+  mallopt(M_MXFAST, 0);  // NOLINT(concurrency-mt-unsafe)
   // With one heap for all threads, the inventory can reuse the memory that the evaluation thread has freed. This must
   // be set before the other threads start.
   mallopt(M_ARENA_MAX, 1);  // NOLINT(concurrency-mt-unsafe)
