@@ -125,7 +125,7 @@ class CursorSteps {
                            ? " (set the property tidemark.keep on any subscription that must stay)"
                            : "";
     return {Step::kRemoveLeaks, display_name_,
-            fmt::format("Plan the removal of {}{}; you approve each group later.", display_name_, hint),
+            fmt::format("Plan the removal of {}{}, for your approval.", display_name_, hint),
             situation_.invocation.default_plan()};
   }
 
