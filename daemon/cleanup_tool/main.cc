@@ -190,11 +190,12 @@ class Cleanup {
     return Error{Errc::kConfig, "nothing was removed. " + std::string(kRemovalRefused)};
   }
 
-  // With --yes, prints how the cleanup affects the bookies instead of asking for confirmation. Computing the freed
-  // bytes takes a dry run, which doubles the requests, so that is done only if the effects depend on the size.
+  // Replaces the confirmation prompt under --yes: prints how the cleanup affects the bookies. Fails if the removal is
+  // refused as unsafe.
   Result<void> print_bookie_effects(Preview& preview) {
     cleanup::RemovalTotals removal{
         static_cast<std::size_t>(std::ranges::count_if(plan_.removals(), &cleanup::PlannedRemoval::approved)), {}};
+    // Predicting the freed bytes doubles the requests, so skip it unless a bookie's safety check needs the number.
     if (bookies_ && bookies_->depends_on_freed_bytes()) {
       const auto effects = preview.predict_approved_removals();
       if (!effects) return effects.error();

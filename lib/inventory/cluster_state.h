@@ -59,7 +59,7 @@ struct ClusterState {
   BrokerHealth brokers;
   ClockOffset clocks;
   Bookies bookies;
-  ListCheck list_check;
+  ListCheck topic_list_check;
   TopicPolicyCache topic_policies;
   std::map<std::pair<std::string, pulsar::Endpoint>, std::size_t> reserved_bytes;  // see reserve_response_memory()
   std::size_t unreserved_bytes = options.memory.max_large_response_bytes();

@@ -101,7 +101,7 @@ Result<void> ingest_topology(ClusterState& state, const model::Exchange& exchang
       return with_names([&](auto names) { topology.ingest_namespaces(route.tenant, std::move(names)); });
     case Endpoint::kPartitionedTopics:
       return with_names(
-          [&](const auto& names) { state.list_check.ingest_partitioned_topics(route.ns, names, state.now); });
+          [&](const auto& names) { state.topic_list_check.ingest_partitioned_topics(route.ns, names, state.now); });
     case Endpoint::kFunctions:
       return with_names([&](auto names) {
         for (auto& name : names) name.insert(0, route.ns + "/");
@@ -137,7 +137,7 @@ Result<void> ingest_topology(ClusterState& state, const model::Exchange& exchang
 
 Result<void> ingest_partition_count(ClusterState& state, const model::Exchange& exchange, const pulsar::Route& route) {
   const auto record = [&](const pulsar::PartitionedMetadata& metadata) {
-    state.list_check.ingest_topic_partition_count(route.ns, route.topic, metadata.partitions, state.now);
+    state.topic_list_check.ingest_topic_partition_count(route.ns, route.topic, metadata.partitions, state.now);
     for (auto* entry : state.topics.with_partitions(route.topic)) {
       // Skip the write if the value is unchanged, because mutable_rare() would allocate memory for every partition.
       if (entry->rare().parent_shadow_source.unpack() == metadata.shadow_source) continue;
@@ -148,7 +148,7 @@ Result<void> ingest_partition_count(ClusterState& state, const model::Exchange& 
   // After any HTTP response, wait a day before requesting this partition count again. If there was no response, retry
   // in the next poll.
   if (exchange.status != 0)
-    state.list_check.ingest_topic_partition_count(route.ns, route.topic, std::nullopt, state.now);
+    state.topic_list_check.ingest_topic_partition_count(route.ns, route.topic, std::nullopt, state.now);
   return exchange.status == 200 ? if_decoded(pulsar::decode_partitions(exchange.body), record) : Result<void>{};
 }
 
@@ -185,7 +185,7 @@ void drop_state_of_removed_objects(ClusterState& state) {
   state.brokers.retain(listed);
   state.clocks.retain([&](const auto& id) { return id == state.options.seed || std::ranges::count(listed, id) > 0; });
   state.namespace_loads.retain([&](const auto& ns) { return state.topology.lists(ns); });
-  state.list_check.retain([&](const auto& ns) { return state.topology.lists(ns); });
+  state.topic_list_check.retain([&](const auto& ns) { return state.topology.lists(ns); });
   std::erase_if(state.reserved_bytes, [&](const auto& item) {
     const auto& subject = item.first.first;
     const bool gone = !subject.empty() && state.topics.find(subject) == nullptr && !state.topology.knows(subject);
@@ -197,12 +197,12 @@ void drop_state_of_removed_objects(ClusterState& state) {
 // Checks the namespaces' topic lists for inconsistencies. Call at the end of a poll, after the partition counts have
 // been read.
 void compare_topic_lists(ClusterState& state) {
-  for (const auto& ns : state.list_check.due()) {
+  for (const auto& ns : state.topic_list_check.due()) {
     // Skip the topic list check if topics were filtered out or did not fit in the cache. It would wrongly report them
     // as missing.
     if (!state.options.filter.topic.empty() || state.topics.rejected_topics_in(ns) > 0) continue;
     if (!state.options.filter.matches_namespace(ns)) continue;
-    state.list_check.compare(ns, state.topics.in_namespace(ns), state.now, state.metadata_read_ms);
+    state.topic_list_check.compare(ns, state.topics.in_namespace(ns), state.now, state.metadata_read_ms);
   }
 }
 
@@ -341,7 +341,7 @@ void Inventory::end_topic_list(const model::Exchange& exchange, const pulsar::Ro
   const bool complete = valid && exchange.status == 200;
   detect_metadata_store_outage(state_, exchange, route);
   state_.topics.end_list(route.ns, complete);
-  if (complete) state_.list_check.ingest_topics(route.ns, state_.now);
+  if (complete) state_.topic_list_check.ingest_topics(route.ns, state_.now);
   state_.topology.on_result(exchange, route, valid);
   state_.brokers.record_timing(exchange, /*may_be_large=*/true);
 }

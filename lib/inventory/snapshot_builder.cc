@@ -153,7 +153,7 @@ std::shared_ptr<model::Snapshot> build_snapshot(ClusterState& state) {
   snapshot->ledgers = state.ledger_scan.result();
   snapshot->previous_ledger_scan = state.ledger_scan.previous_result();
   snapshot->triggered_topic_loads = state.triggered_topic_loads;
-  state.list_check.add_results(snapshot->namespaces);
+  state.topic_list_check.add_results(snapshot->namespaces);
   add_topics(state, *snapshot);
   return snapshot;
 }

@@ -110,8 +110,8 @@ boost::asio::awaitable<Result<void>> BackfillReader::read_trends(const model::Sn
 
 // Returns the idle subscriptions in `topics` whose history has not been fetched yet. `searched_subscriptions_` forgets
 // a subscription only after a day without seeing it idle, because on a large cluster each call gets only some topics.
-std::vector<IdleSubscription> BackfillReader::subscriptions_to_search(const model::Snapshot& snapshot,
-                                                                      const model::TopicViewList& topics) {
+std::vector<IdleSubscription> BackfillReader::idle_subscriptions_to_backfill(const model::Snapshot& snapshot,
+                                                                             const model::TopicViewList& topics) {
   auto idle = idle_subscriptions(snapshot, topics, thresholds_);
   for (const auto& subscription : idle) {
     if (const auto found = searched_subscriptions_.find(hash_subscription_key(subscription.key));
@@ -129,7 +129,7 @@ std::vector<IdleSubscription> BackfillReader::subscriptions_to_search(const mode
 boost::asio::awaitable<Result<void>> BackfillReader::read_inactivity(const model::Snapshot* snapshot,
                                                                      const model::TopicViewList* topics,
                                                                      Deadline deadline, history::Backfill* backfill) {
-  const auto idle = subscriptions_to_search(*snapshot, *topics);
+  const auto idle = idle_subscriptions_to_backfill(*snapshot, *topics);
   std::span<const IdleSubscription> remaining = idle;
   if (auto usable = require_subscription_metrics(*labels_); !usable && !idle.empty()) co_return usable;
   while (!remaining.empty()) {

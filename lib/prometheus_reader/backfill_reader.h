@@ -48,8 +48,8 @@ class BackfillReader {
   boost::asio::awaitable<Result<void>> read_inactivity(const model::Snapshot* snapshot,
                                                        const model::TopicViewList* topics, Deadline deadline,
                                                        history::Backfill* backfill);
-  std::vector<IdleSubscription> subscriptions_to_search(const model::Snapshot& snapshot,
-                                                        const model::TopicViewList& topics);
+  std::vector<IdleSubscription> idle_subscriptions_to_backfill(const model::Snapshot& snapshot,
+                                                               const model::TopicViewList& topics);
 
   PrometheusHistoryClient& client_;
   std::string selector_;

@@ -49,7 +49,7 @@ class Builder {
   void finish(const model::Snapshot& snapshot) &&;
 
  private:
-  // A topic whose findings and unpacked data are kept, if they fit in memory.
+  // A topic's full result and findings, kept in addition to its compact row as long as `max_detail_bytes_` allows.
   struct DetailedTopic {
     std::size_t row = 0;  // index in `rows_`
     TopicPtr topic;

@@ -85,7 +85,7 @@ using pulsar::Endpoint;
 std::vector<Request> RequestScheduler::topology_requests() {
   auto requests = state_.topology.due();
   if (!requests.empty()) return requests;
-  for (const auto& ns : state_.list_check.take_due_rechecks(state_.now)) {
+  for (const auto& ns : state_.topic_list_check.take_due_rechecks(state_.now)) {
     const auto add = [&](Endpoint endpoint, std::string path) {
       requests.push_back({{endpoint, {}, ns}, model::Target::kBroker, state_.options.seed, std::move(path)});
     };
@@ -138,7 +138,7 @@ void RequestScheduler::rebuild_queues() {
   if (!state_.options.single_scan) {
     queue_healthy_samples();
     queue_metadata_store_probe();
-    for (auto& topic : state_.list_check.due_partition_counts(state_.now))
+    for (auto& topic : state_.topic_list_check.due_partition_counts(state_.now))
       partition_count_queue_.push_back(std::move(topic));
   } else {
     // For each queued partition, also request the metadata of its parent (the partitioned topic). Only that metadata
@@ -154,7 +154,7 @@ void RequestScheduler::rebuild_queues() {
     // partitions. Limit these requests to keep the scan fast. A leftover partition has no clients, so its topic was
     // usually queued above.
     constexpr std::size_t kMaxPartitionCountRequests = 200;
-    for (auto& topic : state_.list_check.due_partition_counts(state_.now)) {
+    for (auto& topic : state_.topic_list_check.due_partition_counts(state_.now)) {
       if (partition_count_queue_.size() < kMaxPartitionCountRequests && !parents.contains(topic))
         partition_count_queue_.push_back(std::move(topic));
     }

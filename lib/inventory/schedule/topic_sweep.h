@@ -14,8 +14,8 @@ class TopicSweep {
   // `state` must outlive the sweep.
   explicit TopicSweep(ClusterState& state) : state_(state) {}
 
-  // Queues the topics that were never read, and then the others from where the previous poll stopped. Empties the queue
-  // if broker stats are available.
+  // Refills the queue for a new poll: first the topics that were never read, then the rest, resuming where the previous
+  // poll stopped. If broker stats are available, no sweep is needed and the queue is left empty.
   void rebuild();
   // Removes the next topic. Requires a queue that is not empty.
   const TopicCacheEntry& next();

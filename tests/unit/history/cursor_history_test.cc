@@ -338,7 +338,7 @@ TEST_CASE("Pauses returns the longest of the last eight pauses") {
   CHECK(pauses.longest() == Duration{kDay});
 }
 
-TEST_CASE("a consumer that stays connected between polls records no pause") {
+TEST_CASE("a pause lasts from a cursor's last use until a consumer reconnects") {
   CursorHistory history;
   CursorBuilder seen;
   seen.cursor.connected_since_ms = kStart - kHour;
