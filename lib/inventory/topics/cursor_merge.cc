@@ -40,9 +40,13 @@ bool has_same_consumers(const pulsar::StatsSubscription& subscription, const Cur
 
 class CursorMerger {
  public:
-  CursorMerger(const TopicCacheEntry& topic, const TopicResponses& responses, Loaded loaded,
+  CursorMerger(const TopicCacheEntry& topic, const TopicResponses& responses, const model::TopicView& view,
                const AssembleContext& context)
-      : topic_(topic), responses_(responses), loaded_(loaded), context_(context) {}
+      : topic_(topic),
+        responses_(responses),
+        loaded_(view.loaded),
+        info_read_since_unload_(view.positions_read_since_unload),
+        context_(context) {}
 
   void run(std::vector<CursorView>& views) {
     if (const auto* restored = responses_.restored) {
@@ -232,6 +236,9 @@ class CursorMerger {
     const bool exact = cursor.cursor_ledger == -1;
     const bool read_from_broker = view.mark_delete.has_value();
     if (read_from_broker && (loaded_ != Loaded::kNo || at < topic_.internal.at_ms)) return;
+    // While a topic is loaded, the stored position can lag even without a cursor ledger: the broker moves a cursor past
+    // a deleted ledger in memory only.
+    if (exact && !info_read_since_unload_ && cursor.mark_delete < view.mark_delete) return;
     view.cursor_ledger = cursor.cursor_ledger;
     const bool moved = cursor.mark_delete > view.mark_delete;
     if (!exact && read_from_broker && !moved && !outdated_positions_.contains(cursor.name) &&
@@ -254,6 +261,7 @@ class CursorMerger {
   const TopicResponses& responses_;
   const std::set<std::string> outdated_positions_ = topic_.rare().outdated_positions.unpack();
   Loaded loaded_;
+  bool info_read_since_unload_;
   const AssembleContext& context_;
   // The cursors by name. The keys point into the responses or into `replicator_names_`.
   std::map<std::string_view, MergedCursor> entries_;
@@ -264,7 +272,7 @@ class CursorMerger {
 
 void merge_cursors(const TopicCacheEntry& topic, const TopicResponses& responses, const AssembleContext& context,
                    model::TopicView& view) {
-  CursorMerger(topic, responses, view.loaded, context).run(view.cursors);
+  CursorMerger(topic, responses, view, context).run(view.cursors);
   assert(std::ranges::is_sorted(view.cursors, {}, &CursorView::name));
 }
 

@@ -253,6 +253,21 @@ TEST_CASE("an unloaded topic uses internalStats if internal-info is older") {
   CHECK(view->cursors.at(0).mark_delete == model::Position{8, 19});
 }
 
+TEST_CASE("a stored position moves a cursor back only if it was read after the unload") {
+  auto entry = orders();
+  const auto info = pulsar::decode_internal_info(internal_info_json(/*cursor_ledger=*/-1)).value();
+  entry.ingest_internal_stats(pulsar::decode_internal_stats(internal_stats_json("8:-1")).value(), kStart);
+  entry.ingest_info(info, kStart);
+  entry.missing_since_ms = kStart + kMinute;
+  const auto now = kStart + 3 * kMinute;
+  const auto view = inventory::assemble(entry, at(now));
+  REQUIRE(view->loaded == Loaded::kNo);
+  CHECK(view->cursors.at(0).mark_delete == model::Position{8, -1});
+
+  entry.ingest_info(info, now);
+  CHECK(inventory::assemble(entry, at(now))->cursors.at(0).mark_delete == model::Position{7, 19});
+}
+
 TEST_CASE("the stored position of a topic that is loaded, or was closed uncleanly, is only a lower bound") {
   auto entry = orders();
   entry.ingest_info(pulsar::decode_internal_info(internal_info_json(/*cursor_ledger=*/9)).value(), kStart);
