@@ -38,7 +38,7 @@ class Disk:
                 deleted.send(bytes(PAIR_BYTES - len(body)))
                 kept.send(body)
         self.admin.unload(KEPT)
-        self.bookie.restart()  # flushes the write cache
+        self.bookie.restart_with(flushInterval=StockCluster.bookie_defaults["flushInterval"])  # also flushes the write cache
         self.cluster.resize_disk(0, **size)
         self.admin.remove_topic(DELETED)
 
@@ -69,7 +69,10 @@ class Disk:
 
 @pytest.fixture
 def disk(version, tmp_path):
-    with StockCluster(version, disks_mb=(1024,), brokers=1, bookie_config={"diskCheckInterval": 2000, "logSizeLimit": LOG_BYTES, "dbStorage_writeCacheMaxSizeMb": 1}) as cluster:
+    # A bookie with a full write cache can reject writes until its next periodic flush, and the stock interval is longer than the
+    # producer's timeout. Disk.fill() restores that interval after it has written the messages.
+    config = {"diskCheckInterval": 2000, "logSizeLimit": LOG_BYTES, "dbStorage_writeCacheMaxSizeMb": 1, "flushInterval": 1000}
+    with StockCluster(version, disks_mb=(1024,), brokers=1, bookie_config=config) as cluster:
         Admin(cluster.brokers[0]).make_namespace("acme/compact")
         yield Disk(cluster, tmp_path / "audit.jsonl")
 
