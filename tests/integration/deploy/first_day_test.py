@@ -6,16 +6,23 @@ import pytest
 from alerts_stack import Stack
 from support.aged_topic import BYTES_PER_DAY, AgedTopic
 from support.fake_bookie import Bookie
-from support.fake_broker import Broker, Subscription
+from support.fake_broker import STARTED, Broker, Subscription, iso
 from support.program import Daemon, parse_metrics, run
 
 pytestmark = pytest.mark.slow
 
 
-@pytest.mark.parametrize("ttl_days, growing_days", [(0, 10), (40, 5)])
+class JustRolledOverTopic(AgedTopic):
+    """The fake broker's open ledger is otherwise 35 days old, which would make a shorter TTL look unenforced."""
+
+    def internal_stats(self):
+        return super().internal_stats() | {"lastLedgerCreatedTimestamp": iso(STARTED)}
+
+
+@pytest.mark.parametrize("ttl_days, growing_days", [(0, 10), (25, 5)])
 def test_exported_pinned_growth_counts_replicas_and_ends_at_the_ttl(ttl_days, growing_days):
-    """The fake broker's oldest message is 35 days old. The rate is a mean over ten days."""
-    with Broker([AgedTopic("orders", Subscription("debug", backlog=200, idle_days=20))]) as broker:
+    """The topic's ledgers hold 20 days of messages. The rate is a mean over ten days."""
+    with Broker([JustRolledOverTopic("orders", Subscription("debug", backlog=200, idle_days=20))]) as broker:
         broker.configuration["managedLedgerDefaultWriteQuorum"] = "2"
         broker.configuration["ttlDurationDefaultInSeconds"] = str(ttl_days * 86400)
         broker.override(".*/messageTTL.*", body=str(ttl_days * 86400))
