@@ -38,7 +38,9 @@ class Disk:
                 deleted.send(bytes(PAIR_BYTES - len(body)))
                 kept.send(body)
         self.admin.unload(KEPT)
-        self.bookie.restart_with(flushInterval=StockCluster.bookie_defaults["flushInterval"])  # also flushes the write cache
+        # A restart flushes the write cache. BookKeeper 4.18 can fail to start if the replayed journal overflows that cache.
+        self.bookie.restart_with(dbStorage_writeCacheMaxSizeMb=64)
+        self.bookie.restart_with(dbStorage_writeCacheMaxSizeMb=1, flushInterval=StockCluster.bookie_defaults["flushInterval"])
         self.cluster.resize_disk(0, **size)
         self.admin.remove_topic(DELETED)
 
