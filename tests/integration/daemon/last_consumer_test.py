@@ -168,7 +168,7 @@ def test_recordings_omit_the_address_role_and_metadata_of_consumers(broker, argu
 def test_clients_cannot_add_unlimited_owners_to_the_metrics(broker, serve):
     broker.topics = [Topic("orders", *[Subscription(f"s{i}", backlog=120, idle_days=30, properties={"owner": f"o{i}"}) for i in range(1005)])]
     with serve() as daemon:
-        daemon.wait_total(1004, "tidemark_group_subscriptions")
+        daemon.wait_total(1004, "tidemark_group_subscriptions", state="abandoned")
         lines = [line for line in daemon.get("/metrics")[1].splitlines() if line.startswith("tidemark_group_subscriptions{")]
     assert sum('subscription_owner="o' in line for line in lines) == 1000
 
