@@ -164,6 +164,8 @@ class Planner {
     removal.group = subscription.group;
     for (const auto& partition : partitions) {
       const auto* verdict = partition->find(subscription.cursor);
+      if (partition->cursors.empty() && partition->totals.topics.evaluated == 0)
+        candidate.skip(fmt::format("the subscriptions of partition {} are unknown", partition->name));
       if (verdict == nullptr) continue;
       if (!options_.globs.empty() || verdict->consumer_gone) {
         add_cursor(*verdict, partition->view.get(), candidate);

@@ -56,6 +56,13 @@ def test_unreadable_partition_is_not_called_idle(cleanup, broker):
     assert "parts-partition-1 was not read completely" in cleanup.summary and "idle" not in cleanup.summary
 
 
+def test_subscription_is_not_planned_if_an_unloaded_partition_is_unreadable(cleanup, broker):
+    broker.loaded = {"parts-partition-0"}
+    broker.override(topic_path("parts-partition-1", ".*"), status=500, body='{"reason":"Internal error"}')
+    assert not cleanup.plan(*partitions(2), code=4)["remove"]
+    assert "parts-partition-1 are unknown" in cleanup.summary
+
+
 def test_cleanup_finishes_under_a_rate_limit(cleanup, broker):
     seconds = []
 
