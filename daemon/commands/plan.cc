@@ -46,20 +46,21 @@ bool has_unread_topics(const results::Evaluation& evaluation) {
   return evaluation.coverage.unknown > evaluation.totals().topics.inconclusive || evaluation.storage.may_omit_topics();
 }
 
-// True if subscriptions may be missing from the plan because a request failed. An unevaluated topic alone does not
+// True if the plan may lack subscriptions or policies because a request failed. An unevaluated topic alone does not
 // prove a failure, because a broker may simply have loaded that topic during the scan.
 bool has_failed_reads(const PollResult& result) {
-  const auto hides_topics = [&](const auto& problem) {
+  const auto affects_plan = [&](const auto& problem) {
     const auto& key = problem.first;
     if (key == collect::kMissedTopicsProblem || (key.endpoint && inventory::reads_subscriptions(*key.endpoint)))
       return true;
+    if (key.endpoint == pulsar::Endpoint::kPolicies) return true;  // the cleanup cannot check a topic without them
     return key != kPrometheusHistoryProblem && has_unread_topics(*result.evaluation);
   };
   // If a topic's size is missing and the snapshot gives no reason, assume that a request failed. `result.problems` is
   // not enough: it omits an HTTP 500 with no error message, because brokers also respond that way for a deleted topic.
   const bool has_unexplained_gap =
       result.evaluation->storage.may_omit_topics() && result.snapshot->missing_data_notes.empty();
-  return has_unexplained_gap || std::ranges::any_of(result.problems, hides_topics);
+  return has_unexplained_gap || std::ranges::any_of(result.problems, affects_plan);
 }
 
 Result<PlanInput> scan_cluster(const PlanArguments& command, const settings::Settings& settings,

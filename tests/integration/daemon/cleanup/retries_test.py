@@ -63,6 +63,12 @@ def test_subscription_is_not_planned_if_an_unloaded_partition_is_unreadable(clea
     assert "parts-partition-1 are unknown" in cleanup.summary
 
 
+def test_plan_without_the_namespace_policies_is_incomplete(cleanup, broker):
+    broker.override("/admin/v2/namespaces/acme/shop", status=500, body='{"reason":"Internal error"}')
+    cleanup.plan(code=4)
+    assert "The plan is incomplete" in cleanup.summary
+
+
 def test_cleanup_finishes_under_a_rate_limit(cleanup, broker):
     seconds = []
 
