@@ -6,8 +6,10 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/thread_pool.hpp>
 #include <iostream>
+#include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "base/lookup.h"
@@ -18,6 +20,7 @@
 #include "daemon/monitor/access_text.h"
 #include "daemon/monitor/cluster_monitor.h"
 #include "daemon/server/web_config_watcher.h"
+#include "formats/text/escape.h"
 #include "report/text/display_text.h"
 
 namespace tidemark::daemon {
@@ -66,7 +69,8 @@ class EndpointObserver final : public collect::Observer {
     std::optional<int> status;
     int denials = 0;  // Number of 401 and 403 responses. Permissions can differ per namespace.
     int denial_status = 0;
-    std::string error;
+    std::string error;                     // why a response could not be decoded
+    std::set<std::string> network_errors;  // why attempts got no response, escaped; a retry may have succeeded
 
     bool succeeded() const { return status == 200 && error.empty(); }
   };
@@ -79,7 +83,7 @@ class EndpointObserver final : public collect::Observer {
     responses.denial_status = status;
   }
   void on_failure(Endpoint endpoint, const Error& error, Duration) override {
-    responses_[endpoint].error = error.text();
+    responses_[endpoint].network_errors.insert(formats::escape_for_log(error.text()));
   }
   void on_decode_error(Endpoint endpoint, const Error& error, std::int64_t) override {
     responses_[endpoint].error = error.text();
@@ -104,6 +108,7 @@ class EndpointObserver final : public collect::Observer {
 // Returns why an endpoint failed the check. `problem` is the poll's error message for that endpoint, or empty.
 std::string describe_failure(const EndpointObserver::Responses& responses, const std::string& problem) {
   if (!responses.error.empty()) return report::escape_unprintable(responses.error);
+  if (!responses.status) return *responses.network_errors.begin();
   if (responses.denials > 0 && responses.status == 200) {
     return fmt::format("{}: access to some resources was denied ({})", responses.denial_status,
                        counted(responses.denials, "request"));
@@ -113,9 +118,14 @@ std::string describe_failure(const EndpointObserver::Responses& responses, const
   return problem.empty() ? std::to_string(*responses.status) : problem;
 }
 
-// Returns the error of the first failed request to `endpoint`, or an empty string.
-std::string first_error_of_endpoint(Endpoint endpoint, const collect::Problems& problems) {
-  const auto failed = std::ranges::find(problems, endpoint, [](const auto& one) { return one.first.endpoint; });
+// Returns the error of the first request to `endpoint` that failed despite retries, or an empty string.
+std::string first_error_of_endpoint(Endpoint endpoint, const EndpointObserver& observer,
+                                    const collect::Problems& problems) {
+  // A poll lists network errors by server, without their endpoint, so find those by their text.
+  const auto network_errors = observer.responses_of(endpoint).network_errors;
+  const auto failed = std::ranges::find_if(problems, [&](const auto& problem) {
+    return problem.first.endpoint == endpoint || network_errors.contains(problem.second);
+  });
   return failed == problems.end() ? "" : failed->second;
 }
 
@@ -123,10 +133,10 @@ void print_endpoint(const EndpointInfo& info, const EndpointObserver& observer, 
                     int& failures) {
   const auto* responses = observer.find(info.endpoint);
   if (responses == nullptr) {
-    std::cout << fmt::format("  -     {:<30} not tested; the poll did not need this endpoint\n", info.title);
+    std::cout << fmt::format("  -     {:<30} not tested; the check sent no request to this endpoint\n", info.title);
     return;
   }
-  const auto problem = first_error_of_endpoint(info.endpoint, problems);
+  const auto problem = first_error_of_endpoint(info.endpoint, observer, problems);
   if (responses->succeeded() && responses->denials == 0 && problem.empty()) {
     std::cout << fmt::format("  ok    {}\n", info.title);
     return;
@@ -139,7 +149,7 @@ void print_endpoint(const EndpointInfo& info, const EndpointObserver& observer, 
 // Prints the first denied request, whose error names the cause and the fix.
 void print_first_denial(const PollResult& result, const EndpointObserver& observer) {
   for (const auto& info : kEndpoints) {
-    const auto problem = first_error_of_endpoint(info.endpoint, result.problems);
+    const auto problem = first_error_of_endpoint(info.endpoint, observer, result.problems);
     if (observer.responses_of(info.endpoint).denials == 0 || problem.empty()) continue;
     std::cout << "  first denial: " << problem << "\n";
     return;

@@ -111,6 +111,19 @@ def test_check_succeeds_once_the_load_balancer_selects_the_owner(broker):
     assert result.code == 0 and "FAIL" not in result.out, result
 
 
+def test_check_accepts_dropped_connections_that_a_retry_resolves(broker):
+    broker.override("/admin/v2/namespaces/acme/shop", raw=b"", times=2)
+    result = run("check", broker.url, *options({**FAST, "poll.interval": "60s"}))
+    assert result.code == 0 and "FAIL" not in result.out, result
+
+
+def test_check_fails_if_every_connection_for_one_topic_is_dropped(broker):
+    restrict(broker, "proxy")
+    broker.override(topic_path("orders", "internal-info"), raw=b"")
+    result = run("check", broker.url, *options({**FAST, "poll.interval": "60s"}))
+    assert result.code == 1 and "FAIL  topic internal info" in result.out, result
+
+
 def test_scan_through_a_port_forward_reports_topics_of_other_brokers_as_unknown(broker):
     restrict(broker, "proxy")
     redirect(broker, "orders", f"http://{broker.brokers[0]}")
