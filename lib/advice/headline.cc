@@ -130,7 +130,7 @@ void add_cause_lines(const Situation& situation, const Backlogs& backlogs, bool 
   }
   if (!consumerless_is_main_cause) return lines.push_back(share_line(largest.bytes, largest.description));
   lines.push_back(
-      share_line(consumerless.freed_bytes, "held by subscriptions without a consumer, counting what a removal frees"));
+      share_line(consumerless.freed_bytes, "held by subscriptions without a consumer, and by nothing else"));
   if (is_healthy) return;
   lines.push_back(fmt::format("Removing them all would {}. Some may still be needed.",
                               removal_effect_text(evaluation, consumerless)));

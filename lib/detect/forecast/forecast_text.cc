@@ -109,7 +109,7 @@ std::string outlook_text(const model::Snapshot& snapshot, const results::Evaluat
     condition = disk.rises_fast ? "If it keeps rising as in the last hours" : "At the current traffic";
   auto text = fmt::format("{}, {}.", condition, date_text(snapshot, disk));
   if (disk.optimistic_full_ms)
-    text += fmt::format(" Other growth alone fills it {}.",
+    text += fmt::format(" Otherwise, it still fills {}.",
                         time_left_text(Duration{*disk.optimistic_full_ms - snapshot.at_ms}));
   if (disk.pessimistic_full_ms) {
     text += fmt::format(" {}, it fills {}.", condition_text(evaluation, disk.pessimistic_scenario),

@@ -45,7 +45,7 @@ def test_last_ledgers_of_unloaded_topics_are_not_called_orphans(screen):
 
 def test_headline_explains_why_its_percentage_of_used_space_differs_from_the_table(screen):
     text = screen("complete")
-    assert "80% of the used space is held by subscriptions without a consumer, counting what a removal frees." in text
+    assert "80% of the used space is held by subscriptions without a consumer, and by nothing else." in text
     assert "205.1 MB 85%" in text
 
 

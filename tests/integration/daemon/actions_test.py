@@ -303,7 +303,7 @@ def test_first_step_is_to_check_the_bookies_if_all_refuse_the_connection():
 def test_headline_also_says_when_the_disk_fills_if_the_idle_consumer_returns():
     topics = [DailyTopic("orders", stopped("export", days=20), gb=1.5), DailyTopic("books", stopped("sync", days=3), days=3, gb=3)]
     with cluster(topics, 85, retention_policies=INHERITED["retention"]) as (_, target):
-        assert re.search(r"If 'sync' does not return, .* Other growth alone fills it in about 3 days", headline_of(run("scan", *target).out))
+        assert re.search(r"If 'sync' does not return, .* Otherwise, it still fills in about 3 days", headline_of(run("scan", *target).out))
 
 
 def test_only_explain_offers_to_remove_a_subscription_that_was_just_used():
