@@ -379,9 +379,9 @@ int run(const PlanArguments& command) {
     print_omitted_subscription_counts(*input->evaluation);
   }
   if (plan.groups.empty()) {
+    const advice::Invocation no_connection;
     print_next_step_after_empty_plan(
-        {*input->snapshot, *input->evaluation, recorded ? advice::Invocation{} : command.invocation},
-        !options->globs.empty());
+        {*input->snapshot, *input->evaluation, recorded ? no_connection : command.invocation}, !options->globs.empty());
     const bool is_inconclusive = input->evaluation->outage && input->evaluation->is_mostly_unknown();
     return is_inconclusive ? kPartial : status();
   }
