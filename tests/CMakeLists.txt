@@ -18,7 +18,8 @@ add_subdirectory(bench)
 
 # The sanitizers stage does not run these programs, and they take minutes to compile with the sanitizers.
 if(TIDEMARK_SANITIZE MATCHES address)
-  set_target_properties(forecast_scores poll_recording report_samples soak_node year PROPERTIES EXCLUDE_FROM_ALL ON)
+  set_target_properties(advice_scores forecast_scores tidemark_generated_clusters poll_recording report_samples soak_node year
+                        PROPERTIES EXCLUDE_FROM_ALL ON)
 endif()
 
 if(CMAKE_CXX_FLAGS_DEBUG MATCHES "--coverage")
