@@ -53,6 +53,16 @@ std::optional<TimeMs> delivery_time(const std::string& headers) {
   return parse_iso8601(std::string(found.end(), std::find(found.end(), headers.end(), '\n')));
 }
 
+// True if a message of the entry has the property REAL_TOPIC, which Pulsar's clients add to every message that they
+// send to a dead-letter or retry topic.
+bool has_dead_letter_property(const Reply& entry) {
+  // The properties of batched messages are in the body, between the payloads. Protobuf puts the field's tag (0x0a) and
+  // the length (10) before the key; see KeyValue in PulsarApi.proto.
+  constexpr std::string_view kEncodedKey = "\x0a\x0aREAL_TOPIC";
+  return entry.message_headers.find("REAL_TOPIC") != std::string::npos ||
+         entry.body.find(kEncodedKey) != std::string::npos;
+}
+
 // Chooses the entries to sample: up to five spread over the backlog after `from`, and the topic's newest entry. Except
 // for that entry, skips offloaded ledgers, which are slow to read. The result is sorted.
 std::vector<model::Position> sample_positions(const model::Ledgers& ledgers, model::Position from) {
@@ -86,10 +96,7 @@ boost::asio::awaitable<Result<std::optional<model::Position>>> sample_messages(G
     const auto reply = co_await get(pulsar::topic_resource_path(topic->name, entry));
     if (!reply.ok() && reply.status != 404) co_return reply.error;
     if (delivery_time(reply.message_headers) > SystemClock{}.now()) delayed = position;
-    // Pulsar's clients add the property REAL_TOPIC to every message that they send to a dead-letter or retry topic. The
-    // properties of a batched message are in the body.
-    if (reply.message_headers.find("REAL_TOPIC") != std::string::npos ||
-        reply.body.find("REAL_TOPIC") != std::string::npos)
+    if (has_dead_letter_property(reply))
       marks->all.emplace(model::without_partition(topic->name), model::Protection::kDeadLetter, "");
   }
   co_return delayed;

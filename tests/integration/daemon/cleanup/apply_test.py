@@ -179,10 +179,26 @@ def test_subscription_that_became_protected_since_the_plan_is_skipped_unless_its
     assert sorted(topic for topic, _ in broker.removed) == ["failed", "replicated"]
 
 
+def batched(payload, key=b"source"):
+    """Encodes a short message of a batch: the size of its SingleMessageMetadata, that metadata with one property, and the payload."""
+    def field(number, value):
+        return bytes([number << 3 | 2, len(value)]) + value
+    payload_size = bytes([3 << 3, len(payload)])
+    metadata = field(1, field(1, key) + field(2, b"orders")) + payload_size
+    return len(metadata).to_bytes(4, "big") + metadata + payload
+
+
+@pytest.mark.parametrize("body", [b"env REAL_TOPIC=orders", batched(b"REAL_TOPIC")], ids=["single", "batch"])
+def test_payload_that_mentions_the_dead_letter_property_is_not_a_dead_letter(cleanup, broker, body):
+    broker.override(".*/entry/.*", body=body)
+    assert listed(cleanup.plan()) == ["gone"]
+    cleanup.apply(removed=1)
+
+
 def test_dead_letters_are_kept_even_if_the_newest_message_is_an_ordinary_one(cleanup, broker):
     cleanup.plan(Topic("failed", abandoned("old", 50)))
     oldest_backlog_entry = topic_path("failed", "ledger/11/entry/50")
-    broker.override(oldest_backlog_entry, body="a batch with the property REAL_TOPIC")
+    broker.override(oldest_backlog_entry, body=batched(b"first") + batched(b"second", key=b"REAL_TOPIC"))
     assert "dead-letter" in cleanup.apply(skipped=1)
     assert broker.removed == []
 
