@@ -300,7 +300,8 @@ class Cleanup {
       progress.advance();
     };
     auto summary = cleanup::execute(plan_, removals, cluster_, options);
-    std::cout << fmt::format("\n{} of {} {}, {} skipped, {} already gone, {} failed\n", summary.removed,
+    std::cout << fmt::format("\n{}{} of {} {}, {} skipped, {} already gone, {} failed\n",
+                             summary.partly_checked > 0 ? "At most " : "", summary.removed,
                              removals.size() + declined.size(), arguments_.apply ? "removed" : "to be removed",
                              summary.skipped, summary.gone, summary.failed);
     const auto approved = static_cast<std::size_t>(std::ranges::count_if(removals, &cleanup::PlannedRemoval::approved));
@@ -317,10 +318,16 @@ class Cleanup {
   }
 
   std::string outcome_text(const cleanup::PlannedRemoval& removal, const Outcome& outcome) const {
-    const auto event = !arguments_.apply && outcome.kind == Outcome::kRemoved ? "would remove" : outcome.event();
+    const std::string_view prediction = outcome.is_partly_checked ? "may remove" : "would remove";
+    const auto event = !arguments_.apply && outcome.kind == Outcome::kRemoved ? prediction : outcome.event();
     auto text = fmt::format("{} {} [{}]", event, removal.topic, removal.subscription);
     if (outcome.passed_checks()) text += ": frees " + to_text(outcome.frees);
-    if (!outcome.detail.empty()) text += (outcome.passed_checks() ? "; " : ": ") + outcome.detail;
+    if (!outcome.detail.empty()) text += ": " + outcome.detail;
+    if (outcome.is_partly_checked) {
+      text +=
+          "; the topic looks unloaded, so only its metadata was checked. --apply also checks for consumers, dead "
+          "letters and delayed messages";
+    }
     return text;
   }
 

@@ -69,6 +69,7 @@ struct ExecutionState {
     switch (outcome.kind) {
       case Outcome::kRemoved:
         ++summary.removed;
+        if (outcome.is_partly_checked) ++summary.partly_checked;
         break;
       case Outcome::kSkipped:
         ++summary.skipped;
@@ -143,6 +144,13 @@ class TopicCleanup {
         removal.cursors, [&](const auto& one) { return topic_.find(one.topic, removal.subscription) != nullptr; });
   }
 
+  // True if read_topic() has left out a partition. A dead letter there would protect the subscriptions of all
+  // partitions. The messages of a scalable topic are never sampled.
+  bool has_unchecked_partition() const {
+    return std::ranges::any_of(topic_.partitions(),
+                               [](const auto& entry) { return !entry.second.sampled && !entry.second.view->scalable; });
+  }
+
   Outcome process(const PlannedRemoval& removal) {
     if (!removal.approved && !run_.is_dry()) return {Outcome::kUnapproved};
     if (!subscription_exists(removal)) return run_.audit_not_removed(removal, {Outcome::kGone});
@@ -156,6 +164,7 @@ class TopicCleanup {
     auto [skip_reason, warnings] = check(removal);
     if (!skip_reason.empty()) return run_.audit_not_removed(removal, {Outcome::kSkipped, skip_reason});
     Outcome outcome{removal.approved ? Outcome::kRemoved : Outcome::kUnapproved};
+    outcome.is_partly_checked = has_unchecked_partition();
     if (!run_.is_dry()) outcome = remove_from_partitions(removal);
     if (outcome.passed_checks()) outcome.warnings = std::move(warnings);
     return outcome;
@@ -235,7 +244,6 @@ class TopicCleanup {
     for (auto& [removal, outcome] : batch_) {
       const auto* cursor = model::find_cursor(view, removal->subscription);
       if (cursor == nullptr || !outcome.passed_checks()) continue;
-      if (!cursor->consumers) outcome.detail = "the topic looks unloaded, so only its metadata was checked";
       outcomes[order.size()] = &outcome;
       order.push_back(removal->subscription);
     }

@@ -30,7 +30,8 @@ struct Outcome {
   enum Kind { kRemoved, kSkipped, kGone, kFailed, kUnapproved } kind;
   std::string detail = {};
   std::set<std::string> warnings = {};
-  FreedStorage frees = {};  // what this removal frees after the earlier ones from the same topic
+  FreedStorage frees = {};         // what this removal frees after the earlier ones from the same topic
+  bool is_partly_checked = false;  // a dry run read only the metadata of a partition, to avoid loading it
 
   // True if the subscription passed all checks, whether or not its removal is approved.
   bool passed_checks() const { return kind == kRemoved || kind == kUnapproved; }
@@ -54,6 +55,7 @@ struct ExecuteOptions {
 // Counts are subscriptions, not partitions. In a dry run, `removed` counts those that would be removed.
 struct ExecuteSummary {
   std::size_t removed = 0;
+  std::size_t partly_checked = 0;  // the part of `removed` with Outcome::is_partly_checked
   std::size_t skipped = 0;
   // Subscriptions that no longer existed when the cleanup reached them.
   std::size_t gone = 0;

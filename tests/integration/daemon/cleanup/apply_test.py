@@ -195,6 +195,16 @@ def test_payload_that_mentions_the_dead_letter_property_is_not_a_dead_letter(cle
     cleanup.apply(removed=1)
 
 
+def test_dry_run_promises_no_removal_from_an_unloaded_topic(cleanup, broker):
+    broker.loaded = {"orders"}
+    broker.override(topic_path("failed", ".*/entry/.*"), body=batched(b"order", key=b"REAL_TOPIC"))
+    cleanup.plan(Topic("failed", Subscription("old", backlog=120, idle_days=50), parked=True), Topic("orders", abandoned("old")))
+    out = cleanup.run().out
+    assert "dead-letter" in cleanup.apply(removed=1, skipped=1)
+    assert f"would remove {topic_name('orders')}" in out and f"may remove {topic_name('failed')}" in out
+    assert "--apply also checks for consumers, dead letters" in out and "At most 2 of 2 to be removed" in out
+
+
 def test_dead_letters_are_kept_even_if_the_newest_message_is_an_ordinary_one(cleanup, broker):
     cleanup.plan(Topic("failed", abandoned("old", 50)))
     oldest_backlog_entry = topic_path("failed", "ledger/11/entry/50")
