@@ -41,6 +41,8 @@ std::string subscription_path(const std::string& topic, const std::string& subsc
 // The state of one execute() call, shared by the cleanups of all its topics.
 struct ExecutionState {
   bool is_dry() const { return options.write == nullptr; }
+  // Only a dry run checks the unapproved removals too.
+  bool must_check(const PlannedRemoval& removal) const { return removal.approved || is_dry(); }
 
   void audit(std::string_view event, const PlannedRemoval& removal, const PlannedCursor& cursor,
              std::string_view reason) {
@@ -152,7 +154,7 @@ class TopicCleanup {
   }
 
   Outcome process(const PlannedRemoval& removal) {
-    if (!removal.approved && !run_.is_dry()) return {Outcome::kUnapproved};
+    if (!run_.must_check(removal)) return {Outcome::kUnapproved};
     if (!subscription_exists(removal)) return run_.audit_not_removed(removal, {Outcome::kGone});
     if (const auto read = topic_.check_functions(removal.subscription); !read)
       return run_.audit_not_removed(removal, run_.fail(read.error()));
@@ -368,16 +370,19 @@ class TopicCleanup {
   bool has_unconfirmed_deletions_ = false;
 };
 
+// The approved removals must come first in `removals`.
 void process_topic(ExecutionState& run, ClusterReader& cluster, const Removals& removals) {
-  if (!removals.front()->approved && !run.is_dry()) {  // Approved removals come first, so this topic has none.
-    for (const auto* removal : removals)
-      run.report(*removal, {.kind = Outcome::kUnapproved, .frees = removal->frees()});
-    return;
+  const auto unchecked =
+      std::ranges::partition_point(removals, [&](const auto* removal) { return run.must_check(*removal); });
+  if (unchecked != removals.begin()) {
+    if (!run.wait_for_next_removal()) return;
+    auto topic = LiveTopic::read(cluster, removals);
+    if (topic) return TopicCleanup(run, std::move(*topic), removals).run();
+    for (const auto* removal : std::span(removals.begin(), unchecked))
+      run.report(*removal, run.audit_not_removed(*removal, run.fail(topic.error())));
   }
-  if (!run.wait_for_next_removal()) return;
-  auto topic = LiveTopic::read(cluster, removals);
-  if (topic) return TopicCleanup(run, std::move(*topic), removals).run();
-  for (const auto* removal : removals) run.report(*removal, run.audit_not_removed(*removal, run.fail(topic.error())));
+  for (const auto* removal : std::span(unchecked, removals.end()))
+    run.report(*removal, {.kind = Outcome::kUnapproved, .frees = removal->frees()});
 }
 
 }  // namespace

@@ -287,6 +287,13 @@ def test_message_expiry_is_not_activity_unless_the_topic_was_reloaded(cleanup, b
     assert "which would hide a consumer" in cleanup.apply(skipped=1)
 
 
+def test_unapproved_subscription_of_an_unreadable_topic_is_not_counted_as_failed(cleanup, broker):
+    cleanup.plan(Topic("orders", abandoned("gone"), abandoned("report")), approve=False)
+    broker.override(topic_path("orders", "shadowTopics"), status=500)
+    cleanup.apply("--approve", "gone", failed=1, waiting=1)
+    assert cleanup.events() == ["failed"]
+
+
 def test_cleanup_continues_with_the_next_topic_after_a_failed_check_or_removal(cleanup, broker):
     cleanup.plan(*[Topic(name, abandoned("old")) for name in "abcdefg"])
     broker.override(topic_path("a", "internal-info"), status=500)
