@@ -37,7 +37,7 @@ namespace {
 struct PlanInput {
   std::shared_ptr<const model::Snapshot> snapshot;
   std::shared_ptr<const results::Evaluation> evaluation;
-  bool has_failed_reads = false;  // a selected topic could not be read from the cluster
+  bool has_failed_reads = false;  // a selected topic could not be read
   // The errors of the safety checks that could not be completed, by topic or namespace.
   std::map<std::string, Error> failed_checks = {};
 };
@@ -85,7 +85,10 @@ Result<PlanInput> replay_recording(const PlanArguments& command, const settings:
                                    const inventory::Filter& filter) {
   auto played = play(command.from, settings, filter);
   if (!played) return played.error();
-  return PlanInput{played->snapshot, std::make_shared<const results::Evaluation>(std::move(played->evaluation))};
+  // A replay does not report failed requests, so every unread topic counts as a failure.
+  const bool has_unread = has_unread_topics(played->evaluation);
+  return PlanInput{played->snapshot, std::make_shared<const results::Evaluation>(std::move(played->evaluation)),
+                   has_unread};
 }
 
 Result<cleanup::PlanOptions> plan_options(const PlanArguments& command) {
@@ -287,8 +290,13 @@ void print_omitted_subscription_counts(const results::Evaluation& evaluation) {
 std::vector<std::string> incomplete_plan_notes(const PlanInput& input) {
   constexpr std::size_t kMaxChecks = 5;
   std::vector<std::string> notes;
-  if (input.has_failed_reads || has_unread_topics(*input.evaluation))
+  if (input.has_failed_reads) {
     notes.emplace_back("The plan is incomplete, because some topics could not be read.");
+  } else if (has_unread_topics(*input.evaluation)) {
+    notes.emplace_back(
+        "Some topics have no current statistics, so the plan may omit their subscriptions. If a topic was just "
+        "created, loaded or unloaded, plan again in a minute.");
+  }
   const auto& checks = input.failed_checks;
   if (checks.empty()) return notes;
   notes.push_back(fmt::format(
