@@ -300,10 +300,13 @@ class Cleanup {
       progress.advance();
     };
     auto summary = cleanup::execute(plan_, removals, cluster_, options);
-    std::cout << fmt::format("\n{}{} of {} {}, {} skipped, {} already gone, {} failed\n",
+    std::cout << fmt::format("\n{}{} of {} {}, {} skipped, {} already gone, {} failed",
                              summary.partly_checked > 0 ? "At most " : "", summary.removed,
                              removals.size() + declined.size(), arguments_.apply ? "removed" : "to be removed",
                              summary.skipped, summary.gone, summary.failed);
+    if (const auto unapproved = summary.waiting.subscriptions + declined.size(); unapproved > 0)
+      std::cout << fmt::format(", {} not approved", unapproved);
+    std::cout << "\n";
     const auto approved = static_cast<std::size_t>(std::ranges::count_if(removals, &cleanup::PlannedRemoval::approved));
     print(cleanup::approval_text({approved, summary.storage.predicted()}, summary.waiting, declined.size()));
     std::cout << unconfirmed_groups_text(plan_);

@@ -391,8 +391,8 @@ With --state or the daemon's configuration, explain uses the daemon's history.)"
 
 In a GLOB, * matches any text, so 'cache-*' also matches cache-admin. To select
 only the group that the scan shows as cache-*, write 'cache-{id}'.
-A subscription that is ok, or was used within the last hour, is selected only
-by its exact name.)");
+Wildcards skip a subscription whose state is ok or that was used in the last
+hour. To select it anyway, pass its exact name to --subscription.)");
   add(app.get_subcommand("check"), R"(
   tidemark check http://localhost:8080
   tidemark check --config tidemark.yml)");
@@ -520,10 +520,9 @@ std::optional<int> parse_cleanup_command_line(int argc, const char* const* argv,
          "--yes", arguments.yes,
          "With --apply, ask nothing, and remove only the groups with `approved: true`, or the matches of --approve")
       ->needs(apply);
-  add_glob_list_option(
-      app, "--approve", arguments.approve,
-      "Approve the group with this name, or else the subscriptions that match GLOB. Approvals in the plan file "
-      "are then ignored (repeatable)")
+  add_glob_list_option(app, "--approve", arguments.approve,
+                       "Approve only the subscriptions that match GLOB, and ignore the approvals in the plan file. A "
+                       "group's name matches only that group (repeatable)")
       ->needs("plan");
   app.add_flag("--compact", arguments.compact, "After the removals, compact each bookie where that is safe");
   app.add_option("--rate", arguments.rate, "Maximum removals per second (default: 100)")->type_name("NUMBER");

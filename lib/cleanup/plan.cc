@@ -92,7 +92,8 @@ std::string partition_skip_reason(const model::CursorVerdict& verdict, const mod
   const bool is_read = cursor != nullptr && has_current_position(verdict, *cursor) && !lacks_stats(*topic, *cursor);
   if (model::is_consumerless(verdict.state) && !is_read)
     return fmt::format("partition {} was not read completely, so its last use is unknown", verdict.topic);
-  return fmt::format("the state on partition {} is {}", verdict.topic, model::name_of(verdict.state));
+  return fmt::format("it may still be in use on partition {} (state: {})", verdict.topic,
+                     model::name_of(verdict.state));
 }
 
 class Planner {
@@ -401,12 +402,16 @@ FreedStorage Plan::frees() const {
 }
 
 std::string approval_text(const RemovalTotals& approved, const RemovalTotals& waiting, std::size_t declined) {
-  const auto text =
-      fmt::format("Approved: {}, freeing {}. Waiting for approval: {}", counted(approved.subscriptions, "subscription"),
-                  to_text(approved.frees), counted(waiting.subscriptions, "subscription"));
-  if (declined == 0) return fmt::format("{}, freeing {} more.", text, to_text(waiting.frees));
-  // Omit the size of the unapproved removals, because it can include data that a declined subscription still pins.
-  return fmt::format("{}. Declined or kept at the prompt: {}.", text, counted(declined, "subscription"));
+  auto text = fmt::format("Approved: {}, freeing {}.", counted(approved.subscriptions, "subscription"),
+                          to_text(approved.frees));
+  if (waiting.subscriptions > 0) {
+    text += " Waiting for approval: " + counted(waiting.subscriptions, "subscription");
+    // After a decline, omit the size, because it can include data that a declined subscription still pins.
+    if (declined == 0) text += fmt::format(", freeing {} more", to_text(waiting.frees));
+    text += '.';
+  }
+  if (declined > 0) text += fmt::format(" Declined or kept at the prompt: {}.", counted(declined, "subscription"));
+  return text;
 }
 
 Plan make_plan(const model::Snapshot& snapshot, const results::Evaluation& evaluation, const PlanOptions& options) {

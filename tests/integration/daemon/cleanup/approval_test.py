@@ -53,7 +53,7 @@ def test_reported_freed_bytes_change_when_approvals_are_edited_in_the_plan_file(
     cleanup.edit("approved: false", "approved: true")
     assert "Approved: 3 subscriptions, freeing 20.0 kB. Waiting for approval: 1 subscription, freeing 20.0 kB more." in cleanup.run().out
     cleanup.edit("approved: false", "approved: true")
-    assert "Approved: 4 subscriptions, freeing 40.0 kB. Waiting for approval: 0 subscriptions, freeing 0 B more." in cleanup.run().out
+    assert "Approved: 4 subscriptions, freeing 40.0 kB.\n" in cleanup.run().out
     cleanup.edit("approved: true", "approved: false")  # The pods now keep both ledgers.
     for out in (cleanup.run().out, cleanup.apply(removed=1, waiting=3)):
         assert "Approved: 1 subscription, freeing 0 B. Waiting for approval: 3 subscriptions, freeing 40.0 kB more." in out

@@ -143,7 +143,8 @@ class Cleanup:
         """Applies the plan without prompts, checks the number of subscriptions with each outcome, and returns the output."""
         result = self.run("--apply", "--yes", *arguments)
         total = removed + skipped + gone + failed + waiting + declined
-        assert f"\n{removed} of {total} removed, {skipped} skipped, {gone} already gone, {failed} failed\n" in result.out, result
+        unapproved = f", {waiting + declined} not approved" if waiting or declined else ""
+        assert f"\n{removed} of {total} removed, {skipped} skipped, {gone} already gone, {failed} failed{unapproved}\n" in result.out, result
         assert not waiting or f"Waiting for approval: {waiting} subscription" in result.out, result
         assert not declined or f"Declined or kept at the prompt: {declined} subscription" in result.out, result
         assert result.code == (1 if failed else 0), result

@@ -37,7 +37,7 @@ class Contents(Case):
         self.assertCountEqual([(cursor["topic"], cursor["subscription"]) for cursor in cursors(plan)],
                               [(topic_name(local), "gone") for local in ("orders", "parts-partition-0", "parts-partition-1")])
         self.assertEqual({entry["subscription"]: entry["reason"] for entry in plan["skipped"]},
-                         {"silenced": "silenced: read once a year", "kept": "silenced: audit", "half": f"the state on partition {topic_name('parts-partition-1')} is ok"})
+                         {"silenced": "silenced: read once a year", "kept": "silenced: audit", "half": f"it may still be in use on partition {topic_name('parts-partition-1')} (state: ok)"})
 
     def test_plan_sorts_groups_by_freed_bytes_and_markdown_lists_them_by_owner(self):
         broker = self.broker(Topic("small", abandoned("job-20250101", 20), Subscription("live", consumers=1)),

@@ -220,7 +220,7 @@ def test_subscription_that_the_prompt_showed_as_kept_is_not_removed_even_if_its_
         terminal.answer("y", "n")
         terminal.wait_for("Remove 2 subscriptions")
         delayed.extra_stats = {}
-        assert "Waiting for approval: 0 subscriptions." in terminal.finish("yes")
+        assert "Waiting for approval" not in terminal.finish("yes")
     assert (len(broker.removed), delayed in broker.topics[0].subscriptions) == (2, True)
 
 
