@@ -180,7 +180,7 @@ class HoldingFinder {
       view.name = name;
       const auto policy = model::retention_of(snapshot_, view);
       if (!policy.value || !detect::retains_acknowledged_data(*policy.value)) return;
-      auto& scope = scopes[policy.source == model::PolicySource::kTopic ? model::without_partition(name) : ""];
+      auto& scope = scopes[policy.is_per_topic() ? model::without_partition(name) : ""];
       const auto bytes = disk_bytes(totals, totals.stored[StorageCause::kRetention]) +
                          value_or_default(backlogs_.retained_bytes, name);
       scope.bytes += bytes;

@@ -82,9 +82,11 @@ Action raise_quota_step(std::string_view scope, const BlockingQuota& quota) {
 std::string policy_text(const model::Policy<model::Retention>& policy) {
   const auto [minutes, megabytes] = policy.value.value();
   const std::chrono::minutes time{std::min<std::int64_t>(minutes, INT32_MAX)};
-  return fmt::format("{}, {}, set on the {}", minutes < 0 ? "unlimited time" : format_duration(time),
-                     megabytes < 0 ? "unlimited size" : fmt::format("{} MiB", megabytes),
-                     model::name_of(policy.source));
+  const auto level = policy.source == model::PolicySource::kUnknown
+                         ? std::string()
+                         : fmt::format(", set on the {}", model::name_of(policy.source));
+  return fmt::format("{}, {}{}", minutes < 0 ? "unlimited time" : format_duration(time),
+                     megabytes < 0 ? "unlimited size" : fmt::format("{} MiB", megabytes), level);
 }
 
 }  // namespace

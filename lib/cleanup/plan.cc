@@ -55,7 +55,7 @@ std::string retention_text(const model::Policy<model::Retention>& policy) {
   const auto [minutes, megabytes] = *policy.value;
   return fmt::format("{}, {} ({} policy)", minutes < 0 ? "unlimited time" : counted(minutes, "minute"),
                      megabytes < 0 ? "unlimited size" : fmt::format("{} MiB", megabytes),
-                     model::name_of(policy.source));
+                     policy.source == model::PolicySource::kUnknown ? "applied" : model::name_of(policy.source));
 }
 
 // Returns the state that the plan shows. A subscription that is abandoned or unused on only some partitions is shown as

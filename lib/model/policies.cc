@@ -98,6 +98,7 @@ Policy<Retention> retention_of(const Snapshot& snapshot, const TopicView& topic)
   const auto& ns = namespace_of(snapshot, topic);
   const auto& own = topic_policies_of(snapshot, topic);
   if (own.retention_unknown) return {};
+  if (own.retention_may_be_inherited) return {own.retention, PolicySource::kUnknown};
   return resolve_policy(own.retention, ns, ns.retention, snapshot.defaults.retention);
 }
 

@@ -17,7 +17,10 @@ const char* name_of(PolicySource source);
 template <class T>
 struct Policy {
   std::optional<T> value;
-  PolicySource source = PolicySource::kUnknown;
+  PolicySource source = PolicySource::kUnknown;  // can be kUnknown even if `value` is known
+
+  // True if `value` was read for one topic, and so may not apply to the rest of its namespace.
+  bool is_per_topic() const { return value && (source == PolicySource::kTopic || source == PolicySource::kUnknown); }
 };
 
 Policy<Retention> retention_of(const Snapshot& snapshot, const TopicView& topic);

@@ -170,6 +170,8 @@ struct TopicPolicies {
   std::optional<InactiveTopicPolicy> inactive_topics;
   std::optional<std::int64_t> write_quorum;
   bool retention_unknown = false;  // the request for the retention policy is pending or has failed
+  // `retention` is the effective value, and the inherited value could not be read for comparison.
+  bool retention_may_be_inherited = false;
 
   bool operator==(const TopicPolicies&) const = default;
 };

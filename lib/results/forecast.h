@@ -116,7 +116,7 @@ struct TopicProjection {
   double max_retained_bytes = 0;
   double retention_days = kUnlimited;
   std::vector<BacklogProjection> backlogs;
-  bool has_own_retention = false;  // the retention policy is set at the topic level
+  bool has_own_retention = false;  // the retention policy is, or may be, set at the topic level
 };
 
 // One contributor to disk growth in a namespace: the backlogs of similarly named subscriptions, or retained data.

@@ -154,7 +154,7 @@ class TopicProjector {
     const auto stored = static_cast<double>(totals_.stored.total());
     topic.copies = 1 + static_cast<double>(totals_.extra_copies_bytes) / std::max(1.0, stored);
     if (traffic_) topic.traffic = *traffic_;
-    topic.has_own_retention = model::retention_of(c_.snapshot, c_.topic).source == model::PolicySource::kTopic;
+    topic.has_own_retention = model::retention_of(c_.snapshot, c_.topic).is_per_topic();
     topic.offloaded_bytes = static_cast<double>(ledgers_.sums().offloaded_bytes);
     if (retention) add_retention(*retention, stored + topic.offloaded_bytes, topic);
     for (std::size_t i = 0; i < c_.verdicts.size(); ++i) {

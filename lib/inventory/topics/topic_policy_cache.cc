@@ -8,7 +8,10 @@ namespace tidemark::inventory {
 namespace {
 
 void fill_unset_policies(model::TopicPolicies& own, const model::TopicPolicies& other) {
-  if (!own.retention) own.retention = other.retention;
+  if (!own.retention) {
+    own.retention = other.retention;
+    own.retention_may_be_inherited = other.retention_may_be_inherited;
+  }
   if (!own.ttl_seconds) own.ttl_seconds = other.ttl_seconds;
   if (!own.compaction_threshold_bytes) own.compaction_threshold_bytes = other.compaction_threshold_bytes;
   if (!own.write_quorum) own.write_quorum = other.write_quorum;
@@ -58,7 +61,10 @@ TopicPolicyCache::Policies TopicPolicyCache::resolve(const Topology& topology) {
   for (auto& [topic, own] : policies_by_query_[pulsar::PolicyQuery::kApplied]) {
     const auto name = model::parse_topic(topic);
     const auto ns = topology.namespaces().find(std::string(name ? name->ns : ""));
-    if (ns == topology.namespaces().end()) continue;
+    const bool has_namespace = ns != topology.namespaces().end();
+    const bool knows_inherited = has_namespace && model::retention_of(ns->second, topology.defaults()).value;
+    own.retention_may_be_inherited = own.retention && !knows_inherited;
+    if (!has_namespace) continue;
     if (own.retention == model::retention_of(ns->second, topology.defaults()).value) own.retention.reset();
     if (own.ttl_seconds == model::ttl_seconds_of(ns->second, topology.defaults()).value) own.ttl_seconds.reset();
     if (own.inactive_topics == model::inactive_topic_policy_of(ns->second, topology.defaults()).value)

@@ -69,6 +69,13 @@ def test_step_for_retained_data_suggests_reading_the_policy_and_says_where_it_is
     assert (first["held_bytes"], first["frees_bytes"]) == (2 * ARCHIVE_BYTES, None)
 
 
+def test_step_for_retained_data_names_no_level_if_the_namespace_policies_are_unreadable():
+    with cluster([Archive("archive")], 93) as (broker, target):
+        broker.override(TOPOLOGY["policies"], status=403)
+        summaries = " ".join(action["summary"] for action in actions_of(*target))
+    assert "acme/shop/archive needs its retention (unlimited time, unlimited size)" in summaries
+
+
 def test_step_for_retained_data_reports_offloaded_bytes_separately():
     """Two daily ledgers are still on the bookie, in two copies each."""
     with cluster([OffloadedArchive("archive")], 88, retention_policies=FOREVER) as (_, target):
