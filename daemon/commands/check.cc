@@ -142,8 +142,9 @@ void print_endpoint(const EndpointInfo& info, const EndpointObserver& observer, 
     return;
   }
   ++failures;
-  std::cout << fmt::format("  FAIL  {:<30} {}\n        impact: {}\n", info.title, describe_failure(*responses, problem),
-                           info.impact);
+  const char* extent = responses->status == 200 ? " (only for the resources whose request failed)" : "";
+  std::cout << fmt::format("  FAIL  {:<30} {}\n        impact: {}{}\n", info.title,
+                           describe_failure(*responses, problem), info.impact, extent);
 }
 
 // Prints the first denied request, whose error names the cause and the fix.

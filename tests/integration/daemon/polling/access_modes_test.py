@@ -124,6 +124,15 @@ def test_check_fails_if_every_connection_for_one_topic_is_dropped(broker):
     assert result.code == 1 and "FAIL  topic internal info" in result.out, result
 
 
+@pytest.mark.parametrize("topics, is_limited", [("orders", True), (".*", False)])
+def test_check_limits_the_impact_to_the_topics_that_failed(broker, topics, is_limited):
+    restrict(broker, "proxy")  # In this mode, the internal info of every topic is requested.
+    broker.override(topic_path(topics, "internal-info"), status=502)
+    result = run("check", broker.url, *options({**FAST, "poll.interval": "60s"}))
+    assert result.code == 1 and "FAIL  topic internal info" in result.out, result
+    assert ("only for the resources whose request failed" in result.out) == is_limited, result
+
+
 def test_scan_through_a_port_forward_reports_topics_of_other_brokers_as_unknown(broker):
     restrict(broker, "proxy")
     redirect(broker, "orders", f"http://{broker.brokers[0]}")
