@@ -9,7 +9,6 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <vector>
 
 #include "base/lookup.h"
@@ -69,8 +68,10 @@ class EndpointObserver final : public collect::Observer {
     std::optional<int> status;
     int denials = 0;  // Number of 401 and 403 responses. Permissions can differ per namespace.
     int denial_status = 0;
-    std::string error;                     // why a response could not be decoded
-    std::set<std::string> network_errors;  // why attempts got no response, escaped; a retry may have succeeded
+    std::string error;          // why a response could not be decoded
+    std::string network_error;  // why an attempt got no response, escaped; a retry may have succeeded
+    // The first error that no retry resolved, escaped, by server.
+    std::map<std::string, std::string> final_errors;
 
     bool succeeded() const { return status == 200 && error.empty(); }
   };
@@ -83,7 +84,10 @@ class EndpointObserver final : public collect::Observer {
     responses.denial_status = status;
   }
   void on_failure(Endpoint endpoint, const Error& error, Duration) override {
-    responses_[endpoint].network_errors.insert(formats::escape_for_log(error.text()));
+    responses_[endpoint].network_error = formats::escape_for_log(error.text());
+  }
+  void on_final_error(Endpoint endpoint, const std::string& server, const Error& error) override {
+    responses_[endpoint].final_errors.try_emplace(server, formats::escape_for_log(error.text()));
   }
   void on_decode_error(Endpoint endpoint, const Error& error, std::int64_t) override {
     responses_[endpoint].error = error.text();
@@ -108,7 +112,7 @@ class EndpointObserver final : public collect::Observer {
 // Returns why an endpoint failed the check. `problem` is the poll's error message for that endpoint, or empty.
 std::string describe_failure(const EndpointObserver::Responses& responses, const std::string& problem) {
   if (!responses.error.empty()) return report::escape_unprintable(responses.error);
-  if (!responses.status) return *responses.network_errors.begin();
+  if (!responses.status) return problem.empty() ? responses.network_error : problem;
   if (responses.denials > 0 && responses.status == 200) {
     return fmt::format("{}: access to some resources was denied ({})", responses.denial_status,
                        counted(responses.denials, "request"));
@@ -121,12 +125,12 @@ std::string describe_failure(const EndpointObserver::Responses& responses, const
 // Returns the error of the first request to `endpoint` that failed despite retries, or an empty string.
 std::string first_error_of_endpoint(Endpoint endpoint, const EndpointObserver& observer,
                                     const collect::Problems& problems) {
-  // A poll lists network errors by server, without their endpoint, so find those by their text.
-  const auto network_errors = observer.responses_of(endpoint).network_errors;
-  const auto failed = std::ranges::find_if(problems, [&](const auto& problem) {
-    return problem.first.endpoint == endpoint || network_errors.contains(problem.second);
-  });
-  return failed == problems.end() ? "" : failed->second;
+  const auto responses = observer.responses_of(endpoint);
+  for (const auto& [server, text] : responses.final_errors) {
+    // `problems` omits the errors that are expected in the access mode, and lists network errors without an endpoint.
+    if (problems.contains({server, endpoint}) || problems.contains({server, std::nullopt})) return text;
+  }
+  return {};
 }
 
 void print_endpoint(const EndpointInfo& info, const EndpointObserver& observer, const collect::Problems& problems,

@@ -26,6 +26,8 @@ class Observer {
   // Each request ends with either an HTTP response or a transport error.
   virtual void on_response(pulsar::Endpoint, int /*status*/, Duration /*took*/) {}
   virtual void on_failure(pulsar::Endpoint, const Error&, Duration /*took*/) {}
+  // Called when the poller reports a request to the server `name` as failed, after any retries.
+  virtual void on_final_error(pulsar::Endpoint, const std::string& /*name*/, const Error&) {}
   // Called when a response, or `count` topics within it, could not be decoded.
   virtual void on_decode_error(pulsar::Endpoint, const Error&, std::int64_t /*count*/) {}
 

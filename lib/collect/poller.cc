@@ -440,6 +440,7 @@ void Poller::report_error(const Request& request, const std::optional<Error>& er
   // and failed ledger list requests are still reported.
   const bool guessed_port = request.target == model::Target::kBookie && inventory_.options().bookies.empty();
   if (guessed_port && request.endpoint != Endpoint::kLedgerList && !is_decode_error(*error)) return;
+  observer_.on_final_error(request.endpoint, request.name, *error);
   // Network, TLS and credentials file errors affect every request to a server, so they are reported once per server.
   const bool unreachable =
       error->code() == Errc::kNetwork || error->code() == Errc::kTls || error->code() == Errc::kConfig;

@@ -133,6 +133,14 @@ def test_check_limits_the_impact_to_the_topics_that_failed(broker, topics, is_li
     assert ("only for the resources whose request failed" in result.out) == is_limited, result
 
 
+def test_check_reports_every_endpoint_whose_connections_are_dropped(broker):
+    restrict(broker, "proxy")
+    broker.override(topic_path("archive", "internal-info"), raw=b"")
+    broker.override(topic_path("orders", "stats"), raw=b"")
+    result = run("check", broker.url, *options({**FAST, "poll.interval": "60s"}))
+    assert "FAIL  topic internal info" in result.out and "FAIL  topic stats" in result.out, result
+
+
 def test_scan_through_a_port_forward_reports_topics_of_other_brokers_as_unknown(broker):
     restrict(broker, "proxy")
     redirect(broker, "orders", f"http://{broker.brokers[0]}")
