@@ -220,6 +220,8 @@ Result<std::unique_ptr<ClusterCheck>> prepare(const settings::Settings& settings
   // poll.interval also limits how long a poll runs. Limit the poll to 10 seconds, so that `check` finishes quickly.
   auto short_poll = settings;
   short_poll.poll.interval = std::min(settings.poll.interval, Duration{10000});
+  // Retries get the rest of the interval, so that `check` does not fail on an error that the daemon would recover from.
+  options.retry_time = settings.poll.interval - short_poll.poll.interval;
   auto monitor =
       ClusterMonitor::create(check->io.get_executor(), check->pool, short_poll, cluster, check->metrics, options);
   if (!monitor) return monitor.error();

@@ -144,6 +144,7 @@ ClusterMonitor::ClusterMonitor(const asio::any_io_executor& io, asio::thread_poo
       observer_(metrics),
       poller_(io, fetcher_, inventory_, options.observer != nullptr ? *options.observer : observer_,
               {.time_budget = settings.poll.interval * 9 / 10,
+               .retry_time = options.retry_time,
                .time_scale = options.time_scale,
                .worker = options.serving ? pool.get_executor() : asio::any_io_executor{}}) {
   if (!cluster.name.empty()) observer_.set_cluster(cluster.name);

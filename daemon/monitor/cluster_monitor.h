@@ -56,6 +56,7 @@ struct MonitorOptions {
   // Which topics keep their full details in the results; see detail_level_for_command(). Ignored if `serving` is set.
   detect::DetailLevel detail = detect::DetailLevel::kUnhealthy;
   collect::Observer* observer = nullptr;  // If set, it receives the request events instead of the request metrics.
+  Duration retry_time{0};                 // How long a poll may run past its time limit to retry failed requests.
   // Simulated seconds per real second. Only simulations such as `tidemark demo` change it.
   double time_scale = 1;
   advice::Invocation invocation;  // The arguments for the commands that the web UI suggests.

@@ -72,7 +72,8 @@ asio::awaitable<std::shared_ptr<const model::Snapshot>> Poller::poll(TimeMs at) 
   poll_start_ms_ = at;
   started_ = client_.now();
   client_.begin_poll();
-  if (!inventory_.options().single_scan && !stopped_) client_.set_deadline(started_ + options_.time_budget);
+  if (!inventory_.options().single_scan && !stopped_)
+    client_.set_deadline(started_ + options_.time_budget + options_.retry_time);
   new_problems_.clear();
   contacted_endpoints_.clear();
   preloading_.clear();
@@ -221,7 +222,8 @@ asio::awaitable<void> Poller::poll_bookies() {
 
 asio::awaitable<void> Poller::poll_topics() {
   // Per-topic requests get at least a quarter of the poll's time budget, even if earlier requests used all of it.
-  if (!stopped_) client_.set_deadline(std::max(client_.deadline(), client_.now() + options_.time_budget / 4));
+  if (!stopped_)
+    client_.set_deadline(std::max(client_.deadline(), client_.now() + options_.time_budget / 4 + options_.retry_time));
   std::set<QueueId> queues{{inventory_.options().seed, QueueKind::kMetadata}};
   for (const auto& broker : inventory_.scheduler().direct_brokers())
     queues.insert({{broker, QueueKind::kStats}, {broker, QueueKind::kMetadata}});
@@ -426,7 +428,7 @@ asio::awaitable<void> Poller::stream_broker_stats(Request request) {
   inventory_.end_broker_stats(outcome.exchange, outcome.error, reader.skipped());
 }
 
-bool Poller::should_stop() const { return stopped_ || client_.now() >= client_.deadline(); }
+bool Poller::should_stop() const { return stopped_ || client_.now() + options_.retry_time >= client_.deadline(); }
 
 std::optional<Error> Poller::error_with_url(const Request& request, const Result<void>& result) const {
   return result ? std::nullopt : std::optional(result.error().at("GET " + fetcher_.url_of(request)));

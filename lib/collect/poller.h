@@ -24,6 +24,7 @@ namespace tidemark::collect {
 
 struct PollOptions {
   Duration time_budget{0};  // topic requests still queued after this time wait for the next poll
+  Duration retry_time{0};   // how long after `time_budget` failed requests are still retried
   double time_scale = 1;    // simulated seconds per real second, for the demo
   // An optional executor for the steps that loop over all topics, to keep them off the I/O thread. If it is set, other
   // code must not use the inventory during a poll.

@@ -141,6 +141,12 @@ def test_check_reports_every_endpoint_whose_connections_are_dropped(broker):
     assert "FAIL  topic internal info" in result.out and "FAIL  topic stats" in result.out, result
 
 
+def test_check_retries_after_its_time_limit(broker):
+    broker.override("/admin/v2/namespaces/acme/shop", status=503, delay=5, times=1)
+    result = run("check", broker.url, *options({**FAST, "poll.interval": "60s", "poll.request_timeout": "30s"}))
+    assert result.code == 0 and "FAIL" not in result.out, result
+
+
 def test_scan_through_a_port_forward_reports_topics_of_other_brokers_as_unknown(broker):
     restrict(broker, "proxy")
     redirect(broker, "orders", f"http://{broker.brokers[0]}")
