@@ -35,6 +35,17 @@ void print_explanation(model::State state, std::string_view scope, std::string_v
   for (const auto& command : explanation.commands) std::cout << "\nNext step:\n  " << command << "\n";
 }
 
+// Finds a subscription by its name, or else by the escaped form in which reports and suggested commands print it.
+Result<results::Subscription> find_by_real_or_printed_name(const results::Evaluation& evaluation,
+                                                           const std::string& topic, const std::string& name) {
+  auto found = evaluation.find_subscription(topic, name);
+  if (found) return found;
+  evaluation.for_each_subscription({.topic = topic}, [&](const results::Subscription& one) {
+    if (report::escape_unprintable(one.cursor) == name) found = one;
+  });
+  return found;
+}
+
 // Returns the subscription group whose name equals `glob`, such as "web-*". If there is none, returns the groups that
 // contain a subscription matching `glob`.
 std::vector<results::Group> matching_groups(const results::Evaluation& evaluation, const std::string& glob) {
@@ -90,10 +101,10 @@ int run(const ExplainArguments& arguments) {
   }
   drop_bookie_problems(*result);
   for (const auto& line : result->problem_lines()) print_note(line);
-  auto found = result->evaluation->find_subscription(topic, arguments.subscription);
+  auto found = find_by_real_or_printed_name(*result->evaluation, topic, arguments.subscription);
   // If the topic has been migrated to a scalable topic, look for the subscription there.
   if (const auto migrated = model::to_scalable_topic_name(topic); !found && result->evaluation->find_topic(migrated))
-    found = result->evaluation->find_subscription(migrated, arguments.subscription);
+    found = find_by_real_or_printed_name(*result->evaluation, migrated, arguments.subscription);
   for (const auto& line : result->snapshot->missing_data_notes) print_note(line);
   const auto groups =
       found ? std::vector<results::Group>() : matching_groups(*result->evaluation, arguments.subscription);

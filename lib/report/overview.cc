@@ -97,7 +97,8 @@ std::int32_t count_ok_with_backlog_problem(const results::Evaluation& evaluation
   evaluation.for_each_subscription({.notable = true}, add);
   for (const auto& finding : evaluation.findings | std::views::filter(advice::is_reached_quota)) {
     const auto topic = model::without_partition(finding.topic.value());
-    if (const auto holder = evaluation.find_subscription(topic, finding.cursor.value_or(""))) add(*holder);
+    if (!finding.cursor) continue;
+    if (const auto holder = evaluation.find_subscription(topic, *finding.cursor)) add(*holder);
   }
   return static_cast<std::int32_t>(doubtful.size());
 }

@@ -147,9 +147,12 @@ void Evaluation::for_each_subscription(const Filter& filter,
 
 Result<Subscription> Evaluation::find_subscription(std::string_view topic, std::string_view name) const {
   std::optional<Subscription> found;
-  if (!topic.empty() && !name.empty())
-    for_each_subscription({.topic = std::string(topic), .name = std::string(name)},
-                          [&](const auto& one) { found = one; });
+  // Pulsar allows an empty subscription name, which as a filter matches every name.
+  if (!topic.empty()) {
+    for_each_subscription({.topic = std::string(topic), .name = std::string(name)}, [&](const auto& one) {
+      if (one.cursor == name) found = one;
+    });
+  }
   if (found) return std::move(*found);
   const auto object = fmt::format("subscription '{}' on {}", name, topic);
   return not_found(topic, object, "found no " + object + "; list them with `pulsar-admin topics subscriptions`");

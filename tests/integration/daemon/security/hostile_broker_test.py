@@ -118,6 +118,13 @@ def test_cleanup_and_explain_escape_names(broker, tmp_path):
         assert_harmless(output)
 
 
+@pytest.mark.parametrize("name, printed", [("", ""), ("red\x1b[31m", r"red\x1b[31m")], ids=["empty", "control"])
+def test_explain_finds_a_subscription_by_its_printed_name(broker, name, printed):
+    broker.topics = [Topic("orders", Subscription(name, backlog=120, idle_days=30), Subscription("live", consumers=1))]
+    topic = broker.topics[0].name
+    assert f"abandoned: {topic} [{printed}]" in output_of(BINARY, "explain", topic, printed, broker.url).decode()
+
+
 def test_markdown_has_no_links_or_mentions(broker):
     broker.topics = [Topic("orders", Subscription("@all https://a.example www.a.example", backlog=120, idle_days=30))]
     assert b"`@`all `https://`a.example `www.`a.example" in output_of(BINARY, "plan", broker.url, "--format", "markdown")
