@@ -137,7 +137,8 @@ void drop_bookie_problems(PollResult& result) {
 }
 
 Result<PollResult> scan_once(const settings::Settings& settings, const settings::Cluster& cluster,
-                             const inventory::Filter& filter, OnInterrupt on_interrupt, detect::DetailLevel detail) {
+                             const inventory::Filter& filter, OnInterrupt on_interrupt, detect::DetailLevel detail,
+                             const advice::Invocation& invocation) {
   boost::asio::io_context io(1);
   boost::asio::thread_pool pool(1);
   report::SelfMetrics metrics(TIDEMARK_VERSION);
@@ -148,6 +149,7 @@ Result<PollResult> scan_once(const settings::Settings& settings, const settings:
   options.single_scan = true;
   options.filter = filter;
   options.detail = detail;
+  options.invocation = invocation;
   options.observer = &progress;
   auto monitor = ClusterMonitor::create(io.get_executor(), pool, settings, cluster, metrics, options);
   if (!monitor) return monitor.error();

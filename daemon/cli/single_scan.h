@@ -19,9 +19,11 @@ enum class OnInterrupt { kFail, kReturnPartial };
 // Polls and evaluates a cluster once. Reads history from the daemon's state file if there is one, and shows progress if
 // stderr is a terminal. Returns kNetwork if the topics cannot be listed, kConfig if nothing matches `filter`, and
 // kCancelled if interrupted. With kReturnPartial, an interrupted scan fails only if it has not found any topics yet.
+// `invocation` supplies the arguments of the commands that findings suggest.
 Result<PollResult> scan_once(const settings::Settings& settings, const settings::Cluster& cluster,
                              const inventory::Filter& filter, OnInterrupt on_interrupt = OnInterrupt::kFail,
-                             detect::DetailLevel detail = detect::DetailLevel::kUnhealthy);
+                             detect::DetailLevel detail = detect::DetailLevel::kUnhealthy,
+                             const advice::Invocation& invocation = {});
 
 // Returns whether scan_once() can use history, from a state file or from Prometheus.
 inline bool has_history_source(const settings::Settings& settings) {

@@ -19,7 +19,7 @@ int run(const ScanArguments& arguments) {
   const bool needs_all = arguments.output.format == "prometheus";
   const auto result =
       scan_once(*settings, *cluster, *filter, needs_all ? OnInterrupt::kFail : OnInterrupt::kReturnPartial,
-                detect::DetailLevel::kReport);
+                detect::DetailLevel::kReport, arguments.invocation);
   if (!result) return fail(result.error());
   const auto problems = result->problem_lines();
   if (arguments.output.format != "table") {

@@ -64,6 +64,7 @@ bool failed_without_cancellation(const std::optional<Error>& problem) {
 
 inventory::Options with_overrides(inventory::Options options, const MonitorOptions& overrides) {
   options.single_scan = overrides.single_scan;
+  options.compact_command = overrides.invocation.compact().text();
   if (!overrides.filter.tenant_name().empty()) {
     options.filter.tenant = overrides.filter.tenant;
     options.filter.ns = overrides.filter.ns;

@@ -59,7 +59,7 @@ struct MonitorOptions {
   Duration retry_time{0};                 // How long a poll may run past its time limit to retry failed requests.
   // Simulated seconds per real second. Only simulations such as `tidemark demo` change it.
   double time_scale = 1;
-  advice::Invocation invocation;  // The arguments for the commands that the web UI suggests.
+  advice::Invocation invocation;  // The arguments for the commands that findings and the web UI suggest.
 };
 
 // Returns the detail level for the results of a command such as `scan` or `explain`. Normally, healthy topics are only

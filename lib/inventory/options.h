@@ -62,7 +62,8 @@ struct Options : settings::Poll {
   std::vector<std::string> bookies;  // "host:port" of each bookie; if empty, bookies are discovered
   int bookie_metrics_port = settings::Bookies{}.metrics_port;
   Filter filter;
-  std::string curl_command = "curl";  // prefix of the curl commands that are suggested to the operator
+  std::string curl_command = "curl";                // prefix of the curl commands that are suggested to the operator
+  std::optional<std::string> compact_command = {};  // see model::Snapshot::compact_command
 
  private:
   double requests_per_second(std::optional<double> configured, double lowest, std::size_t queued_reads) const {

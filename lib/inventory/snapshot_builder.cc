@@ -134,6 +134,7 @@ std::shared_ptr<model::Snapshot> build_snapshot(ClusterState& state) {
     snapshot->interval = std::max(snapshot->interval, Duration{state.now - state.previous_poll_ms});
   snapshot->cluster = state.topology.cluster();
   snapshot->scope = state.options.scope;
+  snapshot->compact_command = state.options.compact_command;
   snapshot->curl_command = state.options.curl_command;
   snapshot->filtered = state.options.filtered_recording || state.options.filter.is_set();
   snapshot->is_scan = state.options.single_scan || (state.options.replay && state.previous_poll_ms == 0);

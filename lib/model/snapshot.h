@@ -472,6 +472,8 @@ struct Snapshot {
   MonitoringScope scope;
   // The prefix of the curl commands that Tidemark suggests to the operator, including any proxy options.
   std::string curl_command = "curl";
+  // The command that compacts the bookies, with the operator's connection options. Unknown for a recording.
+  std::optional<std::string> compact_command = {};
   bool filtered = false;  // the snapshot covers only some tenants, namespaces or topics
   // True for a one-time scan, or the first poll of a recording. Rules must then decide from this poll alone, instead of
   // waiting for a later poll to confirm a problem.

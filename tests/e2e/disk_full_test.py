@@ -140,7 +140,7 @@ def test_full_bookie_stays_read_only_until_the_suggested_remedy_is_applied(versi
         assert (evidence["major_compaction_suspended"], evidence["minor_compaction_suspended"], evidence["isForceGCAllowWhenNoSpace"]) == (True, True, False)
         assert evidence["garbage_bytes"] > 0.5 * evidence["stored_bytes"] > 0, evidence
         assert "bookie_read_only" in bookie_log.latest
-        program, *arguments = shlex.split(evidence["command"].replace("BROKER_URL", cluster.brokers[0].url))
+        program, *arguments = shlex.split(evidence["command"].replace("--config CONFIG_FILE", f"--url {cluster.brokers[0].url}"))
         result = run_cleanup(*arguments, *options(cluster.bookie_settings()), "--yes", "--audit-log", tmp_path / "audit.jsonl")
         assert (program, result.code) == ("tidemark-cleanup", 0), result
         bookie_log.wait_resolved("reclaim_stuck", 120)

@@ -68,7 +68,9 @@ std::optional<std::int64_t> estimate_logs_bytes(const model::BookieView& bookie,
 
 // The suggested way to force a compaction. Unlike a direct request to the bookie, it checks the free space first. On
 // BookKeeper 4.17.2, a compaction that ran out of space damaged an entry log.
-constexpr const char* kCompactionCommand = "tidemark-cleanup --url BROKER_URL --apply --compact";
+std::string force_compaction_command(const model::Snapshot& snapshot) {
+  return snapshot.compact_command.value_or("tidemark-cleanup --url BROKER_URL --apply --compact");
+}
 
 struct GarbageState : RuleState {
   // Lower bound for the size of the entry logs. When the live data shrinks, this size stays until the bookie reports
@@ -203,7 +205,7 @@ void describe_suspension(Garbage& garbage) {
 
 void add_compaction_command(const model::Snapshot& snapshot, Garbage& garbage) {
   if (!garbage.bookie.has_admin_api()) return;
-  garbage.command = kCompactionCommand;
+  garbage.command = force_compaction_command(snapshot);
   if (is_nearly_full(garbage.bookie)) {
     garbage.summary += " To free deleted data, run: " + *garbage.command;
   } else if (garbage.cause == kCompactionSuspendedCause) {
@@ -278,7 +280,7 @@ std::string compaction_hint(const model::BookieView& bookie, const ClusterContex
   if (bookie.logs.total_bytes || !is_most_of_used_space(bookie, max_deleted)) return {};
   return fmt::format(
       " Live data was only {} at the last garbage collection. If the rest is deleted data, force a compaction: {}",
-      format_bytes(*bookie.live_bytes), kCompactionCommand);
+      format_bytes(*bookie.live_bytes), force_compaction_command(c.snapshot));
 }
 
 std::string resume_compaction_command(const model::Snapshot& snapshot, std::string_view bookie) {

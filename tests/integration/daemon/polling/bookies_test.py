@@ -55,6 +55,7 @@ class Bookies(unittest.TestCase):
         stuck = findings(10_000_000)["reclaim_stuck"]
         self.assertEqual(stuck["evidence"]["garbage_bytes"], 898_000_000)
         self.assertIn("Compaction is suspended", stuck["summary"])
+        self.assertIn(f"--url {self.broker.url} ", stuck["summary"])
         self.assertTrue(stuck["summary"].endswith("--apply --compact"), stuck)
         found = findings(1_000_000)
         self.assertNotIn("reclaim_stuck", found)
