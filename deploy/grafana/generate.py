@@ -202,7 +202,7 @@ def overview():
         [storage_table("Topic data by namespace", "One copy of each namespace's data on the bookies, by cause.", BY_NAMESPACE, "Namespace",
                        lambda *matchers: selected("namespace_storage_bytes", *matchers))],
         [storage_table("Topic data by owner", "One copy of each owner's data on the bookies, by cause. The row without an owner has the unknown owners "
-                       "and those beyond the 100 largest. This panel always shows the whole cluster.", "owner", "Owner",
+                       "and those beyond the 100 largest. This panel always shows the whole cluster.", "subscription_owner", "Owner",
                        lambda *matchers: cluster("owner_storage_bytes", *matchers))],
         "Signs of a subscription leak",
         [graph_panel("Oldest cursor age", "Longest confirmed inactivity of any cursor with a finding, for the top ten namespaces. "

@@ -98,7 +98,7 @@ void export_storage_by_owner(Samples& out, const MetricSource& source) {
   std::size_t exported = 0;
   for (const auto& owner : source.evaluation->storage.owners) {
     if (!owner.name.empty() && ++exported <= kMaxOwners) {
-      export_bytes_by_cause(out, source.cluster.with("owner", owner.name), owner.stored);
+      export_bytes_by_cause(out, source.cluster.with("subscription_owner", owner.name), owner.stored);
     } else {
       others += owner.stored;
     }
@@ -150,7 +150,7 @@ constexpr auto kNamespaceFamilies = std::to_array<FamilyDefinition>({
      "Topics and partitions whose size in tidemark_namespace_storage_bytes is missing, partial or outdated.",
      export_unmeasured_topics},
     {"tidemark_owner_storage_bytes",
-     "Like tidemark_namespace_storage_bytes, for the 100 largest owners. All other data has no owner label.",
+     "Like tidemark_namespace_storage_bytes, for the 100 largest owners. Other data has no subscription_owner label.",
      export_storage_by_owner},
     {"tidemark_oldest_abandoned_timestamp_seconds",
      "Estimated time of the last activity of the oldest abandoned subscription that is neither silenced nor protected.",

@@ -163,3 +163,10 @@ def test_disk_size_is_read_again_after_an_online_resize(broker, serve):
         bookie.usage = (40,)
         daemon.wait_polls(3)
         assert len(bookie.requests_to(".*/bookie/info")) == 2
+
+
+def test_storage_by_owner_has_the_same_owner_label_as_other_metrics():
+    with Broker() as broker:
+        broker.override(TOPOLOGY["policies"], body=json.dumps({"properties": {"owner": "shop"}}))
+        metrics = run("scan", broker.url, "--format", "prometheus", *options(FAST)).out
+    assert set(re.findall(r'tidemark_owner_storage_bytes.*[{,](\w+)="shop"', metrics)) == {"subscription_owner"}
