@@ -81,7 +81,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
     finding.since_ms = since;
     finding.summary = fmt::format(
         "Bookie prefetches {:.0f} entries per second that are never read. "
-        "An average cache miss prefetches {:.0f} entries, of which {:.1f} are read.",
+        "On average, it prefetches {:.0f} entries after a cache miss, and clients read {:.1f} of them.",
         wasted_prefetches_per_second(state), batch, used);
     finding.details = {{"unread_per_second", wasted_prefetches_per_second(state)},
                        {"hit_percent", kPercent * ratio(hits, hits + state.misses.increase)},
