@@ -18,10 +18,16 @@ namespace {
 // Returns the end of a sentence that starts with "the disk would", such as "last over 30 days".
 std::string time_until_full_text(const Outcome& outcome) {
   if (outcome.days_left == 0) return "stay over its limit";
-  const bool is_near = outcome.days_left <= detect::in_days(detect::kForecastHorizon);
-  const auto date = is_near ? "fill " + detect::time_left_text(Duration{rounded(outcome.days_left * detect::kDayMs)})
-                            : "last over 30 days";
-  return is_near && outcome.is_conditional ? date + ", or later if the other backlogs shrink" : date;
+  const auto is_near = [](double days) { return days <= detect::in_days(detect::kForecastHorizon); };
+  const auto date = [&](double days) -> std::string {
+    if (!is_near(days)) return "last over 30 days";
+    return "fill " + detect::time_left_text(Duration{rounded(days * detect::kDayMs)});
+  };
+  if (!is_near(outcome.days_left) || !outcome.is_conditional) return date(outcome.days_left);
+  if (outcome.comparable_days_left)
+    return fmt::format("{}, or {} if recent backlogs keep growing", date(*outcome.comparable_days_left),
+                       date(outcome.days_left));
+  return date(outcome.days_left) + ", or later if the other backlogs shrink";
 }
 
 // Returns sentences on how much space the action frees or affects, such as "Frees no space yet."

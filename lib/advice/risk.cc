@@ -99,6 +99,14 @@ std::optional<Outcome> predict_disk_outcome(const results::Evaluation& evaluatio
   auto outcome = worst_disk_values(disks, evaluation.at_ms);
   outcome.urgent_disk =
       disks.at(static_cast<std::size_t>(detect::most_urgent_disk(evaluation) - evaluation.disks.data()));
+  // Once the likely date is distant, the forecast shows a more pessimistic scenario, whose date can be earlier.
+  if (outcome.is_conditional && outcome.days_left < before.days_left) {
+    auto comparable = assumed_cleanup;
+    comparable.keeps_scenario = true;
+    const auto comparable_disks = detect::forecast_after_cleanup(evaluation, comparable);
+    const auto days = worst_disk_values(comparable_disks, evaluation.at_ms).days_left;
+    if (days > outcome.days_left) outcome.comparable_days_left = days;
+  }
   outcome.is_uncertain = !evaluation.growth.caveat.empty();
   const bool was_forecast_to_fill =
       before.days_left > 0 && before.days_left <= detect::in_days(detect::kForecastHorizon);

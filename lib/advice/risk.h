@@ -50,6 +50,9 @@ struct Outcome {
   bool is_conditional = false;             // `days_left` assumes that the remaining recent backlogs keep growing
   bool is_uncertain = false;               // much of the growth is unknown
   double days_gained = 0;                  // how much later the first disk fills; 0 if negligible
+  // The days left in the headline's scenario. Set only if `days_left` is earlier than the headline's date because it
+  // assumes that more backlogs keep growing.
+  std::optional<double> comparable_days_left = {};
   // True if the action keeps the disks from filling soon: at least 14 days must be left afterwards. If a disk was
   // forecast to fill within 30 days, the time left must also double. Otherwise every disk must end up well below its
   // limit. If the growth is uncertain, `room` must double too.

@@ -313,6 +313,15 @@ def test_headline_also_says_when_the_disk_fills_if_the_idle_consumer_returns():
         assert re.search(r"If 'sync' does not return, .* Otherwise, it still fills in about 3 days", headline_of(run("scan", *target).out))
 
 
+def test_step_first_gives_its_date_under_the_assumption_of_the_headline():
+    """The headline expects 'sync' to return. After the removal of 'export', the disk fills only if 'sync' does not."""
+    topics = [DailyTopic("orders", stopped("export", days=10), days=10, gb=1.5), DailyTopic("books", stopped("sync", days=6), days=6, gb=2.7)]
+    with cluster(topics, 62, retention_policies=INHERITED["retention"]) as (_, target):
+        screen = " ".join(run("scan", *target, "--all").out.split())
+    assert "At the current traffic, read-only in about 15 days." in screen, screen
+    assert "last over 30 days, or fill in about 13 days if recent backlogs keep growing." in screen, screen
+
+
 def test_only_explain_offers_to_remove_a_subscription_that_was_just_used():
     with cluster([AgedTopic("orders", Subscription("export", backlog=120, idle_days=0.001))], 93) as (_, target):
         screen, explanation = run("scan", *target).out, run("explain", "acme/shop/orders", "export", *target).out
