@@ -322,6 +322,16 @@ def test_step_first_gives_its_date_under_the_assumption_of_the_headline():
     assert "last over 30 days, or fill in about 13 days if recent backlogs keep growing." in screen, screen
 
 
+@pytest.mark.parametrize("gb_per_day, is_shown", [pytest.param(0.1, False, id="0.7%"), pytest.param(0.2, True, id="1.4%")])
+def test_first_screen_hides_a_storage_cause_below_one_percent(gb_per_day, is_shown):
+    topics = [DailyTopic("orders", stopped("export", days=20), gb=1.9), DailyTopic("books", stopped("sync", days=3), days=3, gb=gb_per_day)]
+    with cluster(topics, 80, retention_policies=INHERITED["retention"]) as (_, target):
+        screen, everything = run("scan", *target).out, run("scan", *target, "--all").out
+    idle_cause = re.compile(r"^idle +backlog of subscriptions", re.M)
+    assert bool(idle_cause.search(screen)) == is_shown, screen
+    assert idle_cause.search(everything)
+
+
 def test_only_explain_offers_to_remove_a_subscription_that_was_just_used():
     with cluster([AgedTopic("orders", Subscription("export", backlog=120, idle_days=0.001))], 93) as (_, target):
         screen, explanation = run("scan", *target).out, run("explain", "acme/shop/orders", "export", *target).out
