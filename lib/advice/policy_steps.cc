@@ -136,8 +136,8 @@ std::vector<Action> ttl_steps(const Situation& situation) {
     const std::chrono::seconds ttl{finding.details.get<std::int64_t>("ttl_seconds").value_or(0)};
     steps.push_back({Step::kRaiseTtl,
                      object,
-                     fmt::format("Raise the message TTL of {}, now {}, above the longest delivery delay. {}", object,
-                                 format_duration(ttl), finding.summary),
+                     fmt::format("Raise the message TTL of {} above the longest delivery delay. The TTL is now {}. {}",
+                                 object, format_duration(ttl), finding.summary),
                      {},
                      Urgency::kLosesMessages});
   }

@@ -95,7 +95,7 @@ Section caveats_section(const advice::Situation& situation, const TableOptions& 
     return !advice::is_minor(bytes, options.all ? 0 : storage.stored.total());
   };
   if (const auto bytes = storage.stored.estimated; matters(bytes))
-    sentences.push_back(fmt::format("For {} of the topic data, the cause is inferred from the policies.",
+    sentences.push_back(fmt::format("The breakdown by cause is an estimate for {} of the topic data.",
                                     advice::share_text(bytes, storage.stored.total())));
   const auto disks = storage.disks.value_or(results::DiskUse{});
   if (const auto excess = -disks.remainder_bytes.value_or(0); matters(excess))

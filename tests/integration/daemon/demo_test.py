@@ -23,6 +23,7 @@ def test_demo_prints_a_scan_and_exits_if_it_has_no_terminal():
     assert (result.code, result.err) == (0, "")
     for line in (r"Disk \d+% full", "CAUSE ", r"abandoned .* dashboard-trial", "Next steps", r"Run with --serve .* http://127.0.0.1:\d+/"):
         assert re.search(f"^{line}", result.out, re.M), result.out
+    assert "above the longest delivery delay. The TTL is now 3d." in " ".join(result.out.split())
 
 
 def test_pasted_commands_free_the_disk_as_the_overview_predicts(tmp_path):
