@@ -253,7 +253,7 @@ bool BookieSet::may_lack_writable_bookies() const {
   const auto path = pulsar::fixed_path(pulsar::Endpoint::kRuntimeConfiguration);
   if (auto defaults = context_->session.read(path, pulsar::decode_runtime_configuration))
     snapshot.defaults = std::move(*defaults);
-  const auto spare = detect::WriteCapacity(snapshot).spare();
+  const auto spare = detect::WriteCapacity(snapshot).spare_count();
   return !spare || *spare < 0;
 }
 

@@ -408,7 +408,7 @@ std::vector<PlannedRemoval*> removals_matching_glob(const std::string& glob, cle
   for (auto& group : plan.groups) {
     for (auto& member : group.members) {
       const bool is_match = is_group_name
-                                ? is_name_of_group(glob, group) || glob == detect::glob_of_name(member.subscription)
+                                ? is_name_of_group(glob, group) || glob == detect::escape_as_glob(member.subscription)
                                 : detect::glob_matches(glob, member.subscription, member.group);
       if (is_match) matches.push_back(&member);
     }
@@ -419,7 +419,7 @@ std::vector<PlannedRemoval*> removals_matching_glob(const std::string& glob, cle
 // Returns why `--approve GLOB` must not approve `member` although its name matches, or an empty string if it may.
 std::string_view approval_objection(const std::string& glob, std::size_t match_count, const PlannedRemoval& member) {
   if (member.kept) return "not approved where the plan says `keep: true`";
-  const bool is_exact_name = glob == detect::glob_of_name(member.subscription);
+  const bool is_exact_name = glob == detect::escape_as_glob(member.subscription);
   if (is_exact_name && match_count == 1) return {};
   if (member.declined) return "not approved: it was declined at the prompt";
   if (member.has_delayed_messages) return "not approved where it has delayed messages";

@@ -53,7 +53,7 @@ std::vector<results::Group> matching_groups(const results::Evaluation& evaluatio
   evaluation.for_each_subscription({.notable = true}, [&](const results::Subscription& one) {
     if (detect::glob_matches(glob, one.cursor, one.group)) names.insert(one.group);
   });
-  for (const auto& exact : {glob, detect::glob_of_name(glob)}) {
+  for (const auto& exact : {glob, detect::escape_as_glob(glob)}) {
     if (names.contains(exact)) names = {exact};
   }
   auto groups = results::ranked_groups(evaluation, {.filter = {.notable = true}});
@@ -67,7 +67,7 @@ Result<inventory::Filter> scan_filter_for_explain(const ExplainArguments& argume
   if (std::ranges::count(arguments.topic, '/') == 1) return parse_filter({"", arguments.topic, ""});
   const auto topic = model::full_topic_name(arguments.topic);
   auto filter = parse_filter({"", "", std::string(model::without_partition(topic))});
-  const bool is_pattern = detect::glob_of_name(arguments.subscription) != arguments.subscription;
+  const bool is_pattern = detect::escape_as_glob(arguments.subscription) != arguments.subscription;
   if (filter && is_pattern) return parse_filter({"", std::string(model::namespace_of(topic)), ""});
   return filter;
 }

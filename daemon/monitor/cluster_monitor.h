@@ -120,7 +120,7 @@ class ClusterMonitor {
     return backfill_ && backfill_->labels() ? backfill_->labels()->matchers : "";
   }
   // Returns one message for each configured silence that has expired.
-  std::vector<std::string> expired_silences(TimeMs now) const { return patterns_.silences.ended(now); }
+  std::vector<std::string> expired_silences(TimeMs now) const { return patterns_.silences.expiry_messages(now); }
   // Returns the history's memory usage after the latest poll, and how many cursors, topics and series it could not keep
   // because of memory.max_bytes.
   const report::HistoryUsage& history_use() const { return history_use_; }

@@ -64,7 +64,7 @@ void write_bookie(JsonWriter& json, const PollResult& poll, const model::BookieV
   json.member("status", status_name(bookie));
   json.member("capacity_bytes", bookie.capacity_bytes);
   json.member("live_bytes", bookie.live_bytes);
-  json.member("limit_ratio", detect::usage_limit_of(bookie));
+  json.member("limit_ratio", detect::disk_usage_limit(bookie));
   const auto disks = detect::all_directories(bookie);
   json.objects("disks", disks, [&](const auto& disk) {
     const bool index = disk.first.starts_with(model::kIndexDirPrefix);

@@ -82,7 +82,7 @@ http::ServerResponse search_findings(const PollResult& poll, Query& query) {
     json.member("limit", static_cast<std::int64_t>(limit));
     json.objects("findings", page, [&](const FindingGroup& match) {
       report::write_finding_members(json, *match.largest, "subscription");
-      json.member("remedy", advice::remedy_of(*match.largest));
+      json.member("remedy", advice::describe_remedy(*match.largest));
       json.member("count", match.count);
       json.member("min_pinned_bytes", match.pinned_bytes);
       json.member("group", match.pattern);

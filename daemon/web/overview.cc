@@ -79,7 +79,8 @@ void write_finding_counts(JsonWriter& json, const results::Evaluation& evaluatio
 // first action that is marked essential and has such a prediction, or writes null.
 void write_disk_after_step(JsonWriter& json, const std::vector<advice::Action>& actions) {
   const auto step = std::ranges::find_if(actions, [](const advice::Action& action) {
-    return action.is_essential && predicts_outcome(action) && !detect::is_index(action.outcome.value().urgent_disk);
+    return action.is_essential && predicts_outcome(action) &&
+           !detect::is_index_disk(action.outcome.value().urgent_disk);
   });
   if (step == actions.end()) return json.member("disk_after_step", nullptr);
   const auto& disk = step->outcome.value().urgent_disk;

@@ -23,10 +23,10 @@ using Names = std::set<std::string_view>;
 class LedgerDeletionPredictor {
  public:
   LedgerDeletionPredictor(const model::Snapshot& snapshot, const model::TopicView& view) : view_(view) {
-    topic_.behavior = retention::trim_behavior_of(snapshot.version);
+    topic_.behavior = retention::trim_behavior_for_version(snapshot.version);
     can_predict_ = retention::fill_trim_inputs(snapshot, view, topic_, view_cursor_indexes_);
     if (!can_predict_) return;
-    unpinned_ = retention::unpinned(topic_);
+    unpinned_ = retention::classify_unpinned_bytes(topic_);
     oldest_needed_ledger_id_ = retention::oldest_needed_ledger(topic_);
   }
 
@@ -39,7 +39,7 @@ class LedgerDeletionPredictor {
       if (!removed.contains(view_.cursors[view_cursor_indexes_[i]].name)) after.durable.push_back(topic_.durable[i]);
     }
     std::vector<std::int64_t> freed;
-    std::ranges::set_difference(retention::unpinned(after).deletable_ids, unpinned_.deletable_ids,
+    std::ranges::set_difference(retention::classify_unpinned_bytes(after).deletable_ids, unpinned_.deletable_ids,
                                 std::back_inserter(freed));
     return freed;
   }
@@ -91,7 +91,8 @@ std::int64_t bytes_through(const model::Ledgers& ledgers, const model::Position&
   const auto earlier = ledgers.sums().bytes - ledgers.sums_from(position.ledger_id).bytes;
   const auto* own = ledgers.find(position.ledger_id);
   if (own == nullptr || !own->bytes) return earlier;
-  return earlier + *own->bytes - retention::pinned(model::Ledgers({*own}), position).bytes.value_or(*own->bytes);
+  return earlier + *own->bytes -
+         retention::measure_pinned(model::Ledgers({*own}), position).bytes.value_or(*own->bytes);
 }
 
 void write_cursors(JsonWriter& json, const model::TopicView* view, Cursors cursors, const Names& plannable) {

@@ -58,7 +58,7 @@ std::string outcome_text(const Action& action) {
   if (!predicts_outcome(action)) return {};
   const auto& outcome = action.outcome.value();
   const bool has_date = !outcome.is_uncertain || outcome.days_left == 0;
-  if (traits_of(action.step).effect == Effect::kStopsGrowth) {
+  if (look_up_step_traits(action.step).effect == Effect::kStopsGrowth) {
     if (!has_date) return "If that growth stopped, other data might still fill the disk.";
     return fmt::format("If that growth stopped, the disk would {}.", time_until_full_text(outcome));
   }
@@ -69,7 +69,7 @@ std::string outcome_text(const Action& action) {
 
 }  // namespace
 
-StepTraits traits_of(Step step) {
+StepTraits look_up_step_traits(Step step) {
   using enum Effect;
   constexpr std::string_view kRemovalWarning = "A removal deletes unread messages for good.";
   switch (step) {
@@ -153,7 +153,7 @@ StepTraits traits_of(Step step) {
 
 bool predicts_outcome(const Action& action) {
   if (!action.outcome) return false;
-  switch (traits_of(action.step).effect) {
+  switch (look_up_step_traits(action.step).effect) {
     case Effect::kFrees:
       return action.frees_bytes.has_value();
     case Effect::kStopsGrowth:
@@ -165,7 +165,7 @@ bool predicts_outcome(const Action& action) {
 }
 
 std::string describe_action(const Action& action) {
-  const auto traits = traits_of(action.step);
+  const auto traits = look_up_step_traits(action.step);
   const bool is_lossless = traits.effect == Effect::kFrees && traits.loss == Loss::kNothing;
   std::vector<std::string> sentences{action.summary, size_text(action), outcome_text(action),
                                      std::string(is_lossless ? "No message is lost." : traits.loses)};

@@ -14,8 +14,9 @@
 
 namespace tidemark::advice {
 
+// The kinds of action that Tidemark can recommend to an operator.
 enum class Step : std::uint8_t {
-  // Steps for cursors.
+  // Recommendations about subscriptions and other cursors.
   kRemoveLeaks,    // plan the removal of abandoned, unused and suspect subscriptions
   kStartOrRemove,  // start the consumers of idle subscriptions, or remove the subscriptions
   kAskAboutConsumer,
@@ -32,18 +33,18 @@ enum class Step : std::uint8_t {
   kRestoreReplication,
   kFixTopicCompaction,
   kSnapshotDeduplication,
-  // Steps for policies.
+  // Recommendations about backlog quotas, TTLs and retention.
   kRaiseQuota,
   kRaiseTtl,
   kReviewRetention,
   kLimitRetention,
-  // Steps for other topic data.
+  // Recommendations about other topic data, such as open or untrimmed ledgers.
   kCloseLedger,
   kAwaitRollover,
   kTrim,  // load the topic, so that the broker deletes its acknowledged ledgers
   kReviewCompactedKeys,
   kListTopics,
-  // Steps for bookies.
+  // Recommendations about the bookies and their disks.
   kCompact,
   kPrepareCompaction,
   kRestartBookie,
@@ -52,7 +53,7 @@ enum class Step : std::uint8_t {
   kInspectOrphans,
   kFindOtherFiles,  // look for files on the ledger disks that belong to no topic
   kAddSpace,
-  // Steps for the whole cluster.
+  // Recommendations about the whole cluster.
   kEndOutage,
   kCheckBookies,
   kCheckAccess,
@@ -69,6 +70,7 @@ enum class Effect : std::uint8_t {
   kUnknown,      // only investigates, so the effect is unknown
 };
 
+// The properties that all actions with the same Step share.
 struct StepTraits {
   std::string_view cause;  // the problem that the step addresses, as named in JSON output
   Effect effect = Effect::kUnknown;
@@ -76,7 +78,7 @@ struct StepTraits {
   std::string_view loses = {};  // a sentence that warns about data loss; empty if the step loses nothing
 };
 
-StepTraits traits_of(Step step);
+StepTraits look_up_step_traits(Step step);
 
 // True if the step recommends removing subscriptions with a cleanup plan.
 inline bool is_removal(Step step) { return step == Step::kRemoveLeaks || step == Step::kStartOrRemove; }
@@ -98,6 +100,7 @@ struct Action {
   // The predicted state of the disks after this action. Set only while a disk is at risk. For Effect::kUnknown, it
   // assumes that all the data is freed, and is used only for ranking.
   std::optional<Outcome> outcome = {};
+  // Whether this action's sizes are displayed for one copy or for all copies.
   SizeFormat format = {};
   bool is_major = false;      // concerns a large share of the used space or growth; see Holding::is_major
   bool is_essential = false;  // shown even when the list of actions is shortened
@@ -105,7 +108,8 @@ struct Action {
 
 // True if this action alone is predicted to keep the disks from filling soon; see Outcome::ends_disk_risk.
 inline bool ends_disk_risk(const Action& action) {
-  return action.outcome && action.outcome->ends_disk_risk && traits_of(action.step).effect != Effect::kUnknown;
+  return action.outcome && action.outcome->ends_disk_risk &&
+         look_up_step_traits(action.step).effect != Effect::kUnknown;
 }
 
 // True if `action.outcome` should be shown to the user. False if it is empty or is only used for ranking.

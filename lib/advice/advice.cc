@@ -29,29 +29,29 @@ constexpr std::size_t kMaxActionsPerKind = 40;
 // How much an action helps against a filling disk, best first. kFallback is adding disk space.
 enum class ActionTier : std::uint8_t { kEndsRisk, kHelps, kFallback, kMinor };
 
-ActionTier tier_of(const Action& action, DiskHeadroom space) {
+ActionTier classify_action_tier(const Action& action, DiskHeadroom space) {
   if (ends_disk_risk(action)) return ActionTier::kEndsRisk;
   if (action.step == Step::kAddSpace) return ActionTier::kFallback;
   return action.is_major || space != DiskHeadroom::kAtRisk ? ActionTier::kHelps : ActionTier::kMinor;
 }
 
-double importance_of(const Action& action, DiskHeadroom space) {
+double ranking_weight(const Action& action, DiskHeadroom space) {
   // Retained data is kept on purpose, so its size counts toward the ranking only while a disk is at risk.
-  if (traits_of(action.step).loss == Loss::kRetainedData && space != DiskHeadroom::kAtRisk)
-    return space == DiskHeadroom::kAmple ? 0 : weight_of(0, action.bytes_per_day);
-  return weight_of(action.frees_bytes.value_or(action.held_bytes), action.bytes_per_day);
+  if (look_up_step_traits(action.step).loss == Loss::kRetainedData && space != DiskHeadroom::kAtRisk)
+    return space == DiskHeadroom::kAmple ? 0 : bytes_in_two_weeks(0, action.bytes_per_day);
+  return bytes_in_two_weeks(action.frees_bytes.value_or(action.held_bytes), action.bytes_per_day);
 }
 
 // Returns the action's sort key. Actions with lower keys are listed first.
 auto action_sort_key(const Action& action, DiskHeadroom space) {
   // Among equally urgent actions, raising a quota comes first, because it unblocks the producers at once.
-  return std::tuple(-static_cast<int>(action.urgency), action.step != Step::kRaiseQuota, tier_of(action, space),
-                    ends_disk_risk(action) ? traits_of(action.step).loss : Loss::kNothing,
-                    action.outcome ? -action.outcome->days_gained : 0, -importance_of(action, space),
-                    -action.held_bytes);
+  return std::tuple(
+      -static_cast<int>(action.urgency), action.step != Step::kRaiseQuota, classify_action_tier(action, space),
+      ends_disk_risk(action) ? look_up_step_traits(action.step).loss : Loss::kNothing,
+      action.outcome ? -action.outcome->days_gained : 0, -ranking_weight(action, space), -action.held_bytes);
 }
 
-Urgency urgency_of(const Backlog& backlog) {
+Urgency quota_urgency(const Backlog& backlog) {
   if (backlog.quota == nullptr) return Urgency::kNone;
   if (blocks_producers(*backlog.quota)) return Urgency::kBlocksWrites;
   // Eviction from a leaked subscription is not urgent, because no consumer is waiting for those messages.
@@ -60,7 +60,7 @@ Urgency urgency_of(const Backlog& backlog) {
 
 const Backlog& most_urgent_backlog(const Holding& holding) {
   return *std::ranges::max(holding.backlogs, {}, [&](const Backlog* one) {
-    return std::tuple(one->cause == holding.backlogs.front()->cause, urgency_of(*one), one->severity);
+    return std::tuple(one->cause == holding.backlogs.front()->cause, quota_urgency(*one), one->severity);
   });
 }
 
@@ -88,7 +88,7 @@ class Advisor {
     const auto is_warning = [](const model::Finding& finding) { return finding.severity > model::Severity::kInfo; };
     const bool is_healthy = !evaluation_.outage && std::ranges::none_of(evaluation_.findings, is_warning) &&
                             std::ranges::count(backlogs_.list, BacklogCause::kLeak, &Backlog::cause) == 0;
-    return {is_healthy, headline_of(situation_, backlogs_, is_healthy), std::move(actions_)};
+    return {is_healthy, build_headline(situation_, backlogs_, is_healthy), std::move(actions_)};
   }
 
  private:
@@ -201,8 +201,8 @@ class Advisor {
   void add_backlog_steps() {
     std::ranges::stable_sort(backlog_holdings_, std::greater{}, [](const Holding* one) {
       const auto& backlog = most_urgent_backlog(*one);
-      return std::tuple(backlog.cause == BacklogCause::kLeak, one->is_major, urgency_of(backlog),
-                        weight_of(one->bytes, one->bytes_per_day), backlog.pinned_bytes);
+      return std::tuple(backlog.cause == BacklogCause::kLeak, one->is_major, quota_urgency(backlog),
+                        bytes_in_two_weeks(one->bytes, one->bytes_per_day), backlog.pinned_bytes);
     });
     backlog_holdings_.resize(std::min(backlog_holdings_.size(), kMaxActionsPerKind));
     std::vector<const Holding*> idle;
@@ -218,8 +218,9 @@ class Advisor {
 
   // True if an action that was already added keeps the disks from filling, with a less serious data loss than `loss`.
   bool ends_risk_with_loss_below(Loss loss) const {
-    return std::ranges::any_of(
-        actions_, [&](const Action& action) { return ends_disk_risk(action) && traits_of(action.step).loss < loss; });
+    return std::ranges::any_of(actions_, [&](const Action& action) {
+      return ends_disk_risk(action) && look_up_step_traits(action.step).loss < loss;
+    });
   }
 
   // Adds the actions for idle subscriptions, which may belong to periodic jobs. Their removal is suggested in only two
@@ -244,7 +245,7 @@ class Advisor {
   Action backlog_step(const Holding& holding, bool offers_removal) const {
     auto action = cursor_step(situation_, holding.backlogs, offers_removal);
     const auto& urgent = most_urgent_backlog(holding);
-    action.urgency = urgency_of(urgent);
+    action.urgency = quota_urgency(urgent);
     if (action.urgency != Urgency::kNone) action.summary.insert(0, quota_text(evaluation_, urgent) + " ");
     if (action.urgency == Urgency::kBlocksWrites && disk_headroom_ == DiskHeadroom::kAtRisk)
       action.summary += " A higher quota would fill the disks sooner.";
@@ -254,21 +255,21 @@ class Advisor {
     CursorSet cursors;
     for (const auto* backlog : holding.backlogs) cursors.insert(backlog->members.begin(), backlog->members.end());
     action.format = size_format_for(situation_, cursors);
-    const auto freed = freed_without(evaluation_, cursors);
-    if (traits_of(action.step).effect == Effect::kFrees) action.frees_bytes = freed;
+    const auto freed = bytes_freed_without_cursors(evaluation_, cursors);
+    if (look_up_step_traits(action.step).effect == Effect::kFrees) action.frees_bytes = freed;
     return with_outcome(std::move(action), holding,
                         {[&](const model::CursorVerdict& cursor) { return contains(cursors, cursor); }, freed});
   }
 
   // Adds an action that affects all the disk space in `holding`.
   void add_for_whole_holding(Action action, const Holding& holding) {
-    if (traits_of(action.step).effect == Effect::kFrees) action.frees_bytes = holding.bytes;
+    if (look_up_step_traits(action.step).effect == Effect::kFrees) action.frees_bytes = holding.bytes;
     add(std::move(action), holding, {.freed_bytes = holding.bytes});
   }
 
   // Adds actions whose `held_bytes` and `frees_bytes` are already set, and predicts their effect on the disks.
   void add_steps_with_known_sizes(std::vector<Action> steps) {
-    const auto used_bytes = total_of(disk_shares(evaluation_));
+    const auto used_bytes = sum_share_bytes(disk_shares(evaluation_));
     for (auto& action : steps) {
       const auto bytes = action.frees_bytes.value_or(action.held_bytes);
       add(std::move(action), {.is_major = !is_minor(bytes, used_bytes)}, {.freed_bytes = bytes});
@@ -312,7 +313,7 @@ class Advisor {
   // Adds general advice where the specific actions are not enough: add disk space, check access, or start monitoring.
   void add_fallback_steps() {
     const auto is_full_index = [&](const auto& disk) {
-      return detect::is_index(disk) && is_at_risk(disk, evaluation_.at_ms);
+      return detect::is_index_disk(disk) && is_at_risk(disk, evaluation_.at_ms);
     };
     // Deleting retained data does not count as a solution here, so that more disk space is suggested as an alternative.
     const bool is_solved = ends_risk_with_loss_below(Loss::kRetainedData);
@@ -369,7 +370,7 @@ class Advisor {
   const Situation& situation_;
   const results::Evaluation& evaluation_ = situation_.evaluation;
   const Invocation& invocation_ = situation_.invocation;
-  const DiskHeadroom disk_headroom_ = disk_headroom_of(situation_);
+  const DiskHeadroom disk_headroom_ = assess_disk_headroom(situation_);
   const bool has_read_only_bookie_ =
       std::ranges::count(situation_.snapshot.bookies, model::BookieState::kReadOnly, &model::BookieView::state) > 0;
   const bool has_partly_read_topics_ = detect::partly_read_bytes(situation_.snapshot, evaluation_) > 0;
@@ -384,7 +385,7 @@ class Advisor {
 Advice advise(const Situation& situation) { return Advisor(situation).advise(); }
 
 Action action_for(const Situation& situation, const results::Group& group) {
-  const auto backlog = backlog_of(situation.evaluation, group);
+  const auto backlog = make_unsized_backlog(situation.evaluation, group);
   if (backlog.cause == BacklogCause::kLeak) return single_removal_step(situation, backlog);
   auto action = cursor_step(situation, std::array{&backlog}, is_consumerless(group.worst.state));
   // Drop the suggested `tidemark explain` command, because the user is already reading its output.

@@ -39,7 +39,7 @@ BacklogCause cause_without_consumer(const results::Evaluation& evaluation, const
   return unused < cleanup::kMaxReconnectTime ? BacklogCause::kJustUsed : BacklogCause::kIdle;
 }
 
-BacklogCause cause_of(const results::Evaluation& evaluation, const Subscription& one, bool fills_quota) {
+BacklogCause diagnose_backlog(const results::Evaluation& evaluation, const Subscription& one, bool fills_quota) {
   if (is_silenced_or_protected(one)) return BacklogCause::kKept;
   if (one.state != State::kUnknown) {
     if (one.kind == model::CursorKind::kReplicator) return BacklogCause::kReplication;
@@ -125,8 +125,8 @@ class BacklogFinder {
   std::size_t add_member(const Subscription& one) {
     const std::pair member(results::topic_of(one), one.cursor);
     const auto* quota = quotas_.contains(member) ? quotas_.at(member) : nullptr;
-    const auto cause = cause_of(evaluation_, one, quota != nullptr);
-    auto& by_cause = index_[{model::namespace_of(one.topic), std::string(pattern_of(one))}];
+    const auto cause = diagnose_backlog(evaluation_, one, quota != nullptr);
+    auto& by_cause = index_[{model::namespace_of(one.topic), std::string(name_pattern_or_name(one))}];
     const auto [entry, is_new] = by_cause.try_emplace(cause, backlogs_.list.size());
     if (is_new) backlogs_.list.emplace_back().largest = one;
     auto& backlog = backlogs_.list[entry->second];
@@ -188,19 +188,19 @@ class BacklogFinder {
 
 }  // namespace
 
-std::string Backlog::object() const {
-  const auto name = has_several_names ? pattern_of(largest) : largest.cursor;
+std::string Backlog::display_label() const {
+  const auto name = has_several_names ? name_pattern_or_name(largest) : largest.cursor;
   if (has_several_topics) return fmt::format("'{}' in {}", name, model::namespace_of(largest.topic));
   return fmt::format("'{}' on {}", name, model::short_topic_name(results::topic_of(largest)));
 }
 
 Backlogs find_backlogs(const results::Evaluation& evaluation) { return BacklogFinder(evaluation).find(); }
 
-Backlog backlog_of(const results::Evaluation& evaluation, const results::Group& group) {
+Backlog make_unsized_backlog(const results::Evaluation& evaluation, const results::Group& group) {
   const auto& worst = group.worst;
   Backlog backlog;
-  backlog.cause =
-      cause_of(evaluation, worst, reached_quotas(evaluation).contains({results::topic_of(worst), worst.cursor}));
+  backlog.cause = diagnose_backlog(evaluation, worst,
+                                   reached_quotas(evaluation).contains({results::topic_of(worst), worst.cursor}));
   backlog.largest = worst;
   backlog.has_several_names = group.members.total() > 1;
   backlog.has_several_topics = group.topics > 1;

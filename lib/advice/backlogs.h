@@ -37,12 +37,13 @@ enum class BacklogCause : std::uint8_t {
 // have a backlog for the same reason.
 struct Backlog {
   // Returns the display name, such as "'audit' on shop/orders/created" or "'cache-*' in shop/catalog".
-  std::string object() const;
+  std::string display_label() const;
   bool has_warning() const { return quota != nullptr || severity > model::Severity::kInfo; }
 
   BacklogCause cause = BacklogCause::kLagging;
   results::Subscription largest;  // the member that pins the most bytes
   CursorSet members;
+  // Whether the cursors in `members` differ in their subscription name, and in their topic.
   bool has_several_names = false;
   bool has_several_topics = false;
   model::Severity severity = model::Severity::kInfo;
@@ -58,6 +59,7 @@ struct Backlog {
   std::map<std::size_t, std::int64_t> shared_bytes;
 };
 
+// All backlogs of the cluster that need attention.
 struct Backlogs {
   std::vector<Backlog> list;
   // For each partition, the backlog bytes that its retention policy would keep even without the cursors.
@@ -67,15 +69,16 @@ struct Backlogs {
 
 Backlogs find_backlogs(const results::Evaluation& evaluation);
 
-// Returns a Backlog for one group or subscription, leaving `members` and the sizes unset.
-Backlog backlog_of(const results::Evaluation& evaluation, const results::Group& group);
+// Returns a Backlog that describes one subscription or one group of similarly named subscriptions. Leaves `members` and
+// the sizes unset.
+Backlog make_unsized_backlog(const results::Evaluation& evaluation, const results::Group& group);
 
 // Returns the logical bytes that a topic keeps for its slowest cursor.
 std::int64_t backlog_bytes(const results::StoredBytes& stored);
 
 // Returns the cursor's name pattern, such as "web-*", or its name if it has no pattern. results::GrowthSource::group
 // holds the same value.
-inline std::string_view pattern_of(const model::CursorVerdict& cursor) {
+inline std::string_view name_pattern_or_name(const model::CursorVerdict& cursor) {
   return cursor.group.empty() ? cursor.cursor : std::string_view(cursor.group);
 }
 

@@ -79,7 +79,7 @@ void add_compaction(const Situation& situation, const Holding& holding, bool is_
   // Deleted data that no garbage collection has measured yet counts toward DiskUse::remainder_bytes. If that remainder
   // is large, the space that a compaction frees is unknown.
   const auto remainder = situation.evaluation.storage.known_disk_use().remainder_bytes.value_or(0);
-  if (is_short_of_space(disk_headroom_of(situation)) && !garbage.empty() && remainder > action.held_bytes) {
+  if (is_short_of_space(assess_disk_headroom(situation)) && !garbage.empty() && remainder > action.held_bytes) {
     action.held_bytes += remainder;
     action.frees_bytes.reset();
   }
@@ -120,7 +120,7 @@ std::vector<Action> deleted_data_steps(const Situation& situation, const Holding
   for (const auto* finding : findings_with_rule_prefix(situation, "reclaim_", {"collector_stopped"}))
     steps.push_back(restart_bookie_step(situation, *finding));
   // Do not suggest resuming compaction while a disk is nearly full, because the bookie would suspend it again.
-  if (is_short_of_space(disk_headroom_of(situation))) return steps;
+  if (is_short_of_space(assess_disk_headroom(situation))) return steps;
   for (const auto* finding : findings_with_rule_prefix(situation, "reclaim_pending", {"compaction_suspended"})) {
     if (cleanup::check_compaction(bookie_named(situation, finding->subject)).is_safe())
       steps.push_back(resume_compaction_step(situation, *finding));

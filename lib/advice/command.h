@@ -39,6 +39,7 @@ struct GivenArgument {
 // Builds the `tidemark` commands that the advice suggests. They repeat the connection options of the running command,
 // and contain no secrets.
 struct Invocation {
+  // Returns the `tidemark scan` command.
   Command scan() const;
   Command scan_all() const;      // `tidemark scan --all`
   Command scan_cluster() const;  // `tidemark scan` without the topic, namespace and tenant filters
@@ -52,6 +53,7 @@ struct Invocation {
   Command explain(std::string_view topic, std::string_view subscription) const;
   // Returns the `tidemark check` command.
   Command check() const;
+  // Returns the `tidemark serve` command.
   Command serve() const;
   // Returns the `tidemark-cleanup --apply --compact` command, which compacts the bookies.
   Command compact() const;

@@ -21,9 +21,9 @@ namespace {
 using formats::quote_for_shell;
 
 // Returns a --subscription pattern that matches the backlog's subscriptions.
-std::string glob_of(const Backlog& backlog) {
+std::string make_subscription_glob(const Backlog& backlog) {
   const auto& one = backlog.largest;
-  return backlog.has_several_names ? detect::glob_of_group(one.group) : detect::glob_of_name(one.cursor);
+  return backlog.has_several_names ? detect::group_name_to_glob(one.group) : detect::escape_as_glob(one.cursor);
 }
 
 // Returns a --topic option if all backlogs are on one topic, or else a --namespace option for their common namespace.
@@ -39,18 +39,21 @@ std::string topic_or_namespace_option(std::span<const Backlog* const> backlogs) 
 // Returns the options that make `tidemark plan` select these backlogs.
 std::string plan_filter_options(std::span<const Backlog* const> backlogs) {
   std::set<std::string> globs;
-  for (const auto* backlog : backlogs) globs.insert(glob_of(*backlog));
+  for (const auto* backlog : backlogs) globs.insert(make_subscription_glob(*backlog));
   auto options = topic_or_namespace_option(backlogs);
   for (const auto& glob : globs) options += "\n--subscription " + quote_for_shell(glob);
   return options;
 }
 
 // Returns the display name of several backlogs, such as "'audit' on shop/orders/created and 2 more groups".
-std::string display_name_of(std::span<const Backlog* const> backlogs) {
+std::string format_backlog_names(std::span<const Backlog* const> backlogs) {
   std::set<std::pair<std::string_view, std::string_view>> groups;
-  for (const auto* one : backlogs) groups.emplace(model::namespace_of(one->largest.topic), pattern_of(one->largest));
-  if (groups.size() == 2 && backlogs.size() == 2) return backlogs[0]->object() + " and " + backlogs[1]->object();
-  return backlogs.front()->object() + (groups.size() > 1 ? " and " + counted(groups.size() - 1, "more group") : "");
+  for (const auto* one : backlogs)
+    groups.emplace(model::namespace_of(one->largest.topic), name_pattern_or_name(one->largest));
+  if (groups.size() == 2 && backlogs.size() == 2)
+    return backlogs[0]->display_label() + " and " + backlogs[1]->display_label();
+  return backlogs.front()->display_label() +
+         (groups.size() > 1 ? " and " + counted(groups.size() - 1, "more group") : "");
 }
 
 // Builds the recommended Action for backlogs that one step can address. Its text describes the largest subscription.
@@ -121,7 +124,7 @@ class CursorSteps {
   Action remove_leaks() const {
     // Every scan suggests this removal again, even if the operator has declined it. If there is plenty of disk space,
     // explain how to keep a subscription permanently.
-    const auto* hint = disk_headroom_of(situation_) == DiskHeadroom::kAmple
+    const auto* hint = assess_disk_headroom(situation_) == DiskHeadroom::kAmple
                            ? " (set the property tidemark.keep on any subscription that must stay)"
                            : "";
     return {Step::kRemoveLeaks, display_name_,
@@ -155,7 +158,7 @@ class CursorSteps {
             fmt::format("Ask {} whether the consumer of {} will return.{}", cursor_.owner.value_or("the owner"),
                         display_name_, backlog_age_sentence()),
             situation_.invocation.explain(is_group ? model::namespace_of(topic_) : topic_,
-                                          is_group ? glob_of(first) : std::string(cursor_.cursor))};
+                                          is_group ? make_subscription_glob(first) : std::string(cursor_.cursor))};
   }
 
   Action ask_about_kept_backlog() const {
@@ -173,7 +176,7 @@ class CursorSteps {
                             : "may have a backlog, but its broker could not be read";
     return {Step::kReachBrokers, display_name_,
             fmt::format("Scan again through the Pulsar proxy, or from a host that reaches all brokers. {} {}.",
-                        backlogs_.front()->object(), known),
+                        backlogs_.front()->display_label(), known),
             situation_.invocation.check()};
   }
 
@@ -187,7 +190,7 @@ class CursorSteps {
   }
 
   Action fix_acknowledgments() const {
-    const auto dispatch = dispatch_stats_of(situation_, cursor_);
+    const auto dispatch = collect_dispatch_stats(situation_, cursor_);
     if (ack_hole_predates_connection(dispatch.connected_since_ms)) {
       const auto summary = fmt::format(
           "Run this command to see why {} does not acknowledge the oldest message of {}. A restart has not helped: the "
@@ -219,7 +222,7 @@ class CursorSteps {
   Action end_stall() const {
     const auto& bookies = situation_.snapshot.bookies;
     const auto down = std::ranges::find_if(bookies, &model::BookieView::down);
-    const auto rates = dispatch_stats_of(situation_, cursor_).text();
+    const auto rates = collect_dispatch_stats(situation_, cursor_).text();
     if (cursor_.symptom == model::Symptom::kOpenTransaction) {
       return {Step::kEndStall, display_name_,
               fmt::format("Make the producer end the open transaction that blocks {}.{}", display_name_, rates)};
@@ -233,7 +236,7 @@ class CursorSteps {
   }
 
   Action catch_up() const {
-    const auto dispatch = dispatch_stats_of(situation_, cursor_);
+    const auto dispatch = collect_dispatch_stats(situation_, cursor_);
     if (dispatch.is_throttled()) {
       return {Step::kCatchUp, display_name_,
               fmt::format("Raise the dispatch rate limit that throttles {}. More consumers would not help.{}",
@@ -265,7 +268,7 @@ class CursorSteps {
   std::span<const Backlog* const> backlogs_;
   const results::Subscription& cursor_ = backlogs_.front()->largest;
   const std::string_view topic_ = results::topic_of(cursor_);
-  const std::string display_name_ = display_name_of(backlogs_);
+  const std::string display_name_ = format_backlog_names(backlogs_);
 };
 
 }  // namespace
@@ -275,8 +278,8 @@ Action cursor_step(const Situation& situation, std::span<const Backlog* const> b
 }
 
 Action single_removal_step(const Situation& situation, const Backlog& backlog) {
-  return {Step::kRemoveLeaks, backlog.object(),
-          fmt::format("If {} is no longer needed, plan its removal.", backlog.object()),
+  return {Step::kRemoveLeaks, backlog.display_label(),
+          fmt::format("If {} is no longer needed, plan its removal.", backlog.display_label()),
           situation.invocation.plans({plan_filter_options(std::array{&backlog})})};
 }
 

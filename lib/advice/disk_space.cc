@@ -51,13 +51,13 @@ std::vector<DiskShare> disk_shares(const results::Evaluation& evaluation) {
         {name, description, disk_bytes(evaluation, cause), std::ranges::count(results::kBacklogCauses, cause) > 0});
   if (!disks.remainder_bytes)
     shares.push_back(
-        {"unexplained", "unexplained, because some topics were not read", disks.used_bytes - total_of(shares)});
+        {"unexplained", "unexplained, because some topics were not read", disks.used_bytes - sum_share_bytes(shares)});
   std::erase_if(shares, [](const DiskShare& share) { return share.bytes <= 0; });
   std::ranges::stable_sort(shares, std::greater{}, &DiskShare::bytes);
   return shares;
 }
 
-std::int64_t total_of(std::span<const DiskShare> shares) {
+std::int64_t sum_share_bytes(std::span<const DiskShare> shares) {
   return std::transform_reduce(shares.begin(), shares.end(), std::int64_t{0}, std::plus{},
                                [](const DiskShare& share) { return share.bytes; });
 }
@@ -84,7 +84,7 @@ SizeFormat size_format_for(const Situation& situation, std::string_view topic) {
 SizeFormat size_format_for(const Situation& situation, const CursorSet& cursors) {
   if (situation.copies == Copies::kAll || cursors.empty()) return {};
   const auto freed = [&](Copies copies) {
-    return static_cast<double>(freed_without(situation.evaluation, cursors, copies).value_or(0));
+    return static_cast<double>(bytes_freed_without_cursors(situation.evaluation, cursors, copies).value_or(0));
   };
   auto format = size_format_for(situation, cursors.begin()->first);
   // The topics can have different write quorums, so use the mean number of copies of the freed data.
@@ -92,8 +92,8 @@ SizeFormat size_format_for(const Situation& situation, const CursorSet& cursors)
   return format;
 }
 
-std::optional<std::int64_t> freed_without(const results::Evaluation& evaluation, const CursorSet& cursors,
-                                          Copies copies) {
+std::optional<std::int64_t> bytes_freed_without_cursors(const results::Evaluation& evaluation, const CursorSet& cursors,
+                                                        Copies copies) {
   const auto is_gone = [&](const model::CursorVerdict& cursor) { return contains(cursors, cursor); };
   const auto topics = std::views::keys(cursors);
   std::optional<std::int64_t> bytes;

@@ -36,7 +36,7 @@ struct DiskShare {
 // sizes are known.
 std::vector<DiskShare> disk_shares(const results::Evaluation& evaluation);
 // Returns the sum of the disk_shares().
-std::int64_t total_of(std::span<const DiskShare> shares);
+std::int64_t sum_share_bytes(std::span<const DiskShare> shares);
 // Formats `bytes` as a share of `total`, such as "82%" or "<1%". `total` must be positive.
 std::string share_text(std::int64_t bytes, std::int64_t total);
 
@@ -55,8 +55,8 @@ inline bool contains(const CursorSet& cursors, const model::CursorVerdict& curso
 
 // Returns the bytes that the bookies free once `cursors` are removed or have caught up. Sums the partitions for which
 // this can be predicted, and returns nullopt if there are none.
-std::optional<std::int64_t> freed_without(const results::Evaluation& evaluation, const CursorSet& cursors,
-                                          Copies copies = Copies::kAll);
+std::optional<std::int64_t> bytes_freed_without_cursors(const results::Evaluation& evaluation, const CursorSet& cursors,
+                                                        Copies copies = Copies::kAll);
 
 // Formats data sizes for display, counting either one copy or all copies on the bookies (see Situation::copies).
 struct SizeFormat {

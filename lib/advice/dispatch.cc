@@ -48,7 +48,7 @@ std::string Dispatch::text() const {
   return fmt::format("{}; {}.", text, counted(*consumers, "consumer"));
 }
 
-Dispatch dispatch_stats_of(const Situation& situation, const results::Subscription& subscription) {
+Dispatch collect_dispatch_stats(const Situation& situation, const results::Subscription& subscription) {
   const auto* topic = situation.evaluation.find_view(subscription.topic);
   const auto* cursor = topic != nullptr ? model::find_cursor(*topic, subscription.cursor) : nullptr;
   if (cursor == nullptr || subscription.kind != model::CursorKind::kSubscription) return {};

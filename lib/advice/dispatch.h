@@ -29,6 +29,6 @@ struct Dispatch {
 };
 
 // Returns the subscription's message rates, consumers and dispatch limit.
-Dispatch dispatch_stats_of(const Situation& situation, const results::Subscription& subscription);
+Dispatch collect_dispatch_stats(const Situation& situation, const results::Subscription& subscription);
 
 }  // namespace tidemark::advice

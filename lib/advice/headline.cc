@@ -18,7 +18,7 @@ namespace tidemark::advice {
 namespace {
 
 std::string usage_text(const results::Disk& disk) {
-  return fmt::format("{} {:.0f}% full on {}", detect::is_index(disk) ? "Index disk" : "Disk", 100 * disk.usage,
+  return fmt::format("{} {:.0f}% full on {}", detect::is_index_disk(disk) ? "Index disk" : "Disk", 100 * disk.usage,
                      disk.bookie);
 }
 
@@ -72,7 +72,8 @@ std::string missing_disks_line(const model::Snapshot& snapshot) {
 // The totals of the subscriptions without a consumer that a plan could remove.
 struct ConsumerlessTotals {
   std::int64_t freed_bytes = 0;
-  // The size of these subscriptions' backlogs. Set to `freed_bytes` if a removal frees at least 75% of that size.
+  // The size of these subscriptions' backlogs. If a removal frees at least 75% of that size, this equals `freed_bytes`,
+  // so that the headline needs only one figure.
   std::int64_t held_bytes = 0;
   double bytes_per_day = 0;
   SizeFormat format;
@@ -89,7 +90,7 @@ ConsumerlessTotals consumerless_totals(const Situation& situation, const Backlog
       sum.held_bytes += backlog.bytes_as_slowest_cursor + backlog.retained_bytes;
     sum.bytes_per_day += backlog.bytes_per_day;
   }
-  sum.freed_bytes = freed_without(situation.evaluation, cursors).value_or(0);
+  sum.freed_bytes = bytes_freed_without_cursors(situation.evaluation, cursors).value_or(0);
   sum.format = size_format_for(situation, cursors);
   if (sum.freed_bytes >= sum.held_bytes / 4 * 3) sum.held_bytes = sum.freed_bytes;
   return sum;
@@ -118,7 +119,7 @@ void add_cause_lines(const Situation& situation, const Backlogs& backlogs, bool 
   const bool consumerless_is_main_cause =
       consumerless.freed_bytes >= largest.bytes - (largest.is_backlog ? largest.bytes / 5 : 0);
   const auto share_line = [&](std::int64_t bytes, std::string_view description) {
-    return fmt::format("{} of the {} is {}.", share_text(bytes, total_of(shares)),
+    return fmt::format("{} of the {} is {}.", share_text(bytes, sum_share_bytes(shares)),
                        evaluation.storage.disks ? "used space" : "known data", description);
   };
   if (evaluation.disks.empty() && consumerless.held_bytes > 0) {
@@ -148,7 +149,7 @@ bool has_complete_data(const Situation& situation) {
 
 }  // namespace
 
-std::vector<std::string> headline_of(const Situation& situation, const Backlogs& backlogs, bool is_healthy) {
+std::vector<std::string> build_headline(const Situation& situation, const Backlogs& backlogs, bool is_healthy) {
   const auto& evaluation = situation.evaluation;
   std::vector<std::string> lines;
   if (evaluation.outage) lines.push_back(evaluation.outage->cause);

@@ -31,7 +31,7 @@ std::map<std::size_t, std::vector<const Backlog*>> sets_to_remove_together(const
   for (std::size_t i = 0; i < backlogs.size(); ++i) {
     const auto& backlog = backlogs[i];
     if (!is_leak_or_idle(backlog)) continue;
-    const std::pair pattern(model::namespace_of(backlog.largest.topic), pattern_of(backlog.largest));
+    const std::pair pattern(model::namespace_of(backlog.largest.topic), name_pattern_or_name(backlog.largest));
     sets.union_set(i, by_pattern.try_emplace(pattern, i).first->second);
     for (const auto& [other, bytes] : backlog.shared_bytes) {
       if (is_leak_or_idle(backlogs[other]) && 2 * bytes >= backlog.pinned_bytes) sets.union_set(i, other);
@@ -101,14 +101,14 @@ class HoldingFinder {
         bytes += holding->bytes;
         per_day += holding->bytes_per_day;
       }
-      const auto weight = [](const Holding* one) { return weight_of(one->bytes, one->bytes_per_day); };
+      const auto weight = [](const Holding* one) { return bytes_in_two_weeks(one->bytes, one->bytes_per_day); };
       if (is_major(bytes, per_day)) std::ranges::max(holdings, {}, weight)->is_major = true;
     }
   }
 
   Holding holding_of(BacklogCause cause, std::vector<const Backlog*> backlogs) const {
     std::ranges::stable_sort(backlogs, std::greater{}, [&](const Backlog* one) {
-      return std::tuple(one->cause == cause, weight_of(one->bytes_as_slowest_cursor, one->bytes_per_day),
+      return std::tuple(one->cause == cause, bytes_in_two_weeks(one->bytes_as_slowest_cursor, one->bytes_per_day),
                         one->pinned_bytes);
     });
     Holding holding{.cause = Cause::kBacklog, .backlogs = std::move(backlogs)};
@@ -235,7 +235,7 @@ class HoldingFinder {
   const results::Evaluation& evaluation_;
   const Backlogs& backlogs_;
   const std::map<std::string_view, std::int64_t> offloaded_ = offloaded_by_partition();
-  const std::int64_t used_bytes_ = total_of(disk_shares(evaluation_));
+  const std::int64_t used_bytes_ = sum_share_bytes(disk_shares(evaluation_));
   double growth_per_day_ = unexplained_bytes_per_day(evaluation_);
   std::int64_t assigned_bytes_ = 0;  // the total size of `holdings_`
   std::vector<Holding> holdings_;

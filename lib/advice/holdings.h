@@ -14,6 +14,7 @@
 
 namespace tidemark::advice {
 
+// Why a part of the bookies' disk space is in use.
 enum class Cause : std::uint8_t {
   kBacklog,    // the backlog of cursors that need attention; see BacklogCause
   kRetention,  // the data that one retention policy keeps
@@ -37,6 +38,7 @@ struct RetainedData {
   std::string_view largest_partition;
   std::int64_t largest_bytes = -1;  // the retained bytes of `largest_partition`; -1 if there is none
   std::int64_t offloaded_bytes = 0;
+  // The forecast growth of this data, or null.
   const results::GrowthSource* growth = nullptr;
 };
 
@@ -57,7 +59,7 @@ struct Holding {
 };
 
 // Returns the size projected two weeks ahead, so that a ranking considers both size and growth.
-inline double weight_of(std::int64_t bytes, double bytes_per_day) {
+inline double bytes_in_two_weeks(std::int64_t bytes, double bytes_per_day) {
   return static_cast<double>(bytes) + 14 * bytes_per_day;
 }
 

@@ -108,7 +108,7 @@ std::vector<Action> quota_steps(const Situation& situation) {
 
 std::string quota_text(const results::Evaluation& evaluation, const Backlog& backlog) {
   const auto& quota = *backlog.quota;
-  const auto name = backlog.has_several_names ? pattern_of(backlog.largest) : backlog.largest.cursor;
+  const auto name = backlog.has_several_names ? name_pattern_or_name(backlog.largest) : backlog.largest.cursor;
   if (!blocks_producers(quota)) return fmt::format("A backlog quota drops unread messages of '{}'.", name);
   const auto max_bytes = quota.details.get<std::int64_t>("limit_bytes").value_or(INT64_MAX);
   const auto max_seconds = quota.details.get<std::int64_t>("limit_seconds").value_or(INT64_MAX);
@@ -117,7 +117,8 @@ std::string quota_text(const results::Evaluation& evaluation, const Backlog& bac
   for (const auto& cursor : topic->cursors) {
     const bool is_over =
         known_pinned_bytes(cursor) >= max_bytes || cursor.backlog_age_ms.value_or(0) / 1000 >= max_seconds;
-    if (is_over && pattern_of(cursor) != pattern_of(backlog.largest)) others.push_back(cursor.cursor);
+    if (is_over && name_pattern_or_name(cursor) != name_pattern_or_name(backlog.largest))
+      others.push_back(cursor.cursor);
   }
   auto text = fmt::format("The backlog of '{}' blocks producers.", name);
   if (others.empty()) return text;

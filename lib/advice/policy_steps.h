@@ -1,5 +1,5 @@
 #pragma once
-// The steps about quotas, TTLs and retention. The functions are thread-safe.
+// Builds the recommended actions for backlog quotas, TTLs and retention. The functions are thread-safe.
 
 #include <string>
 #include <vector>

@@ -8,7 +8,7 @@
 namespace tidemark::advice {
 namespace {
 
-std::string_view advice_on(model::State state) {
+std::string_view general_advice_for_state(model::State state) {
   using enum model::State;
   switch (state) {
     case kAbandoned:
@@ -42,7 +42,7 @@ std::string_view advice_on(model::State state) {
 
 }  // namespace
 
-std::vector<std::string> remedy_of(const Action& action, const results::Group& group) {
+std::vector<std::string> describe_remedy(const Action& action, const results::Group& group) {
   const auto& worst = group.worst;
   std::vector remedy{describe_action(action)};
   if (worst.owner && group.has_one_owner) remedy.push_back(fmt::format("Contact the owner, {}.", *worst.owner));
@@ -55,17 +55,17 @@ std::vector<std::string> remedy_of(const Action& action, const results::Group& g
                     model::is_scalable(worst.topic) ? "" : "set its tidemark.keep property or "));
     remedy.emplace_back(cleanup::prevention_advice_for(worst.origin));
   } else if (!is_consumerless(worst.state)) {
-    remedy.emplace_back(advice_on(worst.state));
+    remedy.emplace_back(general_advice_for_state(worst.state));
   }
   if (worst.consumers > 0)
     remedy.emplace_back("Do not remove the subscription: it is in use, and its messages would be lost.");
   return remedy;
 }
 
-std::string remedy_of(const model::Finding& finding) {
+std::string describe_remedy(const model::Finding& finding) {
   if (finding.is_silenced) return "No action is needed, because the finding is silenced.";
   if (finding.is_protected) return "Keep the subscription while the reason for its protection applies.";
-  if (const auto state = model::state_named(finding.rule)) return std::string(advice_on(*state));
+  if (const auto state = model::state_named(finding.rule)) return std::string(general_advice_for_state(*state));
   const auto* found = detect::find_rule(finding.rule);
   return std::string(found != nullptr ? found->remedy : std::string_view());
 }

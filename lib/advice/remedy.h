@@ -1,5 +1,6 @@
 #pragma once
-// The advice on one subscription, group or finding. The text contains untrusted names. The functions are thread-safe.
+// Builds the text that tells an operator how to fix one subscription, subscription group or finding. The text contains
+// untrusted names, so escape it for display. The functions are thread-safe.
 
 #include <string>
 #include <vector>
@@ -9,9 +10,9 @@
 namespace tidemark::advice {
 
 // Returns the description of `action`, followed by general advice for the group. `action` comes from action_for().
-std::vector<std::string> remedy_of(const Action& action, const results::Group& group);
+std::vector<std::string> describe_remedy(const Action& action, const results::Group& group);
 
 // Returns what an operator should do about a finding.
-std::string remedy_of(const model::Finding& finding);
+std::string describe_remedy(const model::Finding& finding);
 
 }  // namespace tidemark::advice

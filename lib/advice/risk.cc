@@ -13,10 +13,10 @@ namespace {
 using results::DiskForecast;
 
 auto ledger_disks(std::span<const DiskForecast> disks) {
-  return disks | std::views::filter([](const DiskForecast& disk) { return !detect::is_index(disk); });
+  return disks | std::views::filter([](const DiskForecast& disk) { return !detect::is_index_disk(disk); });
 }
 
-double days_left_on(const DiskForecast& disk, TimeMs now) {
+double days_until_disk_full(const DiskForecast& disk, TimeMs now) {
   if (disk.usage >= disk.limit) return 0;
   // kAllBacklogsGrow is the worst case, in which even the consumers that left today never return. Use such a forecast
   // only if the disk would fill soon enough for a warning.
@@ -31,7 +31,7 @@ Outcome worst_disk_values(std::span<const DiskForecast> disks, TimeMs now) {
   for (const auto& disk : ledger_disks(disks)) {
     state.usage = std::max(state.usage, disk.usage);
     state.room = std::min(state.room, disk.limit - disk.usage);
-    if (const auto days = days_left_on(disk, now); days < state.days_left) {
+    if (const auto days = days_until_disk_full(disk, now); days < state.days_left) {
       state.days_left = days;
       state.is_conditional = days > 0 && disk.scenario != results::Scenario::kJobsReturn;
     }
@@ -74,7 +74,7 @@ bool bookies_may_be_down(const model::Snapshot& snapshot) {
          !may_be_standalone(snapshot);
 }
 
-DiskHeadroom disk_headroom_of(const Situation& situation) {
+DiskHeadroom assess_disk_headroom(const Situation& situation) {
   constexpr double kTightHeadroom = 0.15;
   const auto& evaluation = situation.evaluation;
   auto disks = ledger_disks(evaluation.disks);

@@ -17,12 +17,13 @@ enum class DiskHeadroom : std::uint8_t {
   kAtRisk,
 };
 
-DiskHeadroom disk_headroom_of(const Situation& situation);
+DiskHeadroom assess_disk_headroom(const Situation& situation);
 
 inline bool is_short_of_space(DiskHeadroom space) {
   return space == DiskHeadroom::kTight || space == DiskHeadroom::kAtRisk;
 }
 
+// True if the disk's usage is within detect::kNearLimitMargin of its limit, or above the limit.
 bool is_near_limit(const results::Disk& disk);
 
 // True if the disk is near its limit or is forecast to fill within 30 days. If the forecast assumes that disconnected

@@ -47,7 +47,7 @@ Action open_ledger_step(const Situation& situation, const std::string& topic) {
   const auto retention = model::retention_of(situation.snapshot, view).value;
   const bool frees_space = retention && !detect::retains_acknowledged_data(*retention);
   const bool is_needed =
-      is_short_of_space(disk_headroom_of(situation)) || has_finding(evaluation, topic, "rollover_overdue");
+      is_short_of_space(assess_disk_headroom(situation)) || has_finding(evaluation, topic, "rollover_overdue");
   // Without enough writable bookies, an unloaded topic cannot be loaded again.
   const bool can_reload = std::ranges::all_of(
       situation.snapshot.bookies, [](const auto& bookie) { return bookie.state() == model::BookieState::kWritable; });

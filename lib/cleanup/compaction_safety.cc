@@ -42,7 +42,7 @@ double rocksdb_preallocated_bytes(const model::BookieView& bookie) {
 // A bookie's settings, with BookKeeper's defaults for those that it does not report. Sizes are for one directory.
 struct DiskLimits {
   explicit DiskLimits(const model::BookieView& bookie)
-      : read_only_above(detect::usage_limit_of(bookie)),
+      : read_only_above(detect::disk_usage_limit(bookie)),
         writable_below(bookie.when_full.low_water_mark.value_or(read_only_above)),
         warn_above(detect::suspension_usage_ratio(bookie)),
         max_live_share(bookie.compaction.major_threshold.value_or(0.8)),

@@ -11,8 +11,8 @@ namespace tidemark::cleanup {
 std::optional<results::Disk> fullest_disk(std::span<const model::BookieView> bookies,
                                           std::optional<std::int64_t> topic_bytes) {
   std::optional<results::Disk> fullest_so_far;
-  for (auto& disk : detect::disks_of(bookies, /*now=*/0, topic_bytes)) {
-    if (detect::is_index(disk) || !std::ranges::find(bookies, disk.bookie, &model::BookieView::name)->reachable)
+  for (auto& disk : detect::list_bookie_disks(bookies, /*now=*/0, topic_bytes)) {
+    if (detect::is_index_disk(disk) || !std::ranges::find(bookies, disk.bookie, &model::BookieView::name)->reachable)
       continue;
     if (!fullest_so_far || disk.usage > fullest_so_far->usage) fullest_so_far = std::move(disk);
   }

@@ -221,7 +221,7 @@ class Planner {
     }
     if (is_in_allowed_pause(subscription)) sign = allowed_pause_text(abandoned_after);
     if (sign.empty()) return;
-    const auto name = detect::glob_of_name(removal.subscription);
+    const auto name = detect::escape_as_glob(removal.subscription);
     if (std::ranges::count(options_.globs, name) > 0) {
       removal.may_be_in_use = true;
       removal.warnings.insert(in_use_warning(removal.subscription));
@@ -254,8 +254,8 @@ class Planner {
     planned.pinned_bytes = verdict.pinned_bytes;
     if (verdict.backlog_age_ms) planned.backlog_age_seconds = *verdict.backlog_age_ms / 1000;
     planned.moved_by_ttl = verdict.drain == model::Drain::kTtl;
-    planned.summary =
-        is_finding(last_known_state(verdict)) ? detect::finding_of(verdict).summary : "No consumer is connected.";
+    planned.summary = is_finding(last_known_state(verdict)) ? detect::make_state_finding(verdict).summary
+                                                            : "No consumer is connected.";
     // Include a reason to keep the subscription that the daemon saw earlier, even if the current responses do not show
     // it.
     if (descriptor_of(verdict.protection).mutes_finding) candidate.protections.insert(verdict.protection);

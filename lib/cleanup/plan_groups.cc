@@ -135,7 +135,9 @@ void collect_risks(PlannedGroup& group) {
   }
 }
 
-std::string pattern_of(std::string_view subscription) { return detect::OriginPatterns().of(subscription).group; }
+std::string pattern_of(std::string_view subscription) {
+  return detect::OriginPatterns().infer_origin(subscription).group;
+}
 
 std::string members_text(std::span<const PlannedRemoval> members) {
   std::map<std::string_view, std::size_t> by_state;

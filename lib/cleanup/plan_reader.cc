@@ -209,7 +209,7 @@ PlannedGroup read_group(const YamlValue& node, std::set<SubscriptionKey>& seen) 
     // lines, YAML attaches those to the previous group, whose approval must not apply to them.
     const bool belongs = model::namespace_of(removal.topic) == group.ns &&
                          (group.name == removal.subscription || group.name == pattern_of(removal.subscription) ||
-                          group.name == detect::glob_of_name(removal.subscription));
+                          group.name == detect::escape_as_glob(removal.subscription));
     if (!belongs)
       reject(line, fmt::format("the subscription is not a member of the group '{}' in {}", group.name, group.ns));
     const auto [found, is_new] = index.try_emplace({removal.topic, removal.subscription}, group.members.size());

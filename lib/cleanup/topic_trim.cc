@@ -40,7 +40,7 @@ std::vector<FreedStorage> freed_in_order(const model::Snapshot& snapshot, const 
   std::vector<FreedStorage> freed(subscriptions.size(), kUnknownSize);
   if (view == nullptr) return freed;
   retention::Topic trimmed;
-  trimmed.behavior = retention::trim_behavior_of(snapshot.version);
+  trimmed.behavior = retention::trim_behavior_for_version(snapshot.version);
   std::vector<std::size_t> cursor_of;
   if (view->scalable) {
     cursor_of.resize(view->cursors.size());

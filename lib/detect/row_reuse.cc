@@ -76,12 +76,12 @@ bool RowReuse::has_steady_cursors(const results::Topic& topic, const history::To
 
 bool RowReuse::broker_stats_determine_totals(const results::Topic& result) const {
   const auto& topic = *result.view;
-  // A cursor that the broker stats do not list keeps the rate from its last topic stats.
+  // If the broker-wide stats omit a cursor, its `rate_out` is left over from an earlier per-topic `stats` response.
   const auto has_old_rate = [&](const auto& cursor) {
     return cursor.rate_out != 0 && cursor.backlog_at_ms != snapshot_.at_ms;
   };
-  // The stored bytes of a shadow topic, or of a topic with offloaded or compacted ledgers, differ from its storage
-  // size.
+  // The broker's storageSize must equal the bytes on the bookies. It does not for a shadow topic, or for a topic with
+  // offloaded or compacted ledgers.
   const auto& stored = result.totals.topics.stored;
   return topic.total_bytes > 0 && topic.total_bytes == stored[stored.largest_cause()] && topic.backlog_bytes == 0 &&
          stored[results::StorageCause::kCompacted] == 0 && std::ranges::none_of(topic.cursors, has_old_rate);

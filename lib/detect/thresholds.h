@@ -24,7 +24,7 @@ struct SilencePattern {
 
 // The detect.* configuration keys, and the patterns that classify subscriptions.
 struct Thresholds : settings::Detect {
-  Duration abandoned_after_of(std::string_view ns, std::string_view subscription) const {
+  Duration effective_abandoned_after(std::string_view ns, std::string_view subscription) const {
     return find_override(overrides, ns, subscription).value_or(abandoned_after);
   }
 

@@ -34,7 +34,7 @@ const history::CursorHistory kNoHistory;
 
 bool build_trim_view(const model::Snapshot& snapshot, const model::TopicView& topic,
                      const history::TopicHistory& topic_history, TrimView& view) {
-  if (!retention::fill_trim_inputs(snapshot, topic, view.topic, view.cursor_of)) return false;
+  if (!retention::fill_trim_inputs(snapshot, topic, view.topic, view.cursor_indices)) return false;
   if (!topic_history.has_observed_close_times()) return true;
   auto list = topic.ledgers.list();
   for (auto& ledger : list) {
@@ -75,9 +75,9 @@ std::shared_ptr<const model::Tie> make_slowest_cursor_tie(const std::vector<std:
 
 // True if removing the slowest cursors frees no storage, but would free some without the retention policy.
 bool is_kept_by_retention(retention::Topic topic) {
-  if (topic.retention == model::Retention{} || retention::slowest(topic).bytes != 0) return false;
+  if (topic.retention == model::Retention{} || retention::find_slowest_cursors(topic).bytes != 0) return false;
   topic.retention = model::Retention{};
-  return retention::slowest(topic).bytes > 0;
+  return retention::find_slowest_cursors(topic).bytes > 0;
 }
 
 // Adds to the verdicts of a topic how much of their reclaimable bytes is in tiered storage.
@@ -85,7 +85,7 @@ void fill_offloaded(const TrimView& trim, const std::vector<std::size_t>& planna
                     std::span<model::CursorVerdict> verdicts) {
   if (std::ranges::none_of(trim.topic.ledgers->list(), &model::Ledger::offloaded)) return;
   const auto part = retention::offloaded_part(trim.topic);
-  const auto by_slowest = retention::slowest(part).bytes.value_or(0);
+  const auto by_slowest = retention::find_slowest_cursors(part).bytes.value_or(0);
   const auto together = retention::bytes_freed_by_removing(part, plannable).value_or(0);
   for (auto& verdict : verdicts) {
     const bool frees = verdict.reclaimable_bytes.value_or(0) > 0;
@@ -170,7 +170,7 @@ TopicEvaluator::TopicEvaluator(const model::Snapshot& snapshot, const history::T
       out_(out),
       protections_(snapshot) {
   disk_full_ms_ = earliest_warned_fill_ms(store, snapshot);
-  trim_.topic.behavior = retention::trim_behavior_of(snapshot.version);
+  trim_.topic.behavior = retention::trim_behavior_for_version(snapshot.version);
 }
 
 void TopicEvaluator::update_history(std::shared_ptr<const model::TopicView> topic,
@@ -192,14 +192,14 @@ void TopicEvaluator::update_history(std::shared_ptr<const model::TopicView> topi
     for (const auto* rule : all_rules()) {
       if (rule->update_cursor != nullptr) rule->update_cursor(cursors_.back(), history->rules);
     }
-    const auto annotations = annotations_of(topic_->cursors[i], history);
+    const auto annotations = read_annotations(topic_->cursors[i], history);
     history->verdict.annotations =
         annotations == history::SubscriptionAnnotations{} ? std::nullopt : std::optional(annotations);
   }
   slowest_.reset();
   if (protections_.is_shadow(*topic_) || !build_trim_view(snapshot_, *topic_, unpacked.topic.topic_level, trim_))
     return;
-  slowest_ = retention::slowest(trim_.topic);
+  slowest_ = retention::find_slowest_cursors(trim_.topic);
   // Broker-wide stats contain no cursor positions. Skip recording the old positions again, which would modify the
   // history in every poll without adding information.
   if (has_only_broker_stats(snapshot_, *topic_)) return;
@@ -234,7 +234,7 @@ bool TopicEvaluator::run_rules(const history::Topic& topic_history) {
                                  slowest_ ? &trim_.topic : nullptr,
                                  topic_history.topic_level.last_size,
                                  topic_history.topic_level.growth.sampled_ms()};
-  result_.totals.topics = totals_of(evaluated);
+  result_.totals.topics = compute_topic_totals(evaluated);
   const auto min_age =
       find_override(thresholds_.overrides, evaluated.topic.ns, "").value_or(thresholds_.abandoned_after);
   result_.totals.topics.long_empty = is_long_empty(evaluated, result_.totals.topics, min_age) ? 1 : 0;
@@ -262,7 +262,7 @@ std::vector<model::Finding> TopicEvaluator::commit(const history::History::OpenT
   store_findings(*topic_, findings_, unpacked);
   std::vector<model::Finding> findings;
   for (const auto& verdict : result_.cursors) {
-    if (is_finding(last_known_state(verdict))) findings.push_back(finding_of(verdict));
+    if (is_finding(last_known_state(verdict))) findings.push_back(make_state_finding(verdict));
   }
   for (auto& finding : findings_) {
     annotate(unpacked.topic, finding);
@@ -273,12 +273,12 @@ std::vector<model::Finding> TopicEvaluator::commit(const history::History::OpenT
 
 // Returns the subscription's `tidemark.keep` and `owner` properties. After Tidemark restarts, the values saved in
 // `history` apply until the topic stats are fetched again.
-history::SubscriptionAnnotations TopicEvaluator::annotations_of(const model::CursorView& cursor,
-                                                                const history::CursorHistory* history) const {
+history::SubscriptionAnnotations TopicEvaluator::read_annotations(const model::CursorView& cursor,
+                                                                  const history::CursorHistory* history) const {
   if (cursor.stats_at_ms == 0 && history != nullptr && history->verdict.annotations)
     return *history->verdict.annotations;
   return {Silences::keep_reason(cursor.properties),
-          OwnerMatcher::by_property(&cursor.properties, ns_properties_).value_or("")};
+          OwnerMatcher::find_owner_in_properties(&cursor.properties, ns_properties_).value_or("")};
 }
 
 void TopicEvaluator::classify(const CursorContext& c, model::CursorVerdict& verdict) {
@@ -290,13 +290,14 @@ void TopicEvaluator::classify(const CursorContext& c, model::CursorVerdict& verd
   if (state == State::kUnknown) {
     if (c.history.verdict.is_known()) retain_last_verdict(c, verdict);
   } else if (&c.history != &kNoHistory) {
-    verdict.state_since_ms = c.was(state) ? c.history.verdict.state_since_ms.value_or(c.now) : snapshot_.at_ms;
+    verdict.state_since_ms =
+        c.last_state_was(state) ? c.history.verdict.state_since_ms.value_or(c.now) : snapshot_.at_ms;
   }
   // Most subscriptions are healthy and connected. A copy of their consumers in the results would cost too much memory.
   if (last_known_state(verdict) != State::kOk || verdict.consumers == 0)
     verdict.last_consumer = c.history.consumers.last();
   unmuted_severities_.push_back(verdict.severity);
-  annotate(c.cursor, annotations_of(c.cursor, &c.history), verdict);
+  annotate(c.cursor, read_annotations(c.cursor, &c.history), verdict);
 }
 
 // Adds to `verdict` the subscription's owner, the kind of client that created it and any matching silence. Name
@@ -307,12 +308,12 @@ void TopicEvaluator::annotate(const model::CursorView& cursor, const history::Su
   const bool has_no_consumer = verdict.kind == model::CursorKind::kSubscription && verdict.consumers == 0;
   const bool matters_for_expiration = has_no_consumer || !annotations.keep_reason.empty();
   if (verdict.state == State::kOk && !matters_for_expiration) return;
-  auto origin = patterns_.origins.of(cursor.name);
+  auto origin = patterns_.origins.infer_origin(cursor.name);
   verdict.origin = origin.origin;
   verdict.group = std::move(origin.group);
   if (!is_notable(verdict) && !matters_for_expiration) return;
   const Subject subject(topic_->name, cursor.name);
-  if (!verdict.owner) verdict.owner = patterns_.owners.by_pattern(subject, verdict.last_consumer.get());
+  if (!verdict.owner) verdict.owner = patterns_.owners.find_owner_by_pattern(subject, verdict.last_consumer.get());
   verdict.silence = patterns_.silences.find(annotations.keep_reason, subject, snapshot_.at_ms);
   if (verdict.silence) verdict.severity = model::Severity::kInfo;
 }
@@ -324,9 +325,10 @@ void TopicEvaluator::annotate(const history::Topic& topic_history, model::Findin
   static const model::CursorView kNoCursor;
   const auto* cursor = model::find_cursor(*topic_, name);
   const auto* history = topic_history.find(name);
-  const auto annotations = annotations_of(cursor != nullptr ? *cursor : kNoCursor, history);
+  const auto annotations = read_annotations(cursor != nullptr ? *cursor : kNoCursor, history);
   const auto consumer = history != nullptr ? history->consumers.last() : nullptr;
-  auto owner = annotations.owner.empty() ? patterns_.owners.by_pattern(subject, consumer.get()) : annotations.owner;
+  auto owner =
+      annotations.owner.empty() ? patterns_.owners.find_owner_by_pattern(subject, consumer.get()) : annotations.owner;
   finding.owner = owner.value_or("");
   finding.details.add_known("owner", owner);
   const auto protection = cursor != nullptr
@@ -360,13 +362,14 @@ void TopicEvaluator::fill_protections() {
 
 void TopicEvaluator::assign_storage_to_teams() {
   const auto by_pattern = [&](std::string_view cursor) {
-    return patterns_.owners.empty() ? std::nullopt : patterns_.owners.by_pattern(Subject(topic_->name, cursor));
+    return patterns_.owners.empty() ? std::nullopt
+                                    : patterns_.owners.find_owner_by_pattern(Subject(topic_->name, cursor));
   };
   const auto& stored = result_.totals.topics.stored;
   auto& owners = result_.owners;
   owners = {};
   if (stored.total() == 0) return;
-  auto of_topic = OwnerMatcher::by_property(nullptr, ns_properties_);
+  auto of_topic = OwnerMatcher::find_owner_in_properties(nullptr, ns_properties_);
   if (!of_topic) of_topic = by_pattern({});
   owners.acknowledged = of_topic.value_or("");
   if (stored.total() == stored.acknowledged()) return;
@@ -379,12 +382,12 @@ void TopicEvaluator::assign_storage_to_teams() {
 // uses them to compute how many bytes are freed when any set of cursors is removed.
 void TopicEvaluator::fill_bytes_freed_by_removals() {
   if (std::ranges::none_of(result_.cursors, model::is_notable)) return;
-  std::vector<std::size_t> all(trim_.cursor_of.size());
+  std::vector<std::size_t> all(trim_.cursor_indices.size());
   std::iota(all.begin(), all.end(), 0);
-  const auto if_kept = retention::freed_by_slower_cursors(trim_.topic, all);
+  const auto if_kept = retention::freed_by_removing_slower_cursors(trim_.topic, all);
   const auto by_all = retention::bytes_freed_by_removing(trim_.topic, all);
   for (const auto i : all) {
-    auto& verdict = result_.cursors[trim_.cursor_of[i]];
+    auto& verdict = result_.cursors[trim_.cursor_indices[i]];
     verdict.freed_without_slower_cursors_bytes = if_kept[i];
     verdict.freed_without_any_cursor_bytes = by_all;
   }
@@ -453,15 +456,17 @@ void TopicEvaluator::estimate_scalable_topic_reclaimable() {
 }
 
 void TopicEvaluator::fill_reclaimable() {
-  const auto verdict_at = [&](std::size_t i) -> model::CursorVerdict& { return result_.cursors[trim_.cursor_of[i]]; };
+  const auto verdict_at = [&](std::size_t i) -> model::CursorVerdict& {
+    return result_.cursors[trim_.cursor_indices[i]];
+  };
   std::vector<std::size_t> plannable;
-  for (std::size_t i = 0; i < trim_.cursor_of.size(); ++i) {
+  for (std::size_t i = 0; i < trim_.cursor_indices.size(); ++i) {
     auto& verdict = verdict_at(i);
     if (verdict.mark_delete) verdict.reclaimable_bytes = 0;
     if (is_plannable(verdict)) plannable.push_back(i);
   }
   auto slowest = slowest_->cursors;
-  for (auto& i : slowest) i = trim_.cursor_of[i];
+  for (auto& i : slowest) i = trim_.cursor_indices[i];
   const auto tie = make_slowest_cursor_tie(slowest, result_.cursors);
   const auto is_inactive = [&](std::size_t i) { return is_consumerless(result_.cursors[i].state); };
   const bool retained = std::ranges::any_of(slowest, is_inactive) && is_kept_by_retention(trim_.topic);

@@ -31,8 +31,9 @@ class TopicEvaluator {
   results::Topic& result() { return result_; }
 
  private:
-  history::SubscriptionAnnotations annotations_of(const model::CursorView& cursor,
-                                                  const history::CursorHistory* history) const;
+  history::SubscriptionAnnotations read_annotations(const model::CursorView& cursor,
+                                                    const history::CursorHistory* history) const;
+  // Fills `verdict` with the cursor's state, such as abandoned, and its measurements.
   void classify(const CursorContext& c, model::CursorVerdict& verdict);
   void annotate(const model::CursorView& cursor, const history::SubscriptionAnnotations& annotations,
                 model::CursorVerdict& verdict) const;
@@ -44,6 +45,7 @@ class TopicEvaluator {
   void fill_bytes_freed_by_removals();
   void project_topic_growth(const EvaluatedTopic& evaluated);
   void estimate_scalable_topic_reclaimable();
+  // Records which owner is responsible for the topic's backlog, and which for its acknowledged data.
   void assign_storage_to_teams();
 
   const model::Snapshot& snapshot_;

@@ -55,7 +55,7 @@ void add_traffic(const model::TopicView& topic, results::TopicTotals& totals) {
 
 }  // namespace
 
-results::TopicTotals totals_of(const EvaluatedTopic& c) {
+results::TopicTotals compute_topic_totals(const EvaluatedTopic& c) {
   const auto& topic = c.topic;
   const auto verdicts = c.verdicts;
   results::TopicTotals totals;

@@ -7,14 +7,14 @@
 namespace tidemark::detect {
 
 // Returns one topic's contribution to the cluster's topic counts, stored bytes and traffic rates.
-results::TopicTotals totals_of(const EvaluatedTopic& c);
+results::TopicTotals compute_topic_totals(const EvaluatedTopic& c);
 
 // True if an application's topic is unloaded, shows no data, and has not been modified for `min_age`. Its last ledger
-// may have an unknown size. `totals` is the result of totals_of().
+// may have an unknown size. `totals` is the result of compute_topic_totals().
 bool is_long_empty(const EvaluatedTopic& c, const results::TopicTotals& totals, Duration min_age);
 
-// Returns the traffic values that totals_of() computes for a loaded topic that has no backlog, has no offloaded ledgers
-// and is not a shadow topic. `topic` may be a TopicSource::traffic_view().
+// Returns the traffic values that compute_topic_totals() computes for a loaded topic that has no backlog, has no
+// offloaded ledgers and is not a shadow topic. `topic` may be a TopicSource::traffic_view().
 results::TopicTraffic compute_topic_traffic(const model::TopicView& topic);
 
 }  // namespace tidemark::detect

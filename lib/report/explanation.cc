@@ -23,7 +23,7 @@ using model::State;
 
 void add_remedy(const advice::Situation& situation, const results::Group& group, Explanation& out) {
   const auto action = action_for(situation, group);
-  out.remedy = remedy_of(action, group);
+  out.remedy = describe_remedy(action, group);
   if (!action.command.empty()) out.commands = {action.command.text()};
 }
 
@@ -34,7 +34,7 @@ class Explainer {
       : evaluation_(evaluation), verdict_(verdict), state_(last_known_state(verdict)) {}
 
   Explanation explain(const advice::Situation& situation) && {
-    out_.summary = is_notable(verdict_) ? detect::finding_of(verdict_).summary
+    out_.summary = is_notable(verdict_) ? detect::make_state_finding(verdict_).summary
                                         : std::string(model::descriptor_of(verdict_.state).description);
     if (const auto& partitions = verdict_.partitions; partitions.count > 1) {
       add("The subscription is in this state on {} of {} partitions. Consumers, backlog and sizes are totals. "
@@ -127,7 +127,7 @@ class Explainer {
     if (verdict_.created_ms) add("The subscription was created {} ago.", time_since(*verdict_.created_ms));
     if (const auto seconds = detail_of<std::int64_t>("longest_pause_seconds"))
       add("Its longest recent pause before a consumer returned was {}.", format_duration(Duration{*seconds * 1000}));
-    if (!verdict_.group.empty() && detect::glob_of_name(verdict_.cursor) != verdict_.group)
+    if (!verdict_.group.empty() && detect::escape_as_glob(verdict_.cursor) != verdict_.group)
       add("Its name looks generated and matches {}.", verdict_.group);
   }
 
@@ -174,7 +174,7 @@ class Explainer {
     for (const auto& finding : evaluation_.findings) {
       if (finding.is_state() || !is_about(finding, verdict_) || !rules.insert(finding.rule).second) continue;
       add("{} (rule {})", finding.summary, finding.rule);
-      if (!verdict_.silence && !finding.is_silenced) other_remedies_.push_back(advice::remedy_of(finding));
+      if (!verdict_.silence && !finding.is_silenced) other_remedies_.push_back(advice::describe_remedy(finding));
     }
   }
 
@@ -204,7 +204,7 @@ Explanation explain(const advice::Situation& situation, const results::Group& gr
     out.details.push_back(
         fmt::format("Pins {} on {}.", bytes > 0 ? format_bytes(*bytes) : "no storage that could be measured", topic));
   out.details.emplace_back("Sizes count one copy.");
-  out.details.push_back(fmt::format("One member is {}. {}", worst.cursor, detect::finding_of(worst).summary));
+  out.details.push_back(fmt::format("One member is {}. {}", worst.cursor, detect::make_state_finding(worst).summary));
   if (group.frees_bytes) {
     const auto members =
         group.listed > 0 ? counted(group.listed, "member") + " in the default plan" : "members without a consumer";

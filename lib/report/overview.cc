@@ -177,7 +177,7 @@ std::string coverage_text(const results::Evaluation& evaluation) {
 
 std::string reason_text(const results::Subscription& subscription, TimeMs now) {
   auto parts = subscription_notes(subscription, now);
-  auto summary = detect::finding_of(subscription).summary;
+  auto summary = detect::make_state_finding(subscription).summary;
   if (summary.ends_with('.')) summary.pop_back();
   parts.insert(parts.begin(), std::move(summary));
   return fmt::format("{}.", fmt::join(parts, "; "));

@@ -87,7 +87,7 @@ struct BacklogProjection {
   double days_until_run = 0;
 };
 
-// A topic's past and forecast publish volume; see detect::published_by(). Sizes count one replica.
+// A topic's past and forecast publish volume; see detect::cumulative_published_bytes(). Sizes count one replica.
 struct Traffic {
   // A point in the publish history, relative to when the ledgers were read. For example, {-2, -500} means that 500
   // bytes were published in the two days before that read.

@@ -4,7 +4,7 @@
 
 namespace tidemark::retention {
 
-Pin pinned(const model::Ledgers& ledgers, const model::Position& mark_delete) {
+Pin measure_pinned(const model::Ledgers& ledgers, const model::Position& mark_delete) {
   const bool known = ledgers.sums_from(ledgers.normalise(mark_delete).ledger_id).known;
   return known ? pinned_at_least(ledgers, mark_delete) : Pin{};
 }

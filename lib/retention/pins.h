@@ -19,9 +19,10 @@ struct Pin {
 
 // Returns the number and size of the entries after a cursor's mark-delete position. Both are empty if the size of a
 // ledger in that range is unknown. `ledgers` must include the open ledger with its current size.
-Pin pinned(const model::Ledgers& ledgers, const model::Position& mark_delete);
+Pin measure_pinned(const model::Ledgers& ledgers, const model::Position& mark_delete);
 
-// Like pinned(), but counts a ledger of unknown size as empty, so that the result is a lower bound and never empty.
+// Like measure_pinned(), but counts a ledger of unknown size as empty, so that the result is a lower bound and never
+// empty.
 Pin pinned_at_least(const model::Ledgers& ledgers, const model::Position& mark_delete);
 
 // Returns whether any entry follows the mark-delete position, or nullopt if that depends on an unknown entry count.

@@ -53,12 +53,12 @@ void protect_readers(const model::Snapshot& snapshot, const model::TopicView& vi
     slowest_reader = std::min(position, slowest_reader.value_or(position));
   }
   Topic topic;
-  std::vector<std::size_t> cursor_of;
-  if (!slowest_reader || !fill_trim_inputs(snapshot, view, topic, cursor_of)) return;
-  topic.behavior = trim_behavior_of(snapshot.version);
+  std::vector<std::size_t> cursor_indices;
+  if (!slowest_reader || !fill_trim_inputs(snapshot, view, topic, cursor_indices)) return;
+  topic.behavior = trim_behavior_for_version(snapshot.version);
   std::vector<std::size_t> removed;
-  for (std::size_t i = 0; i < cursor_of.size(); ++i) {
-    if (to_be_removed[cursor_of[i]]) removed.push_back(i);
+  for (std::size_t i = 0; i < cursor_indices.size(); ++i) {
+    if (to_be_removed[cursor_indices[i]]) removed.push_back(i);
   }
   // Predict the deletion again as if the slowest reader were durable. If less is freed, the reader would lose messages.
   const auto freed = bytes_freed_by_removing(topic, removed);
@@ -69,7 +69,7 @@ void protect_readers(const model::Snapshot& snapshot, const model::TopicView& vi
   if (passed || (freed && freed == bytes_freed_by_removing(topic, removed))) return;
   for (const auto i : removed) {
     if (first_needed_ledger(topic, topic.durable[i]) < std::min(bound, view.ledgers.list().back().id))
-      protections[cursor_of[i]].insert(Protection::kReader);
+      protections[cursor_indices[i]].insert(Protection::kReader);
   }
 }
 
@@ -100,8 +100,8 @@ void protect_against_topic_deletion(const model::Snapshot& snapshot, const model
     const auto backlog = has_backlog(topic, cursor);
     if (!to_be_removed[i] && backlog == true && !has_consumer(topic, cursor)) return;
     if (to_be_removed[i] && backlog != false) last_backlogs.push_back(i);
-    // Deleting the topic also endangers a subscription without a backlog that is proposed for removal, because the
-    // operator may decide to keep that subscription.
+    // Note whether deleting the topic could destroy a subscription that is still wanted. That includes a caught-up
+    // subscription that is proposed for removal, because the operator may decline its removal.
     has_others = has_others || !to_be_removed[i] || backlog == false;
   }
   if (!has_others) return;

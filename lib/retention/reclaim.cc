@@ -150,7 +150,7 @@ std::int64_t oldest_unconsumed_ledger(const Topic& topic) {
 
 }  // namespace
 
-TrimBehavior trim_behavior_of(std::string_view text) {
+TrimBehavior trim_behavior_for_version(std::string_view text) {
   const auto version = model::parse_version(text);
   TrimBehavior behavior;
   if (!version) return behavior;
@@ -171,7 +171,7 @@ std::int64_t first_needed_ledger(const Topic& topic, const model::Position& mark
 
 std::int64_t oldest_needed_ledger(const Topic& topic) { return first_needed_ledger_without(topic, {}); }
 
-SlowestCursors slowest(const Topic& topic) {
+SlowestCursors find_slowest_cursors(const Topic& topic) {
   SlowestCursors found;
   auto lowest = kNoCursor;
   auto next = kNoCursor;
@@ -220,8 +220,8 @@ std::vector<std::optional<std::int64_t>> freed_in_order(const Topic& topic, cons
   return sizes;
 }
 
-std::vector<std::optional<std::int64_t>> freed_by_slower_cursors(const Topic& topic,
-                                                                 const std::vector<std::size_t>& cursors) {
+std::vector<std::optional<std::int64_t>> freed_by_removing_slower_cursors(const Topic& topic,
+                                                                          const std::vector<std::size_t>& cursors) {
   const auto slowest = oldest_needed_ledger(topic);
   TrimForecast forecast(topic);
   std::vector<std::optional<std::int64_t>> sizes;
@@ -231,7 +231,7 @@ std::vector<std::optional<std::int64_t>> freed_by_slower_cursors(const Topic& to
   return sizes;
 }
 
-UnpinnedBytes unpinned(const Topic& topic) {
+UnpinnedBytes classify_unpinned_bytes(const Topic& topic) {
   UnpinnedBytes held;
   if (topic.ledgers->empty()) return held;
   const auto bound = oldest_needed_ledger(topic);

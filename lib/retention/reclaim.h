@@ -31,7 +31,7 @@ struct TrimBehavior {
 };
 
 // Returns how the given Pulsar version trims ledgers.
-TrimBehavior trim_behavior_of(std::string_view version);
+TrimBehavior trim_behavior_for_version(std::string_view version);
 
 // The inputs for predicting which of a topic's ledgers the broker deletes.
 struct Topic {
@@ -60,7 +60,7 @@ struct SlowestCursors {
   std::int64_t bound = 0;             // ID of the first ledger that the slowest cursors need
 };
 // Finds the topic's slowest cursors and the bytes freed by removing them all.
-SlowestCursors slowest(const Topic& topic);
+SlowestCursors find_slowest_cursors(const Topic& topic);
 
 // Returns the bytes freed by removing all cursors in `removed`, which must be sorted. Pass the write quorum as `copies`
 // to get physical bytes; offloaded ledgers always count once.
@@ -71,8 +71,8 @@ std::optional<std::int64_t> bytes_freed_by_removing(const Topic& topic, const st
 std::vector<std::optional<std::int64_t>> freed_in_order(const Topic& topic, const std::vector<std::size_t>& order);
 
 // Returns, for each of `cursors`, the bytes freed by removing all cursors that are slower than it.
-std::vector<std::optional<std::int64_t>> freed_by_slower_cursors(const Topic& topic,
-                                                                 const std::vector<std::size_t>& cursors);
+std::vector<std::optional<std::int64_t>> freed_by_removing_slower_cursors(const Topic& topic,
+                                                                          const std::vector<std::size_t>& cursors);
 
 // Returns the first ledger ID still needed after removing the cursors in `removed` (sorted), or INT64_MAX if no cursor
 // remains.
@@ -98,6 +98,6 @@ struct UnpinnedBytes {
 
 // Returns the topic's stored bytes that no durable cursor needs, split by why they are still stored. Omits ledgers that
 // cannot be classified because a size, close time or retention policy is unknown.
-UnpinnedBytes unpinned(const Topic& topic);
+UnpinnedBytes classify_unpinned_bytes(const Topic& topic);
 
 }  // namespace tidemark::retention

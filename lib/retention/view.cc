@@ -5,15 +5,15 @@
 namespace tidemark::retention {
 
 bool fill_trim_inputs(const model::Snapshot& snapshot, const model::TopicView& view, Topic& topic,
-                      std::vector<std::size_t>& cursor_of) {
+                      std::vector<std::size_t>& cursor_indices) {
   topic.durable.clear();
-  cursor_of.clear();
+  cursor_indices.clear();
   for (std::size_t i = 0; i < view.cursors.size(); ++i) {
     const auto& cursor = view.cursors[i];
     if (cursor.kind == model::CursorKind::kReader) continue;
     if (!cursor.mark_delete || cursor.position_is_lower_bound) return false;
     topic.durable.push_back(*cursor.mark_delete);
-    cursor_of.push_back(i);
+    cursor_indices.push_back(i);
   }
   topic.ledgers = &view.ledgers;
   topic.retention = model::retention_of(snapshot, view).value;

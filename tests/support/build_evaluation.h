@@ -49,7 +49,7 @@ inline results::Evaluation build_evaluation(std::vector<model::CursorVerdict> cu
       std::ranges::stable_sort(topic.cursors, {}, &model::CursorVerdict::cursor);
     topic.name = topic.view->name;
     topic.loaded = topic.view->loaded;
-    topic.totals.topics = detect::totals_of({poll, *topic.view, topic.cursors});
+    topic.totals.topics = detect::compute_topic_totals({poll, *topic.view, topic.cursors});
     builder.start(name);
     builder.add(topic);
     if (is_detailed(name)) builder.keep_details(topic, {});

@@ -12,7 +12,7 @@ namespace {
 std::vector<model::Ledger> released_ledgers(const model::Snapshot& snapshot, const model::TopicView& view,
                                             const std::set<std::string_view>& subscriptions) {
   retention::Topic topic;
-  topic.behavior = retention::trim_behavior_of(snapshot.version);
+  topic.behavior = retention::trim_behavior_for_version(snapshot.version);
   std::vector<std::size_t> cursor_of;
   if (!retention::fill_trim_inputs(snapshot, view, topic, cursor_of)) return {};
   std::vector<std::size_t> removed;

@@ -7,7 +7,9 @@
 namespace tidemark::detect::states {
 namespace {
 
-bool is_subscription_without_consumer(const CursorContext& c) { return c.is_subscription() && c.consumerless(); }
+bool is_subscription_without_consumer(const CursorContext& c) {
+  return c.is_subscription() && c.is_known_to_have_no_consumer();
+}
 
 bool is_long_inactive(const CursorContext& c) {
   return is_subscription_without_consumer(c) && c.inactive_for(c.abandoned_after) && !c.within_usual_pause();

@@ -46,7 +46,7 @@ OptionalTime possible_seek_ms(const CursorContext& c) {
   return ack_explains_position ? std::nullopt : cursor.connected_since_ms;
 }
 
-model::PositionAge position_age_of(const CursorContext& c) {
+model::PositionAge estimate_position_age(const CursorContext& c) {
   const auto& cursor = c.cursor;
   const OptionalTime advanced_ms = cursor.mark_delete_advanced_ms;
   // A cursor in state NoLedger has not moved since the topic was loaded.
@@ -130,9 +130,9 @@ CursorContext make_cursor_context(const model::Snapshot& snapshot, const model::
                                   const history::TopicHistory& topic_history, const Thresholds& thresholds) {
   CursorContext context{snapshot, topic, cursor, history, thresholds, snapshot.at_ms};
   context.inactivity = history.inactivity(history::backlog_start(topic, cursor));
-  context.position_age = position_age_of(context);
+  context.position_age = estimate_position_age(context);
   if (history::has_exact_position(cursor)) {
-    context.pin = retention::pinned(topic.ledgers, *cursor.mark_delete);
+    context.pin = retention::measure_pinned(topic.ledgers, *cursor.mark_delete);
     context.hole = find_hole(topic.ledgers, *cursor.mark_delete, cursor.acked);
     context.pins = retention::pins_entries(topic.ledgers, *cursor.mark_delete);
     if (context.pins == false && backlog_is_newer_than_ledgers(snapshot, topic, cursor, history)) {

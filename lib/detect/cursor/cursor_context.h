@@ -24,12 +24,14 @@ struct CursorContext {
 
   TimeMs now = 0;
   // The value of detect.abandoned_after for this cursor, after detect.overrides.
-  Duration abandoned_after = thresholds.abandoned_after_of(topic.ns, cursor.name);
+  Duration abandoned_after = thresholds.effective_abandoned_after(topic.ns, cursor.name);
   // Since when no client has used the cursor, and which data shows that.
   history::SourcedInactivity inactivity = {};
+  // Bounds on when the mark-delete position last moved.
   model::PositionAge position_age = {};
   // The entries and bytes that the cursor keeps from being deleted.
   retention::Pin pin = {};
+  // The unacknowledged entries that precede acknowledged ones. Empty if none are known.
   std::optional<model::AckHoleDetails> hole = {};
   // Whether the cursor keeps any entries from being deleted. Empty if unknown.
   std::optional<bool> pins = {};
@@ -54,9 +56,9 @@ struct CursorContext {
   bool is_unloaded() const { return topic.loaded == model::Loaded::kNo; }
   // True if the topic is unloaded and its metadata was read after the unload, so that the position is still current.
   bool was_read_after_unload() const { return is_unloaded() && topic.positions_read_since_unload; }
-  bool consumerless() const { return consumers_fresh && !history::has_consumer(cursor); }
+  bool is_known_to_have_no_consumer() const { return consumers_fresh && !history::has_consumer(cursor); }
   // True if `state` is the cursor's last known state.
-  bool was(model::State state) const { return history.verdict.state == state; }
+  bool last_state_was(model::State state) const { return history.verdict.state == state; }
   // True if `at` is within the last detect.abandoned_after.
   bool is_recent(OptionalTime at) const { return is_after(at + abandoned_after, now); }
   // Returns whether the cursor pins entries, or nullopt if that is unknown or out of date.
@@ -64,7 +66,7 @@ struct CursorContext {
   // Returns an upper bound on the publish time of the oldest unacknowledged message.
   OptionalTime backlog_since_ms() const { return oldest ? OptionalTime(oldest->published_ms) : std::nullopt; }
   // True if `since` is no later than the first poll that read the cursor's position.
-  bool unmoved_since_first_read(OptionalTime since) const {
+  bool was_first_read_at_or_after(OptionalTime since) const {
     return is_at_or_before(since, history.position.first_read_ms);
   }
   std::int64_t delayed_entries() const { return history.backlog.delayed.value_or(0); }

@@ -10,6 +10,7 @@ namespace {
 // Hysteresis: a lagging cursor recovers only when its backlog falls below this fraction of the threshold.
 constexpr double kLagHysteresis = 0.8;
 
+// True for a subscription or replicator whose statistics are recent enough to check for lag.
 bool can_lag(const CursorContext& c) {
   return c.backlog_fresh && (c.is_subscription() ? c.consumers_fresh : c.is_replicator());
 }
@@ -28,7 +29,7 @@ bool is_lagging(const CursorContext& c) {
   if (!can_lag(c) || waits_for_transaction(c, Duration{1})) return false;
   // Delayed messages are not lag, so they must be subtracted from the backlog. Until one response reports both counts,
   // keep the previous poll's result.
-  const bool was_lagging = c.was(model::State::kLagging);
+  const bool was_lagging = c.last_state_was(model::State::kLagging);
   const auto due = c.history.backlog.due_entries(c.cursor);
   if (!due) return was_lagging;
   // Measure detect.lag_window back from when the backlog was last read, so that time without data does not count.

@@ -46,8 +46,9 @@ OptionalTime backlog_first_seen_ms(const CursorContext& c, const history::Sample
 
 }  // namespace
 
-std::optional<model::MessageAge> closed_by(const model::TopicView& topic, const history::TopicHistory& topic_history,
-                                           const model::Ledger& ledger) {
+std::optional<model::MessageAge> latest_possible_close_time(const model::TopicView& topic,
+                                                            const history::TopicHistory& topic_history,
+                                                            const model::Ledger& ledger) {
   if (ledger.id == topic.ledgers.list().back().id) return std::nullopt;
   if (ledger.closed_ms) return make_message_age(ledger.closed_ms, "ledger close time");
   return make_message_age(topic_history.closed_ms(ledger.id), history::kObserved);
@@ -60,7 +61,7 @@ std::optional<model::MessageAge> oldest_unacknowledged(const CursorContext& c,
   if (!c.position_fresh) return std::nullopt;
   // The oldest backlog entry was published before its ledger was closed.
   const auto* ledger = c.topic.ledgers.find(c.topic.ledgers.normalise(*c.cursor.mark_delete).ledger_id);
-  auto closed = ledger != nullptr ? closed_by(c.topic, topic_history, *ledger) : std::nullopt;
+  auto closed = ledger != nullptr ? latest_possible_close_time(c.topic, topic_history, *ledger) : std::nullopt;
   if (closed) closed->seen_ms = position_valid_ms(c);
   return closed;
 }
@@ -98,7 +99,8 @@ Duration backlog_age(const CursorContext& c, model::State state) {
 Duration expiry_grace(const CursorContext& c, std::chrono::seconds ttl, TimeMs until) {
   constexpr std::int64_t kSmallBacklogEntries = 1000;
   const auto left_ms = not_before(c.history.consumers.connected_ms, c.history.coverage.use_end_ms);
-  const bool in_use = !c.consumerless() || is_after(left_ms + model::expiry_check_interval(c.snapshot.defaults), until);
+  const bool in_use =
+      !c.is_known_to_have_no_consumer() || is_after(left_ms + model::expiry_check_interval(c.snapshot.defaults), until);
   const bool deferred = in_use && c.cursor.backlog_entries.value_or(0) < kSmallBacklogEntries;
   return deferred ? Duration{ttl} / 2 : Duration{0};
 }

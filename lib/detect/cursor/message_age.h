@@ -23,8 +23,9 @@ std::optional<model::MessageAge> earliest_sign_of_backlog(const CursorContext& c
 Duration backlog_age(const CursorContext& c, model::State state);
 
 // Returns an upper bound on the ledger's close time, from its metadata or from history. Empty for the last ledger.
-std::optional<model::MessageAge> closed_by(const model::TopicView& topic, const history::TopicHistory& topic_history,
-                                           const model::Ledger& ledger);
+std::optional<model::MessageAge> latest_possible_close_time(const model::TopicView& topic,
+                                                            const history::TopicHistory& topic_history,
+                                                            const model::Ledger& ledger);
 
 // Returns how long past the TTL the broker may keep messages, as of `until`. Pulsar waits for 1.5 times the TTL if a
 // subscription has consumers and fewer than 1000 backlog entries. A consumer that disconnected within the last expiry

@@ -8,6 +8,7 @@
 namespace tidemark::detect::states {
 namespace {
 
+// A replicator is stalled after this long without progress, or after detect.stuck_after if that is shorter.
 constexpr Duration kReplicatorStallTime{15LL * 60000};
 constexpr std::int64_t kDefaultDedupInterval = 1000;  // default of brokerDeduplicationEntriesInterval
 // A compaction or deduplication snapshot is overdue once the backlog is this many times the size that triggers it.
@@ -25,7 +26,7 @@ bool had_backlog_for(const CursorContext& c, Duration length) {
 bool was_stopped_before_first_poll(const CursorContext& c, Duration length) {
   const auto waiting_ms = not_before(c.topic.epoch_started_ms, c.backlog_since_ms().or_else(c.now));
   const bool has_waited = is_at_or_before(waiting_ms + length, c.cursor.position_at_ms);
-  return c.unmoved_since_first_read(c.history.dispatch.disconnected_since_ms) &&
+  return c.was_first_read_at_or_after(c.history.dispatch.disconnected_since_ms) &&
          (has_waited || c.stationary_for(length));
 }
 
@@ -37,6 +38,7 @@ bool replicator_stalled(const CursorContext& c) {
   return stays_disconnected || falls_behind || was_stopped_before_first_poll(c, length);
 }
 
+// True if the cursor has a backlog and has not moved for detect.internal_stuck_after, unless it usually pauses so long.
 bool exceeds_internal_stuck_after(const CursorContext& c) {
   return c.pins == true && c.stationary_for(c.thresholds.internal_stuck_after) && !c.within_usual_pause();
 }
@@ -95,7 +97,7 @@ bool dispatch_stalled(const CursorContext& c) {
 }  // namespace
 
 OptionalTime dispatch_stopped_ms(const CursorContext& c, OptionalTime observed_ms) {
-  return c.unmoved_since_first_read(observed_ms) ? earlier_of(observed_ms, undispatched_since(c)) : observed_ms;
+  return c.was_first_read_at_or_after(observed_ms) ? earlier_of(observed_ms, undispatched_since(c)) : observed_ms;
 }
 
 bool has_growing_backlog(const CursorContext& c) {
@@ -129,10 +131,10 @@ bool needs_more_history(const CursorContext& c) {
   const bool was_observed =
       c.history.backlog.samples.before(c.cursor.backlog_at_ms - c.thresholds.lag_window.count()).has_value();
   if (was_observed || !c.position_fresh || runs_on_demand(c) || !has_work_due(c)) return false;
-  // Delayed messages can make a healthy backlog look old. No more history is needed if polls cover detect.lag_window
-  // and all backlog samples are newer than that, because the consumers have then caught up within the window.
+  // Delayed messages can make a healthy backlog look old. If the cursor has been polled for all of detect.lag_window
+  // but has no backlog sample that old, its consumers caught up in that time, so no more history is needed.
   const bool is_mostly_delayed = c.delayed_entries() > c.cursor.backlog_entries.value_or(0) / 2;
-  if (is_mostly_delayed && !c.unmoved_since_first_read(c.now - c.thresholds.lag_window.count())) return false;
+  if (is_mostly_delayed && !c.was_first_read_at_or_after(c.now - c.thresholds.lag_window.count())) return false;
   // The known age of the backlog is only a lower bound, so also consider how long the position has not moved.
   const auto since_ms = earlier_of(c.backlog_since_ms(), c.position_age.unchanged_since_ms);
   return is_at_or_before(since_ms + c.thresholds.stuck_after, c.cursor.position_at_ms);

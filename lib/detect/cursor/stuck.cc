@@ -43,7 +43,7 @@ bool has_delivered_backlog(const CursorContext& c) {
 bool acknowledges_nothing(const CursorContext& c) {
   const auto since = unacknowledged_since(c);
   // Once a cursor is `unacked_blocked`, it stays so until it advances, even if its consumer restarts.
-  const bool continues = c.was(model::State::kUnackedBlocked) &&
+  const bool continues = c.last_state_was(model::State::kUnackedBlocked) &&
                          !is_after(c.history.position.unchanged_since_ms, c.history.verdict.state_since_ms);
   const bool has_lasted =
       continues ? since.has_value() : is_at_or_before(since + c.thresholds.stuck_after, c.cursor.position_at_ms);

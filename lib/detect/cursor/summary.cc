@@ -119,7 +119,7 @@ std::string describe_ok_state(const model::CursorVerdict& verdict) {
 
 }  // namespace
 
-std::string summary_of(const model::CursorVerdict& verdict) {
+std::string summarize_cursor_state(const model::CursorVerdict& verdict) {
   switch (verdict.state) {
     case State::kUnknown:
       return describe_unknown_state(verdict);

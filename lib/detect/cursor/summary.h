@@ -7,6 +7,6 @@
 namespace tidemark::detect {
 
 // Returns one line that describes the state of a cursor or a results::Subscription. Thread-safe.
-std::string summary_of(const model::CursorVerdict& verdict);
+std::string summarize_cursor_state(const model::CursorVerdict& verdict);
 
 }  // namespace tidemark::detect

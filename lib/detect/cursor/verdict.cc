@@ -29,7 +29,7 @@ bool was_moved_by_ttl(const CursorContext& c) {
 
 // Returns which broker policy, TTL or quota eviction, has recently discarded backlog of a cursor without consumers.
 model::Drain policy_discarding_backlog(const CursorContext& c) {
-  if (!c.consumerless()) return model::Drain::kNone;
+  if (!c.is_known_to_have_no_consumer()) return model::Drain::kNone;
   if (c.is_recent(c.history.position.eviction_moved_ms)) return model::Drain::kEviction;
   auto expired_ms = c.history.position.expiry_moved_ms;
   if (was_moved_by_ttl(c)) expired_ms = later_of(expired_ms, c.cursor.mark_delete_advanced_ms);
@@ -42,6 +42,7 @@ bool pins_more_than_before(const CursorContext& c) {
   return before && c.pin.bytes.value_or(0) > before->value + before->value / 10;
 }
 
+// Returns the age range to show for a cursor whose last activity was between `earliest` and `latest`.
 model::DisplayedAge displayed_age(const CursorContext& c, OptionalTime earliest, OptionalTime latest) {
   const bool is_observed = c.inactivity.since_ms && c.inactivity.since_source == history::kPollsSourceId;
   return {latest.get(),
@@ -51,6 +52,7 @@ model::DisplayedAge displayed_age(const CursorContext& c, OptionalTime earliest,
           is_observed ? model::EvidenceKind::kObserved : model::EvidenceKind::kBounded};
 }
 
+// Sets `verdict.age` to how long the cursor has not advanced.
 void set_age_from_position(const CursorContext& c, model::CursorVerdict& verdict) {
   const auto& [moved_ms, unchanged_ms] = c.position_age;
   const auto unacknowledged_ms = verdict.state != State::kStalled ? states::unacknowledged_since(c) : std::nullopt;
@@ -60,6 +62,7 @@ void set_age_from_position(const CursorContext& c, model::CursorVerdict& verdict
   if (is_lower_bound) verdict.age.evidence_kind = model::EvidenceKind::kBounded;
 }
 
+// Sets `verdict.age` to how long no client has used the subscription.
 void set_age_from_inactivity(const CursorContext& c, model::CursorVerdict& verdict) {
   verdict.age = displayed_age(c, c.inactivity.used_ms, c.inactivity.since_ms);
   const auto confirmed_ms = c.inactivity.confirmed_since_ms.value_or(c.now);
@@ -90,7 +93,8 @@ OptionalTime expiration_start(const CursorContext& c) {
 std::optional<TimeMs> size_read_ms_if_stale(const CursorContext& c) {
   const auto at = history::response_time(c.topic.internal_stats_at_ms);
   if (c.is_unloaded() || !is_before(at + c.snapshot.interval, c.now)) return std::nullopt;
-  const bool unchanged = c.consumerless() && c.position_fresh && c.topic.total_bytes == c.topic.ledgers.sums().bytes;
+  const bool unchanged =
+      c.is_known_to_have_no_consumer() && c.position_fresh && c.topic.total_bytes == c.topic.ledgers.sums().bytes;
   return unchanged ? std::nullopt : at.get();
 }
 
@@ -127,7 +131,8 @@ model::Details common_details(const CursorContext& c, const model::CursorVerdict
                          to_string(*backward_move.from));
   details.add_known("delayed_entries", c.history.backlog.delayed);
   if (c.is_unloaded()) details.emplace_back("topic_loaded", false);
-  if (c.cursor.missing_on_newest_segment && c.consumerless()) details.emplace_back("lacks_segments", true);
+  if (c.cursor.missing_on_newest_segment && c.is_known_to_have_no_consumer())
+    details.emplace_back("lacks_segments", true);
   details.add_known("holder", name_of(verdict.holder));
   details.add_known("max_pinned_bytes", verdict.max_pinned_bytes);
   details.add_known("min_pinned_bytes", verdict.min_pinned_bytes);
@@ -143,12 +148,12 @@ bool is_blocked_without_unacked(const model::CursorView& cursor) {
 }
 
 // A reader's cursor is not durable, so it keeps nothing from being deleted.
-void describe_reader(const CursorContext& /*c*/, model::CursorVerdict& verdict) {
+void fill_reader_verdict(const CursorContext& /*c*/, model::CursorVerdict& verdict) {
   verdict.pinned_bytes = verdict.pinned_entries = verdict.reclaimable_bytes = 0;
   verdict.offloaded = {};
 }
 
-void describe_unknown(const CursorContext& c, model::CursorVerdict& verdict) {
+void fill_unknown_verdict(const CursorContext& c, model::CursorVerdict& verdict) {
   if (c.is_unloaded() || verdict.max_pinned_bytes) verdict.symptom = Symptom::kTopicUnloaded;
   verdict.drain = model::Drain::kNone;
   verdict.consumer_gone = false;
@@ -164,8 +169,8 @@ bool has_only_stored_position(const CursorContext& c) {
 }
 
 // Fills in the verdict from the cursor's stored position alone, for a topic whose broker is unreachable.
-void describe_unverified(const CursorContext& c, model::CursorVerdict& verdict) {
-  describe_unknown(c, verdict);
+void fill_unverified_verdict(const CursorContext& c, model::CursorVerdict& verdict) {
+  fill_unknown_verdict(c, verdict);
   verdict.symptom = Symptom::kUnverified;
   const auto& ledgers = c.topic.ledgers;
   verdict.pinned_bytes = {};
@@ -176,12 +181,12 @@ void describe_unverified(const CursorContext& c, model::CursorVerdict& verdict) 
   verdict.details.add_known("stored_backlog_bytes", verdict.min_pinned_bytes);
 }
 
-void describe_old_backlog(const CursorContext& /*c*/, model::CursorVerdict& verdict) {
+void fill_old_backlog_verdict(const CursorContext& /*c*/, model::CursorVerdict& verdict) {
   verdict.symptom = Symptom::kNeedsMoreHistory;
   verdict.details.emplace_back("unjudged", true);
 }
 
-void describe_abandoned(const CursorContext& c, model::CursorVerdict& verdict) {
+void fill_abandoned_verdict(const CursorContext& c, model::CursorVerdict& verdict) {
   if (verdict.drain == model::Drain::kTtl && !pins_more_than_before(c)) verdict.severity = model::Severity::kInfo;
 }
 
@@ -189,12 +194,12 @@ void add_abandoned_after_detail(const CursorContext& c, model::CursorVerdict& ve
   verdict.details.emplace_back("abandoned_after_seconds", c.abandoned_after.count() / 1000);
 }
 
-void describe_unused(const CursorContext& c, model::CursorVerdict& verdict) {
+void fill_unused_verdict(const CursorContext& c, model::CursorVerdict& verdict) {
   if (!verdict.pinned_bytes) verdict.symptom = Symptom::kTopicUnloaded;
   if (c.cursor.missing_on_newest_segment) verdict.symptom = Symptom::kLacksSegments;
 }
 
-void describe_blocked(const CursorContext& c, model::CursorVerdict& verdict) {
+void fill_unacked_blocked_verdict(const CursorContext& c, model::CursorVerdict& verdict) {
   const bool is_blocked = states::delivery_is_blocked(c);
   if (!is_blocked) verdict.symptom = Symptom::kNoAcknowledgment;
   verdict.details.emplace_back("delivery_blocked", is_blocked);
@@ -212,7 +217,7 @@ void describe_down_bookies(const CursorContext& c, model::CursorVerdict& verdict
   verdict.details.emplace_back("bookies_down", fmt::to_string(fmt::join(names, ", ")));
 }
 
-void describe_stall(const CursorContext& c, model::CursorVerdict& verdict) {
+void fill_stalled_verdict(const CursorContext& c, model::CursorVerdict& verdict) {
   auto& details = verdict.details;
   details.emplace_back("backlog_entries", c.cursor.backlog_entries.value_or(c.pin.entries.value_or(0)));
   details.add_known("connected", c.cursor.connected);
@@ -231,7 +236,7 @@ void describe_stall(const CursorContext& c, model::CursorVerdict& verdict) {
   details.emplace_back("open_transactions", c.topic.open_transactions);
 }
 
-void describe_lag(const CursorContext& c, model::CursorVerdict& verdict) {
+void fill_lagging_verdict(const CursorContext& c, model::CursorVerdict& verdict) {
   const auto start = c.history.backlog.samples.before(c.now - c.thresholds.lag_window.count());
   if (!start) return;
   const auto published = c.topic.messages_in.value_or(0) - start->counter;
@@ -260,27 +265,27 @@ struct StateRule {
 // A cursor gets the state of the first entry whose `applies_to_cursor` function returns true.
 constexpr auto kStateRules = std::to_array<StateRule>({
     {State::kOk, [](const CursorContext& c) { return c.cursor.kind == model::CursorKind::kReader; },
-     set_age_from_inactivity, describe_reader},
-    {State::kUnknown, has_only_stored_position, set_age_from_inactivity, describe_unverified},
-    {State::kUnknown, states::is_unknown, set_age_from_inactivity, describe_unknown},
+     set_age_from_inactivity, fill_reader_verdict},
+    {State::kUnknown, has_only_stored_position, set_age_from_inactivity, fill_unverified_verdict},
+    {State::kUnknown, states::is_unknown, set_age_from_inactivity, fill_unknown_verdict},
     {State::kRewound, states::is_rewound, set_age_from_inactivity, add_no_details},
     {State::kDelayed, states::is_delayed, set_age_from_inactivity, add_no_details},
-    {State::kAbandoned, states::is_abandoned, set_age_from_inactivity, describe_abandoned},
+    {State::kAbandoned, states::is_abandoned, set_age_from_inactivity, fill_abandoned_verdict},
     {State::kSuspect, states::is_suspect, set_age_from_inactivity, add_abandoned_after_detail},
     {State::kIdle, states::is_idle, set_age_from_inactivity, add_abandoned_after_detail},
-    {State::kUnused, states::is_unused, set_age_from_inactivity, describe_unused},
-    {State::kUnackedBlocked, states::is_unacked_blocked, set_age_from_position, describe_blocked},
+    {State::kUnused, states::is_unused, set_age_from_inactivity, fill_unused_verdict},
+    {State::kUnackedBlocked, states::is_unacked_blocked, set_age_from_position, fill_unacked_blocked_verdict},
     {State::kAckHole, states::is_ack_hole, set_age_from_position, add_no_details},
-    {State::kStalled, states::is_stalled, set_age_from_position, describe_stall},
-    {State::kLagging, states::is_lagging, set_age_from_inactivity, describe_lag},
-    {State::kOk, states::needs_more_history, set_age_from_inactivity, describe_old_backlog},
+    {State::kStalled, states::is_stalled, set_age_from_position, fill_stalled_verdict},
+    {State::kLagging, states::is_lagging, set_age_from_inactivity, fill_lagging_verdict},
+    {State::kOk, states::needs_more_history, set_age_from_inactivity, fill_old_backlog_verdict},
     {State::kOk, [](const CursorContext&) { return true; }, set_age_from_inactivity, add_no_details},
 });
 
 void fill_consumers(const CursorContext& c, model::CursorVerdict& verdict) {
   verdict.consumers = c.is_unloaded() ? std::optional(0) : c.cursor.consumers;
   if (c.consumers_fresh)
-    verdict.connection = c.consumerless() ? model::Connection::kIdle : model::Connection::kConnected;
+    verdict.connection = c.is_known_to_have_no_consumer() ? model::Connection::kIdle : model::Connection::kConnected;
   if (verdict.consumers == 0) verdict.expiration_start_ms = expiration_start(c).get();
   if (const auto pause = c.history.pauses.longest()) verdict.longest_pause_ms = pause->count();
   verdict.no_consumer_since_ms = states::no_consumer_since(c).get();
@@ -375,7 +380,7 @@ void apply_protection(model::Finding& finding, model::Protection protection) {
   finding.details.emplace_back("protection", descriptor.name);
 }
 
-model::Finding finding_of(const model::CursorVerdict& verdict) {
+model::Finding make_state_finding(const model::CursorVerdict& verdict) {
   model::Finding finding;
   finding.rule = model::name_of(last_known_state(verdict));
   finding.level = model::Level::kCursor;
@@ -385,7 +390,7 @@ model::Finding finding_of(const model::CursorVerdict& verdict) {
   finding.ns = model::namespace_of(verdict.topic);
   finding.subject = fmt::format("{} [{}]", verdict.topic, verdict.cursor);
   finding.since_ms = verdict.age.since_ms;
-  finding.summary = summary_of(verdict);
+  finding.summary = summarize_cursor_state(verdict);
   finding.copy_details(verdict);
   apply_protection(finding, verdict.protection);
   if (verdict.silence) apply_silence(finding, *verdict.silence);

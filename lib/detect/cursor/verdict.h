@@ -13,7 +13,8 @@ void fill_verdict(const CursorContext& c, model::CursorVerdict& verdict);
 void escalate_replicator_stall(const CursorContext& c, std::optional<TimeMs> disk_full_ms,
                                model::CursorVerdict& verdict);
 
-// Adds the cursor's pinned bytes, reclaimable bytes and owner to the details of its finding. Call before finding_of().
+// Adds the cursor's pinned bytes, reclaimable bytes and owner to the details of its finding. Call before
+// make_state_finding().
 void add_storage_details(model::CursorVerdict& verdict);
 
 // Notes in the finding why the subscription should be kept, such as replication. Some reasons also lower the severity
@@ -22,6 +23,6 @@ void apply_protection(model::Finding& finding, model::Protection protection);
 
 // Builds the finding for a cursor or subscription in a problem state, such as abandoned. The state's name becomes the
 // finding's rule name. Requires is_finding(last_known_state(verdict)).
-model::Finding finding_of(const model::CursorVerdict& verdict);
+model::Finding make_state_finding(const model::CursorVerdict& verdict);
 
 }  // namespace tidemark::detect

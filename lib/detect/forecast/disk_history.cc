@@ -112,7 +112,7 @@ void observe_disks(const model::Snapshot& snapshot, const results::Evaluation& e
   };
   const auto latest_window = std::min(kFastRiseWindow, 2 * snapshot.interval * history::Series::kSlots);
   for (const auto& bookie : model::reachable_bookies(snapshot)) {
-    for (const auto& disk : disks_of({&bookie, 1}, snapshot.at_ms, std::nullopt)) {
+    for (const auto& disk : list_bookie_disks({&bookie, 1}, snapshot.at_ms, std::nullopt)) {
       const auto name = disk_series_name(disk.bookie, disk.dir);
       add(name, disk.usage * kMillion);
       if (disk.size_bytes > 0) add(kUsedBytes.name(name), disk.usage * disk.size_bytes);
@@ -130,7 +130,7 @@ void observe_disks(const model::Snapshot& snapshot, const results::Evaluation& e
 void backfill_disks(const model::Snapshot& snapshot, const history::TrendBackfill& trends, const Thresholds& thresholds,
                     history::TimeSeriesStore& store) {
   const auto window = thresholds.disk_window;
-  for (const auto& disk : disks_of(snapshot.bookies, snapshot.at_ms, std::nullopt)) {
+  for (const auto& disk : list_bookie_disks(snapshot.bookies, snapshot.at_ms, std::nullopt)) {
     const auto dirs = trends.disks.find(disk.bookie);
     if (dirs == trends.disks.end() || !dirs->second.contains(disk.dir)) continue;
     const auto& usage = dirs->second.at(disk.dir);
@@ -149,7 +149,7 @@ std::vector<history::Point> usage_history(const results::Disk& disk, const histo
   return scaled(samples_including_latest(store, kUsedBytes.name(name)), kMillion / disk.size_bytes);
 }
 
-std::vector<history::Point> topic_history(const history::TimeSeriesStore& store) {
+std::vector<history::Point> projected_bytes_history(const history::TimeSeriesStore& store) {
   return samples_including_latest(store, kProjectedBytes);
 }
 

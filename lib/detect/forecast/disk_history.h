@@ -36,7 +36,7 @@ void backfill_disks(const model::Snapshot& snapshot, const history::TrendBackfil
 std::vector<history::Point> usage_history(const results::Disk& disk, const history::TimeSeriesStore& store);
 
 // Returns the recorded total size of the topic data that the forecast covers (Growth::projected_bytes).
-std::vector<history::Point> topic_history(const history::TimeSeriesStore& store);
+std::vector<history::Point> projected_bytes_history(const history::TimeSeriesStore& store);
 
 // Detects a sudden rise that is about to fill the disk, and returns it as a fraction of the disk per day, or nullopt.
 // The disk must be within ten percentage points of its limit, have gained more in the last hours than it has left, and

@@ -25,16 +25,16 @@ bool receives_writes(const model::BookieView& bookie, TimeMs now) {
   return bookie.status != kReadOnly;
 }
 
-double live_data_of(const model::BookieView& bookie) { return static_cast<double>(bookie.live_bytes.value_or(0)); }
+double bookie_live_bytes(const model::BookieView& bookie) { return static_cast<double>(bookie.live_bytes.value_or(0)); }
 
-double used_space_of(const model::BookieView& bookie) {
+double bookie_used_bytes(const model::BookieView& bookie) {
   return mean_usage(bookie).value_or(0) * static_cast<double>(bookie.capacity_bytes.value_or(0));
 }
 
 // Returns the fraction of the cluster's topic data that is on this bookie. Compares live bytes if all bookies report
 // them, else used disk space, and otherwise assumes equal shares.
 double share_of_stored_data(const model::BookieView& bookie, std::span<const model::BookieView> bookies) {
-  for (const auto size_of : {live_data_of, used_space_of}) {
+  for (const auto size_of : {bookie_live_bytes, bookie_used_bytes}) {
     if (std::ranges::any_of(bookies, [&](const auto& one) { return size_of(one) <= 0; })) continue;
     return size_of(bookie) / std::transform_reduce(bookies.begin(), bookies.end(), 0.0, std::plus{}, size_of);
   }
@@ -60,7 +60,7 @@ std::vector<std::pair<std::string_view, double>> all_directories(const model::Bo
   return dirs;
 }
 
-double usage_limit_of(const model::BookieView& bookie) {
+double disk_usage_limit(const model::BookieView& bookie) {
   constexpr double kDefaultLimit = 0.95;  // default of BookKeeper's diskUsageThreshold
   return bookie.usage_threshold.value_or(kDefaultLimit);
 }
@@ -111,7 +111,7 @@ bool stops_on_any_disk(const model::BookieView& bookie) {
 
 bool stops_writes(const model::BookieView& bookie, const std::function<bool(std::string_view dir)>& fills) {
   if (std::ranges::none_of(all_directories(bookie), [&](const auto& dir) { return fills(dir.first); })) return false;
-  const auto is_full = [&](const auto& dir) { return dir.second >= usage_limit_of(bookie) || fills(dir.first); };
+  const auto is_full = [&](const auto& dir) { return dir.second >= disk_usage_limit(bookie) || fills(dir.first); };
   const auto all_full = [&](const auto& dirs) { return !dirs.empty() && std::ranges::all_of(dirs, is_full); };
   return stops_on_any_disk(bookie) || all_full(bookie.dir_usage_ratio) || all_full(bookie.index_usage_ratio);
 }
@@ -122,8 +122,8 @@ std::optional<std::int64_t> cluster_topic_bytes(const model::Snapshot& snapshot,
   return evaluation.totals().topics.disk_bytes();
 }
 
-std::vector<results::Disk> disks_of(std::span<const model::BookieView> bookies, TimeMs now,
-                                    std::optional<std::int64_t> topic_bytes) {
+std::vector<results::Disk> list_bookie_disks(std::span<const model::BookieView> bookies, TimeMs now,
+                                             std::optional<std::int64_t> topic_bytes) {
   const auto writable = std::ranges::count_if(bookies, [&](const auto& one) { return receives_writes(one, now); });
   std::vector<results::Disk> disks;
   for (const auto& bookie : bookies) {
@@ -131,8 +131,8 @@ std::vector<results::Disk> disks_of(std::span<const model::BookieView> bookies, 
     const auto new_share = receives_writes(bookie, now) ? 1 / static_cast<double>(writable) : 0;
     const auto dirs = static_cast<double>(bookie.dir_usage_ratio.size());
     for (const auto& [dir, usage] : all_directories(bookie)) {
-      auto& disk = disks.emplace_back(results::Disk{bookie.name, std::string(dir), usage, usage_limit_of(bookie)});
-      if (is_index(disk)) continue;
+      auto& disk = disks.emplace_back(results::Disk{bookie.name, std::string(dir), usage, disk_usage_limit(bookie)});
+      if (is_index_disk(disk)) continue;
       const bool is_reported = bookie.capacity_bytes > 0;
       disk.size_bytes = is_reported
                             ? static_cast<double>(*bookie.capacity_bytes) / dirs

@@ -20,7 +20,7 @@ inline constexpr double kNearLimitMargin = 0.05;
 // Returns the name and usage of each ledger directory, followed by the index directories. The names refer to `bookie`.
 std::vector<std::pair<std::string_view, double>> all_directories(const model::BookieView& bookie);
 // Returns the usage above which a directory counts as full, or BookKeeper's default if it is not reported.
-double usage_limit_of(const model::BookieView& bookie);
+double disk_usage_limit(const model::BookieView& bookie);
 // Returns the usage of the bookie's fullest ledger directory, or nullopt if it is unknown.
 std::optional<double> fullest_ledger_dir_usage(const model::BookieView& bookie);
 // Returns the usage of the bookie's fullest index directory, or nullopt if it is unknown or there is none.
@@ -32,7 +32,7 @@ std::optional<double> cluster_usage(const model::Snapshot& snapshot);
 // Returns the total disk size of all reachable bookies in bytes, or 0 if any size is unknown.
 std::int64_t total_disk_capacity_bytes(const model::Snapshot& snapshot);
 
-inline bool is_index(const results::Disk& disk) { return disk.dir.starts_with(model::kIndexDirPrefix); }
+inline bool is_index_disk(const results::Disk& disk) { return disk.dir.starts_with(model::kIndexDirPrefix); }
 
 // Returns true if one full directory stops all of the bookie's writes.
 bool stops_on_any_disk(const model::BookieView& bookie);
@@ -47,8 +47,8 @@ std::optional<std::int64_t> cluster_topic_bytes(const model::Snapshot& snapshot,
 // Returns every directory whose usage is known, sorted like `bookies`. Assumes BookKeeper's default placement, which
 // spreads new ledgers evenly over the writable bookies and their directories, and that a bookie's disks have equal
 // sizes. `topic_bytes` is cluster_topic_bytes(), from which missing sizes are estimated.
-std::vector<results::Disk> disks_of(std::span<const model::BookieView> bookies, TimeMs now,
-                                    std::optional<std::int64_t> topic_bytes);
+std::vector<results::Disk> list_bookie_disks(std::span<const model::BookieView> bookies, TimeMs now,
+                                             std::optional<std::int64_t> topic_bytes);
 
 // Returns the disk's usage after `freed` bytes of the cluster's topic data, counting all copies, are deleted and
 // compacted. Returns nullopt if the disk size is unknown.

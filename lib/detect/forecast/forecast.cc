@@ -60,6 +60,7 @@ const std::vector<double>& gained_bytes_in_scenario(Scenario scenario, const res
   return growth.gained_bytes.at(static_cast<std::size_t>(scenario));
 }
 
+// Returns the disk's predicted usage ratio in `days`, if the topics grow by `gained_bytes` until then.
 double usage_after(const DiskForecast& disk, double gained_bytes, double days) {
   return disk.usage + gained_bytes * disk.usage_per_new_byte + disk.unexplained_per_day.value_or(0) * days;
 }
@@ -175,9 +176,9 @@ struct ScenarioOutcome {
   Severity severity;
 };
 
-// Returns true to show the likelier forecast `jobs` (periodic jobs consume the recent backlogs) although the forecast
-// `young` (those backlogs keep growing) fills the disk earlier. For that, `jobs` must also fill the disk soon, and
-// `young` must be neither critical nor far earlier.
+// Chooses between two forecasts: in `jobs`, periodic jobs consume the recent backlogs; in `young`, those backlogs keep
+// growing. Returns true to show the likelier `jobs` although `young` fills the disk earlier. This requires that `jobs`
+// also fills the disk soon, and that `young` is neither critical nor far earlier.
 bool prefers_jobs_return_outcome(const ScenarioOutcome& jobs, const ScenarioOutcome& young) {
   const bool fills_anyway = jobs.days <= std::min(kHysteresis * kOutlookDays, kFarLaterFactor * young.days);
   return fills_anyway && young.days < kNoticeablyEarlierRatio * jobs.days && young.severity != Severity::kCritical;
@@ -197,8 +198,9 @@ void forecast_fill_date(DiskForecast& disk, const results::Growth& growth, TimeM
 
   auto shown = prefers_jobs_return_outcome(jobs, young) ? jobs : young;
   if (!depends_on_young_backlogs(growth) && shown.days >= kNoticeablyEarlierRatio * jobs.days) shown = jobs;
-  // Backlogs up to a day old nearly always belong to nightly jobs. Show the scenario in which they keep growing only if
-  // it alone is critical, or if it fills the disk soon while the chosen scenario looks safe.
+  // The worst-case scenario `all` assumes that even backlogs under a day old keep growing, although nightly jobs nearly
+  // always consume them. Show it only if it is the only critical scenario, or if it fills the disk soon while the
+  // chosen scenario looks safe.
   const bool only_worst_case_is_critical =
       all.severity == Severity::kCritical && std::max(jobs.severity, young.severity) < all.severity;
   if (only_worst_case_is_critical || (all.days <= kOutlookDays && shown.days > in_days(kForecastHorizon))) shown = all;
@@ -270,7 +272,7 @@ std::string omitted_data_warning(const model::Snapshot& snapshot, const results:
 void forecast_disks(const model::Snapshot& snapshot, const Thresholds& thresholds, history::TimeSeriesStore& store,
                     results::Evaluation& evaluation) {
   const auto now = snapshot.at_ms;
-  for (auto& disk : disks_of(snapshot.bookies, now, cluster_topic_bytes(snapshot, evaluation))) {
+  for (auto& disk : list_bookie_disks(snapshot.bookies, now, cluster_topic_bytes(snapshot, evaluation))) {
     // An unregistered bookie receives no writes, and may have been decommissioned.
     if (std::ranges::find(snapshot.bookies, disk.bookie, &model::BookieView::name)->status == kUnregistered) continue;
     static_cast<results::Disk&>(evaluation.disks.emplace_back()) = std::move(disk);

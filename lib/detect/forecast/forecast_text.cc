@@ -40,7 +40,8 @@ std::string no_fill_date_text(const model::Snapshot& snapshot, const results::Ev
                               const results::DiskForecast& disk) {
   if (!disk.is_known()) {
     const auto per_day = rounded(lasting_bytes_per_day(evaluation.growth));
-    if (is_index(disk) || disk.size_bytes > 0 || per_day <= 0) return "There is not enough history for a forecast.";
+    if (is_index_disk(disk) || disk.size_bytes > 0 || per_day <= 0)
+      return "There is not enough history for a forecast.";
     return fmt::format("The topics grow by {} per day. A forecast needs the disk size (httpServerEnabled=true).",
                        format_bytes(per_day));
   }

@@ -34,16 +34,16 @@ std::vector<history::Point> integrate(std::vector<history::Point> per_day) {
   return per_day;
 }
 
-void observe_namespace(const std::string& ns, const results::TopicTotals& totals, TimeMs now, Duration window,
-                       history::TimeSeriesStore& store) {
+void record_namespace_rate_and_size(const std::string& ns, const results::TopicTotals& totals, TimeMs now,
+                                    Duration window, history::TimeSeriesStore& store) {
   store.add(kNamespaceRate.name(ns), now, rounded(totals.published_bytes_per_second * kSecondsPerDay), window);
   store.add(kNamespaceSize.name(ns), now, totals.stored.total(), window);
 }
 
 // Returns the namespace's mean publish rate in bytes per day, or nullopt on the first day. The brokers' rates miss
 // producers that connect only briefly, so the result is at least the growth of the size.
-std::optional<double> mean_rate_of(const std::string& ns, const history::TimeSeriesStore& store,
-                                   const Thresholds& thresholds) {
+std::optional<double> mean_published_bytes_per_day(const std::string& ns, const history::TimeSeriesStore& store,
+                                                   const Thresholds& thresholds) {
   const auto rates = points_in(store, kNamespaceRate.name(ns));
   const auto sizes = points_in(store, kNamespaceSize.name(ns));
   const auto day = daily_cycle_length(thresholds);
@@ -100,7 +100,7 @@ void add_projected_growth(const results::TopicProjection& topic, double factor, 
 
 void GrowthSum::add(const results::Topic& topic) {
   const auto& totals = topic.totals.topics;
-  auto& added = added_[topic.view->ns];
+  auto& added = added_by_namespace_[topic.view->ns];
   ++added.count;
   added.bytes += static_cast<double>(totals.stored.total());
   if (topic.projection) {
@@ -145,11 +145,11 @@ void GrowthSum::add_projection(results::TopicProjection topic, const std::string
 void GrowthSum::add_unprojected_topics(const std::string& ns, const results::TopicTotals& all,
                                        const model::Retention& retention, const history::TimeSeriesStore& store,
                                        const Thresholds& thresholds) {
-  const auto added = value_or_default(added_, ns);
+  const auto added = value_or_default(added_by_namespace_, ns);
   const auto stored = static_cast<double>(all.stored.total());
   if (stored <= added.bytes) return;
   const auto day = daily_cycle_length(thresholds);
-  const auto mean_rate = mean_rate_of(ns, store, thresholds);
+  const auto mean_rate = mean_published_bytes_per_day(ns, store, thresholds);
   const bool is_mean = mean_rate.has_value();
   const auto per_day = mean_rate.value_or(current_published_bytes_per_day(all, thresholds));
   const RemainingTopics rest{static_cast<double>(all.topics) - added.count, stored - added.bytes,
@@ -180,7 +180,7 @@ results::Growth GrowthSum::finish(const model::Snapshot& snapshot, const results
     const auto* totals = find_value(evaluation.namespaces(), name);
     const auto retention = model::retention_of(ns, snapshot.defaults).value.value_or(model::Retention{});
     if (totals == nullptr || !retains_acknowledged_data(retention)) continue;
-    observe_namespace(name, totals->topics, snapshot.at_ms, thresholds.disk_window, store);
+    record_namespace_rate_and_size(name, totals->topics, snapshot.at_ms, thresholds.disk_window, store);
     add_unprojected_topics(name, totals->topics, retention, store, thresholds);
   }
   // Estimate how much the remaining topics, which hold little more than their open ledgers, can fluctuate. Use twice

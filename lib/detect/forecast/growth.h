@@ -56,7 +56,7 @@ class GrowthSum {
 
   bool has_bookies_;
   results::Growth growth_;
-  std::map<std::string, AddedTopics, std::less<>> added_;
+  std::map<std::string, AddedTopics, std::less<>> added_by_namespace_;
   std::map<SourceKey, results::GrowthSource> sources_;
 };
 

@@ -23,6 +23,7 @@ class Interpolator {
   // `points` must outlive this object.
   explicit Interpolator(std::span<const history::Point> points) : points_(points) {}
 
+  // Returns the interpolated value of the series at `time`.
   double at(TimeMs time);
 
  private:

@@ -25,17 +25,21 @@ using results::Permanence;
 // are deleted whole, and brokers check their limits only periodically.
 constexpr double kTolerance = 1.1;
 
+// Returns the retention policy's time limit in days, or kUnlimited.
 double retention_days(const model::Retention& retention) {
   return retention.minutes < 0 ? kUnlimited : static_cast<double>(retention.minutes) * 60 / kSecondsPerDay;
 }
 
+// Returns the retention policy's size limit in bytes, or kUnlimited.
 double retention_bytes(const model::Retention& retention) {
   return retention.megabytes < 0 ? kUnlimited : static_cast<double>(retention.megabytes) * (1 << 20);
 }
 
 // Returns the bytes still stored `days` from now if ledgers are deleted `max_days` after they are closed.
 double unexpired_bytes(const results::Traffic& traffic, double max_days, double days) {
-  return max_days == kUnlimited ? kUnlimited : published_by(traffic, days) - closed_by(traffic, days - max_days);
+  return max_days == kUnlimited
+             ? kUnlimited
+             : cumulative_published_bytes(traffic, days) - cumulative_closed_ledger_bytes(traffic, days - max_days);
 }
 
 bool is_not_advancing(const CursorVerdict& cursor) {
@@ -66,9 +70,9 @@ double days_of_backlog_growth(const CursorVerdict& cursor, const BacklogProjecti
   // to fall behind before that message was published.
   if (is_not_advancing(cursor) && cursor.backlog_age_ms > 0) return in_days(Duration{*cursor.backlog_age_ms});
   if (!is_consumerless(last_known_state(cursor))) return by_size;
-  // `by_size` overestimates the backlog's age after a burst, or if the rate was measured on a weekend. So cap it at the
-  // time since the cursor's last use. Do not cap it if it is five or more times that long: traffic does not vary that
-  // much, so the backlog must already have existed when the last consumer left.
+  // `by_size` (backlog size / growth rate) overestimates the age after a burst, so cap it at the time since the
+  // cursor's last use. But traffic varies by less than this factor. A larger difference means that the backlog already
+  // existed when the last consumer left, and then no cap applies.
   constexpr double kBusiestToQuietest = 5;
   const auto by_use = in_days(Duration{now - cursor.inactivity.used_ms.value_or(now)});
   return kBusiestToQuietest * by_use > by_size ? std::min(by_use, by_size) : by_size;
@@ -98,7 +102,8 @@ bool was_used_more_often(const CursorContext& cursor, double period_days) {
 // Returns the size of a backlog after `days` in which its consumer keeps its present speed.
 double backlog_bytes_after(const BacklogProjection& backlog, const results::Traffic& traffic, double days) {
   const auto consumed = (traffic.bytes_per_day - backlog.bytes_per_day) * days;
-  return std::max(0.0, backlog.bytes + published_by(traffic, days) - published_by(traffic, 0) - consumed);
+  return std::max(0.0, backlog.bytes + cumulative_published_bytes(traffic, days) -
+                           cumulative_published_bytes(traffic, 0) - consumed);
 }
 
 // Returns a periodic job's backlog size just before its last run within `days`, or at `days.until` if it does not run.
@@ -107,7 +112,7 @@ double job_backlog_bytes(const BacklogProjection& job, const results::Traffic& t
   auto last = std::ceil((days.until - job.days_until_run) / job.period_days) - 1;
   const auto end = last >= 0 && run(last) >= days.after ? run(last--) : days.until;
   return last < 0 ? backlog_bytes_after(job, traffic, end)
-                  : published_by(traffic, end) - published_by(traffic, run(last));
+                  : cumulative_published_bytes(traffic, end) - cumulative_published_bytes(traffic, run(last));
 }
 
 // Returns the backlog's predicted size like backlog_bytes(), but as if no TTL or quota limited it.
@@ -128,7 +133,7 @@ double uncapped_backlog_bytes(const BacklogProjection& backlog, const results::T
 }
 
 // Returns the topic's ledgers. Prefers those in `c.trim`, which also have the close times that Tidemark has observed.
-const model::Ledgers& ledgers_of(const EvaluatedTopic& c) {
+const model::Ledgers& ledgers_with_known_close_times(const EvaluatedTopic& c) {
   return c.trim != nullptr ? *c.trim->ledgers : c.topic.ledgers;
 }
 
@@ -295,8 +300,8 @@ class TopicProjector {
         published_bytes_per_day_ * (is_not_advancing(cursor) ? 1 : unread_share(c_.topic.cursors[index]));
     if (backlog.bytes_per_day <= 0) return backlog;
     set_ttl_and_quota_limits(cursor, backlog);
-    add_permanence(cursor, backlog);
-    backlog.cause = cause_of(cursor, backlog);
+    classify_permanence(cursor, backlog);
+    backlog.cause = classify_growth_cause(cursor, backlog);
     return backlog;
   }
 
@@ -333,7 +338,7 @@ class TopicProjector {
 
   // Decides whether the backlog is likely to keep growing, or may be consumed by a daily or weekly job. Sets
   // `backlog.permanence` and, for a possible job, its period and next run.
-  void add_permanence(const CursorVerdict& cursor, BacklogProjection& backlog) const {
+  void classify_permanence(const CursorVerdict& cursor, BacklogProjection& backlog) const {
     const auto now = c_.snapshot.at_ms;
     const auto& context = cursors_[backlog.cursor];
     const auto day = in_days(daily_cycle_length(thresholds_));
@@ -363,7 +368,7 @@ class TopicProjector {
     backlog.days_until_run = std::max(0.0, period_days - age_days);
   }
 
-  static GrowthCause cause_of(const CursorVerdict& cursor, const BacklogProjection& backlog) {
+  static GrowthCause classify_growth_cause(const CursorVerdict& cursor, const BacklogProjection& backlog) {
     if (cursor.kind == model::CursorKind::kReplicator) return GrowthCause::kReplication;
     if (is_not_advancing(cursor) && backlog.permanence == Permanence::kLasting && backlog.period_days == 0)
       return GrowthCause::kPinned;
@@ -375,7 +380,7 @@ class TopicProjector {
   const history::TimeSeriesStore& store_;
   const results::TopicTotals& totals_;
   const Thresholds& thresholds_;
-  const model::Ledgers& ledgers_ = ledgers_of(c_);
+  const model::Ledgers& ledgers_ = ledgers_with_known_close_times(c_);
   const CursorVerdict* const slowest_ = slowest_cursor(c_.verdicts);
   const std::vector<history::Point> cumulative_published_ = published_over_time();
   const std::optional<results::Traffic> traffic_ = estimate_traffic();
@@ -412,7 +417,8 @@ bool needs_own_projection(const EvaluatedTopic& c, const history::TimeSeriesStor
     if (!has_current_publish_sample(store, c.topic.name, c.snapshot.at_ms)) return false;
   }
   const auto is_dated = [](const model::Ledger& ledger) { return ledger.closed_ms > 0; };
-  return totals.stored[results::StorageCause::kUnknown] > 0 || std::ranges::any_of(ledgers_of(c).list(), is_dated);
+  return totals.stored[results::StorageCause::kUnknown] > 0 ||
+         std::ranges::any_of(ledgers_with_known_close_times(c).list(), is_dated);
 }
 
 std::optional<results::TopicProjection> project_topic(const EvaluatedTopic& c, std::span<const CursorContext> cursors,
@@ -443,7 +449,7 @@ double partly_read_bytes(const model::Snapshot& snapshot, const results::Evaluat
 
 results::TopicProjection project_namespace(const RemainingTopics& topics, const model::Retention& retention) {
   // The retention size limit applies per topic, but only the topics' total size is known. Assume that the busiest
-  // topics have reached the limit unless it is over ten times the mean topic size.
+  // topics are ten times the mean size, so growth ends when the mean size reaches a tenth of the limit.
   constexpr double kBusiestToMean = 10;
   const auto max_bytes = retention_bytes(retention) * topics.count / kBusiestToMean;
   const auto days = retention_days(retention);
@@ -480,8 +486,9 @@ bool differs_from_previous_scenario(const BacklogProjection& backlog, results::S
 double retained_bytes(const results::TopicProjection& topic, double days) {
   if (topic.max_retained_bytes == 0) return 0;
   const auto& traffic = topic.traffic;
-  return std::min({topic.retained_bytes + published_by(traffic, days) - published_by(traffic, 0),
-                   topic.max_retained_bytes, unexpired_bytes(traffic, topic.retention_days, days)});
+  return std::min(
+      {topic.retained_bytes + cumulative_published_bytes(traffic, days) - cumulative_published_bytes(traffic, 0),
+       topic.max_retained_bytes, unexpired_bytes(traffic, topic.retention_days, days)});
 }
 
 double disk_bytes(const results::TopicProjection& topic, results::Scenario scenario, DayRange days) {

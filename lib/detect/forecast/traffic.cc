@@ -16,14 +16,14 @@ namespace {
 
 // The bytes published per two-hour slot, newest first. In this file, `age` is a slot index and `length` a slot count.
 using Slots = std::vector<double>;
-constexpr std::size_t kDaySlots = 12;
-constexpr std::size_t kWeekSlots = 7 * kDaySlots;
-constexpr std::size_t kLullSlots = 3 * kDaySlots;  // a "lull" is three quiet days, which is longer than a weekend
+constexpr std::size_t kSlotsPerDay = 12;
+constexpr std::size_t kSlotsPerWeek = 7 * kSlotsPerDay;
+constexpr std::size_t kLullSlots = 3 * kSlotsPerDay;  // a "lull" is three quiet days, which is longer than a weekend
 
 // Converts cumulative published bytes into the bytes per time slot, newest first, for up to four weeks.
 Slots split_into_time_slots(std::span<const history::Point> published, Duration slot) {
   auto [end_ms, last_bytes] = published.back();
-  Slots slots(std::min(4 * kWeekSlots, static_cast<std::size_t>(Duration{end_ms - published.front().at} / slot)));
+  Slots slots(std::min(4 * kSlotsPerWeek, static_cast<std::size_t>(Duration{end_ms - published.front().at} / slot)));
   auto later = static_cast<double>(last_bytes);
   Interpolator total(published);
   for (auto& bytes : slots) {
@@ -41,7 +41,7 @@ double sum_of_slots(std::span<const double> slots, std::size_t age, std::size_t 
 }
 
 double mean_slot_bytes_of_last_week(const Slots& slots) {
-  return sum_of_slots(slots, 0, kWeekSlots) / static_cast<double>(std::min(slots.size(), kWeekSlots));
+  return sum_of_slots(slots, 0, kSlotsPerWeek) / static_cast<double>(std::min(slots.size(), kSlotsPerWeek));
 }
 
 // True if the points of the last day are at most half a day apart. Interpolating across a longer gap would make a
@@ -58,15 +58,15 @@ bool last_day_has_no_long_gap(std::span<const history::Point> published, Duratio
 // which is a working day.
 bool traffic_has_surged(const Slots& slots) {
   constexpr std::size_t kPart = 2;  // By default, a broker closes a ledger after at most four hours.
-  const auto earlier_days = slots.size() / kDaySlots - 1;
+  const auto earlier_days = slots.size() / kSlotsPerDay - 1;
   if (earlier_days < 3) return false;
   // To count as a surge, every four-hour period must also reach a fifth of the day's mean rate. Otherwise one burst
   // followed by a trickle would qualify on a quiet topic.
-  const auto trickle = sum_of_slots(slots, 0, kDaySlots) * kPart / kDaySlots / 5;
+  const auto trickle = sum_of_slots(slots, 0, kSlotsPerDay) * kPart / kSlotsPerDay / 5;
   const auto exceeds = [&](std::size_t days_ago) {
-    for (std::size_t age = 0; age < kDaySlots; age += kPart) {
+    for (std::size_t age = 0; age < kSlotsPerDay; age += kPart) {
       if (sum_of_slots(slots, age, kPart) <=
-          std::max(trickle, 2 * sum_of_slots(slots, age + days_ago * kDaySlots, kPart)))
+          std::max(trickle, 2 * sum_of_slots(slots, age + days_ago * kSlotsPerDay, kPart)))
         return false;
     }
     return true;
@@ -89,16 +89,16 @@ bool traffic_has_stopped(const Slots& slots) {
 // week if they have over twice the bytes of any equally long period in the last two weeks. A weekly batch is kept,
 // because it also appears in the week before.
 void remove_burst(Slots& all, std::size_t length) {
-  const auto slots = std::span(all).first(std::min(all.size(), 2 * kWeekSlots));
+  const auto slots = std::span(all).first(std::min(all.size(), 2 * kSlotsPerWeek));
   if (slots.size() < 2 * length) return;
-  std::array<double, 2 * kWeekSlots + 1> newer_bytes{};  // prefix sums: element i is the sum of the newest i slots
+  std::array<double, 2 * kSlotsPerWeek + 1> newer_bytes{};  // prefix sums: element i is the sum of the newest i slots
   std::partial_sum(slots.begin(), slots.end(), newer_bytes.begin() + 1);
   const auto bytes_at = [&](std::size_t age) {
     return newer_bytes[std::min(age + length, slots.size())] - newer_bytes[age];
   };
   std::size_t busiest = 0;
   auto most = bytes_at(0);
-  for (std::size_t age = 1; age < kWeekSlots && age + length <= slots.size(); ++age) {
+  for (std::size_t age = 1; age < kSlotsPerWeek && age + length <= slots.size(); ++age) {
     const auto bytes = bytes_at(age);
     if (bytes <= most) continue;
     most = bytes;
@@ -114,7 +114,8 @@ void remove_burst(Slots& all, std::size_t length) {
     if (is_earlier || age + length <= busiest) other = std::max(other, bytes_at(age));
   }
   if (most <= 2 * other) return;
-  // Double the cap on each time slot if it is based on under three days of traffic, which may be just a quiet weekend.
+  // The burst is cut down to `highest`, the busiest time slot outside the burst. Allow twice as much if the other slots
+  // cover under three days, which may be just a quiet weekend.
   if (slots.size() - length < kLullSlots) highest *= 2;
   for (auto& bytes : slots.subspan(busiest, length)) bytes = std::min(bytes, highest);
   const auto left = sum_of_slots(slots, busiest, length);
@@ -125,18 +126,19 @@ void remove_burst(Slots& all, std::size_t length) {
 // Returns the number of time slots after which the traffic repeats. This is a week, unless the last two weeks differ
 // greatly and a cycle of four to six days fits far better.
 std::size_t detect_cycle_length(const Slots& slots) {
-  if (slots.size() < 2 * kWeekSlots) return kWeekSlots;
+  if (slots.size() < 2 * kSlotsPerWeek) return kSlotsPerWeek;
   const auto misfit = [&](std::size_t period) {
     double sum = 0;
-    for (std::size_t age = 0; age + period < 2 * kWeekSlots; age += kDaySlots)
-      sum += std::abs(sum_of_slots(slots, age, kDaySlots) - sum_of_slots(slots, age + period, kDaySlots));
+    for (std::size_t age = 0; age + period < 2 * kSlotsPerWeek; age += kSlotsPerDay)
+      sum += std::abs(sum_of_slots(slots, age, kSlotsPerDay) - sum_of_slots(slots, age + period, kSlotsPerDay));
     return sum;
   };
-  const auto weekly = misfit(kWeekSlots);
-  if (2 * weekly < sum_of_slots(slots, 0, kWeekSlots)) return kWeekSlots;
-  // Periods of two and three days need no test of their own, because they also repeat after four and six days.
-  const auto best = std::ranges::min({4 * kDaySlots, 5 * kDaySlots, 6 * kDaySlots}, {}, misfit);
-  return 3 * misfit(best) < weekly ? best : kWeekSlots;
+  const auto weekly = misfit(kSlotsPerWeek);
+  if (2 * weekly < sum_of_slots(slots, 0, kSlotsPerWeek)) return kSlotsPerWeek;
+  // Test for traffic cycles of four to six days. Traffic that repeats every two or three days also matches one of
+  // these.
+  const auto best = std::ranges::min({4 * kSlotsPerDay, 5 * kSlotsPerDay, 6 * kSlotsPerDay}, {}, misfit);
+  return 3 * misfit(best) < weekly ? best : kSlotsPerWeek;
 }
 
 // Fills in the missing time slots of a history that covers at least a day but less than a week. Each gets the mean
@@ -148,10 +150,10 @@ void complete_week(Slots& slots, TimeMs end_ms, Duration slot) {
     return weekday{floor<days>(middle)}.iso_encoding() > 5;
   };
   const auto known = slots.size();
-  for (auto missing = known; missing < kWeekSlots; ++missing) {
+  for (auto missing = known; missing < kSlotsPerWeek; ++missing) {
     double sum = 0;
     double weights = 0;
-    for (auto age = missing % kDaySlots; age < known; age += kDaySlots) {
+    for (auto age = missing % kSlotsPerDay; age < known; age += kSlotsPerDay) {
       const auto weight = is_weekend(age) == is_weekend(missing) ? 1 : 1e-3;
       sum += weight * slots[age];
       weights += weight;
@@ -163,14 +165,14 @@ void complete_week(Slots& slots, TimeMs end_ms, Duration slot) {
 // Adjusts for growing traffic: if each of the last seven days was busier than the same day a week earlier, scales last
 // week's time slots up to today's traffic level. Older slots are scaled more.
 void apply_weekly_growth(Slots& slots) {
-  if (slots.size() < 2 * kWeekSlots) return;
+  if (slots.size() < 2 * kSlotsPerWeek) return;
   double factor = 2;
-  for (std::size_t age = 0; age < kWeekSlots; age += kDaySlots)
-    factor =
-        std::min(factor, sum_of_slots(slots, age, kDaySlots) / (1 + sum_of_slots(slots, age + kWeekSlots, kDaySlots)));
+  for (std::size_t age = 0; age < kSlotsPerWeek; age += kSlotsPerDay)
+    factor = std::min(
+        factor, sum_of_slots(slots, age, kSlotsPerDay) / (1 + sum_of_slots(slots, age + kSlotsPerWeek, kSlotsPerDay)));
   if (factor <= 1) return;
-  for (std::size_t age = 0; age < kWeekSlots; ++age)
-    slots[age] *= std::lerp(1, factor, static_cast<double>(age) / kWeekSlots);
+  for (std::size_t age = 0; age < kSlotsPerWeek; ++age)
+    slots[age] *= std::lerp(1, factor, static_cast<double>(age) / kSlotsPerWeek);
 }
 
 // Returns one cycle of traffic, which the forecast assumes to repeat.
@@ -179,21 +181,22 @@ Slots build_traffic_cycle(Slots slots, TimeMs end_ms, Duration slot, bool last_d
   // If ledger close times are far apart, interpolation spreads a single batch over the day, and it looks like a lasting
   // surge. In that case, require the surge on two consecutive days.
   const bool is_new_level =
-      surged && (last_day_has_no_gap || traffic_has_surged(Slots(slots.begin() + kDaySlots, slots.end())));
-  if (const auto period = detect_cycle_length(slots); period < kWeekSlots) {
+      surged && (last_day_has_no_gap || traffic_has_surged(Slots(slots.begin() + kSlotsPerDay, slots.end())));
+  if (const auto period = detect_cycle_length(slots); period < kSlotsPerWeek) {
     slots.resize(period);
-  } else if (is_new_level && sum_of_slots(slots, 0, kDaySlots) > mean_slot_bytes_of_last_week(slots) * kDaySlots) {
-    slots.resize(last_day_has_no_gap ? kDaySlots : 2 * kDaySlots);
+  } else if (is_new_level &&
+             sum_of_slots(slots, 0, kSlotsPerDay) > mean_slot_bytes_of_last_week(slots) * kSlotsPerDay) {
+    slots.resize(last_day_has_no_gap ? kSlotsPerDay : 2 * kSlotsPerDay);
   } else if (!surged && traffic_has_stopped(slots)) {
     slots.resize(kLullSlots);
   } else {
     if (!surged) {
-      remove_burst(slots, kDaySlots);
+      remove_burst(slots, kSlotsPerDay);
       remove_burst(slots, kLullSlots);
       apply_weekly_growth(slots);
     }
     complete_week(slots, end_ms, slot);
-    slots.resize(kWeekSlots);
+    slots.resize(kSlotsPerWeek);
   }
   return slots;
 }
@@ -214,9 +217,9 @@ double repeated_bytes(const results::Traffic& traffic, double days) {
 
 std::optional<results::Traffic> predict_traffic(std::span<const history::Point> published, Duration day) {
   if (published.size() < 2) return std::nullopt;
-  const auto slot = std::max(Duration{1}, day / static_cast<int>(kDaySlots));
+  const auto slot = std::max(Duration{1}, day / static_cast<int>(kSlotsPerDay));
   auto slots = split_into_time_slots(published, slot);
-  if (slots.size() < kDaySlots) {
+  if (slots.size() < kSlotsPerDay) {
     const Duration length{published.back().at - published.front().at};
     const auto rates = published.size() > 2 && length >= day / 24 ? rates_by_third(published, length) : std::nullopt;
     if (!rates) return std::nullopt;
@@ -237,7 +240,7 @@ std::optional<results::Traffic> predict_traffic(std::span<const history::Point> 
   return traffic;
 }
 
-double published_by(const results::Traffic& traffic, double days) {
+double cumulative_published_bytes(const results::Traffic& traffic, double days) {
   const auto day = days + traffic.age_days;
   const auto next =
       day < 0 ? std::ranges::upper_bound(traffic.past, day, {}, &results::Traffic::Point::day) : traffic.past.end();
@@ -248,16 +251,16 @@ double published_by(const results::Traffic& traffic, double days) {
   return std::lerp(last.bytes, next->bytes, (day - last.day) / (next->day - last.day));
 }
 
-double closed_by(const results::Traffic& traffic, double days) {
+double cumulative_closed_ledger_bytes(const results::Traffic& traffic, double days) {
   const auto& past = traffic.past;
-  if (past.empty()) return published_by(traffic, days);
+  if (past.empty()) return cumulative_published_bytes(traffic, days);
   // The longest time that a ledger is assumed to stay open. A longer gap between points means missing close times.
   constexpr double kMaxLedgerDays = 0.25;
   const auto next = std::ranges::upper_bound(past, days + traffic.age_days, {}, &results::Traffic::Point::day);
   if (next != past.begin() && next != past.end())
-    return std::max((next - 1)->bytes, published_by(traffic, days - kMaxLedgerDays));
+    return std::max((next - 1)->bytes, cumulative_published_bytes(traffic, days - kMaxLedgerDays));
   const auto ledger_days = std::min(kMaxLedgerDays, -past.front().day / static_cast<double>(past.size()));
-  return published_by(traffic, days - ledger_days / 2);
+  return cumulative_published_bytes(traffic, days - ledger_days / 2);
 }
 
 }  // namespace tidemark::detect

@@ -21,9 +21,10 @@ std::optional<results::Traffic> predict_traffic(std::span<const history::Point> 
 
 // Returns the predicted cumulative published bytes at `days` from now, which must be finite and may be negative. As
 // with a Prometheus counter, only the difference between two results is meaningful.
-double published_by(const results::Traffic& traffic, double days);
+double cumulative_published_bytes(const results::Traffic& traffic, double days);
 
-// Like published_by(), but counts only the ledgers that are closed by then, because brokers delete only closed ledgers.
-double closed_by(const results::Traffic& traffic, double days);
+// Like cumulative_published_bytes(), but counts only the ledgers that are closed by then, because brokers delete only
+// closed ledgers.
+double cumulative_closed_ledger_bytes(const results::Traffic& traffic, double days);
 
 }  // namespace tidemark::detect

@@ -43,10 +43,11 @@ UsageSeries without_topics(UsageSeries usage, double usage_per_byte, const std::
 // Returns the weights for averaging the disks' usage: proportional to size if all sizes are known, otherwise equal.
 // Index disks get 0.
 std::vector<double> disk_averaging_weights(std::span<const DiskForecast> disks) {
-  const bool sized = std::ranges::all_of(disks, [](const auto& disk) { return is_index(disk) || disk.size_bytes > 0; });
+  const bool sized =
+      std::ranges::all_of(disks, [](const auto& disk) { return is_index_disk(disk) || disk.size_bytes > 0; });
   std::vector<double> weights;
   double sum = 0;
-  for (const auto& disk : disks) sum += weights.emplace_back(is_index(disk) ? 0 : sized ? disk.size_bytes : 1);
+  for (const auto& disk : disks) sum += weights.emplace_back(is_index_disk(disk) ? 0 : sized ? disk.size_bytes : 1);
   for (auto& weight : weights) weight /= std::max(1.0, sum);
   return weights;
 }
@@ -99,8 +100,9 @@ double rate_beyond_placement_noise(std::span<const history::Point> usage, Durati
   return std::ranges::any_of(earlier, is_as_high) ? 0 : std::ranges::min(*rates);
 }
 
-// Returns the higher of the growth rates over the last days and over the whole history, which reveals slow growth. The
-// long-term rate is capped by the usage range of the last days, so that growth that has ended does not count.
+// Returns the disk's daily growth, measured over the last days or over the whole history, whichever is higher. Only the
+// whole history reveals slow growth. That long-term rate is capped by how much the usage varied in the last days, so
+// that growth that has ended does not count.
 double measured_rate(const UsageSeries& usage, GrowthRateEstimator estimate, const Thresholds& thresholds) {
   if (time_covered_by(usage) < min_history_for_growth(thresholds)) return 0;
   const auto recent = std::min(time_covered_by(usage), thresholds.disk_min_history);
@@ -146,14 +148,14 @@ UsageSeries detrended_relative_to(history::Point present, UsageSeries usage, con
   return usage;
 }
 
-double highest_level(std::span<const history::Point> usage) {
+double highest_usage_ratio(std::span<const history::Point> usage) {
   return static_cast<double>(std::ranges::max(usage, {}, &history::Point::value).value) / kMillion;
 }
 
 // Returns the height of the recurring peaks in the `unexplained` usage. Caps it at the rise that the disk has
 // repeatedly shown within one day, so that the higher usage before a cleanup is not mistaken for a peak.
 double recurring_peak(const UsageSeries& unexplained, const UsageSeries& measured, Duration day) {
-  return std::min({highest_reached_on_two_days(unexplained, day, highest_level),
+  return std::min({highest_reached_on_two_days(unexplained, day, highest_usage_ratio),
                    highest_reached_on_two_days(unexplained, day, largest_rise),
                    highest_reached_on_two_days(measured, day, largest_rise)});
 }
@@ -231,7 +233,7 @@ std::vector<HourlyUsage> detrended_days(const UsageSeries& usage, Duration day) 
 
 void measure_unexplained_growth(std::span<DiskForecast> disks, const history::TimeSeriesStore& store,
                                 const Thresholds& thresholds) {
-  const auto topics = topic_history(store);
+  const auto topics = projected_bytes_history(store);
   const auto weights = disk_averaging_weights(disks);
   const auto histories = usage_histories(disks, store);
   std::vector<UsageSeries> unexplained;
@@ -251,8 +253,8 @@ void measure_unexplained_growth(std::span<DiskForecast> disks, const history::Ti
     // Distribute the cluster's unexplained growth (`total`). Steadily growing disks get their own rates, scaled down if
     // those exceed the total. Any remainder is added to every disk that has grown at all.
     auto rate = own_rates[i];
-    if (!is_index(disks[i]) && mean_of_own_rates > total) rate *= total / mean_of_own_rates;
-    if (!is_index(disks[i]) && mean_of_own_rates < total && usage.back().value > usage.front().value)
+    if (!is_index_disk(disks[i]) && mean_of_own_rates > total) rate *= total / mean_of_own_rates;
+    if (!is_index_disk(disks[i]) && mean_of_own_rates < total && usage.back().value > usage.front().value)
       rate += total - mean_of_own_rates;
     rate = std::max(rate, measured_rate(usage, rate_beyond_placement_noise, thresholds));
     // Cap the rate at the disk's actual growth. The unexplained usage also rises when a topic shrinks or can no longer
@@ -276,7 +278,7 @@ double lasting_unexplained_rate(std::span<const DiskForecast> disks, const histo
                                 const Thresholds& thresholds) {
   constexpr double kMaxOverhead = 0.25;  // indexes, entry headers, and deleted data that is not worth compacting
   const auto length = thresholds.disk_window / 2;
-  const auto topics = topic_history(store);
+  const auto topics = projected_bytes_history(store);
   const auto mean = mean_disk(disks, usage_histories(disks, store));
   const auto usage = without_topics(mean.usage, mean.usage_per_byte, topics);
   if (topics.empty()) return 0;
@@ -291,7 +293,7 @@ double lasting_unexplained_rate(std::span<const DiskForecast> disks, const histo
 std::vector<double> daily_peaks(const DiskForecast& disk, std::span<const double> gained_bytes,
                                 const history::TimeSeriesStore& store, Duration day) {
   const auto measured = usage_history(disk, store);
-  const auto topics = topic_history(store);
+  const auto topics = projected_bytes_history(store);
   const auto usage = without_topics(measured, disk.usage_per_new_byte, topics);
   if (time_covered_by(usage) < 2 * day) return {};
   const auto past = detrended_days(usage, day);
@@ -299,8 +301,8 @@ std::vector<double> daily_peaks(const DiskForecast& disk, std::span<const double
   // cycle will not undo.
   const auto present =
       std::clamp(past.front().back(), median_over(past, std::ranges::min), median_over(past, std::ranges::max));
-  // Cap the peaks at the disk's actual recent rise. `usage` excludes the topics whose growth is forecast, so it also
-  // jumps when that set of topics changes.
+  // Limit the predicted peaks to the disk's largest measured rise of the last two days. `usage` can show false peaks:
+  // the size of the forecast topics is subtracted from it, so it jumps when a topic joins or leaves the forecast.
   const auto highest = largest_rise(last_points(measured, 2 * day));
   HourlyUsage cycle{};
   for (std::size_t hour = 0; hour < cycle.size(); ++hour)
@@ -308,13 +310,13 @@ std::vector<double> daily_peaks(const DiskForecast& disk, std::span<const double
   const auto recurring = recurring_peak(detrended_relative_to(usage.back(), usage, disk), measured, day);
   const auto daily_high = std::ranges::max(cycle);
   const auto irregular = std::max(0.0, recurring - std::max(0.0, daily_high));
-  // Avoid counting a periodic job's backlog twice. After the job has consumed it, the backlog stays on the disk until a
-  // compaction, and shows up as a peak in `usage`. So let the forecast exceed the topics' daily maximum only by as much
-  // as the disk did in the past.
+  // The topic forecast already includes a periodic job's backlog. Once consumed, that backlog stays on the disk until a
+  // compaction, so it also appears as a peak in `usage`. To avoid counting it twice, limit the peaks to how far the
+  // disk usage has exceeded the topics' daily maximum size in the past.
   const auto excess = detrended_relative_to(
       usage.back(), without_topics(measured, disk.usage_per_new_byte, daily_highs(topics, day)), disk);
   const auto max_excess =
-      excess.empty() ? results::kUnlimited : std::max(highest_level(excess), std::ranges::min(cycle));
+      excess.empty() ? results::kUnlimited : std::max(highest_usage_ratio(excess), std::ranges::min(cycle));
 
   const auto days = forecast_days();
   const auto hour_of = [&](std::size_t step) {

@@ -8,11 +8,12 @@ namespace {
 
 // Matches a machine-generated part of a subscription name, trying the most specific formats first.
 Part match_generated_part(const NameScanner& scanner, bool after_part) {
-  for (const auto find : {spring_anonymous_id_at, uuid_at, timestamp_at, address_at, machine_at, allocated_id_at}) {
+  for (const auto find : {match_spring_anonymous_id, match_uuid, match_timestamp, match_network_address,
+                          match_machine_name, match_allocated_id}) {
     if (const auto part = find(scanner); part.length > 0) return part;
   }
-  if (const auto part = pod_at(scanner, after_part); part.length > 0) return part;
-  for (const auto find : {hash_at, number_at}) {
+  if (const auto part = match_pod_suffix(scanner, after_part); part.length > 0) return part;
+  for (const auto find : {match_random_hash, match_generated_number}) {
     if (const auto part = find(scanner); part.length > 0) return part;
   }
   return {};
@@ -21,7 +22,7 @@ Part match_generated_part(const NameScanner& scanner, bool after_part) {
 bool has_allocated_id(std::string_view name) {
   for (std::size_t at = 0; at < name.size();) {
     const NameScanner scanner(name, at);
-    if (allocated_id_at(scanner).length > 0) return true;
+    if (match_allocated_id(scanner).length > 0) return true;
     at += scanner.token().size() + 1;
   }
   return false;
@@ -37,12 +38,12 @@ Generated find_generated(std::string_view name) {
   std::size_t star_end = 0;  // the length of the group up to its last wildcard
   for (std::size_t at = 0; at < name.size();) {
     if (!is_token_char(name[at])) {
-      found.group += glob_of_name(name.substr(at++, 1));
+      found.group += escape_as_glob(name.substr(at++, 1));
       continue;
     }
     const NameScanner scanner(name, at);
     auto part = match_generated_part(scanner, after_part);
-    if (part.length == 0 && all_numbers) part = any_number_at(scanner);
+    if (part.length == 0 && all_numbers) part = match_any_number(scanner);
     // Adjacent wildcards are merged, so "etl-*-*" becomes "etl-*".
     const bool extends_star = after_part && part.prefix_length == 0 && found.group.size() - star_end <= 2;
     after_part = part.length > 0;

@@ -30,7 +30,7 @@ std::size_t ipv6_length(std::string_view text, char separator) {
   const auto separators = std::ranges::count(address, separator);
   const bool shortened = separators < 7 && address.find("::") != std::string_view::npos;
   const bool whole = separators == 7 || shortened;
-  return whole && count<is_digit>(address) >= 2 ? address.size() : 0;
+  return whole && count_matching_chars<is_digit>(address) >= 2 ? address.size() : 0;
 }
 
 // Matches a date such as 2024-01-15, 20240115 or 2024-01. Returns the match length, or 0.
@@ -67,14 +67,14 @@ constexpr std::array<std::string_view, 4> kMachineWords{"instance", "host", "vm"
 
 }  // namespace
 
-Part uuid_at(const NameScanner& scanner) {
+Part match_uuid(const NameScanner& scanner) {
   if (leading_hex_digits(scanner.rest()) != 8) return {};
   static const Syntax uuid("[[:xdigit:]]{8}((-[[:xdigit:]]{4}){3}-|(_[[:xdigit:]]{4}){3}_)[[:xdigit:]]{12}");
   const auto length = uuid.prefix_length(scanner.rest());
-  return scanner.ends_token(length) ? Part{length, PartKind::kRunId, 0} : Part{};
+  return scanner.token_ends_after(length) ? Part{length, PartKind::kRunId, 0} : Part{};
 }
 
-Part address_at(const NameScanner& scanner) {
+Part match_network_address(const NameScanner& scanner) {
   const auto text = scanner.rest();
   const auto digits = leading_hex_digits(text);
   const char separator = scanner.after(digits);
@@ -83,29 +83,29 @@ Part address_at(const NameScanner& scanner) {
   static const Syntax mac_with_dashes("[[:xdigit:]]{2}(-[[:xdigit:]]{2}){5}");
   for (const auto length : {ipv4_length(scanner, separator), mac_with_colons.prefix_length(text),
                             ipv6_length(text, separator), mac_with_dashes.prefix_length(text)}) {
-    if (length > 0 && scanner.ends_token(length)) return {length, PartKind::kInstance, 0};
+    if (length > 0 && scanner.token_ends_after(length)) return {length, PartKind::kInstance, 0};
   }
   return {};
 }
 
 // A timestamp after a word such as "instance" or "host" identifies a machine, not a job run.
-Part timestamp_at(const NameScanner& scanner) {
+Part match_timestamp(const NameScanner& scanner) {
   const auto date = date_length(scanner.rest());
   if (date == 0) return {};
   const auto kind = is_one_of(scanner.token_before(), kMachineWords) ? PartKind::kInstance : PartKind::kDate;
   const auto time = time_length(scanner.rest().substr(date));
-  if (scanner.ends_token(date + time)) return {date + time, kind, 0};
-  return scanner.ends_token(date) ? Part{date, kind, 0} : Part{};
+  if (scanner.token_ends_after(date + time)) return {date + time, kind, 0};
+  return scanner.token_ends_after(date) ? Part{date, kind, 0} : Part{};
 }
 
-Part machine_at(const NameScanner& scanner) {
+Part match_machine_name(const NameScanner& scanner) {
   const auto token = scanner.token();
   const auto before = scanner.token_before();
   // EC2 instance IDs: i-0abc123def4567890, i-1a2b3c4d.
   if (token == "i") {
     static const Syntax instance_id("i-([[:xdigit:]]{17}|[[:xdigit:]]{8})");
     const auto length = instance_id.prefix_length(scanner.rest());
-    if (scanner.ends_token(length)) return {length, PartKind::kInstance, 0};
+    if (scanner.token_ends_after(length)) return {length, PartKind::kInstance, 0};
   }
   // Azure scale set instances: "vmss" followed by six base-36 characters.
   if (token.starts_with("vmss") && token.size() == 10) return {token.size(), PartKind::kInstance, 4};
@@ -114,7 +114,8 @@ Part machine_at(const NameScanner& scanner) {
   // Windows host names: DESKTOP-AB12CD3, WIN-1A2B3C4D5E6.
   const bool windows = before == "DESKTOP" || before == "LAPTOP" || before == "WIN";
   static const Syntax serial("[A-Z0-9]{7,}");
-  if (windows && serial.matches(token) && count<is_digit>(token) > 0) return {token.size(), PartKind::kInstance, 0};
+  if (windows && serial.matches(token) && count_matching_chars<is_digit>(token) > 0)
+    return {token.size(), PartKind::kInstance, 0};
   return {};
 }
 

@@ -7,6 +7,7 @@
 
 namespace tidemark::detect {
 
+// What a machine-generated part of a subscription name identifies.
 enum class PartKind {
   kInstance,  // identifies a long-running instance: a pod, host, address or ordinal
   // A part of a name that may identify one run of a job.
@@ -23,21 +24,21 @@ struct Part {
 };
 
 // Matches a date with an optional time, such as 2024-01-15T10:30.
-Part timestamp_at(const NameScanner& scanner);
-Part address_at(const NameScanner& scanner);  // matches IPv4, IPv6 and MAC addresses
-Part uuid_at(const NameScanner& scanner);
-Part machine_at(const NameScanner& scanner);  // matches cloud instance names and Windows host names
+Part match_timestamp(const NameScanner& scanner);
+Part match_network_address(const NameScanner& scanner);  // matches IPv4, IPv6 and MAC addresses
+Part match_uuid(const NameScanner& scanner);
+Part match_machine_name(const NameScanner& scanner);  // matches cloud instance names and Windows host names
 // Matches the suffix of a Kubernetes pod name. Set `after_part` if the previous token was also machine-generated.
-Part pod_at(const NameScanner& scanner, bool after_part);
+Part match_pod_suffix(const NameScanner& scanner, bool after_part);
 // Matches a number that looks generated, such as a Unix time or the 3 in "worker-3", but no version or year.
-Part number_at(const NameScanner& scanner);
+Part match_generated_number(const NameScanner& scanner);
 // Matches a 64-bit ID from an allocator, such as a Milvus collection ID, with any shard ("v0") and flag ("-true").
-Part allocated_id_at(const NameScanner& scanner);
+Part match_allocated_id(const NameScanner& scanner);
 // Matches any number that is not part of a version, a region or a term such as "phase-2".
-Part any_number_at(const NameScanner& scanner);
+Part match_any_number(const NameScanner& scanner);
 // Matches a random-looking token, such as a commit hash.
-Part hash_at(const NameScanner& scanner);
+Part match_random_hash(const NameScanner& scanner);
 // Matches the random ID after "anonymous." in the name of a Spring consumer group.
-Part spring_anonymous_id_at(const NameScanner& scanner);
+Part match_spring_anonymous_id(const NameScanner& scanner);
 
 }  // namespace tidemark::detect

@@ -10,7 +10,7 @@ namespace {
 // True for the characters that Kubernetes uses in random name suffixes.
 bool is_pod_char(char c) { return std::string_view("bcdfghjklmnpqrstvwxz2456789").find(c) != std::string_view::npos; }
 
-bool could_be_pod_suffix(std::string_view token) { return token.size() == 5 && all<is_pod_char>(token); }
+bool could_be_pod_suffix(std::string_view token) { return token.size() == 5 && all_chars_match<is_pod_char>(token); }
 
 // Returns the token after the next `length` characters and a dash if it could be a pod suffix, or an empty string.
 std::string_view pod_suffix_after(const NameScanner& scanner, std::size_t length) {
@@ -54,7 +54,7 @@ bool is_version(const NameScanner& scanner, std::string_view digits) {
   return scanner.after(digits.size()) == '.' && is_digit(scanner.after(digits.size() + 1));
 }
 
-std::size_t leading_letters(std::string_view token) {
+std::size_t count_leading_letters(std::string_view token) {
   return static_cast<std::size_t>(std::ranges::find_if_not(token, is_letter) - token.begin());
 }
 
@@ -68,11 +68,11 @@ std::size_t letter_digit_changes(std::string_view token) {
 }
 
 // Matches a word directly followed by an instance number, such as worker12 or web00012.
-Part numbered_word(std::string_view token) {
-  const auto letters = leading_letters(token);
+Part match_numbered_word(std::string_view token) {
+  const auto letters = count_leading_letters(token);
   const auto stem = token.substr(0, letters);
   const auto digits = token.substr(letters);
-  if (letters == 0 || !all<is_digit>(digits) || is_one_of(stem, kNumberedWords)) return {};
+  if (letters == 0 || !all_chars_match<is_digit>(digits) || is_one_of(stem, kNumberedWords)) return {};
   const bool padded = digits.size() >= 3 && digits[0] == '0';
   if (!padded && digits.size() < 5 && !is_instance_word(stem)) return {};
   return {token.size(), digits.size() >= 5 && !padded ? PartKind::kRunId : PartKind::kInstance, letters};
@@ -82,65 +82,68 @@ Part numbered_word(std::string_view token) {
 // About 22% of pod suffixes have no digit. To distinguish those from abbreviations, a rare letter is required.
 bool is_pod_suffix(std::string_view token) {
   if (!could_be_pod_suffix(token)) return false;
-  const auto letters = leading_letters(token);
+  const auto letters = count_leading_letters(token);
   auto stem = token.substr(0, letters);
   if (stem.size() < 5 && stem.ends_with('v')) stem.remove_suffix(1);
   if (is_one_of(token.substr(0, letters), kWordsWithoutVowels) || is_one_of(stem, kWordsWithoutVowels)) return false;
   if (letters == 5) return token.find_first_of("jqxzvw") != std::string_view::npos;
-  return letters != 1 || !all<is_digit>(token.substr(1));  // v2459 or t4545 is more likely a version or model number
+  return letters != 1 ||
+         !all_chars_match<is_digit>(token.substr(1));  // v2459 or t4545 is more likely a version or model number
 }
 
 }  // namespace
 
-Part pod_at(const NameScanner& scanner, bool after_part) {
+Part match_pod_suffix(const NameScanner& scanner, bool after_part) {
   const auto token = scanner.token();
   const auto suffix = pod_suffix_after(scanner, token.size());
   // Deployment pods end in a template hash (a number on old Kubernetes versions) and a five-character suffix.
   if (!suffix.empty() && token.size() <= 10) {
-    const bool hash = token.size() >= 6 && all<is_pod_char>(token) && !is_cron_minute(token);
-    const bool number = token.size() >= 9 && all<is_digit>(token);
-    const bool unambiguous = token.size() >= 8 || (count<is_digit>(token) > 0 && count<is_digit>(suffix) > 0);
+    const bool hash = token.size() >= 6 && all_chars_match<is_pod_char>(token) && !is_cron_minute(token);
+    const bool number = token.size() >= 9 && all_chars_match<is_digit>(token);
+    const bool unambiguous =
+        token.size() >= 8 || (count_matching_chars<is_digit>(token) > 0 && count_matching_chars<is_digit>(suffix) > 0);
     if ((hash || number) && unambiguous) return {token.size() + 6, PartKind::kInstance, 0};
   }
   if (scanner.before() != '-' || !scanner.ends_name(token.size())) return {};
   // Job, CronJob and DaemonSet pods end in a five-character suffix.
   if (is_pod_suffix(token) || (after_part && could_be_pod_suffix(token))) return {token.size(), PartKind::kRunId, 0};
   // GKE node names end in an eight-digit hash and four more characters.
-  const bool looks_random = count<is_digit>(token) > 0 || token.find_first_of("aeiou") == std::string_view::npos;
+  const bool looks_random =
+      count_matching_chars<is_digit>(token) > 0 || token.find_first_of("aeiou") == std::string_view::npos;
   const auto before = scanner.token_before();
-  if (after_part && token.size() == 4 && before.size() == 8 && all<is_hex>(before) && looks_random)
+  if (after_part && token.size() == 4 && before.size() == 8 && all_chars_match<is_hex>(before) && looks_random)
     return {4, PartKind::kInstance, 0};
   return {};
 }
 
-Part allocated_id_at(const NameScanner& scanner) {
+Part match_allocated_id(const NameScanner& scanner) {
   constexpr std::size_t kMinDigits = 15;  // longer than a Unix time in milliseconds or a date with a time
   const auto token = scanner.token();
   const auto id = token.substr(0, token.find('v'));
-  if (id.size() < kMinDigits || !all<is_digit>(id)) return {};
+  if (id.size() < kMinDigits || !all_chars_match<is_digit>(id)) return {};
   const bool has_shard = id.size() < token.size();
-  if (has_shard && !all<is_digit>(token.substr(id.size() + 1))) return {};
+  if (has_shard && !all_chars_match<is_digit>(token.substr(id.size() + 1))) return {};
   const auto next = scanner.token_after(token.size());
   const auto flag = next == "true" || next == "false" ? 1 + next.size() : 0;
   return {token.size() + flag, has_shard ? PartKind::kInstance : PartKind::kRunId, 0};
 }
 
-Part any_number_at(const NameScanner& scanner) {
+Part match_any_number(const NameScanner& scanner) {
   const auto digits = scanner.token();
   const auto before = scanner.token_before();
-  if (!all<is_digit>(digits) || is_version(scanner, digits) || is_one_of(before, kNumberedWords) ||
+  if (!all_chars_match<is_digit>(digits) || is_version(scanner, digits) || is_one_of(before, kNumberedWords) ||
       is_one_of(before, kDirections))
     return {};
   return {digits.size(), PartKind::kInstance, 0};
 }
 
-Part number_at(const NameScanner& scanner) {
+Part match_generated_number(const NameScanner& scanner) {
   const auto digits = scanner.token();
-  if (!all<is_digit>(digits)) return numbered_word(digits);
+  if (!all_chars_match<is_digit>(digits)) return match_numbered_word(digits);
   const auto length = digits.size();
   // A long number may be a Unix timestamp with fractional seconds.
   if (length >= 9) {
-    const bool fraction = scanner.after(length) == '.' && all<is_digit>(scanner.token_after(length));
+    const bool fraction = scanner.after(length) == '.' && all_chars_match<is_digit>(scanner.token_after(length));
     return {length + (fraction ? 1 + scanner.token_after(length).size() : 0), PartKind::kRunId, 0};
   }
   const auto before = scanner.token_before();
@@ -157,18 +160,18 @@ Part number_at(const NameScanner& scanner) {
 }
 
 // Matches Spring's anonymous consumer groups: "anonymous." followed by 22 characters of URL-safe base64.
-Part spring_anonymous_id_at(const NameScanner& scanner) {
+Part match_spring_anonymous_id(const NameScanner& scanner) {
   if (scanner.before() != '.' || !same_word(scanner.token_before(), "anonymous")) return {};
   static const Syntax id(R"([-\w\x80-\xff]{22})");
   return id.matches(scanner.rest()) ? Part{22, PartKind::kInstance, 0} : Part{};
 }
 
-Part hash_at(const NameScanner& scanner) {
+Part match_random_hash(const NameScanner& scanner) {
   const auto token = scanner.token();
   const auto length = token.size();
-  const auto digits = count<is_digit>(token);
+  const auto digits = count_matching_chars<is_digit>(token);
   // Eight or more hex digits are a hash. Seven count as a short commit ID if letters and digits alternate.
-  const bool hex = all<is_hex>(token) && digits >= 2 && digits < length;
+  const bool hex = all_chars_match<is_hex>(token) && digits >= 2 && digits < length;
   if (hex && (length >= 8 || (length == 7 && letter_digit_changes(token) >= 2))) return {length, PartKind::kRunId, 0};
   if (length >= 8 && letter_digit_changes(token) >= 4) return {length, PartKind::kRunId, 0};
   return {};

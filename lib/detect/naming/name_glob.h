@@ -15,10 +15,10 @@ inline constexpr std::string_view kGeneratedPart = "{id}";
 bool glob_matches(const std::string& glob, std::string_view name, std::string_view group);
 
 // Returns a glob that matches only this name.
-std::string glob_of_name(std::string_view name);
+std::string escape_as_glob(std::string_view name);
 
 // Converts a group name such as "web-*" to the glob "web-{id}". That glob matches only generated names, whereas "web-*"
 // would also match "web-admin".
-std::string glob_of_group(std::string_view group);
+std::string group_name_to_glob(std::string_view group);
 
 }  // namespace tidemark::detect

@@ -16,11 +16,11 @@ inline bool is_token_char(char c) { return is_digit(c) || is_letter(c); }
 inline bool is_hex(char c) { return is_digit(c) || (lower(c) >= 'a' && lower(c) <= 'f'); }
 
 template <bool (*test)(char)>
-bool all(std::string_view text) {
+bool all_chars_match(std::string_view text) {
   return !text.empty() && std::ranges::all_of(text, test);
 }
 template <bool (*test)(char)>
-std::size_t count(std::string_view text) {
+std::size_t count_matching_chars(std::string_view text) {
   return static_cast<std::size_t>(std::ranges::count_if(text, test));
 }
 
@@ -41,41 +41,48 @@ inline bool is_year(std::string_view digits) {
 // Gives access to the text around the start of a token. Must not outlive the name it refers to.
 class NameScanner {
  public:
-  NameScanner(std::string_view name, std::size_t at) : name_(name), at_(at) {}
+  NameScanner(std::string_view name, std::size_t at) : name_(name), token_offset_(at) {}
 
-  std::string_view rest() const { return name_.substr(at_); }
-  // before() and after() return '\0' outside the name.
-  char before() const { return at_ == 0 ? '\0' : name_[at_ - 1]; }
-  char after(std::size_t length) const { return at_ + length < name_.size() ? name_[at_ + length] : '\0'; }
+  // Returns the name from the current token to its end.
+  std::string_view rest() const { return name_.substr(token_offset_); }
+  // Returns the character before the current token, or '\0' at the start of the name.
+  char before() const { return token_offset_ == 0 ? '\0' : name_[token_offset_ - 1]; }
+  // Returns the character `length` positions after the token's start, or '\0' beyond the end of the name.
+  char after(std::size_t length) const {
+    return token_offset_ + length < name_.size() ? name_[token_offset_ + length] : '\0';
+  }
 
+  // Returns the run of letters and digits that starts at the current offset.
   std::string_view token() const {
     const auto text = rest();
     return text.substr(0, static_cast<std::size_t>(std::ranges::find_if_not(text, is_token_char) - text.begin()));
   }
   // Skips `length` characters and one separator, and returns the token found there, or an empty string.
   std::string_view token_after(std::size_t length) const {
-    if (at_ + length >= name_.size()) return {};
-    return NameScanner(name_, at_ + length + 1).token();
+    if (token_offset_ + length >= name_.size()) return {};
+    return NameScanner(name_, token_offset_ + length + 1).token();
   }
   // Returns the previous token, or an empty string.
   std::string_view token_before() const {
-    if (at_ < 2) return {};
-    auto begin = at_ - 1;
+    if (token_offset_ < 2) return {};
+    auto begin = token_offset_ - 1;
     while (begin > 0 && is_token_char(name_[begin - 1])) --begin;
-    return name_.substr(begin, at_ - 1 - begin);
+    return name_.substr(begin, token_offset_ - 1 - begin);
   }
 
-  bool ends_token(std::size_t length) const { return at_ + length <= name_.size() && !is_token_char(after(length)); }
+  bool token_ends_after(std::size_t length) const {
+    return token_offset_ + length <= name_.size() && !is_token_char(after(length));
+  }
   // True if, after `length` characters, the name ends or continues with a host or domain ("4711@host",
   // "web-0.web.svc").
   bool ends_name(std::size_t length) const {
     const char next = after(length);
-    return at_ + length == name_.size() || next == '@' || (next == '.' && !is_digit(after(length + 1)));
+    return token_offset_ + length == name_.size() || next == '@' || (next == '.' && !is_digit(after(length + 1)));
   }
 
  private:
   std::string_view name_;
-  std::size_t at_;
+  std::size_t token_offset_;
 };
 
 }  // namespace tidemark::detect

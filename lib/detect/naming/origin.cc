@@ -41,7 +41,7 @@ constexpr std::array<std::string_view, 28> kBatchJobWords{
     "jenkins", "gitlab",   "github", "buildkite", "circleci", "gha",    "pr",      "workflow"};
 
 // Splits `name` at non-letters and at camelCase boundaries.
-std::vector<std::string_view> words_of(std::string_view name) {
+std::vector<std::string_view> split_into_words(std::string_view name) {
   std::vector<std::string_view> words;
   for (std::size_t begin = 0; begin < name.size();) {
     if (!is_letter(name[begin])) {
@@ -67,7 +67,7 @@ std::optional<std::size_t> reader_hash_offset(std::string_view name) {
   const auto before = name.substr(0, dash);
   const auto previous_dash = before.rfind('-');
   const auto prefix = previous_dash == std::string_view::npos ? before : before.substr(previous_dash + 1);
-  if (!all<is_hex>(hash) || (prefix != "reader" && prefix != "multiTopicsReader")) return std::nullopt;
+  if (!all_chars_match<is_hex>(hash) || (prefix != "reader" && prefix != "multiTopicsReader")) return std::nullopt;
   const bool alone = prefix.size() == before.size();
   return hash.size() == 10 || (alone && hash.size() >= 6) ? std::optional(dash + 1) : std::nullopt;
 }
@@ -88,7 +88,7 @@ NameOrigin builtin_origin(std::string_view name) {
     return {Origin::kReaderLike, find_generated(name.substr(0, *hash)).group + "*"};
   auto generated = find_generated(name);
   const auto text = without_milvus_prefix(generated.group);
-  const auto words = words_of(text);
+  const auto words = split_into_words(text);
   const auto words_in = [&](const auto& list) {
     return std::ranges::count_if(words, [&](auto word) { return is_one_of(word, list); });
   };
@@ -121,13 +121,13 @@ Result<OriginPatterns> OriginPatterns::compile(const std::vector<OriginPattern>&
   return patterns;
 }
 
-NameOrigin OriginPatterns::of(std::string_view cursor) const {
+NameOrigin OriginPatterns::infer_origin(std::string_view cursor) const {
   auto result = builtin_origin(cursor);
   for (const auto& [pattern, origin] : patterns_) {
     if (!pattern.found_in(cursor)) continue;
     result.origin = origin;
     // kNamed means that a person chose the name, so do not group it with similar names.
-    if (origin == Origin::kNamed) result.group = glob_of_name(cursor);
+    if (origin == Origin::kNamed) result.group = escape_as_glob(cursor);
     break;
   }
   return result;

@@ -14,11 +14,13 @@
 
 namespace tidemark::detect {
 
+// What a subscription's name reveals: the kind of client that created it, and the pattern of similar names.
 struct NameOrigin {
   model::Origin origin = model::Origin::kNamed;
   std::string group;  // the name with generated parts replaced by '*', as a valid glob; see name_glob.h
 };
 
+// Classifies subscription names by the kind of client that created them, such as a pod or a batch job.
 class OriginPatterns {
  public:
   // Compiles the patterns that identify what created a subscription. Returns a kConfig error if one is invalid.
@@ -26,7 +28,7 @@ class OriginPatterns {
 
   // Infers what created a cursor from its decoded name. Configured patterns override the built-in rules. Matching is
   // expensive, so avoid calling this for healthy cursors.
-  NameOrigin of(std::string_view cursor) const;
+  NameOrigin infer_origin(std::string_view cursor) const;
 
  private:
   std::vector<std::pair<Pattern, model::Origin>> patterns_;

@@ -21,7 +21,8 @@ Result<OwnerMatcher> OwnerMatcher::compile(const std::vector<settings::Owner>& p
   return owners;
 }
 
-std::optional<std::string> OwnerMatcher::by_property(const Properties* subscription, const Properties* ns) {
+std::optional<std::string> OwnerMatcher::find_owner_in_properties(const Properties* subscription,
+                                                                  const Properties* ns) {
   for (const auto* properties : {subscription, ns}) {
     if (properties == nullptr) continue;
     const auto owner = properties->find("owner");
@@ -30,8 +31,8 @@ std::optional<std::string> OwnerMatcher::by_property(const Properties* subscript
   return std::nullopt;
 }
 
-std::optional<std::string> OwnerMatcher::by_pattern(const Subject& subject,
-                                                    const model::ConsumerIdentity* consumer) const {
+std::optional<std::string> OwnerMatcher::find_owner_by_pattern(const Subject& subject,
+                                                               const model::ConsumerIdentity* consumer) const {
   const auto fields =
       consumer != nullptr && !patterns_.empty() ? format_consumer_fields(*consumer) : std::vector<std::string>();
   for (const auto& rule : patterns_) {

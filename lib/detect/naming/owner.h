@@ -22,12 +22,12 @@ class OwnerMatcher {
   static Result<OwnerMatcher> compile(const std::vector<settings::Owner>& patterns);
 
   // Returns the first non-empty `owner` property. Either argument may be null.
-  static std::optional<std::string> by_property(const Properties* subscription, const Properties* ns);
+  static std::optional<std::string> find_owner_in_properties(const Properties* subscription, const Properties* ns);
 
   // Returns the owner assigned by the first pattern that matches `subject` or a field of `consumer`, or else the owner
   // in the consumer's metadata. `consumer` may be null. Matching is expensive, so avoid it for healthy cursors.
-  std::optional<std::string> by_pattern(const Subject& subject,
-                                        const model::ConsumerIdentity* consumer = nullptr) const;
+  std::optional<std::string> find_owner_by_pattern(const Subject& subject,
+                                                   const model::ConsumerIdentity* consumer = nullptr) const;
   // True if no pattern is configured.
   bool empty() const { return patterns_.empty(); }
 

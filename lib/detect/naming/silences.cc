@@ -41,7 +41,7 @@ std::optional<model::Silence> Silences::find(std::string keep_reason, const Subj
   return std::nullopt;
 }
 
-std::vector<std::string> Silences::ended(TimeMs now) const {
+std::vector<std::string> Silences::expiry_messages(TimeMs now) const {
   std::vector<std::string> lines;
   for (const auto& [pattern, silence] : patterns_) {
     if (!is_at_or_before(silence.until_ms, now)) continue;

@@ -28,7 +28,7 @@ class Silences {
   std::optional<model::Silence> find(std::string keep_reason, const Subject& subject, TimeMs now) const;
 
   // Returns one log message for each silence that has expired by `now`.
-  std::vector<std::string> ended(TimeMs now) const;
+  std::vector<std::string> expiry_messages(TimeMs now) const;
 
  private:
   std::vector<std::pair<CursorPattern, model::Silence>> patterns_;

@@ -45,7 +45,7 @@ struct TrimView {
   std::unique_ptr<model::Ledgers> ledgers_with_close_times;
   retention::Topic topic;
   // Maps each durable cursor position to the index of its cursor in TopicView::cursors.
-  std::vector<std::size_t> cursor_of;
+  std::vector<std::size_t> cursor_indices;
 };
 
 // Input of the callbacks that change a rule's state. Rule::update_topic must not read `evaluation`, which is

@@ -21,6 +21,7 @@ struct SeriesTable {
   // Prefix of this table's time series names. It must be unique among all tables.
   std::string_view prefix;
 
+  // Returns the name of the time series for `key`.
   std::string name(std::string_view key) const { return std::string(prefix).append(" ").append(key); }
 
   // Returns the keys that have a series. The views are valid until their series is removed from the store.

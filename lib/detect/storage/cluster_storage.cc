@@ -118,7 +118,7 @@ results::DiskUse disk_use(const model::Snapshot& snapshot, const history::TimeSe
   std::size_t bookies_without_deleted_size = 0;
   double live = 0;
   for (const auto& bookie : snapshot.bookies) {
-    auto deleted = deleted_bytes_of(bookie, store, uncounted);
+    auto deleted = measure_deleted_bytes(bookie, store, uncounted);
     auto payload = live_payload_bytes(bookie);
     if (const auto collector = stopped.find(bookie.name); collector != stopped.end()) {
       deleted = {collector->second.deleted_bytes.value_or(0), true};

@@ -49,7 +49,7 @@ struct BytesAroundPosition {
   bool in_last_ledger = true;
 };
 
-BytesAroundPosition bytes_around(const model::Ledgers& ledgers, const model::Position& mark_delete) {
+BytesAroundPosition split_bytes_at_position(const model::Ledgers& ledgers, const model::Position& mark_delete) {
   const auto ledger = ledgers.normalise(mark_delete).ledger_id;
   const auto pin = retention::pinned_at_least(ledgers, mark_delete);
   const auto backlog = *pin.bytes - pin.offloaded_bytes;
@@ -73,7 +73,7 @@ struct UnassignedBytes {
 // Assigns the topic's acknowledged bytes to storage causes, using its ledger list. `slowest` describes the position of
 // the slowest cursor, or the end of the topic if it has no cursor.
 void assign_causes_from_ledgers(const EvaluatedTopic& c, const BytesAroundPosition& slowest, UnassignedBytes& bytes) {
-  const auto held = retention::unpinned(*c.trim);
+  const auto held = retention::classify_unpinned_bytes(*c.trim);
   const auto retained = held.retained - held.retained_offloaded;
   const auto deletable = held.deletable - held.deletable_offloaded + held.boundary;
   const auto closed = bytes_on_bookies(c.topic.ledgers.sums()) - slowest.backlog - slowest.acknowledged;
@@ -103,6 +103,7 @@ std::int64_t compacted_size(const EvaluatedTopic& c) {
   return c.topic.internal_info_at_ms == 0 || has_compactor(c.topic) ? c.last_size.compacted_bytes : 0;
 }
 
+// True if the topic is compacted, and the request that will report its compacted ledger's size is still pending.
 bool awaits_compacted_size(const EvaluatedTopic& c) {
   return c.topic.pending && c.topic.loaded == model::Loaded::kYes && c.topic.internal_stats_at_ms == 0 &&
          has_compactor(c.topic) && c.last_size.compacted_bytes == 0;
@@ -129,8 +130,10 @@ results::StoredBytes split_bytes_by_cause(const EvaluatedTopic& c, std::int64_t 
   const auto* holder = slowest_cursor(c.verdicts);
   const bool inspected = !ledgers.empty() && !has_only_broker_stats(c.snapshot, c.topic);
   std::optional<BytesAroundPosition> slowest;
-  if (inspected && holder == nullptr) slowest = bytes_around(ledgers, {ledgers.list().back().id, INT64_MAX - 1});
-  if (inspected && holder != nullptr && holder->mark_delete) slowest = bytes_around(ledgers, *holder->mark_delete);
+  if (inspected && holder == nullptr)
+    slowest = split_bytes_at_position(ledgers, {ledgers.list().back().id, INT64_MAX - 1});
+  if (inspected && holder != nullptr && holder->mark_delete)
+    slowest = split_bytes_at_position(ledgers, *holder->mark_delete);
   const bool exact = slowest && c.trim != nullptr && has_current_ledgers(c.topic) && !needs_size_from_history(c);
   auto backlog = reported_backlog;
   if (slowest && (exact || !backlog)) backlog = slowest->backlog;
@@ -186,10 +189,11 @@ const CursorVerdict* slowest_cursor(std::span<const CursorVerdict> cursors) {
 void add_storage(const EvaluatedTopic& c, results::TopicTotals& totals) {
   constexpr std::int64_t kMaxCopies = 16;
   const auto& topic = c.topic;
-  // A shadow topic reports the ledgers of its source topic.
+  // Skip a shadow topic: it reports the ledgers of its source topic, which would be counted twice.
   if (!topic.shadow_source.empty() || (!c.verdicts.empty() && c.verdicts.front().on_shadow_topic)) return;
   const bool by_history = needs_size_from_history(c);
-  // The size in the history counts as measured only while the topic's first request is queued, not after it has failed.
+  // A size saved by an earlier poll counts as known while the topic's first request is still queued. Once that request
+  // has failed, the topic is reported as having an unknown size.
   const bool is_measured = topic.has_size() || (by_history && topic.pending);
   totals.unknown_size = !is_measured || topic.has_unseen_segments || awaits_compacted_size(c) ? 1 : 0;
   if (!topic.has_size() && !by_history) return;

@@ -36,7 +36,7 @@ void export_disk_usage_ratio(Samples& out, const MetricSource& source) {
 void export_disk_usage_limit(Samples& out, const MetricSource& source) {
   for (const auto& bookie : source.snapshot->bookies) {
     for (const auto& [dir, ratio] : detect::all_directories(bookie))
-      out.add(disk_labels(source, bookie.name, dir), detect::usage_limit_of(bookie));
+      out.add(disk_labels(source, bookie.name, dir), detect::disk_usage_limit(bookie));
   }
 }
 

@@ -35,12 +35,12 @@ std::string storage_causes_table(const results::Evaluation& evaluation, const Ta
   constexpr std::size_t kMaxCauses = 5;
   auto shares = advice::disk_shares(evaluation);
   if (shares.empty()) return {};
-  const auto total = total_of(shares);
+  const auto total = sum_share_bytes(shares);
   // Causes below 1% would take rows from the subscriptions on the first screen.
   if (!options.all) std::erase_if(shares, [&](const auto& share) { return share.bytes < total / 100; });
   if (!options.all && shares.size() > kMaxCauses) {
     shares.resize(kMaxCauses - 1);
-    shares.push_back({"other", "smaller causes, which --all lists", total - total_of(shares)});
+    shares.push_back({"other", "smaller causes, which --all lists", total - sum_share_bytes(shares)});
   }
   std::vector<TableRow> rows;
   rows.reserve(shares.size());

@@ -114,7 +114,7 @@ class ClusterScorer {
     };
     count(scores_.holdings_add_up, holdings_add_up(situation), "the holdings do not add up");
     if (result.is_healthy) {
-      const auto loses_data = [](const auto& action) { return !traits_of(action.step).loses.empty(); };
+      const auto loses_data = [](const auto& action) { return !look_up_step_traits(action.step).loses.empty(); };
       count(scores_.harmless, std::ranges::none_of(actions, loses_data), "a step on a healthy cluster loses data");
     }
     if (!actions.empty() && is_removal(actions.front().step)) {

@@ -7,7 +7,7 @@ namespace name_glob_test {
 
 using namespace tidemark::detect;
 
-TEST_CASE("glob_of_group and glob_of_name match only their own subscriptions, even with special characters") {
+TEST_CASE("group_name_to_glob and escape_as_glob match only their own subscriptions, even with special characters") {
   const std::vector<std::string> names{"web-6tqg7r5tvm-blgsd",
                                        "web-7",
                                        "web-admin",
@@ -24,15 +24,15 @@ TEST_CASE("glob_of_group and glob_of_name match only their own subscriptions, ev
                                        "a*-12345678",
                                        "a/b/c",
                                        ".x"};
-  const auto group_of = [](const std::string& name) { return OriginPatterns().of(name).group; };
+  const auto group_of = [](const std::string& name) { return OriginPatterns().infer_origin(name).group; };
   for (const auto& name : names) {
     const auto group = group_of(name);
     CHECK(group != "*");
     CHECK(glob_matches(group, name, group));
     for (const auto& other : names) {
       INFO(name << " and " << other);
-      CHECK(glob_matches(glob_of_group(group), other, group_of(other)) == (group_of(other) == group));
-      CHECK(glob_matches(glob_of_name(name), other, group_of(other)) == (other == name));
+      CHECK(glob_matches(group_name_to_glob(group), other, group_of(other)) == (group_of(other) == group));
+      CHECK(glob_matches(escape_as_glob(name), other, group_of(other)) == (other == name));
     }
   }
 }

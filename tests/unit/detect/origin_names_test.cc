@@ -26,7 +26,7 @@ const detect::OriginPatterns& builtin() {
 void check(const std::vector<Row>& rows, Origin origin) {
   for (const auto& row : rows) {
     INFO(row.name);
-    const auto got = builtin().of(row.name);
+    const auto got = builtin().infer_origin(row.name);
     CHECK(std::string(model::name_of(got.origin)) == model::name_of(origin));
     CHECK(got.group == row.group);
   }
@@ -346,7 +346,7 @@ TEST_CASE("hand-picked names are not grouped") {
   for (const auto* name : names) {
     INFO(name);
     CHECK(seen.insert(name).second);
-    const auto got = builtin().of(name);
+    const auto got = builtin().infer_origin(name);
     CHECK(std::string(model::name_of(got.origin)) == "named");
     CHECK(got.group == name);
   }
@@ -366,8 +366,8 @@ TEST_CASE("random pod names form one group per service") {
   };
   for (int i = 0; i < 143; ++i) {
     const auto pod = pick("456789bcdf", 10) + "-" + pick("bcdfghjklmnpqrstvwxz2456789", 5);
-    groups.insert(builtin().of("orders-" + pod).group);
-    groups.insert(builtin().of("billing-" + pod).group);
+    groups.insert(builtin().infer_origin("orders-" + pod).group);
+    groups.insert(builtin().infer_origin("billing-" + pod).group);
   }
   CHECK(groups == std::set<std::string>{"orders-*", "billing-*"});
 }

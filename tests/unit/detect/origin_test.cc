@@ -10,10 +10,10 @@ using model::Origin;
 
 TEST_CASE("configured origin patterns take precedence and invalid ones are reported") {
   const auto patterns = detect::OriginPatterns::compile({{"^billing-", Origin::kBatchJob}}).value();
-  CHECK(patterns.of("billing-test").origin == Origin::kBatchJob);
+  CHECK(patterns.infer_origin("billing-test").origin == Origin::kBatchJob);
   const auto chosen = detect::OriginPatterns::compile({{"^iphone-", Origin::kNamed}}).value();
-  CHECK(chosen.of("iphone-pro-15").origin == Origin::kNamed);
-  CHECK(chosen.of("iphone-pro-15").group == "iphone-pro-15");
+  CHECK(chosen.infer_origin("iphone-pro-15").origin == Origin::kNamed);
+  CHECK(chosen.infer_origin("iphone-pro-15").group == "iphone-pro-15");
   const auto bad = detect::OriginPatterns::compile({{"(", Origin::kNamed}});
   REQUIRE(bad.has_error());
   CHECK(bad.error().code() == Errc::kConfig);
@@ -22,12 +22,12 @@ TEST_CASE("configured origin patterns take precedence and invalid ones are repor
 
 TEST_CASE("very long and binary names are classified safely") {
   const auto patterns = detect::OriginPatterns::compile({}).value();
-  CHECK(patterns.of(std::string(1 << 20, 'a')).origin == Origin::kNamed);
-  CHECK_NOTHROW(patterns.of(std::string(5000, '-')));
-  CHECK_NOTHROW(patterns.of(std::string("\0\xff\n", 3)));
+  CHECK(patterns.infer_origin(std::string(1 << 20, 'a')).origin == Origin::kNamed);
+  CHECK_NOTHROW(patterns.infer_origin(std::string(5000, '-')));
+  CHECK_NOTHROW(patterns.infer_origin(std::string("\0\xff\n", 3)));
   std::string addresses;
   for (int i = 0; i < 200000; ++i) addresses += "a:1-";
-  CHECK(patterns.of(addresses).group.size() <= addresses.size());
+  CHECK(patterns.infer_origin(addresses).group.size() <= addresses.size());
 }
 
 TEST_CASE("names that differ only in node, channel and collection numbers share a group") {
@@ -54,8 +54,8 @@ TEST_CASE("names that differ only in node, channel and collection numbers share 
   const auto patterns = detect::OriginPatterns::compile({}).value();
   for (const auto& row : rows) {
     INFO(row.name);
-    CHECK(patterns.of(row.name).group == row.group);
-    CHECK(patterns.of(row.name).origin == row.origin);
+    CHECK(patterns.infer_origin(row.name).group == row.group);
+    CHECK(patterns.infer_origin(row.name).origin == row.origin);
   }
 }
 

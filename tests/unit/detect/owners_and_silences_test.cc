@@ -167,10 +167,10 @@ TEST_CASE("the next matching silence applies when one expires") {
   CHECK(reason(kNow - 1) == "first");
   CHECK(reason(kNow) == "second");
   CHECK(reason(kNow + kDay) == "none");
-  CHECK(silences.ended(kNow - 1).empty());
-  CHECK(silences.ended(kNow).size() == 1);
-  REQUIRE(silences.ended(kNow + kDay).size() == 2);
-  CHECK(silences.ended(kNow)[0] ==
+  CHECK(silences.expiry_messages(kNow - 1).empty());
+  CHECK(silences.expiry_messages(kNow).size() == 1);
+  REQUIRE(silences.expiry_messages(kNow + kDay).size() == 2);
+  CHECK(silences.expiry_messages(kNow)[0] ==
         "silence expired; its findings are reported again pattern='slow' until=2025-01-21 reason='first'");
 }
 

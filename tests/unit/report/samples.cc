@@ -198,7 +198,7 @@ results::Evaluation evaluation_of(const std::vector<CursorVerdict>& verdicts) {
 results::Evaluation evaluation(const std::vector<CursorVerdict>& verdicts) {
   auto out = testing::build_evaluation(verdicts, snapshot());
   add_findings(verdicts, out);
-  for (const auto& disk : detect::disks_of(snapshot().bookies, kNow, std::nullopt))
+  for (const auto& disk : detect::list_bookie_disks(snapshot().bookies, kNow, std::nullopt))
     static_cast<results::Disk&>(out.disks.emplace_back()) = disk;
   auto& filling = *std::ranges::find(out.disks, "/data/b", &results::Disk::dir);
   filling.per_day = *(filling.unexplained_per_day = 0.025);

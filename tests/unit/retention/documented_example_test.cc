@@ -17,9 +17,9 @@ TEST_CASE("pinned and reclaimable bytes match the example in docs/detection.md")
   topic.durable = {{101, 19}, {102, 49}, {104, 9}};
   topic.retention = model::Retention{.minutes = 0, .megabytes = 0};
 
-  CHECK(retention::pinned(ledgers, topic.durable[0]).bytes == 330 * kMiB);
-  CHECK(retention::pinned(ledgers, topic.durable[1]).bytes == 200 * kMiB);
-  CHECK(retention::pinned(ledgers, topic.durable[2]).bytes == 40 * kMiB);
+  CHECK(retention::measure_pinned(ledgers, topic.durable[0]).bytes == 330 * kMiB);
+  CHECK(retention::measure_pinned(ledgers, topic.durable[1]).bytes == 200 * kMiB);
+  CHECK(retention::measure_pinned(ledgers, topic.durable[2]).bytes == 40 * kMiB);
   CHECK(retention::bytes_freed_by_removing(topic, /*removed=*/{0}) == 100 * kMiB);
   CHECK(retention::bytes_freed_by_removing(topic, /*removed=*/{1}) == 0);
   CHECK(retention::bytes_freed_by_removing(topic, /*removed=*/{2}) == 0);

@@ -147,8 +147,8 @@ TEST_CASE("on an unloaded topic, the last ledger is reclaimable too, because a r
   CHECK(retention::bytes_freed_by_removing(topic, /*removed=*/{0, 1}) ==
         4 * kMb + kMb / 2);  // the remaining cursor is caught up
   CHECK(retention::bytes_freed_by_removing(topic, /*removed=*/{0, 1, 2}) == 4 * kMb + kMb / 2);
-  CHECK(retention::unpinned(topic).deletable == 0);
-  CHECK(retention::unpinned(with_cursors_at({Position{5, 4}})).last == kMb / 2);
+  CHECK(retention::classify_unpinned_bytes(topic).deletable == 0);
+  CHECK(retention::classify_unpinned_bytes(with_cursors_at({Position{5, 4}})).last == kMb / 2);
   SECTION("the age of the last ledger is reset") {
     topic.retention = Retention{.minutes = 1, .megabytes = -1};
     CHECK(retention::bytes_freed_by_removing(topic, /*removed=*/{0, 1}) == 4 * kMb);
@@ -157,15 +157,15 @@ TEST_CASE("on an unloaded topic, the last ledger is reclaimable too, because a r
   }
   SECTION("a fully acknowledged last ledger is deletable") {
     topic.durable = {Position{5, 4}};
-    CHECK(retention::unpinned(topic).deletable == 4 * kMb + kMb / 2);
-    CHECK(retention::unpinned(topic).last == 0);
+    CHECK(retention::classify_unpinned_bytes(topic).deletable == 4 * kMb + kMb / 2);
+    CHECK(retention::classify_unpinned_bytes(topic).last == 0);
     CHECK(reclaimable_by(topic, /*cursor=*/0).bytes == 0);
   }
   SECTION("on Pulsar 2.x the load moves cursors past fully acknowledged ledgers") {
-    topic.behavior = retention::trim_behavior_of("2.10.5");
+    topic.behavior = retention::trim_behavior_for_version("2.10.5");
     topic.durable = {Position{1, 9}, Position{2, 4}};
     CHECK(reclaimable_by(topic, /*cursor=*/0).shared_with == std::vector<std::size_t>{1});
-    CHECK(retention::unpinned(topic).boundary == 0);
+    CHECK(retention::classify_unpinned_bytes(topic).boundary == 0);
   }
   SECTION("a last ledger of unknown size is not counted") {
     const Ledgers unknown{{{.id = 1, .entries = 10, .bytes = kMb, .closed_ms = 1000}, {.id = 2}}};
@@ -176,48 +176,48 @@ TEST_CASE("on an unloaded topic, the last ledger is reclaimable too, because a r
 }
 
 TEST_CASE("unpinned bytes are split by the reason why they are still stored") {
-  const auto free = retention::unpinned(with_cursors_at({Position{3, 5}}));
+  const auto free = retention::classify_unpinned_bytes(with_cursors_at({Position{3, 5}}));
   CHECK(free.deletable == 2 * kMb);
   CHECK(free.deletable_ids == std::vector<std::int64_t>{1, 2});
   CHECK(free.retained == 0);
-  CHECK(retention::unpinned(with_cursors_at({Position{3, 5}}, Retention{.minutes = -1, .megabytes = 4})).retained ==
-        2 * kMb);
-  CHECK(retention::unpinned(with_cursors_at({Position{3, 5}}, Retention{.minutes = 9, .megabytes = -1})).deletable ==
-        2 * kMb);
-  CHECK(retention::unpinned(with_cursors_at({Position{3, 5}}, std::nullopt)).deletable == 0);
-  CHECK(retention::unpinned(with_cursors_at({Position{5, 4}})).last == kMb / 2);
-  CHECK(retention::unpinned(with_cursors_at({Position{5, 3}})).last == 0);
-  CHECK(retention::unpinned(with_cursors_at({Position{5, 4}, Position{4, 2}})).last == 0);
-  CHECK(retention::unpinned(with_cursors_at({})).deletable == 4 * kMb);
-  CHECK(retention::unpinned(with_cursors_at({})).last == kMb / 2);
+  CHECK(retention::classify_unpinned_bytes(with_cursors_at({Position{3, 5}}, Retention{.minutes = -1, .megabytes = 4}))
+            .retained == 2 * kMb);
+  CHECK(retention::classify_unpinned_bytes(with_cursors_at({Position{3, 5}}, Retention{.minutes = 9, .megabytes = -1}))
+            .deletable == 2 * kMb);
+  CHECK(retention::classify_unpinned_bytes(with_cursors_at({Position{3, 5}}, std::nullopt)).deletable == 0);
+  CHECK(retention::classify_unpinned_bytes(with_cursors_at({Position{5, 4}})).last == kMb / 2);
+  CHECK(retention::classify_unpinned_bytes(with_cursors_at({Position{5, 3}})).last == 0);
+  CHECK(retention::classify_unpinned_bytes(with_cursors_at({Position{5, 4}, Position{4, 2}})).last == 0);
+  CHECK(retention::classify_unpinned_bytes(with_cursors_at({})).deletable == 4 * kMb);
+  CHECK(retention::classify_unpinned_bytes(with_cursors_at({})).last == kMb / 2);
 }
 
 TEST_CASE("on Pulsar 2.x a cursor on the last entry keeps a fully acknowledged ledger") {
   auto topic = with_cursors_at({Position{2, 9}, Position{4, 3}});
-  CHECK(retention::unpinned(topic).boundary == 0);
-  CHECK(retention::unpinned(topic).deletable == 2 * kMb);
-  topic.behavior = retention::trim_behavior_of("2.10.5");
-  CHECK(retention::unpinned(topic).boundary == kMb);
-  CHECK(retention::unpinned(topic).deletable == kMb);
+  CHECK(retention::classify_unpinned_bytes(topic).boundary == 0);
+  CHECK(retention::classify_unpinned_bytes(topic).deletable == 2 * kMb);
+  topic.behavior = retention::trim_behavior_for_version("2.10.5");
+  CHECK(retention::classify_unpinned_bytes(topic).boundary == kMb);
+  CHECK(retention::classify_unpinned_bytes(topic).deletable == kMb);
   topic.retention.reset();
-  CHECK(retention::unpinned(topic).boundary == kMb);
+  CHECK(retention::classify_unpinned_bytes(topic).boundary == kMb);
   topic.retention = Retention{.minutes = -1, .megabytes = -1};
-  CHECK(retention::unpinned(topic).boundary == 0);
-  CHECK(retention::unpinned(topic).retained == 2 * kMb);
+  CHECK(retention::classify_unpinned_bytes(topic).boundary == 0);
+  CHECK(retention::classify_unpinned_bytes(topic).retained == 2 * kMb);
 }
 
 TEST_CASE("trim behavior is derived from the broker version") {
-  CHECK(retention::trim_behavior_of("2.8.2").last_entry_pins_ledger);
-  CHECK_FALSE(retention::trim_behavior_of("3.0.0").last_entry_pins_ledger);
-  CHECK_FALSE(retention::trim_behavior_of("").last_entry_pins_ledger);
-  CHECK(retention::trim_behavior_of("2.8.1").readers_pin);
-  CHECK_FALSE(retention::trim_behavior_of("2.8.2").readers_pin);
-  CHECK(retention::trim_behavior_of("2.8.0").compares_whole_size);
-  CHECK_FALSE(retention::trim_behavior_of("2.8.1").compares_whole_size);
+  CHECK(retention::trim_behavior_for_version("2.8.2").last_entry_pins_ledger);
+  CHECK_FALSE(retention::trim_behavior_for_version("3.0.0").last_entry_pins_ledger);
+  CHECK_FALSE(retention::trim_behavior_for_version("").last_entry_pins_ledger);
+  CHECK(retention::trim_behavior_for_version("2.8.1").readers_pin);
+  CHECK_FALSE(retention::trim_behavior_for_version("2.8.2").readers_pin);
+  CHECK(retention::trim_behavior_for_version("2.8.0").compares_whole_size);
+  CHECK_FALSE(retention::trim_behavior_for_version("2.8.1").compares_whole_size);
   for (const auto* skips : {"2.8.1", "2.9.0", "2.10.5", "2.11.2", "3.0.1", "3.1.3"})
-    CHECK(retention::trim_behavior_of(skips).skips_retained);
+    CHECK(retention::trim_behavior_for_version(skips).skips_retained);
   for (const auto* stops : {"2.8.0", "2.10.6", "2.11.3", "3.0.2", "3.2.0", "4.0.7", "5.0.1"}) {
-    CHECK_FALSE(retention::trim_behavior_of(stops).skips_retained);
+    CHECK_FALSE(retention::trim_behavior_for_version(stops).skips_retained);
   }
 }
 
@@ -227,20 +227,20 @@ TEST_CASE("only some versions continue trimming past a retained ledger") {
                      {.id = 2, .entries = 10, .bytes = kMb, .closed_ms = 2000},
                      {.id = 3, .entries = 1, .bytes = 10}}};
   Topic topic{.ledgers = &odd, .retention = Retention{.minutes = 1, .megabytes = -1}, .now = kNow};
-  CHECK(retention::unpinned(topic).deletable == 0);
-  CHECK(retention::unpinned(topic).retained == 2 * kMb);
-  topic.behavior = retention::trim_behavior_of("2.10.5");
-  CHECK(retention::unpinned(topic).deletable == kMb);
-  CHECK(retention::unpinned(topic).retained == kMb);
+  CHECK(retention::classify_unpinned_bytes(topic).deletable == 0);
+  CHECK(retention::classify_unpinned_bytes(topic).retained == 2 * kMb);
+  topic.behavior = retention::trim_behavior_for_version("2.10.5");
+  CHECK(retention::classify_unpinned_bytes(topic).deletable == kMb);
+  CHECK(retention::classify_unpinned_bytes(topic).retained == kMb);
 }
 
 TEST_CASE("Pulsar 2.8.0 deletes all closed ledgers once the total size exceeds the limit") {
   auto topic = with_cursors_at({Position{5, 4}}, Retention{.minutes = -1, .megabytes = 4});
-  CHECK(retention::unpinned(topic).deletable == 0);
-  topic.behavior = retention::trim_behavior_of("2.8.0");
-  CHECK(retention::unpinned(topic).deletable == 4 * kMb);
+  CHECK(retention::classify_unpinned_bytes(topic).deletable == 0);
+  topic.behavior = retention::trim_behavior_for_version("2.8.0");
+  CHECK(retention::classify_unpinned_bytes(topic).deletable == 4 * kMb);
   topic.retention = Retention{.minutes = -1, .megabytes = 5};
-  CHECK(retention::unpinned(topic).deletable == 0);
+  CHECK(retention::classify_unpinned_bytes(topic).deletable == 0);
 }
 
 TEST_CASE("very large retention limits keep all ledgers without overflowing") {
@@ -255,8 +255,8 @@ TEST_CASE("a cursor before the first ledger pins everything and a cursor after t
   CHECK(reclaimable_by(with_cursors_at({Position{-1, -2}, Position{5, 4}}), /*cursor=*/0).bytes == 4 * kMb);
   CHECK(reclaimable_by(with_cursors_at({Position{9, 2}, Position{5, 4}}), /*cursor=*/0).bytes == 0);
   CHECK(reclaimable_by(with_cursors_at({Position{9, 2}, Position{5, 4}}), /*cursor=*/1).bytes == 0);
-  CHECK(retention::pinned(ledgers(), Position{-1, -2}).bytes == 4 * kMb + kMb / 2);
-  CHECK(retention::pinned(ledgers(), Position{9, 2}).bytes == 0);
+  CHECK(retention::measure_pinned(ledgers(), Position{-1, -2}).bytes == 4 * kMb + kMb / 2);
+  CHECK(retention::measure_pinned(ledgers(), Position{9, 2}).bytes == 0);
   CHECK(retention::pins_entries(ledgers(), Position{9, 2}) == false);
 }
 
@@ -274,9 +274,9 @@ TEST_CASE("predictions scale to a topic with many ledgers and cursors") {
   const Ledgers many(std::move(list));
   topic.ledgers = &many;
   CHECK(retention::freed_in_order(topic, order)[kCount / 2] == kMb);
-  CHECK(retention::freed_by_slower_cursors(topic, order).back() == (kCount - 1) * kMb);
+  CHECK(retention::freed_by_removing_slower_cursors(topic, order).back() == (kCount - 1) * kMb);
   std::int64_t pinned = 0;
-  for (const auto& position : topic.durable) pinned += retention::pinned(many, position).entries.value_or(0);
+  for (const auto& position : topic.durable) pinned += retention::measure_pinned(many, position).entries.value_or(0);
   CHECK(pinned == 10 * kCount * (kCount + 1) / 2);
 }
 

@@ -15,7 +15,7 @@ struct Reclaimable {
 };
 
 inline Reclaimable reclaimable_by(const retention::Topic& topic, std::size_t cursor) {
-  const auto slowest = retention::slowest(topic);
+  const auto slowest = retention::find_slowest_cursors(topic);
   if (!std::binary_search(slowest.cursors.begin(), slowest.cursors.end(), cursor)) return {};
   Reclaimable share{slowest.bytes, slowest.cursors};
   std::erase(share.shared_with, cursor);

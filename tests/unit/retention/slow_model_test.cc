@@ -197,11 +197,11 @@ TEST_CASE("reclaimable bytes equal the bytes that the naive broker model deletes
     }
     const auto freed = broker.freed_without(some);
     REQUIRE(retention::bytes_freed_by_removing(topic, some) == freed);
-    // The smallest freed_by_slower_cursors() value of the remaining cursors must give the same result.
+    // The smallest freed_by_removing_slower_cursors() value of the remaining cursors must give the same result.
     std::vector<std::size_t> all(broker.cursors.size());
     std::iota(all.begin(), all.end(), std::size_t{0});
     auto lowest = retention::bytes_freed_by_removing(topic, all);
-    const auto behind = retention::freed_by_slower_cursors(topic, all);
+    const auto behind = retention::freed_by_removing_slower_cursors(topic, all);
     for (const auto i : all) {
       if (std::find(some.begin(), some.end(), i) == some.end()) lowest = std::min(lowest, behind[i]);
     }
@@ -215,7 +215,7 @@ TEST_CASE("every unpinned byte is assigned to exactly one category") {
   for (int round = 0; round < 5000; ++round) {
     auto broker = random_broker(dice);
     const auto ledgers = ledgers_of(broker);
-    const auto held = retention::unpinned(topic_of(broker, ledgers));
+    const auto held = retention::classify_unpinned_bytes(topic_of(broker, ledgers));
     if (broker.unloaded) broker.load();
     INFO("round " << round);
     std::int64_t used_up = 0;  // bytes of closed ledgers that every cursor has passed
@@ -249,7 +249,7 @@ TEST_CASE("pinned bytes match an entry-by-entry count") {
         entries += behind;
         if (behind > 0) bytes += ledger.bytes - ledger.bytes / ledger.entries * (ledger.entries - behind);
       }
-      const auto pin = retention::pinned(ledgers, model::Position{cursor.first, cursor.second});
+      const auto pin = retention::measure_pinned(ledgers, model::Position{cursor.first, cursor.second});
       INFO("round " << round);
       REQUIRE(pin.entries == entries);
       REQUIRE(pin.bytes == bytes);

@@ -12,16 +12,16 @@ namespace {
 
 // Once a directory is full, it stays unwritable until its usage falls to diskUsageLwmThreshold.
 bool is_index_full(const model::BookieView& bookie) {
-  return bookie.writable_index_dirs == 0 || fullest_index_dir_usage(bookie).value_or(0) >= usage_limit_of(bookie);
+  return bookie.writable_index_dirs == 0 || fullest_index_dir_usage(bookie).value_or(0) >= disk_usage_limit(bookie);
 }
 
 // Returns true if the read-only bookie has enough disk space to accept writes again.
 bool has_space_to_be_writable(const model::BookieView& bookie) {
   const auto usage = fullest_ledger_dir_usage(bookie);
-  return usage && *usage < usage_limit_of(bookie) && bookie.writable_dirs.value_or(0) > 0 && !is_index_full(bookie);
+  return usage && *usage < disk_usage_limit(bookie) && bookie.writable_dirs.value_or(0) > 0 && !is_index_full(bookie);
 }
 
-std::string summary_of(const model::BookieView& bookie) {
+std::string summarize_read_only_bookie(const model::BookieView& bookie) {
   const auto usage = fullest_ledger_dir_usage(bookie);
   if (is_index_full(bookie)) {
     const auto index = fullest_index_dir_usage(bookie);
@@ -35,21 +35,21 @@ std::string summary_of(const model::BookieView& bookie) {
   if (!has_space_to_be_writable(bookie))
     return fmt::format("Bookie is read-only. Its fullest ledger disk is {:.1f}% full.", percent);
   return fmt::format("Bookie is still read-only although disk usage ({:.1f}%) is below its limit of {:.0f}%.", percent,
-                     usage_limit_of(bookie) * kPercent);
+                     disk_usage_limit(bookie) * kPercent);
 }
 
 void check(const ClusterContext& c, RuleOutput& out) {
   for (const auto& bookie : c.snapshot.bookies) {
     if (bookie.status != kReadOnly) continue;
     auto& finding = out.add_bookie_status(bookie);
-    finding.summary = summary_of(bookie) + compaction_hint(bookie, c);
+    finding.summary = summarize_read_only_bookie(bookie) + compaction_hint(bookie, c);
     auto percent = fullest_ledger_dir_usage(bookie);
     if (percent) *percent *= kPercent;
     finding.usage_percent = percent;
     finding.details = {{"stuck", has_space_to_be_writable(bookie)},
                        {"usage_percent", value_or_null(percent)},
                        {"writable_dirs", value_or_null<std::int64_t>(bookie.writable_dirs)},
-                       {"threshold_percent", usage_limit_of(bookie) * kPercent},
+                       {"threshold_percent", disk_usage_limit(bookie) * kPercent},
                        {"reachable", bookie.reachable}};
     if (const auto index = fullest_index_dir_usage(bookie))
       finding.details.emplace_back("index_usage_percent", *index * kPercent);

@@ -5,13 +5,13 @@
 namespace tidemark::detect {
 namespace {
 
-struct StatusState : RuleState {
+struct SavedBookieStatus : RuleState {
   std::int64_t status = 0;
   Timestamp since;
 
   auto fields() { return std::tie(status, since); }
 };
-constexpr StateTable<StatusState> kStatus{"bookie_status"};
+constexpr StateTable<SavedBookieStatus> kStatus{"bookie_status"};
 
 }  // namespace
 

@@ -28,7 +28,7 @@ bool is_nearly_full(const model::BookieView& bookie) {
 }
 
 // Returns the used space of the ledger disks as of the bookie's last response.
-std::optional<double> used_bytes_of(const model::BookieView& bookie) {
+std::optional<double> last_known_used_bytes(const model::BookieView& bookie) {
   if (!bookie.capacity_bytes || bookie.dir_usage_ratio.empty()) return std::nullopt;
   double sum = 0;
   for (const auto& [dir, ratio] : bookie.dir_usage_ratio) sum += ratio;
@@ -36,7 +36,7 @@ std::optional<double> used_bytes_of(const model::BookieView& bookie) {
 }
 
 bool is_most_of_used_space(const model::BookieView& bookie, double bytes) {
-  const auto used = used_bytes_of(bookie);
+  const auto used = last_known_used_bytes(bookie);
   return used && 2 * bytes >= *used;
 }
 
@@ -50,7 +50,7 @@ double max_logs_bytes(const model::BookieView& bookie) {
 std::optional<std::int64_t> estimate_logs_bytes(const model::BookieView& bookie, std::int64_t live_bytes) {
   const auto& logs = bookie.logs;
   if (!logs.count || !logs.written_bytes || !logs.reclaimed_bytes) return std::nullopt;
-  const auto used = used_bytes_of(bookie);
+  const auto used = last_known_used_bytes(bookie);
   const auto max = max_logs_bytes(bookie);
   // The written and reclaimed byte counters reset when the bookie restarts, so use them only if their difference covers
   // the live data. The 10% margin allows for entry headers, which the counters omit.
@@ -231,7 +231,7 @@ Garbage garbage_of_stopped_collector(const model::BookieView& bookie, const Stop
 
 double suspension_usage_ratio(const model::BookieView& bookie) {
   return std::min(bookie.compaction.suspension_usage_ratio.value_or(kDefaultSuspendCompactionUsage),
-                  usage_limit_of(bookie));
+                  disk_usage_limit(bookie));
 }
 
 std::int64_t entry_log_size_limit(const model::BookieView& bookie) {
@@ -258,8 +258,9 @@ std::optional<std::int64_t> uncounted_live_bytes(const model::Snapshot& snapshot
   return bytes / std::max<std::int64_t>(1, std::ssize(snapshot.bookies));
 }
 
-std::optional<DeletedBytes> deleted_bytes_of(const model::BookieView& bookie, const history::TimeSeriesStore& store,
-                                             std::optional<std::int64_t> uncounted) {
+std::optional<DeletedBytes> measure_deleted_bytes(const model::BookieView& bookie,
+                                                  const history::TimeSeriesStore& store,
+                                                  std::optional<std::int64_t> uncounted) {
   const auto deleted = deleted_bytes(bookie, kGarbage.load(store, bookie.name), uncounted.value_or(0));
   // Discard an estimate if the size of the newly written data (`uncounted`) is unknown, because the estimate would
   // mistake that data for deleted data.
@@ -267,10 +268,10 @@ std::optional<DeletedBytes> deleted_bytes_of(const model::BookieView& bookie, co
 }
 
 std::string compaction_hint(const model::BookieView& bookie, const ClusterContext& c) {
-  const auto used = used_bytes_of(bookie);
+  const auto used = last_known_used_bytes(bookie);
   if (!used || !bookie.live_bytes || fullest_ledger_dir_usage(bookie) < suspension_usage_ratio(bookie)) return {};
   const auto uncounted = uncounted_live_bytes(c.snapshot, c.evaluation);
-  const auto deleted = deleted_bytes_of(bookie, c.store, uncounted);
+  const auto deleted = measure_deleted_bytes(bookie, c.store, uncounted);
   if (deleted && is_most_of_used_space(bookie, static_cast<double>(deleted->bytes)))
     return " Most of the used space is deleted data that awaits compaction.";
   // The estimate `deleted` omits data written before the bookie's last restart, so also compute the most that could be
@@ -296,7 +297,7 @@ std::vector<Garbage> find_garbage(const ClusterContext& c) {
   const auto stopped = find_stopped_collectors(c.snapshot, c.evaluation);
   for (const auto& bookie : c.snapshot.bookies) {
     const auto state = kGarbage.load(c.store, bookie.name);
-    Garbage garbage{bookie, deleted_bytes_of(bookie, c.store, uncounted)};
+    Garbage garbage{bookie, measure_deleted_bytes(bookie, c.store, uncounted)};
     if (const auto collector = stopped.find(bookie.name); collector != stopped.end()) {
       found.push_back(garbage_of_stopped_collector(bookie, collector->second, c.snapshot.at_ms));
       continue;

@@ -12,6 +12,7 @@
 
 namespace tidemark::detect {
 
+// The size of the deleted ledgers that still occupy a bookie's entry logs.
 struct DeletedBytes {
   std::int64_t bytes = 0;
   bool estimated = false;  // true before BookKeeper 4.18, which is the first to report the size of the entry logs
@@ -26,8 +27,9 @@ std::optional<std::int64_t> uncounted_live_bytes(const model::Snapshot& snapshot
 // Returns how much deleted data the bookie's closed entry logs held at its last garbage collection. Needs no history,
 // but uses what observe_garbage() has stored. Returns nullopt if the bookie reports too little: before its first
 // garbage collection, and before 4.18 often after a restart. `uncounted` is uncounted_live_bytes().
-std::optional<DeletedBytes> deleted_bytes_of(const model::BookieView& bookie, const history::TimeSeriesStore& store,
-                                             std::optional<std::int64_t> uncounted = 0);
+std::optional<DeletedBytes> measure_deleted_bytes(const model::BookieView& bookie,
+                                                  const history::TimeSeriesStore& store,
+                                                  std::optional<std::int64_t> uncounted = 0);
 
 // Returns text to append to a finding about a full disk, if most of the used space is or may be deleted data. The text
 // starts with a space. Otherwise returns an empty string.
@@ -53,8 +55,9 @@ struct Garbage {
   std::string_view cause = {};
   std::string summary = {};
   std::optional<std::string> command = {};  // the remedy, if it is a shell command
-  // Time since which the bookie has reclaimed no significant disk space, and its garbage collections since then.
+  // Since when the bookie has reclaimed no significant disk space.
   std::optional<TimeMs> since_ms = {};
+  // The number of garbage collection runs since `since_ms`.
   std::optional<std::int64_t> collections = {};
 };
 

@@ -59,11 +59,11 @@ struct OrphanTotals {
   std::map<LedgerUse, std::int64_t> by_use;
   std::int64_t oldest_ms = std::numeric_limits<std::int64_t>::max();
 
-  std::int64_t of(LedgerUse use) const { return value_or_default(by_use, use); }
-  std::int64_t of(Unreferenced why) const { return value_or_default(by_reason, why); }
+  std::int64_t count_ledgers_with(LedgerUse use) const { return value_or_default(by_use, use); }
+  std::int64_t count_ledgers_with(Unreferenced why) const { return value_or_default(by_reason, why); }
 };
 
-OrphanTotals total_orphans(const Orphans& orphans) {
+OrphanTotals sum_orphan_sizes(const Orphans& orphans) {
   OrphanTotals sums;
   for (const auto* orphan : orphans) {
     const auto& ledger = orphan->ledger;
@@ -84,7 +84,7 @@ std::string format_ids(const Orphans& orphans) {
   return fmt::to_string(fmt::join(ids, ", "));
 }
 
-std::string summary_of(std::size_t count, const OrphanTotals& sums) {
+std::string summarize_orphans(std::size_t count, const OrphanTotals& sums) {
   const auto open = sums.ledgers_without_size > 0
                         ? fmt::format(" The size of {} is unknown.", counted(sums.ledgers_without_size, "ledger"))
                         : "";
@@ -122,23 +122,23 @@ void report_orphans(const ClusterContext& c, Orphans orphans, RuleOutput& out) {
   if (confirmed) orphans = orphans_in_both_scans(orphans, find_orphans_in_scan(*before));
   if (orphans.empty()) return;
   std::ranges::stable_sort(orphans, std::greater{}, [](const auto* orphan) { return orphan->ledger.bytes; });
-  const auto sums = total_orphans(orphans);
+  const auto sums = sum_orphan_sizes(orphans);
   auto& finding = out.add(c.snapshot.cluster);
-  finding.summary = summary_of(orphans.size(), sums);
+  finding.summary = summarize_orphans(orphans.size(), sums);
   finding.bytes = sums.physical_bytes;
-  const bool only_schemas = sums.of(LedgerUse::kSchema) == std::ssize(orphans);
+  const bool only_schemas = sums.count_ledgers_with(LedgerUse::kSchema) == std::ssize(orphans);
   if (only_schemas && sums.physical_bytes < kHarmlessSchemaBytes) finding.severity = model::Severity::kInfo;
   finding.details = {{"ledgers", static_cast<std::int64_t>(orphans.size())},
                      {"bytes", sums.bytes},
                      {"physical_bytes", sums.physical_bytes},
                      {"ledgers_without_size", sums.ledgers_without_size},
-                     {"data", sums.of(LedgerUse::kData)},
-                     {"cursor", sums.of(LedgerUse::kCursor)},
-                     {"schema", sums.of(LedgerUse::kSchema)},
-                     {"compacted", sums.of(LedgerUse::kCompacted)},
-                     {"delayed_index", sums.of(LedgerUse::kDelayedIndex)},
-                     {"topic_gone", sums.of(Unreferenced::kTopicDeleted)},
-                     {"cursor_gone", sums.of(Unreferenced::kCursorDeleted)},
+                     {"data", sums.count_ledgers_with(LedgerUse::kData)},
+                     {"cursor", sums.count_ledgers_with(LedgerUse::kCursor)},
+                     {"schema", sums.count_ledgers_with(LedgerUse::kSchema)},
+                     {"compacted", sums.count_ledgers_with(LedgerUse::kCompacted)},
+                     {"delayed_index", sums.count_ledgers_with(LedgerUse::kDelayedIndex)},
+                     {"topic_gone", sums.count_ledgers_with(Unreferenced::kTopicDeleted)},
+                     {"cursor_gone", sums.count_ledgers_with(Unreferenced::kCursorDeleted)},
                      {"oldest_ms", sums.oldest_ms},
                      {"ledger_ids", format_ids(orphans)},
                      {"largest_ledger_topic", orphans.front()->ledger.topic},
@@ -159,9 +159,10 @@ struct Cause {
   std::string_view text;
 };
 
-constexpr Cause kNotCompacted{"uncollected",
-                              "It may be newly deleted data or orphan ledgers. Force a compaction, or scan with --set "
-                              "poll.ledger_list_interval=1h."};
+constexpr Cause kNotGarbageCollected{
+    "uncollected",
+    "It may be newly deleted data or orphan ledgers. Force a compaction, or scan with --set "
+    "poll.ledger_list_interval=1h."};
 constexpr Cause kLedgerListNotFetched{
     "unlisted", "To tell orphan ledgers from newly deleted data, scan with --set poll.ledger_list_interval=1h."};
 constexpr Cause kNoMatchingOrphans{
@@ -201,12 +202,12 @@ void check(const ClusterContext& c, RuleOutput& out) {
   const auto unreferenced = c.evaluation.storage.known_disk_use().unreferenced_bytes.value_or(0);
   const auto& scan = c.snapshot.ledgers;
   if (!scan)
-    return report_unreferenced(c, can_list_ledgers(c.snapshot) ? kLedgerListNotFetched : kNotCompacted, unreferenced,
-                               out);
+    return report_unreferenced(c, can_list_ledgers(c.snapshot) ? kLedgerListNotFetched : kNotGarbageCollected,
+                               unreferenced, out);
 
   const auto orphans = find_orphans_in_scan(*scan);
   const auto doubtful = possible_orphans(*scan);
-  const auto rest = unreferenced - total_orphans(orphans).physical_bytes;
+  const auto rest = unreferenced - sum_orphan_sizes(orphans).physical_bytes;
   out.measurements.unattributed_ledgers = doubtful.unattributed;
   report_orphans(c, orphans, out);
   report_unreferenced(c, kUnattributed, std::min(rest, doubtful.physical_bytes), out);

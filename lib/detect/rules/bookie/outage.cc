@@ -25,7 +25,7 @@ WriteCapacity::WriteCapacity(const model::Snapshot& snapshot)
   }
 }
 
-std::optional<std::int64_t> WriteCapacity::spare() const {
+std::optional<std::int64_t> WriteCapacity::spare_count() const {
   // A configured list with fewer bookies than the ensemble size must be incomplete.
   if (!ensemble || (all < *ensemble && !has_all_bookies)) return std::nullopt;
   return writable() - *ensemble;

@@ -14,12 +14,12 @@ namespace tidemark::detect {
 struct WriteCapacity {
   explicit WriteCapacity(const model::Snapshot& snapshot);
 
-  std::int64_t lost() const { return read_only + unregistered + not_responding; }
+  std::int64_t unwritable_count() const { return read_only + unregistered + not_responding; }
   // Returns an upper bound on the writable bookies, which includes those whose state is unknown.
-  std::int64_t writable() const { return all - lost(); }
+  std::int64_t writable() const { return all - unwritable_count(); }
   // How many more bookies can be lost. Negative if too few are writable, and empty if that cannot be told.
-  std::optional<std::int64_t> spare() const;
-  bool has_too_few_writable() const { return spare().value_or(0) < 0; }
+  std::optional<std::int64_t> spare_count() const;
+  bool has_too_few_writable() const { return spare_count().value_or(0) < 0; }
   // Describes the shortage in whole sentences. Requires has_too_few_writable().
   std::string shortage_text() const;
 

@@ -13,6 +13,7 @@ constexpr double kMinUnreadPerSecond = 4000;
 // The read cache counts as thrashing only if clients read at most this fraction of the prefetched entries.
 constexpr double kMaxUsedRatio = 0.1;
 
+// A cumulative counter from the bookie's metrics.
 struct Counter {
   std::optional<std::int64_t> total;
   // Increase of the counter since the previous poll.

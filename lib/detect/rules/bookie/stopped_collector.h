@@ -11,6 +11,7 @@
 
 namespace tidemark::detect {
 
+// A bookie whose garbage collector no longer runs.
 struct StoppedCollector {
   TimeMs since_ms = 0;          // estimated end of the last garbage collection
   double peer_usage = 0;        // mean disk usage (0 to 1) of the bookies with a working collector

@@ -38,13 +38,14 @@ std::vector<std::string_view> failing_topics(const model::Snapshot& snapshot, co
   return failing;
 }
 
-std::string summary_of(const WriteCapacity& bookies, std::int64_t filling, std::span<const std::string_view> failing) {
+std::string summarize_bookie_shortage(const WriteCapacity& bookies, std::int64_t filling,
+                                      std::span<const std::string_view> failing) {
   if (bookies.has_too_few_writable()) return bookies.shortage_text();
   if (!failing.empty())
     return fmt::format("{} cannot create a ledger{} {}.", counted(failing.size(), "topic"),
                        failing.size() > 1 ? ", including" : ":", failing.front());
   const auto all = counted(bookies.all, "bookie");
-  if (filling > bookies.spare()) {
+  if (filling > bookies.spare_count()) {
     return fmt::format("{} will run out of disk space. Writes will then fail, because they need {}.",
                        counted(filling, "bookie"), counted(*bookies.ensemble, "writable bookie"));
   }
@@ -58,12 +59,12 @@ void check(const ClusterContext& c, RuleOutput& out) {
   const auto failing = failing_topics(c.snapshot, c.evaluation);
   const bool low = !failing.empty() || bookies.has_too_few_writable();
   // A small cluster may have no spare bookie by design, so warn only after one has been lost.
-  const bool no_spare = bookies.lost() > 0 && bookies.spare() == 0;
-  const bool shortage_forecast = bookies.spare() && filling > bookies.spare();
+  const bool no_spare = bookies.unwritable_count() > 0 && bookies.spare_count() == 0;
+  const bool shortage_forecast = bookies.spare_count() && filling > bookies.spare_count();
   if (!low && !no_spare && !shortage_forecast) return;
   auto& finding = out.add(c.snapshot.cluster);
   if (!low) finding.severity = model::Severity::kWarning;
-  finding.summary = summary_of(bookies, filling, failing);
+  finding.summary = summarize_bookie_shortage(bookies, filling, failing);
   if (c.evaluation.outage) finding.summary += " " + c.evaluation.outage->cause;
   finding.details = {{"bookies", bookies.all},
                      {"writable", bookies.writable()},

@@ -16,7 +16,7 @@ constexpr std::int64_t kMinSlowPolls = 3;  // a single slow poll may be a JVM ga
 // A broker is slow if its latency reaches both kMinLatencyMs and kSlowdownFactor times its normal latency.
 constexpr std::int64_t kMinLatencyMs = 1000;
 constexpr std::int64_t kSlowdownFactor = 3;
-constexpr std::int64_t kLimitWithoutBaselineMs = 5000;
+constexpr std::int64_t kSlowThresholdWithoutBaselineMs = 5000;
 
 struct BrokerLatencyState : RuleState {
   std::optional<std::int64_t> baseline_ms;  // normal p90 latency, kept across monitoring gaps
@@ -52,7 +52,8 @@ std::optional<std::int64_t> daily_median(std::vector<history::Point> points, con
 }
 
 std::int64_t slow_threshold_ms(const BrokerLatencyState& state) {
-  return state.baseline_ms ? std::max(kMinLatencyMs, kSlowdownFactor * *state.baseline_ms) : kLimitWithoutBaselineMs;
+  return state.baseline_ms ? std::max(kMinLatencyMs, kSlowdownFactor * *state.baseline_ms)
+                           : kSlowThresholdWithoutBaselineMs;
 }
 
 // Returns the latency to compare with the threshold. Without a baseline, it uses only this poll's median, because the
@@ -61,7 +62,7 @@ std::optional<std::int64_t> latency_to_compare_ms(const model::BrokerView& broke
   return state.baseline_ms ? std::max(broker.latency_p90_ms, broker.poll_latency_ms) : broker.poll_latency_ms;
 }
 
-void update_metadata_store(const UpdateContext& c) {
+void track_metadata_store_outage(const UpdateContext& c) {
   auto state = kMetadataStoreState.load(c.store, "");
   const bool is_down = !c.snapshot.metadata_store_symptom.empty();
   if (!is_down && state.down_since.ms == 0) return;
@@ -70,7 +71,7 @@ void update_metadata_store(const UpdateContext& c) {
 }
 
 void update(const UpdateContext& c) {
-  update_metadata_store(c);
+  track_metadata_store_outage(c);
   const auto now = c.snapshot.at_ms;
   for (const auto& broker : c.snapshot.brokers) {
     auto state = kState.load(c.store, broker.name);
@@ -91,7 +92,7 @@ void update(const UpdateContext& c) {
   }
 }
 
-std::string summary_of(const model::BrokerView& broker, const BrokerLatencyState& state) {
+std::string summarize_slow_broker(const model::BrokerView& broker, const BrokerLatencyState& state) {
   if (broker.request_timeouts > 0)
     return counted(broker.request_timeouts, "admin API request") + " timed out in the last poll.";
   if (state.baseline_ms && broker.latency_p90_ms >= slow_threshold_ms(state)) {
@@ -121,12 +122,12 @@ void check(const ClusterContext& c, RuleOutput& out) {
   check_metadata_store(c, out);
   for (const auto& broker : c.snapshot.brokers) {
     const auto state = kState.load(c.store, broker.name);
-    const bool slowed_scan =
-        c.snapshot.is_scan && broker.poll_latency_ms >= std::max(kLimitWithoutBaselineMs, slow_threshold_ms(state));
+    const bool slowed_scan = c.snapshot.is_scan && broker.poll_latency_ms >= std::max(kSlowThresholdWithoutBaselineMs,
+                                                                                      slow_threshold_ms(state));
     if (state.slow_polls < kMinSlowPolls && !slowed_scan) continue;
     auto& finding = out.add(broker.name);
     if (state.slow_since.ms != 0) finding.since_ms = state.slow_since.ms;
-    finding.summary = summary_of(broker, state);
+    finding.summary = summarize_slow_broker(broker, state);
     finding.details = {{"p90_ms", value_or_null(broker.latency_p90_ms)},
                        {"usual_p90_ms", value_or_null(state.baseline_ms)},
                        {"median_ms", value_or_null(broker.poll_latency_ms)},

@@ -17,6 +17,7 @@ namespace {
 // Hysteresis: a disk stops counting as near its limit once its usage is this far below the limit.
 constexpr double kRecoveryMargin = 0.07;
 
+// Remembers since when a bookie has had a disk near its usage limit.
 struct NearLimitState : RuleState {
   Timestamp near_limit_since;
 
@@ -35,7 +36,7 @@ const results::DiskForecast* fullest_disk(const results::Evaluation& evaluation,
 
 std::string usage_text(const model::BookieView& bookie, const results::Disk& disk) {
   std::string name = bookie.dir_usage_ratio.size() > 1 ? "Ledger disk " + disk.dir : "Disk";
-  if (is_index(disk)) name = "The index disk " + disk.dir.substr(model::kIndexDirPrefix.size());
+  if (is_index_disk(disk)) name = "The index disk " + disk.dir.substr(model::kIndexDirPrefix.size());
   return fmt::format("{} is {:.1f}% full", name, disk.usage * kPercent);
 }
 
@@ -45,7 +46,7 @@ void fill_disk_finding(const ClusterContext& c, const model::BookieView& bookie,
   finding.summary =
       fmt::format("{}{}. Its limit is {:.0f}%. {}{}", usage_text(bookie, disk), state, disk.limit * kPercent,
                   outlook_text(c.snapshot, c.evaluation, disk), caveats_text(c.evaluation, disk));
-  if (disk.full_ms && !is_index(disk) && !stops_writes(bookie, [&](auto dir) { return dir == disk.dir; }))
+  if (disk.full_ms && !is_index_disk(disk) && !stops_writes(bookie, [&](auto dir) { return dir == disk.dir; }))
     finding.summary += " DbLedgerStorage keeps writing to it while other disks have space, and fails at 100%.";
   finding.usage_percent = disk.usage * kPercent;
   finding.details = {{"directory", disk.dir},
@@ -65,7 +66,7 @@ void update(const UpdateContext& c) {
     auto state = kState.load(c.store, bookie.name);
     const auto margin = state.near_limit_since.ms != 0 ? kRecoveryMargin : kNearLimitMargin;
     if (const auto usage = std::max(fullest_ledger_dir_usage(bookie), fullest_index_dir_usage(bookie)))
-      state.near_limit_since.track(*usage >= usage_limit_of(bookie) - margin, c.snapshot.at_ms);
+      state.near_limit_since.track(*usage >= disk_usage_limit(bookie) - margin, c.snapshot.at_ms);
     kState.save(c.store, bookie.name, c.snapshot.at_ms, state);
   }
 }

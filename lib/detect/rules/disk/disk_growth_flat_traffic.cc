@@ -24,6 +24,7 @@ using results::GrowthCause;
 // The finding resolves when the growth falls below half of this value.
 constexpr double kMinRise = 0.02;
 
+// Remembers since when one cause of disk growth, such as retention, has had a finding.
 struct ReportedCauseState : RuleState {
   Timestamp since;
 
@@ -35,8 +36,12 @@ constexpr StateTable<ReportedCauseState> kState{"disk_growth"};
 // The growth per day of each GrowthCause, as a fraction of the mean ledger disk.
 using GrowthRateByCause = std::array<double, results::kGrowthCauses.size()>;
 
-double& rate_of(GrowthRateByCause& rates, GrowthCause cause) { return rates.at(static_cast<std::size_t>(cause)); }
-double rate_of(const GrowthRateByCause& rates, GrowthCause cause) { return rates.at(static_cast<std::size_t>(cause)); }
+double& rate_for_cause(GrowthRateByCause& rates, GrowthCause cause) {
+  return rates.at(static_cast<std::size_t>(cause));
+}
+double rate_for_cause(const GrowthRateByCause& rates, GrowthCause cause) {
+  return rates.at(static_cast<std::size_t>(cause));
+}
 
 // Returns a string literal, because a finding does not copy the names of its details.
 std::string_view rate_detail_name(GrowthCause cause) {
@@ -62,7 +67,7 @@ double mean_over_disks(const results::Evaluation& evaluation, const auto& value)
   double sum = 0;
   double count = 0;
   for (const auto& disk : evaluation.disks) {
-    if (is_index(disk)) continue;
+    if (is_index_disk(disk)) continue;
     sum += value(disk);
     ++count;
   }
@@ -79,7 +84,7 @@ double unexplained_rate(const auto& c) {
   return std::min(rate, lasting_unexplained_rate(c.evaluation.disks, c.store, c.thresholds));
 }
 
-bool is_lasting(const results::GrowthSource& source) {
+bool is_lasting_growth(const results::GrowthSource& source) {
   return source.permanence == results::Permanence::kLasting && source.cause != GrowthCause::kIdle;
 }
 
@@ -88,9 +93,9 @@ GrowthRateByCause lasting_growth_by_cause(const auto& context) {
   const auto usage_per_byte = mean_over_disks(evaluation, [](const auto& disk) { return disk.usage_per_new_byte; });
   GrowthRateByCause rates{};
   for (const auto& source : evaluation.growth.sources) {
-    if (is_lasting(source)) rate_of(rates, source.cause) += source.bytes_per_day * usage_per_byte;
+    if (is_lasting_growth(source)) rate_for_cause(rates, source.cause) += source.bytes_per_day * usage_per_byte;
   }
-  rate_of(rates, GrowthCause::kUnexplained) = unexplained_rate(context);
+  rate_for_cause(rates, GrowthCause::kUnexplained) = unexplained_rate(context);
   return rates;
 }
 
@@ -99,7 +104,7 @@ void update(const UpdateContext& c) {
   for (const auto cause : results::kGrowthCauses) {
     auto state = kState.load(c.store, name_of(cause));
     const bool was_growing = state.since.ms != 0;
-    const auto rise = rate_of(rates, cause) * in_days(c.thresholds.disk_window);
+    const auto rise = rate_for_cause(rates, cause) * in_days(c.thresholds.disk_window);
     state.since.track(rise >= (was_growing ? kMinRise / 2 : kMinRise), c.snapshot.at_ms);
     if (was_growing || state.since.ms != 0) kState.save(c.store, name_of(cause), c.snapshot.at_ms, state);
   }
@@ -115,7 +120,9 @@ std::string sources_text(const ClusterContext& c, GrowthCause cause) {
                : "data that the topics of this instance do not explain; the dashboards show all instances";
   }
   const auto& sources = c.evaluation.growth.sources;
-  const auto matches = [&](const auto& one) { return one.cause == cause && is_lasting(one) && one.bytes_per_day > 0; };
+  const auto matches = [&](const auto& one) {
+    return one.cause == cause && is_lasting_growth(one) && one.bytes_per_day > 0;
+  };
   const auto& fastest = *std::ranges::find_if(sources, matches);  // exists, because the cause has a positive rate
   const auto others = std::ranges::count_if(sources, matches) - 1;
   return fmt::format("{} ({} per day){}", source_text(fastest), format_bytes(rounded(fastest.bytes_per_day)),
@@ -128,11 +135,11 @@ void check(const ClusterContext& c, RuleOutput& out) {
   const auto is_leak = [&](GrowthCause cause) {
     return cause == GrowthCause::kPinned || (cause == GrowthCause::kUnexplained && c.snapshot.covers_all_topics());
   };
-  const auto rank = [&](GrowthCause cause) { return std::pair(is_leak(cause), rate_of(rates, cause)); };
+  const auto rank = [&](GrowthCause cause) { return std::pair(is_leak(cause), rate_for_cause(rates, cause)); };
   std::optional<GrowthCause> main;
   for (std::size_t i = 0; i < rates.size(); ++i) {
     const auto cause = static_cast<GrowthCause>(i);
-    if (since_ms(cause) != 0 && rate_of(rates, cause) > 0 && (!main || rank(cause) > rank(*main))) main = cause;
+    if (since_ms(cause) != 0 && rate_for_cause(rates, cause) > 0 && (!main || rank(cause) > rank(*main))) main = cause;
   }
   if (!main) return;
   auto& finding = out.add(c.snapshot.cluster);
@@ -141,10 +148,10 @@ void check(const ClusterContext& c, RuleOutput& out) {
   finding.since_ms = since_ms(*main);
   finding.usage_percent = kPercent * mean_over_disks(c.evaluation, [](const auto& disk) { return disk.usage; });
   finding.summary = fmt::format("Even at constant traffic, the disks grow by {} because of {}.",
-                                growth_rate_text(rate_of(rates, *main)), sources_text(c, *main));
+                                growth_rate_text(rate_for_cause(rates, *main)), sources_text(c, *main));
   finding.details = {{"cause", finding.cause}, {"usage_percent", *finding.usage_percent}};
   for (const auto cause : results::kGrowthCauses) {
-    const auto rate = rate_of(rates, cause);
+    const auto rate = rate_for_cause(rates, cause);
     if (rate != 0) finding.details.emplace_back(rate_detail_name(cause), rate * kPercent);
   }
 }

@@ -21,7 +21,8 @@ std::int64_t recently_lost_messages(const DelayedMessageCounts& own, TimeMs now)
 }
 
 // Returns how many of the `expired` messages are certain to have been delayed messages that were never delivered.
-std::int64_t undelivered(const DelayedMessageCounts& before, const DelayedMessageCounts& now, std::int64_t expired) {
+std::int64_t count_expired_undelivered(const DelayedMessageCounts& before, const DelayedMessageCounts& now,
+                                       std::int64_t expired) {
   if (!now.sent || now.sent != before.sent) return 0;
   if (before.delayed - now.delayed == expired) return expired;
   return before.due == 0 ? std::min(expired, before.delayed) : 0;
@@ -39,7 +40,7 @@ void update_cursor(const CursorContext& c, history::RuleMemory& memory) {
   own.sent = is_reliable ? cursor.messages_out : std::nullopt;
   own.delayed = cursor.delayed_entries.value_or(0);
   own.due = std::max<std::int64_t>(0, cursor.backlog_entries.value_or(0) - own.delayed);
-  if (const auto lost = undelivered(before, own, expired); lost > 0) {
+  if (const auto lost = count_expired_undelivered(before, own, expired); lost > 0) {
     own.lost = lost + recently_lost_messages(before, cursor.stats_at_ms);
     own.lost_ms = cursor.stats_at_ms;
   }

@@ -24,14 +24,14 @@ ConsumerAbsence measure_consumer_absence(const CursorContext& context) {
 }
 
 void check(const TopicContext& c, RuleOutput& out) {
-  if (std::ranges::none_of(c.cursors, &CursorContext::consumerless)) return;
+  if (std::ranges::none_of(c.cursors, &CursorContext::is_known_to_have_no_consumer)) return;
   const auto ns = c.snapshot.namespaces.find(c.topic.ns);
   if (ns == c.snapshot.namespaces.end()) return;
   const auto expiration = model::expiration_minutes_of(c.snapshot, ns->second);
   if (expiration.value.value_or(0) <= 0) return;
   const std::chrono::minutes limit{*expiration.value};
   for (const auto& context : c.cursors) {
-    if (!can_expire(c, context) || !context.consumerless() || context.has_backlog() != true) continue;
+    if (!can_expire(c, context) || !context.is_known_to_have_no_consumer() || context.has_backlog() != true) continue;
     const auto absence = measure_consumer_absence(context);
     if (!may_expire_before_return(absence, limit)) continue;
     auto& finding = out.add_cursor(c.topic, context.cursor);

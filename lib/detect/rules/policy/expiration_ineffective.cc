@@ -53,8 +53,8 @@ std::int64_t loads_since(const UnexpiredSubscription& survivor, const history::T
 }
 
 // Returns why the subscription did not expire, or nullopt if the cause cannot be determined.
-std::optional<Cause> cause_of(const model::Snapshot& snapshot, const UnexpiredSubscription& survivor,
-                              const history::Topic& topic_history) {
+std::optional<Cause> diagnose_missed_expiration(const model::Snapshot& snapshot, const UnexpiredSubscription& survivor,
+                                                const history::Topic& topic_history) {
   if (survivor.cursor.replicated) return Cause{"replicated"};
   if (survivor.topic.loaded == model::Loaded::kNo) return Cause{"unloaded"};
   if (!model::load_restarts_expiration(snapshot.version)) return std::nullopt;
@@ -119,7 +119,7 @@ std::vector<UnexpiredSubscription> find_unexpired_subscriptions(const model::Sna
   return survivors;
 }
 
-std::string summary_of(std::string_view cause, const UnexpiredGroup& group, std::int64_t minutes) {
+std::string summarize_unexpired_group(std::string_view cause, const UnexpiredGroup& group, std::int64_t minutes) {
   const auto count = counted(group.subscriptions.size(), "subscription");
   const auto limit = format_duration(std::chrono::minutes{minutes});
   if (cause == "replicated")
@@ -132,12 +132,12 @@ std::string summary_of(std::string_view cause, const UnexpiredGroup& group, std:
       count, limit, counted(group.loads, "time"));
 }
 
-void report(const ClusterContext& c, const std::string& ns, std::string_view cause, const UnexpiredGroup& group,
-            RuleOutput& out) {
+void report_unexpired_group(const ClusterContext& c, const std::string& ns, std::string_view cause,
+                            const UnexpiredGroup& group, RuleOutput& out) {
   const auto expiration = model::expiration_minutes_of(c.snapshot, c.snapshot.namespaces.at(ns));
   auto& finding = out.add_namespace(ns);
   finding.since_ms = group.inactive_since + *expiration.value * 60000;
-  finding.summary = summary_of(cause, group, *expiration.value);
+  finding.summary = summarize_unexpired_group(cause, group, *expiration.value);
   finding.cause = cause;
   finding.details = {{"cause", finding.cause},
                      {"reloads", group.loads},
@@ -154,11 +154,11 @@ void check(const ClusterContext& c, RuleOutput& out) {
     if (!topic->needed_by_rule) continue;
     const auto topic_history = c.history.all_of(topic->name).value_or(history::Topic{});
     for (const auto& survivor : find_unexpired_subscriptions(c.snapshot, *topic->view, topic->cursors)) {
-      if (const auto cause = cause_of(c.snapshot, survivor, topic_history))
+      if (const auto cause = diagnose_missed_expiration(c.snapshot, survivor, topic_history))
         add_to_group(groups[{survivor.topic.ns, cause->name}], survivor, *cause);
     }
   }
-  for (const auto& [key, group] : groups) report(c, key.first, key.second, group, out);
+  for (const auto& [key, group] : groups) report_unexpired_group(c, key.first, key.second, group, out);
 }
 
 }  // namespace

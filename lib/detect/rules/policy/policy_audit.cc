@@ -26,8 +26,8 @@ struct NamespaceAuditContext {
   RuleOutput& out;
 };
 
-void report(const NamespaceAuditContext& audit, std::string_view cause, std::string summary,
-            const model::Details& details) {
+void report_policy_problem(const NamespaceAuditContext& audit, std::string_view cause, std::string summary,
+                           const model::Details& details) {
   auto& finding = audit.out.add_namespace(audit.name);
   finding.summary = std::move(summary);
   finding.cause = cause;
@@ -43,13 +43,13 @@ void audit_retention(const NamespaceAuditContext& audit) {
                          {"retention_megabytes", megabytes},
                          {"source", std::string(model::name_of(retention.source))}};
   if (minutes < 0 && megabytes < 0) {
-    report(audit, "infinite_retention", "Retention is unlimited, so even acknowledged messages are never deleted.",
-           details);
+    report_policy_problem(audit, "infinite_retention",
+                          "Retention is unlimited, so even acknowledged messages are never deleted.", details);
   } else if ((minutes == 0) != (megabytes == 0)) {
-    report(audit, "invalid_retention_pair",
-           fmt::format("Retention of {} and {} MB has no effect because one of the limits is zero.",
-                       counted(minutes, "minute"), megabytes),
-           details);
+    report_policy_problem(audit, "invalid_retention_pair",
+                          fmt::format("Retention of {} and {} MB has no effect because one of the limits is zero.",
+                                      counted(minutes, "minute"), megabytes),
+                          details);
   }
 }
 
@@ -65,25 +65,28 @@ void audit_unlimited_backlog(const NamespaceAuditContext& audit, bool policies_o
   const model::Details details{{"ttl_source", std::string(model::name_of(ttl.source))},
                                {"quota_source", std::string(model::name_of(quota.size_source))}};
   if (ttl.value == 0 && no_quota && expiration.value.value_or(0) == 0) {
-    report(audit, "unbounded_backlog",
-           "Backlogs can grow without limit: no TTL, backlog quota or subscription expiration is set.", details);
+    report_policy_problem(audit, "unbounded_backlog",
+                          "Backlogs can grow without limit: no TTL, backlog quota or subscription expiration is set.",
+                          details);
   } else if (policies_only && ttl.value == 0 && !quota.limits.size_configured && !quota.limits.seconds &&
              audit.ns.expiration_minutes.value_or(0) == 0) {
-    report(audit, "unbounded_backlog",
-           "Backlogs may grow without limit: no TTL applies, the namespace has no backlog quota, and the broker's "
-           "default quota is unknown.",
-           details);
+    report_policy_problem(
+        audit, "unbounded_backlog",
+        "Backlogs may grow without limit: no TTL applies, the namespace has no backlog quota, and the broker's "
+        "default quota is unknown.",
+        details);
   }
 }
 
 void audit_age_quota(const NamespaceAuditContext& audit) {
   const auto quota = model::quota_of(audit.ns, audit.broker);
   if (!quota.limits.seconds || audit.broker.precise_age_quota == true) return;
-  report(audit, "approximate_age_quota",
-         fmt::format("The backlog age quota of {} can be enforced up to one ledger rollover late, because the broker "
-                     "measures age from ledger close times.",
-                     format_duration(Duration{*quota.limits.seconds * 1000})),
-         {{"limit_seconds", *quota.limits.seconds}, {"source", std::string(model::name_of(quota.age_source))}});
+  report_policy_problem(
+      audit, "approximate_age_quota",
+      fmt::format("The backlog age quota of {} can be enforced up to one ledger rollover late, because the broker "
+                  "measures age from ledger close times.",
+                  format_duration(Duration{*quota.limits.seconds * 1000})),
+      {{"limit_seconds", *quota.limits.seconds}, {"source", std::string(model::name_of(quota.age_source))}});
 }
 
 void audit_unknown_broker_defaults(const NamespaceAuditContext& audit) {
@@ -92,8 +95,9 @@ void audit_unknown_broker_defaults(const NamespaceAuditContext& audit) {
   if (!model::ttl_seconds_of(audit.ns, audit.broker).value) policies.emplace_back("TTL");
   if (policies.empty()) return;
   const auto unknown = fmt::format("{}", fmt::join(policies, ", "));
-  report(audit, "broker_default_unknown",
-         fmt::format("Namespace uses broker defaults that could not be read: {}.", unknown), {{"policies", unknown}});
+  report_policy_problem(audit, "broker_default_unknown",
+                        fmt::format("Namespace uses broker defaults that could not be read: {}.", unknown),
+                        {{"policies", unknown}});
 }
 
 void check(const ClusterContext& c, RuleOutput& out) {

@@ -47,7 +47,7 @@ void check_cursor(const CursorContext& c, const history::TopicHistory& topic_his
                      {"ttl_seconds", ttl.count()},
                      {"expired", own.expired.total},
                      {"expired_unchanged_since_ms", own.unchanged_since_ms.value_or(until)},
-                     {"connected", !c.consumerless()}};
+                     {"connected", !c.is_known_to_have_no_consumer()}};
 }
 
 void check(const TopicContext& c, RuleOutput& out) {

@@ -83,7 +83,7 @@ std::optional<OverdueData> find_overdue_ledger(const auto& c, const model::Topic
   const auto [since, seen] = *unneeded;
   const bool fresh = c.snapshot.at_ms - seen <= (topic.refresh_interval + 2 * c.snapshot.interval).count();
   if (!fresh || seen - since < 2000 * retention_check_seconds(c.snapshot)) return std::nullopt;
-  const auto closed = closed_by(topic, topic_history, topic.ledgers.list().front());
+  const auto closed = latest_possible_close_time(topic, topic_history, topic.ledgers.list().front());
   if (!closed || seen - closed->published_ms <= allowed.count()) return std::nullopt;
   return OverdueData{closed->published_ms, seen, allowed, &topic, {}};
 }
@@ -97,6 +97,7 @@ bool may_have_overdue_data(const model::Snapshot& snapshot, const model::TopicVi
   return !first.closed_ms || snapshot.at_ms - *first.closed_ms > shortest.count();
 }
 
+// The oldest data in a namespace that has outlived its TTL or retention, and the number of topics with such data.
 struct OldestOverdueData {
   OverdueData old;
   std::int64_t topics = 0;
@@ -105,14 +106,15 @@ struct OldestOverdueData {
 // The oldest data that has outlived its TTL or retention and the number of affected topics, by namespace and cause.
 using OverdueDataByCause = std::map<std::pair<std::string, std::string>, OldestOverdueData>;
 
-void add_overdue(OverdueDataByCause& by_cause, const std::string& cause, std::optional<OverdueData> old) {
+void record_overdue_data(OverdueDataByCause& by_cause, const std::string& cause, std::optional<OverdueData> old) {
   if (!old) return;
   auto& worst = by_cause[{old->topic->ns, cause}];
   ++worst.topics;
   if (worst.old.topic == nullptr || old->written_ms < worst.old.written_ms) worst.old = std::move(*old);
 }
 
-void report(const std::string& ns, const std::string& cause, const OldestOverdueData& worst, RuleOutput& out) {
+void report_overdue_data(const std::string& ns, const std::string& cause, const OldestOverdueData& worst,
+                         RuleOutput& out) {
   const auto& old = worst.old;
   auto& finding = out.add_namespace(ns);
   finding.since_ms = old.written_ms + old.allowed.count();
@@ -147,11 +149,11 @@ void check(const ClusterContext& c, RuleOutput& out) {
     if (!may_have_overdue_data(c.snapshot, *topic, lifetime)) continue;
     const auto topic_history = c.history.all_of(topic->name);
     if (!topic_history) continue;
-    add_overdue(by_cause, "unacknowledged", find_overdue_backlog(c, *topic, *topic_history, lifetime));
-    add_overdue(by_cause, "acknowledged",
-                find_overdue_ledger(c, *topic, topic_history->topic_level, *lifetime.acknowledged));
+    record_overdue_data(by_cause, "unacknowledged", find_overdue_backlog(c, *topic, *topic_history, lifetime));
+    record_overdue_data(by_cause, "acknowledged",
+                        find_overdue_ledger(c, *topic, topic_history->topic_level, *lifetime.acknowledged));
   }
-  for (const auto& [key, worst] : by_cause) report(key.first, key.second, worst, out);
+  for (const auto& [key, worst] : by_cause) report_overdue_data(key.first, key.second, worst, out);
 }
 
 }  // namespace

@@ -21,7 +21,7 @@ void check(const TopicContext& c, RuleOutput& out) {
                        {"entries", entries},
                        {"cursor_state", context.cursor.cursor_state},
                        {"cursor_ledger", context.cursor.cursor_ledger}};
-    const auto before = retention::pinned(c.topic.ledgers, *from).bytes;
+    const auto before = retention::measure_pinned(c.topic.ledgers, *from).bytes;
     if (before && context.pin.bytes) {
       finding.bytes = *before - *context.pin.bytes;
       finding.details.emplace_back("bytes", *finding.bytes);

@@ -21,11 +21,12 @@
 namespace tidemark::detect::rules::subscription_count_growth {
 namespace {
 
+// A finding needs at least this many subscriptions without a consumer.
 constexpr std::size_t kMinSubscriptions = 5;
 // A finding needs a chain of this many subscriptions that replaced one another, as in successive deployments.
 constexpr std::size_t kMinGenerations = 3;
-// This many leaked subscriptions are reported even if they appeared within half of
-// detect.growth_window, as in a crash loop.
+// Leaked subscriptions must normally accumulate for half of detect.growth_window before they are reported. From this
+// count on, as after a crash loop, they are reported without that wait.
 constexpr std::size_t kManySubscriptions = 50;
 
 // A subscription without a consumer.
@@ -34,8 +35,8 @@ struct LeftoverSubscription {
   TimeMs used_ms = 0;  // the last known use
   std::string owner;
 };
-using Leftovers = std::vector<LeftoverSubscription>;
-using LeftoversByNamePattern = std::map<std::string, Leftovers>;
+using LeftoverSubscriptions = std::vector<LeftoverSubscription>;
+using LeftoversByNamePattern = std::map<std::string, LeftoverSubscriptions>;
 
 bool is_expected_to_return(const results::Subscription& subscription, Duration unused_for) {
   return subscription.longest_pause_ms && unused_for <= max_expected_absence(Duration{*subscription.longest_pause_ms});
@@ -58,11 +59,11 @@ std::map<std::string, LeftoversByNamePattern> leftovers_by_namespace(const Clust
 
 // Returns a chain of subscriptions that replaced one another, oldest first. Each was created at about or after the last
 // use of its predecessor.
-Leftovers find_replacement_chain(Leftovers members, Duration window) {
+LeftoverSubscriptions find_replacement_chain(LeftoverSubscriptions members, Duration window) {
   // The time that one rollout may take, during which old and new pods overlap. Six hours by default.
   const auto rollout_ms = window.count() / 28;
   std::ranges::sort(members, {}, &LeftoverSubscription::used_ms);
-  Leftovers generations;
+  LeftoverSubscriptions generations;
   for (const auto& member : members) {
     if (generations.empty() || member.created_ms > std::max(generations.back().created_ms + rollout_ms,
                                                             generations.back().used_ms - rollout_ms))
@@ -81,7 +82,7 @@ bool is_limited_by_expiration(const model::Snapshot& snapshot, const std::string
 }
 
 // Returns the owner that the subscriptions share, or "" if no owner is known or the known owners differ.
-std::string common_owner(const Leftovers& members) {
+std::string common_owner(const LeftoverSubscriptions& members) {
   std::set<std::string_view> owners;
   for (const auto& member : members) owners.insert(member.owner);
   owners.erase("");
@@ -91,7 +92,7 @@ std::string common_owner(const Leftovers& members) {
 // Adds a finding if the subscriptions in `members` keep accumulating. `pattern` is their common name pattern, or empty
 // if their names are unrelated.
 void check_accumulating_subscriptions(const ClusterContext& c, const std::string& ns, const std::string& pattern,
-                                      const Leftovers& members, RuleOutput& out) {
+                                      const LeftoverSubscriptions& members, RuleOutput& out) {
   const auto window = c.thresholds.growth_window;
   const auto generations = find_replacement_chain(members, window);
   if (members.size() < kMinSubscriptions || generations.size() < kMinGenerations) return;
@@ -118,7 +119,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
   for (const auto& [ns, patterns] : leftovers_by_namespace(c)) {
     // Leaked subscriptions may have unrelated names, so also check them across name patterns. Leave out those last used
     // very recently or very long ago, because every large namespace has many of them.
-    Leftovers unrelated;
+    LeftoverSubscriptions unrelated;
     for (const auto& [pattern, members] : patterns) {
       check_accumulating_subscriptions(c, ns, pattern, members, out);
       const auto generations = find_replacement_chain(members, window);

@@ -51,6 +51,7 @@ std::optional<TimeMs> caught_up_since(const CursorContext& context) {
   return std::max(*context.inactivity.since_ms, *stationary);
 }
 
+// Returns the earliest time since which the topic is known to have received no message, or nullopt.
 std::optional<InactivityBound> inactive_since(const TopicContext& c) {
   std::optional<InactivityBound> since;
   const auto consider = [&](std::optional<TimeMs> at, std::string_view source) {

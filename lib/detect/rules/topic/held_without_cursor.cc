@@ -43,16 +43,16 @@ constexpr Cause kUnloaded{"unloaded", Severity::kWarning,
 constexpr Cause kPendingTrim{"pending_trim", Severity::kInfo,
                              "was released recently and will be deleted at the next retention check."};
 
-bool is_reportable(std::int64_t bytes, const Thresholds& thresholds) {
+bool reaches_held_min_bytes(std::int64_t bytes, const Thresholds& thresholds) {
   return bytes >= std::max<std::int64_t>(1, thresholds.held_min_bytes);
 }
 
 // Reports `bytes` of acknowledged data that are still stored for `cause`, unless that is below detect.held_min_bytes.
 // `add_details` is a callback that extends the finding. `offloaded` is the part of `bytes` that is in tiered storage.
 template <class AddDetails>
-void report(const TopicContext& c, const Cause& cause, std::int64_t bytes, AddDetails add_details, RuleOutput& out,
-            std::int64_t offloaded = 0) {
-  if (!is_reportable(bytes, c.thresholds)) return;
+void report_held_bytes(const TopicContext& c, const Cause& cause, std::int64_t bytes, AddDetails add_details,
+                       RuleOutput& out, std::int64_t offloaded = 0) {
+  if (!reaches_held_min_bytes(bytes, c.thresholds)) return;
   auto& finding = out.add_topic(c.topic);
   finding.severity = cause.severity;
   finding.summary = fmt::format("{} {}", format_stored_bytes(bytes, offloaded), cause.text);
@@ -104,7 +104,7 @@ void report_last_ledger(const TopicContext& c, const retention::UnpinnedBytes& h
     const auto limit = c.snapshot.defaults.max_rollover_minutes;
     if (limit) details.emplace_back("max_rollover_minutes", *limit);
   };
-  report(c, rollover_is_overdue(c) ? kRolloverOverdue : kOpenLedger, held.last, add_details, out);
+  report_held_bytes(c, rollover_is_overdue(c) ? kRolloverOverdue : kOpenLedger, held.last, add_details, out);
 }
 
 void report_retained(const TopicContext& c, const retention::UnpinnedBytes& held, RuleOutput& out) {
@@ -115,7 +115,7 @@ void report_retained(const TopicContext& c, const retention::UnpinnedBytes& held
     details.emplace_back("retention_megabytes", retention.value->megabytes);
     details.emplace_back("retention_source", std::string(model::name_of(retention.source)));
   };
-  report(c, kRetention, held.retained, add_details, out, held.retained_offloaded);
+  report_held_bytes(c, kRetention, held.retained, add_details, out, held.retained_offloaded);
 }
 
 // Returns a reader that has not yet passed `ledger`, or nullptr.
@@ -163,17 +163,17 @@ void report_deletable_ledgers(const TopicContext& c, const retention::UnpinnedBy
   const auto recent = std::accumulate(first_recent, first_unread, std::int64_t{0}, add_size);
   const auto reader = first_unread != ids.end() ? reader_behind(c, ids.back())->name : std::string{};
   const auto name_reader = [&](model::Details& details) { details.emplace_back("reader", reader); };
-  report(c, kReader, std::accumulate(first_unread, ids.end(), std::int64_t{0}, add_size), name_reader, out);
+  report_held_bytes(c, kReader, std::accumulate(first_unread, ids.end(), std::int64_t{0}, add_size), name_reader, out);
   const auto seconds = retention_check_seconds(c.snapshot);
   const auto when = [&](model::Details& details) { details.emplace_back("retention_check_seconds", seconds); };
-  report(c, kPendingTrim, recent, when, out);
+  report_held_bytes(c, kPendingTrim, recent, when, out);
 }
 
 void report_unloaded(const TopicContext& c, const retention::UnpinnedBytes& held, RuleOutput& out) {
   const auto add_details = [&](model::Details& details) {
     if (c.topic.confirmed_unloaded_ms != 0) details.emplace_back("not_loaded_at_ms", c.topic.confirmed_unloaded_ms);
   };
-  report(c, kUnloaded, held.deletable, add_details, out, held.deletable_offloaded);
+  report_held_bytes(c, kUnloaded, held.deletable, add_details, out, held.deletable_offloaded);
 }
 
 // Adds to `details` the durable cursors that are on the last entry of a closed, fully acknowledged ledger.
@@ -191,23 +191,24 @@ void add_boundary_cursors(const TopicContext& c, model::Details& details) {
     if (open || position > needed || ledgers.find(position.ledger_id) == nullptr ||
         !model::at_end_of_ledger(ledgers, position))
       continue;
-    if (++count <= kMaxNames) names += (count > 1 ? ", " : "") + c.topic.cursors[c.trim->cursor_of[i]].name;
+    if (++count <= kMaxNames) names += (count > 1 ? ", " : "") + c.topic.cursors[c.trim->cursor_indices[i]].name;
   }
   details.emplace_back("cursors", std::move(names));
   details.emplace_back("cursor_count", count);
 }
 
 void check(const TopicContext& c, RuleOutput& out) {
-  report(c, kCompacted, c.topic.compacted_bytes, [](model::Details&) {}, out);
+  report_held_bytes(c, kCompacted, c.topic.compacted_bytes, [](model::Details&) {}, out);
   if (!c.trim || !is_fresh(c)) return;
-  auto held = retention::unpinned(c.trim->topic);
+  auto held = retention::classify_unpinned_bytes(c.trim->topic);
   report_retained(c, held, out);
   if (c.topic.loaded == model::Loaded::kNo) return report_unloaded(c, held, out);
   if (c.trim->topic.behavior.last_entry_pins_ledger && !c.topic.ledger_open) {
     // The last ledger is full and closed. The broker creates the next one only when a message is published.
     held.boundary += std::exchange(held.last, 0);
   }
-  report(c, kCursorAtLedgerEnd, held.boundary, [&](model::Details& details) { add_boundary_cursors(c, details); }, out);
+  report_held_bytes(
+      c, kCursorAtLedgerEnd, held.boundary, [&](model::Details& details) { add_boundary_cursors(c, details); }, out);
   report_last_ledger(c, held, out);
   report_deletable_ledgers(c, held, out);
 }
@@ -221,9 +222,10 @@ void check_partitioned_topics(const ClusterContext& c, RuleOutput& out) {
                                             std::pair(kCompacted, results::StorageCause::kCompacted),
                                             std::pair(kOpenLedger, results::StorageCause::kOpenLedger)}) {
       const auto bytes = topic.stored[of_storage];
-      if (partitions.size() < 2 || !is_reportable(bytes, c.thresholds) ||
+      if (partitions.size() < 2 || !reaches_held_min_bytes(bytes, c.thresholds) ||
           std::ranges::any_of(partitions, [&](auto partition) {
-            return is_reportable(c.evaluation.find_topic(partition)->totals.topics.stored[of_storage], c.thresholds);
+            return reaches_held_min_bytes(c.evaluation.find_topic(partition)->totals.topics.stored[of_storage],
+                                          c.thresholds);
           }))
         continue;
       const bool estimated = topic.stored.estimated > 0;

@@ -18,8 +18,8 @@ double used_quota_share(std::int64_t used, std::optional<std::int64_t> limit) {
   return limit > 0 ? static_cast<double>(used) / static_cast<double>(*limit) : 0;
 }
 
-model::Details& report(const TopicContext& c, const model::CursorVerdict& cursor, double share,
-                       const std::string& quota, RuleOutput& out) {
+model::Details& report_quota_eviction(const TopicContext& c, const model::CursorVerdict& cursor, double share,
+                                      const std::string& quota, RuleOutput& out) {
   auto& finding = out.add_cursor(c.topic, *model::find_cursor(c.topic, cursor.cursor));
   finding.bytes = finding.pinned_bytes = known_pinned_bytes(cursor);
   finding.summary = fmt::format(
@@ -48,12 +48,12 @@ void check(const TopicContext& c, RuleOutput& out) {
     const auto by_size = used_quota_share(bytes, limits.bytes);
     const auto by_age = used_quota_share(cursor.backlog_age_ms.value_or(0) / 1000, limits.seconds);
     if (limits.evicts_by_size && by_size >= kAtQuotaRatio) {
-      auto& details = report(c, cursor, by_size, "quota of " + format_bytes(*limits.bytes), out);
+      auto& details = report_quota_eviction(c, cursor, by_size, "quota of " + format_bytes(*limits.bytes), out);
       details.add_known("limit_bytes", limits.bytes);
       details.emplace_back("limit_source", std::string_view(name_of(quota.size_source)));
     } else if (limits.evicts_by_age && by_age >= kAtQuotaRatio) {
-      auto& details =
-          report(c, cursor, by_age, "age quota of " + format_duration(std::chrono::seconds{*limits.seconds}), out);
+      auto& details = report_quota_eviction(
+          c, cursor, by_age, "age quota of " + format_duration(std::chrono::seconds{*limits.seconds}), out);
       details.add_known("limit_seconds", limits.seconds);
       details.emplace_back("limit_source", std::string_view(name_of(quota.age_source)));
     }

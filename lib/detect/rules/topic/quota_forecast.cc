@@ -78,6 +78,7 @@ bool exceeds_earlier_peak(std::span<const history::Point> points, TimeMs until_m
          });
 }
 
+// A backlog's growth rate, and the length of the period over which it was measured.
 struct Growth {
   Duration observed;
   double per_day = 0;  // in millionths of the quota

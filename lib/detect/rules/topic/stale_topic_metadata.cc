@@ -29,7 +29,7 @@ std::vector<std::string> names_in_both_lists(const std::vector<std::string>& cur
   return names;
 }
 
-std::string_view cause_of(ListFault fault) {
+std::string_view fault_cause_name(ListFault fault) {
   switch (fault) {
     case ListFault::kNoPartitions:
       return "no_partitions";
@@ -47,7 +47,7 @@ std::string_view cause_of(ListFault fault) {
   return "excess_partition";
 }
 
-std::string summary_of(ListFault fault, std::size_t count) {
+std::string summarize_list_fault(ListFault fault, std::size_t count) {
   switch (fault) {
     case ListFault::kNoPartitions:
       return counted(count, "partitioned topic has", "partitioned topics have") +
@@ -78,10 +78,10 @@ void report_topic_list_mismatches(const ClusterContext& c, const std::string& ns
     const auto names = before ? names_in_both_lists(now.of(fault), before->of(fault)) : now.of(fault);
     if (names.empty()) continue;
     auto& finding = out.add_namespace(ns);
-    finding.summary = summary_of(fault, names.size());
-    finding.cause = cause_of(fault);
+    finding.summary = summarize_list_fault(fault, names.size());
+    finding.cause = fault_cause_name(fault);
     finding.details = {
-        {"cause", cause_of(fault)},
+        {"cause", fault_cause_name(fault)},
         {"topics", static_cast<std::int64_t>(names.size())},
         {"names", fmt::to_string(fmt::join(std::span(names).first(std::min(names.size(), kMaxListed)), ", "))},
         {"compared_ms", now.at_ms}};

@@ -47,7 +47,7 @@ PositionChange PositionHistory::observe(const Observation& seen, const KnownClie
   return seen.cursor.segments.empty() ? observe_mark_delete(seen, clients) : observe_segments(seen);
 }
 
-bool PositionHistory::unmoved_since_first_read(const model::CursorView& cursor) const {
+bool PositionHistory::was_first_read_at_or_after(const model::CursorView& cursor) const {
   return !mark_delete || (cursor.mark_delete == mark_delete && !was_seen_to_move());
 }
 

@@ -51,7 +51,7 @@ struct PositionHistory {
   bool was_seen_to_move() const { return unchanged_since_ms != first_read_ms; }
   // True if the cursor has not moved since Tidemark first read its position. Polling then cannot tell whether a client
   // or the broker caused the cursor's last move.
-  bool unmoved_since_first_read(const model::CursorView& cursor) const;
+  bool was_first_read_at_or_after(const model::CursorView& cursor) const;
 
   bool operator==(const PositionHistory&) const = default;
 

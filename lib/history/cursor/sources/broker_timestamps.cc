@@ -88,7 +88,7 @@ OptionalTime first_undelivered_message_ms(const Observation& seen, OptionalTime 
 Facts signs_of_use(const SourceInput& in) {
   const auto& cursor = in.seen.cursor;
   const auto& position = in.history.position;
-  const bool may_be_client = position.unmoved_since_first_read(cursor) && !is_advanced_only_by_ttl(in.seen);
+  const bool may_be_client = position.was_first_read_at_or_after(cursor) && !is_advanced_only_by_ttl(in.seen);
   const auto acknowledged_ms = may_be_client ? last_acknowledgment_ms(cursor) : std::nullopt;
   // If TTL expiry may have caused the advance, report only a possible use, because a definite use cannot be removed
   // from the history later.

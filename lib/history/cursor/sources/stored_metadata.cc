@@ -15,7 +15,8 @@ Facts facts(const SourceInput& in) {
   // A client acknowledged the entry at the mark-delete position after it was written, so the cursor was used after that
   // write. If a TTL or a quota moved the cursor instead, the error is safe: it only shortens the inactivity.
   const auto acknowledged_ms = written_after(topic.ledgers, *cursor.mark_delete);
-  const bool may_be_client = in.history.position.unmoved_since_first_read(cursor) && !is_advanced_only_by_ttl(in.seen);
+  const bool may_be_client =
+      in.history.position.was_first_read_at_or_after(cursor) && !is_advanced_only_by_ttl(in.seen);
   const auto used_ms = may_be_client ? acknowledged_ms : std::nullopt;
   const bool may_be_expiry = last_advance_may_be_expiry(cursor) && is_before(used_ms, cursor.mark_delete_advanced_ms);
   auto facts = may_be_expiry ? Facts{.possible_use_ms = used_ms} : facts_from_activity_timestamp(in.history, used_ms);

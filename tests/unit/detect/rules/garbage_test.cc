@@ -99,7 +99,7 @@ TEST_CASE("a single poll distinguishes deleted data from live data and other fil
     row.change(cluster.bookie());
     CHECK(cluster.findings_after_polls(1, "reclaim_stuck").empty() != row.stuck);
     const auto& store = cluster.history.series();
-    const auto deleted = detect::deleted_bytes_of(cluster.bookie(), store);
+    const auto deleted = detect::measure_deleted_bytes(cluster.bookie(), store);
     CHECK((deleted ? deleted->bytes : -kGb) == row.deleted_gb * kGb);
     if (deleted) CHECK(deleted->estimated != cluster.bookie().logs.total_bytes.has_value());
     const history::History history;
