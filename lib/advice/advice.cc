@@ -192,8 +192,8 @@ class Advisor {
     const auto& backlog = most_urgent_backlog(holding);
     if (backlog.cause == BacklogCause::kLeak || backlog.quota != nullptr) return true;
     if (backlog.cause == BacklogCause::kScheduledJob) return false;
-    // If the operator has chosen to keep a backlog by silencing its subscription, mention it only if disk space may be
-    // short.
+    // Mention a backlog that is kept on purpose, such as a silenced or protected subscription's, only if it has a
+    // warning or disk space may be short.
     const bool is_kept_and_harmless = backlog.cause == BacklogCause::kKept && disk_headroom_ == DiskHeadroom::kAmple;
     return backlog.has_warning() || (holding.is_major && !is_kept_and_harmless);
   }

@@ -22,7 +22,7 @@ std::string usage_text(const results::Disk& disk) {
                      disk.bookie);
 }
 
-// Describes the disk that fills first. Also names the fullest disk if it is read-only or near its limit.
+// Describes the most urgent disk. Also names the fullest disk if it is read-only or near its limit.
 std::string disk_line(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
   const auto is_read_only = [&](const results::Disk& disk) {
     const auto bookie = std::ranges::find(snapshot.bookies, disk.bookie, &model::BookieView::name);

@@ -24,8 +24,9 @@ bool has_dead_letter_name(std::string_view topic) {
   return name && pattern->found_in(name->local);
 }
 
-// Pulsar 4.0.7 does not persist the replicated flag after a cursor reset, a skip or a creation through the admin API.
-// A missing flag therefore counts only if the subscription was created or had a consumer since the topic was loaded.
+// True if a subscription that is reported as not replicated can be trusted to be so. Pulsar 4.0.7 does not persist the
+// replicated flag after a cursor reset, a skip or a creation through the admin API. The subscription must therefore
+// have been created, or have had a consumer, since the topic was loaded.
 bool replicated_flag_is_reliable(const model::TopicView& topic, const model::CursorView& cursor) {
   if (topic.loaded == model::Loaded::kNo || cursor.stats_at_ms == 0) return false;
   return cursor.flow_ms || (topic.epoch_started_ms && cursor.created_ms >= topic.epoch_started_ms);

@@ -54,8 +54,8 @@ bool runs_on_demand(const CursorContext& c) {
   return c.cursor.kind == model::CursorKind::kSystem;
 }
 
-// True if the backlog is large enough that the cursor should advance. On a quiet topic, compaction and deduplication
-// snapshots may not be due for months.
+// True if the backlog is large enough that the cursor should have advanced by now. On a quiet topic, compaction and
+// deduplication snapshots may not be due for months.
 bool has_work_due(const CursorContext& c) {
   if (c.cursor.kind == model::CursorKind::kCompaction) return c.pin.bytes > kOverdueFactor * compaction_threshold(c);
   if (c.cursor.kind == model::CursorKind::kDedup)

@@ -147,7 +147,7 @@ bool is_blocked_without_unacked(const model::CursorView& cursor) {
          });
 }
 
-// A reader's cursor is not durable, so it keeps nothing from being deleted.
+// Sets the pinned sizes to 0. A reader's cursor is not durable, so it keeps nothing from being deleted.
 void fill_reader_verdict(const CursorContext& /*c*/, model::CursorVerdict& verdict) {
   verdict.pinned_bytes = verdict.pinned_entries = verdict.reclaimable_bytes = 0;
   verdict.offloaded = {};

@@ -103,8 +103,8 @@ std::optional<double> cluster_usage(const model::Snapshot& snapshot) {
   return all > 0 ? std::optional(used / all) : std::nullopt;
 }
 
-// If the bookie does not report this setting, infer its default from the version. The setting is on by default since
-// BookKeeper 4.18, which is also the first release to export the entry log size.
+// If the bookie does not report whether one full disk makes it read-only, assume its version's default. That is true
+// since BookKeeper 4.18, which is recognized by exporting the entry log size.
 bool stops_on_any_disk(const model::BookieView& bookie) {
   return bookie.when_full.read_only_if_any_disk_full.value_or(bookie.logs.total_bytes.has_value());
 }

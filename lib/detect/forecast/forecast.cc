@@ -115,7 +115,8 @@ void set_fill_date(DiskForecast& disk, double days, TimeMs now) {
   if (days > 0) disk.per_day = (disk.limit - disk.usage) / days;
 }
 
-// True if backlogs of Permanence::kYoung, whose consumers may still return, cause more than a tenth of the growth.
+// True if recent backlogs whose consumers may still return (Permanence::kYoung) cause more than a tenth of the growth.
+// Backlogs under a day old are left out of the comparison.
 bool depends_on_young_backlogs(const results::Growth& growth) {
   double young = 0;
   double lasting = 0;
@@ -147,8 +148,8 @@ bool fills_even_with_slower_growth(const DiskForecast& disk, const results::Grow
   return days_until(std::lerp(disk.usage, disk.limit, 1.5), disk, growth, Scenario::kJobsReturn) <= kOutlookDays;
 }
 
-// Returns the number of days left below which a scenario is critical. While the disk is not near its limit, the
-// threshold is lowered if a periodic job may still return and consume the backlog.
+// Returns the number of days left below which a scenario is critical. While the disk is more than ten percentage points
+// below its limit, the threshold is lowered if a periodic job may still return and consume the backlog.
 double critical_days(const SeverityThresholds& day_limits, const DiskForecast& disk, const results::Growth& growth,
                      Severity before) {
   if (disk.limit - disk.usage <= 2 * kNearLimitMargin) return day_limits.critical;

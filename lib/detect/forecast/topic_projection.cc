@@ -176,7 +176,8 @@ class TopicProjector {
   // 2.x, the start of the backlog serves as the first point.
   std::vector<history::Point> published_over_time() const {
     const bool is_loaded = c_.topic.loaded != model::Loaded::kNo;
-    // Only internalStats has the size of the open ledger.
+    // Find when the ledger sizes were read. Prefer the time of internalStats, because only that response includes the
+    // size of the open ledger.
     const auto inspected_ms =
         c_.topic.internal_stats_at_ms != 0 ? c_.topic.internal_stats_at_ms : c_.topic.internal_info_at_ms;
     const auto read_ms = is_loaded ? inspected_ms : c_.snapshot.at_ms;

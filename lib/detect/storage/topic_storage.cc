@@ -167,7 +167,8 @@ StorageCause backlog_cause(const CursorVerdict& verdict) {
       return StorageCause::kIdle;
     case State::kUnknown:
       if (verdict.connection == model::Connection::kIdle) return StorageCause::kIdle;
-      // Consumers may have connected since the last count, as on a topic that was just loaded.
+      // The consumer count is outdated. A count of 0 does not prove that the subscription is idle, because consumers
+      // may have connected since, as on a topic that was just loaded.
       return verdict.consumers > 0 ? StorageCause::kLagging : StorageCause::kUnknown;
     case State::kOk:
     case State::kLagging:

@@ -162,7 +162,8 @@ bool had_two_gc_runs(const Garbage& garbage, Duration elapsed) {
   return garbage.collections ? *garbage.collections >= 2 * dirs : elapsed >= kTwoGcRuns;
 }
 
-// Returns true if a full disk has suspended compaction, so that the space will not be reclaimed automatically.
+// True if a nearly full bookie has, or probably has, suspended compaction, and has had time to reclaim the space but
+// did not.
 bool is_reclaim_stuck(const Garbage& garbage, const GarbageState& state, Duration elapsed) {
   const auto suspended = is_suspended(garbage.bookie);
   if (!is_nearly_full(garbage.bookie) || suspended == false) return false;

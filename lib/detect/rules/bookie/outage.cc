@@ -26,7 +26,8 @@ WriteCapacity::WriteCapacity(const model::Snapshot& snapshot)
 }
 
 std::optional<std::int64_t> WriteCapacity::spare_count() const {
-  // A configured list with fewer bookies than the ensemble size must be incomplete.
+  // If fewer bookies are known than the ensemble size, the configured bookie list is probably incomplete, so the number
+  // of spare bookies is unknown.
   if (!ensemble || (all < *ensemble && !has_all_bookies)) return std::nullopt;
   return writable() - *ensemble;
 }

@@ -43,7 +43,8 @@ double rate_for_cause(const GrowthRateByCause& rates, GrowthCause cause) {
   return rates.at(static_cast<std::size_t>(cause));
 }
 
-// Returns a string literal, because a finding does not copy the names of its details.
+// Returns the key under which a finding's details list the growth rate of `cause`. It must be a string literal, because
+// a finding does not copy its keys.
 std::string_view rate_detail_name(GrowthCause cause) {
   switch (cause) {
     case GrowthCause::kPinned:

@@ -34,7 +34,8 @@ void update_cursor(const CursorContext& c, history::RuleMemory& memory) {
   if (!c.history.backlog.has_ttl || !history::is_new_response(cursor.stats_at_ms, own.expired.read_ms)) return;
   const auto before = own;
   const auto expired = own.expired.advance(c.topic, cursor).value_or(0);
-  // A subscription without a type has no dispatcher yet, and reports no delayed messages.
+  // The subscription type is "None" until a consumer connects. Until then, the broker reports 0 delayed messages even
+  // if there are some.
   const bool is_reliable =
       cursor.delayed_entries && cursor.type != "None" && cursor.backlog_at_ms == cursor.stats_at_ms;
   own.sent = is_reliable ? cursor.messages_out : std::nullopt;

@@ -41,9 +41,10 @@ void check(const TopicContext& c, RuleOutput& out) {
   const auto* slowest = slowest_cursor(c.verdicts);
   const auto largest_bytes = c.topic.backlog_bytes.value_or(0);
   for (const auto& cursor : c.verdicts) {
-    // The broker counts a backlog only for the cursors that deliver messages.
+    // Skip readers, and cursors for which the broker reports no backlog, such as those that deliver no messages.
     if (cursor.backlog_entries <= 0 || cursor.kind == model::CursorKind::kReader) continue;
-    // Every poll reads the size of the largest backlog. The other sizes are from the topic's last inspection.
+    // The topic's backlog size, read in every poll, is that of its slowest cursor. The other cursors' sizes are from
+    // the last per-topic request and may be outdated, so cap them at that size.
     const auto bytes = &cursor == slowest ? largest_bytes : std::min(largest_bytes, known_pinned_bytes(cursor));
     const auto by_size = used_quota_share(bytes, limits.bytes);
     const auto by_age = used_quota_share(cursor.backlog_age_ms.value_or(0) / 1000, limits.seconds);

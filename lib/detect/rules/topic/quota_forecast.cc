@@ -22,7 +22,7 @@ constexpr SeriesTable kQuotaUsageSeries{"quota"};  // backlog size per topic, in
 
 bool size_quota_blocks_producers(const model::BacklogQuota& quota) { return quota.bytes > 0 && !quota.evicts_by_size; }
 
-// Starts a time series for a topic once its backlog reaches 5% of the quota.
+// Records how much of its size quota the topic's backlog uses. Recording starts once the usage reaches 5%.
 void update(const UpdateContext& c, const model::TopicView& topic) {
   constexpr double kMinUsage = 0.05 * kMillion;
   // Record only backlog sizes read in this poll. Repeating the last size while a broker is unreachable would make
