@@ -25,7 +25,7 @@ DrainPolicies resolve_drain_policies(const model::Snapshot& snapshot, const mode
   return drains;
 }
 
-// Returns null if `map` is null or lacks the key.
+// Returns a pointer to the value of `key`, or nullptr if `map` is null or lacks the key.
 template <class Map>
 const typename Map::mapped_type* find_in(const Map* map, const std::string& key) {
   if (map == nullptr) return nullptr;

@@ -24,6 +24,7 @@
 
 namespace tidemark::history {
 
+// What Tidemark remembers between polls about one cluster's topics and cursors.
 class History {
  public:
   explicit History(HistoryOptions options = {}) : options_(options), series_(options.max_series) {}
@@ -98,6 +99,7 @@ class History {
     void update_last_consumer(const model::CursorView& cursor, CursorHistory& history) const;
     // True if monitoring of the current topic was interrupted for a long time before this poll.
     bool follows_gap() const;
+    // Adds to `seen` any history of the cursor that was read from Prometheus.
     void add_prometheus_results(Observation& seen) const;
     void finish_prometheus_restore(const Observation& seen, CursorHistory& history);
 
@@ -121,8 +123,8 @@ class History {
   // Returns and resets the number of new cursors that have no consumer and no values restored from Prometheus.
   std::size_t release_unrestored_count() { return std::exchange(unrestored_cursor_count_, 0); }
 
-  // Returns whether saved consumer identities were erased since the last call, because
-  // HistoryOptions::remember_consumers is off.
+  // Returns true if stored consumer identities were erased since the last call. They are erased when
+  // HistoryOptions::remember_consumers is turned off.
   bool release_erased_consumers() { return std::exchange(erased_consumers_, false); }
 
   // Counts of objects dropped because of history limits since the last release_overflow() call.
@@ -149,7 +151,7 @@ class History {
   // Evicts topics and time series that have expired or exceed the limits. Call at the end of each poll.
   void evict_expired(TimeMs now);
 
-  // These give access to the encoded topic histories, to save and load the state file.
+  // Visits the encoded history of each topic. Used to save and load the state file.
   void for_each_packed(const std::function<void(PackedTopic&)>& visit);
   // Inserts a topic's encoded history, replacing any history of the same topic.
   void put_packed(PackedTopic topic);
@@ -164,6 +166,7 @@ class History {
  private:
   // Returns the topic's encoded history, or nullptr if there is none.
   const PackedTopic* packed(std::string_view topic) const;
+  // Encodes `topic` into `packed`, and updates the total cursor count and memory use.
   PackedTopic::Change repack(PackedTopic& packed, Topic& topic);
   // Adds the topic's cursor count and memory use to the totals if `sign` is 1, or subtracts them if it is -1.
   void adjust_totals(const PackedTopic& topic, int sign);

@@ -31,6 +31,7 @@ class TombstoneEvictor {
 
     auto operator<=>(const Rank&) const = default;
   };
+  // Returns the sort key that decides how early a deleted cursor's history is evicted.
   static Rank rank_of(const CursorHistory& removed, TimeMs now);
   // Returns how much a deleted cursor or topic counts towards HistoryOptions::max_removed. Long names use more memory
   // and count for more.

@@ -46,10 +46,10 @@ struct Silence {
 
 // The slowest cursors of a topic. They pin the same ledger, so storage is freed only if all of them are removed.
 struct Tie {
-  static constexpr std::size_t kMaxNames = 100;
+  static constexpr std::size_t kMaxNames = 100;  // limit on the size of `cursors`
   // Names of the first kMaxNames slowest cursors.
   std::vector<std::string_view> cursors;
-  std::size_t count = 0;
+  std::size_t count = 0;  // the number of slowest cursors, including those that `cursors` omits
 };
 
 // Summarizes a subscription's states on the partitions of its topic; see results::Subscription.
@@ -97,7 +97,8 @@ struct CursorVerdict {
   Connection connection = Connection::kUnknown;
   bool replicated = false;            // the broker reports the subscription as replicated
   bool has_delayed_messages = false;  // the broker has reported messages that are not yet due
-  // True on a shadow topic. Such a topic shares the ledgers of its source topic, so totals skip its pinned bytes.
+  // True if the cursor is on a shadow topic. Such a topic shares the ledgers of its source topic, so totals skip the
+  // cursor's pinned bytes.
   bool on_shadow_topic = false;
   Symptom symptom = Symptom::kNone;
   bool kept_by_retention = false;  // the retention policy would keep its backlog after a removal
@@ -219,7 +220,7 @@ inline bool is_plannable(const CursorVerdict& verdict) {
   return is_plan_candidate(verdict) && verdict.consumer_gone && !is_silenced_or_protected(verdict);
 }
 
-// Returns a lower bound on the pinned bytes that includes the closed ledgers of unloaded partitions.
+// Returns the bytes that the cursor is known to pin. For an unloaded topic or partition, only closed ledgers count.
 inline std::int64_t known_pinned_bytes(const CursorVerdict& verdict) {
   return verdict.pinned_bytes.value_or(0) + verdict.min_pinned_bytes.value_or(0);
 }

@@ -50,9 +50,11 @@ class Ledgers {
   const std::vector<Ledger>& list() const { return list_; }
   bool empty() const { return list_.empty(); }
   const Ledger* find(std::int64_t id) const;
-  // from() returns the ledgers whose ID is at least `id`. sums_from() returns the totals of those ledgers.
+  // Returns the ledgers whose ID is at least `id`.
   std::span<const Ledger> from(std::int64_t id) const;
+  // Returns the total entries and bytes of the ledgers whose ID is at least `id`.
   LedgerSums sums_from(std::int64_t id) const;
+  // Returns the total entries and bytes of all ledgers.
   LedgerSums sums() const { return sums_.empty() ? LedgerSums{} : sums_.back(); }
 
   // Returns the canonical form of `position`. The end of a ledger, or any position in a deleted ledger, becomes entry

@@ -22,7 +22,8 @@ const TopicPolicies& topic_policies_of(const Snapshot& snapshot, const TopicView
   return at != snapshot.topic_policies.end() ? at->second : kNone;
 }
 
-// Returns the first value that is set: the topic's, the namespace's (`own`), or else the broker's default.
+// Returns the first policy value that is set: the topic's, the namespace's (`own`), or else the broker's default.
+// Without a topic-level value, the result is empty until the namespace's policies have been read.
 template <class T>
 Policy<T> resolve_policy(const std::optional<T>& topic, const NamespaceView& ns, const std::optional<T>& own,
                          const std::optional<T>& broker) {

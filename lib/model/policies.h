@@ -55,8 +55,8 @@ Policy<std::int64_t> expiration_minutes_of(const Snapshot& snapshot, const Names
 // True if, in this Pulsar version, setting a namespace's subscription expiration time to 0 disables expiration. Up to
 // Pulsar 2.8.0, 0 selects the broker default instead. Unknown versions are assumed to be recent.
 bool zero_expiration_is_off(std::string_view version);
-// True if loading a topic restarts the subscription expiration timer (observed on 4.0.7 and 4.2.4, but not on 2.10.5,
-// 3.0.7 or 5.0.1).
+// True if, in this Pulsar version, loading a topic restarts the subscription expiration timer. That is assumed from
+// 3.2.4 through 4.x, except 3.3.0. It was observed on 4.0.7 and 4.2.4, but not on 2.10.5, 3.0.7 or 5.0.1.
 bool load_restarts_expiration(std::string_view version);
 
 }  // namespace tidemark::model

@@ -16,7 +16,8 @@ SegmentProgress progress_between(std::span<const SegmentCursor> before, std::spa
     // read position, but clears `had_consumer`.
     const bool read =
         now.had_consumer && old->read_ahead != 0 && now.read_ahead != 0 && old->read_ahead != now.read_ahead;
-    // Any number of new messages may have been batched into one entry, so expect only one more backlog entry.
+    // If messages were published, the backlog of an inactive subscription must have grown. Require only one more entry,
+    // because the messages may all be in one batch.
     const bool published = old->messages_in > 0 && now.messages_in > old->messages_in;
     if (!read && now.backlog_entries >= old->backlog_entries + (published ? 1 : 0)) continue;
     if (!now.has_expired) return SegmentProgress::kClient;

@@ -38,9 +38,9 @@ enum class SegmentProgress : std::uint8_t { kNone, kExpiry, kClient };
 // go unnoticed; see may_hide_consumer().
 SegmentProgress progress_between(std::span<const SegmentCursor> before, std::span<const SegmentCursor> after);
 
-// True if a consumer could have connected and disconnected between `before` and `after` without being detected. This is
-// possible on a segment that has had a consumer before, if the backlog is empty or grew by less than the number of
-// published messages.
+// True if a consumer could have connected and disconnected unnoticed between `before` and `after`. That is possible if
+// the whole backlog is empty. It is also possible on a segment that has had a consumer, unless the segment's backlog
+// grew by exactly the number of published messages.
 bool may_hide_consumer(std::span<const SegmentCursor> before, std::span<const SegmentCursor> after);
 
 }  // namespace tidemark::model

@@ -400,8 +400,8 @@ inline constexpr std::string_view kIndexDirPrefix = "index:";
 enum class BookieState { kUnknown, kWritable, kReadOnly, kUnregistered, kNotResponding };
 
 struct BookieView {
-  // The last reported read-only or unregistered status applies even while the bookie does not respond. kWritable
-  // requires a response in this poll.
+  // Returns whether the bookie accepts writes. A bookie that stops responding keeps a read-only or unregistered state,
+  // but is never reported as kWritable.
   BookieState state() const {
     if (status == 0) return BookieState::kReadOnly;
     if (status == -1) return BookieState::kUnregistered;

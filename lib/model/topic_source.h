@@ -27,11 +27,12 @@ class TopicSource {
   // Returns the topic at `index`. If possible, release the previous view first, so that the source can reuse its
   // memory.
   virtual std::shared_ptr<const TopicView> view(std::size_t index) = 0;
+  // Returns how the responses for the topic at `index` differ from those of the previous poll.
   virtual TopicChange change(std::size_t index) const = 0;
   // Returns a view with only the topic's traffic counters and rates, and each cursor's `rate_out`. It is much cheaper
   // to build than view(), and is valid until the next call. Call only if change(index) is kNone or kTraffic.
   virtual const TopicView& traffic_view(std::size_t index) = 0;
-  // Tells the source that topics are being read in order and that `index` is next.
+  // Lets the source load upcoming topics into the CPU cache. `index` is the topic that the caller reads next.
   virtual void prefetch_after(std::size_t /*index*/) const {}
 };
 

@@ -41,7 +41,7 @@ class BackfillReader {
   const std::optional<ClusterLabels>& labels() const { return labels_; }
 
  private:
-  // The pointer arguments must outlive the coroutines.
+  // The steps of read(). Their pointer arguments must outlive the coroutines.
   boost::asio::awaitable<Result<void>> find_labels(std::string cluster, TimeMs now, Deadline deadline);
   boost::asio::awaitable<Result<void>> read_trends(const model::Snapshot* snapshot, Deadline deadline,
                                                    history::TrendBackfill* trends);

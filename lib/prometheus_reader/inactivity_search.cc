@@ -112,8 +112,8 @@ std::string InactivitySearch::matchers() const {
   return fmt::format("{},{},subscription=~{}", labels_.matchers, topic_matchers(topics), promql_any_of(names));
 }
 
-// Returns the query that summarizes each time window: 0 if it had activity, otherwise its number of samples. resets()
-// counts the decreases of the backlog.
+// Returns a query that yields one value per time window: 0 if the subscription was active, and otherwise its number of
+// samples. PromQL's resets() detects decreases of the backlog.
 Query InactivitySearch::summary_query() const {
   const auto range = fmt::format("{{{}}}[{}]", matchers(), promql_duration(step_ + kWindowOverlap));
   auto promql = fmt::format(

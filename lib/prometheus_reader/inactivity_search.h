@@ -60,6 +60,7 @@ class InactivitySearch {
     std::map<TimeMs, double> windows;
   };
 
+  // Returns the PromQL label matchers that select `queried_subscriptions_`.
   std::string matchers() const;
   Query summary_query() const;
 

@@ -135,7 +135,8 @@ bool InactivityTracer::is_continuous(TimeMs from, TimeMs to) const {
   return to - from <= scrape_interval_ms_ * 5 / 2 && !has_reload(from, to);
 }
 
-// Returns true if the subscription counts as inactive from the backlog sample `before` to `inactive_since_ms_`.
+// Returns true if the subscription can be assumed inactive during a gap in its samples. The gap lasts from the backlog
+// sample `before` to `inactive_since_ms_`.
 bool InactivityTracer::try_bridge_gap(const Sample& before) {
   const bool is_newest = inactive_since_ms_ == current_.at;
   // Normally, a backlog that may have shrunk since sample `before` counts as consumer activity. An unloaded topic's

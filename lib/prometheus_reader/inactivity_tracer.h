@@ -52,7 +52,9 @@ class InactivityTracer {
 
   void measure_scrape_interval(const TimeSeries& series);
   void add_timestamps(const TimeSeries& series);
+  // Reads a metric that is positive while a consumer is connected, and records those times as activity.
   void add_consumers(const TimeSeries& series);
+  // Records each decrease of the backlog as activity, and appends the series' gapless stretches to `runs`.
   void add_backlog(const TimeSeries& series, std::vector<ContinuousSamples>& runs);
   bool has_reload(TimeMs from, TimeMs to) const;
   bool is_continuous(TimeMs from, TimeMs to) const;

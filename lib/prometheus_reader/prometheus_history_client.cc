@@ -117,8 +117,8 @@ asio::awaitable<Result<PrometheusHistoryClient::Response>> PrometheusHistoryClie
   auto result = co_await fetch_until(task, 0);
   if (!result && first_failure_ms_ == 0) first_failure_ms_ = now;
   if (!result || first_failure_ms_ == 0) co_return result;
-  // An earlier fetch() failed, so also query Prometheus for the time of that failure. The history to restore is in the
-  // previous Tidemark process's samples. A query for the present would return only this process's newer samples.
+  // An earlier fetch() failed, so also query the metrics as of that failure. By now, this process has exported its own
+  // samples, which hide the previous process's samples that are to be restored.
   auto missed = co_await fetch_until(task, first_failure_ms_);
   if (missed) {
     first_failure_ms_ = 0;

@@ -32,8 +32,8 @@ class Builder {
   // Adds the current topic by copying its result from the previous poll. If `traffic` is not null, it replaces the
   // copied size and message rates.
   void repeat(const TopicTraffic* traffic, ReuseHints hints);
-  // Adds the current topic, and completes `topic.totals` from its cursors. Returns true if only its traffic differs
-  // from the previous poll.
+  // Adds the current topic's result, and completes `topic.totals` from its cursors. Returns true if the result equals
+  // that of the previous poll, apart from the topic's size and message rates.
   bool add(Topic& topic);
   // Records whether the next poll may reuse the result of the most recently added topic.
   void set_hints(ReuseHints hints);
@@ -64,8 +64,8 @@ class Builder {
   void store_detailed_topic(std::size_t row, TopicPtr topic, std::vector<model::Finding> findings);
   // Adds the totals of one partitioned topic to `sum`. `partitions` are indices in `rows_`.
   void add_partitioned_topic(std::span<const std::size_t> partitions, Totals& sum);
-  // Adds consecutive topics of one namespace to its totals: row `first`, and the following rows whose names are equal
-  // up to the last slash. Skips the partitions marked in `added`. Returns the index of the next row.
+  // Adds topics to their namespace's totals, starting at row `first` and ending before the first row of another
+  // namespace. Skips the partitions that are marked in `added`. Returns the index of the row at which it stopped.
   std::size_t add_namespace_rows(std::size_t first, std::vector<bool>& added);
   void compute_totals();
 

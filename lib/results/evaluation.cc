@@ -17,8 +17,8 @@ bool may_match(const Filter& filter, const TopicRow& row) {
   const auto has_any = [&](model::StateSet states) { return states.empty() || states.intersects(row.states); };
   const bool needs_notable = filter.notable || !filter.group.empty();
   if (!has_any(filter.states) || (needs_notable && !row.notable) || (filter.detailed && !row.detailed)) return false;
-  // A subscription can match `partition_states` on one partition and the other state filters on another. Requiring both
-  // of one row would miss that subscription, so test `partition_states` only if it is the sole state filter.
+  // Each row is one partition. A subscription can match `partition_states` on one partition and the other state filters
+  // on another. So reject a row for `partition_states` only if no other state filter is set.
   if (filter.states.empty() && !needs_notable && !has_any(filter.partition_states)) return false;
   const auto topic = row.name();
   if (!filter.matches_topic(topic)) return false;

@@ -98,7 +98,7 @@ class Evaluation : public model::Measurements {
                               const std::function<void(std::span<const Subscription>)>& visit) const;
   void for_each_subscription(const Filter& filter, const std::function<void(const Subscription&)>& visit) const;
   // Returns a subscription merged over all partitions, or only its cursor on one partition if `topic` names a
-  // partition. If there is none, returns the error from not_found().
+  // partition. If the subscription is not found, returns the error from not_found().
   Result<Subscription> find_subscription(std::string_view topic, std::string_view name) const;
   // Builds the error for a failed search for `object` in `topic` (in all topics if `topic` is empty). If the topics
   // were readable, returns Errc::kConfig with the message `not_found_message`. Otherwise returns Errc::kNetwork with a
@@ -129,6 +129,7 @@ class Evaluation : public model::Measurements {
   // Returns the rows that can match the topic or namespace of `filter`. There are two ranges, because a namespace's
   // "persistent://" and "topic://" names are not adjacent in name order.
   std::array<std::span<const TopicRow>, 2> candidates(const Filter& filter) const;
+  // Merges each topic's cursors across its partitions, and visits the subscriptions that match `filter`.
   void merge_partitions(std::span<const TopicRow> candidates, const Filter& filter,
                         const std::function<void(std::span<const Subscription>)>& visit) const;
   const TopicPtr* find_detailed(std::string_view name) const;

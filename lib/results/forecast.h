@@ -149,16 +149,17 @@ struct Disk {
   std::string dir;
   double usage = 0;
   double limit = 0;  // the usage above which the directory counts as full
-  // How much `usage` rises per byte written anywhere in the cluster, and falls per existing byte deleted. Bytes count
-  // all copies. The two differ on a recently added bookie, which receives new data but holds little old data. Both are
-  // 0 for an index disk or if the disk size is unknown.
+  // The rise of `usage` per byte written to the cluster, and its fall per byte deleted from the cluster, counting all
+  // replicas. The two differ on a recently added bookie, which receives new data but holds little old data. Both are 0
+  // for an index disk or if the disk size is unknown.
   double usage_per_new_byte = 0;
   double usage_per_old_byte = 0;
   double size_bytes = 0;  // 0 if unknown
-  // True if `size_bytes` is estimated, by assuming that the bookie's emptiest disk holds only topic data.
+  // True if `size_bytes` is an estimate. The estimate assumes that the bookie's emptiest disk holds only topic data.
   bool size_estimated = false;
 };
 
+// When a bookie's disk is expected to be full.
 struct DiskForecast : Disk {
   // The measured growth per day that no topic explains. Empty while the history is too short.
   std::optional<double> unexplained_per_day;

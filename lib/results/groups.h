@@ -60,8 +60,8 @@ struct Group {
   // The fields below are set by ranked_groups(), but not by find_groups().
 
   // Bytes that would be freed by removing the group's subscriptions that are in the cleanup plan. If none is in the
-  // plan, the idle and suspect subscriptions are counted instead. Empty for an ungrouped subscription, unless
-  // lacks_consumer() is true for it.
+  // plan, all members for which could_be_removed() is true count instead. For an ungrouped subscription, it is set only
+  // if lacks_consumer() is true.
   std::optional<std::int64_t> frees_bytes;
   bool frees_complete = true;  // false if `frees_bytes` leaves out a partition
   std::optional<Overlap> overlap;

@@ -12,6 +12,7 @@
 namespace tidemark::results {
 namespace {
 
+// True if `text` contains `wanted`, ignoring case. An asterisk in `wanted` matches any text.
 bool contains_ignoring_case(std::string_view text, std::string_view wanted) {
   for (const auto part : std::views::split(wanted, '*')) {
     const auto found = std::ranges::search(text, part, {}, lower, lower);

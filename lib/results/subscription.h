@@ -50,7 +50,8 @@ struct Filter {
   std::string ns = {};
   std::string topic = {};  // the name of a partitioned topic matches all its partitions
   std::string name = {};   // the name of the cursor
-  // Text in the topic or cursor name, in any case. An asterisk matches any text, so a group name finds its members.
+  // Text to find in the topic or cursor name, ignoring case. An asterisk matches any text, as in the group name
+  // "web-*".
   std::string search = {};
   model::StateSet states = {};            // compared with last_known_state()
   model::StateSet partition_states = {};  // selects subscriptions that are in one of these states on any partition

@@ -61,8 +61,8 @@ PinnedTotals PinnedTotals::of_topic(std::span<const CursorVerdict> cursors,
     const auto* merged = find_sorted(subscriptions, cursor.cursor, &CursorVerdict::cursor);
     const auto& subscription = merged != nullptr ? *merged : cursor;
     if (!is_plannable(subscription)) {
-      // The cleanup plan keeps this cursor, so only older data can be freed. Apply this limit only to partitioned
-      // topics: for other topics, `topic_reclaimable_bytes` already respects it.
+      // The cleanup plan keeps this cursor, so only the data before its position can be freed. On a non-partitioned
+      // topic, `topic_reclaimable_bytes` already accounts for that.
       if (&subscription == &cursor) continue;
       const auto limit = cursor.freed_without_slower_cursors_bytes.value_or(is_plannable(cursor) ? 0 : INT64_MAX);
       max_reclaimable = std::min(max_reclaimable, limit);

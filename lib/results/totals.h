@@ -29,10 +29,10 @@ bool could_be_removed(const model::CursorVerdict& subscription);
 
 // Sizes and rates of one topic, or their sums over several topics.
 struct TopicTotals {
-  // Returns the size of `stored` with all copies.
+  // Returns the topics' size on the bookies' disks, counting all replicas.
   std::int64_t disk_bytes() const { return stored.total() + extra_copies_bytes; }
 
-  // Numbers of topics.
+  // The number of topics in this total.
   std::int64_t topics = 0;
   std::int64_t system = 0;  // topics that the broker creates, such as __change_events
   std::int64_t listed = 0;  // topics that are in their namespace's topic list

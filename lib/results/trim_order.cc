@@ -8,8 +8,8 @@ TrimOrder::TrimOrder(const Topic& partition) : partition_(partition) {
   for (const auto& cursor : partition.cursors) {
     if (cursor.kind != model::CursorKind::kReader) slowest_first_.push_back(&cursor);
   }
-  // Sort the cursors by the number of stored bytes that they have passed. If that number is unknown, the cursor has
-  // passed a ledger of unknown size, and sorts last.
+  // Sort the cursors from slowest to fastest, by the deletable bytes before their positions. If that number is unknown,
+  // the cursor has passed a ledger of unknown size, and sorts last.
   std::ranges::sort(slowest_first_, {},
                     [](const auto* one) { return one->freed_without_slower_cursors_bytes.value_or(INT64_MAX); });
 }

@@ -96,8 +96,8 @@ class Restorer final : public StateVisitor {
 
   history::History& history_;
   const TopicFilter& topic_filter_;
-  // Restored topics that are missing from the oldest poll in the state file. finish_restore() adds them to `history_`
-  // in one batch.
+  // Restored topics that first appear in a later poll of the state file. finish_restore() adds them to `history_` in
+  // one batch, which is faster than inserting each.
   std::map<std::string, history::PackedTopic> topics_to_add_;
   // Scratch space for checking that a topic's record can be decoded.
   history::Topic scratch_topic_;

@@ -122,7 +122,8 @@ struct StateFile::Reader {
   ReadResult found;
 
  private:
-  // Reads no further than the size that the file had when opened, because a daemon may be appending to it.
+  // Reads up to `max_size` bytes at offset `from`. Ignores any data that a running daemon has appended since the file
+  // was opened.
   std::optional<std::string> read(std::int64_t from, std::size_t max_size) const {
     return read_at(file, from, std::min(max_size, static_cast<std::size_t>(size - from)));
   }

@@ -23,6 +23,7 @@ using StateSink = std::function<void(const Record&)>;
 class StateVisitor {
  public:
   virtual ~StateVisitor() = default;
+  // Called for each readable record.
   virtual void record(const FrameInfo& info, const Record& record) = 0;
   // Called after the last record of each poll, unless saving that poll was interrupted.
   virtual void end_of_poll(const FrameInfo& info) = 0;
@@ -30,6 +31,7 @@ class StateVisitor {
   virtual void gap() = 0;
 };
 
+// The file in which one cluster's history is saved across restarts.
 class StateFile {
  public:
   struct Options {

@@ -61,7 +61,7 @@ StateFolder::~StateFolder() {
 StateFolder::StateFolder(StateFolder&& other) noexcept
     : path_(std::move(other.path_)), lock_(std::exchange(other.lock_, -1)), locked_(other.locked_) {}
 
-// Percent-encodes a cluster name for use as a file name, so that the path cannot escape the state directory.
+// The cluster name is percent-encoded, so that the path cannot escape the state directory.
 std::string StateFolder::file_in(const std::string& folder, std::string_view cluster) {
   auto name = urls::percent_encode(cluster);
   // Encode '~' too, because it introduces the checksum suffix of a truncated name.

@@ -38,16 +38,16 @@ void CursorHistory::observe(const Observation& seen, const HistoryOptions& optio
     const auto connected_ms = has_consumer(cursor) ? cursor.connected_since_ms : std::nullopt;
     const auto dated_ms = move.is_dated ? use.earliest : use.latest;
     pauses.add(*earlier_of(connected_ms, dated_ms), *dated_ms, options.rhythm_merge);
-    // The broker does not record when a consumer disconnects, so assume that the use may have lasted until the
-    // consumers were next counted.
+    // The broker does not record when a consumer disconnects, so assume that the consumer stayed until Tidemark next
+    // read the subscription's consumer count.
     if (!is_before(use.latest, visit.previous_count_ms)) use.latest = later_of(use.latest, consumers.counted_ms);
   }
   const CursorChanges changes{use, move, coverage.observe(seen, move.read_ms, use), has_new_creation_date};
   for (const auto& source : all_sources()) evidence.add(source.facts({seen, changes, *this}), source.id, seen.now);
 }
 
-// Assumes that the cursor has stayed inactive since its position was last read, unless a poll has seen a consumer since
-// then. The assumption is not stored, because the next read may show that the cursor has moved.
+// Returns how long the cursor has been inactive. The time since its position was last read counts as inactive too,
+// unless a poll has seen a consumer. That assumption is not stored, because the next read may disprove it.
 SourcedInactivity CursorHistory::inactivity(const BacklogStart& backlog_start) const {
   if (!lifetime.seen_ms) return {};
   const auto now = *lifetime.seen_ms;

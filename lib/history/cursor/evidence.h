@@ -27,7 +27,7 @@ enum class Certainty : std::uint8_t {
   kNoTraffic,  // no messages moved; an idle consumer may have been connected while the backlog was empty
 };
 
-// A quiet period: no client used the cursor between `from` and `to`.
+// A period in which no client used the cursor.
 struct Quiet {
   OptionalTime from;
   OptionalTime to;
@@ -58,12 +58,12 @@ struct SourcedInactivity : model::Inactivity {
   bool operator==(const SourcedInactivity&) const = default;
 };
 
-// The known uses and quiet periods (periods without a use) of one cursor, in constant space. Facts can be added in any
-// order while they form at most kMaxPeriods separate quiet periods. Beyond that, the oldest period is dropped, which
-// can only shorten the reported inactivity. Not thread-safe.
+// Records when clients used one cursor and the periods in which they did not, in constant space. The order in which
+// facts are added does not matter for up to kMaxPeriods separate inactive periods. Beyond that, the oldest period is
+// dropped, which can only shorten the reported inactivity. Not thread-safe.
 class ActivityEvidence {
  public:
-  static constexpr std::size_t kMaxPeriods = 3;
+  static constexpr std::size_t kMaxPeriods = 3;  // limit on the inactive periods that are kept per Certainty
 
   // Records the uses and inactive periods that `source` reports. Times in the future are clamped to `now`.
   void add(const Facts& facts, SourceId source, TimeMs now);
@@ -76,6 +76,7 @@ class ActivityEvidence {
   // True if a client is known to have used the cursor after `at`, with a margin of kClockError. Callers use this to
   // reject data that wrongly claims that the cursor has been inactive since `at`.
   bool has_use_after(OptionalTime at) const;
+  // Returns when a response last contradicted the broker's activity timestamps.
   OptionalTime timestamps_doubted_ms() const { return timestamps_doubted_ms_; }
 
   bool operator==(const ActivityEvidence&) const = default;
@@ -127,7 +128,7 @@ class ActivityEvidence {
 
   SourcedTime used_from_;   // lower bound on the time of the last known use
   SourcedTime used_until_;  // upper bound on that time, or the lower bound if that is later
-  // The periods without a use, indexed by Certainty. Each list also includes the periods that are more certain.
+  // The periods without client activity, in one list per Certainty. Each list also includes the more certain periods.
   std::array<Periods, 3> inactive_periods_;
   OptionalTime possible_use_ms_;
   OptionalTime timestamps_doubted_ms_;

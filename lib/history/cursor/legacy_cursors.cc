@@ -7,7 +7,7 @@ void LegacyCursors::add(const Observation& segment, const CursorHistory& history
   auto& merged =
       cursors_.try_emplace({segment.topic.segment_of, segment.cursor.name}, MergedHistory{own}).first->second;
   ++merged.segments;
-  // The subscription has been inactive only if every partition has.
+  // The subscription counts as inactive only since it has been inactive on all partitions.
   const auto later_if_both_known = [](OptionalTime a, OptionalTime b) { return b ? not_before(a, b) : b; };
   auto& all = merged.inactivity;
   all = {later_of(all.used_ms, own.used_ms), later_if_both_known(all.since_ms, own.since_ms),

@@ -69,8 +69,8 @@ std::int64_t individually_acked_entries(const model::Ledgers& ledgers, const mod
 }
 
 bool wrote_to_cursor_ledger(const model::CursorView& cursor, const model::Position& before, OptionalTime before_ms) {
-  // The broker rate-limits writes to the cursor ledger, and flushes the latest position within
-  // managedLedgerCursorPositionFlushSeconds. Such a delayed write is not a new use.
+  // The broker may write an acknowledgment to the cursor ledger up to managedLedgerCursorPositionFlushSeconds late.
+  // Such a delayed write must not count as new client activity.
   constexpr Duration kMaxFlushDelay = std::chrono::minutes{2};
   if (cursor.cursor_state != "Open" || cursor.cursor_ledger < 0) return false;
   // Entry 0 of a cursor ledger repeats the position that the cursor had when the ledger was opened.

@@ -85,8 +85,8 @@ OptionalTime written_after(const model::Ledgers& ledgers, const model::Position&
 std::int64_t individually_acked_entries(const model::Ledgers& ledgers, const model::CursorView& cursor);
 
 // True if a client has caused a write to the cursor ledger since `before_ms`. `before` was the cursor ledger's last
-// entry at that time, and has a negative ledger ID if there was no cursor ledger. A write that leaves the mark-delete
-// position unchanged is a reset to the same position.
+// entry at that time, and has a negative ledger ID if there was no cursor ledger. Callers use this to detect a cursor
+// reset that left the mark-delete position unchanged.
 bool wrote_to_cursor_ledger(const model::CursorView& cursor, const model::Position& before, OptionalTime before_ms);
 
 // Returns when the topic was closed cleanly. Empty if it is loaded, or if its broker may have crashed.

@@ -40,18 +40,18 @@ inline constexpr SourceId kStoredMetadataSourceId = 10;
 
 // Returns the sources in the order of their IDs. Thread-safe.
 std::span<const Source> all_sources();
-// Returns an empty name if no source has this ID. Thread-safe.
+// Returns the display name of a source of evidence, or "" if no source has this ID. Thread-safe.
 std::string_view source_name(SourceId id);
 
-// Builds the Use for client activity that happened at or after `earliest`. If `history` had the cursor as inactive for
-// more than `tolerance` before that time, Tidemark missed the activity and cannot know when it ended. In that case the
-// Use ends at `latest`, which restarts the cursor's inactivity from `latest`.
+// Returns the time range of client activity that began at or after `earliest`. Normally the range has no upper bound.
+// But if `history` wrongly shows the cursor as inactive since more than `tolerance` before `earliest`, Tidemark missed
+// the activity. The range then ends at `latest`, so that the cursor's inactivity starts again there.
 Use reported_use(const CursorHistory& history, OptionalTime earliest, OptionalTime latest,
                  Duration tolerance = kClockError);
 
-// Converts `used_ms`, a broker's timestamp of client activity, to Facts. The timestamp proves a use only if it precedes
-// Tidemark's first read of the cursor's position. A later timestamp counts only as a possible use, because polling
-// detects later uses without relying on the broker's clock.
+// Converts `used_ms`, a broker's timestamp of client activity, to Facts. Activity from before Tidemark first read the
+// cursor's position counts as certain. Later activity counts only as possible, because Tidemark's polls detect it
+// without relying on the broker's clock.
 Facts facts_from_activity_timestamp(const CursorHistory& history, OptionalTime used_ms);
 
 // Returns a time after which a client may have reset the cursor, judging by a write to the cursor ledger. A reset

@@ -36,7 +36,7 @@ inline std::int64_t zigzag_decode(std::uint64_t value) {
 
 // The encoded value of a timestamp that equals the poll time. All other timestamps are encoded as differences.
 constexpr std::uint64_t kPollTimeCode = 1;
-// Returns the value that the poll time would have if it were encoded as its difference from `last`.
+// Returns the ordinary encoding of the poll time: its difference from the previous timestamp, `last`.
 inline std::uint64_t poll_code(TimeMs poll_ms, TimeMs last) { return zigzag_encode(wrapping_add(poll_ms, -1, last)); }
 // Makes the poll time encode as the one-byte value kPollTimeCode instead of its normal encoding, `poll_time_code`. The
 // two values are swapped, so that no two timestamps share an encoding. Other values are returned unchanged. Decoding
@@ -53,7 +53,7 @@ constexpr unsigned kMaskBits = 128;
 // Each timestamp is encoded as its difference from the previous one. The first is relative to this date.
 constexpr TimeMs kTimeBase = 1767225600000;  // 2026-01-01
 
-// Writes `value` at `at` and returns the end of the written bytes.
+// Writes `value` as a varint to the address `at`, and returns the address after it.
 template <class Number>
 char* put_varint(char* at, Number value) {
   for (; value >= 0x80; value >>= 7U) *at++ = static_cast<char>(value | 0x80U);
@@ -93,6 +93,7 @@ class Packer {
   void count(std::uint64_t value) {
     if (presence(value != 0)) varint(value);
   }
+  // Writes a boolean, which takes only its bit in the record's bit mask.
   void flag(bool value) { presence(value); }
   template <class Enum>
   void enumeration(Enum value, Enum /*last*/) {
@@ -106,6 +107,7 @@ class Packer {
   void near(const std::optional<std::int64_t>& value, std::int64_t other) {
     if (presence(value.has_value())) next_delta(*value, other);
   }
+  // Writes a timestamp, unless it is 0 or unknown.
   void time(TimeMs value) {
     if (presence(value != 0)) next_time(value);
   }
@@ -187,6 +189,7 @@ class Unpacker {
   // Prepares for decoding; call it once, first. `poll_ms` must be the value given to Packer::start(). `shift` is added
   // to all decoded timestamps.
   void start(TimeMs poll_ms, Duration shift = Duration{0});
+  // Starts decoding the fields of one object (a record).
   void begin();
   // Reads a record written by Packer::first_record(). Returns false if it is malformed.
   template <class Record>
@@ -196,6 +199,7 @@ class Unpacker {
     value.fields(*this);
     return !failed_;
   }
+  // Reads one byte. Returns 0 at the end of the input.
   char byte() { return next_byte_ != end_ ? *next_byte_++ : '\0'; }
   // Reads a length-prefixed string.
   std::string_view text();
@@ -205,6 +209,7 @@ class Unpacker {
   bool failed() const { return failed_; }
   bool at_end() const { return next_byte_ == end_; }
 
+  // Each of the following functions reads one field that the Packer function of the same name wrote.
   void number(std::int64_t& value, std::int64_t default_value = 0) {
     value = presence() ? signed_number() : default_value;
   }
@@ -284,7 +289,8 @@ class Unpacker {
     if (number > static_cast<std::uint64_t>(last)) return fail();
     value = static_cast<Enum>(number);
   }
-  // Returns whether the record contains the next field. The unused parameter matches Packer::presence().
+  // Returns whether the record contains the next field. The parameter is ignored; it lets one fields() function work
+  // with both Packer and Unpacker.
   bool presence(bool = false) { return ((present_fields_ >> next_field_bit_++) & 1U) != 0; }
 
  private:

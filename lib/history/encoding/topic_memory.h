@@ -20,7 +20,7 @@ namespace tidemark::history {
 
 // The decoded history of one topic and its cursors.
 struct Topic {
-  // The history of each cursor, sorted by name. A deleted cursor sorts after a live cursor with the same name.
+  // The name and history of each cursor, sorted by name. Includes the deleted cursors that are still remembered.
   std::vector<std::pair<std::string, CursorHistory>> cursors;
   TopicHistory topic_level;  // history of the topic itself, such as producer activity and storage growth
 
@@ -49,7 +49,7 @@ class PackedTopic {
     kMissed,  // The state file has the same history and records the topic as missing from the latest poll.
   };
   Saved saved() const { return head().saved; }
-  // Sets the value that saved() returns.
+  // Records whether the state file has an up-to-date copy of this topic's history.
   void mark(Saved saved);
   // Marks the topic as present and unchanged in the poll at `now`.
   void mark_seen_unchanged(TimeMs now);
@@ -58,6 +58,7 @@ class PackedTopic {
   // a change.
   enum class Change : std::uint8_t { kNone, kTopicLevel, kCursors };
 
+  // Encodes `topic` into this object, and returns which part changed. `scratch` is a reusable buffer.
   Change pack(Topic& topic, Packer& packer, std::string& scratch);
   // Decodes into `topic`, adding `shift` to all timestamps. Returns false, with a partial result, if the data is
   // corrupt.

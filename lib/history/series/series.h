@@ -22,7 +22,7 @@ struct Point {
   bool operator==(const Point&) const = default;
 };
 
-// Samples by the name of the object that they describe, oldest first.
+// Maps an object's name, such as a namespace or a ledger directory, to its samples, oldest first.
 using PointsByName = std::map<std::string, std::vector<Point>>;
 
 class Series {
@@ -64,8 +64,8 @@ class Series {
   void fields(Archive& archive);
 
  private:
-  // Consecutive downsampling intervals with the same mean value. `first` and `last` are the midpoints of the first and
-  // last interval.
+  // Consecutive downsampling intervals with the same mean value. `first` and `last` are the mean times of the data in
+  // the first and in the last interval.
   struct Run {
     TimeMs first = 0;
     TimeMs last = 0;
@@ -75,6 +75,7 @@ class Series {
   };
 
   void accumulate_last_value(TimeMs from, TimeMs to);
+  // Appends the mean of the current downsampling interval to `runs_`, and resets that mean.
   void finish_slot();
   void drop_before(TimeMs before);
   Point current_slot_point() const;

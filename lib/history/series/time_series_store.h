@@ -50,8 +50,9 @@ class TimeSeriesStore {
 
   bool operator==(const TimeSeriesStore& other) const { return series_by_name_ == other.series_by_name_; }
 
-  // Access to all series for the state file.
+  // Visits all series, so that they can be saved to the state file.
   void for_each(const std::function<void(std::string_view name, const Series&)>& visit) const;
+  // Inserts or replaces a series that was loaded from the state file. Does nothing if the store is full.
   void put(std::string_view name, Series series);
 
  private:

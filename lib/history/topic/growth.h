@@ -26,8 +26,8 @@ class Growth {
   // Returns nullopt until that has lasted for `window`.
   std::optional<UnexplainedGrowth> unexplained(Duration window) const;
 
-  // Returns until when the result of unexplained() stays valid, provided that the topic's stats do not change. Returns
-  // 0 if it must be computed again in the next poll.
+  // Returns until when the result of unexplained_growth() stays valid if the topic's stats do not change. Returns 0 if
+  // the result must be computed again in the next poll.
   TimeMs steady_until(Duration window) const {
     return last_excess_growth_ms_ == newest_.at ? 0 : baseline_.at + window.count();
   }

@@ -111,7 +111,7 @@ class ByteWriter {
     for (std::size_t i = 0; i < kMaskBytes; ++i) buffer_[start + i] = static_cast<char>(mask >> (8 * i));
   }
 
-  // Returns false, and writes nothing, if the member is zero or empty.
+  // Writes one member of a struct. Returns false, and writes nothing, if the member is zero or empty.
   template <class T>
   bool write_member(const T& member) {
     if constexpr (std::same_as<T, bool>) {
@@ -139,7 +139,7 @@ class ByteReader {
  public:
   explicit ByteReader(std::string_view bytes) : next_byte_(bytes.data()) {}
 
-  // Overwrites `value` and reuses its allocations. A std::string_view points into the input.
+  // Reads the next value into `value`, reusing its allocations. A std::string_view that is read points into the input.
   template <class T>
   void read(T& value) {
     if constexpr (codec::Custom<T>) {

@@ -49,7 +49,7 @@ class SharedBytes {
     return header_ != nullptr ? std::string_view(data(), header_->size) : std::string_view();
   }
 
-  // Prefetches the first `bytes` bytes. The string may be shorter.
+  // Loads the start of the string into the CPU cache. `bytes` may exceed the string's length.
   void prefetch(std::size_t bytes) const { tidemark::prefetch(header_, bytes); }
 
  private:

@@ -45,8 +45,8 @@ void scale_byte_counts(TopicTotals& totals, Scale scale) {
 }
 
 // Moves the frequently changing values (size and message rates) out of `totals`, so that `totals` packs to the same
-// bytes in every poll. The size is extracted by dividing the byte counts by it, which works only if all bytes have the
-// same StorageCause. restore_traffic() reverses this function.
+// bytes in every poll. If all bytes have the same StorageCause, the byte counts are divided by the topic's size;
+// otherwise they stay unchanged. restore_traffic() reverses this function.
 TopicTraffic take_traffic(TopicTotals& totals) {
   const auto size = totals.stored.total();
   const bool uniform = size > 0 && totals.stored[totals.stored.largest_cause()] == size &&

@@ -16,10 +16,11 @@ namespace tidemark::results {
 // poll time nor `traffic`, so consecutive polls can usually share one buffer.
 class TopicRow {
  public:
-  // `now` is the poll time. `previous` is the topic's row from the previous poll, or null.
+  // Packs the result of `topic`. `now` is the poll time. `previous` is the topic's row from the previous poll, or null;
+  // its buffer is shared if the packed bytes are equal.
   TopicRow(const Topic& topic, TimeMs now, const TopicRow* previous);
 
-  // All returned names are valid as long as the row or a copy of it exists.
+  // Returns the topic name. Like all names from a row, it is valid as long as the row or a copy of it exists.
   std::string_view name() const;
   // Returns the encoded Totals and StorageOwners of the topic. They exclude the values that are stored in `traffic`.
   std::string_view summary() const;

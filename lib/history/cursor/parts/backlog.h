@@ -29,16 +29,17 @@ struct BacklogHistory {
   // topic often gives a less precise time.
   OptionalTime began_ms;
   bool has_ttl = false;
-  // With a TTL: the publish time of the oldest message, and when the broker reported it.
+  // The publish time of the oldest backlog message, and when the broker reported it. Updated only if there is a TTL.
   OptionalTime oldest_publish_ms;
   OptionalTime oldest_reported_ms;
   BacklogCounterCheck counter;     // the latest check of the broker's backlog counter
   std::int64_t counter_error = 0;  // entries by which that counter is confirmed to be too high; negative if too low
 
+  // Updates the history from one poll. `has_moved` is true if the cursor's mark-delete position has changed.
   void observe(const Observation& seen, bool has_moved, Duration lag_window);
 
-  // Returns the backlog without its delayed entries. Empty if the two counts come from different responses, because
-  // newly published delayed messages would then look like consumer lag.
+  // Returns the number of backlog entries that are not delayed. Returns nullopt if there are delayed entries and their
+  // count is from another response than the backlog, because new delayed messages would then look like consumer lag.
   std::optional<std::int64_t> due_entries(const model::CursorView& cursor) const;
 
   // Sets `counter_error` if this check and the previous one agree that the broker's backlog counter is wrong. Small

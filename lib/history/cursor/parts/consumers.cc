@@ -45,8 +45,8 @@ void ConsumerHistory::remember(model::ConsumerIdentity consumer, TimeMs seen_ms)
   const bool is_same = consumer.name == known.name && consumer.address == known.address;
   if (is_same && consumer.role.empty()) consumer.role = known.role;
   encoded_last_consumer_ = model::encode_consumer(consumer);
-  // Cached broker stats can name a consumer that has already disconnected. `connected_ms` may not apply to such a
-  // consumer, so store its last-seen time separately.
+  // If the consumer is connected, `connected_ms` already says when it was last seen. Otherwise store that time here:
+  // cached broker stats can still name a consumer that has disconnected.
   last_seen_ms_ = is_connected() ? OptionalTime{} : seen_ms;
 }
 

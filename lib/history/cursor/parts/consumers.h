@@ -19,6 +19,7 @@ struct ConsumerChange {
   bool has_new_flow_request = false;  // lastConsumedFlowTimestamp has changed
 };
 
+// When a subscription last had a consumer, and the identity of that consumer.
 struct ConsumerHistory {
   OptionalTime counted_ms;    // when the number of consumers was last read
   OptionalTime connected_ms;  // the last poll that found a connected consumer
@@ -57,8 +58,8 @@ struct ConsumerHistory {
 // The lengths of a cursor's most recent idle periods, such as the time between two runs of a nightly job.
 class Pauses {
  public:
-  // Records a use that lasted from `from` to `until`. The time since the previous use is stored as a pause if it
-  // exceeds `min_pause`.
+  // Records client activity that lasted from `from` to `until`. The time since the previous activity is stored as a
+  // pause if it exceeds `min_pause`.
   void add(TimeMs from, TimeMs until, Duration min_pause);
   // Returns the longest of the last eight pauses, or nullopt if there were fewer than two.
   std::optional<Duration> longest() const;

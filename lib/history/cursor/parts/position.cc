@@ -66,9 +66,9 @@ std::int64_t PositionHistory::newly_expired_messages(const Observation& seen) co
   return seen.cursor.expired_total.value_or(0) - (expired_counter_continues(seen) ? expired_total_ : 0);
 }
 
-// True if TTL expiry explains why the cursor advanced by `entries`. Normally the broker's count of expired messages
-// shows that. But the count can be too low, and a topic reload resets it. Other signs of expiry are then accepted,
-// unless the skipped entries are younger than the TTL.
+// True if TTL expiry explains why the cursor advanced by `entries`. Normally the broker's count of expired messages has
+// grown by as much. But that count can be too low, and a topic reload resets it. The function then accepts other signs
+// of expiry, unless the skipped entries are younger than the TTL.
 bool PositionHistory::was_advanced_by_expiry(const Observation& seen, std::int64_t entries,
                                              OptionalTime last_use_ms) const {
   const auto& cursor = seen.cursor;
@@ -116,8 +116,8 @@ PositionChange PositionHistory::observe_mark_delete(const Observation& seen, con
   if (change.entries > 0) {
     record_advance(seen, clients, change);
   } else if (change.entries < 0) {
-    // A backward move is a client's reset, unless a broker crash may have lost a position that was not yet persisted.
-    // That is possible if the topic was reloaded and is not known to have closed cleanly.
+    // A backward move means that a client reset the cursor. The exception is a topic that was reloaded: a broker crash
+    // may then have lost the newer position. The exception does not apply if the topic is known to have closed cleanly.
     backward_move = {change.read_ms, mark_delete, seen.topic.epoch != epoch_};
     change.may_hide_use = backward_move.during_reload && !seen.was_read_after_unload();
     if (!change.may_hide_use) change.use = between_reads;

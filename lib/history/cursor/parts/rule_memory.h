@@ -39,6 +39,7 @@ struct ExpiredCounter {
 
 // What detection rules remember about a cursor between polls, with one member per rule.
 struct RuleMemory {
+  // State of the rule that detects messages that outlive their TTL.
   struct TtlOverdue {
     ExpiredCounter expired;
     OptionalTime unchanged_since_ms;  // since when the `expired` counter has not changed
@@ -52,7 +53,7 @@ struct RuleMemory {
   // State of the rule that detects delayed messages that expire before they are delivered.
   struct DelayedOutlivesTtl {
     ExpiredCounter expired;
-    // Message counts from the previous topic stats. `sent` is empty if the counts were unreliable.
+    // Message counts from the previous topic stats. `dispatched` is empty if the counts were unreliable.
     std::int64_t delayed = 0;
     std::int64_t due = 0;  // the backlog without the delayed messages
     std::optional<std::int64_t> sent;

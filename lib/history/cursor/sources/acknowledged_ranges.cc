@@ -6,8 +6,8 @@
 namespace tidemark::history::sources::acknowledged_ranges {
 namespace {
 
-// Reports a use if the backlog shrank and the first acknowledged range appeared. A TTL, a quota or a corrected counter
-// can also shrink a backlog, but only a client acknowledges out of order.
+// Reports client activity if the backlog shrank and the cursor got its first individually acknowledged range. A TTL, a
+// quota or a corrected counter can also shrink a backlog, but only a client acknowledges out of order.
 Facts facts(const SourceInput& in) {
   const auto& cursor = in.seen.cursor;
   const auto& position = in.history.position;

@@ -7,7 +7,7 @@
 namespace tidemark::history::sources::broker_metrics {
 namespace {
 
-// Returns when clients did and did not use the cursor, according to this file's source of evidence.
+// Returns when the cursor was active and inactive, according to the brokers' metrics in Prometheus.
 Facts facts(const SourceInput& in) {
   const auto& [consumer_ms, since_ms, confirmed_ms] = in.seen.inactivity_from_broker_metrics;
   if (!since_ms) return {};

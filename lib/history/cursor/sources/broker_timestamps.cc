@@ -62,12 +62,12 @@ bool counters_suggest_use(const model::CursorView& cursor, OptionalTime traffic_
   // A consumer that fills its receiver queue and never acknowledges can stay connected without changing any timestamp.
   if (!has_acknowledged && cursor.messages_out.value_or(0) > 0) return true;
   if (!has_open_cursor_ledger(cursor)) return false;
-  // Creating a subscription writes entries 0 and 1 of its cursor ledger, and reopening the ledger writes entry 0. Any
-  // further entry suggests a reset.
+  // Creating a subscription writes entries 0 and 1 of its cursor ledger, and reopening the ledger writes entry 0. If
+  // nothing was acknowledged, any further entry suggests that a client reset the cursor.
   const bool was_reopened = is_after(cursor.ledger_switched_ms, cursor.created_ms + kMaxWriteDelay);
   if (!has_acknowledged && cursor.cursor_ledger_last_entry > (was_reopened ? 0 : 1)) return true;
-  // A rollover of the cursor ledger erases the trace of a cursor reset, so assume that a reset may have happened.
-  // Ignore a periodic rollover if the subscription has had a consumer, because clients that save their progress by
+  // A rollover of the cursor ledger erases the trace of a cursor reset, so a rollover counts as possible activity. The
+  // exception is a periodic rollover on a subscription that has had a consumer: clients that save their progress by
   // resetting the cursor never connect a consumer.
   if (cursor.flow_ms && may_be_idle_rollover(cursor)) return false;
   return is_after(later_of(cursor.ledger_switched_ms, cursor.modified_ms), traffic_ms + kMaxWriteDelay);
@@ -90,8 +90,8 @@ Facts signs_of_use(const SourceInput& in) {
   const auto& position = in.history.position;
   const bool may_be_client = position.was_first_read_at_or_after(cursor) && !is_advanced_only_by_ttl(in.seen);
   const auto acknowledged_ms = may_be_client ? last_acknowledgment_ms(cursor) : std::nullopt;
-  // If TTL expiry may have caused the advance, report only a possible use, because a definite use cannot be removed
-  // from the history later.
+  // If TTL expiry may have advanced the cursor, do not record the advance as certain client activity. The history could
+  // not take that back later.
   const auto certain_ms = last_advance_may_be_expiry(cursor) ? std::nullopt : acknowledged_ms;
   auto facts = facts_from_activity_timestamp(in.history, later_of(cursor.flow_ms, certain_ms));
   // Also count a flow request that a consumer made during Tidemark's first poll. The call above misses it, because the
@@ -101,7 +101,7 @@ Facts signs_of_use(const SourceInput& in) {
   return facts;
 }
 
-// Returns when clients did and did not use the cursor, according to this file's source of evidence.
+// Returns when the cursor was active and inactive, according to the broker's activity timestamps.
 Facts facts(const SourceInput& in) {
   const auto& seen = in.seen;
   const auto& cursor = seen.cursor;

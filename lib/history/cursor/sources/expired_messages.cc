@@ -20,20 +20,20 @@ double share_of_lifetime(const Observation& seen) {
   return static_cast<double>(seen.now - *cursor_ms) / static_cast<double>(seen.now - *topic_ms);
 }
 
-// True if more than 10% of the undelivered messages are unaccounted for. A client may have skipped them by resetting
-// the cursor.
+// True if the expired and backlog entries (`missed_entries`) explain less than 90% of the messages that were published
+// but never delivered. A client may have skipped the rest by resetting the cursor.
 bool resets_may_have_skipped_messages(const Observation& seen, double missed_entries) {
   constexpr double kMinCountedShare = 0.9;  // the expired counter can be too low
   const auto& topic = seen.topic;
-  // If a consumer has ever requested messages, count only the messages published during the subscription's lifetime.
-  // Otherwise count all messages, which errs towards suspecting a reset.
+  // Estimate how many messages were published for this subscription. If it has had a consumer, leave out those from
+  // before its creation. Otherwise count all of the topic's messages, which errs towards suspecting a cursor reset.
   const auto published =
       static_cast<double>(topic.messages_in.value_or(0)) * (seen.cursor.flow_ms ? share_of_lifetime(seen) : 1);
   const auto undelivered = published - static_cast<double>(seen.cursor.messages_out.value_or(0));
   return missed_entries < kMinCountedShare * undelivered * topic.entries_per_message.value_or(1);
 }
 
-// Returns when clients did and did not use the cursor, according to this file's source of evidence.
+// Estimates since when the cursor has been inactive, from the number of messages that the TTL has expired.
 Facts facts(const SourceInput& in) {
   const auto& seen = in.seen;
   const auto& cursor = seen.cursor;

@@ -29,8 +29,8 @@ bool may_have_had_consumer(const ExportedCursorValues& exported) {
   return !is_consumerless(exported.state) && is_after(exported.latest + kMaxMonitoringGap, exported.at);
 }
 
-// Returns until when the cursor was monitored without interruption. A gap of up to kMaxMonitoringGap between the
-// exporting instance and this one is ignored.
+// Returns until when the cursor was monitored without interruption, first by the Tidemark instance that exported the
+// metrics and then by this instance. A gap of up to kMaxMonitoringGap between the two is ignored.
 OptionalTime monitored_until(const ExportedCursorValues& exported, const SourceInput& in) {
   const auto until = exported.at + kMaxMonitoringGap;
   const auto compared_ms = in.history.position.read_ms;
@@ -38,7 +38,7 @@ OptionalTime monitored_until(const ExportedCursorValues& exported, const SourceI
   return is_at_or_before(taken_over_ms, until) ? compared_ms : not_after(compared_ms, exported.at);
 }
 
-// Returns when clients did and did not use the cursor, according to this file's source of evidence.
+// Returns when the cursor was active and inactive, according to the metrics that Tidemark exported earlier.
 Facts facts(const SourceInput& in) {
   const auto exports = in.seen.exports;
   if (exports.empty()) return {};
@@ -53,7 +53,8 @@ Facts facts(const SourceInput& in) {
   Facts facts{.uses = {reported_use(in.history, last_used->earliest, use_end_ms)}};
   if (in.seen.drains.ttl_seconds == 0) facts.possible_use_ms = changed_ms;
 
-  // The exporting instance may have missed a reset after its last position read, so check the cursor ledger for one.
+  // A client may have reset the cursor after the Tidemark instance that exported these metrics last read its position.
+  // The cursor ledger would show such a reset.
   const auto used_ms = later_of(last_used->earliest, possible_reset_ms(in));
 
   // A scalable topic has no position to compare with the exported one, so its inactivity is only likely, not proven.

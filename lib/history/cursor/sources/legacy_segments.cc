@@ -6,7 +6,8 @@
 namespace tidemark::history::sources::legacy_segments {
 namespace {
 
-// Returns when clients did and did not use the cursor, according to this file's source of evidence.
+// Returns when a scalable topic's subscription was active and inactive on the partitions that the topic was migrated
+// from.
 Facts facts(const SourceInput& in) {
   const auto& [used_ms, since_ms, confirmed_ms] = in.seen.inactivity_on_legacy_segments;
   if (!since_ms || in.history.evidence.has_use_after(since_ms)) return {};

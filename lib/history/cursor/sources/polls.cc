@@ -13,7 +13,7 @@ bool had_backlog(const CursorHistory& history) {
   return state == model::State::kAbandoned || (history.pinned.bytes.value_or(0) > 0 && state != model::State::kDelayed);
 }
 
-// Returns when clients did and did not use the cursor, according to this file's source of evidence.
+// Returns when the cursor was active and inactive, according to the changes since Tidemark's previous poll.
 Facts facts(const SourceInput& in) {
   const auto& use = in.changes.use;
   const auto& position = in.changes.position;

@@ -6,7 +6,7 @@
 namespace tidemark::history::sources::stored_metadata {
 namespace {
 
-// Returns when clients did and did not use the cursor, according to this file's source of evidence.
+// Returns when the cursor was active and inactive, according to the timestamps in the metadata store.
 Facts facts(const SourceInput& in) {
   const auto& topic = in.seen.topic;
   const auto& cursor = in.seen.cursor;
