@@ -32,7 +32,7 @@ SavedState load_saved_state(const std::string& path, history::History& history, 
   } else {
     state.outcome = path + ": " + read->problem.value_or("state file not found");
     if (read->problem) return state;
-    const auto other = state_file::StateFolder::other_file(path);
+    const auto other = state_file::StateFolder::find_other_state_file(path);
     state.folder_has_no_state_files = other.empty();
     if (!other.empty()) state.advice = "If " + other + " is for this cluster, pass the daemon's URL or configuration";
   }

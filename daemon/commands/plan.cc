@@ -120,8 +120,9 @@ Result<void> add_source_and_run_lookups(const PlanArguments& command, const sett
   // Put the state directory in the plan only if it has state files or the command line names it. A configuration copied
   // from the daemon's host can name a directory that is empty here, which would make tidemark-cleanup fail.
   const auto& state = settings.state.path;
-  const bool uses_state = command.common.overrides_config_key("state.path") ||
-                          !state_file::StateFolder::other_file(state_file::StateFolder::file_in(state, "")).empty();
+  const bool uses_state =
+      command.common.overrides_config_key("state.path") ||
+      !state_file::StateFolder::find_other_state_file(state_file::StateFolder::file_in(state, "")).empty();
   if (!state.empty() && uses_state) options.source.state = std::filesystem::absolute(state);
   auto snapshot = std::make_shared<model::Snapshot>(*input.snapshot);
   input.failed_checks = (*session)->run_lookups(cleanup::plan_lookups(*snapshot, *input.evaluation, options));

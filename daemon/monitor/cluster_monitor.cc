@@ -179,7 +179,7 @@ asio::awaitable<void> ClusterMonitor::restore_cursors_from_prometheus(std::share
     if (response) {
       cursor_count_in_prometheus_ = response->exported.cursors();
       response->exported.shift(-snapshot->clock_offset);
-      history_.expect(std::move(response->exported));
+      history_.queue_exported_cursors(std::move(response->exported));
     }
   }
 }

@@ -102,7 +102,7 @@ CursorTrends::CursorTrends(const CursorTrends& previous, const results::Evaluati
     } else if (has_finding(verdict)) {
       if (verdict.topic != saved_topic) {
         saved_topic = verdict.topic;
-        saved = history.all_of(saved_topic);
+        saved = history.unpack_topic(saved_topic);
       }
       if (const auto* cursor = saved ? saved->find(verdict.cursor) : nullptr) samples = samples_from_history(*cursor);
     }

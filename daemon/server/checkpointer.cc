@@ -47,12 +47,13 @@ asio::awaitable<ReadResult> read_state_file_job(File file, history::HistoryOptio
     read.error = restored.error();
     read.backup_path = file->create_backup("unreadable");
   }
-  if (!read.error && read.restored.written_ms == 0) read.other_file = state_file::StateFolder::other_file(file->path());
+  if (!read.error && read.restored.written_ms == 0)
+    read.other_file = state_file::StateFolder::find_other_state_file(file->path());
   co_return read;
 }
 
 asio::awaitable<Result<void>> check_ownership_job(File file, File previous) {
-  if (previous) file->follow(*previous);
+  if (previous) file->take_over_from(*previous);
   co_return file->check_ownership();
 }
 
@@ -187,7 +188,7 @@ asio::awaitable<void> Checkpointer::flush(Self self, std::string cluster) {
 // Waits for pending state file I/O to finish. Returns false on timeout.
 asio::awaitable<bool> Checkpointer::wait_for_disk() {
   assert(io_thread_.is_owner());
-  const bool done = co_await disk_tasks_.idle(io_timeout_);
+  const bool done = co_await disk_tasks_.wait_for_all(io_timeout_);
   if (!done && !std::exchange(logged_timeout_, true)) {
     log::warning(
         "state",

@@ -34,7 +34,7 @@ class ClusterSet {
   void stop(bool save_state);
 
   // Waits for the poll loops to end. Returns false on timeout.
-  boost::asio::awaitable<bool> join(Duration timeout) { return tasks_.idle(timeout); }
+  boost::asio::awaitable<bool> join(Duration timeout) { return tasks_.wait_for_all(timeout); }
 
   const settings::Settings& settings() const { return settings_; }
 

@@ -84,7 +84,7 @@ struct Tasks::State {
   asio::any_io_executor executor;
   std::size_t running = 0;
   std::exception_ptr first_exception;
-  // The timers on which idle() and wait_for_any_task() are waiting. They are cancelled whenever a task ends.
+  // The timers on which wait_for_all() and wait_for_any_task() are waiting. They are cancelled whenever a task ends.
   RegisteredTimer::List waiters;
 
   void on_task_ended(const std::exception_ptr& thrown) {
@@ -108,7 +108,7 @@ void Tasks::spawn(std::string name, asio::awaitable<void> task) {
 
 std::size_t Tasks::running() const { return state_->running; }
 
-asio::awaitable<bool> Tasks::idle(Duration deadline) {
+asio::awaitable<bool> Tasks::wait_for_all(Duration deadline) {
   const auto state = state_;
   const auto until = asio::steady_timer::clock_type::now() + deadline;
   RegisteredTimer timer(state->executor, state->waiters);
@@ -121,7 +121,7 @@ asio::awaitable<bool> Tasks::idle(Duration deadline) {
 
 asio::awaitable<void> Tasks::join() {
   const auto state = state_;
-  while (state->running > 0) co_await idle(std::chrono::hours{1});
+  while (state->running > 0) co_await wait_for_all(std::chrono::hours{1});
   if (state->first_exception) std::rethrow_exception(state->first_exception);
 }
 

@@ -35,8 +35,8 @@ class Tasks {
   std::size_t running() const;
 
   // Waits until all tasks have finished. Returns false on timeout. Do not await this from a task in the group.
-  boost::asio::awaitable<bool> idle(Duration deadline);
-  // Like idle() without a timeout, but then rethrows the first exception that ended a task.
+  boost::asio::awaitable<bool> wait_for_all(Duration deadline);
+  // Like wait_for_all() without a timeout, but then rethrows the first exception that ended a task.
   boost::asio::awaitable<void> join();
   // Waits until the next task ends, or at most for `timeout`.
   boost::asio::awaitable<void> wait_for_any_task(Duration timeout);

@@ -95,8 +95,8 @@ class AllTopicsEvaluator {
     const auto name = topics_.name(index);
     const auto previous_ms = options_.previous_snapshot->at_ms;
     if (topics_.change(index) == model::TopicChange::kNone && context_.snapshot.at_ms < hints.valid_until_ms &&
-        history_walk_.repeat(name, previous_ms)) {
-      builder_.repeat(nullptr, hints);
+        history_walk_.try_mark_unchanged(name, previous_ms)) {
+      builder_.reuse_previous_result(nullptr, hints);
       return true;
     }
     if (!hints.steady) return false;
@@ -107,7 +107,7 @@ class AllTopicsEvaluator {
     if (!update || reuse_.has_unexplained_growth(update->history)) return false;
     const auto traffic = compute_topic_traffic(view);
     hints.valid_until_ms = update->change == Change::kNone ? reuse_.valid_until(update->history) : 0;
-    builder_.repeat(&traffic, hints);
+    builder_.reuse_previous_result(&traffic, hints);
     return true;
   }
 
@@ -118,7 +118,7 @@ class AllTopicsEvaluator {
     // A Pulsar 5 scalable topic consists of segment topics and is evaluated as a whole. So for a single segment, only
     // update the history.
     if (!view->segment_of.empty()) return;
-    const auto writes = context_.store.writes();
+    const auto writes = context_.store.add_call_count();
     for (const auto* rule : all_rules()) {
       if (rule->update_topic != nullptr && !view->scalable) rule->update_topic(context_, *view);
     }
@@ -134,7 +134,7 @@ class AllTopicsEvaluator {
       if (!topic.needed_by_rule) history_walk_.discard_if_new();
     } else if (is_detailed) {
       builder_.keep_details(topic, std::move(findings));
-    } else if (comparable && unchanged && context_.store.writes() == writes &&
+    } else if (comparable && unchanged && context_.store.add_call_count() == writes &&
                reuse_.has_steady_cursors(topic, unpacked.topic)) {
       const auto change = history_walk_.store_current();
       builder_.set_hints({change == Change::kNone ? reuse_.valid_until(unpacked.topic.topic_level) : 0,
@@ -152,7 +152,7 @@ class AllTopicsEvaluator {
   const EvaluateOptions& options_;
   UpdateContext context_;
   const std::int64_t capacity_bytes_ = total_disk_capacity_bytes(context_.snapshot);
-  history::History::Walk history_walk_;
+  history::History::PollUpdater history_walk_;
   GrowthSum growth_{context_.snapshot};
   TopicEvaluator evaluator_;
   RowReuse reuse_;

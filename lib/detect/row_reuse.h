@@ -41,7 +41,7 @@ class RowReuse {
   // True if the topic's storage grew by more than its producers published. Such a topic must be evaluated even if all
   // its cursors are healthy, so that growth_without_publishers can report it.
   bool has_unexplained_growth(const history::TopicHistory& history) const {
-    return history.growth.unexplained(growth_window_).has_value();
+    return history.growth.unexplained_growth(growth_window_).has_value();
   }
 
   // Returns the time until which polls need not update the topic's history, provided that its broker stats stay the

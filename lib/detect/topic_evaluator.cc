@@ -204,7 +204,7 @@ void TopicEvaluator::update_history(std::shared_ptr<const model::TopicView> topi
   // history in every poll without adding information.
   if (has_only_broker_stats(snapshot_, *topic_)) return;
   const Duration two_checks{2000 * retention_check_seconds(snapshot_)};
-  unpacked.topic.topic_level.bound.add({snapshot_.at_ms, slowest_->bound}, two_checks);
+  unpacked.topic.topic_level.oldest_needed_ledger.add({snapshot_.at_ms, slowest_->bound}, two_checks);
 }
 
 bool TopicEvaluator::run_rules(const history::Topic& topic_history) {

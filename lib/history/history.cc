@@ -34,30 +34,30 @@ const typename Map::mapped_type* find_in(const Map* map, const std::string& key)
 
 using NamedCursorHistory = std::pair<std::string, CursorHistory>;
 
-bool by_name(const NamedCursorHistory& a, const NamedCursorHistory& b) { return a.first < b.first; }
+bool cursor_name_less(const NamedCursorHistory& a, const NamedCursorHistory& b) { return a.first < b.first; }
 
 // Estimated packed size of a new topic or cursor, in bytes.
 std::size_t estimated_size(std::string_view name) { return 64 + name.size(); }
 
-bool by_topic(const PackedTopic& a, const PackedTopic& b) { return a.name() < b.name(); }
+bool topic_name_less(const PackedTopic& a, const PackedTopic& b) { return a.name() < b.name(); }
 
 void merge_into(std::vector<PackedTopic>& topics, std::vector<PackedTopic>& added) {
-  std::sort(added.begin(), added.end(), by_topic);
+  std::sort(added.begin(), added.end(), topic_name_less);
   const auto known = static_cast<std::ptrdiff_t>(topics.size());
   std::move(added.begin(), added.end(), std::back_inserter(topics));
-  std::inplace_merge(topics.begin(), topics.begin() + known, topics.end(), by_topic);
+  std::inplace_merge(topics.begin(), topics.begin() + known, topics.end(), topic_name_less);
 }
 
 }  // namespace
 
-History::Walk::Walk(History& history, const model::Snapshot& snapshot, model::TopicSource& topics)
+History::PollUpdater::PollUpdater(History& history, const model::Snapshot& snapshot, model::TopicSource& topics)
     : history_(history), snapshot_(snapshot) {
   history_.cursors_from_prometheus_.retain_monitored(topics, snapshot.at_ms);
   if (!history_.options_.remember_consumers && std::exchange(history_.may_store_consumer_identities_, false))
     history_.erase_consumers();
 }
 
-PackedTopic* History::Walk::seek(std::string_view topic) {
+PackedTopic* History::PollUpdater::find_packed_topic(std::string_view topic) {
   auto& topics = history_.topics_;
   if (topic_index_ + kPrefetchDistance < topics.size()) topics[topic_index_ + kPrefetchDistance].prefetch();
   if (topic_index_ + 1 < topics.size() && topics[topic_index_ + 1].name() == topic) return &topics[++topic_index_];
@@ -67,22 +67,21 @@ PackedTopic* History::Walk::seek(std::string_view topic) {
   return topic_index_ < topics.size() && topics[topic_index_].name() == topic ? &topics[topic_index_] : nullptr;
 }
 
-PackedTopic* History::Walk::find_if_seen_in_previous_poll(std::string_view topic, TimeMs previous_ms) {
-  auto* known = seek(topic);
+PackedTopic* History::PollUpdater::find_if_seen_in_previous_poll(std::string_view topic, TimeMs previous_ms) {
+  auto* known = find_packed_topic(topic);
   if (known == nullptr || known->seen_ms() != previous_ms || history_.cursors_from_prometheus_.topics.contains(topic))
     return nullptr;
   return known;
 }
 
-bool History::Walk::repeat(std::string_view topic, TimeMs previous_ms) {
+bool History::PollUpdater::try_mark_unchanged(std::string_view topic, TimeMs previous_ms) {
   auto* known = find_if_seen_in_previous_poll(topic, previous_ms);
   if (known != nullptr) known->mark_seen_unchanged(snapshot_.at_ms);
   return known != nullptr;
 }
 
-std::optional<History::Walk::TrafficUpdate> History::Walk::observe_traffic(std::string_view topic,
-                                                                           const model::TopicView& traffic,
-                                                                           TimeMs previous_ms) {
+std::optional<History::PollUpdater::TrafficUpdate> History::PollUpdater::observe_traffic(
+    std::string_view topic, const model::TopicView& traffic, TimeMs previous_ms) {
   store_current();
   auto* known = find_if_seen_in_previous_poll(topic, previous_ms);
   if (known == nullptr) return std::nullopt;
@@ -96,13 +95,13 @@ std::optional<History::Walk::TrafficUpdate> History::Walk::observe_traffic(std::
   return TrafficUpdate{unpacked_topic_.topic_level, change};
 }
 
-void History::Walk::observe_topic_level(const model::TopicView& topic) {
+void History::PollUpdater::observe_topic_level(const model::TopicView& topic) {
   unpacked_topic_.topic_level.observe(topic, history_.options_.lag_window, 2 * snapshot_.interval);
   unpacked_topic_.topic_level.seen_ms = snapshot_.at_ms;
 }
 
-void History::Walk::open(const model::TopicView& topic) {
-  current_ = seek(topic.name);
+void History::PollUpdater::load_topic_history(const model::TopicView& topic) {
+  current_ = find_packed_topic(topic.name);
   if (current_ == nullptr && (!topic.cursors.empty() || topic.has_size())) {
     if (history_.available_bytes() < estimated_size(topic.name)) {
       ++history_.overflow_.topics;
@@ -119,24 +118,24 @@ void History::Walk::open(const model::TopicView& topic) {
   }
 }
 
-PackedTopic::Change History::Walk::store_current() {
+PackedTopic::Change History::PollUpdater::store_current() {
   if (current_ == nullptr) return PackedTopic::Change::kCursors;
   history_.drop_cursors(unpacked_topic_.cursors, snapshot_.at_ms);
   return history_.repack(*std::exchange(current_, nullptr), unpacked_topic_);
 }
 
-void History::Walk::discard_if_new() {
+void History::PollUpdater::discard_if_new() {
   if (added_.empty() || current_ != &added_.back()) return;
   history_.adjust_totals(*std::exchange(current_, nullptr), -1);
   added_.pop_back();
 }
 
-History::Walk::~Walk() {
+History::PollUpdater::~PollUpdater() {
   store_current();
   merge_into(history_.topics_, added_);
 }
 
-void History::Walk::find_cursors(const model::TopicView& topic) {
+void History::PollUpdater::find_cursors(const model::TopicView& topic) {
   cursor_histories_.clear();
   auto at = unpacked_topic_.cursors.begin();
   for (const auto& cursor : topic.cursors) {
@@ -152,7 +151,7 @@ void History::Walk::find_cursors(const model::TopicView& topic) {
   }
 }
 
-void History::Walk::add_new_cursors(const model::TopicView& topic) {
+void History::PollUpdater::add_new_cursors(const model::TopicView& topic) {
   find_cursors(topic);
   const auto known = unpacked_topic_.cursors.size();
   std::vector<std::string_view> fresh;
@@ -168,14 +167,14 @@ void History::Walk::add_new_cursors(const model::TopicView& topic) {
   }
   for (const auto name : fresh) unpacked_topic_.cursors.emplace_back(name, CursorHistory{});
   if (unpacked_topic_.cursors.size() == known) return;
-  std::sort(unpacked_topic_.cursors.begin(), unpacked_topic_.cursors.end(), by_name);
+  std::sort(unpacked_topic_.cursors.begin(), unpacked_topic_.cursors.end(), cursor_name_less);
   find_cursors(topic);
   enforce_memory_limit(topic);
 }
 
 // Marks new cursors as `untracked` if their history would exceed the memory limit. Rules still check these cursors, but
 // nothing is remembered about them between polls.
-void History::Walk::enforce_memory_limit(const model::TopicView& topic) {
+void History::PollUpdater::enforce_memory_limit(const model::TopicView& topic) {
   auto available = history_.available_bytes();
   for (std::size_t i = 0; i < topic.cursors.size(); ++i) {
     if (cursor_histories_[i] == nullptr || cursor_histories_[i]->lifetime.seen_ms) continue;
@@ -191,7 +190,7 @@ void History::Walk::enforce_memory_limit(const model::TopicView& topic) {
 }
 
 // Marks cursors that are missing from `topic` as deleted, unless no response has listed the topic's cursors yet.
-void History::Walk::mark_deleted_cursors(const model::TopicView& topic) {
+void History::PollUpdater::mark_deleted_cursors(const model::TopicView& topic) {
   if (topic.cursors.empty() && cursors_listed_ms(topic) == 0) return;
   for (auto& [name, history] : unpacked_topic_.cursors) {
     if (history.lifetime.seen_ms != snapshot_.at_ms && !history.lifetime.removed_ms)
@@ -199,7 +198,7 @@ void History::Walk::mark_deleted_cursors(const model::TopicView& topic) {
   }
 }
 
-void History::Walk::add_prometheus_results(Observation& seen) const {
+void History::PollUpdater::add_prometheus_results(Observation& seen) const {
   if (const auto* topic = find_in(&history_.cursors_from_prometheus_.topics, seen.topic.name)) {
     seen.taken_over_ms = topic->taken_over_ms;
     if (const auto* exports = find_in(&topic->cursors, seen.cursor.name)) seen.exports = *exports;
@@ -210,7 +209,7 @@ void History::Walk::add_prometheus_results(Observation& seen) const {
 
 // Discards the cursor metrics that were read back from Prometheus, once they have been compared with the cursor's
 // current position.
-void History::Walk::finish_prometheus_restore(const Observation& seen, CursorHistory& history) {
+void History::PollUpdater::finish_prometheus_restore(const Observation& seen, CursorHistory& history) {
   const auto& newest = seen.exports.front();
   history.lifetime.restored_from_prometheus = is_finding(newest.state);
   const bool was_compared = history.position.read_ms && (seen.cursor.mark_delete || seen.topic.scalable);
@@ -229,7 +228,7 @@ void History::Walk::finish_prometheus_restore(const Observation& seen, CursorHis
 
 // True if monitoring of the topic had a long gap before this poll, because Tidemark or the topic's broker was down. The
 // topic counts as monitored for two poll intervals after its stats were read.
-bool History::Walk::follows_gap() const {
+bool History::PollUpdater::follows_gap() const {
   const auto& topic = unpacked_topic_.topic_level;
   const auto max_gap = std::max(kMaxMonitoringGap, 2 * snapshot_.interval);
   const auto watched_ms =
@@ -237,16 +236,17 @@ bool History::Walk::follows_gap() const {
   return is_before(watched_ms + max_gap, snapshot_.at_ms);
 }
 
-void History::Walk::update_last_consumer(const model::CursorView& cursor, CursorHistory& history) const {
+void History::PollUpdater::update_last_consumer(const model::CursorView& cursor, CursorHistory& history) const {
   if (!cursor.consumer_identity) return;
   // Store consumer identities only while half of the history's memory is free, to leave room for new cursors.
   const bool has_room = history_.bytes_ < history_.options_.max_bytes / 2;
-  history.consumers.remember(has_room ? *cursor.consumer_identity : model::ConsumerIdentity{}, snapshot_.at_ms);
+  history.consumers.set_last_consumer(has_room ? *cursor.consumer_identity : model::ConsumerIdentity{},
+                                      snapshot_.at_ms);
 }
 
-History::OpenTopic History::Walk::observe(const model::TopicView& topic) {
+History::OpenTopic History::PollUpdater::observe(const model::TopicView& topic) {
   store_current();
-  open(topic);
+  load_topic_history(topic);
   add_new_cursors(topic);
   const bool had_gap = follows_gap();
   observe_topic_level(topic);
@@ -256,7 +256,7 @@ History::OpenTopic History::Walk::observe(const model::TopicView& topic) {
     auto& history = *cursor_histories_[i];
     Observation seen{topic, topic.cursors[i], snapshot_.at_ms, drains, had_gap};
     add_prometheus_results(seen);
-    if (topic.scalable) migrated_cursors_.pass_on(seen, history.consumers);
+    if (topic.scalable) migrated_cursors_.copy_to_scalable_cursor(seen, history.consumers);
     const bool awaits_position = !history.position.mark_delete && !history.lifetime.untracked;
     history.observe(seen, history_.options_);
     update_last_consumer(seen.cursor, history);
@@ -299,7 +299,7 @@ void History::shift(Duration by) {
     topic.unpack(open, by);
     repack(topic, open);
     // Save the topic again: its last-seen time has shifted, even if its encoded history is unchanged.
-    topic.mark(PackedTopic::Saved::kDirty);
+    topic.set_save_status(PackedTopic::Saved::kDirty);
   }
 }
 
@@ -307,7 +307,7 @@ void History::erase_consumers() {
   Topic open;
   for (auto& topic : topics_) {
     topic.unpack(open);
-    for (auto& [name, cursor] : open.cursors) erased_consumers_ |= cursor.consumers.forget();
+    for (auto& [name, cursor] : open.cursors) erased_consumers_ |= cursor.consumers.erase_last_consumer();
     repack(topic, open);
   }
 }
@@ -322,7 +322,7 @@ const PackedTopic* History::packed(std::string_view topic) const {
   return find_sorted(topics_, topic, &PackedTopic::name);
 }
 
-std::optional<Topic> History::all_of(std::string_view topic) const {
+std::optional<Topic> History::unpack_topic(std::string_view topic) const {
   const auto* known = packed(topic);
   if (known == nullptr) return std::nullopt;
   Topic open;
@@ -335,7 +335,7 @@ void History::drop_cursors(std::vector<NamedCursorHistory>& cursors, TimeMs now)
     const auto& [name, history] = cursor;
     if (!history.lifetime.removed_ms) return history.lifetime.untracked;
     return now - *history.lifetime.removed_ms > options_.keep_removed.count() ||
-           !evictor_.retain(TombstoneEvictor::rank_of(history, now), TombstoneEvictor::weight_of(name));
+           !evictor_.try_keep(TombstoneEvictor::eviction_rank(history, now), TombstoneEvictor::eviction_weight(name));
   });
 }
 
@@ -365,8 +365,8 @@ bool History::should_evict(const PackedTopic& topic, TimeMs now) {
   const auto missing_ms = now - topic.seen_ms();
   if (missing_ms > options_.keep_removed.count()) return true;
   if (missing_ms < kReportRemovedFor.count() && topic.cursors() != 0) return false;
-  return !evictor_.retain({TombstoneEvictor::Rank::Priority::kNone, topic.seen_ms()},
-                          topic.cursors() + TombstoneEvictor::weight_of(topic.name()));
+  return !evictor_.try_keep({TombstoneEvictor::Rank::Priority::kNone, topic.seen_ms()},
+                            topic.cursors() + TombstoneEvictor::eviction_weight(topic.name()));
 }
 
 void History::for_each_packed(const std::function<void(PackedTopic&)>& visit) {
@@ -378,8 +378,8 @@ void History::for_each_packed(const std::function<void(PackedTopic&)>& visit) {
 
 void History::put_packed(PackedTopic topic) {
   adjust_totals(topic, 1);
-  const bool is_last = topics_.empty() || by_topic(topics_.back(), topic);
-  const auto at = is_last ? topics_.end() : std::ranges::lower_bound(topics_, topic, by_topic);
+  const bool is_last = topics_.empty() || topic_name_less(topics_.back(), topic);
+  const auto at = is_last ? topics_.end() : std::ranges::lower_bound(topics_, topic, topic_name_less);
   if (at == topics_.end() || at->name() != topic.name()) {
     topics_.insert(at, std::move(topic));
     return;

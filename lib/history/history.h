@@ -32,14 +32,14 @@ class History {
   // Changes the history's size and retention limits, starting with the next poll.
   void set_options(HistoryOptions options) {
     options_ = options;
-    series_.limit(options.max_series);
+    series_.set_capacity(options.max_series);
     may_store_consumer_identities_ = true;
   }
 
   const HistoryOptions& options() const { return options_; }
 
-  // Mutable history of a topic and its cursors, valid until the next Walk::observe() call or the Walk's destruction.
-  // `cursors` has the order of TopicView::cursors. Its entries for Pulsar readers are null.
+  // Mutable history of a topic and its cursors, valid until the next PollUpdater::observe() call or the PollUpdater's
+  // destruction. `cursors` has the order of TopicView::cursors. Its entries for Pulsar readers are null.
   struct OpenTopic {
     Topic& topic;
     std::span<CursorHistory* const> cursors;
@@ -51,16 +51,16 @@ class History {
   Duration release_clock_shift() { return std::exchange(clock_shift_, Duration{0}); }
   const ClockSample& clock() const { return clock_; }
   // Restores the clock reading saved in the state file, which adjust_to_clock() uses to detect a clock jump.
-  void put_clock(const ClockSample& clock) { clock_ = clock; }
+  void restore_clock(const ClockSample& clock) { clock_ = clock; }
 
   // Updates the history from one snapshot, topic by topic. The destructor stores the last topic, so do not read topics
-  // from the History while a Walk exists.
-  class Walk {
+  // from the History while a PollUpdater exists.
+  class PollUpdater {
    public:
-    Walk(History& history, const model::Snapshot& snapshot, model::TopicSource& topics);
-    ~Walk();
-    Walk(const Walk&) = delete;
-    Walk& operator=(const Walk&) = delete;
+    PollUpdater(History& history, const model::Snapshot& snapshot, model::TopicSource& topics);
+    ~PollUpdater();
+    PollUpdater(const PollUpdater&) = delete;
+    PollUpdater& operator=(const PollUpdater&) = delete;
 
     // Updates and returns the history of `topic`. Call once per topic; ascending name order is fastest.
     OpenTopic observe(const model::TopicView& topic);
@@ -73,7 +73,7 @@ class History {
 
     // Marks a topic as seen again and unchanged since the poll at `previous_ms`. This is faster than observe(), because
     // the history is not decoded. Returns false, and changes nothing, if the caller must use observe() instead.
-    bool repeat(std::string_view topic, TimeMs previous_ms);
+    bool try_mark_unchanged(std::string_view topic, TimeMs previous_ms);
 
     // The result of observe_traffic(). `history` is valid until the next call.
     struct TrafficUpdate {
@@ -89,8 +89,8 @@ class History {
     PackedTopic* find_if_seen_in_previous_poll(std::string_view topic, TimeMs previous_ms);
     void observe_topic_level(const model::TopicView& topic);
     // Decodes the topic's history into `unpacked_topic_`. A new topic starts with an empty history.
-    void open(const model::TopicView& topic);
-    PackedTopic* seek(std::string_view topic);
+    void load_topic_history(const model::TopicView& topic);
+    PackedTopic* find_packed_topic(std::string_view topic);
     // Fills `cursor_histories_` with the history of each of the topic's cursors.
     void find_cursors(const model::TopicView& topic);
     void add_new_cursors(const model::TopicView& topic);
@@ -115,9 +115,9 @@ class History {
 
   // Queues cursor activity times read back from Prometheus. They are applied once the cursor's position is known.
   // Timestamps must use the local clock. Topics that are already queued are ignored.
-  void expect(ExportedCursors exported) { cursors_from_prometheus_.topics.merge(exported.topics); }
-  // Sets the history that was read from the brokers' metrics in Prometheus. The next Walk applies its inactivity to the
-  // cursors. The evaluator then calls release_backfill() to get the samples for the disk forecast.
+  void queue_exported_cursors(ExportedCursors exported) { cursors_from_prometheus_.topics.merge(exported.topics); }
+  // Sets the history that was read from the brokers' metrics in Prometheus. The next PollUpdater applies its inactivity
+  // to the cursors. The evaluator then calls release_backfill() to get the samples for the disk forecast.
   void set_backfill(Backfill backfill) { backfill_ = std::move(backfill); }
   Backfill release_backfill() { return std::exchange(backfill_, {}); }
   // Returns and resets the number of new cursors that have no consumer and no values restored from Prometheus.
@@ -138,7 +138,7 @@ class History {
   Overflow release_overflow();
 
   // Unpacks and returns a copy of the topic's history, or nullopt if there is none.
-  std::optional<Topic> all_of(std::string_view topic) const;
+  std::optional<Topic> unpack_topic(std::string_view topic) const;
 
   // Visits the topics that are missing from the poll at `now` but were seen in the last 24 hours. `visit` may modify
   // their history.

@@ -4,14 +4,14 @@
 
 namespace tidemark::history {
 
-TombstoneEvictor::Rank TombstoneEvictor::rank_of(const CursorHistory& removed, TimeMs now) {
+TombstoneEvictor::Rank TombstoneEvictor::eviction_rank(const CursorHistory& removed, TimeMs now) {
   const auto at = removed.lifetime.removed_ms.value_or(now);
   if (now - at >= kReportRemovedFor.count()) return {Rank::Priority::kNone, at};
   const bool finding = is_finding(removed.verdict.state);
   return {finding ? Rank::Priority::kFinding : Rank::Priority::kNone, at};
 }
 
-bool TombstoneEvictor::retain(Rank rank, std::size_t weight) {
+bool TombstoneEvictor::try_keep(Rank rank, std::size_t weight) {
   const bool evict = cutoff_ && (rank < cutoff_->rank || (rank == cutoff_->rank && cutoff_->weight > 0));
   if (evict) {
     if (rank == cutoff_->rank) cutoff_->weight -= std::min(cutoff_->weight, weight);

@@ -32,14 +32,14 @@ class TombstoneEvictor {
     auto operator<=>(const Rank&) const = default;
   };
   // Returns the sort key that decides how early a deleted cursor's history is evicted.
-  static Rank rank_of(const CursorHistory& removed, TimeMs now);
+  static Rank eviction_rank(const CursorHistory& removed, TimeMs now);
   // Returns how much a deleted cursor or topic counts towards HistoryOptions::max_removed. Long names use more memory
   // and count for more.
-  static std::size_t weight_of(std::string_view name) { return 1 + name.size() / 256; }
+  static std::size_t eviction_weight(std::string_view name) { return 1 + name.size() / 256; }
 
   // Returns true to keep the history of a deleted cursor or topic, and false to evict it. Call once per poll for each
   // of them.
-  bool retain(Rank rank, std::size_t weight);
+  bool try_keep(Rank rank, std::size_t weight);
   // Selects the deleted cursors and topics to evict in the next poll, so that at most `capacity` remain. If
   // `memory_full` is set, about half are selected even below that limit.
   void end_poll(std::size_t capacity, bool memory_full);
@@ -49,7 +49,7 @@ class TombstoneEvictor {
 
  private:
   // The threshold for evicting the history of deleted cursors and topics. Those with a sort key below `rank` are
-  // evicted. Those with an equal key are evicted until their sizes (see weight_of()) add up to `weight`.
+  // evicted. Those with an equal key are evicted until their sizes (see eviction_weight()) add up to `weight`.
   struct Cutoff {
     Rank rank;
     std::size_t weight = 0;

@@ -40,17 +40,17 @@ Ledgers::Ledgers(std::vector<Ledger> list) : list_(std::move(list)) {
   }
 }
 
-std::span<const Ledger> Ledgers::from(std::int64_t id) const {
+std::span<const Ledger> Ledgers::starting_at(std::int64_t id) const {
   return {std::ranges::lower_bound(list_, id, {}, &Ledger::id), list_.end()};
 }
 
 LedgerSums Ledgers::sums_from(std::int64_t id) const {
-  const auto count = from(id).size();
+  const auto count = starting_at(id).size();
   return count == 0 ? LedgerSums{} : sums_[count - 1];
 }
 
 const Ledger* Ledgers::find(std::int64_t id) const {
-  const auto rest = from(id);
+  const auto rest = starting_at(id);
   return !rest.empty() && rest.front().id == id ? rest.data() : nullptr;
 }
 

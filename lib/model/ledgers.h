@@ -51,7 +51,7 @@ class Ledgers {
   bool empty() const { return list_.empty(); }
   const Ledger* find(std::int64_t id) const;
   // Returns the ledgers whose ID is at least `id`.
-  std::span<const Ledger> from(std::int64_t id) const;
+  std::span<const Ledger> starting_at(std::int64_t id) const;
   // Returns the total entries and bytes of the ledgers whose ID is at least `id`.
   LedgerSums sums_from(std::int64_t id) const;
   // Returns the total entries and bytes of all ledgers.

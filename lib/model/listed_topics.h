@@ -33,8 +33,10 @@ struct ListCheckResult {
   std::array<std::vector<std::string>, kListFaults.size()> names;
 
   // Returns the names of the topics that have this inconsistency.
-  std::vector<std::string>& of(ListFault fault) { return names.at(static_cast<std::size_t>(fault)); }
-  const std::vector<std::string>& of(ListFault fault) const { return names.at(static_cast<std::size_t>(fault)); }
+  std::vector<std::string>& topics_with(ListFault fault) { return names.at(static_cast<std::size_t>(fault)); }
+  const std::vector<std::string>& topics_with(ListFault fault) const {
+    return names.at(static_cast<std::size_t>(fault));
+  }
 };
 
 }  // namespace tidemark::model

@@ -103,7 +103,7 @@ const StateDescriptor& descriptor_of(State state) { return kStates[static_cast<s
 namespace {
 
 // Returns a key for sorting cursor states by severity, most severe first.
-int rank_of(State state) {
+int severity_sort_key(State state) {
   const auto& descriptor = descriptor_of(state);
   constexpr int kRanksPerSeverity = 100;
   if (!descriptor.is_finding) return state == State::kOk ? 5 * kRanksPerSeverity : 4 * kRanksPerSeverity;
@@ -121,6 +121,6 @@ StateSet StateSet::where(bool (*holds)(State)) {
   return states;
 }
 
-bool is_worse(State a, State b) { return rank_of(a) < rank_of(b); }
+bool is_worse(State a, State b) { return severity_sort_key(a) < severity_sort_key(b); }
 
 }  // namespace tidemark::model

@@ -1,6 +1,6 @@
 #pragma once
 // Cursor states and the other enumerations that describe analysis results. name_of() returns the name used in JSON and
-// metric labels. The *_named() functions parse such a name and return nullopt if it is unknown.
+// metric labels. The parse_*_name() functions parse such a name and return nullopt if it is unknown.
 
 #include <array>
 #include <cstddef>

@@ -97,7 +97,7 @@ const ReuseHints* Builder::start(std::string_view name) {
   return previous_row_ != nullptr ? &previous_row_->hints : nullptr;
 }
 
-void Builder::repeat(const TopicTraffic* traffic, ReuseHints hints) {
+void Builder::reuse_previous_result(const TopicTraffic* traffic, ReuseHints hints) {
   assert(previous_row_ != nullptr && !previous_row_->detailed);
   auto& row = rows_->emplace_back(*previous_row_);
   row.hints = hints;

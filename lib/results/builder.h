@@ -31,7 +31,7 @@ class Builder {
   const ReuseHints* start(std::string_view name);
   // Adds the current topic by copying its result from the previous poll. If `traffic` is not null, it replaces the
   // copied size and message rates.
-  void repeat(const TopicTraffic* traffic, ReuseHints hints);
+  void reuse_previous_result(const TopicTraffic* traffic, ReuseHints hints);
   // Adds the current topic's result, and completes `topic.totals` from its cursors. Returns true if the result equals
   // that of the previous poll, apart from the topic's size and message rates.
   bool add(Topic& topic);
@@ -64,8 +64,8 @@ class Builder {
   void store_detailed_topic(std::size_t row, TopicPtr topic, std::vector<model::Finding> findings);
   // Adds the totals of one partitioned topic to `sum`. `partitions` are indices in `rows_`.
   void add_partitioned_topic(std::span<const std::size_t> partitions, Totals& sum);
-  // Adds topics to their namespace's totals, starting at row `first` and ending before the first row of another
-  // namespace. Skips the partitions that are marked in `added`. Returns the index of the row at which it stopped.
+  // Adds consecutive topics to their namespace's totals: row `first`, and the following rows whose names have the same
+  // prefix up to the last slash. Skips the partitions marked in `added`. Returns the index of the first row after them.
   std::size_t add_namespace_rows(std::size_t first, std::vector<bool>& added);
   void compute_totals();
 

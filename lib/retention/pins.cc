@@ -22,7 +22,7 @@ Pin pinned_at_least(const model::Ledgers& ledgers, const model::Position& mark_d
 std::optional<bool> pins_entries(const model::Ledgers& ledgers, const model::Position& mark_delete) {
   const auto from = ledgers.normalise(mark_delete);
   bool unknown = false;
-  for (const auto& ledger : ledgers.from(from.ledger_id)) {
+  for (const auto& ledger : ledgers.starting_at(from.ledger_id)) {
     const auto passed = ledger.id == from.ledger_id ? from.entry_id + 1 : 0;
     if (!ledger.entries) {
       unknown = true;

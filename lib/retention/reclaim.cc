@@ -101,8 +101,8 @@ class TrimForecast {
   std::optional<std::int64_t> freed(std::int64_t from, std::int64_t to) {
     const auto& ledgers = *topic_.ledgers;
     if (ledgers.empty()) return std::nullopt;
-    const auto first = ledgers.list().size() - ledgers.from(from).size();
-    const auto end = ledgers.list().size() - ledgers.from(std::min(to, first_undeletable_ledger(topic_))).size();
+    const auto first = ledgers.list().size() - ledgers.starting_at(from).size();
+    const auto end = ledgers.list().size() - ledgers.starting_at(std::min(to, first_undeletable_ledger(topic_))).size();
     if (first >= end) return 0;
     if (deletable_sums_.empty()) compute_deletable_sums();
     return end < deletable_sums_.size() ? std::optional(deletable_sums_[end] - deletable_sums_[first]) : std::nullopt;

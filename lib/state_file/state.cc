@@ -35,18 +35,19 @@ class Restorer final : public StateVisitor {
   Restorer(history::History& history, const TopicFilter& wanted) : history_(history), topic_filter_(wanted) {}
 
   void record(const FrameInfo& info, const Record& record) override {
-    if (record.kind == Record::kSeries && !topic_filter_) put_series(record);
-    if (record.kind == Record::kTopic && (!topic_filter_ || topic_filter_(record.key))) put_topic(info, record);
-    if (record.kind == Record::kClock) put_clock(record);
+    if (record.kind == Record::kSeries && !topic_filter_) restore_series(record);
+    if (record.kind == Record::kTopic && (!topic_filter_ || topic_filter_(record.key))) restore_topic(info, record);
+    if (record.kind == Record::kClock) restore_clock(record);
   }
 
   void end_of_poll(const FrameInfo& info) override { last_complete_poll_ms_ = info.at_ms; }
 
   // Marks all topics restored so far as possibly outdated, because the unreadable part of the file may have updated
   // them.
-  void gap() override {
+  void on_unreadable_data() override {
     finish_restore();
-    history_.for_each_packed([](history::PackedTopic& topic) { topic.mark(history::PackedTopic::Saved::kDirty); });
+    history_.for_each_packed(
+        [](history::PackedTopic& topic) { topic.set_save_status(history::PackedTopic::Saved::kDirty); });
   }
 
   std::size_t unreadable_records() const { return unreadable_records_; }
@@ -61,13 +62,13 @@ class Restorer final : public StateVisitor {
       if (topic.saved() != history::PackedTopic::Saved::kSeen) return;
       // If the topic's record is newer than the last completely saved poll, it comes from an interrupted write. Save
       // the topic again.
-      if (topic.seen_ms() > last_complete_poll_ms_) topic.mark(history::PackedTopic::Saved::kDirty);
+      if (topic.seen_ms() > last_complete_poll_ms_) topic.set_save_status(history::PackedTopic::Saved::kDirty);
       if (topic.seen_ms() < last_complete_poll_ms_) topic.mark_seen_unchanged(last_complete_poll_ms_);
     });
   }
 
  private:
-  void put_topic(const FrameInfo& info, const Record& record) {
+  void restore_topic(const FrameInfo& info, const Record& record) {
     history::Unpacker unpacker(record.value);
     TopicHead head;
     unpacker.first_record(head, info.at_ms);
@@ -77,18 +78,18 @@ class Restorer final : public StateVisitor {
       ++unreadable_records_;
       return;
     }
-    if (head.seen_ms == info.at_ms) topic.mark(history::PackedTopic::Saved::kSeen);
+    if (head.seen_ms == info.at_ms) topic.set_save_status(history::PackedTopic::Saved::kSeen);
     if (last_complete_poll_ms_ == 0 || history_.contains(record.key)) return history_.put_packed(std::move(topic));
     topics_to_add_.insert_or_assign(std::string(record.key), std::move(topic));
   }
 
-  void put_clock(const Record& record) {
+  void restore_clock(const Record& record) {
     history::ClockSample clock;
-    if (history::Unpacker(record.value).first_record(clock)) return history_.put_clock(clock);
+    if (history::Unpacker(record.value).first_record(clock)) return history_.restore_clock(clock);
     ++unreadable_records_;
   }
 
-  void put_series(const Record& record) {
+  void restore_series(const Record& record) {
     history::Series series;
     if (series.unpack(record.value)) return history_.series().put(record.key, std::move(series));
     ++unreadable_records_;
@@ -167,7 +168,8 @@ Result<void> pack(StateFile& file, history::History& history, TimeMs at) {
   };
   if (history.release_erased_consumers()) file.schedule_rewrite();
   auto packed = file.pack(at, history.topics(), fill(false), fill(true));
-  if (packed) history.for_each_packed([at](history::PackedTopic& topic) { topic.mark(presence_in_poll(topic, at)); });
+  if (packed)
+    history.for_each_packed([at](history::PackedTopic& topic) { topic.set_save_status(presence_in_poll(topic, at)); });
   return packed;
 }
 

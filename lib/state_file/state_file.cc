@@ -132,7 +132,7 @@ struct StateFile::Reader {
 
   void report_corrupt_region() {
     ++corrupt_regions;
-    visitor.gap();
+    visitor.on_unreadable_data();
   }
 
   // Skips corrupt data by searching for the next frame header. `truncated` means that the corrupt frame extends past
@@ -232,7 +232,7 @@ Result<StateFile::ReadResult> StateFile::read(StateVisitor& visitor) {
   return found;
 }
 
-void StateFile::follow(StateFile& before) {
+void StateFile::take_over_from(StateFile& before) {
   if (before.path() != path()) return;
   backup_reason_ = before.backup_reason_;
   file_ = std::exchange(before.file_, -1);

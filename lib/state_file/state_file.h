@@ -28,7 +28,7 @@ class StateVisitor {
   // Called after the last record of each poll, unless saving that poll was interrupted.
   virtual void end_of_poll(const FrameInfo& info) = 0;
   // Called for each corrupt or missing part of the state file.
-  virtual void gap() = 0;
+  virtual void on_unreadable_data() = 0;
 };
 
 // The file in which one cluster's history is saved across restarts.
@@ -64,7 +64,7 @@ class StateFile {
 
   // After a configuration reload, takes over the open file from the previous StateFile, `before`. Call it instead of
   // read(). If the path has changed, any existing file at the new path is backed up before the first write.
-  void follow(StateFile& before);
+  void take_over_from(StateFile& before);
 
   // Backs up the file as `PATH.REASON-TIME` and returns that path, or an empty string on failure. The file is never
   // replaced until a backup has succeeded.

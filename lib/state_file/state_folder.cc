@@ -71,7 +71,7 @@ std::string StateFolder::file_in(const std::string& folder, std::string_view clu
   return fmt::format("{}/{}.state", folder, name);
 }
 
-std::string StateFolder::other_file(const std::string& file) {
+std::string StateFolder::find_other_state_file(const std::string& file) {
   namespace fs = std::filesystem;
   const fs::path own(file);
   std::error_code error;

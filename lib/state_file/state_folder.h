@@ -22,7 +22,7 @@ class StateFolder {
   // Returns the path of a cluster's state file in `folder`, without locking the directory.
   static std::string file_in(const std::string& folder, std::string_view cluster);
   // Returns the path of any other state file in the directory of `file`. Empty if there is none, or on an I/O error.
-  static std::string other_file(const std::string& file);
+  static std::string find_other_state_file(const std::string& file);
   // False if locking is unavailable, in which case a second daemon could use the directory.
   bool locked() const { return locked_; }
 

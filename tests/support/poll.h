@@ -82,9 +82,9 @@ std::shared_ptr<const Poll> end_poll(Inventory& inventory) {
 
 // Starts a walk through a history::History. `poll` must outlive the walk.
 template <class History>
-typename History::Walk start_walk(History& history, const Poll& poll) {
+typename History::PollUpdater start_walk(History& history, const Poll& poll) {
   TopicList topics(poll.topics);
-  return typename History::Walk(history, poll, topics);
+  return typename History::PollUpdater(history, poll, topics);
 }
 
 // Adds every topic of `poll` to a history::History.

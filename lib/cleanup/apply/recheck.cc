@@ -112,7 +112,7 @@ std::string describe_change_since_plan(TimeMs inactive_ms, Duration plan_age, co
 // The history is needed because a broker forgets activity times when it unloads a topic.
 std::string describe_recorded_activity(TimeMs inactive_ms, const history::History& history, std::string_view partition,
                                        std::string_view subscription) {
-  const auto topic = history.all_of(partition);
+  const auto topic = history.unpack_topic(partition);
   const auto* cursor = topic ? topic->find(subscription) : nullptr;
   if (cursor == nullptr) return {};
   const auto inactivity = cursor->inactivity();

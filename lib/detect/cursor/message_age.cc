@@ -51,7 +51,7 @@ std::optional<model::MessageAge> latest_possible_close_time(const model::TopicVi
                                                             const model::Ledger& ledger) {
   if (ledger.id == topic.ledgers.list().back().id) return std::nullopt;
   if (ledger.closed_ms) return make_message_age(ledger.closed_ms, "ledger close time");
-  return make_message_age(topic_history.closed_ms(ledger.id), history::kObserved);
+  return make_message_age(topic_history.closed_ms(ledger.id), history::kPollsSourceName);
 }
 
 std::optional<model::MessageAge> oldest_unacknowledged(const CursorContext& c,

@@ -16,7 +16,7 @@ CursorHistory history_after_recreation(const CursorHistory& old, const model::Cu
   CursorHistory fresh;
   const auto consumer = old.consumers.last();
   if (consumer && is_at_or_before(cursor.metadata_created_ms, consumer->seen_ms))
-    fresh.consumers.remember(*consumer, consumer->seen_ms);
+    fresh.consumers.set_last_consumer(*consumer, consumer->seen_ms);
   return fresh;
 }
 

@@ -28,7 +28,7 @@ enum class Certainty : std::uint8_t {
 };
 
 // A period in which no client used the cursor.
-struct Quiet {
+struct InactivePeriod {
   OptionalTime from;
   OptionalTime to;
   Certainty certainty;
@@ -38,7 +38,7 @@ struct Quiet {
 // with an empty time are ignored, so callers need not check their times first.
 struct Facts {
   boost::container::small_vector<Use, 2> uses = {};
-  boost::container::small_vector<Quiet, 3> quiet = {};
+  boost::container::small_vector<InactivePeriod, 3> quiet = {};
   // The time of an event that a client may have caused. Such an event does not reset the cursor's inactivity, but
   // prevents the cursor from being reported as `suspect`.
   OptionalTime possible_use_ms = {};

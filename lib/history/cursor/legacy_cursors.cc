@@ -16,11 +16,11 @@ void LegacyCursors::add(const Observation& segment, const CursorHistory& history
   if (consumer && (!merged.consumer || consumer->seen_ms > merged.consumer->seen_ms)) merged.consumer = consumer;
 }
 
-void LegacyCursors::pass_on(Observation& scalable, ConsumerHistory& consumers) const {
+void LegacyCursors::copy_to_scalable_cursor(Observation& scalable, ConsumerHistory& consumers) const {
   const auto found = cursors_.find({scalable.topic.name, scalable.cursor.name});
   if (found == cursors_.end()) return;
   const auto& [inactivity, segments, consumer] = found->second;
-  if (consumer && !consumers.last()) consumers.remember(*consumer, consumer->seen_ms);
+  if (consumer && !consumers.last()) consumers.set_last_consumer(*consumer, consumer->seen_ms);
   // Copy the inactivity only if the subscription exists solely on the migrated partitions. Otherwise a client may have
   // used it on a segment that was created after the migration.
   if (!scalable.topic.has_unseen_segments && segments == scalable.cursor.segments.size())

@@ -20,7 +20,7 @@ class LegacyCursors {
   void add(const Observation& segment, const CursorHistory& history);
   // Gives a scalable topic's cursor the inactivity and last consumer that add() recorded. Call before the cursor's
   // history is updated.
-  void pass_on(Observation& scalable, ConsumerHistory& consumers) const;
+  void copy_to_scalable_cursor(Observation& scalable, ConsumerHistory& consumers) const;
 
  private:
   // One subscription's history, combined over the migrated partitions.

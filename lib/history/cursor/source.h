@@ -35,7 +35,7 @@ struct Source {
 
 // The IDs and names of those evidence sources (see sources/) that other code refers to.
 inline constexpr SourceId kPollsSourceId = 0;
-inline constexpr std::string_view kObserved = "observed";
+inline constexpr std::string_view kPollsSourceName = "observed";
 inline constexpr SourceId kStoredMetadataSourceId = 10;
 
 // Returns the sources in the order of their IDs. Thread-safe.

@@ -100,11 +100,11 @@ class Packer {
     count(static_cast<std::uint64_t>(value));
   }
   // Writes the difference between `value` and `other`, unless it is zero.
-  void near(std::int64_t value, std::int64_t other) {
+  void number_relative_to(std::int64_t value, std::int64_t other) {
     if (presence(value != other)) signed_number(wrapping_add(value, -1, other));
   }
   // Writes an optional value as its difference from `other`.
-  void near(const std::optional<std::int64_t>& value, std::int64_t other) {
+  void number_relative_to(const std::optional<std::int64_t>& value, std::int64_t other) {
     if (presence(value.has_value())) next_delta(*value, other);
   }
   // Writes a timestamp, unless it is 0 or unknown.
@@ -224,11 +224,11 @@ class Unpacker {
     value = Enum{};
   }
   // Reads a value that was stored as its difference from `other`.
-  void near(std::int64_t& value, std::int64_t other) {
+  void number_relative_to(std::int64_t& value, std::int64_t other) {
     value = presence() ? wrapping_add(other, 1, signed_number()) : other;
   }
   // Reads an optional value that was stored as its difference from `other`.
-  void near(std::optional<std::int64_t>& value, std::int64_t other) {
+  void number_relative_to(std::optional<std::int64_t>& value, std::int64_t other) {
     if (presence()) next_delta(value.emplace(), other);
   }
   void time(TimeMs& value) {

@@ -16,7 +16,7 @@ const CursorHistory* Topic::find(std::string_view cursor) const {
 void PackedTopic::assign(std::string_view name, Head head, std::string_view packed) {
   head.name = static_cast<std::uint32_t>(name.size());
   head.packed = static_cast<std::uint32_t>(packed.size());
-  const auto size = size_of(head);
+  const auto size = buffer_size(head);
   if (!buffer_ || bytes() != size) {
     auto buffer = std::make_unique_for_overwrite<char[]>(size);
     std::copy(name.begin(), name.end(), buffer.get() + sizeof head);
@@ -30,7 +30,7 @@ PackedTopic::PackedTopic(std::string_view name, TimeMs seen_ms, std::size_t curs
   assign(name, {seen_ms, 0, 0, static_cast<std::uint32_t>(cursors)}, packed);
 }
 
-void PackedTopic::mark(Saved saved) {
+void PackedTopic::set_save_status(Saved saved) {
   auto changed = head();
   changed.saved = saved;
   std::memcpy(buffer_.get(), &changed, sizeof changed);

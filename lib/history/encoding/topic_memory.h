@@ -38,7 +38,7 @@ class PackedTopic {
   std::string_view name() const { return {buffer_.get() + sizeof(Head), head().name}; }
   TimeMs seen_ms() const { return head().seen_ms; }  // the last poll that included the topic
   std::size_t cursors() const { return head().cursors; }
-  std::size_t bytes() const { return size_of(head()); }
+  std::size_t bytes() const { return buffer_size(head()); }
 
   std::string_view packed() const { return {buffer_.get() + sizeof(Head) + head().name, head().packed}; }
 
@@ -50,7 +50,7 @@ class PackedTopic {
   };
   Saved saved() const { return head().saved; }
   // Records whether the state file has an up-to-date copy of this topic's history.
-  void mark(Saved saved);
+  void set_save_status(Saved saved);
   // Marks the topic as present and unchanged in the poll at `now`.
   void mark_seen_unchanged(TimeMs now);
 
@@ -87,7 +87,7 @@ class PackedTopic {
 
   // Returns the buffer size. It is rounded up so that a small change needs no new buffer, and so that the allocator's
   // 8-byte header completes a multiple of 16 bytes.
-  static std::size_t size_of(const Head& head) { return (sizeof head + head.name + head.packed + 7) / 16 * 16 + 8; }
+  static std::size_t buffer_size(const Head& head) { return (sizeof head + head.name + head.packed + 7) / 16 * 16 + 8; }
 
   Head head() const {
     Head copy;

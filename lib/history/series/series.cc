@@ -131,7 +131,7 @@ void Series::fields(Archive& archive) {
     nested.next_time(run.last);
     nested.next_delta(run.value, before.value);
   });
-  archive.near(slot_end_, last_sample_.at);
+  archive.number_relative_to(slot_end_, last_sample_.at);
   archive.number(slot_covered_ms_);
   serialize_double(archive, slot_mean_);
   serialize_double(archive, mean_ms_before_slot_end_);
@@ -147,14 +147,16 @@ bool Series::unpack(std::string_view bytes) {
   Unpacker unpacker(bytes);
   unpacker.first_record(*this);
   constexpr auto kMaxValue = std::numeric_limits<std::int64_t>::max() / 4;
-  const auto near = [](std::int64_t time) { return time >= 0 && time < kMaxValue; };
+  const auto is_valid_time = [](std::int64_t time) { return time >= 0 && time < kMaxValue; };
   const auto in_range = [](double number) {
     return std::abs(number) < static_cast<double>(kMaxValue);
   };  // the range check also rejects NaN
-  const auto in_order = [&](const Run& run) { return near(run.first) && near(run.last) && run.first <= run.last; };
-  const bool valid = !unpacker.failed() && unpacker.at_end() && near(last_sample_.at) && near(slot_end_) &&
-                     near(slot_ms_) && near(slot_covered_ms_) && in_range(slot_mean_) &&
-                     in_range(mean_ms_before_slot_end_) && mean_ms_before_slot_end_ >= 0 &&
+  const auto in_order = [&](const Run& run) {
+    return is_valid_time(run.first) && is_valid_time(run.last) && run.first <= run.last;
+  };
+  const bool valid = !unpacker.failed() && unpacker.at_end() && is_valid_time(last_sample_.at) &&
+                     is_valid_time(slot_end_) && is_valid_time(slot_ms_) && is_valid_time(slot_covered_ms_) &&
+                     in_range(slot_mean_) && in_range(mean_ms_before_slot_end_) && mean_ms_before_slot_end_ >= 0 &&
                      (slot_ms_ > 0 || runs_.empty()) && std::all_of(runs_.begin(), runs_.end(), in_order);
   if (!valid) *this = {};
   return valid;

@@ -9,7 +9,7 @@
 namespace tidemark::history {
 
 bool TimeSeriesStore::add(std::string_view name, TimeMs at, std::int64_t value, Duration window, Priority priority) {
-  ++writes_;
+  ++add_call_count_;
   auto known = series_by_name_.find(name);
   if (known == series_by_name_.end()) {
     if (series_by_name_.size() >= (priority == Priority::kHigh ? capacity_ : capacity_ - capacity_ / 10)) {

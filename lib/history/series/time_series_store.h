@@ -23,7 +23,7 @@ class TimeSeriesStore {
   // `capacity` is the maximum number of series. 20,000 constantly changing series use tens of megabytes.
   explicit TimeSeriesStore(std::size_t capacity) : capacity_(capacity) {}
   // Sets the maximum number of series. Existing series are kept.
-  void limit(std::size_t capacity) { capacity_ = capacity; }
+  void set_capacity(std::size_t capacity) { capacity_ = capacity; }
 
   // Adds a sample to the named series. Returns false if the series is new and the store is full.
   bool add(std::string_view name, TimeMs at, std::int64_t value, Duration window, Priority priority = Priority::kHigh);
@@ -45,7 +45,7 @@ class TimeSeriesStore {
   // Returns and resets the number of samples rejected because the store was full.
   std::size_t release_rejected_count() { return std::exchange(rejected_samples_, 0); }
   // The number of calls to add() so far.
-  std::uint64_t writes() const { return writes_; }
+  std::uint64_t add_call_count() const { return add_call_count_; }
   std::size_t bytes() const;
 
   bool operator==(const TimeSeriesStore& other) const { return series_by_name_ == other.series_by_name_; }
@@ -61,7 +61,7 @@ class TimeSeriesStore {
   std::size_t capacity_;
   std::map<std::string, Series, std::less<>> series_by_name_;
   std::size_t rejected_samples_ = 0;
-  std::uint64_t writes_ = 0;
+  std::uint64_t add_call_count_ = 0;
 };
 
 }  // namespace tidemark::history

@@ -40,15 +40,17 @@ bool may_be_outdated(const model::TopicView& topic) {
 
 }  // namespace
 
-std::int64_t Growth::grown() const { return wrapping_add(newest_.total, -1, baseline_.total); }
-std::int64_t Growth::published() const { return wrapping_add(newest_.published, -1, baseline_.published); }
+std::int64_t Growth::growth_since_baseline() const { return wrapping_add(newest_.total, -1, baseline_.total); }
+std::int64_t Growth::published_since_baseline() const {
+  return wrapping_add(newest_.published, -1, baseline_.published);
+}
 
-bool Growth::has_excess_growth() const { return is_excess_growth(grown(), published()); }
+bool Growth::has_excess_growth() const { return is_excess_growth(growth_since_baseline(), published_since_baseline()); }
 
 // Excludes the period between the previous sample and `now` from the measured storage growth.
 void Growth::skip_interval(const Sample& now) {
-  baseline_.total = wrapping_add(now.total, -1, grown());
-  baseline_.published = wrapping_add(now.published, -1, published());
+  baseline_.total = wrapping_add(now.total, -1, growth_since_baseline());
+  baseline_.published = wrapping_add(now.published, -1, published_since_baseline());
   last_excess_growth_ms_ += now.at - newest_.at;
 }
 
@@ -63,7 +65,7 @@ void Growth::observe(const model::TopicView& topic, Duration window, Duration ma
   const bool read = at - topic.internal_stats_at_ms <= max_gap.count();
   const bool continuous = at - newest_.at <= max_gap.count() || (read && loaded_since(topic, newest_.at));
   const bool comparable = continuous && topic.epoch == epoch_ && now.published >= newest_.published;
-  const bool restart = now.total < newest_.total || (!comparable && !unexplained(window));
+  const bool restart = now.total < newest_.total || (!comparable && !unexplained_growth(window));
   const bool rises =
       is_excess_growth(wrapping_add(now.total, -1, newest_.total), wrapping_add(now.published, -1, newest_.published));
   if (comparable && rises) last_excess_growth_ms_ = at;
@@ -76,9 +78,9 @@ void Growth::observe(const model::TopicView& topic, Duration window, Duration ma
   last_excess_growth_ms_ = at;
 }
 
-std::optional<Growth::UnexplainedGrowth> Growth::unexplained(Duration window) const {
+std::optional<Growth::UnexplainedGrowth> Growth::unexplained_growth(Duration window) const {
   if (newest_.at - baseline_.at < window.count() || !has_excess_growth()) return std::nullopt;
-  return UnexplainedGrowth{baseline_.at, grown(), published()};
+  return UnexplainedGrowth{baseline_.at, growth_since_baseline(), published_since_baseline()};
 }
 
 }  // namespace tidemark::history

@@ -24,7 +24,7 @@ class Growth {
   };
   // Returns the topic's storage growth and published bytes if storage keeps growing faster than publishing explains.
   // Returns nullopt until that has lasted for `window`.
-  std::optional<UnexplainedGrowth> unexplained(Duration window) const;
+  std::optional<UnexplainedGrowth> unexplained_growth(Duration window) const;
 
   // Returns until when the result of unexplained_growth() stays valid if the topic's stats do not change. Returns 0 if
   // the result must be computed again in the next poll.
@@ -61,8 +61,8 @@ class Growth {
   };
 
   // Bytes of storage growth, and bytes published, since the `baseline_` sample.
-  std::int64_t grown() const;
-  std::int64_t published() const;
+  std::int64_t growth_since_baseline() const;
+  std::int64_t published_since_baseline() const;
   bool has_excess_growth() const;
   void skip_interval(const Sample& now);
 

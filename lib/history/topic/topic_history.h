@@ -59,7 +59,7 @@ class TopicHistory {
   StoredSize last_size;
 
   // The ID of the oldest ledger that a durable cursor needs, over recent polls. Updated during rule evaluation.
-  SampleWindow bound;
+  SampleWindow oldest_needed_ledger;
   std::vector<LastFinding> last_findings;  // findings of topic-level rules
   TimeMs seen_ms = 0;                      // last poll that included the topic
 
@@ -77,7 +77,7 @@ class TopicHistory {
     archive.number(first_ledger_, -1);
     archive.time(first_unneeded_since_ms_);
     growth.fields(archive);
-    bound.fields(archive);
+    oldest_needed_ledger.fields(archive);
     archive.list(ledger_close_times_, [](Archive& nested, auto& closing, const auto& before) {
       nested.next_delta(closing.first, before.first);
       nested.next_time(closing.second);

@@ -509,9 +509,9 @@ void Server::stop() {
 
 asio::awaitable<void> Server::drained(Duration deadline) {
   const auto state = state_;
-  if (co_await state->tasks.idle(deadline)) co_return;
+  if (co_await state->tasks.wait_for_all(deadline)) co_return;
   state->close_all();
-  co_await state->tasks.idle(kCloseGrace);
+  co_await state->tasks.wait_for_all(kCloseGrace);
 }
 
 }  // namespace tidemark::http

@@ -22,7 +22,7 @@ constexpr Duration kMinListCheckInterval = std::chrono::minutes{1};
 constexpr std::size_t kMaxRechecksPerPoll = 100;
 
 void add_fault(ListCheckResult& result, ListFault fault, std::string name) {
-  auto& names = result.of(fault);
+  auto& names = result.topics_with(fault);
   if (names.size() < ListCheckResult::kMaxNames) names.push_back(std::move(name));
 }
 
@@ -36,7 +36,8 @@ bool is_system(const std::string& topic) {
 void add_missing_partitions(ListCheckResult& result, const std::string& topic, const std::set<int>& listed, int count) {
   if (listed.empty()) return add_fault(result, ListFault::kNoPartitions, topic);
   const auto last = count > 0 ? count - 1 : *listed.rbegin();
-  for (int i = 0; i <= last && result.of(ListFault::kMissingPartition).size() < ListCheckResult::kMaxNames; ++i) {
+  for (int i = 0; i <= last && result.topics_with(ListFault::kMissingPartition).size() < ListCheckResult::kMaxNames;
+       ++i) {
     if (!listed.contains(i)) add_fault(result, ListFault::kMissingPartition, fmt::format("{}-partition-{}", topic, i));
   }
 }

@@ -40,7 +40,7 @@ concept Tuple = requires { std::tuple_size<T>::value; };
 
 // Returns a tuple of references to the members of a struct, array or pair.
 template <class T>
-auto members_of(T& value) {
+auto tie_members(T& value) {
   if constexpr (Tuple<std::remove_const_t<T>>) {
     return std::apply([](auto&... members) { return std::tie(members...); }, value);
   } else {
@@ -77,7 +77,7 @@ class ByteWriter {
       write(value.size());
       for (const auto& item : value) write(item);
     } else {
-      std::apply([this](const auto&... members) { this->write_members(members...); }, codec::members_of(value));
+      std::apply([this](const auto&... members) { this->write_members(members...); }, codec::tie_members(value));
     }
   }
 
@@ -162,7 +162,7 @@ class ByteReader {
       value.resize(read<std::size_t>());
       for (auto& item : value) read(item);
     } else {
-      std::apply([this](auto&... members) { this->read_members(members...); }, codec::members_of(value));
+      std::apply([this](auto&... members) { this->read_members(members...); }, codec::tie_members(value));
     }
   }
 

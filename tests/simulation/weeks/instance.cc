@@ -42,7 +42,7 @@ void Instance::restore(const ScrapedMetrics& prometheus, std::string_view cluste
     const auto& query = queries.at(i);
     require(responses.ingest(static_cast<prometheus_reader::ExportQuery>(i), query, prometheus.query(query)));
   }
-  history_->expect(responses.cursors(now));
+  history_->queue_exported_cursors(responses.cursors(now));
 }
 
 }  // namespace tidemark::weeks

@@ -24,7 +24,7 @@ void restart_from_state_file(const testing::Poll& last_poll, std::optional<histo
   std::filesystem::remove(path);
 
   for (const auto& view : last_poll.topics) {
-    const auto saved = history->all_of(view->name);
+    const auto saved = history->unpack_topic(view->name);
     if (!saved) throw std::runtime_error("the state file lacks the topic " + view->name);
     inventory::RestoredTopic topic;
     topic.name = view->name;

@@ -40,24 +40,24 @@ TEST_CASE("join rethrows a task's exception after all tasks have ended") {
   log::set_level(log::Level::kInfo);
 }
 
-TEST_CASE("Tasks::idle() waits until all spawned tasks have ended") {
+TEST_CASE("Tasks::wait_for_all() waits until all spawned tasks have ended") {
   Io io;
   Tasks tasks(io.executor());
-  CHECK(io.run(tasks.idle(Duration{0})));
+  CHECK(io.run(tasks.wait_for_all(Duration{0})));
   int ended = 0;
   for (int i = 0; i < 3; ++i) tasks.spawn("naps", sleep_then_count(Duration{5 * i}, ended));
   CHECK(tasks.running() == 3);
-  CHECK(io.run(tasks.idle(Duration{20'000})));
+  CHECK(io.run(tasks.wait_for_all(Duration{20'000})));
   CHECK(ended == 3);
   CHECK(tasks.running() == 0);
 }
 
-TEST_CASE("Tasks::idle() returns false if a task is still running at the deadline") {
+TEST_CASE("Tasks::wait_for_all() returns false if a task is still running at the deadline") {
   Io io;
   Tasks tasks(io.executor());
   int ended = 0;
   tasks.spawn("naps", sleep_then_count(Duration{60'000}, ended));
-  CHECK_FALSE(io.run(tasks.idle(Duration{20})));
+  CHECK_FALSE(io.run(tasks.wait_for_all(Duration{20})));
   CHECK(tasks.running() == 1);
 }
 
@@ -96,7 +96,7 @@ TEST_CASE("suspended coroutines are destroyed safely with the io_context") {
   Tasks tasks(io->executor());
   Timers timers(io->executor());
   const auto sleeper = [&]() -> asio::awaitable<void> { co_await timers.sleep_for(Duration{60'000}); };
-  const auto waiter = [&]() -> asio::awaitable<void> { co_await tasks.idle(Duration{60'000}); };
+  const auto waiter = [&]() -> asio::awaitable<void> { co_await tasks.wait_for_all(Duration{60'000}); };
   tasks.spawn("sleeper", sleeper());
   spawn(io->executor(), "waiter", waiter());
   io->poll();

@@ -207,7 +207,7 @@ TEST_CASE("a full history evicts deleted cursors to make room for existing curso
     now += kMinute;
     poll(history, now, {topic_of(topic, numbered_names("second-", 400), now)});
   }
-  const auto known = history.all_of(topic)->cursors;
+  const auto known = history.unpack_topic(topic)->cursors;
   const auto of_second =
       std::count_if(known.begin(), known.end(), [](const auto& entry) { return entry.first.starts_with("second-"); });
   CHECK(of_second == 400);

@@ -77,7 +77,7 @@ TEST_CASE("all stored timestamps are shifted when the local clock jumps forward"
     ++topics;
     history::Topic expected;
     REQUIRE(topic.unpack(expected));
-    const auto other = set.all_of(topic.name());
+    const auto other = set.unpack_topic(topic.name());
     REQUIRE(other.has_value());
     CHECK(other->topic_level.seen_ms == expected.topic_level.seen_ms);
     CHECK(other->topic_level == expected.topic_level);

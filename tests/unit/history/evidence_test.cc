@@ -36,7 +36,8 @@ struct RandomFacts {
   explicit RandomFacts(unsigned seed, TimeMs min_length = kLongPeriod) : rng(seed) {
     for (auto i = roll(1, 60 / min_length); i > 0; --i) {
       const auto from = roll(1, kNow - min_length);
-      const history::Quiet quiet{from, from + roll(min_length, 3 * min_length), static_cast<Certainty>(roll(0, 2))};
+      const history::InactivePeriod quiet{from, from + roll(min_length, 3 * min_length),
+                                          static_cast<Certainty>(roll(0, 2))};
       all.push_back({{.quiet = {quiet}}, source()});
     }
     for (auto i = roll(0, 2); i > 0; --i) all.push_back(use());

@@ -34,7 +34,7 @@ history::SourcedInactivity activity_of(const history::History& history, const Cu
 history::SourcedInactivity inactivity_restored_from(const CursorBuilder& seen,
                                                     std::vector<ExportedCursorValues> exports) {
   history::History history;
-  history.expect(exports_of(std::move(exports), kStart));
+  history.queue_exported_cursors(exports_of(std::move(exports), kStart));
   testing::observe_poll(history, snapshot_of(seen, seen.cursor.position_at_ms));
   return activity_of(history, seen);
 }
@@ -198,20 +198,20 @@ TEST_CASE("Prometheus activity dated just before a cursor's creation makes the c
 TEST_CASE("when a topic returns to this instance, activity that another instance saw is restored from Prometheus") {
   auto seen = idle_cursor();
   history::History history;
-  history.expect(exports_of({{.at = kStart - kMinute,
-                              .mark_delete = kPosition,
-                              .earliest = kStart - 21 * kDay,
-                              .latest = kStart - 20 * kDay}},
-                            kStart));
+  history.queue_exported_cursors(exports_of({{.at = kStart - kMinute,
+                                              .mark_delete = kPosition,
+                                              .earliest = kStart - 21 * kDay,
+                                              .latest = kStart - 20 * kDay}},
+                                            kStart));
   testing::observe_poll(history, snapshot_of(seen, kStart));
   const auto back = kStart + 10 * kMinute;
   seen.at(back, {.mark_delete = kPosition});
-  history.expect(exports_of({{.at = back - kMinute,
-                              .mark_delete = kPosition,
-                              .earliest = kStart + 4 * kMinute,
-                              .latest = kStart + 5 * kMinute,
-                              .state = model::State::kIdle}},
-                            back));
+  history.queue_exported_cursors(exports_of({{.at = back - kMinute,
+                                              .mark_delete = kPosition,
+                                              .earliest = kStart + 4 * kMinute,
+                                              .latest = kStart + 5 * kMinute,
+                                              .state = model::State::kIdle}},
+                                            back));
   testing::observe_poll(history, snapshot_of(seen, back));
   CHECK(activity_of(history, seen).since_ms == kStart + 5 * kMinute);
 }
@@ -249,7 +249,8 @@ TEST_CASE("Prometheus supplies the time of a cursor advance that happened while 
   testing::observe_poll(history, snapshot_of(seen, kStart));
   const auto back = kStart + 20 * kDay;
   const auto position = GENERATE(kPosition, model::Position{101, 10});
-  history.expect(exports_of({{.at = back - kMinute, .mark_delete = position, .latest = kStart + kDay}}, back));
+  history.queue_exported_cursors(
+      exports_of({{.at = back - kMinute, .mark_delete = position, .latest = kStart + kDay}}, back));
   seen.at(back, {.mark_delete = kPosition}).cursor.mark_delete.reset();  // broker stats arrive before the position
   testing::observe_poll(history, snapshot_of(seen, back));
   testing::observe_poll(history, snapshot_of(seen.at(back + kMinute, {.mark_delete = kPosition}), back + kMinute));
@@ -274,7 +275,8 @@ TEST_CASE("an age is not restored from Prometheus if the cursor has since advanc
 
 TEST_CASE("Prometheus samples that were fetched before a topic moved to this instance are discarded") {
   history::History history;
-  history.expect(exports_of({{.at = kStart, .mark_delete = kPosition, .latest = kStart - 20 * kDay}}, kStart));
+  history.queue_exported_cursors(
+      exports_of({{.at = kStart, .mark_delete = kPosition, .latest = kStart - 20 * kDay}}, kStart));
   testing::Poll elsewhere;
   elsewhere.at_ms = kStart;
   testing::observe_poll(history, elsewhere);
@@ -284,7 +286,7 @@ TEST_CASE("Prometheus samples that were fetched before a topic moved to this ins
   CHECK(activity_of(history, seen).since_ms == activity_ms);
   CHECK(history.release_unrestored_count() == 1);
   // A new query returns the other instance's last sample, which shows recent activity.
-  history.expect(exports_of(
+  history.queue_exported_cursors(exports_of(
       {{.at = activity_ms, .mark_delete = kPosition, .latest = activity_ms - kMinute, .state = model::State::kIdle}},
       activity_ms + kMinute));
   testing::observe_poll(history, snapshot_of(seen, activity_ms + kMinute));
@@ -293,7 +295,8 @@ TEST_CASE("Prometheus samples that were fetched before a topic moved to this ins
 
 TEST_CASE("an age from Prometheus is restored after a late position read only if monitoring had no gap") {
   history::History history;
-  history.expect(exports_of({{.at = kStart, .mark_delete = kPosition, .latest = kStart - 20 * kDay}}, kStart));
+  history.queue_exported_cursors(
+      exports_of({{.at = kStart, .mark_delete = kPosition, .latest = kStart - 20 * kDay}}, kStart));
   auto seen = idle_cursor();
   seen.cursor.mark_delete.reset();
   const auto sample = [&](TimeMs now) { testing::observe_poll(history, snapshot_of(seen, now)); };
@@ -332,7 +335,8 @@ TEST_CASE("a later Prometheus query does not replace samples that still wait for
   auto seen = idle_cursor();
   seen.cursor.mark_delete.reset();
   for (auto now = kStart; now <= kStart + kHour; now += 10 * kMinute) {
-    history.expect(exports_of({{.at = kStart, .mark_delete = kPosition, .latest = kStart - 20 * kDay}}, now));
+    history.queue_exported_cursors(
+        exports_of({{.at = kStart, .mark_delete = kPosition, .latest = kStart - 20 * kDay}}, now));
     testing::observe_poll(history, snapshot_of(seen, seen.topic.broker_stats_at_ms = now));
   }
   seen.at(kStart + kHour + kMinute, {.mark_delete = kPosition});
@@ -345,8 +349,8 @@ TEST_CASE("Prometheus samples that were fetched before a clock jump are discarde
   auto seen = idle_cursor();
   seen.cursor.mark_delete.reset();
   history.adjust_to_clock({.at_ms = kStart - 30 * kDay, .ahead = Duration{30 * kDay}});
-  history.expect(exports_of({{.at = kStart - 30 * kDay, .mark_delete = kPosition, .latest = kStart - 31 * kDay}},
-                            kStart - 30 * kDay));
+  history.queue_exported_cursors(exports_of(
+      {{.at = kStart - 30 * kDay, .mark_delete = kPosition, .latest = kStart - 31 * kDay}}, kStart - 30 * kDay));
   testing::observe_poll(history, snapshot_of(seen, seen.topic.broker_stats_at_ms = kStart - 30 * kDay));
   history.adjust_to_clock({.at_ms = kStart, .ahead = Duration{0}});
   seen.at(kStart, {.mark_delete = kPosition});
@@ -363,7 +367,7 @@ TEST_CASE("a new cursor without a consumer or a Prometheus sample is counted as 
   testing::observe_poll(history, snapshot);
   CHECK(history.release_unrestored_count() == 0);
   // A later query still restores the age of a cursor whose position is already known.
-  history.expect(
+  history.queue_exported_cursors(
       exports_of({{.at = kStart, .mark_delete = kPosition, .latest = kStart - 20 * kDay}}, kStart + kMinute));
   testing::observe_poll(history, snapshot);
   CHECK(testing::find_cursor(history, seen.topic.name, "sub")->inactivity().confirmed_since_ms == kStart - 20 * kDay);
@@ -375,12 +379,12 @@ TEST_CASE("an abandoned or suspect state is restored from Prometheus before the 
   const auto state =
       GENERATE(model::State::kAbandoned, model::State::kSuspect, model::State::kIdle, model::State::kUnknown);
   history::History history;
-  history.expect(exports_of({{.at = kStart,
-                              .mark_delete = kPosition,
-                              .latest = kStart - 20 * kDay,
-                              .state = state,
-                              .state_since_ms = kStart - 12 * kDay}},
-                            kStart));
+  history.queue_exported_cursors(exports_of({{.at = kStart,
+                                              .mark_delete = kPosition,
+                                              .latest = kStart - 20 * kDay,
+                                              .state = state,
+                                              .state_since_ms = kStart - 12 * kDay}},
+                                            kStart));
   testing::observe_poll(history, snapshot_of(seen, kStart));
   auto known = *testing::find_cursor(history, seen.topic.name, "sub");
   CHECK(known.verdict.is_known() == (state == model::State::kAbandoned || state == model::State::kSuspect));

@@ -16,7 +16,7 @@ TEST_CASE("a topic still counts as growing if only cached broker stats report a 
     response_at_ms = at.count();
     topic.total_bytes = total_bytes;
     growth.observe(topic, 30min, 1h);
-    return growth.unexplained(30min).has_value();
+    return growth.unexplained_growth(30min).has_value();
   };
   REQUIRE_FALSE(is_growing_after(topic.stats_at_ms, 10h, 100));
   REQUIRE(is_growing_after(topic.stats_at_ms, 11h, 900));

@@ -76,7 +76,7 @@ TEST_CASE("packing after every poll loses no history") {
         }
       }
       REQUIRE(history.cursors() == plain.cursors.size());
-      REQUIRE(history.all_of(topic->name).value().topic_level == plain.topic_level);
+      REQUIRE(history.unpack_topic(topic->name).value().topic_level == plain.topic_level);
       for (const auto& [name, known] : plain.cursors) {
         INFO(name);
         REQUIRE(testing::find_cursor(history, topic->name, name) == known);

@@ -187,7 +187,7 @@ TEST_CASE("a list check that finds an excess partition is repeated after a minut
     check.compare(kNs, std::vector{&first, &second}, at, at);
     std::map<std::string, model::NamespaceView> views{{kNs, {}}};
     check.add_results(views);
-    return !views.at(kNs).latest_list_check->of(ListFault::kExcessPartition).empty();
+    return !views.at(kNs).latest_list_check->topics_with(ListFault::kExcessPartition).empty();
   };
   CHECK(has_excess(kStart, /*count=*/1));
   CHECK(check.take_due_rechecks(kStart + kMinute - 1).empty());

@@ -121,18 +121,18 @@ TEST_CASE("runtime configuration: ledger rollover and retention settings are dec
 }
 
 TEST_CASE("runtime configuration: a quota in gigabytes overrides a quota in bytes") {
-  const auto quota_of = [](const std::string& gigabytes) {
+  const auto parse_default_quota = [](const std::string& gigabytes) {
     auto text = with(sample("4.0.7", "runtime-configuration.json"), R"("backlogQuotaDefaultLimitGB":"-1.0")",
                      R"("backlogQuotaDefaultLimitGB":")" + gigabytes + '"');
     text = with(text, R"("backlogQuotaDefaultLimitBytes":"-1")", R"("backlogQuotaDefaultLimitBytes":"5000")");
     return decode_runtime_configuration(text).value().quota.value().bytes;
   };
-  CHECK(quota_of("2.5") == 5LL << 29);
-  CHECK(quota_of("10") == 10LL << 30);
-  CHECK(quota_of("-1.0") == 5000);
-  CHECK(quota_of("0.0") == 5000);
-  CHECK(quota_of("a lot") == 5000);
-  CHECK(quota_of("1e300") == std::int64_t{1} << 53);
+  CHECK(parse_default_quota("2.5") == 5LL << 29);
+  CHECK(parse_default_quota("10") == 10LL << 30);
+  CHECK(parse_default_quota("-1.0") == 5000);
+  CHECK(parse_default_quota("0.0") == 5000);
+  CHECK(parse_default_quota("a lot") == 5000);
+  CHECK(parse_default_quota("1e300") == std::int64_t{1} << 53);
 }
 
 TEST_CASE("namespace policies: backlog quota types and persistence settings are decoded") {

@@ -116,11 +116,11 @@ TEST_CASE("a topic reused from the previous evaluation gets updated ages and sta
   const auto* hints = second.start(topic_name("c"));
   REQUIRE(hints != nullptr);
   CHECK((hints->valid_until_ms == kNow + kDay && hints->steady));
-  second.repeat(nullptr, *hints);
+  second.reuse_previous_result(nullptr, *hints);
   const results::TopicTraffic traffic{
       .stored_bytes = 7, .published_bytes_per_second = 20, .dispatched_bytes_per_second = 30};
   REQUIRE(second.start(topic_name("d")) != nullptr);
-  second.repeat(&traffic, {});
+  second.reuse_previous_result(&traffic, {});
   for (auto topic : {leak("e", /*reclaimable=*/1), leak("f", /*reclaimable=*/2)}) {
     topic.cursors[0].state = State::kOk;
     topic.cursors[0].age.since_ms = evaluation.at_ms;

@@ -118,7 +118,7 @@ TEST_CASE("a corrupt file is not replaced until it has been backed up") {
   CHECK(restored->backup_path.empty());
   testing::observe_poll(history, unchanged_topics(/*topics=*/5, kStart));
   state_file::StateFile next(options(path));  // simulates a configuration reload
-  next.follow(file);
+  next.take_over_from(file);
   for (auto* writer : {&file, &next}) {
     const auto saved = testing::save_state(*writer, history, kStart);
     REQUIRE_FALSE(saved.has_value());
@@ -139,13 +139,13 @@ TEST_CASE("renaming a cluster backs up a state file that already has the new nam
   REQUIRE(testing::save_state(blue, history, kStart).has_value());
   CHECK(blue.release_backup_path().empty());
   state_file::StateFile green(options(path));
-  green.follow(blue);
+  green.take_over_from(blue);
   REQUIRE(testing::save_state(green, history, kStart + kMinute).has_value());
   const auto kept = green.release_backup_path();
   CHECK(kept.starts_with(path + ".replaced-2"));
   CHECK(bytes_of(kept) == "green's");
   state_file::StateFile next(options(path));  // simulates a reload with unchanged configuration
-  next.follow(green);
+  next.take_over_from(green);
   REQUIRE(testing::save_state(next, history, kStart + 2 * kMinute).has_value());
   CHECK(folder.files().size() == 3);
 }
@@ -190,7 +190,7 @@ TEST_CASE("data appended during a read is ignored") {
     Growing(const std::string& path, const std::string& whole) : path_(path), whole_(whole) {}
     void record(const state_file::FrameInfo&, const state_file::Record&) override {}
     void end_of_poll(const state_file::FrameInfo&) override { ++polls; }
-    void gap() override { write_bytes(path_, whole_); }
+    void on_unreadable_data() override { write_bytes(path_, whole_); }
     int polls = 0;
 
    private:
@@ -214,11 +214,11 @@ TEST_CASE("a topic filter restores only matching topics and no time series") {
       state_file::restore(file, history, [](std::string_view topic) { return topic.ends_with("-1"); });
   REQUIRE(restored.has_value());
   CHECK(restored->lost == 0);
-  const auto all = all_of(history);
+  const auto all = unpack_all_topics(history);
   REQUIRE(all.size() == 1);
   const auto& [name, topic] = *all.begin();
   CHECK(name.ends_with("-1"));
-  CHECK(topic.cursors == whole.all_of(name)->cursors);
+  CHECK(topic.cursors == whole.unpack_topic(name)->cursors);
   CHECK(history.series().size() == 0);
 }
 
@@ -262,7 +262,7 @@ TEST_CASE("writing stops when another process has written the file") {
     REQUIRE_FALSE(saved.has_value());
     CHECK(saved.error().text().starts_with(path + ": was modified by another process"));
     CHECK(bytes_of(path) == good);
-    if (writer == &ours) next.follow(ours);
+    if (writer == &ours) next.take_over_from(ours);
   }
   CHECK(testing::save_state(theirs, other, kStart + 2 * kMinute).has_value());
   fs::remove(path);

@@ -55,15 +55,15 @@ inline state_file::StateFile::Options options(const std::string& path, std::int6
 }
 
 // Unpacks every topic in the history.
-inline std::map<std::string, history::Topic> all_of(history::History& history) {
+inline std::map<std::string, history::Topic> unpack_all_topics(history::History& history) {
   std::map<std::string, history::Topic> all;
   history.for_each_packed([&](history::PackedTopic& topic) { CHECK(topic.unpack(all[std::string(topic.name())])); });
   return all;
 }
 
 inline void check_same(history::History& a, history::History& b) {
-  const auto expected = all_of(a);
-  const auto other = all_of(b);
+  const auto expected = unpack_all_topics(a);
+  const auto other = unpack_all_topics(b);
   REQUIRE(expected.size() == other.size());
   for (const auto& [name, topic] : expected) {
     INFO(name);
@@ -140,10 +140,10 @@ struct Recorded {
 
 // Checks that each restored topic equals its state after one of the recorded polls.
 inline void check_matches_recorded_poll(const std::vector<history::History>& after, history::History& history) {
-  for (const auto& [name, topic] : all_of(history)) {
+  for (const auto& [name, topic] : unpack_all_topics(history)) {
     bool found = false;
     for (const auto& then : after) {
-      const auto known = then.all_of(name);
+      const auto known = then.unpack_topic(name);
       found = found || (known && known->cursors == topic.cursors && known->topic_level == topic.topic_level &&
                         known->topic_level.seen_ms == topic.topic_level.seen_ms);
     }

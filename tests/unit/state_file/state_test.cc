@@ -253,7 +253,7 @@ TEST_CASE("after a corrupt frame, restored topics keep the last-seen time of the
   history::History again;
   state_file::StateFile reader(options(path));
   REQUIRE(state_file::restore(reader, again)->problem.has_value());
-  for (const auto& [name, topic] : all_of(again)) CHECK(topic.topic_level.seen_ms == kStart);
+  for (const auto& [name, topic] : unpack_all_topics(again)) CHECK(topic.topic_level.seen_ms == kStart);
 }
 
 TEST_CASE("a file of another format is not read, and its backup survives the next write") {

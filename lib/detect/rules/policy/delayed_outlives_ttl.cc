@@ -23,9 +23,9 @@ std::int64_t recently_lost_messages(const DelayedMessageCounts& own, TimeMs now)
 // Returns how many of the `expired` messages are certain to have been delayed messages that were never delivered.
 std::int64_t count_expired_undelivered(const DelayedMessageCounts& before, const DelayedMessageCounts& now,
                                        std::int64_t expired) {
-  if (!now.sent || now.sent != before.sent) return 0;
+  if (!now.dispatched || now.dispatched != before.dispatched) return 0;
   if (before.delayed - now.delayed == expired) return expired;
-  return before.due == 0 ? std::min(expired, before.delayed) : 0;
+  return before.not_delayed == 0 ? std::min(expired, before.delayed) : 0;
 }
 
 void update_cursor(const CursorContext& c, history::RuleMemory& memory) {
@@ -33,14 +33,14 @@ void update_cursor(const CursorContext& c, history::RuleMemory& memory) {
   const auto& cursor = c.cursor;
   if (!c.history.backlog.has_ttl || !history::is_new_response(cursor.stats_at_ms, own.expired.read_ms)) return;
   const auto before = own;
-  const auto expired = own.expired.advance(c.topic, cursor).value_or(0);
+  const auto expired = own.expired.read_increase(c.topic, cursor).value_or(0);
   // The subscription type is "None" until a consumer connects. Until then, the broker reports 0 delayed messages even
   // if there are some.
   const bool is_reliable =
       cursor.delayed_entries && cursor.type != "None" && cursor.backlog_at_ms == cursor.stats_at_ms;
-  own.sent = is_reliable ? cursor.messages_out : std::nullopt;
+  own.dispatched = is_reliable ? cursor.messages_out : std::nullopt;
   own.delayed = cursor.delayed_entries.value_or(0);
-  own.due = std::max<std::int64_t>(0, cursor.backlog_entries.value_or(0) - own.delayed);
+  own.not_delayed = std::max<std::int64_t>(0, cursor.backlog_entries.value_or(0) - own.delayed);
   if (const auto lost = count_expired_undelivered(before, own, expired); lost > 0) {
     own.lost = lost + recently_lost_messages(before, cursor.stats_at_ms);
     own.lost_ms = cursor.stats_at_ms;

@@ -152,7 +152,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
   UnexpiredGroups groups;
   for (const auto& topic : c.evaluation.detailed_topics()) {
     if (!topic->needed_by_rule) continue;
-    const auto topic_history = c.history.all_of(topic->name).value_or(history::Topic{});
+    const auto topic_history = c.history.unpack_topic(topic->name).value_or(history::Topic{});
     for (const auto& survivor : find_unexpired_subscriptions(c.snapshot, *topic->view, topic->cursors)) {
       if (const auto cause = diagnose_missed_expiration(c.snapshot, survivor, topic_history))
         add_to_group(groups[{survivor.topic.ns, cause->name}], survivor, *cause);

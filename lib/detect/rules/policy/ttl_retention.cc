@@ -147,7 +147,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
     const auto& topic = detailed->view;
     const auto lifetime = allowed_data_lifetime(c.snapshot, *topic);
     if (!may_have_overdue_data(c.snapshot, *topic, lifetime)) continue;
-    const auto topic_history = c.history.all_of(topic->name);
+    const auto topic_history = c.history.unpack_topic(topic->name);
     if (!topic_history) continue;
     record_overdue_data(by_cause, "unacknowledged", find_overdue_backlog(c, *topic, *topic_history, lifetime));
     record_overdue_data(by_cause, "acknowledged",

@@ -57,7 +57,7 @@ std::optional<InactivityBound> inactive_since(const TopicContext& c) {
   const auto consider = [&](std::optional<TimeMs> at, std::string_view source) {
     if (at && (!since || *at < since->at)) since = InactivityBound{*at, source};
   };
-  consider(c.history.topic_level.no_producer_since(), history::kObserved);
+  consider(c.history.topic_level.no_producer_since(), history::kPollsSourceName);
   for (const auto& context : c.cursors) consider(caught_up_since(context), "a caught-up subscription");
   const bool loaded = c.topic.loaded != model::Loaded::kNo;
   if (loaded && c.topic.messages_in == 0 && c.topic.publishers)

@@ -132,7 +132,7 @@ const model::CursorView* reader_behind(const TopicContext& c, std::int64_t ledge
 // The broker may not have had time to delete the ledger yet.
 bool released_recently(const TopicContext& c, std::int64_t ledger) {
   const auto since = c.snapshot.at_ms - 2000 * retention_check_seconds(c.snapshot);
-  const auto& bound = c.history.topic_level.bound;
+  const auto& bound = c.history.topic_level.oldest_needed_ledger;
   const auto before = bound.before(since);
   if (before && before->value > ledger) return false;
   const auto oldest = bound.oldest();

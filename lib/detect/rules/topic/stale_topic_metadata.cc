@@ -75,7 +75,8 @@ void report_topic_list_mismatches(const ClusterContext& c, const std::string& ns
   if (!view.latest_list_check || (!before && !c.snapshot.is_scan)) return;
   const auto& now = *view.latest_list_check;
   for (const auto fault : model::kListFaults) {
-    const auto names = before ? names_in_both_lists(now.of(fault), before->of(fault)) : now.of(fault);
+    const auto names =
+        before ? names_in_both_lists(now.topics_with(fault), before->topics_with(fault)) : now.topics_with(fault);
     if (names.empty()) continue;
     auto& finding = out.add_namespace(ns);
     finding.summary = summarize_list_fault(fault, names.size());

@@ -39,7 +39,7 @@ std::shared_ptr<const model::ConsumerIdentity> ConsumerHistory::last() const {
   return consumer;
 }
 
-void ConsumerHistory::remember(model::ConsumerIdentity consumer, TimeMs seen_ms) {
+void ConsumerHistory::set_last_consumer(model::ConsumerIdentity consumer, TimeMs seen_ms) {
   // Broker stats omit the consumer's authentication role, so keep the role from earlier topic stats.
   const auto known = model::decode_consumer(encoded_last_consumer_);
   const bool is_same = consumer.name == known.name && consumer.address == known.address;
@@ -50,7 +50,7 @@ void ConsumerHistory::remember(model::ConsumerIdentity consumer, TimeMs seen_ms)
   last_seen_ms_ = is_connected() ? OptionalTime{} : seen_ms;
 }
 
-bool ConsumerHistory::forget() { return !std::exchange(encoded_last_consumer_, {}).empty(); }
+bool ConsumerHistory::erase_last_consumer() { return !std::exchange(encoded_last_consumer_, {}).empty(); }
 
 void Pauses::add(TimeMs from, TimeMs until, Duration min_pause) {
   assert(from <= until);

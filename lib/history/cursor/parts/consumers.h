@@ -32,9 +32,9 @@ struct ConsumerHistory {
   // Returns the last consumer with the time when it was last seen, or null if it is unknown.
   std::shared_ptr<const model::ConsumerIdentity> last() const;
   // Stores `consumer` as the subscription's last consumer.
-  void remember(model::ConsumerIdentity consumer, TimeMs seen_ms);
+  void set_last_consumer(model::ConsumerIdentity consumer, TimeMs seen_ms);
   // Erases the last consumer. Returns true if there was one.
-  bool forget();
+  bool erase_last_consumer();
 
   bool operator==(const ConsumerHistory&) const = default;
 

@@ -13,7 +13,7 @@ namespace tidemark::history {
 // When a cursor was created, last seen and found deleted.
 struct Lifetime {
   // The cursor's creation time in the metadata store. It tells apart successive subscriptions with the same name.
-  std::optional<std::int64_t> identity;
+  std::optional<std::int64_t> metadata_created_ms;
   OptionalTime seen_ms;     // last poll that listed the cursor
   OptionalTime removed_ms;  // first poll that found the cursor deleted
 
@@ -24,7 +24,8 @@ struct Lifetime {
   // True if the subscription was deleted and created again. A new creation time that comes from a metadata store
   // migration does not count.
   bool was_replaced_by(const model::CursorView& cursor) const {
-    return identity && cursor.metadata_created_ms.value_or(*identity) != *identity && !cursor.copied_ms;
+    return metadata_created_ms && cursor.metadata_created_ms.value_or(*metadata_created_ms) != *metadata_created_ms &&
+           !cursor.copied_ms;
   }
 
   // Records that this poll listed the cursor. Returns true if the cursor's creation time is new or unknown.
@@ -32,7 +33,7 @@ struct Lifetime {
     assert(!removed_ms);
     seen_ms = seen.now;
     const auto created_ms = seen.cursor.metadata_created_ms;
-    return !created_ms || std::exchange(identity, created_ms) != created_ms;
+    return !created_ms || std::exchange(metadata_created_ms, created_ms) != created_ms;
   }
 
   bool operator==(const Lifetime&) const = default;
@@ -41,7 +42,7 @@ struct Lifetime {
   void fields(Archive& archive) {
     archive.time(seen_ms);
     archive.time(removed_ms);
-    archive.number(identity);
+    archive.number(metadata_created_ms);
   }
 };
 

@@ -86,7 +86,7 @@ struct PinnedStorage {
   template <class Archive>
   void fields(Archive& archive) {
     samples.fields(archive);
-    archive.near(bytes, samples.newest().value_or(Sample{}).value);
+    archive.number_relative_to(bytes, samples.newest().value_or(Sample{}).value);
     archive.part(reclaimable);
     archive.number(offloaded.pinned);
     archive.number(offloaded.reclaimable);

@@ -20,7 +20,7 @@ struct ExpiredCounter {
 
   // Reads the counter from new topic stats and returns its increase. Returns nullopt on the first read, and after a
   // topic reload has reset the counter.
-  std::optional<std::int64_t> advance(const model::TopicView& topic, const model::CursorView& cursor) {
+  std::optional<std::int64_t> read_increase(const model::TopicView& topic, const model::CursorView& cursor) {
     const auto reported = std::max<std::int64_t>(0, cursor.expired_total.value_or(0));
     const auto before = std::exchange(*this, {cursor.stats_at_ms, topic.epoch, reported});
     if (!before.read_ms || before.epoch != epoch || total < before.total) return std::nullopt;
@@ -55,8 +55,8 @@ struct RuleMemory {
     ExpiredCounter expired;
     // Message counts from the previous topic stats. `dispatched` is empty if the counts were unreliable.
     std::int64_t delayed = 0;
-    std::int64_t due = 0;  // the backlog without the delayed messages
-    std::optional<std::int64_t> sent;
+    std::int64_t not_delayed = 0;  // the backlog without the delayed messages
+    std::optional<std::int64_t> dispatched;
     // The number of delayed messages that expired before delivery, and when such a loss was last detected.
     std::int64_t lost = 0;
     OptionalTime lost_ms;
@@ -83,8 +83,8 @@ struct RuleMemory {
     archive.time(ttl_overdue.nothing_expired_ms);
     delayed_outlives_ttl.expired.fields(archive);
     archive.number(delayed_outlives_ttl.delayed);
-    archive.number(delayed_outlives_ttl.due);
-    archive.number(delayed_outlives_ttl.sent);
+    archive.number(delayed_outlives_ttl.not_delayed);
+    archive.number(delayed_outlives_ttl.dispatched);
     archive.number(delayed_outlives_ttl.lost);
     archive.time(delayed_outlives_ttl.lost_ms);
   }

@@ -8,7 +8,7 @@ namespace {
 
 // Reports client activity if the backlog shrank and the cursor got its first individually acknowledged range. A TTL, a
 // quota or a corrected counter can also shrink a backlog, but only a client acknowledges out of order.
-Facts facts(const SourceInput& in) {
+Facts derive_facts(const SourceInput& in) {
   const auto& cursor = in.seen.cursor;
   const auto& position = in.history.position;
   const bool has_first_range = cursor.position_outdated && cursor.acked_ranges > 0 && position.acked_entries == 0;
@@ -18,6 +18,6 @@ Facts facts(const SourceInput& in) {
 
 }  // namespace
 
-extern constexpr Source kSource{.id = 5, .name = "broker stats", .facts = facts};
+extern constexpr Source kSource{.id = 5, .name = "broker stats", .facts = derive_facts};
 
 }  // namespace tidemark::history::sources::acknowledged_ranges

@@ -8,7 +8,7 @@ namespace tidemark::history::sources::broker_metrics {
 namespace {
 
 // Returns when the cursor was active and inactive, according to the brokers' metrics in Prometheus.
-Facts facts(const SourceInput& in) {
+Facts derive_facts(const SourceInput& in) {
   const auto& [consumer_ms, since_ms, confirmed_ms] = in.seen.inactivity_from_broker_metrics;
   if (!since_ms) return {};
   Facts facts{.uses = {{consumer_ms}}};
@@ -26,6 +26,6 @@ Facts facts(const SourceInput& in) {
 
 }  // namespace
 
-extern constexpr Source kSource{.id = 40, .name = "broker metrics in Prometheus", .facts = facts};
+extern constexpr Source kSource{.id = 40, .name = "broker metrics in Prometheus", .facts = derive_facts};
 
 }  // namespace tidemark::history::sources::broker_metrics

@@ -102,7 +102,7 @@ Facts signs_of_use(const SourceInput& in) {
 }
 
 // Returns when the cursor was active and inactive, according to the broker's activity timestamps.
-Facts facts(const SourceInput& in) {
+Facts derive_facts(const SourceInput& in) {
   const auto& seen = in.seen;
   const auto& cursor = seen.cursor;
   const auto& evidence = in.history.evidence;
@@ -131,6 +131,6 @@ Facts facts(const SourceInput& in) {
 
 }  // namespace
 
-extern constexpr Source kSource{.id = 20, .name = "broker timestamps", .facts = facts};
+extern constexpr Source kSource{.id = 20, .name = "broker timestamps", .facts = derive_facts};
 
 }  // namespace tidemark::history::sources::broker_timestamps

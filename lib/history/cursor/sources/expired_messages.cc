@@ -34,7 +34,7 @@ bool resets_may_have_skipped_messages(const Observation& seen, double missed_ent
 }
 
 // Estimates since when the cursor has been inactive, from the number of messages that the TTL has expired.
-Facts facts(const SourceInput& in) {
+Facts derive_facts(const SourceInput& in) {
   const auto& seen = in.seen;
   const auto& cursor = seen.cursor;
   if (!is_advanced_only_by_ttl(seen) || cursor.backlog_entries <= 0) return {};
@@ -65,6 +65,6 @@ Facts facts(const SourceInput& in) {
 
 }  // namespace
 
-extern constexpr Source kSource{.id = 60, .name = "expired messages", .facts = facts};
+extern constexpr Source kSource{.id = 60, .name = "expired messages", .facts = derive_facts};
 
 }  // namespace tidemark::history::sources::expired_messages

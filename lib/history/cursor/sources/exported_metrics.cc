@@ -39,7 +39,7 @@ OptionalTime monitored_until(const ExportedCursorValues& exported, const SourceI
 }
 
 // Returns when the cursor was active and inactive, according to the metrics that Tidemark exported earlier.
-Facts facts(const SourceInput& in) {
+Facts derive_facts(const SourceInput& in) {
   const auto exports = in.seen.exports;
   if (exports.empty()) return {};
   const auto* last_used = &exports.front();
@@ -72,6 +72,6 @@ Facts facts(const SourceInput& in) {
 
 }  // namespace
 
-extern constexpr Source kSource{.id = 30, .name = "Prometheus history", .facts = facts};
+extern constexpr Source kSource{.id = 30, .name = "Prometheus history", .facts = derive_facts};
 
 }  // namespace tidemark::history::sources::exported_metrics

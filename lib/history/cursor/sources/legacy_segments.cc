@@ -8,7 +8,7 @@ namespace {
 
 // Returns when a scalable topic's subscription was active and inactive on the partitions that the topic was migrated
 // from.
-Facts facts(const SourceInput& in) {
+Facts derive_facts(const SourceInput& in) {
   const auto& [used_ms, since_ms, confirmed_ms] = in.seen.inactivity_on_legacy_segments;
   if (!since_ms || in.history.evidence.has_use_after(since_ms)) return {};
   return {.uses = {reported_use(in.history, used_ms, since_ms)},
@@ -17,6 +17,6 @@ Facts facts(const SourceInput& in) {
 
 }  // namespace
 
-extern constexpr Source kSource{.id = 50, .name = "the topic before its migration", .facts = facts};
+extern constexpr Source kSource{.id = 50, .name = "the topic before its migration", .facts = derive_facts};
 
 }  // namespace tidemark::history::sources::legacy_segments

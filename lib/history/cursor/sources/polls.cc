@@ -14,7 +14,7 @@ bool had_backlog(const CursorHistory& history) {
 }
 
 // Returns when the cursor was active and inactive, according to the changes since Tidemark's previous poll.
-Facts facts(const SourceInput& in) {
+Facts derive_facts(const SourceInput& in) {
   const auto& use = in.changes.use;
   const auto& position = in.changes.position;
   const auto& check = in.changes.check;
@@ -40,6 +40,6 @@ Facts facts(const SourceInput& in) {
 
 }  // namespace
 
-extern constexpr Source kSource{.id = kPollsSourceId, .name = kObserved, .facts = facts};
+extern constexpr Source kSource{.id = kPollsSourceId, .name = kPollsSourceName, .facts = derive_facts};
 
 }  // namespace tidemark::history::sources::polls

@@ -7,7 +7,7 @@ namespace tidemark::history::sources::stored_metadata {
 namespace {
 
 // Returns when the cursor was active and inactive, according to the timestamps in the metadata store.
-Facts facts(const SourceInput& in) {
+Facts derive_facts(const SourceInput& in) {
   const auto& topic = in.seen.topic;
   const auto& cursor = in.seen.cursor;
   if (!cursor.mark_delete) return {};
@@ -39,6 +39,6 @@ Facts facts(const SourceInput& in) {
 
 }  // namespace
 
-extern constexpr Source kSource{.id = kStoredMetadataSourceId, .name = "stored metadata", .facts = facts};
+extern constexpr Source kSource{.id = kStoredMetadataSourceId, .name = "stored metadata", .facts = derive_facts};
 
 }  // namespace tidemark::history::sources::stored_metadata

@@ -12,7 +12,7 @@ namespace {
 std::shared_ptr<const ListCheckResult> comparison(TimeMs at, ListFault fault, std::vector<std::string> names) {
   auto result = std::make_shared<ListCheckResult>();
   result->at_ms = at;
-  result->of(fault) = std::move(names);
+  result->topics_with(fault) = std::move(names);
   return result;
 }
 
