@@ -56,10 +56,12 @@ std::string topic_of_schema(std::string_view id) {
                               urls::form_decode(id.substr(at + 1)));
 }
 
+// Converts `name`, which is either a managed ledger name or already a topic name, to a topic name.
 std::string topic_of_ledger_name(const std::string& name) {
   return name.find("://") == std::string::npos ? topic_of_managed_ledger(name) : valid_topic_or_empty(name);
 }
 
+// Sets what the ledger stores, and for which topic and cursor, from its customMetadata.
 void set_ledger_use_and_topic(const CustomMetadata& tags, StoredLedger& ledger) {
   if (custom_metadata_value(tags, "application") != "pulsar") return;
   const auto component = custom_metadata_value(tags, "component");

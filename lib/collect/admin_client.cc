@@ -101,8 +101,8 @@ void AdminClient::retain_canaries(const std::function<bool(const inventory::Requ
 
 void AdminClient::retain_servers(const std::function<bool(const std::string&)>& keep) {
   std::erase_if(queues_, [&](const auto& item) { return !keep(item.first.server); });
-  // Never drop a server that responded in this poll or is still ejected. `keep` can miss real brokers: broker IDs do
-  // not have the TLS port, and a tenant admin cannot list the brokers.
+  // Keep a server that responded in this poll or is still ejected, even if `keep` rejects it. The caller may not know
+  // all addresses: broker IDs lack the TLS port, and a tenant admin cannot list the brokers.
   std::erase_if(servers_, [&](const auto& item) {
     const auto& [origin, server] = item;
     return !keep(origin.authority()) && !server.has_responded && server.ejected_until < now();
@@ -130,8 +130,8 @@ std::string AdminClient::ejection_reason(const urls::Origin& origin) const {
   return found != servers_.end() && now() < found->second.ejected_until ? found->second.ejection_reason : "";
 }
 
-// Temporarily stops topic requests to the server of a failed attempt. The longer the attempt took, the longer the
-// pause: one second after a refused connection, and two minutes after a default timeout.
+// The longer the failed attempt took, the longer the server gets no topic requests: one second after a refused
+// connection, and two minutes after a timeout of the default length.
 void AdminClient::eject(const Attempt& attempt) {
   auto& server = servers_[*attempt.server];
   server.ejected_until = now() + std::chrono::seconds{1} + std::min(10 * (now() - attempt.sent), 4 * timeout_);
@@ -425,8 +425,9 @@ asio::awaitable<bool> AdminClient::wait_out_outage(const Call* call, const Attem
 
   co_await wait_while(&server.health.is_running);
   if (!failed->head && !has_recovered() && !is_down()) {
-    // Choose how long to wait for the server to recover: longest after a timeout, less after a refused connection (its
-    // topics will move to other brokers), and not at all if it has not responded in this poll.
+    // Choose how long to wait for the server to recover. Wait longest after a timeout, and less after a connection
+    // error, because a stopped broker's topics move to other brokers. Do not wait for a server that has not responded
+    // in this poll.
     auto until = failed->timed_out() ? give_up : failed->sent + timeout_ / 3;
     if (!server.has_responded) until = now();
     const inventory::Request version{
@@ -442,7 +443,8 @@ asio::awaitable<bool> AdminClient::wait_out_outage(const Call* call, const Attem
   const bool is_being_checked = queue.health.is_running;
   co_await wait_while(&queue.health.is_running);
   auto canaries = health_probes_for(*call);
-  // If no request has succeeded yet, there is none to repeat as a health check. Use the failed request itself.
+  // If many topics have failed and no request has succeeded, there is no earlier request to repeat as a health check.
+  // After HTTP 429 or 503, repeat the failed request instead.
   if (classify_failure(call->request, *failed) == FailureKind::kBusy && call->method == http::Method::kGet &&
       !queue.health.has_given_up && queue.breakers.has_many_failures_and_no_success({call->request, call->method}))
     canaries.push_back({call->request, transport_.origin_of(call->request), timeout_ / 3});

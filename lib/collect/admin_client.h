@@ -83,7 +83,7 @@ class AdminClient {
   // queue.
   boost::asio::awaitable<Response> send(Call call);
 
-  // Forgets which topics have failed. Call before each poll.
+  // Resets the circuit breakers, health checks and failure counts. Call before each poll.
   void begin_poll();
   // After this time, requests get no retry and do not wait for the end of an outage.
   void set_deadline(Instant deadline) { deadline_ = deadline; }
@@ -97,7 +97,7 @@ class AdminClient {
   // no per-topic requests.
   bool is_ejected(const inventory::Request& request) const;
 
-  // Only the Dispatcher calls the following functions.
+  // The Dispatcher uses the next two functions to run a queue.
   int allowed_in_flight(const QueueId& id) { return find_or_create_queue(id).limit.in_flight(); }
   void begin_pass(const QueueId& id, Pass pass) { find_or_create_queue(id).breakers.begin(pass); }
   Instant now() const { return transport_.now(); }
@@ -119,10 +119,11 @@ class AdminClient {
     Instant recovered;  // when the last outage ended
   };
   struct EndpointState {
+    // Successful requests that can be repeated as a health check.
     Canaries canaries;
     bool is_overloaded = false;
-    // High latency makes the client repeat a fast request to test for overload. The next test runs at
-    // `next_latency_check`, or sooner if the concurrency has risen by more than one since the last test.
+    // When high latency may trigger the next overload test, which repeats the fastest earlier request. The test can run
+    // sooner if the concurrency limit has risen by more than one since the last test.
     Instant next_latency_check;
     int in_flight_at_latency_check = 0;
   };
@@ -146,8 +147,8 @@ class AdminClient {
     Instant ejected_until;
     std::string ejection_reason;
     bool refuses_connections = false;
-    // Set when repeated requests through a load balancer never reached this server. Until this time, the client does
-    // not try that again.
+    // If a load balancer never selected this broker despite many attempts, the client stops repeating requests to reach
+    // the broker until this time.
     Instant missed_by_balancer_until;
   };
   struct HealthProbe {
@@ -159,6 +160,7 @@ class AdminClient {
 
   Queue& find_or_create_queue(const QueueId& id);
   std::string ejection_reason(const urls::Origin& origin) const;
+  // Temporarily stops topic requests to the server of the failed attempt.
   void eject(const Attempt& attempt);
   Duration short_timeout(const urls::Origin& origin);
   Duration health_check_timeout(const urls::Origin& origin);

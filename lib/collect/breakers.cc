@@ -114,8 +114,8 @@ FailureScope Breakers::blame(const Scope& scope, Instant now) const {
   const auto min_failures = is_readable ? kFailuresToOpenIfReadable : kFailuresToOpen;
   if (is_open(topic, kFailuresToOpen)) return FailureScope::kTopic;
   if (is_open(ns, has_failed_dependency(scope) ? 1 : min_failures)) return FailureScope::kNamespace;
-  // Require more failures for the server than for a namespace, so that one broken namespace cannot block the whole
-  // server.
+  // The server's breaker opens only after twice as many failed topics as a namespace's, or after failures in several
+  // namespaces. One broken namespace therefore cannot block the whole server.
   const bool is_server_open = is_readable ? is_open(operation.failures_in_readable, 2 * kFailuresToOpenIfReadable)
                                           : is_open(operation.failures_in_unreadable, kFailuresToOpen);
   return is_server_open ? FailureScope::kServer : FailureScope::kNothing;

@@ -43,8 +43,8 @@ class Breakers {
   // `timeout` is poll.request_timeout.
   explicit Breakers(Duration timeout) : timeout_(timeout) {}
 
-  // Starts a pass over the queue and closes all circuit breakers. In the last pass, one slow failure can reopen a
-  // breaker that was open before.
+  // Starts a pass over the request queue and closes all circuit breakers. In Pass::kLast, a breaker that was open in
+  // the previous pass can reopen after a single request that takes long to fail.
   void begin(Pass pass);
   Pass pass() const { return pass_; }
 
@@ -54,9 +54,9 @@ class Breakers {
   // Returns which open circuit breaker blocks a request. The topic is checked first, then the namespace, then the
   // server.
   FailureScope blame(const Scope& scope, Instant now) const;
-  // Whether the request probably waits for a __change_events topic that the broker has failed to load. A broker reads
-  // the topic policies from there before it returns the metadata of the namespace's other topics. False once such a
-  // request has succeeded in the namespace.
+  // Whether this internal-info request will probably fail because the broker could not load the namespace's
+  // __change_events topic, which the broker reads first. False once the internal-info of an ordinary topic in the
+  // namespace has been read.
   bool has_failed_dependency(const Scope& scope) const;
   // Whether this request should get a shorter timeout because earlier requests timed out. Before the last pass over the
   // queue, any timeout counts. In the last pass, the request's own endpoint or topic must still be failing.
@@ -68,6 +68,7 @@ class Breakers {
  private:
   // The consecutive failures of a topic, namespace or server since its last successful request.
   struct FailureStreak {
+    // The distinct request paths, topics or namespaces that have failed.
     std::set<std::string> failed_names = {};
     // When the first failed request was sent, and when the latest one failed.
     Instant first = {};

@@ -32,6 +32,7 @@ class BrokerDirectory {
   // Makes the next discover_tls_ports() look up this broker's port again. Call after a connection to the broker fails.
   void invalidate(const std::string& id);
 
+  // Returns the scheme, host and port at which to contact the broker `id`.
   urls::Origin origin_of(const std::string& id) const;
   const urls::Origin& seed() const { return configured_origin_; }
   std::size_t size() const { return brokers_.size(); }

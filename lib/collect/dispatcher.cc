@@ -13,6 +13,7 @@
 namespace tidemark::collect {
 namespace {
 
+// A JobSource for jobs that are all known in advance.
 struct JobList final : JobSource {
   std::optional<Job> next_job(const QueueId& queue) override {
     auto& waiting = jobs.at(queue);
@@ -77,8 +78,8 @@ class Dispatcher::Run {
       if (tasks_.running() == 0) break;
       co_await tasks_.wait_for_any_task(std::chrono::hours{1});
     }
-    // Switch every queue to Pass::kLast, in which the client postpones no request. After this run, no Dispatcher would
-    // resume a postponed request.
+    // Leave every queue in Pass::kLast, in which the client postpones no request. A request that was postponed after
+    // this function returns would never be sent.
     for (auto& queue : queues_) begin_pass(queue, Pass::kLast);
     co_await tasks_.join();
   }
@@ -119,8 +120,8 @@ class Dispatcher::Run {
     if (!job) return false;
     ++queue.running;
     queue.last_job_number = ++jobs_started_;
-    // The job's progress is the amount by which it shortened the queue. That is 0 for topic policy requests, which
-    // length() does not count.
+    // Report as progress the number of items that this job took from the queue. A job with topic policy requests
+    // reports 0, because the queue length does not include them.
     tasks_.spawn("requests", run_job(&queue, std::move(*job), queued - source_.length(queue.id)));
     return true;
   }

@@ -113,7 +113,8 @@ Error Fetcher::status_error(const inventory::Request& request, const http::Head&
   auto text = name_of(method) + " " + url_of(request) + ": " + std::to_string(head.status);
   if (head.status != 401 && head.status != 403) {
     if (const auto reason = reason_of(head); !reason.empty()) text += ", " + reason;
-    // A request about a topic may have been redirected, so its URL does not show which server failed.
+    // Point to the server's log only if the request is not about a topic. A topic request may have been redirected, so
+    // another broker may have failed.
     if (head.status >= 500 && request.topic.empty()) text += "; look for the cause in this server's log, and try again";
     return {Errc::kHttpStatus, text};
   }

@@ -43,8 +43,8 @@ void ConcurrencyLimit::on_success(Duration took) {
 
 void ConcurrencyLimit::on_error(Instant sent, Instant now) {
   if (!is_current(sent)) return;
-  // Never go below a limit of 1/16. With the latency reset to 10 ms, spacing() is then 160 ms, or about six requests
-  // per second.
+  // A concurrency limit below 1 means pauses between requests. The minimum of 1/16, with an assumed latency of 10 ms,
+  // allows about six requests per second.
   limit_ = std::max(limit_ / 2, 1.0 / 16);
   latency_ = Duration{10};
   last_decrease_time_ = now;

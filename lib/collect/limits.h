@@ -27,6 +27,7 @@ class RateLimiter {
 class Throttle {
  public:
   void on_response(int status);
+  // Returns when the next request may be sent, which is `earliest` or later.
   Instant reserve(Instant earliest) { return limiter_.reserve(earliest, spacing_); }
 
  private:
@@ -73,6 +74,7 @@ class RetryBudget {
   static constexpr double kPerSecond = 10;  // retries allowed per second in addition to the share
   static constexpr double kMaxSavedRetries = 20;
 
+  // Call for each request that is not a retry. Adds kShareOfRequests retries to the budget.
   void on_first_attempt();
   // Returns when a retry may be sent, which is `now` unless the budget is exhausted.
   Instant reserve(Instant now);

@@ -136,8 +136,8 @@ asio::awaitable<JobStatus> Poller::preload_change_events(Request next, QueueId q
     const auto outcome = co_await fetch_buffered(request, queue);
     if (outcome.delivery == Delivery::kPostponed) co_return JobStatus::kPostponed;
     inventory_.ingest_preload(outcome.exchange, request);
-    // Report a failure to load __change_events, because this error explains why the namespace cannot be read. Later
-    // requests just time out.
+    // Report a failure to load __change_events, because it explains why the namespace cannot be read. The requests for
+    // the namespace's other topics would report only a timeout.
     if (outcome.exchange.status >= 500 || outcome.exchange.timed_out || !scheduler.should_send(next))
       report_error(request, outcome.error);
   }

@@ -44,8 +44,8 @@ struct ProblemKey {
 };
 using Problems = std::map<ProblemKey, std::string>;  // The values are error messages.
 
-// The key under which Problems lists all topics whose requests failed or were skipped. It is not used if just one topic
-// failed, because that request's error already names the topic.
+// The key of the entry in Problems that lists all topics whose requests failed or were skipped. The entry is omitted if
+// just one topic failed, because that request's own error names the topic.
 inline const ProblemKey kMissedTopicsProblem{"topics", pulsar::Endpoint::kOther};
 
 // Polls one Pulsar cluster: sends the requests that inventory::Inventory schedules, within limits on rate, concurrency

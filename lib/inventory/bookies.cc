@@ -136,7 +136,8 @@ bool Bookies::is_due(const Bookie& bookie, Endpoint endpoint) const {
   const auto requested = bookie.requested_ms.find(endpoint);
   if (requested == bookie.requested_ms.end()) return true;
   if (requested->second == now_) return false;
-  // A bookie that just started has no disk usage metrics yet, but its admin API already reports free space.
+  // A bookie that has just started has no disk usage metrics yet. Until it has, read its free space from the admin API
+  // in every poll.
   if (endpoint == Endpoint::kBookieInfo && bookie.info && !bookie.unmeasured_dirs.empty()) return true;
   // Repeat the request after the bookie's status changes: the operator may have raised the usage threshold or enlarged
   // the disk.
@@ -164,8 +165,8 @@ std::vector<Request> Bookies::due(const std::vector<std::string>& names) {
   return requests;
 }
 
-// Asks one bookie's admin API which bookies are registered in the cluster. The request can block that bookie, so
-// it is sent only while another bookie is unreachable for an unknown reason.
+// Asks a reachable bookie for the list of registered bookies. The request can block that bookie's HTTP server, so it is
+// sent only while another bookie is unreachable and not known to be unregistered.
 void Bookies::add_bookie_list_requests(std::vector<Request>& requests, const std::vector<std::string>& names) {
   if (registrations_requested_ms_ == now_) return;
   const auto is_unreachable = [&](const std::string& name) { return !bookies_.at(name).view.reachable; };

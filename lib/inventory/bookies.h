@@ -29,7 +29,7 @@ class Bookies {
   // Restores a bookie's last `bookie_SERVER_STATUS` value, and the time it changed, from saved state.
   void restore(const std::string& name, int status, TimeMs since_ms);
 
-  // Sets which bookies should exist, given the `ids` from the brokers' bookie list. Drops bookies that have left it.
+  // Stores the bookie `ids` that the brokers list. Drops the state of bookies that are no longer listed.
   void expect(const std::vector<std::string>& ids);
   // Whether views() has one entry for each bookie that the brokers list.
   bool has_all_listed_bookies() const { return !bookies_.empty() && bookies_.size() == listed_hosts_.size(); }

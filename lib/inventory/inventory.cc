@@ -161,8 +161,8 @@ bool timeout_suggests_store_outage(ClusterState& state, const pulsar::Route& rou
   if (route.endpoint != Endpoint::kInternalInfo) return std::ranges::count(kListEndpoints, route.endpoint) > 0;
   const auto* topic = state.topics.find(route.topic);
   if (topic == nullptr || topic->broker_stats.at_ms != state.now || state.bookies.has_unwritable_bookie()) return false;
-  // Do not suspect an outage if the metadata of any topic was read recently: since this topic's previous request if
-  // that request failed, and otherwise in this poll.
+  // Do not suspect an outage if any topic's internal-info was read in this poll. If this topic's previous request
+  // failed too, any successful read since then also rules out an outage.
   const auto requested_ms = topic->rare().info_schedule.requested_ms;
   const auto since_ms = requested_ms > topic->info.at_ms ? requested_ms : state.now;
   return std::ranges::none_of(state.topics.entries(), [&](const auto* entry) { return entry->info.at_ms >= since_ms; });

@@ -19,8 +19,8 @@ class MemoryBudget {
   MemoryBudget(std::size_t process_bytes, std::size_t clusters)
       : bytes_((process_bytes - std::min(process_bytes, kBaseBytes)) / std::max<std::size_t>(1, clusters)) {}
 
-  // Returns how many objects a topic or subscription with this name counts as. A long name counts as several, because
-  // it uses about four times its length in memory.
+  // Returns how many objects (topics or subscriptions) to charge to the budget for one with this name. A long name is
+  // charged as several, because it uses about four times its length in memory.
   static std::size_t object_count_for_name(const std::string& name) {
     return std::max<std::size_t>(1, name.size() / 64);
   }

@@ -91,14 +91,15 @@ void Topology::begin_poll(TimeMs now) {
 void Topology::on_result(const model::Exchange& exchange, const pulsar::Route& route, bool valid) {
   const auto status = exchange.status;
   if (route.endpoint == Endpoint::kTenants) tenants_denied_ = status == 401 || status == 403;
-  // A denied tenant list does not count as unread, because a tenant admin works without that list.
+  // Track the tenant, namespace and topic lists that could not be read. Ignore a denied tenant list, because a tenant
+  // admin works without it.
   const bool is_list = route.endpoint == Endpoint::kNamespaces || route.endpoint == Endpoint::kTopics ||
                        (route.endpoint == Endpoint::kTenants && !tenants_denied_);
   const bool answered = status == 200 ? valid : status == 404;
   unread_lists_.erase(exchange.path);
   if (is_list && !answered) unread_lists_.insert(exchange.path);
-  // A sidecar does not list namespaces. HTTP 404 for the policies shows that the namespace does not exist, so the
-  // broker defaults apply.
+  // A slash in a topic name implies a three-part namespace that may not exist. A sidecar lists no namespaces, so it
+  // learns that only from HTTP 404 for the policies. The broker defaults then apply.
   if (status == 404 && route.endpoint == Endpoint::kPolicies && is_v1_namespace(route.ns) && !lists(route.ns))
     ingest_policies(route.ns, {});
   if (status == 0 || status == 429 || status >= 500 || (status == 200 && !valid)) {

@@ -84,6 +84,7 @@ class Topology {
   const std::string& version() const { return version_; }
   // Whether the brokers support getEarliestTimeInBacklog, which Pulsar 2.10 added.
   bool reports_backlog_age() const { return model::parse_version(version_) >= model::Version{2, 10, 0}; }
+  // Whether the Pulsar version supports scalable topics.
   bool has_scalable_topics() const { return model::parse_version(version_) >= model::Version{5, 0, 0}; }
   // The cluster label for metrics: the configured name, else the name that Pulsar reports, else "host:port". Once a
   // name is known, freeze_cluster_label() freezes it so that time series keep their labels.
@@ -108,7 +109,7 @@ class Topology {
   bool is_refreshing_ = false;
   TimeMs next_partitioned_list_ms_ = 0;    // when to list partitioned topics again
   bool lists_partitioned_topics_ = false;  // whether this topology refresh lists partitioned topics
-  // Requests per second that are added to the automatic rate limit until all topics have been listed once.
+  // Raises the "auto" rate limit by this many requests per second until all topics have been listed once.
   std::size_t first_round_extra_rate_ = 80;
   std::size_t requests_left_ = 0;          // topology requests that may still be sent in this poll
   std::set<std::string> requested_paths_;  // admin API paths already requested in this topology refresh

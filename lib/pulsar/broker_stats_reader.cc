@@ -12,6 +12,7 @@ namespace {
 
 // Stops an endless response: decoding fails after (this factor * maximum topic size) bytes that contain no topic.
 constexpr std::uint64_t kMaxGapFactor = 64;
+// The maximum topic size that kMaxGapFactor multiplies when only topic names are read.
 constexpr std::uint64_t kAssumedMaxTopicBytes = std::uint64_t{8} << 20;
 // Every topic name contains "//". Slashes are otherwise rare in broker stats, so searching for them is fast.
 constexpr std::string_view kSlashes = "//";

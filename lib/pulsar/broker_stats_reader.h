@@ -40,6 +40,7 @@ class BrokerStatsReader {
   // An unchanged topic is counted and passed to RawSink, but not to Sink. For a changed topic, the callback may run
   // twice.
   using UnchangedFilter = std::function<std::size_t(std::string_view name, std::string_view text)>;
+  // Makes the reader skip the topics that `filter` reports as unchanged.
   void skip_unchanged(UnchangedFilter filter) { unchanged_filter_ = std::move(filter); }
 
   // Decodes the next chunk of the response. To stop an endless response, fails with kTooLarge if no topic appears
@@ -57,6 +58,7 @@ class BrokerStatsReader {
   std::string_view topic_json() const { return topic_json_; }
 
   std::int64_t topics() const { return topics_; }
+  // The number of topics that were skipped as malformed or too large.
   std::int64_t rejected() const { return rejected_ + splitter_.skipped_items(); }
 
  private:

@@ -9,6 +9,7 @@
 namespace tidemark::pulsar {
 
 struct FunctionConfig {
+  // An input topic of the function or sink.
   struct Input {
     std::string topic;  // may lack the domain, tenant and namespace
     bool is_pattern = false;

@@ -22,6 +22,7 @@ struct PositionParts {
   }
 };
 
+// A range of individually acknowledged entries that is being decoded.
 struct RangeParts {
   PositionParts from;
   PositionParts to;

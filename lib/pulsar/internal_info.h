@@ -17,6 +17,7 @@
 
 namespace tidemark::pulsar {
 
+// A cursor in an internal-info response.
 struct InfoCursor {
   std::string name;  // URL-decoded cursor name
   std::optional<model::Position> mark_delete;
@@ -49,6 +50,7 @@ struct InternalInfo {
 // partition separately instead.
 Result<InternalInfo> decode_internal_info(std::string_view body);
 
+// Whether a topic appears to be loaded, judging by its stored metadata.
 enum class LoadHint : std::uint8_t { kLoaded, kUnloaded, kUnknown };
 
 // Infers from stored metadata whether a broker has the topic loaded. A load rewrites the topic's metadata, and a clean

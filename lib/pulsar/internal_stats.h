@@ -16,6 +16,7 @@
 
 namespace tidemark::pulsar {
 
+// A cursor in an internalStats response.
 struct InternalCursor {
   std::string name;
   std::optional<model::Position> mark_delete;

@@ -17,6 +17,7 @@
 
 namespace tidemark::pulsar {
 
+// A subscription in a topic stats response.
 struct StatsSubscription {
   std::string name;
   bool durable = true;

@@ -13,6 +13,7 @@ namespace tidemark::recording {
 
 class Anonymizer {
  public:
+  // These two functions return the alias that replaces `name`.
   std::string cluster(std::string_view name) { return names_.replace(NameKind::kCluster, name); }
   std::string broker_or_bookie(std::string_view name) { return names_.replace(NameKind::kHost, name); }
 

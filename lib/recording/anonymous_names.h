@@ -31,6 +31,7 @@ enum class NameKind {
 
 class AnonymousNames {
  public:
+  // Returns the anonymized form of `name`.
   std::string replace(NameKind kind, std::string_view name);
 
  private:

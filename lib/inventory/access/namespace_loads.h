@@ -31,6 +31,7 @@ class NamespaceLoads {
   void on_listed(std::string_view topic);
   void on_loaded(std::string_view topic, const std::string& broker);
   void on_info(const std::string& ns, const std::string& topic, const pulsar::InternalInfo& info);
+  // Drops the namespaces for which `keep` returns false.
   void retain(const std::function<bool(const std::string& ns)>& keep);
 
   // The namespace's __change_events topic, or its first partition. Empty if the namespace has none.
@@ -45,7 +46,8 @@ class NamespaceLoads {
   // inferred from the metadata of the namespace's __change_events topic.
   bool is_unloaded(const std::string& ns, bool per_topic) const;
 
-  // The brokers that are known to own a bundle of the namespace in this poll. A failed lookup adds an empty name.
+  // The brokers that are known to own a bundle of the namespace in this poll. Contains an empty name if the request for
+  // the owner of __change_events failed.
   const std::vector<std::string>& owners(const std::string& ns) const { return find(ns).owners; }
   // Removes a broker that has stopped responding from owners(), unless it is the only one.
   void avoid_owner(const std::string& ns, const std::string& broker);
@@ -53,7 +55,7 @@ class NamespaceLoads {
   // The partitions of __change_events whose internalStats have not been requested in this poll.
   std::vector<std::string> pending_preloads(const std::string& ns) const;
   // Records the internalStats or stats response of __change_events. Returns true if the request loaded that topic.
-  // `sent_ms` is when the request was sent, on the broker's clock.
+  // `sent_ms` is the earliest time at which the request can have been sent, on the broker's clock.
   bool on_preload(const model::Exchange& exchange, const pulsar::Route& route, TimeMs sent_ms);
   // Whether this poll found __change_events empty, which means that the namespace has no topic policies. Policy
   // requests should then be skipped, because they can make another broker acquire a bundle and open a reader.

@@ -21,6 +21,7 @@ class SweepTimer {
     started_ms_ = now;
   }
 
+  // How long it takes to read every topic once.
   Duration period() const { return std::max(previous_sweep_time_, current_sweep_time_); }
 
  private:

@@ -62,8 +62,8 @@ LedgerReference find_reference(const StoredLedger& ledger, const pulsar::Interna
 // A topic counts as deleted only if it is absent from the metadata store, the topic list and all broker stats.
 bool is_topic_deleted(const ClusterState& state, const std::string& topic,
                       const std::vector<TopicCacheEntry*>& entries) {
-  // Schema ledgers name their topic without a domain. A missing "persistent://" topic may therefore be an existing
-  // scalable topic ("topic://").
+  // The metadata of a schema ledger names the topic without "persistent://" or "topic://". Even if the persistent topic
+  // does not exist, the ledger may belong to a scalable topic of the same name.
   if (!state.ledger_scan.was_not_found(topic) || state.scalable.may_exist(model::to_scalable_topic_name(topic)))
     return false;
   const auto name = model::parse_topic(topic);

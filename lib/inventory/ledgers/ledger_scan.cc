@@ -12,10 +12,11 @@
 namespace tidemark::inventory {
 namespace {
 
-// Page size of a bookie's ledger list. Each ledger costs one metadata store read, so it counts toward the metadata rate
-// limit.
+// The number of ledgers on one page of a bookie's ledger list. Each ledger costs one metadata store read, so a page
+// counts as this many requests toward the metadata rate limit.
 constexpr double kLedgersPerPage = 100;
-// Pages are retried because a page fails if one of its ledgers is deleted while the bookie builds it.
+// The scan is abandoned after this many consecutive failed page requests. A single failure is normal if a ledger is
+// deleted while the bookie builds the page.
 constexpr int kMaxPageFailures = 5;
 // How long a scan waits for the admin API responses that show which ledgers are in use. Ledgers that could not be
 // checked by then are reported as unproven.
@@ -160,8 +161,8 @@ const std::vector<std::int64_t>* LedgerScan::schema_ledgers(const std::string& t
   return at == schema_ledgers_.end() ? nullptr : &at->second.ledgers;
 }
 
-// A replayed ledger scan also ends if this poll has both the ledger list and responses for some pending topics. A
-// replay cannot request the missing responses.
+// A replay cannot request missing responses. Its ledger scan therefore ends as soon as one poll contains both the end
+// of the ledger list and a response for a pending topic.
 bool LedgerScan::is_complete() const {
   if (!has_list()) return false;
   if (scan_.pending.infos.empty() && scan_.pending.schemas.empty() && scan_.pending.stats.empty()) return true;

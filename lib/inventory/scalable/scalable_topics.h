@@ -69,6 +69,7 @@ class ScalableTopics {
     std::vector<std::string> restored_cursors;
   };
 
+  // Returns nullptr if the topic is not monitored or there are too many topics.
   Topic* admit(const std::string& name);
   bool is_loaded_in_this_poll(const TopicCacheEntry* entry) const;
   TopicCacheEntry* find_segment_entry(const Topic& topic, const pulsar::Segment& segment) const;

@@ -91,8 +91,8 @@ void PolicyRequests::begin_poll() {
   // Retry each failed policy request once. If it fails again, wait until the topic's stats or metadata are next read.
   for (const auto& [path, route] : state_.topic_policies.take_failed()) {
     auto& retried_ms = requested_ms_[request_key(route.topic, RequestKind::kRetry)];
-    // Check whether the topic has already had its one retry. is_recent() alone would miss a retry in the previous poll
-    // if polls are far apart.
+    // Each topic gets only one retry per topology refresh interval. A retry in the previous poll also counts, in case
+    // polls are further apart than that interval.
     const bool was_retried = is_recent(retried_ms) || retried_ms == state_.previous_poll_ms;
     if (retried_ms != state_.now && was_retried) continue;
     retried_ms = state_.now;

@@ -40,13 +40,14 @@ class PolicyRequests {
   enum class RequestKind : std::uint8_t { kRetention, kTtl, kInactivity, kPersistence, kQuota, kRetry };
 
   // Returns a key for `requested_ms_`. `topic` is a name without "-partition-N". The key is a hash, because the name
-  // would take eight times the memory. A collision only postpones a request until the topic's next inspection.
+  // would take eight times the memory. A collision only delays a policy request.
   static std::size_t request_key(std::string_view topic, RequestKind purpose) {
     return std::hash<std::string_view>{}(topic) + static_cast<std::size_t>(purpose);
   }
   // Discards a topic's cached policies and the times at which they were requested. Keeps the time of the last retry,
   // which limits failed requests to one retry.
   void forget_policies_of(const std::string& topic);
+  // Whether `at` is less than one topology refresh interval ago.
   bool is_recent(TimeMs at) const { return at != 0 && state_.now - at < state_.options.topology_interval.count(); }
   // Whether the topic may have topic-level policies, and requesting them will not load other topics. Discards the
   // cached policies if the topic cannot have any.
@@ -56,8 +57,8 @@ class PolicyRequests {
   // Lists the functions and sinks of each namespace that appears in a subscription name. A function's subscription is
   // named "tenant/namespace/function" by default.
   void queue_functions(const std::vector<std::string>& subscriptions, bool loaded, const std::string& broker);
-  // Queues `request` for the broker that it names if the topic is `loaded` and brokers are contacted directly.
-  // Otherwise queues it for any broker.
+  // Queues `request` for the broker `request.name` if the topic is `loaded` and brokers are contacted directly.
+  // Otherwise any broker may get the request.
   void queue_request(Request request, bool loaded);
 
   ClusterState& state_;

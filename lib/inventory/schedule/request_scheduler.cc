@@ -217,8 +217,9 @@ void RequestScheduler::queue_healthy_samples() {
   }
 }
 
-// After a failure, queues a metadata request for one loaded topic to test the metadata store. Brokers answer most other
-// requests from memory. The topic is random, because any single topic or namespace may be broken.
+// After a timeout or a metadata store error, tests the store by queuing an internal-info request for one loaded topic.
+// Brokers answer most other requests from memory. The topic is random, because any single topic or namespace may be
+// broken.
 void RequestScheduler::queue_metadata_store_probe() {
   const auto failed_ms = std::max(state_.timed_out_ms, state_.metadata_failed_ms);
   if (failed_ms == 0 || failed_ms < state_.previous_poll_ms || some_brokers_sent_no_stats(state_)) return;
@@ -245,8 +246,8 @@ std::vector<TopicCacheEntry*> RequestScheduler::queue_internal_info_requests() {
     const bool is_loaded_and_healthy =
         entry->broker_stats.at_ms != 0 && !entry->missing_since_ms && !entry->looks_unhealthy();
     if (is_loaded_and_healthy) continue;
-    // A sidecar skips unloaded topics. It can ask only its own broker, which would then keep a reader on the
-    // namespace's __change_events topic; see NamespaceLoads.
+    // A sidecar skips unloaded topics. It can send internal-info requests only to its own broker, which would then keep
+    // a reader open on the namespace's __change_events topic. That reader can later load a whole bundle of topics.
     if (entry->missing_since_ms && !state_.options.scope.discovers_topology()) continue;
     const auto& schedule = entry->rare().info_schedule;
     // Read an unloaded topic rarely (daily by default) once a topic list has confirmed that it still exists. Until
@@ -258,7 +259,8 @@ std::vector<TopicCacheEntry*> RequestScheduler::queue_internal_info_requests() {
     // internal-info is the only source for an unloaded topic. Read it after the unload and then periodically.
     const bool unloaded = entry->missing_since_ms && (entry->listed_ms != 0 || !is_settled);
     const bool refresh = unloaded && (schedule.requested_ms < *entry->missing_since_ms || expired || schedule.forced);
-    // A topic that looks unhealthy needs internal-info for its cursor creation times and ledger close times.
+    // Request internal-info for an unhealthy topic, to get its cursor creation times and ledger close times. Also
+    // request it for a topic that no broker has reported, if some broker sent no stats.
     const bool is_unreported = entry->broker_stats.at_ms == 0 && reads_unreported;
     const bool needs_times = (entry->looks_unhealthy() || is_unreported) && !entry->inspection_deferred;
     // Delay a topic's first internal-info request while its broker is unstable, as during a restart. Do not delay later
@@ -368,8 +370,8 @@ bool RequestScheduler::may_be_unloaded(const std::string& ns) const {
   return state_.access.is_per_topic() || state_.namespace_loads.is_unloaded(ns, /*per_topic=*/false);
 }
 
-// The metadata of __change_events must be read before the requests from preloads_before() load that topic. Afterward,
-// the metadata no longer shows that the topic was unloaded.
+// Read the metadata of __change_events before the requests from preloads_before() load that topic. Only then can the
+// metadata show whether the topic was unloaded.
 std::optional<Request> RequestScheduler::change_events_request_before(const Request& request) {
   auto& loads = state_.namespace_loads;
   const auto events = loads.change_events_topic(request.ns);

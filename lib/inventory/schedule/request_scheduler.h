@@ -57,10 +57,11 @@ class RequestScheduler {
   // Whether a request from an earlier poll can be repeated as a health check: it still goes to the right broker, and
   // would load no topic.
   bool is_safe_to_repeat(const Request& request) const;
-  // Both methods return requests about the namespace's __change_events topic, which must finish before the
-  // internal-info `request` is sent. The first reads that topic's metadata, and the second then loads the topic.
-  // Without them, Pulsar 4 would load a whole bundle of topics; see NamespaceLoads.
+  // Returns the request for the internal-info of the namespace's __change_events topic, if it must be sent before the
+  // internal-info `request`. The response shows whether the namespace has loaded topics; see NamespaceLoads.
   std::optional<Request> change_events_request_before(const Request& request);
+  // Returns the requests that load the namespace's __change_events topic and find its broker. They must finish before
+  // the internal-info `request` is sent, or Pulsar 4 would load a whole bundle of topics.
   std::vector<Request> preloads_before(const Request& request) const;
   // Call if the request from change_events_request_before() was postponed, so that the next call returns it again.
   void on_change_events_request_postponed(const Request& request) {
@@ -77,9 +78,9 @@ class RequestScheduler {
   std::size_t inspection_queue_length() const;
   std::size_t inspection_queue_length(const std::string& broker) const;
   std::size_t metadata_queue_length(const std::string& server) const;
-  // The number of queued first reads and periodic refreshes of topics. With the rate limit "auto", each adds one
-  // request per second. Reads caused by a change or an anomaly are not counted, because they can recur in every poll
-  // and would keep the rate high.
+  // The number of queued first reads and periodic refreshes of topics. The "auto" rate limit rises by one request per
+  // second for each of them. Reads caused by a change or an anomaly are not counted, because they can recur in every
+  // poll and would keep the rate high.
   std::size_t scheduled_reads() const { return scheduled_reads_; }
 
   // Sets the snapshot's queue length, the estimated time left for unread topics, and the namespaces without topic
@@ -94,6 +95,7 @@ class RequestScheduler {
   const std::string& internal_info_server(const std::string& ns, const std::string& topic) const;
   bool may_be_unloaded(const std::string& ns) const;
   std::vector<Request> next_for_any_broker();
+  // Queues the topics whose stats and internalStats requests are due.
   void queue_due_inspections();
   void queue_healthy_samples();
   void queue_metadata_store_probe();
@@ -120,6 +122,7 @@ class RequestScheduler {
   std::size_t scheduled_reads_ = 0;
   std::int64_t unread_at_poll_start_ = 0;  // topics that were waiting for their first read at the start of this poll
   TopicSweep sweep_{state_};
+  // Alternates between `sweep_` and the other metadata queues, so that both make progress.
   bool is_sweep_turn_ = false;
 };
 

@@ -83,8 +83,8 @@ bool backlog_exceeds_dispatch(const TopicCacheEntry& entry, const RefreshInterva
   const auto topic = entry.broker_stats.response.unpack();
   const auto largest =
       std::ranges::max(topic.subscriptions | std::views::transform(&pulsar::BrokerStatsSubscription::backlog_entries));
-  // Backlogs count entries, which can be batches, but the dispatch rate counts messages. For the largest backlog, the
-  // only one with a size in bytes, estimate the number of messages from that size.
+  // The backlog counts entries, which can be batches, but the dispatch rate counts messages. The broker reports a size
+  // in bytes only for the largest backlog, so only that backlog can be converted to messages.
   const auto bytes_per_message =
       static_cast<double>(topic.bytes_in) / static_cast<double>(std::max<std::int64_t>(1, topic.messages_in));
   const auto largest_messages =
@@ -124,9 +124,9 @@ IntervalsByNamespace::IntervalsByNamespace(const Options& options)
 void schedule_after_broker_stats(TopicCacheEntry& entry, bool force, TimeMs now, const RefreshIntervals& intervals) {
   const auto reason = current_inspection_reason(entry, now, intervals);
   auto& schedule = entry.schedule;
-  // Request the topic's stats at once if the reason to inspect it has become more urgent. The exception is a topic that
-  // was already inspected for a backlog without consumers: it only gets a shorter interval, because its consumers may
-  // keep connecting and disconnecting.
+  // Request the topic's stats at once if its InspectionReason has become more urgent. If the stats were already read
+  // for a backlog without consumers, only shorten the interval: a consumer that keeps reconnecting would otherwise
+  // trigger a request each time.
   const bool is_anomaly = reason == InspectionReason::kAnomaly;
   const bool worse = reason > schedule.reason &&
                      (schedule.reason != InspectionReason::kUnconsumedBacklog || schedule.requested_ms == 0);
@@ -148,7 +148,8 @@ void schedule_after_inspection(TopicCacheEntry& entry, TimeMs now, const Refresh
   schedule.requested_ms = now;
   schedule.due_ms = 0;
   schedule.forced = false;
-  // Retry a failed stats or internalStats request in the next poll. After further failures, wait `intervals.anomaly`.
+  // Retry in the next poll after a failed internalStats request or an invalid stats response. After repeated failures,
+  // wait `intervals.anomaly`.
   if (schedule.failures > 0) {
     schedule.interval = schedule.failures == 1 ? Duration{1} : intervals.anomaly;
     return;

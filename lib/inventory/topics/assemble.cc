@@ -70,8 +70,9 @@ void fill_from_internal_stats(const pulsar::InternalStats& internal, TopicView& 
   view.last_ledger_failed = internal.state == "ClosedLedger" && internal.ledger_creation_failed_ms.has_value();
 }
 
-// Returns a time at or after the topic's last load. Loading a topic opens a new ledger and resets entriesAddedCounter.
-// Counting `entries_added` entries back from the end therefore finds a ledger that was opened at or after the load.
+// Estimates when the topic was last loaded; the result is never too early. A load opens a new ledger and resets
+// entriesAddedCounter. The estimate is the opening time of the ledger that holds the first of the last `entries_added`
+// entries.
 std::optional<TimeMs> estimate_load_ms_from_ledgers(const TopicView& view, std::int64_t entries_added) {
   const auto& ledgers = view.ledgers.list();
   auto loaded_ms = view.last_ledger_created_ms;

@@ -236,8 +236,8 @@ class CursorMerger {
     const bool exact = cursor.cursor_ledger == -1;
     const bool read_from_broker = view.mark_delete.has_value();
     if (read_from_broker && (loaded_ != Loaded::kNo || at < topic_.internal.at_ms)) return;
-    // While a topic is loaded, the stored position can lag even without a cursor ledger: the broker moves a cursor past
-    // a deleted ledger in memory only.
+    // Keep the position from internalStats if the stored position is older and was read while the topic was loaded.
+    // When a broker moves a cursor past a deleted ledger, it does not update the metadata store.
     if (exact && !info_read_since_unload_ && cursor.mark_delete < view.mark_delete) return;
     view.cursor_ledger = cursor.cursor_ledger;
     const bool moved = cursor.mark_delete > view.mark_delete;

@@ -141,8 +141,8 @@ void ListCheck::compare(const std::string& ns, std::span<TopicCacheEntry* const>
     add_missing_partitions(*result, topic, indices, count.partitions);
     count.listed = indices.empty() ? 0 : std::int64_t{*indices.rbegin()} + 1;
     if (count.partitions <= 0 || count.listed == 0 || count.listed == count.partitions) continue;
-    // The topic list disagrees with the cached partition count, which is outdated if an operator has added partitions.
-    // Report excess partitions only once for each time that the count is read.
+    // The cached partition count disagrees with the topic list, possibly because an operator has just added partitions.
+    // Report the excess partitions once, and then not until the count has been read again.
     if (!std::exchange(count.disagrees_with_list, true))
       add_excess_partitions(*result, topic, indices, count.partitions);
     count.due_ms = std::min(count.due_ms, next_ms);

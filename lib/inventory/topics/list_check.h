@@ -44,6 +44,7 @@ class ListCheck {
   // that compare() found. Further calls in the same poll return nothing.
   std::vector<std::string> take_due_rechecks(TimeMs now);
 
+  // Drops the namespaces for which `keep` returns false.
   void retain(const std::function<bool(const std::string& ns)>& keep);
   // Copies each namespace's last two compare() results into `namespaces`.
   void add_results(std::map<std::string, model::NamespaceView>& namespaces) const;
@@ -51,7 +52,8 @@ class ListCheck {
  private:
   struct PartitionCount {
     int partitions = 0;  // 0 if the partition count is unknown
-    // The partition count that the topic list implied at the last compare(): its highest index plus 1, or 0.
+    // The number of partitions according to the topic list at the last compare(): the highest partition index plus 1,
+    // or 0 if no partition was listed.
     std::int64_t listed = 0;
     TimeMs requested_ms = 0;
     TimeMs due_ms = 0;

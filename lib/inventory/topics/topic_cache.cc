@@ -99,8 +99,8 @@ bool TopicCache::handover_time_has_passed(TimeMs since_ms) const {
 bool TopicCache::should_evict(const TopicCacheEntry& entry, TimeMs metadata_read_ms) const {
   constexpr Duration kEvictUnreadableAfter = std::chrono::days{30};
   if (entry.broker_stats.at_ms == now_) return false;
-  // Segments appear in no topic list. Instead, ScalableTopics::update() sets `listed_ms` on the segments that it still
-  // needs.
+  // Segments of scalable topics appear in no topic list. ScalableTopics::update() sets `listed_ms` in every poll on the
+  // segments to keep.
   if (entry.name.starts_with("segment://")) return entry.listed_ms != now_;
   const auto& missing_since = entry.missing_since_ms;
   if (!options_.scope.discovers_topology()) return missing_since && handover_time_has_passed(*missing_since);

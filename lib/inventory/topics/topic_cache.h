@@ -59,8 +59,8 @@ class TopicCache {
   // Tidemark sidecars on the brokers. Returns the number of topics newly taken over.
   std::size_t exchange_topics_with_sidecars();
 
-  // Keeps the cached stats and internalStats responses within Options::memory. If they do not fit, drops the responses
-  // of healthy topics and of topics with the smallest backlogs, and puts off requesting them again.
+  // Keeps the cached stats, internalStats and internal-info responses within Options::memory. If they do not fit, drops
+  // the responses of healthy topics and of topics with the smallest backlogs, and puts off requesting them again.
   void limit_inspections();
   // The number of unhealthy topics whose stats and internalStats requests are put off for lack of memory.
   std::int64_t deferred_inspections() const { return deferred_inspections_; }

@@ -27,6 +27,7 @@ bool subscription_changed(const pulsar::BrokerStatsSubscription& before, const p
   return acknowledged && (now.consumers == 0 || after_rewind);
 }
 
+// Whether the subscriptions changed enough to request the topic's stats and internalStats again.
 bool needs_inspection(const pulsar::BrokerStatsTopic& before, const pulsar::BrokerStatsTopic& now, bool after_rewind) {
   if (before.subscriptions.size() != now.subscriptions.size()) return true;
   const auto published = std::max<std::int64_t>(0, now.messages_in - before.messages_in);
@@ -181,7 +182,8 @@ bool TopicCacheEntry::ingest_broker_stats(pulsar::BrokerStatsTopic response, con
     // to compare cursor positions with.
     inspect = internal.response && (reloaded || storage_freed || needs_inspection(*before, response, rewound));
     auto outdated = rare().outdated_positions.unpack();
-    // Positions read in this poll are newer than its broker stats, whatever order the responses arrive in.
+    // Skip this check if internalStats was read in this poll. Its cursor positions are newer than the broker stats,
+    // which the broker caches.
     if (internal.at_ms < at) mark_outdated_positions(*before, response, outdated);
     std::erase_if(outdated, std::not_fn(is_listed));
     if (rare_ || !outdated.empty()) mutable_rare().outdated_positions = outdated;

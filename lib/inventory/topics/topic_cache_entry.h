@@ -66,12 +66,13 @@ class FirstReadTracker {
   bool is_pending() const { return (queued_ & ~attempted_) != 0; }
 
  private:
-  // Bit masks of Kind: the requests that are in a queue now, and those that have ever been taken from a queue.
+  // Bit masks of Kind. `queued_` marks the requests that are in a queue now, and `attempted_` those that have been
+  // taken from a queue at least once.
   std::uint8_t queued_ = 0;
   std::uint8_t attempted_ = 0;
 };
 
-// A low point of a connected subscription's backlog: the backlog has not been below this size since the given time.
+// The smallest backlog that a subscription with consumers has had, and when the backlog first reached that size.
 struct BacklogFloor {
   TimeMs since_ms = 0;
   std::int64_t backlog = 0;
@@ -96,7 +97,8 @@ struct RestoredTopic {
 struct RareTopicState {
   Schedule info_schedule;
   InternedName previous_owner;
-  // The cursors whose cached position is outdated, because their backlog has shrunk since it was read.
+  // The cursors without consumers whose cached position is outdated, because their backlog has shrunk since the
+  // position was read.
   model::Packed<std::set<std::string>> outdated_positions;
   model::Packed<std::string> parent_shadow_source;  // source topic if this is a partition of a shadow topic
   // When Tidemark last noticed the deletion of a subscription that had no consumers.
@@ -142,6 +144,7 @@ struct TopicCacheEntry {
 
   // Values derived from the latest broker stats, so that scheduling need not unpack them.
   InspectionReason broker_stats_reason = InspectionReason::kUnconsumedBacklog;
+  // Hash of the topic's JSON in the latest broker stats, to skip decoding it while it is unchanged.
   pulsar::Fingerprint fingerprint;
   std::int64_t backlog_bytes = 0;  // never negative
   std::int64_t storage_bytes = 0;  // never negative
@@ -163,6 +166,7 @@ struct TopicCacheEntry {
   Cached<pulsar::InternalInfo> info;
   // A counter that increases each time a broker is seen to reload the topic.
   std::uint64_t epoch = 0;
+  // What the state file of the previous run holds about the topic.
   model::Packed<RestoredTopic> restored;
   // The low point of each subscription's backlog, to detect backlogs that do not shrink. Either empty or in the same
   // order as the subscriptions in `broker_stats`.
@@ -215,8 +219,8 @@ struct TopicCacheEntry {
   void ingest_info(pulsar::InternalInfo response, TimeMs at);
 
  private:
-  // Records that the topic was loaded between `before` and `at`, by incrementing `epoch`. Does nothing if a load in
-  // that period has already been counted.
+  // Increments the reload counter (`epoch`) for a topic load between the times `before` and `at`. Does nothing if a
+  // load in that period has already been counted.
   void count_topic_load(TimeMs before, TimeMs at);
   void update_backlog_floors(const pulsar::BrokerStatsTopic* before, const pulsar::BrokerStatsTopic& now, TimeMs at);
 
@@ -232,9 +236,9 @@ class TopicResponses {
   TopicResponses(const TopicResponses&) = delete;
   TopicResponses& operator=(const TopicResponses&) = delete;
 
-  // Replaces the content and reuses its allocations.
+  // Unpacks all responses of `entry`, reusing the memory of the previous ones.
   void unpack(const TopicCacheEntry& entry);
-  // Replaces only `broker_stats`.
+  // Like unpack(), but unpacks only the broker stats and leaves the other responses unchanged.
   void unpack_broker_stats(const TopicCacheEntry& entry) {
     broker_stats = entry.broker_stats.response.unpack(broker_stats_);
   }

@@ -43,8 +43,8 @@ bool has_durable_consumer(const pulsar::TopicStats& stats) {
                              [](const auto& item) { return item.durable && !item.consumers.empty(); });
 }
 
-// Schedules the next internal-info request after a failure. If the loaded topic's stats have shown that the cached
-// internal-info is outdated, the request stays `forced` until it succeeds.
+// Schedules the next internal-info request after a failure. If a loaded topic's cached internal-info is known to be
+// outdated, the request is repeated until it succeeds.
 void schedule_after_failed_info(TopicCacheEntry& entry, TimeMs now, const RefreshIntervals& intervals, bool is_outage) {
   const bool is_outdated = entry.info.response && entry.rare().info_schedule.forced && !entry.missing_since_ms;
   schedule_after_info(entry, now, intervals);
@@ -106,7 +106,7 @@ std::size_t TopicIngester::ingest_unchanged(const std::string& broker, std::stri
     entry->broker_stats.response.prefetch();
     return 0;
   }
-  // Even though the JSON is unchanged, make the caller decode it if the topic did not fit in the cache, an
+  // Make the caller decode the unchanged JSON anyway in three cases: the topic did not fit in the cache, a newer
   // internal-info response may have changed its subscription count, or monitoring was interrupted.
   if (entry->oversized || entry->info.at_ms >= entry->broker_stats.at_ms || needs_stats_after_gap(*entry)) return 0;
   state_.brokers.count_topic(broker);
@@ -277,8 +277,8 @@ void TopicIngester::update_load_hint(TopicCacheEntry& entry, const pulsar::Inter
       has_durable_consumer(entry.stats.response.unpack()))
     entry.load_hint = LoadHint::kLoaded;
   if (entry.load_hint != LoadHint::kUnknown || state_.options.load_topics) return;
-  // The topic may be unloaded, so its stats will not be requested again. Drop the cached stats, or their readers and
-  // counters would be reported forever.
+  // The topic may be unloaded, so its stats will not be requested again. Drop the cached stats. Otherwise Tidemark
+  // would keep reporting outdated counters and readers that have disconnected.
   entry.has_delayed_messages = false;
   entry.stats = {};
   entry.internal = {};

@@ -31,6 +31,7 @@ class TopicIngester {
   Result<void> ingest(const model::Exchange& exchange, const pulsar::Route& route);
 
  private:
+  // A topic's stats from the broker that owned it before a move. resolve_owners() decides whether to use them.
   struct PreviousOwnerReport {
     TopicCacheEntry* entry;
     std::string broker;

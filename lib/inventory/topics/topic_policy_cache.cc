@@ -23,8 +23,8 @@ void fill_unset_policies(model::TopicPolicies& own, const model::TopicPolicies& 
 
 Result<void> TopicPolicyCache::ingest(const model::Exchange& exchange, const pulsar::Route& route) {
   const auto name = model::parse_topic(route.topic);
-  // Ignore a failed request that names a partition. Brokers reject such requests, whatever the policy of the
-  // partitioned topic is.
+  // Ignore a failed request for a partition's policy. Brokers reject such requests, so the failure says nothing about
+  // the policy of the partitioned topic.
   if (!name || (name->partition && exchange.status != 200)) return {};
   const std::string topic(name->parent);
   const auto query = pulsar::parse_policy_query(exchange.path);

@@ -34,10 +34,13 @@ class TopicViews final : public model::TopicSource {
   std::shared_ptr<const model::TopicView> view(std::size_t index) override;
   // Like view(), but leaves the consumer identities in the cache. The topic must not be scalable.
   std::shared_ptr<const model::TopicView> peek(std::size_t index);
+  // What has changed in the topic since the previous snapshot.
   model::TopicChange change(std::size_t index) const override {
     return index < changes_.size() ? changes_[index] : model::TopicChange::kOther;
   }
+  // Returns a partial view with only the topic's sizes, counters and rates. Valid until the next call.
   const model::TopicView& traffic_view(std::size_t index) override;
+  // Prefetches the data of upcoming topics into the CPU cache.
   void prefetch_after(std::size_t index) const override;
 
   // Returns the views of up to `count` topics that may have a subscription without consumers, sorted by name. The first
