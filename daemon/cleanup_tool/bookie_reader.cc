@@ -29,7 +29,7 @@ BookieReading read_bookie(AdminSession& session, const std::string& name) {
   known.begin_poll(now);
   BookieReading reading;
   reading.read_ms = now;
-  for (auto due = known.due({name}); !due.empty(); due = known.due({name})) {
+  for (auto due = known.take_due_requests({name}); !due.empty(); due = known.take_due_requests({name})) {
     for (const auto& request : due) {
       const auto reply = session.get_from_bookie(name, request.path);
       const auto ingested =

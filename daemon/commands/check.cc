@@ -258,7 +258,7 @@ int check_cluster(const settings::Cluster& cluster, ClusterCheck& check) {
     const bool optional =
         equals_any(info.endpoint, {Endpoint::kScalableTopics, Endpoint::kSegmentLayout, Endpoint::kSegmentStats});
     if (optional && (responses == nullptr || responses->status == 404)) continue;
-    if (lists_endpoints && info.endpoint != unused_endpoint && !state.access.lacks(info.endpoint))
+    if (lists_endpoints && info.endpoint != unused_endpoint && !state.access.is_failure_expected(info.endpoint))
       print_endpoint(info, check.observer, result.problems, failures);
   }
   for (const auto& broker : result.snapshot->brokers) {

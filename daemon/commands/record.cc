@@ -112,7 +112,7 @@ int copy_recording(const RecordArguments& options) {
         // Open the --out file only after the header of the --from recording has been validated.
         if (auto opened = file.open(options.out, OutputFile::Mode::kAtomic); !opened) return opened.error();
         writer = std::make_unique<recording::RecordingWriter>(file.stream(), options.anonymize ? &anonymizer : nullptr);
-        writer->head(head.cluster, head.version, head.filtered);
+        writer->write_head(head.cluster, head.version, head.filtered);
         return {};
       },
       [&](const model::Exchange& exchange) -> Result<bool> {
@@ -168,7 +168,7 @@ int run(const RecordArguments& arguments) {
   options.single_scan = duration->count() == 0;
   auto monitor = ClusterMonitor::create(io.get_executor(), pool, *settings, *cluster, metrics, options);
   if (!monitor) return fail(monitor.error());
-  observer.writer().head(identity.name, identity.version, (*monitor)->inventory().options().filter.is_set());
+  observer.writer().write_head(identity.name, identity.version, (*monitor)->inventory().options().filter.is_set());
 
   async::Timers timers(io.get_executor());
   RecordingJob job{monitor->get(), &file.stream(), &timers, settings->poll.interval, *duration};

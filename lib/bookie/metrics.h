@@ -31,7 +31,7 @@ struct Metrics {
   std::string first_invalid_sample;  // first invalid sample, as "<name> is <value>"
 
   // True if all directories report usage 0, which means that the bookie has not checked its disks yet.
-  bool unchecked() const { return !unmeasured_dirs.empty() && view.dir_usage_ratio.empty(); }
+  bool awaits_first_disk_check() const { return !unmeasured_dirs.empty() && view.dir_usage_ratio.empty(); }
 };
 
 // Decodes a bookie's /metrics page. Fails with kMalformed if it has no bookie metrics, as when the port is wrong.

@@ -36,7 +36,7 @@ FailureKind classify_failure(const inventory::Request& request, const Attempt& a
   // Pulsar 2.8 returns HTTP 500 if it runs no function worker.
   if (status == 500 && request.endpoint == Endpoint::kFunctions) return FailureKind::kPermanent;
   if (status == 500 && request.endpoint == Endpoint::kInternalInfo && attempt.took < std::chrono::seconds{3} &&
-      inventory::may_mean_topic_not_found(status, reason_of(*attempt.head)))
+      inventory::may_mean_topic_not_found(status, extract_error_reason(*attempt.head)))
     return FailureKind::kTopicMaybeDeleted;
   return status >= 500 ? FailureKind::kError : FailureKind::kNone;
 }
@@ -44,7 +44,7 @@ FailureKind classify_failure(const inventory::Request& request, const Attempt& a
 std::string error_text(const inventory::Request& request, const Attempt& attempt) {
   if (!attempt.head) return attempt.head.error().text();
   if (attempt.ended_at_redirect()) return attempt.head->reason;
-  const auto reason = reason_of(*attempt.head);
+  const auto reason = extract_error_reason(*attempt.head);
   return fmt::format("{}: {}{}{}", request.path.substr(0, request.path.find('?')), attempt.status(),
                      reason.empty() ? "" : ", ", reason);
 }
@@ -57,8 +57,8 @@ bool can_block_bookie(const inventory::Request& request) {
 
 bool can_postpone_in(Pass pass) { return pass == Pass::kFirst || pass == Pass::kUnsentRequests; }
 
-Error skipped_request_error(FailureScope blame, const std::string& cause) {
-  switch (blame) {
+Error skipped_request_error(FailureScope failure_scope, const std::string& cause) {
+  switch (failure_scope) {
     case FailureScope::kTopic:
       return {Errc::kNetwork, "not requested, because other requests about the topic failed: " + cause};
     case FailureScope::kNamespace:
@@ -156,15 +156,15 @@ std::optional<Duration> AdminClient::choose_timeout(const Call& call) {
   const auto origin = transport_.origin_of(call.request);
   if (call.request.is_optional || is_ejected(call.request)) return health_check_timeout(origin);
   const auto& breakers = find_or_create_queue(call.queue).breakers;
-  if (!breakers.has_timeouts({call.request, call.method})) return std::nullopt;
+  if (!breakers.should_shorten_timeout({call.request, call.method})) return std::nullopt;
   return can_postpone_in(breakers.pass()) ? short_timeout(origin) : std::max(timeout_ / 3, short_timeout(origin));
 }
 
 // Returns a failed or postponed response if the request must not be sent now, and otherwise nullopt.
 std::optional<Response> AdminClient::response_if_blocked(const Call& call, const FailedAttempts& failures) {
-  const auto give_up = [&](FailureScope blame, const std::string& cause) {
+  const auto give_up = [&](FailureScope failure_scope, const std::string& cause) {
     if (failures.last) return Response{Delivery::kFinal, *failures.last};
-    return Response{Delivery::kSkipped, {skipped_request_error(blame, cause)}};
+    return Response{Delivery::kSkipped, {skipped_request_error(failure_scope, cause)}};
   };
   // While a server is ejected as unresponsive, block its topic requests. Still send other requests, such as for broker
   // stats, to notice when the server recovers.
@@ -174,10 +174,10 @@ std::optional<Response> AdminClient::response_if_blocked(const Call& call, const
   const auto pass = queue.breakers.pass();
   const bool lacks_time = pass == Pass::kEnded || (failures.last && now() + failures.last->took >= deadline_);
   if (lacks_time) return give_up(FailureScope::kNothing, queue.last_error);
-  const auto blame = queue.breakers.blame({call.request, call.method}, now());
-  if (can_postpone_in(pass) && (blame != FailureScope::kNothing || failures.was_postponed))
+  const auto failure_scope = queue.breakers.find_open_breaker({call.request, call.method}, now());
+  if (can_postpone_in(pass) && (failure_scope != FailureScope::kNothing || failures.was_postponed))
     return Response{Delivery::kPostponed};
-  if (blame != FailureScope::kNothing) return give_up(blame, queue.last_error);
+  if (failure_scope != FailureScope::kNothing) return give_up(failure_scope, queue.last_error);
   return std::nullopt;
 }
 
@@ -321,7 +321,7 @@ asio::awaitable<void> AdminClient::on_success(const Call* call, const Attempt* a
   server.failed_last_poll = false;
   if (!inventory::is_streamed(request.endpoint)) server.mean_latency += (attempt->took - server.mean_latency) / 16;
   queue.breakers.on_success({request, call->method});
-  if (!queue.limit.is_current(attempt->sent)) co_return;
+  if (!queue.limit.was_sent_after_decrease(attempt->sent)) co_return;
   queue.limit.on_success(attempt->took);
   if (request.topic.empty() || call->method != http::Method::kGet || attempt->status() >= 300) co_return;
 
@@ -331,7 +331,7 @@ asio::awaitable<void> AdminClient::on_success(const Call* call, const Attempt* a
   if (latency == Canaries::Latency::kHigh) {
     // Slow responses may only mean that the topics are large. To test for overload, repeat the fastest earlier request
     // and see whether it is now slow too.
-    const int in_flight = queue.limit.in_flight();
+    const int in_flight = queue.limit.allowed_in_flight();
     if (now() < endpoint.next_latency_check && in_flight <= endpoint.in_flight_at_latency_check + 1) co_return;
     endpoint.in_flight_at_latency_check = in_flight;
     endpoint.next_latency_check = now() + timeout_;

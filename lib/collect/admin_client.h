@@ -98,8 +98,8 @@ class AdminClient {
   bool is_ejected(const inventory::Request& request) const;
 
   // The Dispatcher uses the next two functions to run a queue.
-  int allowed_in_flight(const QueueId& id) { return find_or_create_queue(id).limit.in_flight(); }
-  void begin_pass(const QueueId& id, Pass pass) { find_or_create_queue(id).breakers.begin(pass); }
+  int allowed_in_flight(const QueueId& id) { return find_or_create_queue(id).limit.allowed_in_flight(); }
+  void begin_pass(const QueueId& id, Pass pass) { find_or_create_queue(id).breakers.begin_pass(pass); }
   Instant now() const { return transport_.now(); }
   Instant deadline() const { return deadline_; }
 

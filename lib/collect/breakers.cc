@@ -22,20 +22,20 @@ const typename Map::mapped_type& find_or_empty(const Map& map, const typename Ma
   return found == map.end() ? kEmpty : found->second;
 }
 
-bool loads_change_events(const Scope& scope) {
+bool loads_change_events(const RequestScope& scope) {
   return scope.operation.second == pulsar::Endpoint::kInternalStats && scope.topic.ends_with("/__change_events");
 }
 
 }  // namespace
 
-Scope::Scope(const inventory::Request& request, http::Method method)
+RequestScope::RequestScope(const inventory::Request& request, http::Method method)
     : operation(method, request.endpoint), ns(request.ns), path(request.path) {
   const auto name = model::parse_topic(request.topic);
   topic = name ? name->parent : std::string_view(path);
   is_system_topic = name && model::is_system_topic(*name);
 }
 
-void Breakers::begin(Pass pass) {
+void Breakers::begin_pass(Pass pass) {
   const auto restart = [&](FailureStreak& streak) {
     streak = {.opened_breaker_before = pass == Pass::kLast && can_open_breaker(streak, kFailuresToOpen)};
   };
@@ -51,7 +51,7 @@ void Breakers::begin(Pass pass) {
   pass_ = pass;
 }
 
-void Breakers::on_success(const Scope& scope) {
+void Breakers::on_success(const RequestScope& scope) {
   topics_.erase(scope.topic);
   if (loads_change_events(scope)) failed_change_events_.erase(scope.ns);
   // A successful read of a system topic's metadata does not reset the namespace and server failures, because it can
@@ -65,7 +65,7 @@ void Breakers::on_success(const Scope& scope) {
   operation.timeouts = 0;
 }
 
-void Breakers::on_failure(const Scope& scope, Instant sent, Instant now, bool timed_out) {
+void Breakers::on_failure(const RequestScope& scope, Instant sent, Instant now, bool timed_out) {
   const auto extend = [&](FailureStreak& streak, const std::string& member) {
     if (streak.failed_names.empty()) streak.first = sent;
     streak.failed_names.insert(member);
@@ -91,7 +91,7 @@ bool Breakers::can_open_breaker(const FailureStreak& streak, std::size_t min_fai
          streak.last - streak.first >= timeout_ / 3;
 }
 
-FailureScope Breakers::blame(const Scope& scope, Instant now) const {
+FailureScope Breakers::find_open_breaker(const RequestScope& scope, Instant now) const {
   const auto& operation = find_or_empty(operations_, scope.operation);
   const bool is_readable = operation.readable.contains(scope.ns);
   const auto& topic = find_or_empty(topics_, scope.topic);
@@ -121,13 +121,13 @@ FailureScope Breakers::blame(const Scope& scope, Instant now) const {
   return is_server_open ? FailureScope::kServer : FailureScope::kNothing;
 }
 
-bool Breakers::has_failed_dependency(const Scope& scope) const {
+bool Breakers::has_failed_dependency(const RequestScope& scope) const {
   return scope.operation.second == pulsar::Endpoint::kInternalInfo && !scope.is_system_topic &&
          failed_change_events_.contains(scope.ns) &&
          !find_or_empty(operations_, scope.operation).readable.contains(scope.ns);
 }
 
-bool Breakers::has_timeouts(const Scope& scope) const {
+bool Breakers::should_shorten_timeout(const RequestScope& scope) const {
   if (pass_ != Pass::kLast) return has_timeouts_;
   const bool topic_fails = !find_or_empty(topics_, scope.topic).failed_names.empty();
   const auto& operation = find_or_empty(operations_, scope.operation);
@@ -135,7 +135,7 @@ bool Breakers::has_timeouts(const Scope& scope) const {
   return operation.timeouts > tolerated || (topic_fails && has_timeouts_);
 }
 
-bool Breakers::has_many_failures_and_no_success(const Scope& scope) const {
+bool Breakers::has_many_failures_and_no_success(const RequestScope& scope) const {
   const auto& operation = find_or_empty(operations_, scope.operation);
   std::size_t failures = 0;
   for (const auto& [name, ns] : operation.namespaces) failures += ns.failed_names.size();

@@ -25,8 +25,8 @@ enum class Pass : std::uint8_t {
 enum class FailureScope : std::uint8_t { kNothing, kTopic, kNamespace, kServer };
 
 // The operation, namespace and topic of a request. Failures are counted for each of them.
-struct Scope {
-  Scope(const inventory::Request& request, http::Method method);
+struct RequestScope {
+  RequestScope(const inventory::Request& request, http::Method method);
 
   std::pair<http::Method, pulsar::Endpoint> operation;
   std::string ns;
@@ -45,25 +45,25 @@ class Breakers {
 
   // Starts a pass over the request queue and closes all circuit breakers. In Pass::kLast, a breaker that was open in
   // the previous pass can reopen after a single request that takes long to fail.
-  void begin(Pass pass);
+  void begin_pass(Pass pass);
   Pass pass() const { return pass_; }
 
-  void on_success(const Scope& scope);
-  void on_failure(const Scope& scope, Instant sent, Instant now, bool timed_out);
+  void on_success(const RequestScope& scope);
+  void on_failure(const RequestScope& scope, Instant sent, Instant now, bool timed_out);
 
   // Returns which open circuit breaker blocks a request. The topic is checked first, then the namespace, then the
   // server.
-  FailureScope blame(const Scope& scope, Instant now) const;
+  FailureScope find_open_breaker(const RequestScope& scope, Instant now) const;
   // Whether this internal-info request will probably fail because the broker could not load the namespace's
   // __change_events topic, which the broker reads first. False once the internal-info of an ordinary topic in the
   // namespace has been read.
-  bool has_failed_dependency(const Scope& scope) const;
+  bool has_failed_dependency(const RequestScope& scope) const;
   // Whether this request should get a shorter timeout because earlier requests timed out. Before the last pass over the
   // queue, any timeout counts. In the last pass, the request's own endpoint or topic must still be failing.
-  bool has_timeouts(const Scope& scope) const;
+  bool should_shorten_timeout(const RequestScope& scope) const;
   // Whether no request with this method and endpoint has succeeded in this poll, and at least eight topics have failed
   // in this pass over the queue.
-  bool has_many_failures_and_no_success(const Scope& scope) const;
+  bool has_many_failures_and_no_success(const RequestScope& scope) const;
 
  private:
   // The consecutive failures of a topic, namespace or server since its last successful request.

@@ -46,7 +46,7 @@ namespace asio = boost::asio;
 
 // An error body is {"reason":"TEXT"}. For a Java exception, TEXT has a banner, "Message: ..." and a stack trace.
 // Head::reason holds only the start of such a long body, so it is searched as text instead of parsed as JSON.
-std::string reason_of(const http::Head& head) {
+std::string extract_error_reason(const http::Head& head) {
   constexpr std::size_t kMaxBytes = 300;
   for (const std::string_view marker : {"Message: ", R"("reason":")", R"("reason": ")"}) {
     const auto start = head.reason.find(marker);
@@ -112,7 +112,7 @@ Error Fetcher::status_error(const inventory::Request& request, const http::Head&
   }
   auto text = name_of(method) + " " + url_of(request) + ": " + std::to_string(head.status);
   if (head.status != 401 && head.status != 403) {
-    if (const auto reason = reason_of(head); !reason.empty()) text += ", " + reason;
+    if (const auto reason = extract_error_reason(head); !reason.empty()) text += ", " + reason;
     // Point to the server's log only if the request is not about a topic. A topic request may have been redirected, so
     // another broker may have failed.
     if (head.status >= 500 && request.topic.empty()) text += "; look for the cause in this server's log, and try again";

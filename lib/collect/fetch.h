@@ -19,7 +19,7 @@ namespace tidemark::collect {
 
 // Returns the first line of the reason in a Pulsar error response, truncated to 300 bytes and escaped. Returns an empty
 // string for any other body, such as an HTML page. Thread-safe.
-std::string reason_of(const http::Head& head);
+std::string extract_error_reason(const http::Head& head);
 
 // The HTTP transport to brokers and bookies. Only brokers receive credentials. I/O thread only.
 //

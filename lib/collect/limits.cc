@@ -16,8 +16,8 @@ void Throttle::on_response(int status) {
   const bool is_rejected = status == 429;
   if (!is_rejected) spacing_ *= kSpacingFactorPerSuccess;
   // A server at its rate limit rejects all requests for a while. Slow down only once for each series of rejections.
-  if (is_rejected && !was_rejected_) spacing_ = std::clamp(1.5 * spacing_, Spacing{20}, Spacing{250});
-  was_rejected_ = is_rejected;
+  if (is_rejected && !last_status_was_429_) spacing_ = std::clamp(1.5 * spacing_, Spacing{20}, Spacing{250});
+  last_status_was_429_ = is_rejected;
 }
 
 void ConcurrencyLimit::set_max(int max) {
@@ -25,7 +25,7 @@ void ConcurrencyLimit::set_max(int max) {
   limit_ = std::min<double>(limit_, max);
 }
 
-int ConcurrencyLimit::in_flight() const { return std::max(1, static_cast<int>(limit_)); }
+int ConcurrencyLimit::allowed_in_flight() const { return std::max(1, static_cast<int>(limit_)); }
 
 Spacing ConcurrencyLimit::spacing() const {
   return limit_ < 1 ? std::min<Spacing>(latency_ / limit_, std::chrono::seconds{10}) : Spacing{0};
@@ -42,7 +42,7 @@ void ConcurrencyLimit::on_success(Duration took) {
 }
 
 void ConcurrencyLimit::on_error(Instant sent, Instant now) {
-  if (!is_current(sent)) return;
+  if (!was_sent_after_decrease(sent)) return;
   // A concurrency limit below 1 means pauses between requests. The minimum of 1/16, with an assumed latency of 10 ms,
   // allows about six requests per second.
   limit_ = std::max(limit_ / 2, 1.0 / 16);

@@ -33,7 +33,7 @@ class Throttle {
  private:
   RateLimiter limiter_;
   Spacing spacing_{0};
-  bool was_rejected_ = false;
+  bool last_status_was_429_ = false;
 };
 
 // The number of requests that may be in flight, with additive increase and multiplicative decrease (AIMD) as in
@@ -44,11 +44,11 @@ class ConcurrencyLimit {
 
   void set_max(int max);
   // How many requests may be in flight at once. At least 1.
-  int in_flight() const;
+  int allowed_in_flight() const;
   // The minimum time between two requests. Zero unless the limit is below 1.
   Spacing spacing() const;
   // True if a request was sent after the latest decrease of the limit, so that its result reflects that decrease.
-  bool is_current(Instant sent) const { return sent >= last_decrease_time_; }
+  bool was_sent_after_decrease(Instant sent) const { return sent >= last_decrease_time_; }
 
   void on_success(Duration took);
   // Halves the limit after a failed request, unless the request was sent before the previous decrease.

@@ -106,7 +106,8 @@ void Poller::apply_access_mode() {
     const auto& [server, endpoint] = problem.first;
     constexpr std::array kRestricted{Endpoint::kBrokerStats,          Endpoint::kClusters, Endpoint::kBrokers,
                                      Endpoint::kRuntimeConfiguration, Endpoint::kBookies,  Endpoint::kTenants};
-    if (std::ranges::count(kRestricted, endpoint.value_or(Endpoint::kOther)) > 0) return state.access.lacks(*endpoint);
+    if (std::ranges::count(kRestricted, endpoint.value_or(Endpoint::kOther)) > 0)
+      return state.access.is_failure_expected(*endpoint);
     return server != state.options.seed && std::ranges::count(state.topology.brokers(), server) > 0;
   };
   std::erase_if(problems_, is_normal);
@@ -307,7 +308,7 @@ asio::awaitable<Poller::Outcome> Poller::fetch(Call call) {
   const auto sent_ms = poll_start_ms_ + (attempt.sent - started_).count();
   if (request.target == model::Target::kBroker && attempt.head->date)
     inventory_.on_server_time(request.name, *attempt.head->date, sent_ms, sent_ms + attempt.took.count());
-  outcome.exchange.reason = reason_of(*attempt.head);
+  outcome.exchange.reason = extract_error_reason(*attempt.head);
   if (!is_expected_status(request, outcome.exchange)) outcome.error = fetcher_.status_error(request, *attempt.head);
   co_return outcome;
 }

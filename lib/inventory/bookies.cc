@@ -97,12 +97,12 @@ void Bookies::restore(const std::string& name, int status, TimeMs since_ms) {
   any_responded_ = true;
 }
 
-void Bookies::expect(const std::vector<std::string>& ids) {
-  registrations_.expect(ids);
+void Bookies::set_listed_bookies(const std::vector<std::string>& ids) {
+  registrations_.add_known_bookies(ids);
   const auto before = std::exchange(listed_hosts_, {});
-  for (const auto& id : ids) listed_hosts_.emplace(host_of(id));
+  for (const auto& id : ids) listed_hosts_.emplace(host_without_port(id));
   std::erase_if(bookies_, [&](const auto& item) {
-    return before.contains(host_of(item.first)) && !listed_hosts_.contains(host_of(item.first));
+    return before.contains(host_without_port(item.first)) && !listed_hosts_.contains(host_without_port(item.first));
   });
 }
 
@@ -149,7 +149,7 @@ bool Bookies::is_due(const Bookie& bookie, Endpoint endpoint) const {
   return endpoint == Endpoint::kBookieMetrics || now_ - requested->second >= kAdminApiInterval.count();
 }
 
-std::vector<Request> Bookies::due(const std::vector<std::string>& names) {
+std::vector<Request> Bookies::take_due_requests(const std::vector<std::string>& names) {
   std::vector<Request> requests;
   for (const auto& name : names) {
     auto& bookie = bookies_[name];
@@ -233,7 +233,7 @@ Result<void> Bookies::ingest_metrics(Bookie& bookie, const model::Exchange& exch
   if (view.status.value_or(kUnregistered) != kUnregistered) registrations_.mark_registered(exchange.name);
   // A restarted bookie claims to be writable until its first disk check, even on a full disk. Keep its old status.
   const bool before_disk_check =
-      decoded->unchecked() && view.status == kWritable && before.status.value_or(kWritable) != kWritable;
+      decoded->awaits_first_disk_check() && view.status == kWritable && before.status.value_or(kWritable) != kWritable;
   if (!before_disk_check) bookie.unchecked_since_ms = 0;
   if (before_disk_check && bookie.unchecked_since_ms == 0) bookie.unchecked_since_ms = now_;
   if (before_disk_check && now_ - bookie.unchecked_since_ms < kFirstDiskCheckTimeout.count()) {
@@ -251,7 +251,7 @@ Result<void> Bookies::ingest_metrics(Bookie& bookie, const model::Exchange& exch
   view.collector = before.collector;
   // Remember the ledger directories whose usage the bookie has not measured yet. Skip this if any metric was invalid,
   // because the list of directories may then be incomplete.
-  if (decoded->unchecked() && decoded->invalid_values == 0)
+  if (decoded->awaits_first_disk_check() && decoded->invalid_values == 0)
     bookie.unmeasured_dirs = std::move(decoded->unmeasured_dirs);
   // A jump in disk usage may mean that the disk was resized, so request the disk size again.
   if (bookie.info && usage_has_jumped(before, view)) bookie.requested_ms.erase(Endpoint::kBookieInfo);
@@ -316,11 +316,11 @@ void Bookies::retain(const std::vector<std::string>& names) {
 }
 
 bool Bookies::is_only_bookie_on_host(std::string_view name) const {
-  const auto same = [&](const auto& item) { return host_of(item.first) == host_of(name); };
+  const auto same = [&](const auto& item) { return host_without_port(item.first) == host_without_port(name); };
   return std::count_if(bookies_.begin(), bookies_.end(), same) == 1;
 }
 
-model::BookieView Bookies::view_of(const Bookie& bookie) const {
+model::BookieView Bookies::build_bookie_view(const Bookie& bookie) const {
   auto view = bookie.view;
   view.down = bookie.unresponsive && any_responded_;
   const auto missing_since = registrations_.missing_since_ms(view.name);
@@ -341,7 +341,7 @@ model::BookieView Bookies::view_of(const Bookie& bookie) const {
 
 std::vector<model::BookieView> Bookies::views() const {
   std::vector<model::BookieView> views;
-  for (const auto& [name, bookie] : bookies_) views.push_back(view_of(bookie));
+  for (const auto& [name, bookie] : bookies_) views.push_back(build_bookie_view(bookie));
   return views;
 }
 

@@ -30,7 +30,7 @@ class Bookies {
   void restore(const std::string& name, int status, TimeMs since_ms);
 
   // Stores the bookie `ids` that the brokers list. Drops the state of bookies that are no longer listed.
-  void expect(const std::vector<std::string>& ids);
+  void set_listed_bookies(const std::vector<std::string>& ids);
   // Whether views() has one entry for each bookie that the brokers list.
   bool has_all_listed_bookies() const { return !bookies_.empty() && bookies_.size() == listed_hosts_.size(); }
 
@@ -47,7 +47,7 @@ class Bookies {
 
   // Returns the metrics and admin API requests to send now to the bookies in `names` ("host:port"). A request is
   // returned at most once per poll.
-  std::vector<Request> due(const std::vector<std::string>& names);
+  std::vector<Request> take_due_requests(const std::vector<std::string>& names);
 
   // Ingests a bookie response with any status. Returns an error if some or all of the body is invalid.
   Result<void> ingest(const model::Exchange& exchange, pulsar::Endpoint endpoint);
@@ -84,7 +84,7 @@ class Bookies {
   static Result<void> ingest_configuration(Bookie& bookie, const model::Exchange& exchange);
   static Result<void> ingest_gc_details(Bookie& bookie, const model::Exchange& exchange);
   static Result<void> ingest_compaction_suspension(Bookie& bookie, const model::Exchange& exchange);
-  model::BookieView view_of(const Bookie& bookie) const;
+  model::BookieView build_bookie_view(const Bookie& bookie) const;
 
   TimeMs now_ = 0;
   std::map<std::string, Bookie> bookies_;

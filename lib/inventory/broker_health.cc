@@ -132,8 +132,8 @@ std::vector<model::BrokerView> BrokerHealth::views(const ClockOffset& clocks) co
   for (const auto& [name, broker] : brokers_) {
     const auto& poll = broker.poll;
     views.push_back({name, poll.reachable, !poll.complete || poll.partial, poll.problem, poll.topics,
-                     broker.latency.p90(), broker.latency.timeouts(), clocks.of(name), broker.degraded_since_ms,
-                     broker.latency.median_of_poll(now_)});
+                     broker.latency.p90(), broker.latency.timeouts(), clocks.broker_offset(name),
+                     broker.degraded_since_ms, broker.latency.median_of_poll(now_)});
   }
   return views;
 }

@@ -28,12 +28,12 @@ void ClockOffset::add_sample(const std::string& broker, TimeMs date, TimeMs sent
   changed_ = true;
 }
 
-Duration ClockOffset::of(const std::string& broker) const {
+Duration ClockOffset::broker_offset(const std::string& broker) const {
   const auto known = offset_by_broker_.find(broker);
-  return known != offset_by_broker_.end() ? known->second : value();
+  return known != offset_by_broker_.end() ? known->second : median_offset();
 }
 
-Duration ClockOffset::value() const {
+Duration ClockOffset::median_offset() const {
   if (offset_by_broker_.empty()) return Duration{0};
   std::vector<Duration> all;
   for (const auto& [broker, offset] : offset_by_broker_) all.push_back(offset);

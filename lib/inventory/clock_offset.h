@@ -17,7 +17,7 @@ class ClockOffset {
  public:
   // Adds a Date header. The broker generated it between the local times `sent` and `received`.
   void add_sample(const std::string& broker, TimeMs date, TimeMs sent, TimeMs received);
-  bool measured() const { return !offset_by_broker_.empty(); }
+  bool has_measured_offset() const { return !offset_by_broker_.empty(); }
   // Whether any clock offset changed since the last call.
   bool take_changed_flag() { return std::exchange(changed_, false); }
 
@@ -27,9 +27,9 @@ class ClockOffset {
   }
 
   // The median clock offset of all brokers.
-  Duration value() const;
+  Duration median_offset() const;
   // The clock offset of one broker, or the median if that broker has not been measured.
-  Duration of(const std::string& broker) const;
+  Duration broker_offset(const std::string& broker) const;
 
  private:
   std::map<std::string, Duration> offset_by_broker_;

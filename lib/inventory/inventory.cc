@@ -111,7 +111,7 @@ Result<void> ingest_topology(ClusterState& state, const model::Exchange& exchang
       return state.scalable.ingest(exchange, route);
     case Endpoint::kBookies:
       return if_decoded(validate_server_names(pulsar::decode_bookies(exchange.body)), [&](auto names) {
-        state.bookies.expect(names);
+        state.bookies.set_listed_bookies(names);
         topology.ingest_bookies(std::move(names));
       });
     case Endpoint::kPolicies:
@@ -184,11 +184,12 @@ void drop_state_of_removed_objects(ClusterState& state) {
   const auto& listed = state.topology.brokers();
   state.brokers.retain(listed);
   state.clocks.retain([&](const auto& id) { return id == state.options.seed || std::ranges::count(listed, id) > 0; });
-  state.namespace_loads.retain([&](const auto& ns) { return state.topology.lists(ns); });
-  state.topic_list_check.retain([&](const auto& ns) { return state.topology.lists(ns); });
+  state.namespace_loads.retain([&](const auto& ns) { return state.topology.is_namespace_listed(ns); });
+  state.topic_list_check.retain([&](const auto& ns) { return state.topology.is_namespace_listed(ns); });
   std::erase_if(state.reserved_bytes, [&](const auto& item) {
     const auto& subject = item.first.first;
-    const bool gone = !subject.empty() && state.topics.find(subject) == nullptr && !state.topology.knows(subject);
+    const bool gone = !subject.empty() && state.topics.find(subject) == nullptr &&
+                      !state.topology.is_known_tenant_or_namespace(subject);
     if (gone) state.unreserved_bytes += item.second;
     return gone;
   });
@@ -197,7 +198,7 @@ void drop_state_of_removed_objects(ClusterState& state) {
 // Checks the namespaces' topic lists for inconsistencies. Call at the end of a poll, after the partition counts have
 // been read.
 void compare_topic_lists(ClusterState& state) {
-  for (const auto& ns : state.topic_list_check.due()) {
+  for (const auto& ns : state.topic_list_check.namespaces_to_compare()) {
     // Skip the topic list check if topics were filtered out or did not fit in the cache. It would wrongly report them
     // as missing.
     if (!state.options.filter.topic.empty() || state.topics.rejected_topics_in(ns) > 0) continue;
@@ -262,7 +263,7 @@ std::shared_ptr<const model::Snapshot> Inventory::end_poll() {
   if (!scheduler_) return build_snapshot(state_);
   state_.bookies.retain(state_.topology.bookies());
   auto snapshot = build_snapshot(state_);
-  scheduler_->describe(*snapshot);
+  scheduler_->add_status_to_snapshot(*snapshot);
   return snapshot;
 }
 
@@ -273,7 +274,7 @@ std::shared_ptr<const model::Snapshot> Inventory::preview(std::size_t max_topics
 }
 
 Result<void> Inventory::ingest(const model::Exchange& exchange, const pulsar::Route& route) {
-  if (!scheduler_) state_.access.replay(exchange.per_topic);
+  if (!scheduler_) state_.access.set_mode_for_replay(exchange.per_topic);
   if (exchange.target == model::Target::kBookie) {
     auto result = state_.bookies.ingest(exchange, route.endpoint);
     if (route.endpoint != Endpoint::kLedgerList) return result;
@@ -316,7 +317,7 @@ Result<void> Inventory::ingest(const model::Exchange& exchange, const pulsar::Ro
 void Inventory::end_broker_stats(const model::Exchange& exchange, const std::optional<Error>& error,
                                  const pulsar::SkippedTopics& skipped) {
   for (const auto& name : skipped.names) {
-    auto* entry = state_.topics.admit(name, TopicCache::Source::kBrokerStats);
+    auto* entry = state_.topics.find_or_add_topic(name, TopicCache::Source::kBrokerStats);
     if (entry != nullptr) entry->mark_loaded(exchange.name, state_.now);
   }
   // A restarting broker reports few or no topics, so such stats are trusted only after `settle_time`. A replay never
@@ -327,11 +328,12 @@ void Inventory::end_broker_stats(const model::Exchange& exchange, const std::opt
 }
 
 void Inventory::ingest_listed_topic(const std::string& topic) {
-  auto* entry = state_.topics.admit(topic, TopicCache::Source::kTopicList);
+  auto* entry = state_.topics.find_or_add_topic(topic, TopicCache::Source::kTopicList);
   // Recognize __change_events even if a filter or the memory limit keeps it out of the cache. Tidemark needs it to read
   // the namespace's other topics without loading them.
   const auto is_events = [&] {
-    return topic.ends_with("/__change_events") && state_.topology.lists(std::string(model::namespace_of(topic)));
+    return topic.ends_with("/__change_events") &&
+           state_.topology.is_namespace_listed(std::string(model::namespace_of(topic)));
   };
   if (entry != nullptr || !options().filter.topic.empty() || is_events()) state_.namespace_loads.on_listed(topic);
   if (entry != nullptr && std::exchange(entry->listed_ms, state_.now) == 0) entry->changed = true;
@@ -347,7 +349,7 @@ void Inventory::end_topic_list(const model::Exchange& exchange, const pulsar::Ro
 }
 
 void Inventory::ingest_preload(const model::Exchange& exchange, const pulsar::Route& route) {
-  const auto poll_start_ms = state_.now + state_.clocks.of(exchange.name).count();
+  const auto poll_start_ms = state_.now + state_.clocks.broker_offset(exchange.name).count();
   if (state_.namespace_loads.on_preload(exchange, route, poll_start_ms)) ++state_.triggered_topic_loads;
 }
 

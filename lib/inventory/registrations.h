@@ -15,7 +15,7 @@ namespace tidemark::inventory {
 class BookieRegistrations {
  public:
   // Adds the bookie IDs that the brokers list, whether or not they are registered.
-  void expect(const std::vector<std::string>& names);
+  void add_known_bookies(const std::vector<std::string>& names);
 
   // Ingests the list of writable or read-only bookies from the bookie `reporter`. Both lists are needed. They are
   // ignored if they omit `reporter` itself, which then has probably lost its metadata store connection.
@@ -40,6 +40,6 @@ class BookieRegistrations {
 };
 
 // Returns the host part of "host:port".
-std::string_view host_of(std::string_view name);
+std::string_view host_without_port(std::string_view name);
 
 }  // namespace tidemark::inventory

@@ -80,7 +80,7 @@ void add_topics(ClusterState& state, model::Snapshot& snapshot) {
     }
     if (!entry->evaluated_here) continue;
     const auto index = state.views.add(*entry);
-    if (entry->may_need_protection) marks.add(*state.views.peek(index));
+    if (entry->may_need_protection) marks.add(*state.views.peek_view(index));
   }
   snapshot.deferred_inspections = state.topics.deferred_inspections();
   for (auto& [name, ns] : snapshot.namespaces)
@@ -95,7 +95,7 @@ void apply_per_topic_access(const ClusterState& state, model::Snapshot& snapshot
   server.name = state.options.seed;
   server.reachable = snapshot.reached_ms == state.now;
   server.partial = !server.reachable;
-  server.clock_offset = state.clocks.of(server.name);
+  server.clock_offset = state.clocks.broker_offset(server.name);
   if (!server.reachable) {
     server.problem = "no namespace or topic could be read through " + server.name;
     server.degraded_since_ms = snapshot.reached_ms;
@@ -143,8 +143,8 @@ std::shared_ptr<model::Snapshot> build_snapshot(ClusterState& state) {
   if (state.options.filter.namespaces.has_patterns()) apply_namespace_selection(state, *snapshot);
   snapshot->defaults = state.topology.defaults();
   snapshot->topic_policies = state.topic_policies.resolve(state.topology);
-  snapshot->clock_offset = state.clocks.value();
-  snapshot->clock_measured = state.clocks.measured();
+  snapshot->clock_offset = state.clocks.median_offset();
+  snapshot->clock_measured = state.clocks.has_measured_offset();
   snapshot->brokers = state.brokers.views(state.clocks);
   if (state.access.is_per_topic()) apply_per_topic_access(state, *snapshot);
   add_bookies(state, *snapshot);

@@ -100,7 +100,8 @@ void Topology::on_result(const model::Exchange& exchange, const pulsar::Route& r
   if (is_list && !answered) unread_lists_.insert(exchange.path);
   // A slash in a topic name implies a three-part namespace that may not exist. A sidecar lists no namespaces, so it
   // learns that only from HTTP 404 for the policies. The broker defaults then apply.
-  if (status == 404 && route.endpoint == Endpoint::kPolicies && is_v1_namespace(route.ns) && !lists(route.ns))
+  if (status == 404 && route.endpoint == Endpoint::kPolicies && is_v1_namespace(route.ns) &&
+      !is_namespace_listed(route.ns))
     ingest_policies(route.ns, {});
   if (status == 0 || status == 429 || status >= 500 || (status == 200 && !valid)) {
     failed_paths_.insert(exchange.path);
@@ -143,7 +144,7 @@ void Topology::add_partitioned_list_requests(std::vector<Request>& requests) {
   }
 }
 
-std::vector<Request> Topology::due() {
+std::vector<Request> Topology::take_due_requests() {
   if (!is_refreshing_) return {};
   auto requests = next_requests();
   // If this poll has reached its request limit, the topology refresh continues in the next poll.
@@ -222,7 +223,7 @@ bool Topology::lacks_namespace(const std::string& tenant, const std::string& ns)
   return !tenants_.contains(tenant);
 }
 
-bool Topology::lists(const std::string& ns) const {
+bool Topology::is_namespace_listed(const std::string& ns) const {
   const auto known = namespaces_by_tenant_.find(ns.substr(0, ns.find('/')));
   return known != namespaces_by_tenant_.end() && known->second.contains(ns);
 }
@@ -239,13 +240,13 @@ std::vector<std::string_view> Topology::unselected_namespaces() const {
 
 bool Topology::add_active_namespace(const std::string& ns) {
   const bool fits = ns.size() < 256 && namespaces_with_topics_.size() < 1000 + options_.memory.max_objects() / 64;
-  if (fits || lists(ns)) namespaces_with_topics_.insert(ns);
+  if (fits || is_namespace_listed(ns)) namespaces_with_topics_.insert(ns);
   return namespaces_with_topics_.contains(ns);
 }
 
 void Topology::add_implicit_namespaces() {
   for (const auto& ns : namespaces_with_topics_) {
-    if (!is_v1_namespace(ns) || namespaces_.contains(ns) || lists(ns)) continue;
+    if (!is_v1_namespace(ns) || namespaces_.contains(ns) || is_namespace_listed(ns)) continue;
     // If "a/b" is a namespace, "a/b/c" cannot be a real V1 namespace (tenant/cluster/namespace).
     const bool has_v2_parent = namespaces_.contains(ns.substr(0, ns.rfind('/')));
     if (has_v2_parent || namespaces_by_tenant_.contains(ns.substr(0, ns.find('/')))) ingest_policies(ns, {});
@@ -254,8 +255,9 @@ void Topology::add_implicit_namespaces() {
 
 void Topology::prune_namespaces(const std::function<bool(const std::string&)>& has_topics) {
   std::erase_if(namespaces_with_topics_, [&](const auto& ns) { return !has_topics(ns); });
-  std::erase_if(namespaces_,
-                [&](const auto& item) { return !lists(item.first) && !namespaces_with_topics_.contains(item.first); });
+  std::erase_if(namespaces_, [&](const auto& item) {
+    return !is_namespace_listed(item.first) && !namespaces_with_topics_.contains(item.first);
+  });
 }
 
 void Topology::ingest_policies(const std::string& ns, model::NamespaceView policies) {

@@ -31,7 +31,7 @@ class Topology {
 
   // Returns the next requests of the current topology refresh. Ingest the responses and call again until the result is
   // empty.
-  std::vector<Request> due();
+  std::vector<Request> take_due_requests();
 
   // Records the result of a topology request, to retry transient failures. `valid` is whether the body was decoded.
   void on_result(const model::Exchange& exchange, const pulsar::Route& route, bool valid);
@@ -70,13 +70,13 @@ class Topology {
   bool lacks_namespace(const std::string& tenant, const std::string& ns) const;
   const std::map<std::string, model::NamespaceView>& namespaces() const { return namespaces_; }
   // Whether the tenant's latest namespace list contains `ns`.
-  bool lists(const std::string& ns) const;
+  bool is_namespace_listed(const std::string& ns) const;
   // Returns the namespaces that Filter::namespaces excludes but the rest of the filter accepts. Valid until the next
   // namespace list is ingested.
   std::vector<std::string_view> unselected_namespaces() const;
   // Whether `name` is a known tenant or namespace.
-  bool knows(const std::string& name) const {
-    return tenants_.contains(name) || lists(name) || namespaces_.contains(name);
+  bool is_known_tenant_or_namespace(const std::string& name) const {
+    return tenants_.contains(name) || is_namespace_listed(name) || namespaces_.contains(name);
   }
   const model::BrokerDefaults& defaults() const { return defaults_; }
   // How often brokers refresh their broker stats (statsUpdateFrequencyInSecs).

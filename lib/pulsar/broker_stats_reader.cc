@@ -17,8 +17,8 @@ constexpr std::uint64_t kAssumedMaxTopicBytes = std::uint64_t{8} << 20;
 // Every topic name contains "//". Slashes are otherwise rare in broker stats, so searching for them is fast.
 constexpr std::string_view kSlashes = "//";
 
-formats::MemberSplitter splitter_of(BrokerStatsContent content, std::size_t max_topic_bytes,
-                                    formats::MemberSplitter::Sink sink) {
+formats::MemberSplitter make_topic_splitter(BrokerStatsContent content, std::size_t max_topic_bytes,
+                                            formats::MemberSplitter::Sink sink) {
   return content == BrokerStatsContent::kNames ? split_loaded_topics(std::move(sink))
                                                : split_broker_stats(max_topic_bytes, std::move(sink));
 }
@@ -56,9 +56,9 @@ BrokerStatsReader::BrokerStatsReader(std::size_t max_topic_bytes, Sink sink, Raw
                                                     : std::uint64_t{max_topic_bytes})),
       sink_(std::move(sink)),
       raw_sink_(std::move(raw)),
-      splitter_(splitter_of(content, max_topic_bytes, [this](std::span<const std::string> path, std::string_view item) {
-        return ingest(path, item);
-      })) {
+      splitter_(make_topic_splitter(
+          content, max_topic_bytes,
+          [this](std::span<const std::string> path, std::string_view item) { return ingest(path, item); })) {
   splitter_.on_skipped_item([this](std::span<const std::string> path) { record_skipped_topic(path.back()); });
   splitter_.set_fast_path([this](std::span<const std::string> path, std::string_view rest) -> std::size_t {
     if (!path.back().starts_with("persistent://")) return 0;
@@ -127,7 +127,7 @@ bool BrokerStatsReader::try_ingest_fast(std::span<const std::string> path, std::
   if (content_ != BrokerStatsContent::kStatistics) return false;
   auto topic = try_decode_broker_stats_topic_fast(path.back(), item);
   if (!topic) return false;
-  topic->fingerprint = Fingerprint::of(item);
+  topic->fingerprint = Fingerprint::from_json(item);
   record_accepted_topic(path, item, topic->name);
   sink_(std::move(*topic));
   return true;

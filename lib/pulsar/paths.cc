@@ -17,10 +17,10 @@ namespace tidemark::pulsar {
 namespace {
 
 constexpr std::string_view kAdminV2Prefix = "/admin/v2";
-constexpr std::string_view kFunctions = "/admin/v3/functions/";
+constexpr std::string_view kFunctionsPathPrefix = "/admin/v3/functions/";
 constexpr std::string_view kSinksPrefix = "/admin/v3/sinks/";
 constexpr std::string_view kBacklogAgeParameter = "getEarliestTimeInBacklog=true";
-constexpr std::string_view kLedgerList = "/api/v1/ledger/list";
+constexpr std::string_view kLedgerListPath = "/api/v1/ledger/list";
 constexpr std::string_view kListBookiesPath = "/api/v1/bookie/list_bookies";
 // Prefix of the V1 admin API, which serves tenant/cluster/namespace names up to Pulsar 4.0.
 constexpr std::string_view kAdminV1Prefix = "/admin";
@@ -109,7 +109,7 @@ constexpr auto kEndpoints = std::to_array<EndpointNames>({
 });
 static_assert(kEndpoints.size() == static_cast<std::size_t>(Endpoint::kOther) + 1);
 
-const EndpointNames& names_of(Endpoint endpoint) {
+const EndpointNames& find_endpoint_names(Endpoint endpoint) {
   return *std::ranges::find(kEndpoints, endpoint, &EndpointNames::endpoint);
 }
 
@@ -193,7 +193,7 @@ const std::vector<PathPattern>& path_patterns() {
       {compile_path_pattern("/admin/namespaces/(NAME/NAME/NAME)"), Endpoint::kPolicies, namespace_route},
       // Paths of the bookie HTTP API.
       {compile_path_pattern("/metrics/"), Endpoint::kBookieMetrics},
-      {compile_path_pattern(std::string(kLedgerList)), Endpoint::kLedgerList},
+      {compile_path_pattern(std::string(kLedgerListPath)), Endpoint::kLedgerList},
       {compile_path_pattern(std::string(kListBookiesPath)), Endpoint::kRegisteredBookies},
   };
   return patterns;
@@ -201,7 +201,7 @@ const std::vector<PathPattern>& path_patterns() {
 
 }  // namespace
 
-const char* name_of(Endpoint endpoint) { return names_of(endpoint).name; }
+const char* name_of(Endpoint endpoint) { return find_endpoint_names(endpoint).name; }
 
 Route topic_route(Endpoint endpoint, std::string_view topic) {
   const auto name = model::parse_topic(topic);
@@ -218,7 +218,7 @@ Route parse_path(std::string_view path) {
   return {};
 }
 
-std::string fixed_path(Endpoint endpoint) { return std::string(names_of(endpoint).fixed_path); }
+std::string fixed_path(Endpoint endpoint) { return std::string(find_endpoint_names(endpoint).fixed_path); }
 std::string brokers_path(std::string_view cluster) { return "/admin/v2/brokers/" + encode(cluster); }
 std::string owned_namespaces_path(std::string_view cluster, std::string_view broker) {
   return brokers_path(cluster) + "/" + encode(broker) + "/ownedNamespaces";
@@ -247,7 +247,7 @@ PolicyQuery parse_policy_query(std::string_view path) {
 }
 std::string topic_path(std::string_view topic, Endpoint endpoint, PolicyQuery query) {
   if (endpoint == Endpoint::kSchemaMetadata) return schema_metadata_path(topic);
-  auto path = topic_resource_path(topic, names_of(endpoint).topic_resource);
+  auto path = topic_resource_path(topic, find_endpoint_names(endpoint).topic_resource);
   switch (query) {
     case PolicyQuery::kApplied:
       return path + "?applied=true";
@@ -260,7 +260,7 @@ std::string topic_path(std::string_view topic, Endpoint endpoint, PolicyQuery qu
 }
 std::string functions_path(std::string_view ns, bool sinks) {
   const auto slash = ns.find('/');
-  return std::string(sinks ? kSinksPrefix : kFunctions) + encode(ns.substr(0, slash)) + "/" +
+  return std::string(sinks ? kSinksPrefix : kFunctionsPathPrefix) + encode(ns.substr(0, slash)) + "/" +
          encode(ns.substr(slash + 1));
 }
 bool requests_sinks(std::string_view functions_path) { return functions_path.starts_with(kSinksPrefix); }
@@ -269,9 +269,9 @@ std::string topic_resource_path(std::string_view topic, std::string_view resourc
   if (model::is_scalable(topic)) return topic_path_under_api(topic, "scalable", resource);
   return topic_path_under_api(topic, topic.starts_with("non-") ? "non-persistent" : "persistent", resource);
 }
-std::string ledger_list_path() { return std::string(kLedgerList) + "?print_metadata=true&decode_meta=true"; }
+std::string ledger_list_path() { return std::string(kLedgerListPath) + "?print_metadata=true&decode_meta=true"; }
 std::string ledger_list_path(int page) { return ledger_list_path() + "&page=" + std::to_string(page); }
-std::optional<int> page_of(std::string_view path) {
+std::optional<int> parse_ledger_page_number(std::string_view path) {
   static const Syntax with_page(R"(.*?[?&]page=(-?\d+).*)");
   return parse_number<int>(with_page.capture(path));
 }

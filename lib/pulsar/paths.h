@@ -116,7 +116,7 @@ std::string topic_resource_path(std::string_view topic, std::string_view resourc
 std::string ledger_list_path();
 std::string ledger_list_path(int page);
 // Returns the page number in a path from ledger_list_path(), or nullopt if it has none.
-std::optional<int> page_of(std::string_view path);
+std::optional<int> parse_ledger_page_number(std::string_view path);
 // Path that lists the read-only bookies if `read_only` is true, otherwise the writable bookies.
 std::string bookies_registered_path(bool read_only);
 // True if a path from bookies_registered_path() asks for the read-only bookies.

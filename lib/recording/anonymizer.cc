@@ -170,7 +170,7 @@ std::string Anonymizer::path(std::string_view path) {
     case Endpoint::kFunctions:
       return pulsar::functions_path(names_.replace(NameKind::kCursor, route.ns), pulsar::requests_sinks(path));
     case Endpoint::kLedgerList: {
-      const auto page = pulsar::page_of(path);
+      const auto page = pulsar::parse_ledger_page_number(path);
       return page ? pulsar::ledger_list_path(*page) : pulsar::ledger_list_path();
     }
     case Endpoint::kRegisteredBookies:
@@ -189,7 +189,7 @@ std::string Anonymizer::body(const model::Exchange& exchange) {
   if (endpoint == Endpoint::kLedgerList) return anonymize_ledger_list(exchange.body, names_);
   if (endpoint == Endpoint::kVersion)
     return formats::quote_json(strip_version_suffix(pulsar::decode_version(exchange.body)));
-  const auto result = anonymous_json(endpoint, exchange.body, names_);
+  const auto result = anonymize_json(endpoint, exchange.body, names_);
   return result.valid ? result.text : formats::quote_json(result.text);
 }
 
@@ -208,7 +208,7 @@ std::string Anonymizer::broker_stats_key(std::size_t depth, std::string_view raw
 
 std::string Anonymizer::broker_stats_topic(std::string_view object) {
   // Reuse the anonymization rules for topic stats, because they also cover the fields of a topic in broker stats.
-  return anonymous_json(Endpoint::kStats, object, names_).text;
+  return anonymize_json(Endpoint::kStats, object, names_).text;
 }
 
 }  // namespace tidemark::recording

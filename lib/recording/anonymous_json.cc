@@ -36,7 +36,7 @@ FieldRule rule_for_key(Shape shape, std::string_view key) {
 }
 
 FieldRule rule_for_response(Endpoint endpoint) {
-  if (const auto kind = kind_listed_by(endpoint)) return named(*kind);
+  if (const auto kind = kind_listed_by(endpoint)) return rule_for_name(*kind);
   if (is_configuration_endpoint(endpoint)) return rule_for_object(Shape::kConfiguration);
   switch (endpoint) {
     case Endpoint::kBrokerStats:
@@ -163,7 +163,7 @@ bool is_bundle_range(std::string_view key) {
 
 bool is_topic_domain(std::string_view key) { return key == "persistent" || key == "non-persistent"; }
 
-AnonymousJson anonymous_json(Endpoint endpoint, std::string_view json, AnonymousNames& names) {
+AnonymousJson anonymize_json(Endpoint endpoint, std::string_view json, AnonymousNames& names) {
   JsonAnonymizer renamer(rule_for_response(endpoint), names);
   const auto done = formats::read_json(pulsar::name_of(endpoint), json, renamer);
   AnonymousJson result{renamer.release(), done.has_value()};

@@ -15,7 +15,7 @@ struct AnonymousJson {
   bool valid = true;  // false if the original response was not valid JSON; `text` is then invalid too
 };
 
-AnonymousJson anonymous_json(pulsar::Endpoint endpoint, std::string_view json, AnonymousNames& names);
+AnonymousJson anonymize_json(pulsar::Endpoint endpoint, std::string_view json, AnonymousNames& names);
 
 // True if a JSON key of broker stats is a bundle range ("0x00000000_0x40000000") or a topic domain ("persistent"),
 // respectively. Such keys need no anonymization.

@@ -11,19 +11,19 @@ namespace {
 
 // Fields whose string values or object keys are names that must be replaced.
 constexpr std::array<std::pair<std::string_view, FieldRule>, 18> kFieldsWithNames{{
-    {"activeConsumerName", named(NameKind::kConsumer)},
-    {"allowed_clusters", named(NameKind::kCluster)},
-    {"bookieId", named(NameKind::kHost)},
-    {"consumerName", named(NameKind::kConsumer)},
+    {"activeConsumerName", rule_for_name(NameKind::kConsumer)},
+    {"allowed_clusters", rule_for_name(NameKind::kCluster)},
+    {"bookieId", rule_for_name(NameKind::kHost)},
+    {"consumerName", rule_for_name(NameKind::kConsumer)},
     {"cursors", rule_for_object(NameKind::kEncodedCursor)},
-    {"legacyTopicName", named(NameKind::kTopic)},
-    {"oldestBacklogMessageSubscriptionName", named(NameKind::kCursor)},
-    {"ownerBroker", named(NameKind::kHost)},
+    {"legacyTopicName", rule_for_name(NameKind::kTopic)},
+    {"oldestBacklogMessageSubscriptionName", rule_for_name(NameKind::kCursor)},
+    {"ownerBroker", rule_for_name(NameKind::kHost)},
     {"partitions", rule_for_object(NameKind::kTopic)},
-    {"producerName", named(NameKind::kProducer)},
+    {"producerName", rule_for_name(NameKind::kProducer)},
     {"properties", rule_for_object(Shape::kProperties)},
     {"replication", rule_for_object(NameKind::kCluster)},
-    {"replication_clusters", named(NameKind::kCluster)},
+    {"replication_clusters", rule_for_name(NameKind::kCluster)},
     {"segments", rule_for_object(Shape::kSegments)},
     {"subscriptionDispatchRate", rule_for_object(NameKind::kCluster)},
     {"subscriptionProperties", rule_for_object(Shape::kProperties)},
@@ -98,22 +98,22 @@ FieldRule rule_for_field(std::string_view name) {
 // Returns how to anonymize a namespace, topic or cursor property. Property keys can contain private names, so only the
 // properties that Tidemark reads are kept.
 FieldRule rule_for_property(std::string_view name) {
-  if (name == "owner") return named(NameKind::kOwner);
+  if (name == "owner") return rule_for_name(NameKind::kOwner);
   // Users can put free text in tidemark.keep, so its value is reduced to "true" or "false".
   if (name == "tidemark.keep") return {true, Shape::kMembers, StringAction::kReduceToBoolean, {}};
-  if (name == "PULSAR.SHADOW_SOURCE") return named(NameKind::kShadowTopic);
+  if (name == "PULSAR.SHADOW_SOURCE") return rule_for_name(NameKind::kShadowTopic);
   return name == "CompactedTopicLedger" || name == "pulsar.replicated.subscription" ? rule_for_object(Shape::kMembers)
                                                                                     : kDropped;
 }
 
 // Returns how to anonymize a broker or bookie setting. scrub() has already removed those that Tidemark does not read.
 FieldRule rule_for_setting(std::string_view name) {
-  if (name == "clusterName") return named(NameKind::kCluster);
+  if (name == "clusterName") return rule_for_name(NameKind::kCluster);
   if (name == "backlogQuotaDefaultRetentionPolicy" || name == "isForceGCAllowWhenNoSpace") return kUnchanged;
   if (name == "readOnlyModeOnAnyDiskFullEnabled" || name == "readOnlyModeEnabled") return kUnchanged;
-  if (name == "replicatorPrefix") return named(NameKind::kReplicatorPrefix);
+  if (name == "replicatorPrefix") return rule_for_name(NameKind::kReplicatorPrefix);
   if (name == "brokerDeleteInactiveTopicsEnabled" || name == "brokerDeleteInactiveTopicsMode") return kUnchanged;
-  if (name == "additionalSystemCursorNames") return named(NameKind::kCursorSet);
+  if (name == "additionalSystemCursorNames") return rule_for_name(NameKind::kCursorSet);
   return {true, Shape::kMembers, StringAction::kCopyNumbers, {}};
 }
 

@@ -41,9 +41,9 @@ constexpr FieldRule rule_for_object(NameKind keys, Shape shape = Shape::kNames) 
   return {true, shape, StringAction::kOmit, keys};
 }
 // Returns the rule for a string value that is a name of this kind and must be replaced.
-constexpr FieldRule named(NameKind kind) { return {true, Shape::kMembers, StringAction::kReplace, kind}; }
+constexpr FieldRule rule_for_name(NameKind kind) { return {true, Shape::kMembers, StringAction::kReplace, kind}; }
 
-// Return how to anonymize the JSON field, the property or the setting with this name.
+// These functions return how to anonymize the JSON field, the property or the setting with this name.
 FieldRule rule_for_field(std::string_view name);
 FieldRule rule_for_property(std::string_view name);
 FieldRule rule_for_setting(std::string_view name);

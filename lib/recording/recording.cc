@@ -61,7 +61,7 @@ Result<std::string> sanitize(pulsar::Endpoint endpoint, const std::string& body)
 
 }  // namespace
 
-void RecordingWriter::head(const std::string& cluster, const std::string& version, bool filtered) {
+void RecordingWriter::write_head(const std::string& cluster, const std::string& version, bool filtered) {
   out_ << R"({"tidemark_recording":1,"pulsar_cluster":)"
        << formats::quote_json(anonymizer_ ? anonymizer_->cluster(cluster) : cluster) << R"(,"pulsar_version":)"
        << formats::quote_json(anonymizer_ ? strip_version_suffix(version) : version)

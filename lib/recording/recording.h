@@ -23,7 +23,7 @@ class RecordingWriter {
   explicit RecordingWriter(std::ostream& out, Anonymizer* anonymizer = nullptr) : out_(out), anonymizer_(anonymizer) {}
 
   // Writes the recording's header line. Call it before any other function.
-  void head(const std::string& cluster, const std::string& version, bool filtered = false);
+  void write_head(const std::string& cluster, const std::string& version, bool filtered = false);
   void write(const model::Exchange& exchange);
 
   // These functions record a broker stats response one topic at a time. The body of `exchange` is ignored. Call only

@@ -24,7 +24,7 @@ constexpr std::array<std::string_view, 12> kSensitiveFields{
 constexpr std::array<std::string_view, 3> kObjectsKeyedByName{"subscriptions", "cursors", "replication"};
 
 template <std::size_t N>
-bool has(const std::array<std::string_view, N>& names, std::string_view name) {
+bool is_in_name_list(const std::array<std::string_view, N>& names, std::string_view name) {
   return std::find(names.begin(), names.end(), name) != names.end();
 }
 
@@ -62,8 +62,8 @@ class Scrubber final : public formats::SaxHandler {
       return pulsar::is_decoded_setting(key) || bookie::is_decoded_setting(key) ? Action::kCopy : Action::kDrop;
     }
     if (parents_.back() == Action::kCopyNameMap) return Action::kCopy;
-    if (has(kSensitiveFields, key)) return Action::kEmpty;
-    return has(kObjectsKeyedByName, key) ? Action::kCopyNameMap : Action::kCopy;
+    if (is_in_name_list(kSensitiveFields, key)) return Action::kEmpty;
+    return is_in_name_list(kObjectsKeyedByName, key) ? Action::kCopyNameMap : Action::kCopy;
   }
 
   bool open(WriteBracket begin, WriteBracket end) {

@@ -38,7 +38,7 @@ Recording read_recording(std::string_view text) {
 void check_round_trip(const Recording& original, recording::Anonymizer* anonymizer) {
   std::ostringstream text;
   recording::RecordingWriter writer(text, anonymizer);
-  writer.head(original.head.cluster, original.head.version);
+  writer.write_head(original.head.cluster, original.head.version);
   for (const auto& exchange : original.exchanges) writer.write(exchange);
   const auto again = read_recording(text.str());
   require(again.valid && again.exchanges.size() == original.exchanges.size(), "a rewritten recording was rejected");

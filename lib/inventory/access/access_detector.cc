@@ -48,7 +48,7 @@ void AccessDetector::decide(TimeMs now, bool succeeded, bool all_empty) {
   retry_interval_ = std::min(2 * std::max(retry_interval_, options_.interval), options_.topology_interval);
 }
 
-bool AccessDetector::lacks(pulsar::Endpoint endpoint) const {
+bool AccessDetector::is_failure_expected(pulsar::Endpoint endpoint) const {
   using pulsar::Endpoint;
   if (endpoint == Endpoint::kBrokerStats) return is_per_topic();
   if (mode_ != AccessMode::kTenantAdmin) return false;

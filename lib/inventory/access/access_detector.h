@@ -34,13 +34,13 @@ class AccessDetector {
   void decide(TimeMs now, bool succeeded, bool all_empty);
   // Sets the access mode while replaying a recording. A recording stores only whether topics were read one by one, so
   // kProxy stands for all such modes.
-  void replay(bool per_topic) { mode_ = per_topic ? AccessMode::kProxy : AccessMode::kDirect; }
+  void set_mode_for_replay(bool per_topic) { mode_ = per_topic ? AccessMode::kProxy : AccessMode::kDirect; }
 
   AccessMode mode() const { return mode_; }
   // Whether topics are read one by one through the configured URL, instead of in bulk from broker stats.
   bool is_per_topic() const { return mode_ != AccessMode::kDirect; }
   // Whether the current mode is expected to lack access to this endpoint, so that a failure is not an error.
-  bool lacks(pulsar::Endpoint endpoint) const;
+  bool is_failure_expected(pulsar::Endpoint endpoint) const;
 
  private:
   struct BrokerStatsCounts {

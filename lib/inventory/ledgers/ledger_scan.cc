@@ -36,10 +36,10 @@ void LedgerScan::begin_poll(TimeMs now) {
   if (!wanted || running_) return;
   if (started_ms_ != 0 && now - started_ms_ < options_.ledger_list_interval.count()) return;
   started_ms_ = now;
-  begin();
+  start_ledger_scan();
 }
 
-void LedgerScan::begin() {
+void LedgerScan::start_ledger_scan() {
   running_ = true;
   list_complete_ = false;
   next_page_ = 1;
@@ -108,7 +108,7 @@ void LedgerScan::on_page_failure() {
 }
 
 Result<bool> LedgerScan::ingest_page(const model::Exchange& exchange) {
-  const auto page = pulsar::page_of(exchange.path);
+  const auto page = pulsar::parse_ledger_page_number(exchange.path);
   if (exchange.status != 200) {
     on_page_failure();
     return false;
@@ -121,7 +121,7 @@ Result<bool> LedgerScan::ingest_page(const model::Exchange& exchange) {
   failures_ = 0;
   const int number = page.value_or(1);
   Page read{now_, !page || ledgers->empty(), std::move(*ledgers)};
-  if (number == 1) begin();
+  if (number == 1) start_ledger_scan();
   if (!running_ || list_complete_ || number != next_page_) {
     if (options_.replay) early_pages_[number] = std::move(read);
     return false;

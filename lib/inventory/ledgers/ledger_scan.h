@@ -85,7 +85,7 @@ class LedgerScan {
     std::vector<model::StoredLedger> ledgers;
   };
 
-  void begin();
+  void start_ledger_scan();
   void drop_responses_before(TimeMs at);
   void add_page(Page page);
   void find_largest_topics();

@@ -27,7 +27,7 @@ TimeMs last_stats_read_ms(const TopicCacheEntry* entry) {
 
 }  // namespace
 
-ScalableTopics::Topic* ScalableTopics::admit(const std::string& name) {
+ScalableTopics::Topic* ScalableTopics::find_or_add_topic(const std::string& name) {
   if (const auto found = topics_.find(name); found != topics_.end()) return &found->second;
   const auto ns = model::namespace_of(name);
   const bool monitored = model::is_scalable(name) && !ns.empty() && !model::is_excluded_namespace(ns) &&
@@ -36,7 +36,7 @@ ScalableTopics::Topic* ScalableTopics::admit(const std::string& name) {
 }
 
 void ScalableTopics::restore(RestoredTopic saved) {
-  if (auto* topic = admit(saved.name)) topic->restored_cursors = std::move(saved.cursors);
+  if (auto* topic = find_or_add_topic(saved.name)) topic->restored_cursors = std::move(saved.cursors);
 }
 
 bool ScalableTopics::is_loaded_in_this_poll(const TopicCacheEntry* entry) const {
@@ -66,9 +66,9 @@ std::vector<pulsar::Segment> ScalableTopics::segments_of(const Topic& topic) con
 void ScalableTopics::assign_segments_to_topics() {
   for (const auto* entry : cache_.segments()) {
     if (!is_loaded_in_this_poll(entry)) continue;
-    // TopicCache::admit() accepts only valid segment names, so value() cannot throw.
+    // TopicCache::find_or_add_topic() accepts only valid segment names, so value() cannot throw.
     const auto segment = model::parse_segment(entry->name).value();
-    if (auto* topic = admit(segment.topic)) topic->entries[segment.id] = entry->name;
+    if (auto* topic = find_or_add_topic(segment.topic)) topic->entries[segment.id] = entry->name;
   }
 }
 
@@ -129,7 +129,7 @@ std::optional<Request> ScalableTopics::next_request() {
 
 Result<void> ScalableTopics::ingest(const model::Exchange& exchange, const pulsar::Route& route) {
   if (route.endpoint == Endpoint::kScalableTopics) return ingest_list(exchange, route.ns);
-  auto* topic = admit(route.topic);
+  auto* topic = find_or_add_topic(route.topic);
   if (topic == nullptr) return {};
   if (route.endpoint == Endpoint::kSegmentLayout) return ingest_layout(exchange, route.topic, *topic);
   if (exchange.status == 404) topic->layout_due = true;
@@ -140,7 +140,7 @@ Result<void> ScalableTopics::ingest_list(const model::Exchange& exchange, const 
   if (exchange.status != 200) return {};
   auto names = pulsar::decode_string_list(exchange.body);
   if (!names) return names.error();
-  for (const auto& name : *names) admit(name);
+  for (const auto& name : *names) find_or_add_topic(name);
   std::ranges::sort(*names);
   const auto prefix = fmt::format("{}{}/", model::kScalablePrefix, ns);
   for (auto it = topics_.lower_bound(prefix); it != topics_.end() && it->first.starts_with(prefix); ++it) {
@@ -179,7 +179,7 @@ Result<void> ScalableTopics::ingest_stats(const model::Exchange& exchange, const
   const auto [name, is_new] = topic.entries.try_emplace(
       route.segment, fmt::format("segment://{}/{}/-{}", route.ns,
                                  urls::percent_encode(model::parse_topic(route.topic)->local), route.segment));
-  auto* entry = cache_.admit(name->second);
+  auto* entry = cache_.find_or_add_topic(name->second);
   if (entry == nullptr || !cache_.reserve(*entry, stats->subscriptions, &pulsar::BrokerStatsSubscription::name))
     return {};
   const auto json = options_.remember_consumers ? std::string_view(exchange.body) : std::string_view();
@@ -218,7 +218,7 @@ bool ScalableTopics::has_unseen_segments(std::string_view name) const {
 
 std::shared_ptr<const model::TopicView> ScalableTopics::view(std::string_view name, const AssembleContext& context) {
   auto& [key, topic] = *topics_.find(name);
-  const auto offset_ms = context.clocks != nullptr ? context.clocks->value().count() : 0;
+  const auto offset_ms = context.clocks != nullptr ? context.clocks->median_offset().count() : 0;
   std::optional<TimeMs> newest_created_ms;
   std::vector<SegmentView> parts;
   for (auto& segment : segments_of(topic)) {

@@ -31,7 +31,7 @@ class ScalableTopics {
 
   void begin_poll(TimeMs now) { now_ = now; }
   // Adds a scalable topic that may exist. A later request for its segment layout shows whether it exists.
-  void expect(const std::string& name) { admit(name); }
+  void add_unconfirmed_topic(const std::string& name) { find_or_add_topic(name); }
   bool may_exist(const std::string& name) const { return topics_.contains(name) && !topics_.at(name).not_found; }
   void restore(RestoredTopic saved);
   // Ingests a response of kScalableTopics, kSegmentLayout or kSegmentStats, with any status. Fails if it is invalid.
@@ -70,7 +70,7 @@ class ScalableTopics {
   };
 
   // Returns nullptr if the topic is not monitored or there are too many topics.
-  Topic* admit(const std::string& name);
+  Topic* find_or_add_topic(const std::string& name);
   bool is_loaded_in_this_poll(const TopicCacheEntry* entry) const;
   TopicCacheEntry* find_segment_entry(const Topic& topic, const pulsar::Segment& segment) const;
   std::vector<pulsar::Segment> segments_of(const Topic& topic) const;

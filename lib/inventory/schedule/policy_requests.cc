@@ -153,7 +153,7 @@ void PolicyRequests::queue_backlog_age(TopicCacheEntry& entry, pulsar::Endpoint 
   const auto now = state_.now;
   const bool inspected = entry.stats.at_ms == now && entry.internal.at_ms == now && entry.info.response;
   if (!inspected || entry.rare().backlog_age_read_ms == now || !state_.topology.reports_backlog_age()) return;
-  if (!needs_backlog_age(entry, now + state_.clocks.of(broker).count(), state_.options)) return;
+  if (!needs_backlog_age(entry, now + state_.clocks.broker_offset(broker).count(), state_.options)) return;
   entry.mutable_rare().backlog_age_read_ms = now;
   const bool from_owner = after == pulsar::Endpoint::kStats;
   queue_request({pulsar::topic_route(pulsar::Endpoint::kStats, entry.name), model::Target::kBroker,

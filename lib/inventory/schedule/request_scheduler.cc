@@ -83,7 +83,7 @@ std::vector<TopicCacheEntry*> alternate_loaded_and_unloaded(const std::vector<To
 using pulsar::Endpoint;
 
 std::vector<Request> RequestScheduler::topology_requests() {
-  auto requests = state_.topology.due();
+  auto requests = state_.topology.take_due_requests();
   if (!requests.empty()) return requests;
   for (const auto& ns : state_.topic_list_check.take_due_rechecks(state_.now)) {
     const auto add = [&](Endpoint endpoint, std::string path) {
@@ -253,8 +253,8 @@ std::vector<TopicCacheEntry*> RequestScheduler::queue_internal_info_requests() {
     // Read an unloaded topic rarely (daily by default) once a topic list has confirmed that it still exists. Until
     // then, read it more often, because only internal-info can show that it was deleted.
     const bool is_settled = entry->missing_since_ms && state_.topics.has_list_since_unload(*entry);
-    const auto interval =
-        std::min(schedule.interval, is_settled ? intervals.of(*entry).unloaded : intervals.of(*entry).info);
+    const auto interval = std::min(
+        schedule.interval, is_settled ? intervals.for_topic(*entry).unloaded : intervals.for_topic(*entry).info);
     const bool expired = state_.now - schedule.requested_ms >= interval.count();
     // internal-info is the only source for an unloaded topic. Read it after the unload and then periodically.
     const bool unloaded = entry->missing_since_ms && (entry->listed_ms != 0 || !is_settled);
@@ -277,7 +277,7 @@ std::vector<TopicCacheEntry*> RequestScheduler::queue_internal_info_requests() {
     entry->first_reads.on_queued(FirstReadTracker::kInfo);
   }
   const auto is_daily = [&](const auto* entry) {
-    return Duration{state_.now - entry->rare().info_schedule.requested_ms} >= intervals.of(*entry).unloaded;
+    return Duration{state_.now - entry->rare().info_schedule.requested_ms} >= intervals.for_topic(*entry).unloaded;
   };
   scheduled_reads_ += static_cast<std::size_t>(std::ranges::count_if(due, is_daily));
   return due;
@@ -481,7 +481,7 @@ std::int64_t RequestScheduler::count_unread_topics() const {
   return std::ranges::count_if(state_.topics.entries(), &FirstReadTracker::is_pending, &TopicCacheEntry::first_reads);
 }
 
-void RequestScheduler::describe(model::Snapshot& snapshot) const {
+void RequestScheduler::add_status_to_snapshot(model::Snapshot& snapshot) const {
   snapshot.inspection_queue_length = static_cast<std::int64_t>(inspection_queue_length());
   const auto pending = count_unread_topics();
   if (pending < unread_at_poll_start_)

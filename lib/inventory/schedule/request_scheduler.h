@@ -26,7 +26,7 @@ class RequestScheduler {
   std::vector<Request> topology_requests();
   std::vector<Request> bookie_requests() {
     if (state_.options.filter.current_consumers) return {};
-    return state_.bookies.due(state_.topology.bookies());
+    return state_.bookies.take_due_requests(state_.topology.bookies());
   }
   std::optional<Request> next_ledger_page();
 
@@ -85,7 +85,7 @@ class RequestScheduler {
 
   // Sets the snapshot's queue length, the estimated time left for unread topics, and the namespaces without topic
   // policies.
-  void describe(model::Snapshot& snapshot) const;
+  void add_status_to_snapshot(model::Snapshot& snapshot) const;
 
  private:
   // Topics by server. The pointers stay valid because the queues are rebuilt after every cache eviction.

@@ -39,7 +39,7 @@ class IntervalsByNamespace {
  public:
   explicit IntervalsByNamespace(const Options& options);
 
-  const RefreshIntervals& of(const TopicCacheEntry& entry) const {
+  const RefreshIntervals& for_topic(const TopicCacheEntry& entry) const {
     for (const auto& [pattern, intervals] : override_intervals_) {
       if (pattern.matches_namespace(entry.ns.get())) return intervals;
     }

@@ -196,7 +196,7 @@ void assemble_into(TopicView& view, const TopicCacheEntry& entry, const TopicRes
     fill_from_internal_stats(*responses.internal, view);
     fill_load_time(*responses.internal, view);
   }
-  const auto offset = context.clocks != nullptr ? context.clocks->of(entry.owner) : Duration{0};
+  const auto offset = context.clocks != nullptr ? context.clocks->broker_offset(entry.owner) : Duration{0};
   if (offset != Duration{0}) to_local_time(view, offset);
 }
 

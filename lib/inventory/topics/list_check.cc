@@ -87,10 +87,10 @@ void ListCheck::ingest_topic_partition_count(const std::string& ns, const std::s
     known.recheck_due_ms = at + kMinListCheckInterval.count();
 }
 
-std::vector<std::string> ListCheck::due() const {
+std::vector<std::string> ListCheck::namespaces_to_compare() const {
   std::vector<std::string> names;
   for (const auto& [ns, known] : namespaces_) {
-    const auto compared_ms = known.now ? known.now->at_ms : 0;
+    const auto compared_ms = known.latest_result ? known.latest_result->at_ms : 0;
     if (Duration{std::min(known.topic_list_read_ms, known.partitioned_list_read_ms) - compared_ms} >=
         kMinListCheckInterval)
       names.push_back(ns);
@@ -152,7 +152,7 @@ void ListCheck::compare(const std::string& ns, std::span<TopicCacheEntry* const>
     std::ranges::sort(names);
     if (!names.empty()) known.recheck_due_ms = next_ms;
   }
-  known.before = std::exchange(known.now, std::move(result));
+  known.previous_result = std::exchange(known.latest_result, std::move(result));
 }
 
 void ListCheck::retain(const std::function<bool(const std::string& ns)>& keep) {
@@ -163,8 +163,8 @@ void ListCheck::add_results(std::map<std::string, model::NamespaceView>& namespa
   for (const auto& [ns, known] : namespaces_) {
     const auto view = namespaces.find(ns);
     if (view == namespaces.end()) continue;
-    view->second.latest_list_check = known.now;
-    view->second.previous_list_check = known.before;
+    view->second.latest_list_check = known.latest_result;
+    view->second.previous_list_check = known.previous_result;
   }
 }
 

@@ -35,7 +35,7 @@ class ListCheck {
 
   // Returns the namespaces that are ready for another compare(). Both their topic list and their partitioned topic list
   // must have been read a minute or more after the previous compare().
-  std::vector<std::string> due() const;
+  std::vector<std::string> namespaces_to_compare() const;
   // Records inconsistencies (ListFault) between a namespace's topic list, its partitioned topic list and its cached
   // `topics`, such as a missing partition. Ignores system topics. `at` is the start of the current poll.
   void compare(const std::string& ns, std::span<TopicCacheEntry* const> topics, TimeMs at, TimeMs metadata_read_ms);
@@ -68,8 +68,8 @@ class ListCheck {
     // list.
     std::map<std::string, PartitionCount, std::less<>> counts;
     // The results of the latest compare() and of the previous one.
-    std::shared_ptr<const model::ListCheckResult> now;
-    std::shared_ptr<const model::ListCheckResult> before;
+    std::shared_ptr<const model::ListCheckResult> latest_result;
+    std::shared_ptr<const model::ListCheckResult> previous_result;
   };
 
   std::map<std::string, Namespace> namespaces_;

@@ -8,7 +8,7 @@
 
 namespace tidemark::inventory {
 
-TopicCacheEntry* ReportOrder::predicted(std::string_view topic) const {
+TopicCacheEntry* ReportOrder::find_predicted_entry(std::string_view topic) const {
   return next_index_ < previous_order_.size() && previous_order_[next_index_]->name == topic
              ? previous_order_[next_index_]
              : nullptr;

@@ -15,14 +15,14 @@ namespace tidemark::inventory {
 class ReportOrder {
  public:
   // Returns the entry that came next in the previous poll if its name is `topic`, and nullptr otherwise.
-  TopicCacheEntry* predicted(std::string_view topic) const;
+  TopicCacheEntry* find_predicted_entry(std::string_view topic) const;
   // Records the next topic of the current poll.
   void add(TopicCacheEntry& entry);
   // Makes the current order the prediction for the next poll, without the entries for which `is_erased` is true.
   void end_poll(const std::function<bool(const TopicCacheEntry*)>& is_erased);
 
   // The number of topics recorded in the current poll.
-  std::size_t recorded() const { return current_order_.size(); }
+  std::size_t recorded_topic_count() const { return current_order_.size(); }
   // True if the previous poll recorded no topics.
   bool empty() const { return previous_order_.empty(); }
 

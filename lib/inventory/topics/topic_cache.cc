@@ -9,7 +9,7 @@ namespace tidemark::inventory {
 
 void TopicCache::begin_poll(TimeMs now) {
   now_ = now;
-  std::erase_if(rejected_, [&](const auto& item) { return !topology_.lists(item.first); });
+  std::erase_if(rejected_, [&](const auto& item) { return !topology_.is_namespace_listed(item.first); });
   for (auto& [ns, rejected] : rejected_) rejected.in_broker_stats = 0;
 }
 
@@ -18,7 +18,7 @@ bool TopicCache::is_supported(std::string_view topic) {
   return name && (name->domain == model::Domain::kPersistent || model::parse_segment(topic));
 }
 
-TopicCacheEntry* TopicCache::admit(const std::string& topic, Source source) {
+TopicCacheEntry* TopicCache::find_or_add_topic(const std::string& topic, Source source) {
   if (auto* found = find(topic)) return found;
   const auto name = model::parse_topic(topic);
   if (!is_supported(topic) || model::is_excluded_topic(*name) || !options_.filter.matches_topic(topic)) return nullptr;
@@ -27,7 +27,7 @@ TopicCacheEntry* TopicCache::admit(const std::string& topic, Source source) {
   std::string ns{name->ns};
   const bool ns_fits = topology_.add_active_namespace(ns);
   if (!ns_fits) ns.resize(ns.rfind('/'));  // A topic with a slash in its name is counted in the enclosing namespace.
-  if (!ns_fits && !topology_.lists(ns)) return nullptr;
+  if (!ns_fits && !topology_.is_namespace_listed(ns)) return nullptr;
   if (!ns_fits || objects() + MemoryBudget::object_count_for_name(topic) > capacity()) {
     if (source == Source::kBrokerStats) ++rejected_[ns].in_broker_stats;
     if (source == Source::kTopicList) ++rejected_[ns].in_current_list;
@@ -56,7 +56,7 @@ bool TopicCache::reserve_objects(TopicCacheEntry& entry, std::size_t needed) {
 }
 
 void TopicCache::restore(RestoredTopic topic) {
-  auto* entry = admit(topic.name);
+  auto* entry = find_or_add_topic(topic.name);
   if (entry == nullptr) return;
   entry->evaluated_here = true;
   if (!reserve(*entry, topic.cursors, std::identity{})) return;
@@ -118,7 +118,7 @@ void TopicCache::evict(TimeMs metadata_read_ms) {
   // Treat a deleted namespace as having an empty topic list, so that its topics are evicted. A replay skips this,
   // because a recording may lack the tenants' namespace lists.
   for (auto& [ns, at] : listed_ms_) {
-    if (options_.scope.discovers_topology() && !options_.replay && !topology_.lists(ns)) at = now_;
+    if (options_.scope.discovers_topology() && !options_.replay && !topology_.is_namespace_listed(ns)) at = now_;
   }
   entries_.erase_if([&](const TopicCacheEntry& entry) {
     if (!should_evict(entry, metadata_read_ms)) return false;
@@ -130,7 +130,9 @@ void TopicCache::evict(TimeMs metadata_read_ms) {
   if (options_.replay) return;
   const auto has_topics = [&](const std::string& ns) { return !in_namespace(ns).empty(); };
   topology_.prune_namespaces(has_topics);
-  std::erase_if(listed_ms_, [&](const auto& item) { return !topology_.lists(item.first) && !has_topics(item.first); });
+  std::erase_if(listed_ms_, [&](const auto& item) {
+    return !topology_.is_namespace_listed(item.first) && !has_topics(item.first);
+  });
 }
 
 void TopicCache::limit_inspections() {

@@ -33,7 +33,7 @@ class TopicCache {
   // Whether the name is that of a classic persistent topic or of a segment, the two kinds that the cache stores.
   static bool is_supported(std::string_view topic);
   // Finds a topic in the cache or adds it. Returns nullptr if the topic is not monitored or the cache is full.
-  TopicCacheEntry* admit(const std::string& topic, Source source = Source::kOther);
+  TopicCacheEntry* find_or_add_topic(const std::string& topic, Source source = Source::kOther);
   // Reserves cache capacity for a topic and its subscriptions, whose names `name_of` returns. If they do not fit, marks
   // the topic as oversized and returns false.
   bool reserve(TopicCacheEntry& entry, const auto& subscriptions, auto name_of) {

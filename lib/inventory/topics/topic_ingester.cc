@@ -71,7 +71,7 @@ void TopicIngester::ingest_broker_stats_topic(const std::string& broker, pulsar:
                                               std::string_view json) {
   state_.brokers.count_topic(broker);
   state_.namespace_loads.on_loaded(topic.name, broker);
-  auto* entry = state_.topics.admit(topic.name, TopicCache::Source::kBrokerStats);
+  auto* entry = state_.topics.find_or_add_topic(topic.name, TopicCache::Source::kBrokerStats);
   if (entry == nullptr) return count_if_unsupported(topic.name);
   if (!state_.options.scope.sees_loaded_topics()) return entry->mark_loaded(broker, state_.now);
   if (!entry->may_be_stale_owner(broker, state_.previous_poll_ms))
@@ -112,7 +112,8 @@ std::size_t TopicIngester::ingest_unchanged(const std::string& broker, std::stri
   state_.brokers.count_topic(broker);
   state_.namespace_loads.on_loaded(topic, broker);
   entry->confirm_broker_stats(broker, state_.now);
-  if (!state_.options.replay) schedule_after_broker_stats(*entry, /*force=*/false, state_.now, intervals_.of(*entry));
+  if (!state_.options.replay)
+    schedule_after_broker_stats(*entry, /*force=*/false, state_.now, intervals_.for_topic(*entry));
   return entry->fingerprint.bytes;
 }
 
@@ -145,7 +146,7 @@ void TopicIngester::schedule_largest_topics() {
     for (auto* entry : std::ranges::subrange(begin, end)) {
       const bool large = entry == largest || (largest != nullptr && acknowledged(entry) >= kMinPartitionShare * total);
       if (is_loaded(entry) && std::exchange(entry->among_largest_topics, large) != large)
-        schedule_after_broker_stats(*entry, /*force=*/false, state_.now, intervals_.of(*entry));
+        schedule_after_broker_stats(*entry, /*force=*/false, state_.now, intervals_.for_topic(*entry));
     }
   }
 }
@@ -170,7 +171,7 @@ void TopicIngester::store_broker_stats_topic(TopicCacheEntry& entry, const std::
   const bool changed = entry.ingest_broker_stats(std::move(topic), broker, now, state_.topology.stats_period(), json);
   if (state_.options.replay) return;
   if (entry.epoch != epoch) state_.brokers.count_reload(broker);
-  schedule_after_broker_stats(entry, changed || after_gap, now, intervals_.of(entry));
+  schedule_after_broker_stats(entry, changed || after_gap, now, intervals_.for_topic(entry));
   // Count the new topics whose history should be restored from Prometheus. A sidecar includes healthy topics, because
   // the sidecar of the topic's previous broker may have exported findings that are now outdated.
   if (is_new && (entry.looks_unhealthy() || !state_.options.scope.discovers_topology())) ++state_.new_topics;
@@ -180,7 +181,7 @@ Result<void> TopicIngester::ingest(const model::Exchange& exchange, const pulsar
   const bool is_info = route.endpoint == pulsar::Endpoint::kInternalInfo;
   // The ledger scan also requests internal-info for unlisted topics. That must not add them to the cache.
   const bool unlisted = is_info && !state_.options.replay && state_.topics.find(route.topic) == nullptr;
-  auto* entry = unlisted ? nullptr : state_.topics.admit(route.topic);
+  auto* entry = unlisted ? nullptr : state_.topics.find_or_add_topic(route.topic);
   if (entry == nullptr) {
     // Use the internal-info of __change_events even if a filter excludes that topic, because it shows whether the
     // namespace has loaded topics.
@@ -203,7 +204,7 @@ Result<void> TopicIngester::ingest_stats(TopicCacheEntry& entry, const model::Ex
   if (!stats) ++entry.schedule.failures;
   // Update the schedule even in a replay, because the refresh interval determines how long a response counts as fresh.
   // Skip a second stats response in the same poll, which only adds the age of the backlog.
-  if (entry.stats.at_ms != state_.now) schedule_after_inspection(entry, state_.now, intervals_.of(entry));
+  if (entry.stats.at_ms != state_.now) schedule_after_inspection(entry, state_.now, intervals_.for_topic(entry));
   if (!stats) return stats.error();
   if (auto fits = reserve_excess_memory(state_, entry, pulsar::Endpoint::kStats, *stats); !fits) return fits;
   if (pulsar::requests_backlog_age(exchange.path)) entry.mutable_rare().backlog_age_read_ms = state_.now;
@@ -216,7 +217,7 @@ Result<void> TopicIngester::ingest_stats(TopicCacheEntry& entry, const model::Ex
   }
   entry.ingest_stats(std::move(*stats), state_.now);
   entry.load_hint = pulsar::LoadHint::kLoaded;
-  entry.schedule_info_for_new_subscriptions(state_.clocks.of(exchange.name));
+  entry.schedule_info_for_new_subscriptions(state_.clocks.broker_offset(exchange.name));
   return {};
 }
 
@@ -232,14 +233,15 @@ Result<void> TopicIngester::ingest_internal_stats(TopicCacheEntry& entry, const 
   // sign of a migration.
   if (internal->state == "Terminated" && !state_.options.scope.discovers_topology() &&
       state_.topology.has_scalable_topics())
-    state_.scalable.expect(model::to_scalable_topic_name(entry.name));
+    state_.scalable.add_unconfirmed_topic(model::to_scalable_topic_name(entry.name));
   entry.ingest_internal_stats(std::move(*internal), state_.now);
   if (state_.options.replay || (!per_topic && entry.broker_stats.at_ms != state_.now)) return {};
 
   // If the topic was loaded after the request was sent, the request caused the load. Count each load once.
   const auto sent_ms = std::max(state_.now, entry.inspection_sent_ms - kClockToleranceMs);
   const auto load_ms = per_topic ? last_load_ms_without_broker_stats(entry) : last_load_ms(entry);
-  if (load_ms >= sent_ms + state_.clocks.of(exchange.name).count() && load_ms > entry.rare().triggered_load_ms.get()) {
+  if (load_ms >= sent_ms + state_.clocks.broker_offset(exchange.name).count() &&
+      load_ms > entry.rare().triggered_load_ms.get()) {
     entry.mutable_rare().triggered_load_ms = load_ms;
     ++state_.triggered_topic_loads;
   }
@@ -250,16 +252,17 @@ Result<void> TopicIngester::ingest_info(TopicCacheEntry* entry, const model::Exc
                                         const pulsar::Route& route) {
   auto info = pulsar::decode_internal_info(exchange.body);
   if (!info) {
-    if (entry != nullptr) schedule_after_failed_info(*entry, state_.now, intervals_.of(*entry), /*is_outage=*/false);
+    if (entry != nullptr)
+      schedule_after_failed_info(*entry, state_.now, intervals_.for_topic(*entry), /*is_outage=*/false);
     return info.error();
   }
-  if (entry != nullptr) schedule_after_info(*entry, state_.now, intervals_.of(*entry));
+  if (entry != nullptr) schedule_after_info(*entry, state_.now, intervals_.for_topic(*entry));
   state_.metadata_read_ms = state_.now;
   state_.namespace_loads.on_info(route.ns, route.topic, *info);
   if (entry == nullptr || !state_.topics.reserve(*entry, info->cursors, &pulsar::InfoCursor::name)) return {};
   if (auto fits = reserve_excess_memory(state_, *entry, route.endpoint, *info); !fits) return fits;
   if (state_.access.is_per_topic()) update_load_hint(*entry, *info);
-  if (entry->missing_since_ms) entry->mutable_rare().info_schedule.interval = intervals_.of(*entry).unloaded;
+  if (entry->missing_since_ms) entry->mutable_rare().info_schedule.interval = intervals_.for_topic(*entry).unloaded;
   entry->ingest_info(std::move(*info), state_.now);
   return {};
 }
@@ -297,14 +300,14 @@ void TopicIngester::ingest_failure(TopicCacheEntry& entry, const model::Exchange
   }
   if (state_.options.replay) return;
   if (endpoint == Endpoint::kInternalInfo)
-    return schedule_after_failed_info(entry, state_.now, intervals_.of(entry), /*is_outage=*/!may_be_deleted);
+    return schedule_after_failed_info(entry, state_.now, intervals_.for_topic(entry), /*is_outage=*/!may_be_deleted);
   // Ignore the failure of a second stats request in this poll. It only asked for the age of the backlog.
   if (endpoint == Endpoint::kStats && entry.stats.at_ms == state_.now) return;
-  if (endpoint == Endpoint::kStats) return schedule_after_inspection(entry, state_.now, intervals_.of(entry));
+  if (endpoint == Endpoint::kStats) return schedule_after_inspection(entry, state_.now, intervals_.for_topic(entry));
   if (exchange.status != 0 && exchange.status != 429 && exchange.status < 500) return;
   ++entry.schedule.failures;
   // Reschedule the topic here, because the stats request that normally does so may be skipped after this failure.
-  schedule_after_inspection(entry, state_.now, intervals_.of(entry));
+  schedule_after_inspection(entry, state_.now, intervals_.for_topic(entry));
 }
 
 }  // namespace tidemark::inventory

@@ -40,10 +40,10 @@ TopicCacheEntry* TopicTable::find(std::string_view topic) const {
 
 TopicCacheEntry* TopicTable::find_in_stats_order(const std::string& broker, std::string_view topic) {
   auto& order = report_orders_[broker];
-  auto* entry = order.predicted(topic);
+  auto* entry = order.find_predicted_entry(topic);
   if (entry == nullptr) entry = find(topic);
   // Record no more topics than the table has. Only a malformed response that repeats topics reaches that limit.
-  if (entry != nullptr && order.recorded() < size()) order.add(*entry);
+  if (entry != nullptr && order.recorded_topic_count() < size()) order.add(*entry);
   return last_found_entry_ = entry;
 }
 

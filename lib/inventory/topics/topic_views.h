@@ -33,7 +33,7 @@ class TopicViews final : public model::TopicSource {
   // therefore has no CursorView::consumer_identity.
   std::shared_ptr<const model::TopicView> view(std::size_t index) override;
   // Like view(), but leaves the consumer identities in the cache. The topic must not be scalable.
-  std::shared_ptr<const model::TopicView> peek(std::size_t index);
+  std::shared_ptr<const model::TopicView> peek_view(std::size_t index);
   // What has changed in the topic since the previous snapshot.
   model::TopicChange change(std::size_t index) const override {
     return index < changes_.size() ? changes_[index] : model::TopicChange::kOther;

@@ -84,9 +84,9 @@ TEST_CASE("a restored bookie status holds until valid metrics arrive") {
   inventory::Bookies bookies;
   bookies.restore(kBookie, /*status=*/0, kStart);
   bookies.begin_poll(kStart + kMinute);
-  CHECK(bookies.due({kBookie}).size() == 1);
+  CHECK(bookies.take_due_requests({kBookie}).size() == 1);
   CHECK(ingest(bookies, kStart + kMinute, Endpoint::kBookieMetrics, "<html></html>").has_error());
-  CHECK(bookies.due({kBookie}).empty());  // no admin API requests without valid metrics
+  CHECK(bookies.take_due_requests({kBookie}).empty());  // no admin API requests without valid metrics
   CHECK(bookies.views().at(0).status == 0);
   CHECK(bookies.views().at(0).status_since_ms == kStart);
   bookies.begin_poll(kStart + 2 * kMinute);
@@ -118,7 +118,8 @@ TEST_CASE("the bookie admin API is requested hourly, even after a failure") {
   const auto kinds = [&](TimeMs at) {
     bookies.begin_poll(at);
     std::vector<Endpoint> endpoints;
-    for (auto requests = bookies.due({kBookie}); !requests.empty(); requests = bookies.due({kBookie})) {
+    for (auto requests = bookies.take_due_requests({kBookie}); !requests.empty();
+         requests = bookies.take_due_requests({kBookie})) {
       for (const auto& request : requests) endpoints.push_back(request.endpoint);
       if (endpoints.size() == 1) REQUIRE(ingest(bookies, at, Endpoint::kBookieMetrics, kFull).has_value());
     }
@@ -149,7 +150,8 @@ TEST_CASE("an unreachable bookie is unregistered once another bookie stops listi
   const auto poll = [&](TimeMs at, const std::string& up, const std::string& writable, const std::string& read_only) {
     bookies.begin_poll(at);
     std::string requested;
-    for (auto requests = bookies.due(names); !requests.empty(); requests = bookies.due(names)) {
+    for (auto requests = bookies.take_due_requests(names); !requests.empty();
+         requests = bookies.take_due_requests(names)) {
       for (const auto& request : requests) {
         const bool responds = up.find(request.name.front()) != std::string::npos;
         auto body = request.endpoint == Endpoint::kBookieMetrics
@@ -248,7 +250,7 @@ TEST_CASE("a bookie is missing only if it was known and both bookie lists omit i
   CHECK(registrations.missing_since_ms("c:8000") == 0);
   inventory::Bookies bookies;
   bookies.begin_poll(kStart);
-  CHECK(bookies.due({"a:1", "a:2"}).size() == 2);
+  CHECK(bookies.take_due_requests({"a:1", "a:2"}).size() == 2);
 }
 
 TEST_CASE("the disk capacity is kept until the admin API returns 404") {
@@ -267,7 +269,8 @@ TEST_CASE("disk usage of a just-started bookie comes from its admin API") {
   const auto poll = [&](TimeMs at, const std::string& text) {
     bookies.begin_poll(at);
     std::vector<Endpoint> requested;
-    for (auto requests = bookies.due({kBookie}); !requests.empty(); requests = bookies.due({kBookie})) {
+    for (auto requests = bookies.take_due_requests({kBookie}); !requests.empty();
+         requests = bookies.take_due_requests({kBookie})) {
       for (const auto& request : requests) {
         requested.push_back(request.endpoint);
         if (request.endpoint == Endpoint::kBookieMetrics)
@@ -299,7 +302,8 @@ TEST_CASE("compaction status is read in every poll while a bookie is nearly full
   const auto poll = [&](TimeMs at, const std::string& text, int status, const char* major) {
     bookies.begin_poll(at);
     bool requested = false;
-    for (auto requests = bookies.due({kBookie}); !requests.empty(); requests = bookies.due({kBookie})) {
+    for (auto requests = bookies.take_due_requests({kBookie}); !requests.empty();
+         requests = bookies.take_due_requests({kBookie})) {
       for (const auto& request : requests) {
         if (request.endpoint == Endpoint::kBookieMetrics)
           REQUIRE(ingest(bookies, at, request.endpoint, text).has_value());

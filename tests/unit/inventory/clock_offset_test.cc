@@ -14,12 +14,12 @@ constexpr TimeMs kSecond = 1000;
 
 TEST_CASE("an offset within the precision of the Date header is ignored") {
   inventory::ClockOffset clocks;
-  CHECK(clocks.value() == Duration{0});
+  CHECK(clocks.median_offset() == Duration{0});
   clocks.add_sample("a", kNow - kSecond, kNow, kNow + 40);
-  CHECK(clocks.value() == Duration{0});
+  CHECK(clocks.median_offset() == Duration{0});
   SECTION("a slow response widens the tolerance") {
     clocks.add_sample("a", kNow + 5 * kSecond, kNow, kNow + 20 * kSecond);
-    CHECK(clocks.value() == Duration{0});
+    CHECK(clocks.median_offset() == Duration{0});
   }
 }
 
@@ -27,42 +27,42 @@ TEST_CASE("an offset within the precision of the Date header is ignored") {
 TEST_CASE("the cluster's clock offset is the median over its brokers") {
   inventory::ClockOffset clocks;
   clocks.add_sample("a", kNow + 3600 * kSecond, kNow, kNow);
-  CHECK(clocks.value() == Duration{3600 * kSecond + 500});
+  CHECK(clocks.median_offset() == Duration{3600 * kSecond + 500});
   SECTION("a change of one second is ignored") {
     clocks.add_sample("a", kNow + 3601 * kSecond, kNow, kNow);
-    CHECK(clocks.value() == Duration{3600 * kSecond + 500});
+    CHECK(clocks.median_offset() == Duration{3600 * kSecond + 500});
   }
   SECTION("the broker's clock is corrected") {
     clocks.add_sample("a", kNow, kNow, kNow);
-    CHECK(clocks.value() == Duration{0});
+    CHECK(clocks.median_offset() == Duration{0});
   }
   SECTION("two more brokers have no offset") {
     clocks.add_sample("b", kNow, kNow, kNow);
     clocks.add_sample("c", kNow, kNow, kNow);
-    CHECK(clocks.value() == Duration{0});
+    CHECK(clocks.median_offset() == Duration{0});
     SECTION("the two brokers leave the cluster") {
       clocks.retain([](const std::string& broker) { return broker == "a"; });
-      CHECK(clocks.value() == Duration{3600 * kSecond + 500});
+      CHECK(clocks.median_offset() == Duration{3600 * kSecond + 500});
     }
   }
 }
 
 TEST_CASE("offsets are tracked per broker and default to the median") {
   inventory::ClockOffset clocks;
-  CHECK_FALSE(clocks.measured());
+  CHECK_FALSE(clocks.has_measured_offset());
   CHECK_FALSE(clocks.take_changed_flag());
   for (const auto* name : {"a", "b", "c"}) clocks.add_sample(name, kNow, kNow, kNow);
-  CHECK(clocks.measured());
+  CHECK(clocks.has_measured_offset());
   CHECK(clocks.take_changed_flag());
   CHECK_FALSE(clocks.take_changed_flag());
   clocks.add_sample("b", kNow - 3600 * kSecond, kNow, kNow);
   CHECK(clocks.take_changed_flag());
-  CHECK(clocks.of("a") == Duration{0});
-  CHECK(clocks.of("b") == Duration{500 - 3600 * kSecond});
-  CHECK(clocks.of("d") == Duration{0});
+  CHECK(clocks.broker_offset("a") == Duration{0});
+  CHECK(clocks.broker_offset("b") == Duration{500 - 3600 * kSecond});
+  CHECK(clocks.broker_offset("d") == Duration{0});
   clocks.retain([](const std::string& broker) { return broker != "b"; });
   CHECK(clocks.take_changed_flag());
-  CHECK(clocks.of("b") == Duration{0});
+  CHECK(clocks.broker_offset("b") == Duration{0});
 }
 
 TEST_CASE("broker timestamps are converted to local time and poll times are unchanged") {

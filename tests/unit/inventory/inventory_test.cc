@@ -616,7 +616,7 @@ TEST_CASE("a deleted namespace is dropped once no broker reports its topics") {
   CHECK(find(*snapshot, topic) == nullptr);
   CHECK_FALSE(snapshot->namespaces.contains("acme/ci"));
   CHECK(snapshot->namespaces.contains("acme/shop"));
-  CHECK_FALSE(inventory.state().topology.lists("acme/ci"));
+  CHECK_FALSE(inventory.state().topology.is_namespace_listed("acme/ci"));
 }
 
 TEST_CASE("the backlog quota in topic stats applies until the namespace quota changes") {

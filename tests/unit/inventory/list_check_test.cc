@@ -146,18 +146,18 @@ TEST_CASE("the number of reported missing partitions is limited") {
 
 TEST_CASE("a namespace's list check is due once both its topic list and its partitioned topic list are refreshed") {
   inventory::ListCheck check;
-  CHECK(check.due().empty());
+  CHECK(check.namespaces_to_compare().empty());
   check.ingest_topics(kNs, kStart);
-  CHECK(check.due().empty());
+  CHECK(check.namespaces_to_compare().empty());
   check.ingest_partitioned_topics(kNs, {}, kStart + kMinute);
-  CHECK(check.due() == std::vector{kNs});
+  CHECK(check.namespaces_to_compare() == std::vector{kNs});
   check.compare(kNs, {}, kStart + kMinute, kStart);
-  CHECK(check.due().empty());
+  CHECK(check.namespaces_to_compare().empty());
   check.ingest_topics(kNs, kStart + 2 * kMinute - 1);
   check.ingest_partitioned_topics(kNs, {}, kStart + 2 * kMinute - 1);
-  CHECK(check.due().empty());  // too early to confirm a mismatch
+  CHECK(check.namespaces_to_compare().empty());  // too early to confirm a mismatch
   check.ingest_topics(kNs, kStart + kHour);
-  CHECK(check.due().empty());
+  CHECK(check.namespaces_to_compare().empty());
   check.ingest_partitioned_topics(kNs, {}, kStart + kHour);
   check.compare(kNs, {}, kStart + kHour, kStart);
   std::map<std::string, model::NamespaceView> views{{kNs, {}}, {"other/one", {}}};

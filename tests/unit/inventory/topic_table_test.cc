@@ -41,7 +41,7 @@ TEST_CASE("ReportOrder predicts the next topic from the previous poll's order, e
 
   std::string predicted;
   for (const auto i : {3U, 0U, 4U, 2U, 1U}) {
-    if (order.predicted(entries[i].name) == &entries[i]) predicted += entries[i].name;
+    if (order.find_predicted_entry(entries[i].name) == &entries[i]) predicted += entries[i].name;
     order.add(entries[i]);
   }
   CHECK(predicted == "321");

@@ -64,10 +64,10 @@ TEST_CASE("request paths match the admin API") {
   CHECK_FALSE(requests_backlog_age(stats_path("persistent://a/b/c")));
   CHECK(parse_path(earliest).endpoint == Endpoint::kStats);
   CHECK(ledger_list_path(3) == "/api/v1/ledger/list?print_metadata=true&decode_meta=true&page=3");
-  CHECK(page_of(ledger_list_path(3)) == 3);
-  CHECK(page_of("/api/v1/ledger/list?page=1&decode_meta=true") == 1);
+  CHECK(parse_ledger_page_number(ledger_list_path(3)) == 3);
+  CHECK(parse_ledger_page_number("/api/v1/ledger/list?page=1&decode_meta=true") == 1);
   for (const auto* none : {"/api/v1/ledger/list?decode_meta=true", "/api/v1/ledger/list?xpage=1", "/x?page=", "page=1"})
-    CHECK_FALSE(page_of(none));
+    CHECK_FALSE(parse_ledger_page_number(none));
   CHECK(parse_path(ledger_list_path()).endpoint == Endpoint::kLedgerList);
   const auto schema = parse_path(schema_metadata_path("persistent://acme/ns-1/sl/ash"));
   CHECK(schema_metadata_path("persistent://acme/ns-1/sl/ash") == "/admin/v2/schemas/acme/ns-1/sl%2Fash/metadata");

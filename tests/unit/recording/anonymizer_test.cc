@@ -152,7 +152,7 @@ TEST_CASE("anonymized responses keep only allowlisted fields") {
   for (const auto& row : rows) {
     INFO(row.json);
     AnonymousNames names;
-    const auto result = recording::anonymous_json(row.endpoint, row.json, names);
+    const auto result = recording::anonymize_json(row.endpoint, row.json, names);
     CHECK(result.valid);
     CHECK(result.text == row.anonymous);
   }
@@ -174,7 +174,7 @@ TEST_CASE("malformed JSON stays malformed and the text after the error is droppe
   for (const auto& row : rows) {
     INFO(row.json);
     AnonymousNames names;
-    const auto result = recording::anonymous_json(row.endpoint, row.json, names);
+    const auto result = recording::anonymize_json(row.endpoint, row.json, names);
     CHECK_FALSE(result.valid);
     CHECK(result.text == row.anonymous);
   }
@@ -200,7 +200,7 @@ TEST_CASE("anonymized recordings keep every field that a decoder reads, except f
     for (const auto endpoint : {Endpoint::kStats, Endpoint::kRuntimeConfiguration}) {
       AnonymousNames names;
       const auto scrubbed = recording::scrub(endpoint, "{" + quoted + ":7}");
-      kept = kept || recording::anonymous_json(endpoint, *scrubbed, names).text.find(quoted) != std::string::npos;
+      kept = kept || recording::anonymize_json(endpoint, *scrubbed, names).text.find(quoted) != std::string::npos;
     }
     CHECK(kept);
   }
@@ -293,7 +293,7 @@ TEST_CASE("a whole recording is anonymized, including streamed broker stats") {
   std::ostringstream out;
   recording::Anonymizer anonymizer;
   recording::RecordingWriter writer(out, &anonymizer);
-  writer.head("blue", "4.0.7-acme");
+  writer.write_head("blue", "4.0.7-acme");
   auto exchange = from_broker(kStart, "/admin/v2/tenants", R"(["acme"])");
   exchange.name = "b-1:8080";
   writer.write(exchange);

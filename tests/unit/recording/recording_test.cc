@@ -52,7 +52,7 @@ TEST_CASE("blank lines are ignored, even before the header") {
 TEST_CASE("written exchanges can be read back") {
   std::ostringstream out;
   RecordingWriter writer(out);
-  writer.head("c\"1", "4.0.7");
+  writer.write_head("c\"1", "4.0.7");
   writer.write(from_broker(kStart, "/admin/v2/clusters", R"(["c1"])"));
   writer.write(from_broker(kStart, "/admin/v2/brokers/version", "4.0.7"));
   writer.write(from_broker(kStart, "/admin/v2/tenants", "<html>secret</html>", 401));
@@ -82,7 +82,7 @@ TEST_CASE("written exchanges can be read back") {
 TEST_CASE("a malformed configuration is not recorded") {
   std::ostringstream out;
   RecordingWriter writer(out);
-  writer.head("c1", "4.0.7");
+  writer.write_head("c1", "4.0.7");
   writer.write(from_broker(kStart, "/admin/v2/brokers/configuration/runtime", R"({"password":"hunter2")"));
   writer.write({kStart, model::Target::kBookie, "bookie-0:8000", "/api/v1/config/server_config", 200, "hunter2"});
   writer.write({kStart, model::Target::kBookie, "bookie-0:8000", "/api/v1/config/server_config", 200,
@@ -97,7 +97,7 @@ TEST_CASE("a response in an unexpected format is not recorded") {
   for (const auto* body : {echo, "Bearer hunter2", "\"hunter2\"", "<html>hunter2</html>", R"(["a",{"b":"hunter2"}])"}) {
     std::ostringstream out;
     RecordingWriter writer(out);
-    writer.head("c1", "4.0.7");
+    writer.write_head("c1", "4.0.7");
     for (const auto* path :
          {"brokers/version", "clusters", "brokers/c1", "tenants", "namespaces/a", "persistent/a/b"}) {
       writer.write(from_broker(kStart, std::string("/admin/v2/") + path, body));
@@ -115,7 +115,7 @@ TEST_CASE("a response in an unexpected format is not recorded") {
 TEST_CASE("broker stats written topic by topic are read back as one response") {
   std::ostringstream out;
   RecordingWriter writer(out);
-  writer.head("c1", "4.0.7");
+  writer.write_head("c1", "4.0.7");
   writer.begin_broker_stats(from_broker(kStart, "/admin/v2/broker-stats/topics", ""));
   const auto topic = [&](std::vector<std::string> path, const std::string& object) {
     writer.write_topic(path, object);
@@ -136,7 +136,7 @@ TEST_CASE("broker stats written topic by topic are read back as one response") {
 TEST_CASE("broker stats without topics are recorded as an empty object") {
   std::ostringstream out;
   RecordingWriter writer(out);
-  writer.head("c1", "4.0.7");
+  writer.write_head("c1", "4.0.7");
   writer.begin_broker_stats(from_broker(kStart, "/admin/v2/broker-stats/topics", ""));
   writer.end_broker_stats();
   CHECK(read(out.str())->at(0).body == "{}");
