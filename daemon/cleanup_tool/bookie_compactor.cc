@@ -18,7 +18,7 @@ bool has_compacted(const bookie::GarbageCollectorStatus& before, const bookie::G
   return now.major_compaction_count > before.major_compaction_count;
 }
 
-Result<std::vector<bookie::GarbageCollectorStatus>> read_collectors(AdminSession& session, const std::string& name) {
+Result<std::vector<bookie::GarbageCollectorStatus>> read_gc_statuses(AdminSession& session, const std::string& name) {
   const auto reply = session.get_from_bookie(name, pulsar::fixed_path(pulsar::Endpoint::kBookieGcDetails));
   if (!reply.ok()) return reply.error;
   return bookie::decode_gc_details(reply.body);
@@ -49,15 +49,15 @@ BookieCompactor::BookieCompactor(const CompactionContext& context, std::string n
 Result<void> BookieCompactor::read() {
   latest_ = read_bookie(context_->session, name_);
   if (first_.view.dir_usage_ratio.empty()) first_ = latest_;
-  // The safety check assumes that a disk is at least as large as its live (not deleted) data. Removing subscriptions
-  // shrinks that data but not the disk, so use the larger of the first and the latest value.
+  // The safety check uses a directory's live (not deleted) bytes as a lower bound on its disk size. Removing
+  // subscriptions lowers the live bytes but not the disk size, so keep the larger of the first and the latest value.
   for (const auto& [directory, bytes] : first_.view.dir_live_bytes)
     latest_.view.dir_live_bytes[directory] = std::max(latest_.view.dir_live_bytes[directory], bytes);
   if (auto recorded = record_full_disk(); !recorded) return recorded;
   return record_bytes_outside_entry_logs();
 }
 
-void BookieCompactor::expect_removal(std::int64_t bytes) {
+void BookieCompactor::predict_usage_after_removal(std::int64_t bytes) {
   expected_usage_ = cleanup::usage_after_compaction(latest_.view, bytes, audit_record_.other_bytes);
 }
 
@@ -69,7 +69,7 @@ Result<void> BookieCompactor::record_bytes_outside_entry_logs() {
 }
 
 Result<void> BookieCompactor::record_full_disk() {
-  if (check().verdict != CompactionVerdict::kDiskFull) return {};
+  if (safety_check().verdict != CompactionVerdict::kDiskFull) return {};
   const bool is_new = audit_record_.start_times_with_full_disk.insert(latest_.started_ms()).second;
   if (!is_new || context_->audit == nullptr) return {};
   return context_->audit->write_full_disk(name_, latest_.started_ms());
@@ -81,19 +81,19 @@ bool BookieCompactor::was_full_since_start() const {
                          : audit_record_.start_times_with_full_disk.contains(started_ms);
 }
 
-cleanup::CompactionCheck BookieCompactor::check() const {
+cleanup::CompactionCheck BookieCompactor::safety_check() const {
   return cleanup::check_compaction(
       latest_.view, {was_full_since_start(), audit_record_.other_bytes, expected_usage_, written_bytes_per_second_});
 }
 
-std::string BookieCompactor::refusal() const {
+std::string BookieCompactor::refusal_reason() const {
   if (!failure_.empty()) return failure_;
-  const auto advice = check().advice;
+  const auto advice = safety_check().advice;
   return latest_.error.empty() ? advice : fmt::format("{} Error: {}", advice, latest_.error);
 }
 
 Result<void> BookieCompactor::wait_until_idle() {
-  const auto ended = wait_for_collection(BookieReading(latest_), {}, WaitUntil::kCollectionEnds);
+  const auto ended = wait_for_gc_to_end(BookieReading(latest_), {}, WaitUntil::kCollectionEnds);
   if (!ended) return ended.error();
   return {};
 }
@@ -104,14 +104,16 @@ Result<void> BookieCompactor::compact() { return compact_until(WaitUntil::kColle
 
 Result<void> BookieCompactor::compact_until(WaitUntil goal) {
   if (is_compacted_ || !failure_.empty()) return {};
-  if (auto started = is_running() ? Result<void>{} : start_compaction_if_safe(goal); !started || !is_running())
+  if (auto started = has_pending_forced_gc() ? Result<void>{} : start_compaction_if_safe(goal);
+      !started || !has_pending_forced_gc())
     return started;
-  if (auto finished = await_forced_collection(CollectionKind::kMajor, goal);
-      !finished || is_running() || !failure_.empty())
+  if (auto finished = wait_for_forced_gc(CollectionKind::kMajor, goal);
+      !finished || has_pending_forced_gc() || !failure_.empty())
     return finished;
   // A nearly full bookie suspends its scheduled compactions. Resume them only after the forced compaction has freed
   // space, or the bookie would suspend them again. A forced compaction runs even while they are suspended.
-  if (auto resumed = check().is_safe() ? resume_suspended_compaction() : Result<void>{}; !resumed) return resumed;
+  if (auto resumed = safety_check().is_safe() ? resume_suspended_compaction() : Result<void>{}; !resumed)
+    return resumed;
   is_compacted_ = failure_.empty();
   return {};
 }
@@ -120,18 +122,19 @@ Result<void> BookieCompactor::compact_until(WaitUntil goal) {
 // logs that have no live data, and checks again.
 Result<void> BookieCompactor::start_compaction_if_safe(WaitUntil goal) {
   if (auto done = read(); !done) return done;
-  if (!check().is_safe() && !check().may_delete_unused_logs()) return {};
+  if (!safety_check().is_safe() && !safety_check().may_delete_unused_logs()) return {};
   // A bookie ignores a compaction request while a garbage collection is running, so wait until the bookie is idle.
-  const auto is_idle = wait_for_collection(BookieReading(latest_), {}, goal);
+  const auto is_idle = wait_for_gc_to_end(BookieReading(latest_), {}, goal);
   if (!is_idle) return is_idle.error();
   if (!*is_idle) return {};
   if (auto done = read(); !done) return done;
-  if (check().may_delete_unused_logs() && !std::exchange(tried_deleting_unused_logs_, true)) {
-    if (auto forced = force_garbage_collection(CollectionKind::kDeleteOnly); !forced || !is_running()) return forced;
-    if (auto finished = await_forced_collection(CollectionKind::kDeleteOnly, WaitUntil::kCollectionEnds); !finished)
+  if (safety_check().may_delete_unused_logs() && !std::exchange(tried_deleting_unused_logs_, true)) {
+    if (auto forced = force_garbage_collection(CollectionKind::kDeleteOnly); !forced || !has_pending_forced_gc())
+      return forced;
+    if (auto finished = wait_for_forced_gc(CollectionKind::kDeleteOnly, WaitUntil::kCollectionEnds); !finished)
       return finished;
   }
-  if (auto measured = measure_write_rate(); !measured || !check().is_safe()) return measured;
+  if (auto measured = measure_write_rate(); !measured || !safety_check().is_safe()) return measured;
   // With isForceGCAllowWhenNoSpace, the bookie may run its own garbage collection in place of the forced one. Its own
   // run does not compact while compaction is suspended, so resume compaction first.
   if (latest_.view.compaction.forced_when_full == true) {
@@ -144,7 +147,7 @@ Result<void> BookieCompactor::start_compaction_if_safe(WaitUntil goal) {
 Result<void> BookieCompactor::measure_write_rate() {
   constexpr Duration kWindow{2000};
   const auto before = latest_;
-  if (!check().max_bytes_per_second || !before.view.logs.written_bytes) return {};
+  if (!safety_check().max_bytes_per_second || !before.view.logs.written_bytes) return {};
   if (auto paused = context_->pause(kWindow); !paused) return paused;
   if (auto done = read(); !done) return done;
   const auto bytes = latest_.view.logs.written_bytes.value_or(0) - *before.view.logs.written_bytes;
@@ -163,14 +166,14 @@ Result<void> BookieCompactor::force_garbage_collection(CollectionKind pass) {
   return sent;
 }
 
-Result<void> BookieCompactor::await_forced_collection(CollectionKind pass, WaitUntil goal) {
+Result<void> BookieCompactor::wait_for_forced_gc(CollectionKind pass, WaitUntil goal) {
   constexpr Duration kMaxCompactionStartDelay = std::chrono::minutes{10};
   constexpr Duration kMaxDiskCheckWait = std::chrono::minutes{1};
   const auto before = reading_before_forced_run_.value();
   // With isForceGCAllowWhenNoSpace, a bookie that becomes writable reports no activity until its garbage collection
   // reaches the compaction phase. An idle status then does not prove that the collection has ended.
   const bool may_look_idle = pass == CollectionKind::kMajor && before.view.compaction.forced_when_full == true;
-  const auto has_ended = wait_for_collection(before, may_look_idle ? kMaxCompactionStartDelay : Duration{0}, goal);
+  const auto has_ended = wait_for_gc_to_end(before, may_look_idle ? kMaxCompactionStartDelay : Duration{0}, goal);
   if (!has_ended) return has_ended.error();
   if (!*has_ended) return {};
   const bool skipped =
@@ -186,9 +189,9 @@ Result<void> BookieCompactor::await_forced_collection(CollectionKind pass, WaitU
 }
 
 // Waits for the bookie's garbage collection to end and returns true. With WaitUntil::kWritable, returns false early
-// once the bookie is writable. An idle bookie that has not compacted yet gets `max_start_delay` to begin.
-Result<bool> BookieCompactor::wait_for_collection(const BookieReading& since, Duration max_start_delay,
-                                                  WaitUntil goal) {
+// once the bookie is writable. If the bookie is idle and has not compacted after the reading `since`, waits up to
+// `max_start_delay` for a compaction to begin.
+Result<bool> BookieCompactor::wait_for_gc_to_end(const BookieReading& since, Duration max_start_delay, WaitUntil goal) {
   constexpr Duration kInterval{500};
   constexpr Duration kWritableCheckInterval{2000};
   constexpr Duration kProgressInterval{16'000};
@@ -202,7 +205,7 @@ Result<bool> BookieCompactor::wait_for_collection(const BookieReading& since, Du
     return ran_twice || !(now.is_busy() || may_yet_begin);
   };
   for (int failures = 0;;) {
-    const auto now = read_collectors(context_->session, name_);
+    const auto now = read_gc_statuses(context_->session, name_);
     if (now && (now->size() != since.collectors.size() || std::ranges::equal(since.collectors, *now, has_ended))) {
       latest_.collectors = *now;
       return true;
@@ -222,12 +225,13 @@ Result<bool> BookieCompactor::wait_for_collection(const BookieReading& since, Du
       return false;
     }
     if (waited % kProgressInterval == Duration{0})
-      print(fmt::format("still compacting after {}, {:.0f}% full", format_duration(waited), 100 * current.usage()));
+      print(fmt::format("still compacting after {}, {:.0f}% full", format_duration(waited),
+                        100 * current.disk_usage_ratio()));
   }
 }
 
 Result<void> BookieCompactor::resume_suspended_compaction() {
-  if (!latest_.is_suspended()) return {};
+  if (!latest_.has_suspended_compaction()) return {};
   print("resuming suspended compaction");
   return send_audited_put("resume_compaction", "/api/v1/bookie/gc/resume_compaction",
                           R"({"resumeMajor":true,"resumeMinor":true})");

@@ -30,7 +30,7 @@ struct CompactionContext {
 
 // Compacts one bookie through its admin API, if cleanup::check_compaction() allows it. If a method returns an error,
 // the caller must not compact any further bookie: this bookie may still be compacting, or the audit log cannot be
-// written. refusal() reports all other failures. All methods block, and none is thread-safe.
+// written. refusal_reason() reports all other failures. All methods block, and none is thread-safe.
 class BookieCompactor {
  public:
   // `context` must outlive the compactor.
@@ -39,30 +39,32 @@ class BookieCompactor {
   // Reads the bookie's state. Also writes two facts to the audit log, which later cleanup runs read: whether the disk
   // is full, and how much of it holds files other than closed entry logs.
   Result<void> read();
-  // Predicts the disk usage after removing subscriptions frees `bytes` on this bookie. check() uses the prediction.
-  void expect_removal(std::int64_t bytes);
+  // Predicts the disk usage after removing subscriptions frees `bytes` on this bookie. safety_check() uses the
+  // prediction.
+  void predict_usage_after_removal(std::int64_t bytes);
 
   // Waits until the bookie's current garbage collection has ended.
   Result<void> wait_until_idle();
   // Like compact(), but returns as soon as the bookie is writable.
   Result<void> make_writable();
-  // Forces a major compaction, unless this object has already done so, and waits for it to end. Then resumes the
-  // bookie's scheduled compactions if they are suspended.
+  // Forces a major compaction if that is safe and this object has not done so yet, and waits for it to end. Then
+  // resumes the bookie's suspended compactions, again only if that is safe.
   Result<void> compact();
 
   const std::string& name() const { return name_; }
-  // first() is the earliest reading of the bookie that has a disk usage, and latest() is the most recent reading.
-  const BookieReading& first() const { return first_; }
+  // first_reading() is the earliest reading of the bookie that has a disk usage, and latest() is the most recent
+  // reading.
+  const BookieReading& first_reading() const { return first_; }
   const BookieReading& latest() const { return latest_; }
   // Returns whether the bookie is safe to compact, according to the latest reading.
-  cleanup::CompactionCheck check() const;
+  cleanup::CompactionCheck safety_check() const;
   // Returns why the bookie is not compacted and how to fix that, or an empty string. Escape it before printing.
-  std::string refusal() const;
+  std::string refusal_reason() const;
 
   // Whether a major compaction was requested.
   bool was_compaction_requested() const { return was_compaction_requested_; }
   // True from the request for a garbage collection until this object has seen that collection end.
-  bool is_running() const { return reading_before_forced_run_.has_value(); }
+  bool has_pending_forced_gc() const { return reading_before_forced_run_.has_value(); }
   bool is_compacted() const { return is_compacted_; }
   bool became_read_only() const {
     return first_.view.state() == model::BookieState::kWritable && latest_.is_read_only();
@@ -76,14 +78,17 @@ class BookieCompactor {
 
   Result<void> compact_until(WaitUntil goal);
   Result<void> start_compaction_if_safe(WaitUntil goal);
+  // Measures the bytes per second written to the bookie, if the safety check depends on that rate.
   Result<void> measure_write_rate();
   Result<void> force_garbage_collection(CollectionKind pass);
-  Result<void> await_forced_collection(CollectionKind pass, WaitUntil goal);
-  Result<bool> wait_for_collection(const BookieReading& since, Duration max_start_delay, WaitUntil goal);
+  Result<void> wait_for_forced_gc(CollectionKind pass, WaitUntil goal);
+  Result<bool> wait_for_gc_to_end(const BookieReading& since, Duration max_start_delay, WaitUntil goal);
   Result<void> resume_suspended_compaction();
+  // Writes `event` to the audit log, then sends the PUT request to the bookie.
   Result<void> send_audited_put(std::string_view event, const std::string& path, const std::string& json);
   // If the disk is full, records that in the audit log, once per bookie start.
   Result<void> record_full_disk();
+  // Records once in the audit log how much of the disk holds files other than closed entry logs.
   Result<void> record_bytes_outside_entry_logs();
   // True if the bookie's disk has been recorded as full since the bookie last started.
   bool was_full_since_start() const;
@@ -91,6 +96,7 @@ class BookieCompactor {
 
   const CompactionContext* context_;
   std::string name_;
+  // What this and earlier cleanup runs have recorded about the bookie for the audit log.
   cleanup::BookieRecord audit_record_;
   // The predicted disk usage (0 to 1) after the subscriptions are removed and the bookie is compacted.
   std::optional<double> expected_usage_;

@@ -6,9 +6,9 @@
 
 namespace tidemark::daemon {
 
-double BookieReading::usage() const { return detect::fullest_ledger_dir_usage(view).value_or(0); }
+double BookieReading::disk_usage_ratio() const { return detect::fullest_ledger_dir_usage(view).value_or(0); }
 
-bool BookieReading::is_suspended() const {
+bool BookieReading::has_suspended_compaction() const {
   return view.compaction.major_suspended == true || view.compaction.minor_suspended == true;
 }
 
@@ -37,7 +37,7 @@ BookieReading read_bookie(AdminSession& session, const std::string& name) {
       const bool is_optional =
           request.endpoint == pulsar::Endpoint::kBookieCompactionSuspension;  // since BookKeeper 4.16
       if (ingested && reply.status == 200) {
-        // Keep the garbage collector of each directory, because BookieView has only a summary.
+        // Keep the garbage collection status of each ledger directory, because BookieView has only a summary.
         if (request.endpoint == pulsar::Endpoint::kBookieGcDetails)
           reading.collectors = bookie::decode_gc_details(reply.body).value();
       } else if (!is_optional && reading.error.empty()) {

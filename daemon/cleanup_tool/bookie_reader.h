@@ -19,10 +19,10 @@ struct BookieReading {
   std::string error;   // the error of the first failed request, or empty; not escaped
 
   // The usage ratio (0 to 1) of the fullest ledger directory, or 0 if it is unknown.
-  double usage() const;
+  double disk_usage_ratio() const;
   bool is_read_only() const { return view.state() == model::BookieState::kReadOnly; }
   // True if the bookie has suspended major or minor compaction.
-  bool is_suspended() const;
+  bool has_suspended_compaction() const;
   // When the process started, in Unix milliseconds on the bookie's clock, or 0 if that is unknown.
   TimeMs started_ms() const;
 };

@@ -25,17 +25,18 @@ std::string format_notes(const std::vector<BookieCompactor>& bookies,
   notes.reserve(bookies.size());
   for (const auto& bookie : bookies) notes.push_back({bookie.name(), note_of(bookie)});
   std::string text;
-  for (const auto& line : cleanup::lines_of(notes)) text += formats::escape_unprintable(line) + "\n";
+  for (const auto& line : cleanup::merge_bookie_notes(notes)) text += formats::escape_unprintable(line) + "\n";
   return text;
 }
 
 std::string format_disk_usage(double ratio) { return ratio > 0 ? fmt::format("{:.0f}%", 100 * ratio) : "unknown"; }
 
+// Returns the warning to show before compacting this bookie, or the reason why it may be skipped.
 std::string note_before_compaction(const BookieCompactor& bookie) {
-  const auto check = bookie.check();
+  const auto check = bookie.safety_check();
   if (check.is_safe()) return check.caution;
-  if (!check.may_delete_unused_logs()) return "Will not be compacted. " + bookie.refusal();
-  return "Will be compacted only if deleting unused entry logs frees enough space first. " + bookie.refusal();
+  if (!check.may_delete_unused_logs()) return "Will not be compacted. " + bookie.refusal_reason();
+  return "Will be compacted only if deleting unused entry logs frees enough space first. " + bookie.refusal_reason();
 }
 
 std::string compaction_threshold_advice(const BookieReading& bookie) {
@@ -44,7 +45,7 @@ std::string compaction_threshold_advice(const BookieReading& bookie) {
   const auto threshold = bookie.view.compaction.major_threshold.value_or(kAdvisedThreshold);
   auto changed = bookie.view;
   changed.compaction.major_threshold = kAdvisedThreshold;
-  if (bookie.usage() < kMinUsageForAdvice || threshold >= kAdvisedThreshold ||
+  if (bookie.disk_usage_ratio() < kMinUsageForAdvice || threshold >= kAdvisedThreshold ||
       !cleanup::check_compaction(changed).is_safe())
     return {};
   return fmt::format(
@@ -53,32 +54,33 @@ std::string compaction_threshold_advice(const BookieReading& bookie) {
       100 * threshold, kAdvisedThreshold);
 }
 
+// Returns what the operator must still know or do about this bookie, or an empty string.
 std::string note_after_compaction(const BookieCompactor& bookie) {
-  if (bookie.is_running()) return "Its compaction continues on its own.";
+  if (bookie.has_pending_forced_gc()) return "Its compaction continues on its own.";
   const auto& latest = bookie.latest();
-  if (!bookie.is_compacted() && !bookie.refusal().empty())
-    return (latest.is_suspended() ? "Not compacted, and compaction stays suspended. " : "Not compacted. ") +
-           bookie.refusal();
-  if (bookie.check().needs_restart() || !latest.error.empty()) return bookie.refusal();
+  if (!bookie.is_compacted() && !bookie.refusal_reason().empty())
+    return (latest.has_suspended_compaction() ? "Not compacted, and compaction stays suspended. " : "Not compacted. ") +
+           bookie.refusal_reason();
+  if (bookie.safety_check().needs_restart() || !latest.error.empty()) return bookie.refusal_reason();
   std::vector<std::string> steps;
   if (!bookie.is_compacted()) steps.emplace_back("Not compacted yet.");
   // Explain how to make the bookie writable if it became read-only during this run, or if it is still read-only after
   // its compaction.
   if (latest.is_read_only() && (bookie.is_compacted() || bookie.became_read_only()))
     steps.push_back(cleanup::read_only_advice(latest.view));
-  if (latest.is_suspended() && !bookie.check().is_safe())
-    steps.push_back("Compaction stays suspended. " + bookie.refusal());
+  if (latest.has_suspended_compaction() && !bookie.safety_check().is_safe())
+    steps.push_back("Compaction stays suspended. " + bookie.refusal_reason());
   if (bookie.is_compacted()) steps.push_back(compaction_threshold_advice(latest));
   std::erase(steps, "");
   return fmt::to_string(fmt::join(steps, " "));
 }
 
 std::string format_disk_changes(const BookieCompactor& bookie) {
-  auto before = bookie.first().view.dir_usage_ratio;
+  auto before = bookie.first_reading().view.dir_usage_ratio;
   auto after = bookie.latest().view.dir_usage_ratio;
   auto dirs = before;
   dirs.insert(after.begin(), after.end());
-  if (bookie.is_running()) after.clear();
+  if (bookie.has_pending_forced_gc()) after.clear();
   std::string text;
   for (const auto& [dir, unused] : dirs) {
     const auto disk = dirs.size() > 1 ? bookie.name() + " " + dir : bookie.name();
@@ -91,8 +93,8 @@ std::string format_disk_changes(const BookieCompactor& bookie) {
 // Fails if the compaction has filled the disk or made the bookie read-only. The run must then stop, because the same
 // could happen to the next bookie, which holds another copy of the data.
 Result<void> check_bookie_after_compaction(const BookieCompactor& bookie) {
-  if (!bookie.was_compaction_requested() || bookie.is_running()) return {};
-  if (bookie.check().needs_restart()) return Error{Errc::kIo, "the disk of " + bookie.name() + " is full"};
+  if (!bookie.was_compaction_requested() || bookie.has_pending_forced_gc()) return {};
+  if (bookie.safety_check().needs_restart()) return Error{Errc::kIo, "the disk of " + bookie.name() + " is full"};
   if (bookie.became_read_only()) return Error{Errc::kIo, bookie.name() + " has become read-only"};
   return {};
 }
@@ -130,7 +132,8 @@ Result<BookieSet> BookieSet::find(const CompactionContext& context, const settin
 }
 
 void BookieSet::sort_fullest_first() {
-  std::ranges::stable_sort(bookies_, std::greater{}, [](const auto& bookie) { return bookie.first().usage(); });
+  std::ranges::stable_sort(bookies_, std::greater{},
+                           [](const auto& bookie) { return bookie.first_reading().disk_usage_ratio(); });
 }
 
 std::vector<model::BookieView> BookieSet::views() const {
@@ -143,7 +146,7 @@ bool BookieSet::has_admin_api() const { return std::ranges::any_of(views(), &mod
 
 Result<void> BookieSet::read_again() {
   for (auto& bookie : bookies_) {
-    if (!bookie.first().view.reachable || bookie.is_running()) continue;
+    if (!bookie.first_reading().view.reachable || bookie.has_pending_forced_gc()) continue;
     if (auto read = bookie.read(); !read) return read;
   }
   sort_fullest_first();
@@ -152,20 +155,20 @@ Result<void> BookieSet::read_again() {
 
 bool BookieSet::depends_on_freed_bytes() const {
   return std::ranges::any_of(bookies_, [](const BookieCompactor& bookie) {
-    const auto check = bookie.check();
+    const auto check = bookie.safety_check();
     return check.verdict == cleanup::CompactionVerdict::kStaysReadOnly || check.compacts_automatically;
   });
 }
 
-void BookieSet::expect_removal(std::int64_t freed_bytes) {
+void BookieSet::predict_usage_after_removal(std::int64_t freed_bytes) {
   const auto cluster = views();
   for (auto& bookie : bookies_)
-    bookie.expect_removal(cleanup::bytes_freed_on_bookie(bookie.latest().view, cluster, freed_bytes));
+    bookie.predict_usage_after_removal(cleanup::bytes_freed_on_bookie(bookie.latest().view, cluster, freed_bytes));
 }
 
 std::string BookieSet::removal_warning() const {
   const auto note_of = [](const BookieCompactor& bookie) {
-    const auto check = bookie.check();
+    const auto check = bookie.safety_check();
     return check.compacts_automatically ? check.advice + check.caution : "";
   };
   const auto notes = format_notes(bookies_, note_of);
@@ -188,7 +191,7 @@ std::string BookieSet::removal_warning() const {
 
 bool BookieSet::removal_risks_data() const {
   return std::ranges::any_of(bookies_, [](const BookieCompactor& bookie) {
-    const auto check = bookie.check();
+    const auto check = bookie.safety_check();
     return check.compacts_automatically && check.risks_data_loss();
   });
 }
@@ -196,16 +199,16 @@ bool BookieSet::removal_risks_data() const {
 std::string BookieSet::preview() const {
   std::string text = "Bookies to compact:\n";
   for (const auto& bookie : bookies_) {
-    const bool resumes = bookie.latest().is_suspended() && bookie.check().is_safe();
+    const bool resumes = bookie.latest().has_suspended_compaction() && bookie.safety_check().is_safe();
     text += fmt::format("  {}: disk usage {}{}\n", formats::escape_for_log(bookie.name()),
-                        format_disk_usage(bookie.latest().usage()),
+                        format_disk_usage(bookie.latest().disk_usage_ratio()),
                         resumes ? "; its suspended compaction will be resumed" : "");
   }
   text += format_notes(bookies_, note_before_compaction) + unlisted_bookies_note_;
   if (!has_admin_api()) return text;
   std::set<double> max_rates;
   for (const auto& bookie : bookies_) {
-    if (const auto rate = bookie.check().max_bytes_per_second) max_rates.insert(*rate);
+    if (const auto rate = bookie.safety_check().max_bytes_per_second) max_rates.insert(*rate);
   }
   if (!max_rates.empty()) {
     text +=
@@ -219,11 +222,12 @@ std::string BookieSet::preview() const {
          "messages.\n";
 }
 
-std::string BookieSet::refusals() const { return format_notes(bookies_, &BookieCompactor::refusal); }
+std::string BookieSet::refusal_reasons() const { return format_notes(bookies_, &BookieCompactor::refusal_reason); }
 
 std::string BookieSet::restart_advice() const {
-  return format_notes(
-      bookies_, [](const BookieCompactor& bookie) { return bookie.check().needs_restart() ? bookie.refusal() : ""; });
+  return format_notes(bookies_, [](const BookieCompactor& bookie) {
+    return bookie.safety_check().needs_restart() ? bookie.refusal_reason() : "";
+  });
 }
 
 std::string BookieSet::newly_read_only_advice() const {
@@ -258,7 +262,8 @@ bool BookieSet::may_lack_writable_bookies() const {
 }
 
 Result<void> BookieSet::compact_all() {
-  // A broker removes ledgers from the topic's metadata first, and deletes them in the background.
+  // Give the brokers time to delete the freed ledgers before compacting. A broker removes a ledger from the topic's
+  // metadata first, and deletes it from BookKeeper in the background.
   constexpr Duration kLedgerDeletionWait{2000};
   if (auto paused = context_->pause(kLedgerDeletionWait); !paused) return paused;
   if (auto read = read_again(); !read) return read;
@@ -271,10 +276,10 @@ Result<void> BookieSet::compact_all() {
   }
   // Wait for running compactions before starting another. An earlier, interrupted cleanup may also have started one.
   for (auto& bookie : bookies_) {
-    if (bookie.is_running()) {
+    if (bookie.has_pending_forced_gc()) {
       if (auto done = bookie.compact(); !done) return done;
       if (auto harmless = check_bookie_after_compaction(bookie); !harmless) return harmless;
-    } else if (bookie.check().is_safe() &&
+    } else if (bookie.safety_check().is_safe() &&
                std::ranges::any_of(bookie.latest().collectors, &bookie::GarbageCollectorStatus::forced)) {
       if (auto idle = bookie.wait_until_idle(); !idle) return idle;
     }

@@ -29,21 +29,22 @@ class BookieSet {
 
   // Reads the bookies' state again. Skips bookies that were unreachable or are running a forced garbage collection.
   Result<void> read_again();
-  // True if the safety verdict or the warning for any bookie depends on the size passed to expect_removal().
+  // True if the safety verdict or the warning for any bookie depends on the size passed to
+  // predict_usage_after_removal().
   bool depends_on_freed_bytes() const;
   // Tells each bookie's safety check its share of the `freed_bytes` that removing the subscriptions will free.
   // `freed_bytes` includes all replicas.
-  void expect_removal(std::int64_t freed_bytes);
+  void predict_usage_after_removal(std::int64_t freed_bytes);
 
   // Returns a warning about the bookies that would start compacting on their own once subscriptions are removed, and
   // how to prevent that.
   std::string removal_warning() const;
   // True if removing subscriptions would make a bookie start a compaction that could destroy messages.
   bool removal_risks_data() const;
-  // Describes what compact() would do, and how to fix each bookie that it would refuse.
+  // Lists the bookies that compact() would compact. For each bookie that is unsafe to compact, says what to fix.
   std::string preview() const;
-  // Returns, for each bookie that is unsafe to compact, the reason and what the operator should do.
-  std::string refusals() const;
+  // Returns the reason and the fix for each bookie that is unsafe to compact or whose compaction has failed.
+  std::string refusal_reasons() const;
   // Returns the advice to restart each bookie whose open entry log may be damaged. Once a removal frees space, such a
   // bookie would append new messages to the damaged log.
   std::string restart_advice() const;

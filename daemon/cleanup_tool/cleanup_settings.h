@@ -12,8 +12,8 @@ namespace tidemark::daemon {
 // The settings of one run of tidemark-cleanup.
 struct CleanupSettings {
   // Combines the settings recorded in the plan (`source`) with the command line (`given`), which takes precedence.
-  // Returns kConfig if the plan's configuration file is missing, or if that file's credentials would go to another
-  // server than the one it names.
+  // Returns kConfig if the plan's configuration file is missing, or if credentials from that file would be sent to a
+  // server that the file does not name.
   static Result<CleanupSettings> load(const ConfigArguments& given, const cleanup::PlanSource& source);
 
   // Returns the shell command that compacts this cluster's bookies without a plan. An empty `audit_log` is omitted.

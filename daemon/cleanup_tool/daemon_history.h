@@ -25,7 +25,8 @@ class DaemonHistory {
   // file is unreadable or damaged.
   Result<std::string> load();
 
-  // Calls load() if the file has changed. The result is valid until the next call.
+  // Returns the daemon's history, after reloading the state file if it has changed. The pointer is valid until the next
+  // call.
   Result<const history::History*> current();
 
  private:

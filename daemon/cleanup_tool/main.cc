@@ -44,7 +44,7 @@ constexpr int kExitIncomplete = 1;
 
 std::atomic<bool> interrupted{false};
 
-// The first signal lets the current removal and its audit entry finish. The second one ends the process.
+// The first signal lets the current removal and its audit entry finish. Repeating that signal ends the process.
 void on_signal(int number) {
   interrupted = true;
   static_cast<void>(std::signal(number, SIG_DFL));
@@ -57,7 +57,7 @@ void handle_signals() {
   }
 }
 
-// Returns false if the user has interrupted the run.
+// Sleeps for `length`. Returns false early if a signal has interrupted the cleanup.
 bool sleep_for(Duration length) {
   const auto end = SteadyClock::now() + length;
   while (!interrupted && SteadyClock::now() < end)
@@ -72,7 +72,7 @@ void print_error(const Error& error) {
 }
 
 // Returns the daemon's state file for the cluster, or an empty string if no state directory is set.
-std::string state_file_of(const CleanupSettings& settings, const AdminSession& session) {
+std::string daemon_state_file_path(const CleanupSettings& settings, const AdminSession& session) {
   const auto& folder = settings.all.state.path;
   const auto& name = settings.cluster.name;
   return folder.empty() ? "" : state_file::StateFolder::file_in(folder, name.empty() ? session.authority() : name);
@@ -88,9 +88,9 @@ class Cleanup {
         plan_(file.plan),
         session_(session),
         cluster_(session),
-        history_(state_file_of(settings, session), settings.needs_history, plan_),
+        history_(daemon_state_file_path(settings, session), settings.needs_history, plan_),
         options_{{}, std::bind_front(&DaemonHistory::current, &history_), sleep_for},
-        context_{session, nullptr, sleep_for, std::cout, curl_command_of(settings.cluster)} {}
+        context_{session, nullptr, sleep_for, std::cout, make_curl_command(settings.cluster)} {}
 
   // Verifies the cluster and reads the bookies. With --apply, also opens the audit log and gets the user's
   // confirmation. Changes nothing in the cluster.
@@ -154,8 +154,8 @@ class Cleanup {
   }
 
   // Finds and reads the bookies, even without --compact: removing subscriptions can make a bookie compact on its own.
-  // Does nothing if this run will not compact and the plan has no disk usage. `tidemark plan` then probably could not
-  // reach the bookies, so requests would only time out.
+  // If this run will not compact and the plan file records no disk usage, the bookies are skipped. `tidemark plan`
+  // probably could not reach them, so new requests would only time out.
   Result<void> find_bookies() {
     if (!should_compact_bookies() && !plan_.disk) return {};
     auto records = cleanup::read_bookie_records(audit_log_path());
@@ -170,7 +170,7 @@ class Cleanup {
   // Returns lines that describe how `removal` and --compact affect the bookies. Sets `is_removal_refused_`.
   std::string describe_bookies(const cleanup::RemovalTotals& removal) {
     std::string text;
-    if (bookies_) bookies_->expect_removal(removal.frees.disk_bytes);
+    if (bookies_) bookies_->predict_usage_after_removal(removal.frees.disk_bytes);
     if (arguments_.compact) text += should_compact_bookies() ? bookies_->preview() : std::string(kClusterUnproven);
     if (removal.subscriptions == 0) return text;
     if (!bookies_ || !bookies_->has_admin_api()) return text + std::string(kBookiesUnchecked);
@@ -237,15 +237,15 @@ class Cleanup {
       return true;
     }
     const auto read_only = bookies_->newly_read_only_advice();
-    const auto problems = read_only + bookies_->refusals();
+    const auto problems = read_only + bookies_->refusal_reasons();
     std::cout << (problems.empty() ? " To force that:\n" : "\n" + problems + "Then force a compaction:\n")
               << compact_command();
     return read_only.empty();
   }
 
-  // Verifies the cluster, and reads the silences and the daemon's history.
+  // Checks that the URL leads to the plan's cluster, and loads the configured silences and the daemon's history.
   Result<void> connect() {
-    auto silences = detect::Silences::compile(thresholds_of(settings_.all).silences);
+    auto silences = detect::Silences::compile(thresholds_from_settings(settings_.all).silences);
     if (!silences) return silences.error();
     options_.silences = std::move(*silences);
     options_.overrides = settings_.all.detect.overrides;
@@ -406,7 +406,7 @@ class Cleanup {
   std::set<std::string_view> partly_cleaned_namespaces_;
 };
 
-// Returns the exit code, or an error that stopped the program before any change.
+// Runs tidemark-cleanup and returns its exit code. An error means that nothing in the cluster was changed.
 Result<int> run_cleanup(const CleanupArguments& arguments) {
   if (arguments.plan.empty() && !arguments.compact)
     return Error{Errc::kConfig, "a plan or --compact is required; see tidemark-cleanup --help"};
@@ -445,7 +445,7 @@ int main(int argc, char** argv) try {
   const auto status = program::run_cleanup(arguments);
   if (status) return *status;
   program::print_error(status.error());
-  return program::exit_code_of(status.error());
+  return program::exit_code_for_error(status.error());
 } catch (const std::exception& error) {
   std::cerr << "tidemark-cleanup: internal error: " << error.what() << std::endl;
   return tidemark::daemon::kExitIncomplete;

@@ -45,7 +45,7 @@ std::vector<std::string> state_and_backlog_cells(const PlannedRemoval& member, T
 
 }  // namespace
 
-std::vector<std::size_t> largest_first(const cleanup::PlannedGroup& group) {
+std::vector<std::size_t> member_indexes_by_backlog(const cleanup::PlannedGroup& group) {
   std::vector<std::size_t> order(group.members.size());
   std::iota(order.begin(), order.end(), std::size_t{0});
   // A subscription whose backlog size is unknown comes first, because it may be the largest.
@@ -62,7 +62,7 @@ std::string member_table(const cleanup::PlannedGroup& group, TimeMs now, std::si
       "  #", {"TOPIC"}, {"STATE", "SIZE", "UNREAD", "BACKLOG AGE", "INACTIVE"}, {"STATE", "BACKLOG AGE"}};
   if (has_own_names) header.names.emplace_back("SUBSCRIPTION");
   std::vector<report::TableRow> rows;
-  for (const auto index : largest_first(group)) {
+  for (const auto index : member_indexes_by_backlog(group)) {
     if (rows.size() == max_rows) break;
     const auto& member = group.members[index];
     report::TableRow row;

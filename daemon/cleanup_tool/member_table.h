@@ -9,11 +9,12 @@
 
 namespace tidemark::daemon {
 
-// Returns the indexes of the group's members, largest backlog first. The table numbers them from 1 in this order.
-std::vector<std::size_t> largest_first(const cleanup::PlannedGroup& group);
+// Returns the indexes of the group's subscriptions, largest backlog first. member_table() numbers its rows from 1 in
+// this order.
+std::vector<std::size_t> member_indexes_by_backlog(const cleanup::PlannedGroup& group);
 
-// Renders the `max_rows` largest members with their backlogs and their ages at `now`, in at most `width` columns. A
-// width of 0 means unlimited. The text is escaped.
+// Renders a table of the group's `max_rows` largest subscriptions, with their backlogs and their ages at `now`. It is
+// at most `width` columns wide, where 0 means unlimited. Unprintable characters are escaped.
 std::string member_table(const cleanup::PlannedGroup& group, TimeMs now, std::size_t max_rows, std::size_t width);
 
 }  // namespace tidemark::daemon

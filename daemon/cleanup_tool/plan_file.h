@@ -11,7 +11,8 @@ namespace tidemark::daemon {
 // A cleanup plan loaded from a file. Saves the user's interactive approvals back to that file. Not thread-safe.
 class PlanFile {
  public:
-  // Returns kIo if the file is unreadable, kMalformed if it is invalid, and kConfig if it is older than `max_age`.
+  // Reads a plan. Returns kIo if the file is unreadable, kMalformed if it is invalid, and kConfig if the plan is older
+  // than `max_age` or dated over an hour in the future.
   static Result<PlanFile> load(const std::string& path, Duration max_age);
 
   // Saves the user's answer for each group, and which subscriptions to keep, in the plan file. The rest of the file

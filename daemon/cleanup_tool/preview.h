@@ -27,8 +27,8 @@ class Preview {
   Preview(const cleanup::Plan& plan, cleanup::ClusterReader& cluster, cleanup::ExecuteOptions options)
       : plan_(plan), cluster_(cluster), options_(std::move(options)) {}
 
-  // Returns the effects on `topics`, or on all topics if that is empty. Fails if the daemon's history is unreadable,
-  // or if the cluster keeps failing.
+  // Predicts the effects of the approved removals on `topics`, or on all topics if `topics` is empty. Fails if the
+  // daemon's history is unreadable, or if requests to the cluster keep failing.
   Result<Effects> predict_approved_removals(const std::set<std::string_view>& topics = {});
 
  private:

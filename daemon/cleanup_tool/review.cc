@@ -34,7 +34,7 @@ void print_dialog_text(const std::string& text, std::size_t indent = 0) {
   std::cerr << report::wrap(formats::escape_unprintable(text), terminal_options().width, indent);
 }
 
-// Prints a labeled value of a group, unless it is empty.
+// Prints one field of the approval dialog, such as "Owner: team-a". Prints nothing if `value` is empty.
 void print_labeled_field(std::string_view label, const std::string& value) {
   constexpr std::size_t kIndent = 13;
   if (value.empty()) return;
@@ -51,7 +51,8 @@ std::vector<std::string> split_answer_into_words(std::string line) {
   return words;
 }
 
-// Returns the answer in lower case and with one space between its words, or "quit" at the end of the input.
+// Prints `question` and reads the user's answer. Returns it in lower case with single spaces between its words, or
+// "quit" at the end of standard input.
 std::string ask(const std::string& question) {
   std::cerr << question << std::flush;
   std::string line;
@@ -76,7 +77,7 @@ std::string abbreviated_name_list(const std::set<std::string_view>& names) {
                      names.size() > kShown ? fmt::format(" and {} more", names.size() - kShown) : "");
 }
 
-// What a dry run found for the approved members of a group.
+// What a dry run predicts for the approved subscriptions of one group in the plan.
 struct GroupEffects {
   GroupEffects(const PlannedGroup& group, const Preview::Effects& effects) {
     for (const auto& member : group.members) {
@@ -138,7 +139,7 @@ bool keep_members(PlannedGroup& group, const std::vector<std::string>& words) {
     for (auto& member : group.members) member.kept = false;
     return true;
   }
-  const auto order = largest_first(group);
+  const auto order = member_indexes_by_backlog(group);
   std::vector<std::size_t> indexes;
   for (const auto& word : words) {
     const auto number = parse_number<std::size_t>(word).value_or(0);
@@ -233,17 +234,17 @@ class Review {
   void print_group_details(const PlannedGroup& group, const Preview::Effects& without,
                            const Preview::Effects& with) const {
     const GroupEffects own(group, with);
-    print_labeled_field("Members:", cleanup::members_text(group.members));
+    print_labeled_field("Members:", cleanup::describe_group_members(group.members));
     if (group.not_listed > 0)
       print_labeled_field("Kept:", counted(group.not_listed, "other idle member") + ", which the plan does not list");
     own.print_kept_and_unchecked();
-    const auto pattern = cleanup::pattern_of(group.members.front().subscription);
-    const auto connected = std::ranges::count(with.connected, pattern, cleanup::pattern_of);
+    const auto pattern = cleanup::derive_name_pattern(group.members.front().subscription);
+    const auto connected = std::ranges::count(with.connected, pattern, cleanup::derive_name_pattern);
     const auto on_topics = fmt::format("{} of this group on these topics", counted(connected, "subscription"));
     const auto elsewhere = fmt::format("; {} in the whole namespace when the plan was written", group.connected);
     print_labeled_field("Connected:", (own.last_check_error.empty() ? on_topics : "unknown") +
                                           (std::cmp_greater(group.connected, connected) ? elsewhere : ""));
-    print_labeled_field("Age:", cleanup::ages_text(group.members, plan_.created_ms));
+    print_labeled_field("Age:", cleanup::describe_group_ages(group.members, plan_.created_ms));
     print_labeled_field("Owner:", group.owner.empty() && group.last_consumer.empty() ? "unknown" : group.owner);
     print_labeled_field("Consumer:", group.last_consumer);
     auto frees = with.removed.frees;
@@ -302,7 +303,7 @@ class Review {
                                       group.members.size()));
         continue;
       }
-      // The selected members have changed, so the group must be approved again.
+      // "keep" has changed which subscriptions would be removed, so the user must approve the group again.
       record_group_answer(group, group.answer == Answer::kDeclined ? Answer::kDeclined : Answer::kNone);
       if (const auto shown = show_group(index); !shown) return shown.error();
     }
@@ -403,7 +404,8 @@ bool is_name_of_group(const std::string& glob, const PlannedGroup& group) {
 std::vector<PlannedRemoval*> removals_matching_glob(const std::string& glob, cleanup::Plan& plan) {
   const bool is_group_name =
       std::ranges::any_of(plan.groups, [&](const auto& group) { return is_name_of_group(glob, group); }) ||
-      std::ranges::any_of(plan.skipped, [&](const auto& one) { return glob == cleanup::pattern_of(one.subscription); });
+      std::ranges::any_of(plan.skipped,
+                          [&](const auto& one) { return glob == cleanup::derive_name_pattern(one.subscription); });
   std::vector<PlannedRemoval*> matches;
   for (auto& group : plan.groups) {
     for (auto& member : group.members) {

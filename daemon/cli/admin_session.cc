@@ -28,7 +28,7 @@ pulsar::Route parse_cleanup_path(const std::string& path) {
 
 Result<std::unique_ptr<AdminSession>> AdminSession::create(const settings::Settings& settings,
                                                            const settings::Cluster& cluster) {
-  auto connection = connection_of(settings, cluster);
+  auto connection = connection_from_settings(settings, cluster);
   if (!connection) return connection.error();
   auto session = std::make_unique<AdminSession>();
   auto client = http::Client::create(session->io_.get_executor(), connection->tls, connection->proxy);
@@ -39,7 +39,7 @@ Result<std::unique_ptr<AdminSession>> AdminSession::create(const settings::Setti
   session->bookie_client_ = std::move(*bookie_client);
   session->bookies_ = connection->bookies;
   session->request_timeout_ = settings.poll.request_timeout;
-  const auto poll = inventory_options_of(settings, cluster, *connection);
+  const auto poll = inventory_options_from_settings(settings, cluster, *connection);
   const collect::RequestLimits limits{poll.requests_in_flight, poll.topic_rate(SIZE_MAX), poll.metadata_rate(SIZE_MAX)};
   session->configured_origin_ = connection->seed;
   session->client_ = std::move(*client);
@@ -106,9 +106,9 @@ std::string AdminSession::broker_metric(const std::string& broker, std::string_v
     const inventory::Request request{{pulsar::Endpoint::kBrokerStats}, target, broker, "/metrics/"};
     return wait_for(admin_client_->send({request, {broker}, sink})).attempt.status() == 200;
   };
-  // Without a broker list, the first request goes to the cluster's URL, where a different broker may answer. In that
-  // case, retry at `broker` directly. That address is unverified, so the retry uses Target::kBookie, which sends no
-  // credentials.
+  // Without a broker list, the first request goes to the cluster's URL, where a different broker may answer. So also
+  // request the metrics from `broker` directly. That address is unverified, so the second request uses Target::kBookie,
+  // which sends no credentials.
   bool succeeded = read(model::Target::kBroker);
   if (!has_broker_list_ && broker != configured_origin_.authority()) succeeded = read(model::Target::kBookie);
   if (!succeeded) brokers_without_metrics_.insert(broker);
@@ -121,7 +121,7 @@ cleanup::Get AdminSession::async_get() {
 
 cleanup::Reply AdminSession::send(http::Method method, const std::string& path) {
   auto reply = wait_for(fetch_from_any_broker(method, path));
-  if (reply.may_repeat) ++delayed_request_count_;
+  if (reply.may_retry_delete) ++delayed_request_count_;
   return reply;
 }
 
@@ -129,12 +129,13 @@ boost::asio::awaitable<cleanup::Reply> AdminSession::fetch_from_any_broker(http:
   const collect::QueueId queue{configured_origin_.authority()};
   auto status = collect::JobStatus::kDone;
   auto reply = co_await fetch(method, path, queue, &status);
-  // A rejected redirect may lead to a broker that is not in the broker list yet, so refresh the list and retry.
+  // The client refuses redirects to hosts outside the broker list. The target may be a new broker, so refresh the list.
+  // A GET is then retried here; for a DELETE, the caller decides.
   const bool redirect_rejected = reply.status == 0 && reply.error.code() == Errc::kHttpStatus;
   if (!redirect_rejected) co_return reply;
   co_await read_broker_list();
   if (method == http::Method::kGet) co_return co_await fetch(method, path, queue, &status);
-  reply.may_repeat = std::exchange(last_redirected_delete_path_, path) != path;
+  reply.may_retry_delete = std::exchange(last_redirected_delete_path_, path) != path;
   co_return reply;
 }
 
@@ -182,7 +183,7 @@ boost::asio::awaitable<cleanup::Reply> AdminSession::fetch(http::Method method, 
   // makes the cleanup repeat its safety checks. Shorter waits are normal under the rate limit.
   if (response.attempt.sent - started > std::chrono::seconds{2}) ++delayed_request_count_;
   if (response.delivery == collect::Delivery::kPostponed) *status = collect::JobStatus::kPostponed;
-  reply.may_repeat = response.delivery == collect::Delivery::kRepeatable;
+  reply.may_retry_delete = response.delivery == collect::Delivery::kRepeatable;
   const auto& head = response.attempt.head;
   if (!head) {
     reply.error = head.error();

@@ -25,9 +25,12 @@ class AdminSession final : public cleanup::AdminApi {
   static Result<std::unique_ptr<AdminSession>> create(const settings::Settings& settings,
                                                       const settings::Cluster& cluster);
 
+  // Counts the requests that were delayed or must be repeated. When it rises, the cleanup repeats its safety checks.
   std::int64_t delayed_request_count() const override { return delayed_request_count_; }
+  // Returns a function that sends asynchronous GET requests to the cluster.
   cleanup::Get async_get() override;
   void wait_for_completion(boost::asio::awaitable<void> work) override;
+  // Returns the lines of the broker's /metrics that start with `name`.
   std::string broker_metric(const std::string& broker, std::string_view name) override;
   cleanup::Reply send(http::Method method, const std::string& path);
   // Concurrently sends the requests that check whether a plan's subscriptions are safe to remove. Shows the progress if

@@ -28,8 +28,9 @@ Result<settings::Cluster> load_client_conf(const std::string& path) {
   return settings::parse_client_conf(*text, path);
 }
 
-// Applies all flags except --client-conf, replacing configured values. Uses $PULSAR_TOKEN if the cluster has no
-// credentials after that. Returns kConfig if the flags conflict, or if a secret was passed instead of a file name.
+// Applies the credential flags other than --client-conf, replacing configured values. Uses $PULSAR_TOKEN if the cluster
+// has no credentials after that. Returns kConfig if the flags conflict, or if a secret was passed instead of a file
+// name.
 Result<void> apply_credentials(const CredentialArguments& arguments, settings::Cluster& cluster) {
   const auto& oauth2 = arguments.oauth2;
   if (!arguments.token_file.empty() && oauth2 != settings::OAuth2{})
@@ -82,7 +83,7 @@ Error conflicting_flags_error(const std::string& flag, const std::string& value,
   return {Errc::kConfig, flag + ": '" + value + "' and " + other + " '" + name + "' contradict each other"};
 }
 
-bool is_selected(const settings::Cluster& cluster, const ConfigArguments& common) {
+bool matches_cluster_option(const settings::Cluster& cluster, const ConfigArguments& common) {
   return common.cluster.empty() || cluster.name == common.cluster || cluster.url == common.cluster;
 }
 
@@ -91,7 +92,7 @@ bool is_selected(const settings::Cluster& cluster, const ConfigArguments& common
 settings::Cluster* credentials_target(settings::Settings& settings, const ConfigArguments& common) {
   if (settings.clusters.size() == 1) return &settings.clusters.front();
   for (auto& cluster : settings.clusters) {
-    if (!common.cluster.empty() && is_selected(cluster, common)) return &cluster;
+    if (!common.cluster.empty() && matches_cluster_option(cluster, common)) return &cluster;
   }
   return nullptr;
 }
@@ -129,9 +130,9 @@ void validate_shards(const settings::Settings& settings, const ConfigArguments& 
   for (std::size_t i = 0; i < settings.clusters.size(); ++i) {
     const auto& cluster = settings.clusters[i];
     const auto key = "clusters." + std::to_string(i);
-    const bool invalid = errors.affects(key + ".shards") || errors.affects(key + ".shard");
-    if (!is_selected(cluster, common) || !cluster.shard.empty() || invalid) continue;
-    if (auto shard = shard_of(cluster, host_name()); !shard) add(shard.error().at(key + ".shard"));
+    const bool invalid = errors.has_error_related_to(key + ".shards") || errors.has_error_related_to(key + ".shard");
+    if (!matches_cluster_option(cluster, common) || !cluster.shard.empty() || invalid) continue;
+    if (auto shard = resolve_shard(cluster, host_name()); !shard) add(shard.error().at(key + ".shard"));
   }
 }
 
@@ -183,7 +184,7 @@ Result<settings::Settings> load_settings(const ConfigArguments& common, bool nee
     if (auto valid = settings::check_prometheus_url(common.prometheus); !valid) return valid.error().at("--prometheus");
     settings.restore.prometheus_url = common.prometheus;
   }
-  if (settings.clusters.empty() && !errors.affects("clusters")) {
+  if (settings.clusters.empty() && !errors.has_error_related_to("clusters")) {
     const auto message = common.config.empty()
                              ? "no cluster specified; pass a broker URL such as http://localhost:8080, or --config FILE"
                              : common.config +
@@ -210,7 +211,7 @@ Result<settings::Cluster> chosen_cluster(const settings::Settings& settings, con
   std::string names;
   for (const auto& cluster : settings.clusters) {
     const auto& name = cluster.name.empty() ? cluster.url : cluster.name;
-    if (!common.cluster.empty() && is_selected(cluster, common)) return cluster;
+    if (!common.cluster.empty() && matches_cluster_option(cluster, common)) return cluster;
     names += (names.empty() ? "" : ", ") + name;
   }
   const auto event = common.cluster.empty() ? std::string("several clusters are configured")
@@ -276,10 +277,10 @@ int report_input_error(const Error& error) {
 
 int fail(const Error& error) {
   std::cerr << "tidemark: " << formats::escape_lines(error.text()) << std::endl;
-  return exit_code_of(error);
+  return exit_code_for_error(error);
 }
 
-int exit_code_of(const Error& error) {
+int exit_code_for_error(const Error& error) {
   switch (error.code()) {
     case Errc::kConfig:
     case Errc::kIo:

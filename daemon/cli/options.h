@@ -80,7 +80,7 @@ Result<inventory::Filter> parse_filter(const FilterArguments& text);
 std::string connection_options(const ConfigArguments& common);
 
 // Returns kUsage for an error in the arguments or a local file, and kUnreachable for any other.
-int exit_code_of(const Error& error);
+int exit_code_for_error(const Error& error);
 // Prints "tidemark: TEXT" to stderr, with unprintable characters escaped.
 void print_note(std::string_view text);
 

@@ -24,9 +24,9 @@ class Player {
       : recording_(recording),
         clusters_(settings.clusters),
         on_poll_(on_poll),
-        thresholds_(thresholds_of(settings)),
+        thresholds_(thresholds_from_settings(settings)),
         patterns_(std::move(patterns)),
-        history_(history_options_of(settings)) {
+        history_(history_options_from_settings(settings)) {
     options_.replay = true;
     options_.seed = "recording";
     options_.interval = settings.poll.interval;
@@ -142,9 +142,10 @@ class Player {
 
 }  // namespace
 
-Result<ReplayResult> play(const Recording& recording, const settings::Settings& settings,
-                          const inventory::Filter& filter, const std::function<void(const ReplayResult&)>& on_poll) {
-  auto patterns = detect::Patterns::compile(thresholds_of(settings));
+Result<ReplayResult> play_recording(const Recording& recording, const settings::Settings& settings,
+                                    const inventory::Filter& filter,
+                                    const std::function<void(const ReplayResult&)>& on_poll) {
+  auto patterns = detect::Patterns::compile(thresholds_from_settings(settings));
   if (!patterns) return patterns.error();
   Player player(recording, settings, filter, std::move(*patterns), on_poll);
   auto done = recording::RecordingReader::read_file(

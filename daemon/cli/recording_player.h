@@ -31,8 +31,8 @@ struct ReplayResult {
 
 // Replays the recording and calls `on_poll` after every poll. Returns kIo, kMalformed or kTruncated for a bad file,
 // kConfig if no topic matches the filter, and kNetwork if no recorded request succeeded.
-Result<ReplayResult> play(const Recording& recording, const settings::Settings& settings,
-                          const inventory::Filter& filter,
-                          const std::function<void(const ReplayResult&)>& on_poll = {});
+Result<ReplayResult> play_recording(const Recording& recording, const settings::Settings& settings,
+                                    const inventory::Filter& filter,
+                                    const std::function<void(const ReplayResult&)>& on_poll = {});
 
 }  // namespace tidemark::daemon

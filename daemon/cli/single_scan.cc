@@ -82,13 +82,14 @@ std::optional<Error> empty_scan_error(const inventory::Filter& filter, const Pol
 class LargestGroups {
  public:
   void add(const results::Evaluation& preview) {
-    for (const auto& group : report::largest_first(preview)) {
+    for (const auto& group : report::groups_in_display_order(preview)) {
       if (group.rank_bytes > 0)
         bytes_[fmt::format("{} in {}", group.name(), model::namespace_of(group.worst.topic))] += group.rank_bytes;
     }
   }
 
-  // Formats the largest groups. It does not call them abandoned, because interim results are evaluated without history.
+  // Formats the subscription groups with the largest backlogs so far. The text avoids the word "abandoned", because
+  // interim results are evaluated without history.
   std::string text(std::size_t width) const {
     constexpr std::size_t kMaxGroups = 5;
     if (bytes_.empty()) return {};
@@ -106,7 +107,7 @@ class LargestGroups {
   std::map<std::string, std::int64_t> bytes_;  // by "GROUP in NAMESPACE"
 };
 
-boost::asio::awaitable<PollResult> resume_and_poll(ClusterMonitor* monitor) {
+boost::asio::awaitable<PollResult> restore_inventory_and_poll(ClusterMonitor* monitor) {
   co_await monitor->restore_inventory_from_history();
   auto result = co_await monitor->poll(SystemClock{}.now());
   co_return result;
@@ -161,13 +162,13 @@ Result<PollResult> scan_once(const settings::Settings& settings, const settings:
   });
   progress.show();
   bool interrupted = false;
-  auto result = run_blocking(io, resume_and_poll(running), [running, &interrupted] {
+  auto result = run_blocking(io, restore_inventory_and_poll(running), [running, &interrupted] {
     interrupted = true;
     running->stop();
   });
   progress.hide();
   result.interrupted = interrupted;
-  if (interrupted && on_interrupt == OnInterrupt::kReturnPartial && result.reached() &&
+  if (interrupted && on_interrupt == OnInterrupt::kReturnPartial && result.any_broker_responded() &&
       result.evaluation->coverage.listed > 0)
     return result;
   if (interrupted) return Error{Errc::kCancelled, "scan interrupted; no results"};
@@ -175,7 +176,7 @@ Result<PollResult> scan_once(const settings::Settings& settings, const settings:
   const auto with_cause = [&outage = result.evaluation->outage](const Error& error) {
     return outage ? Error{error.code(), error.text() + ". " + outage->cause} : error;
   };
-  if (!result.reached()) return with_cause({Errc::kNetwork, unreachable_cluster_reason(result)});
+  if (!result.any_broker_responded()) return with_cause({Errc::kNetwork, unreachable_cluster_reason(result)});
   for (const auto& notice : access_notices(cluster_state)) print_note(notice);
   if (auto error = empty_scan_error(cluster_state.options.filter, result)) return with_cause(*error);
   return result;

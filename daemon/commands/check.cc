@@ -61,6 +61,7 @@ constexpr std::array<EndpointInfo, 18> kEndpoints{{
      "last-activity times are unknown, so a single scan cannot find abandoned subscriptions"},
 }};
 
+// Records the HTTP statuses and errors of each admin API endpoint during the poll that `tidemark check` runs.
 class EndpointObserver final : public collect::Observer {
  public:
   struct Responses {
@@ -95,14 +96,14 @@ class EndpointObserver final : public collect::Observer {
 
   const Responses* find(Endpoint endpoint) const { return find_value(responses_, endpoint); }
   // Unlike find(), returns empty Responses for an endpoint that was not requested.
-  Responses responses_of(Endpoint endpoint) const { return value_or_default(responses_, endpoint); }
+  Responses responses_or_empty(Endpoint endpoint) const { return value_or_default(responses_, endpoint); }
   bool any_responded() const {
-    return std::ranges::any_of(kEndpoints,
-                               [this](const auto& info) { return responses_of(info.endpoint).status.has_value(); });
+    return std::ranges::any_of(
+        kEndpoints, [this](const auto& info) { return responses_or_empty(info.endpoint).status.has_value(); });
   }
   bool any_succeeded() const {
     return std::ranges::any_of(kEndpoints,
-                               [this](const auto& info) { return responses_of(info.endpoint).succeeded(); });
+                               [this](const auto& info) { return responses_or_empty(info.endpoint).succeeded(); });
   }
 
  private:
@@ -125,7 +126,7 @@ std::string describe_failure(const EndpointObserver::Responses& responses, const
 // Returns the error of the first request to `endpoint` that failed despite retries, or an empty string.
 std::string first_error_of_endpoint(Endpoint endpoint, const EndpointObserver& observer,
                                     const collect::Problems& problems) {
-  const auto responses = observer.responses_of(endpoint);
+  const auto responses = observer.responses_or_empty(endpoint);
   for (const auto& [server, text] : responses.final_errors) {
     // `problems` omits the errors that are expected in the access mode, and lists network errors without an endpoint.
     if (problems.contains({server, endpoint}) || problems.contains({server, std::nullopt})) return text;
@@ -155,7 +156,7 @@ void print_endpoint(const EndpointInfo& info, const EndpointObserver& observer, 
 void print_first_denial(const PollResult& result, const EndpointObserver& observer) {
   for (const auto& info : kEndpoints) {
     const auto problem = first_error_of_endpoint(info.endpoint, observer, result.problems);
-    if (observer.responses_of(info.endpoint).denials == 0 || problem.empty()) continue;
+    if (observer.responses_or_empty(info.endpoint).denials == 0 || problem.empty()) continue;
     std::cout << "  first denial: " << problem << "\n";
     return;
   }
@@ -213,7 +214,8 @@ struct ClusterCheck {
 };
 
 // Creates the monitor that checks one cluster. Fails if a configured token file or TLS file cannot be used.
-Result<std::unique_ptr<ClusterCheck>> prepare(const settings::Settings& settings, const settings::Cluster& cluster) {
+Result<std::unique_ptr<ClusterCheck>> create_cluster_check(const settings::Settings& settings,
+                                                           const settings::Cluster& cluster) {
   auto check = std::make_unique<ClusterCheck>();
   MonitorOptions options;
   options.observer = &check->observer;
@@ -237,9 +239,9 @@ int check_cluster(const settings::Cluster& cluster, ClusterCheck& check) {
     std::cout << " is cluster " << result.snapshot->cluster << ", Pulsar " << version;
   std::cout << "\n";
   const auto& state = running->inventory().state();
-  if (result.reached()) {
+  if (result.any_broker_responded()) {
     std::cout << "  " << describe_access(state) << "\n";
-    for (const auto& limit : access_limits(state)) std::cout << "  cannot see: " << limit << "\n";
+    for (const auto& limit : list_unavailable_data(state)) std::cout << "  cannot see: " << limit << "\n";
     for (const auto& gap : result.snapshot->missing_data_notes)
       std::cout << "  " << report::escape_unprintable(gap) << "\n";
     if (const auto& note = result.snapshot->selection_note; !note.empty())
@@ -253,7 +255,7 @@ int check_cluster(const settings::Cluster& cluster, ClusterCheck& check) {
   const bool uses_broker_stats = running->inventory().options().scope.sees_loaded_topics();
   const auto unused_endpoint = uses_broker_stats ? Endpoint::kLoadedTopics : Endpoint::kBrokerStats;
   for (const auto& info : kEndpoints) {
-    // Before Pulsar 5, or with scalable topics disabled, their endpoints do not exist.
+    // Do not report missing endpoints for scalable topics. They exist only from Pulsar 5 on, and can be disabled.
     const auto* responses = check.observer.find(info.endpoint);
     const bool optional =
         equals_any(info.endpoint, {Endpoint::kScalableTopics, Endpoint::kSegmentLayout, Endpoint::kSegmentStats});
@@ -287,7 +289,7 @@ int run(const CheckArguments& arguments) {
   }
   std::vector<std::unique_ptr<ClusterCheck>> checks;
   for (const auto& cluster : settings->clusters) {
-    auto check = prepare(*settings, cluster);
+    auto check = create_cluster_check(*settings, cluster);
     if (!check) return fail(check.error());
     checks.push_back(std::move(*check));
   }

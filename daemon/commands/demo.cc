@@ -105,7 +105,7 @@ class Demo {
   }
 
   int run() {
-    auto scenario = sim::demo(clock().now(), arguments_.seed);
+    auto scenario = sim::demo_cluster_options(clock().now(), arguments_.seed);
     // Do not simulate a hung broker when fast-forwarding, because its request timeouts take real time.
     scenario.scenarios.hung_broker = playback_clock_.has_value();
     if (!playback_clock_) {

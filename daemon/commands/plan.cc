@@ -42,7 +42,7 @@ struct PlanInput {
   std::map<std::string, Error> failed_checks = {};
 };
 
-bool has_unread_topics(const results::Evaluation& evaluation) {
+bool has_topics_that_were_not_read(const results::Evaluation& evaluation) {
   return evaluation.coverage.unknown > evaluation.totals().topics.inconclusive || evaluation.storage.may_omit_topics();
 }
 
@@ -54,7 +54,7 @@ bool has_failed_reads(const PollResult& result) {
     if (key == collect::kMissedTopicsProblem || (key.endpoint && inventory::reads_subscriptions(*key.endpoint)))
       return true;
     if (key.endpoint == pulsar::Endpoint::kPolicies) return true;  // the cleanup cannot check a topic without them
-    return key != kPrometheusHistoryProblem && has_unread_topics(*result.evaluation);
+    return key != kPrometheusHistoryProblem && has_topics_that_were_not_read(*result.evaluation);
   };
   // If a topic's size is missing and the snapshot gives no reason, assume that a request failed. `result.problems` is
   // not enough: it omits an HTTP 500 with no error message, because brokers also respond that way for a deleted topic.
@@ -83,10 +83,10 @@ Result<PlanInput> scan_cluster(const PlanArguments& command, const settings::Set
 
 Result<PlanInput> replay_recording(const PlanArguments& command, const settings::Settings& settings,
                                    const inventory::Filter& filter) {
-  auto played = play(command.from, settings, filter);
+  auto played = play_recording(command.from, settings, filter);
   if (!played) return played.error();
   // A replay does not report failed requests, so every unread topic counts as a failure.
-  const bool has_unread = has_unread_topics(played->evaluation);
+  const bool has_unread = has_topics_that_were_not_read(played->evaluation);
   return PlanInput{played->snapshot, std::make_shared<const results::Evaluation>(std::move(played->evaluation)),
                    has_unread};
 }
@@ -106,8 +106,8 @@ Result<cleanup::PlanOptions> plan_options(const PlanArguments& command) {
   return options;
 }
 
-// Records the cluster's addresses and the state directory in `options`. Then sends the safety requests that a scan
-// omits, such as those that find functions, dead-letter topics and shadow topics.
+// Records the cluster's addresses and the state directory in `options`. Then requests what a scan does not read but the
+// plan's safety checks need, such as Pulsar Functions, dead-letter topics and shadow topics.
 Result<void> add_source_and_run_lookups(const PlanArguments& command, const settings::Settings& settings,
                                         PlanInput& input, cleanup::PlanOptions& options) {
   const auto cluster = chosen_cluster(settings, command.common).value();
@@ -142,8 +142,8 @@ std::string existing_file_text(const std::string& file) {
   return std::move(text).str();
 }
 
-// Returns the names of the earlier plans that back_up_answers() has saved, oldest first.
-std::vector<std::string> backups_of(const std::string& file) {
+// Returns the names of the earlier plans that back_up_edited_plan() has saved, oldest first.
+std::vector<std::string> list_plan_backups(const std::string& file) {
   std::vector<std::string> names;
   const auto next = [&] { return fmt::format("{}.{}", file, names.size() + 1); };
   for (std::error_code ignored; std::filesystem::exists(next(), ignored);) names.push_back(next());
@@ -154,7 +154,7 @@ std::vector<std::string> backups_of(const std::string& file) {
 // several old plans list a subscription, the newest wins. Approvals are not copied, because the members, positions and
 // risks may have changed.
 void carry_over_declines(const std::string& file, cleanup::Plan& plan) {
-  auto names = backups_of(file);
+  auto names = list_plan_backups(file);
   names.push_back(file);
   // The user's answers about one subscription in an earlier plan.
   struct Decision {
@@ -192,10 +192,10 @@ void carry_over_declines(const std::string& file, cleanup::Plan& plan) {
 
 // If `file` is an earlier plan with the user's answers or edits, copies it to the first unused name of FILE.1, FILE.2
 // and so on.
-Result<void> back_up_answers(const std::string& file) {
+Result<void> back_up_edited_plan(const std::string& file) {
   if (!cleanup::has_user_answers_or_edits(existing_file_text(file))) return {};
   std::error_code error;
-  const auto copy = fmt::format("{}.{}", file, backups_of(file).size() + 1);
+  const auto copy = fmt::format("{}.{}", file, list_plan_backups(file).size() + 1);
   if (!std::filesystem::copy_file(file, copy, error)) {
     return Error{Errc::kIo,
                  fmt::format("{} has answers or edits, and cannot be copied to {}: {}. Choose another --out.", file,
@@ -208,7 +208,7 @@ Result<void> back_up_answers(const std::string& file) {
 }
 
 Result<void> back_up_and_write(const std::string& text, const std::string& file) {
-  if (auto saved = back_up_answers(file); !saved) return saved;
+  if (auto saved = back_up_edited_plan(file); !saved) return saved;
   OutputFile out;
   if (auto opened = out.open(file, OutputFile::Mode::kAtomic); !opened) return opened;
   out.stream() << text;
@@ -239,7 +239,8 @@ void print_plan_overview(const cleanup::Plan& plan) {
   const auto print = [](const std::string& line) { std::cerr << report::escape_unprintable(line) << "\n"; };
   std::ranges::for_each(cleanup::plan_summary(plan), print);
   for (const auto& group : plan.groups | std::views::take(kMaxGroups)) {
-    print(fmt::format("  {:>9}  {}: {}{}{}", to_text(group.frees), group.name, cleanup::members_text(group.members),
+    print(fmt::format("  {:>9}  {}: {}{}{}", to_text(group.frees), group.name,
+                      cleanup::describe_group_members(group.members),
                       group.members.front().has_delayed_messages ? ", with delayed messages" : "",
                       group.overlap.empty() ? "" : ". " + group.overlap));
   }
@@ -293,7 +294,7 @@ std::vector<std::string> incomplete_plan_notes(const PlanInput& input) {
   std::vector<std::string> notes;
   if (input.has_failed_reads) {
     notes.emplace_back("The plan is incomplete, because some topics could not be read.");
-  } else if (has_unread_topics(*input.evaluation)) {
+  } else if (has_topics_that_were_not_read(*input.evaluation)) {
     notes.emplace_back(
         "Some topics have no current statistics, so the plan may omit their subscriptions. If a topic was just "
         "created, loaded or unloaded, plan again in a minute.");
@@ -309,7 +310,7 @@ std::vector<std::string> incomplete_plan_notes(const PlanInput& input) {
   return notes;
 }
 
-// After an empty plan, prints the best next step other than writing the same plan again.
+// For a plan with nothing to remove, prints the top recommended action. Skips actions that lead to the same plan.
 void print_next_step_after_empty_plan(const advice::Situation& situation, bool has_selection) {
   auto actions = advise(situation).actions;
   std::erase_if(actions, [&](const auto& action) {
@@ -320,7 +321,7 @@ void print_next_step_after_empty_plan(const advice::Situation& situation, bool h
 }
 
 // Parses --what-if, such as "expire=7d". Returns an empty value if the option is not given.
-Result<std::optional<Duration>> what_if_expiration(const PlanArguments& command) {
+Result<std::optional<Duration>> parse_what_if_expiration(const PlanArguments& command) {
   if (command.what_if.empty() && command.format == "text")
     return Error{Errc::kConfig, "--format text needs --what-if; for a plan, use yaml, json or markdown"};
   if (command.what_if.empty()) return std::optional<Duration>{};
@@ -341,7 +342,7 @@ int run(const PlanArguments& command) {
   if (recorded && !command.common.url.empty()) {
     return fail(Error{Errc::kConfig, "--from: pass either a recording or a cluster URL, not both"});
   }
-  const auto expire = what_if_expiration(command);
+  const auto expire = parse_what_if_expiration(command);
   if (!expire) return fail(expire.error());
   auto settings = load_settings(command.common, !recorded);
   if (!settings) return fail(settings.error());

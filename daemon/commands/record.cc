@@ -61,7 +61,7 @@ asio::awaitable<int> record(RecordingJob* job) {
     const auto at = clock.now();
     const auto result = co_await job->monitor->poll(at);
     ++polls;
-    job->reached = job->reached || result.reached();
+    job->reached = job->reached || result.any_broker_responded();
     if (!job->reached) job->problem = unreachable_cluster_reason(result);
     job->out->flush();
     const auto next = at + job->interval.count();

@@ -32,11 +32,11 @@ int run(const ReplayArguments& arguments) {
                          {},
                          played.partial(),
                          arguments.each && played.polls > 1,
-                         metric_limits_of(*settings)};
+                         metric_limits_from_settings(*settings)};
   };
   auto recording = arguments.recording;
   recording.report_unpinned_storage_of_any_size = !may_configure_held_min_bytes(arguments.common);
-  const auto played = play(recording, *settings, *filter, [&](const ReplayResult& poll) {
+  const auto played = play_recording(recording, *settings, *filter, [&](const ReplayResult& poll) {
     if (!arguments.each) return;
     if (output.format == "table") std::cout << "\nPoll of " << format_iso8601(poll.evaluation.at_ms) << "\n";
     print_findings(printable(poll), output);

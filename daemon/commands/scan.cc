@@ -27,9 +27,12 @@ int run(const ScanArguments& arguments) {
   }
   const advice::Situation situation{*result->snapshot, *result->evaluation, arguments.invocation, !problems.empty(),
                                     settings->state.path.empty()};
-  const PrintablePoll printable{
-      situation,          problems, result->partial() || !problems.empty(), false, metric_limits_of(*settings),
-      result->interrupted};
+  const PrintablePoll printable{situation,
+                                problems,
+                                result->partial() || !problems.empty(),
+                                false,
+                                metric_limits_from_settings(*settings),
+                                result->interrupted};
   // Through a proxy or as a tenant admin, topics are read one by one, and a failed request can hide any number of
   // subscriptions. Then behave as with --strict, so that the exit code is not 0. Failed Prometheus queries do not
   // count.

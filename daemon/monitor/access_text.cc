@@ -17,7 +17,7 @@ std::string describe_access(const inventory::ClusterState& state) {
                      tenant.empty() ? "" : " of tenant " + tenant, state.options.seed);
 }
 
-std::vector<std::string> access_limits(const inventory::ClusterState& state) {
+std::vector<std::string> list_unavailable_data(const inventory::ClusterState& state) {
   std::vector<std::string> limits;
   if (const auto tenant = state.options.filter.tenant_name(); !tenant.empty())
     limits.push_back("tenants other than " + tenant);

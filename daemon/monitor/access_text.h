@@ -15,7 +15,7 @@ namespace tidemark::daemon {
 std::string describe_access(const inventory::ClusterState& state);
 
 // Lists what Tidemark cannot see with its current access and settings, such as "the health of individual brokers".
-std::vector<std::string> access_limits(const inventory::ClusterState& state);
+std::vector<std::string> list_unavailable_data(const inventory::ClusterState& state);
 
 // Returns the notices to print after a one-time scan: that the Pulsar version is untested, that topics were read one by
 // one, or that the scan made brokers load topics.

@@ -46,6 +46,7 @@ void restore_recent_topics(history::History& history, Duration max_age, inventor
   });
 }
 
+// Returns the history's memory usage, and takes its counts of objects that exceeded the memory limit.
 report::HistoryUsage history_usage(history::History& history) {
   const auto overflow = history.release_overflow();
   report::HistoryUsage use;
@@ -62,7 +63,7 @@ bool failed_without_cancellation(const std::optional<Error>& problem) {
   return problem && problem->code() != Errc::kCancelled;
 }
 
-inventory::Options with_overrides(inventory::Options options, const MonitorOptions& overrides) {
+inventory::Options apply_monitor_options(inventory::Options options, const MonitorOptions& overrides) {
   options.single_scan = overrides.single_scan;
   options.compact_command = overrides.invocation.compact().text();
   if (!overrides.filter.tenant_name().empty()) {
@@ -82,7 +83,9 @@ inventory::Options with_overrides(inventory::Options options, const MonitorOptio
 
 }  // namespace
 
-bool PollResult::reached() const { return std::ranges::any_of(snapshot->brokers, &model::BrokerView::reachable); }
+bool PollResult::any_broker_responded() const {
+  return std::ranges::any_of(snapshot->brokers, &model::BrokerView::reachable);
+}
 
 bool PollResult::partial() const {
   for (const auto& broker : snapshot->brokers) {
@@ -108,16 +111,16 @@ Result<std::unique_ptr<ClusterMonitor>> ClusterMonitor::create(const asio::any_i
                                                                const settings::Cluster& cluster,
                                                                report::SelfMetrics& metrics,
                                                                const MonitorOptions& options) {
-  auto connection = connection_of(settings, cluster);
+  auto connection = connection_from_settings(settings, cluster);
   if (!connection) return connection.error();
   if (!options.serving) {  // Only one-time commands fail here. The daemon retries the token file in each poll.
     if (auto readable = connection->credentials.check(); !readable) return readable.error();
   }
   auto client = http::Client::create(io, connection->tls, connection->proxy);
   if (!client) return client.error();
-  auto prometheus = history_client_of(io, settings.restore);
+  auto prometheus = make_prometheus_history_client(io, settings.restore);
   if (!prometheus) return prometheus.error();
-  auto patterns = detect::Patterns::compile(thresholds_of(settings));
+  auto patterns = detect::Patterns::compile(thresholds_from_settings(settings));
   if (!patterns) return patterns.error();
   Clients clients{std::move(*client), std::move(*prometheus)};
   return std::unique_ptr<ClusterMonitor>(new ClusterMonitor(io, pool, settings, cluster, metrics, options, *connection,
@@ -133,15 +136,15 @@ ClusterMonitor::ClusterMonitor(const asio::any_io_executor& io, asio::thread_poo
       detail_(options.detail),
       address_(connection.seed.authority()),
       invocation_(options.invocation),
-      thresholds_(thresholds_of(settings)),
-      history_options_(history_options_of(settings)),
+      thresholds_(thresholds_from_settings(settings)),
+      history_options_(history_options_from_settings(settings)),
       patterns_(std::move(patterns)),
       history_(history_options_),
       client_(std::move(clients.client)),
       prometheus_(std::move(clients.prometheus)),
       restore_interval_(settings.restore.interval),
       fetcher_(io, *client_, connection.credentials, connection.seed, connection.bookies, settings.poll),
-      inventory_(with_overrides(inventory_options_of(settings, cluster, connection), options)),
+      inventory_(apply_monitor_options(inventory_options_from_settings(settings, cluster, connection), options)),
       observer_(metrics),
       poller_(io, fetcher_, inventory_, options.observer != nullptr ? *options.observer : observer_,
               {.time_budget = settings.poll.interval * 9 / 10,
@@ -265,7 +268,7 @@ asio::awaitable<PollResult> ClusterMonitor::poll(TimeMs at) {
   co_await async::offload(pool_.get_executor(), job);
   polling_ = false;
   if (history_.release_unrestored_count() > 0) restore_needed_ = true;
-  history_use_ = history_usage(history_);
+  history_memory_usage_ = history_usage(history_);
   result.clock_shift = history_.release_clock_shift();
   result.took = std::chrono::duration_cast<Duration>(std::chrono::steady_clock::now() - before);
   co_return result;

@@ -41,7 +41,7 @@ struct PollResult {
   Duration clock_shift{0};   // How far stored timestamps were shifted after a system clock change.
   bool interrupted = false;  // True if a signal ended a one-time scan early.
 
-  bool reached() const;  // True if at least one broker responded.
+  bool any_broker_responded() const;
   bool partial() const;  // True if part of the cluster could not be evaluated.
   std::vector<std::string> problem_lines() const;
 };
@@ -55,7 +55,7 @@ struct MonitorOptions {
   inventory::Filter filter;
   // Which topics keep their full details in the results; see detail_level_for_command(). Ignored if `serving` is set.
   detect::DetailLevel detail = detect::DetailLevel::kUnhealthy;
-  collect::Observer* observer = nullptr;  // If set, it receives the request events instead of the request metrics.
+  collect::Observer* observer = nullptr;  // If set, replaces the observer that records the request metrics.
   Duration retry_time{0};                 // How long a poll may run past its time limit to retry failed requests.
   // Simulated seconds per real second. Only simulations such as `tidemark demo` change it.
   double time_scale = 1;
@@ -123,9 +123,10 @@ class ClusterMonitor {
   std::vector<std::string> expired_silences(TimeMs now) const { return patterns_.silences.expiry_messages(now); }
   // Returns the history's memory usage after the latest poll, and how many cursors, topics and series it could not keep
   // because of memory.max_bytes.
-  const report::HistoryUsage& history_use() const { return history_use_; }
+  const report::HistoryUsage& history_memory_usage() const { return history_memory_usage_; }
 
  private:
+  // The HTTP clients for the Pulsar cluster and for Prometheus.
   struct Clients {
     std::unique_ptr<http::Client> client;
     // Reads cursor history back from Prometheus. Null if restore.prometheus_url is not configured.
@@ -138,6 +139,7 @@ class ClusterMonitor {
 
   // Evaluates `result.snapshot`, completes `result` and evicts expired history. Runs on the worker thread.
   void evaluate(PollResult& result);
+  // Adds a warning to `problems` if several bookies share a host, because only one of them is then monitored.
   void add_unmonitored_bookies_problem(collect::Problems& problems) const;
   // Restores the history of newly discovered cursors from the metrics that Tidemark exported to Prometheus earlier. The
   // restore.interval setting limits how often Prometheus is queried.
@@ -160,7 +162,7 @@ class ClusterMonitor {
   bool polling_ = false;  // While true, the worker thread may be using the history and the inventory.
   PollResult previous_;   // The previous poll's result, parts of which the next evaluation can reuse.
   std::shared_ptr<const PollDetails> details_ = std::make_shared<const PollDetails>();
-  report::HistoryUsage history_use_;
+  report::HistoryUsage history_memory_usage_;
   std::unique_ptr<http::Client> client_;
   std::unique_ptr<prometheus_reader::PrometheusHistoryClient> prometheus_;
   Duration restore_interval_;

@@ -13,7 +13,7 @@ namespace {
 constexpr Duration kTrendWindow = std::chrono::days{30};
 
 using CursorKey = std::pair<std::string_view, std::string_view>;
-CursorKey key_of(const model::CursorVerdict& verdict) { return {verdict.topic, verdict.cursor}; }
+CursorKey make_cursor_key(const model::CursorVerdict& verdict) { return {verdict.topic, verdict.cursor}; }
 
 bool has_finding(const model::CursorVerdict& verdict) { return is_finding(last_known_state(verdict)); }
 
@@ -43,8 +43,8 @@ std::vector<model::CursorVerdict> tracked_cursors(const results::Evaluation& eva
   if (ranked.size() > kMax) {
     // Ties are broken by name, so that every poll selects the same cursors.
     const auto ranks_higher = [](const auto* a, const auto* b) {
-      return std::tuple(has_finding(*a), a->pinned_bytes, key_of(*b)) >
-             std::tuple(has_finding(*b), b->pinned_bytes, key_of(*a));
+      return std::tuple(has_finding(*a), a->pinned_bytes, make_cursor_key(*b)) >
+             std::tuple(has_finding(*b), b->pinned_bytes, make_cursor_key(*a));
     };
     std::ranges::nth_element(ranked, ranked.begin() + kMax, ranks_higher);
     ranked.resize(kMax);
@@ -59,7 +59,7 @@ std::vector<model::CursorVerdict> tracked_cursors(const results::Evaluation& eva
     if (verdict->kind != model::CursorKind::kReader && evaluation.find_view(verdict->topic) == nullptr)
       tracked.push_back(*verdict);
   }
-  std::ranges::sort(tracked, {}, key_of);
+  std::ranges::sort(tracked, {}, make_cursor_key);
   return tracked;
 }
 
@@ -75,7 +75,7 @@ Samples samples_from_history(const history::CursorHistory& history) {
 }
 
 // Appends a sample. Above kMaxSamples, drops the sample whose neighbors are closest in time, to keep the spacing even.
-void append(Samples& samples, const Samples::value_type& latest) {
+void append_chart_sample(Samples& samples, const Samples::value_type& latest) {
   std::erase_if(samples, [&](const auto& sample) {
     return sample.first >= latest.first || latest.first - sample.first > kTrendWindow.count();
   });
@@ -106,14 +106,15 @@ CursorTrends::CursorTrends(const CursorTrends& previous, const results::Evaluati
       }
       if (const auto* cursor = saved ? saved->find(verdict.cursor) : nullptr) samples = samples_from_history(*cursor);
     }
-    if (verdict.state != model::State::kUnknown) append(samples, make_chart_sample(verdict, evaluation.at_ms));
+    if (verdict.state != model::State::kUnknown)
+      append_chart_sample(samples, make_chart_sample(verdict, evaluation.at_ms));
     trends_.push_back({std::string(verdict.topic), std::string(verdict.cursor), std::move(samples)});
   }
 }
 
 const CursorTrends::Trend* CursorTrends::find(const model::CursorVerdict& verdict) const {
   const auto trend_key = [](const Trend& trend) { return CursorKey{trend.topic, trend.cursor}; };
-  return find_sorted(trends_, key_of(verdict), trend_key);
+  return find_sorted(trends_, make_cursor_key(verdict), trend_key);
 }
 
 Samples CursorTrends::samples(const model::CursorVerdict& verdict, TimeMs now) const {

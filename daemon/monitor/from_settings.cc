@@ -64,7 +64,7 @@ std::string sidecar_broker_name(const urls::Origin& seed) {
 
 Result<model::MonitoringScope> make_monitoring_scope(const settings::Cluster& cluster, const urls::Origin& seed) {
   model::MonitoringScope scope;
-  auto shard = shard_of(cluster, host_name());
+  auto shard = resolve_shard(cluster, host_name());
   if (!shard) return shard.error().at(cluster.url);
   scope.shard = *shard;
   switch (cluster.mode) {
@@ -87,13 +87,13 @@ std::optional<TimeMs> end_of_day(const std::string& date) {
   return start ? std::optional(*start + Duration{std::chrono::hours{24}}.count()) : std::nullopt;
 }
 
-inventory::MemoryBudget memory_budget_of(const settings::Settings& settings) {
+inventory::MemoryBudget memory_budget_from_settings(const settings::Settings& settings) {
   return {static_cast<std::size_t>(settings.memory.max_bytes), settings.clusters.size()};
 }
 
 }  // namespace
 
-detect::Thresholds thresholds_of(const settings::Settings& settings) {
+detect::Thresholds thresholds_from_settings(const settings::Settings& settings) {
   detect::Thresholds limits;
   static_cast<settings::Detect&>(limits) = settings.detect;
   limits.owners = settings.owners;
@@ -106,8 +106,8 @@ detect::Thresholds thresholds_of(const settings::Settings& settings) {
   return limits;
 }
 
-history::HistoryOptions history_options_of(const settings::Settings& settings) {
-  const auto budget = memory_budget_of(settings);
+history::HistoryOptions history_options_from_settings(const settings::Settings& settings) {
+  const auto budget = memory_budget_from_settings(settings);
   history::HistoryOptions options;
   options.rhythm_merge = settings.detect.rhythm_merge;
   options.lag_window = settings.detect.lag_window;
@@ -118,7 +118,7 @@ history::HistoryOptions history_options_of(const settings::Settings& settings) {
   return options;
 }
 
-report::MetricLimits metric_limits_of(const settings::Settings& settings) {
+report::MetricLimits metric_limits_from_settings(const settings::Settings& settings) {
   report::MetricLimits limits;
   limits.max_cursor_series = static_cast<std::size_t>(settings.metrics.max_cursor_series);
   limits.max_finding_series = static_cast<std::size_t>(settings.metrics.max_finding_series);
@@ -133,7 +133,7 @@ std::string host_name() {
   return gethostname(name.data(), name.size() - 1) == 0 ? name.data() : "";
 }
 
-Result<model::Shard> shard_of(const settings::Cluster& cluster, std::string_view host) {
+Result<model::Shard> resolve_shard(const settings::Cluster& cluster, std::string_view host) {
   if (cluster.shards <= 1) return model::Shard{};
   const auto dash = host.rfind('-');
   const auto ordinal = dash == std::string_view::npos ? std::nullopt : parse_index(host.substr(dash + 1));
@@ -147,7 +147,7 @@ Result<model::Shard> shard_of(const settings::Cluster& cluster, std::string_view
                            cluster.shards - 1)};
 }
 
-Result<Connection> connection_of(const settings::Settings& settings, const settings::Cluster& cluster) {
+Result<Connection> connection_from_settings(const settings::Settings& settings, const settings::Cluster& cluster) {
   Connection connection;
   auto url = urls::parse_url(cluster.url);
   if (!url) return url.error();
@@ -173,14 +173,14 @@ Result<Connection> connection_of(const settings::Settings& settings, const setti
   return connection;
 }
 
-std::string curl_command_of(const settings::Cluster& cluster) {
+std::string make_curl_command(const settings::Cluster& cluster) {
   const auto proxy = parse_optional_proxy(cluster.proxy_url);
   if (!proxy) return "curl";
   return fmt::format("curl --proxy {}{}", formats::quote_for_shell(proxy->url()),
                      proxy->has_credentials() ? " --proxy-user USER:PASSWORD" : "");
 }
 
-Result<std::unique_ptr<prometheus_reader::PrometheusHistoryClient>> history_client_of(
+Result<std::unique_ptr<prometheus_reader::PrometheusHistoryClient>> make_prometheus_history_client(
     boost::asio::any_io_executor io, const settings::Restore& restore) {
   if (restore.prometheus_url.empty()) return std::unique_ptr<prometheus_reader::PrometheusHistoryClient>{};
   auto base = urls::parse_url(restore.prometheus_url);
@@ -196,18 +196,18 @@ Result<std::unique_ptr<prometheus_reader::PrometheusHistoryClient>> history_clie
   return prometheus_reader::PrometheusHistoryClient::create(std::move(io), std::move(options));
 }
 
-inventory::Options inventory_options_of(const settings::Settings& settings, const settings::Cluster& cluster,
-                                        const Connection& connection) {
+inventory::Options inventory_options_from_settings(const settings::Settings& settings, const settings::Cluster& cluster,
+                                                   const Connection& connection) {
   inventory::Options options;
   static_cast<settings::Poll&>(options) = settings.poll;
   options.seed = connection.seed.authority();
   options.cluster = cluster.name;
-  options.curl_command = curl_command_of(cluster);
+  options.curl_command = make_curl_command(cluster);
   options.abandoned_after = settings.detect.abandoned_after;
   options.overrides = settings.detect.overrides;
   options.stuck_after = settings.detect.stuck_after;
   options.has_prometheus = !settings.restore.prometheus_url.empty();
-  options.memory = memory_budget_of(settings);
+  options.memory = memory_budget_from_settings(settings);
   options.filter.tenant = cluster.tenant;
   options.filter.namespaces = cluster.namespaces;
   options.scope = connection.scope;

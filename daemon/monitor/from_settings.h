@@ -14,9 +14,9 @@
 
 namespace tidemark::daemon {
 
-detect::Thresholds thresholds_of(const settings::Settings& settings);
-history::HistoryOptions history_options_of(const settings::Settings& settings);
-report::MetricLimits metric_limits_of(const settings::Settings& settings);
+detect::Thresholds thresholds_from_settings(const settings::Settings& settings);
+history::HistoryOptions history_options_from_settings(const settings::Settings& settings);
+report::MetricLimits metric_limits_from_settings(const settings::Settings& settings);
 
 // The addresses and credentials for one cluster.
 struct Connection {
@@ -31,18 +31,18 @@ struct Connection {
 std::string host_name();
 // Returns which shard of the cluster this process monitors: the configured index, or else the ordinal of a StatefulSet
 // host name such as "tidemark-2". Returns kConfig if neither is a valid shard index.
-Result<model::Shard> shard_of(const settings::Cluster& cluster, std::string_view host);
-Result<Connection> connection_of(const settings::Settings& settings, const settings::Cluster& cluster);
+Result<model::Shard> resolve_shard(const settings::Cluster& cluster, std::string_view host);
+Result<Connection> connection_from_settings(const settings::Settings& settings, const settings::Cluster& cluster);
 
 // Returns "curl" with the cluster's proxy options, if any, for commands suggested to the user. Contains no secrets.
-std::string curl_command_of(const settings::Cluster& cluster);
+std::string make_curl_command(const settings::Cluster& cluster);
 
 // Creates the client that restores cursor history from Prometheus. Returns nullptr if restore.prometheus_url is not
 // set.
-Result<std::unique_ptr<prometheus_reader::PrometheusHistoryClient>> history_client_of(boost::asio::any_io_executor io,
-                                                                                      const settings::Restore& restore);
+Result<std::unique_ptr<prometheus_reader::PrometheusHistoryClient>> make_prometheus_history_client(
+    boost::asio::any_io_executor io, const settings::Restore& restore);
 
-inventory::Options inventory_options_of(const settings::Settings& settings, const settings::Cluster& cluster,
-                                        const Connection& connection);
+inventory::Options inventory_options_from_settings(const settings::Settings& settings, const settings::Cluster& cluster,
+                                                   const Connection& connection);
 
 }  // namespace tidemark::daemon

@@ -27,17 +27,19 @@ void MetricsObserver::apply_or_queue(std::function<void()> update) {
 }
 
 void MetricsObserver::on_response(pulsar::Endpoint endpoint, int status, Duration took) {
-  apply_or_queue([=, this] { metrics_.request_done(cluster_, pulsar::name_of(endpoint), status, took); });
+  apply_or_queue([=, this] { metrics_.record_http_response(cluster_, pulsar::name_of(endpoint), status, took); });
 }
 
 void MetricsObserver::on_failure(pulsar::Endpoint endpoint, const Error& error, Duration took) {
-  apply_or_queue(
-      [=, this, code = error.code()] { metrics_.request_failed(cluster_, pulsar::name_of(endpoint), code, took); });
+  apply_or_queue([=, this, code = error.code()] {
+    metrics_.record_request_failure(cluster_, pulsar::name_of(endpoint), code, took);
+  });
 }
 
 void MetricsObserver::on_decode_error(pulsar::Endpoint endpoint, const Error& error, std::int64_t items) {
-  apply_or_queue(
-      [=, this, code = error.code()] { metrics_.decode_failed(cluster_, pulsar::name_of(endpoint), code, items); });
+  apply_or_queue([=, this, code = error.code()] {
+    metrics_.record_decode_failure(cluster_, pulsar::name_of(endpoint), code, items);
+  });
 }
 
 }  // namespace tidemark::daemon

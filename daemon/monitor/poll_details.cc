@@ -37,7 +37,7 @@ PollDetails::PollDetails(const PollDetails& previous, const PollResult& result, 
     : cursors(previous.cursors, *result.evaluation, history),
       errors(merge_recent_errors(result, previous.errors)),
       access_description(describe_access(state)),
-      not_visible(access_limits(state)) {
+      not_visible(list_unavailable_data(state)) {
   series[detect::kPublishRateSeries] = detect::points_in(history.series(), detect::kPublishRateSeries);
   // Include the latest measurement, so that a disk usage chart ends where the forecast starts.
   const auto copy = [&](const std::string& name) {

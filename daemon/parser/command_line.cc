@@ -172,10 +172,9 @@ void add_filter_options(CLI::App& command, FilterArguments& filter) {
                       "Include only this topic; write a scalable one as topic://TENANT/NS/NAME");
 }
 
-// Adds --abandoned-after. Call it after add_config_options(): CLI11 stores options in the order of their definition, so
-// a later
-// --set would overwrite `common.sets`.
-void add_abandoned_after(CLI::App& command, ConfigArguments& common) {
+// Adds --abandoned-after, which appends to `common.sets`. Call it after add_config_options(). CLI11 processes options
+// in the order of their definition, and processing --set overwrites `common.sets`.
+void add_abandoned_after_option(CLI::App& command, ConfigArguments& common) {
   const auto store = [&common](const std::string& text) {
     if (const auto length = parse_duration(text); !length)
       throw CLI::ValidationError("--abandoned-after", length.error().text());
@@ -216,7 +215,7 @@ CLI::Option* add_until_option(CLI::App& command, Recording& recording) {
 
 void add_options(CLI::App& command, ServeArguments& serve) {
   add_url_argument(command, serve.common);
-  add_abandoned_after(command, serve.common);
+  add_abandoned_after_option(command, serve.common);
   add_tenant_option(command, serve.common.tenant);
   add_listen_option(command, serve.common, settings::Settings{}.listen);
   add_state_option(command, serve.common, "Directory in which history is saved across restarts");
@@ -231,7 +230,7 @@ void add_options(CLI::App& command, ScanArguments& scan) {
   add_prometheus_option(command, scan.common);
   add_state_option(command, scan.common);
   add_filter_options(command, scan.filter);
-  add_abandoned_after(command, scan.common);
+  add_abandoned_after_option(command, scan.common);
   add_output_options(command, scan.output);
 }
 
@@ -246,7 +245,7 @@ void add_options(CLI::App& command, ExplainArguments& explain) {
   add_cluster_option(command, explain.common);
   add_prometheus_option(command, explain.common);
   add_state_option(command, explain.common);
-  add_abandoned_after(command, explain.common);
+  add_abandoned_after_option(command, explain.common);
 }
 
 void add_options(CLI::App& command, CheckArguments& check) {
@@ -258,7 +257,7 @@ void add_options(CLI::App& command, CheckArguments& check) {
 void add_options(CLI::App& command, PlanArguments& plan) {
   add_cluster_option(command, plan.common);
   add_filter_options(command, plan.filter);
-  add_abandoned_after(command, plan.common);
+  add_abandoned_after_option(command, plan.common);
   add_nonempty_option(command, "--from", "FILE", plan.from.file, "Read a recording instead of a cluster")
       ->excludes("--cluster");
   add_until_option(command, plan.from)->needs("--from");
@@ -305,7 +304,7 @@ void add_options(CLI::App& command, ReplayArguments& replay) {
   add_until_option(command, replay.recording);
   command.add_flag("--each", replay.each, "Print the findings of every poll instead of only the last");
   add_filter_options(command, replay.filter);
-  add_abandoned_after(command, replay.common);
+  add_abandoned_after_option(command, replay.common);
   add_output_options(command, replay.output);
   command.footer(
       "By default, replay reports held_without_cursor of any size. With --config or\n"

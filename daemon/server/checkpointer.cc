@@ -117,11 +117,11 @@ bool Checkpointer::apply_restored_history(ClusterMonitor& monitor) {
   return true;
 }
 
-void Checkpointer::inherit(Checkpointer& previous) {
+void Checkpointer::take_over_state_from(Checkpointer& previous) {
   has_read_file_ = previous.has_read_file_;
   pending_history_ = std::exchange(previous.pending_history_, std::nullopt);
-  // Only the StateFile object that last read or wrote the file knows its contents, so take over that object. After two
-  // reloads with no save in between, it is still in `previous.previous_file_`.
+  // Keep the old StateFile object, because only the object that last read or wrote the file knows its contents. If
+  // `previous` has never saved, that object is the one that `previous` itself inherited.
   if (has_read_file_) previous_file_ = previous.previous_file_ ? previous.previous_file_ : previous.file_;
 }
 
@@ -150,13 +150,13 @@ asio::awaitable<void> Checkpointer::save(ClusterMonitor* monitor, TimeMs at) {
   co_await wait_for_disk();
 }
 
-asio::awaitable<void> Checkpointer::finish(ClusterMonitor* monitor, TimeMs at) {
+asio::awaitable<void> Checkpointer::save_at_shutdown(ClusterMonitor* monitor, TimeMs at) {
   const bool done = co_await wait_for_disk();
   const bool unsaved = done && at != saved_poll_ms_;
   if (unsaved) co_await save(monitor, at);
 }
 
-std::string Checkpointer::problem() const {
+std::string Checkpointer::write_error_message() const {
   const auto cause = logged_timeout_ ? file_->path() + ": the disk does not respond" : logged_error_;
   return cause.empty() ? cause : "Cannot write the state file, so a restart would lose recent history: " + cause;
 }

@@ -32,22 +32,24 @@ class Checkpointer : public std::enable_shared_from_this<Checkpointer> {
 
   // Takes over the cluster's state file from `previous` after a configuration reload, with any history that `previous`
   // has read but not applied.
-  void inherit(Checkpointer& previous);
+  void take_over_state_from(Checkpointer& previous);
 
   // Writes the history after the poll that started at `at`. Skips the write if an earlier one is still running.
   boost::asio::awaitable<void> save(ClusterMonitor* monitor, TimeMs at);
 
   // Final save at shutdown. Waits for pending state file I/O, then writes the monitor's history unless save() has
   // already done so for the poll that started at `at`.
-  boost::asio::awaitable<void> finish(ClusterMonitor* monitor, TimeMs at);
+  boost::asio::awaitable<void> save_at_shutdown(ClusterMonitor* monitor, TimeMs at);
 
   // Returns why the state file cannot be written at present, or an empty string if it can.
-  std::string problem() const;
+  std::string write_error_message() const;
 
  private:
   using Self = std::shared_ptr<Checkpointer>;  // Keeps the checkpointer alive during a disk operation.
   static boost::asio::awaitable<void> read(Self self, history::HistoryOptions options);
+  // Checks on the disk thread that no other process has written the state file, and sets `writable_`.
   static boost::asio::awaitable<void> check_file_ownership(Self self, std::string cluster);
+  // Writes the serialized history to the state file on the disk thread.
   static boost::asio::awaitable<void> flush(Self self, std::string cluster);
   boost::asio::awaitable<bool> wait_for_disk();
   void log_disk_recovery();

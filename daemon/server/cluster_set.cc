@@ -39,13 +39,13 @@ Result<std::unique_ptr<ClusterSet>> ClusterSet::create(ServiceContext& context, 
   return set;
 }
 
-void ClusterSet::inherit(ClusterSet& previous) {
+void ClusterSet::take_over_state_from(ClusterSet& previous) {
   auto& old_clusters = previous.clusters_;
   const auto transfer = [&](Cluster& cluster, auto old) {
     if (old == old_clusters.end()) return false;
     cluster.monitor->set_history(old->second.monitor->release_history());
     cluster.monitor->inherit_charts_and_errors(*old->second.monitor);
-    if (cluster.checkpointer) cluster.checkpointer->inherit(*old->second.checkpointer);
+    if (cluster.checkpointer) cluster.checkpointer->take_over_state_from(*old->second.checkpointer);
     cluster.published = std::move(old->second.published);
     cluster.log = std::move(old->second.log);
     old_clusters.erase(old);
@@ -101,12 +101,13 @@ boost::asio::awaitable<void> ClusterSet::poll_loop(Cluster* cluster) {
     if (options.pause) delay = options.pause(delay);
     if (delay.count() > 0) co_await timers_.sleep_for(delay);
   }
-  if (save_on_stop_ && checkpointer != nullptr && poll_ms != 0) co_await checkpointer->finish(&monitor, poll_ms);
+  if (save_on_stop_ && checkpointer != nullptr && poll_ms != 0)
+    co_await checkpointer->save_at_shutdown(&monitor, poll_ms);
 }
 
 boost::asio::awaitable<void> ClusterSet::checkpoint(Cluster* cluster, TimeMs poll_ms) {
   co_await cluster->checkpointer->save(cluster->monitor.get(), poll_ms);
-  auto problem = cluster->checkpointer->problem();
+  auto problem = cluster->checkpointer->write_error_message();
   auto& published = cluster->published;
   if (problem == published.state_file_error) co_return;
   published.state_file_error = std::move(problem);
@@ -116,8 +117,8 @@ boost::asio::awaitable<void> ClusterSet::checkpoint(Cluster* cluster, TimeMs pol
 
 void ClusterSet::record_poll(Cluster& cluster, PollResult result) {
   const auto& name = cluster.monitor->name();
-  context_.metrics.poll_done(name, result.took, result.reached());
-  context_.metrics.record_history_usage(name, cluster.monitor->history_use());
+  context_.metrics.record_completed_poll(name, result.took, result.any_broker_responded());
+  context_.metrics.record_history_usage(name, cluster.monitor->history_memory_usage());
   cluster.log.update(*cluster.monitor, result);
   cluster.published.result = std::move(result);
   cluster.published.poll_end_ms = context_.clock.steady();
@@ -139,7 +140,7 @@ boost::asio::awaitable<void> ClusterSet::publish() {
     results.push_back(cluster.published);
   }
   context_.metrics.retain_clusters(names);
-  return context_.cache.publish(std::move(results), std::move(pending), metric_limits_of(settings_));
+  return context_.cache.publish(std::move(results), std::move(pending), metric_limits_from_settings(settings_));
 }
 
 // Returns true if the system clock has jumped by a minute or more. The poll loops must then restart, because request

@@ -24,7 +24,7 @@ class ClusterSet {
 
   // Takes over each cluster's history and latest results from `previous`. Clusters are matched by name first, then by
   // URL. Call before start(), after the poll loops of `previous` have ended.
-  void inherit(ClusterSet& previous);
+  void take_over_state_from(ClusterSet& previous);
 
   // Starts the poll loops. A loop calls `restart` to request a new ClusterSet when cached broker responses become
   // invalid, for example after a system clock jump.
@@ -49,10 +49,11 @@ class ClusterSet {
 
   ClusterSet(ServiceContext& context, settings::Settings settings);
   boost::asio::awaitable<void> poll_loop(Cluster* cluster);
-  // Writes the cluster's state file, and publishes any change in its write error over HTTP.
+  // Writes the cluster's state file. If writing has started or stopped failing, updates the status in the HTTP API.
   boost::asio::awaitable<void> checkpoint(Cluster* cluster, TimeMs poll_ms);
   // Updates the daemon's metrics and log after a poll, and stores `result` for publish().
   void record_poll(Cluster& cluster, PollResult result);
+  // Returns true, once per jump, if the system clock has jumped by a minute or more.
   bool detect_clock_step();
   // Serves each monitored cluster's latest poll result over HTTP, and drops the metrics of clusters that are no longer
   // monitored.

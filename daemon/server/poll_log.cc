@@ -15,10 +15,10 @@ namespace tidemark::daemon {
 
 void PollLog::update(const ClusterMonitor& monitor, const PollResult& result) {
   cluster_ = monitor.name();
-  log_memory_limits(monitor.history_use(), result);
+  log_memory_limits(monitor.history_memory_usage(), result);
   log_problems(result.problems);
   log_outage(result.evaluation->outage.value_or(results::Outage{}).cause);
-  log_access(result);
+  log_access_changes(result);
   log_clock_problems(result);
   for (const auto& message : monitor.expired_silences(result.snapshot->at_ms)) {
     if (expired_silences_.insert(message).second) log::warning("silences", message + " cluster=" + cluster_);
@@ -69,7 +69,7 @@ void PollLog::log_outage(const std::string& cause) {
   if (std::exchange(outage_, cause) != cause && !cause.empty()) log::warning("poll", cause + " cluster=" + cluster_);
 }
 
-void PollLog::log_access(const PollResult& result) {
+void PollLog::log_access_changes(const PollResult& result) {
   if (std::exchange(last_access_mode_, result.access) != result.access) {
     log::info("poll", fmt::format("Selected access mode; `tidemark check` explains it. cluster={} mode={}", cluster_,
                                   name_of(last_access_mode_)));
@@ -77,7 +77,7 @@ void PollLog::log_access(const PollResult& result) {
   const auto& missing_data_notes = result.snapshot->missing_data_notes;
   // Log why topics could not be read only when the number of reasons grows. Comparing the text would log in every poll,
   // because the text contains changing counts.
-  if (std::exchange(unread_reason_count_, missing_data_notes.size()) < missing_data_notes.size()) {
+  if (std::exchange(missing_data_note_count_, missing_data_notes.size()) < missing_data_notes.size()) {
     for (const auto& gap : missing_data_notes)
       log::warning("poll", formats::escape_for_log(gap) + " cluster=" + cluster_);
   }

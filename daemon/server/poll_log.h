@@ -21,7 +21,8 @@ class PollLog {
   void log_memory_limits(const report::HistoryUsage& use, const PollResult& result);
   void log_problems(const collect::Problems& problems);
   void log_outage(const std::string& cause);
-  void log_access(const PollResult& result);
+  // Logs a changed access mode, new reasons for missing data, an untested Pulsar version and triggered topic loads.
+  void log_access_changes(const PollResult& result);
   void log_clock_problems(const PollResult& result);
 
   std::string outage_;  // the cause in the previous poll; empty if there was no outage
@@ -32,7 +33,7 @@ class PollLog {
   std::set<std::string> expired_silences_;
   inventory::AccessMode last_access_mode_ = inventory::AccessMode::kDirect;
   std::int64_t logged_topic_load_count_ = 0;
-  std::size_t unread_reason_count_ = 0;
+  std::size_t missing_data_note_count_ = 0;
   bool version_logged_ = false;
   bool clock_skew_logged_ = false;
 };

@@ -12,7 +12,7 @@ namespace tidemark::daemon {
 void Reloader::start(std::unique_ptr<ClusterSet> clusters) {
   current_ = std::move(clusters);
   current_->start([this] {
-    const auto replaced = replace(current_->settings());
+    const auto replaced = restart_with_settings(current_->settings());
     if (replaced) return;
     log::error("serve", fmt::format("Cannot restart the poll loops; keeping the running ones. error=\"{}\"",
                                     replaced.error().text()));
@@ -22,8 +22,8 @@ void Reloader::start(std::unique_ptr<ClusterSet> clusters) {
 void Reloader::reload() {
   if (stopped_ || !context_.options.reload) return;
   const auto settings = context_.options.reload();
-  const auto replaced = settings ? replace(*settings) : Result<void>(settings.error());
-  context_.metrics.config_loaded(replaced.has_value());
+  const auto replaced = settings ? restart_with_settings(*settings) : Result<void>(settings.error());
+  context_.metrics.record_config_load(replaced.has_value());
   if (!replaced) {
     log::set_level(current_->settings().log.level);
     return log::error("reload", fmt::format("Reload failed; keeping the previous configuration. error=\"{}\"",
@@ -36,7 +36,7 @@ void Reloader::reload() {
   if (settings->state.path != previous.state.path) log::warning("reload", "Changing state.path requires a restart.");
 }
 
-Result<void> Reloader::replace(settings::Settings settings) {
+Result<void> Reloader::restart_with_settings(settings::Settings settings) {
   auto clusters = ClusterSet::create(context_, std::move(settings));
   if (!clusters) return clusters.error();
   // If an earlier reload is still waiting for the old poll loops, it will apply this newer configuration.
@@ -52,7 +52,7 @@ boost::asio::awaitable<void> Reloader::switch_to_next_cluster_set() {
     if (!ended) log::warning("reload", "Reload is still waiting for a cancelled poll to end.");
   }
   if (stopped_) co_return;
-  next_->inherit(*current_);
+  next_->take_over_state_from(*current_);
   start(std::move(next_));
   log::info("reload", fmt::format("Configuration applied. clusters={}", current_->settings().clusters.size()));
 }

@@ -26,7 +26,7 @@ class Reloader {
 
  private:
   // Stops the current poll loops, and starts new ones with `settings` in the background.
-  Result<void> replace(settings::Settings settings);
+  Result<void> restart_with_settings(settings::Settings settings);
   boost::asio::awaitable<void> switch_to_next_cluster_set();
 
   ServiceContext& context_;

@@ -53,7 +53,7 @@ Result<void> Service::start() {
   auto clusters = ClusterSet::create(context_, initial_settings_);
   if (!clusters) return clusters.error();
   if (auto listening = listen(); !listening) return listening;
-  context_.metrics.config_loaded(true);
+  context_.metrics.record_config_load(true);
   reloader_.start(std::move(*clusters));
   async::spawn(context_.io, "signals", supervise(handle_signals()));
   async::spawn(context_.io, "expiry", supervise(expire_cached_metrics_periodically()));
@@ -139,7 +139,7 @@ asio::awaitable<void> Service::handle_signals() {
 
 asio::awaitable<void> Service::expire_cached_metrics_periodically() {
   while (!stopping_) {
-    co_await context_.cache.expire();
+    co_await context_.cache.drop_expired_metrics();
     co_await timers_.sleep_for(kMetricsExpiryCheckInterval);
   }
 }
@@ -162,7 +162,7 @@ void Service::stop() {
 }
 
 asio::awaitable<void> Service::drain(asio::awaitable<bool> polls_stopped) {
-  co_await server_->drained(kDrainTimeout);
+  co_await server_->wait_until_drained(kDrainTimeout);
   const bool stopped = co_await std::move(polls_stopped);
   if (!stopped) log::warning("serve", "Shutdown timed out waiting for a poll or a state file write.");
   io_.stop();

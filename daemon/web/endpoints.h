@@ -38,7 +38,7 @@ http::ServerResponse get_status(std::span<const PublishedCluster> clusters, cons
                                 TimeMs now);
 
 // Returns the input from which advise() derives the recommended next steps.
-inline advice::Situation situation_of(const PollResult& poll) {
+inline advice::Situation make_advice_input(const PollResult& poll) {
   return {*poll.snapshot, *poll.evaluation, poll.details->invocation, !poll.problems.empty()};
 }
 

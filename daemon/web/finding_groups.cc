@@ -11,13 +11,13 @@ namespace {
 
 // If the finding reports a subscription's state, returns that subscription's name pattern, such as "web-*". Otherwise
 // returns an empty string. The result points into `evaluation`.
-std::string_view pattern_of(const results::Evaluation& evaluation, const model::Finding& finding) {
+std::string_view find_subscription_pattern(const results::Evaluation& evaluation, const model::Finding& finding) {
   if (!finding.is_state()) return {};
   const auto* cursor = evaluation.find_topic(finding.topic.value())->find(finding.cursor.value());
   return cursor != nullptr ? results::group_of(*cursor) : std::string_view();
 }
 
-auto grouping_key_of(const FindingGroup& group) {
+auto make_finding_group_key(const FindingGroup& group) {
   const auto& finding = *group.largest;
   std::pair<std::string_view, std::string_view> object{finding.subject, {}};
   if (finding.topic) object.first = model::without_partition(*finding.topic);
@@ -45,13 +45,14 @@ std::vector<FindingGroup> finding_groups(const results::Evaluation& evaluation,
   std::vector<FindingGroup> groups;
   groups.reserve(evaluation.findings.size());  // reallocating the vector would double the peak memory
   for (const auto& finding : evaluation.findings | std::views::filter(matches))
-    groups.push_back({&finding, pattern_of(evaluation, finding), 1, finding.pinned_bytes});
+    groups.push_back({&finding, find_subscription_pattern(evaluation, finding), 1, finding.pinned_bytes});
   std::ranges::sort(groups, {}, [](const FindingGroup& one) {
-    return std::tuple(grouping_key_of(one), std::tie(one.largest->topic), -one.pinned_bytes, one.largest);
+    return std::tuple(make_finding_group_key(one), std::tie(one.largest->topic), -one.pinned_bytes, one.largest);
   });
   auto end = groups.begin();
   for (auto first = groups.begin(); first != groups.end(); ++end) {
-    const auto last = std::ranges::upper_bound(first, groups.end(), grouping_key_of(*first), {}, grouping_key_of);
+    const auto last =
+        std::ranges::upper_bound(first, groups.end(), make_finding_group_key(*first), {}, make_finding_group_key);
     *end = merge_into_one_group({first, last});
     first = last;
   }

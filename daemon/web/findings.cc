@@ -54,7 +54,7 @@ struct FindingFilter {
 
 // Returns the size by which findings of equal severity are sorted. Findings without a namespace, such as those of
 // bookies and brokers, get the maximum, so that they come first.
-std::int64_t sort_size_of(const FindingGroup& group) {
+std::int64_t size_for_sorting(const FindingGroup& group) {
   if (!group.largest->ns) return std::numeric_limits<std::int64_t>::max();
   return group.pinned_bytes;
 }
@@ -70,8 +70,8 @@ http::ServerResponse search_findings(const PollResult& poll, Query& query) {
     return error_response(404, "rule must be the name of a rule or cursor state; see docs/reference/rules.md");
   auto matches = finding_groups(*poll.evaluation, [&](const auto& finding) { return filter.matches(finding); });
   std::ranges::sort(matches, [](const FindingGroup& a, const FindingGroup& b) {
-    return std::tuple(b.largest->severity, sort_size_of(b), a.largest) <
-           std::tuple(a.largest->severity, sort_size_of(a), b.largest);
+    return std::tuple(b.largest->severity, size_for_sorting(b), a.largest) <
+           std::tuple(a.largest->severity, size_for_sorting(a), b.largest);
   });
   const auto rest = std::span(matches).subspan(std::min(offset, matches.size()));
   const auto page = rest.first(std::min(limit, rest.size()));

@@ -77,7 +77,7 @@ void write_finding_counts(JsonWriter& json, const results::Evaluation& evaluatio
 
 // Writes the predicted usage of the most urgent ledger disk after the operator takes a recommended action. Uses the
 // first action that is marked essential and has such a prediction, or writes null.
-void write_disk_after_step(JsonWriter& json, const std::vector<advice::Action>& actions) {
+void write_disk_usage_after_action(JsonWriter& json, const std::vector<advice::Action>& actions) {
   const auto step = std::ranges::find_if(actions, [](const advice::Action& action) {
     return action.is_essential && predicts_outcome(action) &&
            !detect::is_index_disk(action.outcome.value().urgent_disk);
@@ -99,7 +99,7 @@ void write_disk_after_step(JsonWriter& json, const std::vector<advice::Action>& 
 http::ServerResponse get_overview(const PollResult& poll, Query& query) {
   if (const auto error = query.error()) return error_response(400, *error);
   const auto& evaluation = *poll.evaluation;
-  auto situation = situation_of(poll);
+  auto situation = make_advice_input(poll);
   situation.copies = advice::Copies::kOne;
   const auto result = advise(situation);
   return json_response(formats::json_object([&](JsonWriter& json) {
@@ -115,7 +115,7 @@ http::ServerResponse get_overview(const PollResult& poll, Query& query) {
     report::write_storage(json, evaluation);
     write_finding_counts(json, evaluation);
     write_disk_trends(json, poll);
-    write_disk_after_step(json, result.actions);
+    write_disk_usage_after_action(json, result.actions);
   }));
 }
 

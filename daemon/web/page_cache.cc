@@ -11,9 +11,9 @@ namespace {
 
 namespace asio = boost::asio;
 
-asio::awaitable<std::shared_ptr<const Pages>> render(std::vector<PublishedCluster> clusters,
-                                                     report::MetricLimits limits,
-                                                     std::shared_ptr<const Pages> previous) {
+asio::awaitable<std::shared_ptr<const Pages>> render_pages(std::vector<PublishedCluster> clusters,
+                                                           report::MetricLimits limits,
+                                                           std::shared_ptr<const Pages> previous) {
   if (clusters.empty()) co_return nullptr;
   std::vector<report::ClusterMetricsInput> parts;
   for (const auto& cluster : clusters) {
@@ -45,7 +45,7 @@ asio::awaitable<void> PageCache::publish(std::vector<PublishedCluster> clusters,
   if (clusters_.empty()) pending_ = pending;
   limits_ = limits;
   for (auto& cluster : clusters_) cluster.expired = is_expired(cluster);
-  auto job = render(clusters_, limits_, pages_);
+  auto job = render_pages(clusters_, limits_, pages_);
   auto rendered = co_await asio::co_spawn(worker_, std::move(job), asio::use_awaitable);
   assert(io_thread_.is_owner());
   pending_ = std::move(pending);
@@ -54,7 +54,7 @@ asio::awaitable<void> PageCache::publish(std::vector<PublishedCluster> clusters,
   asio::post(worker_, [previous = std::exchange(pages_, std::move(rendered))] {});
 }
 
-asio::awaitable<void> PageCache::expire() {
+asio::awaitable<void> PageCache::drop_expired_metrics() {
   const auto newly_expired = [this](const auto& cluster) { return !cluster.expired && is_expired(cluster); };
   if (std::ranges::none_of(clusters_, newly_expired)) co_return;
   auto job = publish(clusters_, pending_after_render_, limits_);

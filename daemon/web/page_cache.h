@@ -19,8 +19,7 @@ namespace tidemark::daemon {
 struct PublishedCluster {
   PollResult result;
   TimeMs poll_end_ms = 0;  // End of the poll, measured by Clock::steady().
-  // True if the poll ended more than three poll periods ago. /metrics then omits the cluster's findings but still
-  // exports the poll time.
+  // True if the poll ended more than three poll intervals ago. /metrics then exports only how old this poll is.
   bool expired = false;
   std::shared_ptr<report::CardinalityLimiter> limiter = std::make_shared<report::CardinalityLimiter>();
   std::string state_file_error = {};     // Why the state file cannot be written. Empty if it can.
@@ -57,7 +56,7 @@ class PageCache {
                                        report::MetricLimits limits);
 
   // Removes the series of clusters whose latest poll ended more than three poll periods ago. Call it periodically.
-  boost::asio::awaitable<void> expire();
+  boost::asio::awaitable<void> drop_expired_metrics();
 
  private:
   bool is_expired(const PublishedCluster& cluster) const;

@@ -32,7 +32,7 @@ http::ServerResponse get_findings(const PollResult& poll, Query& query) {
       query.choice("include", kIncludes) ? report::HealthyCursors::kInclude : report::HealthyCursors::kOmit;
   if (const auto error = query.error()) return error_response(400, *error);
   return streamed_response(poll,
-                           report::findings_stream(*poll.evaluation, healthy, advise(situation_of(poll)).actions));
+                           report::findings_stream(*poll.evaluation, healthy, advise(make_advice_input(poll)).actions));
 }
 
 http::ServerResponse get_cursors(const PollResult& poll, Query& query) {

@@ -27,11 +27,13 @@ class Query {
   std::vector<std::string> list(std::string_view name);
   // Returns the parameter as an integer from 0 to `max`, or `fallback` if it is absent or invalid.
   std::size_t count(std::string_view name, std::size_t fallback, std::size_t max);
+  // Returns the parameter `name`, which must be "true" or "false", or `fallback` if it is absent or invalid.
   bool flag(std::string_view name, bool fallback);
   // Returns the position in `allowed` of the value of parameter `name`.
   std::optional<std::size_t> choice(std::string_view name, std::span<const std::string_view> allowed);
-  // Return the values of the query parameters `topic` and `namespace`.
+  // Returns the query parameter `topic`, and records an error if it is not a full topic name.
   std::string topic();
+  // Returns the query parameter `namespace`, and records an error if it is not "tenant/namespace".
   std::string ns();
   // Reads the parameter `state`, a list of cursor states.
   model::StateSet states();
@@ -48,6 +50,7 @@ class Query {
 
  private:
   std::vector<std::pair<std::string, std::string>> parameters_;
+  // The parameter names that the endpoint has read. error() reports any other parameter as unknown.
   std::vector<std::string> accepted_names_;
   std::optional<std::string> error_;
 };

@@ -45,8 +45,8 @@ http::ServerResponse with_security_headers(http::ServerResponse response) {
   return response;
 }
 
-std::optional<http::ServerResponse> ui_file(std::string_view name) {
-  // All responses share one copy of each file.
+std::optional<http::ServerResponse> ui_file_response(std::string_view name) {
+  // Build the response for each web UI file once, so that requests share the file's content instead of copying it.
   static const auto responses = [] {
     std::map<std::string_view, http::ServerResponse> by_name;
     for (const auto& file : ui_files()) {
@@ -88,8 +88,8 @@ http::ServerResponse respond_for_cluster(const Endpoint& endpoint, const Cluster
 std::optional<http::ServerResponse> route(const PageCache& cache, const http::ServerRequest& request) {
   constexpr std::string_view kUiFolder = "/ui/";
   const std::string_view path = request.path;
-  if (path == "/") return ui_file("index.html");
-  if (path.starts_with(kUiFolder)) return ui_file(path.substr(kUiFolder.size()));
+  if (path == "/") return ui_file_response("index.html");
+  if (path.starts_with(kUiFolder)) return ui_file_response(path.substr(kUiFolder.size()));
   const auto* endpoint = std::ranges::find(kEndpoints, path, &Endpoint::path);
   const Clusters clusters{cache.pages(), cache.pending_clusters()};
   // Answer status requests on the I/O thread: they are cheap, and must not wait behind slow requests on the API thread.
@@ -137,7 +137,7 @@ http::ServerResponse method_not_allowed(const std::string& allowed) {
   return response;
 }
 
-http::ServerResponse metrics(const RouteContext& context, const http::ServerRequest& request) {
+http::ServerResponse metrics_response(const RouteContext& context, const http::ServerRequest& request) {
   auto pages = context.cache.pages();
   if (!pages) pages = std::make_shared<const Pages>();
   const auto self_metrics = context.metrics.serialize();
@@ -184,7 +184,7 @@ http::ServerResponse respond(const RouteContext& context, const http::ServerRequ
   if (request.path == "/-/healthy" || request.path == "/-/ready") return text_response(200, "ok");
   if (context.local_only && is_public_host_name(request.host))
     return text_response(403, "This port is local. Use localhost or an IP address in the Host header.");
-  if (request.path == "/metrics") return metrics(context, request);
+  if (request.path == "/metrics") return metrics_response(context, request);
   if (auto response = web::route(context.cache, request)) return std::move(*response);
   return text_response(404, "Not found. The web UI is at /.");
 }

@@ -40,7 +40,7 @@ void write_poll(JsonWriter& json, const PublishedCluster& cluster) {
   json.member("at_ms", snapshot.at_ms);
   json.member("duration_seconds", Seconds(poll.took).count());
   json.member("interval_seconds", Seconds(snapshot.interval).count());
-  json.member("stale", cluster.expired || !poll.reached());
+  json.member("stale", cluster.expired || !poll.any_broker_responded());
   json.member("reached_ms", snapshot.reached_ms != 0 ? std::optional(snapshot.reached_ms) : std::nullopt);
   json.member("pulsar_version", or_null(snapshot.version));
   json.member("mode", mode_name(snapshot.scope.mode));

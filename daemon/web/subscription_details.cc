@@ -62,7 +62,7 @@ http::ServerResponse get_subscription(const PollResult& poll, Query& query) {
       json.member("backlog_entries", partition.backlog_entries.get());
       json.member("pinned_bytes", partition.pinned_bytes.get());
     });
-    write_explanation(json, report::explain(situation_of(poll), *found));
+    write_explanation(json, report::explain(make_advice_input(poll), *found));
     const auto charted = std::ranges::find(partitions, found->topic, &model::CursorVerdict::topic);
     write_history(json, poll.details->cursors.samples(*charted, evaluation.at_ms));
   }));

@@ -14,7 +14,7 @@
 namespace tidemark::daemon::web {
 namespace {
 
-constexpr std::size_t kMaxTopicCursors = 1000;
+constexpr std::size_t kMaxCursorsPerTopicResponse = 1000;
 
 using Cursors = std::span<const model::CursorVerdict>;
 using Names = std::set<std::string_view>;
@@ -31,7 +31,7 @@ class LedgerDeletionPredictor {
   }
 
   // Returns the sorted IDs of the ledgers that are deleted only if these cursors are removed.
-  std::vector<std::int64_t> freed_by(const Names& removed) const {
+  std::vector<std::int64_t> ledgers_freed_by_removing(const Names& removed) const {
     if (!can_predict_ || removed.empty()) return {};
     auto after = topic_;
     after.durable.clear();
@@ -44,8 +44,8 @@ class LedgerDeletionPredictor {
     return freed;
   }
 
-  // For a ledger that would remain after the default cleanup plan, returns why: "pinned" if a cursor needs it,
-  // "retained" if no cursor does, or "unknown".
+  // Returns why the broker would keep a ledger even after the default cleanup plan: "pinned" if a cursor needs the
+  // ledger now, "retained" if no cursor does, or "unknown".
   const char* reason_ledger_is_kept(const model::Ledger& ledger) const {
     if (!can_predict_) return "unknown";
     const bool acknowledged = unpinned_.last > 0 && ledger.id == view_.ledgers.list().back().id;
@@ -65,8 +65,8 @@ class LedgerDeletionPredictor {
 void write_ledgers(JsonWriter& json, const model::Snapshot& snapshot, const model::TopicView& view,
                    const Names& plannable, const Names& selected) {
   const LedgerDeletionPredictor deletion_predictor(snapshot, view);
-  const auto reclaimable = deletion_predictor.freed_by(plannable);
-  const auto freed = deletion_predictor.freed_by(selected);
+  const auto reclaimable = deletion_predictor.ledgers_freed_by_removing(plannable);
+  const auto freed = deletion_predictor.ledgers_freed_by_removing(selected);
   json.objects("ledgers", view.ledgers.list(), [&](const model::Ledger& ledger) {
     json.member("id", ledger.id);
     json.member("entries", ledger.entries);
@@ -87,7 +87,7 @@ void write_retention(JsonWriter& json, const std::optional<model::Retention>& po
 }
 
 // Returns the bytes up to and including `position`. Ledgers of unknown size count as empty.
-std::int64_t bytes_through(const model::Ledgers& ledgers, const model::Position& position) {
+std::int64_t bytes_up_to_position(const model::Ledgers& ledgers, const model::Position& position) {
   const auto earlier = ledgers.sums().bytes - ledgers.sums_from(position.ledger_id).bytes;
   const auto* own = ledgers.find(position.ledger_id);
   if (own == nullptr || !own->bytes) return earlier;
@@ -101,7 +101,7 @@ void write_cursors(JsonWriter& json, const model::TopicView* view, Cursors curso
   std::ranges::sort(listed, {}, [](const auto* cursor) {
     return std::tuple(!cursor->mark_delete, cursor->mark_delete, cursor->cursor);
   });
-  listed.resize(std::min(listed.size(), kMaxTopicCursors));
+  listed.resize(std::min(listed.size(), kMaxCursorsPerTopicResponse));
   json.member("total_cursors", static_cast<std::int64_t>(cursors.size()));
   json.objects("cursors", listed, [&](const model::CursorVerdict* cursor) {
     const bool placed = view != nullptr && cursor->mark_delete;
@@ -110,20 +110,21 @@ void write_cursors(JsonWriter& json, const model::TopicView* view, Cursors curso
     json.member("consumers", cursor->consumers);
     json.member("mark_delete", position_text(cursor->mark_delete));
     json.member("offset_bytes",
-                placed ? std::optional(bytes_through(view->ledgers, *cursor->mark_delete)) : std::nullopt);
+                placed ? std::optional(bytes_up_to_position(view->ledgers, *cursor->mark_delete)) : std::nullopt);
     json.member("backlog_entries", cursor->backlog_entries.get());
     json.member("pinned_bytes", cursor->pinned_bytes.get());
   });
 }
 
-struct Partition {
+struct PartitionStorageSizes {
   std::string_view name;
   results::PinnedTotals pinned;
   cleanup::FreedStorage freed;  // what removing the subscriptions in the `remove` parameter frees
 };
 
 // Returns the subscriptions of a topic or partition, each merged across all partitions.
-std::vector<results::Subscription> subscriptions_of(const results::Evaluation& evaluation, std::string_view topic) {
+std::vector<results::Subscription> find_merged_subscriptions(const results::Evaluation& evaluation,
+                                                             std::string_view topic) {
   const auto parent = model::without_partition(topic);
   std::vector<results::Subscription> merged;
   evaluation.subscriptions_by_topic({.topic = std::string(parent)}, [&](Cursors subscriptions) {
@@ -136,9 +137,9 @@ std::vector<results::Subscription> subscriptions_of(const results::Evaluation& e
 
 // Returns the storage sizes of each partition of `topic` (one entry if it is not partitioned), including the bytes
 // freed if the `selected` subscriptions are removed. Erases from `missing` each selected subscription that exists.
-std::vector<Partition> partitions_of(const PollResult& poll, std::string_view topic, const Names& selected,
-                                     Names& missing) {
-  std::vector<Partition> partitions;
+std::vector<PartitionStorageSizes> compute_partition_sizes(const PollResult& poll, std::string_view topic,
+                                                           const Names& selected, Names& missing) {
+  std::vector<PartitionStorageSizes> partitions;
   std::vector<results::Subscription> subscriptions;
   for (const auto name : poll.evaluation->partitions_of(topic)) {
     const auto found = poll.evaluation->find_topic(name);
@@ -148,7 +149,7 @@ std::vector<Partition> partitions_of(const PollResult& poll, std::string_view to
       removed.push_back(cursor.cursor);
       missing.erase(cursor.cursor);
     }
-    if (partitions.empty()) subscriptions = subscriptions_of(*poll.evaluation, name);
+    if (partitions.empty()) subscriptions = find_merged_subscriptions(*poll.evaluation, name);
     partitions.push_back({name, results::PinnedTotals::of_topic(found->cursors, subscriptions), {}});
     if (removed.empty()) continue;
     for (const auto& step : cleanup::freed_in_order(*poll.snapshot, found->view.get(), removed))
@@ -157,8 +158,8 @@ std::vector<Partition> partitions_of(const PollResult& poll, std::string_view to
   return partitions;
 }
 
-void write_bytes_freed_by_selection(JsonWriter& json, const Partition& shown,
-                                    const std::vector<Partition>& partitions) {
+void write_bytes_freed_by_selection(JsonWriter& json, const PartitionStorageSizes& shown,
+                                    const std::vector<PartitionStorageSizes>& partitions) {
   cleanup::FreedStorage all;
   for (const auto& partition : partitions) all += partition.freed;
   json.object("selection", [&] {
@@ -167,7 +168,8 @@ void write_bytes_freed_by_selection(JsonWriter& json, const Partition& shown,
   });
 }
 
-void write_partition(JsonWriter& json, const PollResult& poll, const Partition& shown, const Names& selected) {
+void write_partition(JsonWriter& json, const PollResult& poll, const PartitionStorageSizes& shown,
+                     const Names& selected) {
   const auto name = shown.name;
   const auto topic = poll.evaluation->find_topic(name);
   const auto& cursors = topic->cursors;
@@ -185,7 +187,7 @@ void write_partition(JsonWriter& json, const PollResult& poll, const Partition& 
   json.member("last_confirmed", position_text(cursors.empty() ? std::nullopt : cursors.front().last_confirmed));
   write_retention(json, view != nullptr ? model::retention_of(*poll.snapshot, *view).value : std::nullopt);
   Names plannable;
-  for (const auto& subscription : subscriptions_of(*poll.evaluation, name)) {
+  for (const auto& subscription : find_merged_subscriptions(*poll.evaluation, name)) {
     if (is_plannable(subscription)) plannable.insert(subscription.cursor);
   }
   if (view != nullptr) write_ledgers(json, *poll.snapshot, *view, plannable, selected);
@@ -203,10 +205,10 @@ http::ServerResponse get_topic(const PollResult& poll, Query& query) {
   const Names selected(removed.begin(), removed.end());
   auto missing = selected;
   const auto parent = model::without_partition(topic);
-  const auto partitions = partitions_of(poll, topic, selected, missing);
-  auto shown = std::ranges::find(partitions, topic, &Partition::name);
+  const auto partitions = compute_partition_sizes(poll, topic, selected, missing);
+  auto shown = std::ranges::find(partitions, topic, &PartitionStorageSizes::name);
   if (shown == partitions.end() && topic == parent) {
-    shown = std::ranges::max_element(partitions, {}, [](const Partition& partition) {
+    shown = std::ranges::max_element(partitions, {}, [](const PartitionStorageSizes& partition) {
       return std::tie(partition.pinned.reclaimable_bytes, partition.pinned.pinned_bytes);
     });
   }
@@ -222,7 +224,7 @@ http::ServerResponse get_topic(const PollResult& poll, Query& query) {
     json.member("at_ms", poll.evaluation->at_ms);
     write_partition(json, poll, *shown, selected);
     const auto listed = std::span(partitions).first(shown->name == parent ? 0 : partitions.size());
-    json.objects("partitions", listed, [&](const Partition& partition) {
+    json.objects("partitions", listed, [&](const PartitionStorageSizes& partition) {
       json.member("topic", partition.name);
       json.member("pinned_bytes", partition.pinned.pinned_bytes);
       json.member("reclaimable_bytes", partition.pinned.reclaimable_bytes);

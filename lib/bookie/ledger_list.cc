@@ -90,7 +90,7 @@ StoredLedger decode_ledger_metadata(std::int64_t id, std::string_view item) {
                                 .value<&M::state>("state")
                                 .value<&M::write_quorum>("writeQuorumSize")
                                 .value<&M::created_ms>("ctime")
-                                .texts<&M::tags>("customMetadata");
+                                .string_map<&M::tags>("customMetadata");
   StoredLedger ledger;
   ledger.id = id;
   Metadata metadata;

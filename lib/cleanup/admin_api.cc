@@ -127,7 +127,8 @@ boost::asio::awaitable<Result<void>> read_protecting_policies(Get get, std::stri
     if (!shadows) co_return shadows.error().at("shadowTopics");
     if (!shadows->empty()) marks->all.emplace(topic, model::Protection::kShadowSource, "");
   }
-  // Skip a topic with an extra slash in its name: it cannot have policies, and Pulsar 3.0 takes 15 seconds to say so.
+  // A topic with an extra slash in its name cannot have policies. Skip the request, which fails only after 15 seconds
+  // on Pulsar 3.0.
   if (is_three_part_namespace(model::namespace_of(topic))) co_return kDone;
   co_return co_await read_topic_policy(get, topic, pulsar::Endpoint::kTopicInactivity, policies);
 }
@@ -153,8 +154,9 @@ boost::asio::awaitable<Result<FunctionRegistry::Functions>> FunctionRegistry::re
   co_return functions;
 }
 
-boost::asio::awaitable<Result<void>> FunctionRegistry::mark(std::string topic, std::string subscription,
-                                                            model::ProtectionMarks* marks) {
+boost::asio::awaitable<Result<void>> FunctionRegistry::protect_if_used_by_function(std::string topic,
+                                                                                   std::string subscription,
+                                                                                   model::ProtectionMarks* marks) {
   constexpr std::chrono::seconds kMaxAge{10};
   const std::array namespaces{model::function_namespace(subscription), model::namespace_of(topic)};
   for (const auto name : namespaces) {
@@ -163,7 +165,9 @@ boost::asio::awaitable<Result<void>> FunctionRegistry::mark(std::string topic, s
     auto cached = by_namespace_.find(ns);
     if (cached == by_namespace_.end() || std::chrono::steady_clock::now() - cached->second.read > kMaxAge) {
       auto functions = co_await read(ns);
-      cached = by_namespace_.insert_or_assign(ns, Cached{std::chrono::steady_clock::now(), std::move(functions)}).first;
+      cached =
+          by_namespace_.insert_or_assign(ns, CachedFunctions{std::chrono::steady_clock::now(), std::move(functions)})
+              .first;
     }
     const auto& functions = cached->second.functions;
     if (!functions) co_return functions.error().at("cannot check whether a function or sink uses the subscription");
@@ -194,7 +198,7 @@ boost::asio::awaitable<Result<void>> look_up_functions(Subscriptions subscriptio
   FunctionRegistry functions(get);
   auto result = kDone;
   for (const auto& subscription : subscriptions) {
-    const auto marked = co_await functions.mark(subscription.first, subscription.second, marks);
+    const auto marked = co_await functions.protect_if_used_by_function(subscription.first, subscription.second, marks);
     if (!marked) result = marked;
   }
   co_return result;

@@ -22,6 +22,7 @@
 
 namespace tidemark::cleanup {
 
+// The response to an admin API request, or the reason why the request failed.
 struct Reply {
   int status = 0;  // 0 if there was no response
   std::string body;
@@ -30,7 +31,7 @@ struct Reply {
   // server.
   Error error;
   // True if a DELETE failed, and the caller may retry it after repeating the subscription's safety checks.
-  bool may_repeat = false;
+  bool may_retry_delete = false;
 
   bool ok() const { return status == 200 || status == 204; }
 };
@@ -47,8 +48,9 @@ class AdminApi {
   // after a subscription's safety checks, repeat the checks, because a consumer may have connected during the delay.
   virtual std::int64_t delayed_request_count() const = 0;
 
+  // Returns the function with which coroutines send GET requests through this API.
   virtual Get async_get() = 0;
-  // These block until the coroutine has finished. Do not call them from a coroutine.
+  // wait_for_completion() and wait_for() block until `work` has finished. Do not call them from a coroutine.
   virtual void wait_for_completion(boost::asio::awaitable<void> work) = 0;
   template <class T>
   T wait_for(boost::asio::awaitable<T> work) {
@@ -111,19 +113,20 @@ class FunctionRegistry {
   // Adds `subscription` to the protected subscriptions in `marks` if a Pulsar function or sink uses it. That is the
   // case if it has a function's default subscription name, or if a function in the topic's namespace is configured to
   // use it. Fails if a function worker runs but cannot be read.
-  boost::asio::awaitable<Result<void>> mark(std::string topic, std::string subscription, model::ProtectionMarks* marks);
+  boost::asio::awaitable<Result<void>> protect_if_used_by_function(std::string topic, std::string subscription,
+                                                                   model::ProtectionMarks* marks);
 
  private:
   using Functions = std::map<std::string, pulsar::FunctionConfig>;  // by default subscription name
   // The functions of one namespace, and the time when they were read.
-  struct Cached {
+  struct CachedFunctions {
     std::chrono::steady_clock::time_point read;
     Result<Functions> functions;
   };
   boost::asio::awaitable<Result<Functions>> read(std::string ns);
 
   Get get_;
-  std::map<std::string, Cached> by_namespace_;
+  std::map<std::string, CachedFunctions> by_namespace_;
 };
 
 // A sequence of requests about one topic or namespace, with the code that stores their results.

@@ -83,7 +83,8 @@ double used_bytes(const model::BookieView& bookie) {
   return static_cast<double>(total) * detect::mean_usage(bookie).value_or(0);
 }
 
-// Checks whether one bookie is safe to compact. Its directories must be known, and the arguments must outlive it.
+// Checks whether one bookie is safe to compact. `directories` must not be empty, and the constructor's arguments must
+// outlive this object.
 class CompactionSafetyRules {
  public:
   CompactionSafetyRules(const model::BookieView& bookie, const EarlierBookieMeasurements& history,
@@ -244,6 +245,7 @@ class CompactionSafetyRules {
   DiskLimits limits_;
 };
 
+// Returns the result that forbids a compaction because the bookie's state could not be read.
 CompactionCheck refuse_unreadable(std::string advice) { return {CompactionVerdict::kUnreadable, std::move(advice)}; }
 
 }  // namespace
@@ -366,7 +368,7 @@ std::string read_only_advice(const model::BookieView& bookie) {
   return "The bookie is read-only although its disks have room. See docs/runbooks/bookies.md#bookie_read_only.";
 }
 
-std::vector<std::string> lines_of(std::span<const BookieNote> notes) {
+std::vector<std::string> merge_bookie_notes(std::span<const BookieNote> notes) {
   std::map<std::string_view, std::vector<std::string_view>> bookies;
   for (const auto& note : notes) {
     if (!note.text.empty()) bookies[note.text].push_back(note.bookie);
@@ -386,7 +388,7 @@ ClusterCompactionCheck::ClusterCompactionCheck(std::span<const model::BookieView
     has_safe_bookie = has_safe_bookie || check.is_safe();
     notes.push_back({bookie.name, std::move(check.advice)});
   }
-  refusals = lines_of(notes);
+  refusals = merge_bookie_notes(notes);
 }
 
 }  // namespace tidemark::cleanup

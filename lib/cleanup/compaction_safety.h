@@ -40,7 +40,8 @@ struct EarlierBookieMeasurements {
 
 struct CompactionCheck {
   CompactionVerdict verdict = CompactionVerdict::kSafe;
-  std::string advice = {};   // why the bookie is refused and what to do, in sentences; empty if it is safe
+  // Why the bookie must not be compacted, and what the operator can do. Empty if a compaction is safe.
+  std::string advice = {};
   std::string caution = {};  // a side effect of a safe compaction, or empty
   // The highest write rate at which the compaction stays safe. Empty if the compaction is refused, or if the disks have
   // so much room that the bookie also compacts on its own schedule.
@@ -50,6 +51,7 @@ struct CompactionCheck {
   bool compacts_automatically = false;
 
   bool is_safe() const { return verdict == CompactionVerdict::kSafe; }
+  // True if the bookie must be restarted, because a full disk may have damaged its open entry log.
   bool needs_restart() const {
     return verdict == CompactionVerdict::kDiskFull || verdict == CompactionVerdict::kNeedsRestart;
   }
@@ -60,6 +62,7 @@ struct CompactionCheck {
   bool may_delete_unused_logs() const;
 };
 
+// Decides whether it is safe to force an entry log compaction on `bookie`.
 CompactionCheck check_compaction(const model::BookieView& bookie, const EarlierBookieMeasurements& history = {});
 
 // Returns an upper bound for the used space that is not in closed entry logs, or nullopt if the bookie has not measured
@@ -94,7 +97,7 @@ struct BookieNote {
 };
 
 // Merges notes with the same text into one line, which starts with the names of their bookies. Omits empty notes.
-std::vector<std::string> lines_of(std::span<const BookieNote> notes);
+std::vector<std::string> merge_bookie_notes(std::span<const BookieNote> notes);
 
 // Summarizes check_compaction() for all bookies, for plans and reports that suggest a compaction.
 struct ClusterCompactionCheck {

@@ -42,7 +42,7 @@ struct Candidate {
 using TopicRemovals = std::vector<std::pair<PlannedRemoval*, PlannedCursor*>>;
 
 template <class Names>
-Names subscriptions_of(const TopicRemovals& removals) {
+Names collect_subscription_names(const TopicRemovals& removals) {
   Names names;
   for (const auto& entry : removals) names.insert(names.end(), entry.first->subscription);
   return names;
@@ -96,6 +96,7 @@ std::string partition_skip_reason(const model::CursorVerdict& verdict, const mod
                      model::name_of(verdict.state));
 }
 
+// Selects the subscriptions for a cleanup plan, and skips those that fail a safety check.
 class Planner {
  public:
   Planner(const model::Snapshot& snapshot, const results::Evaluation& evaluation, const PlanOptions& options)
@@ -184,8 +185,8 @@ class Planner {
 
   // Returns why the cursor may belong to a running application, or an empty string. Having no consumer right now proves
   // nothing, because consumers reconnect constantly while bookies are read-only.
-  std::string sign_of_use(const model::CursorVerdict& verdict, const model::TopicView* topic,
-                          Duration abandoned_after) const {
+  std::string describe_possible_use(const model::CursorVerdict& verdict, const model::TopicView* topic,
+                                    Duration abandoned_after) const {
     const auto window = std::min(kMaxReconnectTime, abandoned_after);
     if (last_known_state(verdict) == model::State::kOk) return "its state is ok";
     const auto* cursor = topic != nullptr ? model::find_cursor(*topic, verdict.cursor) : nullptr;
@@ -214,7 +215,7 @@ class Planner {
     for (const auto& partition : partitions) {
       const auto* verdict = partition->find(removal.subscription);
       if (verdict == nullptr) continue;
-      sign = sign_of_use(*verdict, partition->view.get(), abandoned_after);
+      sign = describe_possible_use(*verdict, partition->view.get(), abandoned_after);
       if (sign.empty()) continue;
       if (partitions.size() > 1) sign += fmt::format(" ({})", verdict->topic.substr(removal.topic.size() + 1));
       break;
@@ -341,13 +342,14 @@ class Planner {
 
   void fill_removal_effects(const model::TopicView& topic, const TopicRemovals& removals) const {
     const auto emptied =
-        predict_topic_deletion(snapshot_, topic, subscriptions_of<std::set<std::string_view>>(removals));
+        predict_topic_deletion(snapshot_, topic, collect_subscription_names<std::set<std::string_view>>(removals));
     if (emptied) {
       removals.back().second->last_subscription = emptied->last_subscription;
       removals.back().second->topic_deleted = emptied->deleted;
       removals.back().first->warnings.insert(emptied->warning);
     }
-    const auto freed = freed_in_order(snapshot_, &topic, subscriptions_of<std::vector<std::string_view>>(removals));
+    const auto freed =
+        freed_in_order(snapshot_, &topic, collect_subscription_names<std::vector<std::string_view>>(removals));
     for (std::size_t i = 0; i < removals.size(); ++i) {
       const auto& [removal, planned] = removals[i];
       planned->frees = freed[i];

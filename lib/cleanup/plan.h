@@ -88,11 +88,13 @@ struct PlannedRemoval {
   // True if the plan warned of delayed messages. tidemark-cleanup skips the subscription if it finds delayed messages
   // that the plan did not warn of.
   bool has_delayed_messages = false;
-  // The application may still be running, so --subscription and --approve need the exact name, not a wildcard.
+  // True if the subscription's application may still be running. --subscription and --approve then select it only by
+  // its exact name, not by a wildcard.
   bool may_be_in_use = false;
-  std::string state;                   // the name of a model::State
-  TimeMs inactive_since_ms = 0;        // the latest possible time of the last activity
-  TimeMs no_consumer_since_ms = 0;     // it is proven that no consumer has been connected after this time
+  std::string state;             // the name of a model::State
+  TimeMs inactive_since_ms = 0;  // the latest possible time of the last activity
+  // No consumer has been connected since this time.
+  TimeMs no_consumer_since_ms = 0;
   std::vector<PlannedCursor> cursors;  // never empty
   // The inactivity threshold that detect.overrides set for this subscription when the plan was written, if any.
   std::optional<Duration> abandoned_after;
@@ -105,7 +107,8 @@ struct PlannedRemoval {
   std::set<std::string> warnings;  // the effects on the topic if the whole plan is applied
 
   FreedStorage frees() const;
-  Duration backlog_age() const;  // a lower bound for the partition with the oldest backlog
+  // Returns a lower bound on the age of the oldest unacknowledged message on any partition.
+  Duration backlog_age() const;
 };
 using Removals = std::vector<const PlannedRemoval*>;
 
@@ -151,7 +154,7 @@ struct RemovalTotals {
 // of declined subscriptions.
 std::string approval_text(const RemovalTotals& approved, const RemovalTotals& waiting, std::size_t declined);
 
-// Where a plan's settings came from. It never holds a secret.
+// How the plan's cluster was reached and which files were read, for reuse by tidemark-cleanup. Holds no secret.
 struct PlanSource {
   std::string url;     // the cluster's web service URL; empty if the plan was made from a recording
   std::string config;  // absolute path of the configuration file; empty if there was none

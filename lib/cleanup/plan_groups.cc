@@ -59,7 +59,7 @@ class ConnectedSubscriptions {
     auto& by_pattern = counts_[ns];
     if (is_counted) return by_pattern[pattern];
     evaluation_.for_each_subscription({.ns = ns}, [&](const results::Subscription& one) {
-      if (one.consumers > 0) ++by_pattern[pattern_of(one.cursor)];
+      if (one.consumers > 0) ++by_pattern[derive_name_pattern(one.cursor)];
     });
     return by_pattern[pattern];
   }
@@ -135,11 +135,11 @@ void collect_risks(PlannedGroup& group) {
   }
 }
 
-std::string pattern_of(std::string_view subscription) {
+std::string derive_name_pattern(std::string_view subscription) {
   return detect::OriginPatterns().infer_origin(subscription).group;
 }
 
-std::string members_text(std::span<const PlannedRemoval> members) {
+std::string describe_group_members(std::span<const PlannedRemoval> members) {
   std::map<std::string_view, std::size_t> by_state;
   std::set<std::string_view> topics;
   for (const auto& member : members) {
@@ -153,7 +153,7 @@ std::string members_text(std::span<const PlannedRemoval> members) {
                      topics.size() > 1 ? " and " + counted(topics.size() - 1, "other topic") : "");
 }
 
-std::string ages_text(std::span<const PlannedRemoval> members, TimeMs now) {
+std::string describe_group_ages(std::span<const PlannedRemoval> members, TimeMs now) {
   std::set<Duration> without_consumer;
   std::set<Duration> inactive;
   std::set<Duration> backlog;

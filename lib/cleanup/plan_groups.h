@@ -21,12 +21,12 @@ void collect_risks(PlannedGroup& group);
 
 // Returns the subscription's name with its generated parts replaced by "*", such as "web-*". Ignores configured
 // patterns.
-std::string pattern_of(std::string_view subscription);
+std::string derive_name_pattern(std::string_view subscription);
 
 // Counts the subscriptions by state and names a topic, as in "2 abandoned subscriptions on shop/orders/paid".
-std::string members_text(std::span<const PlannedRemoval> members);
+std::string describe_group_members(std::span<const PlannedRemoval> members);
 
 // Describes for how long the members have had no consumer at `now`, and how old their backlogs are.
-std::string ages_text(std::span<const PlannedRemoval> members, TimeMs now);
+std::string describe_group_ages(std::span<const PlannedRemoval> members, TimeMs now);
 
 }  // namespace tidemark::cleanup

@@ -48,7 +48,8 @@ class YamlMapReader {
   }
   bool has(const char* key) const { return unread_.contains(key); }
 
-  // Returns nullopt if the key is absent or null. `parse` converts a string to an optional or a Result.
+  // Returns the parsed value of `key`, or nullopt if it is absent or null. `parse` converts a string to an optional or
+  // a Result.
   template <class Parse>
   auto optional(const char* key, Parse parse) -> std::optional<typename decltype(parse(std::string()))::value_type> {
     const auto field = unread_.extract(key);
@@ -66,7 +67,7 @@ class YamlMapReader {
     return *value;
   }
 
-  // Returns an empty list if the key is absent or null.
+  // Returns the items of the YAML list `key`, or none if the key is absent or null.
   std::span<const YamlValue> list(const char* key) {
     const auto field = unread_.extract(key);
     if (!field) return {};
@@ -86,15 +87,15 @@ class YamlMapReader {
   std::map<std::string, const YamlValue*> unread_;
 };
 
-std::optional<std::string> as_text(const std::string& text) {
+std::optional<std::string> parse_utf8_text(const std::string& text) {
   return formats::is_utf8(text) ? std::optional(text) : std::nullopt;
 }
 
-std::optional<bool> as_flag(const std::string& text) {
+std::optional<bool> parse_true_or_false(const std::string& text) {
   return text == "true" || text == "false" ? std::optional(text == "true") : std::nullopt;
 }
 
-std::optional<Answer> as_answer(const std::string& text) {
+std::optional<Answer> parse_approved_field(const std::string& text) {
   for (const auto answer : {Answer::kNone, Answer::kUnconfirmed, Answer::kApproved, Answer::kDeclined}) {
     if (text == approved_field_text(answer)) return answer;
   }
@@ -105,17 +106,17 @@ FilePosition position_in_plan_file(const YamlValue& node) {
   return {static_cast<std::size_t>(node.mark.line), static_cast<std::size_t>(node.mark.column)};
 }
 
-std::optional<std::int64_t> as_count(const std::string& text) {
+std::optional<std::int64_t> parse_non_negative_count(const std::string& text) {
   const auto number = parse_number<std::int64_t>(text);
   return number >= 0 ? number : std::nullopt;
 }
 
-std::optional<double> as_ratio(const std::string& text) {
+std::optional<double> parse_usage_ratio(const std::string& text) {
   const auto number = parse_number<double>(text);
   return number >= 0.0 && number <= 1.0 ? number : std::nullopt;
 }
 
-std::optional<TimeMs> as_time(const std::string& text) {
+std::optional<TimeMs> parse_plan_timestamp(const std::string& text) {
   constexpr TimeMs kYear10000 = 253402300800000;
   const auto time = parse_iso8601(text);
   return time >= 0 && time < kYear10000 ? time : std::nullopt;
@@ -125,9 +126,9 @@ std::vector<model::SegmentCursor> read_segments(std::span<const YamlValue> list)
   std::vector<model::SegmentCursor> segments;
   for (const auto& entry : list) {
     YamlMapReader fields(entry);
-    segments.push_back({.segment = fields.required("segment", as_count),
-                        .backlog_entries = fields.required("backlog_entries", as_count),
-                        .had_consumer = fields.required("had_consumer", as_flag)});
+    segments.push_back({.segment = fields.required("segment", parse_non_negative_count),
+                        .backlog_entries = fields.required("backlog_entries", parse_non_negative_count),
+                        .had_consumer = fields.required("had_consumer", parse_true_or_false)});
     fields.reject_unread_keys({});
   }
   std::ranges::sort(segments, {}, &model::SegmentCursor::segment);
@@ -136,24 +137,25 @@ std::vector<model::SegmentCursor> read_segments(std::span<const YamlValue> list)
 
 PlannedCursor read_cursor(YamlMapReader& fields) {
   PlannedCursor cursor;
-  cursor.topic = fields.required("topic", as_text);
-  cursor.backlog_age_seconds = fields.optional("backlog_age_seconds", as_count);
-  cursor.backlog_bytes = fields.optional("backlog_bytes", as_count);
-  cursor.backlog_entries = fields.optional("backlog_entries", as_count);
+  cursor.topic = fields.required("topic", parse_utf8_text);
+  cursor.backlog_age_seconds = fields.optional("backlog_age_seconds", parse_non_negative_count);
+  cursor.backlog_bytes = fields.optional("backlog_bytes", parse_non_negative_count);
+  cursor.backlog_entries = fields.optional("backlog_entries", parse_non_negative_count);
   if (model::is_scalable(cursor.topic)) {
     cursor.segments = read_segments(fields.list("segments"));
   } else {
     cursor.mark_delete = fields.required("position", model::parse_position);
   }
-  const auto bytes = fields.optional("frees_bytes", as_count);
-  const auto offloaded = fields.optional("frees_offloaded_bytes", as_count).value_or(0);
+  const auto bytes = fields.optional("frees_bytes", parse_non_negative_count);
+  const auto offloaded = fields.optional("frees_offloaded_bytes", parse_non_negative_count).value_or(0);
   cursor.frees = bytes ? FreedStorage{*bytes, std::min(offloaded, *bytes), true} : kUnknownSize;
-  cursor.topic_created_ms = fields.optional("topic_created", as_time);
-  cursor.unloaded = fields.optional("unloaded", as_flag).value_or(false);
-  cursor.moved_by_ttl = fields.optional("moved_by_ttl", as_flag).value_or(false);
+  cursor.topic_created_ms = fields.optional("topic_created", parse_plan_timestamp);
+  cursor.unloaded = fields.optional("unloaded", parse_true_or_false).value_or(false);
+  cursor.moved_by_ttl = fields.optional("moved_by_ttl", parse_true_or_false).value_or(false);
   cursor.cursor_ledger = fields.optional("cursor_ledger", model::parse_position);
-  if (cursor.moved_by_ttl || cursor.cursor_ledger) cursor.position_ms = fields.required("position_read", as_time);
-  cursor.acked_entries = fields.optional("acknowledged_entries", as_count).value_or(0);
+  if (cursor.moved_by_ttl || cursor.cursor_ledger)
+    cursor.position_ms = fields.required("position_read", parse_plan_timestamp);
+  cursor.acked_entries = fields.optional("acknowledged_entries", parse_non_negative_count).value_or(0);
   return cursor;
 }
 
@@ -161,16 +163,16 @@ PlannedCursor read_cursor(YamlMapReader& fields) {
 PlannedRemoval read_removal(const YamlValue& node) {
   YamlMapReader fields(node);
   PlannedRemoval removal;
-  removal.subscription = fields.required("subscription", as_text);
-  removal.state = fields.required("state", as_text);
-  removal.may_be_in_use = fields.optional("may_be_in_use", as_flag).value_or(false);
+  removal.subscription = fields.required("subscription", parse_utf8_text);
+  removal.state = fields.required("state", parse_utf8_text);
+  removal.may_be_in_use = fields.optional("may_be_in_use", parse_true_or_false).value_or(false);
   removal.abandoned_after = fields.optional("abandoned_after", parse_duration);
-  removal.inactive_since_ms = fields.required("inactive_since", as_time);
-  removal.no_consumer_since_ms = fields.required("no_consumer_since", as_time);
+  removal.inactive_since_ms = fields.required("inactive_since", parse_plan_timestamp);
+  removal.no_consumer_since_ms = fields.required("no_consumer_since", parse_plan_timestamp);
   auto& cursor = removal.cursors.emplace_back(read_cursor(fields));
   if (fields.has("keep")) {
     cursor.keep_flag_location = position_in_plan_file(fields.peek("keep"));
-    removal.kept = fields.required("keep", as_flag);
+    removal.kept = fields.required("keep", parse_true_or_false);
   }
   if (!are_names_safe_in_url(cursor.topic, removal.subscription))
     reject(node, "the topic or subscription name is invalid");
@@ -187,18 +189,18 @@ using SubscriptionKey = std::pair<std::string, std::string>;  // a topic without
 PlannedGroup read_group(const YamlValue& node, std::set<SubscriptionKey>& seen) {
   YamlMapReader fields(node);
   PlannedGroup group;
-  group.name = fields.required("group", as_text);
-  group.ns = fields.required("namespace", as_text);
+  group.name = fields.required("group", parse_utf8_text);
+  group.ns = fields.required("namespace", parse_utf8_text);
   group.answer_position = position_in_plan_file(fields.peek("approved"));
-  const auto answer = fields.required("approved", as_answer);
-  const auto pattern = fields.optional("pattern", as_text).value_or(group.name);
-  const bool has_delayed_messages = fields.optional("delayed_messages", as_flag).value_or(false);
-  group.not_listed = static_cast<std::size_t>(fields.optional("idle_not_listed", as_count).value_or(0));
-  group.connected = static_cast<std::size_t>(fields.optional("connected", as_count).value_or(0));
-  group.overlap = fields.optional("overlap", as_text).value_or("");
-  group.owner = fields.optional("owner", as_text).value_or("");
-  group.last_consumer = fields.optional("last_consumer", as_text).value_or("");
-  group.prevention = fields.optional("prevention", as_text).value_or("");
+  const auto answer = fields.required("approved", parse_approved_field);
+  const auto pattern = fields.optional("pattern", parse_utf8_text).value_or(group.name);
+  const bool has_delayed_messages = fields.optional("delayed_messages", parse_true_or_false).value_or(false);
+  group.not_listed = static_cast<std::size_t>(fields.optional("idle_not_listed", parse_non_negative_count).value_or(0));
+  group.connected = static_cast<std::size_t>(fields.optional("connected", parse_non_negative_count).value_or(0));
+  group.overlap = fields.optional("overlap", parse_utf8_text).value_or("");
+  group.owner = fields.optional("owner", parse_utf8_text).value_or("");
+  group.last_consumer = fields.optional("last_consumer", parse_utf8_text).value_or("");
+  group.prevention = fields.optional("prevention", parse_utf8_text).value_or("");
   for (const auto& risk : fields.list("risks")) group.risks.push_back(risk.text);
   std::map<SubscriptionKey, std::size_t> index;
   for (const auto& line : fields.list("cursors")) {
@@ -207,9 +209,10 @@ PlannedGroup read_group(const YamlValue& node, std::set<SubscriptionKey>& seen) 
     removal.has_delayed_messages = has_delayed_messages;
     // Check that the subscription belongs to this group. If the user deletes a group's header lines but not its cursor
     // lines, YAML attaches those to the previous group, whose approval must not apply to them.
-    const bool belongs = model::namespace_of(removal.topic) == group.ns &&
-                         (group.name == removal.subscription || group.name == pattern_of(removal.subscription) ||
-                          group.name == detect::escape_as_glob(removal.subscription));
+    const bool belongs =
+        model::namespace_of(removal.topic) == group.ns &&
+        (group.name == removal.subscription || group.name == derive_name_pattern(removal.subscription) ||
+         group.name == detect::escape_as_glob(removal.subscription));
     if (!belongs)
       reject(line, fmt::format("the subscription is not a member of the group '{}' in {}", group.name, group.ns));
     const auto [found, is_new] = index.try_emplace({removal.topic, removal.subscription}, group.members.size());
@@ -245,10 +248,11 @@ settings::Bookies read_bookies(YamlMapReader fields) {
 
 results::Disk read_disk(YamlMapReader fields) {
   results::Disk disk;
-  disk.bookie = fields.required("bookie", as_text);
-  disk.usage = fields.required("usage", as_ratio);
+  disk.bookie = fields.required("bookie", parse_utf8_text);
+  disk.usage = fields.required("usage", parse_usage_ratio);
   disk.size_estimated = fields.has("estimated_bytes_per_disk");
-  const auto bytes = fields.optional(disk.size_estimated ? "estimated_bytes_per_disk" : "bytes_per_disk", as_count);
+  const auto bytes =
+      fields.optional(disk.size_estimated ? "estimated_bytes_per_disk" : "bytes_per_disk", parse_non_negative_count);
   if (bytes > 0) disk.usage_per_old_byte = 1 / static_cast<double>(*bytes);
   fields.reject_unread_keys({});
   return disk;
@@ -258,17 +262,17 @@ Plan read_plan(const YamlValue& document) {
   if (std::ranges::count(document.items, "tidemark_plan", &YamlValue::text) == 0)
     reject(document, "this is not a Tidemark plan, or it was not written with --format yaml");
   YamlMapReader fields(document);
-  if (fields.required("tidemark_plan", as_count) != 3)
+  if (fields.required("tidemark_plan", parse_non_negative_count) != 3)
     reject(document, "the plan was written by another version of Tidemark");
-  if (fields.optional("end_of_plan", as_flag) != true)
+  if (fields.optional("end_of_plan", parse_true_or_false) != true)
     reject(YamlValue(), "the plan is truncated: its last line, 'end_of_plan: true', is missing");
   Plan plan;
-  plan.created_ms = fields.required("created", as_time);
-  plan.cluster = fields.required("cluster", as_text);
-  plan.source.url = fields.required("url", as_text);
-  plan.source.proxy_url = fields.optional("proxy_url", as_text).value_or("");
-  plan.source.config = fields.optional("config", as_text).value_or("");
-  plan.source.state = fields.optional("state", as_text).value_or("");
+  plan.created_ms = fields.required("created", parse_plan_timestamp);
+  plan.cluster = fields.required("cluster", parse_utf8_text);
+  plan.source.url = fields.required("url", parse_utf8_text);
+  plan.source.proxy_url = fields.optional("proxy_url", parse_utf8_text).value_or("");
+  plan.source.config = fields.optional("config", parse_utf8_text).value_or("");
+  plan.source.state = fields.optional("state", parse_utf8_text).value_or("");
   if (fields.has("bookies")) plan.source.bookies = read_bookies(YamlMapReader(fields.peek("bookies")));
   if (fields.has("fullest_disk")) plan.disk = read_disk(YamlMapReader(fields.peek("fullest_disk")));
   for (const auto& entry : fields.list("include")) {
@@ -282,11 +286,11 @@ Plan read_plan(const YamlValue& document) {
   }
   for (const auto& entry : fields.list("skipped")) {
     YamlMapReader skipped(entry);
-    const auto topic = model::full_topic_name(skipped.required("topic", as_text));
-    const auto subscription = skipped.required("subscription", as_text);
+    const auto topic = model::full_topic_name(skipped.required("topic", parse_utf8_text));
+    const auto subscription = skipped.required("subscription", parse_utf8_text);
     if (seen.contains({std::string(model::without_partition(topic)), subscription}))
       reject(entry, "the subscription is listed under both 'remove' and 'skipped'");
-    plan.skipped.push_back({topic, subscription, skipped.optional("reason", as_text).value_or("")});
+    plan.skipped.push_back({topic, subscription, skipped.optional("reason", parse_utf8_text).value_or("")});
   }
   fields.reject_unread_keys({"bookies", "fullest_disk"});
   return plan;

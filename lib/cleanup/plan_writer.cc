@@ -36,7 +36,7 @@ std::string yaml_string(std::string_view text) {
   return '"' + escape_with_backslashes(formats::escape_name(text), "\"") + '"';
 }
 
-std::string markdown_text(std::string_view text) {
+std::string escape_for_markdown(std::string_view text) {
   auto out = escape_with_backslashes(formats::escape_name(text), "\\`*_[]<>&~|#$");
   // Put "@" and URL prefixes in code spans, so that issue trackers neither create links nor notify users. A backslash
   // does not prevent that.
@@ -65,7 +65,7 @@ std::optional<std::int64_t> known_bytes(const FreedStorage& freed) {
   return freed.known ? std::optional(freed.bytes) : std::nullopt;
 }
 
-std::string yaml_cursor(const PlannedRemoval& removal, const PlannedCursor& cursor) {
+std::string cursor_as_yaml(const PlannedRemoval& removal, const PlannedCursor& cursor) {
   std::vector<std::string> fields{"subscription: " + yaml_string(removal.subscription),
                                   "topic: " + yaml_string(cursor.topic),
                                   fmt::format("keep: {}", removal.kept),
@@ -104,8 +104,8 @@ std::string yaml_cursor(const PlannedRemoval& removal, const PlannedCursor& curs
 
 // Describes the group's subscriptions, their ages, and the storage that their removal frees.
 std::string group_summary(const PlannedGroup& group, TimeMs now) {
-  auto text =
-      fmt::format("{}. {} Frees {}.", members_text(group.members), ages_text(group.members, now), to_text(group.frees));
+  auto text = fmt::format("{}. {} Frees {}.", describe_group_members(group.members),
+                          describe_group_ages(group.members, now), to_text(group.frees));
   std::set<std::string_view> policies;
   for (const auto& member : group.members) policies.insert(member.retention);
   policies.erase("");
@@ -126,12 +126,12 @@ std::string group_as_yaml(const PlannedGroup& group, TimeMs now) {
           yaml_line("    last_consumer", group.last_consumer) + yaml_list("risks", group.risks) +
           yaml_list("warnings", group.warnings) + yaml_line("    prevention", group.prevention) + "    cursors:\n";
   for (const auto& member : group.members) {
-    for (const auto& cursor : member.cursors) text += yaml_cursor(member, cursor);
+    for (const auto& cursor : member.cursors) text += cursor_as_yaml(member, cursor);
   }
   return text + "\n";
 }
 
-std::string yaml_settings(const Plan& plan) {
+std::string source_and_disk_as_yaml(const Plan& plan) {
   const auto& source = plan.source;
   std::vector<std::string> urls;
   std::ranges::transform(source.bookies.urls, std::back_inserter(urls), yaml_string);
@@ -160,9 +160,9 @@ std::string with_checksum_and_end_marker(const std::string& body) {
 }
 
 std::string group_as_markdown(const PlannedGroup& group, TimeMs now) {
-  auto text = fmt::format("- [ ] **{}** in {}\n", markdown_text(group.name), markdown_text(group.ns));
+  auto text = fmt::format("- [ ] **{}** in {}\n", escape_for_markdown(group.name), escape_for_markdown(group.ns));
   const auto add = [&](std::string_view label, std::string_view value) {
-    if (!value.empty()) text += fmt::format("  - {}{}\n", label, markdown_text(value));
+    if (!value.empty()) text += fmt::format("  - {}{}\n", label, escape_for_markdown(value));
   };
   add("", group_summary(group, now));
   add("", group.overlap);
@@ -266,8 +266,8 @@ remove:{}
 )",
       plan.compaction.has_admin_api ? "#   tidemark-cleanup FILE --apply --compact   then also compact the bookies\n"
                                     : "",
-      format_iso8601(plan.created_ms), yaml_string(plan.cluster), yaml_settings(plan), fmt::join(included, ", "),
-      plan.groups.empty() ? " []" : "");
+      format_iso8601(plan.created_ms), yaml_string(plan.cluster), source_and_disk_as_yaml(plan),
+      fmt::join(included, ", "), plan.groups.empty() ? " []" : "");
   for (const auto& group : plan.groups) text += group_as_yaml(group, plan.created_ms);
   text += plan.skipped.empty() ? "skipped: []\n" : "skipped:\n";
   for (const auto& entry : plan.skipped) {
@@ -314,8 +314,9 @@ std::string plan_markdown(const Plan& plan) {
       "# Subscription cleanup: {}\n\nWritten on {}. {}\n"
       "**Unread messages cannot be recovered.** Please tick each group that your team no longer needs.\n"
       "A monthly job looks like a leak, so check for one first.\n",
-      markdown_text(plan.cluster.empty() ? plan.source.url : plan.cluster),
-      format_iso8601(plan.created_ms).substr(0, 10), markdown_text(fmt::to_string(fmt::join(plan_summary(plan), " "))));
+      escape_for_markdown(plan.cluster.empty() ? plan.source.url : plan.cluster),
+      format_iso8601(plan.created_ms).substr(0, 10),
+      escape_for_markdown(fmt::to_string(fmt::join(plan_summary(plan), " "))));
   std::vector<std::string_view> owners;  // in the order of their largest groups
   std::map<std::string_view, std::string> checklists;
   for (const auto& group : plan.groups) {
@@ -323,11 +324,12 @@ std::string plan_markdown(const Plan& plan) {
     checklists[group.owner] += group_as_markdown(group, plan.created_ms);
   }
   for (const auto owner : owners)
-    text += fmt::format("\n## {}\n\n{}", owner.empty() ? "No known owner" : markdown_text(owner), checklists[owner]);
+    text +=
+        fmt::format("\n## {}\n\n{}", owner.empty() ? "No known owner" : escape_for_markdown(owner), checklists[owner]);
   if (!plan.skipped.empty()) text += "\n## Skipped\n\n| Topic | Subscription | Reason |\n|---|---|---|\n";
   for (const auto& entry : plan.skipped)
-    text += fmt::format("| {} | {} | {} |\n", markdown_text(entry.topic), markdown_text(entry.subscription),
-                        markdown_text(entry.reason));
+    text += fmt::format("| {} | {} | {} |\n", escape_for_markdown(entry.topic), escape_for_markdown(entry.subscription),
+                        escape_for_markdown(entry.reason));
   return text;
 }
 

@@ -22,6 +22,7 @@ struct FreedStorage {
   FreedStorage& operator+=(const FreedStorage& other);
   bool operator==(const FreedStorage&) const = default;
 };
+// The value to use if the freed storage cannot be computed or measured.
 inline constexpr FreedStorage kUnknownSize{0, 0, false};
 
 // Formats a size for display. The text gives the part in tiered storage, and says if the size is a lower bound.

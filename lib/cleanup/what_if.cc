@@ -17,6 +17,7 @@
 namespace tidemark::cleanup {
 namespace {
 
+// The JSON key and the text heading under which the subscriptions with one Expiry value are listed.
 struct PreviewSection {
   Expiry expiry;
   std::string_view json_name;
@@ -39,7 +40,8 @@ struct ExpirationPolicy {
 
   // Predicts whether the broker expires the subscription on one partition, and the earliest time at which it can.
   // Follows PersistentTopic.checkInactiveSubscriptions().
-  std::pair<Expiry, std::optional<TimeMs>> apply(const model::CursorVerdict& cursor, model::Loaded loaded) const {
+  std::pair<Expiry, std::optional<TimeMs>> predict_expiry(const model::CursorVerdict& cursor,
+                                                          model::Loaded loaded) const {
     if (cursor.connection == model::Connection::kConnected) {
       const bool paused_too_long = !cursor.replicated && cursor.longest_pause_ms.value_or(0) > expire.count();
       return {paused_too_long ? Expiry::kWouldHaveExpiredInPause : Expiry::kConnected, std::nullopt};
@@ -57,7 +59,7 @@ bool is_marked_to_keep(const ExpiringSubscription& entry) {
   return entry.keep_reason || entry.protection != model::Protection::kNone;
 }
 
-ExpiringSubscription preview_entry_of(const results::Subscription& subscription) {
+ExpiringSubscription make_preview_entry(const results::Subscription& subscription) {
   ExpiringSubscription entry;
   entry.topic = results::topic_of(subscription);
   entry.subscription = subscription.cursor;
@@ -79,7 +81,7 @@ void preview_partition(const model::Snapshot& snapshot, const ExpirationPolicy& 
     const auto* cursor = partition.find(entry.subscription);
     if (cursor == nullptr) continue;
     if (entry.protection == model::Protection::kNone) entry.protection = cursor->expiration_protection;
-    const auto [expiry, at] = policy.apply(*cursor, partition.loaded);
+    const auto [expiry, at] = policy.predict_expiry(*cursor, partition.loaded);
     if (expiry == Expiry::kConnected) continue;
     ++entry.affected_partitions;
     entry.expiry = std::min(entry.expiry, expiry);
@@ -109,10 +111,10 @@ void add_to_preview(ExpirationPreview& result, ExpiringSubscription entry, std::
   if (entry.expiry == Expiry::kConnected) return;
   if (entry.expiry != Expiry::kReplicated) {
     ++result.expiring;
-    if (is_marked_to_keep(entry)) ++result.must_keep;
+    if (is_marked_to_keep(entry)) ++result.protected_or_silenced_count;
   }
   result.frees += entry.frees;
-  auto& list = result.lists[entry.expiry];
+  auto& list = result.subscriptions_by_expiry[entry.expiry];
   list.push_back(std::move(entry));
   if (list.size() / 2 > max_entries) result.omitted += sort_and_truncate(list, max_entries);
 }
@@ -172,22 +174,22 @@ ExpirationPreview what_if(const model::Snapshot& snapshot, const results::Evalua
   evaluation.subscriptions_by_topic({}, [&](std::span<const results::Subscription> subscriptions) {
     std::vector<ExpiringSubscription> entries;
     for (const auto& subscription : subscriptions) {
-      if (subscription.kind == model::CursorKind::kSubscription) entries.push_back(preview_entry_of(subscription));
+      if (subscription.kind == model::CursorKind::kSubscription) entries.push_back(make_preview_entry(subscription));
     }
     for (const auto name : evaluation.partitions_of(subscriptions.front().topic))
       preview_partition(snapshot, policy, *evaluation.find_topic(name), entries);
     for (auto& entry : entries) add_to_preview(result, std::move(entry), max_entries);
   });
   for (const auto& section : kPreviewSections)
-    result.omitted += sort_and_truncate(result.lists[section.expiry], max_entries);
+    result.omitted += sort_and_truncate(result.subscriptions_by_expiry[section.expiry], max_entries);
   return result;
 }
 
 std::string what_if_text(const ExpirationPreview& result) {
   std::string text;
-  if (result.must_keep > 0) {
+  if (result.protected_or_silenced_count > 0) {
     text += fmt::format("Do not set this expiration time: it would delete {}.\n",
-                        counted(result.must_keep, "protected or silenced subscription"));
+                        counted(result.protected_or_silenced_count, "protected or silenced subscription"));
   }
   text += fmt::format("This policy deletes a subscription and its unread messages after {} without a consumer.\n",
                       format_duration(result.expire));
@@ -197,7 +199,7 @@ std::string what_if_text(const ExpirationPreview& result) {
     text += fmt::format("Those that can expire at once would free {}. Sizes count one copy.\n", to_text(result.frees));
   for (const auto& reason : result.not_evaluated) text += "Incomplete: " + formats::escape_unprintable(reason) + "\n";
   for (const auto& section : kPreviewSections) {
-    const auto& list = result.lists.at(section.expiry);
+    const auto& list = result.subscriptions_by_expiry.at(section.expiry);
     if (!list.empty()) text += fmt::format("\n{}:\n", section.heading);
     for (const auto& entry : list) text += preview_line(entry);
   }
@@ -209,12 +211,12 @@ std::string what_if_json(const ExpirationPreview& result) {
     json.member("expire_seconds", std::int64_t{result.expire.count() / 1000});
     json.member("subscriptions", result.subscriptions);
     json.member("expiring", result.expiring);
-    json.member("protected_or_silenced", result.must_keep);
+    json.member("protected_or_silenced", result.protected_or_silenced_count);
     write_members(json, {result.frees.bytes, result.frees.offloaded_bytes, true});
     json.member("frees_complete", result.frees.known);
     json.values("not_evaluated", result.not_evaluated);
     for (const auto& section : kPreviewSections) {
-      json.objects(section.json_name, result.lists.at(section.expiry),
+      json.objects(section.json_name, result.subscriptions_by_expiry.at(section.expiry),
                    [&](const auto& entry) { write_preview_entry(json, entry); });
     }
     json.member("omitted", static_cast<std::int64_t>(result.omitted));

@@ -47,11 +47,12 @@ struct ExpiringSubscription {
 struct ExpirationPreview {
   Duration expire{0};
   // Each list starts with the protected and silenced subscriptions, and is then sorted by date and by size.
-  std::map<Expiry, std::vector<ExpiringSubscription>> lists;
+  std::map<Expiry, std::vector<ExpiringSubscription>> subscriptions_by_expiry;
   std::size_t omitted = 0;  // entries left out of the lists
   std::int64_t subscriptions = 0;
-  std::int64_t expiring = 0;   // listed subscriptions that are not replicated
-  std::int64_t must_keep = 0;  // expiring subscriptions that are protected or silenced
+  // The number of subscriptions at risk of expiring, including those omitted from the lists.
+  std::int64_t expiring = 0;
+  std::int64_t protected_or_silenced_count = 0;  // expiring subscriptions that are protected or silenced
   FreedStorage frees;
   std::vector<std::string> not_evaluated;  // one sentence for each reason why subscriptions may be missing
 };

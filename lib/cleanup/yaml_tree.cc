@@ -12,7 +12,7 @@
 namespace tidemark::cleanup {
 namespace {
 
-class TreeBuilder final : public YAML::EventHandler {
+class YamlTreeBuilder final : public YAML::EventHandler {
  public:
   YamlValue release() { return std::move(document_); }
 
@@ -49,7 +49,7 @@ class TreeBuilder final : public YAML::EventHandler {
  private:
   using Kind = YamlValue::Kind;
 
-  struct Collection {
+  struct OpenYamlCollection {
     YamlValue value;
     YAML::anchor_t anchor = YAML::NullAnchor;
   };
@@ -66,7 +66,7 @@ class TreeBuilder final : public YAML::EventHandler {
     add(std::move(closed.value), closed.anchor);
   }
 
-  std::vector<Collection> open_;  // the collections that have not ended, outermost first
+  std::vector<OpenYamlCollection> open_;  // the collections that have not ended, outermost first
   std::map<YAML::anchor_t, YamlValue> anchored_;
   std::size_t alias_bytes_ = 0;
   YamlValue document_;
@@ -76,7 +76,7 @@ class TreeBuilder final : public YAML::EventHandler {
 
 YamlValue parse_yaml(const std::string& text) {
   std::istringstream input(text);
-  TreeBuilder builder;
+  YamlTreeBuilder builder;
   YAML::Parser(input).HandleNextDocument(builder);
   return builder.release();
 }

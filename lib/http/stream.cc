@@ -17,8 +17,9 @@ namespace tidemark::http {
 namespace asio = boost::asio;
 using boost::system::error_code;
 
-struct Stream::Layers {
-  Layers(asio::ip::tcp::socket socket, std::size_t buffer_bytes) : tcp(std::move(socket)), buffer(buffer_bytes) {}
+struct Stream::SocketAndBuffer {
+  SocketAndBuffer(asio::ip::tcp::socket socket, std::size_t buffer_bytes)
+      : tcp(std::move(socket)), buffer(buffer_bytes) {}
 
   boost::beast::tcp_stream tcp;
   std::optional<asio::ssl::stream<boost::beast::tcp_stream&>> tls;
@@ -26,51 +27,51 @@ struct Stream::Layers {
 };
 
 Stream::Stream(asio::ip::tcp::socket socket, std::size_t buffer_bytes)
-    : layers_(std::make_unique<Layers>(std::move(socket), buffer_bytes)) {}
+    : impl_(std::make_unique<SocketAndBuffer>(std::move(socket), buffer_bytes)) {}
 Stream::~Stream() = default;
 
-void Stream::expires_at(std::chrono::steady_clock::time_point deadline) { layers_->tcp.expires_at(deadline); }
-asio::ip::tcp::socket& Stream::socket() { return layers_->tcp.socket(); }
-void Stream::close() { layers_->tcp.close(); }
+void Stream::expires_at(std::chrono::steady_clock::time_point deadline) { impl_->tcp.expires_at(deadline); }
+asio::ip::tcp::socket& Stream::socket() { return impl_->tcp.socket(); }
+void Stream::close() { impl_->tcp.close(); }
 
 ssl_st* Stream::enable_tls(asio::ssl::context& context) {
-  return layers_->tls.emplace(layers_->tcp, context).native_handle();
+  return impl_->tls.emplace(impl_->tcp, context).native_handle();
 }
 
-void Stream::disable_tls() { layers_->tls.reset(); }
+void Stream::disable_tls() { impl_->tls.reset(); }
 
 Stream::Operation Stream::connect(asio::ip::tcp::endpoint endpoint) {
   error_code ec;
-  co_await layers_->tcp.async_connect(endpoint, asio::redirect_error(asio::use_awaitable, ec));
+  co_await impl_->tcp.async_connect(endpoint, asio::redirect_error(asio::use_awaitable, ec));
   co_return ec;
 }
 
 Stream::Operation Stream::handshake(Role role) {
   error_code ec;
   const auto side = role == Role::kServer ? asio::ssl::stream_base::server : asio::ssl::stream_base::client;
-  co_await layers_->tls->async_handshake(side, asio::redirect_error(asio::use_awaitable, ec));
+  co_await impl_->tls->async_handshake(side, asio::redirect_error(asio::use_awaitable, ec));
   co_return ec;
 }
 
 std::string_view Stream::buffered() const {
-  return {static_cast<const char*>(layers_->buffer.data().data()), layers_->buffer.size()};
+  return {static_cast<const char*>(impl_->buffer.data().data()), impl_->buffer.size()};
 }
 
-bool Stream::is_buffer_full() const { return layers_->buffer.size() == layers_->buffer.max_size(); }
+bool Stream::is_buffer_full() const { return impl_->buffer.size() == impl_->buffer.max_size(); }
 
-void Stream::consume(std::size_t bytes) { layers_->buffer.consume(bytes); }
+void Stream::consume(std::size_t bytes) { impl_->buffer.consume(bytes); }
 
 Stream::Operation Stream::read() {
   error_code ec;
   std::size_t got = 0;
-  auto& buffer = layers_->buffer;
+  auto& buffer = impl_->buffer;
   // Read into all free space of the buffer. Beast's own read functions start with 512 bytes per read, which is three
   // times slower for large responses.
   const auto space = buffer.prepare(buffer.max_size() - buffer.size());
-  if (layers_->tls) {
-    got = co_await layers_->tls->async_read_some(space, asio::redirect_error(asio::use_awaitable, ec));
+  if (impl_->tls) {
+    got = co_await impl_->tls->async_read_some(space, asio::redirect_error(asio::use_awaitable, ec));
   } else {
-    got = co_await layers_->tcp.async_read_some(space, asio::redirect_error(asio::use_awaitable, ec));
+    got = co_await impl_->tcp.async_read_some(space, asio::redirect_error(asio::use_awaitable, ec));
   }
   buffer.commit(got);
   co_return ec;
@@ -81,10 +82,10 @@ Stream::Operation Stream::write(std::string_view bytes) {
   auto rest = asio::buffer(bytes.data(), bytes.size());
   while (!ec && rest.size() > 0) {
     std::size_t sent = 0;
-    if (layers_->tls) {
-      sent = co_await layers_->tls->async_write_some(rest, asio::redirect_error(asio::use_awaitable, ec));
+    if (impl_->tls) {
+      sent = co_await impl_->tls->async_write_some(rest, asio::redirect_error(asio::use_awaitable, ec));
     } else {
-      sent = co_await layers_->tcp.async_write_some(rest, asio::redirect_error(asio::use_awaitable, ec));
+      sent = co_await impl_->tcp.async_write_some(rest, asio::redirect_error(asio::use_awaitable, ec));
     }
     rest += sent;
   }

@@ -42,14 +42,15 @@ class Stream {
 
   std::string_view buffered() const;  // The bytes that have been read but not consumed. read() invalidates the view.
   bool is_buffer_full() const;
+  // Removes the first `bytes` bytes from buffered().
   void consume(std::size_t bytes);
 
   boost::asio::ip::tcp::socket& socket();
   void close();  // Also cancels the operation in progress.
 
  private:
-  struct Layers;
-  std::unique_ptr<Layers> layers_;
+  struct SocketAndBuffer;
+  std::unique_ptr<SocketAndBuffer> impl_;
 };
 
 }  // namespace tidemark::http

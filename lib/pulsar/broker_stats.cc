@@ -82,10 +82,10 @@ const Shape<TopicBeingDecoded>& broker_stats_topic_shape() {
           .for_each<&T::listed_publishers>("publishers", no_fields)
           .value<&T::producer_count>("producerCount")
           .value<&T::rate_in>("msgRateIn")
-          .named<&T::subscriptions, &BrokerStatsSubscription::name>("subscriptions", broker_stats_subscription_shape(),
-                                                                    kObjectsOnly)
+          .map_as_list<&T::subscriptions, &BrokerStatsSubscription::name>(
+              "subscriptions", broker_stats_subscription_shape(), kObjectsOnly)
           .required()
-          .named<&T::replicators, &Replicator::cluster>("replication", replicator_shape(), kObjectsOnly);
+          .map_as_list<&T::replicators, &Replicator::cluster>("replication", replicator_shape(), kObjectsOnly);
   return shape;
 }
 

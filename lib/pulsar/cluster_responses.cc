@@ -228,19 +228,20 @@ Result<model::NamespaceView> decode_policies(std::string_view body) {
                                .value<&D::is_relative>("relativeToPublishRate");
   static const auto persistence =
       Shape<P>().value<&P::ensemble>("bookkeeperEnsemble").value<&P::write_quorum>("bookkeeperWriteQuorum");
-  static const auto shape = Shape<P>()
-                                .value<&P::deleted>("deleted")
-                                .object<&P::retention>("retention_policies", retention_shape())
-                                .value<&P::ttl_seconds>("message_ttl_in_seconds")
-                                .value<&P::expiration_minutes>("subscription_expiration_time_minutes")
-                                .value<&P::compaction_threshold_bytes>("compaction_threshold")
-                                .object<&P::quotas>("backlog_quota_map", quota_shape())
-                                .flat("persistence", persistence)
-                                .named<&P::topic_dispatch_rates, &D::cluster>("topicDispatchRate", rate)
-                                .named<&P::subscription_dispatch_rates, &D::cluster>("subscriptionDispatchRate", rate)
-                                .object<&P::inactive_topics>("inactive_topic_policies", inactive_topic_shape())
-                                .strings<&P::replication_clusters>("replication_clusters")
-                                .texts<&P::properties>("properties");
+  static const auto shape =
+      Shape<P>()
+          .value<&P::deleted>("deleted")
+          .object<&P::retention>("retention_policies", retention_shape())
+          .value<&P::ttl_seconds>("message_ttl_in_seconds")
+          .value<&P::expiration_minutes>("subscription_expiration_time_minutes")
+          .value<&P::compaction_threshold_bytes>("compaction_threshold")
+          .object<&P::quotas>("backlog_quota_map", quota_shape())
+          .flattened_object("persistence", persistence)
+          .map_as_list<&P::topic_dispatch_rates, &D::cluster>("topicDispatchRate", rate)
+          .map_as_list<&P::subscription_dispatch_rates, &D::cluster>("subscriptionDispatchRate", rate)
+          .object<&P::inactive_topics>("inactive_topic_policies", inactive_topic_shape())
+          .string_array<&P::replication_clusters>("replication_clusters")
+          .string_map<&P::properties>("properties");
   Policies read;
   if (auto done = read_shape("policies", body, shape, read); done.has_error()) return done.error();
   read.quota = to_backlog_quota(read.quotas);
@@ -302,7 +303,7 @@ Result<PartitionedMetadata> decode_partitions(std::string_view body) {
   using M = PartitionedMetadata;
   constexpr int kMaxPartitions = 1'000'000;
   static const auto properties = Shape<M>().value<&M::shadow_source>("PULSAR.SHADOW_SOURCE");
-  static const auto shape = Shape<M>().value<&M::partitions>("partitions").flat("properties", properties);
+  static const auto shape = Shape<M>().value<&M::partitions>("partitions").flattened_object("properties", properties);
   M metadata;
   if (auto done = read_shape("partitions", body, shape, metadata); done.has_error()) return done.error();
   if (metadata.partitions < 0 || metadata.partitions > kMaxPartitions) {

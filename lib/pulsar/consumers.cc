@@ -30,11 +30,11 @@ const formats::Shape<TopicConsumers>& topic_consumers_shape() {
                                    .value<&C::address>("address")
                                    .value<&C::client_version>("clientVersion")
                                    .value<&C::role>("appId")
-                                   .texts<&C::metadata>("metadata")
+                                   .string_map<&C::metadata>("metadata")
                                    .set<set_iso8601_time<&C::connected_ms, C>>("connectedSince");
   static const auto subscription = formats::Shape<S>().list<&S::consumers>("consumers", consumer);
-  static const auto topic =
-      formats::Shape<TopicConsumers>().named<&TopicConsumers::subscriptions, &S::name>("subscriptions", subscription);
+  static const auto topic = formats::Shape<TopicConsumers>().map_as_list<&TopicConsumers::subscriptions, &S::name>(
+      "subscriptions", subscription);
   return topic;
 }
 

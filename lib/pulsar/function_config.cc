@@ -12,7 +12,7 @@ Result<FunctionConfig> decode_function_config(std::string_view body) {
   static const auto shape = formats::Shape<F>()
                                 .value<&F::subscription>("subName")
                                 .value<&F::subscription>("sourceSubscriptionName")
-                                .named<&F::inputs, &F::Input::topic>("inputSpecs", input);
+                                .map_as_list<&F::inputs, &F::Input::topic>("inputSpecs", input);
   F config;
   if (auto done = read_shape("function configuration", body, shape, config); done.has_error()) return done.error();
   return config;

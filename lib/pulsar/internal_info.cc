@@ -86,7 +86,7 @@ const Shape<RawInternalInfo>& info_shape() {
                                  .object<&C::stored>("markDelete", position)
                                  .value<&C::cursor_ledger>("cursorsLedgerId")
                                  .list<&C::ranges>("individualDeletedMessages", range)
-                                 .flat("properties", cursor_properties)
+                                 .flattened_object("properties", cursor_properties)
                                  .set<set_iso8601_time<&C::created_ms, C>>("creationDate")
                                  .set<set_iso8601_time<&C::modified_ms, C>>("modificationDate");
   static const auto ledger =
@@ -99,9 +99,9 @@ const Shape<RawInternalInfo>& info_shape() {
                                 .set<set_iso8601_time<&I::modified_ms, I>>("modificationDate")
                                 .list<&I::ledgers>("ledgers", ledger)
                                 .required()
-                                .named<&I::read, &InfoCursor::name>("cursors", cursor)
+                                .map_as_list<&I::read, &InfoCursor::name>("cursors", cursor)
                                 .required()
-                                .flat("properties", properties)
+                                .flattened_object("properties", properties)
                                 .object<&I::terminated_at>("terminatedPosition", position)
                                 .object<&I::partitions>("partitions", no_fields);
   return shape;

@@ -27,7 +27,7 @@ const Shape<InternalCursor>& internal_cursor_shape() {
                                 .value<&C::cursor_ledger>("cursorLedger")
                                 .value<&C::cursor_ledger_last_entry>("cursorLedgerLastEntry")
                                 .value<&C::state>("state")
-                                .flat("properties", properties)
+                                .flattened_object("properties", properties)
                                 .set<set_iso8601_time<&C::ledger_switched_ms, C>>("lastLedgerSwitchTimestamp");
   return shape;
 }
@@ -70,7 +70,7 @@ Result<InternalStats> decode_internal_stats(std::string_view body) {
           .required()
           .list<&S::schema_ledgers>("schemaLedgers", ledger)
           .object<&S::compacted_ledger>("compactedLedger", ledger)
-          .named<&S::cursors, &InternalCursor::name>("cursors", internal_cursor_shape())
+          .map_as_list<&S::cursors, &InternalCursor::name>("cursors", internal_cursor_shape())
           .required();
   InternalStats stats;
   if (auto done = read_shape("internalStats", body, shape, stats); done.has_error()) return done.error();

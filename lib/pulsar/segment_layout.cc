@@ -24,7 +24,7 @@ Result<std::vector<Segment>> decode_segment_layout(std::string_view body) {
                                   .set<set_epoch_ms<&S::created_ms, S>>("createdAtMs")
                                   .set<set_epoch_ms<&S::sealed_ms, S>>("sealedAtMs")
                                   .value<&S::legacy_topic>("legacyTopicName");
-  static const auto shape = formats::Shape<Layout>().named<&Layout::segments, &S::key>("segments", segment);
+  static const auto shape = formats::Shape<Layout>().map_as_list<&Layout::segments, &S::key>("segments", segment);
   Layout layout;
   if (const auto done = read_shape("segment layout", body, shape, layout); !done) return done.error();
   if (layout.segments.empty()) return Error{Errc::kMalformed, "segment layout: no segment is listed"};

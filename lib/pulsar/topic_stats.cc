@@ -49,7 +49,7 @@ const Shape<StatsSubscription>& subscription_shape() {
                                 .set<add_throttle_events>("dispatchThrottledBytesEventsByTopicLimit")
                                 .set<add_throttle_events>("dispatchThrottledMsgEventsByBrokerLimit")
                                 .set<add_throttle_events>("dispatchThrottledBytesEventsByBrokerLimit")
-                                .texts<&S::properties>("subscriptionProperties");
+                                .string_map<&S::properties>("subscriptionProperties");
   return shape;
 }
 
@@ -82,10 +82,10 @@ Result<TopicStats> decode_topic_stats(std::string_view body) {
           .value<&T::aborted_transactions>("abortedTxnCount")
           .value<&T::quota_bytes>("backlogQuotaLimitSize")
           .value<&T::quota_seconds>("backlogQuotaLimitTime")
-          .flat("compaction", compaction)
-          .named<&T::subscriptions, &StatsSubscription::name>("subscriptions", subscription_shape())
+          .flattened_object("compaction", compaction)
+          .map_as_list<&T::subscriptions, &StatsSubscription::name>("subscriptions", subscription_shape())
           .required()
-          .named<&T::replicators, &Replicator::cluster>("replication", replicator_shape());
+          .map_as_list<&T::replicators, &Replicator::cluster>("replication", replicator_shape());
   TopicStats stats;
   if (auto done = read_shape("stats", body, shape, stats); done.has_error()) return done.error();
   return stats;

@@ -172,7 +172,8 @@ class Explainer {
     // The rules already mentioned. If a rule has a finding on several partitions, only the first is shown.
     std::set<std::string_view> rules;
     for (const auto& finding : evaluation_.findings) {
-      if (finding.is_state() || !is_about(finding, verdict_) || !rules.insert(finding.rule).second) continue;
+      if (finding.is_state() || !is_finding_for_subscription(finding, verdict_) || !rules.insert(finding.rule).second)
+        continue;
       add("{} (rule {})", finding.summary, finding.rule);
       if (!verdict_.silence && !finding.is_silenced) other_remedies_.push_back(advice::describe_remedy(finding));
     }

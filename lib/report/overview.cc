@@ -21,7 +21,7 @@
 namespace tidemark::report {
 namespace {
 
-constexpr std::size_t kNamesShown = 3;
+constexpr std::size_t kMaxNamesInSummary = 3;
 // Inactivity below one second is not displayed, because it only reflects the delay between two of Tidemark's requests.
 constexpr Duration kMinDisplayedAge = std::chrono::seconds{1};
 
@@ -49,7 +49,7 @@ std::string state_counts_text(const results::StateCounts& counts) {
 // Formats a shortened list of names, such as "a, b, c and 4 more".
 template <class Name>
 std::string names_text(const std::vector<Name>& names, std::size_t count) {
-  const auto shown = std::min(names.size(), kNamesShown);
+  const auto shown = std::min(names.size(), kMaxNamesInSummary);
   auto text = fmt::to_string(fmt::join(std::span(names).first(shown), ", "));
   if (count > shown) text += fmt::format(" and {} more", count - shown);
   return text;
@@ -65,7 +65,7 @@ std::vector<std::string> subscription_notes(const results::Subscription& subscri
     details.push_back("reclaimable " +
                       bytes_text(subscription.reclaimable_bytes, offloaded_of(subscription).reclaimable));
   }
-  if (subscription.kept_by_retention) details.emplace_back(kKeptByRetention);
+  if (subscription.kept_by_retention) details.emplace_back(kKeptByRetentionNote);
   if (subscription.tie && subscription.protection == model::Protection::kNone) {
     details.push_back((model::is_scalable(subscription.topic) ? "the same data is also needed by "
                                                               : "the oldest ledger is also needed by ") +
@@ -105,7 +105,7 @@ std::int32_t count_ok_with_backlog_problem(const results::Evaluation& evaluation
 
 }  // namespace
 
-std::vector<results::Group> largest_first(const results::Evaluation& evaluation) {
+std::vector<results::Group> groups_in_display_order(const results::Evaluation& evaluation) {
   std::vector<results::Group> groups;
   const auto add_single = [&](const auto& one) { groups.push_back(results::group_of_one(one, evaluation.at_ms)); };
   auto grouped = results::ranked_groups(evaluation, {{.notable = true}, add_single});

@@ -13,13 +13,13 @@ namespace tidemark::report {
 
 // Returns the groups of similarly named subscriptions (such as "web-*") that the report lists, in display order. A
 // subscription without a name pattern forms its own group. The result points into `evaluation`.
-std::vector<results::Group> largest_first(const results::Evaluation& evaluation);
+std::vector<results::Group> groups_in_display_order(const results::Evaluation& evaluation);
 
 // Counts the subscriptions by state, as in "Subscriptions: 3 abandoned, 2 suspect, 3 idle, 97 ok."
 std::string subscription_counts_text(const results::Evaluation& evaluation);
 
-// Formats a cursor's age as "8d 2h", as ">= 8d 2h" for a lower bound, or as "-" if it is unknown or the cursor is in
-// use.
+// Formats a cursor's age, such as "8d 2h". A bound starts with ">= " or "<= ", and an estimate with "~ ". Returns "-"
+// if the age is unknown or the cursor is in use.
 std::string age_text(const model::CursorVerdict& verdict, TimeMs now);
 // Formats the time for which all of a group's subscriptions have been inactive, such as ">= 8d".
 std::string age_text(const results::Group& group);
@@ -34,10 +34,10 @@ std::string state_text(const results::Subscription& subscription);
 // Describes the coverage, such as "Evaluated 98 of 100 topics and partitions; 2 unknown (public/default 2)."
 std::string coverage_text(const results::Evaluation& evaluation);
 
-inline constexpr const char* kKeptByRetention = "the retention policy would keep its backlog after a removal";
+inline constexpr const char* kKeptByRetentionNote = "the retention policy would keep its backlog after a removal";
 
 // True if the finding names the subscription, on any partition.
-inline bool is_about(const model::Finding& finding, const results::Subscription& subscription) {
+inline bool is_finding_for_subscription(const model::Finding& finding, const results::Subscription& subscription) {
   return finding.cursor == subscription.cursor &&
          model::without_partition(finding.topic.value()) == results::topic_of(subscription);
 }

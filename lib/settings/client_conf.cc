@@ -23,7 +23,7 @@ struct Property {
   bool equals_ignoring_case(const char* word) const { return strcasecmp(value.c_str(), word) == 0; }
 };
 
-std::string strip(std::string_view text) {
+std::string trim_property_whitespace(std::string_view text) {
   text.remove_prefix(std::min(text.find_first_not_of(" \t\r\n\f"), text.size()));
   return std::string(text.substr(0, text.find_last_not_of(" \t\r\n\f") + 1));
 }
@@ -50,17 +50,17 @@ std::map<std::string, Property> parse_properties(std::string_view text) {
   int number = 0;
   for (std::string line; std::getline(lines, line);) {
     const int first = ++number;
-    line = strip(line);
+    line = trim_property_whitespace(line);
     if (line.empty() || line.starts_with('#') || line.starts_with('!')) continue;
     // An odd number of trailing backslashes continues the line.
     for (std::string next; (line.size() - (line.find_last_not_of('\\') + 1)) % 2 == 1; ++number) {
       line.pop_back();
-      if (std::getline(lines, next)) line += strip(next);
+      if (std::getline(lines, next)) line += trim_property_whitespace(next);
     }
     const auto key = line.substr(0, line.find_first_of("=: \t"));
-    auto value = strip(line.substr(key.size()));
+    auto value = trim_property_whitespace(line.substr(key.size()));
     if (value.starts_with('=') || value.starts_with(':')) value.erase(0, 1);
-    properties[key] = {strip(unescape_property(value)), first};
+    properties[key] = {trim_property_whitespace(unescape_property(value)), first};
   }
   return properties;
 }
@@ -72,13 +72,14 @@ formats::FlatObject parse_auth_params(const std::string& text) {
   std::istringstream pairs(text);
   for (std::string pair; std::getline(pairs, pair, ',');) {
     const auto colon = pair.find(':');
-    if (colon != std::string::npos) params[strip(pair.substr(0, colon))] = strip(pair.substr(colon + 1));
+    if (colon != std::string::npos)
+      params[trim_property_whitespace(pair.substr(0, colon))] = trim_property_whitespace(pair.substr(colon + 1));
   }
   return params;
 }
 
 // Converts file:///path or file:/path to a path. Other text is unchanged.
-std::string path_of_file_url(const std::string& text) {
+std::string file_url_to_path(const std::string& text) {
   if (!text.starts_with("file:")) return text;
   return urls::percent_decode(text.substr(text.starts_with("file://") ? 7 : 5));
 }
@@ -102,7 +103,7 @@ Result<void> read_oauth2_params(const std::string& text, Cluster& cluster) {
     }
     auth.inline_secrets.oauth2_key = data;
   } else {
-    auth.oauth2.key_file = path_of_file_url(key);
+    auth.oauth2.key_file = file_url_to_path(key);
   }
   if (auth.uses_oauth2()) return {};
   return auth_params_error(R"({"privateKey":"file:///PATH","issuerUrl":"URL","audience":"AUDIENCE"})");
@@ -112,7 +113,7 @@ Result<void> read_token_params(const std::string& text, Cluster& cluster) {
   auto params = parse_auth_params(text);
   auto& auth = cluster.auth;
   if (text.starts_with("file:")) {
-    auth.token_file = path_of_file_url(text);
+    auth.token_file = file_url_to_path(text);
   } else {
     auth.inline_secrets.token = text.starts_with('{') || text.starts_with("token:") ? params["token"] : text;
   }
@@ -131,8 +132,8 @@ Result<void> read_basic_params(const std::string& text, Cluster& cluster) {
 Result<void> read_tls_params(const std::string& text, Cluster& cluster) {
   auto params = parse_auth_params(text);
   if (!text.empty()) {
-    cluster.tls.cert_file = path_of_file_url(params["tlsCertFile"]);
-    cluster.tls.key_file = path_of_file_url(params["tlsKeyFile"]);
+    cluster.tls.cert_file = file_url_to_path(params["tlsCertFile"]);
+    cluster.tls.key_file = file_url_to_path(params["tlsKeyFile"]);
   }
   if (!cluster.tls.cert_file.empty() && !cluster.tls.key_file.empty()) return {};
   return auth_params_error("tlsCertFile:PATH,tlsKeyFile:PATH");

@@ -14,7 +14,7 @@ using namespace std::chrono_literals;
 constexpr DurationRange kTimeoutRange{100ms, 1h};
 constexpr DurationRange kIntervalRange{100ms, 24h};
 constexpr DurationRange kDetectionPeriodRange{1s, 24h * 3650};
-constexpr Real kRequestRateRange{0.01, 10000};
+constexpr NumberRange kRequestRateRange{0.01, 10000};
 constexpr Text kFilePathType{check_file_path};
 constexpr Text kOptionalText{check_no_control_characters};
 
@@ -41,10 +41,10 @@ Key http_header_key(const char* name, std::vector<std::string> HttpHeader::* lis
   key.kind = Text::describe();
   key.help = std::move(help);
   const auto find = [list](Settings& settings, const Index& index) {
-    return follow(settings.restore.http_headers[index.header], index.entries.data(), list);
+    return locate_setting(settings.restore.http_headers[index.header], index.entries.data(), list);
   };
   key.set = [=](Settings& settings, const Index& index, std::string_view text) {
-    return assign(find(settings, index), kind, text);
+    return parse_and_store(find(settings, index), kind, text);
   };
   key.get = [=](Settings settings, const Index& index) { return *find(settings, index); };
   // Validation has nothing to do: headers are optional, and key.set has already checked each value.
@@ -121,18 +121,18 @@ std::vector<Key> poll_section_keys() {
   return {
       row("poll.interval", in(&Poll::interval), kIntervalRange, "How often to fetch broker stats, which brokers refresh once per minute by default."),
       row("poll.topology_interval", in(&Poll::topology_interval), kIntervalRange, "How often to list brokers, namespaces, policies and topics."),
-      row("poll.topic_requests_per_second", in(&Poll::topic_requests_per_second), RealOrAuto{kRequestRateRange}, "Rate limit per broker for detailed stats requests about individual topics; `auto` starts at 5 and rises to 500 as requests queue up."),
-      row("poll.metadata_requests_per_second", in(&Poll::metadata_requests_per_second), RealOrAuto{kRequestRateRange}, "Rate limit per cluster for `internal-info` requests, which read unloaded topics from the metadata store; `auto` starts at 20 and rises to 500 as requests queue up."),
+      row("poll.topic_requests_per_second", in(&Poll::topic_requests_per_second), NumberOrAuto{kRequestRateRange}, "Rate limit per broker for detailed stats requests about individual topics; `auto` starts at 5 and rises to 500 as requests queue up."),
+      row("poll.metadata_requests_per_second", in(&Poll::metadata_requests_per_second), NumberOrAuto{kRequestRateRange}, "Rate limit per cluster for `internal-info` requests, which read unloaded topics from the metadata store; `auto` starts at 20 and rises to 500 as requests queue up."),
       row("poll.requests_in_flight", in(&Poll::requests_in_flight), IntegerRange{1, 64}, "Maximum number of concurrent stats requests per broker."),
       row("poll.request_timeout", in(&Poll::request_timeout), kTimeoutRange, "Timeout for each request other than broker stats."),
       row("poll.broker_stats_idle_timeout", in(&Poll::broker_stats_idle_timeout), kTimeoutRange, "Maximum time without receiving data during a broker stats request."),
       row("poll.broker_stats_timeout", in(&Poll::broker_stats_timeout), kTimeoutRange, "Timeout for a complete broker stats request."),
-      row("poll.max_response_bytes", in(&Poll::max_response_bytes), Size{64LL << 10, 8LL << 30}, "Maximum size of a response other than broker stats; each topic in broker stats may use an eighth of this size."),
+      row("poll.max_response_bytes", in(&Poll::max_response_bytes), SizeRange{64LL << 10, 8LL << 30}, "Maximum size of a response other than broker stats; each topic in broker stats may use an eighth of this size."),
       row("poll.compression", in(&Poll::compression), kCompressionChoices, "Compression of broker stats; `gzip` (Pulsar 3.0 or later) saves bandwidth but costs broker CPU."),
       row("poll.load_topics", in(&Poll::load_topics), Flag{}, "Load unloaded topics to get exact stats, which writes metadata and resets their last-activity timestamps."),
       row("poll.skip_unloaded_namespaces", in(&Poll::skip_unloaded_namespaces), Flag{}, "Report namespaces without a loaded topic as unknown, because reading them makes Pulsar 4 load their `__change_events` topic."),
       row("poll.remember_consumers", in(&Poll::remember_consumers), Flag{}, "Keep the name, address, client version, role and metadata of each subscription's last consumer; `false` also erases the saved ones."),
-      row("poll.healthy_sample_ratio", in(&Poll::healthy_sample_ratio), Real{0, 1}, "Fraction of `poll.topic_requests_per_second` used to inspect apparently healthy topics in rotation."),
+      row("poll.healthy_sample_ratio", in(&Poll::healthy_sample_ratio), NumberRange{0, 1}, "Fraction of `poll.topic_requests_per_second` used to inspect apparently healthy topics in rotation."),
       row("poll.ledger_list_interval", in(&Poll::ledger_list_interval), DurationRange{0s, 24h * 30}, "How often to list all ledgers for `orphan_ledgers` (`0s` disables it); listing can exhaust a small bookie's memory."),
   };
 }
@@ -154,7 +154,7 @@ std::vector<Key> other_section_keys() {
       row("detect.growth_window", at(&Settings::detect, &Detect::growth_window), kDetectionPeriodRange, "Subscriptions must accumulate for half of this period to raise `subscription_count_growth`, which ends after three periods without another."),
       row("detect.disk_window", at(&Settings::detect, &Detect::disk_window), kDetectionPeriodRange, "Period of the stored disk usage history. Publish rates are the mean of half of it, and of at most a week."),
       row("detect.disk_min_history", at(&Settings::detect, &Detect::disk_min_history), kDetectionPeriodRange, "Period over which the disk growth that no topic explains is measured; at least 1/20 of `detect.disk_window`."),
-      row("detect.held_min_bytes", at(&Settings::detect, &Detect::held_min_bytes), Size{0, 1LL << 60}, "Minimum size at which to report topic storage that no cursor pins."),
+      row("detect.held_min_bytes", at(&Settings::detect, &Detect::held_min_bytes), SizeRange{0, 1LL << 60}, "Minimum size at which to report topic storage that no cursor pins."),
       row("origins[].pattern", at(&Settings::origins, &Origin::pattern), Text{check_regex_syntax, true}, "RE2 pattern searched for in subscription names; the first match wins and overrides the built-in patterns."),
       row("origins[].origin", at(&Settings::origins, &Origin::origin), one_of({"per_instance", "batch_job", "test_or_dev", "function_or_sink", "reader_like", "named"}), "Kind of client that creates the matching subscriptions."),
       row("owners[].pattern", at(&Settings::owners, &Owner::pattern), Text{check_regex_syntax, true}, "RE2 pattern searched for in `persistent://tenant/namespace/topic [subscription]` and in each field of the last consumer, such as `role=billing`; the first match wins."),
@@ -164,7 +164,7 @@ std::vector<Key> other_section_keys() {
       row("silences[].reason", at(&Settings::silences, &Silence::reason), Text{check_no_control_characters, true}, "Explanation shown with each silenced finding."),
       row("metrics.max_cursor_series", at(&Settings::metrics, &Metrics::max_cursor_series), IntegerRange{0, 1000000}, "Maximum number of cursors exported as individual series; topics with the most reclaimable storage come first."),
       row("metrics.max_finding_series", at(&Settings::metrics, &Metrics::max_finding_series), IntegerRange{0, 1000000}, "Maximum number of findings per rule exported as individual series; the most severe come first."),
-      row("memory.max_bytes", at(&Settings::memory, &Memory::max_bytes), Size{41LL << 20, 1LL << 50}, "Approximate memory limit of the daemon, from which the limits on topics, findings, history and the state file are derived."),
+      row("memory.max_bytes", at(&Settings::memory, &Memory::max_bytes), SizeRange{41LL << 20, 1LL << 50}, "Approximate memory limit of the daemon, from which the limits on topics, findings, history and the state file are derived."),
       row("state.path", at(&Settings::state, &State::path), kFilePathType, "Directory in which history is saved, one file per cluster; if omitted, history is lost on restart."),
       row("log.level", at(&Settings::log, &Log::level), kLogLevelChoices, "Minimum severity of the log messages written to stderr."),
   };

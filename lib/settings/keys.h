@@ -23,6 +23,7 @@ struct Index {
   std::string header;                    // The HTTP header name that "<header>" stands for.
 };
 
+// The definition of one configuration key: its path, its documentation, and how to read, set and validate its value.
 struct Key {
   std::string path;
   std::string kind;  // Type description, e.g. "duration from 1s to 1d".
@@ -48,12 +49,12 @@ const std::vector<Key>& keys();
 const Key* find_key(std::string_view path);
 
 // Returns the key names directly under `group`, or {"[]"} if it is a list. Pass "" for the top level.
-std::vector<std::string> children(std::string_view group);
+std::vector<std::string> child_key_names(std::string_view group);
 
 // Converts a table path such as "clusters[].url" to the form shown to users, such as "clusters.0.url".
 std::string display_path(std::string_view path, const Index& index);
 
 // Returns the error for an unknown key, with a suggested correction if there is one.
-Error unknown_key(std::string_view group, const Index& index, std::string_view name);
+Error unknown_key_error(std::string_view group, const Index& index, std::string_view name);
 
 }  // namespace tidemark::settings

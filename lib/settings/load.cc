@@ -75,7 +75,7 @@ class YamlSettingsReader {
   void read(const YAML::Node& node, const Location& location, const YAML::Mark& mark) {
     if (const auto* key = find_key(location.path); key != nullptr) return read_value(node, location, *key, mark);
     if (node.IsNull()) return;  // An empty section keeps its defaults.
-    if (children(location.path).front() == "[]") return read_list(node, location);
+    if (child_key_names(location.path).front() == "[]") return read_list(node, location);
     read_yaml_mapping(node, location);
   }
 
@@ -126,12 +126,12 @@ class YamlSettingsReader {
 
   static std::string expected_mapping_message(const YAML::Node& node, const Location& location) {
     return fmt::format("{} must be a mapping of keys (such as '{}: ...'), not {}", location.text(),
-                       children(location.path).front(), describe_node_type(node));
+                       child_key_names(location.path).front(), describe_node_type(node));
   }
 
   void read_yaml_mapping(const YAML::Node& node, const Location& location) {
     if (!node.IsMap()) return add_error(node.Mark(), location.text(), expected_mapping_message(node, location));
-    const auto names = children(location.path);
+    const auto names = child_key_names(location.path);
     std::map<std::string, int> lines;  // Line number of each key, for reporting duplicates.
     for (const auto& member : node) read_member(member.first, member.second, location, names, lines);
   }
@@ -150,7 +150,7 @@ class YamlSettingsReader {
     // reported as a missing `url`.
     if (!known) {
       return add_error(key.Mark(), display_path(location.path, location.index),
-                       unknown_key(location.path, location.index, name).text());
+                       unknown_key_error(location.path, location.index, name).text());
     }
     const auto inner = is_header ? location.header(name) : location.member(name);
     const auto [first, is_new] = lines.emplace(name, key.Mark().line + 1);
@@ -186,7 +186,7 @@ class DocumentStarts : public YAML::EventHandler {
 
 // Returns where the first two YAML documents in `text` start. Avoids YAML::LoadAll(), which loops forever in yaml-cpp
 // 0.7 if the input starts with ','.
-std::vector<YAML::Mark> find_documents(const std::string& text) {
+std::vector<YAML::Mark> find_yaml_document_starts(const std::string& text) {
   std::istringstream stream(text);
   YAML::Parser parser(stream);
   DocumentStarts starts;
@@ -198,8 +198,9 @@ std::vector<YAML::Mark> find_documents(const std::string& text) {
 // Removes the part of a yaml-cpp error after the colon, which quotes the file and may contain a secret.
 std::string without_file_excerpt(const std::string& message) { return message.substr(0, message.find(':')); }
 
-// Finds the first tab used as indentation. This mistake is common, and yaml-cpp's error for it is misleading.
-YAML::Mark find_tab(const std::string& text) {
+// Returns the position of the first tab used as indentation. YAML forbids such tabs, and yaml-cpp's own error for them
+// is misleading.
+YAML::Mark find_indentation_tab(const std::string& text) {
   std::istringstream lines(text);
   YAML::Mark mark;
   for (std::string line; std::getline(lines, line); ++mark.line) {
@@ -216,7 +217,7 @@ YAML::Mark find_tab(const std::string& text) {
 Result<Settings> read_yaml(const std::string& text, const std::string& name, ValidationErrors& errors) {
   YamlSettingsReader reader(name, errors);
   try {
-    const auto starts = find_documents(text);
+    const auto starts = find_yaml_document_starts(text);
     if (starts.size() > 1)
       return reader.error(starts[1], "multiple YAML documents are not supported; remove the '---' separator");
     const auto document = YAML::Load(text);
@@ -226,14 +227,14 @@ Result<Settings> read_yaml(const std::string& text, const std::string& name, Val
     }
     return reader.read_document(document);
   } catch (const YAML::Exception& failure) {
-    const auto tab = find_tab(text);
+    const auto tab = find_indentation_tab(text);
     if (!tab.is_null()) return reader.error(tab, "invalid YAML: indent with spaces, not tabs");
     return reader.error(failure.mark, "invalid YAML: " + without_file_excerpt(failure.msg));
   }
 }
 
 // Returns ":LINE:COLUMN" for a key such as "silences.0.reason" or its nearest existing parent, or "" if there is none.
-std::string find_location(const std::string& text, const std::string& key) {
+std::string find_key_line_and_column(const std::string& text, const std::string& key) {
   try {
     auto node = YAML::Load(text);
     auto mark = YAML::Mark::null_mark();
@@ -305,7 +306,7 @@ Error with_file_locations(const Error& error, const std::string& path) {
   std::string all;
   std::istringstream lines(error.text());
   for (std::string line; std::getline(lines, line);) {
-    const auto location = text ? find_location(*text, line.substr(0, line.find(": "))) : std::string();
+    const auto location = text ? find_key_line_and_column(*text, line.substr(0, line.find(": "))) : std::string();
     all += fmt::format("{}{}{}: {}", all.empty() ? "" : "\n", path, location, line);
   }
   return {error.code(), all};

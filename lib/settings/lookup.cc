@@ -57,7 +57,7 @@ const Key* find_key(std::string_view path) {
   return found == keys().end() ? nullptr : &*found;
 }
 
-std::vector<std::string> children(std::string_view group) {
+std::vector<std::string> child_key_names(std::string_view group) {
   const auto above = split_key_path(group);
   std::vector<std::string> names;
   for (const auto& key : keys()) {
@@ -83,8 +83,8 @@ std::string display_path(std::string_view path, const Index& index) {
   return text;
 }
 
-Error unknown_key(std::string_view group, const Index& index, std::string_view name) {
-  const auto known = children(group);
+Error unknown_key_error(std::string_view group, const Index& index, std::string_view name) {
+  const auto known = child_key_names(group);
   const auto location = display_path(group, index);
   const auto list = fmt::format("valid keys: {}", fmt::join(known, ", "));
   const bool near_secrets = group.find("auth") != std::string_view::npos;
@@ -95,7 +95,7 @@ Error unknown_key(std::string_view group, const Index& index, std::string_view n
   auto line = "unknown key " + in_quotes(location.empty() ? std::string(name) : fmt::format("{}.{}", location, name));
   if (const auto file = file_key_for_secret(name); !file.empty()) {
     line += fmt::format("; store the secret in a file and set '{}' to its path", file);
-  } else if (const auto near = nearest(name, known)) {
+  } else if (const auto near = suggest_similar_word(name, known)) {
     line += fmt::format("; did you mean '{}'?", *near);
   } else if (const auto other = find_in_any_section(name); !other.empty()) {
     line += fmt::format("; did you mean '{}'?", other);

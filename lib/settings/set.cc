@@ -31,7 +31,7 @@ std::optional<std::size_t> parse_list_index(std::string_view text) {
 // Appends one part of a --set key, such as "0" in "clusters.0.url", to `target`. `depth` counts the list indexes so
 // far.
 Result<void> append_key_part(Target& target, std::size_t& depth, std::string_view part) {
-  const auto known = children(target.path);
+  const auto known = child_key_names(target.path);
   if (!known.empty() && known.front() == "[]") {
     const auto number = parse_list_index(part);
     const auto list = display_path(target.path, target.index);
@@ -47,7 +47,7 @@ Result<void> append_key_part(Target& target, std::size_t& depth, std::string_vie
     part = kAnyHeader;
   }
   if (std::find(known.begin(), known.end(), part) == known.end()) {
-    if (!known.empty()) return set_option_error(unknown_key(target.path, target.index, part).text());
+    if (!known.empty()) return set_option_error(unknown_key_error(target.path, target.index, part).text());
     return set_option_error(fmt::format("{} has no nested keys", display_path(target.path, target.index)));
   }
   target.path += (target.path.empty() ? "" : ".") + std::string(part);
@@ -79,7 +79,7 @@ Result<void> apply_set(Settings& settings, std::string_view assignment) {
   const auto name = display_path(target->path, target->index);
   const auto* key = find_key(target->path);
   if (key == nullptr) {
-    const auto below = children(target->path).front();
+    const auto below = child_key_names(target->path).front();
     return set_option_error(fmt::format("{} is not a single value; set one of its keys, e.g. {}.{}=...", name, name,
                                         below == "[]" ? "0" : below));
   }

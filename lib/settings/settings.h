@@ -91,6 +91,7 @@ struct Cluster {
   std::string tenant;  // If not empty, only this tenant is monitored.
   NamespaceSelection namespaces;
   Mode mode = Mode::kCluster;
+  // Number of Tidemark instances among which the cluster's namespaces are divided.
   int shards = 1;
   std::string shard;  // Zero-based shard index. If empty, the numeric suffix of the host name is used.
   Auth auth;
@@ -109,6 +110,7 @@ struct Poll {
   std::optional<double> metadata_requests_per_second;  // Rate limit per cluster. Empty means "auto".
   int requests_in_flight = 2;                          // Concurrency limit per broker.
   Duration request_timeout = std::chrono::seconds{30};
+  // Maximum time without receiving data during a broker stats request.
   Duration broker_stats_idle_timeout = std::chrono::seconds{30};
   Duration broker_stats_timeout = std::chrono::minutes{5};
   std::int64_t max_response_bytes = 64LL << 20;
@@ -144,12 +146,13 @@ inline std::optional<Duration> find_override(const Overrides& overrides, std::st
 struct Detect {
   Duration abandoned_after = std::chrono::hours{8 * 24};
   Overrides overrides;
+  // Time without progress after which a cursor with a backlog counts as stuck.
   Duration stuck_after = std::chrono::minutes{30};
   // Time without progress after which one of the broker's internal cursors counts as stalled, if it has a backlog.
   Duration internal_stuck_after = std::chrono::hours{24};
   // A subscription is lagging if its backlog does not shrink for this long.
   Duration lag_window = std::chrono::minutes{30};
-  // The smallest backlog that counts as lag, measured as the time that producers take to publish it.
+  // A backlog counts as lag only if producers need at least this long to publish that many messages.
   Duration lag_floor = std::chrono::minutes{10};
   // Bursts of activity less than this far apart count as one run when Tidemark learns a periodic job's schedule.
   Duration rhythm_merge = std::chrono::hours{1};
@@ -184,6 +187,7 @@ struct Silence {
   std::string reason;
 };
 
+// Cardinality limits of the exported Prometheus metrics.
 struct Metrics {
   int max_cursor_series = 5000;
   int max_finding_series = 500;

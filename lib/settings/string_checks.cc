@@ -16,7 +16,7 @@ namespace {
 
 constexpr std::size_t kMaxPathLength = 1024;
 
-Error invalid_string(std::string text) { return {Errc::kConfig, std::move(text)}; }
+Error invalid_string_error(std::string text) { return {Errc::kConfig, std::move(text)}; }
 
 // Returns true if `text` looks like a token, a key or PEM data rather than a file path.
 bool looks_like_inline_secret(std::string_view text) {
@@ -37,7 +37,9 @@ std::string default_admin_url(std::string_view binary_url) {
 
 // Accepts http[s]://host[:port][/path]. `example` is suggested if the scheme is wrong.
 Result<void> check_base_url(std::string_view text, std::string_view example) {
-  const auto invalid = [text](const std::string& problem) { return invalid_string(urls::redact(text) + problem); };
+  const auto invalid = [text](const std::string& problem) {
+    return invalid_string_error(urls::redact(text) + problem);
+  };
   // Reject '@' anywhere in the URL. The URL parser would mistake a password that contains '/' for a port and a path.
   if (text.find('@') != std::string_view::npos)
     return invalid(" must not contain a user name or password; set credentials under 'auth'");
@@ -55,22 +57,22 @@ Result<void> check_base_url(std::string_view text, std::string_view example) {
 Result<void> check_server_url(std::string_view text, std::string_view example) {
   if (auto valid = check_base_url(text, example); !valid) return valid;
   if (urls::parse_url(text)->path == "/") return {};
-  return invalid_string(urls::redact(text) + " must not contain a path; use only the scheme, host and port");
+  return invalid_string_error(urls::redact(text) + " must not contain a path; use only the scheme, host and port");
 }
 
 }  // namespace
 
 Result<void> check_no_control_characters(std::string_view text) {
-  if (has_control_character(text)) return invalid_string("must be a single line without control characters");
+  if (has_control_character(text)) return invalid_string_error("must be a single line without control characters");
   return {};
 }
 
 Result<void> check_broker_url(std::string_view text) {
   const bool binary = text.starts_with("pulsar://") || text.starts_with("pulsar+ssl://");
   if (!binary || text.find('@') != std::string_view::npos) return check_server_url(text, "http://HOST:8080");
-  return invalid_string(urls::redact(text) +
-                        " uses the Pulsar binary protocol; use the admin (web service) URL, by default " +
-                        default_admin_url(text));
+  return invalid_string_error(urls::redact(text) +
+                              " uses the Pulsar binary protocol; use the admin (web service) URL, by default " +
+                              default_admin_url(text));
 }
 
 Result<void> check_bookie_url(std::string_view text) { return check_server_url(text, "http://HOST:8000"); }
@@ -89,9 +91,9 @@ Result<void> check_header_name(std::string_view text) {
   static const Syntax reserved(
       "(?i)(proxy-)?authorization|host|user-agent|connection|keep-alive|content-(length|type)|(accept|content|transfer)"
       "-encoding");
-  if (!name.matches(text)) return invalid_string("a header name may contain only letters, digits, '-' and '_'");
+  if (!name.matches(text)) return invalid_string_error("a header name may contain only letters, digits, '-' and '_'");
   if (!reserved.matches(text)) return {};
-  return invalid_string(
+  return invalid_string_error(
       fmt::format("the header {} is reserved; set credentials under 'auth' or in 'proxy_url'", in_quotes(text)));
 }
 
@@ -102,34 +104,35 @@ std::optional<urls::HostPort> parse_listen_address(std::string_view text) {
 
 Result<void> check_listen_address(std::string_view text) {
   if (parse_listen_address(text)) return {};
-  return invalid_string(in_quotes(text) + " is not a valid listen address; use IP:PORT, e.g. 0.0.0.0:10920");
+  return invalid_string_error(in_quotes(text) + " is not a valid listen address; use IP:PORT, e.g. 0.0.0.0:10920");
 }
 
 Result<void> check_file_path(std::string_view text) {
   if (looks_like_inline_secret(text)) {
-    return invalid_string(
+    return invalid_string_error(
         "expected a file path, but the value looks like a token or certificate; save it to a file and use that path");
   }
-  if (text.find("://") != std::string_view::npos) return invalid_string("must be a file path, not a URL");
+  if (text.find("://") != std::string_view::npos) return invalid_string_error("must be a file path, not a URL");
   if (!text.empty() && text.find_first_not_of(" \t") == std::string_view::npos)
-    return invalid_string("must not be blank");
+    return invalid_string_error("must not be blank");
   return {};
 }
 
 Result<void> check_date_format(std::string_view text) {
   if (text.size() == 10 && parse_iso8601(std::string(text) + "T00:00:00Z")) return {};
-  return invalid_string(fmt::format("{} is not a valid date; use YYYY-MM-DD, e.g. 2026-12-31", in_quotes(text)));
+  return invalid_string_error(fmt::format("{} is not a valid date; use YYYY-MM-DD, e.g. 2026-12-31", in_quotes(text)));
 }
 
 Result<void> check_shard_index(std::string_view text) {
   static const Syntax index("[0-9]{1,3}");
   if (index.matches(text)) return {};
-  return invalid_string(fmt::format("{} is not a valid shard index; use an integer from 0 to 999", in_quotes(text)));
+  return invalid_string_error(
+      fmt::format("{} is not a valid shard index; use an integer from 0 to 999", in_quotes(text)));
 }
 
 Result<void> check_regex_syntax(std::string_view text) {
   if (const auto pattern = Pattern::compile(text); !pattern) {
-    return invalid_string(fmt::format("{} is {}", in_quotes(text), pattern.error().text()));
+    return invalid_string_error(fmt::format("{} is {}", in_quotes(text), pattern.error().text()));
   }
   return {};
 }

@@ -8,9 +8,9 @@
 namespace tidemark::settings {
 namespace {
 
-// Longer text gets no spelling suggestion.
+// Input longer than this many characters gets no "did you mean" suggestion.
 constexpr std::size_t kMaxWordLength = 64;
-// Shorter text is not completed to a word that starts with it.
+// Minimum length of the user's text for suggesting a word that starts with it.
 constexpr std::size_t kMinPrefixLength = 3;
 constexpr std::size_t kMaxQuoteLength = 60;
 
@@ -33,7 +33,7 @@ std::size_t edit_distance(std::string_view a, std::string_view b) {
 
 }  // namespace
 
-std::optional<std::string> nearest(std::string_view text, const std::vector<std::string>& words) {
+std::optional<std::string> suggest_similar_word(std::string_view text, const std::vector<std::string>& words) {
   if (text.size() > kMaxWordLength) return std::nullopt;
   const std::string* best = nullptr;
   std::size_t best_distance = std::max<std::size_t>(1, text.size() / 3) + 1;

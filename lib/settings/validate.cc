@@ -26,7 +26,7 @@ class Validator {
   // Adds an error unless one of the keys in `depends_on` is already invalid. `message` must start with a key name.
   void reject(const std::vector<std::string>& depends_on, std::string message) {
     if (std::any_of(depends_on.begin(), depends_on.end(),
-                    [&](const auto& key) { return earlier_errors_.affects(key); }))
+                    [&](const auto& key) { return earlier_errors_.has_error_related_to(key); }))
       return;
     found_.add(Error(Errc::kConfig, std::move(message)));
   }

@@ -21,7 +21,7 @@ class ValidationErrors {
   }
 
   // Returns true if an error was recorded for `key`, one of its parents or one of its children.
-  bool affects(std::string_view key) const {
+  bool has_error_related_to(std::string_view key) const {
     return std::any_of(invalid_keys_.begin(), invalid_keys_.end(), [key](const std::string& invalid) {
       return key == invalid || is_parent_key(invalid, key) || is_parent_key(key, invalid);
     });

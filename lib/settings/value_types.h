@@ -22,10 +22,11 @@
 
 namespace tidemark::settings {
 
-// The type of a string setting, which the function `test` validates. It may be empty unless `required` is true.
+// The type of a string setting, which the function `validate_text` validates. It may be empty unless `required` is
+// true.
 struct Text {
-  using Test = Result<void> (*)(std::string_view);
-  Test test;
+  using ValidateFunction = Result<void> (*)(std::string_view);
+  ValidateFunction validate_text;
   bool required = false;
 
   Result<std::string> parse(std::string_view text) const {
@@ -34,7 +35,7 @@ struct Text {
     return value;
   }
   Result<void> check(const std::string& value) const {
-    if (!value.empty()) return test(value);
+    if (!value.empty()) return validate_text(value);
     if (required) return Error{Errc::kConfig, "a value is required"};
     return {};
   }
@@ -95,7 +96,7 @@ inline std::string print_value(double number) { return fmt::format("{}", number)
 
 // A setting whose value must be in [low, high]. If Value is std::int64_t, the setting is a size, such as "8MiB".
 template <class Value>
-struct Ranged {
+struct ValueRange {
   static constexpr bool kIsDuration = std::is_same_v<Value, Duration>;
   static constexpr bool kIsSize = std::is_same_v<Value, std::int64_t>;
   static constexpr const char* kNumberName = std::is_integral_v<Value> ? "integer" : "number";
@@ -128,10 +129,10 @@ struct Ranged {
   std::string describe() const { return fmt::format("{} from {} to {}", kTypeName, print(low), print(high)); }
 };
 
-using DurationRange = Ranged<Duration>;
-using Size = Ranged<std::int64_t>;
-using IntegerRange = Ranged<int>;
-using Real = Ranged<double>;
+using DurationRange = ValueRange<Duration>;
+using SizeRange = ValueRange<std::int64_t>;
+using IntegerRange = ValueRange<int>;
+using NumberRange = ValueRange<double>;
 
 // The type of a duration setting that has no default, so the user must set it to a value in `range`.
 struct RequiredDuration {
@@ -147,8 +148,8 @@ struct RequiredDuration {
 };
 
 // A number in `range`, or "auto", which is stored as an empty optional.
-struct RealOrAuto {
-  Real range;
+struct NumberOrAuto {
+  NumberRange range;
 
   Result<std::optional<double>> parse(std::string_view text) const {
     if (text == "auto") return std::optional<double>{};
@@ -157,7 +158,7 @@ struct RealOrAuto {
     return std::optional(*value);
   }
   Result<void> check(std::optional<double> value) const { return value ? range.check(*value) : Result<void>{}; }
-  static std::string print(std::optional<double> value) { return value ? Real::print(*value) : "auto"; }
+  static std::string print(std::optional<double> value) { return value ? NumberRange::print(*value) : "auto"; }
   std::string describe() const { return range.describe() + ", or auto"; }
 };
 
@@ -165,7 +166,7 @@ struct RealOrAuto {
 inline Error invalid_choice_error(std::string_view text, const std::vector<std::string>& words) {
   auto line = fmt::format("{} is not one of: {}", in_quotes(text), fmt::join(words, ", "));
   if (text.empty()) line = fmt::format("a value is required; use one of: {}", fmt::join(words, ", "));
-  if (const auto near = nearest(text, words)) line += fmt::format("; did you mean '{}'?", *near);
+  if (const auto near = suggest_similar_word(text, words)) line += fmt::format("; did you mean '{}'?", *near);
   return {Errc::kConfig, line};
 }
 

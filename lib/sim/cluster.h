@@ -20,7 +20,7 @@ class SimulatedCluster {
   SimulatedCluster(const ClusterOptions& options, const Clock& clock);
   virtual ~SimulatedCluster() = default;
 
-  // Advances the simulation. Every request also advances it to the time of the clock.
+  // Advances the simulation to `now`. reply() does this automatically, using the clock's time.
   void advance_to(TimeMs now) { world_.advance_to(now); }
 
   // Sends a request to the broker or bookie `name`, such as "broker-0:8080". The status is 0 if that node is down or

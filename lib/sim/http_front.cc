@@ -46,14 +46,14 @@ Result<std::unique_ptr<ClusterHttpServers>> ClusterHttpServers::open(boost::asio
   for (std::size_t i = 0; i < brokers.size(); ++i) {
     auto open = front->listen(front->brokers_[i], model::Target::kBroker, i);
     if (!open) return open.error();
-    brokers[i].set_address(name_of(front->brokers_[i]));
+    brokers[i].set_address(format_node_address(front->brokers_[i]));
   }
   for (std::size_t i = 0; i < bookies.size(); ++i) {
     front->bookies_[i].host = "127.0.1." + std::to_string(i + 1);
     front->bookies_[i].port = front->bookie_port();  // 0 for the first bookie, which picks a free port
     auto open = front->listen(front->bookies_[i], model::Target::kBookie, i);
     if (!open) return open.error();
-    bookies[i].set_address(name_of(front->bookies_[i]));
+    bookies[i].set_address(format_node_address(front->bookies_[i]));
   }
   return front;
 }
@@ -62,7 +62,9 @@ ClusterHttpServers::ClusterHttpServers(boost::asio::any_io_executor executor, Si
                                        ClusterHttpOptions options)
     : executor_(std::move(executor)), cluster_(cluster), options_(options) {}
 
-std::string ClusterHttpServers::name_of(const Node& node) { return node.host + ':' + std::to_string(node.port); }
+std::string ClusterHttpServers::format_node_address(const Node& node) {
+  return node.host + ':' + std::to_string(node.port);
+}
 
 Result<void> ClusterHttpServers::listen(Node& node, model::Target target, std::size_t index) {
   auto server = HttpServer::listen(executor_, node.host, node.port, [=, this](const auto& request, auto* socket) {
@@ -81,7 +83,7 @@ Reply ClusterHttpServers::handle(model::Target target, std::size_t index, const 
   if (options_.clock_to_pause != nullptr) options_.clock_to_pause->resume();
   sync_broker_ports(target == model::Target::kBroker ? index : brokers_.size());
   const bool broker = target == model::Target::kBroker;
-  const auto name = broker ? name_of(brokers_[index]) : cluster_.world().bookies().list()[index].address();
+  const auto name = broker ? format_node_address(brokers_[index]) : cluster_.world().bookies().list()[index].address();
   return cluster_.reply(target, name, {request.target(), request.method_string(), request.body()});
 }
 
@@ -100,9 +102,9 @@ void ClusterHttpServers::sync_broker_ports(std::size_t except) {
   }
 }
 
-std::vector<std::string> ClusterHttpServers::urls_of(const std::vector<Node>& nodes) {
+std::vector<std::string> ClusterHttpServers::format_node_urls(const std::vector<Node>& nodes) {
   std::vector<std::string> urls;
-  for (const auto& node : nodes) urls.push_back("http://" + name_of(node));
+  for (const auto& node : nodes) urls.push_back("http://" + format_node_address(node));
   return urls;
 }
 

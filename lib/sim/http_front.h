@@ -30,8 +30,8 @@ class ClusterHttpServers {
   ClusterHttpServers& operator=(const ClusterHttpServers&) = delete;
 
   std::string url() const { return broker_urls().front(); }  // Admin URL of the first broker.
-  std::vector<std::string> broker_urls() const { return urls_of(brokers_); }
-  std::vector<std::string> bookie_urls() const { return urls_of(bookies_); }
+  std::vector<std::string> broker_urls() const { return format_node_urls(brokers_); }
+  std::vector<std::string> bookie_urls() const { return format_node_urls(bookies_); }
   // Returns the HTTP port that all simulated bookies share. Each bookie has its own loopback address, because
   // Tidemark's bookie discovery assumes the same port on every host.
   std::uint16_t bookie_port() const { return bookies_.front().port; }
@@ -54,8 +54,8 @@ class ClusterHttpServers {
   Result<void> listen(Node& node, model::Target target, std::size_t index);
   Reply handle(model::Target target, std::size_t index, const HttpServer::Request& request);
   void sync_broker_ports(std::size_t except);
-  static std::string name_of(const Node& node);
-  static std::vector<std::string> urls_of(const std::vector<Node>& nodes);
+  static std::string format_node_address(const Node& node);
+  static std::vector<std::string> format_node_urls(const std::vector<Node>& nodes);
 
   boost::asio::any_io_executor executor_;
   SimulatedCluster& cluster_;

@@ -1,5 +1,5 @@
 #pragma once
-// A minimal HTTP server for simulated brokers and bookies. Unlike http::Server, it accepts every method and lets the
+// A minimal HTTP server for simulated brokers and bookies. Unlike http::Server, it lets the
 // handler write to the socket. Use it only from the executor's thread.
 
 #include <boost/asio/awaitable.hpp>

@@ -44,7 +44,7 @@ Topic& World::create_topic(const std::string& name) {
   const auto parts = model::parse_topic(name);
   const auto write_quorum = parts ? ns(std::string(parts->ns)).write_quorum : std::nullopt;
   slot.topic = std::make_unique<Topic>(name, storage_, options_.settings, at, write_quorum);
-  slot.last_ms = at;
+  slot.simulated_until_ms = at;
   slot.policies = &ns(slot.topic->ns());
   auto& created = *slot.topic;
   topics_.emplace(name, std::move(slot));
@@ -52,7 +52,7 @@ Topic& World::create_topic(const std::string& name) {
 }
 
 void World::create_partitioned(const std::string& parent, int partitions) {
-  partitioned_[parent] = partitions;
+  partition_counts_[parent] = partitions;
   for (int i = 0; i < partitions; ++i) create_topic(parent + "-partition-" + std::to_string(i));
 }
 
@@ -74,15 +74,15 @@ std::vector<const Topic*> World::topics() const {
 }
 
 EffectivePolicies World::policies_of(const Topic& topic) const {
-  return effective(options_.settings, namespaces_.at(topic.ns()));
+  return apply_broker_defaults(options_.settings, namespaces_.at(topic.ns()));
 }
 
-TimeMs World::at(const Topic& topic) const { return at(topics_.find(topic.name())->second); }
+TimeMs World::operation_time(const Topic& topic) const { return operation_time(topics_.find(topic.name())->second); }
 
-TimeMs World::at(const TopicSlot& slot) const {
+TimeMs World::operation_time(const TopicSlot& slot) const {
   const auto spread = static_cast<std::uint64_t>(options_.step.count() / 4 + 1);
   const auto early = mix(slot.topic->seed() ^ static_cast<std::uint64_t>(now_) ^ options_.seed) % spread;
-  return std::max(now_ - static_cast<TimeMs>(early), slot.last_ms + 1);
+  return std::max(now_ - static_cast<TimeMs>(early), slot.simulated_until_ms + 1);
 }
 
 std::size_t World::owner_of(const Topic& topic) { return ownership_.owner_of(topic.ns(), topic.bundle(), brokers_); }
@@ -90,7 +90,8 @@ std::size_t World::owner_of(const Topic& topic) { return ownership_.owner_of(top
 void World::stop_broker(std::size_t broker, bool graceful) {
   cache_current_stats();
   for (auto& [name, slot] : topics_) {
-    if (slot.topic->loaded() && owner_of(*slot.topic) == broker) slot.topic->unload(at(*slot.topic), graceful);
+    if (slot.topic->loaded() && owner_of(*slot.topic) == broker)
+      slot.topic->unload(operation_time(*slot.topic), graceful);
   }
   ownership_.drop_broker(broker);
   brokers_.at(broker).stop();
@@ -103,7 +104,7 @@ void World::start_broker(std::size_t broker) {
 
 void World::unload(Topic& topic) {
   cache_current_stats();
-  topic.unload(at(topic));
+  topic.unload(operation_time(topic));
 }
 
 void World::unsubscribe_and_trim(Topic& topic, std::string_view subscription) {
@@ -117,7 +118,7 @@ void World::move_bundle(const Topic& topic, std::size_t broker) {
   const std::string& bundle = topic.bundle();
   for (auto& [name, slot] : topics_) {
     const bool inside = slot.topic->ns() == topic.ns() && slot.topic->bundle() == bundle;
-    if (inside) slot.topic->unload(at(*slot.topic));
+    if (inside) slot.topic->unload(operation_time(*slot.topic));
   }
   ownership_.assign(topic.ns(), bundle, broker);
 }
@@ -126,7 +127,7 @@ void World::load_for_get(Topic& topic, TimeMs now) {
   if (topic.loaded()) return;
   cache_current_stats();
   auto& slot = topics_.at(topic.name());
-  slot.last_ms = std::max(slot.last_ms, now);
+  slot.simulated_until_ms = std::max(slot.simulated_until_ms, now);
   topic.load(now);
   topic.trim(policies_of(topic), now);
   ++loads_by_get_;
@@ -169,16 +170,16 @@ void World::step_topic(TopicSlot& slot, double daily_traffic_level) {
   auto& topic = *slot.topic;
   if (!topic.loaded()) {
     if (!topic.has_clients() || !brokers_[owner_of(topic)].up()) return;
-    slot.last_ms = at(slot);
-    topic.load(slot.last_ms);
-    topic.trim(effective(options_.settings, *slot.policies), slot.last_ms);
+    slot.simulated_until_ms = operation_time(slot);
+    topic.load(slot.simulated_until_ms);
+    topic.trim(apply_broker_defaults(options_.settings, *slot.policies), slot.simulated_until_ms);
     return;
   }
-  const TimeMs now = at(slot);
+  const TimeMs now = operation_time(slot);
   // If a client loaded the topic since the last step, publishing starts at the load time.
-  const TimeMs from = std::clamp(topic.loaded_ms(), slot.last_ms, now - 1);
-  topic.step(effective(options_.settings, *slot.policies), from, now, daily_traffic_level);
-  slot.last_ms = now;
+  const TimeMs from = std::clamp(topic.loaded_ms(), slot.simulated_until_ms, now - 1);
+  topic.step(apply_broker_defaults(options_.settings, *slot.policies), from, now, daily_traffic_level);
+  slot.simulated_until_ms = now;
 }
 
 void World::cache_stats(std::size_t broker, TimeMs refreshed_ms) {

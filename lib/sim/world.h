@@ -24,6 +24,7 @@ namespace tidemark::sim {
 struct WorldOptions {
   std::uint64_t seed = 1;
   TimeMs start_ms = 0;
+  // The simulated time that passes in one simulation step.
   Duration step{std::chrono::minutes{1}};
   BrokerSettings settings;
   int brokers = 2;
@@ -34,6 +35,7 @@ struct WorldOptions {
   bool cache_broker_stats = true;
 };
 
+// The whole state of a simulated Pulsar cluster and its clients.
 class World {
  public:
   explicit World(const WorldOptions& options);
@@ -58,12 +60,12 @@ class World {
   Topic* find(std::string_view name) const;
   std::vector<const Topic*> topics() const;  // Returns all topics, sorted by name.
   // Returns the number of partitions of each partitioned topic, by topic name.
-  const std::map<std::string, int>& partitioned() const { return partitioned_; }
+  const std::map<std::string, int>& partitioned() const { return partition_counts_; }
   EffectivePolicies policies_of(const Topic& topic) const;
 
   // Returns the timestamp to use for an operation on `topic` now. It is up to a quarter of a simulation step before
   // now(), by a different amount for each topic, so that topics do not all share the same timestamps.
-  TimeMs at(const Topic& topic) const;
+  TimeMs operation_time(const Topic& topic) const;
 
   std::vector<SimBroker>& brokers() { return brokers_; }
   const std::vector<SimBroker>& brokers() const { return brokers_; }
@@ -98,14 +100,14 @@ class World {
     return ground_truths_[{topic, name}];
   }
   // Returns the true state of every subscription, including deleted ones, keyed by topic and subscription name.
-  const std::map<std::pair<std::string, std::string>, GroundTruth>& truths() const { return ground_truths_; }
+  const std::map<std::pair<std::string, std::string>, GroundTruth>& ground_truths() const { return ground_truths_; }
 
  private:
   // A simulated topic, with its namespace's policies and the time up to which it has been simulated.
   struct TopicSlot {
     std::unique_ptr<Topic> topic;
     const NamespacePolicies* policies = nullptr;
-    TimeMs last_ms = 0;  // When the topic was last simulated or loaded.
+    TimeMs simulated_until_ms = 0;  // When the topic was last simulated or loaded.
   };
   struct ScheduledClientRun {
     TimeMs at;
@@ -118,9 +120,10 @@ class World {
   void step();
   void run_due_clients();
   void step_topic(TopicSlot& slot, double daily_traffic_level);
-  // Like at(const Topic&): returns the timestamp to use for an operation on the slot's topic now.
-  TimeMs at(const TopicSlot& slot) const;
+  // Like operation_time(const Topic&): returns the timestamp to use for an operation on the slot's topic now.
+  TimeMs operation_time(const TopicSlot& slot) const;
   void cache_stats(std::size_t broker, TimeMs refreshed_ms);
+  // Caches the stats of each broker whose last refresh up to `target` is just before the step at time `before`.
   void cache_stats_before_step(TimeMs target, TimeMs before);
   void cache_current_stats();
 
@@ -130,7 +133,7 @@ class World {
   Storage storage_;
   std::map<std::string, NamespacePolicies> namespaces_;
   std::map<std::string, TopicSlot, std::less<>> topics_;
-  std::map<std::string, int> partitioned_;
+  std::map<std::string, int> partition_counts_;
   std::vector<SimBroker> brokers_;
   BundleOwnership ownership_;
   Bookies bookies_;

@@ -251,7 +251,7 @@ class AgeCheck {
     if (!reading.inspected && !(seen && reading.consumers)) return;
     record.disconnected_ms = left_ms;
     if (acked_ms <= left_ms) record.count(acked_ms, "a consumer acknowledged");
-    const bool left_unacknowledged = subscription.cursor.read_index() > subscription.cursor.index();
+    const bool left_unacknowledged = subscription.cursor.read_index() > subscription.cursor.mark_delete_index();
     if (reading.has_silent_consumers && !seen && topic.loaded() && left_unacknowledged) {
       record.count(std::min(subscription.flow_ms, left_ms), "a consumer requested messages");
       return record.ignore(left_ms, NoTrace::kSilentConsumer);

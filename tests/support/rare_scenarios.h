@@ -17,12 +17,12 @@ struct RetirementPlan {
 
 // A service that is shut down permanently without unsubscribing.
 inline Client retired_service(const SubscriptionSpec& spec, const RetirementPlan& plan, std::uint64_t seed) {
-  return on_topic(spec, seed, [=](const ClientContext& c) {
+  return make_topic_client(spec, seed, [=](const ClientContext& c) {
     if (!c.connected()) {
       c.connect_many(plan.consumers, kFaultySubnet);
       return plan.at;
     }
-    const std::int64_t from = c.subscription()->cursor.index() + 1;
+    const std::int64_t from = c.subscription()->cursor.mark_delete_index() + 1;
     if (plan.leaves_ack_hole && c.topic.loaded()) c.topic.ack_range(c.spec.subscription, from, from + 3, c.at);
     return c.abandon();
   });
@@ -30,7 +30,7 @@ inline Client retired_service(const SubscriptionSpec& spec, const RetirementPlan
 
 // A subscription that is created through the admin API at time `at` and never used.
 inline Client unused_subscription(const SubscriptionSpec& spec, TimeMs at) {
-  return on_topic(spec, 0, [=](const ClientContext& c) {
+  return make_topic_client(spec, 0, [=](const ClientContext& c) {
     if (c.now < at) return at;
     c.subscribe(Start::kEarliest, CreatedBy::kAdmin);
     return c.abandon();
@@ -39,7 +39,7 @@ inline Client unused_subscription(const SubscriptionSpec& spec, TimeMs at) {
 
 // A compaction or deduplication cursor that catches up periodically if its backlog has reached `min_entries`.
 inline Client system_cursor(const SubscriptionSpec& spec, Duration every, std::int64_t min_entries) {
-  return on_topic(spec, 0, [=](const ClientContext& c) {
+  return make_topic_client(spec, 0, [=](const ClientContext& c) {
     if (c.topic.loaded()) {
       c.subscribe(Start::kEarliest);
       const bool due = c.subscription()->cursor.backlog(c.topic.ledger()) >= min_entries;
@@ -51,7 +51,7 @@ inline Client system_cursor(const SubscriptionSpec& spec, Duration every, std::i
 
 // Periodically moves ledgers older than `min_age` to tiered storage.
 inline Client offloader(const std::string& topic, Duration every, Duration min_age) {
-  return on_topic({topic}, 0, [=](const ClientContext& c) {
+  return make_topic_client({topic}, 0, [=](const ClientContext& c) {
     if (c.topic.loaded()) c.topic.offload(c.now - min_age.count());
     return c.now + every.count();
   });
@@ -59,8 +59,8 @@ inline Client offloader(const std::string& topic, Duration every, Duration min_a
 
 // Periodically opens a transaction and keeps it open for `duration`.
 inline Client transaction_owner(const std::string& topic, Duration every, Duration duration, std::uint64_t seed) {
-  return on_topic({topic}, seed, [=](const ClientContext& c) {
-    if (c.topic.open_transaction()) {
+  return make_topic_client({topic}, seed, [=](const ClientContext& c) {
+    if (c.topic.has_open_transaction()) {
       c.topic.end_transaction();
       return c.next_time_with_jitter(every);
     }
@@ -106,13 +106,13 @@ class RareScenarios : private ScenarioBuilder {
     const auto name = create_topic_with_traffic("shop/events", "all-" + std::to_string(i), random_rate(10, 60), false);
     for (int s = 0; s < 30; ++s) {
       const auto type = s % 2 == 0 ? SubscriptionType::kShared : SubscriptionType::kExclusive;
-      steady({name, "service-" + std::to_string(s), "live", type}, 1);
+      add_steady_service({name, "service-" + std::to_string(s), "live", type}, 1);
     }
   }
 
   void failover(int i) {
     const auto name = create_topic_with_traffic("shop/core", "ledger-" + std::to_string(i), random_rate(5, 50), false);
-    steady({name, "booking", "failover", SubscriptionType::kFailover}, 3);
+    add_steady_service({name, "booking", "failover", SubscriptionType::kFailover}, 3);
   }
 
   void key_shared_slow(int i) {
@@ -129,7 +129,7 @@ class RareScenarios : private ScenarioBuilder {
 
   void function(int i) {
     const auto name = create_topic_with_traffic("shop/events", "raw-" + std::to_string(i), random_rate(5, 20));
-    steady({name, "shop/events/enrich-" + std::to_string(i), "function", SubscriptionType::kShared}, 2);
+    add_steady_service({name, "shop/events/enrich-" + std::to_string(i), "function", SubscriptionType::kShared}, 2);
   }
 
   void replicator(int i) {
@@ -151,19 +151,20 @@ class RareScenarios : private ScenarioBuilder {
     auto name = create_topic_with_traffic("shop/events", local, random_rate(2, 6), false);
     auto late = random_rate(1, 3);
     late.deliver_after = hours{5};
-    publisher(*world_.find(name), late);
+    add_random_publisher(*world_.find(name), late);
     return name;
   }
 
   void delayed_mix(int i) {
-    steady({mixed_topic("appointments-" + std::to_string(i)), "notifier", "delayed_mix", SubscriptionType::kShared}, 2);
+    add_steady_service(
+        {mixed_topic("appointments-" + std::to_string(i)), "notifier", "delayed_mix", SubscriptionType::kShared}, 2);
   }
 
   void offload(int i) {
     const auto name = create_topic_with_traffic("analytics/lake", "facts-" + std::to_string(i), random_rate(20, 60));
     add(offloader(name, hours{4}, hours{24}));
     add(retired_service({name, "warehouse-loader", "offload_leftover", SubscriptionType::kFailover},
-                        RetirementPlan{day(3 + i), 1}, random_.next()));
+                        RetirementPlan{random_time_on_day(3 + i), 1}, random_.next()));
   }
 
   void changelog(int i) {
@@ -201,8 +202,8 @@ class RareScenarios : private ScenarioBuilder {
   }
 
   void monthly(int i) { batch("monthly", hours{24 * 30}, 1 + i % 5, std::nullopt, i); }
-  void weekly_ended(int i) { batch("weekly_ended", hours{24 * 7}, 1 + i, day(25 + i), i); }
-  void monthly_ended(int i) { batch("monthly_ended", hours{24 * 30}, 1 + i, day(62 + i), i); }
+  void weekly_ended(int i) { batch("weekly_ended", hours{24 * 7}, 1 + i, random_time_on_day(25 + i), i); }
+  void monthly_ended(int i) { batch("monthly_ended", hours{24 * 30}, 1 + i, random_time_on_day(62 + i), i); }
 
   void services_ended(int i) {
     const auto number = std::to_string(i);
@@ -211,12 +212,14 @@ class RareScenarios : private ScenarioBuilder {
                             RetirementPlan plan) {
       add(retired_service({topic, name, "service_ended", type}, plan, random_.next()));
     };
-    retire(core, "old-booking", SubscriptionType::kFailover, {day(2 + i), 3});
-    retire(core, "old-mailer", SubscriptionType::kShared, {day(4 + i), 2, true});
-    retire(core, "shop/core/old-function", SubscriptionType::kShared, {day(6 + i), 1});
-    retire(core, "old-keys", SubscriptionType::kKeyShared, {day(9 + i), 2, true});
-    retire(mixed_topic("old-appointments-" + number), "old-notifier", SubscriptionType::kShared, {day(5 + i), 2});
-    add(unused_subscription({core, "planned-" + number, "never_used", SubscriptionType::kShared}, day(1)));
+    retire(core, "old-booking", SubscriptionType::kFailover, {random_time_on_day(2 + i), 3});
+    retire(core, "old-mailer", SubscriptionType::kShared, {random_time_on_day(4 + i), 2, true});
+    retire(core, "shop/core/old-function", SubscriptionType::kShared, {random_time_on_day(6 + i), 1});
+    retire(core, "old-keys", SubscriptionType::kKeyShared, {random_time_on_day(9 + i), 2, true});
+    retire(mixed_topic("old-appointments-" + number), "old-notifier", SubscriptionType::kShared,
+           {random_time_on_day(5 + i), 2});
+    add(unused_subscription({core, "planned-" + number, "never_used", SubscriptionType::kShared},
+                            random_time_on_day(1)));
   }
 };
 

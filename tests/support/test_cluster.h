@@ -48,8 +48,8 @@ class TestCluster : public sim::SimulatedCluster {
 // Returns the true state of every existing subscription that a simulated client created.
 inline std::vector<sim::GroundTruth> ground_truth(const sim::World& world) {
   std::vector<sim::GroundTruth> result;
-  result.reserve(world.truths().size());
-  for (const auto& [key, recorded] : world.truths()) {
+  result.reserve(world.ground_truths().size());
+  for (const auto& [key, recorded] : world.ground_truths()) {
     const auto* topic = world.find(key.first);
     const auto* subscription = topic == nullptr ? nullptr : topic->find(key.second);
     if (subscription == nullptr) continue;

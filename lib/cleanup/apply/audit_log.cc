@@ -26,7 +26,7 @@ bool ends_in_partial_line(const std::string& path) {
 constexpr std::string_view kFullDiskEvent = "disk_full";
 constexpr std::string_view kDiskUseEvent = "disk_use";
 
-struct BookieEntry {
+struct BookieAuditEntry {
   std::string time;
   std::string event;
   std::string bookie;
@@ -34,7 +34,7 @@ struct BookieEntry {
   std::int64_t other_bytes = -1;
 };
 
-void add_entry(const BookieEntry& entry, BookieRecords& records) {
+void merge_audit_entry(const BookieAuditEntry& entry, BookieRecords& records) {
   // Ignore an `other_bytes` value that is more than a day old, because the files outside the entry logs may have grown.
   constexpr Duration kMaxAge = std::chrono::days{1};
   if (entry.event == kFullDiskEvent) records[entry.bookie].start_times_with_full_disk.insert(entry.started_ms);
@@ -45,12 +45,12 @@ void add_entry(const BookieEntry& entry, BookieRecords& records) {
 }
 
 Result<void> read_audit_file_into(const std::filesystem::path& path, BookieRecords& records) {
-  static const auto shape = formats::Shape<BookieEntry>()
-                                .value<&BookieEntry::time>("time")
-                                .value<&BookieEntry::event>("event")
-                                .value<&BookieEntry::bookie>("bookie")
-                                .value<&BookieEntry::started_ms>("bookie_started_ms")
-                                .value<&BookieEntry::other_bytes>("other_bytes");
+  static const auto shape = formats::Shape<BookieAuditEntry>()
+                                .value<&BookieAuditEntry::time>("time")
+                                .value<&BookieAuditEntry::event>("event")
+                                .value<&BookieAuditEntry::bookie>("bookie")
+                                .value<&BookieAuditEntry::started_ms>("bookie_started_ms")
+                                .value<&BookieAuditEntry::other_bytes>("other_bytes");
   if (std::error_code ignored; !std::filesystem::is_regular_file(path, ignored)) return {};
   std::ifstream file(path);
   if (!file) {
@@ -59,7 +59,7 @@ Result<void> read_audit_file_into(const std::filesystem::path& path, BookieRecor
                                 std::generic_category().message(errno) + ". Make it readable, or move it away."};
   }
   for (std::string line; std::getline(file, line);) {
-    if (BookieEntry entry; read_shape("audit log", line, shape, entry)) add_entry(entry, records);
+    if (BookieAuditEntry entry; read_shape("audit log", line, shape, entry)) merge_audit_entry(entry, records);
   }
   return {};
 }
@@ -87,10 +87,10 @@ Result<AuditLog> AuditLog::open(const std::string& path, const std::string& url)
   const auto* account = getpwuid(getuid());  // NOLINT(concurrency-mt-unsafe): no other thread looks up users
   audit.user_ = account != nullptr ? account->pw_name : std::to_string(getuid());
   audit.file_.reset(std::fopen(path.c_str(), "ae"));
-  if (!audit.file_) return audit.last_error();
+  if (!audit.file_) return audit.write_error_from_errno();
   if (flock(fileno(audit.file_.get()), LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK)
     return Error{Errc::kIo, path + ": another tidemark-cleanup is using this audit log. Wait until it has finished."};
-  if (ends_in_partial_line(path) && std::fputc('\n', audit.file_.get()) == EOF) return audit.last_error();
+  if (ends_in_partial_line(path) && std::fputc('\n', audit.file_.get()) == EOF) return audit.write_error_from_errno();
   return audit;
 }
 
@@ -140,13 +140,13 @@ void AuditLog::begin_entry(formats::JsonWriter& json, std::string_view event) co
 Result<void> AuditLog::end_entry(formats::JsonWriter& json) {
   json.end_object();
   if (std::fputs((json.take() + "\n").c_str(), file_.get()) == EOF || std::fflush(file_.get()) != 0)
-    return last_error();
+    return write_error_from_errno();
   // EINVAL is harmless: the audit log is a pipe or a terminal, which cannot be synced.
-  if (fdatasync(fileno(file_.get())) != 0 && errno != EINVAL) return last_error();
+  if (fdatasync(fileno(file_.get())) != 0 && errno != EINVAL) return write_error_from_errno();
   return {};
 }
 
-Error AuditLog::last_error() const {
+Error AuditLog::write_error_from_errno() const {
   const auto cause = std::generic_category().message(errno);
   return {Errc::kIo, path_ + ": cannot write the audit log: " + cause + ". Choose another file with --audit-log."};
 }

@@ -25,8 +25,8 @@ struct BookieRecord {
 };
 using BookieRecords = std::map<std::string, BookieRecord>;  // by "host:port"
 
-// Reads the records from `path` and from every *.audit.jsonl beside it, because each plan has its own audit log.
-// Missing files and damaged lines count as empty. Returns kIo if a file is unreadable.
+// Reads the bookie records from the audit log `path`, and from all other *.audit.jsonl files in its directory, because
+// each plan has its own log. Ignores missing files and damaged lines. Returns kIo if a file is unreadable.
 Result<BookieRecords> read_bookie_records(const std::string& path);
 
 // An append-only file with one JSON object per line. Removals are never read back: a repeated run gets the state of
@@ -43,14 +43,14 @@ class AuditLog {
   Result<void> write(std::string_view event, std::string_view bookie, std::string_view request);
   // Records that a bookie's disk is full. Later runs get this entry from read_bookie_records().
   Result<void> write_full_disk(std::string_view bookie, TimeMs started_ms);
-  // Records the disk space that a bookie uses outside its entry logs, also for read_bookie_records().
+  // Records the disk space that a bookie uses outside its entry logs. Later runs get it from read_bookie_records().
   Result<void> write_other_bytes(std::string_view bookie, std::int64_t bytes);
 
  private:
   AuditLog() = default;
   void begin_entry(formats::JsonWriter& json, std::string_view event) const;
   Result<void> end_entry(formats::JsonWriter& json);
-  Error last_error() const;
+  Error write_error_from_errno() const;
 
   std::unique_ptr<std::FILE, int (*)(std::FILE*)> file_{nullptr, std::fclose};
   std::string path_;

@@ -51,7 +51,7 @@ Result<void> ClusterReader::verify_cluster_by_topic_creation(const Plan& plan, c
                   "credentials."};
       continue;
     }
-    const auto stored = creation_times(cursor.topic);
+    const auto stored = read_creation_times(cursor.topic);
     if (!stored) verification_error = stored.error();
     if (!stored || stored->empty()) continue;
     if (std::ranges::count(*stored, cursor.topic_created_ms) > 0) {
@@ -68,28 +68,28 @@ Result<void> ClusterReader::verify_cluster_by_topic_creation(const Plan& plan, c
 }
 
 // Returns the topic's creation time, or one time per segment for a scalable topic. Empty if the topic does not exist.
-Result<std::vector<std::optional<TimeMs>>> ClusterReader::creation_times(const std::string& topic) {
+Result<std::vector<std::optional<TimeMs>>> ClusterReader::read_creation_times(const std::string& topic) {
   std::vector<std::optional<TimeMs>> times;
   if (model::is_scalable(topic)) {
-    const auto layout = segments(topic);
+    const auto layout = read_segment_layout(topic);
     if (!layout) return layout.error();
     for (const auto& segment : *layout) times.push_back(segment.created_ms);
     return times;
   }
-  const auto stored = metadata(topic);
+  const auto stored = read_topic_metadata(topic);
   if (!stored) return stored.error();
   if (*stored) times.push_back((*stored)->created_ms);
   return times;
 }
 
-Result<std::vector<pulsar::Segment>> ClusterReader::segments(const std::string& topic) {
+Result<std::vector<pulsar::Segment>> ClusterReader::read_segment_layout(const std::string& topic) {
   const auto reply = api_.get(pulsar::topic_path(topic, pulsar::Endpoint::kSegmentLayout));
   if (reply.status == 404) return std::vector<pulsar::Segment>();
   if (!reply.ok()) return reply.error;
   return pulsar::decode_segment_layout(reply.body);
 }
 
-Result<std::optional<pulsar::InternalInfo>> ClusterReader::metadata(const std::string& topic) {
+Result<std::optional<pulsar::InternalInfo>> ClusterReader::read_topic_metadata(const std::string& topic) {
   std::optional<pulsar::InternalInfo> absent;
   const std::string ns(model::namespace_of(topic));
   // Load the namespace's __change_events topic first, by listing its subscriptions. Otherwise, on Pulsar 4, the

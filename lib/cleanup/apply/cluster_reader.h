@@ -29,9 +29,9 @@ class ClusterReader {
   bool is_proven_plan_cluster() const { return is_proven_plan_cluster_; }
 
   // Returns the topic's internal-info, or nullopt if the topic does not exist.
-  Result<std::optional<pulsar::InternalInfo>> metadata(const std::string& topic);
+  Result<std::optional<pulsar::InternalInfo>> read_topic_metadata(const std::string& topic);
   // Returns the segments of a scalable topic, or none if it does not exist.
-  Result<std::vector<pulsar::Segment>> segments(const std::string& topic);
+  Result<std::vector<pulsar::Segment>> read_segment_layout(const std::string& topic);
 
   // A snapshot without topics that holds the broker's version and settings, as far as the credentials can read them.
   const model::Snapshot& settings() const { return settings_; }
@@ -41,7 +41,7 @@ class ClusterReader {
  private:
   Result<void> verify_cluster_by_topic_creation(const Plan& plan, const NamespaceSelection& namespaces,
                                                 bool name_matches);
-  Result<std::vector<std::optional<TimeMs>>> creation_times(const std::string& topic);
+  Result<std::vector<std::optional<TimeMs>>> read_creation_times(const std::string& topic);
 
   AdminApi& api_;
   FunctionRegistry functions_;

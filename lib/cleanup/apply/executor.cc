@@ -40,19 +40,19 @@ std::string subscription_path(const std::string& topic, const std::string& subsc
 
 // The state of one execute() call, shared by the cleanups of all its topics.
 struct ExecutionState {
-  bool is_dry() const { return options.write == nullptr; }
+  bool is_dry_run() const { return options.write == nullptr; }
   // Only a dry run checks the unapproved removals too.
-  bool must_check(const PlannedRemoval& removal) const { return removal.approved || is_dry(); }
+  bool must_check(const PlannedRemoval& removal) const { return removal.approved || is_dry_run(); }
 
   void audit(std::string_view event, const PlannedRemoval& removal, const PlannedCursor& cursor,
              std::string_view reason) {
-    if (is_dry()) return;
+    if (is_dry_run()) return;
     if (const auto written = options.write->audit.write(event, removal, cursor, reason); !written)
       summary.stopped = written.error();
   }
 
   // Returns the outcome for `error`, and ends the run if all further requests would fail too.
-  Outcome fail(const Error& error) {
+  Outcome to_failed_outcome(const Error& error) {
     if (error.code() == Errc::kCancelled && !summary.stopped)
       summary.stopped = Error{
           Errc::kNetwork,
@@ -121,7 +121,8 @@ class TopicCleanup {
   }
 
   void run() && {
-    // Process the approved removals first and separately, so that their checks assume that the unapproved ones stay.
+    // Process the approved removals in a pass of their own, so that their safety checks assume that the unapproved
+    // subscriptions will remain.
     const auto unapproved = std::ranges::partition_point(removals_, &PlannedRemoval::approved);
     process_all({removals_.begin(), unapproved});
     process_all({unapproved, removals_.end()});
@@ -130,12 +131,12 @@ class TopicCleanup {
 
  private:
   void process_all(std::span<const PlannedRemoval* const> removals) {
-    for (const auto* removal : removals) removal_tracker_.expect(removal->subscription);
+    for (const auto* removal : removals) removal_tracker_.add_expected_removal(removal->subscription);
     for (const auto* removal : removals) {
       if (!run_.wait_for_next_removal()) break;
       removal_tracker_.removed.insert(removal->subscription);
       auto outcome = process(*removal);
-      if (!outcome.passed_checks()) removal_tracker_.keep(removal->subscription);
+      if (!outcome.passed_checks()) removal_tracker_.cancel_removal(removal->subscription);
       batch_.emplace_back(removal, std::move(outcome));
       if (batch_.size() == kMaxBatchSize) finish_batch();
     }
@@ -157,17 +158,17 @@ class TopicCleanup {
     if (!run_.must_check(removal)) return {Outcome::kUnapproved};
     if (!subscription_exists(removal)) return run_.audit_not_removed(removal, {Outcome::kGone});
     if (const auto read = topic_.check_functions(removal.subscription); !read)
-      return run_.audit_not_removed(removal, run_.fail(read.error()));
+      return run_.audit_not_removed(removal, run_.to_failed_outcome(read.error()));
     if (SteadyClock::now() >= checks_valid_until_) finish_batch();
     // Test the deadline again, because finish_batch() may have just read the topic and extended the deadline.
     if (SteadyClock::now() >= checks_valid_until_) read_topic();
-    if (read_error_) return run_.audit_not_removed(removal, run_.fail(*read_error_));
+    if (read_error_) return run_.audit_not_removed(removal, run_.to_failed_outcome(*read_error_));
     if (!subscription_exists(removal)) return run_.audit_not_removed(removal, {Outcome::kGone});
     auto [skip_reason, warnings] = check(removal);
     if (!skip_reason.empty()) return run_.audit_not_removed(removal, {Outcome::kSkipped, skip_reason});
     Outcome outcome{removal.approved ? Outcome::kRemoved : Outcome::kUnapproved};
     outcome.is_partly_checked = has_unchecked_partition();
-    if (!run_.is_dry()) outcome = remove_from_partitions(removal);
+    if (!run_.is_dry_run()) outcome = remove_from_partitions(removal);
     if (outcome.passed_checks()) outcome.warnings = std::move(warnings);
     return outcome;
   }
@@ -194,7 +195,7 @@ class TopicCleanup {
     delay_count_at_last_check_ = run_.api.delayed_request_count();
     checks_valid_until_ = SteadyClock::time_point::max();
     for (const auto& [name, partition] : topic_.partitions()) {
-      const bool must_stay_unloaded = run_.is_dry() && !is_loaded(name, partition);
+      const bool must_stay_unloaded = run_.is_dry_run() && !is_loaded(name, partition);
       if (const auto read = must_stay_unloaded ? Result<void>{} : topic_.refresh(name); !read) {
         read_error_ = read.error();
         return;
@@ -207,17 +208,17 @@ class TopicCleanup {
     // Check a scalable topic before every removal, because the broker removes its subscription even if a consumer is
     // connected.
     const auto batch_time = model::is_scalable(removals_.front()->topic) ? Duration{0} : kMaxBatchTime;
-    if (!run_.is_dry()) checks_valid_until_ = SteadyClock::now() + batch_time;
+    if (!run_.is_dry_run()) checks_valid_until_ = SteadyClock::now() + batch_time;
   }
 
-  // Confirms the deletions of the batch, and reports its outcomes with their sizes.
+  // Confirms that the batch's subscriptions are gone, and reports each outcome with the bytes that it frees.
   void finish_batch() {
     const auto views_before = checked_views_;
     if (std::exchange(has_unconfirmed_deletions_, false)) confirm_deletions();
     const auto snapshot = topic_.snapshot();
     for (const auto& [name, view] : views_before) predict_freed_bytes(snapshot, *view);
     for (const auto& [removal, outcome] : std::exchange(batch_, {})) {
-      const bool is_deleted = removal->approved && !run_.is_dry();
+      const bool is_deleted = removal->approved && !run_.is_dry_run();
       if (outcome.passed_checks() && !is_deleted) assumed_removed_.push_back(removal->subscription);
       run_.report(*removal, outcome);
     }
@@ -231,7 +232,7 @@ class TopicCleanup {
     for (auto& [removal, outcome] : batch_) {
       if (outcome.kind != Outcome::kRemoved || !subscription_exists(*removal)) continue;
       outcome = run_.audit_not_removed(*removal, {Outcome::kFailed, kSubscriptionStillExistsError});
-      removal_tracker_.keep(removal->subscription);
+      removal_tracker_.cancel_removal(removal->subscription);
     }
   }
 
@@ -287,7 +288,7 @@ class TopicCleanup {
   std::optional<Outcome> check_again(const PlannedRemoval& removal, Cursors cursors) {
     for (const auto& cursor : cursors) {
       if (topic_.find(cursor.topic, removal.subscription) == nullptr) continue;
-      if (const auto read = topic_.refresh(cursor.topic); !read) return run_.fail(read.error());
+      if (const auto read = topic_.refresh(cursor.topic); !read) return run_.to_failed_outcome(read.error());
     }
     if (auto reason = check(removal).skip_reason; !reason.empty()) return Outcome{Outcome::kSkipped, reason};
     if (topic_.find(cursors.front().topic, removal.subscription) == nullptr) return Outcome{Outcome::kGone};
@@ -313,7 +314,7 @@ class TopicCleanup {
       if (auto outcome = check_again(removal, remaining)) return *outcome;
     }
     run_.audit("removing", removal, cursor, {});
-    if (run_.summary.stopped) return run_.fail(*run_.summary.stopped);
+    if (run_.summary.stopped) return run_.to_failed_outcome(*run_.summary.stopped);
     // Without force=true, the broker refuses if a consumer has connected since the check.
     auto reply = run_.options.write->send_delete(subscription_path(cursor.topic, removal.subscription));
     if (reply.error.code() == Errc::kTimeout)
@@ -339,9 +340,9 @@ class TopicCleanup {
     // Read the topic to see whether the subscription is gone. A DELETE that timed out may have succeeded, and a
     // scalable topic returns 204 even if it has removed nothing.
     const auto read = topic_.refresh(cursor.topic);
-    if (!read) return run_.fail(reply.ok() ? read.error().at("cannot confirm the removal") : reply.error);
+    if (!read) return run_.to_failed_outcome(reply.ok() ? read.error().at("cannot confirm the removal") : reply.error);
     if (topic_.find(cursor.topic, removal.subscription) == nullptr) return {Outcome::kRemoved};
-    if (reply.may_repeat) {
+    if (reply.may_retry_delete) {
       auto outcome = unsubscribe(removal, remaining);
       if (outcome.kind == Outcome::kSkipped && reply.error.code() == Errc::kTimeout)
         return {Outcome::kFailed, outcome.detail + ", after " + reply.error.text()};
@@ -351,7 +352,7 @@ class TopicCleanup {
     if (reply.status == 500 && is_scalable)
       return {Outcome::kFailed,
               reply.error.text() + "; if a consumer left in the last few minutes, apply the plan again later"};
-    return reply.ok() ? Outcome{Outcome::kFailed, kSubscriptionStillExistsError} : run_.fail(reply.error);
+    return reply.ok() ? Outcome{Outcome::kFailed, kSubscriptionStillExistsError} : run_.to_failed_outcome(reply.error);
   }
 
   ExecutionState& run_;
@@ -370,7 +371,7 @@ class TopicCleanup {
   bool has_unconfirmed_deletions_ = false;
 };
 
-// The approved removals must come first in `removals`.
+// Checks, applies and reports `removals`, which all belong to one topic. The approved ones must come first.
 void process_topic(ExecutionState& run, ClusterReader& cluster, const Removals& removals) {
   const auto unchecked =
       std::ranges::partition_point(removals, [&](const auto* removal) { return run.must_check(*removal); });
@@ -379,7 +380,7 @@ void process_topic(ExecutionState& run, ClusterReader& cluster, const Removals& 
     auto topic = LiveTopic::read(cluster, removals);
     if (topic) return TopicCleanup(run, std::move(*topic), removals).run();
     for (const auto* removal : std::span(removals.begin(), unchecked))
-      run.report(*removal, run.audit_not_removed(*removal, run.fail(topic.error())));
+      run.report(*removal, run.audit_not_removed(*removal, run.to_failed_outcome(topic.error())));
   }
   for (const auto* removal : std::span(unchecked, removals.end()))
     run.report(*removal, {.kind = Outcome::kUnapproved, .frees = removal->frees()});

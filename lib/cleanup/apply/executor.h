@@ -28,12 +28,13 @@ struct WriteAccess {
 // What happened to one subscription. In a dry run, kRemoved means that it would be removed. The text is not escaped.
 struct Outcome {
   enum Kind { kRemoved, kSkipped, kGone, kFailed, kUnapproved } kind;
+  // Why the removal was skipped or failed, or a note on the checks. May be empty.
   std::string detail = {};
   std::set<std::string> warnings = {};
   FreedStorage frees = {};         // what this removal frees after the earlier ones from the same topic
   bool is_partly_checked = false;  // a dry run read only the metadata of a partition, to avoid loading it
 
-  // True if the subscription passed all checks, whether or not its removal is approved.
+  // True unless the subscription was skipped, was gone or failed. Only a dry run checks unapproved removals.
   bool passed_checks() const { return kind == kRemoved || kind == kUnapproved; }
   // Returns `kind` as text for the output and the audit log, such as "removed" or "skipped".
   std::string_view event() const;
@@ -41,8 +42,8 @@ struct Outcome {
 
 struct ExecuteOptions {
   detect::Silences silences;
-  // Returns the daemon's latest history, which may be empty, and must stay valid until the next call. An error stops
-  // the run.
+  // Returns the subscription history that the daemon has recorded, which may be empty. The pointer must stay valid
+  // until the next call. An error stops the cleanup.
   std::function<Result<const history::History*>()> history;
   std::function<bool(Duration)> sleep;  // returns false if the user has interrupted the run
   WriteAccess* write = nullptr;         // null for a dry run

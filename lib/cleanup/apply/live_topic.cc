@@ -28,11 +28,9 @@ Result<pulsar::InternalStats> read_internal_stats(AdminApi& api, const std::stri
 }
 
 // Merges the responses of one partition. `internal` and `stats` are null if only the metadata has been read.
-std::shared_ptr<const model::TopicView> merged_view(const std::string& name, const std::string& shadow_source,
-                                                    const model::CursorNames& cursor_names,
-                                                    const pulsar::InternalInfo& stored,
-                                                    const pulsar::InternalStats* internal,
-                                                    const pulsar::TopicStats* stats) {
+std::shared_ptr<const model::TopicView> merge_partition_responses(
+    const std::string& name, const std::string& shadow_source, const model::CursorNames& cursor_names,
+    const pulsar::InternalInfo& stored, const pulsar::InternalStats* internal, const pulsar::TopicStats* stats) {
   inventory::AssembleContext context;
   context.now = SystemClock{}.now();
   context.cursor_names = cursor_names;
@@ -114,13 +112,13 @@ Result<LiveTopic> LiveTopic::read(ClusterReader& cluster, const Removals& remova
     }
   }
   for (const auto& name : names) {
-    auto stored = cluster.metadata(name);
+    auto stored = cluster.read_topic_metadata(name);
     if (!stored) return stored.error();
     if (!*stored) continue;
     auto& partition = live.partitions_[name];
     partition.stored = std::move(**stored);
-    partition.view = merged_view(name, live.shadow_source_, live.policies_.defaults.cursor_names, partition.stored,
-                                 nullptr, nullptr);
+    partition.view = merge_partition_responses(name, live.shadow_source_, live.policies_.defaults.cursor_names,
+                                               partition.stored, nullptr, nullptr);
   }
   if (live.partitions_.empty()) return live;
   if (const auto done = live.read_policies(); !done) return done.error();
@@ -156,7 +154,7 @@ Result<void> LiveTopic::read_policies() {
 }
 
 Result<void> LiveTopic::refresh_segments() {
-  auto layout = cluster_->segments(topic_);
+  auto layout = cluster_->read_segment_layout(topic_);
   if (!layout) return layout.error();
   std::vector<inventory::SegmentView> parts;
   std::set<std::string> owners;
@@ -199,7 +197,8 @@ Result<void> LiveTopic::refresh(const std::string& name) {
   const auto read_at = std::chrono::steady_clock::now();
   const auto& cursor_names = policies_.defaults.cursor_names;
   if (!partition.sampled) {
-    const auto positions = merged_view(name, shadow_source_, cursor_names, partition.stored, &*internal, nullptr);
+    const auto positions =
+        merge_partition_responses(name, shadow_source_, cursor_names, partition.stored, &*internal, nullptr);
     auto from = internal->last_confirmed.value_or(model::Position{});
     for (const auto& cursor : positions->cursors) {
       if (subscriptions_.contains(cursor.name)) from = std::min(from, cursor.mark_delete.value_or(from));
@@ -216,13 +215,13 @@ Result<void> LiveTopic::refresh(const std::string& name) {
   // Read the consumers last, as close to the removal as possible.
   const auto stats = cluster_->api().read(pulsar::stats_path(name), pulsar::decode_topic_stats);
   if (!stats) return stats.error();
-  partition.view = merged_view(name, shadow_source_, cursor_names, partition.stored, &*internal, &*stats);
+  partition.view = merge_partition_responses(name, shadow_source_, cursor_names, partition.stored, &*internal, &*stats);
   partition.read_at = read_at;
   return {};
 }
 
 Result<void> LiveTopic::check_functions(const std::string& subscription) {
-  return cluster_->api().wait_for(cluster_->functions().mark(topic_, subscription, &marks_));
+  return cluster_->api().wait_for(cluster_->functions().protect_if_used_by_function(topic_, subscription, &marks_));
 }
 
 const model::CursorView* LiveTopic::find(const std::string& partition, std::string_view subscription) const {

@@ -52,13 +52,14 @@ class LiveTopic {
  private:
   explicit LiveTopic(ClusterReader& cluster) : cluster_(&cluster), policies_(cluster.settings()) {}
   Result<void> read_policies();
+  // Implements refresh() for a scalable topic, by reading and merging the stats of its segments.
   Result<void> refresh_segments();
 
   ClusterReader* cluster_;
   std::string topic_;                    // without "-partition-N"
   std::set<std::string> subscriptions_;  // the subscriptions that the plan lists
   model::Snapshot policies_;
-  // Reasons to keep subscriptions that extra requests have found: functions, dead letters and shadow topics.
+  // The protections found by additional requests: use by a Pulsar function, dead letters, or a shadow topic.
   model::ProtectionMarks marks_;
   // If this is a partitioned shadow topic, the name of its source topic. Otherwise empty.
   std::string shadow_source_;

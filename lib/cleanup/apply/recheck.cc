@@ -15,6 +15,7 @@ namespace {
 // Allows for differences between the brokers' clocks when a timestamp is compared with `inactive_since`.
 constexpr TimeMs kClockToleranceMs = 60000;
 
+// True if the cursor's mark-delete position has changed since the plan was written.
 bool has_moved(const PlannedCursor& planned, const LiveTopic::Partition& partition, const model::CursorView& cursor) {
   const auto now = *cursor.mark_delete;
   if (now == planned.mark_delete) return false;
@@ -52,6 +53,7 @@ bool has_moved_only_by_ttl(const PlannedCursor& planned, const model::TopicView&
   return !is_after(written_ms + std::max(Duration{0}, (age - kMaxExpiryDelay) / 2), advanced_ms);
 }
 
+// Describes how a scalable topic's subscription differs from the plan, or returns an empty string.
 std::string describe_segment_change(Duration plan_age, const PlannedCursor& planned,
                                     const LiveTopic::Partition& partition, std::vector<model::SegmentCursor> segments) {
   if (std::ranges::count(partition.segments, planned.topic_created_ms, &pulsar::Segment::created_ms) == 0)
@@ -128,12 +130,12 @@ std::string describe_recorded_activity(TimeMs inactive_ms, const history::Histor
 
 }  // namespace
 
-void RemovalTracker::expect(std::string_view subscription) {
+void RemovalTracker::add_expected_removal(std::string_view subscription) {
   expected_removals_.insert(subscription);
   cached_protections_.clear();
 }
 
-void RemovalTracker::keep(std::string_view subscription) {
+void RemovalTracker::cancel_removal(std::string_view subscription) {
   expected_removals_.erase(subscription);
   removed.erase(subscription);
   cached_protections_.clear();

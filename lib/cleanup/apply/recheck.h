@@ -25,13 +25,13 @@ struct Recheck {
 class RemovalTracker {
  public:
   // Adds a subscription that is expected to be removed.
-  void expect(std::string_view subscription);
-  // Undoes expect() for a subscription that will not be removed.
-  void keep(std::string_view subscription);
+  void add_expected_removal(std::string_view subscription);
+  // Undoes add_expected_removal() for a subscription that will not be removed.
+  void cancel_removal(std::string_view subscription);
 
   // Returns, for each of the partition's cursors, the reasons not to remove it, assuming that all subscriptions passed
-  // to expect() are removed. The result is cached, because a topic can have thousands of removals. It is valid until
-  // the next call of any method.
+  // to add_expected_removal() are removed. The result is cached, because a topic can have thousands of removals. It is
+  // valid until the next call of any method.
   const std::vector<model::ProtectionSet>& protections(const Plan& plan, const model::Snapshot& snapshot,
                                                        const std::shared_ptr<const model::TopicView>& partition);
 

@@ -48,7 +48,7 @@ bool StorageMeter::measure(ClusterReader& cluster) {
       complete = complete && !topic.size_before;
     }
     if (topic.released.empty()) continue;
-    const auto stored = cluster.metadata(name);
+    const auto stored = cluster.read_topic_metadata(name);
     topic.freed = stored ? FreedStorage{} : kUnknownSize;
     if (stored) {
       const auto remaining = *stored ? model::Ledgers((*stored)->ledgers) : model::Ledgers();

@@ -75,7 +75,7 @@ std::size_t MemberSplitter::step(std::string_view chunk, std::size_t i) {
   if (is_in_char_set(kWhitespace, c)) return i + 1;
   switch (state_) {
     case State::kStart:
-      if (c != '{') return syntax_error(i, "not a JSON object");
+      if (c != '{') return handle_syntax_error(i, "not a JSON object");
       level_ = 1;
       state_ = State::kFirstKey;
       return i + 1;
@@ -85,11 +85,11 @@ std::size_t MemberSplitter::step(std::string_view chunk, std::size_t i) {
         state_ = State::kInKey;
         return begin_string(i);
       }
-      if (c != '}' || state_ == State::kKey) return syntax_error(i, "expected a key");
+      if (c != '}' || state_ == State::kKey) return handle_syntax_error(i, "expected a key");
       close_parent_object();
       return i + 1;
     case State::kColon:
-      if (c != ':') return syntax_error(i, "expected ':'");
+      if (c != ':') return handle_syntax_error(i, "expected ':'");
       state_ = State::kValue;
       return i + 1;
     case State::kValue:
@@ -100,11 +100,11 @@ std::size_t MemberSplitter::step(std::string_view chunk, std::size_t i) {
       } else if (c == ',') {
         state_ = State::kKey;
       } else {
-        return syntax_error(i, "expected ',' or '}'");
+        return handle_syntax_error(i, "expected ',' or '}'");
       }
       return i + 1;
     default:
-      return syntax_error(i, "unexpected text after the JSON object");
+      return handle_syntax_error(i, "unexpected text after the JSON object");
   }
 }
 
@@ -152,7 +152,7 @@ std::size_t MemberSplitter::read_key(std::string_view chunk, std::size_t i) {
   const std::size_t after = skip_string(chunk, i);
   if (in_string_) return after;
   const auto text = string_text(chunk, after - 1);
-  if (text.size() >= kMaxKeyBytes) return syntax_error(after, "key is longer than 64 KiB");
+  if (text.size() >= kMaxKeyBytes) return handle_syntax_error(after, "key is longer than 64 KiB");
   path_[static_cast<std::size_t>(level_ - 1)].assign(text);
   state_ = State::kColon;
   return after;
@@ -173,7 +173,7 @@ std::size_t MemberSplitter::begin_value(std::string_view chunk, std::size_t i) {
     state_ = State::kFirstKey;
     return i + 1;
   }
-  if (c == '}' || c == ']' || c == ',' || c == ':') return syntax_error(i, "expected a value");
+  if (c == '}' || c == ']' || c == ',' || c == ':') return handle_syntax_error(i, "expected a value");
   if (fast_path_ && level_ == item_depth_) {
     if (const auto consumed = fast_path_(path_, chunk.substr(i, max_item_bytes_))) {
       state_ = State::kAfter;
@@ -246,7 +246,7 @@ void MemberSplitter::end_value(std::string_view chunk, std::size_t end) {
   if (action_ != Action::kDeliver) return;
   auto item = chunk.substr(value_start_, end - value_start_);
   if (partial_item_.size() + item.size() > max_item_bytes_) {
-    ++skipped_;
+    ++skipped_item_count_;
     return report_skipped();
   }
   if (!partial_item_.empty()) {
@@ -262,7 +262,7 @@ void MemberSplitter::open_bracket(bool array) {
     array_level_bits_ = array ? array_level_bits_ | bit : array_level_bits_ & ~bit;
   } else if (action_ == Action::kDeliver) {  // Skip a JSON member that is nested too deeply to parse.
     action_ = Action::kDiscard;
-    ++skipped_;
+    ++skipped_item_count_;
   }
   if (++value_depth_ == 2) in_name_map_ = last_key_is_name_map_;
 }
@@ -270,7 +270,7 @@ void MemberSplitter::open_bracket(bool array) {
 bool MemberSplitter::close_bracket(bool array, std::size_t i) {
   --value_depth_;
   if (value_depth_ >= kMaxValueDepth || ((array_level_bits_ >> value_depth_) & 1) == (array ? 1U : 0U)) return true;
-  syntax_error(i, array ? "']' closes an object" : "'}' closes an array");
+  handle_syntax_error(i, array ? "']' closes an object" : "'}' closes an array");
   return false;
 }
 
@@ -311,7 +311,7 @@ bool MemberSplitter::has_recovery_prefix(std::string_view text) const {
 // Resumes splitting after a JSON syntax error. The next member is named key_, and its value starts at offset `i`.
 void MemberSplitter::resume_at(std::size_t i) {
   const bool counted = state_ == State::kResyncing || (state_ == State::kItem && action_ == Action::kDiscard);
-  if (!counted) ++skipped_;
+  if (!counted) ++skipped_item_count_;
   for (auto& key : path_) key.clear();
   path_.back() = key_;
   level_ = item_depth_;
@@ -328,17 +328,17 @@ void MemberSplitter::buffer_remainder(std::string_view chunk) {
   const auto part = chunk.substr(value_start_);
   if (partial_item_.size() + part.size() > max_item_bytes_) {
     action_ = Action::kDiscard;
-    ++skipped_;
+    ++skipped_item_count_;
     partial_item_.clear();
   } else {
     append_up_to_limit(partial_item_, part, max_item_bytes_);
   }
 }
 
-std::size_t MemberSplitter::syntax_error(std::size_t i, const char* what) {
+std::size_t MemberSplitter::handle_syntax_error(std::size_t i, const char* what) {
   auto text = message_with_offset(i, what);
   const bool counted = state_ == State::kItem && action_ == Action::kDiscard;
-  if (!counted) ++skipped_;
+  if (!counted) ++skipped_item_count_;
   if (resync_.key_prefixes.empty()) {
     fatal_error_ = Error{Errc::kMalformed, std::move(text)};
     return i;

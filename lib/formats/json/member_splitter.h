@@ -29,9 +29,10 @@ struct Resync {
 
 class MemberSplitter {
  public:
-  // A callback that receives each extracted JSON member and the keys that lead to it, still escaped. Both are valid
-  // only during the call. Parent keys lost to a syntax error are empty. Returning an error stops the splitter.
+  // The JSON keys that lead to a member, outermost first and still escaped. Keys lost to a syntax error are empty.
   using Path = std::span<const std::string>;
+  // Receives each extracted JSON member. The arguments are valid only during the call. Returning an error stops the
+  // splitter.
   using Sink = std::function<Result<void>(Path path, std::string_view item)>;
 
   // Creates a splitter that extracts the JSON members at nesting level `depth`, where 1 is the root object. Members
@@ -56,7 +57,7 @@ class MemberSplitter {
   Result<void> finish();
 
   // Returns the number of JSON members skipped because they were too large or malformed.
-  std::int64_t skipped_items() const { return skipped_; }
+  std::int64_t skipped_items() const { return skipped_item_count_; }
   // Returns the bytes allocated to buffer a JSON member that spans input chunks. Never exceeds `max_item_bytes`.
   std::size_t item_buffer_capacity() const { return partial_item_.capacity(); }
 
@@ -72,6 +73,7 @@ class MemberSplitter {
   std::size_t step(std::string_view chunk, std::size_t i);
   std::size_t begin_string(std::size_t i);
   std::size_t skip_string(std::string_view chunk, std::size_t i);
+  // Returns the content of the JSON string whose closing quote is at offset `end`.
   std::string_view string_text(std::string_view chunk, std::size_t end);
   std::size_t read_key(std::string_view chunk, std::size_t i);
   std::size_t begin_value(std::string_view chunk, std::size_t i);
@@ -84,17 +86,20 @@ class MemberSplitter {
   bool close_bracket(bool array, std::size_t i);
   void close_parent_object();
   void report_skipped();
-  // A recovery key is a JSON key, such as a topic name, at which parsing can resume after a syntax error.
+  // Records the string that ends at `end` if it is a recovery key: a JSON key, such as a topic name, at which parsing
+  // can resume after a syntax error.
   void remember_if_recovery_key(std::string_view chunk, std::size_t end);
   bool follows_recovery_key(std::string_view chunk, std::size_t i) const;
   bool has_recovery_prefix(std::string_view text) const;
+  // Resumes splitting after a syntax error, with the JSON value that starts at offset `i`.
   void resume_at(std::size_t i);
   // Saves the unfinished string or member at the end of `chunk`, to be continued in the next chunk.
   void buffer_remainder(std::string_view chunk);
   // Starts error recovery, or records a fatal error if recovery is disabled. Returns `i`.
-  std::size_t syntax_error(std::size_t i, const char* what);
+  std::size_t handle_syntax_error(std::size_t i, const char* what);
   std::string message_with_offset(std::size_t i, const char* what) const;
 
+  // The nesting level of the JSON members to extract.
   int item_depth_;
   std::size_t max_item_bytes_;
   Sink sink_;
@@ -110,7 +115,7 @@ class MemberSplitter {
   std::string resync_reason_;
   int level_ = 0;                  // Number of open objects around the current value.
   std::vector<std::string> path_;  // The JSON keys that lead to the current value, outermost first.
-  std::int64_t skipped_ = 0;
+  std::int64_t skipped_item_count_ = 0;
   std::int64_t offset_ = 0;  // Offset of the current chunk in the whole input.
   char last_byte_ = 0;       // Last byte of the previous chunk.
 

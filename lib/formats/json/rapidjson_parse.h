@@ -38,10 +38,11 @@ class SkippingStream : public rapidjson::MemoryStream {
     const std::string_view rest(src_, static_cast<std::size_t>(end_ - src_));
     const auto colon = rest.find_first_not_of(kBlank);
     if (colon == std::string_view::npos || rest[colon] != ':') return std::nullopt;
-    const auto open = rest.find_first_not_of(kBlank, colon + 1);
-    if (open == std::string_view::npos || rest[open] != '"') return std::nullopt;
-    const auto text = rest.substr(open + 1, rest.find('"', open + 1) - (open + 1));
-    if (open + 1 + text.size() == rest.size() || text.find('\\') != std::string_view::npos) return std::nullopt;
+    const auto opening_quote = rest.find_first_not_of(kBlank, colon + 1);
+    if (opening_quote == std::string_view::npos || rest[opening_quote] != '"') return std::nullopt;
+    const auto text = rest.substr(opening_quote + 1, rest.find('"', opening_quote + 1) - (opening_quote + 1));
+    if (opening_quote + 1 + text.size() == rest.size() || text.find('\\') != std::string_view::npos)
+      return std::nullopt;
     skip_begin_ = text.data();
     skip_end_ = text.data() + text.size();
     return text;
@@ -73,14 +74,14 @@ class SaxBridge {
   bool Double(double value) { return sink_.real(value); }
   bool RawNumber(const char*, rapidjson::SizeType, bool) { return false; }
   bool String(const char* text, rapidjson::SizeType size, bool) {
-    if constexpr (kCanSkip) {
+    if constexpr (kCanSkipStrings) {
       if (std::exchange(string_delivered_, false)) return true;
     }
     return sink_.text({text, size});
   }
   bool Key(const char* text, rapidjson::SizeType size, bool) {
     if (!sink_.key({text, size})) return false;
-    if constexpr (kCanSkip) {
+    if constexpr (kCanSkipStrings) {
       const auto in_place = sink_.wants_text_in_place() ? stream_.skip_string_value() : std::nullopt;
       string_delivered_ = in_place.has_value();
       return !string_delivered_ || sink_.text(*in_place);
@@ -94,7 +95,7 @@ class SaxBridge {
   // NOLINTEND(readability-identifier-naming)
 
  private:
-  static constexpr bool kCanSkip = std::is_same_v<Stream, SkippingStream>;
+  static constexpr bool kCanSkipStrings = std::is_same_v<Stream, SkippingStream>;
 
   Stream& stream_;
   Sink& sink_;
@@ -109,15 +110,16 @@ Result<void> parse_json(std::string_view source, std::string_view json, Sink& si
   Stream stream(json.data(), json.size());
   rapidjson::Reader reader;
   SaxBridge<Stream, Sink> bridge(stream, sink);
-  const auto done = reader.Parse < rapidjson::kParseIterativeFlag | rapidjson::kParseNanAndInfFlag > (stream, bridge);
-  if (!done.IsError()) return {};
-  const bool stopped = done.Code() == rapidjson::kParseErrorTermination;
-  const bool ended = !stopped && stream.Tell() >= json.size();
-  std::string what = rapidjson::GetParseError_En(done.Code());
-  if (stopped) what = bridge.too_deep() ? "nested too deeply" : std::string(sink.error_message());
-  if (ended) what = json.empty() ? "empty input" : "unexpected end of JSON";
-  return Error{ended ? Errc::kTruncated : Errc::kMalformed,
-               std::string(source) + ": byte " + std::to_string(done.Offset()) + ": " + what};
+  const auto parse_result =
+      reader.Parse < rapidjson::kParseIterativeFlag | rapidjson::kParseNanAndInfFlag > (stream, bridge);
+  if (!parse_result.IsError()) return {};
+  const bool stopped_by_handler = parse_result.Code() == rapidjson::kParseErrorTermination;
+  const bool input_ended_early = !stopped_by_handler && stream.Tell() >= json.size();
+  std::string problem = rapidjson::GetParseError_En(parse_result.Code());
+  if (stopped_by_handler) problem = bridge.too_deep() ? "nested too deeply" : std::string(sink.error_message());
+  if (input_ended_early) problem = json.empty() ? "empty input" : "unexpected end of JSON";
+  return Error{input_ended_early ? Errc::kTruncated : Errc::kMalformed,
+               std::string(source) + ": byte " + std::to_string(parse_result.Offset()) + ": " + problem};
 }
 
 }  // namespace tidemark::formats

@@ -38,10 +38,10 @@ void ShapeTable::require_last() {
   auto& field = fields_.back();
   // The shift cannot overflow, because add() allows at most 32 fields.
   field.bit = std::uint32_t{1} << (fields_.size() - 1);
-  required_ |= field.bit;
+  required_bits_ |= field.bit;
 }
 
-std::string_view ShapeTable::key_of(std::uint32_t bits) const {
+std::string_view ShapeTable::first_required_key(std::uint32_t bits) const {
   for (const auto& field : fields_) {
     if ((field.bit & bits) != 0) return field.key;
   }
@@ -174,7 +174,8 @@ class ShapeReader {
     }
     const Frame top = frames_.back();
     frames_.pop_back();
-    if (top.missing != 0) return fail("missing required field '" + std::string(top.table->key_of(top.missing)) + "'");
+    if (top.missing != 0)
+      return fail("missing required field '" + std::string(top.table->first_required_key(top.missing)) + "'");
     if (!is_decoding_struct(top) && top.field->done) top.field->done(top.self);
     return true;
   }

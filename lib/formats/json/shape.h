@@ -34,9 +34,10 @@ struct Scalar {
 
   std::optional<bool> as_bool() const { return kind == Kind::kBool ? std::optional(flag) : std::nullopt; }
   std::optional<std::string_view> as_text() const { return kind == Kind::kText ? std::optional(text) : std::nullopt; }
-  // as_integer() clamps JSON numbers to +/-kMaxInteger, so that adding a few of them cannot overflow. It returns
-  // nullopt outside the int64 range. It accepts whole numbers such as 5.0, which some brokers write for counts.
+  // as_integer() clamps JSON numbers to +/-kMaxInteger, so that adding a few of them cannot overflow.
   static constexpr std::int64_t kMaxInteger = std::int64_t{1} << 53;
+  // Returns the JSON number without its fraction, because some brokers write counts as 5.0. Returns nullopt for other
+  // types and outside the int64 range.
   std::optional<std::int64_t> as_integer() const;
   // Returns the JSON number as a double, or nullopt if the value is not a finite number.
   std::optional<double> as_real() const;
@@ -82,9 +83,9 @@ class ShapeTable {
   bool reads_in_place() const { return reads_in_place_; }
 
   // Returns a mask with one bit for each JSON member that must be present.
-  std::uint32_t required_bits() const { return required_; }
+  std::uint32_t required_bits() const { return required_bits_; }
   // Returns the JSON key of the first required member whose bit is set in `bits`.
-  std::string_view key_of(std::uint32_t bits) const;
+  std::string_view first_required_key(std::uint32_t bits) const;
 
  protected:
   // Adds a field, whose key must be a non-empty string literal. Throws std::logic_error beyond kSlots / 2 fields.
@@ -104,7 +105,7 @@ class ShapeTable {
   }
 
   bool reads_in_place_ = false;
-  std::uint32_t required_ = 0;
+  std::uint32_t required_bits_ = 0;
   // Bit N is set if a field's key has length N, so that find() rejects most unknown keys by their length alone.
   std::uint64_t key_lengths_ = 0;
   std::vector<Field> fields_;
@@ -192,7 +193,7 @@ class Shape : public ShapeTable {
   }
 
   // Flattens the nested JSON object `key`: its members are decoded into fields of T instead of a nested struct.
-  Shape& flat(std::string_view key, const Shape<T>& inner) {
+  Shape& flattened_object(std::string_view key, const Shape<T>& inner) {
     add({.key = key,
          .kind = Kind::kObject,
          .element = [](void* self, std::string_view) { return self; },
@@ -226,7 +227,7 @@ class Shape : public ShapeTable {
   // Decodes a JSON object such as {"sub-a": {...}, "sub-b": {...}} into the std::vector<C> `Member`, and stores each
   // key in the element's field `Name`. With `objects_only`, a value other than an object or null is an error.
   template <auto Member, auto Name, class C>
-  Shape& named(std::string_view key, const Shape<C>& inner, bool objects_only = false) {
+  Shape& map_as_list(std::string_view key, const Shape<C>& inner, bool objects_only = false) {
     add({.key = key,
          .kind = Kind::kMap,
          .clear = [](void* self) { (as_target(self).*Member).clear(); },
@@ -243,7 +244,7 @@ class Shape : public ShapeTable {
 
   // Decodes an array of strings into a std::vector<std::string>.
   template <auto Member>
-  Shape& strings(std::string_view key) {
+  Shape& string_array(std::string_view key) {
     add({.key = key,
          .kind = Kind::kList,
          .entry =
@@ -256,7 +257,7 @@ class Shape : public ShapeTable {
 
   // Decodes an object with string values into a std::map<std::string, std::string>.
   template <auto Member>
-  Shape& texts(std::string_view key) {
+  Shape& string_map(std::string_view key) {
     add({.key = key,
          .kind = Kind::kMap,
          .entry =

@@ -13,30 +13,30 @@
 namespace tidemark::formats {
 namespace {
 
-struct Range {
+struct CodePointRange {
   char32_t first;
   char32_t last;
 };
 
 // Code points that are invisible or change how the rest of a line is displayed.
-constexpr std::array<Range, 14> kUnprintableRanges{{{0x00, 0x1F},
-                                                    {0x7F, 0x9F},
-                                                    {0xAD, 0xAD},
-                                                    {0x61C, 0x61C},
-                                                    {0x115F, 0x1160},
-                                                    {0x180E, 0x180E},
-                                                    {0x200B, 0x200F},
-                                                    {0x2028, 0x202E},
-                                                    {0x2060, 0x206F},
-                                                    {0x3164, 0x3164},
-                                                    {0xFEFF, 0xFEFF},
-                                                    {0xFFF9, 0xFFFB},
-                                                    {0xE0000, 0xE0FFF},
-                                                    {0xF0000, 0x10FFFF}}};
+constexpr std::array<CodePointRange, 14> kUnprintableRanges{{{0x00, 0x1F},
+                                                             {0x7F, 0x9F},
+                                                             {0xAD, 0xAD},
+                                                             {0x61C, 0x61C},
+                                                             {0x115F, 0x1160},
+                                                             {0x180E, 0x180E},
+                                                             {0x200B, 0x200F},
+                                                             {0x2028, 0x202E},
+                                                             {0x2060, 0x206F},
+                                                             {0x3164, 0x3164},
+                                                             {0xFEFF, 0xFEFF},
+                                                             {0xFFF9, 0xFFFB},
+                                                             {0xE0000, 0xE0FFF},
+                                                             {0xF0000, 0x10FFFF}}};
 
 bool is_unprintable_code_point(char32_t value) {
-  return std::ranges::any_of(kUnprintableRanges,
-                             [value](const Range& range) { return range.first <= value && value <= range.last; });
+  return std::ranges::any_of(
+      kUnprintableRanges, [value](const CodePointRange& range) { return range.first <= value && value <= range.last; });
 }
 
 // These characters are escaped as a backslash plus the character at the same index in kEscapeLetters, such as \n.

@@ -20,7 +20,7 @@ class Inflater {
   // Decompresses `bytes` into `sink`. Accepts concatenated gzip members. Returns kMalformed or the sink's error.
   Result<void> feed(std::string_view bytes, const std::function<Result<void>(std::string_view)>& sink);
 
-  // Returns true if the input so far ends with a complete gzip member.
+  // Returns true if the input so far ends with a gzip trailer, which means that it is not truncated.
   bool complete() const { return complete_; }
 
  private:

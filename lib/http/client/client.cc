@@ -146,9 +146,9 @@ Error to_request_error(const Error& error, const Call& call, const ResponseReade
 
 // Lets only one download decode a buffer in each iteration of the event loop. Decoding a buffer of broker stats takes
 // up to 1 ms, so without this queue other I/O would be delayed by up to 1 ms per broker.
-class TurnQueue {
+class DecodeTurnQueue {
  public:
-  explicit TurnQueue(const asio::any_io_executor& executor) : slot_(executor, 1) {}
+  explicit DecodeTurnQueue(const asio::any_io_executor& executor) : slot_(executor, 1) {}
 
   asio::awaitable<void> wait() {
     co_await slot_.async_send(boost::system::error_code{}, asio::use_awaitable);
@@ -160,10 +160,10 @@ class TurnQueue {
 };
 
 asio::awaitable<Result<void>> read_response(std::shared_ptr<Connection> connection, CallPointer call,
-                                            std::shared_ptr<ResponseReader> reader, std::shared_ptr<TurnQueue> turns) {
+                                            std::shared_ptr<ResponseReader> reader,
+                                            std::shared_ptr<DecodeTurnQueue> turns) {
   constexpr std::size_t kLargeReadBytes = std::size_t{16} << 10;
-  // The success value. It is a variable because g++ 12 with ASan wrongly reports a temporary in co_return as
-  // uninitialized.
+  // The result to return on success. g++ 12 with ASan wrongly reports `co_return Result<void>{}` as uninitialized.
   Result<void> complete;
   auto& stream = connection->stream();
   while (!reader->done()) {
@@ -194,13 +194,13 @@ struct Client::State {
   State(const asio::any_io_executor& executor, TlsContext tls_in, std::optional<urls::Proxy> proxy_in)
       : resolver(executor),
         pool(std::make_shared<ConnectionPool>(executor)),
-        turns(std::make_shared<TurnQueue>(executor)),
+        turns(std::make_shared<DecodeTurnQueue>(executor)),
         tls(std::move(tls_in)),
         proxy(std::move(proxy_in)) {}
 
   Resolver resolver;
   std::shared_ptr<ConnectionPool> pool;
-  std::shared_ptr<TurnQueue> turns;
+  std::shared_ptr<DecodeTurnQueue> turns;
   TlsContext tls;
   std::optional<urls::Proxy> proxy;
   bool closed = false;

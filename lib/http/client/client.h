@@ -117,7 +117,7 @@ class Client {
   // get() buffers the body and stream() passes it to `sink`. `path` must be percent-encoded and may include a query.
   boost::asio::awaitable<Result<Response>> get(urls::Origin origin, std::string path, GetOptions options);
   boost::asio::awaitable<Result<Head>> stream(urls::Origin origin, std::string path, GetOptions options, BodySink sink);
-  // Like get(), but sends URL-encoded credentials with POST. Only for OAuth2 token requests.
+  // Like get(), but sends a POST request with the URL-encoded body `form`. Only for OAuth2 token requests.
   boost::asio::awaitable<Result<Response>> post_form(urls::Origin origin, std::string path, std::string form,
                                                      GetOptions options);
 

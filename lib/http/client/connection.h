@@ -30,7 +30,8 @@ class Connection {
   boost::asio::awaitable<Result<void>> connect(Addresses addresses, std::optional<urls::Proxy> proxy, TlsContext tls,
                                                Deadline deadline);
   boost::asio::awaitable<Result<void>> write(std::string_view bytes, Deadline deadline);
-  // Appends to stream().buffered() and returns the byte count. Returns 0 if the server closed the connection cleanly.
+  // Reads the next available bytes into stream().buffered() and returns their number. Returns 0 if the server closed
+  // the connection cleanly.
   boost::asio::awaitable<Result<std::size_t>> read(Deadline deadline);
 
   const urls::Origin& origin() const { return origin_; }

@@ -16,7 +16,7 @@ constexpr auto kEvictionInterval = std::chrono::seconds(5);
 
 }  // namespace
 
-bool ConnectionPool::IdleConnection::is_expired() const { return Clock::now() - since >= kMaxConnectionIdleTime; }
+bool ConnectionPool::IdleConnection::is_expired() const { return Clock::now() - idle_since >= kMaxConnectionIdleTime; }
 
 void ConnectionPool::schedule_eviction() {
   if (eviction_scheduled_ || closed_) return;

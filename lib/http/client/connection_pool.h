@@ -30,7 +30,7 @@ class ConnectionPool : public std::enable_shared_from_this<ConnectionPool> {
  private:
   struct IdleConnection {
     std::shared_ptr<Connection> connection;
-    std::chrono::steady_clock::time_point since;
+    std::chrono::steady_clock::time_point idle_since;
 
     bool is_expired() const;
   };

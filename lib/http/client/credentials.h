@@ -38,6 +38,7 @@ class Credentials {
   static Credentials fixed(std::string user, std::string secret, std::string source);
   static Credentials oauth2(OAuth2Options options);
 
+  // Describes these credentials for error messages, without the secret.
   Identity identity() const;
 
   // Returns kConfig if the secret is unreadable, empty or contains control characters. Sends no request.

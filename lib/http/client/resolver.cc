@@ -17,8 +17,8 @@ namespace {
 namespace asio = boost::asio;
 using asio::ip::tcp;
 
-struct Lookup {
-  explicit Lookup(const asio::any_io_executor& executor) : resolver(executor) {}
+struct DnsLookup {
+  explicit DnsLookup(const asio::any_io_executor& executor) : resolver(executor) {}
 
   tcp::resolver resolver;
   std::optional<Result<Addresses>> result;
@@ -38,13 +38,13 @@ struct Resolver::State : std::enable_shared_from_this<Resolver::State> {
   asio::any_io_executor executor;
   bool closed = false;
   std::map<std::string, Addresses> cache;
-  std::map<std::string, std::shared_ptr<Lookup>> lookups_in_progress;
+  std::map<std::string, std::shared_ptr<DnsLookup>> lookups_in_progress;
 
   // Returns the DNS lookup in progress for `host`, starting one if there is none.
-  std::shared_ptr<Lookup> find_or_start_lookup(const std::string& host) {
+  std::shared_ptr<DnsLookup> find_or_start_lookup(const std::string& host) {
     auto& lookup = lookups_in_progress[host];
     if (lookup) return lookup;
-    lookup = std::make_shared<Lookup>(executor);
+    lookup = std::make_shared<DnsLookup>(executor);
     lookup->resolver.async_resolve(
         host, "", [self = shared_from_this(), lookup, host](const boost::system::error_code& ec, const auto& found) {
           self->lookups_in_progress.erase(host);

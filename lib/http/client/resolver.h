@@ -25,6 +25,7 @@ class Resolver {
   boost::asio::awaitable<Result<Addresses>> find(std::string host, std::chrono::steady_clock::time_point deadline);
 
   bool is_cached(const std::string& host) const;
+  // Removes `host` from the DNS cache, so that the next find() resolves it again.
   void evict(const std::string& host);
   void close();
 

@@ -24,7 +24,7 @@ bool is_ip_literal(const std::string& host) {
   return !ec;
 }
 
-Error load_error(const char* key, const std::string& file, const boost::system::error_code& ec) {
+Error pem_load_error(const char* key, const std::string& file, const boost::system::error_code& ec) {
   return {Errc::kConfig, std::string("cannot load ") + key + " " + file + ": " + ec.message() +
                              "; check that it is a readable PEM file"};
 }
@@ -38,11 +38,11 @@ Result<void> load_trusted_cas(ssl::context& context, const TlsOptions& options) 
   context.set_verify_mode(ssl::verify_peer, ec);
   if (options.ca_file.empty() || options.add_system_cas) {
     context.set_default_verify_paths(ec);
-    if (ec) return load_error("tls.ca_file", "(system trust store)", ec);
+    if (ec) return pem_load_error("tls.ca_file", "(system trust store)", ec);
   }
   if (!options.ca_file.empty()) {
     context.load_verify_file(options.ca_file, ec);
-    if (ec) return load_error("tls.ca_file", options.ca_file, ec);
+    if (ec) return pem_load_error("tls.ca_file", options.ca_file, ec);
   }
   return {};
 }
@@ -53,12 +53,12 @@ Result<void> load_client_certificate(ssl::context& context, const TlsOptions& op
   if (options.cert_file.empty()) return Error{Errc::kConfig, "tls.key_file requires tls.cert_file"};
   boost::system::error_code ec;
   context.use_certificate_chain_file(options.cert_file, ec);
-  if (ec) return load_error("tls.cert_file", options.cert_file, ec);
+  if (ec) return pem_load_error("tls.cert_file", options.cert_file, ec);
   // Fail on an encrypted key. By default, OpenSSL would prompt for its passphrase on the terminal.
   SSL_CTX_set_default_passwd_cb(context.native_handle(), [](char*, int, int, void*) { return -1; });
   context.use_private_key_file(options.key_file, ssl::context::pem, ec);
   if (ec)
-    return Error{Errc::kConfig, load_error("tls.key_file", options.key_file, ec).text() + " without a passphrase"};
+    return Error{Errc::kConfig, pem_load_error("tls.key_file", options.key_file, ec).text() + " without a passphrase"};
   if (SSL_CTX_check_private_key(context.native_handle()) != 1) {
     return Error{Errc::kConfig,
                  "tls.key_file " + options.key_file + " does not match the certificate in tls.cert_file"};

@@ -23,11 +23,11 @@ constexpr char kVersion = 5;
 constexpr char kPasswordAuthVersion = 1;
 constexpr char kAuthMethodNone = 0;
 constexpr char kAuthMethodPassword = 2;
-constexpr char kConnect = 1;
-constexpr char kIpv4 = 1;
-constexpr char kHostName = 3;
-constexpr char kIpv6 = 4;
-constexpr char kSuccess = 0;
+constexpr char kCommandConnect = 1;
+constexpr char kAddressTypeIpv4 = 1;
+constexpr char kAddressTypeHostName = 3;
+constexpr char kAddressTypeIpv6 = 4;
+constexpr char kReplySuccess = 0;
 
 std::string with_length_prefix(const std::string& text) { return static_cast<char>(text.size()) + text; }
 
@@ -35,8 +35,9 @@ std::string encode_address(const std::string& host) {
   const auto as_text = [](const auto& bytes) { return std::string(bytes.begin(), bytes.end()); };
   boost::system::error_code not_an_ip;
   const auto ip = asio::ip::make_address(host, not_an_ip);
-  if (not_an_ip) return kHostName + with_length_prefix(host);
-  return ip.is_v4() ? kIpv4 + as_text(ip.to_v4().to_bytes()) : kIpv6 + as_text(ip.to_v6().to_bytes());
+  if (not_an_ip) return kAddressTypeHostName + with_length_prefix(host);
+  return ip.is_v4() ? kAddressTypeIpv4 + as_text(ip.to_v4().to_bytes())
+                    : kAddressTypeIpv6 + as_text(ip.to_v6().to_bytes());
 }
 
 // Builds the first SOCKS5 message, which lists the client's authentication methods.
@@ -46,7 +47,7 @@ std::string greeting(const urls::Proxy& proxy) {
 }
 
 std::string connect_request(const urls::Origin& origin) {
-  return std::string{kVersion, kConnect, 0} + encode_address(origin.host) +
+  return std::string{kVersion, kCommandConnect, 0} + encode_address(origin.host) +
          std::string{static_cast<char>(origin.port / 256), static_cast<char>(origin.port % 256)};
 }
 
@@ -103,7 +104,7 @@ class TunnelHandshake {
     co_return Result<void>{};
   }
 
-  // Sends `request`, which may be empty, and returns the next `bytes` from the proxy.
+  // Sends `request`, which may be empty, to the proxy and reads exactly `bytes` bytes of its response.
   asio::awaitable<Result<std::string>> send_and_receive(std::string request, std::size_t bytes) {
     auto done = co_await connection_.write(request, deadline_);
     if (done) done = co_await read_at_least(bytes);
@@ -146,7 +147,7 @@ class TunnelHandshake {
                        socks::with_length_prefix(proxy_.password);
     const auto status = co_await send_and_receive(login, 2);
     if (!status) co_return status.error();
-    if (status->back() != socks::kSuccess) co_return login_error();
+    if (status->back() != socks::kReplySuccess) co_return login_error();
     co_return Result<void>{};
   }
 
@@ -158,17 +159,17 @@ class TunnelHandshake {
     // byte.
     const auto reply = co_await send_and_receive(socks::connect_request(connection_.origin()), 5);
     if (!reply) co_return reply.error();
-    if (reply->at(1) != socks::kSuccess)
+    if (reply->at(1) != socks::kReplySuccess)
       co_return tunnel_refused_error(socks::describe_reply_code(static_cast<unsigned char>(reply->at(1))));
     std::size_t rest_of_address = 0;
     switch (reply->at(3)) {
-      case socks::kIpv4:
+      case socks::kAddressTypeIpv4:
         rest_of_address = 3;
         break;
-      case socks::kIpv6:
+      case socks::kAddressTypeIpv6:
         rest_of_address = 15;
         break;
-      case socks::kHostName:
+      case socks::kAddressTypeHostName:
         rest_of_address = static_cast<unsigned char>(reply->at(4));
         break;
       default:

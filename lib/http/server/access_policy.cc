@@ -29,7 +29,7 @@ Result<std::shared_ptr<AccessPolicy>> AccessPolicy::create(WebConfig config,
   return policy;
 }
 
-bool AccessPolicy::within_rate_limit() {
+bool AccessPolicy::take_rate_limit_token() {
   const auto now_ms = SystemClock().steady();
   const auto full_ms = std::max(bucket_full_ms_, now_ms) + config_.rate_interval.count();
   if (full_ms - now_ms > config_.rate_interval.count() * config_.rate_burst) return false;
@@ -37,8 +37,8 @@ bool AccessPolicy::within_rate_limit() {
   return true;
 }
 
-boost::asio::awaitable<int> AccessPolicy::admit(std::string authorization, boost::asio::ip::address client) {
-  if (!within_rate_limit()) co_return 429;
+boost::asio::awaitable<int> AccessPolicy::check_access(std::string authorization, boost::asio::ip::address client) {
+  if (!take_rate_limit_token()) co_return 429;
   if (!passwords_ || passwords_->is_cached(authorization)) co_return 200;
   if (authorization.empty()) co_return 401;
   const auto limit = pending_checks_.contains(client) ? kMaxPendingChecks : 2 * kMaxPendingChecks;

@@ -21,8 +21,8 @@ class AccessPolicy {
  public:
   AccessPolicy() = default;  // Allows all requests, without TLS.
 
-  // `password_worker` runs bcrypt. Join its threads before destroying the io_context. Returns kConfig if the TLS
-  // settings are invalid.
+  // Creates the policy, or returns kConfig if the TLS settings are invalid. Passwords are checked on `password_worker`;
+  // join its threads before destroying the io_context.
   static Result<std::shared_ptr<AccessPolicy>> create(WebConfig config, boost::asio::any_io_executor password_worker);
 
   const WebConfig& config() const { return config_; }
@@ -30,11 +30,11 @@ class AccessPolicy {
 
   // Returns 200 if a request with this Authorization header may proceed, and otherwise the HTTP status 401 or 429.
   // The policy must outlive the call.
-  boost::asio::awaitable<int> admit(std::string authorization, boost::asio::ip::address client);
+  boost::asio::awaitable<int> check_access(std::string authorization, boost::asio::ip::address client);
 
  private:
   // Takes one token from the rate limit's bucket. Returns false if the bucket is empty.
-  bool within_rate_limit();
+  bool take_rate_limit_token();
 
   WebConfig config_;
   std::shared_ptr<boost::asio::ssl::context> tls_;

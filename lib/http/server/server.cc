@@ -50,7 +50,7 @@ constexpr Duration kHandshakeTimeout{10'000};
 // How long to read and discard a rejected request before closing its connection.
 constexpr Duration kDiscardTimeout{1'000};
 // How long shutdown waits for the connections' coroutines to end after closing their sockets.
-constexpr Duration kCloseGrace{1'000};
+constexpr Duration kClosedConnectionsTimeout{1'000};
 constexpr std::size_t kMaxDiscardedRequestBytes = std::size_t{1} << 20;
 constexpr std::size_t kMaxBytesPerWrite = std::size_t{64} * 1024;
 constexpr std::size_t kStreamedResponseBytes =
@@ -129,6 +129,7 @@ ServerResponse status_response(int status) {
   return text_response(status, beast::http::obsolete_reason(static_cast<beast::http::status>(status)));
 }
 
+// Returns the response to a request that failed authentication (401) or was rate-limited (429).
 ServerResponse denied_response(int status) {
   auto response = status_response(status);
   if (status == 401) response.headers.emplace_back("WWW-Authenticate", "Basic realm=\"Tidemark\"");
@@ -284,7 +285,7 @@ asio::awaitable<void> Session::discard_unread_request() {
   }
 }
 
-Error cannot_listen(const std::string& where, const error_code& ec) {
+Error make_listen_error(const std::string& where, const error_code& ec) {
   if (ec == asio::error::address_in_use) {
     return {Errc::kNetwork, "cannot listen on " + where + ": address in use; set 'listen' to a different port"};
   }
@@ -444,7 +445,7 @@ asio::awaitable<ServerResponse> Server::State::respond(Session* session, ServerR
   // Ignore the error if the client has already disconnected, because no response can reach it anyway.
   error_code disconnected;
   const auto client = session->stream.socket().remote_endpoint(disconnected).address();
-  const int admission = co_await current->admit(request.authorization, client);
+  const int admission = co_await current->check_access(request.authorization, client);
   if (admission != 200) co_return denied_response(admission);
   if (!handler) co_return text_response(503, "Server is shutting down.");
   ServerResponse response;
@@ -477,7 +478,7 @@ Result<std::unique_ptr<Server>> Server::listen(asio::any_io_executor executor, s
   auto state = std::make_shared<State>(executor, std::move(handler), limits);
   const auto where = urls::Origin(false, address, port).authority();
   ec = state->open(tcp::endpoint(ip, port));
-  if (ec) return cannot_listen(where, ec);
+  if (ec) return make_listen_error(where, ec);
   state->tasks.spawn("http accept on " + where, State::accept_loop(state));
   return std::unique_ptr<Server>(new Server(std::move(state)));
 }
@@ -507,11 +508,11 @@ void Server::stop() {
   state_->close_idle();
 }
 
-asio::awaitable<void> Server::drained(Duration deadline) {
+asio::awaitable<void> Server::wait_until_drained(Duration deadline) {
   const auto state = state_;
   if (co_await state->tasks.wait_for_all(deadline)) co_return;
   state->close_all();
-  co_await state->tasks.wait_for_all(kCloseGrace);
+  co_await state->tasks.wait_for_all(kClosedConnectionsTimeout);
 }
 
 }  // namespace tidemark::http

@@ -104,7 +104,7 @@ class Server {
   void stop();
 
   // Call after stop(). Waits for all connections to end, and closes those still open after `deadline`.
-  boost::asio::awaitable<void> drained(Duration deadline);
+  boost::asio::awaitable<void> wait_until_drained(Duration deadline);
 
  private:
   struct State;

@@ -13,20 +13,20 @@
 namespace tidemark::http {
 namespace {
 
-Error invalid_tls(const std::string& problem) { return {Errc::kConfig, "tls_server_config: " + problem}; }
+Error invalid_tls_config_error(const std::string& problem) { return {Errc::kConfig, "tls_server_config: " + problem}; }
 
 Result<void> select_algorithms(SSL_CTX* context, const ServerTlsConfig& config) {
   std::string ciphers;
   for (const auto& name : config.cipher_suites) {
     const std::string known = OPENSSL_cipher_name(name.c_str());
-    if (known == "(NONE)") return invalid_tls("cipher_suites: unknown cipher suite " + name);
+    if (known == "(NONE)") return invalid_tls_config_error("cipher_suites: unknown cipher suite " + name);
     // Skip TLS 1.3 cipher suites, which Prometheus does not let users configure either. They are the only suites whose
     // OpenSSL name equals their IANA name.
     if (known != name) ciphers += known + ":";
   }
   if (ciphers.empty() && !config.cipher_suites.empty()) SSL_CTX_set_min_proto_version(context, TLS1_3_VERSION);
   if (SSL_CTX_set_cipher_list(context, ciphers.empty() ? "ECDHE+AESGCM:ECDHE+CHACHA20" : ciphers.c_str()) != 1)
-    return invalid_tls("cipher_suites: this OpenSSL version supports none of them");
+    return invalid_tls_config_error("cipher_suites: this OpenSSL version supports none of them");
   if (config.prefer_server_cipher_suites) SSL_CTX_set_options(context, SSL_OP_CIPHER_SERVER_PREFERENCE);
   std::string curves;
   for (const auto& name : config.curve_preferences) {
@@ -34,7 +34,7 @@ Result<void> select_algorithms(SSL_CTX* context, const ServerTlsConfig& config) 
     curves += name.starts_with("CurveP") ? "P-" + name.substr(6) : name;
   }
   if (!curves.empty() && SSL_CTX_ctrl(context, SSL_CTRL_SET_GROUPS_LIST, 0, curves.data()) != 1)
-    return invalid_tls("curve_preferences: expected CurveP256, CurveP384, CurveP521 or X25519");
+    return invalid_tls_config_error("curve_preferences: expected CurveP256, CurveP384, CurveP521 or X25519");
   return {};
 }
 
@@ -64,12 +64,12 @@ Result<std::shared_ptr<boost::asio::ssl::context>> make_server_context(const Ser
   SSL_CTX_set_default_passwd_cb(native, [](char*, int, int, void*) { return -1; });
   boost::system::error_code ec;
   context->use_certificate_chain(buffer(config.cert), ec);
-  if (ec) return invalid_tls("cert_file is not a usable PEM certificate: " + ec.message());
+  if (ec) return invalid_tls_config_error("cert_file is not a usable PEM certificate: " + ec.message());
   context->use_private_key(buffer(config.key), Context::pem, ec);
   if (ec || SSL_CTX_check_private_key(native) != 1)
-    return invalid_tls("key_file must be the unencrypted PEM key of the certificate in cert_file");
+    return invalid_tls_config_error("key_file must be the unencrypted PEM key of the certificate in cert_file");
   if (!config.client_ca.empty()) context->add_certificate_authority(buffer(config.client_ca), ec);
-  if (ec) return invalid_tls("client_ca_file is not a PEM certificate: " + ec.message());
+  if (ec) return invalid_tls_config_error("client_ca_file is not a PEM certificate: " + ec.message());
   // Accept an intermediate certificate in client_ca_file as a trust anchor, as Prometheus does.
   X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(native), X509_V_FLAG_PARTIAL_CHAIN);
   if (config.request_client_cert) {

@@ -9,7 +9,8 @@
 
 namespace tidemark::http {
 
-// Returns kConfig, naming the key in tls_server_config, if a certificate, key, cipher suite or curve is invalid.
+// Creates the server's TLS context. Returns kConfig, naming the setting, if a certificate, private key, cipher suite or
+// curve is invalid.
 Result<std::shared_ptr<boost::asio::ssl::context>> make_server_context(const ServerTlsConfig& config);
 
 // True if client_allowed_sans is empty or lists a name in the client's certificate. Call after the handshake.

@@ -168,7 +168,7 @@ Result<WebConfig> load_web_config(const std::string& path) {
   try {
     return WebConfigReader(path).read(YAML::Load(*text));
   } catch (const YAML::Exception& error) {
-    // The parser's message is omitted because it can quote the file.
+    // Omit the YAML parser's message, because it could quote a private key or password hash from the file.
     return Error{Errc::kConfig,
                  fmt::format("{}:{}: invalid YAML; check the indentation and quotes", path, error.mark.line + 1)};
   }

@@ -16,7 +16,7 @@ bool qualifies_for_own_series(const Verdict& verdict) {
   return verdict.kind != model::CursorKind::kReader && is_finding(last_known_state(verdict));
 }
 
-bool by_name(const Verdict* a, const Verdict* b) {
+bool precedes_by_name(const Verdict* a, const Verdict* b) {
   return std::tie(a->topic, a->cursor) < std::tie(b->topic, b->cursor);
 }
 
@@ -28,7 +28,7 @@ void keep_largest(std::vector<const Verdict*>& cursors, std::size_t count, Weigh
   const auto before = [&weight](const Verdict* a, const Verdict* b) {
     const auto wa = weight(*a);
     const auto wb = weight(*b);
-    return wa == wb ? by_name(a, b) : wa > wb;
+    return wa == wb ? precedes_by_name(a, b) : wa > wb;
   };
   std::nth_element(cursors.begin(), cursors.begin() + static_cast<std::ptrdiff_t>(count), cursors.end(), before);
   cursors.resize(count);
@@ -61,8 +61,8 @@ CardinalityLimiter::Selection CardinalityLimiter::select(const results::Evaluati
     const auto topic = evaluation.find_topic(name);
     std::erase_if(cursors, [&](const auto& entry) {
       const auto* verdict = topic ? topic->find(entry.first) : nullptr;
-      // Forget cursors that are gone or were last selected 24 hours ago. Also forget those whose finding was omitted
-      // because of memory.max_bytes, which a null `topic->view` indicates.
+      // Forget cursors that are gone or were last selected at least 24 hours ago. Also forget cursors whose finding was
+      // dropped to stay within memory.max_bytes; their topic has no `view`.
       return verdict == nullptr || now - entry.second >= kKeepSeriesForMs ||
              (qualifies_for_own_series(*verdict) && !topic->view);
     });
@@ -77,7 +77,7 @@ CardinalityLimiter::Selection CardinalityLimiter::select(const results::Evaluati
 
   selection.cursors = std::move(worst);
   selection.cursors.insert(selection.cursors.end(), kept.begin(), kept.end());
-  std::ranges::sort(selection.cursors, by_name);
+  std::ranges::sort(selection.cursors, precedes_by_name);
   for (const auto* verdict : selection.cursors) {
     if (qualifies_for_own_series(*verdict)) --selection.suppressed;
     selection.topics.insert(topics.extract(verdict->topic));

@@ -16,6 +16,7 @@ void export_cursor_field(Samples& out, const MetricSource& source) {
   for (const auto& [cursor, labels] : source.cursors) out.add(labels, (cursor->*field).get());
 }
 
+// Exports the ledger ID or the entry ID of each cursor's mark-delete position.
 template <auto field>
 void export_mark_delete_field(Samples& out, const MetricSource& source) {
   for (const auto& [cursor, labels] : source.cursors) {
@@ -28,7 +29,7 @@ void export_topic_reclaimable_bytes(Samples& out, const MetricSource& source) {
 }
 
 // Adds a sample of bytes in tiered storage, unless it is 0. Clusters without tiered storage then have no such series.
-void add_offloaded(Samples& out, const LabelSet& labels, std::int64_t bytes) {
+void add_offloaded_bytes_sample(Samples& out, const LabelSet& labels, std::int64_t bytes) {
   if (bytes > 0) out.add(labels, bytes);
 }
 
@@ -40,14 +41,16 @@ void export_cursor_reclaimable_bytes(Samples& out, const MetricSource& source) {
 
 void export_cursor_offloaded_bytes(Samples& out, const MetricSource& source) {
   for (const auto& [cursor, labels] : source.cursors) {
-    if (results::lacks_consumer(*cursor)) add_offloaded(out, labels, offloaded_of(*cursor).reclaimable);
+    if (results::lacks_consumer(*cursor)) add_offloaded_bytes_sample(out, labels, offloaded_of(*cursor).reclaimable);
   }
 }
 
 void export_group_offloaded_bytes(Samples& out, const MetricSource& source) {
-  for (const auto& [key, group] : source.groups) add_offloaded(out, group.second, group.first.offloaded.reclaimable);
+  for (const auto& [key, group] : source.groups)
+    add_offloaded_bytes_sample(out, group.second, group.first.offloaded.reclaimable);
 }
 
+// Exports the seconds for which each cursor is known to have been inactive, or 0 if it has no backlog.
 void export_proven_inactivity(Samples& out, const MetricSource& source) {
   const auto now = source.evaluation->at_ms;
   for (const auto& [cursor, labels] : source.cursors) {

@@ -7,7 +7,7 @@
 namespace tidemark::report {
 namespace {
 
-LabelSet object_labels(const model::Finding& finding, const MetricSource& source) {
+LabelSet finding_subject_labels(const model::Finding& finding, const MetricSource& source) {
   using model::Level;
   if (finding.level == Level::kBookie || finding.level == Level::kBroker)
     return source.cluster.with(model::name_of(finding.level), finding.subject);
@@ -37,7 +37,7 @@ void export_each_finding(Samples& out, const MetricSource& source) {
   std::map<LabelSet, int> series;
   for (const auto& finding : source.evaluation->findings) {
     if (++per_rule[finding.rule] > source.limits.max_finding_series) continue;
-    auto set = object_labels(finding, source)
+    auto set = finding_subject_labels(finding, source)
                    .with("cause", finding.cause)
                    .with("rule", finding.rule)
                    .with("severity", model::name_of(finding.severity));

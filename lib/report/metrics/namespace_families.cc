@@ -54,12 +54,14 @@ void export_topic_totals_field(Samples& out, const MetricSource& source) {
     out.add(source.namespace_labels(ns), totals.topics.*field);
 }
 
+// Exports one field of each namespace's totals of the storage that cursors keep from being deleted.
 template <auto field>
 void export_pinned_totals_field(Samples& out, const MetricSource& source) {
   for (const auto& [ns, totals] : source.evaluation->namespaces())
     out.add(source.namespace_labels(ns), totals.pinned.*field);
 }
 
+// Exports each namespace's pinned bytes on the bookies or in tiered storage, as `part` selects.
 template <auto part>
 void export_pinned_bytes_in_tier(Samples& out, const MetricSource& source) {
   for (const auto& [ns, totals] : source.evaluation->namespaces())

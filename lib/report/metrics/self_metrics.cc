@@ -135,23 +135,24 @@ void SelfMetrics::retain_clusters(const std::set<std::string>& clusters) {
   prune(m.request_duration, kRequestSecondsBuckets);
 }
 
-void SelfMetrics::poll_done(const std::string& cluster, Duration duration, bool reached) {
+void SelfMetrics::record_completed_poll(const std::string& cluster, Duration duration, bool reached) {
   const auto labels = cluster_labels(cluster);
   impl_->up.Add(labels).Set(reached ? 1 : 0);
   impl_->poll_duration.Add(labels, kPollSecondsBuckets).Observe(seconds(duration.count()));
 }
 
-void SelfMetrics::request_done(const std::string& cluster, const std::string& endpoint, int status, Duration duration) {
+void SelfMetrics::record_http_response(const std::string& cluster, const std::string& endpoint, int status,
+                                       Duration duration) {
   impl_->count_request(cluster, endpoint, std::to_string(status), duration);
 }
 
-void SelfMetrics::request_failed(const std::string& cluster, const std::string& endpoint, Errc error,
-                                 Duration duration) {
+void SelfMetrics::record_request_failure(const std::string& cluster, const std::string& endpoint, Errc error,
+                                         Duration duration) {
   impl_->count_request(cluster, endpoint, name_of(error), duration);
 }
 
-void SelfMetrics::decode_failed(const std::string& cluster, const std::string& endpoint, Errc error,
-                                std::int64_t count) {
+void SelfMetrics::record_decode_failure(const std::string& cluster, const std::string& endpoint, Errc error,
+                                        std::int64_t count) {
   auto labels = endpoint_labels(cluster, endpoint);
   labels.emplace("reason", name_of(error));
   impl_->decode_errors.Add(labels).Increment(static_cast<double>(count));
@@ -178,7 +179,7 @@ void SelfMetrics::record_state_write_failure(const std::string& cluster) {
   impl_->state_file_write_errors.Add(cluster_labels(cluster)).Increment();
 }
 
-void SelfMetrics::config_loaded(bool succeeded) { impl_->reload_success.Add({}).Set(succeeded ? 1 : 0); }
+void SelfMetrics::record_config_load(bool succeeded) { impl_->reload_success.Add({}).Set(succeeded ? 1 : 0); }
 
 std::string SelfMetrics::serialize() const {
   auto families = impl_->registry.Collect();

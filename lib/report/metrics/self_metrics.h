@@ -34,15 +34,16 @@ class SelfMetrics {
   void add_cluster(const std::string& cluster);
 
   // Records a completed poll. `reached` is true if at least one broker responded.
-  void poll_done(const std::string& cluster, Duration duration, bool reached);
+  void record_completed_poll(const std::string& cluster, Duration duration, bool reached);
 
   // Record a request with its HTTP status or its error. To limit cardinality, `endpoint` must be an endpoint name such
   // as "internalStats", never a full path.
-  void request_done(const std::string& cluster, const std::string& endpoint, int status, Duration duration);
-  void request_failed(const std::string& cluster, const std::string& endpoint, Errc error, Duration duration);
+  void record_http_response(const std::string& cluster, const std::string& endpoint, int status, Duration duration);
+  void record_request_failure(const std::string& cluster, const std::string& endpoint, Errc error, Duration duration);
 
   // Counts responses, or topics within a response, that could not be decoded.
-  void decode_failed(const std::string& cluster, const std::string& endpoint, Errc error, std::int64_t count = 1);
+  void record_decode_failure(const std::string& cluster, const std::string& endpoint, Errc error,
+                             std::int64_t count = 1);
 
   // Removes the series of all clusters that are not in `clusters`. Must not run concurrently with updates.
   void retain_clusters(const std::set<std::string>& clusters);
@@ -54,7 +55,7 @@ class SelfMetrics {
   void record_state_write_failure(const std::string& cluster);
 
   // Records the result of loading the configuration, at startup and on every reload.
-  void config_loaded(bool succeeded);
+  void record_config_load(bool succeeded);
 
   // Returns all metrics in the Prometheus text format. Reads /proc for the process_* metrics.
   std::string serialize() const;

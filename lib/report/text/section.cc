@@ -46,7 +46,8 @@ std::string render_sections(const std::vector<Section>& sections, const std::vec
 
 }  // namespace
 
-std::string fit(const std::vector<Section>& sections, std::size_t max_lines, const TableOptions& options) {
+std::string render_within_line_limit(const std::vector<Section>& sections, std::size_t max_lines,
+                                     const TableOptions& options) {
   const auto items = most_important_first(sections, options);
   const auto essential = static_cast<std::size_t>(std::ranges::count(items, Priority::kAlways, &ReportItem::priority));
   // Each item takes at least one line, so start with at most `max_lines` items, but keep all with Priority::kAlways.
@@ -70,7 +71,7 @@ std::string fit(const std::vector<Section>& sections, std::size_t max_lines, con
   return render_sections(sections, shown);
 }
 
-std::string title(const std::string& text, const TableOptions& options) {
+std::string format_section_heading(const std::string& text, const TableOptions& options) {
   const auto line = wrap(text, options.width);
   return "\n" + (options.color ? "\x1b[1m" + line.substr(0, line.size() - 1) + "\x1b[0m\n" : line);
 }

@@ -21,10 +21,11 @@ struct Section {
 };
 
 // Joins the sections, and leaves out the items with the lowest priority until they fit in `max_lines` lines.
-std::string fit(const std::vector<Section>& sections, std::size_t max_lines, const TableOptions& options);
+std::string render_within_line_limit(const std::vector<Section>& sections, std::size_t max_lines,
+                                     const TableOptions& options);
 
 // Formats `text` as a section heading after an empty line. Unprintable characters in it must already be escaped.
-std::string title(const std::string& text, const TableOptions& options);
+std::string format_section_heading(const std::string& text, const TableOptions& options);
 
 // Returns the report's table of subscriptions with findings, one row per group of similar names. The arguments must
 // outlive the section.

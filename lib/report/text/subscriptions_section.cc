@@ -19,7 +19,7 @@ namespace {
 
 // Multiplies a subscription group's sizes by the number of replicas on the bookies, so that they show disk space, like
 // the rest of the report. Data in tiered storage still counts once.
-results::Group with_all_copies(results::Group group, const results::Evaluation& evaluation) {
+results::Group with_replicated_sizes(results::Group group, const results::Evaluation& evaluation) {
   const auto convert = [&](auto& bytes, std::int64_t offloaded) {
     if (bytes > offloaded) bytes = offloaded + advice::disk_bytes(evaluation, group.worst.topic, *bytes - offloaded);
   };
@@ -62,8 +62,8 @@ std::vector<std::string> value_cells(const results::Group& group, TimeMs now) {
 // Returns the detailed table row that --all shows for a subscription group, with full topic names and explanations.
 TableRow full_row(const results::Group& group, TimeMs now) {
   auto worst = group.worst;
-  // Clear `tie`, the other subscriptions that pin the same oldest ledger, because overlap_text() below already names
-  // them.
+  // `tie` lists the other subscriptions that need the same oldest ledger. Clear it, so that the row does not name them
+  // twice: overlap_text() below also does.
   if (group.overlap) worst.tie = nullptr;
   TableRow row{state_text(worst), group.severity, {}, value_cells(group, now), {}};
   if (group.members.total() == 1) {
@@ -96,16 +96,17 @@ TableRow short_row(const results::Group& group, TimeMs now) {
   if (std::cmp_greater(group.members.total(), std::max<std::size_t>(1, group.topics)))
     row.names[1] += fmt::format(" ({})", group.members.total());
   if (is_held_by_consumer(worst)) row.notes.push_back("held by " + advice::consumer_identity_text(*worst.holder));
-  if (worst.kept_by_retention) row.notes.emplace_back(kKeptByRetention);
+  if (worst.kept_by_retention) row.notes.emplace_back(kKeptByRetentionNote);
   if (const auto offloaded = std::max(group.pinned.offloaded.pinned, offloaded_of(worst).pinned))
     row.notes.push_back("pins " + bytes_text(group.pinned.pinned_bytes, offloaded));
   if (group.overlap && !frees_half_of_pinned_bytes(group)) row.notes.push_back(cleanup::overlap_text(*group.overlap));
   return row;
 }
 
-// Decides which subscription groups stay in the table when the report is shortened. It always keeps the first few
-// groups, the group that pins the most bytes, and one group for each cursor state and kind that has a warning.
-std::vector<Priority> priorities_of(const std::vector<results::Group>& groups, std::int64_t stored_bytes) {
+// Decides which subscription groups stay in the table when the report is shortened. It keeps the first few groups, the
+// group that pins the most bytes, and one group for each cursor state and kind that has a warning. Small groups with
+// severity `info` are an exception: they are dropped first.
+std::vector<Priority> assign_row_priorities(const std::vector<results::Group>& groups, std::int64_t stored_bytes) {
   constexpr std::size_t kAlwaysShownCleanupCandidates = 8;
   const auto pins_most = std::ranges::max_element(groups, {}, [](const auto& one) { return one.pinned.pinned_bytes; });
   std::set<std::pair<model::State, model::CursorKind>> kinds;
@@ -127,12 +128,12 @@ std::vector<Priority> priorities_of(const std::vector<results::Group>& groups, s
 }  // namespace
 
 Section subscriptions_section(const results::Evaluation& evaluation, const TableOptions& options) {
-  auto ranked = largest_first(evaluation);
-  Section section{priorities_of(ranked, evaluation.storage.stored.total()), {}};
+  auto ranked = groups_in_display_order(evaluation);
+  Section section{assign_row_priorities(ranked, evaluation.storage.stored.total()), {}};
   section.text = [&, groups = std::move(ranked), counts = subscription_counts_text(evaluation)](const auto& shown) {
     const auto hidden = groups.size() - shown.size();
     const auto more = hidden > 0 ? fmt::format(" Use --all for {}.", counted(hidden, "more row")) : "";
-    if (shown.empty()) return title(counts + more, options);
+    if (shown.empty()) return format_section_heading(counts + more, options);
     TableHeader header{"STATE",
                        {"TOPIC", "SUBSCRIPTION"},
                        {"OWNER", "AGE", "BACKLOG", "BACKLOG AGE", "PER DAY", "PINNED", "RECLAIMABLE"},
@@ -143,8 +144,8 @@ Section subscriptions_section(const results::Evaluation& evaluation, const Table
     rows.reserve(shown.size());
     for (const auto index : shown)
       rows.push_back(
-          (options.all ? full_row : short_row)(with_all_copies(groups[index], evaluation), evaluation.at_ms));
-    return title(counts + " Sizes count all copies." + more, options) +
+          (options.all ? full_row : short_row)(with_replicated_sizes(groups[index], evaluation), evaluation.at_ms));
+    return format_section_heading(counts + " Sizes count all copies." + more, options) +
            render_table(header, std::move(rows), options.width, options.color);
   };
   return section;

@@ -12,7 +12,7 @@ constexpr std::string_view kColumnGap = "  ";
 // If a name column would be narrower than this many characters, each table row is split over two lines.
 constexpr std::size_t kMinNameWidth = 16;
 
-std::string_view color_of(model::Severity severity) {
+std::string_view ansi_color_for_severity(model::Severity severity) {
   switch (severity) {
     case model::Severity::kCritical:
       return "\x1b[1;31m";  // bold red
@@ -53,7 +53,7 @@ std::size_t total_width_with_gaps(const std::vector<std::size_t>& widths) {
 }
 
 // Narrows the widest column repeatedly until all columns and gaps fit into the available width.
-void shrink(std::vector<std::size_t>& widths, std::size_t available) {
+void shrink_columns_to_fit(std::vector<std::size_t>& widths, std::size_t available) {
   while (!widths.empty() && total_width_with_gaps(widths) > available) {
     auto& widest = *std::ranges::max_element(widths);
     if (widest <= 1) return;
@@ -61,7 +61,7 @@ void shrink(std::vector<std::size_t>& widths, std::size_t available) {
   }
 }
 
-std::string names_line(const TableRow& row, const std::vector<std::size_t>& widths) {
+std::string format_name_columns(const TableRow& row, const std::vector<std::size_t>& widths) {
   std::string line;
   for (std::size_t i = 0; i < row.names.size(); ++i) {
     line += kColumnGap;
@@ -70,7 +70,7 @@ std::string names_line(const TableRow& row, const std::vector<std::size_t>& widt
   return line;
 }
 
-std::string values_line(const TableRow& row, const std::vector<std::size_t>& widths) {
+std::string format_value_columns(const TableRow& row, const std::vector<std::size_t>& widths) {
   std::string line;
   for (std::size_t i = 0; i < row.values.size(); ++i) {
     line += kColumnGap;
@@ -85,7 +85,7 @@ std::string finish_table_line(std::string line, std::size_t width) {
   return shorten(line, width) + "\n";
 }
 
-void escape(TableRow& row) {
+void escape_row_cells(TableRow& row) {
   for (auto* cells : {&row.names, &row.values, &row.notes}) {
     for (auto& cell : *cells) cell = escape_unprintable(cell);
   }
@@ -95,7 +95,7 @@ void escape(TableRow& row) {
 std::string color_first_cell(std::string line, std::size_t head_bytes, model::Severity severity) {
   const auto end = std::min(line.size() - 1, head_bytes);
   line.insert(end, "\x1b[0m");
-  return line.insert(0, color_of(severity));
+  return line.insert(0, ansi_color_for_severity(severity));
 }
 
 // Removes columns whose titles are in `optional`: first the empty ones, then others until the table fits in `width`.
@@ -123,21 +123,21 @@ void omit_optional_columns(std::vector<TableRow>& rows, const std::vector<std::s
 
 std::string render_table(const TableHeader& header, std::vector<TableRow> rows, std::size_t width, bool color) {
   rows.insert(rows.begin(), TableRow{header.head, model::Severity::kInfo, header.names, header.values, {}});
-  for (auto& row : rows) escape(row);
+  for (auto& row : rows) escape_row_cells(row);
   omit_optional_columns(rows, header.optional, width);
   auto widths = measure_column_widths(rows);
   const auto fixed = widths.head + total_width_with_gaps(widths.values);
   const bool in_one_line = width == 0 || fixed + total_width_with_gaps(widths.names) <= width ||
                            fixed + header.names.size() * kMinNameWidth <= width;
   const auto taken = in_one_line ? fixed : widths.head;
-  if (width > 0) shrink(widths.names, width > taken ? width - taken : 0);
+  if (width > 0) shrink_columns_to_fit(widths.names, width > taken ? width - taken : 0);
 
   std::string text;
   const std::string indent(std::min(widths.head, std::size_t{4}), ' ');
   for (std::size_t i = 0; i < rows.size(); ++i) {
     const auto& row = rows[i];
-    auto line = pad_right(row.head, widths.head) + names_line(row, widths.names);
-    const auto values = values_line(row, widths.values);
+    auto line = pad_right(row.head, widths.head) + format_name_columns(row, widths.names);
+    const auto values = format_value_columns(row, widths.values);
     if (in_one_line) line += values;
     line = finish_table_line(std::move(line), width);
     text += color && i > 0 ? color_first_cell(line, row.head.size(), row.severity) : line;

@@ -22,12 +22,12 @@ namespace {
 
 constexpr std::size_t kScreenLines = 30;
 
-std::string paragraph(const std::string& text, const TableOptions& options) {
+std::string format_paragraph(const std::string& text, const TableOptions& options) {
   return wrap(escape_unprintable(text), options.width);
 }
 
 // Returns a report section that always shows `text`, even when the report is shortened to fit the screen.
-Section fixed_section(std::string text) {
+Section always_shown_section(std::string text) {
   return {{}, [text = std::move(text)](const auto&) { return text; }};
 }
 
@@ -36,7 +36,7 @@ std::string storage_causes_table(const results::Evaluation& evaluation, const Ta
   auto shares = advice::disk_shares(evaluation);
   if (shares.empty()) return {};
   const auto total = sum_share_bytes(shares);
-  // Causes below 1% would take rows from the subscriptions on the first screen.
+  // Hide storage causes below 1% of the total, to leave room on the screen for the table of subscriptions.
   if (!options.all) std::erase_if(shares, [&](const auto& share) { return share.bytes < total / 100; });
   if (!options.all && shares.size() > kMaxCauses) {
     shares.resize(kMaxCauses - 1);
@@ -57,7 +57,7 @@ std::string storage_causes_table(const results::Evaluation& evaluation, const Ta
 std::string storage_ranking_text(std::string_view noun, const std::vector<results::StorageShare>& shares,
                                  const TableOptions& options) {
   if (std::ranges::all_of(shares, [](const auto& share) { return share.name.empty(); })) return {};
-  auto text = paragraph(fmt::format("Largest {}, counting one copy:", noun), options);
+  auto text = format_paragraph(fmt::format("Largest {}, counting one copy:", noun), options);
   for (const auto& [name, stored] : shares) {
     const auto item = fmt::format("{} {} ({})", name.empty() ? "unknown" : name, format_bytes(stored.total()),
                                   descriptor_of(stored.largest_cause()).name);
@@ -70,19 +70,19 @@ std::string storage_ranking_text(std::string_view noun, const std::vector<result
 std::string storage_details(const results::Storage& storage, const TableOptions& options) {
   std::string text = "\n";
   if (const auto& disks = storage.disks) {
-    text += paragraph(
+    text += format_paragraph(
         fmt::format("All disks: {} of {} used.", format_bytes(disks->used_bytes), format_bytes(disks->capacity_bytes)),
         options);
   }
-  text += paragraph(fmt::format("Topic data, counting one copy: {}.", storage.measured(storage.stored.total()).text()),
-                    options);
+  text += format_paragraph(
+      fmt::format("Topic data, counting one copy: {}.", storage.measured(storage.stored.total()).text()), options);
   return text + storage_ranking_text("namespaces", storage.namespaces, options) +
          storage_ranking_text("topics", storage.largest_topics, options) +
          storage_ranking_text("owners", storage.owners, options);
 }
 
-// Returns the report section that says which storage figures are missing or estimated. Inaccuracies that affect only a
-// minor part of the stored bytes are left out.
+// Returns the report section that says which storage figures are missing or estimated. Without --all, it omits
+// inaccuracies that affect only a minor part of the stored bytes.
 Section caveats_section(const advice::Situation& situation, const TableOptions& options) {
   const auto& evaluation = situation.evaluation;
   const auto& storage = evaluation.storage;
@@ -107,7 +107,7 @@ Section caveats_section(const advice::Situation& situation, const TableOptions& 
   const auto other_note_priority = storage.may_omit_topics() ? Priority::kAlways : Priority::kNormal;
   Section section{{}, [&options, sentences](const std::vector<std::size_t>& shown) {
                     std::string text;
-                    for (const auto index : shown) text += paragraph(sentences[index], options);
+                    for (const auto index : shown) text += format_paragraph(sentences[index], options);
                     return text;
                   }};
   for (const auto& sentence : sentences)
@@ -123,6 +123,7 @@ struct SimilarFindings {
   std::size_t others = 0;
 };
 
+// Returns the findings other than cursor states, most severe first. With `merge`, similar findings become one entry.
 std::vector<SimilarFindings> ranked_rule_findings(const results::Evaluation& evaluation, bool merge) {
   std::vector<SimilarFindings> list;
   std::map<std::tuple<std::string_view, model::Severity, std::string>, std::size_t> index;
@@ -185,14 +186,15 @@ Section findings_section(const results::Evaluation& evaluation, const TableOptio
     }
     std::string text = "\n";
     if (!rows.empty())
-      text = title(has_topic_sizes ? "Other findings. Their topic sizes count one copy." : "Other findings", options) +
+      text = format_section_heading(
+                 has_topic_sizes ? "Other findings. Their topic sizes count one copy." : "Other findings", options) +
              render_table({"RULE", {"SUBJECT"}, {"SEVERITY"}}, rows, options.width, options.color);
     std::vector<std::string> rules;
     rules.reserve(hidden_warnings.size());
     for (const auto& [rule, severity] : hidden_warnings)
       rules.push_back(severity == model::Severity::kCritical ? rule + " (critical)" : rule);
     if (!rules.empty())
-      return text + paragraph(fmt::format("More warnings (see --all): {}.", fmt::join(rules, ", ")), options);
+      return text + format_paragraph(fmt::format("More warnings (see --all): {}.", fmt::join(rules, ", ")), options);
     return rows.empty() ? "" : text;
   };
   return section;
@@ -211,7 +213,7 @@ Section deleted_cursors_section(const std::vector<model::RemovedCursor>& removed
     if (shown.empty()) return {};
     const TableHeader header{"LAST STATE", {"TOPIC", "SUBSCRIPTION"}, {"PINNED"}};
     const auto rows = shown | std::views::transform([&](auto index) { return deleted_cursor_row(removed[index]); });
-    return title("Deleted in the last 24 hours: " + counted(removed.size(), "cursor"), options) +
+    return format_section_heading("Deleted in the last 24 hours: " + counted(removed.size(), "cursor"), options) +
            render_table(header, {rows.begin(), rows.end()}, options.width, options.color);
   };
   return {std::vector(removed.size(), Priority::kNormal), text};
@@ -219,7 +221,7 @@ Section deleted_cursors_section(const std::vector<model::RemovedCursor>& removed
 
 Section actions_section(std::vector<advice::Action> actions, const TableOptions& options) {
   constexpr std::size_t kMaxShown = 3;
-  if (actions.empty()) return fixed_section("");
+  if (actions.empty()) return always_shown_section("");
   Section section;
   for (const auto& action : actions) {
     const auto by_rank = section.priorities.size() < kMaxShown ? Priority::kNormal : Priority::kHidden;
@@ -229,7 +231,7 @@ Section actions_section(std::vector<advice::Action> actions, const TableOptions&
     std::vector<advice::Action> shown;
     shown.reserve(indices.size());
     for (const auto index : indices) shown.push_back(actions[index]);
-    const auto text = title("Next steps", options) + actions_text(shown, options.width);
+    const auto text = format_section_heading("Next steps", options) + actions_text(shown, options.width);
     const auto hidden = actions.size() - shown.size();
     return hidden == 0 ? text : text + fmt::format("Use --all for {}.\n", counted(hidden, "more step"));
   };
@@ -257,7 +259,7 @@ std::string incomplete_data_notice(const model::Snapshot& snapshot, const result
   return gaps.empty() ? "" : fmt::format("Incomplete: {}.", fmt::join(gaps, "; "));
 }
 
-std::string footer(const results::Evaluation& evaluation, const TableOptions& options) {
+std::string format_coverage_and_errors(const results::Evaluation& evaluation, const TableOptions& options) {
   constexpr std::size_t kMaxProblems = 2;
   // For an interrupted scan, omit the number of evaluated topics, which includes topics whose cursors were not read
   // yet.
@@ -265,10 +267,10 @@ std::string footer(const results::Evaluation& evaluation, const TableOptions& op
                                               "subscriptions that it did not reach are missing or shown as idle."
                                             : coverage_text(evaluation);
   std::string text;
-  if (options.all || options.interrupted || evaluation.coverage.unknown > 0) text = paragraph(coverage, options);
+  if (options.all || options.interrupted || evaluation.coverage.unknown > 0) text = format_paragraph(coverage, options);
   const auto& problems = options.problems;
   const auto shown = options.all || problems.size() <= kMaxProblems + 1 ? problems.size() : kMaxProblems;
-  for (std::size_t i = 0; i < shown; ++i) text += paragraph("Incomplete data: " + problems[i], options);
+  for (std::size_t i = 0; i < shown; ++i) text += format_paragraph("Incomplete data: " + problems[i], options);
   if (shown < problems.size())
     text +=
         wrap(fmt::format("... and {} more errors; --all lists everything.", problems.size() - shown), options.width);
@@ -293,15 +295,17 @@ std::string render_terminal_report(const advice::Situation& situation, const Tab
   const auto& evaluation = situation.evaluation;
   auto result = advise(situation);
   std::string top;
-  for (const auto& line : result.headline) top += title(escape_unprintable(line), options).substr(1);
+  for (const auto& line : result.headline) top += format_section_heading(escape_unprintable(line), options).substr(1);
   const auto gaps = incomplete_data_notice(situation.snapshot, evaluation, options);
-  if (!gaps.empty()) top += paragraph(gaps, options);
+  if (!gaps.empty()) top += format_paragraph(gaps, options);
   top += storage_causes_table(evaluation, options);
   if (options.all) top += storage_details(evaluation.storage, options);
-  return fit({fixed_section(top), caveats_section(situation, options), subscriptions_section(evaluation, options),
-              findings_section(evaluation, options), deleted_cursors_section(evaluation.removed, options),
-              fixed_section(footer(evaluation, options)), actions_section(std::move(result.actions), options)},
-             kScreenLines, options);
+  return render_within_line_limit(
+      {always_shown_section(top), caveats_section(situation, options), subscriptions_section(evaluation, options),
+       findings_section(evaluation, options), deleted_cursors_section(evaluation.removed, options),
+       always_shown_section(format_coverage_and_errors(evaluation, options)),
+       actions_section(std::move(result.actions), options)},
+      kScreenLines, options);
 }
 
 }  // namespace tidemark::report

@@ -13,8 +13,8 @@ SimBookie::SimBookie(std::string address, const BookieOptions& options, const Bo
       other_bytes_(
           static_cast<std::int64_t>(settings.overhead_disk_share * static_cast<double>(options.capacity_bytes))),
       started_ms_(now),
-      // Delays the bookie's first garbage collection until twice `gc_wait` after it starts.
-      last_gc_ms_(now + settings.gc_wait.count()),
+      // Delays the bookie's first garbage collection until twice `gc_interval` after it starts.
+      last_gc_ms_(now + settings.gc_interval.count()),
       last_minor_compaction_ms_(now),
       last_major_compaction_ms_(now),
       backlog_reads_counted_ms_(now) {}
@@ -30,7 +30,7 @@ double SimBookie::usage_percent() const {
 
 void SimBookie::restart(TimeMs now) {
   started_ms_ = last_minor_compaction_ms_ = last_major_compaction_ms_ = now;
-  last_gc_ms_ = now + settings_.gc_wait.count();
+  last_gc_ms_ = now + settings_.gc_interval.count();
   written_total_ = recovered_total_ = entries_total_ = bytes_freed_by_gc_ = bytes_freed_by_compaction_ =
       live_bytes_at_last_gc_ = 0;
   gc_runs_ = minor_compaction_runs_ = major_compaction_runs_ = 0;
@@ -98,10 +98,10 @@ bool SimBookie::interval_elapsed(Duration interval, TimeMs& last, TimeMs now) co
   return true;
 }
 
-void SimBookie::collect(TimeMs now) {
+void SimBookie::run_background_work(TimeMs now) {
   run_autorecovery(now);
   count_backlog_reads(now);
-  if (interval_elapsed(settings_.gc_wait, last_gc_ms_, now)) {
+  if (interval_elapsed(settings_.gc_interval, last_gc_ms_, now)) {
     ++gc_runs_;
     const auto dead_logs = options_.all_entry_logs_have_live_data ? 0 : settings_.share_freed_by_gc;
     const auto dead = static_cast<std::int64_t>(dead_logs * static_cast<double>(bytes_awaiting_gc_));
@@ -109,12 +109,13 @@ void SimBookie::collect(TimeMs now) {
     bytes_awaiting_compaction_ += bytes_awaiting_gc_ - dead;
     bytes_awaiting_gc_ = 0;
     live_bytes_at_last_gc_ = live_ledger_bytes_;
-    if (is_compaction_allowed() && interval_elapsed(settings_.major_compaction, last_major_compaction_ms_, now)) {
+    if (is_compaction_allowed() &&
+        interval_elapsed(settings_.major_compaction_interval, last_major_compaction_ms_, now)) {
       ++major_compaction_runs_;
       bytes_freed_by_compaction_ += bytes_awaiting_compaction_;
       bytes_awaiting_compaction_ = 0;
     } else if (is_compaction_allowed() &&
-               interval_elapsed(settings_.minor_compaction, last_minor_compaction_ms_, now)) {
+               interval_elapsed(settings_.minor_compaction_interval, last_minor_compaction_ms_, now)) {
       ++minor_compaction_runs_;
       const auto freed =
           static_cast<std::int64_t>(settings_.share_freed_by_minor * static_cast<double>(bytes_awaiting_compaction_));
@@ -147,7 +148,7 @@ void Bookies::step(Storage& storage, TimeMs now) {
     const auto& total = storage.bookie_totals[i];
     list_[i].add(total.written - previous_bookie_totals_[i].written, total.deleted - previous_bookie_totals_[i].deleted,
                  total.entries - previous_bookie_totals_[i].entries);
-    list_[i].collect(now);
+    list_[i].run_background_work(now);
     storage.set_writable(i, list_[i].writable());
   }
   previous_bookie_totals_ = storage.bookie_totals;

@@ -10,20 +10,22 @@
 
 namespace tidemark::sim {
 
+// The disk of one simulated bookie.
 struct BookieOptions {
   std::int64_t capacity_bytes = std::int64_t{100} << 30;
   std::string directory = "/pulsar/data/bookkeeper/ledgers";
-  bool all_entry_logs_have_live_data =
-      false;  // If true, every entry log contains live data, so only compaction frees space.
+  // If true, garbage collection cannot delete any entry log, so only compaction frees space.
+  bool all_entry_logs_have_live_data = false;
 };
 
+// The settings that all simulated bookies share.
 struct BookieSettings {
   double threshold = 0.95;                 // Disk usage above which the bookie becomes read-only (diskUsageThreshold).
   double writable_again_threshold = 0.90;  // Disk usage below which it becomes writable again (diskUsageLwmThreshold).
   // How often garbage collection, minor compaction and major compaction run.
-  Duration gc_wait{std::chrono::minutes{15}};
-  Duration minor_compaction{std::chrono::hours{1}};
-  Duration major_compaction{std::chrono::hours{24}};
+  Duration gc_interval{std::chrono::minutes{15}};
+  Duration minor_compaction_interval{std::chrono::hours{1}};
+  Duration major_compaction_interval{std::chrono::hours{24}};
   double overhead_disk_share = 0.04;  // Fraction of the disk used by the index, journal and open entry log.
   double share_freed_by_gc = 0.5;     // Fraction of deleted bytes that is freed without compaction.
   double share_freed_by_minor = 0.5;  // Fraction of the deleted data left in entry logs that a minor compaction frees.
@@ -31,7 +33,7 @@ struct BookieSettings {
   // Whether /metrics includes the Prometheus summaries. They are most of its text, so long simulations run faster
   // without them.
   bool exports_summaries = true;
-  // If true, /metrics has only the disk usage, status and start time, which speeds up long simulations further.
+  // If true, /metrics has only the disk usage, live bytes, status and start time, which speeds up long simulations.
   bool exports_only_disk_usage = false;
 };
 
@@ -46,7 +48,7 @@ class SimBookie {
   // Switches the bookie to read-only mode as an operator would. After set_read_only(false), the bookie accepts writes
   // again if it has enough disk space.
   void set_read_only(bool read_only);
-  // While compaction is suspended, only entry logs without any live data are freed.
+  // Suspends or resumes compaction. While it is suspended, only entry logs without any live data are freed.
   void suspend_compaction(bool suspended) { compaction_suspended_ = suspended; }
   // Runs a major compaction that frees the space of all deleted ledgers, even if the disk is full.
   void force_compaction();
@@ -69,17 +71,17 @@ class SimBookie {
   void add(std::int64_t written, std::int64_t deleted, std::int64_t entries);
   // Runs the bookie's background work up to `now`: autorecovery, backlog reads, garbage collection, compaction and the
   // disk check.
-  void collect(TimeMs now);
+  void run_background_work(TimeMs now);
 
   std::int64_t live_bytes() const { return live_ledger_bytes_; }
-  std::int64_t garbage_bytes() const { return bytes_awaiting_compaction_; }
+  std::int64_t bytes_awaiting_compaction() const { return bytes_awaiting_compaction_; }
   std::int64_t used_bytes() const;
   // Values that the bookie exports as metrics. A restart resets them. Garbage collection updates active_bytes().
   std::int64_t active_bytes() const { return live_bytes_at_last_gc_; }
   std::int64_t recovered_bytes() const { return recovered_total_; }
   std::int64_t reclaimed_bytes() const { return bytes_freed_by_gc_ + bytes_freed_by_compaction_; }
   // Returns the number of garbage collection runs.
-  std::int64_t collections() const { return gc_runs_; }
+  std::int64_t gc_run_count() const { return gc_runs_; }
 
   // Returns the body of /metrics in the format of BookKeeper 4.17.
   std::string metrics(TimeMs now, std::int64_t ledgers, std::int64_t ledgers_deleted) const;
@@ -89,7 +91,7 @@ class SimBookie {
   std::string gc_details() const;
   // These functions return the response bodies of /api/v1/bookie/gc/suspend_compaction and
   // /api/v1/config/server_config, respectively.
-  std::string suspension() const;
+  std::string compaction_suspension_response() const;
   std::string configuration() const;
 
  private:
@@ -99,7 +101,7 @@ class SimBookie {
   void run_autorecovery(TimeMs now);
   // Adds the simulated backlog reads since the previous call to the read-ahead and cache hit counters.
   void count_backlog_reads(TimeMs now);
-  // True if entry log compaction may run. By default, BookKeeper suspends it while the disk is full.
+  // True if scheduled entry log compactions may run: the bookie is writable, and compaction is not suspended.
   bool is_compaction_allowed() const { return writable_ && !compaction_suspended_; }
 
   std::string address_;

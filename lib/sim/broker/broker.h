@@ -22,9 +22,9 @@ class SimBroker {
   const std::string& address() const { return address_; }  // Returns "host:port".
   void set_address(std::string address) { address_ = std::move(address); }
   bool up() const { return up_; }
-  // A hung broker accepts requests but never responds, as during a long GC pause.
+  // True if the broker accepts requests but never responds, as during a long GC pause.
   bool hangs() const { return hangs_; }
-  void hang(bool hangs) { hangs_ = hangs; }
+  void set_hanging(bool hangs) { hangs_ = hangs; }
   TimeMs started_ms() const { return started_ms_; }
   void stop() { up_ = false; }
   void start(TimeMs now) {

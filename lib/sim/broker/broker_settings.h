@@ -30,6 +30,7 @@ struct BrokerSettings {
   Duration expiration_check_interval{std::chrono::minutes{5}};
   Duration stats_period{std::chrono::seconds{60}};
   Duration stats_initial_delay{std::chrono::seconds{60}};
+  // The number of bundles in each namespace.
   int bundles = 4;
   int ensemble = 2;
   int write_quorum = 2;
@@ -64,7 +65,7 @@ struct EffectivePolicies {
 };
 
 // Returns the namespace's policies, with the broker default in place of each unset policy.
-inline EffectivePolicies effective(const BrokerSettings& settings, const NamespacePolicies& policies) {
+inline EffectivePolicies apply_broker_defaults(const BrokerSettings& settings, const NamespacePolicies& policies) {
   return {policies.retention.value_or(settings.retention), policies.ttl_seconds.value_or(settings.ttl_seconds),
           policies.expiration_minutes.value_or(settings.expiration_minutes), policies.quota_bytes.value_or(-1),
           policies.quota_policy};

@@ -9,7 +9,7 @@ Cursor::Cursor(std::string name, bool durable, Position mark_delete, std::int64_
     : name_(std::move(name)),
       durable_(durable),
       mark_delete_(mark_delete),
-      index_(index),
+      mark_delete_index_(index),
       read_index_(index),
       open_(!durable),
       ledger_switched_ms_(now) {
@@ -26,7 +26,7 @@ std::int64_t Cursor::acked_entries() const {
 
 std::int64_t Cursor::backlog(const ManagedLedger& ledger) const {
   // Entries in deleted ledgers do not count as backlog.
-  const std::int64_t from = std::max(index_, ledger.begin_index());
+  const std::int64_t from = std::max(mark_delete_index_, ledger.begin_index());
   return ledger.end_index() - from - acked_entries();
 }
 
@@ -57,21 +57,21 @@ void Cursor::add_acked_range(std::int64_t from, std::int64_t to) {
 }
 
 bool Cursor::ack(const ManagedLedger& ledger, std::int64_t from, std::int64_t to) {
-  from = std::max(from, index_);
+  from = std::max(from, mark_delete_index_);
   to = std::min(to, ledger.end_index());
   if (from >= to) return false;
   read_up_to(to);
   add_acked_range(from, to);
-  if (from > index_) return false;
-  index_ = acked_.front().to;
+  if (from > mark_delete_index_) return false;
+  mark_delete_index_ = acked_.front().to;
   acked_.erase(acked_.begin());
-  mark_delete_ = ledger.position_at(index_);
+  mark_delete_ = ledger.position_at(mark_delete_index_);
   return true;
 }
 
 std::vector<IndexRange> Cursor::next_unacked(const ManagedLedger& ledger, std::int64_t count) const {
   std::vector<IndexRange> runs;
-  std::int64_t at = std::max(index_, ledger.begin_index());
+  std::int64_t at = std::max(mark_delete_index_, ledger.begin_index());
   auto hole = acked_.begin();
   while (count > 0 && at < ledger.end_index()) {
     const std::int64_t end = hole == acked_.end() ? ledger.end_index() : hole->from;
@@ -85,9 +85,9 @@ std::vector<IndexRange> Cursor::next_unacked(const ManagedLedger& ledger, std::i
   return runs;
 }
 
-void Cursor::move(Position mark_delete, std::int64_t index) {
+void Cursor::reset_to(Position mark_delete, std::int64_t index) {
   mark_delete_ = mark_delete;
-  index_ = index;
+  mark_delete_index_ = index;
   read_index_ = index;
   acked_.clear();
 }
@@ -140,7 +140,7 @@ void Cursor::close(const ManagedLedger& ledger, const CursorLimits& limits, Time
 
 void Cursor::load(TimeMs now) {
   ledger_switched_ms_ = now;
-  read_index_ = index_;
+  read_index_ = mark_delete_index_;
   open_ = !durable_;
   cursor_ledger_ = stored_.cursors_ledger_id;
   cursor_ledger_last_entry_ = -1;

@@ -49,13 +49,14 @@ class Cursor {
   bool durable() const { return durable_; }
   const Position& mark_delete() const { return mark_delete_; }
   // Number of entries ever published up to and including the mark-delete position.
-  std::int64_t index() const { return index_; }
-  // Like index(), but for the read position: the entries before this index have been read for dispatch.
+  std::int64_t mark_delete_index() const { return mark_delete_index_; }
+  // Like mark_delete_index(), but for the read position: the entries before this index have been read for dispatch.
   std::int64_t read_index() const { return read_index_; }
   // Returns the individually acknowledged ranges after the mark-delete position, in ascending order.
   const std::vector<IndexRange>& acked() const { return acked_; }
   std::int64_t acked_entries() const;  // Counts individually acknowledged entries.
   std::int64_t backlog(const ManagedLedger& ledger) const;
+  // Returns the individually acknowledged ranges as ledger:entry positions, split at ledger boundaries.
   std::vector<PositionRange> acked_ranges(const ManagedLedger& ledger) const;
 
   // Acknowledges the entries with indexes in [from, to). Returns true if the mark-delete position advanced.
@@ -65,11 +66,11 @@ class Cursor {
   std::vector<IndexRange> next_unacked(const ManagedLedger& ledger, std::int64_t count) const;
 
   // Resets the cursor to a position and discards its individually acknowledged ranges.
-  void move(Position mark_delete, std::int64_t index);
+  void reset_to(Position mark_delete, std::int64_t index);
   // Advances the read position to the entry `index`. Never moves it backwards.
   void read_up_to(std::int64_t index) { read_index_ = index > read_index_ ? index : read_index_; }
   // Moves the read position back to the first entry after the mark-delete position.
-  void rewind_read() { read_index_ = index_; }
+  void rewind_read() { read_index_ = mark_delete_index_; }
 
   // Appends `writes` position updates to the cursor ledger, creating it or rolling it over as needed.
   void persist(Storage& storage, const CursorLimits& limits, std::int64_t writes, TimeMs now);
@@ -78,9 +79,10 @@ class Cursor {
 
   // Writes the position to the metadata store, as a graceful unload does.
   void close(const ManagedLedger& ledger, const CursorLimits& limits, TimeMs now);
+  // Resets the cursor's in-memory state, as a topic load does.
   void load(TimeMs now);
 
-  bool open() const { return open_; }  // True for cursor state "Open", false for "NoLedger".
+  bool is_open() const { return open_; }  // True for cursor state "Open", false for "NoLedger".
   std::int64_t cursor_ledger() const { return cursor_ledger_; }
   std::int64_t cursor_ledger_last_entry() const { return cursor_ledger_last_entry_; }
   TimeMs ledger_switched_ms() const { return ledger_switched_ms_; }
@@ -95,7 +97,7 @@ class Cursor {
   std::string name_;
   bool durable_;
   Position mark_delete_;
-  std::int64_t index_;
+  std::int64_t mark_delete_index_;
   std::int64_t read_index_;
   std::vector<IndexRange> acked_;
 

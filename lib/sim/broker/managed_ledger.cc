@@ -11,7 +11,7 @@ namespace tidemark::sim {
 
 // Picks writable bookies at random. If too few are writable, it also uses read-only ones, whereas a real cluster would
 // reject the writes.
-Storage::Placement Storage::placement(std::int64_t ledger_id, std::optional<int> write_quorum) const {
+Storage::Placement Storage::choose_placement(std::int64_t ledger_id, std::optional<int> write_quorum) const {
   const int copies = write_quorum.value_or(write_quorum_);
   Random random(mix(static_cast<std::uint64_t>(ledger_id)));
   const bool enough_writable = std::ranges::count(writable_, true) >= copies;
@@ -37,7 +37,7 @@ void Storage::record_write(Placement placement, std::int64_t entries, std::int64
   }
 }
 
-void Storage::deleted(Placement placement, std::int64_t bytes) {
+void Storage::record_ledger_deletion(Placement placement, std::int64_t bytes) {
   deleted_bytes += bytes;
   ++ledgers_deleted;
   for (std::size_t i = 0; i < bookie_totals.size(); ++i) {
@@ -103,17 +103,17 @@ std::int64_t ManagedLedger::bytes_after(const Position& position) const {
 }
 
 TimeMs ManagedLedger::published_ms(std::int64_t index) const {
-  if (batches_.empty()) return 0;
-  const auto batch = std::ranges::lower_bound(batches_, index, {}, &Batch::last_index);
-  if (batch == batches_.end()) return batches_.back().last_ms;
+  if (publish_spans_.empty()) return 0;
+  const auto batch = std::ranges::lower_bound(publish_spans_, index, {}, &PublishSpan::last_index);
+  if (batch == publish_spans_.end()) return publish_spans_.back().last_ms;
   if (index <= batch->first_index) return batch->first_ms;
   return batch->first_ms +
          (batch->last_ms - batch->first_ms) * (index - batch->first_index) / (batch->last_index - batch->first_index);
 }
 
 std::int64_t ManagedLedger::index_published_until(TimeMs until_ms) const {
-  const auto batch = std::ranges::upper_bound(batches_, until_ms, {}, &Batch::last_ms);
-  if (batch == batches_.end()) return end_index();
+  const auto batch = std::ranges::upper_bound(publish_spans_, until_ms, {}, &PublishSpan::last_ms);
+  if (batch == publish_spans_.end()) return end_index();
   if (until_ms < batch->first_ms) return batch->first_index;
   return batch->first_index + 1 +
          (batch->last_index - batch->first_index) * (until_ms - batch->first_ms) / (batch->last_ms - batch->first_ms);
@@ -141,11 +141,11 @@ void ManagedLedger::publish(std::int64_t count, std::int64_t entry_bytes, TimeMs
     auto& ledger = ledgers_.back();
     const TimeMs last_ms = from + (to - from) * (done + batch) / count;
     // Keep publish times in ascending order, even if another producer has already published for the same time span.
-    const TimeMs first_ms = batches_.empty() ? next_ms : std::max(next_ms, batches_.back().last_ms);
-    batches_.push_back({.first_index = end_index(),
-                        .last_index = end_index() + batch - 1,
-                        .first_ms = first_ms,
-                        .last_ms = std::max(first_ms, last_ms)});
+    const TimeMs first_ms = publish_spans_.empty() ? next_ms : std::max(next_ms, publish_spans_.back().last_ms);
+    publish_spans_.push_back({.first_index = end_index(),
+                              .last_index = end_index() + batch - 1,
+                              .first_ms = first_ms,
+                              .last_ms = std::max(first_ms, last_ms)});
     ledger.entries += batch;
     ledger.bytes += batch * entry_bytes;
     storage_.record_write(ledger.placement, batch, batch * entry_bytes);
@@ -178,7 +178,7 @@ void ManagedLedger::roll_over_ledger(TimeMs now) {
 void ManagedLedger::open_ledger(TimeMs now) {
   SimLedger ledger;
   ledger.id = storage_.allocate_id();
-  ledger.placement = storage_.placement(ledger.id, write_quorum_);
+  ledger.placement = storage_.choose_placement(ledger.id, write_quorum_);
   ledger.opened_ms = now;
   if (!ledgers_.empty()) {
     const auto& before = ledgers_.back();
@@ -205,11 +205,11 @@ bool ManagedLedger::trim(std::int64_t slowest, const RetentionPolicy& retention,
     if (!by_size && !by_time) break;
     if (ledgers_.back().entries == 0 && !last_confirmed_override_) last_confirmed_override_ = last_confirmed();
     last_deleted_ = {oldest.id, oldest.entries - 1};
-    if (!oldest.offloaded) storage_.deleted(oldest.placement, oldest.bytes);
+    if (!oldest.offloaded) storage_.record_ledger_deletion(oldest.placement, oldest.bytes);
     ledgers_.pop_front();
     deleted = true;
   }
-  while (!batches_.empty() && batches_.front().last_index < begin_index()) batches_.pop_front();
+  while (!publish_spans_.empty() && publish_spans_.front().last_index < begin_index()) publish_spans_.pop_front();
   if (deleted) record_metadata_update(now);
   return deleted;
 }
@@ -217,7 +217,7 @@ bool ManagedLedger::trim(std::int64_t slowest, const RetentionPolicy& retention,
 void ManagedLedger::offload(TimeMs closed_until) {
   for (auto& ledger : ledgers_) {
     if (ledger.closed_ms == 0 || ledger.closed_ms > closed_until) break;
-    if (!ledger.offloaded) storage_.deleted(ledger.placement, ledger.bytes);
+    if (!ledger.offloaded) storage_.record_ledger_deletion(ledger.placement, ledger.bytes);
     ledger.offloaded = true;
   }
 }
@@ -233,7 +233,7 @@ void ManagedLedger::load(TimeMs now) {
   ledgers_.back().closed_ms = now;
   if (before.entries == 0) {
     // Delete the last ledger because it is empty. The next ledger starts at the same entry index.
-    storage_.deleted(before.placement, 0);
+    storage_.record_ledger_deletion(before.placement, 0);
     ledgers_.pop_back();
   }
   const bool nothing_left = ledgers_.empty();

@@ -35,11 +35,11 @@ class Storage {
     return next_id_++;
   }
   // Selects the bookies that store a new ledger. If `write_quorum` is empty, the cluster's default is used.
-  Placement placement(std::int64_t ledger_id, std::optional<int> write_quorum = {}) const;
+  Placement choose_placement(std::int64_t ledger_id, std::optional<int> write_quorum = {}) const;
   void set_writable(std::size_t bookie, bool writable) { writable_.at(bookie) = writable; }
   void record_write(Placement placement, std::int64_t entries, std::int64_t bytes);
   // Records that a ledger of `bytes` was deleted from the bookies in `placement`.
-  void deleted(Placement placement, std::int64_t bytes);
+  void record_ledger_deletion(Placement placement, std::int64_t bytes);
 
   bool stripes_ledgers = false;    // If true, the ensemble of each ledger is all writable bookies.
   std::int64_t deleted_bytes = 0;  // Total size of the deleted ledgers, not counting replicas.
@@ -63,6 +63,7 @@ class Storage {
 struct LedgerLimits {
   std::int64_t max_entries = 50'000;
   std::int64_t max_bytes = std::int64_t{2048} << 20;
+  // A full ledger stays open until it is min_rollover old. A non-empty ledger is closed once it is max_rollover old.
   Duration min_rollover{std::chrono::minutes{10}};
   Duration max_rollover{std::chrono::minutes{240}};
 };
@@ -103,6 +104,7 @@ class ManagedLedger {
   // The entries and bytes written since the topic was loaded.
   std::int64_t added_since_load() const { return added_since_load_; }
   std::int64_t bytes_since_load() const { return bytes_since_load_; }
+  // Returns the position that internalStats reports as lastConfirmedEntry.
   Position last_confirmed() const;
 
   // Convert between ledger:entry positions and entry indexes, which count entries since the topic was created. A
@@ -146,7 +148,7 @@ class ManagedLedger {
 
  private:
   // Entries of one ledger that were published at even intervals. They have the indexes [first_index, last_index].
-  struct Batch {
+  struct PublishSpan {
     std::int64_t first_index = 0;
     std::int64_t last_index = 0;
     TimeMs first_ms = 0;
@@ -162,8 +164,8 @@ class ManagedLedger {
   Storage& storage_;
   LedgerLimits limits_;
   std::optional<int> write_quorum_;
-  std::deque<SimLedger> ledgers_;  // The topic's ledgers, oldest first. There is always at least one.
-  std::deque<Batch> batches_;      // The publish times of the stored entries, oldest first.
+  std::deque<SimLedger> ledgers_;          // The topic's ledgers, oldest first. There is always at least one.
+  std::deque<PublishSpan> publish_spans_;  // The publish times of the stored entries, oldest first.
   std::int64_t added_since_load_ = 0;
   std::int64_t bytes_since_load_ = 0;
   std::optional<Position>

@@ -31,11 +31,11 @@ struct SimConsumer {
   AckMode ack_mode = AckMode::kAll;
   // The acknowledgment rate if ack_mode is kRateLimited.
   std::int64_t entries_per_minute = 0;
-  std::int64_t receiver_queue = 1000;
+  std::int64_t receiver_queue_size = 1000;
 
   // These timestamps and counters are reset when the consumer reconnects.
   TimeMs connected_ms = 0;
-  TimeMs flow_ms = 0;
+  TimeMs flow_ms = 0;  // When a consumer last requested messages (lastConsumedFlowTimestamp).
   TimeMs consumed_ms = 0;
   TimeMs acked_ms = 0;
   std::int64_t messages_out = 0;
@@ -44,8 +44,8 @@ struct SimConsumer {
 
   // Returns availablePermits. A consumer that never acknowledges runs out of permits when its queue is full.
   std::int64_t permits() const {
-    if (ack_mode == AckMode::kNone) return receiver_queue > unacked ? receiver_queue - unacked : 0;
-    return receiver_queue - messages_out % (receiver_queue / 2 + 1);
+    if (ack_mode == AckMode::kNone) return receiver_queue_size > unacked ? receiver_queue_size - unacked : 0;
+    return receiver_queue_size - messages_out % (receiver_queue_size / 2 + 1);
   }
 };
 
@@ -64,14 +64,14 @@ struct SimSubscription {
 
   Cursor cursor;
   SubscriptionType requested_type;  // The subscription type that consumers request when they connect.
-  bool dispatcher = false;          // Whether a consumer has connected since the topic was loaded.
+  bool has_dispatcher = false;      // Whether a consumer has connected since the topic was loaded.
   std::vector<SimConsumer> consumers;
   std::map<std::string, std::string> properties;
   bool replicated = false;
   TrueActivity activity;
 
   // These timestamps and counters are reset when the topic is loaded.
-  TimeMs flow_ms = 0;
+  TimeMs flow_ms = 0;  // When a consumer last requested messages (lastConsumedFlowTimestamp).
   TimeMs mark_delete_advanced_ms = 0;
   // When the TTL check last examined the backlog (lastExpireTimestamp).
   TimeMs expire_ms = 0;
@@ -89,16 +89,18 @@ struct SimSubscription {
 
   const std::string& name() const { return cursor.name(); }
   bool durable() const { return cursor.durable(); }
-  bool shared() const {
+  bool is_shared_type() const {
     return requested_type == SubscriptionType::kShared || requested_type == SubscriptionType::kKeyShared;
   }
   // Returns the number of consumers that share the messages: all of them on a Shared or Key_Shared subscription,
   // otherwise 1. Never returns 0, so it is safe as a divisor.
-  std::int64_t receiving_consumer_count() const { return shared() && !consumers.empty() ? std::ssize(consumers) : 1; }
+  std::int64_t receiving_consumer_count() const {
+    return is_shared_type() && !consumers.empty() ? std::ssize(consumers) : 1;
+  }
   // Returns true for replication and deduplication cursors, which the stats do not list as subscriptions. A
   // replicator's connection to the remote cluster is modeled as a consumer.
-  bool internal() const { return name().starts_with("pulsar."); }
-  bool replicator() const { return name().starts_with(kReplicatorPrefix); }
+  bool is_internal_cursor() const { return name().starts_with("pulsar."); }
+  bool is_replicator() const { return name().starts_with(kReplicatorPrefix); }
   std::string_view remote_cluster() const { return std::string_view{name()}.substr(kReplicatorPrefix.size()); }
 
   static constexpr std::string_view kReplicatorPrefix = "pulsar.repl.";

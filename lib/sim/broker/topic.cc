@@ -81,7 +81,7 @@ void Topic::load(TimeMs now) {
   for (auto& sub : subscriptions_) {
     auto& s = *sub;
     s.cursor.load(now);
-    s.dispatcher = false;
+    s.has_dispatcher = false;
     s.flow_ms = s.mark_delete_advanced_ms = s.expire_ms = 0;
     s.expired_total = s.messages_out = s.bytes_out = s.undispatched_delayed_entries = 0;
     s.sent_in_period = s.bytes_in_period = s.acked_in_period = s.expired_in_period = 0;
@@ -154,7 +154,7 @@ void Topic::start_consumer_session(SimSubscription& subscription, SimConsumer& c
   consumer.flow_ms = now;
   consumer.consumed_ms = consumer.acked_ms = 0;
   consumer.messages_out = consumer.bytes_out = consumer.unacked = 0;
-  subscription.dispatcher = true;
+  subscription.has_dispatcher = true;
   subscription.flow_ms = now;
   subscription.last_active_ms = now;
 }
@@ -196,7 +196,7 @@ void Topic::record_dispatch(SimSubscription& subscription, std::int64_t entries,
     left -= share;
     if (share == 0) continue;
     // A client sends a flow command each time it has consumed half of its receiver queue.
-    const std::int64_t half = std::max<std::int64_t>(consumer.receiver_queue / 2, 1);
+    const std::int64_t half = std::max<std::int64_t>(consumer.receiver_queue_size / 2, 1);
     const bool sends_flow = (consumer.messages_out + share) / half != consumer.messages_out / half;
     consumer.messages_out += share;
     consumer.bytes_out += share * average_stored_entry_bytes(ledger_);
@@ -231,32 +231,32 @@ void Topic::ack_range(std::string_view subscription, std::int64_t from, std::int
   record_acknowledgments(s, before - s.cursor.backlog(ledger_), 1, moved, now);
 }
 
-void Topic::reset(std::string_view subscription, std::int64_t index, TimeMs now) {
+void Topic::reset_cursor(std::string_view subscription, std::int64_t index, TimeMs now) {
   load(now);
   auto& s = find_or_throw(subscription);
   // A reset into a deleted ledger moves the cursor to the start of the oldest remaining ledger.
   index = std::clamp(index, ledger_.begin_index(), ledger_.end_index());
   s.activity.reset_ms = now;
-  if (index != s.cursor.index() || !s.cursor.acked().empty()) s.activity.moved_ms = now;
-  s.cursor.move(ledger_.position_at(index), index);
-  s.undispatched_delayed_entries = delayed(s, now);
+  if (index != s.cursor.mark_delete_index() || !s.cursor.acked().empty()) s.activity.moved_ms = now;
+  s.cursor.reset_to(ledger_.position_at(index), index);
+  s.undispatched_delayed_entries = count_delayed_entries(s, now);
   s.cursor.persist(storage_, settings_.cursors, 1, now);
   trim_pending_ = true;
 }
 
-void Topic::expire(std::string_view subscription, std::int64_t older_than_seconds, TimeMs now) {
+void Topic::expire_messages(std::string_view subscription, std::int64_t older_than_seconds, TimeMs now) {
   load(now);
   auto& s = find_or_throw(subscription);
   const std::int64_t backlog = s.cursor.backlog(ledger_);
   if (backlog == 0) return;
   s.expire_ms = now - 5;
   const std::int64_t index = ledger_.index_published_until(now - older_than_seconds * 1000);
-  if (index <= std::max(s.cursor.index(), ledger_.begin_index())) return;
-  s.cursor.ack(ledger_, s.cursor.index(), index);
+  if (index <= std::max(s.cursor.mark_delete_index(), ledger_.begin_index())) return;
+  s.cursor.ack(ledger_, s.cursor.mark_delete_index(), index);
   const std::int64_t expired = backlog - s.cursor.backlog(ledger_);
   s.expired_total += expired;
   s.expired_in_period += expired;
-  s.undispatched_delayed_entries = delayed(s, now);
+  s.undispatched_delayed_entries = count_delayed_entries(s, now);
   s.mark_delete_advanced_ms = now - 1;
   s.cursor.persist(storage_, settings_.cursors, 1, now);
   trim_pending_ = true;

@@ -23,7 +23,7 @@ struct PublishRate {
   double per_minute = 0;
   std::int64_t entry_bytes = 1024;
   // Daily variation of the rate. 0 keeps it constant; 1 varies it from zero at midnight to twice the average at noon.
-  double swing = 0;
+  double daily_variation = 0;
   Duration deliver_after{0};  // Delivery delay of each message; 0 disables delayed delivery.
 };
 
@@ -34,13 +34,14 @@ struct Publisher {
   std::int64_t id = 0;
   TimeMs connected_ms = 0;
   // The fraction of an entry left over after rounding. It is added to the next simulation step's publish count.
-  double carry = 0;
+  double fractional_entries = 0;
   // Entries published in the last simulation step.
   std::int64_t published_in_period = 0;
 };
 
 // The initial position of a new subscription.
 enum class Start { kEarliest, kLatest };
+// Whether a subscription is created by a client that subscribes, or through the admin API.
 enum class CreatedBy { kClient, kAdmin };
 
 class Topic {
@@ -77,6 +78,7 @@ class Topic {
   void remove_publishers() { publishers_.clear(); }
   // Sets the publish rate of the topic's first publisher.
   void set_rate(const PublishRate& rate) { publishers_.at(0).rate = rate; }
+  // Appends `entries` entries, with publish times spread over (from, now].
   void publish(std::int64_t entries, std::int64_t entry_bytes, TimeMs from, TimeMs now, Duration deliver_after = {});
   SimSubscription& subscribe(std::string_view name, SubscriptionType type, Start start, TimeMs now,
                              CreatedBy by = CreatedBy::kClient, bool durable = true);
@@ -88,14 +90,14 @@ class Topic {
 
   // Admin operations: reset a cursor to the entry at `index`, or expire its old messages. As in Pulsar, a reset changes
   // none of the activity timestamps in the topic's stats.
-  void reset(std::string_view subscription, std::int64_t index, TimeMs now);
-  void expire(std::string_view subscription, std::int64_t older_than_seconds, TimeMs now);
+  void reset_cursor(std::string_view subscription, std::int64_t index, TimeMs now);
+  void expire_messages(std::string_view subscription, std::int64_t older_than_seconds, TimeMs now);
 
   // Opens a transaction, which blocks the dispatch of all later entries. Only one transaction can be open.
   void begin_transaction() { transaction_start_index_ = ledger_.end_index(); }
   void end_transaction() { transaction_start_index_.reset(); }
   // True while a transaction is open.
-  bool open_transaction() const { return transaction_start_index_.has_value(); }
+  bool has_open_transaction() const { return transaction_start_index_.has_value(); }
   void offload(TimeMs closed_until) { ledger_.offload(closed_until); }
 
   // Appends replicated-subscription markers, which use storage but are not counted as published messages.
@@ -105,16 +107,16 @@ class Topic {
 
   // Simulates publishing, consumption, expiry, the quota, rollover and trimming for the time (from, now].
   void step(const EffectivePolicies& policies, TimeMs from, TimeMs now, double daily_traffic_level);
+  // Deletes the ledgers that neither a durable cursor nor the retention policy needs.
   void trim(const EffectivePolicies& policies, TimeMs now);
 
   // Values that appear in admin API responses.
   std::int64_t backlog_bytes() const;  // Backlog of the slowest durable cursor.
   // Returns the subscription with the slowest durable cursor, or null if the topic has no durable cursor.
-  const SimSubscription* slowest() const;
+  const SimSubscription* slowest_subscription() const;
   // Returns msgDelayed: the number of entries that the subscription has read but that are not yet due for delivery.
-  std::int64_t delayed(const SimSubscription& subscription, TimeMs now) const;
-  // Returns the length of the last simulation step. The `_in_period` counters and the rates in the stats cover that
-  // step.
+  std::int64_t count_delayed_entries(const SimSubscription& subscription, TimeMs now) const;
+  // Returns the length of the last simulation step, over which the rates in the topic's stats are computed.
   double seconds_in_period() const { return period_seconds_; }
   std::int64_t published_in_period() const { return published_in_period_; }
   std::int64_t messages_in() const { return ledger_.added_since_load() - markers_; }

@@ -54,10 +54,11 @@ void Topic::run_publishers(TimeMs from, TimeMs now, double daily_traffic_level) 
     if (publisher.rate.per_minute <= 0 || holds_producers_) continue;
     const auto noise = mix(static_cast<std::uint64_t>(now) ^ seed_) % 201;
     const double jitter = 0.9 + static_cast<double>(noise) / 1000;
-    publisher.carry += publisher.rate.per_minute * minutes * jitter * (1 + publisher.rate.swing * daily_traffic_level);
-    const auto entries = static_cast<std::int64_t>(publisher.carry);
+    publisher.fractional_entries +=
+        publisher.rate.per_minute * minutes * jitter * (1 + publisher.rate.daily_variation * daily_traffic_level);
+    const auto entries = static_cast<std::int64_t>(publisher.fractional_entries);
     if (entries <= 0) continue;
-    publisher.carry -= static_cast<double>(entries);
+    publisher.fractional_entries -= static_cast<double>(entries);
     publisher.published_in_period = entries;
     publish(entries, publisher.rate.entry_bytes, from, now, publisher.rate.deliver_after);
   }
@@ -68,7 +69,7 @@ void Topic::consume(SimSubscription& subscription, std::int64_t fresh, TimeMs fr
   const auto& first = subscription.consumers.front();
   const std::int64_t end = std::min(ledger_.end_index(), transaction_start_index_.value_or(INT64_MAX));
   if (first.ack_mode == AckMode::kNone) {
-    const std::int64_t until = std::min(end, cursor.index() + first.receiver_queue);
+    const std::int64_t until = std::min(end, cursor.mark_delete_index() + first.receiver_queue_size);
     const std::int64_t sent = until - cursor.read_index();
     cursor.read_up_to(until);
     record_dispatch(subscription, sent, now);
@@ -85,8 +86,8 @@ void Topic::consume(SimSubscription& subscription, std::int64_t fresh, TimeMs fr
       moved |= cursor.ack(ledger_, run.from, std::min(run.to, end));
     }
   } else {
-    const std::int64_t target = open_transaction() ? end : end - fresh / kInFlightDivisor;
-    std::int64_t at = cursor.index();
+    const std::int64_t target = has_open_transaction() ? end : end - fresh / kInFlightDivisor;
+    std::int64_t at = cursor.mark_delete_index();
     for (const auto& late : delayed_ranges_) {
       if (late.due_ms <= now) continue;
       if (late.from_index > at) moved |= cursor.ack(ledger_, at, std::min(late.from_index, target));
@@ -96,10 +97,11 @@ void Topic::consume(SimSubscription& subscription, std::int64_t fresh, TimeMs fr
   }
   // The read position of a rate-limited consumer is at most one receiver queue ahead of the mark-delete position.
   const bool is_slow = first.ack_mode == AckMode::kRateLimited;
-  const std::int64_t until = is_slow ? std::min(end, cursor.index() + first.receiver_queue) : end;
+  const std::int64_t until = is_slow ? std::min(end, cursor.mark_delete_index() + first.receiver_queue_size) : end;
   const std::int64_t sent = std::max<std::int64_t>(until - read_before, 0);
   cursor.read_up_to(until);
-  const std::int64_t held_before = std::exchange(subscription.undispatched_delayed_entries, delayed(subscription, now));
+  const std::int64_t held_before =
+      std::exchange(subscription.undispatched_delayed_entries, count_delayed_entries(subscription, now));
   record_dispatch(subscription, sent - subscription.undispatched_delayed_entries + held_before, now);
   const std::int64_t entries = before - cursor.backlog(ledger_);
   // The broker persists a cursor position at most once per second.
@@ -115,10 +117,10 @@ void Topic::run_expiry(const EffectivePolicies& policies, TimeMs from, TimeMs no
       if (backlog == 0 || !cursor.durable()) continue;
       // While consumers are connected, Pulsar expires a small backlog only once its oldest message reaches 1.5 times
       // the TTL.
-      const TimeMs oldest = ledger_.published_ms(cursor.index());
+      const TimeMs oldest = ledger_.published_ms(cursor.mark_delete_index());
       const bool far_over = now - oldest > policies.ttl_seconds * 1500;
       if (!sub->consumers.empty() && backlog < kMinExpiryBacklog && !far_over) continue;
-      expire(sub->name(), policies.ttl_seconds, now);
+      expire_messages(sub->name(), policies.ttl_seconds, now);
     }
   }
   if (policies.expiration_minutes > 0 && is_periodic_task_due(settings_.expiration_check_interval, from, now)) {
@@ -139,12 +141,13 @@ void Topic::enforce_quota(const EffectivePolicies& policies, TimeMs now) {
   const std::int64_t target_bytes = policies.quota_bytes / 10 * 9;
   for (auto& sub : subscriptions_) {
     auto& cursor = sub->cursor;
-    while (sub->durable() && cursor.index() < ledger_.end_index()) {
+    while (sub->durable() && cursor.mark_delete_index() < ledger_.end_index()) {
       const std::int64_t bytes = ledger_.bytes_after(cursor.mark_delete());
       if (bytes <= target_bytes) break;
       const double excess = 1 - static_cast<double>(target_bytes) / static_cast<double>(bytes);
       const auto entries = static_cast<std::int64_t>(excess * static_cast<double>(cursor.backlog(ledger_)));
-      cursor.ack(ledger_, cursor.index(), std::min(cursor.index() + entries + 1, ledger_.end_index()));
+      cursor.ack(ledger_, cursor.mark_delete_index(),
+                 std::min(cursor.mark_delete_index() + entries + 1, ledger_.end_index()));
       cursor.persist(storage_, settings_.cursors, 1, now);
       sub->mark_delete_advanced_ms = now;
       trim_pending_ = true;
@@ -154,36 +157,37 @@ void Topic::enforce_quota(const EffectivePolicies& policies, TimeMs now) {
 
 void Topic::trim(const EffectivePolicies& policies, TimeMs now) {
   trim_pending_ = false;
-  const auto* holder = slowest();
-  if (!ledger_.trim(holder != nullptr ? holder->cursor.index() : INT64_MAX, policies.retention, now)) return;
+  const auto* holder = slowest_subscription();
+  if (!ledger_.trim(holder != nullptr ? holder->cursor.mark_delete_index() : INT64_MAX, policies.retention, now))
+    return;
   for (auto& sub : subscriptions_) {
     // A reader's cursor does not prevent ledger deletion, so move it forward if it points into a deleted ledger.
-    if (!sub->durable() && sub->cursor.index() < ledger_.begin_index()) {
-      sub->cursor.move(ledger_.last_deleted(), ledger_.begin_index());
+    if (!sub->durable() && sub->cursor.mark_delete_index() < ledger_.begin_index()) {
+      sub->cursor.reset_to(ledger_.last_deleted(), ledger_.begin_index());
     }
   }
 }
 
-const SimSubscription* Topic::slowest() const {
+const SimSubscription* Topic::slowest_subscription() const {
   const SimSubscription* found = nullptr;
   for (const auto& sub : subscriptions_) {
     if (!sub->durable()) continue;
-    if (found == nullptr || sub->cursor.index() < found->cursor.index()) found = sub.get();
+    if (found == nullptr || sub->cursor.mark_delete_index() < found->cursor.mark_delete_index()) found = sub.get();
   }
   return found;
 }
 
 std::int64_t Topic::backlog_bytes() const {
-  const auto* holder = slowest();
+  const auto* holder = slowest_subscription();
   return holder == nullptr ? 0 : ledger_.bytes_after(holder->cursor.mark_delete());
 }
 
-std::int64_t Topic::delayed(const SimSubscription& subscription, TimeMs now) const {
-  if (!subscription.dispatcher) return 0;
+std::int64_t Topic::count_delayed_entries(const SimSubscription& subscription, TimeMs now) const {
+  if (!subscription.has_dispatcher) return 0;
   std::int64_t sum = 0;
   for (const auto& late : delayed_ranges_) {
     if (late.due_ms <= now) continue;
-    const std::int64_t from = std::max(late.from_index, subscription.cursor.index());
+    const std::int64_t from = std::max(late.from_index, subscription.cursor.mark_delete_index());
     const std::int64_t to = std::min(late.end_index, subscription.cursor.read_index());
     sum += std::max<std::int64_t>(to - from, 0);
   }

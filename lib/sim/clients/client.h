@@ -12,6 +12,7 @@ namespace tidemark::sim {
 
 class World;
 
+// The time that a simulated client returns if it must not be called again.
 inline constexpr TimeMs kNever = INT64_MAX;
 
 // A simulated client: a callback that changes the cluster and returns the time of its next call, or kNever. That time

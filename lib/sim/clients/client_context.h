@@ -23,8 +23,8 @@ struct ClientContext {
   Topic& topic;
   SubscriptionSpec& spec;
   Random& random;
-  TimeMs now = world.now();     // Current simulated time, used to schedule the client's next run.
-  TimeMs at = world.at(topic);  // Timestamp for the client's operations: `now` with per-topic jitter.
+  TimeMs now = world.now();                 // Current simulated time, used to schedule the client's next run.
+  TimeMs at = world.operation_time(topic);  // Timestamp for the client's operations: `now` with per-topic jitter.
 
   SimSubscription* subscription() const { return topic.find(spec.subscription); }
   GroundTruth& truth() const { return world.ground_truth_of(spec.topic, spec.subscription); }
@@ -80,8 +80,8 @@ struct ClientContext {
 
 // Creates a simulated client for the topic in `spec`. `run` performs the client's next action and returns when to call
 // it again. The client stops when the topic is deleted.
-inline Client on_topic(SubscriptionSpec spec, std::uint64_t seed,
-                       const std::function<TimeMs(const ClientContext&)>& run) {
+inline Client make_topic_client(SubscriptionSpec spec, std::uint64_t seed,
+                                const std::function<TimeMs(const ClientContext&)>& run) {
   return [run, current = std::move(spec), random = Random(seed)](World& world) mutable {
     auto* topic = world.find(current.topic);
     return topic == nullptr ? kNever : run({world, *topic, current, random});

@@ -18,7 +18,7 @@ Client run_once(TimeMs at, const std::function<void(World&)>& action) {
 
 Client steady_service(const SubscriptionSpec& spec, int consumers, Duration restart_every, std::uint64_t seed,
                       bool durable) {
-  return on_topic(spec, seed, [=](const ClientContext& c) -> TimeMs {
+  return make_topic_client(spec, seed, [=](const ClientContext& c) -> TimeMs {
     if (c.connected()) return c.disconnect_until(c.now + c.random.between(60'000, 300'000));
     if (!durable) c.spec.subscription = spec.subscription + c.random.letters(10, kHexDigits);
     c.subscribe(Start::kLatest, CreatedBy::kClient, durable);
@@ -29,29 +29,29 @@ Client steady_service(const SubscriptionSpec& spec, int consumers, Duration rest
 
 Client pod_deployment(const std::string& topic, const std::string& app, int replicas, Duration deploy_every,
                       std::uint64_t seed) {
-  return on_topic({topic, "", "pod_live"}, seed,
-                  [=, pods = std::vector<std::string>()](const ClientContext& c) mutable {
-                    for (const auto& pod : std::exchange(pods, {})) {
-                      c.spec.subscription = pod;
-                      c.truth().scenario = "pod_leftover";
-                      c.abandon();
-                    }
-                    const std::string prefix = app + '-' + c.random.letters(10, kPodLetters) + '-';
-                    for (int i = 0; i < replicas; ++i) {
-                      c.spec.subscription = pods.emplace_back(prefix + c.random.letters(5, kPodLetters));
-                      c.connect(pods.back(), kTemporarySubnet);
-                    }
-                    return c.next_time_with_jitter(deploy_every);
-                  });
+  return make_topic_client({topic, "", "pod_live"}, seed,
+                           [=, pods = std::vector<std::string>()](const ClientContext& c) mutable {
+                             for (const auto& pod : std::exchange(pods, {})) {
+                               c.spec.subscription = pod;
+                               c.truth().scenario = "pod_leftover";
+                               c.abandon();
+                             }
+                             const std::string prefix = app + '-' + c.random.letters(10, kPodLetters) + '-';
+                             for (int i = 0; i < replicas; ++i) {
+                               c.spec.subscription = pods.emplace_back(prefix + c.random.letters(5, kPodLetters));
+                               c.connect(pods.back(), kTemporarySubnet);
+                             }
+                             return c.next_time_with_jitter(deploy_every);
+                           });
 }
 
 Client cursor_resetting_job(const SubscriptionSpec& spec, Duration every, std::optional<TimeMs> stops,
                             std::uint64_t seed) {
-  return on_topic(spec, seed, [=](const ClientContext& c) -> TimeMs {
+  return make_topic_client(spec, seed, [=](const ClientContext& c) -> TimeMs {
     if (const auto* subscription = c.subscription()) {
       // The job commits a position slightly before the end of the topic and never moves backwards.
       const std::int64_t read = c.topic.ledger().end_index() - c.random.between(0, 20);
-      c.topic.reset(c.spec.subscription, std::max(subscription->cursor.index(), read), c.at);
+      c.topic.reset_cursor(c.spec.subscription, std::max(subscription->cursor.mark_delete_index(), read), c.at);
     }
     c.subscribe(Start::kLatest, CreatedBy::kAdmin);
     return c.disconnect_until(c.now + every.count(), stops);
@@ -60,7 +60,7 @@ Client cursor_resetting_job(const SubscriptionSpec& spec, Duration every, std::o
 
 Client periodic_job(const SubscriptionSpec& spec, Duration period, Duration offset, Duration duration,
                     std::optional<TimeMs> stops, std::uint64_t seed) {
-  return on_topic(spec, seed, [=, last_end = TimeMs{0}](const ClientContext& c) mutable -> TimeMs {
+  return make_topic_client(spec, seed, [=, last_end = TimeMs{0}](const ClientContext& c) mutable -> TimeMs {
     auto& truth = c.truth();
     truth.period = period;
     if (c.subscription() == nullptr) {
@@ -79,7 +79,7 @@ Client periodic_job(const SubscriptionSpec& spec, Duration period, Duration offs
 }
 
 Client one_shot_consumer(const SubscriptionSpec& spec, const OneShotSchedule& plan, std::uint64_t seed) {
-  return on_topic(spec, seed, [=](const ClientContext& c) -> TimeMs {
+  return make_topic_client(spec, seed, [=](const ClientContext& c) -> TimeMs {
     if (c.now < plan.at) return plan.at;
     if (c.connected()) {
       c.abandon();
@@ -95,7 +95,7 @@ Client one_shot_consumer(const SubscriptionSpec& spec, const OneShotSchedule& pl
 
 Client pausing_service(const SubscriptionSpec& spec, int consumers, Duration works_for, Duration pauses_for,
                        std::uint64_t seed) {
-  return on_topic(spec, seed, [=, working = false](const ClientContext& c) mutable -> TimeMs {
+  return make_topic_client(spec, seed, [=, working = false](const ClientContext& c) mutable -> TimeMs {
     if (!c.connected()) c.connect_many(consumers, kFaultySubnet);
     working = !working;
     for (auto& consumer : c.subscription()->consumers) consumer.ack_mode = working ? AckMode::kAll : AckMode::kNone;
@@ -105,7 +105,7 @@ Client pausing_service(const SubscriptionSpec& spec, int consumers, Duration wor
 }
 
 Client slow_key_service(const SubscriptionSpec& spec, int consumers, Duration slow_for, std::uint64_t seed) {
-  return on_topic(spec, seed, [=, caught_up_ms = TimeMs{0}](const ClientContext& c) mutable -> TimeMs {
+  return make_topic_client(spec, seed, [=, caught_up_ms = TimeMs{0}](const ClientContext& c) mutable -> TimeMs {
     constexpr std::int64_t kSlowEntries = 5;
     if (!c.connected()) {
       c.connect_many(consumers, kFaultySubnet, AckMode::kNone);
@@ -114,7 +114,8 @@ Client slow_key_service(const SubscriptionSpec& spec, int consumers, Duration sl
       const auto& cursor = c.subscription()->cursor;
       const bool done = c.now - caught_up_ms >= slow_for.count();
       if (done) caught_up_ms = c.now;
-      c.topic.ack_range(c.spec.subscription, cursor.index() + (done ? 0 : kSlowEntries), cursor.read_index(), c.at);
+      c.topic.ack_range(c.spec.subscription, cursor.mark_delete_index() + (done ? 0 : kSlowEntries),
+                        cursor.read_index(), c.at);
     }
     return c.now + 300'000;
   });
@@ -123,7 +124,7 @@ Client slow_key_service(const SubscriptionSpec& spec, int consumers, Duration sl
 Client geo_replicator(const std::string& topic, const std::string& remote_cluster, Duration up_for, Duration down_for,
                       std::uint64_t seed) {
   const auto cursor = std::string(SimSubscription::kReplicatorPrefix) + remote_cluster;
-  return on_topic({topic, cursor, "replicator"}, seed, [=](const ClientContext& c) -> TimeMs {
+  return make_topic_client({topic, cursor, "replicator"}, seed, [=](const ClientContext& c) -> TimeMs {
     c.subscribe();
     if (c.connected()) return c.disconnect_until(c.now + down_for.count());
     c.connect("remote", kRemoteSubnet);
@@ -132,7 +133,7 @@ Client geo_replicator(const std::string& topic, const std::string& remote_cluste
 }
 
 Client stop_publishers(const std::string& topic, TimeMs at, std::optional<Duration> unload_after) {
-  return on_topic({topic}, 0, [=](const ClientContext& c) -> TimeMs {
+  return make_topic_client({topic}, 0, [=](const ClientContext& c) -> TimeMs {
     if (c.now < at) return at;
     if (c.topic.publishers().empty()) {
       c.world.unload(c.topic);
@@ -144,15 +145,17 @@ Client stop_publishers(const std::string& topic, TimeMs at, std::optional<Durati
 }
 
 Client marker_writer(const std::string& topic, const std::string& subscription, TimeMs begins, TimeMs ends) {
-  return on_topic({topic, subscription}, 0, [=, written_ms = TimeMs{0}](const ClientContext& c) mutable -> TimeMs {
-    constexpr std::int64_t kMarkerBytes = 60;
-    if (c.now < begins) return begins;
-    if (c.now >= ends) return kNever;
-    if (auto* found = c.subscription()) found->replicated = true;
-    if (written_ms != 0) c.topic.write_markers((c.now - written_ms) / 1000, kMarkerBytes, written_ms, c.at);
-    written_ms = c.now;
-    return c.now + c.world.step_length().count();
-  });
+  return make_topic_client({topic, subscription}, 0,
+                           [=, written_ms = TimeMs{0}](const ClientContext& c) mutable -> TimeMs {
+                             constexpr std::int64_t kMarkerBytes = 60;
+                             if (c.now < begins) return begins;
+                             if (c.now >= ends) return kNever;
+                             if (auto* found = c.subscription()) found->replicated = true;
+                             if (written_ms != 0)
+                               c.topic.write_markers((c.now - written_ms) / 1000, kMarkerBytes, written_ms, c.at);
+                             written_ms = c.now;
+                             return c.now + c.world.step_length().count();
+                           });
 }
 
 Client cluster_operator(Duration restart_every, Duration unload_every, std::uint64_t seed) {

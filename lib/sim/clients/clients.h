@@ -34,7 +34,7 @@ Client run_once(TimeMs at, const std::function<void(World&)>& action);
 Client steady_service(const SubscriptionSpec& spec, int consumers, Duration restart_every, std::uint64_t seed,
                       bool durable);
 
-// A Deployment with one subscription per pod. Each rollout abandons the subscriptions of the old pods.
+// A Kubernetes Deployment with one subscription per pod. Each rollout abandons the subscriptions of the old pods.
 Client pod_deployment(const std::string& topic, const std::string& app, int replicas, Duration deploy_every,
                       std::uint64_t seed);
 
@@ -54,7 +54,8 @@ Client one_shot_consumer(const SubscriptionSpec& spec, const OneShotSchedule& pl
 Client pausing_service(const SubscriptionSpec& spec, int consumers, Duration works_for, Duration pauses_for,
                        std::uint64_t seed);
 
-// A service that leaves the messages of one key unacknowledged for `slow_for` and acknowledges all others.
+// A service that is stuck on one message key. It leaves its five oldest entries unacknowledged for `slow_for`, and
+// acknowledges the later entries that it has received.
 Client slow_key_service(const SubscriptionSpec& spec, int consumers, Duration slow_for, std::uint64_t seed);
 
 // A geo-replicator whose connection to the remote cluster fails periodically.

@@ -130,7 +130,7 @@ std::string SimBookie::info() const {
                      options_.capacity_bytes);
 }
 
-std::string SimBookie::suspension() const {
+std::string SimBookie::compaction_suspension_response() const {
   return fmt::format("{{\n  \"isMajorGcSuspended\" : \"{0}\",\n  \"isMinorGcSuspended\" : \"{0}\"\n}}",
                      !is_compaction_allowed());
 }

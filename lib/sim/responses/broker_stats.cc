@@ -10,7 +10,7 @@ namespace tidemark::sim {
 namespace {
 
 bool has_shared_dispatcher(const SimSubscription& subscription) {
-  return subscription.dispatcher && subscription.shared();
+  return subscription.has_dispatcher && subscription.is_shared_type();
 }
 
 void write_broker_stats_publisher(JavaJson& json, const Topic& topic, const Publisher& publisher) {
@@ -49,7 +49,7 @@ void write_broker_stats_consumer(JavaJson& json, const Topic& topic, const SimSu
   json.member("messageAckRate",
               static_cast<double>(subscription.acked_in_period) / topic.seconds_in_period() / sharing);
   json.member("clientVersion", consumer.client_version);
-  write_metadata(json, consumer);
+  write_consumer_metadata(json, consumer);
   json.end_object();
 }
 
@@ -65,12 +65,12 @@ void write_subscription(JavaJson& json, const Topic& topic, const SimSubscriptio
   json.member("messageAckRate", static_cast<double>(subscription.acked_in_period) / topic.seconds_in_period());
   json.member("msgThroughputOut", static_cast<double>(subscription.bytes_in_period) / topic.seconds_in_period());
   json.member("msgRateRedeliver", 0.0);
-  json.member("numberOfEntriesSinceFirstNotAckedMessage", cursor.read_index() - cursor.index() + 1);
+  json.member("numberOfEntriesSinceFirstNotAckedMessage", cursor.read_index() - cursor.mark_delete_index() + 1);
   json.member("totalNonContiguousDeletedMessagesRange",
               static_cast<std::int64_t>(cursor.acked_ranges(topic.ledger()).size()));
   json.member("type", type_name(subscription));
-  if (subscription.dispatcher) {
-    json.zeros(
+  if (subscription.has_dispatcher) {
+    json.zero_members(
         {"filterProcessedMsgCount", "filterAcceptedMsgCount", "filterRejectedMsgCount", "filterRescheduledMsgCount"});
   }
   if (has_shared_dispatcher(subscription)) {
@@ -90,7 +90,7 @@ void write_topic(JavaJson& json, const Topic& topic) {
   });
   write_replication(json, topic);
   json.key("subscriptions").object(topic.subscriptions(), [&](const auto& sub) {
-    if (!sub->internal()) write_subscription(json, topic, *sub);
+    if (!sub->is_internal_cursor()) write_subscription(json, topic, *sub);
   });
   json.member("producerCount", static_cast<std::int64_t>(topic.publishers().size()));
   json.member("averageMsgSize", average_message_size(topic));

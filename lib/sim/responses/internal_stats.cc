@@ -42,10 +42,11 @@ void write_cursor(JavaJson& json, const Topic& topic, const SimSubscription& sub
   json.member("cursorLedgerLastEntry", cursor.cursor_ledger_last_entry());
   json.member("individuallyDeletedMessages", text);
   json.member("lastLedgerSwitchTimestamp", java_time(cursor.ledger_switched_ms()));
-  json.member("state", cursor.open() ? "Open" : "NoLedger");
+  json.member("state", cursor.is_open() ? "Open" : "NoLedger");
   json.member("active", attached);
-  json.member("numberOfEntriesSinceFirstNotAckedMessage",
-              std::max<std::int64_t>(cursor.read_index() - std::max(cursor.index(), ledger.begin_index()), 0) + 1);
+  json.member(
+      "numberOfEntriesSinceFirstNotAckedMessage",
+      std::max<std::int64_t>(cursor.read_index() - std::max(cursor.mark_delete_index(), ledger.begin_index()), 0) + 1);
   json.member("totalNonContiguousDeletedMessagesRange", static_cast<std::int64_t>(ranges.size()));
   json.member("subscriptionHavePendingRead", waiting);
   json.member("subscriptionHavePendingReplayRead", false);

@@ -44,7 +44,7 @@ class JavaJson {
   void empty_array(std::string_view name) { key(name).append("[]"); }
 
   // These functions write one JSON member for each of `names`, with the value 0 or {} respectively.
-  void zeros(std::initializer_list<const char*> names) {
+  void zero_members(std::initializer_list<const char*> names) {
     for (const char* name : names) plain_key(name).append("0");
   }
   void empty_objects(std::initializer_list<const char*> names) {

@@ -259,7 +259,8 @@ Reply bookie_reply(World& world, std::size_t bookie, const Query& query) {
     if (query.body.find(R"("forceMajor":true)") != std::string_view::npos) bookies.list()[bookie].force_compaction();
     return {200, "", ""};
   }
-  if (path == "/api/v1/bookie/gc/suspend_compaction") return {200, "", bookies.list()[bookie].suspension()};
+  if (path == "/api/v1/bookie/gc/suspend_compaction")
+    return {200, "", bookies.list()[bookie].compaction_suspension_response()};
   if (path == "/api/v1/config/server_config") return {200, "", bookies.list()[bookie].configuration()};
   if (path == "/api/v1/bookie/gc_details") return {200, "", bookies.list()[bookie].gc_details()};
   if (path == "/api/v1/bookie/info") return {200, "", bookies.list()[bookie].info()};

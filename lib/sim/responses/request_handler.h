@@ -29,6 +29,7 @@ struct Query {
 // Returns an HTML error response in the format of Jetty.
 Reply error_page(int status, std::string_view message, std::string_view path);
 
+// These functions return the response to `query` from the simulated broker or bookie with the given index.
 Reply broker_reply(World& world, std::size_t broker, const Query& query);
 Reply bookie_reply(World& world, std::size_t bookie, const Query& query);
 

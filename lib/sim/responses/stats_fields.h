@@ -20,7 +20,7 @@ inline double average_message_size(const Topic& topic) {
 
 // Returns the subscription's `type` field, which is "None" until a consumer connects after the topic was loaded.
 inline const char* type_name(const SimSubscription& subscription) {
-  return subscription.dispatcher ? name_of(subscription.requested_type) : "None";
+  return subscription.has_dispatcher ? name_of(subscription.requested_type) : "None";
 }
 
 // The messages and bytes that the broker sent to consumers.
@@ -55,7 +55,7 @@ inline ConsumerTotals consumer_totals(const SimSubscription& subscription) {
   return totals;
 }
 
-inline void write_metadata(JavaJson& json, const SimConsumer& consumer) {
+inline void write_consumer_metadata(JavaJson& json, const SimConsumer& consumer) {
   json.key("metadata").begin_object();
   if (!consumer.team.empty()) json.member("team", consumer.team);
   json.end_object();

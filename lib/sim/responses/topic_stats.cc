@@ -42,14 +42,14 @@ void write_consumer(JavaJson& json, const Topic& topic, const SimSubscription& s
   json.member("unackedMessages", consumer.unacked);
   json.member("avgMessagesPerEntry", consumer.messages_out > 0 ? 1 : 0);
   json.member("blockedConsumerOnUnackedMsgs", false);
-  json.zeros({"drainingHashesCount", "drainingHashesClearedTotal", "drainingHashesUnackedMessages"});
+  json.zero_members({"drainingHashesCount", "drainingHashesClearedTotal", "drainingHashesUnackedMessages"});
   json.member("address", consumer.address);
   json.member("connectedSince", java_nano_time(consumer.connected_ms, consumer.name));
   json.member("clientVersion", consumer.client_version);
   json.member("lastAckedTimestamp", consumer.acked_ms);
   json.member("lastConsumedTimestamp", consumer.consumed_ms);
   json.member("lastConsumedFlowTimestamp", consumer.flow_ms);
-  write_metadata(json, consumer);
+  write_consumer_metadata(json, consumer);
   json.member("lastAckedTime", java_time(consumer.acked_ms));
   json.member("lastConsumedTime", java_time(consumer.consumed_ms));
   json.end_object();
@@ -58,14 +58,14 @@ void write_consumer(JavaJson& json, const Topic& topic, const SimSubscription& s
 // Returns the publish time of the oldest backlog entry, or -1 if there is no backlog.
 std::int64_t oldest_backlog_publish_ms(const Topic& topic, const SimSubscription& subscription) {
   const auto& cursor = subscription.cursor;
-  return cursor.backlog(topic.ledger()) > 0 ? topic.ledger().published_ms(cursor.index()) : -1;
+  return cursor.backlog(topic.ledger()) > 0 ? topic.ledger().published_ms(cursor.mark_delete_index()) : -1;
 }
 
 void write_subscription_traffic_and_backlog(JavaJson& json, const Topic& topic, const SimSubscription& subscription,
                                             TimeMs now, bool earliest) {
   const double seconds = topic.seconds_in_period();
   const std::int64_t backlog = subscription.cursor.backlog(topic.ledger());
-  const std::int64_t delayed = topic.delayed(subscription, now);
+  const std::int64_t delayed = topic.count_delayed_entries(subscription, now);
   const bool shared =
       subscription.receiving_consumer_count() > 1 || subscription.requested_type == SubscriptionType::kShared;
   const auto [unacked, consumed, acked] = consumer_totals(subscription);
@@ -109,16 +109,16 @@ void write_subscription(JavaJson& json, const Topic& topic, const SimSubscriptio
   json.member("isReplicated", subscription.replicated);
   json.member("allowOutOfOrderDelivery", false);
   json.empty_object("consumersAfterMarkDeletePosition");
-  json.zeros({"drainingHashesCount", "drainingHashesClearedTotal", "drainingHashesUnackedMessages"});
+  json.zero_members({"drainingHashesCount", "drainingHashesClearedTotal", "drainingHashesUnackedMessages"});
   json.member("nonContiguousDeletedMessagesRanges", ranges);
   json.member("nonContiguousDeletedMessagesRangesSerializedSize", ranges * 14);
-  json.member("delayedMessageIndexSizeInBytes", topic.delayed(subscription, now) * 38);
+  json.member("delayedMessageIndexSizeInBytes", topic.count_delayed_entries(subscription, now) * 38);
   json.key("subscriptionProperties").object(subscription.properties);
-  json.zeros({"filterProcessedMsgCount", "filterAcceptedMsgCount", "filterRejectedMsgCount",
-              "filterRescheduledMsgCount", "dispatchThrottledMsgEventsBySubscriptionLimit",
-              "dispatchThrottledBytesEventsBySubscriptionLimit", "dispatchThrottledMsgEventsByTopicLimit",
-              "dispatchThrottledBytesEventsByTopicLimit", "dispatchThrottledMsgEventsByBrokerLimit",
-              "dispatchThrottledBytesEventsByBrokerLimit"});
+  json.zero_members({"filterProcessedMsgCount", "filterAcceptedMsgCount", "filterRejectedMsgCount",
+                     "filterRescheduledMsgCount", "dispatchThrottledMsgEventsBySubscriptionLimit",
+                     "dispatchThrottledBytesEventsBySubscriptionLimit", "dispatchThrottledMsgEventsByTopicLimit",
+                     "dispatchThrottledBytesEventsByTopicLimit", "dispatchThrottledMsgEventsByBrokerLimit",
+                     "dispatchThrottledBytesEventsByBrokerLimit"});
   json.member("durable", subscription.durable());
   json.member("replicated", subscription.replicated);
   json.end_object();
@@ -142,10 +142,10 @@ void write_rates(JavaJson& json, const Topic& topic) {
 
 // Pulsar measures backlog age from the close time of the slowest cursor's ledger. It is -1 while that ledger is open.
 void write_oldest_backlog(JavaJson& json, const Topic& topic, TimeMs now) {
-  const auto* slowest = topic.slowest();
+  const auto* slowest = topic.slowest_subscription();
   std::int64_t age = -1;
   if (slowest != nullptr && slowest->cursor.backlog(topic.ledger()) > 0) {
-    const auto& containing = topic.ledger().ledger_at(slowest->cursor.index());
+    const auto& containing = topic.ledger().ledger_at(slowest->cursor.mark_delete_index());
     if (containing.closed_ms != 0 && &containing != &topic.ledger().last()) age = (now - containing.closed_ms) / 1000;
   }
   json.member("oldestBacklogMessageAgeSeconds", age);
@@ -156,7 +156,7 @@ void write_oldest_backlog(JavaJson& json, const Topic& topic, TimeMs now) {
 
 void write_replication(JavaJson& json, const Topic& topic) {
   json.key("replication").object(topic.subscriptions(), [&](const auto& sub) {
-    if (!sub->replicator()) return;
+    if (!sub->is_replicator()) return;
     const double seconds = topic.seconds_in_period();
     json.key(sub->remote_cluster()).begin_object();
     json.member("msgRateIn", 0.0);
@@ -177,7 +177,7 @@ std::string stats_response(const Topic& topic, const std::string& owner, TimeMs 
   std::int64_t delayed = 0;
   for (const auto& sub : topic.subscriptions()) {
     ranges += static_cast<std::int64_t>(sub->cursor.acked_ranges(topic.ledger()).size());
-    delayed += topic.delayed(*sub, now);
+    delayed += topic.count_delayed_entries(*sub, now);
   }
   JavaJson json;
   json.begin_object();
@@ -188,15 +188,15 @@ std::string stats_response(const Topic& topic, const std::string& owner, TimeMs 
   json.member("backlogQuotaLimitSize", quota_bytes);
   json.member("backlogQuotaLimitTime", -1);
   write_oldest_backlog(json, topic, now);
-  json.zeros({"publishRateLimitedTimes", "earliestMsgPublishTimeInBacklogs"});
+  json.zero_members({"publishRateLimitedTimes", "earliestMsgPublishTimeInBacklogs"});
   json.member("offloadedStorageSize", topic.ledger().offloaded_bytes());
-  json.zeros({"lastOffloadLedgerId", "lastOffloadSuccessTimeStamp", "lastOffloadFailureTimeStamp"});
-  json.member("ongoingTxnCount", topic.open_transaction() ? 1 : 0);
-  json.zeros({"abortedTxnCount", "committedTxnCount"});
+  json.zero_members({"lastOffloadLedgerId", "lastOffloadSuccessTimeStamp", "lastOffloadFailureTimeStamp"});
+  json.member("ongoingTxnCount", topic.has_open_transaction() ? 1 : 0);
+  json.zero_members({"abortedTxnCount", "committedTxnCount"});
   json.key("publishers").array(topic.publishers(), [&](const auto& one) { write_publisher(json, topic, one); });
   json.member("waitingPublishers", 0);
   json.key("subscriptions").object(topic.subscriptions(), [&](const auto& sub) {
-    if (!sub->internal()) write_subscription(json, topic, *sub, now, earliest);
+    if (!sub->is_internal_cursor()) write_subscription(json, topic, *sub, now, earliest);
   });
   write_replication(json, topic);
   json.member("deduplicationStatus", topic.find("pulsar.dedup") != nullptr ? "Enabled" : "Disabled");
@@ -204,8 +204,8 @@ std::string stats_response(const Topic& topic, const std::string& owner, TimeMs 
   json.member("nonContiguousDeletedMessagesRangesSerializedSize", ranges * 14);
   json.member("delayedMessageIndexSizeInBytes", delayed * 38);
   json.key("compaction").begin_object();
-  json.zeros({"lastCompactionRemovedEventCount", "lastCompactionSucceedTimestamp", "lastCompactionFailedTimestamp",
-              "lastCompactionDurationTimeInMills"});
+  json.zero_members({"lastCompactionRemovedEventCount", "lastCompactionSucceedTimestamp",
+                     "lastCompactionFailedTimestamp", "lastCompactionDurationTimeInMills"});
   json.end_object();
   json.member("ownerBroker", owner);
   json.end_object();

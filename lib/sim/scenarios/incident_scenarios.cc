@@ -14,8 +14,8 @@ namespace {
 using std::chrono::hours;
 
 // Indexes into the simulated cluster's list of brokers or bookies.
-constexpr std::size_t kFirst = 0;
-constexpr std::size_t kSecond = 1;
+constexpr std::size_t kFirstNode = 0;
+constexpr std::size_t kSecondNode = 1;
 constexpr std::size_t kSmallestBookie = 2;  // Index of the bookie with the smallest disk.
 
 class IncidentScenarios : private ScenarioBuilder {
@@ -43,14 +43,15 @@ class IncidentScenarios : private ScenarioBuilder {
   static PublishRate rate(double per_minute, std::int64_t bytes) { return {per_minute, bytes, 0.3}; }
 
   // Adds a consumer that connects once, on day 1 of the simulation. It unsubscribes only if `clean` is true.
-  void one_time_consumer(const std::string& topic, const std::string& name, const std::string& scenario, bool clean) {
+  void add_one_time_consumer(const std::string& topic, const std::string& name, const std::string& scenario,
+                             bool clean) {
     const OneShotSchedule plan{.at = day_to_time(1), .unsubscribes = clean};
     add(one_shot_consumer({topic, name, scenario_name(scenario, clean)}, plan, random_.next()));
   }
 
   void unsubscribe_on_day(double day, const std::string& topic, const std::string& name) {
     run_on_day(day, [=](World& world) {
-      if (auto* found = world.find(topic)) found->unsubscribe(name, world.at(*found));
+      if (auto* found = world.find(topic)) found->unsubscribe(name, world.operation_time(*found));
     });
   }
 
@@ -59,7 +60,7 @@ class IncidentScenarios : private ScenarioBuilder {
   void add_full_disk_incident() {
     for (const bool clean : {false, true}) {
       const auto topic = create_topic_with_traffic("shop/clicks", local_name("raw", clean), rate(500, 2048));
-      one_time_consumer(topic, "dashboard-trial", "full_disk", clean);
+      add_one_time_consumer(topic, "dashboard-trial", "full_disk", clean);
       if (!clean) unsubscribe_on_day(27, topic, "dashboard-trial");
     }
     run_on_day(34, [](World& world) { world.bookies().list()[kSmallestBookie].force_compaction(); });
@@ -69,23 +70,23 @@ class IncidentScenarios : private ScenarioBuilder {
   // backlog reads, and the read cache of bookie 0 thrashes.
   void add_bookie_incidents() {
     run_on_day(10, [](World& world) {
-      world.bookies().list()[kSecond].set_registered(false);
-      world.bookies().list()[kFirst].restart(world.now());
+      world.bookies().list()[kSecondNode].set_registered(false);
+      world.bookies().list()[kFirstNode].restart(world.now());
     });
-    run_on_day(12, [](World& world) { world.bookies().list()[kSecond].set_registered(true); });
+    run_on_day(12, [](World& world) { world.bookies().list()[kSecondNode].set_registered(true); });
     run_on_day(14, [](World& world) {
-      world.bookies().list()[kFirst].simulate_backlog_reads(400, 0.8);
-      world.bookies().list()[kSecond].simulate_backlog_reads(400, 97);
+      world.bookies().list()[kFirstNode].simulate_backlog_reads(400, 0.8);
+      world.bookies().list()[kSecondNode].simulate_backlog_reads(400, 97);
     });
     run_on_day(17, [](World& world) {
-      for (const auto bookie : {kFirst, kSecond}) world.bookies().list()[bookie].simulate_backlog_reads(0, 0);
+      for (const auto bookie : {kFirstNode, kSecondNode}) world.bookies().list()[bookie].simulate_backlog_reads(0, 0);
     });
   }
 
-  // The admin API of one broker hangs for eight days.
+  // Makes the admin API of one broker hang for eight simulated days.
   void add_hung_broker() {
-    run_on_day(0.5, [](World& world) { world.brokers()[kSecond].hang(true); });
-    run_on_day(8.5, [](World& world) { world.brokers()[kSecond].hang(false); });
+    run_on_day(0.5, [](World& world) { world.brokers()[kSecondNode].set_hanging(true); });
+    run_on_day(8.5, [](World& world) { world.brokers()[kSecondNode].set_hanging(false); });
   }
 
   // An abandoned subscription's backlog grows toward a 5 GiB backlog quota until it is deleted on simulated day 26.
@@ -93,7 +94,7 @@ class IncidentScenarios : private ScenarioBuilder {
     world_.ns("shop/limited").quota_bytes = std::int64_t{5} << 30;
     for (const bool clean : {false, true}) {
       const auto topic = create_topic_with_traffic("shop/limited", local_name("orders", clean), rate(60, 2048));
-      one_time_consumer(topic, "audit", "quota", clean);
+      add_one_time_consumer(topic, "audit", "quota", clean);
       if (!clean) {
         unsubscribe_on_day(26, topic, "audit");
       }
@@ -106,7 +107,7 @@ class IncidentScenarios : private ScenarioBuilder {
     world_.ns(ns).ttl_seconds = 2 * 86'400;
     for (const bool clean : {false, true}) {
       const auto topic = create_topic_with_traffic(ns, local_name("tracks", clean), rate(20, 1024));
-      one_time_consumer(topic, "map", "ttl_dead", false);
+      add_one_time_consumer(topic, "map", "ttl_dead", false);
       if (clean) continue;
       world_.find(topic)->suspend_expiry(true);
       run_on_day(30, [topic](World& world) { world.find(topic)->suspend_expiry(false); });
@@ -120,7 +121,7 @@ class IncidentScenarios : private ScenarioBuilder {
       auto late = rate(2, 1024);
       late.deliver_after = clean ? hours{12} : hours{24 * 5};
       const auto topic = create_topic_with_traffic("shop/invitations", local_name("sent", clean), late, false);
-      steady({topic, "sender", "invitations", SubscriptionType::kShared}, 1);
+      add_steady_service({topic, "sender", "invitations", SubscriptionType::kShared}, 1);
       add(stop_publishers(topic, day_to_time(12), std::nullopt));
     }
   }
@@ -128,13 +129,13 @@ class IncidentScenarios : private ScenarioBuilder {
   // Replicated-subscription markers accumulate on a topic that has no publishers or consumers.
   void add_accumulating_markers() {
     for (const bool clean : {false, true}) {
-      const auto topic = topic_of("shop/geo", local_name("mirrored", clean));
+      const auto topic = make_topic_name("shop/geo", local_name("mirrored", clean));
       world_.create_topic(topic);
       if (clean) {
-        publisher(*world_.find(topic), rate(30, 2048));
-        steady({topic, "mirror", "live", SubscriptionType::kShared}, 2);
+        add_random_publisher(*world_.find(topic), rate(30, 2048));
+        add_steady_service({topic, "mirror", "live", SubscriptionType::kShared}, 2);
       } else {
-        one_time_consumer(topic, "mirror", "markers", false);
+        add_one_time_consumer(topic, "mirror", "markers", false);
       }
       add(marker_writer(topic, "mirror", day_to_time(1), day_to_time(40)));
     }
@@ -146,13 +147,13 @@ class IncidentScenarios : private ScenarioBuilder {
     const auto topic = create_topic_with_traffic("shop/events", "mails-0", rate(20, 1024));
     run_on_day(3, [topic](World& world) {
       auto& mails = *world.find(topic);
-      mails.subscribe("mailer", SubscriptionType::kShared, Start::kLatest, world.at(mails));
+      mails.subscribe("mailer", SubscriptionType::kShared, Start::kLatest, world.operation_time(mails));
       SimConsumer consumer;
       consumer.name = "mailer-1";
       consumer.address = "/10.50.0.1:41000";
       consumer.ack_mode = AckMode::kRateLimited;
       consumer.entries_per_minute = 10;
-      mails.connect("mailer", std::move(consumer), world.at(mails));
+      mails.connect("mailer", std::move(consumer), world.operation_time(mails));
     });
     run_on_day(16, [topic](World& world) {
       for (auto& consumer : world.find(topic)->find("mailer")->consumers) consumer.ack_mode = AckMode::kAll;
@@ -168,15 +169,15 @@ class IncidentScenarios : private ScenarioBuilder {
   // Deletes an abandoned subscription on simulated day 14.5, so that `tidemark demo` can show freed storage.
   void add_subscription_cleanup() {
     const auto topic = create_topic_with_traffic("shop/events", "returns-0", rate(20, 1024));
-    one_time_consumer(topic, "migration", "cleanup", false);
+    add_one_time_consumer(topic, "migration", "cleanup", false);
     unsubscribe_on_day(14.5, topic, "migration");
   }
 
-  // One partition of a topic is deleted on day 5 and recreated on day 18.
+  // Deletes one partition of a topic on simulated day 5, and recreates it on day 18.
   void add_lost_partition() {
     const std::string ns = "shop/imports";
-    const auto topic = topic_of(ns, "feed");
-    for (const auto& parent : {topic, topic_of(ns, "feed-clean")}) world_.create_partitioned(parent, 3);
+    const auto topic = make_topic_name(ns, "feed");
+    for (const auto& parent : {topic, make_topic_name(ns, "feed-clean")}) world_.create_partitioned(parent, 3);
     run_on_day(5, [topic](World& world) { world.delete_topic(topic + "-partition-2"); });
     run_on_day(18, [topic](World& world) { world.create_partitioned(topic, 3); });
   }

@@ -24,7 +24,7 @@ class ScenarioBuilder {
   static constexpr TimeMs kDay = 86'400'000;
 
   // Returns the full name of the topic `local` in the namespace `ns`.
-  static std::string topic_of(const std::string& ns, const std::string& local) {
+  static std::string make_topic_name(const std::string& ns, const std::string& local) {
     return "persistent://" + ns + '/' + local;
   }
 
@@ -34,36 +34,36 @@ class ScenarioBuilder {
   static std::string scenario_name(const std::string& base, bool clean) { return clean ? base + "_clean" : base; }
 
   // Returns a random time in the 12 hours that start `number` days from now.
-  TimeMs day(std::int64_t number) { return world_.now() + number * kDay + random_.between(0, kDay / 2); }
+  TimeMs random_time_on_day(std::int64_t number) { return world_.now() + number * kDay + random_.between(0, kDay / 2); }
 
   // Creates a topic with one publisher and, if `live` is true, a healthy subscription. Returns the full topic name.
   std::string create_topic_with_traffic(const std::string& ns, const std::string& local, const PublishRate& rate,
                                         bool live = true) {
-    const std::string name = topic_of(ns, local);
+    const std::string name = make_topic_name(ns, local);
     auto& topic = world_.create_topic(name);
-    publisher(topic, rate);
-    if (live) steady({name, "live", "live", SubscriptionType::kShared}, 2);
+    add_random_publisher(topic, rate);
+    if (live) add_steady_service({name, "live", "live", SubscriptionType::kShared}, 2);
     return name;
   }
 
   // Connects a publisher with a random name and address to `topic`.
-  void publisher(Topic& topic, const PublishRate& rate) {
+  void add_random_publisher(Topic& topic, const PublishRate& rate) {
     topic.add_publisher(
         world_.settings().cluster + '-' + std::to_string(random_.between(0, 99)) + '-' +
             std::to_string(next_producer_++),
         "/10.10.0." + std::to_string(random_.between(1, 254)) + ":41" + std::to_string(random_.between(100, 999)), rate,
-        world_.at(topic));
+        world_.operation_time(topic));
   }
 
   PublishRate random_rate(double min_per_minute, double max_per_minute) {
     PublishRate rate{.per_minute = min_per_minute + (max_per_minute - min_per_minute) * random_.fraction(),
                      .entry_bytes = random_.between(400, 3000),
-                     .swing = 0.2 + 0.6 * random_.fraction()};
+                     .daily_variation = 0.2 + 0.6 * random_.fraction()};
     return rate;
   }
 
   // Adds a healthy service that stays connected to the subscription, except for rare restarts.
-  void steady(const SubscriptionSpec& spec, int consumers, bool durable = true) {
+  void add_steady_service(const SubscriptionSpec& spec, int consumers, bool durable = true) {
     add(steady_service(spec, consumers, std::chrono::hours{24 * 11}, random_.next(), durable));
   }
 

@@ -34,7 +34,7 @@ class LeakScenarios : private ScenarioBuilder {
     constexpr int kClients = 8;
     const auto name = create_topic_with_traffic("shop/loadtest", local_name("checkout", clean), random_rate(5, 20));
     const std::string run = "load-test-" + random_.letters(10, kPodLetters) + '-';
-    const OneShotSchedule plan{.at = day(12), .unsubscribes = clean};
+    const OneShotSchedule plan{.at = random_time_on_day(12), .unsubscribes = clean};
     for (int client = 0; client < kClients; ++client) {
       add(one_shot_consumer({name, run + random_.letters(5, kPodLetters), scenario_name("burst", clean)}, plan,
                             random_.next()));
@@ -43,7 +43,7 @@ class LeakScenarios : private ScenarioBuilder {
 
   void add_job_with_subscription_per_run(bool clean) {
     const auto name = create_topic_with_traffic("analytics/reports", local_name("sales", clean), random_rate(2, 10));
-    const OneShotSchedule plan{.at = day(1),
+    const OneShotSchedule plan{.at = random_time_on_day(1),
                                .duration = minutes{20},
                                .entries_per_minute = 0,
                                .unsubscribes = clean,
@@ -58,20 +58,20 @@ class CommonScenarios : private ScenarioBuilder {
       : ScenarioBuilder(world, mix(world.seed())), scenarios_(scenarios) {}
 
   void build() {
-    repeat(scenarios_.healthy_topics, &CommonScenarios::add_healthy_service_topic);
-    repeat(scenarios_.partitioned, &CommonScenarios::add_healthy_partitioned_topic);
-    repeat(scenarios_.pod_deployments, &CommonScenarios::add_pod_deployment);
-    repeat(scenarios_.spark_alive + scenarios_.spark_dead, &CommonScenarios::add_spark_job);
-    repeat(scenarios_.tests, &CommonScenarios::add_forgotten_test_subscription);
-    repeat(scenarios_.nightly, &CommonScenarios::add_nightly_batch_job);
-    repeat(scenarios_.weekly, &CommonScenarios::add_weekly_batch_job);
-    repeat(scenarios_.nightly_ended, &CommonScenarios::add_retired_nightly_job);
-    repeat(scenarios_.ttl, &CommonScenarios::add_abandoned_subscription_with_ttl);
-    repeat(scenarios_.readers, &CommonScenarios::add_topic_with_reader);
-    repeat(scenarios_.delayed, &CommonScenarios::add_delayed_message_topic);
-    repeat(scenarios_.archives, &CommonScenarios::add_unloaded_archive_topic);
-    repeat(scenarios_.unused, &CommonScenarios::add_unused_subscription);
-    repeat(scenarios_.ci_jobs, &CommonScenarios::add_ci_job);
+    add_workload_instances(scenarios_.healthy_topics, &CommonScenarios::add_healthy_service_topic);
+    add_workload_instances(scenarios_.partitioned, &CommonScenarios::add_healthy_partitioned_topic);
+    add_workload_instances(scenarios_.pod_deployments, &CommonScenarios::add_pod_deployment);
+    add_workload_instances(scenarios_.spark_alive + scenarios_.spark_dead, &CommonScenarios::add_spark_job);
+    add_workload_instances(scenarios_.tests, &CommonScenarios::add_forgotten_test_subscription);
+    add_workload_instances(scenarios_.nightly, &CommonScenarios::add_nightly_batch_job);
+    add_workload_instances(scenarios_.weekly, &CommonScenarios::add_weekly_batch_job);
+    add_workload_instances(scenarios_.nightly_ended, &CommonScenarios::add_retired_nightly_job);
+    add_workload_instances(scenarios_.ttl, &CommonScenarios::add_abandoned_subscription_with_ttl);
+    add_workload_instances(scenarios_.readers, &CommonScenarios::add_topic_with_reader);
+    add_workload_instances(scenarios_.delayed, &CommonScenarios::add_delayed_message_topic);
+    add_workload_instances(scenarios_.archives, &CommonScenarios::add_unloaded_archive_topic);
+    add_workload_instances(scenarios_.unused, &CommonScenarios::add_unused_subscription);
+    add_workload_instances(scenarios_.ci_jobs, &CommonScenarios::add_ci_job);
     if (scenarios_.add_more) scenarios_.add_more(world_);
     if (scenarios_.subscription_leaks) LeakScenarios(world_).build();
     if (scenarios_.incidents) add_incident_scenarios(world_, scenarios_.hung_broker);
@@ -84,7 +84,7 @@ class CommonScenarios : private ScenarioBuilder {
 
  private:
   // Adds `count` instances of a workload, numbered from 0.
-  void repeat(int count, void (CommonScenarios::*workload)(int)) {
+  void add_workload_instances(int count, void (CommonScenarios::*workload)(int)) {
     for (int i = 0; i < count; ++i) (this->*workload)(i);
   }
 
@@ -98,22 +98,23 @@ class CommonScenarios : private ScenarioBuilder {
     for (std::size_t s = 0; s <= number % 3; ++s) {
       const auto type = kTypes[(number + s) % kTypes.size()];
       const int consumers = type == SubscriptionType::kExclusive ? 1 : 2;
-      steady({name, std::string("svc-") + kNames[(number + s + 1) % kNames.size()], "live", type}, consumers);
+      add_steady_service({name, std::string("svc-") + kNames[(number + s + 1) % kNames.size()], "live", type},
+                         consumers);
     }
   }
 
   void add_healthy_partitioned_topic(int i) {
-    const std::string parent = topic_of("iot/ingest", "telemetry-" + std::to_string(i));
+    const std::string parent = make_topic_name("iot/ingest", "telemetry-" + std::to_string(i));
     world_.create_partitioned(parent, 3);
     for (int p = 0; p < 3; ++p) {
       const std::string partition = parent + "-partition-" + std::to_string(p);
-      publisher(*world_.find(partition), random_rate(100, 200));
-      steady({partition, "rollup", "live", SubscriptionType::kFailover}, 2);
+      add_random_publisher(*world_.find(partition), random_rate(100, 200));
+      add_steady_service({partition, "rollup", "live", SubscriptionType::kFailover}, 2);
     }
   }
 
   void add_pod_deployment(int i) {
-    PublishRate rate{.per_minute = i == 0 ? 60.0 : 15.0, .entry_bytes = 4096, .swing = 0.5};
+    PublishRate rate{.per_minute = i == 0 ? 60.0 : 15.0, .entry_bytes = 4096, .daily_variation = 0.5};
     const char* app = i % 2 == 0 ? "orders" : "notifier";
     const auto name = create_topic_with_traffic("shop/orders", std::string(app) + "-events-" + std::to_string(i), rate);
     add(pod_deployment(name, app, 3, hours{24 * 9}, random_.next()));
@@ -124,14 +125,15 @@ class CommonScenarios : private ScenarioBuilder {
     const auto name =
         create_topic_with_traffic("analytics/streams", "events-" + std::to_string(i), random_rate(10, 30));
     const std::string job = "spark-" + random_.letters(8, kHexDigits) + "-driver-" + std::to_string(i);
-    const std::optional<TimeMs> stops = dead ? std::optional<TimeMs>(day(40 + 30 * (i % 3))) : std::nullopt;
+    const std::optional<TimeMs> stops =
+        dead ? std::optional<TimeMs>(random_time_on_day(40 + 30 * (i % 3))) : std::nullopt;
     add(cursor_resetting_job({name, job, dead ? "spark_dead" : "spark_alive"}, minutes{10}, stops, random_.next()));
   }
 
   void add_forgotten_test_subscription(int i) {
     constexpr std::array<const char*, 3> kNames{"test", "debug-anna", "my-sub"};
     const auto name = create_topic_with_traffic("shop/dev", "trial-" + std::to_string(i), random_rate(1, 6));
-    const OneShotSchedule plan{.at = day(20 + 25 * (i % 6))};
+    const OneShotSchedule plan{.at = random_time_on_day(20 + 25 * (i % 6))};
     add(one_shot_consumer({name, kNames[static_cast<std::size_t>(i) % kNames.size()], "test"}, plan, random_.next()));
   }
 
@@ -144,25 +146,27 @@ class CommonScenarios : private ScenarioBuilder {
 
   void add_nightly_batch_job(int i) { add_periodic_batch_job("nightly", hours{24}, std::nullopt, i); }
   void add_weekly_batch_job(int i) { add_periodic_batch_job("weekly", hours{24 * 7}, std::nullopt, i); }
-  void add_retired_nightly_job(int i) { add_periodic_batch_job("nightly_ended", hours{24}, day(90 + 20 * (i % 6)), i); }
+  void add_retired_nightly_job(int i) {
+    add_periodic_batch_job("nightly_ended", hours{24}, random_time_on_day(90 + 20 * (i % 6)), i);
+  }
 
   void add_abandoned_subscription_with_ttl(int i) {
     world_.ns("iot/metrics").ttl_seconds = 3 * 86'400;
     const auto name = create_topic_with_traffic("iot/metrics", "sensors-" + std::to_string(i), random_rate(20, 60));
-    const OneShotSchedule plan{.at = day(5 + i % 10), .duration = hours{30}, .entries_per_minute = 0};
+    const OneShotSchedule plan{.at = random_time_on_day(5 + i % 10), .duration = hours{30}, .entries_per_minute = 0};
     add(one_shot_consumer({name, "dashboard-" + std::to_string(i), "ttl_dead"}, plan, random_.next()));
   }
 
   void add_topic_with_reader(int i) {
     const auto name = create_topic_with_traffic("shop/core", "catalog-" + std::to_string(i), random_rate(5, 20));
-    steady({name, "reader-", "reader"}, 1, false);
+    add_steady_service({name, "reader-", "reader"}, 1, false);
   }
 
   void add_delayed_message_topic(int i) {
     auto rate = random_rate(5, 15);
     rate.deliver_after = hours{12};
     const auto name = create_topic_with_traffic("shop/orders", "reminders-" + std::to_string(i), rate, false);
-    steady({name, "reminder-sender", "delayed", SubscriptionType::kShared}, 1);
+    add_steady_service({name, "reminder-sender", "delayed", SubscriptionType::kShared}, 1);
   }
 
   void add_unloaded_archive_topic(int i) {
@@ -171,14 +175,14 @@ class CommonScenarios : private ScenarioBuilder {
     const OneShotSchedule plan{.at = world_.now() + kDay / 4, .duration = hours{6}, .entries_per_minute = 30};
     add(one_shot_consumer({.topic = name, .subscription = "loader", .scenario = "archive", .team = "team-archive"},
                           plan, random_.next()));
-    add(stop_publishers(name, day(10 + 7 * (i % 8)), hours{30}));
+    add(stop_publishers(name, random_time_on_day(10 + 7 * (i % 8)), hours{30}));
   }
 
   void add_unused_subscription(int i) {
     const auto name = create_topic_with_traffic("shop/dev", "spike-" + std::to_string(i), random_rate(1, 3), false);
     const OneShotSchedule plan{.duration = hours{24 * (12 + 3 * (i % 6))}, .entries_per_minute = 0};
     add(one_shot_consumer({name, "spike-consumer", "unused"}, plan, random_.next()));
-    add(stop_publishers(name, day(8 + 2 * (i % 6)), std::nullopt));
+    add(stop_publishers(name, random_time_on_day(8 + 2 * (i % 6)), std::nullopt));
   }
 
   void add_ci_job(int i) {
@@ -205,10 +209,10 @@ class CommonScenarios : private ScenarioBuilder {
   // Adds an empty __change_events topic with a reader and a compaction cursor to each namespace.
   void add_system_topics() {
     for (const auto& ns : std::views::keys(world_.namespaces())) {
-      const auto name = topic_of(ns, "__change_events");
+      const auto name = make_topic_name(ns, "__change_events");
       auto& topic = world_.create_topic(name);
-      topic.subscribe("__compaction", SubscriptionType::kExclusive, Start::kEarliest, world_.at(topic));
-      steady({name, "__system_reader-reader-", "system"}, 1, false);
+      topic.subscribe("__compaction", SubscriptionType::kExclusive, Start::kEarliest, world_.operation_time(topic));
+      add_steady_service({name, "__system_reader-reader-", "system"}, 1, false);
     }
   }
 
@@ -221,7 +225,7 @@ void add_scenarios(World& world, const Scenarios& scenarios) {
   if (scenarios.enabled) CommonScenarios(world, scenarios).build();
 }
 
-ClusterOptions demo(TimeMs start, std::uint64_t seed) {
+ClusterOptions demo_cluster_options(TimeMs start, std::uint64_t seed) {
   ClusterOptions options;
   options.world.seed = seed;
   options.world.start_ms = start;

@@ -18,7 +18,7 @@ struct Scenarios {
   int spark_dead = 2;       // Spark jobs that stop after several weeks and abandon their subscription.
   int tests = 3;            // Test subscriptions that are used once.
   int nightly = 4;          // Batch jobs that run every night.
-  // Batch jobs that run once a week.
+  // The number of batch jobs that run once a week.
   int weekly = 1;
   int nightly_ended = 1;  // Nightly jobs that are eventually switched off.
   int ttl = 2;            // Abandoned subscriptions whose backlog expires by TTL.
@@ -31,7 +31,7 @@ struct Scenarios {
   bool enabled = true;              // If false, the cluster has no topics or clients.
   bool subscription_leaks = false;  // Adds load tests and jobs that leak subscriptions.
   bool incidents = false;           // Adds disk, bookie, broker and policy incidents.
-  bool hung_broker = true;          // Whether the fault scenarios include a broker whose admin API hangs.
+  bool hung_broker = true;          // Whether the incidents include a broker whose admin API hangs.
 
   Duration restart_every{std::chrono::hours{24 * 30}};  // Rolling broker restart interval; 0 disables it.
   Duration unload_every{std::chrono::hours{24 * 9}};    // Bundle unload interval; 0 disables it.
@@ -49,6 +49,6 @@ struct ClusterOptions {
 void add_scenarios(World& world, const Scenarios& scenarios);
 
 // Returns the cluster of `tidemark demo`, in which abandoned subscriptions gradually fill the disks.
-ClusterOptions demo(TimeMs start, std::uint64_t seed = 1);
+ClusterOptions demo_cluster_options(TimeMs start, std::uint64_t seed = 1);
 
 }  // namespace tidemark::sim

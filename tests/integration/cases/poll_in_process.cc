@@ -99,15 +99,15 @@ Result<std::string> poll_in_process(RecordedCluster& cluster, PollOptions pollin
   raise_rate_limits(polling);
   auto settings = daemon::load_settings(polling.common, false);
   if (!settings) return settings.error();
-  auto limits = daemon::thresholds_of(*settings);
+  auto limits = daemon::thresholds_from_settings(*settings);
   auto patterns = detect::Patterns::compile(limits);
   if (!patterns) return patterns.error();
-  auto options = daemon::inventory_options_of(*settings, settings->clusters.front(), {});
+  auto options = daemon::inventory_options_from_settings(*settings, settings->clusters.front(), {});
   options.seed = kService;
   options.cluster = cluster.cluster();
   options.bookies = cluster.bookies();
   Poller poller(cluster, std::move(options), polling.chunk_bytes);
-  history::History history(daemon::history_options_of(*settings));
+  history::History history(daemon::history_options_from_settings(*settings));
   results::Evaluation evaluation;
   for (const auto at : cluster.polls()) {
     const auto snapshot = poller.poll(at);

@@ -26,7 +26,7 @@ double usual_entries_per_minute(const TopicPlan& topic, TimeMs at) {
 }
 
 sim::Client connected_producers(const TopicPlan& plan, const std::string& partition) {
-  return sim::on_topic({partition}, 0, [plan](const sim::ClientContext& c) {
+  return sim::make_topic_client({partition}, 0, [plan](const sim::ClientContext& c) {
     const sim::PublishRate usual{usual_entries_per_minute(plan, c.now), plan.entry_bytes, plan.daily_swing};
     const auto backfill = plan.backfill.value_or(Backfill{});
     const TimeMs backfill_end = backfill.start_ms + backfill.length_ms;
@@ -50,7 +50,7 @@ sim::Client connected_producers(const TopicPlan& plan, const std::string& partit
 
 // The producer is connected too briefly to appear in the broker's statistics.
 sim::Client cron_producer(const TopicPlan& plan, const std::string& partition, std::uint64_t seed) {
-  return sim::on_topic({partition}, seed, [plan](const sim::ClientContext& c) {
+  return sim::make_topic_client({partition}, seed, [plan](const sim::ClientContext& c) {
     constexpr TimeMs kMinute = 60'000;
     const double minutes = static_cast<double>(plan.batch_interval_ms) / kMinute;
     const double entries = usual_entries_per_minute(plan, c.now) * minutes * (0.8 + 0.4 * c.random.fraction());
@@ -62,7 +62,7 @@ sim::Client cron_producer(const TopicPlan& plan, const std::string& partition, s
 
 // A consumer that keeps up until `fails_ms`, and then becomes slow or disconnects.
 sim::Client consumer(const sim::SubscriptionSpec& spec, TimeMs fails_ms, std::int64_t slow_entries_per_minute) {
-  return sim::on_topic(spec, sim::hash_of(spec.topic), [=](const sim::ClientContext& c) {
+  return sim::make_topic_client(spec, sim::hash_of(spec.topic), [=](const sim::ClientContext& c) {
     if (!c.connected() && c.subscription() == nullptr) {
       c.connect(c.spec.subscription, sim::kServiceSubnet);
       return fails_ms;

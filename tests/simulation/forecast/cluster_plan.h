@@ -44,7 +44,7 @@ struct TopicPlan {
   int partitions = 0;        // 0 for a topic that is not partitioned
   double bytes_per_day = 0;  // on a weekday, in all partitions
   std::int64_t entry_bytes = 0;
-  double daily_swing = 0;        // see sim::PublishRate::swing
+  double daily_swing = 0;        // see sim::PublishRate::daily_variation
   double weekend_share = 1;      // the traffic of a Saturday or Sunday relative to that of a weekday
   TimeMs batch_interval_ms = 0;  // If not 0, the producer connects at this interval and publishes one batch.
   std::optional<Backfill> backfill;

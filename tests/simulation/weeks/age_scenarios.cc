@@ -54,7 +54,7 @@ class Script {
     });
   }
   Script& reset_to_start(Duration offset) {
-    return use(offset, [](sim::Topic& topic, TimeMs at) { topic.reset(kSubscription, 0, at); });
+    return use(offset, [](sim::Topic& topic, TimeMs at) { topic.reset_cursor(kSubscription, 0, at); });
   }
   // Deletes the subscription if it exists, and creates it at the earliest position.
   Script& subscribe(Duration offset, sim::CreatedBy by) {
@@ -83,7 +83,7 @@ class Script {
   Script& run(Duration offset, Operation operation) {
     world_.add_client(sim::run_once(start_ms_ + offset.count(), [operation, name = topic_](sim::World& world) {
       auto& topic = *world.find(name);
-      operation(topic, world.at(topic));
+      operation(topic, world.operation_time(topic));
     }));
     return *this;
   }

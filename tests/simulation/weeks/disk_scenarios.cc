@@ -68,7 +68,7 @@ class DiskScenarioBuilder : private sim::ScenarioBuilder {
 
   std::string topic(const std::string& ns, const std::string& local, double per_minute, std::int64_t bytes,
                     bool live = true) {
-    sim::PublishRate rate{.per_minute = per_minute, .entry_bytes = bytes, .swing = 0.5};
+    sim::PublishRate rate{.per_minute = per_minute, .entry_bytes = bytes, .daily_variation = 0.5};
     const auto name = create_topic_with_traffic(ns, local, rate, live);
     rates_[name] = rate;
     return name;
@@ -80,7 +80,7 @@ class DiskScenarioBuilder : private sim::ScenarioBuilder {
     for (int i = 0; i < 6; ++i) topic("iot/ingest", "sensors-" + std::to_string(i), 250, 2048);
     for (int i = 0; i < 5; ++i) topic("shop/core", "payments-" + std::to_string(i), 100, 1024);
     topic(kQuotaNamespace, "mail", 120, 1024, false);
-    steady({topic_of(kQuotaNamespace, "mail"), "mailer", "live", sim::SubscriptionType::kShared}, 2);
+    add_steady_service({make_topic_name(kQuotaNamespace, "mail"), "mailer", "live", sim::SubscriptionType::kShared}, 2);
     world_.ns("shop/reminders").ttl_seconds = kTtlSeconds;
     delayed("appointments", 3, hours{5}, 0);
     job("nightly-0", hours{24}, 60);
@@ -101,7 +101,7 @@ class DiskScenarioBuilder : private sim::ScenarioBuilder {
     rate.deliver_after = delay;
     at(from, [name, rate](sim::World& world) {
       auto& topic = *world.find(name);
-      topic.add_publisher("reminders", "/10.10.9.8:41000", rate, world.at(topic));
+      topic.add_publisher("reminders", "/10.10.9.8:41000", rate, world.operation_time(topic));
     });
   }
 
@@ -115,12 +115,12 @@ class DiskScenarioBuilder : private sim::ScenarioBuilder {
   void fresh() {
     world_.ns("fresh/feed").retention = sim::RetentionPolicy{14 * 1440, -1};
     for (int i = 0; i < 3; ++i) {
-      const auto name = topic_of("fresh/feed", "clicks-" + std::to_string(i));
+      const auto name = make_topic_name("fresh/feed", "clicks-" + std::to_string(i));
       world_.create_topic(name);
       at(kFreshDay, [name](sim::World& world) {
         auto& topic = *world.find(name);
-        sim::PublishRate rate{.per_minute = 40, .entry_bytes = 2048, .swing = 0.5};
-        topic.add_publisher("fresh", "/10.10.9.9:41000", rate, world.at(topic));
+        sim::PublishRate rate{.per_minute = 40, .entry_bytes = 2048, .daily_variation = 0.5};
+        topic.add_publisher("fresh", "/10.10.9.9:41000", rate, world.operation_time(topic));
       });
     }
   }
@@ -147,9 +147,9 @@ class DiskScenarioBuilder : private sim::ScenarioBuilder {
     auto random = std::make_shared<sim::Random>(random_.next());
     add([random](sim::World& world) {
       if (world.now() > on_day(1)) {
-        const auto name = topic_of("iot/ingest", "sensors-" + std::to_string(random->between(0, 5)));
+        const auto name = make_topic_name("iot/ingest", "sensors-" + std::to_string(random->between(0, 5)));
         auto& topic = *world.find(name);
-        if (topic.loaded()) topic.publish(120'000, 2048, world.at(topic) - 1, world.at(topic));
+        if (topic.loaded()) topic.publish(120'000, 2048, world.operation_time(topic) - 1, world.operation_time(topic));
       }
       return world.now() + random->between(10 * kDayMs, 14 * kDayMs);
     });
@@ -182,7 +182,7 @@ class DiskScenarioBuilder : private sim::ScenarioBuilder {
       if (*since == 0 && writable < world.settings().ensemble) *since = world.now();
       if (*since == 0 || world.now() - *since < Duration{hours{6}}.count()) return world.now() + kPollInterval.count();
       auto& topic = *world.find(kLeakingTopic);
-      topic.unsubscribe("debug-anna", world.at(topic));
+      topic.unsubscribe("debug-anna", world.operation_time(topic));
       return sim::kNever;
     });
   }
@@ -191,10 +191,10 @@ class DiskScenarioBuilder : private sim::ScenarioBuilder {
   void lagging() {
     const auto name = topic(kLeakingNamespace, "orders", 500, 2048, false);
     auto& topic = *world_.find(name);
-    topic.subscribe("billing", sim::SubscriptionType::kShared, sim::Start::kLatest, world_.at(topic));
+    topic.subscribe("billing", sim::SubscriptionType::kShared, sim::Start::kLatest, world_.operation_time(topic));
     sim::SimConsumer consumer;
     consumer.name = "billing-1";
-    topic.connect("billing", consumer, world_.at(topic));
+    topic.connect("billing", consumer, world_.operation_time(topic));
     at(kLeakDay, [name](sim::World& world) {
       for (auto& slow : world.find(name)->find("billing")->consumers) {
         slow.ack_mode = sim::AckMode::kRateLimited;
@@ -214,8 +214,8 @@ class DiskScenarioBuilder : private sim::ScenarioBuilder {
   // Adds a subscription without consumers to a topic that has a backlog quota.
   void quota() {
     at(kLeakDay, [](sim::World& world) {
-      auto& mail = *world.find(topic_of(kQuotaNamespace, "mail"));
-      mail.subscribe("archiver", sim::SubscriptionType::kShared, sim::Start::kLatest, world.at(mail));
+      auto& mail = *world.find(make_topic_name(kQuotaNamespace, "mail"));
+      mail.subscribe("archiver", sim::SubscriptionType::kShared, sim::Start::kLatest, world.operation_time(mail));
     });
   }
 
@@ -226,14 +226,14 @@ class DiskScenarioBuilder : private sim::ScenarioBuilder {
       auto& topic = *world.find(name);
       const std::string cursor = std::string(sim::SimSubscription::kReplicatorPrefix) + "west";
       if (!*up) {
-        topic.subscribe(cursor, sim::SubscriptionType::kExclusive, sim::Start::kLatest, world.at(topic));
+        topic.subscribe(cursor, sim::SubscriptionType::kExclusive, sim::Start::kLatest, world.operation_time(topic));
         sim::SimConsumer link;
         link.name = "remote";
-        topic.connect(cursor, link, world.at(topic));
+        topic.connect(cursor, link, world.operation_time(topic));
         *up = true;
         return on_day(kLeakDay);
       }
-      topic.disconnect(cursor, "remote", world.at(topic));
+      topic.disconnect(cursor, "remote", world.operation_time(topic));
       return sim::kNever;
     });
   }

@@ -98,7 +98,7 @@ model::BookieView DiskSimulation::view_of(const sim::SimBookie& bookie, TimeMs n
   }
   if (bookie.active_bytes() > 0) view.live_bytes = bookie.active_bytes();
   view.logs.reclaimed_bytes = bookie.reclaimed_bytes();
-  view.logs.collections = bookie.collections();
+  view.logs.collections = bookie.gc_run_count();
   return view;
 }
 

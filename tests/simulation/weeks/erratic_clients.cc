@@ -39,7 +39,7 @@ struct Subscription {
   }
   // Without a backlog, a reset would look like the broker's own move to a new ledger.
   void skip_backlog() const {
-    if (topic.find(name)->cursor.backlog(topic.ledger()) > 0) topic.reset(name, topic.ledger().end_index(), at);
+    if (topic.find(name)->cursor.backlog(topic.ledger()) > 0) topic.reset_cursor(name, topic.ledger().end_index(), at);
   }
   void recreate() const {
     topic.unsubscribe(name, at);
@@ -75,7 +75,7 @@ void add_client(sim::World& world, sim::Topic& topic, const std::string& name, c
   world.add_client([&topic, name, random, prints = subject == watched](sim::World& current) mutable {
     const auto choose = [&](const auto& actions) { return actions.at(random.next() % actions.size()); };
     const auto action = topic.find(name)->consumers.empty() ? choose(kWhileDisconnected) : choose(kWhileConnected);
-    const TimeMs at = current.at(topic);
+    const TimeMs at = current.operation_time(topic);
     if (prints) fmt::print("{} client: {}\n", at, action.name);
     if (!topic.loaded()) topic.load(at);
     action.run({topic, name, at});

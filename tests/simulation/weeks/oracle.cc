@@ -165,7 +165,7 @@ bool Oracle::pins(const sim::GroundTruth& truth) const {
   const auto* topic = world_.find(truth.topic);
   const auto& cursor = topic->find(truth.subscription)->cursor;
   // No API reports the size of the last ledger of an unloaded topic.
-  if (!topic->loaded()) return cursor.index() < topic->ledger().last().first_index;
+  if (!topic->loaded()) return cursor.mark_delete_index() < topic->ledger().last().first_index;
   return cursor.backlog(topic->ledger()) > 0;
 }
 
@@ -197,8 +197,8 @@ void Oracle::check_never_used(CursorCheck& c) {
   const auto& cursor = subscription.cursor;
   const bool used = subscription.activity.disconnected_ms != 0 || subscription.activity.reset_ms != 0;
   if (used || !topic.loaded() || cursor.backlog(topic.ledger()) == 0) return;
-  const TimeMs since_ms =
-      std::max({topic.loaded_ms(), cursor.stored().created_ms, topic.ledger().published_ms(cursor.index())});
+  const TimeMs since_ms = std::max(
+      {topic.loaded_ms(), cursor.stored().created_ms, topic.ledger().published_ms(cursor.mark_delete_index())});
   // Ledger timestamps date a topic load to within one ledger rollover, which Pulsar delays by up to 5%.
   const auto precision = world_.settings().ledgers.max_rollover * 21 / 20 + kClockTolerance;
   if (Duration{c.record.last_inspection_ms - since_ms} < abandoned_after_ + precision) return;

@@ -25,7 +25,7 @@ model::CursorVerdict leftover(const std::string& topic, const std::string& name,
   auto verdict = report_samples::cursor(topic, name, State::kAbandoned);
   verdict.mark_delete = model::Position{1, entry};
   verdict.origin = model::Origin::kNamed;
-  verdict.group = pattern_of(name);
+  verdict.group = derive_name_pattern(name);
   verdict.consumers = 0;
   return verdict;
 }

@@ -81,8 +81,8 @@ struct Cluster {
 };
 
 ExpiringSubscription only(const ExpirationPreview& result, Expiry expiry) {
-  REQUIRE(result.lists.at(expiry).size() == 1);
-  return result.lists.at(expiry)[0];
+  REQUIRE(result.subscriptions_by_expiry.at(expiry).size() == 1);
+  return result.subscriptions_by_expiry.at(expiry)[0];
 }
 
 bool mentions(const ExpirationPreview& result, std::string_view text) {
@@ -128,7 +128,7 @@ TEST_CASE("the expiration preview applies the same conditions as the broker") {
     cluster.verdicts[0].protection = model::Protection::kReplicated;
     const auto result = cluster.expire_after_days(1);
     CHECK_FALSE(only(result, Expiry::kReplicated).expires_ms);
-    CHECK(result.must_keep == 0);
+    CHECK(result.protected_or_silenced_count == 0);
     CHECK_FALSE(mentions(result, "0 of"));
   }
   SECTION("a subscription with an outdated consumer count is listed as unknown") {
@@ -169,7 +169,7 @@ TEST_CASE("the expiration preview lists a partitioned subscription once, with it
   CHECK(only(result, Expiry::kLater).topic == kTopic);
   CHECK(only(result, Expiry::kLater).expires_ms == 109 * kDay);
   CHECK(mentions(result, "(2 of 3 partitions)"));
-  CHECK(result.must_keep == 1);
+  CHECK(result.protected_or_silenced_count == 1);
   CHECK(all.expire_after_days(31).frees.bytes == 200);
   CHECK(all.expire_after_days(10).frees.bytes == 400);
 }
@@ -205,7 +205,7 @@ TEST_CASE("max_entries shortens the lists of the expiration preview but does not
     all.merge(one);
   }
   auto expected = all.expire_after_days(10);
-  auto& list = expected.lists.at(Expiry::kNow);
+  auto& list = expected.subscriptions_by_expiry.at(Expiry::kNow);
   REQUIRE(list.size() == 20);
   CHECK(list[0].frees.bytes == 119);
   list.resize(3);

@@ -58,11 +58,11 @@ const Shape<Root>& root_shape() {
         .object<&Root::leaf>("leaf", leaf)
         .object<&Root::maybe_leaf>("maybeLeaf", leaf)
         .list<&Root::list>("list", leaf)
-        .named<&Root::named, &Leaf::name>("named", leaf)
-        .named<&Root::strict, &Leaf::name>("strict", leaf, /*objects_only=*/true)
-        .texts<&Root::texts>("texts")
+        .map_as_list<&Root::named, &Leaf::name>("named", leaf)
+        .map_as_list<&Root::strict, &Leaf::name>("strict", leaf, /*objects_only=*/true)
+        .string_map<&Root::texts>("texts")
         .for_each<&Root::counted>("counted", adding)
-        .flat("inner", adding)
+        .flattened_object("inner", adding)
         .set<[](Root& self, const Scalar& value) {
           self.in_place.emplace_back(value.as_text().value_or("not a text"));
         }>("inPlace", /*in_place=*/true);

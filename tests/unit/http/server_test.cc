@@ -389,7 +389,7 @@ TEST_CASE("stop completes active requests and closes idle connections") {
   auto busy = local.connect();
   REQUIRE(local.io.until([&] { return local.server->connections() == 2; }));
   asio::write(busy, asio::buffer(std::string("GET / HTTP/1.1\r\nHost: h\r\n\r\n")));
-  local.io.run(local.server->drained(Duration{20'000}));
+  local.io.run(local.server->wait_until_drained(Duration{20'000}));
   CHECK(local.server->connections() == 0);
   CHECK(local.rest(idle).empty());
   const auto reply = local.rest(busy);
@@ -408,7 +408,7 @@ TEST_CASE("Server::drained() closes the connections that are still open at its d
   asio::write(stuck, asio::buffer(std::string("GET / HTTP/1.1\r\nHost: h\r\n\r\n")));
   REQUIRE(local.io.until([&] { return local.requests.size() == 1; }));
   local.server->stop();
-  local.io.run(local.server->drained(Duration{30}));
+  local.io.run(local.server->wait_until_drained(Duration{30}));
   CHECK(local.server->connections() == 0);
   CHECK(local.rest(stuck).size() < local.response.body->size());
 }

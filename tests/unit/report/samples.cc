@@ -277,13 +277,13 @@ std::string self_metrics() {
   const auto cluster = snapshot().cluster;
   report::SelfMetrics metrics("0.1.0");
   metrics.add_cluster(cluster);
-  metrics.poll_done(cluster, Duration{1500}, /*reached=*/true);
-  metrics.request_done(cluster, "stats", 200, Duration{30});
-  metrics.decode_failed(cluster, "stats", Errc::kMalformed);
+  metrics.record_completed_poll(cluster, Duration{1500}, /*reached=*/true);
+  metrics.record_http_response(cluster, "stats", 200, Duration{30});
+  metrics.record_decode_failure(cluster, "stats", Errc::kMalformed);
   metrics.record_history_usage(
       cluster, {.bytes = 4096, .untracked_topics = 1, .untracked_cursors = 2, .untracked_series = 3, .evicted = 4});
   metrics.record_state_write(cluster, kNow);
-  metrics.config_loaded(/*succeeded=*/true);
+  metrics.record_config_load(/*succeeded=*/true);
   return metrics.serialize();
 }
 

@@ -21,13 +21,13 @@ TEST_CASE("a cluster has self metrics before its first poll") {
 
 TEST_CASE("self metrics record polls, requests, decode errors, state writes and reloads") {
   SelfMetrics metrics("0.1.0");
-  metrics.poll_done("c", Duration{1500}, /*reached=*/true);
-  metrics.poll_done("c", Duration{20}, /*reached=*/false);
-  metrics.request_done("c", "stats", 200, Duration{30});
-  metrics.request_done("c", "stats", 200, Duration{300});
-  metrics.request_failed("c", "stats", Errc::kTimeout, Duration{30000});
-  metrics.decode_failed("c", "broker-stats/topics", Errc::kTooLarge, /*count=*/3);
-  metrics.decode_failed("c", "broker-stats/topics", Errc::kMalformed);
+  metrics.record_completed_poll("c", Duration{1500}, /*reached=*/true);
+  metrics.record_completed_poll("c", Duration{20}, /*reached=*/false);
+  metrics.record_http_response("c", "stats", 200, Duration{30});
+  metrics.record_http_response("c", "stats", 200, Duration{300});
+  metrics.record_request_failure("c", "stats", Errc::kTimeout, Duration{30000});
+  metrics.record_decode_failure("c", "broker-stats/topics", Errc::kTooLarge, /*count=*/3);
+  metrics.record_decode_failure("c", "broker-stats/topics", Errc::kMalformed);
   metrics.record_history_usage(
       "c", {.bytes = 4000, .untracked_topics = 7, .untracked_cursors = 8, .untracked_series = 9, .evicted = 10});
   metrics.record_history_usage(
@@ -35,8 +35,8 @@ TEST_CASE("self metrics record polls, requests, decode errors, state writes and 
   metrics.record_state_write("c", /*now=*/1736467200000);
   metrics.record_state_write_failure("c");
   metrics.record_state_write_failure("c");
-  metrics.config_loaded(/*succeeded=*/true);
-  metrics.config_loaded(/*succeeded=*/false);
+  metrics.record_config_load(/*succeeded=*/true);
+  metrics.record_config_load(/*succeeded=*/false);
   const MetricsText text(metrics.serialize());
   CHECK(text[R"(tidemark_build_info{version="0.1.0"})"] == 1);
   CHECK(text[R"(tidemark_up{pulsar_cluster="c"})"] == 0);

@@ -61,12 +61,12 @@ TEST_CASE("configuration keys are unique, and no key has nested keys") {
   std::set<std::string> seen;
   for (const auto& key : keys()) {
     CHECK(seen.insert(key.path).second);
-    CHECK(children(key.path).empty());
+    CHECK(child_key_names(key.path).empty());
   }
-  CHECK(children("origins[]") == std::vector<std::string>{"pattern", "origin"});
-  CHECK(children("clusters") == std::vector<std::string>{"[]"});
-  CHECK(children("clusters[].auth") == std::vector<std::string>{"token_file", "basic", "oauth2"});
-  CHECK(children("poll.inter").empty());
+  CHECK(child_key_names("origins[]") == std::vector<std::string>{"pattern", "origin"});
+  CHECK(child_key_names("clusters") == std::vector<std::string>{"[]"});
+  CHECK(child_key_names("clusters[].auth") == std::vector<std::string>{"token_file", "basic", "oauth2"});
+  CHECK(child_key_names("poll.inter").empty());
 }
 
 TEST_CASE("docs/reference/configuration.md matches the key table") {
@@ -80,7 +80,7 @@ See the [configuration guide](../configuration.md) for common setups.
 - Durations need a unit: `500ms`, `90s`, `30m`, `6h`, `8d`, `2w`, or a combination such as `1d12h`.
 - Sizes are in bytes or powers of 1024: `512KiB`, `8MiB`, `1GiB`.
 )";
-  for (const auto& section : children("")) {
+  for (const auto& section : child_key_names("")) {
     page += fmt::format("\n## {}\n\n| Key | Default | Type | Description |\n|---|---|---|---|\n", section);
     for (const auto& key : keys()) {
       if (key.path.substr(0, key.path.find_first_of(".[")) == section) page += reference_row(key) + "\n";

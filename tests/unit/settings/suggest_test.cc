@@ -6,19 +6,19 @@ namespace suggest_test {
 
 using namespace tidemark::settings;
 
-TEST_CASE("nearest() suggests a known word only for a likely typo or prefix") {
+TEST_CASE("suggest_similar_word() suggests a known word only for a likely typo or prefix") {
   const std::vector<std::string> words{"interval", "topology_interval", "url", "tls"};
-  CHECK(nearest("intervall", words) == "interval");
-  CHECK(nearest("intevral", words) == "interval");
-  CHECK(nearest("Interval", words) == "interval");
-  CHECK(nearest("topology-interval", words) == "topology_interval");
-  CHECK(nearest("ulr", words) == "url");
-  CHECK(nearest("topo", words) == "topology_interval");
-  CHECK_FALSE(nearest("to", words).has_value());
-  CHECK_FALSE(nearest("xyz", words).has_value());
-  CHECK_FALSE(nearest("", words).has_value());
-  CHECK_FALSE(nearest("period", words).has_value());
-  CHECK_FALSE(nearest(std::string(100000, 'a'), words).has_value());
+  CHECK(suggest_similar_word("intervall", words) == "interval");
+  CHECK(suggest_similar_word("intevral", words) == "interval");
+  CHECK(suggest_similar_word("Interval", words) == "interval");
+  CHECK(suggest_similar_word("topology-interval", words) == "topology_interval");
+  CHECK(suggest_similar_word("ulr", words) == "url");
+  CHECK(suggest_similar_word("topo", words) == "topology_interval");
+  CHECK_FALSE(suggest_similar_word("to", words).has_value());
+  CHECK_FALSE(suggest_similar_word("xyz", words).has_value());
+  CHECK_FALSE(suggest_similar_word("", words).has_value());
+  CHECK_FALSE(suggest_similar_word("period", words).has_value());
+  CHECK_FALSE(suggest_similar_word(std::string(100000, 'a'), words).has_value());
 }
 
 TEST_CASE("quoted text stays on one short line") {

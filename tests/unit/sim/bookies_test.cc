@@ -23,7 +23,7 @@ SimBookie make_bookie() {
 }
 
 void collect_until(SimBookie& bookie, TimeMs from, TimeMs until) {
-  for (auto at = from + 15 * kMinute; at <= until; at += 15 * kMinute) bookie.collect(at);
+  for (auto at = from + 15 * kMinute; at <= until; at += 15 * kMinute) bookie.run_background_work(at);
 }
 
 }  // namespace
@@ -79,7 +79,7 @@ TEST_CASE("a full disk with live data in every entry log frees space only after 
   bookie.add(/*written=*/960'000, /*deleted=*/0, /*entries=*/10);
   collect_until(bookie, kStart, kStart + kHour);
   REQUIRE_FALSE(bookie.writable());
-  CHECK(bookie.suspension().find(R"("isMajorGcSuspended" : "true")") != std::string::npos);
+  CHECK(bookie.compaction_suspension_response().find(R"("isMajorGcSuspended" : "true")") != std::string::npos);
   bookie.add(/*written=*/0, /*deleted=*/900'000, /*entries=*/0);
   collect_until(bookie, kStart + kHour, kStart + 30 * kHour);
   CHECK(bookie.used_bytes() == 960'000);
@@ -87,7 +87,7 @@ TEST_CASE("a full disk with live data in every entry log frees space only after 
   collect_until(bookie, kStart + 30 * kHour, kStart + 31 * kHour);
   CHECK(bookie.used_bytes() == 60'000);
   CHECK(bookie.writable());
-  CHECK(bookie.suspension().find("true") == std::string::npos);
+  CHECK(bookie.compaction_suspension_response().find("true") == std::string::npos);
 }
 
 TEST_CASE("an unregistered bookie reports status -1 and is not writable") {
@@ -103,7 +103,7 @@ TEST_CASE("an unregistered bookie reports status -1 and is not writable") {
 TEST_CASE("backlog reads count as cache misses and read-ahead batches") {
   auto bookie = make_bookie();
   bookie.simulate_backlog_reads(/*fills_per_second=*/10, /*hits_per_fill=*/3);
-  bookie.collect(kStart + kMinute);
+  bookie.run_background_work(kStart + kMinute);
   const auto text = bookie.metrics(kStart + kMinute, /*ledgers=*/1, /*ledgers_deleted=*/0);
   CHECK(text.find("bookie_read_cache_misses{indexDir=\"/pulsar/data/bookkeeper/ledgers/current\",ledgerDir=\"/pulsar/"
                   "data/bookkeeper/ledgers/current\"} 600\n") != std::string::npos);

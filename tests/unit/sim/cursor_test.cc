@@ -64,7 +64,7 @@ TEST_CASE_METHOD(FiveFullLedgers, "acknowledged ranges are split at ledger bound
     CHECK_FALSE(cursor.ack(*ledger, /*from=*/0, /*to=*/5));
   }
   SECTION("a reset discards the acknowledged ranges") {
-    cursor.move(Position{1, 2}, /*index=*/3);
+    cursor.reset_to(Position{1, 2}, /*index=*/3);
     CHECK(cursor.backlog(*ledger) == 97);
     CHECK(acked_ranges(cursor).empty());
   }
@@ -72,12 +72,12 @@ TEST_CASE_METHOD(FiveFullLedgers, "acknowledged ranges are split at ledger bound
 
 TEST_CASE_METHOD(FiveFullLedgers, "the cursor ledger is created by the first write and rolls over") {
   Cursor cursor("sub", /*durable=*/true, Position{1, -1}, /*index=*/0, kStart);
-  CHECK_FALSE(cursor.open());
+  CHECK_FALSE(cursor.is_open());
   CHECK(cursor.cursor_ledger() == -1);
   cursor.ack(*ledger, /*from=*/0, /*to=*/10);
   cursor.persist(storage, limits, /*writes=*/1, kStart + 1000);
   // In recording 15-unloaded, the cursor ledger is open while the metadata store still has the initial position.
-  CHECK(cursor.open());
+  CHECK(cursor.is_open());
   CHECK(cursor.cursor_ledger_last_entry() == 1);
   CHECK(cursor.stored().cursors_ledger_id == cursor.cursor_ledger());
   CHECK(cursor.stored().mark_delete == Position{1, -1});
@@ -119,7 +119,7 @@ TEST_CASE_METHOD(FiveFullLedgers, "only a graceful unload stores the exact posit
     CHECK(cursor.mark_delete() == Position{2, 9});
     CHECK(cursor.cursor_ledger() == ledger_id);  // A NoLedger cursor can have a ledger ID (recording 21-unclean-after).
   }
-  CHECK((cursor.open() == (cursor.cursor_ledger_last_entry() >= 0)));
+  CHECK((cursor.is_open() == (cursor.cursor_ledger_last_entry() >= 0)));
 }
 
 }  // namespace cursor_test

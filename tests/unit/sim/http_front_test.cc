@@ -20,7 +20,7 @@ constexpr TimeMs kStart = 1'767'225'600'000;
 
 struct DemoOverHttp {
   static ClusterOptions options() {
-    ClusterOptions result = demo(kStart, /*seed=*/5);
+    ClusterOptions result = demo_cluster_options(kStart, /*seed=*/5);
     result.world.step = std::chrono::minutes{5};
     result.scenarios.incidents = false;
     return result;

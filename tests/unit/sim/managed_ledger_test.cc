@@ -218,7 +218,7 @@ TEST_CASE("ledger writes and deletions apply to every bookie of the write quorum
 
   SECTION("a read-only bookie receives no new ledgers") {
     storage.set_writable(/*bookie=*/1, /*writable=*/false);
-    for (std::int64_t id = 100; id < 150; ++id) CHECK(storage.placement(id).bookies == 0b101U);
+    for (std::int64_t id = 100; id < 150; ++id) CHECK(storage.choose_placement(id).bookies == 0b101U);
   }
 }
 

@@ -104,7 +104,7 @@ struct ClusterAsRecorded {
     auto& topic = world.create_topic("persistent://acme/ns/orders");
     PublishRate rate;
     rate.per_minute = 3;
-    topic.add_publisher("standalone-0-19", "/127.0.0.1:55322", rate, world.at(topic));
+    topic.add_publisher("standalone-0-19", "/127.0.0.1:55322", rate, world.operation_time(topic));
     for (const auto type : {SubscriptionType::kExclusive, SubscriptionType::kShared}) {
       const std::string name = name_of(type);
       topic.subscribe(name, type, Start::kEarliest, world.now());

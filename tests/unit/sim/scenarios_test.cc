@@ -24,7 +24,7 @@ constexpr TimeMs kHour = 3'600'000;
 constexpr TimeMs kDay = 24 * kHour;
 
 ClusterOptions coarse() {
-  auto options = demo(kStart, /*seed=*/7);
+  auto options = demo_cluster_options(kStart, /*seed=*/7);
   options.world.step = std::chrono::minutes{5};
   return options;
 }
@@ -38,7 +38,7 @@ struct SubscriptionState {
 
 SubscriptionState state_of(const test::TestCluster& cluster, const GroundTruth& truth) {
   const auto& sub = *cluster.world().find(truth.topic)->find(truth.subscription);
-  return {sub.cursor.index(), sub.flow_ms, !sub.consumers.empty()};
+  return {sub.cursor.mark_delete_index(), sub.flow_ms, !sub.consumers.empty()};
 }
 
 }  // namespace
@@ -98,14 +98,14 @@ TEST_CASE("each demo scenario produces its characteristic subscription state", "
     const auto* sub = topic->find(truth.subscription);
     INFO(truth.scenario << ": " << truth.topic << ' ' << truth.subscription);
     if (truth.scenario == "spark_alive" || truth.scenario == "spark_dead") {
-      CHECK_FALSE(sub->dispatcher);
+      CHECK_FALSE(sub->has_dispatcher);
       CHECK(sub->flow_ms == 0);
       CHECK(sub->mark_delete_advanced_ms == 0);
     }
     if (truth.scenario == "archive") CHECK_FALSE(topic->loaded());
     if (truth.scenario == "unused") CHECK(sub->cursor.backlog(topic->ledger()) == 0);
     if (truth.scenario == "ttl_dead") CHECK(cluster.world().now() - sub->expire_ms < kHour);
-    if (truth.scenario == "delayed") CHECK(topic->delayed(*sub, cluster.world().now()) > 0);
+    if (truth.scenario == "delayed") CHECK(topic->count_delayed_entries(*sub, cluster.world().now()) > 0);
     if (truth.scenario == "reader") CHECK_FALSE(sub->durable());
     if (truth.scenario == "pod_leftover") {
       // Pod subscriptions have names such as orders-7d9f8b6c5d-x2k4q.
@@ -125,7 +125,7 @@ TEST_CASE("each demo scenario produces its characteristic subscription state", "
 TEST_CASE("responses depend on the seed but not on how often the simulation is advanced", "[slow]") {
   const auto responses = [](std::uint64_t seed, int advances) {
     test::VirtualClock clock(kStart);
-    auto options = demo(kStart, seed);
+    auto options = demo_cluster_options(kStart, seed);
     options.world.step = std::chrono::minutes{5};
     test::TestCluster cluster(options, clock);
     const TimeMs end = kStart + 12 * kDay + 17 * 60'000;
@@ -159,7 +159,7 @@ TEST_CASE("responses depend on the seed but not on how often the simulation is a
 
 TEST_CASE("an abandoned subscription fills the smallest disk until compaction is forced", "[slow]") {
   test::VirtualClock clock(kStart);
-  auto options = demo(kStart);
+  auto options = demo_cluster_options(kStart);
   options.world.step = std::chrono::minutes{15};
   options.world.cache_broker_stats = false;
   test::TestCluster cluster(options, clock);
@@ -176,7 +176,7 @@ TEST_CASE("an abandoned subscription fills the smallest disk until compaction is
   CHECK(usage_on(26) > 95);
   CHECK_FALSE(small.writable());
   CHECK(usage_on(33) > 95);
-  CHECK(small.garbage_bytes() > small.live_bytes());
+  CHECK(small.bytes_awaiting_compaction() > small.live_bytes());
   CHECK(usage_on(35) < 50);
   CHECK(small.writable());
   for (const auto& other : cluster.world().bookies().list()) CHECK(other.writable());
@@ -185,7 +185,7 @@ TEST_CASE("an abandoned subscription fills the smallest disk until compaction is
 TEST_CASE("a hung broker never responds") {
   test::VirtualClock clock(kStart);
   test::TestCluster cluster(coarse(), clock);
-  cluster.world().brokers()[1].hang(true);
+  cluster.world().brokers()[1].set_hanging(true);
   CHECK(cluster.reply(model::Target::kBroker, "broker-1:8080", {"/admin/v2/clusters"}).lost);
   CHECK_FALSE(cluster.reply(model::Target::kBroker, "broker-0:8080", {"/admin/v2/clusters"}).lost);
 }

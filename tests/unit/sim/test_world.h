@@ -25,7 +25,7 @@ struct EmptyWorld {
   // Adds a topic that receives 30 messages per minute.
   Topic& add_busy_topic(const std::string& name) {
     auto& topic = world.create_topic(name);
-    topic.add_publisher("p", "/10.0.0.1:1", {.per_minute = 30}, world.at(topic));
+    topic.add_publisher("p", "/10.0.0.1:1", {.per_minute = 30}, world.operation_time(topic));
     return topic;
   }
 

@@ -35,7 +35,7 @@ struct EmptyTopic {
   Position mark_delete(const char* name = "sub") { return sub(name).cursor.mark_delete(); }
   std::int64_t backlog(const char* name = "sub") { return sub(name).cursor.backlog(topic->ledger()); }
   std::string type(const char* name = "sub") {
-    return sub(name).dispatcher ? name_of(sub(name).requested_type) : "None";
+    return sub(name).has_dispatcher ? name_of(sub(name).requested_type) : "None";
   }
   void subscribe(const char* name = "sub", SubscriptionType kind = SubscriptionType::kExclusive) {
     topic->subscribe(name, kind, Start::kEarliest, now);
@@ -88,7 +88,7 @@ TEST_CASE_METHOD(EmptyTopic,
   CHECK(type() == "None");
   CHECK(sub().flow_ms == 0);
   CHECK(sub().mark_delete_advanced_ms == 0);
-  CHECK_FALSE(sub().cursor.open());
+  CHECK_FALSE(sub().cursor.is_open());
   CHECK(topic->ledger().added_since_load() == 0);
   CHECK(backlog() == 60);
   CHECK(topic->ledger().bytes_after(mark_delete()) == 60 * 200);
@@ -98,7 +98,7 @@ TEST_CASE_METHOD(EmptyTopic, "a reset persists the position without updating tim
   subscribe();
   topic->publish(/*entries=*/70, /*entry_bytes=*/200, now, now + 1000);
   run_minute();
-  topic->expire("sub", /*older_than_seconds=*/0, now + kMinute);
+  topic->expire_messages("sub", /*older_than_seconds=*/0, now + kMinute);
   CHECK(sub().expired_total == 70);
   CHECK(sub().mark_delete_advanced_ms - sub().expire_ms < 100);
   CHECK(backlog() == 0);
@@ -106,10 +106,10 @@ TEST_CASE_METHOD(EmptyTopic, "a reset persists the position without updating tim
   const TimeMs advanced = sub().mark_delete_advanced_ms;
 
   topic->publish(/*entries=*/30, /*entry_bytes=*/200, now, now + 1000);
-  topic->reset("sub", topic->ledger().end_index(), now + 3000);
+  topic->reset_cursor("sub", topic->ledger().end_index(), now + 3000);
   CHECK(backlog() == 0);
   CHECK(sub().cursor.cursor_ledger_last_entry() == 2);
-  topic->reset("sub", /*index=*/0, now + 4000);  // Moves to the start of the oldest remaining ledger.
+  topic->reset_cursor("sub", /*index=*/0, now + 4000);  // Moves to the start of the oldest remaining ledger.
   CHECK(mark_delete() == Position{topic->ledger().ledgers().front().id, -1});
   CHECK(sub().cursor.cursor_ledger_last_entry() == 3);
   CHECK(sub().mark_delete_advanced_ms == advanced);
@@ -119,8 +119,8 @@ TEST_CASE_METHOD(EmptyTopic, "a reset persists the position without updating tim
 TEST_CASE_METHOD(EmptyTopic, "only a subscription created through the admin API starts with a cursor ledger") {
   topic->subscribe("by-client", SubscriptionType::kExclusive, Start::kLatest, now);
   topic->subscribe("by-admin", SubscriptionType::kExclusive, Start::kLatest, now, CreatedBy::kAdmin);
-  CHECK_FALSE(sub("by-client").cursor.open());
-  CHECK(sub("by-admin").cursor.open());
+  CHECK_FALSE(sub("by-client").cursor.is_open());
+  CHECK(sub("by-admin").cursor.is_open());
   CHECK(sub("by-admin").cursor.cursor_ledger_last_entry() == 1);
 }
 
@@ -213,7 +213,7 @@ TEST_CASE_METHOD(EmptyTopic, "a reader does not pin ledgers and is advanced by t
   CHECK(mark_delete("reader-1").entry_id == 19);
   CHECK(mark_delete("reader-1").ledger_id < ledgers.front().id);
   CHECK(backlog("reader-1") == 10);
-  CHECK(topic->slowest() == &sub("live"));
+  CHECK(topic->slowest_subscription() == &sub("live"));
   CHECK(internal_info_response(*topic, now).find("reader-1") == std::string::npos);
   topic->disconnect("reader-1", "c", now);
   CHECK(topic->find("reader-1") == nullptr);
@@ -227,26 +227,26 @@ TEST_CASE_METHOD(EmptyTopic, "delayed messages are counted only while a dispatch
   run_minute();
   CHECK(backlog() == 20);
   CHECK(mark_delete().entry_id == 4);
-  CHECK(topic->delayed(sub(), now) == 20);
+  CHECK(topic->count_delayed_entries(sub(), now) == 20);
   CHECK(sub().messages_out == 5);
 
   topic->disconnect("sub", "c", now);
   run_minute();
-  CHECK(topic->delayed(sub(), now) == 20);
+  CHECK(topic->count_delayed_entries(sub(), now) == 20);
   CHECK(type() == "Shared");
 
   topic->unload(now);
   topic->load(now + 100);
-  CHECK(topic->delayed(sub(), now) == 0);
+  CHECK(topic->count_delayed_entries(sub(), now) == 0);
   CHECK(backlog() == 20);
   CHECK(type() == "None");
 
   connect(AckMode::kAll);
   run_minute();
-  CHECK(topic->delayed(sub(), now) == 20);
+  CHECK(topic->count_delayed_entries(sub(), now) == 20);
   CHECK(sub().messages_out == 0);
   run_minutes(61);
-  CHECK(topic->delayed(sub(), now) == 0);
+  CHECK(topic->count_delayed_entries(sub(), now) == 0);
   CHECK(backlog() == 0);
   CHECK(sub().messages_out == 20);
 }

@@ -39,7 +39,7 @@ TEST_CASE_METHOD(EmptyWorld, "broker stats do not depend on earlier requests") {
   rate.per_minute = 30;
   auto& polled_topic = add_busy_topic("persistent://acme/ns/orders");
   auto& unpolled_topic = other.create_topic("persistent://acme/ns/orders");
-  unpolled_topic.add_publisher("p", "/10.0.0.1:1", rate, other.at(unpolled_topic));
+  unpolled_topic.add_publisher("p", "/10.0.0.1:1", rate, other.operation_time(unpolled_topic));
   const auto owner = world.owner_of(polled_topic);
   const TimeMs end = kStart + 100 * kMinute + 13'000;
   for (TimeMs at = kStart; at <= end; at += 7'000) {
@@ -90,7 +90,7 @@ TEST_CASE_METHOD(EmptyWorld, "publishers reach their configured rate and consume
   topic.subscribe("live", SubscriptionType::kShared, Start::kEarliest, world.now());
   SimConsumer consumer;
   consumer.name = std::string(1, 'c');
-  topic.connect("live", consumer, world.at(topic));
+  topic.connect("live", consumer, world.operation_time(topic));
   world.advance_to(kStart + 24 * 60 * kMinute);
   const auto published = topic.ledger().end_index();
   CHECK(published > 30 * 60 * 24 * 95 / 100);
@@ -106,7 +106,7 @@ TEST_CASE_METHOD(EmptyWorld, "disk usage grows with pinned data and falls after 
   PublishRate rate;
   rate.per_minute = 600;
   rate.entry_bytes = 100'000;
-  topic.add_publisher("p", "/10.0.0.1:1", rate, world.at(topic));
+  topic.add_publisher("p", "/10.0.0.1:1", rate, world.operation_time(topic));
   topic.subscribe("gone", SubscriptionType::kExclusive, Start::kEarliest, world.now());
   const auto used = [&] {
     double sum = 0;
@@ -131,17 +131,17 @@ TEST_CASE("a full bookie is read-only until its usage falls below the low water 
   options.capacity_bytes = 1'000'000;
   SimBookie bookie("b:8000", options, {}, kStart);
   bookie.add(/*written=*/850'000, /*deleted=*/0, /*entries=*/100);
-  bookie.collect(kStart + 1000);
+  bookie.run_background_work(kStart + 1000);
   CHECK(bookie.writable());
   bookie.add(/*written=*/90'000, /*deleted=*/0, /*entries=*/10);
-  bookie.collect(kStart + 2000);
+  bookie.run_background_work(kStart + 2000);
   CHECK_FALSE(bookie.writable());
   CHECK(bookie.metrics(kStart + 60'000, /*ledgers=*/10, /*ledgers_deleted=*/0).find("bookie_SERVER_STATUS 0\n") !=
         std::string::npos);
   bookie.add(/*written=*/0, /*deleted=*/200'000, /*entries=*/0);
-  bookie.collect(kStart + 3000);
+  bookie.run_background_work(kStart + 3000);
   CHECK_FALSE(bookie.writable());  // Garbage collection has not run yet.
-  bookie.collect(kStart + 40 * kMinute);
+  bookie.run_background_work(kStart + 40 * kMinute);
   CHECK(bookie.writable());
 }
 
@@ -173,7 +173,7 @@ TEST_CASE_METHOD(EmptyWorld, "a namespace's write quorum sets the number of copi
 TEST_CASE_METHOD(EmptyWorld, "a backlog quota holds producers until the backlog shrinks") {
   world.ns("acme/ns").quota_bytes = 1'000'000;
   auto& topic = add_busy_topic("persistent://acme/ns/orders");
-  topic.subscribe("audit", SubscriptionType::kShared, Start::kLatest, world.at(topic));
+  topic.subscribe("audit", SubscriptionType::kShared, Start::kLatest, world.operation_time(topic));
   world.advance_to(kStart + 120 * kMinute);
   CHECK(topic.backlog_bytes() > 1'000'000);
   CHECK(topic.backlog_bytes() < 1'040'000);
@@ -189,7 +189,7 @@ TEST_CASE_METHOD(EmptyWorld, "a backlog quota evicts the oldest messages") {
   world.ns("acme/ns").quota_bytes = 1'000'000;
   world.ns("acme/ns").quota_policy = QuotaPolicy::kEvictBacklog;
   auto& topic = add_busy_topic("persistent://acme/ns/orders");
-  topic.subscribe("audit", SubscriptionType::kShared, Start::kLatest, world.at(topic));
+  topic.subscribe("audit", SubscriptionType::kShared, Start::kLatest, world.operation_time(topic));
   world.advance_to(kStart + 120 * kMinute);
   CHECK(topic.bytes_in() > 3'000'000);
   CHECK(topic.backlog_bytes() > 890'000);
