@@ -180,7 +180,7 @@ Result<void> BookieCompactor::wait_for_forced_gc(CollectionKind pass, WaitUntil 
       pass == CollectionKind::kMajor && !std::ranges::equal(before.collectors, latest_.collectors, has_compacted);
 
   // Wait for the bookie's next disk check, which updates its usage metrics and its read-only state.
-  const auto disk_check = std::min(cleanup::disk_check_interval_of(before.view), kMaxDiskCheckWait);
+  const auto disk_check = std::min(cleanup::disk_check_interval_or_default(before.view), kMaxDiskCheckWait);
   if (auto paused = context_->pause(disk_check + disk_check / 10); !paused) return paused;
   reading_before_forced_run_.reset();
   if (auto done = read(); !done) return done;

@@ -75,7 +75,9 @@ void print_error(const Error& error) {
 std::string daemon_state_file_path(const CleanupSettings& settings, const AdminSession& session) {
   const auto& folder = settings.all.state.path;
   const auto& name = settings.cluster.name;
-  return folder.empty() ? "" : state_file::StateFolder::file_in(folder, name.empty() ? session.authority() : name);
+  return folder.empty()
+             ? ""
+             : state_file::StateFolder::state_file_path_in(folder, name.empty() ? session.authority() : name);
 }
 
 // One run of tidemark-cleanup. The constructor's arguments must outlive this object.

@@ -59,7 +59,7 @@ int exit_status(const PrintablePoll& printable, const OutputArguments& output) {
   if (!std::cout) return fail(Error{Errc::kIo, "standard output: write failed; check for a full disk"});
   if (printable.interrupted) return kUnreachable;
   // "never" is not a severity, so with `--fail-on never` no finding affects the exit code.
-  const auto min_severity = model::severity_named(output.fail_on);
+  const auto min_severity = model::parse_severity_name(output.fail_on);
   const bool found =
       min_severity && std::any_of(evaluation.findings.begin(), evaluation.findings.end(),
                                   [&](const auto& finding) { return finding.severity >= *min_severity; });

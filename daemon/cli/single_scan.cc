@@ -32,7 +32,7 @@ state_file::TopicFilter topic_predicate(const inventory::Filter& filter) {
 }
 
 void restore_history(const settings::Settings& settings, ClusterMonitor& monitor) {
-  const auto state = load_saved_state(state_file::StateFolder::file_in(settings.state.path, monitor.name()),
+  const auto state = load_saved_state(state_file::StateFolder::state_file_path_in(settings.state.path, monitor.name()),
                                       monitor.history(), topic_predicate(monitor.inventory().options().filter));
   if (state.loaded) return print_note(state.outcome);
   print_note(state.outcome + "; using idle times from the brokers" +

@@ -122,7 +122,7 @@ Result<void> add_source_and_run_lookups(const PlanArguments& command, const sett
   const auto& state = settings.state.path;
   const bool uses_state =
       command.common.overrides_config_key("state.path") ||
-      !state_file::StateFolder::find_other_state_file(state_file::StateFolder::file_in(state, "")).empty();
+      !state_file::StateFolder::find_other_state_file(state_file::StateFolder::state_file_path_in(state, "")).empty();
   if (!state.empty() && uses_state) options.source.state = std::filesystem::absolute(state);
   auto snapshot = std::make_shared<model::Snapshot>(*input.snapshot);
   input.failed_checks = (*session)->run_lookups(cleanup::plan_lookups(*snapshot, *input.evaluation, options));

@@ -48,7 +48,7 @@ void restore_recent_topics(history::History& history, Duration max_age, inventor
 
 // Returns the history's memory usage, and takes its counts of objects that exceeded the memory limit.
 report::HistoryUsage history_usage(history::History& history) {
-  const auto overflow = history.release_overflow();
+  const auto overflow = history.take_overflow_counts();
   report::HistoryUsage use;
   use.bytes = static_cast<std::int64_t>(history.bytes() + history.series().bytes());
   use.untracked_topics = static_cast<std::int64_t>(overflow.topics);
@@ -267,9 +267,9 @@ asio::awaitable<PollResult> ClusterMonitor::poll(TimeMs at) {
   const std::function<void()> job = [&] { evaluate(result); };
   co_await async::offload(pool_.get_executor(), job);
   polling_ = false;
-  if (history_.release_unrestored_count() > 0) restore_needed_ = true;
+  if (history_.take_unrestored_count() > 0) restore_needed_ = true;
   history_memory_usage_ = history_usage(history_);
-  result.clock_shift = history_.release_clock_shift();
+  result.clock_shift = history_.take_clock_shift();
   result.took = std::chrono::duration_cast<Duration>(std::chrono::steady_clock::now() - before);
   co_return result;
 }

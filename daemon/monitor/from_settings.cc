@@ -98,7 +98,7 @@ detect::Thresholds thresholds_from_settings(const settings::Settings& settings) 
   static_cast<settings::Detect&>(limits) = settings.detect;
   limits.owners = settings.owners;
   for (const auto& origin : settings.origins) {
-    limits.origins.push_back({origin.pattern, model::origin_named(origin.origin).value_or(model::Origin::kNamed)});
+    limits.origins.push_back({origin.pattern, model::parse_origin_name(origin.origin).value_or(model::Origin::kNamed)});
   }
   for (const auto& [pattern, until, reason] : settings.silences) {
     limits.silences.push_back({pattern, {reason, end_of_day(until)}});

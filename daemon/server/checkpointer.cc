@@ -21,7 +21,7 @@ namespace asio = boost::asio;
 
 struct ReadResult {
   history::History history;
-  state_file::Restored restored;
+  state_file::RestoreSummary restored;
   std::optional<Error> error;
   std::string backup_path;  // Where an unreadable state file was moved to.
   // Another state file in the same folder, if this cluster has none. Used to warn that the cluster's URL, and therefore
@@ -208,7 +208,7 @@ void Checkpointer::log_disk_recovery() {
 void Checkpointer::record_write(const std::string& cluster, const Result<void>& saved) {
   if (saved) {
     context_.metrics.record_state_write(cluster, context_.clock.now());
-    if (const auto backup = file_->release_backup_path(); !backup.empty())
+    if (const auto backup = file_->take_backup_path(); !backup.empty())
       log::warning("state", fmt::format("Replaced an existing state file. path={} backup={}", file_->path(), backup));
     if (!std::exchange(logged_error_, {}).empty())
       log::info("state", "State file writes recovered. path=" + file_->path());

@@ -29,7 +29,7 @@ inline void write_identity(JsonWriter& json, const model::CursorVerdict& cursor)
 // such as "web-*", pass the group's number of subscriptions per state as `members`.
 inline void write_subscription(JsonWriter& json, const results::Subscription& subscription, TimeMs now,
                                const results::StateCounts* members = nullptr) {
-  const auto age = age_of(subscription, now);
+  const auto age = age_to_display(subscription, now);
   json.member("topic", results::topic_of(subscription));
   json.member("namespace", model::namespace_of(subscription.topic));
   write_identity(json, subscription);

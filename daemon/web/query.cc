@@ -77,7 +77,7 @@ std::string Query::ns() {
 model::StateSet Query::states() {
   model::StateSet states;
   for (const auto& name : list("state")) {
-    const auto state = model::state_named(name);
+    const auto state = model::parse_state_name(name);
     if (state) states.add(*state);
     if (!state) reject("state", "must be a comma-separated list of cursor states, such as abandoned,unused");
   }

@@ -54,7 +54,7 @@ struct RowOrder {
       case SortKey::kBacklogAge:
         return a.backlog_age_ms <=> b.backlog_age_ms;
       case SortKey::kAge:
-        return age_of(a, now) <=> age_of(b, now);
+        return age_to_display(a, now) <=> age_to_display(b, now);
       case SortKey::kTopic:
         return results::topic_of(a) <=> results::topic_of(b);
       case SortKey::kSubscription:
@@ -136,7 +136,7 @@ http::ServerResponse get_subscriptions(const PollResult& poll, Query& query) {
   std::int64_t subscriptions = 0;
   const auto add = [&](const Subscription& subscription) {
     subscriptions += subscription.kind == model::CursorKind::kSubscription ? 1 : 0;
-    rows.offer(row_with_group_totals(results::group_of_one(subscription, evaluation.at_ms)));
+    rows.offer(row_with_group_totals(results::make_single_member_group(subscription, evaluation.at_ms)));
   };
   if (collapse) {
     for (auto& group : results::ranked_groups(evaluation, {filter, add, kMaxGroups})) {

@@ -185,7 +185,7 @@ void write_partition(JsonWriter& json, const PollResult& poll, const PartitionSt
   json.member("pinned_bytes", shown.pinned.pinned_bytes);
   json.member("reclaimable_bytes", shown.pinned.reclaimable_bytes);
   json.member("last_confirmed", position_text(cursors.empty() ? std::nullopt : cursors.front().last_confirmed));
-  write_retention(json, view != nullptr ? model::retention_of(*poll.snapshot, *view).value : std::nullopt);
+  write_retention(json, view != nullptr ? model::effective_retention(*poll.snapshot, *view).value : std::nullopt);
   Names plannable;
   for (const auto& subscription : find_merged_subscriptions(*poll.evaluation, name)) {
     if (is_plannable(subscription)) plannable.insert(subscription.cursor);

@@ -75,7 +75,7 @@ BacklogCause diagnose_backlog(const results::Evaluation& evaluation, const Subsc
 // known for an unloaded topic after a broker crash.
 std::int64_t pinned_bookie_bytes(const model::CursorVerdict& cursor) {
   const auto known = known_pinned_bytes(cursor);
-  return (known > 0 ? known : cursor.max_pinned_bytes.value_or(0)) - offloaded_of(cursor).pinned;
+  return (known > 0 ? known : cursor.max_pinned_bytes.value_or(0)) - offloaded_or_zero(cursor).pinned;
 }
 
 // The findings about reached backlog quotas, keyed by the topic and name of the cursor whose backlog fills the quota.

@@ -178,7 +178,7 @@ class HoldingFinder {
     view.ns = ns;
     evaluation_.for_each_topic(ns, [&](std::string_view name, const results::TopicTotals& totals) {
       view.name = name;
-      const auto policy = model::retention_of(snapshot_, view);
+      const auto policy = model::effective_retention(snapshot_, view);
       if (!policy.value || !detect::retains_acknowledged_data(*policy.value)) return;
       auto& scope = scopes[policy.is_per_topic() ? model::without_partition(name) : ""];
       const auto bytes = disk_bytes(totals, totals.stored[StorageCause::kRetention]) +

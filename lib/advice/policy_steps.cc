@@ -27,7 +27,7 @@ struct BlockingQuota {
 
 BlockingQuota blocking_quota(const model::Snapshot& snapshot, const model::TopicView& topic,
                              const model::Finding& finding) {
-  const auto quota = model::quota_of(snapshot, topic);
+  const auto quota = model::effective_quota(snapshot, topic);
   const auto oldest_ms = finding.details.get<std::int64_t>("oldest_ms");
   const bool is_age_quota = oldest_ms.has_value();
   BlockingQuota found;
@@ -44,9 +44,9 @@ BlockingQuota blocking_quota(const model::Snapshot& snapshot, const model::Topic
     const bool rejects = is_age_quota ? quota.limits.rejects_by_age : quota.limits.rejects_by_size;
     found.policy = rejects ? "producer_exception" : "producer_request_hold";
   }
-  const auto policy = found.is_topic_level
-                          ? model::retention_of(snapshot, topic)
-                          : model::retention_of(value_or_default(snapshot.namespaces, topic.ns), snapshot.defaults);
+  const auto policy = found.is_topic_level ? model::effective_retention(snapshot, topic)
+                                           : model::effective_retention(value_or_default(snapshot.namespaces, topic.ns),
+                                                                        snapshot.defaults);
   const auto retention = policy.value.value_or(model::Retention{});
   const auto amount = std::clamp<std::int64_t>(is_age_quota ? retention.minutes : retention.megabytes, 0, INT32_MAX);
   found.retention = amount * (is_age_quota ? 60 : 1 << 20);

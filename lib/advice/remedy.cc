@@ -65,7 +65,7 @@ std::vector<std::string> describe_remedy(const Action& action, const results::Gr
 std::string describe_remedy(const model::Finding& finding) {
   if (finding.is_silenced) return "No action is needed, because the finding is silenced.";
   if (finding.is_protected) return "Keep the subscription while the reason for its protection applies.";
-  if (const auto state = model::state_named(finding.rule)) return std::string(general_advice_for_state(*state));
+  if (const auto state = model::parse_state_name(finding.rule)) return std::string(general_advice_for_state(*state));
   const auto* found = detect::find_rule(finding.rule);
   return std::string(found != nullptr ? found->remedy : std::string_view());
 }

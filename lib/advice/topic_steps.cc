@@ -44,7 +44,7 @@ Action open_ledger_step(const Situation& situation, const std::string& topic) {
   model::TopicView view;
   view.name = topic;
   view.ns = model::namespace_of(topic);
-  const auto retention = model::retention_of(situation.snapshot, view).value;
+  const auto retention = model::effective_retention(situation.snapshot, view).value;
   const bool frees_space = retention && !detect::retains_acknowledged_data(*retention);
   const bool is_needed =
       is_short_of_space(assess_disk_headroom(situation)) || has_finding(evaluation, topic, "rollover_overdue");

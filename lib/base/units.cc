@@ -104,7 +104,7 @@ std::string format_duration(Duration length) {
   return text;
 }
 
-std::string counted_number(std::int64_t count, std::string_view singular, std::string_view plural) {
+std::string format_count_with_noun(std::int64_t count, std::string_view singular, std::string_view plural) {
   if (count == 1) return fmt::format("1 {}", singular);
   return plural.empty() ? fmt::format("{} {}s", count, singular) : fmt::format("{} {}", count, plural);
 }

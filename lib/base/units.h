@@ -26,10 +26,10 @@ Result<std::int64_t> parse_displayed_size(std::string_view text);
 std::string format_duration(Duration length);
 
 // Formats a count with its noun, e.g. "1 topic" or "2 topics". The default plural appends an "s".
-std::string counted_number(std::int64_t count, std::string_view singular, std::string_view plural);
+std::string format_count_with_noun(std::int64_t count, std::string_view singular, std::string_view plural);
 template <std::integral Count>
 std::string counted(Count count, std::string_view singular, std::string_view plural = {}) {
-  return counted_number(static_cast<std::int64_t>(count), singular, plural);
+  return format_count_with_noun(static_cast<std::int64_t>(count), singular, plural);
 }
 
 // Formats a size for display with powers of 1000, e.g. "3.4 MB".

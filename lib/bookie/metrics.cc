@@ -155,8 +155,8 @@ class MetricsDecoder {
     if (known == kSummedMetrics.end()) return;
     // BookKeeper 4.14 exports some counters in kSummedMetrics as summaries. Leave their quantile samples out of the
     // sum.
-    if (known->summary ? formats::label_of(sample.labels, "success") != "true"
-                       : formats::label_of(sample.labels, "quantile").has_value())
+    if (known->summary ? formats::find_label_value(sample.labels, "success") != "true"
+                       : formats::find_label_value(sample.labels, "quantile").has_value())
       return;
     auto& sum = sums_.*known->sum;
     const auto before = sum.value.value_or(0);
@@ -169,7 +169,7 @@ class MetricsDecoder {
     if (known->sum != &Sums::live_entry_log_bytes) return;
     sums_.gc_ran_in_all_dirs = sums_.gc_ran_in_all_dirs && sample.value > 0;
     auto& by_dir = metrics_.view.dir_live_bytes;
-    if (const auto label = formats::label_of(sample.labels, "ledgerDir"); label && by_dir.size() < kMaxDirs)
+    if (const auto label = formats::find_label_value(sample.labels, "ledgerDir"); label && by_dir.size() < kMaxDirs)
       by_dir[path_to_metric_directory(*label)] = rounded(sample.value);
   }
 

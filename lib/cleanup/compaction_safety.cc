@@ -49,7 +49,7 @@ struct DiskLimits {
         entry_log_limit_bytes(static_cast<double>(detect::entry_log_size_limit(bookie))),
         write_cache_bytes(write_cache_of_directory(bookie)),
         index_allocation_bytes(rocksdb_preallocated_bytes(bookie)),
-        disk_check_period(std::max(kDefaultDiskCheckInterval, disk_check_interval_of(bookie))) {}
+        disk_check_period(std::max(kDefaultDiskCheckInterval, disk_check_interval_or_default(bookie))) {}
 
   // Returns the extra space that a compaction needs: it copies an entry log's live data before it deletes that log.
   double compaction_copy_bytes() const { return max_live_share * entry_log_limit_bytes; }
@@ -153,7 +153,7 @@ class CompactionSafetyRules {
   // send timeout. They send them all once it is writable, and keep writing until its next disk check.
   std::optional<double> max_write_rate() const {
     constexpr Duration kSendTimeout = std::chrono::seconds{30};  // the default of Pulsar's clients
-    const std::chrono::duration<double> burst = kSendTimeout + disk_check_interval_of(bookie_);
+    const std::chrono::duration<double> burst = kSendTimeout + disk_check_interval_or_default(bookie_);
     std::optional<double> lowest;
     for (const auto& directory : directories_) {
       if (has_ample_room(directory, directory.min_bytes)) continue;
@@ -345,7 +345,7 @@ bool has_low_water_mark(const model::BookieView& bookie) {
   return limits.writable_below < limits.read_only_above;
 }
 
-Duration disk_check_interval_of(const model::BookieView& bookie) {
+Duration disk_check_interval_or_default(const model::BookieView& bookie) {
   return bookie.compaction.disk_check_interval.value_or(kDefaultDiskCheckInterval);
 }
 

@@ -85,7 +85,7 @@ std::optional<double> usage_after_compaction(const model::BookieView& bookie, st
 bool has_low_water_mark(const model::BookieView& bookie);
 
 // Returns how often the bookie compares its disk usage with its limit.
-Duration disk_check_interval_of(const model::BookieView& bookie);
+Duration disk_check_interval_or_default(const model::BookieView& bookie);
 
 // Returns advice for the operator on a bookie that is still read-only after a compaction.
 std::string read_only_advice(const model::BookieView& bookie);

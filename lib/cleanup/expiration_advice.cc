@@ -10,7 +10,8 @@ namespace tidemark::cleanup {
 std::string expiration_advice(const std::string& ns, const model::Snapshot& snapshot,
                               const results::Evaluation& evaluation, const detect::Silences& silences) {
   const auto policies = snapshot.namespaces.find(ns);
-  if (policies == snapshot.namespaces.end() || model::expiration_minutes_of(snapshot, policies->second).value != 0)
+  if (policies == snapshot.namespaces.end() ||
+      model::effective_expiration_minutes(snapshot, policies->second).value != 0)
     return {};
   for (results::CursorReader cursors(evaluation, {.ns = ns}); const auto* cursor = cursors.next();) {
     if (cursor->kind != model::CursorKind::kSubscription) continue;

@@ -356,7 +356,7 @@ class Planner {
       planned->unloaded = topic.loaded == model::Loaded::kNo;
       if (topic.metadata_created_ms > 0) planned->topic_created_ms = topic.metadata_created_ms;
       if (freed[i].offloaded_bytes > 0) removal->warnings.emplace("The removal deletes data from tiered storage.");
-      removal->retention = retention_text(model::retention_of(snapshot_, topic));
+      removal->retention = retention_text(model::effective_retention(snapshot_, topic));
     }
   }
 

@@ -61,7 +61,7 @@ std::optional<TopicDeletionPrediction> predict_topic_deletion(const model::Snaps
   const auto stays = [&](const model::CursorView& cursor) {
     return cursor.kind == model::CursorKind::kSubscription && !removed.contains(cursor.name);
   };
-  const auto policy = model::inactive_topic_policy_of(snapshot, topic).value;
+  const auto policy = model::effective_inactive_topic_policy(snapshot, topic).value;
   const bool has_producer = topic.loaded != model::Loaded::kNo && topic.publishers > 0;
   if (std::ranges::any_of(topic.cursors, stays)) {
     // Other subscriptions remain, so only the policy delete_when_subscriptions_caught_up can delete the topic. Warn

@@ -61,7 +61,7 @@ std::vector<FreedStorage> freed_in_order(const model::Snapshot& snapshot, const 
   const auto offloaded = view->scalable ? decltype(total)(order.size())
                                         : retention::freed_in_order(retention::offloaded_part(trimmed), order);
   const auto copies =
-      static_cast<double>(std::max<std::int64_t>(1, model::write_quorum_of(snapshot, *view).value.value_or(1)));
+      static_cast<double>(std::max<std::int64_t>(1, model::effective_write_quorum(snapshot, *view).value.value_or(1)));
   for (std::size_t i = 0; i < order.size(); ++i) {
     if (!total[i]) continue;
     const auto on_bookies = static_cast<double>(*total[i] - offloaded[i].value_or(0));

@@ -390,7 +390,7 @@ asio::awaitable<AdminClient::FailureAction> AdminClient::on_failure(const Call* 
   const bool may_postpone = retries_help && can_postpone_in(queue.breakers.pass());
   const bool is_refused_removal = call->method != http::Method::kGet && fault == FailureKind::kError;
   const bool would_fail_again =
-      server_is_down || is_refused_removal || queue.breakers.has_failed_dependency({call->request, call->method});
+      server_is_down || is_refused_removal || queue.breakers.is_blocked_by_change_events({call->request, call->method});
   if (is_first && retries_help && !may_postpone && !would_fail_again) co_return FailureAction::kRetry;
 
   queue.breakers.on_failure({call->request, call->method}, attempt.sent, now(), attempt.timed_out());

@@ -113,7 +113,7 @@ FailureScope Breakers::find_open_breaker(const RequestScope& scope, Instant now)
   };
   const auto min_failures = is_readable ? kFailuresToOpenIfReadable : kFailuresToOpen;
   if (is_open(topic, kFailuresToOpen)) return FailureScope::kTopic;
-  if (is_open(ns, has_failed_dependency(scope) ? 1 : min_failures)) return FailureScope::kNamespace;
+  if (is_open(ns, is_blocked_by_change_events(scope) ? 1 : min_failures)) return FailureScope::kNamespace;
   // The server's breaker opens only after twice as many failed topics as a namespace's, or after failures in several
   // namespaces. One broken namespace therefore cannot block the whole server.
   const bool is_server_open = is_readable ? is_open(operation.failures_in_readable, 2 * kFailuresToOpenIfReadable)
@@ -121,7 +121,7 @@ FailureScope Breakers::find_open_breaker(const RequestScope& scope, Instant now)
   return is_server_open ? FailureScope::kServer : FailureScope::kNothing;
 }
 
-bool Breakers::has_failed_dependency(const RequestScope& scope) const {
+bool Breakers::is_blocked_by_change_events(const RequestScope& scope) const {
   return scope.operation.second == pulsar::Endpoint::kInternalInfo && !scope.is_system_topic &&
          failed_change_events_.contains(scope.ns) &&
          !find_or_empty(operations_, scope.operation).readable.contains(scope.ns);

@@ -57,7 +57,7 @@ class Breakers {
   // Whether this internal-info request will probably fail because the broker could not load the namespace's
   // __change_events topic, which the broker reads first. False once the internal-info of an ordinary topic in the
   // namespace has been read.
-  bool has_failed_dependency(const RequestScope& scope) const;
+  bool is_blocked_by_change_events(const RequestScope& scope) const;
   // Whether this request should get a shorter timeout because earlier requests timed out. Before the last pass over the
   // queue, any timeout counts. In the last pass, the request's own endpoint or topic must still be failing.
   bool should_shorten_timeout(const RequestScope& scope) const;

@@ -31,7 +31,7 @@ std::string url_without_query(const urls::Origin& origin, const inventory::Reque
   return origin.url() + request.path.substr(0, request.path.find('?'));
 }
 
-Error with_size_advice(const inventory::Request& request, const Error& error) {
+Error add_size_limit_advice(const inventory::Request& request, const Error& error) {
   if (error.code() != Errc::kTooLarge || inventory::is_streamed(request.endpoint)) return error;
   auto text = error.text() + "; raise poll.max_response_bytes or memory.max_bytes if this size is expected";
   if (request.target == model::Target::kBookie) {
@@ -79,7 +79,7 @@ urls::Origin Fetcher::origin_of(const inventory::Request& request) const {
   return url ? url->origin : urls::Origin{};
 }
 
-std::string Fetcher::url_of(const inventory::Request& request) const {
+std::string Fetcher::url_for_messages(const inventory::Request& request) const {
   return url_without_query(origin_of(request), request);
 }
 
@@ -110,7 +110,7 @@ Error Fetcher::status_error(const inventory::Request& request, const http::Head&
     return {Errc::kHttpStatus,
             "the broker that owns a topic is unreachable: " + head.reason + (uses_configured_url_ ? kAdvice : "")};
   }
-  auto text = name_of(method) + " " + url_of(request) + ": " + std::to_string(head.status);
+  auto text = name_of(method) + " " + url_for_messages(request) + ": " + std::to_string(head.status);
   if (head.status != 401 && head.status != 403) {
     if (const auto reason = extract_error_reason(head); !reason.empty()) text += ", " + reason;
     // Point to the server's log only if the request is not about a topic. A topic request may have been redirected, so
@@ -123,7 +123,7 @@ Error Fetcher::status_error(const inventory::Request& request, const http::Head&
   return {head.status == 401 ? Errc::kUnauthorized : Errc::kForbidden, text};
 }
 
-asio::awaitable<Result<http::GetOptions>> Fetcher::options_for(inventory::Request request) {
+asio::awaitable<Result<http::GetOptions>> Fetcher::make_http_options(inventory::Request request) {
   http::GetOptions options;
   // Mask Tidemark's credentials in the broker's configuration. That response includes the broker's client token, which
   // may be the token that Tidemark uses.
@@ -147,7 +147,7 @@ asio::awaitable<Result<http::GetOptions>> Fetcher::options_for(inventory::Reques
 
 asio::awaitable<Attempt> Fetcher::send(inventory::Request request, AttemptOptions options, http::BodySink sink) {
   Attempt attempt;
-  auto get = co_await options_for(request);
+  auto get = co_await make_http_options(request);
   if (!get) {
     attempt.head = get.error();
     co_return attempt;
@@ -170,7 +170,7 @@ asio::awaitable<Attempt> Fetcher::send(inventory::Request request, AttemptOption
     }
     if (!head) {
       brokers_.invalidate(request.name);
-      attempt.head = with_size_advice(request, head.error());
+      attempt.head = add_size_limit_advice(request, head.error());
       co_return attempt;
     }
     attempt.head = head;

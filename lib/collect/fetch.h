@@ -45,7 +45,7 @@ class Fetcher final : public Transport {
 
   urls::Origin origin_of(const inventory::Request& request) const override;
   // The request's URL for use in messages. The query is omitted because it could contain secrets.
-  std::string url_of(const inventory::Request& request) const;
+  std::string url_for_messages(const inventory::Request& request) const;
 
   // Returns the error for an unexpected HTTP status, with the server's reason. For 401 and 403 from a broker, it gives
   // the cause and the fix.
@@ -71,7 +71,7 @@ class Fetcher final : public Transport {
  private:
   Result<urls::Url> redirect_target(const inventory::Request& request, const urls::Origin& from,
                                     const std::string& location) const;
-  boost::asio::awaitable<Result<http::GetOptions>> options_for(inventory::Request request);
+  boost::asio::awaitable<Result<http::GetOptions>> make_http_options(inventory::Request request);
 
   http::Client& client_;
   http::Credentials credentials_;

@@ -66,8 +66,8 @@ void RetryBudget::on_first_attempt() {
 Instant RetryBudget::reserve(Instant now) {
   using Seconds = std::chrono::duration<double>;
   const Seconds elapsed = now - std::exchange(last_refill_time_, now);
-  available_retries_ = std::min(available_retries_ + elapsed.count() * kPerSecond, kMaxSavedRetries) - 1;
-  return now + std::chrono::ceil<Duration>(Seconds{std::max(0.0, -available_retries_) / kPerSecond});
+  available_retries_ = std::min(available_retries_ + elapsed.count() * kExtraRetriesPerSecond, kMaxSavedRetries) - 1;
+  return now + std::chrono::ceil<Duration>(Seconds{std::max(0.0, -available_retries_) / kExtraRetriesPerSecond});
 }
 
 }  // namespace tidemark::collect

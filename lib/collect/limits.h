@@ -71,7 +71,7 @@ class ConcurrencyLimit {
 class RetryBudget {
  public:
   static constexpr double kShareOfRequests = 0.2;
-  static constexpr double kPerSecond = 10;  // retries allowed per second in addition to the share
+  static constexpr double kExtraRetriesPerSecond = 10;  // retries allowed per second in addition to the share
   static constexpr double kMaxSavedRetries = 20;
 
   // Call for each request that is not a retry. Adds kShareOfRequests retries to the budget.

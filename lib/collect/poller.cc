@@ -132,7 +132,7 @@ asio::awaitable<JobStatus> Poller::preload_change_events(Request next, QueueId q
     }
   }
   // These requests only load __change_events and find its broker, so they are left out of recordings.
-  const auto requests = scheduler.preloads_before(next);
+  const auto requests = scheduler.preload_requests_before(next);
   for (const auto& request : requests) {
     const auto outcome = co_await fetch_buffered(request, queue);
     if (outcome.delivery == Delivery::kPostponed) co_return JobStatus::kPostponed;
@@ -345,7 +345,7 @@ asio::awaitable<Poller::Outcome> Poller::fetch_buffered(Request request, QueueId
 
 asio::awaitable<JobStatus> Poller::send_buffered(Request request, QueueId queue) {
   auto& scheduler = inventory_.scheduler();
-  request.name = scheduler.server_for(request);
+  request.name = scheduler.choose_server(request);
   const bool awaits_ledgers = inventory_.options().single_scan && request.endpoint == Endpoint::kInternalStats;
   int incomplete_responses = 0;
   while (!stopped_) {
@@ -353,7 +353,7 @@ asio::awaitable<JobStatus> Poller::send_buffered(Request request, QueueId queue)
     if (outcome.delivery == Delivery::kPostponed) co_return JobStatus::kPostponed;
     if (outcome.error && !request.topic.empty()) {
       const auto server = request.name;
-      if (client_.is_ejected(request)) request.name = scheduler.other_server_for(request);
+      if (client_.is_ejected(request)) request.name = scheduler.choose_other_server(request);
       if (request.name != server) continue;
       const bool is_skipped = outcome.delivery == Delivery::kSkipped;
       if (is_skipped || inventory::reads_subscriptions(request.endpoint)) missed_topics_.insert(request.topic);
@@ -432,7 +432,7 @@ asio::awaitable<void> Poller::stream_broker_stats(Request request) {
 bool Poller::should_stop() const { return stopped_ || client_.now() + options_.retry_time >= client_.deadline(); }
 
 std::optional<Error> Poller::error_with_url(const Request& request, const Result<void>& result) const {
-  return result ? std::nullopt : std::optional(result.error().at("GET " + fetcher_.url_of(request)));
+  return result ? std::nullopt : std::optional(result.error().at("GET " + fetcher_.url_for_messages(request)));
 }
 
 void Poller::report_error(const Request& request, const std::optional<Error>& error, std::int64_t invalid_parts) {

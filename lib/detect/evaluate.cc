@@ -171,7 +171,7 @@ void add_forecast(const model::Snapshot& snapshot, const Thresholds& thresholds,
                   results::Evaluation& evaluation) {
   auto& store = history.series();
   observe_disks(snapshot, evaluation, thresholds, store);
-  if (const auto trends = history.release_backfill().trends) backfill_disks(snapshot, *trends, thresholds, store);
+  if (const auto trends = history.take_backfill().trends) backfill_disks(snapshot, *trends, thresholds, store);
   forecast_disks(snapshot, thresholds, store, evaluation);
 }
 

@@ -46,7 +46,9 @@ class RowReuse {
 
   // Returns the time until which polls need not update the topic's history, provided that its broker stats stay the
   // same. Returns 0 if the next poll must update the history.
-  TimeMs valid_until(const history::TopicHistory& history) const { return history.growth.steady_until(growth_window_); }
+  TimeMs valid_until(const history::TopicHistory& history) const {
+    return history.growth.result_valid_until(growth_window_);
+  }
 
  private:
   void find_changed_namespaces(const model::Snapshot& before);

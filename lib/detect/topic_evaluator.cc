@@ -89,7 +89,7 @@ void fill_offloaded(const TrimView& trim, const std::vector<std::size_t>& planna
   const auto together = retention::bytes_freed_by_removing(part, plannable).value_or(0);
   for (auto& verdict : verdicts) {
     const bool frees = verdict.reclaimable_bytes.value_or(0) > 0;
-    verdict.offloaded = model::OffloadedBytes{offloaded_of(verdict).pinned, frees ? by_slowest : 0, together};
+    verdict.offloaded = model::OffloadedBytes{offloaded_or_zero(verdict).pinned, frees ? by_slowest : 0, together};
   }
 }
 
@@ -130,8 +130,8 @@ void store_reclaimable(const CursorContext& c, const model::CursorVerdict& verdi
   if (!is_plan_candidate(verdict)) {
     pinned.reclaimable.reset();
   } else if (c.position_fresh) {
-    pinned.offloaded.reclaimable = offloaded_of(verdict).reclaimable;
-    pinned.offloaded.topic_reclaimable = offloaded_of(verdict).topic_reclaimable;
+    pinned.offloaded.reclaimable = offloaded_or_zero(verdict).reclaimable;
+    pinned.offloaded.topic_reclaimable = offloaded_or_zero(verdict).topic_reclaimable;
     pinned.reclaimable = {verdict.reclaimable_bytes, verdict.topic_reclaimable_bytes};
   }
 }
@@ -330,7 +330,7 @@ void TopicEvaluator::annotate(const history::Topic& topic_history, model::Findin
   auto owner =
       annotations.owner.empty() ? patterns_.owners.find_owner_by_pattern(subject, consumer.get()) : annotations.owner;
   finding.owner = owner.value_or("");
-  finding.details.add_known("owner", owner);
+  finding.details.add_if_known("owner", owner);
   const auto protection = cursor != nullptr
                               ? result_.cursors[static_cast<std::size_t>(cursor - topic_->cursors.data())].protection
                               : model::Protection::kNone;
@@ -482,10 +482,10 @@ void TopicEvaluator::fill_reclaimable() {
   fill_offloaded(trim_, plannable, result_.cursors);
   fill_bytes_freed_by_removals();
   if (plannable.empty()) return;
-  const auto copies = model::write_quorum_of(snapshot_, *topic_).value;
+  const auto copies = model::effective_write_quorum(snapshot_, *topic_).value;
   if (copies.value_or(0) < 1) return;
   const auto physical = retention::bytes_freed_by_removing(trim_.topic, plannable, *copies);
-  for (const auto i : plannable) verdict_at(i).details.add_known("topic_reclaimable_physical_bytes", physical);
+  for (const auto i : plannable) verdict_at(i).details.add_if_known("topic_reclaimable_physical_bytes", physical);
 }
 
 }  // namespace tidemark::detect

@@ -14,8 +14,8 @@ namespace tidemark::history {
 namespace {
 
 DrainPolicies resolve_drain_policies(const model::Snapshot& snapshot, const model::TopicView& topic) {
-  DrainPolicies drains{model::ttl_seconds_of(snapshot, topic).value.value_or(0),
-                       model::quota_of(snapshot, topic).limits};
+  DrainPolicies drains{model::effective_ttl_seconds(snapshot, topic).value.value_or(0),
+                       model::effective_quota(snapshot, topic).limits};
   if (!drains.quota.evicts_by_size && !drains.quota.evicts_by_age) return drains;
   for (const auto& cursor : topic.cursors) {
     if (cursor.kind == model::CursorKind::kReader || !has_exact_position(cursor)) continue;
@@ -27,7 +27,7 @@ DrainPolicies resolve_drain_policies(const model::Snapshot& snapshot, const mode
 
 // Returns a pointer to the value of `key`, or nullptr if `map` is null or lacks the key.
 template <class Map>
-const typename Map::mapped_type* find_in(const Map* map, const std::string& key) {
+const typename Map::mapped_type* find_in_nullable_map(const Map* map, const std::string& key) {
   if (map == nullptr) return nullptr;
   return find_value(*map, key);
 }
@@ -41,7 +41,7 @@ std::size_t estimated_size(std::string_view name) { return 64 + name.size(); }
 
 bool topic_name_less(const PackedTopic& a, const PackedTopic& b) { return a.name() < b.name(); }
 
-void merge_into(std::vector<PackedTopic>& topics, std::vector<PackedTopic>& added) {
+void insert_topics_sorted(std::vector<PackedTopic>& topics, std::vector<PackedTopic>& added) {
   std::sort(added.begin(), added.end(), topic_name_less);
   const auto known = static_cast<std::ptrdiff_t>(topics.size());
   std::move(added.begin(), added.end(), std::back_inserter(topics));
@@ -54,7 +54,7 @@ History::PollUpdater::PollUpdater(History& history, const model::Snapshot& snaps
     : history_(history), snapshot_(snapshot) {
   history_.cursors_from_prometheus_.retain_monitored(topics, snapshot.at_ms);
   if (!history_.options_.remember_consumers && std::exchange(history_.may_store_consumer_identities_, false))
-    history_.erase_consumers();
+    history_.erase_consumer_identities();
 }
 
 PackedTopic* History::PollUpdater::find_packed_topic(std::string_view topic) {
@@ -132,7 +132,7 @@ void History::PollUpdater::discard_if_new() {
 
 History::PollUpdater::~PollUpdater() {
   store_current();
-  merge_into(history_.topics_, added_);
+  insert_topics_sorted(history_.topics_, added_);
 }
 
 void History::PollUpdater::find_cursors(const model::TopicView& topic) {
@@ -199,11 +199,12 @@ void History::PollUpdater::mark_deleted_cursors(const model::TopicView& topic) {
 }
 
 void History::PollUpdater::add_prometheus_results(Observation& seen) const {
-  if (const auto* topic = find_in(&history_.cursors_from_prometheus_.topics, seen.topic.name)) {
+  if (const auto* topic = find_in_nullable_map(&history_.cursors_from_prometheus_.topics, seen.topic.name)) {
     seen.taken_over_ms = topic->taken_over_ms;
-    if (const auto* exports = find_in(&topic->cursors, seen.cursor.name)) seen.exports = *exports;
+    if (const auto* exports = find_in_nullable_map(&topic->cursors, seen.cursor.name)) seen.exports = *exports;
   }
-  if (const auto* traced = find_in(find_in(&history_.backfill_.inactivity, seen.topic.name), seen.cursor.name))
+  if (const auto* traced =
+          find_in_nullable_map(find_in_nullable_map(&history_.backfill_.inactivity, seen.topic.name), seen.cursor.name))
     seen.inactivity_from_broker_metrics = *traced;
 }
 
@@ -303,7 +304,7 @@ void History::shift(Duration by) {
   }
 }
 
-void History::erase_consumers() {
+void History::erase_consumer_identities() {
   Topic open;
   for (auto& topic : topics_) {
     topic.unpack(open);
@@ -312,9 +313,9 @@ void History::erase_consumers() {
   }
 }
 
-History::Overflow History::release_overflow() {
-  overflow_.series = series_.release_rejected_count();
-  overflow_.evicted = evictor_.release_evicted_count();
+History::OverflowCounts History::take_overflow_counts() {
+  overflow_.series = series_.take_rejected_count();
+  overflow_.evicted = evictor_.take_evicted_count();
   return std::exchange(overflow_, {});
 }
 
@@ -390,7 +391,7 @@ void History::put_packed(PackedTopic topic) {
 
 void History::add_packed(std::vector<PackedTopic> topics) {
   for (const auto& topic : topics) adjust_totals(topic, 1);
-  merge_into(topics_, topics);
+  insert_topics_sorted(topics_, topics);
 }
 
 void History::adjust_totals(const PackedTopic& topic, int sign) {

@@ -48,7 +48,7 @@ class History {
   // Shifts all stored timestamps if the local clock has jumped. Call before processing a snapshot.
   void adjust_to_clock(const ClockSample& now);
   // Returns how far stored timestamps were shifted since the last call to compensate for jumps of the local clock.
-  Duration release_clock_shift() { return std::exchange(clock_shift_, Duration{0}); }
+  Duration take_clock_shift() { return std::exchange(clock_shift_, Duration{0}); }
   const ClockSample& clock() const { return clock_; }
   // Restores the clock reading saved in the state file, which adjust_to_clock() uses to detect a clock jump.
   void restore_clock(const ClockSample& clock) { clock_ = clock; }
@@ -117,25 +117,25 @@ class History {
   // Timestamps must use the local clock. Topics that are already queued are ignored.
   void queue_exported_cursors(ExportedCursors exported) { cursors_from_prometheus_.topics.merge(exported.topics); }
   // Sets the history that was read from the brokers' metrics in Prometheus. The next PollUpdater applies its inactivity
-  // to the cursors. The evaluator then calls release_backfill() to get the samples for the disk forecast.
+  // to the cursors. The evaluator then calls take_backfill() to get the samples for the disk forecast.
   void set_backfill(Backfill backfill) { backfill_ = std::move(backfill); }
-  Backfill release_backfill() { return std::exchange(backfill_, {}); }
+  Backfill take_backfill() { return std::exchange(backfill_, {}); }
   // Returns and resets the number of new cursors that have no consumer and no values restored from Prometheus.
-  std::size_t release_unrestored_count() { return std::exchange(unrestored_cursor_count_, 0); }
+  std::size_t take_unrestored_count() { return std::exchange(unrestored_cursor_count_, 0); }
 
   // Returns true if stored consumer identities were erased since the last call. They are erased when
   // HistoryOptions::remember_consumers is turned off.
-  bool release_erased_consumers() { return std::exchange(erased_consumers_, false); }
+  bool take_consumers_erased_flag() { return std::exchange(erased_consumers_, false); }
 
-  // Counts of objects dropped because of history limits since the last release_overflow() call.
-  struct Overflow {
+  // Counts of objects dropped because of history limits since the last take_overflow_counts() call.
+  struct OverflowCounts {
     std::size_t topics = 0;
     // Number of cursors left without history, including those whose whole topic did not fit in memory.
     std::size_t cursors = 0;
     std::size_t series = 0;   // time series samples that were rejected
     std::size_t evicted = 0;  // number of deleted cursors and topics whose history was dropped early
   };
-  Overflow release_overflow();
+  OverflowCounts take_overflow_counts();
 
   // Unpacks and returns a copy of the topic's history, or nullopt if there is none.
   std::optional<Topic> unpack_topic(std::string_view topic) const;
@@ -173,7 +173,7 @@ class History {
   std::size_t available_bytes() const { return options_.max_bytes > bytes_ ? options_.max_bytes - bytes_ : 0; }
   // Adds `by` to the stored timestamps after a jump of the local clock.
   void shift(Duration by);
-  void erase_consumers();
+  void erase_consumer_identities();
   // Erases the cursors that do not fit in memory, and the deleted cursors that are too old or too many to keep.
   void drop_cursors(std::vector<std::pair<std::string, CursorHistory>>& cursors, TimeMs now);
   bool should_evict(const PackedTopic& topic, TimeMs now);
@@ -185,9 +185,9 @@ class History {
   ExportedCursors cursors_from_prometheus_;
   Backfill backfill_;
   std::size_t unrestored_cursor_count_ = 0;
-  Overflow overflow_;
+  OverflowCounts overflow_;
   bool memory_full_ = false;                   // the memory limit rejected a topic or cursor in this poll
-  bool may_store_consumer_identities_ = true;  // false once erase_consumers() has run
+  bool may_store_consumer_identities_ = true;  // false once erase_consumer_identities() has run
   bool erased_consumers_ = false;
   TombstoneEvictor evictor_;
   TimeSeriesStore series_;

@@ -45,7 +45,7 @@ class TombstoneEvictor {
   void end_poll(std::size_t capacity, bool memory_full);
 
   // Returns how many deleted cursors and topics were evicted from the history since the last call.
-  std::size_t release_evicted_count() { return std::exchange(evicted_count_, 0); }
+  std::size_t take_evicted_count() { return std::exchange(evicted_count_, 0); }
 
  private:
   // The threshold for evicting the history of deleted cursors and topics. Those with a sort key below `rank` are

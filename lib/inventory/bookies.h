@@ -35,7 +35,7 @@ class Bookies {
   bool has_all_listed_bookies() const { return !bookies_.empty() && bookies_.size() == listed_hosts_.size(); }
 
   // Call after begin_poll() if the brokers cannot read the metadata store.
-  void suspect_metadata_store() { store_outage_suspected_ms_ = now_; }
+  void suspect_metadata_store_outage() { store_outage_suspected_ms_ = now_; }
   // Whether it is safe to send a bookie a request that reads the metadata store. False if the store may be down. Call
   // after this poll's bookie metrics are ingested.
   bool may_query_metadata_store() const;

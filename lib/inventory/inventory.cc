@@ -138,7 +138,7 @@ Result<void> ingest_topology(ClusterState& state, const model::Exchange& exchang
 Result<void> ingest_partition_count(ClusterState& state, const model::Exchange& exchange, const pulsar::Route& route) {
   const auto record = [&](const pulsar::PartitionedMetadata& metadata) {
     state.topic_list_check.ingest_topic_partition_count(route.ns, route.topic, metadata.partitions, state.now);
-    for (auto* entry : state.topics.with_partitions(route.topic)) {
+    for (auto* entry : state.topics.find_topic_and_partitions(route.topic)) {
       // Skip the write if the value is unchanged, because mutable_rare() would allocate memory for every partition.
       if (entry->rare().parent_shadow_source.unpack() == metadata.shadow_source) continue;
       entry->mutable_rare().parent_shadow_source = metadata.shadow_source;
@@ -176,7 +176,7 @@ void detect_metadata_store_outage(ClusterState& state, const model::Exchange& ex
   const bool timed_out = exchange.timed_out && timeout_suggests_store_outage(state, route);
   if (!timed_out && std::ranges::none_of(kMetadataStoreErrors, is_in_reason)) return;
   state.metadata_failed_ms = state.now;
-  state.bookies.suspect_metadata_store();
+  state.bookies.suspect_metadata_store_outage();
 }
 
 // Drops the state of brokers, namespaces and topics that are no longer part of the cluster.
@@ -250,8 +250,8 @@ void Inventory::reconcile() {
   if (scheduler_) ingester_.schedule_largest_topics();
   state_.scalable.update(state_.access.is_per_topic());
   state_.topics.evict(state_.metadata_read_ms);
-  state_.topics.limit_inspections();
-  state_.new_topics += state_.topics.exchange_topics_with_sidecars();
+  state_.topics.limit_cached_responses();
+  state_.new_topics += state_.topics.take_over_unloaded_topics();
   if (scheduler_) scheduler_->rebuild_queues();
 }
 
@@ -335,7 +335,7 @@ void Inventory::ingest_listed_topic(const std::string& topic) {
     return topic.ends_with("/__change_events") &&
            state_.topology.is_namespace_listed(std::string(model::namespace_of(topic)));
   };
-  if (entry != nullptr || !options().filter.topic.empty() || is_events()) state_.namespace_loads.on_listed(topic);
+  if (entry != nullptr || !options().filter.topic.empty() || is_events()) state_.namespace_loads.on_topic_listed(topic);
   if (entry != nullptr && std::exchange(entry->listed_ms, state_.now) == 0) entry->changed = true;
 }
 

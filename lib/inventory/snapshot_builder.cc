@@ -11,7 +11,7 @@ namespace tidemark::inventory {
 namespace {
 
 // Adds notes to the snapshot about topics of an unsupported kind and scalable topics with unreported segments.
-void describe_unseen_topics(const ClusterState& state, const std::vector<std::string_view>& scalable,
+void add_missing_data_notes(const ClusterState& state, const std::vector<std::string_view>& scalable,
                             model::Snapshot& snapshot) {
   snapshot.unanalyzed_topics = state.unanalyzed_topics;
   std::int64_t unanalyzed = 0;
@@ -55,7 +55,7 @@ void add_topics(ClusterState& state, model::Snapshot& snapshot) {
                                 state.infers_unloaded_topics()};
   const bool clocks_changed = state.clocks.take_changed_flag();
   auto scalable = state.scalable.finish_poll();
-  describe_unseen_topics(state, scalable, snapshot);
+  add_missing_data_notes(state, scalable, snapshot);
   state.views.reset(context, std::move(scalable));
   const bool only_scalable = model::is_scalable(state.options.filter.topic);
   auto& marks = snapshot.protection_marks;

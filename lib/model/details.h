@@ -45,7 +45,7 @@ class Details {
   void emplace_back(std::string_view name, DetailValue value) { mutable_values().emplace_back(name, std::move(value)); }
   // Appends the named value, unless the optional is empty.
   template <class Optional>
-  void add_known(std::string_view name, const Optional& value) {
+  void add_if_known(std::string_view name, const Optional& value) {
     if (value) emplace_back(name, *value);
   }
   void reserve(std::size_t count) { mutable_values().reserve(count); }

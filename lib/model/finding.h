@@ -240,7 +240,7 @@ inline bool must_not_expire(const CursorVerdict& verdict) {
 }
 
 // Returns the age that reports show beside the cursor's state, or nullopt if it is unknown.
-inline std::optional<Duration> age_of(const CursorVerdict& verdict, TimeMs now) {
+inline std::optional<Duration> age_to_display(const CursorVerdict& verdict, TimeMs now) {
   // age.low_ms is 0 for a cursor without backlog, so fall back to the time since its last activity.
   if (verdict.age.low_ms.value_or(0) <= 0 && verdict.age.since_ms)
     return Duration{std::max<TimeMs>(0, now - *verdict.age.since_ms)};
@@ -255,14 +255,14 @@ inline std::vector<std::string_view> tied_with(const CursorVerdict& verdict) {
 }
 
 // Returns the cursor's bytes in tiered storage, which are zero if nothing is offloaded.
-inline OffloadedBytes offloaded_of(const CursorVerdict& verdict) {
+inline OffloadedBytes offloaded_or_zero(const CursorVerdict& verdict) {
   return verdict.offloaded.value_or(OffloadedBytes{});
 }
 
 // A problem reported by a rule or implied by a cursor state.
 struct Finding {
   // True if the finding reports a cursor state, such as "abandoned", and not the result of a detection rule.
-  bool is_state() const { return state_named(rule).has_value(); }
+  bool is_state() const { return parse_state_name(rule).has_value(); }
 
   // Returns the name of the cursor that this finding is about, for looking up its silence, protection and history.
   // Returns "" for a finding about a topic, so that silencing the cursor that causes it does not hide that finding.

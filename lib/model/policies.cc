@@ -15,7 +15,7 @@ const NamespaceView& namespace_of(const Snapshot& snapshot, const TopicView& top
 }
 
 // Returns the topic-level policies. Partitions use the policies of their partitioned topic.
-const TopicPolicies& topic_policies_of(const Snapshot& snapshot, const TopicView& topic) {
+const TopicPolicies& find_topic_level_policies(const Snapshot& snapshot, const TopicView& topic) {
   static const TopicPolicies kNone;
   if (snapshot.topic_policies.empty()) return kNone;
   const auto at = snapshot.topic_policies.find(without_partition(topic.classic_name()));
@@ -95,17 +95,17 @@ const char* name_of(PolicySource source) {
   return "unknown";
 }
 
-Policy<Retention> retention_of(const Snapshot& snapshot, const TopicView& topic) {
+Policy<Retention> effective_retention(const Snapshot& snapshot, const TopicView& topic) {
   const auto& ns = namespace_of(snapshot, topic);
-  const auto& own = topic_policies_of(snapshot, topic);
+  const auto& own = find_topic_level_policies(snapshot, topic);
   if (own.retention_unknown) return {};
   if (own.retention_may_be_inherited) return {own.retention, PolicySource::kUnknown};
   return resolve_policy(own.retention, ns, ns.retention, snapshot.defaults.retention);
 }
 
-Policy<std::int64_t> ttl_seconds_of(const Snapshot& snapshot, const TopicView& topic) {
+Policy<std::int64_t> effective_ttl_seconds(const Snapshot& snapshot, const TopicView& topic) {
   const auto& ns = namespace_of(snapshot, topic);
-  return non_negative(resolve_policy(topic_policies_of(snapshot, topic).ttl_seconds, ns, ns.ttl_seconds,
+  return non_negative(resolve_policy(find_topic_level_policies(snapshot, topic).ttl_seconds, ns, ns.ttl_seconds,
                                      snapshot.defaults.ttl_seconds));
 }
 
@@ -114,47 +114,47 @@ Duration expiry_check_interval(const BrokerDefaults& broker) {
   return std::chrono::minutes{broker.message_expiry_check_minutes.value_or(kDefaultMinutes)};
 }
 
-Policy<std::int64_t> compaction_threshold_of(const Snapshot& snapshot, const TopicView& topic) {
+Policy<std::int64_t> effective_compaction_threshold(const Snapshot& snapshot, const TopicView& topic) {
   const auto& ns = namespace_of(snapshot, topic);
-  return non_negative(resolve_policy(topic_policies_of(snapshot, topic).compaction_threshold_bytes, ns,
+  return non_negative(resolve_policy(find_topic_level_policies(snapshot, topic).compaction_threshold_bytes, ns,
                                      ns.compaction_threshold_bytes, snapshot.defaults.compaction_threshold_bytes));
 }
 
-Policy<std::int64_t> write_quorum_of(const Snapshot& snapshot, const TopicView& topic) {
+Policy<std::int64_t> effective_write_quorum(const Snapshot& snapshot, const TopicView& topic) {
   const auto& ns = namespace_of(snapshot, topic);
-  return resolve_policy(topic_policies_of(snapshot, topic).write_quorum, ns, ns.write_quorum,
+  return resolve_policy(find_topic_level_policies(snapshot, topic).write_quorum, ns, ns.write_quorum,
                         snapshot.defaults.write_quorum);
 }
 
-Policy<InactiveTopicPolicy> inactive_topic_policy_of(const Snapshot& snapshot, const TopicView& topic) {
-  const auto retention = retention_of(snapshot, topic);
+Policy<InactiveTopicPolicy> effective_inactive_topic_policy(const Snapshot& snapshot, const TopicView& topic) {
+  const auto retention = effective_retention(snapshot, topic);
   const bool has_data = topic.total_bytes != 0;
   if (retention.value && retention.value->minutes < 0 && has_data) return {InactiveTopicPolicy{}, retention.source};
   const auto& ns = namespace_of(snapshot, topic);
-  return resolve_policy(topic_policies_of(snapshot, topic).inactive_topics, ns, ns.inactive_topics,
+  return resolve_policy(find_topic_level_policies(snapshot, topic).inactive_topics, ns, ns.inactive_topics,
                         snapshot.defaults.inactive_topics);
 }
 
-Quota quota_of(const Snapshot& snapshot, const TopicView& topic) {
+Quota effective_quota(const Snapshot& snapshot, const TopicView& topic) {
   const auto& ns = namespace_of(snapshot, topic);
-  auto quota = resolve_quota(topic_policies_of(snapshot, topic).quota, ns, snapshot.defaults);
+  auto quota = resolve_quota(find_topic_level_policies(snapshot, topic).quota, ns, snapshot.defaults);
   if (topic.stats_at_ms < ns.quota_since_ms) return quota;
   override_from_stats(quota.limits.bytes, quota.size_source, topic.quota_bytes);
   override_from_stats(quota.limits.seconds, quota.age_source, topic.quota_seconds);
   return quota;
 }
 
-Policy<Retention> retention_of(const NamespaceView& ns, const BrokerDefaults& broker) {
+Policy<Retention> effective_retention(const NamespaceView& ns, const BrokerDefaults& broker) {
   return resolve_policy({}, ns, ns.retention, broker.retention);
 }
 
-Policy<std::int64_t> ttl_seconds_of(const NamespaceView& ns, const BrokerDefaults& broker) {
+Policy<std::int64_t> effective_ttl_seconds(const NamespaceView& ns, const BrokerDefaults& broker) {
   return non_negative(resolve_policy({}, ns, ns.ttl_seconds, broker.ttl_seconds));
 }
 
-Quota quota_of(const NamespaceView& ns, const BrokerDefaults& broker) { return resolve_quota({}, ns, broker); }
+Quota effective_quota(const NamespaceView& ns, const BrokerDefaults& broker) { return resolve_quota({}, ns, broker); }
 
-Policy<InactiveTopicPolicy> inactive_topic_policy_of(const NamespaceView& ns, const BrokerDefaults& broker) {
+Policy<InactiveTopicPolicy> effective_inactive_topic_policy(const NamespaceView& ns, const BrokerDefaults& broker) {
   return resolve_policy({}, ns, ns.inactive_topics, broker.inactive_topics);
 }
 
@@ -168,7 +168,7 @@ bool load_restarts_expiration(std::string_view version) {
   return known && *known >= Version{3, 2, 4} && *known != Version{3, 3, 0} && known->major < 5;
 }
 
-Policy<std::int64_t> expiration_minutes_of(const Snapshot& snapshot, const NamespaceView& ns) {
+Policy<std::int64_t> effective_expiration_minutes(const Snapshot& snapshot, const NamespaceView& ns) {
   auto own = ns.expiration_minutes;
   if (own && *own <= 0 && !zero_expiration_is_off(snapshot.version)) own.reset();
   return non_negative(resolve_policy({}, ns, own, snapshot.defaults.expiration_minutes));

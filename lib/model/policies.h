@@ -23,16 +23,16 @@ struct Policy {
   bool is_per_topic() const { return value && (source == PolicySource::kTopic || source == PolicySource::kUnknown); }
 };
 
-Policy<Retention> retention_of(const Snapshot& snapshot, const TopicView& topic);
+Policy<Retention> effective_retention(const Snapshot& snapshot, const TopicView& topic);
 // Returns the topic's effective message TTL in seconds. 0 means that there is no TTL.
-Policy<std::int64_t> ttl_seconds_of(const Snapshot& snapshot, const TopicView& topic);
+Policy<std::int64_t> effective_ttl_seconds(const Snapshot& snapshot, const TopicView& topic);
 // Returns the interval between the broker's message expiry checks.
 Duration expiry_check_interval(const BrokerDefaults& broker);
-Policy<std::int64_t> compaction_threshold_of(const Snapshot& snapshot, const TopicView& topic);
-Policy<std::int64_t> write_quorum_of(const Snapshot& snapshot, const TopicView& topic);
+Policy<std::int64_t> effective_compaction_threshold(const Snapshot& snapshot, const TopicView& topic);
+Policy<std::int64_t> effective_write_quorum(const Snapshot& snapshot, const TopicView& topic);
 // Returns whether and when the broker deletes the topic once it is inactive. As in Pulsar's PersistentTopic.checkGC, a
 // topic that has data and an unlimited retention time is never deleted.
-Policy<InactiveTopicPolicy> inactive_topic_policy_of(const Snapshot& snapshot, const TopicView& topic);
+Policy<InactiveTopicPolicy> effective_inactive_topic_policy(const Snapshot& snapshot, const TopicView& topic);
 
 // The effective backlog quota. The size limit and the age limit are inherited independently.
 struct Quota {
@@ -42,16 +42,16 @@ struct Quota {
 };
 // Returns the topic's effective backlog quota. Limits in the topic stats take precedence, unless the namespace quota
 // changed after the stats were read. The eviction policy always comes from the configured policies.
-Quota quota_of(const Snapshot& snapshot, const TopicView& topic);
+Quota effective_quota(const Snapshot& snapshot, const TopicView& topic);
 
 // These overloads return a namespace's effective policy: its own setting, or else the broker default.
-Policy<Retention> retention_of(const NamespaceView& ns, const BrokerDefaults& broker);
-Policy<std::int64_t> ttl_seconds_of(const NamespaceView& ns, const BrokerDefaults& broker);
-Quota quota_of(const NamespaceView& ns, const BrokerDefaults& broker);
-Policy<InactiveTopicPolicy> inactive_topic_policy_of(const NamespaceView& ns, const BrokerDefaults& broker);
+Policy<Retention> effective_retention(const NamespaceView& ns, const BrokerDefaults& broker);
+Policy<std::int64_t> effective_ttl_seconds(const NamespaceView& ns, const BrokerDefaults& broker);
+Quota effective_quota(const NamespaceView& ns, const BrokerDefaults& broker);
+Policy<InactiveTopicPolicy> effective_inactive_topic_policy(const NamespaceView& ns, const BrokerDefaults& broker);
 
 // Returns the subscription expiration time. 0 means that subscriptions never expire.
-Policy<std::int64_t> expiration_minutes_of(const Snapshot& snapshot, const NamespaceView& ns);
+Policy<std::int64_t> effective_expiration_minutes(const Snapshot& snapshot, const NamespaceView& ns);
 // True if, in this Pulsar version, setting a namespace's subscription expiration time to 0 disables expiration. Up to
 // Pulsar 2.8.0, 0 selects the broker default instead. Unknown versions are assumed to be recent.
 bool zero_expiration_is_off(std::string_view version);

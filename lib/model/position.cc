@@ -12,10 +12,10 @@ std::optional<Position> parse_position(std::string_view text) {
   if (ledger.ec != std::errc{} || ledger.ptr == end || *ledger.ptr != ':') return std::nullopt;
   const auto entry = std::from_chars(ledger.ptr + 1, end, position.entry_id);
   if (entry.ec != std::errc{} || entry.ptr != end) return std::nullopt;
-  return with_bounded_entry(position);
+  return clamp_entry_id(position);
 }
 
-Position with_bounded_entry(Position position) {
+Position clamp_entry_id(Position position) {
   constexpr std::int64_t kMaxEntryId = std::int64_t{1} << 53;
   position.entry_id = std::clamp(position.entry_id, -kMaxEntryId, kMaxEntryId);
   return position;

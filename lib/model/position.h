@@ -21,7 +21,7 @@ struct Position {
 std::optional<Position> parse_position(std::string_view text);
 
 // Clamps the entry ID to +/-2^53 so that arithmetic cannot overflow. Pulsar uses Long.MAX_VALUE for "latest".
-Position with_bounded_entry(Position position);
+Position clamp_entry_id(Position position);
 std::string to_string(const Position& position);
 
 }  // namespace tidemark::model

@@ -76,14 +76,14 @@ const char* name_of(Origin origin) {
   return "named";
 }
 
-std::optional<Severity> severity_named(std::string_view name) {
+std::optional<Severity> parse_severity_name(std::string_view name) {
   for (const auto severity : {Severity::kInfo, Severity::kWarning, Severity::kCritical}) {
     if (name == name_of(severity)) return severity;
   }
   return std::nullopt;
 }
 
-std::optional<Origin> origin_named(std::string_view name) {
+std::optional<Origin> parse_origin_name(std::string_view name) {
   for (const auto origin : {Origin::kPerInstance, Origin::kBatchJob, Origin::kTestOrDev, Origin::kFunctionOrSink,
                             Origin::kReaderLike, Origin::kNamed}) {
     if (name == name_of(origin)) return origin;
@@ -91,7 +91,7 @@ std::optional<Origin> origin_named(std::string_view name) {
   return std::nullopt;
 }
 
-std::optional<State> state_named(std::string_view name) {
+std::optional<State> parse_state_name(std::string_view name) {
   for (const auto& descriptor : kStates) {
     if (descriptor.name == name) return descriptor.state;
   }

@@ -16,7 +16,7 @@ enum class Level : std::uint8_t { kCursor, kSubscription, kTopic, kNamespace, kB
 
 const char* name_of(Severity severity);
 const char* name_of(Level level);
-std::optional<Severity> severity_named(std::string_view name);
+std::optional<Severity> parse_severity_name(std::string_view name);
 
 // Cursor states in order of precedence: a cursor gets the first state whose condition holds.
 enum class State : std::uint8_t {
@@ -71,7 +71,7 @@ inline constexpr std::array<StateDescriptor, 12> kStates{{
 const StateDescriptor& descriptor_of(State state);
 inline std::string_view name_of(State state) { return descriptor_of(state).name; }
 inline bool is_finding(State state) { return descriptor_of(state).is_finding; }
-std::optional<State> state_named(std::string_view name);
+std::optional<State> parse_state_name(std::string_view name);
 
 // True for the states of a subscription that has no consumer and has shown no activity for detect.abandoned_after, and
 // so is a candidate for deletion.
@@ -117,6 +117,6 @@ const char* name_of(EvidenceKind kind);
 // for a name that matches no known pattern.
 enum class Origin : std::uint8_t { kPerInstance, kBatchJob, kTestOrDev, kFunctionOrSink, kReaderLike, kNamed };
 const char* name_of(Origin origin);
-std::optional<Origin> origin_named(std::string_view name);
+std::optional<Origin> parse_origin_name(std::string_view name);
 
 }  // namespace tidemark::model

@@ -50,7 +50,7 @@ Result<ClusterLabels> complete_labels(ClusterLabels candidate, const QueryResult
       if (!value.empty() && !is_pulsar_namespace(value)) targets[label].insert(value);
     }
     candidate.target_cluster = series.label("cluster");
-    if (const auto ns = target_namespace_of(series); !ns.empty()) candidate.target_namespace = ns;
+    if (const auto ns = find_kubernetes_namespace(series); !ns.empty()) candidate.target_namespace = ns;
   }
   for (const auto& [label, values] : targets) {
     if (values.size() < 2) continue;
@@ -62,7 +62,7 @@ Result<ClusterLabels> complete_labels(ClusterLabels candidate, const QueryResult
   return candidate;
 }
 
-std::string target_namespace_of(const TimeSeries& series) {
+std::string find_kubernetes_namespace(const TimeSeries& series) {
   if (auto ns = series.label("kubernetes_namespace"); !ns.empty()) return ns;
   return is_pulsar_namespace(series.label("namespace")) ? "" : series.label("namespace");
 }

@@ -48,7 +48,7 @@ Query labels_query(const ClusterLabels& candidate, Duration window, TimeMs now);
 Result<ClusterLabels> complete_labels(ClusterLabels candidate, const QueryResult& result);
 
 // Returns the Kubernetes namespace of the pod that exported the series, or an empty string if no label has it.
-std::string target_namespace_of(const TimeSeries& series);
+std::string find_kubernetes_namespace(const TimeSeries& series);
 
 // Returns the series' topic, including "-partition-N". With splitTopicAndPartitionLabelInPrometheus=true, as in the
 // official Helm chart, brokers export the partition in a separate label.

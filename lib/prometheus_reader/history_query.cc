@@ -30,7 +30,7 @@ constexpr Duration kInstanceSearchStep{5LL * 60000};
 TimeMs seconds_to_ms(double seconds) { return rounded(seconds * 1000); }
 
 // Builds a key from a sample's labels that is the same for all metrics of one cursor from one Tidemark instance.
-std::string cursor_key_of(std::map<std::string, std::string> labels) {
+std::string make_cursor_key(std::map<std::string, std::string> labels) {
   labels.erase("__name__");
   labels.erase("bound");
   labels.erase("state");
@@ -90,11 +90,11 @@ Result<void> ExportResponses::ingest(ExportQuery query, std::string_view source,
     const auto topic = row.labels.find("topic");
     const auto cursor = row.labels.find("subscription");
     if (!value || topic == row.labels.end() || cursor == row.labels.end()) continue;
-    auto& part = samples_by_cursor_[cursor_key_of(row.labels)];
+    auto& part = samples_by_cursor_[make_cursor_key(row.labels)];
     part.topic = formats::unescape_name(topic->second);
     part.cursor = formats::unescape_name(cursor->second);
     if (query == ExportQuery::kState) {
-      const auto known = model::state_named(row.label("state"));
+      const auto known = model::parse_state_name(row.label("state"));
       if (known && *value >= part.state_since) std::tie(part.state, part.state_since) = std::pair(*known, *value);
     } else if (row.label("bound") == "earliest") {
       part.earliest = value;

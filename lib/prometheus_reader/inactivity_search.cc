@@ -37,8 +37,8 @@ void estimate_unloaded_backlog(const model::Snapshot& snapshot, const model::Top
   if (!complete) current.max_backlog = current.backlog + std::min(kUnlimited, max_entries);
 }
 
-std::optional<CurrentBacklog> current_backlog_of(const model::Snapshot& snapshot, const model::TopicView& topic,
-                                                 const model::CursorView& cursor) {
+std::optional<CurrentBacklog> measure_current_backlog(const model::Snapshot& snapshot, const model::TopicView& topic,
+                                                      const model::CursorView& cursor) {
   if (!cursor.mark_delete || cursor.position_is_lower_bound) return std::nullopt;
   CurrentBacklog current;
   if (topic.loaded == model::Loaded::kNo) {
@@ -72,7 +72,7 @@ std::vector<IdleSubscription> idle_subscriptions(const model::Snapshot& snapshot
       if (cursor.kind != model::CursorKind::kSubscription) continue;
       const auto abandoned_after = thresholds.effective_abandoned_after(topic->ns, cursor.name);
       if (cursor.flow_ms && snapshot.at_ms - *cursor.flow_ms < abandoned_after.count()) continue;
-      if (const auto current = current_backlog_of(snapshot, *topic, cursor))
+      if (const auto current = measure_current_backlog(snapshot, *topic, cursor))
         idle.push_back({{topic->name, cursor.name}, *current, abandoned_after});
     }
   }

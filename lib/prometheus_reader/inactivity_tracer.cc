@@ -24,7 +24,7 @@ InactivityTracer::InactivityTracer(const CurrentBacklog& current)
 }
 
 bool InactivityTracer::skip_quiet_window(TimeMs from, TimeMs to, double count) {
-  if (scrape_interval_ms_ == 0 || has_reload(from, to)) return false;
+  if (scrape_interval_ms_ == 0 || was_reloaded_between(from, to)) return false;
   // The check below tolerates one missing sample, which could be the window's first or last. So do not count two scrape
   // intervals at each end of the window as observed.
   const auto margin = 2 * scrape_interval_ms_;
@@ -124,7 +124,7 @@ void InactivityTracer::add_backlog(const TimeSeries& series, std::vector<Continu
   runs.push_back(run);
 }
 
-bool InactivityTracer::has_reload(TimeMs from, TimeMs to) const {
+bool InactivityTracer::was_reloaded_between(TimeMs from, TimeMs to) const {
   const auto next = topic_reload_times_.upper_bound(from);
   return next != topic_reload_times_.end() && *next <= to;
 }
@@ -132,7 +132,7 @@ bool InactivityTracer::has_reload(TimeMs from, TimeMs to) const {
 // True if neither a gap nor a topic reload lies between two sample times. One missed scrape is tolerated, because the
 // next sample of the last-activity timestamps would reveal any activity during it.
 bool InactivityTracer::is_continuous(TimeMs from, TimeMs to) const {
-  return to - from <= scrape_interval_ms_ * 5 / 2 && !has_reload(from, to);
+  return to - from <= scrape_interval_ms_ * 5 / 2 && !was_reloaded_between(from, to);
 }
 
 // Returns true if the subscription can be assumed inactive during a gap in its samples. The gap lasts from the backlog

@@ -56,7 +56,7 @@ class InactivityTracer {
   void add_consumers(const TimeSeries& series);
   // Records each decrease of the backlog as activity, and appends the series' gapless stretches to `runs`.
   void add_backlog(const TimeSeries& series, std::vector<ContinuousSamples>& runs);
-  bool has_reload(TimeMs from, TimeMs to) const;
+  bool was_reloaded_between(TimeMs from, TimeMs to) const;
   bool is_continuous(TimeMs from, TimeMs to) const;
   bool try_bridge_gap(const Sample& before);
 

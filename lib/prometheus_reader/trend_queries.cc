@@ -41,7 +41,7 @@ std::string host_of_address(const std::string& address) {
   return urls::parse_host_port(address).value_or(urls::HostPort{}).host;
 }
 
-std::string pod_of(const TimeSeries& series) {
+std::string find_pod_name(const TimeSeries& series) {
   return value_or_default(series.labels, "pod", series.label("kubernetes_pod_name"));
 }
 
@@ -53,16 +53,16 @@ bool is_same_host(const std::string& a, const std::string& b) {
 
 // Returns the disk usage series in `result` that belong to `bookie`, matched by address, pod name or host name. The
 // list is empty if the exact address is absent and several scrape targets match.
-std::vector<const TimeSeries*> series_of_bookie(const std::string& bookie, const ClusterLabels& labels,
-                                                const QueryResult& result) {
+std::vector<const TimeSeries*> find_bookie_series(const std::string& bookie, const ClusterLabels& labels,
+                                                  const QueryResult& result) {
   std::vector<const TimeSeries*> exact;
   std::map<std::string, std::vector<const TimeSeries*>> by_target;
   const auto host = host_of_address(bookie);
   for (const auto& series : result) {
-    const auto ns = target_namespace_of(series);
+    const auto ns = find_kubernetes_namespace(series);
     if (!ns.empty() && !labels.target_namespace.empty() && ns != labels.target_namespace) continue;
     const auto instance = series.label("instance");
-    if (is_same_host(host, pod_of(series))) {
+    if (is_same_host(host, find_pod_name(series))) {
       // Group by Kubernetes namespace, because a pod's `instance` label changes when it restarts.
       by_target[ns].push_back(&series);
     } else if (instance == bookie) {
@@ -91,14 +91,15 @@ TrendQuery disk_query(const ClusterLabels& labels, const model::Snapshot& snapsh
                             labels.selector);
   const auto ingest = [&labels, &snapshot](const QueryResult& result, TrendBackfill& trends) {
     for (const auto& bookie : snapshot.bookies) {
-      for (const auto* series : series_of_bookie(bookie.name, labels, result))
+      for (const auto* series : find_bookie_series(bookie.name, labels, result))
         add_disk_usage(*series, snapshot.clock_offset, trends.disks[bookie.name]);
     }
     if (!trends.disks.empty() || std::ranges::any_of(snapshot.bookies, &model::BookieView::reachable)) return;
     // No bookie could be matched by address. Use the series whose `cluster` label has this cluster's name instead.
     for (const auto& series : result) {
-      if (series.label("cluster") != labels.name || target_namespace_of(series) != labels.target_namespace) continue;
-      const auto name = pod_of(series).empty() ? series.label("instance") : pod_of(series);
+      if (series.label("cluster") != labels.name || find_kubernetes_namespace(series) != labels.target_namespace)
+        continue;
+      const auto name = find_pod_name(series).empty() ? series.label("instance") : find_pod_name(series);
       if (!name.empty()) add_disk_usage(series, snapshot.clock_offset, trends.disks[name]);
     }
   };

@@ -12,7 +12,7 @@ namespace {
 using formats::Scalar;
 using formats::Shape;
 
-void set_acked(InternalCursor& self, const Scalar& value) {
+void set_acked_ranges(InternalCursor& self, const Scalar& value) {
   self.acked = parse_ack_ranges(value.as_text().value_or(""), model::kMaxAckRanges);
 }
 
@@ -22,7 +22,7 @@ const Shape<InternalCursor>& internal_cursor_shape() {
   static const auto shape = Shape<C>()
                                 .set<set_position<&C::mark_delete, C>>("markDeletePosition")
                                 .set<set_position<&C::read_position, C>>("readPosition")
-                                .set<set_acked>("individuallyDeletedMessages", /*in_place=*/true)
+                                .set<set_acked_ranges>("individuallyDeletedMessages", /*in_place=*/true)
                                 .value<&C::acked_ranges>("totalNonContiguousDeletedMessagesRange")
                                 .value<&C::cursor_ledger>("cursorLedger")
                                 .value<&C::cursor_ledger_last_entry>("cursorLedgerLastEntry")
@@ -103,7 +103,7 @@ std::vector<model::AckRange> parse_ack_ranges(std::string_view text, std::size_t
     model::AckRange range;
     if (!consume_position(text, range.after) || std::ranges::none_of(kRangeSeparators, consume_dots)) continue;
     if (!consume_position(text, range.through) || !(text.starts_with(']') || text.starts_with(')'))) continue;
-    range = {model::with_bounded_entry(range.after), model::with_bounded_entry(range.through)};
+    range = {model::clamp_entry_id(range.after), model::clamp_entry_id(range.through)};
     if (closed_below) --range.after.entry_id;
     if (text.starts_with(')')) --range.through.entry_id;
     ranges.push_back(range);

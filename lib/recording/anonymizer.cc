@@ -41,7 +41,7 @@ std::string allowed_metric_labels(std::string_view labels) {
   constexpr std::array<std::string_view, 4> kAllowedLabels{"quantile", "success", "le", "journalIndex"};
   std::string kept;
   for (const auto name : kAllowedLabels) {
-    const auto value = formats::label_of(labels, name);
+    const auto value = formats::find_label_value(labels, name);
     if (value) kept += fmt::format("{}{}=\"{}\"", kept.empty() ? "" : ",", name, *value);
   }
   return kept.empty() ? "" : "{" + kept + "}";

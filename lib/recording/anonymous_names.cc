@@ -28,7 +28,7 @@ constexpr std::array<std::string_view, 14> kReservedNames{"pulsar",
                                                           "__pending_ack_state",
                                                           "transaction.subscription",
                                                           "transaction-buffer-sub"};
-constexpr std::string_view kPendingAck = "__transaction_pending_ack";
+constexpr std::string_view kPendingAckSuffix = "__transaction_pending_ack";
 constexpr std::string_view kReplicatorPrefix = "pulsar.repl";
 
 bool is_reserved(std::string_view name) { return std::ranges::find(kReservedNames, name) != kReservedNames.end(); }
@@ -86,9 +86,9 @@ std::string AnonymousNames::anonymize_local_name(std::string_view name) {
   if (const auto suffix = model::dead_letter_suffix(name); !suffix.empty()) {
     return anonymize_local_name(name.substr(0, name.size() - suffix.size())).append(suffix);
   }
-  if (name.size() > kPendingAck.size() && name.ends_with(kPendingAck)) {
-    name.remove_suffix(kPendingAck.size());
-    return numbered_alias("topic", name) + std::string(kPendingAck);
+  if (name.size() > kPendingAckSuffix.size() && name.ends_with(kPendingAckSuffix)) {
+    name.remove_suffix(kPendingAckSuffix.size());
+    return numbered_alias("topic", name) + std::string(kPendingAckSuffix);
   }
   if (is_reserved(name)) return std::string(name);
   if (name.starts_with("__")) return "__" + numbered_alias("topic", name.substr(2));

@@ -53,7 +53,7 @@ class Explainer {
     explain_pinned_storage();
     explain_rule_findings();
     if (verdict_.state != State::kOk || needs_more_history(verdict_) || !other_remedies_.empty())
-      add_remedy(situation, results::group_of_one(verdict_, evaluation_.at_ms), out_);
+      add_remedy(situation, results::make_single_member_group(verdict_, evaluation_.at_ms), out_);
     for (const auto& remedy : other_remedies_) out_.remedy.emplace_back(remedy);
     return std::move(out_);
   }
@@ -132,7 +132,7 @@ class Explainer {
   }
 
   void explain_pinned_storage() {
-    const auto offloaded = offloaded_of(verdict_);
+    const auto offloaded = offloaded_or_zero(verdict_);
     if (verdict_.pinned_bytes.value_or(0) > 0)
       add("It keeps {}{} from being deleted. Sizes count one copy.", lower_bound_prefix(),
           bytes_text(verdict_.pinned_bytes, offloaded.pinned));

@@ -61,9 +61,9 @@ std::vector<std::string> subscription_notes(const results::Subscription& subscri
   if (subscription.drain == model::Drain::kTtl) details.emplace_back("only message TTL advances the cursor");
   if (subscription.drain == model::Drain::kEviction)
     details.emplace_back("only backlog quota eviction advances the cursor");
-  if (results::lacks_consumer(subscription) && offloaded_of(subscription).reclaimable > 0) {
+  if (results::lacks_consumer(subscription) && offloaded_or_zero(subscription).reclaimable > 0) {
     details.push_back("reclaimable " +
-                      bytes_text(subscription.reclaimable_bytes, offloaded_of(subscription).reclaimable));
+                      bytes_text(subscription.reclaimable_bytes, offloaded_or_zero(subscription).reclaimable));
   }
   if (subscription.kept_by_retention) details.emplace_back(kKeptByRetentionNote);
   if (subscription.tie && subscription.protection == model::Protection::kNone) {
@@ -107,7 +107,9 @@ std::int32_t count_ok_with_backlog_problem(const results::Evaluation& evaluation
 
 std::vector<results::Group> groups_in_display_order(const results::Evaluation& evaluation) {
   std::vector<results::Group> groups;
-  const auto add_single = [&](const auto& one) { groups.push_back(results::group_of_one(one, evaluation.at_ms)); };
+  const auto add_single = [&](const auto& one) {
+    groups.push_back(results::make_single_member_group(one, evaluation.at_ms));
+  };
   auto grouped = results::ranked_groups(evaluation, {{.notable = true}, add_single});
   std::ranges::move(grouped, std::back_inserter(groups));
   std::ranges::sort(groups, results::ranks_before);
@@ -132,7 +134,7 @@ std::string subscription_counts_text(const results::Evaluation& evaluation) {
 }
 
 std::string age_text(const model::CursorVerdict& verdict, TimeMs now) {
-  const auto age = age_of(verdict, now);
+  const auto age = age_to_display(verdict, now);
   if (!age) return "-";
   const Duration most{verdict.age.high_ms.value_or(0)};
   if (age < kMinDisplayedAge) return most < kMinDisplayedAge ? "-" : "<= " + format_duration(most);

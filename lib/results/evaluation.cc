@@ -94,8 +94,9 @@ void Evaluation::for_each_topic(const std::string& ns,
   }
 }
 
-std::vector<std::string_view> Evaluation::topics_counted_in(const std::string& ns, std::int64_t TopicTotals::* counter,
-                                                            std::size_t limit) const {
+std::vector<std::string_view> Evaluation::find_topics_by_counter(const std::string& ns,
+                                                                 std::int64_t TopicTotals::* counter,
+                                                                 std::size_t limit) const {
   std::vector<std::string_view> names;
   Totals totals;
   StorageOwners owners;

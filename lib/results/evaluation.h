@@ -89,8 +89,8 @@ class Evaluation : public model::Measurements {
                       const std::function<void(std::string_view, const TopicTotals&)>& visit) const;
   // Returns up to `limit` "persistent://" topics of a namespace for which `counter` is positive. For example,
   // &TopicTotals::empty selects the empty topics.
-  std::vector<std::string_view> topics_counted_in(const std::string& ns, std::int64_t TopicTotals::* counter,
-                                                  std::size_t limit) const;
+  std::vector<std::string_view> find_topics_by_counter(const std::string& ns, std::int64_t TopicTotals::* counter,
+                                                       std::size_t limit) const;
 
   // Calls `visit` once for each topic that has matching subscriptions or internal cursors. They are sorted by name, and
   // valid only during the call. Readers are left out unless `filter.name` asks for one.

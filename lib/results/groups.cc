@@ -29,7 +29,7 @@ void add_member(Group& group, const Subscription& member, bool is_listed, TimeMs
   group.backlog_age_ms = std::max(group.backlog_age_ms, member.backlog_age_ms.get());
   group.bounded = group.bounded || member.age.evidence_kind == model::EvidenceKind::kBounded;
   group.estimated = group.estimated || member.age.confirmed_since_ms;
-  if (const auto age = age_of(member, now)) {
+  if (const auto age = age_to_display(member, now)) {
     group.min_age = std::min(group.min_age.value_or(*age), *age);
     group.max_age = std::max(group.max_age.value_or(*age), *age);
   }
@@ -234,7 +234,7 @@ std::vector<Group> ranked_groups(const Evaluation& evaluation, const GroupQuery&
   return ranked;
 }
 
-Group group_of_one(const Subscription& subscription, TimeMs now) {
+Group make_single_member_group(const Subscription& subscription, TimeMs now) {
   Group group;
   add_member(group, subscription, is_plannable(subscription), now);
   group.pinned.pinned_bytes = plus(subscription.pinned_bytes, subscription.min_pinned_bytes);

@@ -91,7 +91,7 @@ std::map<GroupKey, Group> find_groups(const Evaluation& evaluation, const GroupQ
 std::vector<Group> ranked_groups(const Evaluation& evaluation, const GroupQuery& query);
 
 // Describes a subscription that is in no group, such as a stalled one, so that it can be ranked among the groups.
-Group group_of_one(const Subscription& subscription, TimeMs now);
+Group make_single_member_group(const Subscription& subscription, TimeMs now);
 
 // True if ranked_groups() lists `a` before `b`: larger groups first, with ties finally broken by name.
 bool ranks_before(const Group& a, const Group& b);

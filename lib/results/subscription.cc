@@ -34,7 +34,7 @@ void add_partition(Subscription& to, const model::CursorVerdict& other) {
   }
   if (other.consumers) to.consumers = to.consumers.value_or(0) + *other.consumers;
   if (other.offloaded) {
-    const auto own = offloaded_of(to);
+    const auto own = offloaded_or_zero(to);
     to.offloaded =
         model::OffloadedBytes{own.pinned + other.offloaded->pinned, own.reclaimable + other.offloaded->reclaimable,
                               own.topic_reclaimable + other.offloaded->topic_reclaimable};

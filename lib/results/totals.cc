@@ -40,7 +40,7 @@ void PinnedTotals::include_pinned(const CursorVerdict& cursor) {
     return;
   }
   pinned_bytes = std::max(pinned_bytes, cursor.pinned_bytes.get());  // an empty optional is less than any value
-  offloaded.pinned = std::max(offloaded.pinned, offloaded_of(cursor).pinned);
+  offloaded.pinned = std::max(offloaded.pinned, offloaded_or_zero(cursor).pinned);
 }
 
 PinnedTotals PinnedTotals::of_topic(std::span<const CursorVerdict> cursors,
@@ -56,7 +56,7 @@ PinnedTotals PinnedTotals::of_topic(std::span<const CursorVerdict> cursors,
     if (cursor.stale) sum.stale_topics = 1;
     if (!cursor.pinned_bytes && cursor.state != State::kOk) sum.pinned_complete = false;
     sum.include_pinned(cursor);
-    sum.offloaded.reclaimable = std::max(sum.offloaded.reclaimable, offloaded_of(cursor).topic_reclaimable);
+    sum.offloaded.reclaimable = std::max(sum.offloaded.reclaimable, offloaded_or_zero(cursor).topic_reclaimable);
     sum.reclaimable_bytes = std::max(sum.reclaimable_bytes, cursor.topic_reclaimable_bytes.get());
     const auto* merged = find_sorted(subscriptions, cursor.cursor, &CursorVerdict::cursor);
     const auto& subscription = merged != nullptr ? *merged : cursor;

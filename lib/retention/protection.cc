@@ -92,7 +92,7 @@ void protect_against_topic_deletion(const model::Snapshot& snapshot, const model
                                     const std::vector<bool>& to_be_removed,
                                     std::vector<model::ProtectionSet>& protections) {
   if (topic.loaded != model::Loaded::kNo && topic.publishers > 0) return;
-  if (model::inactive_topic_policy_of(snapshot, topic).value != model::InactiveTopicPolicy{true, true}) return;
+  if (model::effective_inactive_topic_policy(snapshot, topic).value != model::InactiveTopicPolicy{true, true}) return;
   std::vector<std::size_t> last_backlogs;
   bool has_others = false;
   for (std::size_t i = 0; i < topic.cursors.size(); ++i) {

@@ -15,7 +15,7 @@ std::vector<std::optional<std::int64_t>> freed_from_segments(const model::Snapsh
     if (cursor.kind == model::CursorKind::kReader) continue;
     for (const auto& own : cursor.segments) backlogs[own.segment].insert(own.backlog_bytes);
   }
-  const auto policy = model::retention_of(snapshot, topic).value;
+  const auto policy = model::effective_retention(snapshot, topic).value;
   const bool keeps_nothing = policy && (policy->minutes == 0 || policy->megabytes == 0);
   const bool keeps_everything = policy && policy->minutes < 0 && policy->megabytes < 0;
   std::vector<std::optional<std::int64_t>> sizes;

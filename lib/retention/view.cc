@@ -16,7 +16,7 @@ bool fill_trim_inputs(const model::Snapshot& snapshot, const model::TopicView& v
     cursor_indices.push_back(i);
   }
   topic.ledgers = &view.ledgers;
-  topic.retention = model::retention_of(snapshot, view).value;
+  topic.retention = model::effective_retention(snapshot, view).value;
   topic.now = snapshot.at_ms;
   topic.unloaded = view.loaded == model::Loaded::kNo;
   return !view.ledgers.empty();

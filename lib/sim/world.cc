@@ -40,7 +40,7 @@ Topic& World::create_topic(const std::string& name) {
   if (auto* existing = find(name)) return *existing;
   cache_current_stats();
   TopicSlot slot;
-  const TimeMs at = now_ - static_cast<TimeMs>(mix(hash_of(name) ^ options_.seed) % 1000);
+  const TimeMs at = now_ - static_cast<TimeMs>(mix(hash_string(name) ^ options_.seed) % 1000);
   const auto parts = model::parse_topic(name);
   const auto write_quorum = parts ? ns(std::string(parts->ns)).write_quorum : std::nullopt;
   slot.topic = std::make_unique<Topic>(name, storage_, options_.settings, at, write_quorum);
@@ -73,7 +73,7 @@ std::vector<const Topic*> World::topics() const {
   return list;
 }
 
-EffectivePolicies World::policies_of(const Topic& topic) const {
+EffectivePolicies World::effective_topic_policies(const Topic& topic) const {
   return apply_broker_defaults(options_.settings, namespaces_.at(topic.ns()));
 }
 
@@ -109,7 +109,7 @@ void World::unload(Topic& topic) {
 
 void World::unsubscribe_and_trim(Topic& topic, std::string_view subscription) {
   topic.unsubscribe(subscription, now_);
-  topic.trim(policies_of(topic), now_);
+  topic.trim(effective_topic_policies(topic), now_);
   bookies_.step(storage_, now_);
 }
 
@@ -129,7 +129,7 @@ void World::load_for_get(Topic& topic, TimeMs now) {
   auto& slot = topics_.at(topic.name());
   slot.simulated_until_ms = std::max(slot.simulated_until_ms, now);
   topic.load(now);
-  topic.trim(policies_of(topic), now);
+  topic.trim(effective_topic_policies(topic), now);
   ++loads_by_get_;
   if (now - topic.unloaded_ms() > options_.settings.stats_period.count()) ++avoidable_topic_loads_;
 }

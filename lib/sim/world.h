@@ -61,7 +61,7 @@ class World {
   std::vector<const Topic*> topics() const;  // Returns all topics, sorted by name.
   // Returns the number of partitions of each partitioned topic, by topic name.
   const std::map<std::string, int>& partitioned() const { return partition_counts_; }
-  EffectivePolicies policies_of(const Topic& topic) const;
+  EffectivePolicies effective_topic_policies(const Topic& topic) const;
 
   // Returns the timestamp to use for an operation on `topic` now. It is up to a quarter of a simulation step before
   // now(), by a different amount for each topic, so that topics do not all share the same timestamps.
@@ -96,7 +96,7 @@ class World {
   void add_client(Client client);
 
   // Returns the record of a subscription's true state, creating it if needed. Simulated clients keep it up to date.
-  GroundTruth& ground_truth_of(const std::string& topic, const std::string& name) {
+  GroundTruth& find_or_add_ground_truth(const std::string& topic, const std::string& name) {
     return ground_truths_[{topic, name}];
   }
   // Returns the true state of every subscription, including deleted ones, keyed by topic and subscription name.

@@ -133,12 +133,12 @@ void put_all_series(const history::TimeSeriesStore& store, const StateSink& sink
 
 }  // namespace
 
-Result<Restored> restore(StateFile& file, history::History& history, const TopicFilter& wanted) {
+Result<RestoreSummary> restore(StateFile& file, history::History& history, const TopicFilter& wanted) {
   Restorer restorer(history, wanted);
   auto found = file.read(restorer);
   if (!found) return found.error();
   restorer.finish_restore();
-  Restored restored;
+  RestoreSummary restored;
   restored.topics = history.topics();
   restored.cursors = history.cursors();
   if (!wanted && found->topics > restored.topics) restored.lost = found->topics - restored.topics;
@@ -166,7 +166,7 @@ Result<void> pack(StateFile& file, history::History& history, TimeMs at) {
       });
     };
   };
-  if (history.release_erased_consumers()) file.schedule_rewrite();
+  if (history.take_consumers_erased_flag()) file.schedule_rewrite();
   auto packed = file.pack(at, history.topics(), fill(false), fill(true));
   if (packed)
     history.for_each_packed([at](history::PackedTopic& topic) { topic.set_save_status(presence_in_poll(topic, at)); });

@@ -15,7 +15,7 @@
 namespace tidemark::state_file {
 
 // Summary of a restore() call.
-struct Restored {
+struct RestoreSummary {
   std::size_t topics = 0;
   std::size_t cursors = 0;
   std::size_t lost = 0;                // estimated number of topics lost to corruption
@@ -31,7 +31,7 @@ using TopicFilter = std::function<bool(std::string_view topic)>;
 
 // Loads the state file into an empty `history`. Time series are skipped if a topic filter is given, because they
 // aggregate over topics. Returns kIo if the file exists but cannot be read.
-Result<Restored> restore(StateFile& file, history::History& history, const TopicFilter& wanted = {});
+Result<RestoreSummary> restore(StateFile& file, history::History& history, const TopicFilter& wanted = {});
 
 // Encodes the unsaved changes to `history` into the write buffer of `file`. `at` is the poll time. Performs no I/O.
 Result<void> pack(StateFile& file, history::History& history, TimeMs at);

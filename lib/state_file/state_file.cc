@@ -76,7 +76,7 @@ std::optional<std::string> read_at(int file, std::int64_t at, std::size_t size) 
   return bytes;
 }
 
-bool sync_folder_of(const std::string& path) {
+bool sync_parent_directory(const std::string& path) {
   const auto folder = std::filesystem::path(path).replace_filename(".");
   const FileDescriptor opened(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   return opened.get() >= 0 && ::fsync(opened.get()) == 0;
@@ -246,12 +246,12 @@ std::string StateFile::create_backup(const char* reason) {
   append_offset_ = 0;
   needs_rewrite_ = true;
   backup_reason_ = reason;
-  return back_up();
+  return link_or_rename_to_backup();
 }
 
 // Creates a backup as a hard link, or by renaming if links are unsupported. The name contains the file's modification
 // time, so backing up the same file twice creates only one backup.
-std::string StateFile::back_up() {
+std::string StateFile::link_or_rename_to_backup() {
   struct stat info{};
   if (::stat(path().c_str(), &info) != 0) {
     if (errno == ENOENT) backup_reason_.clear();
@@ -341,7 +341,7 @@ Result<void> StateFile::flush() {
   append_offset_ = file_size_ = size();
   written_bytes_ += static_cast<std::int64_t>(write_buffer_.size());
   write_buffer_ = {};
-  if (std::exchange(replace_on_flush_, false) && !sync_folder_of(options_.path))
+  if (std::exchange(replace_on_flush_, false) && !sync_parent_directory(options_.path))
     return io_error(options_.path, "cannot be written");
   return {};
 }
@@ -363,7 +363,7 @@ Result<void> StateFile::replace() {
   if (!write_at(file.get(), 0, write_buffer_) || ::fdatasync(file.get()) != 0)
     done = io_error(options_.path, "cannot be written");
   if (done && !backup_reason_.empty()) {
-    backup_path_ = back_up();
+    backup_path_ = link_or_rename_to_backup();
     if (!backup_reason_.empty()) done = io_error(options_.path, "cannot be backed up, so it was not replaced");
   }
   if (done && ::rename(fresh.c_str(), options_.path.c_str()) != 0) done = io_error(options_.path, "cannot be written");

@@ -86,7 +86,7 @@ class StateFile {
 
   const std::string& path() const { return options_.path; }
   // Returns and clears the path of the backup made by the last write, if any.
-  std::string release_backup_path() { return std::exchange(backup_path_, {}); }
+  std::string take_backup_path() { return std::exchange(backup_path_, {}); }
   std::int64_t bytes() const { return append_offset_; }          // the size of the completely saved polls on disk
   std::int64_t written_bytes() const { return written_bytes_; }  // total bytes written by this object
 
@@ -99,7 +99,7 @@ class StateFile {
   Result<void> append();
   // Atomically replaces the state file with the contents of the write buffer.
   Result<void> replace();
-  std::string back_up();
+  std::string link_or_rename_to_backup();
   // Returns the size that the file will have after the next flush().
   std::int64_t size() const {
     return (replace_on_flush_ ? 0 : append_offset_) + static_cast<std::int64_t>(write_buffer_.size());

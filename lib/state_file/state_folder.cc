@@ -62,7 +62,7 @@ StateFolder::StateFolder(StateFolder&& other) noexcept
     : path_(std::move(other.path_)), lock_(std::exchange(other.lock_, -1)), locked_(other.locked_) {}
 
 // The cluster name is percent-encoded, so that the path cannot escape the state directory.
-std::string StateFolder::file_in(const std::string& folder, std::string_view cluster) {
+std::string StateFolder::state_file_path_in(const std::string& folder, std::string_view cluster) {
   auto name = urls::percent_encode(cluster);
   // Encode '~' too, because it introduces the checksum suffix of a truncated name.
   name = replace_all(name, "~", "%7E");

@@ -18,9 +18,9 @@ class StateFolder {
   StateFolder& operator=(StateFolder&&) = delete;
 
   // Returns the path of a cluster's state file. Long names are truncated and get a checksum suffix.
-  std::string cluster_file_path(std::string_view cluster) const { return file_in(path_, cluster); }
+  std::string cluster_file_path(std::string_view cluster) const { return state_file_path_in(path_, cluster); }
   // Returns the path of a cluster's state file in `folder`, without locking the directory.
-  static std::string file_in(const std::string& folder, std::string_view cluster);
+  static std::string state_file_path_in(const std::string& folder, std::string_view cluster);
   // Returns the path of any other state file in the directory of `file`. Empty if there is none, or on an I/O error.
   static std::string find_other_state_file(const std::string& file);
   // False if locking is unavailable, in which case a second daemon could use the directory.

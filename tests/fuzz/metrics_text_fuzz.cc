@@ -13,7 +13,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     ++samples;
     const bool inside = sample->name.data() >= text.data() && sample->name.data() < text.data() + text.size();
     tidemark::fuzz::require(inside && !sample->name.empty(), "sample name is empty or outside the input");
-    static_cast<void>(tidemark::formats::label_of(sample->labels, "success"));
+    static_cast<void>(tidemark::formats::find_label_value(sample->labels, "success"));
   }
   const auto lines = 1 + std::count(text.begin(), text.end(), '\n');
   tidemark::fuzz::require(samples <= lines, "more samples than lines");

@@ -75,9 +75,10 @@ void add_flow_times(AdminApi& api, const std::string& broker, model::TopicView& 
   const auto text = api.broker_metric(broker, "pulsar_subscription_last_consumed_flow_timestamp{");
   formats::MetricsReader reader(text);
   while (const auto sample = reader.next()) {
-    const auto segment = model::parse_segment(formats::label_of(sample->labels, "topic").value_or(""));
-    const auto cursor = std::ranges::find(topic.cursors, formats::label_of(sample->labels, "subscription").value_or(""),
-                                          &model::CursorView::name);
+    const auto segment = model::parse_segment(formats::find_label_value(sample->labels, "topic").value_or(""));
+    const auto cursor =
+        std::ranges::find(topic.cursors, formats::find_label_value(sample->labels, "subscription").value_or(""),
+                          &model::CursorView::name);
     if (!segment || segment->topic != topic.name || cursor == topic.cursors.end() || !(sample->value > 0)) continue;
     const auto own = std::ranges::find(cursor->segments, segment->id, &model::SegmentCursor::segment);
     if (own == cursor->segments.end()) continue;

@@ -43,7 +43,7 @@ bool has_moved_only_by_ttl(const PlannedCursor& planned, const model::TopicView&
   const OptionalTime advanced_ms = cursor.mark_delete_advanced_ms;
   if (!planned.moved_by_ttl || position <= planned.mark_delete) return false;
   if (!history::last_advance_may_be_expiry(cursor) || is_before(advanced_ms, planned.position_ms)) return false;
-  auto written_ms = history::written_after(topic.ledgers, position);
+  auto written_ms = history::earliest_write_time(topic.ledgers, position);
   const auto& ledgers = topic.ledgers.list();
   if (position.entry_id >= 0 && !ledgers.empty() && position.ledger_id == ledgers.back().id)
     written_ms = written_ms.or_else(topic.last_ledger_created_ms);

@@ -42,7 +42,7 @@ OptionalTime possible_seek_ms(const CursorContext& c) {
   if (cursor.cursor_state == "NoLedger" || cursor.acked_ranges > 0) return {};
   const auto acknowledged_ms = history::last_acknowledgment_ms(cursor);
   const bool ack_explains_position =
-      acknowledged_ms && !is_after(history::written_after(c.topic.ledgers, *cursor.mark_delete), acknowledged_ms);
+      acknowledged_ms && !is_after(history::earliest_write_time(c.topic.ledgers, *cursor.mark_delete), acknowledged_ms);
   return ack_explains_position ? std::nullopt : cursor.connected_since_ms;
 }
 

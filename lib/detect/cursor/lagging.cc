@@ -30,7 +30,7 @@ bool is_lagging(const CursorContext& c) {
   // Delayed messages are not lag, so they must be subtracted from the backlog. Until one response reports both counts,
   // keep the previous poll's result.
   const bool was_lagging = c.last_state_was(model::State::kLagging);
-  const auto due = c.history.backlog.due_entries(c.cursor);
+  const auto due = c.history.backlog.non_delayed_entries(c.cursor);
   if (!due) return was_lagging;
   // Measure detect.lag_window back from when the backlog was last read, so that time without data does not count.
   const auto start = c.history.backlog.samples.before(c.cursor.backlog_at_ms - c.thresholds.lag_window.count());

@@ -44,7 +44,7 @@ bool exceeds_internal_stuck_after(const CursorContext& c) {
 }
 
 std::int64_t compaction_threshold(const CursorContext& c) {
-  return model::compaction_threshold_of(c.snapshot, c.topic).value.value_or(0);
+  return model::effective_compaction_threshold(c.snapshot, c.topic).value.value_or(0);
 }
 
 // True for a broker-internal cursor that is not expected to advance at any particular backlog size, such as the

@@ -36,8 +36,8 @@ bool has_delivered_backlog(const CursorContext& c) {
   const auto& cursor = c.cursor;
   if (is_shared(cursor)) return cursor.unacked_messages > 0;
   return cursor.messages_out > 0 && cursor.read_position &&
-         model::entries_between(c.topic.ledgers, model::with_bounded_entry(*cursor.mark_delete), true,
-                                model::with_bounded_entry(*cursor.read_position)) > 1;
+         model::entries_between(c.topic.ledgers, model::clamp_entry_id(*cursor.mark_delete), true,
+                                model::clamp_entry_id(*cursor.read_position)) > 1;
 }
 
 bool acknowledges_nothing(const CursorContext& c) {

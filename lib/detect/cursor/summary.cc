@@ -24,7 +24,7 @@ std::string age_text(const model::CursorVerdict& verdict) {
 std::string pinned_text(const model::CursorVerdict& verdict) {
   if (verdict.pinned_bytes) {
     return std::string(has_partial_sums(verdict) ? "at least " : "") + (has_estimated_sizes(verdict) ? "about " : "") +
-           format_stored_bytes(known_pinned_bytes(verdict), offloaded_of(verdict).pinned);
+           format_stored_bytes(known_pinned_bytes(verdict), offloaded_or_zero(verdict).pinned);
   }
   if (const auto least = known_pinned_bytes(verdict); least > 0) return "at least " + format_bytes(least);
   // `max_pinned_bytes` covers only one partition, so it is no upper bound for a subscription with several.

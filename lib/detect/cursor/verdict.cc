@@ -22,7 +22,7 @@ using model::Symptom;
 
 bool was_moved_by_ttl(const CursorContext& c) {
   if (!history::last_advance_may_be_expiry(c.cursor)) return false;
-  const history::DrainPolicies drains{model::ttl_seconds_of(c.snapshot, c.topic).value.value_or(0)};
+  const history::DrainPolicies drains{model::effective_ttl_seconds(c.snapshot, c.topic).value.value_or(0)};
   return history::last_advance_was_expiry(c.cursor) ||
          history::is_advanced_only_by_ttl({c.topic, c.cursor, c.now, drains});
 }
@@ -119,23 +119,23 @@ model::Details common_details(const CursorContext& c, const model::CursorVerdict
     details.emplace_back("not_active_after_source", history::source_name(inactivity.since_source));
   if (inactivity.used_ms)
     details.emplace_back("active_at_or_after_source", history::source_name(inactivity.used_source));
-  details.add_known("confirmed_inactive_since_ms", verdict.age.confirmed_since_ms);
-  details.add_known("consumer_last_seen_ms", c.history.consumers.connected_ms);
-  details.add_known("position_first_seen_ms", c.history.position.unchanged_since_ms);
-  details.add_known("position_read_ms", history::response_time(c.cursor.position_at_ms));
-  details.add_known("last_consumed_flow_ms", c.cursor.flow_ms);
-  details.add_known("mark_delete_advanced_ms", c.cursor.mark_delete_advanced_ms);
+  details.add_if_known("confirmed_inactive_since_ms", verdict.age.confirmed_since_ms);
+  details.add_if_known("consumer_last_seen_ms", c.history.consumers.connected_ms);
+  details.add_if_known("position_first_seen_ms", c.history.position.unchanged_since_ms);
+  details.add_if_known("position_read_ms", history::response_time(c.cursor.position_at_ms));
+  details.add_if_known("last_consumed_flow_ms", c.cursor.flow_ms);
+  details.add_if_known("mark_delete_advanced_ms", c.cursor.mark_delete_advanced_ms);
   if (verdict.longest_pause_ms) details.emplace_back("longest_pause_seconds", *verdict.longest_pause_ms / 1000);
   if (backward_move.from)
     details.emplace_back(backward_move.during_reload ? "recovered_from" : "rewound_from",
                          to_string(*backward_move.from));
-  details.add_known("delayed_entries", c.history.backlog.delayed);
+  details.add_if_known("delayed_entries", c.history.backlog.delayed);
   if (c.is_unloaded()) details.emplace_back("topic_loaded", false);
   if (c.cursor.missing_on_newest_segment && c.is_known_to_have_no_consumer())
     details.emplace_back("lacks_segments", true);
-  details.add_known("holder", name_of(verdict.holder));
-  details.add_known("max_pinned_bytes", verdict.max_pinned_bytes);
-  details.add_known("min_pinned_bytes", verdict.min_pinned_bytes);
+  details.add_if_known("holder", name_of(verdict.holder));
+  details.add_if_known("max_pinned_bytes", verdict.max_pinned_bytes);
+  details.add_if_known("min_pinned_bytes", verdict.min_pinned_bytes);
   return details;
 }
 
@@ -178,7 +178,7 @@ void fill_unverified_verdict(const CursorContext& c, model::CursorVerdict& verdi
   if (const auto* oldest = ledgers.ledger_of_next_entry(*c.cursor.mark_delete))
     verdict.backlog_age_ms = elapsed_ms(oldest->closed_ms, c.now);
   verdict.details.emplace_back("unverified", true);
-  verdict.details.add_known("stored_backlog_bytes", verdict.min_pinned_bytes);
+  verdict.details.add_if_known("stored_backlog_bytes", verdict.min_pinned_bytes);
 }
 
 void fill_old_backlog_verdict(const CursorContext& /*c*/, model::CursorVerdict& verdict) {
@@ -220,16 +220,16 @@ void describe_down_bookies(const CursorContext& c, model::CursorVerdict& verdict
 void fill_stalled_verdict(const CursorContext& c, model::CursorVerdict& verdict) {
   auto& details = verdict.details;
   details.emplace_back("backlog_entries", c.cursor.backlog_entries.value_or(c.pin.entries.value_or(0)));
-  details.add_known("connected", c.cursor.connected);
-  details.add_known("disconnected_since_ms", c.history.dispatch.disconnected_since_ms);
+  details.add_if_known("connected", c.cursor.connected);
+  details.add_if_known("disconnected_since_ms", c.history.dispatch.disconnected_since_ms);
   if (c.cursor.connected == false) verdict.symptom = Symptom::kDisconnected;
   if (c.cursor.kind == model::CursorKind::kCompaction && c.topic.last_compaction_failed)
     verdict.symptom = Symptom::kCompactionFails;
   if (!c.is_subscription()) return;
   details.emplace_back("false_block", is_blocked_without_unacked(c.cursor));
   details.emplace_back("read_position", model::to_string(c.cursor.read_position.value_or(model::Position{})));
-  details.add_known("nothing_dispatched_since_ms",
-                    states::dispatch_stopped_ms(c, c.history.dispatch.unchanged_since_ms));
+  details.add_if_known("nothing_dispatched_since_ms",
+                       states::dispatch_stopped_ms(c, c.history.dispatch.unchanged_since_ms));
   if (!states::waits_for_transaction(c, c.thresholds.stuck_after)) return describe_down_bookies(c, verdict);
   verdict.symptom = Symptom::kOpenTransaction;
   details.emplace_back("cause", std::string_view("open_transaction"));
@@ -247,7 +247,7 @@ void fill_lagging_verdict(const CursorContext& c, model::CursorVerdict& verdict)
   details.emplace_back("backlog_entries", c.cursor.backlog_entries.value_or(0));
   details.emplace_back("backlog_entries_before", start->value);
   details.emplace_back("published_since", published);
-  details.add_known("has_available_permits", has_permits);
+  details.add_if_known("has_available_permits", has_permits);
   details.emplace_back("window_start_ms", start->at);
   details.emplace_back("open_transactions", c.topic.open_transactions);
 }
@@ -363,12 +363,12 @@ void add_storage_details(model::CursorVerdict& verdict) {
     details.emplace_back(on_bookies, *bytes - offloaded);
     details.emplace_back(in_tier, offloaded);
   };
-  details.add_known("pinned_bytes", verdict.pinned_bytes);
-  details.add_known("topic_reclaimable_bytes", verdict.topic_reclaimable_bytes);
-  split(verdict.pinned_bytes, offloaded_of(verdict).pinned, "pinned_bookie_bytes", "pinned_offloaded_bytes");
-  split(verdict.topic_reclaimable_bytes, offloaded_of(verdict).topic_reclaimable, "topic_reclaimable_bookie_bytes",
+  details.add_if_known("pinned_bytes", verdict.pinned_bytes);
+  details.add_if_known("topic_reclaimable_bytes", verdict.topic_reclaimable_bytes);
+  split(verdict.pinned_bytes, offloaded_or_zero(verdict).pinned, "pinned_bookie_bytes", "pinned_offloaded_bytes");
+  split(verdict.topic_reclaimable_bytes, offloaded_or_zero(verdict).topic_reclaimable, "topic_reclaimable_bookie_bytes",
         "topic_reclaimable_offloaded_bytes");
-  details.add_known("owner", verdict.owner);
+  details.add_if_known("owner", verdict.owner);
 }
 
 void apply_protection(model::Finding& finding, model::Protection protection) {

@@ -178,7 +178,7 @@ results::Growth GrowthSum::finish(const model::Snapshot& snapshot, const results
   for (auto& gained : growth_.gained_bytes) gained.resize(forecast_days().size());
   for (const auto& [name, ns] : snapshot.namespaces) {
     const auto* totals = find_value(evaluation.namespaces(), name);
-    const auto retention = model::retention_of(ns, snapshot.defaults).value.value_or(model::Retention{});
+    const auto retention = model::effective_retention(ns, snapshot.defaults).value.value_or(model::Retention{});
     if (totals == nullptr || !retains_acknowledged_data(retention)) continue;
     record_namespace_rate_and_size(name, totals->topics, snapshot.at_ms, thresholds.disk_window, store);
     add_unprojected_topics(name, totals->topics, retention, store, thresholds);

@@ -150,7 +150,7 @@ class TopicProjector {
       : c_(c), cursors_(cursors), store_(store), totals_(totals), thresholds_(thresholds) {}
 
   std::optional<results::TopicProjection> project() const {
-    const auto retention = model::retention_of(c_.snapshot, c_.topic).value;
+    const auto retention = model::effective_retention(c_.snapshot, c_.topic).value;
     const bool has_backlog = std::ranges::any_of(c_.verdicts, backlog_may_grow);
     const bool needs_rate = has_backlog || (retention && retains_acknowledged_data(*retention));
     if ((needs_rate && !traffic_) || is_offloading()) return std::nullopt;
@@ -159,7 +159,7 @@ class TopicProjector {
     const auto stored = static_cast<double>(totals_.stored.total());
     topic.copies = 1 + static_cast<double>(totals_.extra_copies_bytes) / std::max(1.0, stored);
     if (traffic_) topic.traffic = *traffic_;
-    topic.has_own_retention = model::retention_of(c_.snapshot, c_.topic).is_per_topic();
+    topic.has_own_retention = model::effective_retention(c_.snapshot, c_.topic).is_per_topic();
     topic.offloaded_bytes = static_cast<double>(ledgers_.sums().offloaded_bytes);
     if (retention) add_retention(*retention, stored + topic.offloaded_bytes, topic);
     for (std::size_t i = 0; i < c_.verdicts.size(); ++i) {
@@ -328,13 +328,14 @@ class TopicProjector {
       const auto days = static_cast<double>(seconds.value_or(0)) / kSecondsPerDay;
       return days > 0 && is_within_age_limit(days, age_days) ? days : kUnlimited;
     };
-    const auto quota = model::quota_of(c_.snapshot, c_.topic).limits;
+    const auto quota = model::effective_quota(c_.snapshot, c_.topic).limits;
     const auto quota_bytes = static_cast<double>(quota.bytes.value_or(0));
     const bool holds_producers = !quota.evicts_by_size && c_.topic.rate_in == 0;
     const bool is_enforced =
         quota_bytes > 0 && (backlog.bytes <= kTolerance * quota_bytes + published_bytes_per_day_ || holds_producers);
     if (is_enforced) backlog.max_bytes = std::max(backlog.bytes, quota_bytes);
-    backlog.max_days = std::min(by_age(model::ttl_seconds_of(c_.snapshot, c_.topic).value), by_age(quota.seconds));
+    backlog.max_days =
+        std::min(by_age(model::effective_ttl_seconds(c_.snapshot, c_.topic).value), by_age(quota.seconds));
   }
 
   // Decides whether the backlog is likely to keep growing, or may be consumed by a daily or weekly job. Sets
@@ -433,7 +434,7 @@ bool has_known_retention(const model::Snapshot& snapshot, std::string_view topic
   model::TopicView view;
   view.name = topic;
   view.ns = model::namespace_of(topic);
-  return model::retention_of(snapshot, view).value.has_value();
+  return model::effective_retention(snapshot, view).value.has_value();
 }
 
 double partly_read_bytes(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {

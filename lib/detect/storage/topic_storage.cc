@@ -37,7 +37,7 @@ std::int64_t bytes_on_bookies(const model::LedgerSums& sums) { return sums.bytes
 // Without the ledger list, acknowledged data is assumed to be kept by retention if there is such a policy. Otherwise
 // the broker deletes closed ledgers within minutes, so the data is in a ledger that is still in use.
 StorageCause cause_by_policy(const EvaluatedTopic& c) {
-  const auto retention = model::retention_of(c.snapshot, c.topic).value;
+  const auto retention = model::effective_retention(c.snapshot, c.topic).value;
   if (!retention) return StorageCause::kUnknown;
   return retention->minutes != 0 && retention->megabytes != 0 ? StorageCause::kRetention : StorageCause::kOpenLedger;
 }
@@ -215,7 +215,7 @@ void add_storage(const EvaluatedTopic& c, results::TopicTotals& totals) {
   const auto compacted = std::min(compacted_size(c), kMaxTopicBytes);
   totals.stored[StorageCause::kCompacted] = compacted;
   const auto extra = [&](std::int64_t quorum) { return std::clamp<std::int64_t>(quorum, 1, kMaxCopies) - 1; };
-  const auto copies = model::write_quorum_of(c.snapshot, topic).value.value_or(1);
+  const auto copies = model::effective_write_quorum(c.snapshot, topic).value.value_or(1);
   // The compactor ignores persistence policies and uses the broker's default write quorum.
   totals.extra_copies_bytes =
       total * extra(copies) + compacted * extra(c.snapshot.defaults.write_quorum.value_or(copies));

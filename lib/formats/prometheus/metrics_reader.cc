@@ -52,7 +52,7 @@ std::optional<MetricSample> MetricsReader::next() {
   return std::nullopt;
 }
 
-std::optional<std::string_view> label_of(std::string_view labels, std::string_view name) {
+std::optional<std::string_view> find_label_value(std::string_view labels, std::string_view name) {
   static const Syntax through_closing_quote(R"((?:[^"\\]|\\.)*")");
   for (auto equals = labels.find("=\""); equals != std::string_view::npos; equals = labels.find("=\"")) {
     const auto key = labels.substr(0, equals).substr(labels.find_first_not_of(" \t,\""));

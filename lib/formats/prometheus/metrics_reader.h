@@ -27,6 +27,6 @@ class MetricsReader {
 };
 
 // Returns the still-escaped value of the label `name`, or nullopt if it is absent.
-std::optional<std::string_view> label_of(std::string_view labels, std::string_view name);
+std::optional<std::string_view> find_label_value(std::string_view labels, std::string_view name);
 
 }  // namespace tidemark::formats

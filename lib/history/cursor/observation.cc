@@ -28,9 +28,9 @@ bool is_advanced_only_by_ttl(const Observation& seen) {
   if (!last_advance_may_be_expiry(cursor) || !stats_as_recent_as_position(cursor) || seen.is_unloaded()) return false;
   const auto backlog_ms = backlog_start(seen.topic, cursor).latest;
   if (!backlog_ms || has_consumer(cursor) || is_after(cursor.flow_ms, backlog_ms)) return false;
-  const auto read = model::with_bounded_entry(cursor.read_position.value_or(*cursor.mark_delete));
+  const auto read = model::clamp_entry_id(cursor.read_position.value_or(*cursor.mark_delete));
   const bool was_delivered =
-      model::entries_between(seen.topic.ledgers, model::with_bounded_entry(*cursor.mark_delete), true, read) > 1;
+      model::entries_between(seen.topic.ledgers, model::clamp_entry_id(*cursor.mark_delete), true, read) > 1;
   if (was_delivered || cursor.acked_ranges > 0) return false;
   // TTL expiry cannot move a cursor to a message that was published after the expiry. If the cursor is at such a
   // message, a client may have reset it.
@@ -51,7 +51,7 @@ OptionalTime previous_ledger_close(const model::Ledgers& ledgers, const model::P
   return next != ledgers.list().begin() ? (next - 1)->closed_ms : std::nullopt;
 }
 
-OptionalTime written_after(const model::Ledgers& ledgers, const model::Position& position) {
+OptionalTime earliest_write_time(const model::Ledgers& ledgers, const model::Position& position) {
   return position.entry_id >= 0 ? previous_ledger_close(ledgers, position) : std::nullopt;
 }
 
@@ -61,9 +61,9 @@ std::int64_t individually_acked_entries(const model::Ledgers& ledgers, const mod
   auto entries =
       truncated ? std::clamp<std::int64_t>(cursor.acked_ranges - std::ssize(cursor.acked), 0, kMaxPerRange) : 0;
   for (const auto& [after, through] : cursor.acked) {
-    const auto from = model::with_bounded_entry(std::max(after, cursor.mark_delete.value_or(after)));
-    entries += std::clamp<std::int64_t>(model::entries_between(ledgers, from, true, model::with_bounded_entry(through)),
-                                        0, kMaxPerRange);
+    const auto from = model::clamp_entry_id(std::max(after, cursor.mark_delete.value_or(after)));
+    entries += std::clamp<std::int64_t>(model::entries_between(ledgers, from, true, model::clamp_entry_id(through)), 0,
+                                        kMaxPerRange);
   }
   return entries;
 }

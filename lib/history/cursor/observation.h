@@ -78,7 +78,7 @@ OptionalTime last_acknowledgment_ms(const model::CursorView& cursor);
 OptionalTime previous_ledger_close(const model::Ledgers& ledgers, const model::Position& position);
 // Returns a lower bound on the time at which the entry at `position` was written. Empty if unknown, or if `position` is
 // before the first entry of a ledger.
-OptionalTime written_after(const model::Ledgers& ledgers, const model::Position& position);
+OptionalTime earliest_write_time(const model::Ledgers& ledgers, const model::Position& position);
 
 // Counts the individually acknowledged entries after the mark-delete position. Each range beyond model::kMaxAckRanges
 // counts as one entry.

@@ -32,7 +32,7 @@ std::string_view source_name(SourceId id) {
   return found != all.end() ? found->name : std::string_view();
 }
 
-Use reported_use(const CursorHistory& history, OptionalTime earliest, OptionalTime latest, Duration tolerance) {
+Use make_activity_range(const CursorHistory& history, OptionalTime earliest, OptionalTime latest, Duration tolerance) {
   const bool was_missed = is_after(earliest, history.inactivity().since_ms + tolerance);
   return {earliest, was_missed ? latest : std::nullopt};
 }
@@ -40,8 +40,8 @@ Use reported_use(const CursorHistory& history, OptionalTime earliest, OptionalTi
 Facts facts_from_activity_timestamp(const CursorHistory& history, OptionalTime used_ms) {
   const auto first_position_check_ms = history.coverage.first_position_check_ms;
   if (!used_ms || is_after(used_ms, first_position_check_ms + kClockError)) return {.possible_use_ms = used_ms};
-  return {.uses = {reported_use(history, not_after(used_ms, first_position_check_ms), first_position_check_ms,
-                                kMaxClockSkew)}};
+  return {.uses = {make_activity_range(history, not_after(used_ms, first_position_check_ms), first_position_check_ms,
+                                       kMaxClockSkew)}};
 }
 
 // A write to the cursor ledger suggests a reset only if neither the TTL nor the backlog quota has moved the cursor. The

@@ -46,8 +46,8 @@ std::string_view source_name(SourceId id);
 // Returns the time range of client activity that began at or after `earliest`. Normally the range has no upper bound.
 // But if `history` wrongly shows the cursor as inactive since more than `tolerance` before `earliest`, Tidemark missed
 // the activity. The range then ends at `latest`, so that the cursor's inactivity starts again there.
-Use reported_use(const CursorHistory& history, OptionalTime earliest, OptionalTime latest,
-                 Duration tolerance = kClockError);
+Use make_activity_range(const CursorHistory& history, OptionalTime earliest, OptionalTime latest,
+                        Duration tolerance = kClockError);
 
 // Converts `used_ms`, a broker's timestamp of client activity, to Facts. Activity from before Tidemark first read the
 // cursor's position counts as certain. Later activity counts only as possible, because Tidemark's polls detect it

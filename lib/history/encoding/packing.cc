@@ -9,7 +9,7 @@ namespace {
 constexpr std::size_t kMaxVarintBytes = 10;  // maximum size of a 64-bit varint
 constexpr std::size_t kMaxMaskBytes = 19;
 // Bytes to reserve so that all fields of an object, plus one list item, can be encoded without bounds checks.
-constexpr std::size_t kRecordReserve = (kMaskBits + 3 * 8) * kMaxVarintBytes;
+constexpr std::size_t kReservedBytesPerRecord = (kMaskBits + 3 * 8) * kMaxVarintBytes;
 
 }  // namespace
 
@@ -44,8 +44,8 @@ void Packer::end(std::string& out) const {
 
 void Packer::reserve(std::size_t more) {
   const auto used = static_cast<std::size_t>(next_byte_ - body_.data());
-  if (body_.size() - used >= kRecordReserve + more) return;
-  body_.resize(2 * (used + kRecordReserve + more));
+  if (body_.size() - used >= kReservedBytesPerRecord + more) return;
+  body_.resize(2 * (used + kReservedBytesPerRecord + more));
   next_byte_ = body_.data() + used;
 }
 

@@ -43,7 +43,7 @@ class TimeSeriesStore {
 
   std::size_t size() const { return series_by_name_.size(); }
   // Returns and resets the number of samples rejected because the store was full.
-  std::size_t release_rejected_count() { return std::exchange(rejected_samples_, 0); }
+  std::size_t take_rejected_count() { return std::exchange(rejected_samples_, 0); }
   // The number of calls to add() so far.
   std::uint64_t add_call_count() const { return add_call_count_; }
   std::size_t bytes() const;

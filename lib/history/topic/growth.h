@@ -28,7 +28,7 @@ class Growth {
 
   // Returns until when the result of unexplained_growth() stays valid if the topic's stats do not change. Returns 0 if
   // the result must be computed again in the next poll.
-  TimeMs steady_until(Duration window) const {
+  TimeMs result_valid_until(Duration window) const {
     return last_excess_growth_ms_ == newest_.at ? 0 : baseline_.at + window.count();
   }
 

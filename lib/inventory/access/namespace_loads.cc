@@ -18,7 +18,7 @@ void NamespaceLoads::begin_poll(TimeMs now) {
   for (auto& [name, ns] : namespaces_) ns.owners.clear();
 }
 
-void NamespaceLoads::on_listed(std::string_view topic) {
+void NamespaceLoads::on_topic_listed(std::string_view topic) {
   const auto name = model::parse_topic(topic);
   if (!name) return;
   auto known = namespaces_.find(name->ns);
@@ -26,7 +26,7 @@ void NamespaceLoads::on_listed(std::string_view topic) {
   if (name->parent.ends_with("/__change_events")) known->second.events.try_emplace(std::string(topic));
 }
 
-void NamespaceLoads::on_loaded(std::string_view topic, const std::string& broker) {
+void NamespaceLoads::on_topic_loaded(std::string_view topic, const std::string& broker) {
   if (broker == last_broker_ && model::is_in_folder(topic, last_topic_prefix_)) return;
   const auto name = model::parse_topic(topic);
   if (!name) return;
@@ -43,7 +43,8 @@ void NamespaceLoads::avoid_owner(const std::string& ns, const std::string& broke
   if (owners(ns).size() > 1) std::erase(namespaces_[ns].owners, broker);
 }
 
-void NamespaceLoads::on_info(const std::string& ns, const std::string& topic, const pulsar::InternalInfo& info) {
+void NamespaceLoads::on_internal_info(const std::string& ns, const std::string& topic,
+                                      const pulsar::InternalInfo& info) {
   if (topic != change_events_topic(ns)) return;
   namespaces_[ns].change_events_unloaded = pulsar::infer_load_state(info) == pulsar::LoadHint::kUnloaded;
 }

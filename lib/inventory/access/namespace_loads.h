@@ -26,11 +26,11 @@ namespace tidemark::inventory {
 class NamespaceLoads {
  public:
   void begin_poll(TimeMs now);
-  // Call on_listed() for each topic of a topic list, on_loaded() for each topic of the broker stats, and on_info() for
-  // each internal-info response. Include the topics that a filter excludes.
-  void on_listed(std::string_view topic);
-  void on_loaded(std::string_view topic, const std::string& broker);
-  void on_info(const std::string& ns, const std::string& topic, const pulsar::InternalInfo& info);
+  // Call on_topic_listed() for each topic of a topic list, on_topic_loaded() for each topic of the broker stats, and
+  // on_internal_info() for each internal-info response. Include the topics that a filter excludes.
+  void on_topic_listed(std::string_view topic);
+  void on_topic_loaded(std::string_view topic, const std::string& broker);
+  void on_internal_info(const std::string& ns, const std::string& topic, const pulsar::InternalInfo& info);
   // Drops the namespaces for which `keep` returns false.
   void retain(const std::function<bool(const std::string& ns)>& keep);
 
@@ -84,10 +84,10 @@ class NamespaceLoads {
   const Namespace& find(const std::string& ns) const;
 
   std::map<std::string, Namespace, std::less<>> namespaces_;
-  // The "persistent://tenant/namespace/" prefix of the last topic passed to on_loaded(). Consecutive topics usually
-  // share it, which saves a namespace lookup.
+  // The "persistent://tenant/namespace/" prefix of the last topic passed to on_topic_loaded(). Consecutive topics
+  // usually share it, which saves a namespace lookup.
   std::string last_topic_prefix_;
-  std::string last_broker_;  // the broker of the last on_loaded() call
+  std::string last_broker_;  // the broker of the last on_topic_loaded() call
   TimeMs now_ = 0;
 };
 

@@ -119,7 +119,7 @@ void begin_ledger_audit(ClusterState& state) {
   for (const auto& [topic, ledgers] : state.ledger_scan.ledgers()) {
     const auto name = model::parse_topic(topic);
     if (!name || model::is_excluded_topic(*name) || !state.options.filter.matches_topic(topic)) continue;
-    const auto entries = state.topics.with_partitions(topic);
+    const auto entries = state.topics.find_topic_and_partitions(topic);
     const auto responses = unpack_responses(entries);
     for (const auto& ledger : ledgers) {
       if (!model::is_at_least_a_day_old(ledger, state.ledger_scan.began_ms())) continue;
@@ -140,7 +140,7 @@ void finish_ledger_audit(ClusterState& state) {
   for (const auto& [topic, ledgers] : state.ledger_scan.ledgers()) {
     scan_result->ledgers += std::ssize(ledgers);
     if (!topic.empty() && !state.options.filter.matches_topic(topic)) continue;
-    const auto entries = state.topics.with_partitions(topic);
+    const auto entries = state.topics.find_topic_and_partitions(topic);
     const auto responses = unpack_responses(entries);
     for (const auto& ledger : ledgers) {
       if (const auto reason = why_unreferenced(state, ledger, entries, responses)) by_id[ledger.id] = {ledger, *reason};

@@ -164,7 +164,7 @@ const std::vector<std::int64_t>* LedgerScan::schema_ledgers(const std::string& t
 // A replay cannot request missing responses. Its ledger scan therefore ends as soon as one poll contains both the end
 // of the ledger list and a response for a pending topic.
 bool LedgerScan::is_complete() const {
-  if (!has_list()) return false;
+  if (!has_complete_ledger_list()) return false;
   if (scan_.pending.infos.empty() && scan_.pending.schemas.empty() && scan_.pending.stats.empty()) return true;
   if (options_.replay && list_complete_ms_ == now_ && last_response_ms_ == now_) return true;
   return now_ - list_complete_ms_ >= kPendingTimeout.count();

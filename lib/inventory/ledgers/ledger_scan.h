@@ -34,7 +34,7 @@ class LedgerScan {
   Result<bool> ingest_page(const model::Exchange& exchange);
 
   // Whether a running scan has read the complete ledger list.
-  bool has_list() const { return running_ && list_complete_; }
+  bool has_complete_ledger_list() const { return running_ && list_complete_; }
   TimeMs began_ms() const { return scan_.at_ms; }
   // The listed ledgers by topic. Ledgers whose metadata names no topic have the key "".
   const std::map<std::string, std::vector<model::StoredLedger>>& ledgers() const { return scan_.by_topic; }

@@ -54,7 +54,7 @@ TopicCacheEntry* ScalableTopics::find_segment_entry(const Topic& topic, const pu
 }
 
 // Returns the segments of the layout, and those that the brokers have reported since it was read.
-std::vector<pulsar::Segment> ScalableTopics::segments_of(const Topic& topic) const {
+std::vector<pulsar::Segment> ScalableTopics::known_segments(const Topic& topic) const {
   auto segments = topic.layout.unpack();
   for (const auto& [id, entry] : topic.entries) {
     const auto at = std::ranges::lower_bound(segments, id, {}, &pulsar::Segment::id);
@@ -108,7 +108,7 @@ void ScalableTopics::update(bool per_topic) {
 
 void ScalableTopics::queue_segment_stats(const std::string& name, const Topic& topic) {
   if (!options_.scope.discovers_topology() || (options_.scope.sees_loaded_topics() && !options_.load_topics)) return;
-  for (const auto& segment : segments_of(topic)) {
+  for (const auto& segment : known_segments(topic)) {
     const auto linked = topic.entries.find(segment.id);
     const bool loaded = is_loaded_in_this_poll(cache_.find(segment.legacy_topic)) ||
                         (linked != topic.entries.end() && is_loaded_in_this_poll(cache_.find(linked->second)));
@@ -213,7 +213,7 @@ bool ScalableTopics::has_unseen_segments(std::string_view name) const {
   const auto is_unseen = [&](const auto& segment) {
     return last_stats_read_ms(find_segment_entry(topic, segment)) == 0;
   };
-  return !topic.layout || std::ranges::any_of(segments_of(topic), is_unseen);
+  return !topic.layout || std::ranges::any_of(known_segments(topic), is_unseen);
 }
 
 std::shared_ptr<const model::TopicView> ScalableTopics::view(std::string_view name, const AssembleContext& context) {
@@ -221,7 +221,7 @@ std::shared_ptr<const model::TopicView> ScalableTopics::view(std::string_view na
   const auto offset_ms = context.clocks != nullptr ? context.clocks->median_offset().count() : 0;
   std::optional<TimeMs> newest_created_ms;
   std::vector<SegmentView> parts;
-  for (auto& segment : segments_of(topic)) {
+  for (auto& segment : known_segments(topic)) {
     newest_created_ms = std::max(newest_created_ms, segment.created_ms);
     if (segment.sealed_ms) *segment.sealed_ms -= offset_ms;
     auto& part = parts.emplace_back(SegmentView{segment});

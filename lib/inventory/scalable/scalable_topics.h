@@ -73,7 +73,7 @@ class ScalableTopics {
   Topic* find_or_add_topic(const std::string& name);
   bool is_loaded_in_this_poll(const TopicCacheEntry* entry) const;
   TopicCacheEntry* find_segment_entry(const Topic& topic, const pulsar::Segment& segment) const;
-  std::vector<pulsar::Segment> segments_of(const Topic& topic) const;
+  std::vector<pulsar::Segment> known_segments(const Topic& topic) const;
   void assign_segments_to_topics();
   void queue_segment_stats(const std::string& name, const Topic& topic);
   Result<void> ingest_list(const model::Exchange& exchange, const std::string& ns);

@@ -89,7 +89,7 @@ void PolicyRequests::begin_poll() {
   std::erase_if(requests_for_any_broker_,
                 [](const auto& request) { return request.endpoint == pulsar::Endpoint::kStats; });
   // Retry each failed policy request once. If it fails again, wait until the topic's stats or metadata are next read.
-  for (const auto& [path, route] : state_.topic_policies.take_failed()) {
+  for (const auto& [path, route] : state_.topic_policies.take_failed_requests()) {
     auto& retried_ms = requested_ms_[request_key(route.topic, RequestKind::kRetry)];
     // Each topic gets only one retry per topology refresh interval. A retry in the previous poll also counts, in case
     // polls are further apart than that interval.
@@ -98,12 +98,12 @@ void PolicyRequests::begin_poll() {
     retried_ms = state_.now;
     requests_for_any_broker_.push_back({route, model::Target::kBroker, {}, path});
   }
-  if (is_recent(pruned_ms_)) return;
-  pruned_ms_ = state_.now;
+  if (is_recent(last_pruned_ms_)) return;
+  last_pruned_ms_ = state_.now;
   std::erase_if(functions_requested_ms_, [&](const auto& item) { return !is_recent(item.second); });
   boost::unordered::erase_if(requested_ms_, [&](const auto& item) { return !is_recent(item.second); });
   for (const auto& topic : state_.topic_policies.topics()) {
-    if (state_.topics.with_partitions(topic).empty()) forget_policies_of(topic);
+    if (state_.topics.find_topic_and_partitions(topic).empty()) forget_policies_of(topic);
   }
 }
 
@@ -124,7 +124,7 @@ bool PolicyRequests::can_skip_topic_policies_in(const std::string& ns) const {
   // Pulsar stores all topic policies of a namespace in __change_events. If that topic is empty, there are no policies
   // to request.
   const auto log_name = "persistent://" + ns + "/__change_events";
-  const auto logs = state_.topics.with_partitions(log_name);
+  const auto logs = state_.topics.find_topic_and_partitions(log_name);
   return state_.namespace_loads.is_change_events_empty(ns) ||
          (logs.size() == 1 && logs[0]->name == log_name && is_proven_empty(*logs[0], state_.now));
 }
@@ -181,7 +181,7 @@ void PolicyRequests::queue_request(Request request, bool loaded) {
   queue.push_back(std::move(request));
 }
 
-void PolicyRequests::queue_after(const pulsar::Route& route, const std::string& broker) {
+void PolicyRequests::queue_follow_up_requests(const pulsar::Route& route, const std::string& broker) {
   using pulsar::Endpoint;
   using pulsar::PolicyQuery;
   auto* found = state_.topics.find(route.topic);
@@ -201,7 +201,7 @@ void PolicyRequests::queue_after(const pulsar::Route& route, const std::string& 
   const auto ns = namespaces.find(route.ns);
   const bool replicated = ns != namespaces.end() && ns->second.replication_clusters.size() > 1;
   const bool inherits_ttl =
-      ns != namespaces.end() && model::ttl_seconds_of(ns->second, state_.topology.defaults()).value > 0;
+      ns != namespaces.end() && model::effective_ttl_seconds(ns->second, state_.topology.defaults()).value > 0;
   const std::string topic(name->parent);
   const auto queue = [&](Endpoint endpoint, RequestKind purpose, PolicyQuery query = PolicyQuery::kApplied) {
     auto& requested_ms = requested_ms_[request_key(topic, purpose)];
@@ -217,7 +217,7 @@ void PolicyRequests::queue_after(const pulsar::Route& route, const std::string& 
   constexpr std::int64_t kLargeTopicBytes = 100'000'000;
   if (entry.storage_bytes >= kLargeTopicBytes) queue(Endpoint::kTopicPersistence, RequestKind::kPersistence);
   if (has_closed_ledgers(entry, loaded)) {
-    state_.topic_policies.expect_retention(topic);
+    state_.topic_policies.mark_retention_pending(topic);
     queue(Endpoint::kTopicRetention, RequestKind::kRetention);
   }
   // Topic stats have the backlog quota's limit, but not what the broker does at that limit. Also request the retention,

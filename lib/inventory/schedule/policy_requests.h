@@ -25,7 +25,7 @@ class PolicyRequests {
   // Queues retries and forgets deleted topics.
   void begin_poll();
   // Call after `broker` has returned a topic's stats or internal-info. Queues any follow-up requests for that topic.
-  void queue_after(const pulsar::Route& route, const std::string& broker);
+  void queue_follow_up_requests(const pulsar::Route& route, const std::string& broker);
 
   // Removes and returns the queued policy requests that must be sent to `broker`.
   std::vector<Request> take_for_broker(const std::string& broker);
@@ -66,7 +66,7 @@ class PolicyRequests {
   std::map<std::string, TimeMs> functions_requested_ms_;         // by namespace
   std::map<std::string, std::vector<Request>> requests_by_broker_;
   std::deque<Request> requests_for_any_broker_;
-  TimeMs pruned_ms_ = 0;
+  TimeMs last_pruned_ms_ = 0;
 };
 
 }  // namespace tidemark::inventory

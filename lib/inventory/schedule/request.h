@@ -39,10 +39,10 @@ inline bool reads_subscriptions(pulsar::Endpoint endpoint) {
 // Whether an internal-info response can mean that the topic does not exist. Brokers then return HTTP 500 instead of
 // 404, usually without a reason.
 inline bool may_mean_topic_not_found(int status, const std::string& reason) {
-  constexpr std::array kPhrases{"NotFound", "not found", "NoNode", "not exist"};
+  constexpr std::array kNotFoundPhrases{"NotFound", "not found", "NoNode", "not exist"};
   const auto is_in_reason = [&](const char* phrase) { return reason.find(phrase) != std::string::npos; };
   if (status != 500) return status == 404;
-  return reason.empty() || std::ranges::any_of(kPhrases, is_in_reason);
+  return reason.empty() || std::ranges::any_of(kNotFoundPhrases, is_in_reason);
 }
 
 // Describes a request that did not return HTTP 200.

@@ -62,7 +62,7 @@ std::size_t server_queue_length(const auto& queues, const std::string& server) {
   return queue == queues.end() ? 0 : queue->second.size();
 }
 
-std::size_t total_length(const auto& queues) {
+std::size_t total_queue_length(const auto& queues) {
   return std::transform_reduce(queues.begin(), queues.end(), std::size_t{0}, std::plus{},
                                [](const auto& queue) { return queue.second.size(); });
 }
@@ -198,7 +198,7 @@ void RequestScheduler::queue_healthy_samples() {
   // If the metadata store has not been read recently, request internal-info instead of stats for one sampled topic.
   // Otherwise a store outage could go unnoticed, because brokers answer the other requests from memory.
   const Duration without_metadata{state_.now - state_.metadata_read_ms};
-  bool tests_store = total_length(internal_info_queues_) == 0 && state_.metadata_read_ms != 0 &&
+  bool tests_store = total_queue_length(internal_info_queues_) == 0 && state_.metadata_read_ms != 0 &&
                      without_metadata > std::max<Duration>(options.interval, std::chrono::minutes{1}) * 3 / 2;
   auto it = std::ranges::upper_bound(entries, last_sampled_topic_, {}, &TopicCacheEntry::name);
   for (std::size_t visited = 0; visited < entries.size() && budget > 0; ++visited, ++it) {
@@ -284,7 +284,7 @@ std::vector<TopicCacheEntry*> RequestScheduler::queue_internal_info_requests() {
 }
 
 void RequestScheduler::queue_ledger_scan_requests() {
-  if (!state_.ledger_scan.has_list()) return;
+  if (!state_.ledger_scan.has_complete_ledger_list()) return;
   auto& pending = state_.ledger_scan.pending();
   std::set<std::string_view> queued(ledger_scan_info_queue_.begin(), ledger_scan_info_queue_.end());
   for (const auto& [server, queue] : internal_info_queues_)
@@ -295,7 +295,7 @@ void RequestScheduler::queue_ledger_scan_requests() {
   // Queue internalStats requests, which list schema and compacted ledgers. Partitions share a schema, so one loaded
   // partition is enough. Skip unloaded topics, because the request would load them.
   std::erase_if(pending.stats, [&](const auto& topic) {
-    for (auto* entry : state_.topics.with_partitions(topic)) {
+    for (auto* entry : state_.topics.find_topic_and_partitions(topic)) {
       if (entry->broker_stats.at_ms != state_.now) continue;
       auto& queue = inspection_queues_[entry->owner];
       if (std::find(queue.begin(), queue.end(), entry) != queue.end()) return false;
@@ -317,7 +317,7 @@ bool RequestScheduler::ttl_needs_backlog_age(const TopicCacheEntry& entry) const
   const auto& topology = state_.topology;
   const auto ns = topology.namespaces().find(entry.ns);
   if (!topology.reports_backlog_age() || ns == topology.namespaces().end()) return false;
-  const auto inherited = model::ttl_seconds_of(ns->second, topology.defaults()).value.value_or(0);
+  const auto inherited = model::effective_ttl_seconds(ns->second, topology.defaults()).value.value_or(0);
   return state_.topic_policies.ttl_seconds(model::parse_topic(entry.name)->parent).value_or(inherited) > 0;
 }
 
@@ -332,7 +332,7 @@ std::vector<Request> RequestScheduler::next_inspection(const std::string& broker
 
 // Returns the internal-info, internalStats and stats requests for the next topic when topics are read one by one.
 // should_send() later drops those that would load the topic.
-std::vector<Request> RequestScheduler::next_in_sweep() {
+std::vector<Request> RequestScheduler::next_sweep_requests() {
   const auto& entry = sweep_.next();
   log_inspection(entry.name, "rotation");
   auto requests = inspection_requests_for(entry, state_.options.seed);
@@ -359,7 +359,7 @@ bool RequestScheduler::should_send(const Request& request) const {
 
 bool RequestScheduler::is_safe_to_repeat(const Request& request) const {
   if (request.endpoint == Endpoint::kInternalInfo)
-    return !may_be_unloaded(request.ns) && server_for(request) == request.name;
+    return !may_be_unloaded(request.ns) && choose_server(request) == request.name;
   const auto* entry = state_.topics.find(request.topic);
   return entry != nullptr && entry->broker_stats.at_ms == state_.now && entry->owner == request.name;
 }
@@ -370,8 +370,8 @@ bool RequestScheduler::may_be_unloaded(const std::string& ns) const {
   return state_.access.is_per_topic() || state_.namespace_loads.is_unloaded(ns, /*per_topic=*/false);
 }
 
-// Read the metadata of __change_events before the requests from preloads_before() load that topic. Only then can the
-// metadata show whether the topic was unloaded.
+// Read the metadata of __change_events before the requests from preload_requests_before() load that topic. Only then
+// can the metadata show whether the topic was unloaded.
 std::optional<Request> RequestScheduler::change_events_request_before(const Request& request) {
   auto& loads = state_.namespace_loads;
   const auto events = loads.change_events_topic(request.ns);
@@ -381,7 +381,7 @@ std::optional<Request> RequestScheduler::change_events_request_before(const Requ
   return topic_request(Endpoint::kInternalInfo, request.name, events);
 }
 
-std::vector<Request> RequestScheduler::preloads_before(const Request& request) const {
+std::vector<Request> RequestScheduler::preload_requests_before(const Request& request) const {
   if (!may_be_unloaded(request.ns) || !should_send(request)) return {};
   const auto version = model::parse_version(state_.topology.version());
   if (version && version->major < 4) return {};
@@ -416,13 +416,13 @@ const std::string& RequestScheduler::internal_info_server(const std::string& ns,
                                                                                            : state_.options.seed;
 }
 
-std::string RequestScheduler::server_for(const Request& request) const {
+std::string RequestScheduler::choose_server(const Request& request) const {
   return request.endpoint == Endpoint::kInternalInfo ? internal_info_server(request.ns, request.topic) : request.name;
 }
 
-std::string RequestScheduler::other_server_for(const Request& request) {
+std::string RequestScheduler::choose_other_server(const Request& request) {
   state_.namespace_loads.avoid_owner(request.ns, request.name);
-  return server_for(request);
+  return choose_server(request);
 }
 
 std::vector<Request> RequestScheduler::inspection_requests_for(const TopicCacheEntry& entry,
@@ -440,13 +440,13 @@ std::vector<Request> RequestScheduler::next_metadata_requests(const std::string&
   if (policies_.queued_for_any_broker() > (is_seed ? 0 : kMaxQueuedPolicies)) return {policies_.take_for_any_broker()};
   if (auto request = is_seed ? state_.scalable.next_request() : std::nullopt) return {std::move(*request)};
   auto& queue = internal_info_queues_[server];
-  if (queue.empty()) return is_seed ? next_for_any_broker() : std::vector<Request>{};
+  if (queue.empty()) return is_seed ? next_requests_for_any_broker() : std::vector<Request>{};
   const auto& entry = dequeue(queue, FirstReadTracker::kInfo);
   if (entry.missing_since_ms) log_inspection(entry.name, "unloaded");
   return {topic_request(Endpoint::kInternalInfo, state_.options.seed, entry.name)};
 }
 
-std::vector<Request> RequestScheduler::next_for_any_broker() {
+std::vector<Request> RequestScheduler::next_requests_for_any_broker() {
   const auto pop = [&](auto& queue, Endpoint endpoint) {
     std::vector requests{topic_request(endpoint, state_.options.seed, queue.front())};
     queue.pop_front();
@@ -455,15 +455,15 @@ std::vector<Request> RequestScheduler::next_for_any_broker() {
   // Alternate between reading the next topic (`sweep_`) and the three queues below. On a large cluster, a poll never
   // gets through all topics, so those queues would otherwise starve.
   is_sweep_turn_ = !is_sweep_turn_;
-  if (is_sweep_turn_ && !sweep_.queue().empty()) return next_in_sweep();
+  if (is_sweep_turn_ && !sweep_.queue().empty()) return next_sweep_requests();
   if (!ledger_scan_info_queue_.empty()) return pop(ledger_scan_info_queue_, Endpoint::kInternalInfo);
   if (!schema_queue_.empty()) return pop(schema_queue_, Endpoint::kSchemaMetadata);
   if (!partition_count_queue_.empty()) return pop(partition_count_queue_, Endpoint::kPartitions);
-  return sweep_.queue().empty() ? std::vector<Request>{} : next_in_sweep();
+  return sweep_.queue().empty() ? std::vector<Request>{} : next_sweep_requests();
 }
 
 std::size_t RequestScheduler::inspection_queue_length() const {
-  return sweep_.queue().size() + total_length(inspection_queues_) + total_length(internal_info_queues_);
+  return sweep_.queue().size() + total_queue_length(inspection_queues_) + total_queue_length(internal_info_queues_);
 }
 
 std::size_t RequestScheduler::inspection_queue_length(const std::string& broker) const {

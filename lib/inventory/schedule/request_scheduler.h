@@ -40,7 +40,9 @@ class RequestScheduler {
   void queue_ledger_scan_requests();
   // Queues requests for a topic's retention and TTL, if needed, after `broker` has sent a response about that topic.
   // next_inspection() and next_metadata_requests() return them ahead of other requests.
-  void queue_policies(const pulsar::Route& route, const std::string& broker) { policies_.queue_after(route, broker); }
+  void queue_policies(const pulsar::Route& route, const std::string& broker) {
+    policies_.queue_follow_up_requests(route, broker);
+  }
 
   // The internalStats and stats requests for the broker's next topic, to be sent in that order. Empty if no topic is
   // queued or requests to the broker are paused.
@@ -62,17 +64,17 @@ class RequestScheduler {
   std::optional<Request> change_events_request_before(const Request& request);
   // Returns the requests that load the namespace's __change_events topic and find its broker. They must finish before
   // the internal-info `request` is sent, or Pulsar 4 would load a whole bundle of topics.
-  std::vector<Request> preloads_before(const Request& request) const;
+  std::vector<Request> preload_requests_before(const Request& request) const;
   // Call if the request from change_events_request_before() was postponed, so that the next call returns it again.
   void on_change_events_request_postponed(const Request& request) {
     state_.namespace_loads.on_change_events_info_postponed(request.ns);
   }
-  // Returns the server to send `request` to. Call after the requests from preloads_before(), which can reveal the
-  // namespace's broker; see NamespaceLoads.
-  std::string server_for(const Request& request) const;
+  // Returns the server to send `request` to. Call after the requests from preload_requests_before(), which can reveal
+  // the namespace's broker; see NamespaceLoads.
+  std::string choose_server(const Request& request) const;
   // Call if the request's server hangs. Returns another server that can answer the request, or the same server if there
   // is no other.
-  std::string other_server_for(const Request& request);
+  std::string choose_other_server(const Request& request);
 
   // Queue lengths: all queued topic reads, one broker's stats queue, and one server's metadata queue.
   std::size_t inspection_queue_length() const;
@@ -94,7 +96,7 @@ class RequestScheduler {
   std::int64_t count_unread_topics() const;
   const std::string& internal_info_server(const std::string& ns, const std::string& topic) const;
   bool may_be_unloaded(const std::string& ns) const;
-  std::vector<Request> next_for_any_broker();
+  std::vector<Request> next_requests_for_any_broker();
   // Queues the topics whose stats and internalStats requests are due.
   void queue_due_inspections();
   void queue_healthy_samples();
@@ -103,7 +105,7 @@ class RequestScheduler {
   bool can_choose_broker() const;
   // Queues the internal-info requests that are due, and returns their topics.
   std::vector<TopicCacheEntry*> queue_internal_info_requests();
-  std::vector<Request> next_in_sweep();
+  std::vector<Request> next_sweep_requests();
   std::vector<Request> inspection_requests_for(const TopicCacheEntry& entry, const std::string& server) const;
   bool is_paused(const std::string& broker) const {
     return !state_.options.single_scan && state_.brokers.are_topic_requests_paused(broker);

@@ -10,7 +10,7 @@ void TopicSweep::rebuild() {
   for (auto* entry : state_.topics.entries()) {
     // If a topic's metadata was not found, wait one topology interval before retrying. Each "not found" response makes
     // Tidemark list all namespaces and topics again.
-    const bool waiting = entry->lacks_metadata(state_.metadata_read_ms) &&
+    const bool waiting = entry->is_metadata_deleted(state_.metadata_read_ms) &&
                          Duration{state_.now - entry->rare().not_found_ms} < state_.options.topology_interval;
     if (waiting) continue;
     queue_.push_back(entry);

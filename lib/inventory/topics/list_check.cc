@@ -26,7 +26,7 @@ void add_fault(ListCheckResult& result, ListFault fault, std::string name) {
   if (names.size() < ListCheckResult::kMaxNames) names.push_back(std::move(name));
 }
 
-bool is_system(const std::string& topic) {
+bool is_system_or_invalid_topic(const std::string& topic) {
   const auto name = model::parse_topic(topic);
   return !name || model::is_system_topic(*name);
 }
@@ -54,7 +54,7 @@ void ListCheck::ingest_partitioned_topics(const std::string& ns, const std::vect
   auto& known = namespaces_[ns];
   known.partitioned.clear();
   std::remove_copy_if(topics.begin(), topics.end(), std::inserter(known.partitioned, known.partitioned.end()),
-                      is_system);
+                      is_system_or_invalid_topic);
   std::erase_if(known.counts, [&](const auto& count) {
     return count.second.requested_ms < at && !known.partitioned.contains(count.first);
   });
@@ -124,7 +124,7 @@ void ListCheck::compare(const std::string& ns, std::span<TopicCacheEntry* const>
       if (topic->broker_stats.at_ms == at) add_fault(*result, ListFault::kNotListed, topic->name);
       continue;
     }
-    if (topic->lacks_metadata(metadata_read_ms)) add_fault(*result, ListFault::kNoMetadata, topic->name);
+    if (topic->is_metadata_deleted(metadata_read_ms)) add_fault(*result, ListFault::kNoMetadata, topic->name);
     const auto name = model::parse_topic(topic->name);
     if (!name || !name->partition) continue;
     if (known.partitioned.contains(name->parent)) {

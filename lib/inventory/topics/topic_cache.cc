@@ -110,7 +110,7 @@ bool TopicCache::should_evict(const TopicCacheEntry& entry, TimeMs metadata_read
   if (!missing_since || options_.replay || has_list_since_unload(entry)) return false;
   // No topic list has been read since the topic left the broker stats, so only internal-info can confirm a deletion. If
   // that is unreadable too, evict the topic after kEvictUnreadableAfter.
-  if (entry.lacks_metadata(metadata_read_ms)) return true;
+  if (entry.is_metadata_deleted(metadata_read_ms)) return true;
   return entry.info.at_ms < *missing_since && now_ - *missing_since >= kEvictUnreadableAfter.count();
 }
 
@@ -135,7 +135,7 @@ void TopicCache::evict(TimeMs metadata_read_ms) {
   });
 }
 
-void TopicCache::limit_inspections() {
+void TopicCache::limit_cached_responses() {
   auto room = options_.memory.max_inspected_objects(objects());
   if (std::exchange(deferred_inspections_, 0) == 0 && tracked_objects_ <= room) return;
   std::vector<TopicCacheEntry*> wanted;
@@ -164,7 +164,7 @@ void TopicCache::limit_inspections() {
   }
 }
 
-std::size_t TopicCache::exchange_topics_with_sidecars() {
+std::size_t TopicCache::take_over_unloaded_topics() {
   if (options_.scope.sees_loaded_topics()) return 0;
   std::size_t adopted = 0;
   for (auto* entry : entries()) {
@@ -178,15 +178,15 @@ std::size_t TopicCache::exchange_topics_with_sidecars() {
   return adopted;
 }
 
-std::span<TopicCacheEntry* const> TopicCache::with_prefix(std::string_view prefix) {
+std::span<TopicCacheEntry* const> TopicCache::entries_with_prefix(std::string_view prefix) {
   const auto start_of_name = [&](const auto* entry) { return std::string_view(entry->name).substr(0, prefix.size()); };
   return std::ranges::equal_range(entries_.sorted(), prefix, {}, start_of_name);
 }
 
-std::vector<TopicCacheEntry*> TopicCache::with_partitions(const std::string& topic) {
+std::vector<TopicCacheEntry*> TopicCache::find_topic_and_partitions(const std::string& topic) {
   std::vector<TopicCacheEntry*> found;
   if (auto* exact = find(topic)) found.push_back(exact);
-  for (auto* entry : with_prefix(topic + "-partition-")) {
+  for (auto* entry : entries_with_prefix(topic + "-partition-")) {
     if (model::parse_topic(entry->name)->parent == topic) found.push_back(entry);
   }
   return found;

@@ -57,11 +57,11 @@ class TopicCache {
   void evict(TimeMs metadata_read_ms);
   // In sidecar_companion mode, makes this instance responsible for unloaded topics and leaves loaded ones to the
   // Tidemark sidecars on the brokers. Returns the number of topics newly taken over.
-  std::size_t exchange_topics_with_sidecars();
+  std::size_t take_over_unloaded_topics();
 
   // Keeps the cached stats, internalStats and internal-info responses within Options::memory. If they do not fit, drops
   // the responses of healthy topics and of topics with the smallest backlogs, and puts off requesting them again.
-  void limit_inspections();
+  void limit_cached_responses();
   // The number of unhealthy topics whose stats and internalStats requests are put off for lack of memory.
   std::int64_t deferred_inspections() const { return deferred_inspections_; }
   // The number of topics and subscriptions. A long name counts as several; see MemoryBudget::object_count_for_name().
@@ -75,13 +75,13 @@ class TopicCache {
   // entries() returns the "persistent://" topics and segments() the segments of scalable topics, in name order. They
   // are separate because the ordinary topic endpoints do not work for segments. A span is valid until a topic is added
   // or evicted.
-  std::span<TopicCacheEntry* const> entries() { return with_prefix("persistent://"); }
-  std::span<TopicCacheEntry* const> segments() { return with_prefix("segment://"); }
+  std::span<TopicCacheEntry* const> entries() { return entries_with_prefix("persistent://"); }
+  std::span<TopicCacheEntry* const> segments() { return entries_with_prefix("segment://"); }
   std::span<TopicCacheEntry* const> in_namespace(const std::string& ns) {
-    return with_prefix("persistent://" + ns + '/');
+    return entries_with_prefix("persistent://" + ns + '/');
   }
   // Returns the cached state of a topic and of each of its partitions.
-  std::vector<TopicCacheEntry*> with_partitions(const std::string& topic);
+  std::vector<TopicCacheEntry*> find_topic_and_partitions(const std::string& topic);
   // When the namespace's topic list was last read completely.
   std::optional<TimeMs> listed_ms(const std::string& ns) const;
   // Whether the namespace's topic list was read after the topic disappeared from the broker stats.
@@ -98,7 +98,7 @@ class TopicCache {
     std::int64_t in_current_list = 0;
   };
 
-  std::span<TopicCacheEntry* const> with_prefix(std::string_view prefix);
+  std::span<TopicCacheEntry* const> entries_with_prefix(std::string_view prefix);
   bool reserve_objects(TopicCacheEntry& entry, std::size_t needed);
   std::size_t capacity() const { return options_.memory.max_objects(); }
   bool should_evict(const TopicCacheEntry& entry, TimeMs metadata_read_ms) const;

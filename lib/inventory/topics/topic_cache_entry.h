@@ -197,7 +197,7 @@ struct TopicCacheEntry {
   // Whether the topic's metadata has been deleted, that is, internal-info returned "not found" in two polls. A metadata
   // store outage causes the same response, so the store must also have been readable since the first of them.
   // `metadata_read_ms` is the last poll in which it was readable.
-  bool lacks_metadata(TimeMs metadata_read_ms) const {
+  bool is_metadata_deleted(TimeMs metadata_read_ms) const {
     const auto since_ms = rare().not_found_since_ms;
     return rare().not_found_ms > since_ms && since_ms != 0 && metadata_read_ms >= since_ms;
   }

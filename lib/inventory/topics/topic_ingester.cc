@@ -70,7 +70,7 @@ Result<void> reserve_excess_memory(ClusterState& state, const TopicCacheEntry& e
 void TopicIngester::ingest_broker_stats_topic(const std::string& broker, pulsar::BrokerStatsTopic&& topic,
                                               std::string_view json) {
   state_.brokers.count_topic(broker);
-  state_.namespace_loads.on_loaded(topic.name, broker);
+  state_.namespace_loads.on_topic_loaded(topic.name, broker);
   auto* entry = state_.topics.find_or_add_topic(topic.name, TopicCache::Source::kBrokerStats);
   if (entry == nullptr) return count_if_unsupported(topic.name);
   if (!state_.options.scope.sees_loaded_topics()) return entry->mark_loaded(broker, state_.now);
@@ -110,7 +110,7 @@ std::size_t TopicIngester::ingest_unchanged(const std::string& broker, std::stri
   // internal-info response may have changed its subscription count, or monitoring was interrupted.
   if (entry->oversized || entry->info.at_ms >= entry->broker_stats.at_ms || needs_stats_after_gap(*entry)) return 0;
   state_.brokers.count_topic(broker);
-  state_.namespace_loads.on_loaded(topic, broker);
+  state_.namespace_loads.on_topic_loaded(topic, broker);
   entry->confirm_broker_stats(broker, state_.now);
   if (!state_.options.replay)
     schedule_after_broker_stats(*entry, /*force=*/false, state_.now, intervals_.for_topic(*entry));
@@ -258,7 +258,7 @@ Result<void> TopicIngester::ingest_info(TopicCacheEntry* entry, const model::Exc
   }
   if (entry != nullptr) schedule_after_info(*entry, state_.now, intervals_.for_topic(*entry));
   state_.metadata_read_ms = state_.now;
-  state_.namespace_loads.on_info(route.ns, route.topic, *info);
+  state_.namespace_loads.on_internal_info(route.ns, route.topic, *info);
   if (entry == nullptr || !state_.topics.reserve(*entry, info->cursors, &pulsar::InfoCursor::name)) return {};
   if (auto fits = reserve_excess_memory(state_, *entry, route.endpoint, *info); !fits) return fits;
   if (state_.access.is_per_topic()) update_load_hint(*entry, *info);

@@ -62,12 +62,12 @@ TopicPolicyCache::Policies TopicPolicyCache::resolve(const Topology& topology) {
     const auto name = model::parse_topic(topic);
     const auto ns = topology.namespaces().find(std::string(name ? name->ns : ""));
     const bool has_namespace = ns != topology.namespaces().end();
-    const bool knows_inherited = has_namespace && model::retention_of(ns->second, topology.defaults()).value;
+    const bool knows_inherited = has_namespace && model::effective_retention(ns->second, topology.defaults()).value;
     own.retention_may_be_inherited = own.retention && !knows_inherited;
     if (!has_namespace) continue;
-    if (own.retention == model::retention_of(ns->second, topology.defaults()).value) own.retention.reset();
-    if (own.ttl_seconds == model::ttl_seconds_of(ns->second, topology.defaults()).value) own.ttl_seconds.reset();
-    if (own.inactive_topics == model::inactive_topic_policy_of(ns->second, topology.defaults()).value)
+    if (own.retention == model::effective_retention(ns->second, topology.defaults()).value) own.retention.reset();
+    if (own.ttl_seconds == model::effective_ttl_seconds(ns->second, topology.defaults()).value) own.ttl_seconds.reset();
+    if (own.inactive_topics == model::effective_inactive_topic_policy(ns->second, topology.defaults()).value)
       own.inactive_topics.reset();
     if (own.write_quorum == (ns->second.write_quorum ? ns->second.write_quorum : topology.defaults().write_quorum))
       own.write_quorum.reset();

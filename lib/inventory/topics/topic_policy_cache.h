@@ -25,7 +25,7 @@ class TopicPolicyCache {
   using Policies = std::map<std::string, model::TopicPolicies, std::less<>>;
 
   // Marks the topic's retention as unknown until the first response arrives.
-  void expect_retention(const std::string& topic) { is_retention_known_.try_emplace(topic, false); }
+  void mark_retention_pending(const std::string& topic) { is_retention_known_.try_emplace(topic, false); }
   // Stores a topic policy response. A failed request or an invalid body keeps the previous value.
   Result<void> ingest(const model::Exchange& exchange, const pulsar::Route& route);
   void erase(const std::string& topic);
@@ -39,7 +39,7 @@ class TopicPolicyCache {
   std::optional<std::int64_t> ttl_seconds(std::string_view topic) const;
 
   // Returns the requests that failed since the last call, by path.
-  std::map<std::string, pulsar::Route> take_failed() { return std::exchange(failed_requests_, {}); }
+  std::map<std::string, pulsar::Route> take_failed_requests() { return std::exchange(failed_requests_, {}); }
   // The last poll in which a broker replied that topic-level policies are disabled, or 0.
   TimeMs disabled_ms() const { return disabled_ms_; }
 

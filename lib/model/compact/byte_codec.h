@@ -28,7 +28,7 @@ namespace codec {
 
 // A type for which CustomCodec is specialized.
 template <class T>
-concept Custom = requires { &CustomCodec<T>::write; };
+concept HasCustomCodec = requires { &CustomCodec<T>::write; };
 template <class T>
 concept Integer = std::integral<T> || std::is_enum_v<T>;
 template <class T>
@@ -63,7 +63,7 @@ class ByteWriter {
 
   template <class T>
   void write(const T& value) {
-    if constexpr (codec::Custom<T>) {
+    if constexpr (codec::HasCustomCodec<T>) {
       CustomCodec<T>::write(*this, value);
     } else if constexpr (codec::Integer<T>) {
       write_integer(static_cast<std::int64_t>(value));
@@ -142,7 +142,7 @@ class ByteReader {
   // Reads the next value into `value`, reusing its allocations. A std::string_view that is read points into the input.
   template <class T>
   void read(T& value) {
-    if constexpr (codec::Custom<T>) {
+    if constexpr (codec::HasCustomCodec<T>) {
       CustomCodec<T>::read(*this, value);
     } else if constexpr (codec::Integer<T>) {
       value = static_cast<T>(read_integer());

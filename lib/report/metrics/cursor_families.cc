@@ -41,7 +41,8 @@ void export_cursor_reclaimable_bytes(Samples& out, const MetricSource& source) {
 
 void export_cursor_offloaded_bytes(Samples& out, const MetricSource& source) {
   for (const auto& [cursor, labels] : source.cursors) {
-    if (results::lacks_consumer(*cursor)) add_offloaded_bytes_sample(out, labels, offloaded_of(*cursor).reclaimable);
+    if (results::lacks_consumer(*cursor))
+      add_offloaded_bytes_sample(out, labels, offloaded_or_zero(*cursor).reclaimable);
   }
 }
 

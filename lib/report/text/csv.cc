@@ -77,7 +77,7 @@ void write_row(std::string& out, TimeMs at, const model::CursorVerdict& cursor) 
       .text(is_finding(last_known_state(cursor)) ? detect::make_state_finding(cursor).summary : "");
   row.text(cursor.silence ? cursor.silence->reason : std::string_view{});
   row.number(cursor.silence ? cursor.silence->until_ms : std::nullopt);
-  const auto offloaded = offloaded_of(cursor);
+  const auto offloaded = offloaded_or_zero(cursor);
   row.bookie_and_offloaded(results::split_storage(cursor.pinned_bytes, offloaded.pinned));
   row.bookie_and_offloaded(results::split_storage(cursor.reclaimable_bytes, offloaded.reclaimable));
   row.bookie_and_offloaded(results::split_storage(cursor.topic_reclaimable_bytes, offloaded.topic_reclaimable));

@@ -58,7 +58,7 @@ void write_cursor_sizes(JsonWriter& json, const model::CursorVerdict& cursor) {
   json.member("pinned_bytes", cursor.pinned_bytes.get());
   json.member("reclaimable_bytes", cursor.reclaimable_bytes.get());
   json.member("topic_reclaimable_bytes", cursor.topic_reclaimable_bytes.get());
-  const auto offloaded = offloaded_of(cursor);
+  const auto offloaded = offloaded_or_zero(cursor);
   write_bookie_and_offloaded_bytes(json, "pinned_bookie_bytes", "pinned_offloaded_bytes",
                                    split_storage(cursor.pinned_bytes, offloaded.pinned));
   write_bookie_and_offloaded_bytes(json, "reclaimable_bookie_bytes", "reclaimable_offloaded_bytes",

@@ -24,12 +24,12 @@ results::Group with_replicated_sizes(results::Group group, const results::Evalua
     if (bytes > offloaded) bytes = offloaded + advice::disk_bytes(evaluation, group.worst.topic, *bytes - offloaded);
   };
   auto& worst = group.worst;
-  const auto offloaded = std::max(group.pinned.offloaded.pinned, offloaded_of(worst).pinned);
+  const auto offloaded = std::max(group.pinned.offloaded.pinned, offloaded_or_zero(worst).pinned);
   convert(group.growth_bytes_per_day, 0);
   for (auto* bytes : {&group.frees_bytes, &group.pinned.pinned_bytes, &group.pinned.reclaimable_bytes})
     convert(*bytes, offloaded);
   for (auto* bytes : {&worst.pinned_bytes, &worst.min_pinned_bytes, &worst.reclaimable_bytes})
-    convert(*bytes, offloaded_of(worst).pinned);
+    convert(*bytes, offloaded_or_zero(worst).pinned);
   if (group.overlap) {
     std::optional joint = group.overlap->joint_bytes;
     convert(joint, offloaded);
@@ -97,7 +97,7 @@ TableRow short_row(const results::Group& group, TimeMs now) {
     row.names[1] += fmt::format(" ({})", group.members.total());
   if (is_held_by_consumer(worst)) row.notes.push_back("held by " + advice::consumer_identity_text(*worst.holder));
   if (worst.kept_by_retention) row.notes.emplace_back(kKeptByRetentionNote);
-  if (const auto offloaded = std::max(group.pinned.offloaded.pinned, offloaded_of(worst).pinned))
+  if (const auto offloaded = std::max(group.pinned.offloaded.pinned, offloaded_or_zero(worst).pinned))
     row.notes.push_back("pins " + bytes_text(group.pinned.pinned_bytes, offloaded));
   if (group.overlap && !frees_half_of_pinned_bytes(group)) row.notes.push_back(cleanup::overlap_text(*group.overlap));
   return row;

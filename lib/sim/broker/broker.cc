@@ -8,7 +8,7 @@
 
 namespace tidemark::sim {
 
-std::string bundle_of(std::string_view topic, int bundles) {
+std::string compute_topic_bundle(std::string_view topic, int bundles) {
   const std::uint64_t hash_range = 0x100000000ULL;
   const auto count = static_cast<std::uint64_t>(bundles);
   boost::crc_32_type crc;
@@ -33,7 +33,7 @@ std::size_t BundleOwnership::owner_of(const std::string& ns, const std::string& 
   for (std::size_t i = 0; i < brokers.size(); ++i) {
     if (brokers[i].up()) up.push_back(i);
   }
-  const std::size_t chosen = up.empty() ? 0 : up[hash_of(ns + bundle) % up.size()];
+  const std::size_t chosen = up.empty() ? 0 : up[hash_string(ns + bundle) % up.size()];
   owners_[{ns, bundle}] = chosen;
   return chosen;
 }

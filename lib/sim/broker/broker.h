@@ -13,7 +13,7 @@ namespace tidemark::sim {
 
 // Returns the bundle that contains `topic`, such as "0x40000000_0x80000000", given `bundles` equal hash ranges.
 // Pulsar hashes the name with CRC-32.
-std::string bundle_of(std::string_view topic, int bundles);
+std::string compute_topic_bundle(std::string_view topic, int bundles);
 
 class SimBroker {
  public:

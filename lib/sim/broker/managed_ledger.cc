@@ -111,7 +111,7 @@ TimeMs ManagedLedger::published_ms(std::int64_t index) const {
          (batch->last_ms - batch->first_ms) * (index - batch->first_index) / (batch->last_index - batch->first_index);
 }
 
-std::int64_t ManagedLedger::index_published_until(TimeMs until_ms) const {
+std::int64_t ManagedLedger::count_entries_published_by(TimeMs until_ms) const {
   const auto batch = std::ranges::upper_bound(publish_spans_, until_ms, {}, &PublishSpan::last_ms);
   if (batch == publish_spans_.end()) return end_index();
   if (until_ms < batch->first_ms) return batch->first_index;
@@ -121,7 +121,7 @@ std::int64_t ManagedLedger::index_published_until(TimeMs until_ms) const {
 
 std::int64_t ManagedLedger::remaining_capacity(std::int64_t entry_bytes, TimeMs now) const {
   const auto& ledger = ledgers_.back();
-  if (now - ledger.opened_ms < limits_.min_rollover.count()) return INT64_MAX;
+  if (now - ledger.opened_ms < limits_.min_rollover_age.count()) return INT64_MAX;
   const std::int64_t by_entries = limits_.max_entries - ledger.entries;
   const std::int64_t by_bytes =
       entry_bytes > 0 ? (limits_.max_bytes - ledger.bytes + entry_bytes - 1) / entry_bytes : INT64_MAX;
@@ -154,7 +154,7 @@ void ManagedLedger::publish(std::int64_t count, std::int64_t entry_bytes, TimeMs
     if (batch == capacity) roll_over_ledger(last_ms);
   }
   last_confirmed_override_.reset();
-  added_since_load_ += count;
+  entries_since_load_ += count;
   bytes_since_load_ += count * entry_bytes;
 }
 
@@ -162,7 +162,7 @@ bool ManagedLedger::roll_if_old(TimeMs now) {
   const auto& ledger = ledgers_.back();
   if (ledger.entries == 0) return false;
   // The broker adds up to 5% of jitter so that topics do not all roll over together.
-  const auto limit = limits_.max_rollover.count();
+  const auto limit = limits_.max_rollover_age.count();
   const auto jitter = static_cast<std::int64_t>(mix(static_cast<std::uint64_t>(ledger.id)) %
                                                 static_cast<std::uint64_t>(limit / 20 + 1));
   if (now - ledger.opened_ms < limit + jitter) return false;
@@ -245,7 +245,7 @@ void ManagedLedger::load(TimeMs now) {
     ledgers_.back().bytes_before = before.bytes_before;
     last_confirmed_override_ = Position{ledgers_.back().id, -1};
   }
-  added_since_load_ = 0;
+  entries_since_load_ = 0;
   bytes_since_load_ = 0;
 }
 

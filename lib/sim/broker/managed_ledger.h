@@ -63,9 +63,10 @@ class Storage {
 struct LedgerLimits {
   std::int64_t max_entries = 50'000;
   std::int64_t max_bytes = std::int64_t{2048} << 20;
-  // A full ledger stays open until it is min_rollover old. A non-empty ledger is closed once it is max_rollover old.
-  Duration min_rollover{std::chrono::minutes{10}};
-  Duration max_rollover{std::chrono::minutes{240}};
+  // A full ledger stays open until it is min_rollover_age old. A non-empty ledger is closed once it is max_rollover_age
+  // old.
+  Duration min_rollover_age{std::chrono::minutes{10}};
+  Duration max_rollover_age{std::chrono::minutes{240}};
 };
 
 // The retention time and size of a topic. A value of -1 means unlimited.
@@ -102,7 +103,7 @@ class ManagedLedger {
   std::int64_t total_bytes() const;
   std::int64_t total_entries() const { return end_index() - begin_index(); }
   // The entries and bytes written since the topic was loaded.
-  std::int64_t added_since_load() const { return added_since_load_; }
+  std::int64_t entries_since_load() const { return entries_since_load_; }
   std::int64_t bytes_since_load() const { return bytes_since_load_; }
   // Returns the position that internalStats reports as lastConfirmedEntry.
   Position last_confirmed() const;
@@ -119,12 +120,12 @@ class ManagedLedger {
   // Returns the publish time of the topic's entry number `index`, counted from 0. An index that is not stored resolves
   // to the nearest stored entry. Returns 0 if there is none.
   TimeMs published_ms(std::int64_t index) const;
-  std::int64_t index_published_until(TimeMs until_ms) const;  // Counts entries published by `until_ms`.
+  std::int64_t count_entries_published_by(TimeMs until_ms) const;  // Counts entries published by `until_ms`.
 
   // Appends `count` entries spread evenly over the time (from, to], rolling over ledgers as needed.
   void publish(std::int64_t count, std::int64_t entry_bytes, TimeMs from, TimeMs to);
 
-  // Closes the current ledger if it has entries and is older than max_rollover. Returns true if it did.
+  // Closes the current ledger if it has entries and is older than max_rollover_age. Returns true if it did.
   bool roll_if_old(TimeMs now);
 
   // Deletes the ledgers that all durable cursors have consumed and that the retention policy no longer keeps. `slowest`
@@ -158,7 +159,7 @@ class ManagedLedger {
   void open_ledger(TimeMs now);
   void roll_over_ledger(TimeMs now);
   void record_metadata_update(TimeMs now);
-  // Returns how many more entries of `entry_bytes` fit in the open ledger. Unlimited until it is min_rollover old.
+  // Returns how many more entries of `entry_bytes` fit in the open ledger. Unlimited until it is min_rollover_age old.
   std::int64_t remaining_capacity(std::int64_t entry_bytes, TimeMs now) const;
 
   Storage& storage_;
@@ -166,7 +167,7 @@ class ManagedLedger {
   std::optional<int> write_quorum_;
   std::deque<SimLedger> ledgers_;          // The topic's ledgers, oldest first. There is always at least one.
   std::deque<PublishSpan> publish_spans_;  // The publish times of the stored entries, oldest first.
-  std::int64_t added_since_load_ = 0;
+  std::int64_t entries_since_load_ = 0;
   std::int64_t bytes_since_load_ = 0;
   std::optional<Position>
       last_confirmed_override_;  // The position to report as lastConfirmedEntry while the current ledger is empty.

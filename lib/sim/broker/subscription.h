@@ -82,10 +82,10 @@ struct SimSubscription {
   std::int64_t undispatched_delayed_entries = 0;  // Delayed entries that were read but not yet dispatched.
 
   // Traffic in the topic's last simulation step, used to compute the subscription's rates.
-  std::int64_t sent_in_period = 0;
-  std::int64_t bytes_in_period = 0;
-  std::int64_t acked_in_period = 0;
-  std::int64_t expired_in_period = 0;
+  std::int64_t sent_last_step = 0;
+  std::int64_t bytes_last_step = 0;
+  std::int64_t acked_last_step = 0;
+  std::int64_t expired_last_step = 0;
 
   const std::string& name() const { return cursor.name(); }
   bool durable() const { return cursor.durable(); }

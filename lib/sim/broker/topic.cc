@@ -36,7 +36,7 @@ const char* name_of(SubscriptionType type) {
 Topic::Topic(std::string name, Storage& storage, const BrokerSettings& settings, TimeMs now,
              std::optional<int> write_quorum)
     : name_(std::move(name)),
-      seed_(hash_of(name_)),
+      seed_(hash_string(name_)),
       storage_(storage),
       settings_(settings),
       ledger_(storage, settings.ledgers, now, write_quorum),
@@ -44,7 +44,7 @@ Topic::Topic(std::string name, Storage& storage, const BrokerSettings& settings,
   const auto parts = model::parse_topic(name_);
   if (!parts) throw std::invalid_argument("Invalid topic name: " + name_);
   ns_ = parts->ns;
-  bundle_ = bundle_of(name_, settings.bundles);
+  bundle_ = compute_topic_bundle(name_, settings.bundles);
 }
 
 bool Topic::has_clients() const {
@@ -75,8 +75,8 @@ void Topic::load(TimeMs now) {
   ledger_.load(std::max(now, unloaded_ms_ + 1));
   messages_out_ = 0;
   bytes_out_ = 0;
-  published_in_period_ = 0;
-  bytes_in_period_ = 0;
+  published_last_step_ = 0;
+  bytes_last_step_ = 0;
   markers_ = marker_bytes_ = 0;
   for (auto& sub : subscriptions_) {
     auto& s = *sub;
@@ -84,7 +84,7 @@ void Topic::load(TimeMs now) {
     s.has_dispatcher = false;
     s.flow_ms = s.mark_delete_advanced_ms = s.expire_ms = 0;
     s.expired_total = s.messages_out = s.bytes_out = s.undispatched_delayed_entries = 0;
-    s.sent_in_period = s.bytes_in_period = s.acked_in_period = s.expired_in_period = 0;
+    s.sent_last_step = s.bytes_last_step = s.acked_last_step = s.expired_last_step = 0;
     if (!settings_.expiration_survives_load) s.last_active_ms = now;
     for (auto& consumer : s.consumers) start_consumer_session(s, consumer, now);
     trim_pending_ = trim_pending_ || s.durable();
@@ -114,8 +114,8 @@ void Topic::publish(std::int64_t entries, std::int64_t entry_bytes, TimeMs from,
   const std::int64_t begin = ledger_.end_index();
   const std::int64_t last = ledger_.last().id;
   ledger_.publish(entries, entry_bytes, from, now);
-  published_in_period_ += entries;
-  bytes_in_period_ += entries * entry_bytes;
+  published_last_step_ += entries;
+  bytes_last_step_ += entries * entry_bytes;
   if (ledger_.last().id != last) trim_pending_ = true;
   if (deliver_after.count() > 0) delayed_ranges_.push_back({begin + entries, begin, now + deliver_after.count()});
 }
@@ -183,8 +183,8 @@ void Topic::record_dispatch(SimSubscription& subscription, std::int64_t entries,
   const std::int64_t bytes = entries * average_stored_entry_bytes(ledger_);
   subscription.messages_out += entries;
   subscription.bytes_out += bytes;
-  subscription.sent_in_period += entries;
-  subscription.bytes_in_period += bytes;
+  subscription.sent_last_step += entries;
+  subscription.bytes_last_step += bytes;
   messages_out_ += entries;
   bytes_out_ += bytes;
   if (subscription.consumers.empty()) return;
@@ -208,7 +208,7 @@ void Topic::record_dispatch(SimSubscription& subscription, std::int64_t entries,
 void Topic::record_acknowledgments(SimSubscription& subscription, std::int64_t entries, std::int64_t writes, bool moved,
                                    TimeMs now) {
   if (entries <= 0) return;
-  subscription.acked_in_period += entries;
+  subscription.acked_last_step += entries;
   subscription.last_active_ms = subscription.activity.acked_ms = now;
   std::int64_t left = entries;
   for (auto& consumer : subscription.consumers) {
@@ -250,12 +250,12 @@ void Topic::expire_messages(std::string_view subscription, std::int64_t older_th
   const std::int64_t backlog = s.cursor.backlog(ledger_);
   if (backlog == 0) return;
   s.expire_ms = now - 5;
-  const std::int64_t index = ledger_.index_published_until(now - older_than_seconds * 1000);
+  const std::int64_t index = ledger_.count_entries_published_by(now - older_than_seconds * 1000);
   if (index <= std::max(s.cursor.mark_delete_index(), ledger_.begin_index())) return;
   s.cursor.ack(ledger_, s.cursor.mark_delete_index(), index);
   const std::int64_t expired = backlog - s.cursor.backlog(ledger_);
   s.expired_total += expired;
-  s.expired_in_period += expired;
+  s.expired_last_step += expired;
   s.undispatched_delayed_entries = count_delayed_entries(s, now);
   s.mark_delete_advanced_ms = now - 1;
   s.cursor.persist(storage_, settings_.cursors, 1, now);

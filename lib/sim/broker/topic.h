@@ -36,7 +36,7 @@ struct Publisher {
   // The fraction of an entry left over after rounding. It is added to the next simulation step's publish count.
   double fractional_entries = 0;
   // Entries published in the last simulation step.
-  std::int64_t published_in_period = 0;
+  std::int64_t published_last_step = 0;
 };
 
 // The initial position of a new subscription.
@@ -117,11 +117,11 @@ class Topic {
   // Returns msgDelayed: the number of entries that the subscription has read but that are not yet due for delivery.
   std::int64_t count_delayed_entries(const SimSubscription& subscription, TimeMs now) const;
   // Returns the length of the last simulation step, over which the rates in the topic's stats are computed.
-  double seconds_in_period() const { return period_seconds_; }
-  std::int64_t published_in_period() const { return published_in_period_; }
-  std::int64_t messages_in() const { return ledger_.added_since_load() - markers_; }
+  double last_step_seconds() const { return last_step_seconds_; }
+  std::int64_t published_last_step() const { return published_last_step_; }
+  std::int64_t messages_in() const { return ledger_.entries_since_load() - markers_; }
   std::int64_t bytes_in() const { return ledger_.bytes_since_load() - marker_bytes_; }
-  std::int64_t bytes_in_period() const { return bytes_in_period_; }
+  std::int64_t bytes_last_step() const { return bytes_last_step_; }
   std::int64_t messages_out() const { return messages_out_; }
   std::int64_t bytes_out() const { return bytes_out_; }
 
@@ -170,9 +170,9 @@ class Topic {
   std::int64_t messages_out_ = 0;
   std::int64_t bytes_out_ = 0;
   std::int64_t next_producer_id_ = 0;
-  double period_seconds_ = 60;
-  std::int64_t published_in_period_ = 0;
-  std::int64_t bytes_in_period_ = 0;
+  double last_step_seconds_ = 60;
+  std::int64_t published_last_step_ = 0;
+  std::int64_t bytes_last_step_ = 0;
 };
 
 }  // namespace tidemark::sim

@@ -21,11 +21,11 @@ constexpr std::int64_t kMinExpiryBacklog = 1000;  // Pulsar's MINIMUM_BACKLOG_FO
 }  // namespace
 
 void Topic::reset_step_counters(TimeMs from, TimeMs now) {
-  period_seconds_ = std::max(static_cast<double>(now - from) / 1000, 1.0);
-  published_in_period_ = 0;
-  bytes_in_period_ = 0;
+  last_step_seconds_ = std::max(static_cast<double>(now - from) / 1000, 1.0);
+  published_last_step_ = 0;
+  bytes_last_step_ = 0;
   for (auto& sub : subscriptions_) {
-    sub->sent_in_period = sub->bytes_in_period = sub->acked_in_period = sub->expired_in_period = 0;
+    sub->sent_last_step = sub->bytes_last_step = sub->acked_last_step = sub->expired_last_step = 0;
   }
 }
 
@@ -34,7 +34,7 @@ void Topic::step(const EffectivePolicies& policies, TimeMs from, TimeMs now, dou
   reset_step_counters(from, now);
   run_publishers(from, now, daily_traffic_level);
   while (!delayed_ranges_.empty() && delayed_ranges_.front().due_ms <= now) delayed_ranges_.pop_front();
-  const std::int64_t fresh = published_in_period_;
+  const std::int64_t fresh = published_last_step_;
   for (auto& sub : subscriptions_) {
     if (!sub->consumers.empty()) consume(*sub, fresh, from, now);
   }
@@ -50,7 +50,7 @@ void Topic::step(const EffectivePolicies& policies, TimeMs from, TimeMs now, dou
 void Topic::run_publishers(TimeMs from, TimeMs now, double daily_traffic_level) {
   const double minutes = static_cast<double>(now - from) / 60'000;
   for (auto& publisher : publishers_) {
-    publisher.published_in_period = 0;
+    publisher.published_last_step = 0;
     if (publisher.rate.per_minute <= 0 || holds_producers_) continue;
     const auto noise = mix(static_cast<std::uint64_t>(now) ^ seed_) % 201;
     const double jitter = 0.9 + static_cast<double>(noise) / 1000;
@@ -59,7 +59,7 @@ void Topic::run_publishers(TimeMs from, TimeMs now, double daily_traffic_level) 
     const auto entries = static_cast<std::int64_t>(publisher.fractional_entries);
     if (entries <= 0) continue;
     publisher.fractional_entries -= static_cast<double>(entries);
-    publisher.published_in_period = entries;
+    publisher.published_last_step = entries;
     publish(entries, publisher.rate.entry_bytes, from, now, publisher.rate.deliver_after);
   }
 }

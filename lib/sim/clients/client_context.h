@@ -27,7 +27,7 @@ struct ClientContext {
   TimeMs at = world.operation_time(topic);  // Timestamp for the client's operations: `now` with per-topic jitter.
 
   SimSubscription* subscription() const { return topic.find(spec.subscription); }
-  GroundTruth& truth() const { return world.ground_truth_of(spec.topic, spec.subscription); }
+  GroundTruth& truth() const { return world.find_or_add_ground_truth(spec.topic, spec.subscription); }
   bool connected() const { return subscription() != nullptr && !subscription()->consumers.empty(); }
 
   // Returns a random time between 0.5 and 1.5 intervals from now.

@@ -14,7 +14,7 @@ bool has_shared_dispatcher(const SimSubscription& subscription) {
 }
 
 void write_broker_stats_publisher(JavaJson& json, const Topic& topic, const Publisher& publisher) {
-  const double rate = static_cast<double>(publisher.published_in_period) / topic.seconds_in_period();
+  const double rate = static_cast<double>(publisher.published_last_step) / topic.last_step_seconds();
   json.begin_object();
   json.member("msgRateIn", rate);
   json.member("msgThroughputIn", rate * static_cast<double>(publisher.rate.entry_bytes));
@@ -31,7 +31,7 @@ void write_broker_stats_publisher(JavaJson& json, const Topic& topic, const Publ
 void write_broker_stats_consumer(JavaJson& json, const Topic& topic, const SimSubscription& subscription,
                                  const SimConsumer& consumer) {
   const double sharing = has_shared_dispatcher(subscription) ? static_cast<double>(subscription.consumers.size()) : 1;
-  const double rate = static_cast<double>(subscription.sent_in_period) / topic.seconds_in_period() / sharing;
+  const double rate = static_cast<double>(subscription.sent_last_step) / topic.last_step_seconds() / sharing;
   json.begin_object();
   json.member("address", consumer.address);
   json.member("consumerName", consumer.name);
@@ -39,7 +39,7 @@ void write_broker_stats_consumer(JavaJson& json, const Topic& topic, const SimSu
   json.member("connectedSince", java_nano_time(consumer.connected_ms, consumer.name));
   json.member("msgRateOut", rate);
   json.member("msgThroughputOut",
-              static_cast<double>(subscription.bytes_in_period) / topic.seconds_in_period() / sharing);
+              static_cast<double>(subscription.bytes_last_step) / topic.last_step_seconds() / sharing);
   json.member("msgRateRedeliver", 0.0);
   json.member("avgMessagesPerEntry", consumer.messages_out > 0 ? 1 : 0);
   if (has_shared_dispatcher(subscription)) {
@@ -47,7 +47,7 @@ void write_broker_stats_consumer(JavaJson& json, const Topic& topic, const SimSu
     json.member("blockedConsumerOnUnackedMsgs", false);
   }
   json.member("messageAckRate",
-              static_cast<double>(subscription.acked_in_period) / topic.seconds_in_period() / sharing);
+              static_cast<double>(subscription.acked_last_step) / topic.last_step_seconds() / sharing);
   json.member("clientVersion", consumer.client_version);
   write_consumer_metadata(json, consumer);
   json.end_object();
@@ -60,10 +60,10 @@ void write_subscription(JavaJson& json, const Topic& topic, const SimSubscriptio
     write_broker_stats_consumer(json, topic, subscription, consumer);
   });
   json.member("msgBacklog", cursor.backlog(topic.ledger()));
-  json.member("msgRateExpired", static_cast<double>(subscription.expired_in_period) / topic.seconds_in_period());
-  json.member("msgRateOut", static_cast<double>(subscription.sent_in_period) / topic.seconds_in_period());
-  json.member("messageAckRate", static_cast<double>(subscription.acked_in_period) / topic.seconds_in_period());
-  json.member("msgThroughputOut", static_cast<double>(subscription.bytes_in_period) / topic.seconds_in_period());
+  json.member("msgRateExpired", static_cast<double>(subscription.expired_last_step) / topic.last_step_seconds());
+  json.member("msgRateOut", static_cast<double>(subscription.sent_last_step) / topic.last_step_seconds());
+  json.member("messageAckRate", static_cast<double>(subscription.acked_last_step) / topic.last_step_seconds());
+  json.member("msgThroughputOut", static_cast<double>(subscription.bytes_last_step) / topic.last_step_seconds());
   json.member("msgRateRedeliver", 0.0);
   json.member("numberOfEntriesSinceFirstNotAckedMessage", cursor.read_index() - cursor.mark_delete_index() + 1);
   json.member("totalNonContiguousDeletedMessagesRange",
@@ -81,8 +81,8 @@ void write_subscription(JavaJson& json, const Topic& topic, const SimSubscriptio
 }
 
 void write_topic(JavaJson& json, const Topic& topic) {
-  const double seconds = topic.seconds_in_period();
-  const auto [out, bytes_out] = dispatched_in_period(topic);
+  const double seconds = topic.last_step_seconds();
+  const auto [out, bytes_out] = dispatched_last_step(topic);
   const auto& ledger = topic.ledger();
   json.key(topic.name()).begin_object();
   json.key("publishers").array(topic.publishers(), [&](const auto& one) {
@@ -94,13 +94,13 @@ void write_topic(JavaJson& json, const Topic& topic) {
   });
   json.member("producerCount", static_cast<std::int64_t>(topic.publishers().size()));
   json.member("averageMsgSize", average_message_size(topic));
-  json.member("msgRateIn", static_cast<double>(topic.published_in_period()) / seconds);
+  json.member("msgRateIn", static_cast<double>(topic.published_last_step()) / seconds);
   json.member("msgRateOut", out / seconds);
   json.member("msgInCount", topic.messages_in());
   json.member("bytesInCount", topic.bytes_in());
   json.member("msgOutCount", topic.messages_out());
   json.member("bytesOutCount", topic.bytes_out());
-  json.member("msgThroughputIn", static_cast<double>(topic.bytes_in_period()) / seconds);
+  json.member("msgThroughputIn", static_cast<double>(topic.bytes_last_step()) / seconds);
   json.member("msgThroughputOut", bytes_out / seconds);
   json.member("storageSize", ledger.total_bytes());
   json.member("backlogSize", topic.backlog_bytes());

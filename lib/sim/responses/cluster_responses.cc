@@ -114,8 +114,8 @@ std::string runtime_configuration_response(const World& world) {
   number("subscriptionExpiryCheckIntervalInMinutes", duration_cast<minutes>(s.expiration_check_interval).count());
   number("managedLedgerMaxEntriesPerLedger", s.ledgers.max_entries);
   number("managedLedgerMaxSizePerLedgerMbytes", s.ledgers.max_bytes >> 20);
-  number("managedLedgerMinLedgerRolloverTimeMinutes", duration_cast<minutes>(s.ledgers.min_rollover).count());
-  number("managedLedgerMaxLedgerRolloverTimeMinutes", duration_cast<minutes>(s.ledgers.max_rollover).count());
+  number("managedLedgerMinLedgerRolloverTimeMinutes", duration_cast<minutes>(s.ledgers.min_rollover_age).count());
+  number("managedLedgerMaxLedgerRolloverTimeMinutes", duration_cast<minutes>(s.ledgers.max_rollover_age).count());
   number("managedLedgerCursorRolloverTimeInSeconds", duration_cast<seconds>(s.cursors.rollover).count());
   number("managedLedgerCursorMaxEntriesPerLedger", s.cursors.max_entries_per_ledger);
   number("managedLedgerMaxUnackedRangesToPersistInMetadataStore", s.cursors.max_ranges_in_metadata);
@@ -166,7 +166,7 @@ std::string admin_error_body(std::string_view reason) {
 std::string java_time(TimeMs at) { return time_with_nanos(at, 0); }
 
 std::string java_nano_time(TimeMs at, std::string_view salt) {
-  return time_with_nanos(at, mix(hash_of(salt) ^ static_cast<std::uint64_t>(at)) % 1'000'000);
+  return time_with_nanos(at, mix(hash_string(salt) ^ static_cast<std::uint64_t>(at)) % 1'000'000);
 }
 
 }  // namespace tidemark::sim

@@ -37,7 +37,7 @@ void write_cursor(JavaJson& json, const Topic& topic, const SimSubscription& sub
   json.member("pendingReadOps", 0);
   // messagesConsumedCounter is the number of entries added since the topic was loaded, minus the backlog. It can be
   // negative, as on a real broker.
-  json.member("messagesConsumedCounter", ledger.added_since_load() - cursor.backlog(ledger));
+  json.member("messagesConsumedCounter", ledger.entries_since_load() - cursor.backlog(ledger));
   json.member("cursorLedger", cursor.cursor_ledger());
   json.member("cursorLedgerLastEntry", cursor.cursor_ledger_last_entry());
   json.member("individuallyDeletedMessages", text);
@@ -123,7 +123,7 @@ std::string internal_stats_response(const Topic& topic) {
       std::ranges::count_if(topic.subscriptions(), [&](const auto& sub) { return waits_for_entries(*sub, ledger); });
   JavaJson json;
   json.begin_object();
-  json.member("entriesAddedCounter", ledger.added_since_load());
+  json.member("entriesAddedCounter", ledger.entries_since_load());
   json.member("numberOfEntries", ledger.total_entries());
   json.member("totalSize", ledger.total_bytes());
   json.member("currentLedgerEntries", ledger.last().entries);

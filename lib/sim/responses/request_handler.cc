@@ -210,7 +210,7 @@ class AdminRequestRouter {
     const std::string& endpoint = path_segments_[6];
     const bool earliest = query_.find("getEarliestTimeInBacklog=true") != std::string_view::npos;
     if (endpoint == "stats") {
-      const auto quota = world_.policies_of(*topic).quota_bytes;
+      const auto quota = world_.effective_topic_policies(*topic).quota_bytes;
       return json_ok_reply(stats_response(*topic, world_.brokers()[owner].address(), world_.now(), earliest, quota));
     }
     if (endpoint == "internalStats") return json_ok_reply(internal_stats_response(*topic));

@@ -11,11 +11,11 @@ namespace tidemark::sim {
 
 // Both overloads return the average message size in the last simulation step, or 0 if nothing was published.
 inline double average_message_size(const Publisher& publisher) {
-  return publisher.published_in_period > 0 ? static_cast<double>(publisher.rate.entry_bytes) : 0.0;
+  return publisher.published_last_step > 0 ? static_cast<double>(publisher.rate.entry_bytes) : 0.0;
 }
 inline double average_message_size(const Topic& topic) {
-  if (topic.published_in_period() <= 0) return 0;
-  return static_cast<double>(topic.bytes_in_period()) / static_cast<double>(topic.published_in_period());
+  if (topic.published_last_step() <= 0) return 0;
+  return static_cast<double>(topic.bytes_last_step()) / static_cast<double>(topic.published_last_step());
 }
 
 // Returns the subscription's `type` field, which is "None" until a consumer connects after the topic was loaded.
@@ -30,11 +30,11 @@ struct Dispatched {
 };
 
 // Returns the messages and bytes dispatched to all of the topic's subscriptions in the last simulation step.
-inline Dispatched dispatched_in_period(const Topic& topic) {
+inline Dispatched dispatched_last_step(const Topic& topic) {
   Dispatched total;
   for (const auto& sub : topic.subscriptions()) {
-    total.messages += static_cast<double>(sub->sent_in_period);
-    total.bytes += static_cast<double>(sub->bytes_in_period);
+    total.messages += static_cast<double>(sub->sent_last_step);
+    total.bytes += static_cast<double>(sub->bytes_last_step);
   }
   return total;
 }

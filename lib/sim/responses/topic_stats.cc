@@ -9,7 +9,7 @@ namespace tidemark::sim {
 namespace {
 
 void write_publisher(JavaJson& json, const Topic& topic, const Publisher& publisher) {
-  const double rate = static_cast<double>(publisher.published_in_period) / topic.seconds_in_period();
+  const double rate = static_cast<double>(publisher.published_last_step) / topic.last_step_seconds();
   json.begin_object();
   json.member("accessMode", "Shared");
   json.member("msgRateIn", rate);
@@ -28,14 +28,14 @@ void write_publisher(JavaJson& json, const Topic& topic, const Publisher& publis
 
 void write_consumer(JavaJson& json, const Topic& topic, const SimSubscription& subscription,
                     const SimConsumer& consumer) {
-  const double seconds = topic.seconds_in_period() * static_cast<double>(subscription.receiving_consumer_count());
+  const double seconds = topic.last_step_seconds() * static_cast<double>(subscription.receiving_consumer_count());
   json.begin_object();
-  json.member("msgRateOut", static_cast<double>(subscription.sent_in_period) / seconds);
-  json.member("msgThroughputOut", static_cast<double>(subscription.bytes_in_period) / seconds);
+  json.member("msgRateOut", static_cast<double>(subscription.sent_last_step) / seconds);
+  json.member("msgThroughputOut", static_cast<double>(subscription.bytes_last_step) / seconds);
   json.member("bytesOutCounter", consumer.bytes_out);
   json.member("msgOutCounter", consumer.messages_out);
   json.member("msgRateRedeliver", 0.0);
-  json.member("messageAckRate", static_cast<double>(subscription.acked_in_period) / seconds);
+  json.member("messageAckRate", static_cast<double>(subscription.acked_last_step) / seconds);
   json.member("chunkedMessageRate", 0.0);
   json.member("consumerName", consumer.name);
   json.member("availablePermits", consumer.permits());
@@ -63,18 +63,18 @@ std::int64_t oldest_backlog_publish_ms(const Topic& topic, const SimSubscription
 
 void write_subscription_traffic_and_backlog(JavaJson& json, const Topic& topic, const SimSubscription& subscription,
                                             TimeMs now, bool earliest) {
-  const double seconds = topic.seconds_in_period();
+  const double seconds = topic.last_step_seconds();
   const std::int64_t backlog = subscription.cursor.backlog(topic.ledger());
   const std::int64_t delayed = topic.count_delayed_entries(subscription, now);
   const bool shared =
       subscription.receiving_consumer_count() > 1 || subscription.requested_type == SubscriptionType::kShared;
   const auto [unacked, consumed, acked] = consumer_totals(subscription);
-  json.member("msgRateOut", static_cast<double>(subscription.sent_in_period) / seconds);
-  json.member("msgThroughputOut", static_cast<double>(subscription.bytes_in_period) / seconds);
+  json.member("msgRateOut", static_cast<double>(subscription.sent_last_step) / seconds);
+  json.member("msgThroughputOut", static_cast<double>(subscription.bytes_last_step) / seconds);
   json.member("bytesOutCounter", subscription.bytes_out);
   json.member("msgOutCounter", subscription.messages_out);
   json.member("msgRateRedeliver", 0.0);
-  json.member("messageAckRate", static_cast<double>(subscription.acked_in_period) / seconds);
+  json.member("messageAckRate", static_cast<double>(subscription.acked_last_step) / seconds);
   json.member("chunkedMessageRate", 0.0);
   json.member("msgBacklog", backlog);
   json.member("backlogSize", topic.ledger().bytes_after(subscription.cursor.mark_delete()));
@@ -88,7 +88,7 @@ void write_subscription_traffic_and_backlog(JavaJson& json, const Topic& topic, 
   if (!shared && !subscription.consumers.empty()) {
     json.member("activeConsumerName", subscription.consumers.front().name);
   }
-  json.member("msgRateExpired", static_cast<double>(subscription.expired_in_period) / seconds);
+  json.member("msgRateExpired", static_cast<double>(subscription.expired_last_step) / seconds);
   json.member("totalMsgExpired", subscription.expired_total);
   json.member("lastExpireTimestamp", subscription.expire_ms);
   json.member("lastConsumedFlowTimestamp", subscription.flow_ms);
@@ -125,10 +125,10 @@ void write_subscription(JavaJson& json, const Topic& topic, const SimSubscriptio
 }
 
 void write_rates(JavaJson& json, const Topic& topic) {
-  const double seconds = topic.seconds_in_period();
-  const auto [out, bytes_out] = dispatched_in_period(topic);
-  json.member("msgRateIn", static_cast<double>(topic.published_in_period()) / seconds);
-  json.member("msgThroughputIn", static_cast<double>(topic.bytes_in_period()) / seconds);
+  const double seconds = topic.last_step_seconds();
+  const auto [out, bytes_out] = dispatched_last_step(topic);
+  json.member("msgRateIn", static_cast<double>(topic.published_last_step()) / seconds);
+  json.member("msgThroughputIn", static_cast<double>(topic.bytes_last_step()) / seconds);
   json.member("msgRateOut", out / seconds);
   json.member("msgThroughputOut", bytes_out / seconds);
   json.member("bytesInCounter", topic.bytes_in());
@@ -157,13 +157,13 @@ void write_oldest_backlog(JavaJson& json, const Topic& topic, TimeMs now) {
 void write_replication(JavaJson& json, const Topic& topic) {
   json.key("replication").object(topic.subscriptions(), [&](const auto& sub) {
     if (!sub->is_replicator()) return;
-    const double seconds = topic.seconds_in_period();
+    const double seconds = topic.last_step_seconds();
     json.key(sub->remote_cluster()).begin_object();
     json.member("msgRateIn", 0.0);
     json.member("msgThroughputIn", 0.0);
-    json.member("msgRateOut", static_cast<double>(sub->sent_in_period) / seconds);
-    json.member("msgThroughputOut", static_cast<double>(sub->bytes_in_period) / seconds);
-    json.member("msgRateExpired", static_cast<double>(sub->expired_in_period) / seconds);
+    json.member("msgRateOut", static_cast<double>(sub->sent_last_step) / seconds);
+    json.member("msgThroughputOut", static_cast<double>(sub->bytes_last_step) / seconds);
+    json.member("msgRateExpired", static_cast<double>(sub->expired_last_step) / seconds);
     json.member("replicationBacklog", sub->cursor.backlog(topic.ledger()));
     json.member("connected", !sub->consumers.empty());
     json.member("replicationDelayInSeconds", 0);

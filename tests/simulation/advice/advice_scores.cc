@@ -185,7 +185,7 @@ class ClusterScorer {
       auto& topic = *world.find(partition);
       const auto before = topic.ledger().total_bytes();
       topic.unsubscribe(name, now_);
-      topic.trim(world.policies_of(topic), now_);
+      topic.trim(world.effective_topic_policies(topic), now_);
       const auto copies =
           world.ns(std::string(model::namespace_of(partition))).write_quorum.value_or(world.settings().write_quorum);
       removal.freed_bytes += static_cast<double>(copies * (before - topic.ledger().total_bytes()));

@@ -62,7 +62,7 @@ sim::Client cron_producer(const TopicPlan& plan, const std::string& partition, s
 
 // A consumer that keeps up until `fails_ms`, and then becomes slow or disconnects.
 sim::Client consumer(const sim::SubscriptionSpec& spec, TimeMs fails_ms, std::int64_t slow_entries_per_minute) {
-  return sim::make_topic_client(spec, sim::hash_of(spec.topic), [=](const sim::ClientContext& c) {
+  return sim::make_topic_client(spec, sim::hash_string(spec.topic), [=](const sim::ClientContext& c) {
     if (!c.connected() && c.subscription() == nullptr) {
       c.connect(c.spec.subscription, sim::kServiceSubnet);
       return fails_ms;
@@ -90,7 +90,7 @@ sim::Client client_of(const TopicPlan& topic, const std::string& partition, std:
 void add_topic(sim::World& world, const TopicPlan& topic) {
   world.ns(topic.ns) = topic.policies;
   if (topic.partitions > 0) world.create_partitioned(topic.name(), topic.partitions);
-  const auto seed = world.seed() ^ sim::hash_of(topic.ns);
+  const auto seed = world.seed() ^ sim::hash_string(topic.ns);
   for (const auto& partition : topic.partition_names()) {
     world.create_topic(partition);
     if (topic.has_healthy_consumer)

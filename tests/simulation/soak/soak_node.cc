@@ -125,7 +125,7 @@ int run_cluster(std::uint64_t seed, TimeMs start) {
   options.world.start_ms = start;
   options.world.step = std::chrono::minutes{5};
   options.world.brokers = 3;
-  options.world.settings.ledgers.max_rollover = std::chrono::hours{12};
+  options.world.settings.ledgers.max_rollover_age = std::chrono::hours{12};
   options.scenarios = sim::all_scenarios();
   sim::SimulatedCluster cluster(options, clock);
   auto front = sim::ClusterHttpServers::open(io.get_executor(), cluster);

@@ -26,7 +26,7 @@ class Script {
         start_ms_(start_ms),
         topic_(fmt::format("persistent://ages/day-{}/{}", Duration{start_ms - world.now()} / days{1}, scenario)) {
     world.create_topic(topic_);
-    world.ground_truth_of(topic_, kSubscription).scenario = scenario;
+    world.find_or_add_ground_truth(topic_, kSubscription).scenario = scenario;
     subscribe(-days{20}, created_by);
   }
 
@@ -93,7 +93,8 @@ class Script {
     return run(offset, [operation, &world = world_](sim::Topic& topic, TimeMs at) {
       operation(topic, at);
       const bool connected = !topic.find(kSubscription)->consumers.empty();
-      world.ground_truth_of(topic.name(), kSubscription).abandoned_since = connected ? std::nullopt : std::optional(at);
+      world.find_or_add_ground_truth(topic.name(), kSubscription).abandoned_since =
+          connected ? std::nullopt : std::optional(at);
     });
   }
 

@@ -70,7 +70,7 @@ sim::ClusterOptions cluster_options(std::uint64_t seed) {
   result.world.start_ms = kStart;
   result.world.step = 30s;  // A step backdates its entries, so it must be shorter than a poll.
   result.world.brokers = 3;
-  result.world.settings.ledgers.max_rollover = 1h;
+  result.world.settings.ledgers.max_rollover_age = 1h;
   result.scenarios = sim::Scenarios::none();
   return result;
 }

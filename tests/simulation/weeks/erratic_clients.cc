@@ -71,7 +71,7 @@ constexpr auto kWhileDisconnected = std::to_array<Action>({
 void add_client(sim::World& world, sim::Topic& topic, const std::string& name, const std::string& watched) {
   Subscription{topic, name, world.now()}.create();
   const auto subject = topic.name() + ' ' + name;
-  sim::Random random(sim::mix(world.seed()) ^ sim::hash_of(subject));
+  sim::Random random(sim::mix(world.seed()) ^ sim::hash_string(subject));
   world.add_client([&topic, name, random, prints = subject == watched](sim::World& current) mutable {
     const auto choose = [&](const auto& actions) { return actions.at(random.next() % actions.size()); };
     const auto action = topic.find(name)->consumers.empty() ? choose(kWhileDisconnected) : choose(kWhileConnected);

@@ -200,7 +200,7 @@ void Oracle::check_never_used(CursorCheck& c) {
   const TimeMs since_ms = std::max(
       {topic.loaded_ms(), cursor.stored().created_ms, topic.ledger().published_ms(cursor.mark_delete_index())});
   // Ledger timestamps date a topic load to within one ledger rollover, which Pulsar delays by up to 5%.
-  const auto precision = world_.settings().ledgers.max_rollover * 21 / 20 + kClockTolerance;
+  const auto precision = world_.settings().ledgers.max_rollover_age * 21 / 20 + kClockTolerance;
   if (Duration{c.record.last_inspection_ms - since_ms} < abandoned_after_ + precision) return;
   if (c.verdict != nullptr && model::last_known_state(*c.verdict) == State::kAbandoned) return;
   if (c.fresh && ++c.record.polls_never_used > kDiscoveryPolls)

@@ -84,7 +84,7 @@ sim::ClusterOptions cluster_options(const Options& options, std::uint64_t seed) 
   result.world.start_ms = kStart;
   result.world.step = kInterval;
   result.world.brokers = 3;
-  result.world.settings.ledgers.max_rollover = std::chrono::hours{12};
+  result.world.settings.ledgers.max_rollover_age = std::chrono::hours{12};
   result.scenarios = options.size == Size::kAges ? sim::Scenarios::none() : sim::all_scenarios();
   if (options.size == Size::kSmall) {
     result.scenarios = sim::all_scenarios(/*fanouts=*/0);

@@ -18,7 +18,7 @@ double retries_beyond_budget(const SimulatedCluster& cluster) {
   double worst = spent;
   for (const auto& attempt : cluster.attempts) {
     spent += attempt.is_retry ? 1 : -Budget::kShareOfRequests;
-    worst = std::max(worst, spent - Budget::kPerSecond * std::chrono::duration<double>(attempt.at).count());
+    worst = std::max(worst, spent - Budget::kExtraRetriesPerSecond * std::chrono::duration<double>(attempt.at).count());
   }
   return worst;
 }

@@ -15,7 +15,7 @@ TEST_CASE("every rule has a unique name, documentation and one check function") 
   for (const auto* rule : detect::all_rules()) {
     INFO(rule->name);
     CHECK(detect::find_rule(rule->name) == rule);
-    CHECK_FALSE(model::state_named(rule->name));
+    CHECK_FALSE(model::parse_state_name(rule->name));
     CHECK(rule->inputs != 0);
     CHECK(rule->description.ends_with('.'));
     CHECK(rule->needs.ends_with('.'));

@@ -8,7 +8,7 @@
 
 namespace metrics_reader_test {
 
-using tidemark::formats::label_of;
+using tidemark::formats::find_label_value;
 using tidemark::formats::MetricSample;
 using tidemark::formats::MetricsReader;
 
@@ -63,21 +63,21 @@ TEST_CASE("non-standard bookie output is accepted") {
   CHECK(one("x:y_z9 1").name == "x:y_z9");
   const auto mixed =
       one(R"(bookie_read{success="false",quantile="1.0", indexDir="/a/current",ledgerDir="/b/current"} 3)");
-  CHECK(label_of(mixed.labels, "success") == "false");
-  CHECK(label_of(mixed.labels, "quantile") == "1.0");
-  CHECK(label_of(mixed.labels, "indexDir") == "/a/current");
-  CHECK(label_of(mixed.labels, "ledgerDir") == "/b/current");
-  CHECK(!label_of(mixed.labels, "Dir"));
+  CHECK(find_label_value(mixed.labels, "success") == "false");
+  CHECK(find_label_value(mixed.labels, "quantile") == "1.0");
+  CHECK(find_label_value(mixed.labels, "indexDir") == "/a/current");
+  CHECK(find_label_value(mixed.labels, "ledgerDir") == "/b/current");
+  CHECK(!find_label_value(mixed.labels, "Dir"));
   // BookKeeper 4.14.0 ends label blocks with a stray quote.
   const auto stray = one("x_count{success=\"true\", \"} 7");
   CHECK(stray.value == 7);
-  CHECK(label_of(stray.labels, "success") == "true");
-  CHECK(!label_of(stray.labels, "quantile"));
+  CHECK(find_label_value(stray.labels, "success") == "true");
+  CHECK(!find_label_value(stray.labels, "quantile"));
   CHECK(one("x{a=\"}{\",b=\"has space\"} 7").value == 7);
-  CHECK(label_of(one("x{a=\"}{\",b=\"has space\"} 7").labels, "b") == "has space");
-  CHECK(label_of(R"(a="q\"uo",b="2")", "a") == R"(q\"uo)");
-  CHECK(label_of(R"(a="q\"uo",b="2")", "b") == "2");
-  CHECK(!label_of(R"(a="never closed)", "a"));
+  CHECK(find_label_value(one("x{a=\"}{\",b=\"has space\"} 7").labels, "b") == "has space");
+  CHECK(find_label_value(R"(a="q\"uo",b="2")", "a") == R"(q\"uo)");
+  CHECK(find_label_value(R"(a="q\"uo",b="2")", "b") == "2");
+  CHECK(!find_label_value(R"(a="never closed)", "a"));
 }
 
 TEST_CASE("metric samples are read even if their family is interleaved, repeated or has no TYPE line") {

@@ -81,7 +81,7 @@ TEST_CASE("constantly replaced cursors keep the history bounded and do not evict
   CHECK(history.cursors() >= 500);
   CHECK(history.bytes() < early_bytes + early_bytes / 5);
   CHECK(testing::find_cursor(history, kTopic, "old")->position.first_read_ms == kStart);
-  const auto overflow = history.release_overflow();
+  const auto overflow = history.take_overflow_counts();
   CHECK(overflow.evicted > 400 * 50 - 500 - 200);
   CHECK(overflow.cursors == 0);
   // The oldest deleted cursors were evicted first.
@@ -139,7 +139,7 @@ TEST_CASE("cursors deleted in the same poll are evicted down to the limit") {
   poll(history, kStart, {topic_of(topic, with_old_cursor(numbered_names("s", 1000)), kStart)});
   for (int i = 1; i < 4; ++i) poll(history, kStart + i * kMinute, {topic_of(topic, {"old"}, kStart + i * kMinute)});
   CHECK(history.cursors() == 100 + 1);  // the limit and the live cursor
-  CHECK(history.release_overflow().evicted == 900);
+  CHECK(history.take_overflow_counts().evicted == 900);
 }
 
 TEST_CASE("new cursors are untracked while the memory limit is reached") {
@@ -156,7 +156,7 @@ TEST_CASE("new cursors are untracked while the memory limit is reached") {
          {topic_of(topic, listed, now), topic_of("persistent://acme/shop/t" + std::to_string(i), {"s"}, now)});
     CHECK(history.bytes() <= kMax + kMax / 5);  // tracked cursors may still grow
   }
-  const auto dropped_counts = history.release_overflow();
+  const auto dropped_counts = history.take_overflow_counts();
   CHECK(dropped_counts.cursors > 1000);
   CHECK(dropped_counts.topics > 0);
   CHECK(testing::find_cursor(history, topic, "old")->position.first_read_ms == kStart);
@@ -174,7 +174,7 @@ TEST_CASE("new cursors are untracked while the memory limit is reached") {
     CHECK(seen.back()->position.first_read_ms == snapshot.at_ms);  // an untracked cursor is new in every poll
     CHECK_FALSE(seen.front()->lifetime.untracked);
   }
-  CHECK(history.release_unrestored_count() < listed.size());  // untracked cursors do not trigger Prometheus queries
+  CHECK(history.take_unrestored_count() < listed.size());  // untracked cursors do not trigger Prometheus queries
 
   // Deleting most cursors frees memory for the remaining ones.
   for (int i = 2; i < 6; ++i) {
@@ -182,9 +182,9 @@ TEST_CASE("new cursors are untracked while the memory limit is reached") {
     poll(history, now, {topic_of(topic, {"old", "s159-0"}, now)});
   }
   CHECK(testing::find_cursor(history, topic, "s159-0"));
-  history.release_overflow();
+  history.take_overflow_counts();
   poll(history, now + kMinute, {topic_of(topic, {"old", "s159-0"}, now + kMinute)});
-  CHECK(history.release_overflow().cursors == 0);
+  CHECK(history.take_overflow_counts().cursors == 0);
 }
 
 TEST_CASE("a topic that does not fit in the history uses no memory and is counted as overflow in every poll") {
@@ -192,7 +192,7 @@ TEST_CASE("a topic that does not fit in the history uses no memory and is counte
   for (int i = 0; i < 3; ++i) poll(history, kStart + i * kMinute, {topic_of(std::string(kTopic), {"a", "b"}, kStart)});
   CHECK(history.topics() == 0);
   CHECK(history.bytes() == 0);
-  const auto dropped_counts = history.release_overflow();
+  const auto dropped_counts = history.take_overflow_counts();
   CHECK(dropped_counts.topics == 3);
   CHECK(dropped_counts.cursors == 6);
 }
@@ -201,7 +201,7 @@ TEST_CASE("a full history evicts deleted cursors to make room for existing curso
   history::History history(history::HistoryOptions{.max_bytes = 20000, .max_removed = 100000});
   const std::string topic(kTopic);
   poll(history, kStart + kMinute, {topic_of(topic, numbered_names("first-", 400), kStart + kMinute)});
-  CHECK(history.release_overflow().cursors > 0);
+  CHECK(history.take_overflow_counts().cursors > 0);
   TimeMs now = kStart + kMinute;
   for (int i = 0; i < 20; ++i) {
     now += kMinute;

@@ -69,9 +69,9 @@ TEST_CASE("all stored timestamps are shifted when the local clock jumps forward"
   const auto now = kStart + kHour;
   right.adjust_to_clock({.at_ms = now, .ahead = Duration{0}});
   set.adjust_to_clock({.at_ms = now, .ahead = Duration{0}});
-  CHECK(right.release_clock_shift() == Duration{0});
-  CHECK(set.release_clock_shift() == Duration{kBehind});
-  CHECK(set.release_clock_shift() == Duration{0});
+  CHECK(right.take_clock_shift() == Duration{0});
+  CHECK(set.take_clock_shift() == Duration{kBehind});
+  CHECK(set.take_clock_shift() == Duration{0});
   int topics = 0;
   right.for_each_packed([&](const history::PackedTopic& topic) {
     ++topics;

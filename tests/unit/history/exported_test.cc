@@ -284,7 +284,7 @@ TEST_CASE("Prometheus samples that were fetched before a topic moved to this ins
   const auto seen = idle_cursor().at(activity_ms, {.mark_delete = kPosition});
   testing::observe_poll(history, snapshot_of(seen, activity_ms));
   CHECK(activity_of(history, seen).since_ms == activity_ms);
-  CHECK(history.release_unrestored_count() == 1);
+  CHECK(history.take_unrestored_count() == 1);
   // A new query returns the other instance's last sample, which shows recent activity.
   history.queue_exported_cursors(exports_of(
       {{.at = activity_ms, .mark_delete = kPosition, .latest = activity_ms - kMinute, .state = model::State::kIdle}},
@@ -363,9 +363,9 @@ TEST_CASE("a new cursor without a consumer or a Prometheus sample is counted as 
   const auto seen = idle_cursor();
   const auto snapshot = snapshot_of(seen, kStart);
   testing::observe_poll(history, snapshot);
-  CHECK(history.release_unrestored_count() == 1);
+  CHECK(history.take_unrestored_count() == 1);
   testing::observe_poll(history, snapshot);
-  CHECK(history.release_unrestored_count() == 0);
+  CHECK(history.take_unrestored_count() == 0);
   // A later query still restores the age of a cursor whose position is already known.
   history.queue_exported_cursors(
       exports_of({{.at = kStart, .mark_delete = kPosition, .latest = kStart - 20 * kDay}}, kStart + kMinute));

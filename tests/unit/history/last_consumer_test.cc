@@ -101,13 +101,13 @@ TEST_CASE("consumer identities are not stored once the history uses half of its 
 TEST_CASE("turning remember_consumers off also erases the consumers of topics that are no longer listed") {
   Polls polls;
   polls.poll(kStart, /*consumers=*/1, worker());
-  CHECK_FALSE(polls.history.release_erased_consumers());
+  CHECK_FALSE(polls.history.take_consumers_erased_flag());
   polls.history.set_options({.remember_consumers = false});
   testing::Poll empty;
   empty.at_ms = kStart + 2 * kDay;
   testing::observe_poll(polls.history, empty);
   CHECK_FALSE(polls.last());
-  CHECK(polls.history.release_erased_consumers());
+  CHECK(polls.history.take_consumers_erased_flag());
 }
 
 }  // namespace last_consumer_test

@@ -40,8 +40,8 @@ TEST_CASE("a full store rejects low-priority series first and evicts stale ones"
   CHECK_FALSE(add_topic(90, kStart));
   for (std::size_t i = 0; i < 10; ++i) REQUIRE(add("disk " + std::to_string(i), kStart + kDay));
   CHECK_FALSE(add("one more", kStart + kDay));
-  CHECK(store.release_rejected_count() == 2);
-  CHECK(store.release_rejected_count() == 0);
+  CHECK(store.take_rejected_count() == 2);
+  CHECK(store.take_rejected_count() == 0);
   CHECK(add("disk 3", kStart + 2 * kDay));
 
   // One stale series is evicted for each rejected series.

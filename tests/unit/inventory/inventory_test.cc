@@ -632,7 +632,7 @@ TEST_CASE("the backlog quota in topic stats applies until the namespace quota ch
       REQUIRE(inventory.ingest(from_broker(at, pulsar::stats_path(kOrders), stats)).has_value());
     }
     const auto snapshot = testing::end_poll(inventory);
-    return model::quota_of(*snapshot, *find(*snapshot, kOrders)).limits.bytes;
+    return model::effective_quota(*snapshot, *find(*snapshot, kOrders)).limits.bytes;
   };
   CHECK(quota_at(kStart, /*of_namespace=*/100, /*of_topic=*/0) == 100);
   CHECK(quota_at(kStart + kMinute, /*of_namespace=*/100, /*of_topic=*/5000) == 5000);

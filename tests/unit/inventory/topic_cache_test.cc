@@ -220,7 +220,7 @@ TEST_CASE("a topic with a slash in its name gets the policies of its three-part 
   const auto* view = find(*snapshot, topic);
   REQUIRE(view != nullptr);
   CHECK(view->ns == ns);
-  CHECK(model::ttl_seconds_of(*snapshot, *view).value == ttl);
+  CHECK(model::effective_ttl_seconds(*snapshot, *view).value == ttl);
 }
 
 }  // namespace topic_cache_test

@@ -42,44 +42,44 @@ BacklogQuota by_age(std::int64_t seconds) {
 }  // namespace
 
 TEST_CASE_METHOD(PolicyLevels, "topic policies override namespace policies and broker defaults") {
-  CHECK_FALSE(retention_of(snapshot, topic).value);
-  CHECK(retention_of(snapshot, topic).source == PolicySource::kUnknown);
+  CHECK_FALSE(effective_retention(snapshot, topic).value);
+  CHECK(effective_retention(snapshot, topic).source == PolicySource::kUnknown);
   snapshot.defaults.retention = Retention{.minutes = 60, .megabytes = 100};
-  CHECK(retention_of(snapshot, topic).value == Retention{.minutes = 60, .megabytes = 100});
-  CHECK(retention_of(snapshot, topic).source == PolicySource::kBroker);
+  CHECK(effective_retention(snapshot, topic).value == Retention{.minutes = 60, .megabytes = 100});
+  CHECK(effective_retention(snapshot, topic).source == PolicySource::kBroker);
   ns->retention = Retention{.minutes = 0, .megabytes = 0};
-  CHECK(retention_of(snapshot, topic).value == Retention{.minutes = 0, .megabytes = 0});
-  CHECK(retention_of(snapshot, topic).source == PolicySource::kNamespace);
+  CHECK(effective_retention(snapshot, topic).value == Retention{.minutes = 0, .megabytes = 0});
+  CHECK(effective_retention(snapshot, topic).source == PolicySource::kNamespace);
   topic_policies->retention = Retention{.minutes = -1, .megabytes = -1};
-  CHECK(retention_of(snapshot, topic).value == Retention{.minutes = -1, .megabytes = -1});
-  CHECK(retention_of(snapshot, topic).source == PolicySource::kTopic);
+  CHECK(effective_retention(snapshot, topic).value == Retention{.minutes = -1, .megabytes = -1});
+  CHECK(effective_retention(snapshot, topic).source == PolicySource::kTopic);
 }
 
 TEST_CASE_METHOD(PolicyLevels, "broker defaults are not applied while namespace policies are unknown") {
   ns->policies_known = false;
   snapshot.defaults.ttl_seconds = 60;
-  CHECK_FALSE(ttl_seconds_of(snapshot, topic).value);
+  CHECK_FALSE(effective_ttl_seconds(snapshot, topic).value);
   topic_policies->ttl_seconds = 30;
-  CHECK(ttl_seconds_of(snapshot, topic).value == 30);
+  CHECK(effective_ttl_seconds(snapshot, topic).value == 30);
 }
 
 TEST_CASE_METHOD(PolicyLevels, "a namespace value of zero overrides the broker default") {
   snapshot.defaults.ttl_seconds = 60;
-  CHECK(ttl_seconds_of(snapshot, topic).value == 60);
+  CHECK(effective_ttl_seconds(snapshot, topic).value == 60);
   ns->ttl_seconds = 0;
-  CHECK(ttl_seconds_of(snapshot, topic).value == 0);
+  CHECK(effective_ttl_seconds(snapshot, topic).value == 0);
   ns->ttl_seconds = -1;
-  CHECK(ttl_seconds_of(snapshot, topic).value == 0);
+  CHECK(effective_ttl_seconds(snapshot, topic).value == 0);
   snapshot.defaults.compaction_threshold_bytes = 100;
-  CHECK(compaction_threshold_of(snapshot, topic).value == 100);
+  CHECK(effective_compaction_threshold(snapshot, topic).value == 100);
   ns->compaction_threshold_bytes = 0;
-  CHECK(compaction_threshold_of(snapshot, topic).value == 0);
+  CHECK(effective_compaction_threshold(snapshot, topic).value == 0);
 }
 
 TEST_CASE_METHOD(PolicyLevels, "size and age quotas are inherited independently") {
   snapshot.defaults.quota = by_size(1000);
   ns->quota = by_age(60);
-  auto quota = quota_of(snapshot, topic);
+  auto quota = effective_quota(snapshot, topic);
   CHECK(quota.limits.bytes == 1000);
   CHECK(quota.limits.evicts_by_size);
   CHECK(quota.limits.seconds == 60);
@@ -87,7 +87,7 @@ TEST_CASE_METHOD(PolicyLevels, "size and age quotas are inherited independently"
   CHECK(quota.size_source == PolicySource::kBroker);
   CHECK(quota.age_source == PolicySource::kNamespace);
   topic_policies->quota = by_size(5);
-  quota = quota_of(snapshot, topic);
+  quota = effective_quota(snapshot, topic);
   CHECK(quota.limits.bytes == 5);
   CHECK(quota.size_source == PolicySource::kTopic);
 }
@@ -96,7 +96,7 @@ TEST_CASE_METHOD(PolicyLevels, "topic stats reveal topic-level quotas") {
   snapshot.defaults.quota = by_size(1000);
   ns->quota = by_age(60);
   topic.stats_at_ms = 10;
-  const auto quota = [&] { return quota_of(snapshot, topic); };
+  const auto quota = [&] { return effective_quota(snapshot, topic); };
 
   topic.quota_bytes = 1000;
   topic.quota_seconds = 60;
@@ -126,7 +126,7 @@ TEST_CASE_METHOD(PolicyLevels, "a namespace expiration of 0 selects the broker d
   snapshot.defaults.expiration_minutes = 1440;
   const auto expiration = [&](const char* version) {
     snapshot.version = version;
-    return expiration_minutes_of(snapshot, *ns);
+    return effective_expiration_minutes(snapshot, *ns);
   };
   CHECK(expiration("2.8.0").value == 1440);
   CHECK(expiration("2.8.0").source == PolicySource::kBroker);

@@ -123,10 +123,10 @@ TEST_CASE("a group counts each subscription and each topic once") {
 TEST_CASE("a subscription with a consumer has nothing reclaimable") {
   auto cursor = verdict("x", "s", GENERATE(State::kOk, State::kLagging, State::kAckHole, State::kStalled));
   cursor.reclaimable_bytes = 900;
-  CHECK(!results::group_of_one(cursor, kNow).frees_bytes);
+  CHECK(!results::make_single_member_group(cursor, kNow).frees_bytes);
   cursor.state = State::kIdle;
   cursor.connection = model::Connection::kIdle;
-  CHECK(results::group_of_one(cursor, kNow).frees_bytes == 900);
+  CHECK(results::make_single_member_group(cursor, kNow).frees_bytes == 900);
 }
 
 TEST_CASE("a partitioned subscription adds to the reclaimable total only if its consumer is gone on all partitions") {

@@ -48,7 +48,7 @@ TEST_CASE("merging partitions in any order gives their worst state and the sums 
     CHECK(merged.pinned_bytes == 112);
     CHECK((merged.backlog_entries == 40 && merged.pinned_entries == 80 && merged.reclaimable_bytes == 4));
     CHECK_FALSE(merged.topic_reclaimable_bytes);
-    const auto offloaded = offloaded_of(merged);
+    const auto offloaded = offloaded_or_zero(merged);
     CHECK((offloaded.pinned == 44 && offloaded.reclaimable == 22 && offloaded.topic_reclaimable == 11));
     CHECK(merged.consumers == 3);
     CHECK(merged.connection == model::Connection::kConnected);

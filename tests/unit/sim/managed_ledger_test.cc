@@ -42,7 +42,7 @@ TEST_CASE("a full ledger rolls over immediately") {
 TEST_CASE("a ledger does not roll over before the minimum time or while it is empty") {
   Storage storage;
   LedgerLimits limits = twenty_entries_per_ledger();
-  limits.min_rollover = Duration{10 * kMinute};
+  limits.min_rollover_age = Duration{10 * kMinute};
   ManagedLedger ledger(storage, limits, kStart);
   ledger.publish(/*count=*/50, /*entry_bytes=*/100, kStart, kStart + kMinute);
   CHECK(ledger.ledgers().size() == 1);
@@ -147,7 +147,7 @@ TEST_CASE("a load closes the last ledger, deletes it if empty and keeps the last
   CHECK(ids(ledger) == std::vector<std::int64_t>{1, 2, 3, 4});
   CHECK(ledger.ledgers()[2].closed_ms == kStart + 5 * kMinute);
   CHECK(ledger.last_confirmed() == Position{3, 9});
-  CHECK(ledger.added_since_load() == 0);
+  CHECK(ledger.entries_since_load() == 0);
 
   // The last confirmed entry can refer to a deleted ledger (recording 15-unloaded).
   ledger.trim(ledger.index_of(Position{3, 9}), kNoRetention, kStart + 6 * kMinute);
@@ -184,11 +184,11 @@ TEST_CASE("publish times are spread evenly within a batch") {
   ledger.publish(/*count=*/40, /*entry_bytes=*/100, kStart, kStart + 40'000);
   CHECK(ledger.published_ms(0) == kStart + 1000);
   CHECK(ledger.published_ms(25) == kStart + 26'000);
-  CHECK(ledger.index_published_until(kStart) == 0);
-  CHECK(ledger.index_published_until(kStart + 1000) == 1);
-  CHECK(ledger.index_published_until(kStart + 20'000) == 20);
-  CHECK(ledger.index_published_until(kStart + 26'500) == 26);
-  CHECK(ledger.index_published_until(kStart + 90'000) == 40);
+  CHECK(ledger.count_entries_published_by(kStart) == 0);
+  CHECK(ledger.count_entries_published_by(kStart + 1000) == 1);
+  CHECK(ledger.count_entries_published_by(kStart + 20'000) == 20);
+  CHECK(ledger.count_entries_published_by(kStart + 26'500) == 26);
+  CHECK(ledger.count_entries_published_by(kStart + 90'000) == 40);
 }
 
 TEST_CASE("a burst does not change the publish times of earlier entries in its ledger") {
@@ -199,8 +199,8 @@ TEST_CASE("a burst does not change the publish times of earlier entries in its l
   ledger.publish(/*count=*/60, /*entry_bytes=*/100, burst_ms, burst_ms);
   CHECK(ledger.published_ms(/*index=*/9) == kStart + 10 * kMinute);
   CHECK(ledger.published_ms(/*index=*/10) == burst_ms);
-  CHECK(ledger.index_published_until(burst_ms - 1) == 10);
-  CHECK(ledger.index_published_until(burst_ms) == 70);
+  CHECK(ledger.count_entries_published_by(burst_ms - 1) == 10);
+  CHECK(ledger.count_entries_published_by(burst_ms) == 70);
 }
 
 TEST_CASE("ledger writes and deletions apply to every bookie of the write quorum") {

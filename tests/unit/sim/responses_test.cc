@@ -49,9 +49,10 @@ TEST_CASE("timestamps omit trailing zeros") {
 
 TEST_CASE("topics hash to the same bundles as in Pulsar") {
   // The expected bundles were recorded from Pulsar 4.0.7.
-  CHECK(bundle_of("persistent://acme/s01-abandoned/orders", /*bundles=*/4) == "0x40000000_0x80000000");
-  CHECK(bundle_of("persistent://acme/s13-ret-size/orders", /*bundles=*/4) == "0xc0000000_0xffffffff");
-  CHECK(bundle_of("persistent://acme/s13-ret-size/__change_events", /*bundles=*/4) == "0x80000000_0xc0000000");
+  CHECK(compute_topic_bundle("persistent://acme/s01-abandoned/orders", /*bundles=*/4) == "0x40000000_0x80000000");
+  CHECK(compute_topic_bundle("persistent://acme/s13-ret-size/orders", /*bundles=*/4) == "0xc0000000_0xffffffff");
+  CHECK(compute_topic_bundle("persistent://acme/s13-ret-size/__change_events", /*bundles=*/4) ==
+        "0x80000000_0xc0000000");
 }
 
 TEST_CASE_METHOD(EmptyWorld, "missing objects return the same errors as in Pulsar") {

@@ -9,7 +9,7 @@
 namespace tidemark::sim {
 
 // Returns the limits of the recorded brokers: a ledger rolls over as soon as it has 20 entries.
-inline LedgerLimits twenty_entries_per_ledger() { return {.max_entries = 20, .min_rollover = Duration{0}}; }
+inline LedgerLimits twenty_entries_per_ledger() { return {.max_entries = 20, .min_rollover_age = Duration{0}}; }
 
 // A simulated cluster with two brokers and no topics.
 struct EmptyWorld {

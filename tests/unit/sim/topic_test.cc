@@ -89,7 +89,7 @@ TEST_CASE_METHOD(EmptyTopic,
   CHECK(sub().flow_ms == 0);
   CHECK(sub().mark_delete_advanced_ms == 0);
   CHECK_FALSE(sub().cursor.is_open());
-  CHECK(topic->ledger().added_since_load() == 0);
+  CHECK(topic->ledger().entries_since_load() == 0);
   CHECK(backlog() == 60);
   CHECK(topic->ledger().bytes_after(mark_delete()) == 60 * 200);
 }

@@ -182,7 +182,7 @@ TEST_CASE_METHOD(EmptyWorld, "a backlog quota holds producers until the backlog 
   topic.unsubscribe("audit", world.now());
   world.advance_to(kStart + 122 * kMinute);
   CHECK(topic.publishers().size() == 1);
-  CHECK(topic.published_in_period() > 0);
+  CHECK(topic.published_last_step() > 0);
 }
 
 TEST_CASE_METHOD(EmptyWorld, "a backlog quota evicts the oldest messages") {

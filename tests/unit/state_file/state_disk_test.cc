@@ -137,11 +137,11 @@ TEST_CASE("renaming a cluster backs up a state file that already has the new nam
   state_file::StateFile blue(options(folder / "blue.state"));
   testing::observe_poll(history, unchanged_topics(/*topics=*/5, kStart));
   REQUIRE(testing::save_state(blue, history, kStart).has_value());
-  CHECK(blue.release_backup_path().empty());
+  CHECK(blue.take_backup_path().empty());
   state_file::StateFile green(options(path));
   green.take_over_from(blue);
   REQUIRE(testing::save_state(green, history, kStart + kMinute).has_value());
-  const auto kept = green.release_backup_path();
+  const auto kept = green.take_backup_path();
   CHECK(kept.starts_with(path + ".replaced-2"));
   CHECK(bytes_of(kept) == "green's");
   state_file::StateFile next(options(path));  // simulates a reload with unchanged configuration

@@ -153,7 +153,7 @@ inline void check_matches_recorded_poll(const std::vector<history::History>& aft
 }
 
 // Checks that a damaged file can be read and that the next write produces a valid file.
-inline state_file::Restored check_recovery(const Recorded& recorded, bool write = true) {
+inline state_file::RestoreSummary check_recovery(const Recorded& recorded, bool write = true) {
   history::History history;
   state_file::StateFile file(options(recorded.path));
   const auto restored = state_file::restore(file, history);

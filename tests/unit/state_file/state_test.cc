@@ -194,7 +194,7 @@ TEST_CASE("the state file keeps the broker clock offset, and stays readable afte
   CHECK(again.clock().ahead == clock.ahead);
   const auto now = kStart + kMinute;
   again.adjust_to_clock({.at_ms = now, .ahead = Duration{0}});
-  CHECK(again.release_clock_shift() == Duration{-10 * kDay});
+  CHECK(again.take_clock_shift() == Duration{-10 * kDay});
   testing::observe_poll(again, unchanged_topics(/*topics=*/1, now));
   REQUIRE(testing::save_state(reader, again, now).has_value());
 

@@ -74,13 +74,13 @@ void check_cursor(const CursorContext& c, std::chrono::seconds ttl, RuleOutput& 
                                   counted(delayed, "delayed message"), format_duration(waited), format_duration(ttl));
   }
   finding.details = {{"expired_undelivered", lost}, {"delayed", delayed}, {"ttl_seconds", ttl.count()}};
-  finding.details.add_known("position_unchanged_since_ms", c.history.position.unchanged_since_ms);
+  finding.details.add_if_known("position_unchanged_since_ms", c.history.position.unchanged_since_ms);
 }
 
 void check(const TopicContext& c, RuleOutput& out) {
   // Skip topics without a TTL by checking the cached flag, which is faster than looking up the effective policy.
   if (std::ranges::none_of(c.cursors, [](const auto& cursor) { return cursor.history.backlog.has_ttl; })) return;
-  const auto ttl = model::ttl_seconds_of(c.snapshot, c.topic).value.value_or(0);
+  const auto ttl = model::effective_ttl_seconds(c.snapshot, c.topic).value.value_or(0);
   if (c.topic.system || ttl == 0) return;
   for (const auto& cursor : c.cursors) check_cursor(cursor, std::chrono::seconds{ttl}, out);
 }

@@ -27,7 +27,7 @@ void check(const TopicContext& c, RuleOutput& out) {
   if (std::ranges::none_of(c.cursors, &CursorContext::is_known_to_have_no_consumer)) return;
   const auto ns = c.snapshot.namespaces.find(c.topic.ns);
   if (ns == c.snapshot.namespaces.end()) return;
-  const auto expiration = model::expiration_minutes_of(c.snapshot, ns->second);
+  const auto expiration = model::effective_expiration_minutes(c.snapshot, ns->second);
   if (expiration.value.value_or(0) <= 0) return;
   const std::chrono::minutes limit{*expiration.value};
   for (const auto& context : c.cursors) {

@@ -104,7 +104,7 @@ std::vector<UnexpiredSubscription> find_unexpired_subscriptions(const model::Sna
   if (std::ranges::none_of(verdicts, is_inactive)) return {};
   const auto ns = snapshot.namespaces.find(topic.ns);
   if (ns == snapshot.namespaces.end()) return {};
-  const auto minutes = model::expiration_minutes_of(snapshot, ns->second).value.value_or(0);
+  const auto minutes = model::effective_expiration_minutes(snapshot, ns->second).value.value_or(0);
   if (minutes <= 0) return {};
   const Duration allowed = std::chrono::minutes{
       minutes + snapshot.defaults.subscription_expiration_check_minutes.value_or(kDefaultExpirationCheckMinutes)};
@@ -134,7 +134,7 @@ std::string summarize_unexpired_group(std::string_view cause, const UnexpiredGro
 
 void report_unexpired_group(const ClusterContext& c, const std::string& ns, std::string_view cause,
                             const UnexpiredGroup& group, RuleOutput& out) {
-  const auto expiration = model::expiration_minutes_of(c.snapshot, c.snapshot.namespaces.at(ns));
+  const auto expiration = model::effective_expiration_minutes(c.snapshot, c.snapshot.namespaces.at(ns));
   auto& finding = out.add_namespace(ns);
   finding.since_ms = group.inactive_since + *expiration.value * 60000;
   finding.summary = summarize_unexpired_group(cause, group, *expiration.value);

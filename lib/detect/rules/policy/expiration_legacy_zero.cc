@@ -16,7 +16,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
     finding.summary =
         "Namespace sets the subscription expiration time to 0, which disables expiration regardless of the broker "
         "default.";
-    finding.details.add_known("broker_default_minutes", c.snapshot.defaults.expiration_minutes);
+    finding.details.add_if_known("broker_default_minutes", c.snapshot.defaults.expiration_minutes);
   }
 }
 

@@ -17,7 +17,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
     if (count == 0) continue;
     const auto ns = c.snapshot.namespaces.find(name);
     if (ns == c.snapshot.namespaces.end()) continue;
-    const auto expiration = model::expiration_minutes_of(c.snapshot, ns->second);
+    const auto expiration = model::effective_expiration_minutes(c.snapshot, ns->second);
     if (expiration.value != 0 || expiration_is_unsafe(c.evaluation, name)) continue;
     auto& finding = out.add_namespace(name);
     finding.summary = fmt::format("Namespace has {}, and subscription expiration is disabled.",

@@ -36,7 +36,7 @@ void report_policy_problem(const NamespaceAuditContext& audit, std::string_view 
 }
 
 void audit_retention(const NamespaceAuditContext& audit) {
-  const auto retention = model::retention_of(audit.ns, audit.broker);
+  const auto retention = model::effective_retention(audit.ns, audit.broker);
   if (!retention.value) return;
   const auto [minutes, megabytes] = *retention.value;
   model::Details details{{"retention_minutes", minutes},
@@ -57,9 +57,9 @@ void audit_retention(const NamespaceAuditContext& audit) {
 // expiration. An unknown expiration time counts as disabled. `policies_only` means that the cluster has no topics; in
 // that case, an unknown default quota is reported too.
 void audit_unlimited_backlog(const NamespaceAuditContext& audit, bool policies_only) {
-  const auto ttl = model::ttl_seconds_of(audit.ns, audit.broker);
-  const auto quota = model::quota_of(audit.ns, audit.broker);
-  const auto expiration = model::expiration_minutes_of(audit.snapshot, audit.ns);
+  const auto ttl = model::effective_ttl_seconds(audit.ns, audit.broker);
+  const auto quota = model::effective_quota(audit.ns, audit.broker);
+  const auto expiration = model::effective_expiration_minutes(audit.snapshot, audit.ns);
   const bool no_quota =
       quota.limits.size_configured && quota.limits.age_configured && !quota.limits.bytes && !quota.limits.seconds;
   const model::Details details{{"ttl_source", std::string(model::name_of(ttl.source))},
@@ -79,7 +79,7 @@ void audit_unlimited_backlog(const NamespaceAuditContext& audit, bool policies_o
 }
 
 void audit_age_quota(const NamespaceAuditContext& audit) {
-  const auto quota = model::quota_of(audit.ns, audit.broker);
+  const auto quota = model::effective_quota(audit.ns, audit.broker);
   if (!quota.limits.seconds || audit.broker.precise_age_quota == true) return;
   report_policy_problem(
       audit, "approximate_age_quota",
@@ -91,8 +91,8 @@ void audit_age_quota(const NamespaceAuditContext& audit) {
 
 void audit_unknown_broker_defaults(const NamespaceAuditContext& audit) {
   std::vector<std::string_view> policies;
-  if (!model::retention_of(audit.ns, audit.broker).value) policies.emplace_back("retention");
-  if (!model::ttl_seconds_of(audit.ns, audit.broker).value) policies.emplace_back("TTL");
+  if (!model::effective_retention(audit.ns, audit.broker).value) policies.emplace_back("retention");
+  if (!model::effective_ttl_seconds(audit.ns, audit.broker).value) policies.emplace_back("TTL");
   if (policies.empty()) return;
   const auto unknown = fmt::format("{}", fmt::join(policies, ", "));
   report_policy_problem(audit, "broker_default_unknown",

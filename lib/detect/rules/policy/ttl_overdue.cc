@@ -53,7 +53,7 @@ void check_cursor(const CursorContext& c, const history::TopicHistory& topic_his
 void check(const TopicContext& c, RuleOutput& out) {
   // Skip topics without a TTL by checking the cached flag, which is faster than looking up the effective policy.
   if (std::ranges::none_of(c.cursors, [](const auto& cursor) { return cursor.history.backlog.has_ttl; })) return;
-  const auto ttl = model::ttl_seconds_of(c.snapshot, c.topic).value.value_or(0);
+  const auto ttl = model::effective_ttl_seconds(c.snapshot, c.topic).value.value_or(0);
   if (c.topic.system || ttl == 0) return;
   for (const auto& cursor : c.cursors) check_cursor(cursor, c.history.topic_level, std::chrono::seconds{ttl}, out);
 }

@@ -32,12 +32,12 @@ std::optional<Duration> retained_for(const std::optional<model::Retention>& rete
 }
 
 Lifetime allowed_data_lifetime(const model::Snapshot& snapshot, const model::TopicView& topic) {
-  const auto retention = retained_for(model::retention_of(snapshot, topic).value);
+  const auto retention = retained_for(model::effective_retention(snapshot, topic).value);
   const auto rollover = std::chrono::minutes{snapshot.defaults.max_rollover_minutes.value_or(kDefaultRolloverMinutes)};
   if (!retention || rollover.count() <= 0) return {};
   Lifetime lifetime;
   lifetime.acknowledged = *retention + rollover + std::chrono::seconds{retention_check_seconds(snapshot)};
-  const auto ttl = lifetime.ttl = std::chrono::seconds{model::ttl_seconds_of(snapshot, topic).value.value_or(0)};
+  const auto ttl = lifetime.ttl = std::chrono::seconds{model::effective_ttl_seconds(snapshot, topic).value.value_or(0)};
   // Unacknowledged data may be as old as the TTL. The retention time is added if it is longer than the TTL.
   const auto max_age = ttl < *retention ? ttl + *retention : Duration{ttl};
   if (ttl.count() > 0) lifetime.unacknowledged = max_age + rollover + model::expiry_check_interval(snapshot.defaults);

@@ -23,7 +23,7 @@ void check(const TopicContext& c, RuleOutput& out) {
                        {"first_ledger_id", ledgers.list().front().id},
                        {"moved_back_ms", *context.history.position.backward_move.at}};
     finding.pinned_bytes = context.pin.bytes.value_or(0);
-    finding.details.add_known("pinned_bytes", context.pin.bytes);
+    finding.details.add_if_known("pinned_bytes", context.pin.bytes);
   }
 }
 

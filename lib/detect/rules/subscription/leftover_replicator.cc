@@ -43,7 +43,7 @@ void check(const TopicContext& c, RuleOutput& out) {
     finding.details = {{"cluster", std::string(cluster)},
                        {"replication_clusters", fmt::format("{}", fmt::join(clusters, ", "))}};
     finding.pinned_bytes = context.pin.bytes.value_or(0);
-    finding.details.add_known("pinned_bytes", context.pin.bytes);
+    finding.details.add_if_known("pinned_bytes", context.pin.bytes);
   }
 }
 

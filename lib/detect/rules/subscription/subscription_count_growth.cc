@@ -77,7 +77,7 @@ LeftoverSubscriptions find_replacement_chain(LeftoverSubscriptions members, Dura
 bool is_limited_by_expiration(const model::Snapshot& snapshot, const std::string& ns, Duration oldest) {
   const auto view = snapshot.namespaces.find(ns);
   if (view == snapshot.namespaces.end()) return false;
-  const std::chrono::minutes expiration{model::expiration_minutes_of(snapshot, view->second).value.value_or(0)};
+  const std::chrono::minutes expiration{model::effective_expiration_minutes(snapshot, view->second).value.value_or(0)};
   return expiration.count() > 0 && 2 * oldest >= expiration;
 }
 

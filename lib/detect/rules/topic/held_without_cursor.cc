@@ -108,7 +108,7 @@ void report_last_ledger(const TopicContext& c, const retention::UnpinnedBytes& h
 }
 
 void report_retained(const TopicContext& c, const retention::UnpinnedBytes& held, RuleOutput& out) {
-  const auto retention = model::retention_of(c.snapshot, c.topic);
+  const auto retention = model::effective_retention(c.snapshot, c.topic);
   if (!retention.value) return;
   const auto add_details = [&](model::Details& details) {
     details.emplace_back("retention_minutes", retention.value->minutes);

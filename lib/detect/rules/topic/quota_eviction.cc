@@ -36,7 +36,7 @@ model::Details& report_quota_eviction(const TopicContext& c, const model::Cursor
 void check(const TopicContext& c, RuleOutput& out) {
   // Brokers enforce no quota on unloaded topics and system topics.
   if (c.topic.loaded == model::Loaded::kNo || c.topic.system) return;
-  const auto quota = model::quota_of(c.snapshot, c.topic);
+  const auto quota = model::effective_quota(c.snapshot, c.topic);
   const auto& limits = quota.limits;
   const auto* slowest = slowest_cursor(c.verdicts);
   const auto largest_bytes = c.topic.backlog_bytes.value_or(0);
@@ -50,12 +50,12 @@ void check(const TopicContext& c, RuleOutput& out) {
     const auto by_age = used_quota_share(cursor.backlog_age_ms.value_or(0) / 1000, limits.seconds);
     if (limits.evicts_by_size && by_size >= kAtQuotaRatio) {
       auto& details = report_quota_eviction(c, cursor, by_size, "quota of " + format_bytes(*limits.bytes), out);
-      details.add_known("limit_bytes", limits.bytes);
+      details.add_if_known("limit_bytes", limits.bytes);
       details.emplace_back("limit_source", std::string_view(name_of(quota.size_source)));
     } else if (limits.evicts_by_age && by_age >= kAtQuotaRatio) {
       auto& details = report_quota_eviction(
           c, cursor, by_age, "age quota of " + format_duration(std::chrono::seconds{*limits.seconds}), out);
-      details.add_known("limit_seconds", limits.seconds);
+      details.add_if_known("limit_seconds", limits.seconds);
       details.emplace_back("limit_source", std::string_view(name_of(quota.age_source)));
     }
   }

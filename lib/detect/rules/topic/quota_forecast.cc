@@ -29,7 +29,7 @@ void update(const UpdateContext& c, const model::TopicView& topic) {
   // steady growth look like a single jump.
   const bool is_new = std::max(topic.broker_stats_at_ms, topic.stats_at_ms) == c.snapshot.at_ms;
   if (topic.loaded != model::Loaded::kYes || !is_new || topic.backlog_bytes.value_or(-1) < 0) return;
-  const auto quota = model::quota_of(c.snapshot, topic).limits;
+  const auto quota = model::effective_quota(c.snapshot, topic).limits;
   if (!size_quota_blocks_producers(quota)) return;
   const auto used = kMillion * static_cast<double>(*topic.backlog_bytes) / static_cast<double>(*quota.bytes);
   const auto name = kQuotaUsageSeries.name(topic.name);
@@ -56,7 +56,7 @@ OldestBacklog find_oldest_backlog(const TopicContext& c) {
 // Returns the TTL, or nullopt if none is set or it is not being enforced. Brokers may take 1.5 times the TTL to expire
 // a message.
 std::optional<Duration> enforced_ttl(const TopicContext& c, const model::MessageAge& oldest) {
-  const Duration ttl = std::chrono::seconds{model::ttl_seconds_of(c.snapshot, c.topic).value.value_or(0)};
+  const Duration ttl = std::chrono::seconds{model::effective_ttl_seconds(c.snapshot, c.topic).value.value_or(0)};
   if (ttl <= Duration{0} || c.snapshot.at_ms - oldest.published_ms > (3 * ttl / 2).count()) return std::nullopt;
   return ttl;
 }
@@ -136,7 +136,7 @@ void check_size_quota(const TopicContext& c, RuleOutput& out) {
   // If it is unknown whether the topic is loaded, the forecast keeps using older backlog samples.
   const bool loaded = c.topic.loaded == model::Loaded::kYes;
   if (loaded && now - series->last_ms() > 2 * c.snapshot.interval.count()) return;
-  const auto quota = model::quota_of(c.snapshot, c.topic);
+  const auto quota = model::effective_quota(c.snapshot, c.topic);
   if (!size_quota_blocks_producers(quota.limits)) return;
   const auto limit = *quota.limits.bytes;
   const auto used = static_cast<double>(series->last_value());
@@ -151,7 +151,7 @@ void check_size_quota(const TopicContext& c, RuleOutput& out) {
                      {"used_percent", used / kMillion * 100},
                      {"reached", reached}};
   finding.bytes = c.topic.backlog_bytes;
-  finding.details.add_known("bytes", finding.bytes);
+  finding.details.add_if_known("bytes", finding.bytes);
   if (reached) {
     mark_quota_reached(finding);
     finding.summary =
@@ -174,7 +174,7 @@ void check_size_quota(const TopicContext& c, RuleOutput& out) {
 void check_age_quota(const TopicContext& c, RuleOutput& out) {
   const auto [holder, oldest] = find_oldest_backlog(c);
   if (holder == nullptr) return;
-  const auto quota = model::quota_of(c.snapshot, c.topic);
+  const auto quota = model::effective_quota(c.snapshot, c.topic);
   const std::chrono::seconds max_age{quota.limits.seconds.value_or(0)};
   if (max_age.count() <= 0 || quota.limits.evicts_by_age) return;
   const auto reached_ms = oldest.published_ms + Duration{max_age}.count();

@@ -45,7 +45,7 @@ void BacklogHistory::add_backlog_sample(const Observation& seen, Duration lag_wi
   backlog_read_ms_ = cursor.backlog_at_ms;
   entries_at_last_move = entries_at_last_move.value_or(*cursor.backlog_entries);
   const bool is_consumed = cursor.kind == model::CursorKind::kReplicator || has_consumer(cursor);
-  const auto due = is_consumed ? due_entries(cursor) : 0;
+  const auto due = is_consumed ? non_delayed_entries(cursor) : 0;
   if (!due) return;
   if (*due <= 0) return samples.clear();
   const auto published = seen.topic.messages_in.value_or(0);
@@ -54,7 +54,7 @@ void BacklogHistory::add_backlog_sample(const Observation& seen, Duration lag_wi
   samples.add({cursor.backlog_at_ms, *due, published}, lag_window);
 }
 
-std::optional<std::int64_t> BacklogHistory::due_entries(const model::CursorView& cursor) const {
+std::optional<std::int64_t> BacklogHistory::non_delayed_entries(const model::CursorView& cursor) const {
   const bool has_delayed = std::max(delayed.value_or(0), cursor.delayed_entries.value_or(0)) > 0;
   if (has_delayed && cursor.stats_at_ms != cursor.backlog_at_ms) return std::nullopt;
   return cursor.backlog_entries.value_or(0) - delayed.value_or(0);

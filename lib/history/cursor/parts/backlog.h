@@ -40,7 +40,7 @@ struct BacklogHistory {
 
   // Returns the number of backlog entries that are not delayed. Returns nullopt if there are delayed entries and their
   // count is from another response than the backlog, because new delayed messages would then look like consumer lag.
-  std::optional<std::int64_t> due_entries(const model::CursorView& cursor) const;
+  std::optional<std::int64_t> non_delayed_entries(const model::CursorView& cursor) const;
 
   // Sets `counter_error` if this check and the previous one agree that the broker's backlog counter is wrong. Small
   // differences are ignored, because traffic causes them too. If the cursor has moved (at `moved_ms`) since the

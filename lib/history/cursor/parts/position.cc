@@ -75,7 +75,7 @@ bool PositionHistory::was_advanced_by_expiry(const Observation& seen, std::int64
   const auto expired = newly_expired_messages(seen);
   if (expired >= entries) return true;
   const std::chrono::seconds ttl{seen.drains.ttl_seconds};
-  if (is_after(written_after(seen.topic.ledgers, *cursor.mark_delete) + ttl, cursor.position_at_ms)) return false;
+  if (is_after(earliest_write_time(seen.topic.ledgers, *cursor.mark_delete) + ttl, cursor.position_at_ms)) return false;
   if (expired > 0 && (last_advance_was_expiry(cursor) || is_advanced_only_by_ttl(seen))) return true;
   const bool was_draining = expiry_moved_ms && !is_after(last_use_ms, expiry_moved_ms);
   return !expired_counter_continues(seen) && (ttl.count() > 0 || was_draining);

@@ -38,8 +38,8 @@ OptionalTime last_traffic_ms(const Observation& seen, OptionalTime acknowledged_
                                                                                : opened_ms;
 }
 
-model::Position last_dispatched(const model::CursorView& cursor) {
-  return {cursor.read_position->ledger_id, model::with_bounded_entry(*cursor.read_position).entry_id - 1};
+model::Position last_dispatched_position(const model::CursorView& cursor) {
+  return {cursor.read_position->ledger_id, model::clamp_entry_id(*cursor.read_position).entry_id - 1};
 }
 
 // True if the read position suggests that a client used the cursor after `traffic_ms`. There are two signs. Messages
@@ -49,7 +49,7 @@ bool read_position_suggests_use(const Observation& seen, OptionalTime traffic_ms
   const auto& cursor = seen.cursor;
   const auto& ledgers = seen.topic.ledgers;
   if (!cursor.flow_ms || !cursor.read_position) return false;
-  const auto dispatched = last_dispatched(cursor);
+  const auto dispatched = last_dispatched_position(cursor);
   if (ledgers.normalise(dispatched) > ledgers.normalise(*cursor.mark_delete))
     return is_after(previous_ledger_close(ledgers, dispatched), traffic_ms + kMaxWriteDelay);
   return has_open_cursor_ledger(cursor) && is_before(backlog_ms, traffic_ms);
@@ -79,7 +79,7 @@ OptionalTime first_undelivered_message_ms(const Observation& seen, OptionalTime 
   const auto& cursor = seen.cursor;
   if (!cursor.flow_ms || cursor.acked_ranges <= 0) return backlog_ms;
   const auto* unread =
-      cursor.read_position ? seen.topic.ledgers.ledger_of_next_entry(last_dispatched(cursor)) : nullptr;
+      cursor.read_position ? seen.topic.ledgers.ledger_of_next_entry(last_dispatched_position(cursor)) : nullptr;
   return unread != nullptr ? not_before(unread->closed_ms, backlog_ms) : std::nullopt;
 }
 
@@ -112,7 +112,8 @@ Facts derive_facts(const SourceInput& in) {
   if (!stats_ms || seen.is_unloaded() || seen.topic.scalable) return {};
   auto facts = signs_of_use(in);
 
-  const auto acknowledged_ms = written_after(seen.topic.ledgers, cursor.mark_delete.value_or(model::Position{-1, -1}));
+  const auto acknowledged_ms =
+      earliest_write_time(seen.topic.ledgers, cursor.mark_delete.value_or(model::Position{-1, -1}));
   const auto traffic_ms = not_before(last_traffic_ms(seen, acknowledged_ms), cursor.created_ms);
   const bool missed_a_use = is_after(acknowledged_ms, traffic_ms) || evidence.has_use_after(traffic_ms);
   if (!traffic_ms || missed_a_use) return facts;

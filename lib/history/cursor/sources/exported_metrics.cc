@@ -20,7 +20,7 @@ bool has_changed_since(const ExportedCursorValues& exported, const SourceInput& 
   // deleted, so infer the answer from the exported state: an `unused` or `ok` cursor counts as caught up.
   const bool was_caught_up = exported.state == model::State::kUnused || exported.state == model::State::kOk;
   return position.acked_entries - unlisted_ranges > exported.acked_entries ||
-         model::entries_between(ledgers, model::with_bounded_entry(*exported.mark_delete), was_caught_up,
+         model::entries_between(ledgers, model::clamp_entry_id(*exported.mark_delete), was_caught_up,
                                 *position.mark_delete) != 0;
 }
 
@@ -50,7 +50,7 @@ Facts derive_facts(const SourceInput& in) {
       changed_ms = later_of(changed_ms, exported.at);
   }
   const auto use_end_ms = may_have_had_consumer(*last_used) ? last_used->at + kMaxMonitoringGap : last_used->latest;
-  Facts facts{.uses = {reported_use(in.history, last_used->earliest, use_end_ms)}};
+  Facts facts{.uses = {make_activity_range(in.history, last_used->earliest, use_end_ms)}};
   if (in.seen.drains.ttl_seconds == 0) facts.possible_use_ms = changed_ms;
 
   // A client may have reset the cursor after the Tidemark instance that exported these metrics last read its position.

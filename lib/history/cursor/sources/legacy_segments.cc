@@ -11,7 +11,7 @@ namespace {
 Facts derive_facts(const SourceInput& in) {
   const auto& [used_ms, since_ms, confirmed_ms] = in.seen.inactivity_on_legacy_segments;
   if (!since_ms || in.history.evidence.has_use_after(since_ms)) return {};
-  return {.uses = {reported_use(in.history, used_ms, since_ms)},
+  return {.uses = {make_activity_range(in.history, used_ms, since_ms)},
           .quiet = {{since_ms, in.seen.now, Certainty::kLikely}, {confirmed_ms, in.seen.now, Certainty::kProven}}};
 }
 

@@ -14,7 +14,7 @@ Facts derive_facts(const SourceInput& in) {
 
   // A client acknowledged the entry at the mark-delete position after it was written, so the cursor was used after that
   // write. If a TTL or a quota moved the cursor instead, the error is safe: it only shortens the inactivity.
-  const auto acknowledged_ms = written_after(topic.ledgers, *cursor.mark_delete);
+  const auto acknowledged_ms = earliest_write_time(topic.ledgers, *cursor.mark_delete);
   const bool may_be_client =
       in.history.position.was_first_read_at_or_after(cursor) && !is_advanced_only_by_ttl(in.seen);
   const auto used_ms = may_be_client ? acknowledged_ms : std::nullopt;
