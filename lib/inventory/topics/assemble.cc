@@ -102,11 +102,16 @@ void fill_load_time(const pulsar::InternalStats& internal, TopicView& view) {
   view.epoch_started_ms = loaded_ms.get();
 }
 
+// The clock of the topic's broker minus the local clock.
+Duration owner_clock_offset(const TopicCacheEntry& entry, const AssembleContext& context) {
+  return context.clocks != nullptr ? context.clocks->broker_offset(entry.owner) : Duration{0};
+}
+
 // True if the topic was loaded so recently that the broker stats, which are cached for one stats period, may not list
-// it yet. `missing_ms` is the last poll in which the stats of all brokers lacked the topic.
-bool was_just_loaded(const pulsar::InternalInfo& info, TimeMs missing_ms, const AssembleContext& context) {
-  const auto modified_ms = info.modified_ms.value_or(0);
-  const bool is_recent = Duration{missing_ms - modified_ms} < context.stats_period;
+// it yet.
+bool was_just_loaded(const TopicCacheEntry& entry, const pulsar::InternalInfo& info, const AssembleContext& context) {
+  const auto modified_ms = info.modified_ms.value_or(0) - owner_clock_offset(entry, context).count();
+  const bool is_recent = Duration{entry.rare().missing_ms - modified_ms} < context.stats_period;
   return is_recent && pulsar::infer_load_state(info) == pulsar::LoadHint::kLoaded;
 }
 
@@ -117,8 +122,7 @@ Loaded loaded_state(const TopicCacheEntry& entry, const TopicResponses& response
   if (std::max({entry.broker_stats.at_ms, entry.stats.at_ms, entry.internal.at_ms}) == context.now) return Loaded::kYes;
   if (!entry.missing_since_ms) return Loaded::kUnknown;
   const bool has_new_info = responses.info != nullptr && entry.info.at_ms >= *entry.missing_since_ms;
-  if (has_new_info && closed_gracefully(*responses.info) &&
-      !was_just_loaded(*responses.info, entry.rare().missing_ms, context)) {
+  if (has_new_info && closed_gracefully(*responses.info) && !was_just_loaded(entry, *responses.info, context)) {
     const bool may_be_loaded =
         context.infers_unloaded && pulsar::infer_load_state(*responses.info) != pulsar::LoadHint::kUnloaded;
     return may_be_loaded ? Loaded::kUnknown : Loaded::kNo;
@@ -196,7 +200,7 @@ void assemble_into(TopicView& view, const TopicCacheEntry& entry, const TopicRes
     fill_from_internal_stats(*responses.internal, view);
     fill_load_time(*responses.internal, view);
   }
-  const auto offset = context.clocks != nullptr ? context.clocks->broker_offset(entry.owner) : Duration{0};
+  const auto offset = owner_clock_offset(entry, context);
   if (offset != Duration{0}) to_local_time(view, offset);
 }
 

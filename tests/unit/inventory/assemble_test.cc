@@ -224,6 +224,20 @@ TEST_CASE("a topic that was just loaded does not become unloaded while the broke
   CHECK(inventory::assemble(entry, later)->loaded == Loaded::kUnknown);
 }
 
+TEST_CASE("a topic that was just loaded does not become unloaded if the broker's clock is behind") {
+  const auto broker_now = kStart - 10 * kMinute;
+  inventory::ClockOffset clocks;
+  clocks.add_sample("broker-0:8080", broker_now, kStart, kStart);
+  auto entry = orders();
+  auto info = pulsar::decode_internal_info(internal_info_json(/*cursor_ledger=*/-1)).value();
+  info.modified_ms = broker_now - 1000;
+  entry.ingest_info(info, kStart);
+  entry.missing_since_ms = entry.mutable_rare().missing_ms = kStart;
+  auto context = at(kStart);
+  context.clocks = &clocks;
+  CHECK(inventory::assemble(entry, context)->loaded == Loaded::kUnknown);
+}
+
 TEST_CASE("an unloaded topic has no consumers, even if its last stats listed one") {
   auto entry = orders();
   entry.ingest_broker_stats(summary_of({{.name = "sub", .backlog = 80, .consumers = 1}}), "broker-0:8080", kStart);
