@@ -303,11 +303,17 @@ void TopicIngester::ingest_failure(TopicCacheEntry& entry, const model::Exchange
     return schedule_after_failed_info(entry, state_.now, intervals_.for_topic(entry), /*is_outage=*/!may_be_deleted);
   // Ignore the failure of a second stats request in this poll. It only asked for the age of the backlog.
   if (endpoint == Endpoint::kStats && entry.stats.at_ms == state_.now) return;
-  if (endpoint == Endpoint::kStats) return schedule_after_inspection(entry, state_.now, intervals_.for_topic(entry));
-  if (exchange.status != 0 && exchange.status != 429 && exchange.status < 500) return;
+  const bool may_be_temporary = exchange.status == 0 || exchange.status == 429 || exchange.status >= 500;
+  const auto& intervals = intervals_.for_topic(entry);
+  if (endpoint == Endpoint::kStats) {
+    schedule_after_inspection(entry, state_.now, intervals);
+    if (may_be_temporary) entry.schedule.interval = std::min(entry.schedule.interval, intervals.anomaly);
+    return;
+  }
+  if (!may_be_temporary) return;
   ++entry.schedule.failures;
   // Reschedule the topic here, because the stats request that normally does so may be skipped after this failure.
-  schedule_after_inspection(entry, state_.now, intervals_.for_topic(entry));
+  schedule_after_inspection(entry, state_.now, intervals);
 }
 
 }  // namespace tidemark::inventory

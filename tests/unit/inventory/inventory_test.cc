@@ -80,6 +80,26 @@ TEST_CASE("an inspection is queued for the broker that owns the topic") {
   CHECK(inspected_topics(inventory).contains(kOrders));
 }
 
+TEST_CASE("a topic is inspected again ten minutes after its stats request fails, unless access was denied") {
+  const int status = GENERATE(403, 429, 500);
+  auto chosen = options();
+  chosen.healthy_sample_ratio = 0;
+  inventory::Inventory inventory(chosen);
+  const auto poll_inspects_orders = [&](TimeMs at) {
+    inventory.begin_poll(at);
+    feed_topology(inventory, at);
+    feed_broker_stats(inventory, at, broker_stats_of({{kOrders, {{.name = "sub", .backlog = 40, .consumers = 0}}}}));
+    inventory.reconcile();
+    return inspected_topics(inventory).contains(kOrders);
+  };
+  REQUIRE(poll_inspects_orders(kStart));
+  const auto path = [](pulsar::Endpoint endpoint) { return pulsar::topic_path(kOrders, endpoint); };
+  (void)inventory.ingest(from_broker(kStart, path(pulsar::Endpoint::kInternalStats), internal_stats_json("7:19")));
+  (void)inventory.ingest(from_broker(kStart, path(pulsar::Endpoint::kStats), "", status));
+  inventory.end_poll();
+  CHECK(poll_inspects_orders(kStart + 10 * kMinute) == (status != 403));
+}
+
 TEST_CASE("a healthy_sample_ratio of 0 disables inspections of healthy topics") {
   auto chosen = options();
   chosen.healthy_sample_ratio = 0;
