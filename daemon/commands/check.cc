@@ -231,9 +231,15 @@ Result<std::unique_ptr<ClusterCheck>> create_cluster_check(const settings::Setti
   return check;
 }
 
-int check_cluster(const settings::Cluster& cluster, ClusterCheck& check) {
+// Prints the results for one cluster and returns its exit status, or kCancelled if the user interrupts the poll.
+Result<int> check_cluster(const settings::Cluster& cluster, ClusterCheck& check) {
   auto* running = check.monitor.get();
-  const auto result = run_blocking(check.io, running->poll(SystemClock{}.now()), [running] { running->stop(); });
+  bool interrupted = false;
+  const auto result = run_blocking(check.io, running->poll(SystemClock{}.now()), [&] {
+    interrupted = true;
+    running->stop();
+  });
+  if (interrupted) return Error{Errc::kCancelled, "check interrupted"};
   std::cout << cluster.url;
   if (const auto& version = result.snapshot->version; !version.empty())
     std::cout << " is cluster " << result.snapshot->cluster << ", Pulsar " << version;
@@ -296,7 +302,9 @@ int run(const CheckArguments& arguments) {
   std::cout << "configuration ok\n";
   int worst = kClean;
   for (std::size_t i = 0; i < checks.size(); ++i) {
-    worst = std::max(worst, check_cluster(settings->clusters[i], *checks[i]));
+    const auto status = check_cluster(settings->clusters[i], *checks[i]);
+    if (!status) return fail(status.error());
+    worst = std::max(worst, *status);
   }
   return worst;
 }

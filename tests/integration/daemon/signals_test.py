@@ -34,6 +34,16 @@ class Interrupted(unittest.TestCase):
             scan.send_signal(signal.SIGINT)
             self.assertEqual(scan.wait(TIMEOUT), 3)
 
+    def test_check_reports_the_interruption_instead_of_failed_endpoints(self):
+        with Broker() as broker:
+            broker.override(BROKER_STATS, hang=True)
+            check = subprocess.Popen([BINARY, "check", broker.url], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+            self.addCleanup(check.kill)
+            wait_until(lambda: broker.requests_to(BROKER_STATS), "the request for broker stats")
+            check.send_signal(signal.SIGINT)
+            self.assertEqual(check.communicate(timeout=TIMEOUT)[0], "configuration ok\ntidemark: check interrupted\n")
+            self.assertEqual(check.returncode, 3)
+
 
 class Shutdown(unittest.TestCase):
     def assert_stops(self, daemon, number=signal.SIGTERM):
