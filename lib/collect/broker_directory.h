@@ -34,7 +34,6 @@ class BrokerDirectory {
 
   // Returns the scheme, host and port at which to contact the broker `id`.
   urls::Origin origin_of(const std::string& id) const;
-  const urls::Origin& seed() const { return configured_origin_; }
   std::size_t size() const { return brokers_.size(); }
 
   // True if `origin` is the configured cluster URL, or has the host and port of a known broker.
