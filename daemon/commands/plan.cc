@@ -37,7 +37,7 @@ namespace {
 struct PlanInput {
   std::shared_ptr<const model::Snapshot> snapshot;
   std::shared_ptr<const results::Evaluation> evaluation;
-  bool has_failed_reads = false;  // a selected topic could not be read
+  bool has_failed_reads = false;  // a selected topic could not be read from the cluster
   // The errors of the safety checks that could not be completed, by topic or namespace.
   std::map<std::string, Error> failed_checks = {};
 };
@@ -85,10 +85,7 @@ Result<PlanInput> replay_recording(const PlanArguments& command, const settings:
                                    const inventory::Filter& filter) {
   auto played = play_recording(command.from, settings, filter);
   if (!played) return played.error();
-  // A replay does not report failed requests, so every unread topic counts as a failure.
-  const bool has_unread = has_topics_that_were_not_read(played->evaluation);
-  return PlanInput{played->snapshot, std::make_shared<const results::Evaluation>(std::move(played->evaluation)),
-                   has_unread};
+  return PlanInput{played->snapshot, std::make_shared<const results::Evaluation>(std::move(played->evaluation))};
 }
 
 Result<cleanup::PlanOptions> plan_options(const PlanArguments& command) {

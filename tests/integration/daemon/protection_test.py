@@ -61,7 +61,7 @@ def with_second_topic(lines, topic, copy, *replacements):
 
 def output(*arguments):
     result = run(*arguments, *THRESHOLD)
-    assert result.code in ((4,) if "The plan is incomplete" in result.err else (0, 1)), result
+    assert result.code in (0, 1), result
     return result.out
 
 

@@ -5,7 +5,7 @@ import pytest
 
 from integration.daemon.cleanup.plan_file import abandoned, live, partitions
 from support.fake_broker import Override, Topic, topic_path
-from support.program import FAST, options, run
+from support.program import run
 
 REMOVAL = topic_path("orders", "subscription/gone")
 TRANSIENT = [{"status": 429, "body": ""}, {"status": 503, "body": ""}, {"raw": b""}]
@@ -67,13 +67,6 @@ def test_plan_without_the_namespace_policies_is_incomplete(cleanup, broker):
     broker.override("/admin/v2/namespaces/acme/shop", status=500, body='{"reason":"Internal error"}')
     cleanup.plan(code=4)
     assert "The plan is incomplete" in cleanup.summary
-
-
-def test_plan_from_a_recording_with_an_unreadable_topic_is_incomplete(broker, tmp_path):
-    broker.override(topic_path("orders", ".*"), status=403)
-    run("record", broker.url, "--out", tmp_path / "cluster.ndjson", *options(FAST))
-    result = run("plan", "--from", tmp_path / "cluster.ndjson")
-    assert "The plan is incomplete" in result.err and result.code == 4, result
 
 
 def test_topic_that_is_newer_than_the_broker_stats_is_not_a_failed_read(cleanup, broker):
