@@ -307,7 +307,8 @@ std::vector<std::string> incomplete_plan_notes(const PlanInput& input) {
   return notes;
 }
 
-// For a plan with nothing to remove, prints the top recommended action. Skips actions that lead to the same plan.
+// For a plan with nothing to remove, prints the top recommended action. Omits the advice to remove leaks,
+// because the plan found none. If the user selected subscriptions, omits all advice to remove any.
 void print_next_step_after_empty_plan(const advice::Situation& situation, bool has_selection) {
   auto actions = advise(situation).actions;
   std::erase_if(actions, [&](const auto& action) {

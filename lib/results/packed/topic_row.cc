@@ -46,8 +46,8 @@ void scale_byte_counts(TopicTotals& totals, Scale scale) {
 
 // Moves the frequently changing values (size and message rates) out of `totals`, so that `totals` packs to the same
 // bytes in every poll. If all bytes have the same StorageCause, the byte counts are divided by the topic's size;
-// otherwise they stay unchanged. restore_traffic() reverses this function.
-TopicTraffic take_traffic(TopicTotals& totals) {
+// otherwise they stay unchanged. restore_size_and_rates() reverses this function.
+TopicTraffic take_size_and_rates(TopicTotals& totals) {
   const auto size = totals.stored.total();
   const bool uniform = size > 0 && totals.stored[totals.stored.largest_cause()] == size &&
                        totals.stored.estimated % size == 0 && totals.extra_copies_bytes % size == 0;
@@ -56,7 +56,7 @@ TopicTraffic take_traffic(TopicTotals& totals) {
           std::exchange(totals.dispatched_bytes_per_second, 0)};
 }
 
-void restore_traffic(const TopicTraffic& traffic, TopicTotals& totals) {
+void restore_size_and_rates(const TopicTraffic& traffic, TopicTotals& totals) {
   if (traffic.stored_bytes > 0) scale_byte_counts(totals, [&](std::int64_t& bytes) { bytes *= traffic.stored_bytes; });
   totals.published_bytes_per_second = traffic.published_bytes_per_second;
   totals.dispatched_bytes_per_second = traffic.dispatched_bytes_per_second;
@@ -101,7 +101,7 @@ Totals multiplied(const Totals& totals, std::size_t count) {
 TopicRow::TopicRow(const Topic& topic, TimeMs now, const TopicRow* previous)
     : notable(std::ranges::any_of(topic.cursors, model::is_notable)) {
   auto totals = topic.totals;
-  traffic = take_traffic(totals.topics);
+  traffic = take_size_and_rates(totals.topics);
   thread_local ByteWriter out;
   out.clear();
   out.write(topic.name);
@@ -133,7 +133,7 @@ void TopicRow::read_totals(Totals& totals, StorageOwners& owners, std::vector<st
   ByteReader in(bytes_.view());
   in.read<std::string_view>();
   read_summary(in.read<std::string_view>(), totals, owners);
-  restore_traffic(traffic, totals.topics);
+  restore_size_and_rates(traffic, totals.topics);
   if (cursor_names == nullptr) return;
   in.read<model::Loaded>();
   in.read(*cursor_names);
@@ -143,7 +143,7 @@ void TopicRow::unpack(TimeMs now, Topic& topic) const {
   ByteReader in(bytes_.view());
   in.read(topic.name);
   read_summary(in.read<std::string_view>(), topic.totals, topic.owners);
-  restore_traffic(traffic, topic.totals.topics);
+  restore_size_and_rates(traffic, topic.totals.topics);
   in.read(topic.loaded);
   topic.cursors.resize(in.read<std::size_t>());
   for (auto& verdict : topic.cursors) in.read(verdict.cursor);
@@ -177,10 +177,10 @@ void SameSummaryRows::read_totals(Totals& sum, StorageOwners& owners) const {
   read_summary(summary_, each, owners);
   sum = multiplied(each, count_);
   // These two fields were divided by the topic's size before packing. Do not multiply them by the row count, because
-  // restore_traffic() multiplies them by the total size of all rows.
+  // restore_size_and_rates() multiplies them by the total size of all rows.
   sum.topics.stored = each.topics.stored;
   sum.topics.extra_copies_bytes = each.topics.extra_copies_bytes;
-  restore_traffic(traffic_, sum.topics);
+  restore_size_and_rates(traffic_, sum.topics);
 }
 
 std::vector<std::size_t> partition_indices(std::span<const TopicRow> rows, std::size_t index) {

@@ -76,6 +76,7 @@ bool is_inactive(const model::CursorVerdict& verdict) {
          (!is_muted(verdict) || verdict.protection == model::Protection::kReplicated);
 }
 
+// The subscriptions of one namespace that should have expired, and did not for the same reason.
 struct UnexpiredGroup {
   std::set<std::pair<std::string_view, std::string_view>> subscriptions;  // topic without "-partition-N", and name
   // How often a subscription's topic was loaded since the subscription was last active; the maximum in this group.

@@ -72,7 +72,7 @@ TEST_CASE("without a disk size, the forecast assumes that the disk holds only to
   CHECK(says(evaluation, "disk_full_forecast", "disk size is unknown"));
 }
 
-TEST_CASE("forecast_without divides a removed backlog among the disks in proportion to their live data") {
+TEST_CASE("forecast_after_cleanup divides the freed storage among the disks in proportion to their live data") {
   TestCluster cluster;
   cluster.topics.push_back(
       {.name = "audit", .gb_per_day = 1, .backlog_days = {}, .set_policies = unlimited_retention()});

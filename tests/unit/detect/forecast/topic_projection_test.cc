@@ -126,7 +126,7 @@ TEST_CASE("a weekly job's backlog causes a disk-full forecast only once the job 
 
 // The job last ran 6.5 days ago. A week of traffic is 21 GB, so the backlog's size alone would make the job look
 // overdue.
-TEST_CASE("a forecast stays a warning if a backlog of unknown age only just exceeds a week of traffic") {
+TEST_CASE("a forecast is not critical if a backlog of unknown age may belong to a weekly job that is not yet late") {
   TestCluster cluster;
   const auto evaluation = cluster.watch(6.5, [&](double day) {
     cluster.topics = {{.stored_days = 1 + day, .backlog_days = day}};
