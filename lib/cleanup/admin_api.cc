@@ -57,9 +57,11 @@ std::optional<TimeMs> delivery_time(const std::string& headers) {
 // send to a dead-letter or retry topic.
 bool has_dead_letter_property(const Reply& entry) {
   // The properties of batched messages are in the body, between the payloads. Protobuf puts the field's tag (0x0a) and
-  // the length (10) before the key; see KeyValue in PulsarApi.proto.
-  constexpr std::string_view kEncodedKey = "\x0a\x0aREAL_TOPIC";
-  return entry.message_headers.find("REAL_TOPIC") != std::string::npos ||
+  // the length (10) before the key, and the tag of the value (0x12) after it; see KeyValue in PulsarApi.proto.
+  constexpr std::string_view kEncodedKey = "\x0a\x0aREAL_TOPIC\x12";
+  // Newer brokers send all properties as JSON in one header. Older ones send one header per property.
+  return entry.message_headers.find(R"("REAL_TOPIC":)") != std::string::npos ||
+         entry.message_headers.find("-REAL_TOPIC:") != std::string::npos ||
          entry.body.find(kEncodedKey) != std::string::npos;
 }
 

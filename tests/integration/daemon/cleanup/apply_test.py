@@ -188,7 +188,16 @@ def batched(payload, key=b"source"):
     return len(metadata).to_bytes(4, "big") + metadata + payload
 
 
-@pytest.mark.parametrize("body", [b"env REAL_TOPIC=orders", batched(b"REAL_TOPIC")], ids=["single", "batch"])
+@pytest.mark.parametrize("header, is_dead_letter", [
+    (b'X-Pulsar-PROPERTY: {"REAL_TOPIC":"orders"}', True), (b"X-Pulsar-PROPERTY-REAL_TOPIC: orders", True),
+    (b'X-Pulsar-PROPERTY: {"variable":"REAL_TOPIC"}', False), (b'X-Pulsar-PROPERTY: {"UNREAL_TOPIC":"1"}', False)])
+def test_only_a_property_named_real_topic_marks_a_dead_letter(cleanup, broker, header, is_dead_letter):
+    broker.override(topic_path("failed", ".*/entry/.*"), raw=b"HTTP/1.1 200 OK\r\n%s\r\nContent-Length: 0\r\nConnection: close\r\n\r\n" % header)
+    cleanup.plan(Topic("failed", abandoned("gone")))
+    assert ("dead-letter" in cleanup.summary) == is_dead_letter, cleanup.summary
+
+
+@pytest.mark.parametrize("body", [b"# env\n\nREAL_TOPIC=orders", batched(b"REAL_TOPIC")], ids=["single", "batch"])
 def test_payload_that_mentions_the_dead_letter_property_is_not_a_dead_letter(cleanup, broker, body):
     broker.override(".*/entry/.*", body=body)
     assert listed(cleanup.plan()) == ["gone"]
