@@ -311,6 +311,8 @@ class Cleanup {
     std::cout << "\n";
     const auto approved = static_cast<std::size_t>(std::ranges::count_if(removals, &cleanup::PlannedRemoval::approved));
     print(cleanup::approval_text({approved, summary.storage.predicted()}, summary.waiting, declined.size()));
+    if (summary.partly_checked > 0)
+      print("The checks that --apply adds may keep some of them, and less is then freed.");
     std::cout << unconfirmed_groups_text(plan_);
     if (summary.waiting.subscriptions > 0 && approved == 0)
       print("To approve a group, set `approved: true` in the plan, pass --approve GLOB, or use --apply on a terminal.");
