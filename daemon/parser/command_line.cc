@@ -363,7 +363,7 @@ Exit status:
   1  A finding has the --fail-on severity or higher, or check found a problem
   2  Invalid arguments, configuration or input file
   3  No broker responded or accepted the credentials, or the run stopped early
-  4  The result is incomplete, and status 1 does not apply. For example:
+  4  The result is incomplete (status 1 takes precedence). For example:
      scan could not evaluate most topics, scan --strict missed at least one,
      or plan could not read a topic or finish a safety check)");
   add(app.get_subcommand("scan"), R"(

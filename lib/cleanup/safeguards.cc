@@ -102,9 +102,8 @@ std::string allowed_pause_text(Duration abandoned_after) {
 }
 
 std::string in_use_warning(std::string_view subscription) {
-  return fmt::format(
-      "'{}' may belong to a running application. It was not known to be inactive when the plan was written.",
-      subscription);
+  return fmt::format("'{}' may belong to a running application. The plan found no proof that it is unused.",
+                     subscription);
 }
 
 }  // namespace tidemark::cleanup

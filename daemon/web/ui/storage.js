@@ -54,7 +54,7 @@ function diskParts({ used_bytes: used, topic_bytes: topics, deleted_bytes: delet
   return [
     row("Topic data, all copies", topics, topicsNote),
     row(deletedLabel, deleted, deleted == null ? "Unknown, so it is part of the remainder" : "Awaits compaction"),
-    row("Live, but in no topic", disks.unreferenced_bytes, "Newly deleted, orphaned or in unloaded topics"),
+    row("Not attributed to a topic", disks.unreferenced_bytes, "Newly deleted, orphaned or in unloaded topics"),
     row("Remainder", disks.remainder_bytes, remainderNote),
   ];
 }

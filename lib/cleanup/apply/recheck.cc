@@ -194,8 +194,8 @@ Recheck recheck(const Plan& plan, const PlannedRemoval& removal, const LiveTopic
   result.warnings.emplace(kDelayedMessagesRisk);
   if (result.skip_reason.empty() && !removal.has_delayed_messages) {
     result.skip_reason =
-        "it has delayed messages that the plan did not show; to approve their loss, write a new plan with "
-        "--subscription";
+        "it has delayed messages that the plan did not show; to remove it anyway, write a new plan with "
+        "--subscription, which will show them";
   }
   return result;
 }

@@ -82,7 +82,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
     finding.since_ms = since;
     finding.summary = fmt::format(
         "Bookie prefetches {:.0f} entries per second that are never read. "
-        "On average, it prefetches {:.0f} entries after a cache miss, and clients read {:.1f} of them.",
+        "On average, it prefetches {:.0f} entries after a cache miss, but clients read only {:.1f} entries.",
         wasted_prefetches_per_second(state), batch, used);
     finding.details = {{"unread_per_second", wasted_prefetches_per_second(state)},
                        {"hit_percent", kPercent * ratio(hits, hits + state.misses.increase)},

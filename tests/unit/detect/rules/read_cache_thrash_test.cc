@@ -68,7 +68,7 @@ TEST_CASE("read_cache_thrash fires after ten minutes of wasted prefetching") {
   CHECK(finding.since_ms == kStart);
   CHECK(finding.summary ==
         "Bookie prefetches 99950 entries per second that are never read. "
-        "On average, it prefetches 100 entries after a cache miss, and clients read 0.1 of them.");
+        "On average, it prefetches 100 entries after a cache miss, but clients read only 0.1 entries.");
   CHECK(std::abs(detail_of<double>(finding, "reads_per_fill").value_or(0) - 0.05) < 1e-9);
   CHECK(std::abs(detail_of<double>(finding, "hit_percent").value_or(0) - 100.0 / 21) < 1e-9);
   CHECK(cluster.findings_after(kIdle, /*minutes=*/1).empty());
