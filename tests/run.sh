@@ -217,6 +217,11 @@ passed=0 failed=0 skipped=0 summary=()
 for stage in "${stages[@]}"; do
   echo "== Stage $((${#summary[@]} + 1))/${#stages[@]}: $stage"
   log=build/logs/$stage.log start=$SECONDS
+  if [[ $stage == integration && " ${stages[*]} " == *" integration "*"sanitizers "* ]]; then
+    # The integration tests leave the CPU partly idle. If this build fails, the sanitizers stage reports the error.
+    (renice -n 19 -p "$BASHPID" && build asan-quick) >build/logs/asan-quick.log 2>&1 &
+  fi
+  [[ $stage != sanitizers ]] || wait
   run_stage "$stage" </dev/null 2>&1 | tee "$log"
   case ${PIPESTATUS[0]} in
     0) passed=$((passed + 1)) result=passed ;;
