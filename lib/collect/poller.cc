@@ -152,7 +152,7 @@ asio::awaitable<void> Poller::poll_topology() {
     co_await fetcher_.update_brokers(&client_, topology.pulsar_cluster_name(), topology.brokers());
     auto requests = inventory_.scheduler().topology_requests();
     if (requests.empty()) break;
-    co_await send_all(std::move(requests));
+    co_await send_all(requests);
   }
 }
 
@@ -210,7 +210,7 @@ asio::awaitable<void> Poller::poll_bookies() {
   while (!stopped_) {
     auto requests = inventory_.scheduler().bookie_requests();
     if (requests.empty()) break;
-    co_await send_all(std::move(requests));
+    co_await send_all(requests);
   }
   // Request the ledger list one page at a time, because the bookie's HTTP port also serves health probes.
   while (!should_stop()) {
@@ -273,7 +273,7 @@ asio::awaitable<JobStatus> Poller::send_job(std::vector<Request>* requests, Queu
   co_return JobStatus::kDone;
 }
 
-asio::awaitable<void> Poller::send_all(std::vector<Request> requests) {
+asio::awaitable<void> Poller::send_all(const std::vector<Request>& requests) {
   std::vector<Job> jobs;
   for (const auto& request : requests) {
     // All bookies share one queue, which limits how many of their large responses are in memory at once.
