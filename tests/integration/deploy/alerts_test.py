@@ -30,7 +30,6 @@ DEMO_ALERTS = [
     ("TidemarkCursorFault", "stalled", "subscription"),
     ("TidemarkCursorFault", "leftover_replicator", "subscription"),
     ("TidemarkDataNotDeleted", "ttl_overdue", "subscription"),
-    ("TidemarkMessagesMayExpire", "delayed_outlives_ttl", "subscription"),
     ("TidemarkDelayedMessagesLost", "delayed_outlives_ttl", "subscription"),
     ("TidemarkNotice", "ttl_retention", "pulsar_namespace"),
     ("TidemarkNotice", "growth_without_publishers", "topic"),
@@ -55,6 +54,8 @@ FAULT_ALERTS = [
     ("TidemarkDiskFullSoon", "pager", {}),
     ("TidemarkDiskFullForecast", "platform", {}),
     ("TidemarkMessagesMayExpire", "platform", {"subscription": "forecast"}),
+    # In the demo, this warning turns critical within two polls, so a scrape can miss it.
+    ("TidemarkMessagesMayExpire", "platform", {"rule": "delayed_outlives_ttl", "subscription": "sender"}),
 ]
 
 

@@ -9,6 +9,7 @@ from support.program import Folder, dotted, options
 
 PERIODIC = "acme/periodic"  # Subscriptions expire after one minute.
 ARCHIVE = "acme/archive"  # Subscriptions expire after one day.
+SHORT_TTL = "acme/short-ttl"  # Messages expire after ten seconds.
 
 
 class RewoundTopic(Topic):
@@ -82,6 +83,8 @@ def faulty_topics():
         ReloadedTopic("mails", Subscription("mailer", backlog=120), first_ledger=130),
         Topic("weather", PeriodicSubscription("forecast", backlog=120), first_ledger=140, ns=PERIODIC),
         UnloadedTopic("year-2019", Subscription("loader", backlog=50), first_ledger=150, ns=ARCHIVE, parked=True),
+        Topic("reminders", Subscription("sender", consumers=1, backlog=120, extra_stats={"type": "Shared", "msgDelayed": 120}),
+              first_ledger=160, ns=SHORT_TTL),
     ]
 
 
@@ -92,7 +95,8 @@ def crowded_topic():
 
 def repaired(topic):
     """Returns a loaded copy of the topic with a consumer on every subscription."""
-    return Topic(topic.local, *(Subscription(old.name, consumers=1, backlog=1) for old in topic.subscriptions), first_ledger=topic.first, ns=topic.ns)
+    backlog = 0 if topic.ns == SHORT_TTL else 1  # The delayed messages have been delivered.
+    return Topic(topic.local, *(Subscription(old.name, consumers=1, backlog=backlog) for old in topic.subscriptions), first_ledger=topic.first, ns=topic.ns)
 
 
 def ledger_metadata(topic):
@@ -116,6 +120,8 @@ class FaultyCluster(contextlib.ExitStack):
         self.faulty.loaded = [topic.local for topic in self.faulty.topics if not topic.parked]
         for ns, minutes in ((PERIODIC, 1), (ARCHIVE, 1440)):
             self.faulty.override(f"/admin/v2/namespaces/{ns}", body=json.dumps({"subscription_expiration_time_minutes": minutes}))
+        self.faulty.override(f"/admin/v2/namespaces/{SHORT_TTL}", body=json.dumps({"message_ttl_in_seconds": 10}))
+        self.faulty.override(f"/admin/v2/persistent/{SHORT_TTL}/.*/messageTTL", body="10")
         self.healthy = self.enter_context(Broker([Topic("orders", Subscription("live", consumers=1))], cluster="healthy"))
         self.bookie = self.enter_context(Broker([]))
         self.unreadable = self.enter_context(Broker([]))  # A bookie without a metrics endpoint.
