@@ -48,7 +48,7 @@ double mean_slot_bytes_of_last_week(const Slots& slots) {
 // single batch look like steady traffic.
 bool last_day_has_no_long_gap(std::span<const history::Point> published, Duration day) {
   const auto points = published.last(std::min(published.size(), last_points(published, day).size() + 1));
-  const auto start_ms = published.back().at - day.count();
+  const TimeMs start_ms = published.back().at - day.count();
   const auto is_gap = [&](const auto& a, const auto& b) { return Duration{b.at - std::max(a.at, start_ms)} > day / 2; };
   return std::ranges::adjacent_find(points, is_gap) == points.end();
 }
