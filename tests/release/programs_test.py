@@ -154,9 +154,10 @@ def test_host_names_are_resolved_with_dns(root, url, authority):
 
 def test_recorded_cases_pass(arch, unpacked, tmp_path):
     """The polling modes are left out, because they run a test program instead of tidemark."""
-    wrapper = tmp_path / "daemon/tidemark"
-    wrapper.parent.mkdir()
-    wrapper.write_text(f'#!/bin/sh\nexec {" ".join(emulator(arch))} "{unpacked}/tidemark" "$@"\n')
-    wrapper.chmod(0o755)
+    (tmp_path / "daemon").mkdir()
+    for program in ("tidemark", "tidemark-cleanup"):
+        wrapper = tmp_path / "daemon" / program
+        wrapper.write_text(f'#!/bin/sh\nexec {" ".join(emulator(arch))} "{unpacked}/{program}" "$@"\n')
+        wrapper.chmod(0o755)
     subprocess.run(["/usr/bin/python3", "-m", "pytest", "-q", "-n", "auto", ROOT / "tests/integration/cases", "-m", "not slow",
                     "-k", "not test_polling"], env={**os.environ, "TIDEMARK_BUILD_DIR": str(tmp_path)}, check=True, timeout=1800)
