@@ -78,12 +78,21 @@ OptionalTime undispatched_since(const CursorContext& c) {
   return not_before(cursor.dispatched_ms, later_of(ready_ms, cursor.mark_delete_advanced_ms));
 }
 
+OptionalTime last_consumer_acknowledgment_ms(const model::CursorView& cursor) {
+  OptionalTime latest_ms;
+  for (const model::Consumer& consumer : cursor.consumer_list) latest_ms = later_of(latest_ms, consumer.acked_ms);
+  return latest_ms;
+}
+
 // True if the broker has dispatched nothing for `length`, although entries are waiting and a consumer has permits.
 // `since` is when polls first saw that.
 bool awaits_dispatch(const CursorContext& c, OptionalTime since, Duration length) {
   if (!c.consumer_stats_fresh || !c.position_fresh || c.cursor.rate_out > 0) return false;
-  return is_at_or_before(dispatch_stopped_ms(c, since) + length, c.history.dispatch.read_ms) &&
-         has_undispatched_entries(c) && has_available_permits(c.cursor);
+  if (!has_undispatched_entries(c) || !has_available_permits(c.cursor)) return false;
+  // Until its consumers' last acknowledgment, the broker may have been waiting for them.
+  const OptionalTime stopped_ms = dispatch_stopped_ms(c, since);
+  const OptionalTime waiting_ms = not_before(stopped_ms, last_consumer_acknowledgment_ms(c.cursor));
+  return is_at_or_before(waiting_ms + length, c.history.dispatch.read_ms);
 }
 
 bool dispatch_stalled(const CursorContext& c) {

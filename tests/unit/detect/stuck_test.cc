@@ -232,6 +232,26 @@ TEST_CASE("after a stall ends, a consumer is reported as blocked only once it ha
   CHECK(sub.state_at(kStart + 41 * kMinute, {.mark_delete = {101, 19}, .consumers = 1}) == State::kUnackedBlocked);
 }
 
+TEST_CASE("time in which unacknowledged messages block the dispatch does not count as a stall") {
+  auto sub = with_undispatched_backlog();
+  auto& cursor = sub.cursor;
+  cursor.type = "Shared";
+  cursor.blocked_on_unacked = true;
+  cursor.unacked_messages = 20;
+  cursor.consumer_list = {{.name = "c-1", .available_permits = 980, .unacked_messages = 20}};
+  const CursorReading unmoved{.mark_delete = {101, 19}, .consumers = 1};
+  sub.poll(kStart, unmoved);
+  REQUIRE(sub.state_at(kStart + kHour, unmoved) == State::kUnackedBlocked);
+
+  // A poll falls between the acknowledgments and the next dispatch.
+  const TimeMs acked_ms = kStart + kHour + kMinute;
+  cursor.blocked_on_unacked = false;
+  cursor.unacked_messages = 0;
+  cursor.consumer_list = {{.name = "c-1", .available_permits = 980, .unacked_messages = 0, .acked_ms = acked_ms}};
+  CHECK(sub.state_at(acked_ms, unmoved) != State::kStalled);
+  CHECK(sub.state_at(acked_ms + 30 * kMinute, unmoved) == State::kStalled);
+}
+
 TEST_CASE("a consumer that keeps receiving without acknowledging is not reported as lagging") {
   auto sub = with_undispatched_backlog();
   auto& cursor = sub.cursor;
