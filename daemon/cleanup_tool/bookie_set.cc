@@ -84,6 +84,18 @@ std::string format_disk_changes(const BookieCompactor& bookie) {
   return text;
 }
 
+// The brokers' list of bookies.
+struct BookieList {
+  Result<std::vector<std::string>> ids;
+  bool is_offered = true;  // false if the brokers deny the request or do not have the endpoint
+};
+
+BookieList read_bookie_list(AdminSession& session) {
+  const cleanup::Reply reply = session.get(pulsar::fixed_path(pulsar::Endpoint::kBookies));
+  if (!reply.ok()) return {.ids = reply.error, .is_offered = !reply.is_not_offered()};
+  return {.ids = pulsar::decode_bookies(reply.body)};
+}
+
 std::string shared_host_text(const std::string& host) {
   return fmt::format("Several bookies run on {}, but only one port is known. List all in clusters[].bookies.urls.",
                      host);
@@ -104,21 +116,19 @@ Result<BookieSet> BookieSet::find(const CompactionContext& context, const settin
 std::vector<std::string> BookieSet::discover(const settings::Cluster& cluster) {
   AdminSession& session = context_->session;
   if (!session.configured_bookies().empty()) return session.configured_bookies();
-  const cleanup::Reply reply = session.get(pulsar::fixed_path(pulsar::Endpoint::kBookies));
-  Result<std::vector<std::string>> ids = reply.error;
-  if (reply.ok()) ids = pulsar::decode_bookies(reply.body);
-  if (!ids) {
-    discovery_error_ = ids.error().at("cannot list the bookies, and clusters[].bookies.urls is not set");
-    has_discovery_failed_ = !reply.is_not_offered();
+  const BookieList list = read_bookie_list(session);
+  if (!list.ids) {
+    discovery_error_ = list.ids.error().at("cannot list the bookies, and clusters[].bookies.urls is not set");
+    has_discovery_failed_ = list.is_offered;
     return {};
   }
-  if (ids->empty())
+  if (list.ids->empty())
     discovery_error_ =
         Error{Errc::kConfig, session.url() + " lists no bookies. Set clusters[].bookies.urls, or omit --compact."};
   inventory::Options options;
   options.bookie_metrics_port = cluster.bookies.metrics_port;
   inventory::Topology topology(options);
-  topology.ingest_bookies(*ids);
+  topology.ingest_bookies(*list.ids);
   shared_host_ = topology.shared_bookie_host();
   has_every_bookie_ = shared_host_.empty();
   return topology.bookies();
@@ -253,12 +263,10 @@ std::string BookieSet::removal_warning() const {
 GuardResult BookieSet::check_no_bookie_is_omitted() const {
   AdminSession& session = context_->session;
   if (session.configured_bookies().empty()) return GuardResult::safe();
-  const cleanup::Reply reply = session.get(pulsar::fixed_path(pulsar::Endpoint::kBookies));
-  if (!reply.is_not_offered()) {
-    Result<std::vector<std::string>> known = reply.error;
-    if (reply.ok()) known = pulsar::decode_bookies(reply.body);
-    if (!known) return GuardResult::unknown(known.error().at("cannot list the bookies").text());
-    if (known->size() <= bookies_.size()) return GuardResult::safe();
+  const BookieList list = read_bookie_list(session);
+  if (list.is_offered) {
+    if (!list.ids) return GuardResult::unknown(list.ids.error().at("cannot list the bookies").text());
+    if (list.ids->size() <= bookies_.size()) return GuardResult::safe();
   }
 
   // The brokers deny their list to a tenant admin, and it includes bookies that no longer run. So ask a bookie.
@@ -313,12 +321,21 @@ Result<void> BookieSet::check_may_continue() const {
 }
 
 // A bookie that crashed while compacting may have lost its copy of the data, so the other copies must stay untouched.
-Result<void> BookieSet::check_earlier_compactions(const BookieCompactor& next) const {
-  if (next.has_unconfirmed_earlier_compaction()) return {};
+GuardResult BookieSet::earlier_compaction_guard(const BookieCompactor& next) const {
+  if (next.has_unconfirmed_earlier_compaction()) return GuardResult::safe();
   const auto unconfirmed = std::ranges::find_if(bookies_, &BookieCompactor::has_unconfirmed_earlier_compaction);
-  if (unconfirmed == bookies_.end()) return {};
-  return Error{Errc::kIo, "the last compaction of " + unconfirmed->name() +
-                              " is not known to have succeeded; see docs/disk-full.md#compact-the-bookies"};
+  if (unconfirmed == bookies_.end()) return GuardResult::safe();
+  return GuardResult::unknown("the last compaction of " + unconfirmed->name() +
+                              " is not known to have succeeded; see docs/disk-full.md#compact-the-bookies");
+}
+
+AllBookiesCheck BookieSet::check_before_compacting(const BookieCompactor& next) {
+  return [this, &next]() -> Result<cleanup::GuardResults> {
+    if (const auto read = read_for_guards(); !read) return read.error();
+    cleanup::GuardResults guards = compaction_guards();
+    guards.push_back(earlier_compaction_guard(next));
+    return guards;
+  };
 }
 
 std::string BookieSet::preview() const {
@@ -402,22 +419,18 @@ Result<void> BookieSet::compact_all() {
   constexpr Duration kLedgerDeletionWait{2000};
   if (auto paused = context_->pause(kLedgerDeletionWait); !paused) return paused;
   if (auto read = read_again(); !read) return read;
-  const AllBookiesCheck check_all_bookies = [this]() -> Result<cleanup::GuardResults> {
-    if (const auto read = read_for_guards(); !read) return read.error();
-    return compaction_guards();
-  };
   context_->out << "Compacting the bookies\n" << std::flush;
   // Restore writes first: compact each read-only bookie only until it is writable. A whole compaction can take hours.
   for (auto& bookie : bookies_) {
     if (!bookie.latest().is_read_only() || !may_lack_writable_bookies()) continue;
-    if (!check_earlier_compactions(bookie)) continue;
-    if (auto done = bookie.make_writable(check_all_bookies); !done) return done;
+    if (!earlier_compaction_guard(bookie).is_safe()) continue;
+    if (auto done = bookie.make_writable(check_before_compacting(bookie)); !done) return done;
     if (auto allowed = check_may_continue(); !allowed) return allowed;
   }
   // Wait for running compactions before starting another. An earlier, interrupted cleanup may also have started one.
   for (auto& bookie : bookies_) {
     if (bookie.has_pending_forced_gc()) {
-      if (auto done = bookie.compact(check_all_bookies); !done) return done;
+      if (auto done = bookie.compact(check_before_compacting(bookie)); !done) return done;
       if (auto allowed = check_may_continue(); !allowed) return allowed;
     } else if (bookie.safety_check().is_safe() &&
                std::ranges::any_of(bookie.latest().collectors, &bookie::GarbageCollectorStatus::forced)) {
@@ -426,8 +439,9 @@ Result<void> BookieSet::compact_all() {
   }
   for (auto& bookie : bookies_) {
     if (has_left(bookie)) continue;
-    if (auto allowed = check_earlier_compactions(bookie); !allowed) return allowed;
-    if (auto done = bookie.compact(check_all_bookies); !done) return done;
+    const cleanup::Decision turn = cleanup::decide({earlier_compaction_guard(bookie)});
+    if (!turn) return Error{Errc::kIo, turn.error().reason};
+    if (auto done = bookie.compact(check_before_compacting(bookie)); !done) return done;
     if (auto allowed = check_may_continue(); !allowed) return allowed;
   }
   return {};

@@ -83,8 +83,10 @@ class BookieSet {
   cleanup::GuardResults compaction_guards() const;
   // Fails if compaction_guards() forbids going on to another bookie.
   Result<void> check_may_continue() const;
-  // Fails if `next` must wait for a bookie whose compaction in an earlier run is not known to have succeeded.
-  Result<void> check_earlier_compactions(const BookieCompactor& next) const;
+  // Not safe if `next` must wait for a bookie whose compaction in an earlier run is not known to have succeeded.
+  cleanup::GuardResult earlier_compaction_guard(const BookieCompactor& next) const;
+  // Returns the check that `next` runs before each request to compact. It refers to this set and to `next`.
+  AllBookiesCheck check_before_compacting(const BookieCompactor& next);
   void sort_for_compaction();
   bool may_lack_writable_bookies() const;
   Result<void> compact_all();
