@@ -51,7 +51,7 @@ release_parts=(versions packages tidy fuzz portability long instrumented coverag
 jobs=$(nproc)
 waiting_jobs=$((4 * jobs)) # integration tests mostly wait for polls, so several share a core
 skip_status=77             # a part that cannot run prints the reason and exits with this status
-slow_under_asan="(cases_test and not test_replay) or demo_test or test_findings_are_unchanged" # a pytest -k expression
+slow_under_asan="(cases_test and not test_replay) or demo_test or failed_requests_test or test_findings_are_unchanged" # a pytest -k expression
 export PYTHONDONTWRITEBYTECODE=1
 
 install_packages() { deploy/install.sh "$@" && source deploy/activate.sh; }

@@ -17,7 +17,7 @@ from e2e.infra.stock import StockCluster
 from support.program import CLEANUP_BINARY, options, run
 from support.waiting import wait_until
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.own_cluster]
 
 NAMESPACE = "acme/compact"
 NEEDED = f"persistent://{NAMESPACE}/orders"

@@ -39,7 +39,8 @@ def pytest_collection_modifyitems(items):
     for item in items:
         version = item.callspec.params["version"] if "version" in item.fixturenames else DEFAULT_VERSION
         # The tests that share Pulsar processes run in one worker, in their order.
-        item.add_marker(pytest.mark.xdist_group(f"{item.path.stem}-{version}"))
+        if not item.get_closest_marker("own_cluster"):
+            item.add_marker(pytest.mark.xdist_group(f"{item.path.stem}-{version}"))
         if item.get_closest_marker("single_version") and version != DEFAULT_VERSION:
             item.add_marker(pytest.mark.skip(f"runs only on Pulsar {DEFAULT_VERSION}"))
 

@@ -37,7 +37,7 @@ while [[ ${1:-} == [0-9]* ]]; do requested+=("$1") && shift; done
 case $command in
   smoke | release | long) options=(-m "$command") ;;
   standalone) options=(-m "not cluster and not release" -n 4 --dist loadgroup) ;;
-  cluster) options=(-m "cluster and not long" -n 3 --dist loadgroup) ;;
+  cluster) options=(-m "cluster and not long" -n 4 --dist loadgroup) ;;
   bench | defaults | fetch | record) ;;
   *) usage ;;
 esac
