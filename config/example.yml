@@ -15,8 +15,6 @@ clusters:
   - url: https://pulsar.example:8443
     # Value of the pulsar_cluster label. Required if more than one cluster is configured.
     name: blue
-    # cluster, sidecar or sidecar_companion. See docs/scale.md.
-    mode: cluster
     # Divides the namespaces between several instances. If shard is omitted, the numeric suffix of the host name is
     # used.
     shards: 1

@@ -36,14 +36,13 @@ struct EndpointInfo {
 };
 
 // The admin API endpoints to report on, in output order.
-constexpr std::array<EndpointInfo, 18> kEndpoints{{
+constexpr std::array<EndpointInfo, 17> kEndpoints{{
     {Endpoint::kVersion, "broker version", "the newest Pulsar version is assumed"},
     {Endpoint::kRuntimeConfiguration, "broker configuration",
      "the default retention, TTL and subscription expiration are unknown"},
     {Endpoint::kClusters, "cluster list", "the cluster's name is taken from the URL"},
     {Endpoint::kBrokers, "broker list", "only the broker in the URL is monitored"},
     {Endpoint::kBrokerStats, "broker stats", "consumers are unknown, so no subscription can be evaluated"},
-    {Endpoint::kLoadedTopics, "loaded topics of a broker", "unloaded topics cannot be identified or evaluated"},
     {Endpoint::kTenants, "tenant list", "unloaded topics are not found"},
     {Endpoint::kNamespaces, "namespace list", "unloaded topics are not found"},
     {Endpoint::kPolicies, "namespace policies", "retention is unknown, so reclaimable bytes are not reported"},
@@ -259,15 +258,13 @@ Result<int> check_cluster(const settings::Settings& settings, const settings::Cl
   // List the endpoints only if a request succeeded. Otherwise all failures share one cause, such as a wrong CA, which
   // is printed with the broker below.
   const bool lists_endpoints = check.observer.any_succeeded();
-  const bool uses_broker_stats = running->inventory().options().scope.sees_loaded_topics();
-  const auto unused_endpoint = uses_broker_stats ? Endpoint::kLoadedTopics : Endpoint::kBrokerStats;
   for (const auto& info : kEndpoints) {
     // Do not report missing endpoints for scalable topics. They exist only from Pulsar 5 on, and can be disabled.
     const auto* responses = check.observer.find(info.endpoint);
     const bool optional =
         equals_any(info.endpoint, {Endpoint::kScalableTopics, Endpoint::kSegmentLayout, Endpoint::kSegmentStats});
     if (optional && (responses == nullptr || responses->status == 404)) continue;
-    if (lists_endpoints && info.endpoint != unused_endpoint && !state.access.is_failure_expected(info.endpoint))
+    if (lists_endpoints && !state.access.is_failure_expected(info.endpoint))
       print_endpoint(info, check.observer, result.problems, failures);
   }
   for (const auto& broker : result.snapshot->brokers) {

@@ -67,11 +67,6 @@ Result<PlanInput> scan_cluster(const PlanArguments& command, const settings::Set
                                const inventory::Filter& filter) {
   const auto cluster = chosen_cluster(settings, command.common);
   if (!cluster) return cluster.error();
-  if (cluster->mode != settings::Mode::kCluster) {
-    return Error{Errc::kConfig,
-                 "plan must check every partition, but the configured mode monitors only some topics. "
-                 "Add --set clusters.0.mode=cluster"};
-  }
   if (cluster->shards > 1) std::cerr << "tidemark: The plan covers only the namespaces of this shard.\n";
   auto result = scan_once(settings, *cluster, filter);
   if (!result) return result.error();

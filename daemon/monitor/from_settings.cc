@@ -54,33 +54,6 @@ std::optional<int> parse_index(std::string_view text) {
   return number >= 0 ? number : std::nullopt;
 }
 
-// Returns a unique name for the local broker when Tidemark runs as its sidecar. A loopback address is replaced with the
-// host name.
-std::string sidecar_broker_name(const urls::Origin& seed) {
-  const bool loopback = seed.host == "localhost" || seed.host == "::1" || seed.host.starts_with("127.");
-  const auto host = loopback ? host_name() : std::string();
-  return host.empty() ? seed.authority() : urls::Origin(seed.tls, host, seed.port).authority();
-}
-
-Result<model::MonitoringScope> make_monitoring_scope(const settings::Cluster& cluster, const urls::Origin& seed) {
-  model::MonitoringScope scope;
-  auto shard = resolve_shard(cluster, host_name());
-  if (!shard) return shard.error().at(cluster.url);
-  scope.shard = *shard;
-  switch (cluster.mode) {
-    case settings::Mode::kCluster:
-      break;
-    case settings::Mode::kSidecar:
-      scope.mode = model::DeploymentMode::kSidecar;
-      scope.broker = sidecar_broker_name(seed);
-      break;
-    case settings::Mode::kSidecarCompanion:
-      scope.mode = model::DeploymentMode::kSidecarCompanion;
-      break;
-  }
-  return scope;
-}
-
 // Returns the end of the given day in UTC.
 std::optional<TimeMs> end_of_day(const std::string& date) {
   const auto start = parse_iso8601(date + "T00:00:00Z");
@@ -152,9 +125,9 @@ Result<Connection> connection_from_settings(const settings::Settings& settings, 
   auto url = urls::parse_url(cluster.url);
   if (!url) return url.error();
   connection.seed = url->origin;
-  auto scope = make_monitoring_scope(cluster, connection.seed);
-  if (!scope) return scope.error();
-  connection.scope = std::move(*scope);
+  const Result<model::Shard> shard = resolve_shard(cluster, host_name());
+  if (!shard) return shard.error().at(cluster.url);
+  connection.shard = *shard;
   for (const auto& text : cluster.bookies.urls) {
     auto bookie = urls::parse_url(text);
     if (!bookie) return bookie.error();
@@ -210,7 +183,7 @@ inventory::Options inventory_options_from_settings(const settings::Settings& set
   options.memory = memory_budget_from_settings(settings);
   options.filter.tenant = cluster.tenant;
   options.filter.namespaces = cluster.namespaces;
-  options.scope = connection.scope;
+  options.shard = connection.shard;
   for (const auto& [authority, origin] : connection.bookies) options.bookies.push_back(authority);
   options.bookie_metrics_port = cluster.bookies.metrics_port;
   return options;

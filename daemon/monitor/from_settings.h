@@ -7,7 +7,7 @@
 #include "http/client/client.h"
 #include "http/client/credentials.h"
 #include "inventory/options.h"
-#include "model/monitoring_scope.h"
+#include "model/shard.h"
 #include "prometheus_reader/prometheus_history_client.h"
 #include "report/metrics/cluster_metrics.h"
 #include "settings/settings.h"
@@ -22,7 +22,7 @@ report::MetricLimits metric_limits_from_settings(const settings::Settings& setti
 struct Connection {
   // The configured URL, through which the other brokers are discovered.
   urls::Origin seed;
-  model::MonitoringScope scope;                 // The part of the cluster that this process monitors.
+  model::Shard shard;                           // The part of the cluster that this process monitors.
   std::map<std::string, urls::Origin> bookies;  // Bookie HTTP addresses, keyed by host:port.
   http::Credentials credentials;
   http::TlsOptions tls;

@@ -8,11 +8,6 @@
 namespace tidemark::daemon::web {
 namespace {
 
-const char* mode_name(model::DeploymentMode mode) {
-  if (mode == model::DeploymentMode::kCluster) return "cluster";
-  return mode == model::DeploymentMode::kSidecar ? "sidecar" : "sidecar_companion";
-}
-
 void write_problems(JsonWriter& json, const PublishedCluster& cluster) {
   const auto& poll = cluster.result;
   auto errors = poll.details->errors;
@@ -43,10 +38,9 @@ void write_poll(JsonWriter& json, const PublishedCluster& cluster) {
   json.member("stale", cluster.expired || !poll.any_broker_responded());
   json.member("reached_ms", snapshot.reached_ms != 0 ? std::optional(snapshot.reached_ms) : std::nullopt);
   json.member("pulsar_version", or_null(snapshot.version));
-  json.member("mode", mode_name(snapshot.scope.mode));
   json.object("shard", [&] {
-    json.member("index", snapshot.scope.shard.index);
-    json.member("count", snapshot.scope.shard.count);
+    json.member("index", snapshot.shard.index);
+    json.member("count", snapshot.shard.count);
   });
   json.object("access", [&] {
     json.member("mode", name_of(poll.access));

@@ -37,7 +37,6 @@ paths:
                       stale: false
                       reached_ms: 1767225600000
                       pulsar_version: 4.0.7
-                      mode: cluster
                       shard: {index: 0, count: 1}
                       access:
                         mode: direct
@@ -595,7 +594,6 @@ components:
             stale: {type: boolean, description: "True if no broker responded, or if the next poll is long overdue."}
             reached_ms: {type: [integer, "null"], description: The last poll in which a broker responded.}
             pulsar_version: *text
-            mode: {enum: [cluster, sidecar, sidecar_companion]}
             shard: {type: object, properties: {index: {type: integer}, count: {type: integer}}}
             access:
               type: object

@@ -48,7 +48,7 @@ std::string missing_disks_line(const model::Snapshot& snapshot) {
       "Its journal and entry logs keep space after messages are deleted, so check its data folder with du.";
   const auto& bookies = snapshot.bookies;
   if (bookies.empty()) {
-    if (snapshot.filtered || !snapshot.scope.reports_cluster()) return "Disk usage is unknown: no bookie was checked.";
+    if (snapshot.filtered || !snapshot.shard.reads_bookies()) return "Disk usage is unknown: no bookie was checked.";
     return "Disk usage is unknown: no bookie was found. Add --set clusters.0.bookies.urls.0=http://HOST:PORT.";
   }
   const auto& first = bookies.front();

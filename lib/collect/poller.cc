@@ -86,8 +86,6 @@ asio::awaitable<std::shared_ptr<const model::Snapshot>> Poller::poll(TimeMs at) 
   const std::function<void()> reconcile = [this] { inventory_.reconcile(); };
   co_await async::offload(options_.worker, reconcile);
   apply_access_mode();
-  // As a broker sidecar, Tidemark learns the namespaces from broker stats, so it requests their policies afterward.
-  if (!inventory_.options().scope.discovers_topology()) co_await poll_topology();
   co_await poll_bookies();
   co_await poll_topics();
   update_problems();
@@ -180,7 +178,7 @@ asio::awaitable<void> Poller::poll_broker_stats() {
 asio::awaitable<void> Poller::wait_for_broker_stats(Request request, Instant deadline) {
   constexpr Duration kRetryDelay = std::chrono::seconds{2};
   const auto& brokers = inventory_.state().brokers;
-  if (request.endpoint != Endpoint::kBrokerStats || !brokers.has_empty_stats(request.name)) co_return;
+  if (!brokers.has_empty_stats(request.name)) co_return;
   const auto loaded = co_await count_loaded_topics(request.name);
   if (loaded == 0) inventory_.confirm_empty_stats(request.name);
   if (loaded.value_or(0) == 0) co_return;
@@ -393,7 +391,6 @@ asio::awaitable<JobStatus> Poller::stream_topic_list(Request request, QueueId qu
 }
 
 asio::awaitable<void> Poller::stream_broker_stats(Request request) {
-  const bool names_only = request.endpoint == Endpoint::kLoadedTopics;
   inventory_.begin_broker_stats(request.name);
   pulsar::BrokerStatsReader reader(
       static_cast<std::size_t>(inventory_.options().max_response_bytes) / 8,
@@ -403,12 +400,11 @@ asio::awaitable<void> Poller::stream_broker_stats(Request request) {
       [this](std::span<const std::string> path, std::string_view object, const std::string& topic) {
         if (observer_.is_recording() && inventory_.options().filter.matches_topic(topic))
           observer_.on_broker_stats_topic(path, object);
-      },
-      names_only ? pulsar::BrokerStatsContent::kNames : pulsar::BrokerStatsContent::kStatistics);
+      });
   reader.skip_unchanged(std::bind_front(&inventory::Inventory::ingest_unchanged_topic, &inventory_, request.name));
   bool started = false;
   http::BodySink sink = [&](std::string_view chunk) {
-    if (!names_only && !std::exchange(started, true))
+    if (!std::exchange(started, true))
       observer_.on_broker_stats_start({poll_start_ms_, request.target, request.name, request.path, 200, {}});
     return reader.feed(chunk);
   };
@@ -417,7 +413,7 @@ asio::awaitable<void> Poller::stream_broker_stats(Request request) {
   if (!outcome.error) outcome.error = error_with_url(request, reader.finish());
   if (started) observer_.on_broker_stats_end();
   // Record the failure. Otherwise a replay would treat this broker's topics as unloaded.
-  if (!started && !names_only) observer_.on_exchange(outcome.exchange);
+  if (!started) observer_.on_exchange(outcome.exchange);
   const int status = outcome.exchange.status;
   // A server that reports neither its version nor broker stats is probably a login page or another service.
   if (outcome.error && (status == 200 || status == 404) && inventory_.state().topology.version().empty()) {

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/lookup.h"
 #include "detect/forecast/disk_history.h"
 #include "detect/forecast/disks.h"
 #include "detect/forecast/forecast.h"
@@ -18,7 +19,6 @@
 #include "detect/rules/bookie/garbage.h"
 #include "detect/rules/bookie/outage.h"
 #include "detect/rules/registry.h"
-#include "detect/scope_filter.h"
 #include "detect/storage/cluster_storage.h"
 #include "detect/topic_evaluator.h"
 #include "detect/topic_totals.h"
@@ -161,7 +161,8 @@ class AllTopicsEvaluator {
 
 void add_deleted_topics(const model::Snapshot& snapshot, history::History& history, results::Evaluation& evaluation) {
   history.for_each_missing(snapshot.at_ms, [&](std::string_view topic, history::Topic& topic_history) {
-    if (snapshot.scope.can_confirm_deletion(topic) && snapshot.selection.contains(model::namespace_of(topic)))
+    const std::string_view ns = model::namespace_of(topic);
+    if (snapshot.shard.owns(ns) && snapshot.selection.contains(ns))
       mark_all_cursors_removed(topic_history, snapshot.at_ms);
     add_removed_cursors(topic, topic_history, snapshot.at_ms, evaluation);
   });
@@ -173,6 +174,13 @@ void add_forecast(const model::Snapshot& snapshot, const Thresholds& thresholds,
   observe_disks(snapshot, evaluation, thresholds, store);
   if (const auto trends = history.take_backfill().trends) backfill_disks(snapshot, *trends, thresholds, store);
   forecast_disks(snapshot, thresholds, store, evaluation);
+}
+
+// True if `shard` is the one shard that reports this finding of a cluster rule.
+bool is_reported_by(const model::Shard& shard, const model::Finding& finding) {
+  using model::Level;
+  if (equals_any(finding.level, {Level::kCluster, Level::kBookie, Level::kBroker})) return shard.reads_bookies();
+  return !finding.ns || shard.owns(*finding.ns);
 }
 
 void run_cluster_rules(std::string_view prefix, const model::Snapshot& snapshot, const Thresholds& thresholds,
@@ -189,7 +197,7 @@ void run_cluster_rules(std::string_view prefix, const model::Snapshot& snapshot,
     if (rule->check_cluster != nullptr)
       rule->check_cluster({snapshot, evaluation, history, history.series(), thresholds}, out);
   }
-  filter_by_scope(snapshot.scope, findings);
+  std::erase_if(findings, [&](const model::Finding& finding) { return !is_reported_by(snapshot.shard, finding); });
   std::ranges::move(findings, std::back_inserter(evaluation.findings));
 }
 

@@ -17,7 +17,7 @@ void add_retained_findings(const TopicContext& c, std::vector<model::Finding>& f
   const auto retain = [&](const std::vector<history::LastFinding>& previous, const model::CursorView* cursor) {
     for (const auto& last : previous) {
       const auto* rule = find_rule(last.rule);
-      if (rule == nullptr || (cursor == nullptr && (rule->inputs & kInternalStats) == 0)) continue;
+      if (rule == nullptr || (cursor == nullptr && !rule->reads_internal_stats)) continue;
       const auto is_same = [&](const model::Finding& other) {
         return other.rule == last.rule && (cursor != nullptr ? other.cursor == cursor->name : !other.cursor);
       };

@@ -34,11 +34,9 @@ Result<void> feed_whole_body(Reader& reader, const model::Exchange& exchange) {
 Result<void> ingest_buffered_broker_stats(Inventory& inventory, const model::Exchange& exchange) {
   constexpr std::size_t kMaxTopicBytes = std::size_t{64} << 20;
   inventory.begin_broker_stats(exchange.name);
-  pulsar::BrokerStatsReader reader(
-      kMaxTopicBytes,
-      [&](auto topic) { inventory.ingest_loaded_topic(exchange.name, std::move(topic), reader.topic_json()); }, {},
-      inventory.options().scope.sees_loaded_topics() ? pulsar::BrokerStatsContent::kStatistics
-                                                     : pulsar::BrokerStatsContent::kNames);
+  pulsar::BrokerStatsReader reader(kMaxTopicBytes, [&](auto topic) {
+    inventory.ingest_loaded_topic(exchange.name, std::move(topic), reader.topic_json());
+  });
   if (inventory.options().skip_unchanged)
     reader.skip_unchanged(std::bind_front(&Inventory::ingest_unchanged_topic, &inventory, exchange.name));
   auto result = feed_whole_body(reader, exchange);
@@ -251,7 +249,6 @@ void Inventory::reconcile() {
   state_.scalable.update(state_.access.is_per_topic());
   state_.topics.evict(state_.metadata_read_ms);
   state_.topics.limit_cached_responses();
-  state_.new_topics += state_.topics.take_over_unloaded_topics();
   if (scheduler_) scheduler_->rebuild_queues();
 }
 
@@ -285,7 +282,7 @@ Result<void> Inventory::ingest(const model::Exchange& exchange, const pulsar::Ro
   }
   detect_metadata_store_outage(state_, exchange, route);
   if (route.endpoint == Endpoint::kTopics) return ingest_buffered_topic_list(*this, exchange, route);
-  if (is_streamed(route.endpoint)) return ingest_buffered_broker_stats(*this, exchange);
+  if (route.endpoint == Endpoint::kBrokerStats) return ingest_buffered_broker_stats(*this, exchange);
   state_.brokers.record_timing(exchange, /*may_be_large=*/false);
   if (pulsar::is_topic_policy(route.endpoint)) return state_.topic_policies.ingest(exchange, route);
   switch (route.endpoint) {

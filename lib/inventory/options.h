@@ -8,7 +8,7 @@
 
 #include "base/time.h"
 #include "inventory/memory_budget.h"
-#include "model/monitoring_scope.h"
+#include "model/shard.h"
 #include "settings/settings.h"
 
 namespace tidemark::inventory {
@@ -54,7 +54,7 @@ struct Options : settings::Poll {
   Duration stuck_after = settings::Detect{}.stuck_after;
   MemoryBudget memory;
   bool skip_unchanged = true;        // does not decode a topic whose broker stats have the same hash as before
-  model::MonitoringScope scope;      // the part of the cluster that this instance monitors
+  model::Shard shard;                // decides which namespaces this instance monitors
   bool single_scan = false;          // one-time scan: all requests go into one poll, without a time limit
   bool has_prometheus = false;       // restore.prometheus_url is set
   bool replay = false;               // responses come from a recording, so no requests are scheduled
@@ -68,7 +68,7 @@ struct Options : settings::Poll {
  private:
   double requests_per_second(std::optional<double> configured, double lowest, std::size_t queued_reads) const {
     constexpr double kMaxAutoRate = 500;
-    return configured.value_or(std::min(lowest + static_cast<double>(queued_reads), kMaxAutoRate)) / scope.shard.count;
+    return configured.value_or(std::min(lowest + static_cast<double>(queued_reads), kMaxAutoRate)) / shard.count;
   }
 };
 

@@ -75,10 +75,8 @@ void add_topics(ClusterState& state, model::Snapshot& snapshot) {
     if (found != snapshot.namespaces.end()) {
       auto& ns = found->second;
       if (ns.deleted) continue;
-      if (!entry->evaluated_here && entry->listed_ms != 0) ++ns.evaluated_elsewhere;
-      if (entry->evaluated_here && entry->oversized) ++ns.oversized_topics;
+      if (entry->oversized) ++ns.oversized_topics;
     }
-    if (!entry->evaluated_here) continue;
     const auto index = state.views.add(*entry);
     if (entry->may_need_protection) marks.add(*state.views.peek_view(index));
   }
@@ -133,7 +131,7 @@ std::shared_ptr<model::Snapshot> build_snapshot(ClusterState& state) {
   if (state.options.replay && state.previous_poll_ms != 0)
     snapshot->interval = std::max(snapshot->interval, Duration{state.now - state.previous_poll_ms});
   snapshot->cluster = state.topology.cluster();
-  snapshot->scope = state.options.scope;
+  snapshot->shard = state.options.shard;
   snapshot->compact_command = state.options.compact_command;
   snapshot->curl_command = state.options.curl_command;
   snapshot->filtered = state.options.filtered_recording || state.options.filter.is_set();

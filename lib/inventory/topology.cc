@@ -54,7 +54,7 @@ bool Filter::matches_topic(const std::string& name) const {
 }
 
 Topology::Topology(const Options& options) : options_(options), brokers_{options.seed} {
-  if (options.scope.reports_cluster()) bookies_ = options.bookies;
+  if (options.shard.reads_bookies()) bookies_ = options.bookies;
 }
 
 void Topology::begin_poll(TimeMs now) {
@@ -70,8 +70,7 @@ void Topology::begin_poll(TimeMs now) {
     // Partitioned topics are listed only to check a whole namespace for stale metadata (see ListCheck), so narrower
     // scans skip them.
     const bool compares_lists = options_.filter.topic.empty() && !options_.filter.current_consumers;
-    lists_partitioned_topics_ =
-        compares_lists && options_.scope.discovers_topology() && now >= next_partitioned_list_ms_;
+    lists_partitioned_topics_ = compares_lists && now >= next_partitioned_list_ms_;
     if (lists_partitioned_topics_) next_partitioned_list_ms_ = now + kPartitionedListInterval.count();
     requested_paths_.clear();
     unread_lists_.clear();
@@ -98,11 +97,6 @@ void Topology::on_result(const model::Exchange& exchange, const pulsar::Route& r
   const bool answered = status == 200 ? valid : status == 404;
   unread_lists_.erase(exchange.path);
   if (is_list && !answered) unread_lists_.insert(exchange.path);
-  // A slash in a topic name implies a three-part namespace that may not exist. A sidecar lists no namespaces, so it
-  // learns that only from HTTP 404 for the policies. The broker defaults then apply.
-  if (status == 404 && route.endpoint == Endpoint::kPolicies && is_v1_namespace(route.ns) &&
-      !is_namespace_listed(route.ns))
-    ingest_policies(route.ns, {});
   if (status == 0 || status == 429 || status >= 500 || (status == 200 && !valid)) {
     failed_paths_.insert(exchange.path);
   } else if (std::exchange(is_retrying_failed_request_, false)) {
@@ -125,11 +119,11 @@ bool Topology::is_monitored(const std::string& ns) const {
 
 void Topology::add_namespace_requests(std::vector<Request>& requests, const std::string& ns) {
   if (!is_monitored(ns)) return;
-  const auto& scope = options_.scope;
   // The instance that reports cluster-wide findings needs every namespace policy to find the largest ensemble size.
-  const bool owned = scope.owns_namespace(ns);
-  if (owned || scope.reports_cluster()) add_request(requests, {Endpoint::kPolicies, {}, ns}, pulsar::policies_path(ns));
-  if (!owned || !scope.discovers_topology()) return;
+  const bool owned = options_.shard.owns(ns);
+  if (owned || options_.shard.reads_bookies())
+    add_request(requests, {Endpoint::kPolicies, {}, ns}, pulsar::policies_path(ns));
+  if (!owned) return;
   add_request(requests, {Endpoint::kTopics, {}, ns}, pulsar::topics_path(ns));
   if (has_scalable_topics())
     add_request(requests, {Endpoint::kScalableTopics, {}, ns}, pulsar::scalable_topics_path(ns));
@@ -138,7 +132,7 @@ void Topology::add_namespace_requests(std::vector<Request>& requests, const std:
 void Topology::add_partitioned_list_requests(std::vector<Request>& requests) {
   for (const auto& [tenant, namespaces] : namespaces_by_tenant_) {
     for (const auto& ns : namespaces) {
-      if (is_monitored(ns) && options_.scope.owns_namespace(ns))
+      if (is_monitored(ns) && options_.shard.owns(ns))
         add_request(requests, {Endpoint::kPartitionedTopics, {}, ns}, pulsar::partitioned_topics_path(ns));
     }
   }
@@ -161,18 +155,12 @@ std::vector<Request> Topology::next_requests() {
   add_request(requests, {Endpoint::kVersion});
   add_request(requests, {Endpoint::kRuntimeConfiguration});
   add_request(requests, {Endpoint::kClusters});
-  const auto& scope = options_.scope;
   // Prefer the cluster name that Pulsar reports, because with authorization enabled, only that name can list the
   // brokers. Fall back to the configured label if Pulsar was asked and reported no name.
   const auto& name = reported_cluster_name_.empty() && name_requested ? options_.cluster : reported_cluster_name_;
-  if (scope.discovers_topology() && !name.empty())
-    add_request(requests, {Endpoint::kBrokers}, pulsar::brokers_path(name));
-  if (options_.bookies.empty() && scope.reports_cluster()) {
+  if (!name.empty()) add_request(requests, {Endpoint::kBrokers}, pulsar::brokers_path(name));
+  if (options_.bookies.empty() && options_.shard.reads_bookies()) {
     add_request(requests, {Endpoint::kBookies});
-  }
-  if (!scope.discovers_topology()) {
-    for (const auto& ns : namespaces_with_topics_) add_namespace_requests(requests, ns);
-    return requests;
   }
   add_request(requests, {Endpoint::kTenants});
   // A tenant admin cannot list tenants, so use the tenant from the user's filter instead.
@@ -270,7 +258,7 @@ void Topology::ingest_policies(const std::string& ns, model::NamespaceView polic
 }
 
 void Topology::restore_bookie(const std::string& name) {
-  const bool reads_lists = options_.bookies.empty() && options_.scope.reports_cluster();
+  const bool reads_lists = options_.bookies.empty() && options_.shard.reads_bookies();
   if (reads_lists) bookies_.push_back(name);
 }
 

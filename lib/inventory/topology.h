@@ -47,7 +47,7 @@ class Topology {
   void ingest_bookies(std::vector<std::string> bookies);
   // Adds a bookie from saved state. The next bookie list replaces it.
   void restore_bookie(const std::string& name);
-  // Records that a namespace has topics. A sidecar requests policies only for these namespaces.
+  // Records that a namespace has topics.
   // Returns false for an unlisted namespace with a very long name, or if there are too many for Options::memory.
   bool add_active_namespace(const std::string& ns);
   // Pulsar puts a topic with a slash in its name, such as "a/b/c/d", in the namespace "a/b/c", which usually does not

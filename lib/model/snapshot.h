@@ -20,11 +20,11 @@
 #include "base/time.h"
 #include "model/ledgers.h"
 #include "model/listed_topics.h"
-#include "model/monitoring_scope.h"
 #include "model/names.h"
 #include "model/position.h"
 #include "model/protection_marks.h"
 #include "model/segments.h"
+#include "model/shard.h"
 #include "model/stored_ledgers.h"
 
 namespace tidemark::model {
@@ -277,8 +277,7 @@ struct NamespaceView {
   bool deleted = false;
   // Number of topics whose subscriptions do not fit within the memory.max_bytes limit.
   std::int32_t oversized_topics = 0;
-  std::int64_t evaluated_elsewhere = 0;  // topics of this namespace that other Tidemark instances monitor
-  std::int64_t untracked_topics = 0;     // topics not monitored because memory.max_bytes is reached
+  std::int64_t untracked_topics = 0;  // topics not monitored because memory.max_bytes is reached
   // Namespace-level policies. Each is empty unless the namespace sets it.
   std::optional<Retention> retention;
   std::optional<std::int64_t> ttl_seconds;
@@ -462,14 +461,14 @@ using TopicViewList = std::vector<std::shared_ptr<const TopicView>>;
 // The cluster's state without its topics, which are too large to hold at once. A TopicSource provides the topics.
 struct Snapshot {
   // False if the bookies also store topics that this process does not monitor.
-  bool covers_all_topics() const { return !filtered && scope.is_whole_cluster(); }
+  bool covers_all_topics() const { return !filtered && shard.count == 1; }
 
   TimeMs at_ms = 0;       // start time of the poll that produced this snapshot
   TimeMs reached_ms = 0;  // start of the last poll in which any broker responded
   // The poll interval. When replaying a recording, it is at least the time between the last two polls.
   Duration interval{60000};
   std::string cluster;
-  MonitoringScope scope;
+  Shard shard;
   // The prefix of the curl commands that Tidemark suggests to the operator, including any proxy options.
   std::string curl_command = "curl";
   // The command that compacts the bookies, with the operator's connection options. Unknown for a recording.

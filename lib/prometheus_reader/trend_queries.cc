@@ -140,7 +140,7 @@ std::vector<TrendQuery> trend_queries(const ClusterLabels& labels, const model::
                                       const inventory::Filter& filter, const detect::Thresholds& thresholds) {
   std::vector<TrendQuery> queries;
   const bool unfiltered = filter.tenant.empty() && filter.ns.empty() && filter.topic.empty();
-  if (unfiltered && snapshot.scope.reports_cluster())
+  if (unfiltered && snapshot.shard.reads_bookies())
     queries.push_back(disk_query(labels, snapshot, thresholds.disk_window));
   if (unfiltered && snapshot.covers_all_topics())
     add_storage_queries(labels, snapshot, thresholds.disk_window, queries);

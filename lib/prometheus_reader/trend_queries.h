@@ -18,7 +18,7 @@ struct TrendQuery {
   std::function<void(const QueryResult&, history::TrendBackfill&)> ingest;
 };
 
-// Returns the queries for the part of the cluster that the snapshot's scope and `filter` select. Each returns at most
+// Returns the queries for the part of the cluster that the snapshot's shard and `filter` select. Each returns at most
 // about 400 samples per disk or namespace. `labels` and `snapshot` must outlive the result.
 std::vector<TrendQuery> trend_queries(const ClusterLabels& labels, const model::Snapshot& snapshot,
                                       const inventory::Filter& filter, const detect::Thresholds& thresholds);

@@ -23,8 +23,6 @@ constexpr NumberRange kRequestRateRange{0.01, 10000};
 constexpr Text kFilePathType{check_file_path};
 constexpr Text kOptionalText{check_no_control_characters};
 
-const Choice<Mode> kModeChoices{
-    {{"cluster", Mode::kCluster}, {"sidecar", Mode::kSidecar}, {"sidecar_companion", Mode::kSidecarCompanion}}};
 const Choice<Compression> kCompressionChoices{{{"none", Compression::kNone}, {"gzip", Compression::kGzip}}};
 const Choice<log::Level> kLogLevelChoices{{{"debug", log::Level::kDebug},
                                            {"info", log::Level::kInfo},
@@ -89,7 +87,6 @@ std::vector<Key> cluster_section_keys() {
       row("clusters[].tenant", in(&Cluster::tenant), kOptionalText, "Monitor only this tenant; required with a tenant admin's credentials."),
       row("clusters[].namespaces.include[]", in(&Cluster::namespaces, &NamespaceSelection::include), WholeNamePattern{true}, "RE2 patterns for the whole `tenant/namespace`; if any is given, only the [matching namespaces](reach-and-select.md#namespaces) are monitored."),
       row("clusters[].namespaces.exclude[]", in(&Cluster::namespaces, &NamespaceSelection::exclude), WholeNamePattern{true}, "RE2 patterns for the whole `tenant/namespace`; matching namespaces are neither monitored nor cleaned up, even if they are included."),
-      row("clusters[].mode", in(&Cluster::mode), kModeChoices, "What to monitor: everything (`cluster`), the topics loaded on the broker at `url` (`sidecar`), or unloaded topics, bookies and policies (`sidecar_companion`)."),
       row("clusters[].shards", in(&Cluster::shards), IntegerRange{1, 1000}, "Number of Tidemark instances that divide the cluster's namespaces between them."),
       row("clusters[].shard", in(&Cluster::shard), Text{check_shard_index}, "Zero-based shard index of this instance; defaults to the number at the end of the host name, as in a StatefulSet."),
       row("clusters[].prometheus_selector", in(&Cluster::prometheus_selector), kOptionalText, "Label matchers, such as `env=\"prod\"`, that select this cluster's brokers and bookies in Prometheus if the cluster name is not enough."),

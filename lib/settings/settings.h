@@ -17,13 +17,6 @@
 
 namespace tidemark::settings {
 
-// Selects which part of a cluster this instance monitors.
-enum class Mode {
-  kCluster,           // Monitors the whole cluster.
-  kSidecar,           // Monitors only the topics loaded on the broker at `url`.
-  kSidecarCompanion,  // Monitors what per-broker sidecars do not cover: unloaded topics, bookies and policies.
-};
-
 enum class Compression { kNone, kGzip };
 
 // HTTP basic authentication.
@@ -91,7 +84,6 @@ struct Cluster {
   std::string url;
   std::string tenant;  // If not empty, only this tenant is monitored.
   NamespaceSelection namespaces;
-  Mode mode = Mode::kCluster;
   // Number of Tidemark instances among which the cluster's namespaces are divided.
   int shards = 1;
   std::string shard;  // Zero-based shard index. If empty, the numeric suffix of the host name is used.

@@ -66,16 +66,7 @@ void check_credentials(const Auth& auth, const Tls& tls, const std::string& loca
 
 std::string without_trailing_slashes(const std::string& url) { return url.substr(0, url.find_last_not_of('/') + 1); }
 
-void check_mode_and_shards(const Cluster& cluster, const std::string& location, Validator& validator) {
-  if (cluster.mode == Mode::kSidecar && !cluster.bookies.urls.empty()) {
-    validator.reject(
-        {location + ".mode"},
-        location + ".bookies.urls: a sidecar does not monitor bookies; set this on the 'sidecar_companion' instance");
-  }
-  if (cluster.shards > 1 && cluster.mode != Mode::kCluster) {
-    validator.reject({location + ".mode", location + ".shards"},
-                     location + ".shards: sharding requires 'mode: cluster'");
-  }
+void check_shard(const Cluster& cluster, const std::string& location, Validator& validator) {
   if (check_shard_index(cluster.shard) && std::stoi(cluster.shard) >= cluster.shards) {
     validator.reject(
         {location + ".shard", location + ".shards"},
@@ -96,7 +87,7 @@ void check_clusters(const Settings& settings, Validator& validator) {
     const auto& cluster = settings.clusters[i];
     const auto location = fmt::format("clusters.{}", i);
     check_credentials(cluster.auth, cluster.tls, location, validator);
-    check_mode_and_shards(cluster, location, validator);
+    check_shard(cluster, location, validator);
     const auto [same_url, new_url] = urls.emplace(without_trailing_slashes(cluster.url), location);
     if (!new_url && !cluster.url.empty()) {
       validator.reject({location + ".url"},

@@ -18,15 +18,6 @@ bookie url:
   error: |-
     tidemark.yml:4:36: clusters.0.bookies.urls.1: 'bookie-1:8000' must start with http:// or https://, e.g. http://HOST:8000
 
-bookies of sidecar:
-  file: |
-    clusters:
-      - url: http://broker:8080
-        mode: sidecar
-        bookies: {urls: [http://bookie:8000]}
-  error: |-
-    clusters.0.bookies.urls: a sidecar does not monitor bookies; set this on the 'sidecar_companion' instance
-
 certificate without key:
   file: |
     clusters:
@@ -363,15 +354,6 @@ shard out of range:
   error: |-
     clusters.0.shard: must be between 0 and 2, got 3
 
-shards of sidecars:
-  file: |
-    clusters:
-      - url: http://broker:8080
-        mode: sidecar
-        shards: 3
-  error: |-
-    clusters.0.shards: sharding requires 'mode: cluster'
-
 silence date:
   file: |
     clusters: [{url: http://broker:8080}]
@@ -537,14 +519,6 @@ unknown key in list:
           cafile: /etc/ssl/ca.pem
   error: |-
     tidemark.yml:4:7: unknown key 'clusters.0.tls.cafile'; did you mean 'ca_file'?
-
-unknown mode:
-  file: |
-    clusters:
-      - url: http://broker:8080
-        mode: proxy
-  error: |-
-    tidemark.yml:3:11: clusters.0.mode: 'proxy' is not one of: cluster, sidecar, sidecar_companion
 
 unknown section:
   file: |

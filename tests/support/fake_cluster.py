@@ -1,4 +1,4 @@
-"""A cluster of two fake brokers, for tests of shards and sidecars."""
+"""A cluster of two fake brokers, for tests of shards."""
 import json
 
 from support.fake_broker import Broker, Subscription, Topic, topic_path

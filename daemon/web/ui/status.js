@@ -81,14 +81,7 @@ export async function statusPage({ status, cluster }) {
           ["Cluster", name(cluster.name)],
           ["Access", access.description.replace(/^access mode: /, "")],
           access.not_visible.length > 0 && ["Not visible", access.not_visible.map((text) => el("div", text))],
-          [
-            "Scope",
-            poll.mode !== "cluster"
-              ? format.words(poll.mode)
-              : shard.count > 1
-                ? `Shard ${shard.index} of ${shard.count}`
-                : "Whole cluster",
-          ],
+          ["Scope", shard.count > 1 ? `Shard ${shard.index} of ${shard.count}` : "Whole cluster"],
           ["Topics not read yet", format.number(poll.pending_topics)],
           ["Topics in an unknown state", format.number(coverage.unknown - poll.pending_topics)],
           ["Queued reads", format.number(poll.inspection_queue_length)],

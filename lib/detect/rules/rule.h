@@ -22,22 +22,6 @@
 
 namespace tidemark::detect {
 
-// The kinds of data that a rule reads. They decide which of several Tidemark instances reports the rule's findings
-// (scope_filter.h), and whether the findings stay active while a topic cannot be read (retained_findings.h).
-enum RuleInput : unsigned {
-  kBrokerStats = 1U << 0,
-  kTopicStats = 1U << 1,
-  kInternalStats = 1U << 2,
-  kInternalInfo = 1U << 3,
-  kPolicies = 1U << 4,
-  kBrokerConfiguration = 1U << 5,
-  kTopicList = 1U << 6,
-  kBookieMetrics = 1U << 7,
-  kLedgerList = 1U << 8,
-  kBookieAdmin = 1U << 9,
-  kPartitionedTopics = 1U << 10,
-};
-
 // A topic's ledgers and durable cursor positions, used to compute which ledgers each cursor keeps from being deleted.
 struct TrimView {
   // A copy of the topic's ledger list, with missing close times filled in from earlier polls. `topic.ledgers` points
@@ -89,8 +73,9 @@ struct Rule {
   // The kind of object that the rule reports on by default, such as a topic or a bookie.
   model::Level level;
   model::Severity severity;  // default severity of the rule's findings
-  // The data that the rule reads, as a bitmask of RuleInput flags.
-  unsigned inputs;
+  // True if check_topic reads the topic's internalStats. The rule's findings about the topic then stay active while
+  // the topic's cursors cannot be read; see retained_findings.h.
+  bool reads_internal_stats = false;
   std::string_view description;  // one sentence that says what the rule detects
   std::string_view needs;        // how long Tidemark must watch before the rule can report
   std::string_view remedy;       // what the operator should do

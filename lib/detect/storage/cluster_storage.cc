@@ -142,7 +142,7 @@ results::DiskUse disk_use(const model::Snapshot& snapshot, const history::TimeSe
   const bool all_measured =
       std::ranges::all_of(snapshot.bookies, [](const auto& one) { return one.live_bytes.has_value(); });
   // Do not report orphaned data if the topics' total size is 0, which more likely means that no broker was read.
-  if (snapshot.scope.is_whole_cluster() && *topic_bytes > 0)
+  if (snapshot.shard.count == 1 && *topic_bytes > 0)
     disks.unreferenced_bytes = results::MeasuredBytes(unreferenced, all_measured).at_least();
   disks.remainder_bytes = unexplained - disks.unreferenced_bytes.value_or(0);
   return disks;
@@ -167,7 +167,7 @@ void break_down_disk_usage(const model::Snapshot& snapshot, const history::TimeS
     reason = fmt::format("bookie {} reports no disk size; that needs httpServerEnabled=true", unsized->name);
     storage.disks_of_unknown_size = disk_use(snapshot, store, evaluation);
   }
-  if (!snapshot.scope.is_whole_cluster()) {
+  if (snapshot.shard.count > 1) {
     storage.missing_data_notes.emplace_back(
         "Used disk space is broken down only in the dashboards, which add up all instances.");
     if (!reason) storage.shared_disks = disk_use(snapshot, store, evaluation);

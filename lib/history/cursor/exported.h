@@ -56,7 +56,7 @@ struct ExportedCursors {
 // Returns the time of the latest response that listed the topic's cursors, or 0.
 TimeMs cursors_listed_ms(const model::TopicView& topic);
 
-// Longest monitoring gap, such as a restart or topic handover, that still counts as continuous observation.
+// Longest monitoring gap, such as a restart, that still counts as continuous observation.
 inline constexpr Duration kMaxMonitoringGap{15LL * 60000};
 
 }  // namespace tidemark::history

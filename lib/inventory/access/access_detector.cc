@@ -19,8 +19,7 @@ void AccessDetector::on_broker_stats(int status, bool connect_failed) {
 
 void AccessDetector::decide(TimeMs now, bool succeeded, bool all_empty) {
   const auto results = std::exchange(broker_stats_counts_, BrokerStatsCounts{});
-  // Sidecar modes always use direct access, because only broker stats show which broker owns a topic.
-  if (results.requests == 0 || options_.scope.mode != model::DeploymentMode::kCluster) return;
+  if (results.requests == 0) return;
   // Tidemark uses the brokers' advertised addresses only if there are several brokers. It contacts a single broker
   // through the configured URL.
   const auto& brokers = topology_.brokers();

@@ -31,8 +31,7 @@ void LedgerScan::begin_poll(TimeMs now) {
   const auto pages = static_cast<std::size_t>(options_.metadata_rate() * seconds / kLedgersPerPage);
   pages_left_ = options_.single_scan ? std::numeric_limits<std::size_t>::max() : std::max<std::size_t>(1, pages);
   // A ledger scan must know every topic, so it does not run on an instance that monitors only part of the cluster.
-  const bool wanted =
-      options_.ledger_list_interval.count() > 0 && options_.scope.is_whole_cluster() && !options_.replay;
+  const bool wanted = options_.ledger_list_interval.count() > 0 && options_.shard.count == 1 && !options_.replay;
   if (!wanted || running_) return;
   if (started_ms_ != 0 && now - started_ms_ < options_.ledger_list_interval.count()) return;
   started_ms_ = now;

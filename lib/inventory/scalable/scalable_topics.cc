@@ -31,7 +31,7 @@ ScalableTopics::Topic* ScalableTopics::find_or_add_topic(const std::string& name
   if (const auto found = topics_.find(name); found != topics_.end()) return &found->second;
   const auto ns = model::namespace_of(name);
   const bool monitored = model::is_scalable(name) && !ns.empty() && !model::is_excluded_namespace(ns) &&
-                         options_.scope.owns_namespace(ns) && options_.filter.matches_topic(name);
+                         options_.shard.owns(ns) && options_.filter.matches_topic(name);
   return monitored && topics_.size() < options_.memory.max_objects() ? &topics_[name] : nullptr;
 }
 
@@ -107,13 +107,13 @@ void ScalableTopics::update(bool per_topic) {
 }
 
 void ScalableTopics::queue_segment_stats(const std::string& name, const Topic& topic) {
-  if (!options_.scope.discovers_topology() || (options_.scope.sees_loaded_topics() && !options_.load_topics)) return;
+  if (!options_.load_topics) return;
   for (const auto& segment : known_segments(topic)) {
     const auto linked = topic.entries.find(segment.id);
     const bool loaded = is_loaded_in_this_poll(cache_.find(segment.legacy_topic)) ||
                         (linked != topic.entries.end() && is_loaded_in_this_poll(cache_.find(linked->second)));
     const auto read_ms = last_stats_read_ms(find_segment_entry(topic, segment));
-    if (read_ms == now_ || !(loaded || (options_.load_topics && (per_topic_ || read_ms == 0)))) continue;
+    if (read_ms == now_ || !(loaded || per_topic_ || read_ms == 0)) continue;
     auto& request = requests_.emplace_back(topic_request(Endpoint::kSegmentStats, options_.seed, name));
     request.segment = segment.id;
     request.path = pulsar::segment_stats_path(name, segment.id);
@@ -198,7 +198,7 @@ std::vector<std::string_view> ScalableTopics::finish_poll() {
       scalable_by_migrated_topic_[segment.legacy_topic] = name;
       selected = true;  // a filter for a classic topic also selects the scalable topic it was migrated to
     }
-    if (selected && !topic.not_found && options_.scope.discovers_topology()) names.push_back(name);
+    if (selected && !topic.not_found) names.push_back(name);
   }
   return names;
 }

@@ -20,18 +20,12 @@ namespace tidemark::inventory {
 // split or merged. The statistics of the segments arrive in the broker stats and are stored in the TopicCache. This
 // class adds each topic's layout (its list of segments). The layout shows whether all segments were seen, and which are
 // "legacy segments": "persistent://" topics from before a migration.
-//
-// A broker sidecar sees only some segments of a topic, so it leaves scalable topics to the instance in
-// sidecar_companion mode. That instance has no broker stats, and requests the statistics of each loaded segment
-// instead.
 class ScalableTopics {
  public:
   // The arguments must outlive this object.
   ScalableTopics(const Options& options, TopicCache& cache) : options_(options), cache_(cache) {}
 
   void begin_poll(TimeMs now) { now_ = now; }
-  // Adds a scalable topic that may exist. A later request for its segment layout shows whether it exists.
-  void add_unconfirmed_topic(const std::string& name) { find_or_add_topic(name); }
   bool may_exist(const std::string& name) const { return topics_.contains(name) && !topics_.at(name).not_found; }
   void restore(RestoredTopic saved);
   // Ingests a response of kScalableTopics, kSegmentLayout or kSegmentStats, with any status. Fails if it is invalid.

@@ -133,9 +133,6 @@ bool PolicyRequests::should_request(const model::TopicName& name, bool loaded) {
   if (model::is_system_topic(name) || is_recent(state_.topic_policies.disabled_ms())) return false;
   // The V1 admin API, which serves names with an extra slash, has no topic policies.
   if (std::ranges::count(name.parent, '/') > 4) return false;
-  // A sidecar skips partitions. It contacts only its own broker, but the policy request is redirected to the broker
-  // that owns the partitioned topic's name.
-  if (name.partition && !state_.options.scope.discovers_topology()) return false;
   if (can_skip_topic_policies_in(std::string(name.ns))) {
     forget_policies_of(std::string(name.parent));
     return false;

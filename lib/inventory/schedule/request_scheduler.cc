@@ -26,7 +26,7 @@ void log_inspection(std::string_view topic, const char* reason) {
 // Whether some brokers sent their stats in this poll and others did not. The topics of the failed brokers can then be
 // read only through internal-info.
 bool some_brokers_sent_no_stats(const ClusterState& state) {
-  return state.options.scope.sees_loaded_topics() && state.brokers.reached_ms() == state.now &&
+  return state.brokers.reached_ms() == state.now &&
          !std::ranges::all_of(state.brokers.views(state.clocks), &model::BrokerView::reachable);
 }
 
@@ -97,8 +97,7 @@ std::vector<Request> RequestScheduler::topology_requests() {
 
 std::vector<Request> RequestScheduler::broker_stats_requests() const {
   if (!state_.access.wants_broker_stats(state_.now)) return {};
-  const bool names_only = !state_.options.scope.sees_loaded_topics();
-  const auto endpoint = names_only ? Endpoint::kLoadedTopics : Endpoint::kBrokerStats;
+  const Endpoint endpoint = Endpoint::kBrokerStats;
   const auto path = pulsar::fixed_path(endpoint);
   std::vector<Request> requests;
   for (const auto& id : state_.topology.brokers()) requests.push_back({{endpoint}, model::Target::kBroker, id, path});
@@ -246,9 +245,6 @@ std::vector<TopicCacheEntry*> RequestScheduler::queue_internal_info_requests() {
     const bool is_loaded_and_healthy =
         entry->broker_stats.at_ms != 0 && !entry->missing_since_ms && !entry->looks_unhealthy();
     if (is_loaded_and_healthy) continue;
-    // A sidecar skips unloaded topics. It can send internal-info requests only to its own broker, which would then keep
-    // a reader open on the namespace's __change_events topic. That reader can later load a whole bundle of topics.
-    if (entry->missing_since_ms && !state_.options.scope.discovers_topology()) continue;
     const auto& schedule = entry->rare().info_schedule;
     // Read an unloaded topic rarely (daily by default) once a topic list has confirmed that it still exists. Until
     // then, read it more often, because only internal-info can show that it was deleted.

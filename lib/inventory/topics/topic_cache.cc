@@ -22,8 +22,7 @@ TopicCacheEntry* TopicCache::find_or_add_topic(const std::string& topic, Source 
   if (auto* found = find(topic)) return found;
   const auto name = model::parse_topic(topic);
   if (!is_supported(topic) || model::is_excluded_topic(*name) || !options_.filter.matches_topic(topic)) return nullptr;
-  if (name->domain == model::Domain::kSegment && !options_.scope.discovers_topology()) return nullptr;
-  if (!options_.scope.owns_namespace(name->ns)) return nullptr;
+  if (!options_.shard.owns(name->ns)) return nullptr;
   std::string ns{name->ns};
   const bool ns_fits = topology_.add_active_namespace(ns);
   if (!ns_fits) ns.resize(ns.rfind('/'));  // A topic with a slash in its name is counted in the enclosing namespace.
@@ -39,7 +38,6 @@ TopicCacheEntry* TopicCache::find_or_add_topic(const std::string& topic, Source 
   entry.ns = ns;
   entry.system = model::is_system_topic(*name);
   entry.is_partition = name->partition.has_value();
-  entry.evaluated_here = options_.scope.sees_loaded_topics();
   return &entry;
 }
 
@@ -58,7 +56,6 @@ bool TopicCache::reserve_objects(TopicCacheEntry& entry, std::size_t needed) {
 void TopicCache::restore(RestoredTopic topic) {
   auto* entry = find_or_add_topic(topic.name);
   if (entry == nullptr) return;
-  entry->evaluated_here = true;
   if (!reserve(*entry, topic.cursors, std::identity{})) return;
   entry->epoch = topic.epoch;
   entry->has_delayed_messages = topic.has_delayed_messages;
@@ -89,13 +86,6 @@ void TopicCache::mark_unreported_as_unloaded() {
   }
 }
 
-// Whether another Tidemark instance has had enough time since `since_ms` to take over a topic. That instance needs one
-// stats period and one poll to see the topic. One more poll lets Prometheus scrape the new series before the old ones
-// end.
-bool TopicCache::handover_time_has_passed(TimeMs since_ms) const {
-  return Duration{now_ - since_ms} >= 2 * options_.interval + topology_.stats_period();
-}
-
 bool TopicCache::should_evict(const TopicCacheEntry& entry, TimeMs metadata_read_ms) const {
   constexpr Duration kEvictUnreadableAfter = std::chrono::days{30};
   if (entry.broker_stats.at_ms == now_) return false;
@@ -103,7 +93,6 @@ bool TopicCache::should_evict(const TopicCacheEntry& entry, TimeMs metadata_read
   // segments to keep.
   if (entry.name.starts_with("segment://")) return entry.listed_ms != now_;
   const auto& missing_since = entry.missing_since_ms;
-  if (!options_.scope.discovers_topology()) return missing_since && handover_time_has_passed(*missing_since);
   const auto seen_ms = std::max({entry.listed_ms, entry.broker_stats.at_ms, entry.stats.at_ms, entry.internal.at_ms,
                                  entry.rare().seen_loaded_ms});
   if (seen_ms < listed_ms(entry.ns)) return true;
@@ -118,7 +107,7 @@ void TopicCache::evict(TimeMs metadata_read_ms) {
   // Treat a deleted namespace as having an empty topic list, so that its topics are evicted. A replay skips this,
   // because a recording may lack the tenants' namespace lists.
   for (auto& [ns, at] : listed_ms_) {
-    if (options_.scope.discovers_topology() && !options_.replay && !topology_.is_namespace_listed(ns)) at = now_;
+    if (!options_.replay && !topology_.is_namespace_listed(ns)) at = now_;
   }
   entries_.erase_if([&](const TopicCacheEntry& entry) {
     if (!should_evict(entry, metadata_read_ms)) return false;
@@ -162,20 +151,6 @@ void TopicCache::limit_cached_responses() {
     entry->schedule.due_ms = now_;  // inspect the topic as soon as there is room
     ++deferred_inspections_;
   }
-}
-
-std::size_t TopicCache::take_over_unloaded_topics() {
-  if (options_.scope.sees_loaded_topics()) return 0;
-  std::size_t adopted = 0;
-  for (auto* entry : entries()) {
-    if (entry->missing_since_ms) {
-      const bool confirmed = options_.single_scan || now_ - *entry->missing_since_ms >= options_.interval.count();
-      if (confirmed && !std::exchange(entry->evaluated_here, true)) ++adopted;
-    } else if (entry->rare().seen_loaded_ms == now_ && handover_time_has_passed(entry->rare().loaded_since_ms)) {
-      entry->evaluated_here = false;
-    }
-  }
-  return adopted;
 }
 
 std::span<TopicCacheEntry* const> TopicCache::entries_with_prefix(std::string_view prefix) {

@@ -52,12 +52,8 @@ class TopicCache {
   // Marks every topic that no broker reported in this poll as not loaded. Call it only if all broker stats are
   // complete.
   void mark_unreported_as_unloaded();
-  // Evicts deleted topics, and topics that left a sidecar's broker. `metadata_read_ms` is the last poll in which the
-  // metadata store was readable.
+  // Evicts deleted topics. `metadata_read_ms` is the last poll in which the metadata store was readable.
   void evict(TimeMs metadata_read_ms);
-  // In sidecar_companion mode, makes this instance responsible for unloaded topics and leaves loaded ones to the
-  // Tidemark sidecars on the brokers. Returns the number of topics newly taken over.
-  std::size_t take_over_unloaded_topics();
 
   // Keeps the cached stats, internalStats and internal-info responses within Options::memory. If they do not fit, drops
   // the responses of healthy topics and of topics with the smallest backlogs, and puts off requesting them again.
@@ -102,7 +98,6 @@ class TopicCache {
   bool reserve_objects(TopicCacheEntry& entry, std::size_t needed);
   std::size_t capacity() const { return options_.memory.max_objects(); }
   bool should_evict(const TopicCacheEntry& entry, TimeMs metadata_read_ms) const;
-  bool handover_time_has_passed(TimeMs since_ms) const;
 
   const Options& options_;
   Topology& topology_;

@@ -238,7 +238,6 @@ void TopicCacheEntry::schedule_info_for_new_subscriptions(Duration clock_offset)
 }
 
 void TopicCacheEntry::mark_loaded(const std::string& broker, TimeMs at) {
-  if (missing_since_ms) mutable_rare().loaded_since_ms = at;
   mutable_rare().seen_loaded_ms = at;
   if (owner != broker) owner = broker;
   changed = true;

@@ -109,9 +109,8 @@ struct RareTopicState {
   // Last poll in which a broker listed the topic as loaded without usable statistics, for example because they were too
   // large.
   TimeMs seen_loaded_ms = 0;
-  TimeMs loaded_since_ms = 0;      // last poll in which mark_loaded() saw the topic change from unloaded to loaded
-  TimeMs load_counted_ms = 0;      // last poll in which a reload of the topic was counted
-  TimeMs backlog_age_read_ms = 0;  // when the age of the oldest backlog message was last read
+  TimeMs load_counted_ms = 0;              // last poll in which a reload of the topic was counted
+  TimeMs backlog_age_read_ms = 0;          // when the age of the oldest backlog message was last read
   model::OptionalInt64 triggered_load_ms;  // broker time of the last topic load that Tidemark caused
 };
 
@@ -126,7 +125,6 @@ struct TopicCacheEntry {
   // Whether the topic has more subscriptions than the cache has room for.
   bool oversized = false;
 
-  bool evaluated_here = true;  // false if the Tidemark sidecar on the topic's broker monitors it
   // Whether a cursor has moved backwards, as after a seek. While this is set, any acknowledgement triggers a new
   // internalStats request.
   bool rewound = false;

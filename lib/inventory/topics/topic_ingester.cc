@@ -73,7 +73,6 @@ void TopicIngester::ingest_broker_stats_topic(const std::string& broker, pulsar:
   state_.namespace_loads.on_topic_loaded(topic.name, broker);
   auto* entry = state_.topics.find_or_add_topic(topic.name, TopicCache::Source::kBrokerStats);
   if (entry == nullptr) return count_if_unsupported(topic.name);
-  if (!state_.options.scope.sees_loaded_topics()) return entry->mark_loaded(broker, state_.now);
   if (!entry->may_be_stale_owner(broker, state_.previous_poll_ms))
     return store_broker_stats_topic(*entry, broker, std::move(topic), json);
   previous_owner_reports_.push_back({entry, broker, std::move(topic), std::string(json)});
@@ -81,10 +80,9 @@ void TopicIngester::ingest_broker_stats_topic(const std::string& broker, pulsar:
 
 void TopicIngester::count_if_unsupported(const std::string& topic) {
   const auto& options = state_.options;
-  if (TopicCache::is_supported(topic) || !options.scope.sees_loaded_topics() || !options.filter.matches_topic(topic))
-    return;
+  if (TopicCache::is_supported(topic) || !options.filter.matches_topic(topic)) return;
   const std::string ns(model::namespace_of(model::to_scalable_topic_name(topic)));
-  if (!options.scope.owns_namespace(ns)) return;
+  if (!options.shard.owns(ns)) return;
   // Count the topic under "" if its namespace name is very long or there are too many namespaces, so that a malicious
   // response cannot exhaust the memory.
   ++state_.unanalyzed_topics[ns.size() < 256 && state_.unanalyzed_topics.size() < 1000 ? ns : ""];
@@ -172,9 +170,8 @@ void TopicIngester::store_broker_stats_topic(TopicCacheEntry& entry, const std::
   if (state_.options.replay) return;
   if (entry.epoch != epoch) state_.brokers.count_reload(broker);
   schedule_after_broker_stats(entry, changed || after_gap, now, intervals_.for_topic(entry));
-  // Count the new topics whose history should be restored from Prometheus. A sidecar includes healthy topics, because
-  // the sidecar of the topic's previous broker may have exported findings that are now outdated.
-  if (is_new && (entry.looks_unhealthy() || !state_.options.scope.discovers_topology())) ++state_.new_topics;
+  // Count the new topics whose history should be restored from Prometheus.
+  if (is_new && entry.looks_unhealthy()) ++state_.new_topics;
 }
 
 Result<void> TopicIngester::ingest(const model::Exchange& exchange, const pulsar::Route& route) {
@@ -229,11 +226,6 @@ Result<void> TopicIngester::ingest_internal_stats(TopicCacheEntry& entry, const 
   const bool per_topic = state_.access.is_per_topic();
   entry.may_need_protection |=
       !pulsar::shadow_topics(*internal, state_.topology.defaults().cursor_names.replicator_prefix).empty();
-  // A terminated topic may have been migrated to a scalable topic. A sidecar reads no topic lists, so this is its only
-  // sign of a migration.
-  if (internal->state == "Terminated" && !state_.options.scope.discovers_topology() &&
-      state_.topology.has_scalable_topics())
-    state_.scalable.add_unconfirmed_topic(model::to_scalable_topic_name(entry.name));
   entry.ingest_internal_stats(std::move(*internal), state_.now);
   if (state_.options.replay || (!per_topic && entry.broker_stats.at_ms != state_.now)) return {};
 

@@ -56,7 +56,7 @@ void export_disk_used_bytes(Samples& out, const MetricSource& source) {
   const auto& storage = source.evaluation->storage;
   const auto& disks = storage.disks ? storage.disks : storage.shared_disks;
   const auto& topics = source.evaluation->totals().topics;
-  if (!disks && !source.snapshot->scope.is_whole_cluster())
+  if (!disks && source.snapshot->shard.count > 1)
     out.add(source.cluster.with("part", "topics"), storage.measured(topics.disk_bytes()).at_least());
   if (!disks) return;
   out.add(source.cluster.with("part", "topics"), disks->topic_bytes.at_least());
@@ -103,23 +103,17 @@ void export_growth_by_namespace(Samples& out, const MetricSource& source) {
 }
 
 void export_shard_count(Samples& out, const MetricSource& source) {
-  const auto& scope = source.snapshot->scope;
-  if (scope.mode != model::DeploymentMode::kCluster) return;
-  out.add(source.cluster.with("shard", std::to_string(scope.shard.index)), scope.shard.count);
+  const model::Shard& shard = source.snapshot->shard;
+  out.add(source.cluster.with("shard", std::to_string(shard.index)), shard.count);
 }
 
 void export_last_poll_time(Samples& out, const MetricSource& source) {
   if (source.snapshot->reached_ms != 0) out.add(source.cluster, seconds(source.snapshot->reached_ms));
 }
 
-// Exports whether each broker is up. A sidecar connects to "localhost", so it uses the broker's host name as the label
-// instead.
 void export_broker_up(Samples& out, const MetricSource& source) {
-  const auto& local_broker = source.snapshot->scope.broker;
-  for (const auto& broker : source.snapshot->brokers) {
-    out.add(source.cluster.with("broker", local_broker.empty() ? broker.name : local_broker),
-            broker.reachable && !broker.partial);
-  }
+  for (const auto& broker : source.snapshot->brokers)
+    out.add(source.cluster.with("broker", broker.name), broker.reachable && !broker.partial);
 }
 
 void export_stale_topic_count(Samples& out, const MetricSource& source) {
@@ -152,7 +146,7 @@ constexpr auto kBookieFamilies = std::to_array<FamilyDefinition>({
      "When a growing ledger or index directory is forecast to reach its usage limit.", export_disk_full_time},
     {"tidemark_disk_used_bytes",
      "Used space of all ledger disks: all copies of topic data, deleted data that awaits compaction, unreferenced "
-     "data that is live but in no topic, and the remainder, which includes the topics of other shards or sidecars.",
+     "data that is live but in no topic, and the remainder, which includes the topics of other shards.",
      export_disk_used_bytes},
     {"tidemark_disk_growth_bytes_per_second",
      "Mean disk growth expected in the next ten days by cause, including replicas. A shard or companion reports the "
@@ -185,7 +179,7 @@ constexpr auto kFreshnessFamilies = std::to_array<FamilyDefinition>({
      export_last_poll_time},
     {"tidemark_poll_interval_seconds", "Configured poll interval.",
      [](auto& out, const auto& source) { out.add(source.cluster, seconds(source.snapshot->interval.count())); }},
-    {"tidemark_shards", "Configured number of shards. Absent in the sidecar modes.", export_shard_count},
+    {"tidemark_shards", "Configured number of shards.", export_shard_count},
 });
 
 }  // namespace

@@ -42,7 +42,7 @@ void export_topic_counts(Samples& out, const MetricSource& source) {
     if (totals.topics.inconclusive > 0) counts[{ns, "inconclusive"}] = totals.topics.inconclusive;
   }
   for (const auto& [name, ns] : source.snapshot->namespaces) {
-    if (const auto listed = ns.evaluated_elsewhere + ns.untracked_topics) counts[{name, "listed"}] += listed;
+    if (ns.untracked_topics > 0) counts[{name, "listed"}] += ns.untracked_topics;
     if (const auto untracked = ns.untracked_topics + ns.oversized_topics) counts[{name, "untracked"}] = untracked;
   }
   for (const auto& [key, count] : counts) out.add(source.namespace_labels(key.first).with("state", key.second), count);

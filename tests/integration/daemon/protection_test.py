@@ -195,13 +195,6 @@ def test_recording_keeps_subscription_named_like_a_sensitive_field(record, name)
     assert "hunter2" not in pathlib.Path(recording).read_text()
 
 
-@pytest.mark.parametrize("mode", ["sidecar", "sidecar_companion"])
-def test_plan_refuses_modes_that_cannot_see_every_partition(broker, mode):
-    result = run("plan", broker.url, "--set", f"clusters.0.mode={mode}")
-    assert (result.code, result.out) == (2, "")
-    assert "--set clusters.0.mode=cluster" in result.err
-
-
 def test_plan_of_a_shard_says_that_it_is_partial(broker):
     result = run("plan", broker.url, "--set", "clusters.0.shards=2", "--set", "clusters.0.shard=0")
     assert result.code == 0

@@ -9,6 +9,7 @@ import pytest
 
 from support.conda import debian_only
 from support.fake_broker import DAY, Broker, Subscription, Topic, iso, refusing_url, topic_path
+from support.processes import free_ports
 from support.program import Daemon, Folder, parse_metrics, run, run_cleanup, scan
 from support.prometheus import Prometheus
 
@@ -177,22 +178,19 @@ def test_age_metric_exports_only_confirmed_ages():
 
 
 @pytest.mark.slow
-class TwoHandovers(unittest.TestCase):
+class TwoReplacements(unittest.TestCase):
     def test_activity_seen_by_the_second_daemon_resets_the_age(self):
         """The second daemon must export the healthy cursor. Otherwise a third would restore the first daemon's outdated age."""
         exporters = f"count(max_over_time(timestamp({LATEST})[1h:15s]))"
-        with Folder() as folder, broker_with() as broker, broker_with() as between:
-            prometheus = Prometheus(folder.path, [])
-            restore = {"restore__prometheus_url": prometheus.url, "restore__interval": "300ms"}
-            between.topics.clear()
-            with Daemon(broker.url) as first, Daemon(between.url, url_settings="    mode: sidecar", **restore) as second:
-                prometheus.targets = [f"127.0.0.1:{daemon.port}" for daemon in (first, second)]
-                with prometheus:
-                    prometheus.wait_for(f"{exporters} == 1")
-                    first.end()
-                    reset_timestamps(broker)
-                    self.assertEqual(cursor(scan(broker.url, **restore).json())["state"], "abandoned")
-                    between.topics.append(Topic("orders", Subscription("gone", consumers=1, backlog=0)))
+        second_address = f"127.0.0.1:{free_ports(1)[0]}"
+        with Folder() as folder, broker_with() as broker, Broker([Topic("orders", Subscription("gone", consumers=1, backlog=0))]) as between:
+            with Daemon(broker.url) as first, Prometheus(folder.path, [f"127.0.0.1:{first.port}", second_address]) as prometheus:
+                restore = {"restore__prometheus_url": prometheus.url, "restore__interval": "300ms"}
+                prometheus.wait_for(f"{exporters} == 1")
+                first.end()
+                reset_timestamps(broker)
+                self.assertEqual(cursor(scan(broker.url, **restore).json())["state"], "abandoned")
+                with Daemon(between.url, overrides={"listen": second_address}, **restore) as second:
                     second.wait_states(gone="ok")
                     prometheus.wait_for(f"{exporters} == 2")
                     found = cursor(scan(broker.url, **restore).json())

@@ -217,17 +217,6 @@ def test_tenant_admin_is_told_how_to_read_scalable_topics(broker):
     assert result.code == 0 and states(result.json()) == {(CLICKS, "gone"): "idle", (CLICKS, "stream"): "ok", (CLICKS, "queue"): "ok"}, result
 
 
-def test_scalable_topics_are_reported_in_sidecar_companion_mode_and_ignored_in_sidecar_mode(broker, serve):
-    """A sidecar daemon monitors one broker, but the segments of a scalable topic can be on several. The companion is the one
-    additional daemon that covers what no sidecar can.
-    """
-    sidecar = serve(broker.url, url_settings="    mode: sidecar", **SHORT)
-    companion = serve(broker.url, url_settings="    mode: sidecar_companion", **SHORT)
-    companion.wait_states(gone="abandoned", stream="ok")
-    sidecar.wait_polls()
-    assert sidecar.findings()["cursors"] == [] and sidecar.findings()["coverage"]["unknown"] == 0
-
-
 @pytest.mark.parametrize("partitions", [["clicks"], ["clicks-partition-0", "clicks-partition-1"]])
 @pytest.mark.parametrize("filter", [[], ["--topic", CLICKS], ["--topic", "acme/shop/clicks"]])
 def test_migrated_topic_is_reported_once(broker, partitions, filter):

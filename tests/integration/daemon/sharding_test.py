@@ -1,4 +1,4 @@
-"""Shards, or sidecars with a companion, must together report the same as a single daemon: no gaps and no duplicates."""
+"""Shards must together report the same as a single daemon: no gaps and no duplicates."""
 import json
 import os
 import re
@@ -8,7 +8,7 @@ from collections import Counter
 
 import pytest
 
-from support.fake_broker import BROKER_STATS, DAY, LOADED_TOPICS
+from support.fake_broker import DAY
 from support.fake_cluster import Cluster
 from support.program import Daemon, Folder, run
 from support.waiting import wait_until
@@ -17,21 +17,10 @@ from support.prometheus import Prometheus
 SETTINGS = {"detect__abandoned_after": "5d", "poll__topology_interval": "300ms", "restore__interval": "300ms"}
 # True once all ages are visible at the resolution of the restore query.
 EXPORTED = 'count(max_over_time(timestamp(tidemark_cursor_last_activity_timestamp_seconds{bound="latest"})[1h:15s])) == 28'
-SCOPE_SUFFIX = re.compile(r" \(.*\)$")
 
 
 def shard(cluster, index, count, **settings):
     return Daemon(cluster.brokers[0].url, url_settings=f"    shards: {count}\n    shard: {index}", **SETTINGS, **settings)
-
-
-def sidecar(cluster, index, **settings):
-    """Returns a daemon that monitors only the topics loaded on broker `index`."""
-    return Daemon(cluster.brokers[index].url, url_settings="    mode: sidecar\n    name: fake", **SETTINGS, **settings)
-
-
-def companion(cluster, **settings):
-    """Returns the daemon that covers what no sidecar sees, such as unloaded topics and namespace policies."""
-    return Daemon(cluster.brokers[1].url, url_settings="    mode: sidecar_companion\n    name: fake", **SETTINGS, **settings)
 
 
 def reported(daemon):
@@ -66,7 +55,7 @@ def sums(daemons, metric):
     return {labels: value for labels, value in total.items() if value}
 
 
-class SplitMonitoring(unittest.TestCase):
+class Shards(unittest.TestCase):
     maxDiff = None
 
     def setUp(self):
@@ -88,11 +77,10 @@ class SplitMonitoring(unittest.TestCase):
     def wait_complete(self, daemons):
         wait_until(lambda: self.is_complete(daemons), lambda: [sorted(reported(daemon)[0].items()) for daemon in daemons], deadline=30)
 
-    def assert_metrics(self, daemons, *excluded):
+    def assert_metrics(self, daemons):
         for metric, metrics in self.metrics.items():
-            if metric not in excluded:
-                wait_until(lambda metric=metric, metrics=metrics: sums(daemons, metric) == metrics,
-                           lambda metric=metric, metrics=metrics: f"{metric}: {sums(daemons, metric)}, not {metrics}")
+            wait_until(lambda metric=metric, metrics=metrics: sums(daemons, metric) == metrics,
+                       lambda metric=metric, metrics=metrics: f"{metric}: {sums(daemons, metric)}, not {metrics}")
 
     def wait_without_gaps(self, daemons, condition):
         """Waits for `condition`. Meanwhile no cursor may be missing, lose its abandoned state or be reported as removed."""
@@ -105,8 +93,6 @@ class SplitMonitoring(unittest.TestCase):
             return condition(counts, states)
         wait_until(poll, lambda: [sorted(reported(daemon)[0].items()) for daemon in daemons], deadline=120)
 
-
-class Shards(SplitMonitoring):
     def test_three_shards_together_report_the_same_findings_and_metrics_as_one_daemon(self):
         names = [{"HOSTNAME": f"tidemark-{index}"} for index in range(3)]
         daemons = [self.enterContext(Daemon(self.cluster.brokers[0].url, url_settings="    shards: 3", environment=name, **SETTINGS))
@@ -161,8 +147,6 @@ class Shards(SplitMonitoring):
         result = run("scan", "http://127.0.0.1:1", "--set", "clusters.0.shards=3", "--set", "clusters.0.shard=3")
         self.assertEqual(result.code, 2, result)
         self.assertIn("clusters.0.shard: must be between 0 and 2, got 3", result.err)
-        result = run("scan", "http://127.0.0.1:1", "--set", "clusters.0.shards=3", "--set", "clusters.0.mode=sidecar")
-        self.assertIn("clusters.0.shards: sharding requires 'mode: cluster'", result.err)
         for host, why in (("laptop", "does not end in '-' and a number"), ("tidemark-3", "ends in a number that is out of range")):
             with unittest.mock.patch.dict(os.environ, HOSTNAME=host):
                 result = run("scan", "http://127.0.0.1:1", "--set", "clusters.0.shards=3")
@@ -184,77 +168,3 @@ class Shards(SplitMonitoring):
             result = run("scan", "--config", path, "--cluster", "http://127.0.0.1:2")
             self.assertIn("clusters.1.shard: must be between 0 and 2, got 3", result.err)
             self.assertNotIn("clusters.0.shard", result.err)
-
-
-class Sidecars(SplitMonitoring):
-    def watch(self, **settings):
-        return [self.enterContext(item) for item in (sidecar(self.cluster, 0, **settings), sidecar(self.cluster, 1, **settings),
-                                                   companion(self.cluster, **settings))]
-
-    def test_two_sidecars_and_a_companion_together_report_the_same_findings_as_one_daemon(self):
-        """Each sidecar monitors one broker. The companion covers unloaded topics and namespace policies."""
-        daemons = self.watch()
-        self.wait_complete(daemons)
-        self.assert_metrics(daemons, "tidemark_subscriptions")
-        # A partitioned topic's subscriptions count once on each broker.
-        more = {labels: value + (1 if re.search('state="(abandoned|ok)"', labels) else 0)
-                for labels, value in self.metrics["tidemark_subscriptions"].items()}
-        self.assertEqual(sums(daemons, "tidemark_subscriptions"), more)
-        others = combined(daemons)[2]
-        self.assertEqual(set(others.values()), {1})
-        # Findings based on one daemon's topics have a scope suffix, such as "(on broker-0:8080)".
-        self.assertEqual({(rule, SCOPE_SUFFIX.sub("", subject)) for rule, subject in others}, set(self.others))
-        policies = {key for key in self.others if key[0] == "policy_audit"}
-        self.assertTrue(policies)
-        self.assertEqual({key for key in reported(daemons[2])[1] if key[0] == "policy_audit"}, policies)
-        self.assertEqual(reported(daemons[2])[0].keys(), {key for key in self.states if "parked" in key[0]})
-
-    def test_sidecar_on_localhost_is_identified_by_its_hostname(self):
-        port = self.cluster.brokers[0].port
-        with Daemon(f"http://localhost:{port}", url_settings="    mode: sidecar\n    name: fake", environment={"HOSTNAME": "broker-0"}, **SETTINGS) as daemon:
-            wait_until(lambda: ("expiration_unset", f"acme/ns-0 (on broker-0:{port})") in reported(daemon)[1], lambda: reported(daemon)[1])
-
-    def test_companion_requests_no_broker_or_topic_stats(self):
-        """The companion daemon leaves loaded topics to the per-broker sidecars, and reports the four cursors on unloaded ones."""
-        for broker in self.cluster.brokers:
-            broker.requests.clear()
-        with companion(self.cluster) as daemon:
-            wait_until(lambda: len(reported(daemon)[0]) == 4, lambda: reported(daemon))
-            for broker in self.cluster.brokers:
-                self.assertEqual(broker.requests_to(BROKER_STATS), [])
-                self.assertEqual([path for path, _ in broker.requests if path.endswith(("/stats", "/internalStats"))], [])
-
-    def test_check_tests_the_endpoints_of_the_configured_mode(self):
-        for mode, has in (("sidecar_companion", "ok    loaded topics of a broker"), ("cluster", "ok    broker stats")):
-            result = run("check", self.cluster.brokers[0].url, "--set", f"clusters.0.mode={mode}")
-            self.assertEqual(result.code, 0, result)
-            self.assertIn(has, result.out)
-            self.assertEqual(("loaded topics" in result.out, "broker stats" in result.out), (mode != "cluster", mode == "cluster"), result)
-        self.cluster.brokers[0].override(LOADED_TOPICS, status=403, body="")
-        result = run("check", self.cluster.brokers[0].url, "--set", "clusters.0.mode=sidecar_companion")
-        self.assertEqual(result.code, 1, result)
-        self.assertIn("FAIL  loaded topics of a broker", result.out)
-
-    @pytest.mark.slow
-    def test_bundle_move_keeps_findings_and_ages(self):
-        with Folder() as folder:
-            prometheus = Prometheus(folder.path, [])
-            # The new owner must take over within two polls. A long interval keeps that possible on a loaded machine.
-            daemons = self.watch(restore__prometheus_url=prometheus.url, poll__interval="10s")
-            self.wait_complete(daemons)
-            prometheus.targets = [f"127.0.0.1:{daemon.port}" for daemon in daemons]
-            self.enterContext(prometheus)
-            prometheus.wait_for(EXPORTED)
-            moves = {"orders-0": 1, "events-1-partition-1": 0, "orders-2": None, "parked-1": 1}
-            for local, to in moves.items():
-                self.cluster.move(local, to)
-            owners = {f"persistent://acme/ns-{re.search('[0-9]', local)[0]}/{local}": 2 if to is None else to for local, to in moves.items()}
-
-            def settled(counts, states):
-                arrived = all((topic, "gone") in reported(daemons[owner])[0] for topic, owner in owners.items())
-                gone = {key: state for key, state in states.items() if key[1] == "gone"}
-                return arrived and set(gone.values()) == {"abandoned"} and set(counts.values()) == {1}
-            self.wait_without_gaps(daemons, settled)
-            ages = {cursor["topic"]: cursor["age_seconds"]["low"] for daemon in daemons for cursor in daemon.findings()["cursors"] if cursor["cursor"] == "gone"}
-            for topic in owners:
-                self.assertGreater(ages[topic], 29 * DAY, topic)

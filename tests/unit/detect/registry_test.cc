@@ -16,7 +16,6 @@ TEST_CASE("every rule has a unique name, documentation and one check function") 
     INFO(rule->name);
     CHECK(detect::find_rule(rule->name) == rule);
     CHECK_FALSE(model::parse_state_name(rule->name));
-    CHECK(rule->inputs != 0);
     CHECK(rule->description.ends_with('.'));
     CHECK(rule->needs.ends_with('.'));
     CHECK(rule->remedy.ends_with('.'));

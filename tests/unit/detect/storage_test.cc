@@ -191,7 +191,7 @@ TEST_CASE("disk usage is not broken down if topics or bookie data are missing, a
   std::string_view reason = "only part of the cluster";
   SECTION("a filter") { cluster.snapshot.filtered = true; }
   SECTION("a shard") {
-    cluster.snapshot.scope.shard.count = 2;
+    cluster.snapshot.shard.count = 2;
     reason = "only in the dashboards";
   }
   SECTION("no bookie") {
@@ -212,7 +212,7 @@ TEST_CASE("disk usage is not broken down if topics or bookie data are missing, a
   }
   const auto storage = cluster.poll(kStart).storage;
   CHECK_FALSE(storage.disks);
-  CHECK(storage.shared_disks.has_value() == (cluster.snapshot.scope.shard.count == 2));
+  CHECK(storage.shared_disks.has_value() == (cluster.snapshot.shard.count == 2));
   CHECK(mentions(storage, reason));
 }
 

@@ -256,7 +256,6 @@ TEST_CASE("a topic with a slash in its name gets the policies of its three-part 
     feed(pulsar::namespaces_path("acme"), R"(["acme/shop"])");
     feed(pulsar::policies_path("acme/shop"), R"({"message_ttl_in_seconds":20})");
   }
-  SECTION("the request for its policies returns 404") { feed(pulsar::policies_path(ns), "", 404); }
   SECTION("it is a V1 namespace") {
     feed(pulsar::namespaces_path("acme"), R"(["acme/shop/eu"])");
     feed(pulsar::policies_path(ns), R"({"message_ttl_in_seconds":30})");

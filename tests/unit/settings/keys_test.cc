@@ -27,7 +27,7 @@ std::string reference_row(const Key& key) {
 // Returns a valid value for `key` that differs from its default.
 std::string other_value(const Key& key) {
   for (const auto* text : {"17s", "3d", "17MiB", "170MiB", "17", "0.5", "true", "false", "gzip", "debug", "batch_job",
-                           "http://x:1", "[::1]:1", "/x", "sidecar", "2026-12-31"}) {
+                           "http://x:1", "[::1]:1", "/x", "2026-12-31"}) {
     Settings settings;
     if (text != key.get({}, {}) && key.set(settings, {}, text)) return text;
   }

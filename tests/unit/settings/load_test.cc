@@ -61,7 +61,6 @@ listen: "[::]:0"
 clusters:
   - name: blue
     url: https://pulsar.example:8443/
-    mode: cluster
     auth: {basic: {user: watcher, password_file: /run/password}}
     tls: {ca_file: ca.pem, verify: false, cert_file: a.crt, key_file: a.key}
     bookies: {urls: [http://bookie-0:8000, 'http://[::1]:8001'], metrics_port: 8001}
@@ -254,7 +253,7 @@ TEST_CASE("errors caused by an earlier error are suppressed") {
       "clusters:\n"
       "  - {url: 'http://a:8080', shards: 3, shard: 7}\n"
       "  - {url: 'ftp://b', name: b, shards: many, shard: 7, auth: {basic: {user: me}}}\n"
-      "  - {url: 'http://c:8080', nmae: c, mode: sidecar, shards: 2}\n"
+      "  - {url: 'http://c:8080', nmae: c}\n"
       "detect: {disk_min_history: 20d, disk_window: soon}\n";
   const auto lines = lines_of({Errc::kConfig, testing::error_text(text, path)});
   REQUIRE(lines.size() == 7);

@@ -64,7 +64,6 @@ extern constexpr Rule kRule{
     .name = "bookie_read_only",
     .level = model::Level::kBookie,
     .severity = model::Severity::kCritical,
-    .inputs = kBookieMetrics,
     .description = "A bookie is read-only.",
     .needs = "One poll.",
     .remedy =

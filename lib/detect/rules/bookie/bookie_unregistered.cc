@@ -20,7 +20,6 @@ extern constexpr Rule kRule{
     .name = "bookie_unregistered",
     .level = model::Level::kBookie,
     .severity = model::Severity::kCritical,
-    .inputs = kBookieMetrics,
     .description = "A bookie is not registered in the metadata store, so clients cannot use it.",
     .needs = "One poll.",
     .remedy = "Check that the bookie is running and can reach the metadata store.",

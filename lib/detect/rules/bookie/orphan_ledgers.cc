@@ -220,7 +220,6 @@ extern constexpr Rule kRule{
     .name = "orphan_ledgers",
     .level = model::Level::kCluster,
     .severity = model::Severity::kWarning,
-    .inputs = kBookieMetrics | kLedgerList | kInternalStats | kInternalInfo | kTopicList,
     .description = "BookKeeper holds ledgers that no topic, cursor or schema is known to refer to.",
     .needs = "One poll. Two ledger lists, an hour apart, confirm the orphans.",
     .remedy =

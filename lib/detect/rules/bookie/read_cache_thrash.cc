@@ -99,7 +99,6 @@ extern constexpr Rule kRule{
     .name = "read_cache_thrash",
     .level = model::Level::kBookie,
     .severity = model::Severity::kWarning,
-    .inputs = kBookieMetrics,
     .description = "A bookie evicts prefetched entries from its read cache before they are read.",
     .needs = "Ten minutes of polls, or detect.lag_window if that is shorter.",
     .remedy = "Raise dbStorage_readAheadCacheMaxSizeMb or lower dbStorage_readAheadCacheBatchSize.",

@@ -18,7 +18,6 @@ extern constexpr Rule kRule{
     .name = "reclaim_pending",
     .level = model::Level::kBookie,
     .severity = model::Severity::kInfo,
-    .inputs = kBookieMetrics | kTopicStats | kInternalStats,
     .description = "The bookies have not reclaimed released storage yet, or a bookie has suspended compaction.",
     .needs = "One poll.",
     .remedy =

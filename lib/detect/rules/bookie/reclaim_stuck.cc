@@ -16,7 +16,6 @@ extern constexpr Rule kRule{
     .name = "reclaim_stuck",
     .level = model::Level::kBookie,
     .severity = model::Severity::kWarning,
-    .inputs = kBookieMetrics | kBookieAdmin,
     .description =
         "A bookie's disk is full of deleted data that is not being compacted, or its garbage collector has stopped.",
     .needs = "One poll. Data that is deleted while Tidemark runs is first given time for two garbage collections.",

@@ -86,7 +86,6 @@ extern constexpr Rule kRule{
     .name = "writable_bookies_low",
     .level = model::Level::kCluster,
     .severity = model::Severity::kCritical,
-    .inputs = kBookieMetrics | kPolicies | kBrokerConfiguration,
     .description = "Fewer bookies are writable than the ensemble size requires, or this is about to happen.",
     .needs = "One poll.",
     .remedy = "Free disk space, start any stopped bookies, or add bookies.",

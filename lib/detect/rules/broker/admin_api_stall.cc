@@ -142,7 +142,6 @@ extern constexpr Rule kRule{
     .name = "admin_api_stall",
     .level = model::Level::kBroker,
     .severity = model::Severity::kWarning,
-    .inputs = kBrokerStats,
     .description = "A broker's admin API times out or is slow, or the metadata store appears to be down.",
     .needs =
         "A slow broker needs three polls or one scan, and 12 hours of history if it takes under 5 seconds. A metadata "

@@ -103,7 +103,6 @@ extern constexpr Rule kRule{
     .name = "disk_full_forecast",
     .level = model::Level::kBookie,
     .severity = model::Severity::kWarning,
-    .inputs = kBookieMetrics,
     .description = "A bookie's ledger or index disk is near its usage limit, or will reach it at the current traffic.",
     .needs = "One poll. Growth that no topic explains needs two thirds of detect.disk_min_history.",
     .remedy = "Remove the subscriptions that pin the most storage, reduce retention or add capacity.",

@@ -163,7 +163,6 @@ extern constexpr Rule kRule{
     .name = "disk_growth_flat_traffic",
     .level = model::Level::kCluster,
     .severity = model::Severity::kWarning,
-    .inputs = kBookieMetrics | kBrokerStats | kPolicies | kBrokerConfiguration,
     .description = "Bookie disk usage keeps growing although the publish rate does not.",
     .needs = "One poll. Growth that no topic explains needs about a week.",
     .remedy =

@@ -91,7 +91,7 @@ extern constexpr Rule kRule{
     .name = "delayed_outlives_ttl",
     .level = model::Level::kSubscription,
     .severity = model::Severity::kWarning,
-    .inputs = kTopicStats | kInternalStats | kPolicies,
+    .reads_internal_stats = true,
     .description = "Delayed messages are about to expire, or have expired, before delivery.",
     .needs = "Up to three quarters of the TTL for the warning, and two inspections of the topic for a loss.",
     .remedy = "Raise the TTL above the longest delivery delay.",

@@ -51,7 +51,7 @@ extern constexpr Rule kRule{
     .name = "expiration_at_risk",
     .level = model::Level::kSubscription,
     .severity = model::Severity::kWarning,
-    .inputs = kTopicStats | kInternalStats | kPolicies | kBrokerConfiguration,
+    .reads_internal_stats = true,
     .description = "A periodically used subscription may expire, with its backlog, before its consumer returns.",
     .needs = "Two observed pauses of the consumer.",
     .remedy = "Raise the subscription expiration time above 1.5 times the consumer's longest pause.",

@@ -168,7 +168,6 @@ extern constexpr Rule kRule{
     .name = "expiration_ineffective",
     .level = model::Level::kNamespace,
     .severity = model::Severity::kWarning,
-    .inputs = kTopicStats | kInternalStats | kPolicies | kBrokerConfiguration,
     .description = "Inactive subscriptions still exist after their expiration time.",
     .needs = "One poll if timestamps prove the inactivity, otherwise the expiration time.",
     .remedy = "Delete the subscriptions explicitly. The evidence field `cause` says why the broker does not.",

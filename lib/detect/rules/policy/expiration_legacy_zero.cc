@@ -26,7 +26,6 @@ extern constexpr Rule kRule{
     .name = "expiration_legacy_zero",
     .level = model::Level::kNamespace,
     .severity = model::Severity::kInfo,
-    .inputs = kPolicies,
     .description = "A namespace stores an expiration time of 0, which disables subscription expiration.",
     .needs = "One poll.",
     .remedy = "Before you remove this override, preview the broker default with `tidemark plan --what-if expire=TIME`.",

@@ -32,7 +32,6 @@ extern constexpr Rule kRule{
     .name = "expiration_unset",
     .level = model::Level::kNamespace,
     .severity = model::Severity::kInfo,
-    .inputs = kTopicStats | kInternalStats | kPolicies | kBrokerConfiguration,
     .description = "A namespace has abandoned subscriptions, and subscription expiration is disabled.",
     .needs = "One poll.",
     .remedy =

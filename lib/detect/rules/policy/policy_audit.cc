@@ -102,12 +102,9 @@ void audit_unknown_broker_defaults(const NamespaceAuditContext& audit) {
 
 void check(const ClusterContext& c, RuleOutput& out) {
   const auto evaluated = std::views::keys(c.evaluation.namespaces());
-  std::set<std::string_view> used(evaluated.begin(), evaluated.end());
-  for (const auto& [name, ns] : c.snapshot.namespaces) {
-    if (ns.evaluated_elsewhere > 0) used.insert(name);
-  }
+  const std::set<std::string_view> used(evaluated.begin(), evaluated.end());
   // Skip namespaces without topics, unless the whole cluster has no topics.
-  const bool audit_all = used.empty() && c.snapshot.scope.is_whole_cluster();
+  const bool audit_all = used.empty() && c.snapshot.shard.count == 1;
   for (const auto& [name, ns] : c.snapshot.namespaces) {
     if (!ns.policies_known || ns.deleted || !(audit_all || used.contains(name))) continue;
     const NamespaceAuditContext audit{name, ns, c.snapshot, c.snapshot.defaults, out};
@@ -124,7 +121,6 @@ extern constexpr Rule kRule{
     .name = "policy_audit",
     .level = model::Level::kNamespace,
     .severity = model::Severity::kInfo,
-    .inputs = kPolicies | kBrokerConfiguration,
     .description = "A namespace policy is ineffective, unknown or allows unlimited storage growth.",
     .needs = "One poll.",
     .remedy = "Ask the owner of the namespace whether its policies are intended.",

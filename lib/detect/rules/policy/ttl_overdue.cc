@@ -64,7 +64,7 @@ extern constexpr Rule kRule{
     .name = "ttl_overdue",
     .level = model::Level::kSubscription,
     .severity = model::Severity::kWarning,
-    .inputs = kTopicStats | kInternalStats | kInternalInfo | kPolicies | kBrokerConfiguration,
+    .reads_internal_stats = true,
     .description = "Messages are older than their TTL, but the broker is not expiring them.",
     .needs = "Two inspections of the topic, with one of the broker's expiry checks between them.",
     .remedy = "Check the broker log for expiry errors and check the producers' clocks.",

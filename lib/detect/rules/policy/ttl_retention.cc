@@ -162,7 +162,6 @@ extern constexpr Rule kRule{
     .name = "ttl_retention",
     .level = model::Level::kNamespace,
     .severity = model::Severity::kInfo,
-    .inputs = kTopicStats | kInternalStats | kInternalInfo | kPolicies | kBrokerConfiguration,
     .description = "A namespace holds data that is older than its TTL and retention allow.",
     .needs = "One poll for unacknowledged data, and two of the broker's retention checks for acknowledged data.",
     .remedy =

@@ -33,7 +33,7 @@ extern constexpr Rule kRule{
     .name = "counter_mismatch",
     .level = model::Level::kCursor,
     .severity = model::Severity::kInfo,
-    .inputs = kTopicStats | kInternalStats,
+    .reads_internal_stats = true,
     .description = "The reported backlog is negative, or contradicts the cursor position in two consecutive polls.",
     .needs = "One poll for a negative backlog, otherwise two inspections of the topic.",
     .remedy = "Request a precise backlog in the topic stats, or unload the topic to reset the counter.",

@@ -33,7 +33,7 @@ extern constexpr Rule kRule{
     .name = "dangling_position",
     .level = model::Level::kCursor,
     .severity = model::Severity::kWarning,
-    .inputs = kInternalStats,
+    .reads_internal_stats = true,
     .description = "A cursor moved back to before the oldest remaining ledger and pins the whole topic.",
     .needs = "Two inspections of the topic.",
     .remedy = "Reset the cursor to a valid position, or delete the subscription if it is not needed.",

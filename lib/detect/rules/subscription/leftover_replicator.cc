@@ -53,7 +53,7 @@ extern constexpr Rule kRule{
     .name = "leftover_replicator",
     .level = model::Level::kCursor,
     .severity = model::Severity::kWarning,
-    .inputs = kInternalStats | kPolicies,
+    .reads_internal_stats = true,
     .description = "A replicator cursor remains for a cluster that the namespace no longer replicates to.",
     .needs = "One poll, or a day if the broker still runs the replicator.",
     .remedy =

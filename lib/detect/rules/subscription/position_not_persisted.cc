@@ -35,7 +35,7 @@ extern constexpr Rule kRule{
     .name = "position_not_persisted",
     .level = model::Level::kCursor,
     .severity = model::Severity::kWarning,
-    .inputs = kInternalStats,
+    .reads_internal_stats = true,
     .description = "A cursor advances in memory, but the broker is not persisting its position.",
     .needs = "Two inspections of the topic.",
     .remedy = "Check the broker log for cursor ledger errors, and check that enough bookies are writable.",

@@ -137,7 +137,6 @@ extern constexpr Rule kRule{
     .name = "subscription_count_growth",
     .level = model::Level::kNamespace,
     .severity = model::Severity::kWarning,
-    .inputs = kBrokerStats | kInternalInfo | kPolicies,
     .description = "New subscriptions keep replacing old ones, which remain without a consumer.",
     .needs = "One poll.",
     .remedy =

@@ -89,7 +89,7 @@ extern constexpr Rule kRule{
     .name = "deletion_blocked",
     .level = model::Level::kTopic,
     .severity = model::Severity::kInfo,
-    .inputs = kBrokerStats | kTopicStats | kInternalStats,
+    .reads_internal_stats = true,
     .description = "Only abandoned or unused subscriptions prevent the deletion of an inactive topic.",
     .needs = "One poll if timestamps prove the inactivity, otherwise detect.abandoned_after.",
     .remedy = "Delete the subscriptions if the topic is no longer needed.",

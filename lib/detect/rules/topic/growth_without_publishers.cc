@@ -36,7 +36,6 @@ extern constexpr Rule kRule{
     .name = "growth_without_publishers",
     .level = model::Level::kTopic,
     .severity = model::Severity::kInfo,
-    .inputs = kBrokerStats,
     .description = "A topic's storage grows by more than its producers publish.",
     .needs = "Polls for the length of detect.lag_window.",
     .remedy = "Check for replicated subscriptions without a consumer, because their snapshot markers accumulate.",

@@ -248,7 +248,7 @@ extern constexpr Rule kRule{
     .name = "held_without_cursor",
     .level = model::Level::kTopic,
     .severity = model::Severity::kInfo,
-    .inputs = kTopicStats | kInternalStats,
+    .reads_internal_stats = true,
     .description = "A topic stores data that no durable cursor pins.",
     .needs = "One poll.",
     .remedy =

@@ -67,7 +67,6 @@ extern constexpr Rule kRule{
     .name = "quota_eviction",
     .level = model::Level::kTopic,
     .severity = model::Severity::kWarning,
-    .inputs = kBrokerStats | kPolicies | kBrokerConfiguration,
     .description = "A backlog is at 85% or more of a quota that discards unread messages.",
     .needs = "One poll.",
     .remedy = "Start or speed up the consumers, or raise the quota. Remove the subscription if it is no longer needed.",

@@ -221,7 +221,6 @@ extern constexpr Rule kRule{
     .name = "quota_forecast",
     .level = model::Level::kTopic,
     .severity = model::Severity::kWarning,
-    .inputs = kBrokerStats | kPolicies | kBrokerConfiguration,
     .description = "A backlog has reached, or will reach, a quota that blocks or rejects producers.",
     .needs = "One poll for a reached quota or an age quota, and detect.disk_min_history to forecast a size.",
     .remedy =

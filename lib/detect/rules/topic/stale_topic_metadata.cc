@@ -104,7 +104,7 @@ void check_empty_topics(const ClusterContext& c, const std::string& ns, const mo
   const auto found = c.evaluation.namespaces().find(ns);
   if (found == c.evaluation.namespaces().end()) return;
   const auto& totals = found->second.topics;
-  const auto topics = totals.topics - totals.system + view.evaluated_elsewhere + view.untracked_topics;
+  const auto topics = totals.topics - totals.system + view.untracked_topics;
   if (topics < kMinTopics || 2 * totals.long_empty <= topics) return;
   const auto min_age = find_namespace_override(c.thresholds.overrides, ns).value_or(c.thresholds.abandoned_after);
   const auto names = c.evaluation.find_topics_by_counter(ns, &results::TopicTotals::long_empty, kMaxListed);
@@ -138,7 +138,6 @@ extern constexpr Rule kRule{
     .name = "stale_topic_metadata",
     .level = model::Level::kNamespace,
     .severity = model::Severity::kInfo,
-    .inputs = kTopicList | kPartitionedTopics,
     .description =
         "The topic list, the partition metadata and the loaded topics of a namespace disagree, or most of its 100 or "
         "more topics are unloaded, empty and unmodified for detect.abandoned_after.",

@@ -145,7 +145,7 @@ class Secrets(unittest.TestCase):
 
     def test_cluster_settings_are_not_applied_to_a_different_url(self):
         with Broker() as other:
-            for more in (f"auth: {{token_file: {self.file}}}", "name: blue", "tls: {verify: false}", "bookies: {urls: ['http://127.0.0.1:1']}", "mode: sidecar"):
+            for more in (f"auth: {{token_file: {self.file}}}", "name: blue", "tls: {verify: false}", "bookies: {urls: ['http://127.0.0.1:1']}", "tenant: acme"):
                 config = self.folder.write("tidemark.yml", f"clusters: [{{url: '{self.broker.url}', {more}}}]\n")
                 for command in (["scan"], ["check"], ["serve"], ["plan"], ["record", "--out", "-"]):
                     with self.subTest(more=more, command=command):

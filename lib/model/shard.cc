@@ -1,9 +1,7 @@
 // Namespaces are assigned by rendezvous hashing: the shard with the highest hash for a namespace owns it.
-#include "model/monitoring_scope.h"
+#include "model/shard.h"
 
 #include <cstdint>
-
-#include "model/names.h"
 
 namespace tidemark::model {
 namespace {
@@ -35,23 +33,6 @@ bool Shard::owns(std::string_view ns) const {
     if (other != index && score_of(other) > own_score) return false;
   }
   return true;
-}
-
-bool MonitoringScope::can_confirm_deletion(std::string_view topic) const {
-  const auto name = parse_topic(topic);
-  return mode == DeploymentMode::kCluster && name && owns_namespace(name->ns);
-}
-
-std::string MonitoringScope::part_of_namespace() const {
-  switch (mode) {
-    case DeploymentMode::kSidecar:
-      return "on " + broker;
-    case DeploymentMode::kSidecarCompanion:
-      return "not loaded";
-    case DeploymentMode::kCluster:
-      break;
-  }
-  return {};
 }
 
 }  // namespace tidemark::model

@@ -1,4 +1,4 @@
-#include "model/monitoring_scope.h"
+#include "model/shard.h"
 
 #include <array>
 #include <string>
@@ -6,11 +6,9 @@
 
 #include "support/catch.h"
 
-namespace monitoring_scope_test {
+namespace shard_test {
 
 using namespace tidemark;
-using model::DeploymentMode;
-using model::MonitoringScope;
 using model::Shard;
 
 namespace {
@@ -76,15 +74,4 @@ TEST_CASE("shard assignment is stable across versions") {
   }
 }
 
-TEST_CASE("only an instance that monitors the whole namespace can confirm a topic deletion") {
-  const std::string topic = "persistent://acme/shop/orders";
-  CHECK(MonitoringScope{}.can_confirm_deletion(topic));
-  CHECK_FALSE(MonitoringScope{.mode = DeploymentMode::kSidecar, .broker = "b:8080"}.can_confirm_deletion(topic));
-  CHECK_FALSE(MonitoringScope{.mode = DeploymentMode::kSidecarCompanion}.can_confirm_deletion(topic));
-  const auto owner = owner_of("acme/shop", /*count=*/3);
-  for (int i = 0; i < 3; ++i)
-    CHECK(MonitoringScope{.mode = DeploymentMode::kCluster, .shard = {.index = i, .count = 3}}.can_confirm_deletion(
-              topic) == (i == owner));
-}
-
-}  // namespace monitoring_scope_test
+}  // namespace shard_test
