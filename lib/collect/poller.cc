@@ -86,6 +86,7 @@ asio::awaitable<std::shared_ptr<const model::Snapshot>> Poller::poll(TimeMs at) 
   const std::function<void()> reconcile = [this] { inventory_.reconcile(); };
   co_await async::offload(options_.worker, reconcile);
   apply_access_mode();
+  co_await poll_topology();  // The broker stats may have shown a new namespace.
   co_await poll_bookies();
   co_await poll_topics();
   update_problems();

@@ -139,8 +139,9 @@ void Topology::add_partitioned_list_requests(std::vector<Request>& requests) {
 }
 
 std::vector<Request> Topology::take_due_requests() {
-  if (!is_refreshing_) return {};
-  auto requests = next_requests();
+  std::vector<Request> requests;
+  if (is_refreshing_) requests = next_requests();
+  if (requests.empty()) requests = new_namespace_requests();
   // If this poll has reached its request limit, the topology refresh continues in the next poll.
   if (requests.empty() && requests_left_ > 0) {
     is_refreshing_ = false;
@@ -174,6 +175,15 @@ std::vector<Request> Topology::next_requests() {
     for (const auto& ns : namespaces) add_namespace_requests(requests, ns);
   }
   if (lists_partitioned_topics_) add_partitioned_list_requests(requests);
+  return requests;
+}
+
+std::vector<Request> Topology::new_namespace_requests() {
+  // Without any namespace list, every namespace looks new, and the requests for its policies would probably fail too.
+  if (!has_namespace_list()) return {};
+  std::vector<Request> requests;
+  for (const std::string& ns : new_namespaces_)
+    add_request(requests, {Endpoint::kPolicies, {}, ns}, pulsar::policies_path(ns));
   return requests;
 }
 
@@ -232,6 +242,11 @@ bool Topology::add_active_namespace(const std::string& ns) {
   return namespaces_with_topics_.contains(ns);
 }
 
+void Topology::on_namespace_loaded(const std::string& ns) {
+  // An unlisted three-part namespace usually does not exist; see add_implicit_namespaces().
+  if (!is_namespace_listed(ns) && !is_v1_namespace(ns)) new_namespaces_.insert(ns);
+}
+
 void Topology::add_implicit_namespaces() {
   for (const auto& ns : namespaces_with_topics_) {
     if (!is_v1_namespace(ns) || namespaces_.contains(ns) || is_namespace_listed(ns)) continue;
@@ -243,6 +258,9 @@ void Topology::add_implicit_namespaces() {
 
 void Topology::prune_namespaces(const std::function<bool(const std::string&)>& has_topics) {
   std::erase_if(namespaces_with_topics_, [&](const auto& ns) { return !has_topics(ns); });
+  std::erase_if(new_namespaces_, [&](const std::string& ns) {
+    return is_namespace_listed(ns) || !namespaces_with_topics_.contains(ns);
+  });
   std::erase_if(namespaces_, [&](const auto& item) {
     return !is_namespace_listed(item.first) && !namespaces_with_topics_.contains(item.first);
   });

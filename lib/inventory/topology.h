@@ -29,8 +29,8 @@ class Topology {
   void begin_poll(TimeMs now);
   void refresh_soon() { next_refresh_ms_ = 0; }
 
-  // Returns the next requests of the current topology refresh. Ingest the responses and call again until the result is
-  // empty.
+  // Returns the next requests of the current topology refresh, and those for the policies of new namespaces. Ingest the
+  // responses and call again until the result is empty.
   std::vector<Request> take_due_requests();
 
   // Records the result of a topology request, to retry transient failures. `valid` is whether the body was decoded.
@@ -50,6 +50,9 @@ class Topology {
   // Records that a namespace has topics.
   // Returns false for an unlisted namespace with a very long name, or if there are too many for Options::memory.
   bool add_active_namespace(const std::string& ns);
+  // Records that a broker has loaded a topic of `ns`, which add_active_namespace() must have accepted. If the namespace
+  // is not listed yet, take_due_requests() asks for its policies without waiting for the next refresh round.
+  void on_namespace_loaded(const std::string& ns);
   // Pulsar puts a topic with a slash in its name, such as "a/b/c/d", in the namespace "a/b/c", which usually does not
   // exist. This adds such namespaces with empty policies, because the broker defaults apply to them.
   void add_implicit_namespaces();
@@ -99,6 +102,7 @@ class Topology {
 
  private:
   std::vector<Request> next_requests();
+  std::vector<Request> new_namespace_requests();
   void add_request(std::vector<Request>& requests, pulsar::Route route, std::string path = {});
   bool is_monitored(const std::string& ns) const;
   void add_namespace_requests(std::vector<Request>& requests, const std::string& ns);
@@ -128,6 +132,7 @@ class Topology {
   std::set<std::string> tenants_;
   std::map<std::string, std::set<std::string>> namespaces_by_tenant_;
   std::set<std::string> namespaces_with_topics_;
+  std::set<std::string> new_namespaces_;  // namespaces that have loaded topics, but are in no namespace list yet
   std::map<std::string, model::NamespaceView> namespaces_;
   model::BrokerDefaults defaults_;
 };

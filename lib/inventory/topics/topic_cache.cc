@@ -32,6 +32,7 @@ TopicCacheEntry* TopicCache::find_or_add_topic(const std::string& topic, Source 
     if (source == Source::kTopicList) ++rejected_[ns].in_current_list;
     return nullptr;
   }
+  if (source == Source::kBrokerStats) topology_.on_namespace_loaded(ns);
   topic_objects_ += MemoryBudget::object_count_for_name(topic);
   auto& entry = entries_.add(topic);
   entry.epoch = initial_epoch_;

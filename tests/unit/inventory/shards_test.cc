@@ -1,4 +1,4 @@
-// Tests which part of a cluster each shard reads.
+// Tests which namespaces a single daemon and each shard read.
 
 #include <set>
 #include <utility>
@@ -51,6 +51,43 @@ TEST_CASE("each shard monitors its own namespaces, and shard 0 also reads all po
     }
   }
   CHECK(topics.size() == all.size());
+}
+
+// Only acme/shop is listed. The next topology refresh is due ten minutes after the first poll.
+TEST_CASE("the policies of a new namespace are requested in the poll that first shows its topics") {
+  const std::string ns = "acme/billing";
+  inventory::Options defaults = options();
+  defaults.shard = GENERATE(model::Shard{}, model::Shard{.index = 1, .count = 2});
+  REQUIRE(defaults.shard.owns(ns));
+  inventory::Inventory inventory(defaults);
+  inventory.begin_poll(kStart);
+  feed_topology(inventory, kStart);
+  testing::end_poll(inventory);
+
+  // Returns how often the policies were requested after the broker stats. Each request gets the HTTP status `status`.
+  const auto poll = [&](int minute, int status) {
+    const TimeMs now = kStart + minute * kMinute;
+    inventory.begin_poll(now);
+    feed_broker_stats(inventory, now, broker_stats_of({{"persistent://" + ns + "/x", {}}}));
+    inventory.reconcile();
+    const std::vector<inventory::Request> requests = inventory.scheduler().topology_requests();
+    for (const inventory::Request& request : requests) {
+      CHECK(request.path == pulsar::policies_path(ns));
+      const char* body = R"({"persistence":{"bookkeeperEnsemble":3,"bookkeeperWriteQuorum":3}})";
+      REQUIRE(inventory.ingest(from_broker(now, request.path, body, status)).has_value());
+    }
+    CHECK(inventory.scheduler().topology_requests().empty());
+    testing::end_poll(inventory);
+    return requests.size();
+  };
+  SECTION("at once") { CHECK(poll(/*minute=*/1, /*status=*/200) == 1); }
+  SECTION("again after a failure") {
+    CHECK(poll(/*minute=*/1, /*status=*/503) == 1);
+    CHECK(poll(/*minute=*/2, /*status=*/200) == 1);
+  }
+  REQUIRE(inventory.state().topology.namespaces().contains(ns));
+  CHECK(inventory.state().topology.namespaces().at(ns).write_quorum == 3);
+  CHECK(poll(/*minute=*/3, /*status=*/200) == 0);
 }
 
 }  // namespace shards_test
