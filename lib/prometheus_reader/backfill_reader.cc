@@ -46,6 +46,11 @@ boost::asio::awaitable<BackfillReader::Response> BackfillReader::read(std::share
                                                                       model::TopicViewList idle_topics,
                                                                       std::string cluster, Deadline deadline) {
   Response response;
+  const Result<void> restored = co_await read_exported_disks(snapshot.get(), deadline, &response.backfill);
+  if (!restored) {
+    response.problem = restored.error().at("disk history is incomplete");
+    co_return response;
+  }
   if (!labels_) {
     const auto found = co_await find_labels(cluster, snapshot->at_ms + snapshot->clock_offset.count(), deadline);
     if (!found) {
@@ -64,7 +69,8 @@ boost::asio::awaitable<BackfillReader::Response> BackfillReader::read(std::share
   if (trend_attempts_left_ > 0) {
     // The trend queries may use only half of the remaining time. The rest is for finding inactive subscriptions.
     const auto halfway = deadline - (deadline - std::chrono::steady_clock::now()) / 2;
-    auto* trends = &response.backfill.trends.emplace();
+    if (!response.backfill.trends) response.backfill.trends.emplace();
+    history::TrendBackfill* trends = &*response.backfill.trends;
     const auto done = co_await read_trends(snapshot.get(), halfway, trends);
     trend_attempts_left_ = done ? 0 : trend_attempts_left_ - 1;
     if (!done) response.problem = done.error().at("growth and disk history is incomplete");
@@ -73,6 +79,26 @@ boost::asio::awaitable<BackfillReader::Response> BackfillReader::read(std::share
   if (!done)
     response.problem = response.problem ? done.error().at("growth and disk history is incomplete") : done.error();
   co_return response;
+}
+
+// Restores the disks' history from Tidemark's own metrics, once for each bookie. Only an instance that monitors some of
+// the topics can use it. Any other instance compares the disks with the topics' sizes, which these metrics lack.
+boost::asio::awaitable<Result<void>> BackfillReader::read_exported_disks(const model::Snapshot* snapshot,
+                                                                         Deadline deadline,
+                                                                         history::Backfill* backfill) {
+  if (snapshot->covers_all_topics() || !reads_disk_history(*snapshot, filter_)) co_return Result<void>{};
+  std::vector<std::string> new_bookies;
+  for (const model::BookieView& bookie : snapshot->bookies) {
+    const bool has_usage = bookie.reachable && !bookie.dir_usage_ratio.empty();
+    if (has_usage && !restored_bookies_.contains(bookie.name)) new_bookies.push_back(bookie.name);
+  }
+  if (new_bookies.empty()) co_return Result<void>{};
+  const TrendQuery trend = exported_disk_query(*snapshot, thresholds_.disk_window);
+  const Result<QueryResult> result = co_await client_.query(trend.query, deadline);
+  if (!result) co_return result.error();
+  trend.ingest(*result, backfill->trends.emplace());
+  restored_bookies_.insert(new_bookies.begin(), new_bookies.end());
+  co_return Result<void>{};
 }
 
 boost::asio::awaitable<Result<void>> BackfillReader::find_labels(std::string cluster, TimeMs now, Deadline deadline) {

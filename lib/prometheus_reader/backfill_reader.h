@@ -6,6 +6,7 @@
 #include <boost/asio/awaitable.hpp>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <unordered_map>
 
@@ -42,6 +43,8 @@ class BackfillReader {
 
  private:
   // The steps of read(). Their pointer arguments must outlive the coroutines.
+  boost::asio::awaitable<Result<void>> read_exported_disks(const model::Snapshot* snapshot, Deadline deadline,
+                                                           history::Backfill* backfill);
   boost::asio::awaitable<Result<void>> find_labels(std::string cluster, TimeMs now, Deadline deadline);
   boost::asio::awaitable<Result<void>> read_trends(const model::Snapshot* snapshot, Deadline deadline,
                                                    history::TrendBackfill* trends);
@@ -58,6 +61,7 @@ class BackfillReader {
   std::optional<ClusterLabels> labels_;
   // Limits the retries of failed trend queries, which are expensive because they read the series of all topics.
   int trend_attempts_left_ = 3;
+  std::set<std::string> restored_bookies_;  // the bookies for which read_exported_disks() has succeeded
   // The subscriptions whose history has already been fetched. Maps a hash of the topic and subscription name to the
   // time when the subscription was last seen idle.
   std::unordered_map<std::size_t, TimeMs> searched_subscriptions_;

@@ -13,6 +13,7 @@
 #include "base/rounded.h"
 #include "base/url.h"
 #include "detect/rules/constants.h"
+#include "formats/text/escape.h"
 
 namespace tidemark::prometheus_reader {
 namespace {
@@ -136,14 +137,34 @@ void add_storage_queries(const ClusterLabels& labels, const model::Snapshot& sna
 
 }  // namespace
 
+bool reads_disk_history(const model::Snapshot& snapshot, const inventory::Filter& filter) {
+  const bool is_narrow_scan = snapshot.is_scan && !filter.tenant_name().empty();
+  return snapshot.shard.reads_bookies() && !is_narrow_scan;
+}
+
+TrendQuery exported_disk_query(const model::Snapshot& snapshot, Duration window) {
+  // While a bookie does not respond, Tidemark exports its last known usage, which is no measurement.
+  std::string promql = fmt::format(
+      "max by (bookie, dir) (tidemark_bookie_dir_usage_ratio{{pulsar_cluster={0}}} unless ignoring (dir) "
+      "tidemark_bookie_up{{pulsar_cluster={0}}} == 0)",
+      promql_string(formats::escape_name(snapshot.cluster)));
+  const auto ingest = [&snapshot](const QueryResult& result, TrendBackfill& trends) {
+    for (const TimeSeries& series : result) {
+      const std::string name = formats::unescape_name(series.label("bookie"));
+      const auto bookie = std::ranges::find(snapshot.bookies, name, &model::BookieView::name);
+      if (bookie == snapshot.bookies.end() || !bookie->reachable) continue;
+      const std::string dir = formats::unescape_name(series.label("dir"));
+      merge_samples(series, detect::kMillion, snapshot.clock_offset, trends.disks[name][dir]);
+    }
+  };
+  return {trend_range_query(std::move(promql), snapshot, window), ingest};
+}
+
 std::vector<TrendQuery> trend_queries(const ClusterLabels& labels, const model::Snapshot& snapshot,
                                       const inventory::Filter& filter, const detect::Thresholds& thresholds) {
   std::vector<TrendQuery> queries;
-  const bool unfiltered = filter.tenant.empty() && filter.ns.empty() && filter.topic.empty();
-  if (unfiltered && snapshot.shard.reads_bookies())
-    queries.push_back(disk_query(labels, snapshot, thresholds.disk_window));
-  if (unfiltered && snapshot.covers_all_topics())
-    add_storage_queries(labels, snapshot, thresholds.disk_window, queries);
+  if (reads_disk_history(snapshot, filter)) queries.push_back(disk_query(labels, snapshot, thresholds.disk_window));
+  if (snapshot.covers_all_topics()) add_storage_queries(labels, snapshot, thresholds.disk_window, queries);
   return queries;
 }
 

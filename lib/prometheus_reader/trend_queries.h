@@ -18,6 +18,13 @@ struct TrendQuery {
   std::function<void(const QueryResult&, history::TrendBackfill&)> ingest;
 };
 
+// True if this instance reads the history of the disks. A scan of one tenant, namespace or topic does not.
+bool reads_disk_history(const model::Snapshot& snapshot, const inventory::Filter& filter);
+
+// Returns the query for the disk usage that Tidemark itself has exported within `window`. It needs no metrics of the
+// brokers or bookies in Prometheus. `snapshot` must outlive the result.
+TrendQuery exported_disk_query(const model::Snapshot& snapshot, Duration window);
+
 // Returns the queries for the part of the cluster that the snapshot's shard and `filter` select. Each returns at most
 // about 400 samples per disk or namespace. `labels` and `snapshot` must outlive the result.
 std::vector<TrendQuery> trend_queries(const ClusterLabels& labels, const model::Snapshot& snapshot,

@@ -161,8 +161,14 @@ struct Disk {
 
 // When a bookie's disk is expected to be full.
 struct DiskForecast : Disk {
-  // The measured growth per day that no topic explains. Empty while the history is too short.
+  // True if the disk also stores topics that this instance does not monitor. The monitored topics then give only a
+  // lower bound for its growth, and the forecast needs `trend_per_day`.
+  bool has_unmonitored_topics = false;
+  // The measured growth per day that no topic explains. Empty while the history is too short, and if
+  // `has_unmonitored_topics`.
   std::optional<double> unexplained_per_day;
+  // The measured growth per day of all data. Set only if `has_unmonitored_topics`, and the history is long enough.
+  std::optional<double> trend_per_day = {};
   // How far the daily usage peak rises above the trend, for each day in detect::forecast_days(). May be empty.
   std::vector<double> peaks = {};
   // When the disk is forecast to reach its usage limit. Empty if it is not forecast to fill. Also empty if the date is
@@ -180,8 +186,15 @@ struct DiskForecast : Disk {
   double per_day = 0;  // mean daily usage growth until `full_ms`, or over ten days if that is empty
   model::Severity severity = model::Severity::kInfo;  // how urgent `full_ms` is; all outputs and alerts use it
 
+  // Returns `trend_per_day` or `unexplained_per_day`, whichever is set, or 0.
+  double measured_per_day() const { return trend_per_day.value_or(unexplained_per_day.value_or(0)); }
+  // True if the growth of the unmonitored topics is unknown, because the disk's usage history is too short.
+  bool lacks_trend() const { return has_unmonitored_topics && !trend_per_day; }
   // True if the disk's growth can be forecast, from either the topics' growth or the disk's usage history.
-  bool is_known() const { return usage_per_new_byte > 0 || unexplained_per_day || rises_fast; }
+  bool is_known() const {
+    if (lacks_trend()) return full_ms.has_value();
+    return usage_per_new_byte > 0 || unexplained_per_day || trend_per_day || rises_fast;
+  }
 };
 
 }  // namespace tidemark::results

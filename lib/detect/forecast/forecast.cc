@@ -62,7 +62,11 @@ const std::vector<double>& gained_bytes_in_scenario(Scenario scenario, const res
 
 // Returns the disk's predicted usage ratio in `days`, if the topics grow by `gained_bytes` until then.
 double usage_after(const DiskForecast& disk, double gained_bytes, double days) {
-  return disk.usage + gained_bytes * disk.usage_per_new_byte + disk.unexplained_per_day.value_or(0) * days;
+  const double projected =
+      disk.usage + gained_bytes * disk.usage_per_new_byte + disk.unexplained_per_day.value_or(0) * days;
+  if (!disk.trend_per_day) return projected;
+  // The trend already includes the past growth of the monitored topics, so the two must not be added.
+  return std::max(projected, disk.usage + *disk.trend_per_day * days);
 }
 
 // Returns how far short-lived peaks, such as from open ledgers, lift the disk usage above its trend on the day
@@ -223,6 +227,8 @@ void forecast_fill_date(DiskForecast& disk, const results::Growth& growth, TimeM
       (usage_after(disk, gained_bytes_in_scenario(shown.scenario, growth)[outlook], outlook_days) - disk.usage) /
       outlook_days;
   disk.full_ms.reset();
+  // A date that counts only some topics can be far too late, so it is given only if it already is a warning.
+  if (disk.lacks_trend() && disk.severity == Severity::kInfo) return;
   const bool is_misleadingly_distant = !growth.caveat.empty() && shown.days > in_days(kForecastHorizon);
   if (shown.days != results::kUnlimited && !is_misleadingly_distant) set_fill_date(disk, shown.days, now);
 }
@@ -248,9 +254,12 @@ std::string omitted_data_warning(const model::Snapshot& snapshot, const results:
   constexpr double kMuchTopicData = 0.2;
   constexpr double kMuchUsedSpace = 1.0 / 3;
   constexpr double kMuchPartlyReadData = 0.05;  // lower, because a small backlog can cause most of the growth
+  if (!snapshot.covers_all_topics()) {
+    if (std::ranges::none_of(evaluation.disks, &DiskForecast::lacks_trend)) return {};
+    return "Without more disk history, this counts only some of the cluster's topics";
+  }
   const auto is_measured = [](const auto& disk) { return disk.unexplained_per_day || disk.usage_per_new_byte == 0; };
   if (std::ranges::all_of(evaluation.disks, is_measured)) return {};
-  if (!cluster_topic_bytes(snapshot, evaluation)) return "This counts only some of the cluster's topics";
   double used = 0;
   for (const auto& disk : evaluation.disks) used += disk.usage * disk.size_bytes;
   const auto& topics = evaluation.totals().topics;
@@ -276,7 +285,9 @@ void forecast_disks(const model::Snapshot& snapshot, const Thresholds& threshold
   for (auto& disk : list_bookie_disks(snapshot.bookies, now, cluster_topic_bytes(snapshot, evaluation))) {
     // An unregistered bookie receives no writes, and may have been decommissioned.
     if (std::ranges::find(snapshot.bookies, disk.bookie, &model::BookieView::name)->status == kUnregistered) continue;
-    static_cast<results::Disk&>(evaluation.disks.emplace_back()) = std::move(disk);
+    DiskForecast& forecast = evaluation.disks.emplace_back();
+    static_cast<results::Disk&>(forecast) = std::move(disk);
+    forecast.has_unmonitored_topics = !snapshot.covers_all_topics();
   }
   measure_unexplained_growth(evaluation.disks, store, thresholds);
   evaluation.growth.caveat = omitted_data_warning(snapshot, evaluation);

@@ -40,7 +40,7 @@ std::string no_fill_date_text(const model::Snapshot& snapshot, const results::Ev
                               const results::DiskForecast& disk) {
   if (!disk.is_known()) {
     const auto per_day = rounded(lasting_bytes_per_day(evaluation.growth));
-    if (is_index_disk(disk) || disk.size_bytes > 0 || per_day <= 0)
+    if (disk.lacks_trend() || is_index_disk(disk) || disk.size_bytes > 0 || per_day <= 0)
       return "There is not enough history for a forecast.";
     return fmt::format("The topics grow by {} per day. A forecast needs the disk size (httpServerEnabled=true).",
                        format_bytes(per_day));
@@ -52,7 +52,7 @@ std::string no_fill_date_text(const model::Snapshot& snapshot, const results::Ev
     return fmt::format("At the current traffic, backlogs and retained data will not fill it within {:.0f} days.",
                        in_days(kForecastHorizon));
   }
-  if (disk.unexplained_per_day) return "At the current traffic, it is not forecast to fill.";
+  if (disk.unexplained_per_day || disk.trend_per_day) return "At the current traffic, it is not forecast to fill.";
   return "At the current traffic, topic data will not fill it. The growth of other data is not known yet.";
 }
 

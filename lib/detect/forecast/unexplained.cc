@@ -29,6 +29,11 @@ Duration time_covered_by(const UsageSeries& usage) {
 // data that builds up between two daily bookie compactions would look like lasting growth.
 Duration min_history_for_growth(const Thresholds& thresholds) { return thresholds.disk_min_history * 2 / 3; }
 
+// Returns the usage to subtract from the disk's history for each byte of topic data.
+double subtracted_usage_per_byte(const DiskForecast& disk) {
+  return disk.has_unmonitored_topics ? 0 : disk.usage_per_new_byte;
+}
+
 // Subtracts the topics' data from a disk's `usage`, and drops the points that predate `topics`. Clamps the result at 0,
 // so that a new bookie that is still catching up with the others shows no unexplained growth.
 UsageSeries without_topics(UsageSeries usage, double usage_per_byte, const std::vector<history::Point>& topics) {
@@ -73,7 +78,7 @@ MeanDisk mean_disk(std::span<const DiskForecast> disks, std::span<const UsageSer
   const auto weights = disk_averaging_weights(disks);
   for (std::size_t i = 0; i < disks.size(); ++i) {
     if (histories[i].empty()) continue;
-    mean.usage_per_byte += weights[i] * disks[i].usage_per_new_byte;
+    mean.usage_per_byte += weights[i] * subtracted_usage_per_byte(disks[i]);
     Interpolator usage(histories[i]);
     for (auto& [at, value] : mean.usage) value += rounded(weights[i] * usage.at(at));
   }
@@ -143,7 +148,7 @@ double highest_reached_on_two_days(std::span<const history::Point> usage, Durati
 
 // Returns `usage` relative to the `present` point, after removing the trend of the disk's unexplained growth.
 UsageSeries detrended_relative_to(history::Point present, UsageSeries usage, const DiskForecast& disk) {
-  const auto per_day = disk.unexplained_per_day.value_or(0) * kMillion;
+  const double per_day = disk.measured_per_day() * kMillion;
   for (auto& [at, value] : usage) value += rounded(per_day * in_days(Duration{present.at - at})) - present.value;
   return usage;
 }
@@ -240,7 +245,8 @@ void measure_unexplained_growth(std::span<DiskForecast> disks, const history::Ti
   std::vector<double> own_rates;
   double mean_of_own_rates = 0;
   for (std::size_t i = 0; i < disks.size(); ++i) {
-    const auto& usage = unexplained.emplace_back(without_topics(histories[i], disks[i].usage_per_new_byte, topics));
+    const double usage_per_byte = subtracted_usage_per_byte(disks[i]);
+    const auto& usage = unexplained.emplace_back(without_topics(histories[i], usage_per_byte, topics));
     mean_of_own_rates += weights[i] * own_rates.emplace_back(measured_rate(usage, continuous_growth_rate, thresholds));
   }
   const auto mean = mean_disk(disks, histories);
@@ -270,13 +276,16 @@ void measure_unexplained_growth(std::span<DiskForecast> disks, const history::Ti
     // Negative rates are normally ignored, because they mostly come from a one-time compaction. If the disk size is
     // only estimated, a negative rate is kept to compensate for the error of that estimate.
     if (disks[i].size_estimated && rate == 0) rate = std::min(0.0, median_rate(usage, recent).value_or(0) / kMillion);
-    disks[i].unexplained_per_day = rate;
+    if (disks[i].has_unmonitored_topics) {
+      disks[i].trend_per_day = rate;
+    } else {
+      disks[i].unexplained_per_day = rate;
+    }
   }
 }
 
 double lasting_unexplained_rate(std::span<const DiskForecast> disks, const history::TimeSeriesStore& store,
                                 const Thresholds& thresholds) {
-  constexpr double kMaxOverhead = 0.25;  // indexes, entry headers, and deleted data that is not worth compacting
   const auto length = thresholds.disk_window / 2;
   const auto topics = projected_bytes_history(store);
   const auto mean = mean_disk(disks, usage_histories(disks, store));
@@ -286,7 +295,7 @@ double lasting_unexplained_rate(std::span<const DiskForecast> disks, const histo
   const auto recent_topics = last_points(topics, length);
   const auto topics_rise =
       std::ranges::max(recent_topics, {}, &history::Point::value).value - recent_topics.front().value;
-  const auto overhead = kMaxOverhead * static_cast<double>(topics_rise) * mean.usage_per_byte / in_days(length);
+  const auto overhead = kMaxBookieOverhead * static_cast<double>(topics_rise) * mean.usage_per_byte / in_days(length);
   return rate > overhead ? rate : 0;
 }
 
@@ -294,7 +303,8 @@ std::vector<double> daily_peaks(const DiskForecast& disk, std::span<const double
                                 const history::TimeSeriesStore& store, Duration day) {
   const auto measured = usage_history(disk, store);
   const auto topics = projected_bytes_history(store);
-  const auto usage = without_topics(measured, disk.usage_per_new_byte, topics);
+  const double usage_per_byte = subtracted_usage_per_byte(disk);
+  const auto usage = without_topics(measured, usage_per_byte, topics);
   if (time_covered_by(usage) < 2 * day) return {};
   const auto past = detrended_days(usage, day);
   // Clamp the present usage to the usual daily range. Anything beyond that range is a lasting change, which the daily
@@ -313,8 +323,8 @@ std::vector<double> daily_peaks(const DiskForecast& disk, std::span<const double
   // The topic forecast already includes a periodic job's backlog. Once consumed, that backlog stays on the disk until a
   // compaction, so it also appears as a peak in `usage`. To avoid counting it twice, limit the peaks to how far the
   // disk usage has exceeded the topics' daily maximum size in the past.
-  const auto excess = detrended_relative_to(
-      usage.back(), without_topics(measured, disk.usage_per_new_byte, daily_highs(topics, day)), disk);
+  const auto excess =
+      detrended_relative_to(usage.back(), without_topics(measured, usage_per_byte, daily_highs(topics, day)), disk);
   const auto max_excess =
       excess.empty() ? results::kUnlimited : std::max(highest_usage_ratio(excess), std::ranges::min(cycle));
 
@@ -328,7 +338,7 @@ std::vector<double> daily_peaks(const DiskForecast& disk, std::span<const double
     peaks[step] = spans_day ? daily_high : highest_between(cycle, hour_of(step - 1), hour_of(step));
     peaks[step] += irregular * std::min(1.0, days[step] / in_days(3 * day));
     if (peaks[step] <= max_excess) continue;
-    const auto below_high = bytes_below_daily_max(gained_bytes, step, in_days(day)) * disk.usage_per_new_byte;
+    const auto below_high = bytes_below_daily_max(gained_bytes, step, in_days(day)) * usage_per_byte;
     peaks[step] = std::min(peaks[step], max_excess + below_high);
   }
   return peaks;

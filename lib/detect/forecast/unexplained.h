@@ -5,6 +5,9 @@
 // Two kinds of noise look like such growth. Deleted data comes and goes with compactions, so a rise must stand out
 // from that fluctuation. And each ledger lands on random bookies, so one disk can gain what the others lose. A rise
 // therefore counts if the sum of all disks shows it too, or if it is too large for chance.
+//
+// If a disk has unmonitored topics, these functions subtract no topic data, and so measure all of its growth. That
+// needs only the disk's own history, which can be restored from Prometheus.
 
 #include <span>
 #include <vector>
@@ -15,8 +18,13 @@
 
 namespace tidemark::detect {
 
-// Sets each disk's `unexplained_per_day`: its daily growth beyond that of the topics' data. Skips disks whose usage
-// history is shorter than two thirds of detect.disk_min_history.
+// The share by which the disks can grow faster than the topics' data: indexes, entry headers, and deleted data that is
+// not worth compacting.
+inline constexpr double kMaxBookieOverhead = 0.25;
+
+// Sets each disk's `unexplained_per_day`: its daily growth beyond that of the topics' data. Sets `trend_per_day`
+// instead if the disk has unmonitored topics. Skips disks whose usage history is shorter than two thirds of
+// detect.disk_min_history.
 void measure_unexplained_growth(std::span<results::DiskForecast> disks, const history::TimeSeriesStore& store,
                                 const Thresholds& thresholds);
 

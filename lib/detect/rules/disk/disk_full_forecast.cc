@@ -71,7 +71,7 @@ void update(const UpdateContext& c) {
   }
 }
 
-// A bookie gets at most one finding. A forecast that raises a warning takes precedence over a disk near its limit.
+// A bookie gets at most one finding. A forecast takes precedence over a disk near its limit, unless it is less severe.
 void check(const ClusterContext& c, RuleOutput& out) {
   for (const auto& bookie : c.snapshot.bookies) {
     const auto* urgent = most_urgent_disk(c.evaluation, bookie.name);
@@ -83,8 +83,12 @@ void check(const ClusterContext& c, RuleOutput& out) {
     const bool is_near_limit = since_ms != 0 || fullest.usage >= fullest.limit - kNearLimitMargin;
     if (!is_near_limit && !fills_within_horizon(*urgent, c.snapshot.at_ms)) continue;
     auto& finding = out.add(bookie.name);
-    if (is_near_limit && urgent->severity == model::Severity::kInfo) {
+    // If the growth of the unmonitored topics is unknown, the remaining space may last only hours.
+    const model::Severity near_limit_severity =
+        fullest.lacks_trend() ? model::Severity::kCritical : model::Severity::kWarning;
+    if (is_near_limit && urgent->severity < near_limit_severity) {
       fill_disk_finding(c, bookie, fullest, finding);
+      finding.severity = near_limit_severity;
       finding.cause = "near_limit";
       finding.details.emplace_back("cause", finding.cause);
       if (since_ms != 0) finding.since_ms = since_ms;

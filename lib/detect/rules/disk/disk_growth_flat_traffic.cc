@@ -45,7 +45,7 @@ double rate_for_cause(const GrowthRateByCause& rates, GrowthCause cause) {
 
 // Returns the key under which a finding's details list the growth rate of `cause`. It must be a string literal, because
 // a finding does not copy its keys.
-std::string_view rate_detail_name(GrowthCause cause) {
+std::string_view rate_detail_name(GrowthCause cause, const model::Snapshot& snapshot) {
   switch (cause) {
     case GrowthCause::kPinned:
       return "pinned_percent_per_day";
@@ -60,7 +60,7 @@ std::string_view rate_detail_name(GrowthCause cause) {
     case GrowthCause::kUnexplained:
       break;
   }
-  return "unexplained_percent_per_day";
+  return snapshot.covers_all_topics() ? "unexplained_percent_per_day" : "unattributed_percent_per_day";
 }
 
 // Returns the mean of `value` over the ledger disks, or 0 if there are none.
@@ -75,14 +75,31 @@ double mean_over_disks(const results::Evaluation& evaluation, const auto& value)
   return sum / std::max(1.0, count);
 }
 
-// Returns the daily disk growth that no topic explains. For a new finding, the growth must have lasted a week. An
-// instance that monitors only some topics returns the latest rate, and leaves the decision to the Prometheus alert.
+double mean_usage_per_byte(const results::Evaluation& evaluation) {
+  return mean_over_disks(evaluation, [](const results::Disk& disk) { return disk.usage_per_new_byte; });
+}
+
+// Returns the part of the disks' daily growth `trend` that the monitored topics do not explain. Returns 0 if the
+// bookies' overhead for these topics can account for it.
+double rate_beyond_monitored_topics(double trend, const results::Evaluation& evaluation) {
+  double bytes_per_day = 0;
+  for (const results::GrowthSource& source : evaluation.growth.sources) {
+    if (source.permanence != results::Permanence::kSameDay) bytes_per_day += std::max(0.0, source.bytes_per_day);
+  }
+  const double monitored = bytes_per_day * mean_usage_per_byte(evaluation);
+  const double rest = trend - monitored;
+  return rest > kMaxBookieOverhead * monitored ? rest : 0;
+}
+
+// Returns the daily disk growth that no monitored topic explains. For a new finding, the growth must have lasted a
+// week.
 double unexplained_rate(const auto& c) {
-  const auto rate =
-      mean_over_disks(c.evaluation, [](const auto& disk) { return disk.unexplained_per_day.value_or(0); });
+  double rate =
+      mean_over_disks(c.evaluation, [](const results::DiskForecast& disk) { return disk.measured_per_day(); });
   const bool is_reported = kState.load(c.store, name_of(GrowthCause::kUnexplained)).since.ms != 0;
-  if (rate <= 0 || is_reported || !c.snapshot.covers_all_topics()) return rate;
-  return std::min(rate, lasting_unexplained_rate(c.evaluation.disks, c.store, c.thresholds));
+  if (rate > 0 && !is_reported)
+    rate = std::min(rate, lasting_unexplained_rate(c.evaluation.disks, c.store, c.thresholds));
+  return c.snapshot.covers_all_topics() ? rate : rate_beyond_monitored_topics(rate, c.evaluation);
 }
 
 bool is_lasting_growth(const results::GrowthSource& source) {
@@ -91,7 +108,7 @@ bool is_lasting_growth(const results::GrowthSource& source) {
 
 GrowthRateByCause lasting_growth_by_cause(const auto& context) {
   const auto& evaluation = context.evaluation;
-  const auto usage_per_byte = mean_over_disks(evaluation, [](const auto& disk) { return disk.usage_per_new_byte; });
+  const double usage_per_byte = mean_usage_per_byte(evaluation);
   GrowthRateByCause rates{};
   for (const auto& source : evaluation.growth.sources) {
     if (is_lasting_growth(source)) rate_for_cause(rates, source.cause) += source.bytes_per_day * usage_per_byte;
@@ -113,13 +130,8 @@ void update(const UpdateContext& c) {
 
 // Returns text that names the fastest-growing backlog or retained data with this `cause`, for the finding's summary.
 std::string sources_text(const ClusterContext& c, GrowthCause cause) {
-  if (cause == GrowthCause::kUnexplained) {
-    if (c.snapshot.filtered)
-      return "data that the monitored topics do not explain, which may be in the other namespaces";
-    return c.snapshot.covers_all_topics()
-               ? "data that no topic explains, such as deleted ledgers, orphan ledgers or other files"
-               : "data that the topics of this instance do not explain; the dashboards show all instances";
-  }
+  if (cause == GrowthCause::kUnexplained)
+    return "data that no topic explains, such as deleted ledgers, orphan ledgers or other files";
   const auto& sources = c.evaluation.growth.sources;
   const auto matches = [&](const auto& one) {
     return one.cause == cause && is_lasting_growth(one) && one.bytes_per_day > 0;
@@ -133,8 +145,8 @@ std::string sources_text(const ClusterContext& c, GrowthCause cause) {
 void check(const ClusterContext& c, RuleOutput& out) {
   auto rates = lasting_growth_by_cause(c);
   const auto since_ms = [&](GrowthCause cause) { return kState.load(c.store, name_of(cause)).since.ms; };
-  const auto is_leak = [&](GrowthCause cause) {
-    return cause == GrowthCause::kPinned || (cause == GrowthCause::kUnexplained && c.snapshot.covers_all_topics());
+  const auto is_leak = [](GrowthCause cause) {
+    return cause == GrowthCause::kPinned || cause == GrowthCause::kUnexplained;
   };
   const auto rank = [&](GrowthCause cause) { return std::pair(is_leak(cause), rate_for_cause(rates, cause)); };
   std::optional<GrowthCause> main;
@@ -145,15 +157,24 @@ void check(const ClusterContext& c, RuleOutput& out) {
   if (!main) return;
   auto& finding = out.add(c.snapshot.cluster);
   if (!is_leak(*main)) finding.severity = model::Severity::kInfo;
-  finding.cause = *main == GrowthCause::kUnexplained && !is_leak(*main) ? "unattributed" : name_of(*main);
   finding.since_ms = since_ms(*main);
   finding.usage_percent = kPercent * mean_over_disks(c.evaluation, [](const auto& disk) { return disk.usage; });
-  finding.summary = fmt::format("Even at constant traffic, the disks grow by {} because of {}.",
-                                growth_rate_text(rate_for_cause(rates, *main)), sources_text(c, *main));
+  const std::string rate_text = growth_rate_text(rate_for_cause(rates, *main));
+  if (*main == GrowthCause::kUnexplained && !c.snapshot.covers_all_topics()) {
+    finding.cause = "unattributed";
+    finding.summary = fmt::format(
+        "The disks grow steadily by {} for an unknown reason. This instance does not see all topics or their traffic, "
+        "so scan the whole cluster.",
+        rate_text);
+  } else {
+    finding.cause = name_of(*main);
+    finding.summary =
+        fmt::format("Even at constant traffic, the disks grow by {} because of {}.", rate_text, sources_text(c, *main));
+  }
   finding.details = {{"cause", finding.cause}, {"usage_percent", *finding.usage_percent}};
   for (const auto cause : results::kGrowthCauses) {
     const auto rate = rate_for_cause(rates, cause);
-    if (rate != 0) finding.details.emplace_back(rate_detail_name(cause), rate * kPercent);
+    if (rate != 0) finding.details.emplace_back(rate_detail_name(cause, c.snapshot), rate * kPercent);
   }
 }
 

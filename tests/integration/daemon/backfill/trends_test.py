@@ -6,6 +6,7 @@ import time
 import pytest
 
 from support.aged_topic import BYTES_PER_DAY, DAYS, AgedTopic
+from support.fake_bookie import Bookie
 from support.fake_broker import DAY, NAMESPACE, TOPOLOGY, Broker, Subscription, Topic, refusing_url, topic_name
 from support.program import Daemon, scan
 from support.prometheus import Prometheus, backfill
@@ -66,6 +67,18 @@ def cluster_series(cluster, stored=steady_bytes, sizes=True):
             yield "pulsar_subscription_consumers_count", {**topic, "subscription": "job-0"}, samples(lambda day: 0)
             for metric in ("back_log", "last_consumed_flow_timestamp"):
                 yield f"pulsar_subscription_{metric}", {**topic, "subscription": "job-0"}, samples(lambda day: 0, 13)
+
+
+def exported_series(bookie):
+    """Yields what shard 0 of the cluster "sharded" exported while its disk grew by 4 points a day to 86%.
+
+    The bookie did not respond for the last two days, so the exported usage stayed the same.
+    """
+    end = int(time.time()) // 3600 * 3600
+    hours_ago = range(10 * 24, -1, -1)
+    target = {"pulsar_cluster": "sharded", "instance": "tidemark-0", "bookie": bookie}
+    yield "tidemark_bookie_dir_usage_ratio", {**target, "dir": "disk0"}, [(end - hours * 3600, 0.86 - 0.04 * max(hours, 48) / 24) for hours in hours_ago]
+    yield "tidemark_bookie_up", target, [(end - hours * 3600, int(hours >= 48)) for hours in hours_ago]
 
 
 @pytest.fixture(scope="module")
@@ -159,3 +172,19 @@ def test_scan_of_one_topic_has_no_disk_finding(prometheus):
 def test_index_disk_is_forecast_from_its_own_history(prometheus):
     forecast = scan_trends(prometheus, "index")["disk_full_forecast", "bookie"]
     assert (forecast["directory"], forecast["percent_per_day"]) == ("index:_data", pytest.approx(4, rel=0.05))
+
+
+@pytest.mark.parametrize("selection", ["shards: 2\n    shard: 0", "namespaces: {exclude: [acme/vault]}"], ids=["shard", "namespace list"])
+def test_daemon_that_monitors_some_topics_restores_the_disk_history_from_its_own_metrics(tmp_path, selection):
+    """This Prometheus has no metrics of brokers or bookies."""
+    with Broker(cluster="sharded") as broker, Bookie(86) as bookie:
+        backfill(tmp_path, exported_series(bookie.authority))
+        with Prometheus(tmp_path, []) as running:
+            running.wait_for("vector(1)")
+            cluster = f"    bookies: {{urls: ['{bookie.url}']}}\n    {selection}"
+            with Daemon(broker.url, url_settings=cluster, restore__prometheus_url=running.url, **SETTINGS) as daemon:
+                daemon.wait_ready()
+                daemon.wait_polls(2)
+                assert daemon.values("tidemark_finding", rule="disk_full_forecast", severity="critical")
+                assert daemon.values("tidemark_finding", rule="disk_growth_flat_traffic", severity="warning", cause="unattributed")
+                assert daemon.total("tidemark_bookie_full_timestamp_seconds") == pytest.approx(time.time() + (95 - 86) / 4 * DAY, abs=DAY / 4)
