@@ -168,7 +168,9 @@ int run(const RecordArguments& arguments) {
   options.single_scan = duration->count() == 0;
   auto monitor = ClusterMonitor::create(io.get_executor(), pool, *settings, *cluster, metrics, options);
   if (!monitor) return fail(monitor.error());
-  observer.writer().write_head(identity.name, identity.version, (*monitor)->inventory().options().filter.is_set());
+  const inventory::Options& recorded = (*monitor)->inventory().options();
+  const bool has_only_some_topics = recorded.filter.is_set() || recorded.shard.count > 1;
+  observer.writer().write_head(identity.name, identity.version, has_only_some_topics);
 
   async::Timers timers(io.get_executor());
   RecordingJob job{monitor->get(), &file.stream(), &timers, settings->poll.interval, *duration};

@@ -42,6 +42,7 @@ void write_poll(JsonWriter& json, const PublishedCluster& cluster) {
     json.member("index", snapshot.shard.index);
     json.member("count", snapshot.shard.count);
   });
+  json.values("not_monitored", snapshot.scope_notes);
   json.object("access", [&] {
     json.member("mode", name_of(poll.access));
     json.member("description", poll.details->access_description);

@@ -38,6 +38,7 @@ paths:
                       reached_ms: 1767225600000
                       pulsar_version: 4.0.7
                       shard: {index: 0, count: 1}
+                      not_monitored: []
                       access:
                         mode: direct
                         description: "access mode: direct (reading the stats of each broker)"
@@ -595,6 +596,7 @@ components:
             reached_ms: {type: [integer, "null"], description: The last poll in which a broker responded.}
             pulsar_version: *text
             shard: {type: object, properties: {index: {type: integer}, count: {type: integer}}}
+            not_monitored: {type: array, items: {type: string}, description: Says which topics a shard or a filter leaves out.}
             access:
               type: object
               properties:

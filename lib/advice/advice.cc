@@ -115,8 +115,9 @@ class Advisor {
   // Adds the action for one part of the used disk space, if that part needs one. Backlogs are only collected here.
   void add_step(const Holding& holding) {
     const auto object = model::short_topic_name(holding.name);
-    // A filtered scan sees only some topics, so a large share of the scanned data may be a small share of the disks.
-    const bool is_needed = holding.is_major && is_short_of_space(disk_headroom_) && !situation_.snapshot.filtered;
+    // If only some topics are monitored, a large share of their data may be a small share of the disks.
+    const bool is_needed =
+        holding.is_major && is_short_of_space(disk_headroom_) && situation_.snapshot.covers_all_topics();
     const bool may_be_needed = holding.is_major && disk_headroom_ != DiskHeadroom::kAmple;
     const auto is_reported = [&](std::string_view cause) {
       return holding.is_major && has_finding(evaluation_, holding.name, cause);
@@ -318,10 +319,12 @@ class Advisor {
     // Deleting retained data does not count as a solution here, so that more disk space is suggested as an alternative.
     const bool is_solved = ends_risk_with_loss_below(Loss::kRetainedData);
     const bool is_full = disk_headroom_ == DiskHeadroom::kAtRisk || has_read_only_bookie_;
-    if (situation_.snapshot.selection.has_patterns() && is_short_of_space(disk_headroom_)) {
+    const bool is_sharded = situation_.snapshot.shard.count > 1;
+    if ((is_sharded || situation_.snapshot.selection.has_patterns()) && is_short_of_space(disk_headroom_)) {
+      const std::string_view setting = is_sharded ? "clusters[].shards" : "clusters[].namespaces";
       actions_.push_back(
           {Step::kAddSpace, "the bookies",
-           "Scan the whole cluster without clusters[].namespaces to see what fills the disks, or add disk space."});
+           fmt::format("Scan the whole cluster without {} to see what fills the disks, or add disk space.", setting)});
     } else if (situation_.snapshot.filtered && is_short_of_space(disk_headroom_)) {
       actions_.push_back({Step::kAddSpace, "the bookies", "Scan the whole cluster to see what fills the disks.",
                           invocation_.scan_cluster()});

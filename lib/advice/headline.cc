@@ -143,7 +143,6 @@ bool has_complete_data(const Situation& situation) {
   const bool has_forecast =
       std::ranges::any_of(evaluation.disks, &results::DiskForecast::is_known) && evaluation.growth.caveat.empty();
   return has_forecast && evaluation.coverage.unknown == 0 && !evaluation.storage.may_omit_topics() &&
-         situation.snapshot.selection_note.empty() &&
          std::ranges::all_of(situation.snapshot.bookies, &model::BookieView::reachable);
 }
 
@@ -160,9 +159,11 @@ std::vector<std::string> build_headline(const Situation& situation, const Backlo
     lines.push_back(fmt::format("A backlog quota blocks the producers of {}.", counted(blocked.size(), "topic")));
   if (!evaluation.disks.empty()) lines.push_back(disk_line(situation.snapshot, evaluation));
   add_cause_lines(situation, backlogs, is_healthy, lines);
+  const bool sees_whole_cluster = situation.snapshot.covers_all_topics();
   if (evaluation.is_mostly_unknown()) {
     if (!evaluation.outage) lines.emplace_back("The reclaimable space is unknown for most topics.");
-  } else if (is_healthy && !situation.requests_failed && !bookies_may_be_down(situation.snapshot)) {
+  } else if (is_healthy && sees_whole_cluster && !situation.requests_failed &&
+             !bookies_may_be_down(situation.snapshot)) {
     const auto* first = detect::most_urgent_disk(evaluation);
     const auto* nothing_urgent_text = first != nullptr && detect::fills_within_horizon(*first, evaluation.at_ms)
                                           ? "Nothing is urgent yet."
@@ -171,9 +172,9 @@ std::vector<std::string> build_headline(const Situation& situation, const Backlo
                                                     : "Nothing is urgent in the data that was read.");
   }
   if (evaluation.disks.empty()) lines.push_back(missing_disks_line(situation.snapshot));
-  if (situation.snapshot.filtered && situation.snapshot.selection_note.empty())
+  lines.insert(lines.end(), situation.snapshot.scope_notes.begin(), situation.snapshot.scope_notes.end());
+  if (situation.snapshot.filtered && !situation.snapshot.selection.has_patterns())
     lines.emplace_back("Scan the whole cluster for a complete disk forecast.");
-  if (!situation.snapshot.selection_note.empty()) lines.push_back(situation.snapshot.selection_note);
   return lines;
 }
 

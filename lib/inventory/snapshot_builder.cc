@@ -30,6 +30,8 @@ void add_missing_data_notes(const ClusterState& state, const std::vector<std::st
   }
 }
 
+constexpr const char* kSelectedNamespacesNote = "Only the namespaces that clusters[].namespaces selects are monitored.";
+
 void apply_namespace_selection(const ClusterState& state, model::Snapshot& snapshot) {
   snapshot.selection = state.options.filter.namespaces;
   // Drop the namespaces that are not selected. A recording may have been made with another selection.
@@ -40,8 +42,31 @@ void apply_namespace_selection(const ClusterState& state, model::Snapshot& snaps
         fmt::format("Left out by clusters[].namespaces: {}{}.", names.front(),
                     names.size() > 1 ? " and " + counted(names.size() - 1, "more namespace") : "");
   } else if (!state.topology.has_namespace_list()) {
-    snapshot.selection_note = "Only the namespaces that clusters[].namespaces selects are monitored.";
+    snapshot.selection_note = kSelectedNamespacesNote;
   }
+}
+
+// Returns Snapshot::scope_notes. `selection_note` is that of the snapshot.
+std::vector<std::string> describe_scope(const Options& options, const std::string& selection_note) {
+  std::vector<std::string> notes;
+  const model::Shard& shard = options.shard;
+  if (shard.count > 1) {
+    notes.push_back(
+        fmt::format("Shard {} of {} does not monitor the namespaces of the other shards.", shard.index, shard.count));
+  }
+  if (!shard.reads_bookies()) notes.emplace_back("Only shard 0 monitors the bookies.");
+  const Filter& filter = options.filter;
+  if (!filter.topic.empty()) {
+    notes.push_back(fmt::format("Topics other than {} are left out.", filter.topic));
+  } else if (!filter.ns.empty()) {
+    notes.push_back(fmt::format("Topics outside the namespace {} are left out.", filter.ns));
+  } else if (!filter.tenant.empty()) {
+    notes.push_back(fmt::format("Topics outside the tenant {} are left out.", filter.tenant));
+  }
+  if (filter.namespaces.has_patterns())
+    notes.push_back(selection_note.empty() ? kSelectedNamespacesNote : selection_note);
+  if (options.filtered_recording) notes.emplace_back("The recording has only some of the cluster's topics.");
+  return notes;
 }
 
 void add_topics(ClusterState& state, model::Snapshot& snapshot) {
@@ -139,6 +164,7 @@ std::shared_ptr<model::Snapshot> build_snapshot(ClusterState& state) {
   snapshot->version = state.topology.version();
   snapshot->namespaces = state.topology.namespaces();
   if (state.options.filter.namespaces.has_patterns()) apply_namespace_selection(state, *snapshot);
+  snapshot->scope_notes = describe_scope(state.options, snapshot->selection_note);
   snapshot->defaults = state.topology.defaults();
   snapshot->topic_policies = state.topic_policies.resolve(state.topology);
   snapshot->clock_offset = state.clocks.median_offset();

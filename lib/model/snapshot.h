@@ -479,7 +479,9 @@ struct Snapshot {
   bool is_scan = false;
   NamespaceSelection selection;  // the namespaces that the configuration selects for monitoring
   std::string selection_note;    // tells the operator which namespaces `selection` excludes; empty if none
-  std::string version;           // Pulsar version, such as "4.0.7"; empty if unknown
+  // Sentences for the operator that say which topics are not monitored. Empty if covers_all_topics().
+  std::vector<std::string> scope_notes;
+  std::string version;  // Pulsar version, such as "4.0.7"; empty if unknown
   ProtectionMarks protection_marks;
   std::map<std::string, NamespaceView> namespaces;
   // Topic-level policies, keyed by topic name without "-partition-N".

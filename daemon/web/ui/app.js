@@ -131,6 +131,8 @@ function showClusterStatus(status, cluster) {
       "warning",
       `The findings of ${format.count(poll.omitted_topics, "topic")} are omitted because of memory.max_bytes.`,
     );
+  } else if (poll?.not_monitored.length) {
+    showBanner("neutral", poll.not_monitored.join(" "));
   } else {
     showBanner();
   }

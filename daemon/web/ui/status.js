@@ -32,7 +32,7 @@ const errorTable = (errors) =>
   );
 
 export async function statusPage({ status, cluster }) {
-  const { access, coverage, brokers, errors, shard, ...poll } = cluster.poll;
+  const { access, coverage, brokers, errors, not_monitored: notMonitored, ...poll } = cluster.poll;
   const responding = brokers.filter((broker) => broker.reachable).length;
   const interval = format.duration(poll.interval_seconds * 1000);
   return [
@@ -53,7 +53,7 @@ export async function statusPage({ status, cluster }) {
       stat(
         "Access mode",
         format.words(access.mode),
-        access.not_visible.length ? "Some data is not visible" : "All data is visible",
+        access.not_visible.length || notMonitored.length ? "Some data is not visible" : "All data is visible",
       ),
       stat(
         "Coverage",
@@ -81,7 +81,7 @@ export async function statusPage({ status, cluster }) {
           ["Cluster", name(cluster.name)],
           ["Access", access.description.replace(/^access mode: /, "")],
           access.not_visible.length > 0 && ["Not visible", access.not_visible.map((text) => el("div", text))],
-          ["Scope", shard.count > 1 ? `Shard ${shard.index} of ${shard.count}` : "Whole cluster"],
+          ["Scope", notMonitored.length ? notMonitored.map((text) => el("div", text)) : "Whole cluster"],
           ["Topics not read yet", format.number(poll.pending_topics)],
           ["Topics in an unknown state", format.number(coverage.unknown - poll.pending_topics)],
           ["Queued reads", format.number(poll.inspection_queue_length)],

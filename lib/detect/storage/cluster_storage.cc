@@ -56,7 +56,7 @@ void add_notes_on_unmeasured_topics(const model::Snapshot& snapshot, results::Ev
   if (storage.may_omit_topics()) add_ledger_ranking(snapshot, evaluation);
   missing_data_notes.insert(missing_data_notes.end(), snapshot.missing_data_notes.begin(),
                             snapshot.missing_data_notes.end());
-  if (!snapshot.selection_note.empty()) missing_data_notes.push_back(snapshot.selection_note);
+  missing_data_notes.insert(missing_data_notes.end(), snapshot.scope_notes.begin(), snapshot.scope_notes.end());
   if (storage.unmeasured_last_ledgers > 0) {
     missing_data_notes.push_back(
         fmt::format("The last ledger of {} is not counted: the stored metadata does not have its size.",

@@ -89,7 +89,7 @@ Section caveats_section(const advice::Situation& situation, const TableOptions& 
   auto sentences = storage.missing_data_notes;
   // Leave out the sentences that the report's headline already shows.
   std::erase(sentences, evaluation.outage.value_or(results::Outage{}).cause);
-  std::erase(sentences, situation.snapshot.selection_note);
+  for (const std::string& note : situation.snapshot.scope_notes) std::erase(sentences, note);
   if (evaluation.disks.empty()) std::erase(sentences, storage.why_no_disks);
   const auto matters = [&](std::int64_t bytes) {
     return !advice::is_minor(bytes, options.all ? 0 : storage.stored.total());
