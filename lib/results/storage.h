@@ -102,7 +102,7 @@ struct DiskUse {
   std::optional<std::int64_t> deleted_bytes;
   bool deleted_is_estimate = false;
   // Ledgers that the bookies kept at their last garbage collection, but that belong to no topic: orphan ledgers, and
-  // ledgers deleted since. Empty if a topic could not be read, other Tidemark instances monitor some of the topics, or
+  // ledgers deleted since. Empty if a topic could not be read, some topics are not monitored, or
   // the bookies report too little to tell.
   std::optional<std::int64_t> unreferenced_bytes;
   // Everything else, such as indexes, journals and other files on the same disks. It is negative if
@@ -138,9 +138,9 @@ struct Storage {
   std::vector<StorageShare> owners;
   std::vector<StorageShare> largest_topics;
   std::optional<DiskUse> disks;  // empty if disk usage cannot be compared with topic sizes; see `why_no_disks`
-  // Set instead of `disks` if several Tidemark instances share the cluster and this one reads the bookies. The other
-  // instances' topics end up in `remainder_bytes`. The values are therefore only exported to Prometheus, where
-  // recording rules subtract those topics.
+  // Set instead of `disks` if the disks also store topics that this instance does not monitor. Those topics end up in
+  // `remainder_bytes`, which no rule or advice may take for other files. The values are therefore only exported to
+  // Prometheus.
   std::optional<DiskUse> shared_disks;
   // Set instead of `disks` if a disk size is unknown. Its capacity, used space and remainder are too rough to be shown.
   std::optional<DiskUse> disks_of_unknown_size;

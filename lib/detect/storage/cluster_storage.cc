@@ -67,7 +67,6 @@ void add_notes_on_unmeasured_topics(const model::Snapshot& snapshot, results::Ev
 
 // Returns why the disks cannot be compared with the topics, or nullopt if they can. Ignores the disk sizes.
 std::optional<std::string> why_not_comparable(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
-  if (snapshot.filtered) return "these results cover only part of the cluster's topics";
   if (snapshot.bookies.empty() && evaluation.outage) return "the list of bookies could not be read";
   if (snapshot.bookies.empty()) return "no bookie was found; set clusters[].bookies.urls";
   for (const auto& bookie : snapshot.bookies) {
@@ -142,7 +141,7 @@ results::DiskUse disk_use(const model::Snapshot& snapshot, const history::TimeSe
   const bool all_measured =
       std::ranges::all_of(snapshot.bookies, [](const auto& one) { return one.live_bytes.has_value(); });
   // Do not report orphaned data if the topics' total size is 0, which more likely means that no broker was read.
-  if (snapshot.shard.count == 1 && *topic_bytes > 0)
+  if (snapshot.covers_all_topics() && *topic_bytes > 0)
     disks.unreferenced_bytes = results::MeasuredBytes(unreferenced, all_measured).at_least();
   disks.remainder_bytes = unexplained - disks.unreferenced_bytes.value_or(0);
   return disks;
@@ -165,13 +164,13 @@ void break_down_disk_usage(const model::Snapshot& snapshot, const history::TimeS
   const auto unsized = std::ranges::find_if(snapshot.bookies, [](const auto& one) { return one.capacity_bytes <= 0; });
   if (!reason && unsized != snapshot.bookies.end()) {
     reason = fmt::format("bookie {} reports no disk size; that needs httpServerEnabled=true", unsized->name);
-    storage.disks_of_unknown_size = disk_use(snapshot, store, evaluation);
+    if (snapshot.covers_all_topics()) storage.disks_of_unknown_size = disk_use(snapshot, store, evaluation);
   }
-  if (snapshot.shard.count > 1) {
-    storage.missing_data_notes.emplace_back(
-        "Used disk space is broken down only in the dashboards, which add up all instances.");
+  if (!snapshot.covers_all_topics()) {
     if (!reason) storage.shared_disks = disk_use(snapshot, store, evaluation);
-  } else if (reason) {
+    reason = "these results cover only part of the cluster's topics";
+  }
+  if (reason) {
     storage.why_no_disks = fmt::format("Used disk space is not broken down: {}.", *reason);
     storage.missing_data_notes.push_back(storage.why_no_disks);
   } else {

@@ -146,7 +146,7 @@ constexpr auto kBookieFamilies = std::to_array<FamilyDefinition>({
      "When a growing ledger or index directory is forecast to reach its usage limit.", export_disk_full_time},
     {"tidemark_disk_used_bytes",
      "Used space of all ledger disks: all copies of topic data, deleted data that awaits compaction, unreferenced "
-     "data that is live but in no topic, and the remainder, which includes the topics of other shards.",
+     "data that is live but in no topic, and the remainder, which includes excluded namespaces and other shards.",
      export_disk_used_bytes},
     {"tidemark_disk_growth_bytes_per_second",
      "Mean disk growth expected in the next ten days by cause, including replicas. A shard or companion reports the "

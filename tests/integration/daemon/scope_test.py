@@ -5,7 +5,7 @@ import pytest
 
 from support.fake_bookie import Bookie
 from support.fake_broker import Broker, Subscription, Topic
-from support.program import Daemon, run
+from support.program import Daemon, parse_metrics, run
 
 SHARD = "does not monitor the namespaces of the other shards."
 SCOPES = {  # the settings of the cluster, and what the instance says that it leaves out
@@ -61,3 +61,13 @@ def test_replay_says_what_it_leaves_out(healthy, tmp_path, recorded, replayed, n
     run("record", url, *arguments(bookies | recorded), "--out", tmp_path / "recording")
     text = screen("replay", tmp_path / "recording", *replayed)
     assert "urgent" not in text and note in text, text
+
+
+def test_excluded_namespace_counts_as_remainder(healthy):
+    url, bookies = healthy
+
+    def parts(settings):
+        samples = parse_metrics(run("scan", url, "--format", "prometheus", *arguments(bookies | settings)).out)
+        return {labels["part"]: value for name, labels, value in samples if name == "tidemark_disk_used_bytes"}
+    whole, selected = parts({}), parts(SCOPES["namespace list"][0])
+    assert selected == {"topics": whole["topics"] / 2, "remainder": whole["remainder"] + whole["topics"] / 2}

@@ -190,10 +190,7 @@ TEST_CASE("disk usage is not broken down if topics or bookie data are missing, a
   auto& bookie = cluster.add_bookie({.usage = 0.1, .capacity_bytes = 100'000});
   std::string_view reason = "only part of the cluster";
   SECTION("a filter") { cluster.snapshot.filtered = true; }
-  SECTION("a shard") {
-    cluster.snapshot.shard.count = 2;
-    reason = "only in the dashboards";
-  }
+  SECTION("a shard") { cluster.snapshot.shard.count = 2; }
   SECTION("no bookie") {
     cluster.snapshot.bookies.clear();
     reason = "no bookie was found";
@@ -212,8 +209,34 @@ TEST_CASE("disk usage is not broken down if topics or bookie data are missing, a
   }
   const auto storage = cluster.poll(kStart).storage;
   CHECK_FALSE(storage.disks);
-  CHECK(storage.shared_disks.has_value() == (cluster.snapshot.shard.count == 2));
+  CHECK(storage.shared_disks.has_value() == !cluster.snapshot.covers_all_topics());
   CHECK(mentions(storage, reason));
+}
+
+// The topic has two copies of 2500 bytes. The rest of the disk is in other namespaces, and most of it was written after
+// the bookie's last garbage collection.
+TEST_CASE("the data of unmonitored topics counts as remainder, not as deleted data or orphan ledgers") {
+  auto cluster = storing_2500_bytes();
+  cluster.ns.write_quorum = 2;
+  const bool is_shard = GENERATE(true, false);
+  cluster.snapshot.shard.count = is_shard ? 2 : 1;
+  cluster.snapshot.filtered = !is_shard;
+  model::BookieView& bookie = cluster.add_bookie({.usage = 0.8, .capacity_bytes = 100'000});
+  bookie.live_bytes = 30'000;
+  bookie.logs.count = 9;
+  bookie.logs.written_bytes = 80'000;
+  bookie.logs.reclaimed_bytes = 0;
+  SECTION("with a disk size") {
+    const results::DiskUse disks = cluster.poll(kStart).storage.shared_disks.value();
+    CHECK(disks.topic_bytes.at_least() == 5000);
+    CHECK(disks.remainder_bytes == 75'000);
+    CHECK_FALSE(disks.deleted_bytes);
+    CHECK_FALSE(disks.unreferenced_bytes);
+  }
+  SECTION("the advice gets no remainder, also without a disk size") {
+    if (GENERATE(false, true)) bookie.capacity_bytes.reset();
+    CHECK_FALSE(cluster.poll(kStart).storage.known_disk_use().remainder_bytes);
+  }
 }
 
 // Retention keeps 2000 bytes in each partition.

@@ -112,13 +112,17 @@ void update_stored_bytes(const model::BookieView& bookie, GarbageState& state) {
 }
 
 std::optional<DeletedBytes> deleted_bytes(const model::BookieView& bookie, const GarbageState& state,
-                                          std::int64_t uncounted = 0) {
+                                          std::optional<std::int64_t> uncounted = 0) {
   if (!bookie.live_bytes) return std::nullopt;
   const auto live = *bookie.live_bytes;
   if (bookie.logs.total_bytes) return DeletedBytes{std::max(live, *bookie.logs.total_bytes) - live, false};
-  const auto estimate = estimate_logs_bytes(bookie, live);
+  // If the size of the newly written data (`uncounted`) is unknown, the estimate would mistake that data for deleted
+  // data. Only a drop in the live data then counts.
+  std::optional<std::int64_t> estimate;
+  if (uncounted) estimate = estimate_logs_bytes(bookie, live);
   if (!estimate && state.stored_bytes <= live) return std::nullopt;
-  return DeletedBytes{std::max({live, estimate.value_or(0) - uncounted, state.stored_bytes}) - live, true};
+  const std::int64_t estimated_logs_bytes = estimate.value_or(0) - uncounted.value_or(0);
+  return DeletedBytes{std::max({live, estimated_logs_bytes, state.stored_bytes}) - live, true};
 }
 
 // Tracks how long a bookie's entry logs have been at least half garbage. The timer restarts when the bookie restarts or
@@ -252,7 +256,7 @@ void observe_garbage(const model::Snapshot& snapshot, history::TimeSeriesStore& 
 
 std::optional<std::int64_t> uncounted_live_bytes(const model::Snapshot& snapshot,
                                                  const results::Evaluation& evaluation) {
-  if (snapshot.filtered || (evaluation.storage.may_omit_topics() && evaluation.is_mostly_unknown()))
+  if (!snapshot.covers_all_topics() || (evaluation.storage.may_omit_topics() && evaluation.is_mostly_unknown()))
     return std::nullopt;
   auto bytes = evaluation.totals().topics.disk_bytes();
   for (const auto& bookie : snapshot.bookies) bytes -= std::min(bytes, bookie.live_bytes.value_or(0));
@@ -262,10 +266,7 @@ std::optional<std::int64_t> uncounted_live_bytes(const model::Snapshot& snapshot
 std::optional<DeletedBytes> measure_deleted_bytes(const model::BookieView& bookie,
                                                   const history::TimeSeriesStore& store,
                                                   std::optional<std::int64_t> uncounted) {
-  const auto deleted = deleted_bytes(bookie, kGarbage.load(store, bookie.name), uncounted.value_or(0));
-  // Discard an estimate if the size of the newly written data (`uncounted`) is unknown, because the estimate would
-  // mistake that data for deleted data.
-  return deleted && deleted->estimated && !uncounted ? std::nullopt : deleted;
+  return deleted_bytes(bookie, kGarbage.load(store, bookie.name), uncounted);
 }
 
 std::string compaction_hint(const model::BookieView& bookie, const ClusterContext& c) {

@@ -91,9 +91,11 @@ std::map<std::string, StoppedCollector> find_stopped_collectors(const model::Sna
     if (excess < kMinExcessUsage) continue;
     // If the disk size is unknown, derive a lower bound from the other bookies' live data.
     const auto capacity = has_size ? reading.capacity_bytes : peers.mean_live_bytes / std::max(0.01, peers.mean_usage);
+    // The excess may be the data of topics that this instance does not monitor.
+    const bool knows_deleted_bytes = capacity > 0 && snapshot.covers_all_topics();
     stopped[reading.bookie->name] = {reading.last_run_ms, peers.mean_usage,
                                      rounded(std::max(peers.mean_live_bytes, share)),
-                                     capacity > 0 ? std::optional(rounded(excess * capacity)) : std::nullopt};
+                                     knows_deleted_bytes ? std::optional(rounded(excess * capacity)) : std::nullopt};
   }
   return stopped;
 }

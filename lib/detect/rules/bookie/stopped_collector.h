@@ -16,7 +16,8 @@ struct StoppedCollector {
   TimeMs since_ms = 0;          // estimated end of the last garbage collection
   double peer_usage = 0;        // mean disk usage (0 to 1) of the bookies with a working collector
   std::int64_t live_bytes = 0;  // the bookie's live data, estimated from the topics and the other bookies
-  // Estimated disk space that a working collector would free. Empty if the disk size is unknown.
+  // Estimated disk space that a working collector would free. Empty if the disk size is unknown, or if only some topics
+  // are monitored.
   std::optional<std::int64_t> deleted_bytes;
 };
 

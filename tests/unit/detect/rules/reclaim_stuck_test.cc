@@ -38,6 +38,16 @@ TEST_CASE("reclaim_stuck fires if deleted data still fills a disk after two garb
   CHECK(findings_of(freed, "reclaim_pending").empty());
 }
 
+TEST_CASE("an instance that monitors only some topics reports reclaim_stuck after the live data has shrunk") {
+  FullBookie cluster;
+  const bool is_shard = GENERATE(true, false);
+  cluster.snapshot.shard.count = is_shard ? 2 : 1;
+  cluster.snapshot.filtered = !is_shard;
+  CHECK(cluster.findings_after_polls(4, "reclaim_stuck").empty());
+  cluster.delete_data();
+  CHECK(cause(cluster.findings_after_polls(4, "reclaim_stuck")) == "compaction_suspended");
+}
+
 TEST_CASE("reclaim_stuck requires a full disk and suspended compaction") {
   struct Row {
     const char* why;
