@@ -173,8 +173,6 @@ std::vector<std::string> build_headline(const Situation& situation, const Backlo
   }
   if (evaluation.disks.empty()) lines.push_back(missing_disks_line(situation.snapshot));
   lines.insert(lines.end(), situation.snapshot.scope_notes.begin(), situation.snapshot.scope_notes.end());
-  if (situation.snapshot.filtered && !situation.snapshot.selection.has_patterns())
-    lines.emplace_back("Scan the whole cluster for a complete disk forecast.");
   return lines;
 }
 
