@@ -52,7 +52,7 @@ class RecordingWriter {
 struct RecordingHead {
   std::string cluster;
   std::string version;
-  bool filtered = false;  // true if the recording was limited with --tenant, --namespace or --topic
+  bool filtered = false;  // true if the recording has only some of the cluster's topics
 };
 
 class RecordingReader {

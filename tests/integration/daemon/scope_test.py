@@ -5,7 +5,7 @@ import pytest
 
 from support.fake_bookie import Bookie
 from support.fake_broker import Broker, Subscription, Topic
-from support.program import Daemon, parse_metrics, run
+from support.program import Daemon, options, parse_metrics, run
 
 SHARD = "does not monitor the namespaces of the other shards."
 SCOPES = {  # the settings of the cluster, and what the instance says that it leaves out
@@ -30,7 +30,7 @@ def overrides(settings):
 
 
 def arguments(settings):
-    return [word for key, value in overrides(settings).items() for word in ("--set", f"{key}={value}")]
+    return options(overrides(settings))
 
 
 def screen(*command):

@@ -1,4 +1,5 @@
 #include "support/catch.h"
+#include "unit/builders/cluster_builder.h"
 #include "unit/builders/subscription_builder.h"
 
 namespace evaluate_test {
@@ -493,6 +494,19 @@ TEST_CASE("a cursor that does not fit in the history is evaluated as newly seen"
     }
   }
   CHECK(sub.history.topics() == 0);
+}
+
+// Both shards get the same data here. Shard 0 really has it, because it reads the policies of all namespaces.
+TEST_CASE("shard 0 reports the findings about bookies, and a namespace's own shard those about the namespace") {
+  ClusterBuilder cluster;
+  const int index = GENERATE(0, 1);
+  cluster.snapshot.shard = {.index = index, .count = 2};
+  cluster.topic.ns = cluster.ns.name = "acme/billing";  // belongs to shard 1
+  cluster.ns.expiration_minutes = 0;
+  cluster.add_bookie({.status = kWritable, .usage = 0.92});
+  const Evaluated evaluation = cluster.poll(kStart);
+  CHECK(findings_of(evaluation, "disk_full_forecast").size() == (index == 0 ? 1 : 0));
+  CHECK(findings_of(evaluation, "expiration_legacy_zero").size() == (index == 1 ? 1 : 0));
 }
 
 }  // namespace evaluate_test
