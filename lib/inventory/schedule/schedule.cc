@@ -1,6 +1,7 @@
 #include "inventory/schedule/schedule.h"
 
 #include <algorithm>
+#include <limits>
 #include <ranges>
 
 namespace tidemark::inventory {
@@ -14,22 +15,39 @@ constexpr std::int64_t kMaxBytesOutsideBacklog = 1LL << 30;
 bool may_be_stuck(const pulsar::BrokerStatsTopic& topic) {
   const auto looks_stuck = [](const pulsar::BrokerStatsSubscription& item) {
     const bool nothing_sent = item.backlog_entries > 0 && item.rate_out == 0;
-    return item.consumers > 0 && (item.acked_ranges > 0 || item.blocked_on_unacked || nothing_sent);
+    return item.consumers > 0 && (item.blocked_on_unacked || nothing_sent);
   };
   return std::any_of(topic.subscriptions.begin(), topic.subscriptions.end(), looks_stuck) ||
          std::any_of(topic.replicators.begin(), topic.replicators.end(),
                      [](const auto& replicator) { return replicator.backlog_entries > 0; });
 }
 
-// Whether the stats show a negative backlog, acknowledgement holes, or storage that no subscription's backlog explains.
+// Whether the stats show a negative backlog, acknowledgement holes without a consumer, or a large amount of storage
+// outside the backlog.
 bool has_anomaly(const pulsar::BrokerStatsTopic& topic) {
-  std::int64_t backlog = 0;
   for (const auto& subscription : topic.subscriptions) {
-    if (subscription.backlog_entries < 0 || subscription.acked_ranges > 0) return true;
-    backlog += subscription.backlog_entries;
+    const bool has_unattended_holes = subscription.acked_ranges > 0 && subscription.consumers.value_or(0) == 0;
+    if (subscription.backlog_entries < 0 || has_unattended_holes) return true;
   }
-  if (topic.backlog_bytes > 0 && backlog == 0) return true;
   return topic.storage_bytes - topic.backlog_bytes > kMaxBytesOutsideBacklog;
+}
+
+// Estimates how many messages follow the topic's slowest cursor. Returns 0 if the message size is unknown.
+double messages_after_slowest_cursor(const pulsar::BrokerStatsTopic& topic) {
+  const auto bytes_per_message =
+      static_cast<double>(topic.bytes_in) / static_cast<double>(std::max<std::int64_t>(1, topic.messages_in));
+  return bytes_per_message > 0 ? static_cast<double>(topic.backlog_bytes) / bytes_per_message : 0;
+}
+
+// Returns a lower bound on the entries after the subscription's mark-delete position, including acknowledged ones.
+std::int64_t entries_after_mark_delete(const pulsar::BrokerStatsSubscription& subscription) {
+  return std::max(subscription.backlog_entries, subscription.read_ahead);
+}
+
+// Returns how long `messages`, but at least one, take at `messages_per_second`.
+double seconds_of_traffic(double messages, double messages_per_second) {
+  if (messages_per_second <= 0) return std::numeric_limits<double>::infinity();
+  return std::max(1.0, messages) / messages_per_second;
 }
 
 Duration initial_interval(InspectionReason reason, const RefreshIntervals& intervals) {
@@ -55,6 +73,7 @@ RefreshIntervals::RefreshIntervals(Duration abandoned_after, Duration stuck_afte
       min_for_idle_backlog(std::min(kHour, abandoned_after / 192)),
       max_for_idle_backlog(std::min(6 * kHour, abandoned_after / 32)),
       anomaly(std::min(kHour / 6, stuck_after / 3)),
+      max_in_flight(anomaly),
       info(min_for_idle_backlog),
       unloaded(no_consumer) {}
 
@@ -69,7 +88,32 @@ InspectionReason inspection_reason(const pulsar::BrokerStatsTopic& topic) {
   return reason;
 }
 
+double unacknowledged_span_seconds(const pulsar::BrokerStatsTopic& topic) {
+  std::int64_t backlog_entries = 0;
+  std::int64_t most_entries = 0;
+  for (const auto& subscription : topic.subscriptions) {
+    backlog_entries += subscription.backlog_entries;
+    most_entries = std::max(most_entries, entries_after_mark_delete(subscription));
+  }
+  const double most_messages = messages_after_slowest_cursor(topic);
+  const bool has_unexplained_bytes = topic.backlog_bytes > 0 && backlog_entries == 0;
+  double span = has_unexplained_bytes ? seconds_of_traffic(most_messages, topic.rate_in) : 0;
+  for (const auto& subscription : topic.subscriptions) {
+    if (subscription.acked_ranges <= 0 || subscription.consumers.value_or(0) == 0) continue;
+    // An entry can be a batch. Only the slowest cursor has a size in bytes, which can be converted to messages.
+    const std::int64_t entries = entries_after_mark_delete(subscription);
+    const double messages = std::max(static_cast<double>(entries), entries == most_entries ? most_messages : 0);
+    span = std::max(span, seconds_of_traffic(messages, subscription.rate_out));
+  }
+  return span;
+}
+
 namespace {
+
+// Whether the topic's acknowledgment holes, or its unexplained backlog bytes, are too old to be messages in flight.
+bool exceeds_messages_in_flight(const TopicCacheEntry& entry, const RefreshIntervals& intervals) {
+  return entry.unacknowledged_span_seconds > std::chrono::duration<float>(intervals.max_in_flight).count();
+}
 
 // Whether a subscription with consumers has a backlog that has not shrunk for at least `intervals.anomaly`.
 bool backlog_is_not_shrinking(const TopicCacheEntry& entry, TimeMs now, const RefreshIntervals& intervals) {
@@ -85,10 +129,7 @@ bool backlog_exceeds_dispatch(const TopicCacheEntry& entry, const RefreshInterva
       std::ranges::max(topic.subscriptions | std::views::transform(&pulsar::BrokerStatsSubscription::backlog_entries));
   // The backlog counts entries, which can be batches, but the dispatch rate counts messages. The broker reports a size
   // in bytes only for the largest backlog, so only that backlog can be converted to messages.
-  const auto bytes_per_message =
-      static_cast<double>(topic.bytes_in) / static_cast<double>(std::max<std::int64_t>(1, topic.messages_in));
-  const auto largest_messages =
-      bytes_per_message > 0 ? static_cast<double>(topic.backlog_bytes) / bytes_per_message : 0;
+  const double largest_messages = messages_after_slowest_cursor(topic);
   return std::ranges::any_of(topic.subscriptions, [&](const auto& item) {
     const auto messages =
         std::max(static_cast<double>(item.backlog_entries), item.backlog_entries == largest ? largest_messages : 0);
@@ -105,7 +146,7 @@ InspectionReason current_inspection_reason(const TopicCacheEntry& entry, TimeMs 
                                            const RefreshIntervals& intervals) {
   if (!entry.broker_stats.response) return InspectionReason::kUnconsumedBacklog;
   const bool needs_stats = backlog_is_not_shrinking(entry, now, intervals) || may_have_delayed_backlog(entry) ||
-                           backlog_exceeds_dispatch(entry, intervals);
+                           backlog_exceeds_dispatch(entry, intervals) || exceeds_messages_in_flight(entry, intervals);
   const bool only_large = entry.among_largest_topics && entry.broker_stats_reason == InspectionReason::kNone;
   return needs_stats || only_large ? InspectionReason::kAnomaly : entry.broker_stats_reason;
 }
@@ -119,6 +160,11 @@ IntervalsByTopic::IntervalsByTopic(const Options& options)
       override_intervals_.emplace_back(entry.selector, RefreshIntervals(threshold, options.stuck_after));
   }
   std::ranges::sort(override_intervals_, {}, [](const auto& item) { return item.second.no_consumer; });
+  // The daemon can wait for a young acknowledgment hole to close or grow. A scan has only one poll, and a replay cannot
+  // choose its requests.
+  if (!options.single_scan && !options.replay) return;
+  default_intervals_.max_in_flight = Duration{0};
+  for (auto& [selector, intervals] : override_intervals_) intervals.max_in_flight = Duration{0};
 }
 
 void schedule_after_broker_stats(TopicCacheEntry& entry, bool force, TimeMs now, const RefreshIntervals& intervals) {
@@ -128,8 +174,11 @@ void schedule_after_broker_stats(TopicCacheEntry& entry, bool force, TimeMs now,
   // for a backlog without consumers, only shorten the interval: a consumer that keeps reconnecting would otherwise
   // trigger a request each time.
   const bool is_anomaly = reason == InspectionReason::kAnomaly;
-  const bool worse = reason > schedule.reason &&
-                     (schedule.reason != InspectionReason::kUnconsumedBacklog || schedule.requested_ms == 0);
+  // An anomaly that comes and goes, such as the backlog of a busy replicator, also waits for its interval.
+  const bool anomaly_returned = is_anomaly && schedule.interval <= intervals.anomaly;
+  const bool waits_for_interval =
+      schedule.requested_ms != 0 && (schedule.reason == InspectionReason::kUnconsumedBacklog || anomaly_returned);
+  const bool worse = reason > schedule.reason && !waits_for_interval;
   if (is_anomaly) schedule.interval = std::min(schedule.interval, intervals.anomaly);
   schedule.reason = reason;
   // Remember `force` until the topic's stats have been requested, even if the topic looks healthy in the meantime.

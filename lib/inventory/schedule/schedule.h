@@ -14,6 +14,12 @@ namespace tidemark::inventory {
 // Returns why the topic's stats and internalStats should be requested, judging only by its current broker stats.
 InspectionReason inspection_reason(const pulsar::BrokerStatsTopic& topic);
 
+// Returns how many seconds of the current traffic lie between a missing acknowledgment and the present. It covers the
+// acknowledgment holes of subscriptions with consumers, and backlog bytes that no subscription counts. On a healthy,
+// busy topic, messages in flight cause both, but only for seconds. Returns 0 if the topic has neither, and infinity if
+// it has no traffic.
+double unacknowledged_span_seconds(const pulsar::BrokerStatsTopic& topic);
+
 // How often a topic's statistics are requested, depending on its condition. Lowering the `abandoned_after` or
 // `stuck_after` threshold below its default shortens the intervals.
 struct RefreshIntervals {
@@ -27,6 +33,8 @@ struct RefreshIntervals {
   Duration max_for_idle_backlog;
   // The request interval for a topic with an anomaly, such as acknowledgement holes or a consumer that looks stuck.
   Duration anomaly;
+  // The longest unacknowledged_span_seconds() that counts as messages in flight, and not as an anomaly.
+  Duration max_in_flight;
   Duration info;  // the shortest interval between internal-info requests for a topic
   // The interval between internal-info requests for an unloaded topic. It can be long, because the topic changes only
   // while it is loaded, and broker stats show every loaded topic.

@@ -198,6 +198,7 @@ bool TopicCacheEntry::ingest_broker_stats(pulsar::BrokerStatsTopic response, con
     new_consumers = pulsar::decode_consumers(json);
   update_backlog_floors(before, response, at);
   broker_stats_reason = inspection_reason(response);
+  unacknowledged_span_seconds = static_cast<float>(inventory::unacknowledged_span_seconds(response));
   backlog_bytes = std::max<std::int64_t>(0, response.backlog_bytes);
   storage_bytes = std::max<std::int64_t>(0, response.storage_bytes);
   // Move the hash of the JSON out of the response before comparing responses. The hash also changes with fields that

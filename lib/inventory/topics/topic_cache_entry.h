@@ -142,6 +142,7 @@ struct TopicCacheEntry {
 
   // Values derived from the latest broker stats, so that scheduling need not unpack them.
   InspectionReason broker_stats_reason = InspectionReason::kUnconsumedBacklog;
+  float unacknowledged_span_seconds = 0;  // see the function of this name in schedule.h
   // Hash of the topic's JSON in the latest broker stats, to skip decoding it while it is unchanged.
   pulsar::Fingerprint fingerprint;
   std::int64_t backlog_bytes = 0;  // never negative

@@ -1,5 +1,8 @@
 #include "inventory/schedule/schedule.h"
 
+#include <functional>
+#include <vector>
+
 #include "support/catch.h"
 #include "unit/inventory/responses.h"
 
@@ -28,7 +31,99 @@ pulsar::BrokerStatsTopic topic_with(const SubscriptionSpec& sub) {
   return topic;
 }
 
+// Returns a topic whose consumer keeps up with six messages per second. Its messages have 10 bytes.
+pulsar::BrokerStatsTopic busy_topic() {
+  pulsar::BrokerStatsTopic topic = topic_with({.backlog = 0, .consumers = 1});
+  topic.messages_in = 100'000;
+  topic.bytes_in = 1'000'000;
+  topic.rate_in = topic.subscriptions[0].rate_out = 6;
+  return topic;
+}
+
+// Leaves one entry of the first subscription unacknowledged, at the start of the last `entries`.
+void add_hole(pulsar::BrokerStatsTopic& topic, std::int64_t entries) {
+  topic.subscriptions[0].backlog_entries = 1;
+  topic.subscriptions[0].acked_ranges = 1;
+  topic.subscriptions[0].read_ahead = entries;
+  topic.backlog_bytes = entries * 10;
+}
+
+// Polls once a minute for an hour, and returns the minutes in which the topic is inspected. `edit` changes busy_topic()
+// for each minute.
+std::vector<int> inspected_minutes(const std::function<void(int, pulsar::BrokerStatsTopic&)>& edit,
+                                   const inventory::Options& options = {}) {
+  const inventory::IntervalsByTopic intervals(options);
+  inventory::TopicCacheEntry entry;
+  std::vector<int> minutes;
+  for (int minute = 0; minute < 60; ++minute) {
+    const TimeMs now = kStart + minute * kMinute;
+    pulsar::BrokerStatsTopic topic = busy_topic();
+    edit(minute, topic);
+    entry.ingest_broker_stats(topic, "broker-0:8080", now);
+    inventory::schedule_after_broker_stats(entry, /*force=*/false, now, intervals.for_topic(entry));
+    if (entry.schedule.due_ms == 0) continue;
+    minutes.push_back(minute);
+    inventory::schedule_after_inspection(entry, now, intervals.for_topic(entry));
+  }
+  return minutes;
+}
+
+const std::vector<int> kEveryTenMinutes{0, 10, 20, 30, 40, 50};
+
 }  // namespace
+
+TEST_CASE("messages in flight on a busy topic cause an inspection in a scan, but not in the daemon") {
+  const bool has_hole = GENERATE(true, false);
+  const auto in_flight = [&](int minute, pulsar::BrokerStatsTopic& topic) {
+    if (minute % 3 == 2) return;
+    topic.backlog_bytes = 30;
+    if (has_hole) add_hole(topic, /*entries=*/3);
+  };
+  CHECK(inspected_minutes(in_flight).empty());
+  inventory::Options scan;
+  scan.single_scan = true;
+  CHECK(inspected_minutes(in_flight, scan).at(0) == 0);
+}
+
+TEST_CASE("a new acknowledgment hole is inspected in the poll in which it reaches detect.stuck_after") {
+  const auto growing_hole = [](int minute, pulsar::BrokerStatsTopic& topic) { add_hole(topic, 3 + 360 * minute); };
+  CHECK(inspected_minutes(growing_hole) == std::vector<int>{10, 20, 30, 40, 50});
+}
+
+TEST_CASE("an old acknowledgment hole or unexplained backlog is inspected from the daemon's first poll") {
+  constexpr std::int64_t kMessagesInElevenMinutes = 11 * 360;
+  std::function<void(int, pulsar::BrokerStatsTopic&)> edit;
+  SECTION("a hole in single messages, beside a larger backlog without a consumer") {
+    edit = [](int, pulsar::BrokerStatsTopic& topic) {
+      add_hole(topic, kMessagesInElevenMinutes);
+      topic.subscriptions.push_back({.name = "unused", .consumers = 0, .backlog_entries = 90'000});
+    };
+  }
+  SECTION("a hole in batches, beside more messages in flight") {
+    edit = [](int, pulsar::BrokerStatsTopic& topic) {
+      add_hole(topic, /*entries=*/40);
+      topic.backlog_bytes = kMessagesInElevenMinutes * 10;
+      topic.subscriptions.push_back({.name = "world", .consumers = 1, .backlog_entries = 2, .rate_out = 600});
+    };
+  }
+  SECTION("bytes that no subscription counts") {
+    edit = [](int, pulsar::BrokerStatsTopic& topic) { topic.backlog_bytes = kMessagesInElevenMinutes * 10; };
+  }
+  SECTION("a few such bytes on a topic without traffic") {
+    edit = [](int, pulsar::BrokerStatsTopic& topic) {
+      topic.backlog_bytes = 10;
+      topic.rate_in = 0;
+    };
+  }
+  CHECK(inspected_minutes(edit) == kEveryTenMinutes);
+}
+
+TEST_CASE("a replicator whose backlog comes and goes is inspected once in ten minutes") {
+  const auto busy_replicator = [](int minute, pulsar::BrokerStatsTopic& topic) {
+    topic.replicators.push_back({.cluster = "far", .connected = true, .backlog_entries = minute % 2 == 0 ? 3 : 0});
+  };
+  CHECK(inspected_minutes(busy_replicator) == kEveryTenMinutes);
+}
 
 TEST_CASE("broker stats determine the inspection reason") {
   CHECK(inventory::inspection_reason(topic_with({.backlog = 0, .consumers = 1})) == InspectionReason::kNone);
@@ -38,11 +133,8 @@ TEST_CASE("broker stats determine the inspection reason") {
         InspectionReason::kUnconsumedBacklog);
   auto odd = topic_with({.backlog = -1, .consumers = 1});
   CHECK(inventory::inspection_reason(odd) == InspectionReason::kAnomaly);
-  odd = topic_with({.backlog = 0, .consumers = 1});
+  odd = topic_with({.backlog = 0, .consumers = 0});
   odd.subscriptions[0].acked_ranges = 3;
-  CHECK(inventory::inspection_reason(odd) == InspectionReason::kAnomaly);
-  odd = topic_with({.backlog = 0, .consumers = 1});
-  odd.backlog_bytes = 10;
   CHECK(inventory::inspection_reason(odd) == InspectionReason::kAnomaly);
   odd = topic_with({.backlog = 0, .consumers = 1});
   odd.storage_bytes = (1LL << 30) + 1;
@@ -58,7 +150,6 @@ TEST_CASE("a topic with both a possibly stuck cursor and an unconsumed backlog i
       {.name = "left", .type = pulsar::SubscriptionType::kNone, .consumers = 0, .backlog_entries = 5});
   CHECK(inventory::inspection_reason(topic) == InspectionReason::kUnconsumedBacklog);
   SECTION("no messages are dispatched") { topic.subscriptions[0].rate_out = 0; }
-  SECTION("there are acknowledgement holes") { topic.subscriptions[0].acked_ranges = 3; }
   SECTION("the subscription is blocked on unacknowledged messages") {
     topic.subscriptions[0].blocked_on_unacked = true;
   }
