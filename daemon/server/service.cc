@@ -21,7 +21,6 @@ namespace asio = boost::asio;
 
 // Shutdown waits this long for HTTP responses, and then this long again for the poll loops.
 constexpr Duration kDrainTimeout{2000};
-constexpr Duration kMetricsExpiryCheckInterval{250};
 constexpr Duration kWebConfigCheckInterval{1000};
 
 // Handles a request on the web.probe_listen port, which serves only the health endpoints. That port has no TLS or
@@ -56,7 +55,6 @@ Result<void> Service::start() {
   context_.metrics.record_config_load(true);
   reloader_.start(std::move(*clusters));
   async::spawn(context_.io, "signals", supervise(handle_signals()));
-  async::spawn(context_.io, "expiry", supervise(expire_cached_metrics_periodically()));
   if (web_config_) async::spawn(context_.io, "web configuration", supervise(watch_web_config()));
   return {};
 }
@@ -134,13 +132,6 @@ asio::awaitable<void> Service::handle_signals() {
       log::info("serve", fmt::format("Shutting down. signal={}", number));
       stop();
     }
-  }
-}
-
-asio::awaitable<void> Service::expire_cached_metrics_periodically() {
-  while (!stopping_) {
-    co_await context_.cache.drop_expired_metrics();
-    co_await timers_.sleep_for(kMetricsExpiryCheckInterval);
   }
 }
 

@@ -37,7 +37,6 @@ class Service {
   Result<void> listen();
   boost::asio::awaitable<void> supervise(boost::asio::awaitable<void> task);
   boost::asio::awaitable<void> handle_signals();
-  boost::asio::awaitable<void> expire_cached_metrics_periodically();
   boost::asio::awaitable<void> watch_web_config();
   // Waits for pending HTTP responses and for the poll loops to end, then stops the event loop.
   boost::asio::awaitable<void> drain(boost::asio::awaitable<bool> polls_stopped);

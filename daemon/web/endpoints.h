@@ -35,7 +35,7 @@ http::ServerResponse get_cursors(const PollResult& poll, Query& query);
 http::ServerResponse get_what_if(const PollResult& poll, Query& query);
 // Handles GET /api/v1/status. `pending` names the clusters whose first poll has not ended.
 http::ServerResponse get_status(std::span<const PublishedCluster> clusters, const std::vector<std::string>& pending,
-                                TimeMs now);
+                                const Clock& clock);
 
 // Returns the input from which advise() derives the recommended next steps.
 inline advice::Situation make_advice_input(const PollResult& poll) {

@@ -19,8 +19,6 @@ namespace tidemark::daemon {
 struct PublishedCluster {
   PollResult result;
   TimeMs poll_end_ms = 0;  // End of the poll, measured by Clock::steady().
-  // True if the poll ended more than three poll intervals ago. /metrics then exports only how old this poll is.
-  bool expired = false;
   std::shared_ptr<report::CardinalityLimiter> limiter = std::make_shared<report::CardinalityLimiter>();
   std::string state_file_error = {};     // Why the state file cannot be written. Empty if it can.
   TimeMs state_file_error_since_ms = 0;  // Start of the poll after which `state_file_error` appeared.
@@ -35,7 +33,8 @@ struct Pages {
   std::vector<PublishedCluster> clusters;
 };
 
-// Renders the cluster metrics once per poll, so that a scrape only sends text. Use on the I/O thread only.
+// Renders the cluster metrics once per poll, so that a scrape only sends text. A poll's metrics are served until
+// the next poll ends, however long it takes, so that a slow cluster resolves no alert. Use on the I/O thread only.
 class PageCache {
  public:
   // `worker` must have one thread, so that renders finish in order. Both arguments must outlive the cache.
@@ -55,17 +54,9 @@ class PageCache {
   boost::asio::awaitable<void> publish(std::vector<PublishedCluster> clusters, std::vector<std::string> pending,
                                        report::MetricLimits limits);
 
-  // Removes the series of clusters whose latest poll ended more than three poll periods ago. Call it periodically.
-  boost::asio::awaitable<void> drop_expired_metrics();
-
  private:
-  bool is_expired(const PublishedCluster& cluster) const;
-
   boost::asio::thread_pool& worker_;
   const Clock& clock_;
-  std::vector<PublishedCluster> clusters_;
-  std::vector<std::string> pending_after_render_;  // becomes `pending_` when `clusters_` has been rendered
-  report::MetricLimits limits_;
   std::shared_ptr<const Pages> pages_;
   std::vector<std::string> pending_;
   ThreadChecker io_thread_;

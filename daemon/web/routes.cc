@@ -96,7 +96,7 @@ std::optional<http::ServerResponse> route(const PageCache& cache, const http::Se
   if (path == "/api/v1/status") {
     const auto error = Query(request.query).error();
     return with_security_headers(error ? error_response(400, *error)
-                                       : get_status(clusters.polled(), clusters.pending, cache.clock().now()));
+                                       : get_status(clusters.polled(), clusters.pending, cache.clock()));
   }
   if (endpoint == kEndpoints.end()) return std::nullopt;
   http::ServerResponse response;

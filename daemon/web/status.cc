@@ -1,4 +1,5 @@
 // GET /api/v1/status
+#include <algorithm>
 #include <chrono>
 
 #include "daemon/web/endpoints.h"
@@ -28,14 +29,21 @@ void write_problems(JsonWriter& json, const PublishedCluster& cluster) {
   });
 }
 
-void write_poll(JsonWriter& json, const PublishedCluster& cluster) {
+// True if the latest poll ended more than three poll intervals ago, or three times its duration if that is longer.
+bool is_next_poll_overdue(const PublishedCluster& cluster, const Clock& clock) {
+  constexpr int kPeriodsUntilOverdue = 3;
+  const Duration period = std::max(cluster.result.snapshot->interval, cluster.result.took);
+  return Duration{clock.steady() - cluster.poll_end_ms} > kPeriodsUntilOverdue * period;
+}
+
+void write_poll(JsonWriter& json, const PublishedCluster& cluster, const Clock& clock) {
   using Seconds = std::chrono::duration<double>;
   const auto& poll = cluster.result;
   const auto& snapshot = *poll.snapshot;
   json.member("at_ms", snapshot.at_ms);
   json.member("duration_seconds", Seconds(poll.took).count());
   json.member("interval_seconds", Seconds(snapshot.interval).count());
-  json.member("stale", cluster.expired || !poll.any_broker_responded());
+  json.member("stale", is_next_poll_overdue(cluster, clock) || !poll.any_broker_responded());
   json.member("reached_ms", snapshot.reached_ms != 0 ? std::optional(snapshot.reached_ms) : std::nullopt);
   json.member("pulsar_version", or_null(snapshot.version));
   json.object("shard", [&] {
@@ -63,16 +71,16 @@ void write_poll(JsonWriter& json, const PublishedCluster& cluster) {
 }  // namespace
 
 http::ServerResponse get_status(std::span<const PublishedCluster> clusters, const std::vector<std::string>& pending,
-                                TimeMs now) {
+                                const Clock& clock) {
   std::multimap<std::string_view, const PublishedCluster*> by_name;
   for (const auto& cluster : clusters) by_name.emplace(cluster.result.snapshot->cluster, &cluster);
   for (const auto& name : pending) by_name.emplace(name, nullptr);
   return json_response(formats::json_object([&](JsonWriter& json) {
     json.member("version", TIDEMARK_VERSION);
-    json.member("now_ms", now);
+    json.member("now_ms", clock.now());
     json.objects("clusters", by_name, [&](const auto& entry) {
       json.member("name", entry.first);
-      json.object_or_null("poll", entry.second, [&] { write_poll(json, *entry.second); });
+      json.object_or_null("poll", entry.second, [&] { write_poll(json, *entry.second, clock); });
     });
   }));
 }

@@ -59,7 +59,6 @@ std::array<std::string, 6> export_queries(std::string_view cluster, Duration win
 
 std::string exporters_query(std::string_view cluster, Duration lookback) {
   // Find Tidemark instances by tidemark_inspection_queue_length, because it is exported only while cursor metrics are.
-  // The timestamp of the last poll is unsuitable, because it is still exported while polling hangs.
   const auto exporter = "tidemark_inspection_queue_length" + cluster_selector(cluster) + "}";
   return "max_over_time((time() + 0 * " + exporter + ")[" + promql_duration(lookback) + ":5m])";
 }

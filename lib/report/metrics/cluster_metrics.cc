@@ -57,7 +57,6 @@ MetricSource make_source(const ClusterMetricsInput& part, MetricLimits limits) {
   source.evaluation = part.evaluation;
   source.limits = limits;
   source.cluster = LabelSet{}.with("pulsar_cluster", part.snapshot->cluster);
-  if (part.evaluation == nullptr) return source;
   select_cursors(source, *part.limiter);
   select_groups(source);
   return source;
@@ -180,7 +179,6 @@ RenderedMetrics update_cluster_metrics(const std::vector<ClusterMetricsInput>& p
   RenderedMetrics out;
   out.text.reserve(previous.text.size() + previous.text.size() / 8);
   write_families(out, freshness_families(), sources, previous);
-  std::erase_if(sources, [](const MetricSource& source) { return source.evaluation == nullptr; });
   for (const auto families :
        {poll_families(), finding_families(), namespace_families(), cursor_families(), bookie_families()}) {
     write_families(out, families, sources, previous);

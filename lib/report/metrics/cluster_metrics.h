@@ -24,7 +24,6 @@ struct MetricLimits {
 // One cluster's input to render_cluster_metrics(). The pointers must stay valid until that function returns.
 struct ClusterMetricsInput {
   const model::Snapshot* snapshot = nullptr;
-  // The findings of the last poll, or null if that poll is too old. If null, only metrics about its age are exported.
   const results::Evaluation* evaluation = nullptr;
   // Remembers which cursors have their own Prometheus series, so pass the same object for every poll of a cluster.
   CardinalityLimiter* limiter = nullptr;

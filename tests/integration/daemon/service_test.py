@@ -24,27 +24,18 @@ def wait_for_findings(daemon, cluster):
     wait_until(lambda: "tidemark_subscriptions" in metric_names(daemon, cluster), f"the series of {cluster}")
 
 
-def test_metrics_do_not_expire_if_every_poll_takes_more_than_three_intervals(broker, serve):
-    broker.override(BROKER_STATS, delay=1.5)
-    daemon = serve(broker.url, poll__interval="300ms")
-    daemon.wait_ready()
+def test_hung_poll_keeps_the_metrics_and_marks_only_its_cluster_as_stale(broker):
+    def stale_clusters():
+        return [cluster["name"] for cluster in json.loads(daemon.get("/api/v1/status")[1])["clusters"] if cluster["poll"]["stale"]]
 
-    def series_present_until_third_poll():
-        assert "tidemark_subscriptions" in metric_names(daemon, "fake")
-        return daemon.total("tidemark_poll_duration_seconds_count") >= 3
-    wait_until(series_present_until_third_poll, "three slow polls")
-
-
-def test_hung_poll_expires_the_metrics_of_only_its_cluster_and_keeps_the_health_metrics(broker):
     with Broker() as other, Daemon(broker.url, config=config(hung=broker, healthy=other)) as daemon:
         wait_for_findings(daemon, "hung")
-        broker.override(BROKER_STATS, hang=True)
-        wait_until(lambda: "tidemark_subscriptions" not in metric_names(daemon, "hung"), "the series expire")
-        assert {"tidemark_up", "tidemark_snapshot_timestamp_seconds", "tidemark_poll_interval_seconds"} <= metric_names(daemon, "hung")
         wait_for_findings(daemon, "healthy")
-
-        other.override(BROKER_STATS, hang=True)
-        wait_until(lambda: "tidemark_subscriptions" not in metric_names(daemon, "healthy"), "the series expire while no poll completes")
+        before = metric_names(daemon, "hung")
+        assert "tidemark_finding" in before
+        broker.override(BROKER_STATS, hang=True)
+        wait_until(lambda: stale_clusters() == ["hung"], "the next poll is overdue")
+        assert before <= metric_names(daemon, "hung")
 
 
 def test_http_reload_is_disabled_by_default(broker):

@@ -411,15 +411,6 @@ TEST_CASE("each family appears once when several clusters are rendered") {
   CHECK(both[R"(tidemark_inspection_queue_length{pulsar_cluster="two"})"] == 17);
 }
 
-TEST_CASE("a cluster whose results have expired exports only its snapshot time, poll interval and shard count") {
-  const auto snapshot = report_samples::snapshot();
-  const MetricsText metrics(render_cluster_metrics({{&snapshot, nullptr, nullptr}}, {}));
-  CHECK(metrics.samples.size() == 3);
-  CHECK(metrics.has("tidemark_snapshot_timestamp_seconds"));
-  CHECK(metrics.has("tidemark_poll_interval_seconds"));
-  CHECK(metrics.has("tidemark_shards"));
-}
-
 TEST_CASE("the last activity is exported with the bounds that are known") {
   struct Row {
     const char* description;

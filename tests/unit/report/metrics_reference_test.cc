@@ -27,8 +27,8 @@ Tidemark serves these metrics at `/metrics`.
 - A `group` is a subscription name with its generated part replaced by `*`, such as `worker-*`.
 - Cursors, topics and groups with findings get their own series, up to `metrics.max_cursor_series`. A cursor keeps its
   series for 24 hours after it recovers, if the limit leaves room.
-- If polls stop completing, a cluster's metrics expire after three poll intervals. The freshness and daemon metrics
-  remain.
+- A poll's metrics stay until the next poll ends, however long it takes. `tidemark_snapshot_timestamp_seconds` shows
+  their age.
 
 ## Totals across shards and sidecars
 
