@@ -26,7 +26,10 @@ class TopicSource {
   virtual std::string_view name(std::size_t index) const = 0;
   // Returns the topic at `index`. If possible, release the previous view first, so that the source can reuse its
   // memory.
+  // A source may hand over each CursorView::consumer_identity only once, so only the evaluation should call this.
   virtual std::shared_ptr<const TopicView> view(std::size_t index) = 0;
+  // Like view(), but a later view of the topic still has its consumer identities.
+  virtual std::shared_ptr<const TopicView> peek_view(std::size_t index) = 0;
   // Returns how the responses for the topic at `index` differ from those of the previous poll.
   virtual TopicChange change(std::size_t index) const = 0;
   // Returns a view with only the topic's traffic counters and rates, and each cursor's `rate_out`. It is much cheaper

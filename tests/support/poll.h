@@ -35,6 +35,7 @@ class TopicList final : public model::TopicSource {
   std::size_t size() const override { return topics_.size(); }
   std::string_view name(std::size_t index) const override { return topics_[index]->name; }
   std::shared_ptr<const model::TopicView> view(std::size_t index) override { return topics_[index]; }
+  std::shared_ptr<const model::TopicView> peek_view(std::size_t index) override { return topics_[index]; }
   model::TopicChange change(std::size_t /*index*/) const override { return model::TopicChange::kOther; }
   const model::TopicView& traffic_view(std::size_t /*index*/) override { std::abort(); }
 

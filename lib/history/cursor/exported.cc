@@ -48,7 +48,7 @@ void ExportedCursors::retain_monitored(model::TopicSource& monitored, TimeMs now
   for (std::size_t i = 0; i < monitored.size(); ++i) {
     const auto known = topics.find(monitored.name(i));
     if (known == topics.end()) continue;
-    const auto topic = monitored.view(i);
+    const auto topic = monitored.peek_view(i);
     auto& [queried_ms, cursors, taken_over_ms] = known->second;
     if (topic->loaded != model::Loaded::kUnknown) taken_over_ms = taken_over_ms.or_else(now);
     const auto listed_ms = cursors_listed_ms(*topic);

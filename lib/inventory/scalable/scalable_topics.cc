@@ -216,6 +216,13 @@ bool ScalableTopics::has_unseen_segments(std::string_view name) const {
   return !topic.layout || std::ranges::any_of(known_segments(topic), is_unseen);
 }
 
+void ScalableTopics::drop_consumer_identities(std::string_view name) {
+  auto& topic = topics_.find(name)->second;
+  for (const auto& segment : known_segments(topic)) {
+    if (auto* entry = find_segment_entry(topic, segment)) entry->new_consumers.reset();
+  }
+}
+
 std::shared_ptr<const model::TopicView> ScalableTopics::view(std::string_view name, const AssembleContext& context) {
   auto& [key, topic] = *topics_.find(name);
   const auto offset_ms = context.clocks != nullptr ? context.clocks->median_offset().count() : 0;
@@ -227,7 +234,6 @@ std::shared_ptr<const model::TopicView> ScalableTopics::view(std::string_view na
     auto& part = parts.emplace_back(SegmentView{segment});
     if (auto* entry = find_segment_entry(topic, segment)) {
       part.view = assemble(*entry, context);
-      entry->new_consumers.reset();
       continue;
     }
     // A new segment takes up to one stats period to appear in the broker stats.

@@ -47,9 +47,10 @@ class ScalableTopics {
   // Whether the topic's layout, or the stats of any segment, are unknown. Here and in view(), `name` must come from
   // finish_poll().
   bool has_unseen_segments(std::string_view name) const;
-  // Returns the merged view of the topic's segments. Newly read consumer identities are moved into the view, so a
-  // second call does not return them again.
+  // Returns the merged view of the topic's segments.
   std::shared_ptr<const model::TopicView> view(std::string_view name, const AssembleContext& context);
+  // Frees the newly read consumer identities of the topic's segments, so that later views lack them.
+  void drop_consumer_identities(std::string_view name);
 
  private:
   struct Topic {

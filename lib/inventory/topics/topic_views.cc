@@ -56,13 +56,17 @@ const model::TopicView& TopicViews::traffic_view(std::size_t index) {
 }
 
 std::shared_ptr<const model::TopicView> TopicViews::view(std::size_t index) {
-  if (index >= entries_.size()) return scalable_.view(name(index), context_);
   auto result = peek_view(index);
+  if (index >= entries_.size()) {
+    scalable_.drop_consumer_identities(name(index));
+    return result;
+  }
   if (!is_preview_) entries_[index]->new_consumers.reset();
   return result;
 }
 
 std::shared_ptr<const model::TopicView> TopicViews::peek_view(std::size_t index) {
+  if (index >= entries_.size()) return scalable_.view(name(index), context_);
   if (last_view_.use_count() != 1) last_view_ = std::make_shared<model::TopicView>();
   responses_.unpack(*entries_[index]);
   assemble_into(*last_view_, *entries_[index], responses_, context_);

@@ -32,8 +32,8 @@ class TopicViews final : public model::TopicSource {
   // Builds the view of a topic, and moves the newly read consumer identities into it. A second view of the same topic
   // therefore has no CursorView::consumer_identity.
   std::shared_ptr<const model::TopicView> view(std::size_t index) override;
-  // Like view(), but leaves the consumer identities in the cache. The topic must not be scalable.
-  std::shared_ptr<const model::TopicView> peek_view(std::size_t index);
+  // Like view(), but leaves the consumer identities in the cache.
+  std::shared_ptr<const model::TopicView> peek_view(std::size_t index) override;
   // What has changed in the topic since the previous snapshot.
   model::TopicChange change(std::size_t index) const override {
     return index < changes_.size() ? changes_[index] : model::TopicChange::kOther;

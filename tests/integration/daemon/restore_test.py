@@ -67,6 +67,13 @@ class FromPrometheus(unittest.TestCase):
             self.assertEqual(finding["evidence"]["not_active_after_source"], "Prometheus history")
             self.assertEqual(daemon.log_lines("restore"), [])
 
+    def test_restore_keeps_the_last_consumer_of_other_subscriptions_on_the_topic(self):
+        with broker_with() as broker, Daemon(broker.url, detect__abandoned_after="5d", restore__prometheus_url=self.prometheus.url) as daemon:
+            daemon.wait_states(gone="abandoned", live="ok")
+            broker.topics[0].subscriptions[1].consumers = 0
+            daemon.wait_states(live="idle")
+            self.assertIsNotNone(cursor(daemon.findings(), "live")["last_consumer"])
+
     def test_restored_cursor_is_unknown_with_last_state_abandoned_while_its_position_cannot_be_read(self):
         self.broker.override(topic_path("orders", "internalStats"), status=503)
         self.addCleanup(reset_timestamps, self.broker)  # runs last, and restores the override that all tests share
