@@ -85,7 +85,7 @@ def test_filling_disks_are_reported_once(browser, broker, show):
         findings = browser.wait_text(".card", "about this problem")
         assert findings.count("disk_full_forecast") == 1 and second.authority in findings and "writable_bookies_low" not in findings
         browser.click("summary", "about this problem")
-        assert first.authority in browser.wait_text(".card", "writable_bookies_low")
+        assert "writable_bookies_low" not in browser.wait_text(".card", first.authority)
 
 
 def test_long_names_wrap_only_at_separators(browser, broker, show):

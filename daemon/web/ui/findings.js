@@ -51,9 +51,8 @@ function evidenceOf({ evidence }) {
 const totalOf = ({ count, min_pinned_bytes: bytes }) =>
   count > 1 && bytes > 0 && el("p", `Together, ${format.count(count, "cursor")} pin at least ${format.bytes(bytes)}.`);
 
-/** True for a disk's forecast, and for the cluster's findings that only say the same about all disks. */
-export function isAboutFillingDisks({ rule, severity, evidence }) {
-  if (rule === "writable_bookies_low") return severity === "warning" && evidence.writable === evidence.bookies;
+/** True for a disk's forecast, and for the cluster's finding that only says the same about all disks. */
+export function isAboutFillingDisks({ rule }) {
   return rule === "disk_full_forecast" || rule === "disk_growth_flat_traffic";
 }
 

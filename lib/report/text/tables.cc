@@ -154,7 +154,7 @@ Section findings_section(const results::Evaluation& evaluation, const TableOptio
   constexpr std::size_t kAlwaysShownFindings = 2;
   // These warnings get a lower priority, because they mostly repeat the headline and the table of subscriptions.
   static const std::set<std::string_view> kRedundantWarningRules{"disk_growth_flat_traffic",
-                                                                 "subscription_count_growth", "writable_bookies_low"};
+                                                                 "subscription_count_growth"};
   auto findings = ranked_rule_findings(evaluation, !options.all);
   Section section;
   std::size_t urgent = 0;

@@ -30,20 +30,20 @@ def findings(tmp_path, ledgers, indexes, settings, metrics="", status=1, hours=8
     return {finding["rule"]: finding for finding in run("replay", recording, "--format", "json").json()["findings"]}
 
 
-@pytest.mark.parametrize("ledgers, indexes, settings, metrics, directory, effect, stops_writes", [
-    pytest.param([STEADY, FULL_IN_12H], [], {ANY_DISK: "true"}, "", "d1", "read-only", True, id="any disk"),
-    pytest.param([STEADY, FULL_IN_12H], [], {}, "", "d1", "its limit is reached", False, id="default before 4.18"),
-    pytest.param([STEADY, FULL_IN_12H], [], {}, BOOKKEEPER_4_18, "d1", "read-only", True, id="default of 4.18"),
-    pytest.param([STEADY, FULL_IN_12H], [], {ANY_DISK: "false"}, BOOKKEEPER_4_18, "d1", "its limit is reached", False, id="disabled on 4.18"),
-    pytest.param([FULL_IN_48H, FULL_IN_12H], [], {}, "", "d1", "its limit is reached", True, id="both fill"),
-    pytest.param([(96, 0), FULL_IN_12H], [], {}, "", "d1", "read-only", True, id="last disk with space"),
-    pytest.param([(92, 0), (89, 12)], [], {}, "", "d1", "its limit is reached", False, id="emptier disk fills first"),
-    pytest.param([FULL_IN_12H], [STEADY], {}, "", "d0", "read-only", True, id="only ledger disk"),
-    pytest.param([(94, 0)], [FULL_IN_12H], {}, "", "index:d0", "read-only", True, id="only index disk"),
-    pytest.param([STEADY] * 2, [STEADY, FULL_IN_12H], {}, "", "index:d1", "its limit is reached", False, id="one of two index disks"),
-    pytest.param([FULL_IN_12H], [], {"readOnlyModeEnabled": "false"}, "", "d0", "shutdown", True, id="no read-only mode"),
+@pytest.mark.parametrize("ledgers, indexes, settings, metrics, directory, effect", [
+    pytest.param([STEADY, FULL_IN_12H], [], {ANY_DISK: "true"}, "", "d1", "read-only", id="any disk"),
+    pytest.param([STEADY, FULL_IN_12H], [], {}, "", "d1", "its limit is reached", id="default before 4.18"),
+    pytest.param([STEADY, FULL_IN_12H], [], {}, BOOKKEEPER_4_18, "d1", "read-only", id="default of 4.18"),
+    pytest.param([STEADY, FULL_IN_12H], [], {ANY_DISK: "false"}, BOOKKEEPER_4_18, "d1", "its limit is reached", id="disabled on 4.18"),
+    pytest.param([FULL_IN_48H, FULL_IN_12H], [], {}, "", "d1", "its limit is reached", id="both fill"),
+    pytest.param([(96, 0), FULL_IN_12H], [], {}, "", "d1", "read-only", id="last disk with space"),
+    pytest.param([(92, 0), (89, 12)], [], {}, "", "d1", "its limit is reached", id="emptier disk fills first"),
+    pytest.param([FULL_IN_12H], [STEADY], {}, "", "d0", "read-only", id="only ledger disk"),
+    pytest.param([(94, 0)], [FULL_IN_12H], {}, "", "index:d0", "read-only", id="only index disk"),
+    pytest.param([STEADY] * 2, [STEADY, FULL_IN_12H], {}, "", "index:d1", "its limit is reached", id="one of two index disks"),
+    pytest.param([FULL_IN_12H], [], {"readOnlyModeEnabled": "false"}, "", "d0", "shutdown", id="no read-only mode"),
 ])
-def test_forecast_names_the_first_full_disk_and_its_effect(tmp_path, ledgers, indexes, settings, metrics, directory, effect, stops_writes):
+def test_forecast_names_the_first_full_disk_and_its_effect(tmp_path, ledgers, indexes, settings, metrics, directory, effect):
     found = findings(tmp_path, ledgers, indexes, settings, metrics)
     forecast = found["disk_full_forecast"]
     evidence = forecast["evidence"]
@@ -51,7 +51,7 @@ def test_forecast_names_the_first_full_disk_and_its_effect(tmp_path, ledgers, in
     assert evidence["full_ms"] == pytest.approx(END + 12 * HOUR, abs=HOUR)
     assert f"At the current traffic, {effect} in about 12 hours." in forecast["summary"]
     assert ("keeps writing" in forecast["summary"]) == (effect == "its limit is reached" and not directory.startswith("index:"))
-    assert ("writable_bookies_low" in found) == stops_writes
+    assert "writable_bookies_low" not in found
 
 
 def test_nearly_full_disks_that_do_not_grow_have_no_forecast(tmp_path):
@@ -71,7 +71,7 @@ def test_forecast_also_names_another_disk_that_is_near_its_limit(tmp_path):
     pytest.param([96, 30], 1, False, id="one of two is full"),
     pytest.param([90], 0, False, id="above the low-water mark"),
     pytest.param([0], 0, False, id="usage is unknown"),
-    pytest.param([30], 1, True, id="has space"),
+    pytest.param([30], 1, id="has space"),
 ])
 def test_read_only_bookie_is_stuck_only_if_its_index_disks_have_space(tmp_path, usages, writable, stuck):
     """A bookie is called stuck if it stays read-only although its disks have free space."""

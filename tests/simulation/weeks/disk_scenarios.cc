@@ -278,7 +278,6 @@ std::vector<Scenario> leaks() {
        "full",
        12,
        {{"disk_full_forecast", "", kWarning, 7 * day},
-        {"writable_bookies_low", "", kWarning, 8 * day},
         {"disk_full_forecast", "", kCritical, 8 * day},
         {"bookie_read_only", "", kCritical, 10 * day},
         {"writable_bookies_low", "", kCritical, 11 * day},

@@ -46,8 +46,8 @@ constexpr std::array<std::string_view, 16> kRules{"subscription_count_growth",
                                                   "read_cache_thrash",
                                                   "admin_api_stall"};
 
-// The longest allowed gap in a rule's findings. The alerts in deploy/prometheus bridge these gaps, except for a
-// forecast shortage of bookies, which has no alert of its own.
+// The longest allowed gap in a rule's findings. The alerts in deploy/prometheus bridge these gaps, except for the
+// lack of a spare bookie, which an outage replaces.
 struct KeepsFiring {
   std::string_view rule;
   model::Severity severity;

@@ -1,3 +1,4 @@
+#include "detect/rules/bookie/outage.h"
 #include "detect/rules/constants.h"
 #include "detect/rules/rule.h"
 
@@ -10,6 +11,8 @@ void check(const ClusterContext& c, RuleOutput& out) {
     auto& finding = out.add_bookie_status(bookie);
     finding.summary = bookie.reachable ? "Bookie is running but not registered, so clients cannot use it."
                                        : "Bookie is unreachable and no longer registered.";
+    if (WriteCapacity(c.snapshot).spare_count() == 0)
+      finding.summary += " Writes will fail if one more bookie is lost.";
     finding.details = {{"reachable", bookie.reachable}};
   }
 }

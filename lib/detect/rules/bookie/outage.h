@@ -36,9 +36,4 @@ struct WriteCapacity {
 // readable.
 std::optional<results::Outage> find_outage(const model::Snapshot& snapshot, const results::Storage& storage);
 
-// True if the bookie is writable, or its state is unknown.
-inline bool may_accept_writes(const model::BookieView& bookie) {
-  return bookie.status.value_or(1) == 1 && !bookie.down;
-}
-
 }  // namespace tidemark::detect

@@ -1,28 +1,14 @@
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <optional>
 #include <string>
 
 #include "base/units.h"
-#include "detect/forecast/disks.h"
 #include "detect/rules/bookie/outage.h"
 #include "detect/rules/rule.h"
 
 namespace tidemark::detect::rules::writable_bookies_low {
 namespace {
-
-// Counts the bookies that may be writable, but whose writes are forecast to stop.
-std::int64_t count_filling_bookies(const ClusterContext& c) {
-  return std::ranges::count_if(c.snapshot.bookies, [&](const auto& bookie) {
-    const auto fills = [&](std::string_view dir) {
-      return std::ranges::any_of(c.evaluation.disks, [&](const results::DiskForecast& disk) {
-        return disk.bookie == bookie.name && disk.dir == dir && disk.severity > model::Severity::kInfo;
-      });
-    };
-    return may_accept_writes(bookie) && stops_writes(bookie, fills);
-  });
-}
 
 // Returns the names of the topics that could not create a ledger.
 std::vector<std::string_view> failing_topics(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
@@ -38,40 +24,32 @@ std::vector<std::string_view> failing_topics(const model::Snapshot& snapshot, co
   return failing;
 }
 
-std::string summarize_bookie_shortage(const WriteCapacity& bookies, std::int64_t filling,
-                                      std::span<const std::string_view> failing) {
+std::string summarize_bookie_shortage(const WriteCapacity& bookies, std::span<const std::string_view> failing) {
   if (bookies.has_too_few_writable()) return bookies.shortage_text();
   if (!failing.empty())
     return fmt::format("{} cannot create a ledger{} {}.", counted(failing.size(), "topic"),
                        failing.size() > 1 ? ", including" : ":", failing.front());
-  const auto all = counted(bookies.all, "bookie");
-  if (filling > bookies.spare_count()) {
-    return fmt::format("{} will run out of disk space. Writes will then fail, because they need {}.",
-                       counted(filling, "bookie"), counted(*bookies.ensemble, "writable bookie"));
-  }
   return fmt::format("Only {} of {} can accept writes. Writes will fail if one more bookie is lost.",
-                     bookies.writable(), all);
+                     bookies.writable(), counted(bookies.all, "bookie"));
 }
 
 void check(const ClusterContext& c, RuleOutput& out) {
   const WriteCapacity bookies(c.snapshot);
-  const auto filling = count_filling_bookies(c);
   const auto failing = failing_topics(c.snapshot, c.evaluation);
   const bool low = !failing.empty() || bookies.has_too_few_writable();
   // A small cluster may have no spare bookie by design, so warn only after one has been lost.
   const bool no_spare = bookies.unwritable_count() > 0 && bookies.spare_count() == 0;
-  const bool shortage_forecast = bookies.spare_count() && filling > bookies.spare_count();
-  if (!low && !no_spare && !shortage_forecast) return;
+  // bookie_unregistered names a lost bookie, so a warning would report the same problem twice.
+  if (!low && (!no_spare || bookies.unregistered > 0)) return;
   auto& finding = out.add(c.snapshot.cluster);
   if (!low) finding.severity = model::Severity::kWarning;
-  finding.summary = summarize_bookie_shortage(bookies, filling, failing);
+  finding.summary = summarize_bookie_shortage(bookies, failing);
   if (c.evaluation.outage) finding.summary += " " + c.evaluation.outage->cause;
   finding.details = {{"bookies", bookies.all},
                      {"writable", bookies.writable()},
                      {"read_only", bookies.read_only},
                      {"unregistered", bookies.unregistered},
                      {"unreachable", bookies.not_responding},
-                     {"filling", filling},
                      {"ensemble_size", value_or_null(bookies.ensemble)},
                      {"topics_without_ledger", std::ssize(failing)}};
   if (!bookies.too_large.empty()) finding.details.emplace_back("ensemble_too_large", bookies.too_large);
@@ -86,7 +64,7 @@ extern constexpr Rule kRule{
     .name = "writable_bookies_low",
     .level = model::Level::kCluster,
     .severity = model::Severity::kCritical,
-    .description = "Fewer bookies are writable than the ensemble size requires, or this is about to happen.",
+    .description = "Fewer bookies are writable than the ensemble size requires, or the last spare bookie is lost.",
     .needs = "One poll.",
     .remedy = "Free disk space, start any stopped bookies, or add bookies.",
     .needs_topic = [](const TopicContext& c) { return c.topic.last_ledger_failed; },

@@ -55,8 +55,8 @@ TEST_CASE("writable_bookies_low compares writable bookies with the ensemble size
       {"healthy cluster without a spare bookie", {kWritable, kWritable, kWritable}, 3, none},
       {"one read-only of three", {kWritable, kWritable, kReadOnly}, 3, critical},
       {"one read-only of four", {kWritable, kWritable, kWritable, kReadOnly}, 3, warning},
-      {"one unregistered of four", {kWritable, kWritable, kWritable, kUnregistered}, 3, warning},
-      {"one that starts, of four", {kWritable, kWritable, kWritable, kStarting}, 3, warning},
+      {"one unregistered of four", {kWritable, kWritable, kWritable, kUnregistered}, 3, none},
+      {"one that starts, of four", {kWritable, kWritable, kWritable, kStarting}, 3, none},
       {"one read-only of five", {kWritable, kWritable, kWritable, kWritable, kReadOnly}, 3, none},
       {"one unregistered of three", {kWritable, kWritable, kUnregistered}, 3, critical},
       {"one that starts, of three", {kWritable, kWritable, kStarting}, 3, critical},
@@ -137,14 +137,32 @@ struct FillingBookie : ClusterBuilder {
 
 }  // namespace
 
-TEST_CASE("writable_bookies_low warns if a required bookie is forecast to fill") {
+TEST_CASE("a disk forecast causes no finding about lost bookies, with or without a network") {
   FillingBookie cluster;
   const auto evaluation = cluster.poll_with_usage(0.85, kStart);
   REQUIRE(findings_of(evaluation, "disk_full_forecast").size() == 1);
-  const auto found = findings_of(evaluation, "writable_bookies_low");
-  REQUIRE(found.size() == 1);
-  CHECK(found[0].severity == model::Severity::kWarning);
-  CHECK(detail_of<std::int64_t>(found[0], "filling") == 1);
+  CHECK(findings_of(evaluation, "writable_bookies_low").empty());
+
+  for (auto& view : cluster.snapshot.bookies) view.reachable = false;
+  for (int minute = 1; minute <= 5; ++minute) {
+    const auto without_network = cluster.poll_without_data(kStart + minute * kMinute);
+    CHECK(findings_of(without_network, "disk_full_forecast").size() == 1);
+    CHECK(findings_of(without_network, "writable_bookies_low").empty());
+  }
+}
+
+TEST_CASE("a spare bookie that is unregistered for a minute has one finding, which ends when it registers") {
+  FillingBookie cluster;
+  cluster.snapshot.defaults.ensemble = 2;
+  cluster.poll_with_usage(0.85, kStart);
+  cluster.snapshot.bookies[1].status = kUnregistered;
+  const auto during = cluster.poll(kStart + kMinute);
+  CHECK(findings_of(during, "bookie_unregistered").at(0).summary.ends_with("if one more bookie is lost."));
+  CHECK(findings_of(during, "writable_bookies_low").empty());
+
+  const auto after = cluster.poll_with_usage(0.85, kStart + 2 * kMinute);
+  CHECK(findings_of(after, "bookie_unregistered").empty());
+  CHECK(findings_of(after, "writable_bookies_low").empty());
 }
 
 }  // namespace writable_bookies_low_test
