@@ -132,6 +132,10 @@ bool Bookies::has_unwritable_bookie() const {
   });
 }
 
+void Bookies::forget_silence() {
+  for (auto& [name, bookie] : bookies_) bookie.unresponsive_since_ms = 0;
+}
+
 bool Bookies::is_due(const Bookie& bookie, Endpoint endpoint) const {
   const auto requested = bookie.requested_ms.find(endpoint);
   if (requested == bookie.requested_ms.end()) return true;
@@ -215,6 +219,8 @@ Result<void> Bookies::ingest_metrics(Bookie& bookie, const model::Exchange& exch
   auto& before = bookie.view;
   // A service mesh responds with HTTP 502 to 504 in place of a bookie that is down.
   bookie.unresponsive = exchange.status == 0 || exchange.status >= 502;
+  if (bookie.unresponsive_since_ms == 0) bookie.unresponsive_since_ms = now_;
+  if (!bookie.unresponsive) bookie.unresponsive_since_ms = 0;
   // Any result but a timeout shows that the bookie's HTTP server is no longer blocked. A refused connection means that
   // the process has ended.
   if (!exchange.timed_out) bookie.blocked_by_store_query = false;
@@ -323,6 +329,7 @@ bool Bookies::is_only_bookie_on_host(std::string_view name) const {
 model::BookieView Bookies::build_bookie_view(const Bookie& bookie) const {
   auto view = bookie.view;
   view.down = bookie.unresponsive && any_responded_;
+  if (view.down) view.down_since_ms = bookie.unresponsive_since_ms;
   const auto missing_since = registrations_.missing_since_ms(view.name);
   if (!view.reachable && missing_since != 0 && is_only_bookie_on_host(view.name)) {
     view.status = kUnregistered;

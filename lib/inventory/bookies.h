@@ -44,6 +44,9 @@ class Bookies {
   std::string metadata_store_symptom() const;
   // Whether a bookie is read-only, unregistered or down.
   bool has_unwritable_bookie() const;
+  // Call after a poll in which Tidemark may have had no network. A bookie's silence then counts only from the next
+  // poll.
+  void forget_silence();
 
   // Returns the metrics and admin API requests to send now to the bookies in `names` ("host:port"). A request is
   // returned at most once per poll.
@@ -60,7 +63,8 @@ class Bookies {
  private:
   struct Bookie {
     model::BookieView view;
-    bool unresponsive = false;  // the last request for its metrics got no response from the bookie itself
+    bool unresponsive = false;         // the last request for its metrics got no response from the bookie itself
+    TimeMs unresponsive_since_ms = 0;  // 0 unless `unresponsive` is set
     // A query of the metadata store timed out, and the bookie has not responded since.
     bool blocked_by_store_query = false;
     std::map<pulsar::Endpoint, TimeMs> requested_ms;

@@ -126,15 +126,20 @@ void apply_per_topic_access(const ClusterState& state, model::Snapshot& snapshot
   snapshot.brokers = {server};
 }
 
-void add_bookies(const ClusterState& state, model::Snapshot& snapshot) {
+void add_bookies(ClusterState& state, model::Snapshot& snapshot) {
   snapshot.bookies = state.bookies.views();
   snapshot.has_all_bookies = state.bookies.has_all_listed_bookies();
+  snapshot.entry_stored_after_ms = state.entry_stored_after_ms;
   // If no bookie responds, Tidemark may just have no network route to them. Report them all as down only if a broker
   // responds. A one-time scan never does so, because its bookie addresses may come from a state file written in another
   // network.
   const bool network_works = snapshot.reached_ms == state.now && !state.options.single_scan;
   if (network_works || std::ranges::any_of(snapshot.bookies, &model::BookieView::reachable)) return;
-  for (auto& bookie : snapshot.bookies) bookie.down = false;
+  state.bookies.forget_silence();
+  for (auto& bookie : snapshot.bookies) {
+    bookie.down = false;
+    bookie.down_since_ms = 0;
+  }
 }
 
 std::string metadata_store_symptom(const ClusterState& state, const model::Snapshot& snapshot) {

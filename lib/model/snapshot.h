@@ -438,6 +438,8 @@ struct BookieView {
   // True if the bookie does not respond. Never set before at least one bookie has responded, because Tidemark may have
   // no network route to the bookies, for example when it connects through a port-forward.
   bool down = false;
+  // The first poll since which the bookie has been `down` without interruption. 0 if that is unknown.
+  TimeMs down_since_ms = 0;
   bool refuses_connection = false;  // its HTTP port refuses connections
 };
 
@@ -495,7 +497,9 @@ struct Snapshot {
   BrokerDefaults defaults;
   std::vector<BrokerView> brokers;
   std::vector<BookieView> bookies;
-  bool has_all_bookies = false;   // `bookies` has one entry for each bookie in the brokers' list
+  bool has_all_bookies = false;  // `bookies` has one entry for each bookie in the brokers' list
+  // Some topic has stored a new entry after this time, so enough bookies were writable. 0 if no such entry was seen.
+  TimeMs entry_stored_after_ms = 0;
   bool has_unread_lists = false;  // a list of tenants, namespaces or topics could not be read
   // Text for the operator that says why the metadata store appears to be down. Empty if it appears to work.
   std::string metadata_store_symptom;

@@ -162,11 +162,12 @@ def test_read_only_bookie_comes_first(browser, broker, show, axe_violations):
 
 
 def test_dead_bookie_is_not_writable(browser, broker, show, axe_violations):
+    broker.stats_seconds = 1
     broker.configuration["managedLedgerDefaultEnsembleSize"] = "2"
     with Bookie(50) as first, Bookie(50) as second:
         daemon = show(broker.url, url_settings=f"    bookies: {{urls: ['{first.url}', '{second.url}']}}")
         second.override(".*", raw=b"")
-        browser.wait_text(".answer li", "Only 1 of 2 bookies can accept writes")
+        browser.wait_text(".answer li", "Only 1 of 2 bookies are known to accept writes")
         browser.open(f"http://{daemon.address}/#/bookies")
         browser.wait_text(".page-heading", "1 of 2 are writable")
         assert "writable" not in browser.wait_text("tbody tr:first-child", f"{second.authority} not responding")

@@ -65,6 +65,30 @@ Result<void> reserve_excess_memory(ClusterState& state, const TopicCacheEntry& e
   return state.reserve_response_memory(endpoint, entry.name, bytes - std::min(bytes, usual));
 }
 
+// One report of a topic's storage size.
+struct StorageSample {
+  TimeMs measured_after_ms = 0;  // 0 if there is no report
+  std::uint64_t epoch = 0;
+  std::int64_t bytes = 0;
+};
+
+// Records that the bookies have accepted a write, if the topic has grown without a reload. The publish counters cannot
+// show that, because a broker also counts the messages that it fails to store.
+void note_storage_growth(ClusterState& state, const StorageSample& before, const StorageSample& now) {
+  if (before.measured_after_ms == 0 || before.epoch != now.epoch || now.bytes <= before.bytes) return;
+  state.entry_stored_after_ms = std::max(state.entry_stored_after_ms, before.measured_after_ms);
+}
+
+StorageSample storage_in_broker_stats(const TopicCacheEntry& entry, Duration stats_period) {
+  if (!entry.broker_stats.response) return {};
+  return {entry.broker_stats.at_ms - stats_period.count(), entry.epoch, entry.storage_bytes};
+}
+
+StorageSample storage_in_topic_stats(const TopicCacheEntry& entry) {
+  if (!entry.stats.response) return {};
+  return {entry.stats.at_ms, entry.epoch, entry.stats.response.unpack().storage_bytes};
+}
+
 }  // namespace
 
 void TopicIngester::ingest_broker_stats_topic(const std::string& broker, pulsar::BrokerStatsTopic&& topic,
@@ -166,7 +190,10 @@ void TopicIngester::store_broker_stats_topic(TopicCacheEntry& entry, const std::
   // Skip decoding the consumer identities if they are not needed. A one-time scan shows them only for subscriptions
   // with a backlog.
   if (!state_.options.remember_consumers || (state_.options.single_scan && topic.backlog_bytes <= 0)) json = {};
-  const bool changed = entry.ingest_broker_stats(std::move(topic), broker, now, state_.topology.stats_period(), json);
+  const Duration stats_period = state_.topology.stats_period();
+  const StorageSample storage_before = storage_in_broker_stats(entry, stats_period);
+  const bool changed = entry.ingest_broker_stats(std::move(topic), broker, now, stats_period, json);
+  note_storage_growth(state_, storage_before, storage_in_broker_stats(entry, stats_period));
   if (state_.options.replay) return;
   if (entry.epoch != epoch) state_.brokers.count_reload(broker);
   schedule_after_broker_stats(entry, changed || after_gap, now, intervals_.for_topic(entry));
@@ -212,7 +239,10 @@ Result<void> TopicIngester::ingest_stats(TopicCacheEntry& entry, const model::Ex
     consumers.merge(entry.new_consumers.unpack());
     entry.new_consumers = consumers;
   }
+  const StorageSample storage_before = storage_in_topic_stats(entry);
+  const std::int64_t storage_bytes = stats->storage_bytes;
   entry.ingest_stats(std::move(*stats), state_.now);
+  note_storage_growth(state_, storage_before, {state_.now, entry.epoch, storage_bytes});
   entry.load_hint = pulsar::LoadHint::kLoaded;
   entry.schedule_info_for_new_subscriptions(state_.clocks.broker_offset(exchange.name));
   return {};

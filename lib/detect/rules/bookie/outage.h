@@ -10,7 +10,9 @@
 
 namespace tidemark::detect {
 
-// Counts the writable and unavailable bookies, to tell whether enough remain to create a ledger.
+// Counts the writable and unavailable bookies, to tell whether enough remain to create a ledger. A
+// firewall can block the bookies' metrics port while they accept writes. So if no topic could be written without the
+// silent bookies, they count as unavailable only once the topics have been seen not to grow.
 struct WriteCapacity {
   explicit WriteCapacity(const model::Snapshot& snapshot);
 
@@ -20,13 +22,15 @@ struct WriteCapacity {
   // How many more bookies can be lost. Negative if too few are writable, and empty if that cannot be told.
   std::optional<std::int64_t> spare_count() const;
   bool has_too_few_writable() const { return spare_count().value_or(0) < 0; }
+  // True if more bookies would be spare, and enough would be writable, if those that do not respond were writable.
+  bool is_unconfirmed() const { return not_responding > 0 && spare_count().value_or(0) + not_responding >= 0; }
   // Describes the shortage in whole sentences. Requires has_too_few_writable().
   std::string shortage_text() const;
 
   std::int64_t all = 0;
   std::int64_t read_only = 0;
   std::int64_t unregistered = 0;
-  std::int64_t not_responding = 0;
+  std::int64_t not_responding = 0;       // omits bookies that may only have a blocked metrics port
   bool has_all_bookies = false;          // every bookie that the brokers list is counted in `all`
   std::optional<std::int64_t> ensemble;  // bookies per new ledger: the largest usable or default ensemble size
   std::string too_large;                 // a namespace whose ensemble size exceeds the number of bookies

@@ -29,8 +29,8 @@ std::string summarize_bookie_shortage(const WriteCapacity& bookies, std::span<co
   if (!failing.empty())
     return fmt::format("{} cannot create a ledger{} {}.", counted(failing.size(), "topic"),
                        failing.size() > 1 ? ", including" : ":", failing.front());
-  return fmt::format("Only {} of {} can accept writes. Writes will fail if one more bookie is lost.",
-                     bookies.writable(), counted(bookies.all, "bookie"));
+  return fmt::format("Only {} of {} {} writes. Writes will fail if one more bookie is lost.", bookies.writable(),
+                     counted(bookies.all, "bookie"), bookies.is_unconfirmed() ? "are known to accept" : "can accept");
 }
 
 void check(const ClusterContext& c, RuleOutput& out) {
@@ -52,6 +52,10 @@ void check(const ClusterContext& c, RuleOutput& out) {
                      {"unreachable", bookies.not_responding},
                      {"ensemble_size", value_or_null(bookies.ensemble)},
                      {"topics_without_ledger", std::ssize(failing)}};
+  if (failing.empty() && bookies.is_unconfirmed()) {
+    finding.cause = "unconfirmed";
+    finding.details.emplace_back("cause", finding.cause);
+  }
   if (!bookies.too_large.empty()) finding.details.emplace_back("ensemble_too_large", bookies.too_large);
   if (c.snapshot.largest_topics_in_ledger_list.empty()) return;
   finding.details.emplace_back("largest_topic", c.snapshot.largest_topics_in_ledger_list.front().topic);
@@ -65,7 +69,8 @@ extern constexpr Rule kRule{
     .level = model::Level::kCluster,
     .severity = model::Severity::kCritical,
     .description = "Fewer bookies are writable than the ensemble size requires, or the last spare bookie is lost.",
-    .needs = "One poll.",
+    .needs =
+        "One poll. If too few bookies respond, three minutes in which no topic grows; the cause is then `unconfirmed`.",
     .remedy = "Free disk space, start any stopped bookies, or add bookies.",
     .needs_topic = [](const TopicContext& c) { return c.topic.last_ledger_failed; },
     .check_cluster = check,

@@ -59,12 +59,13 @@ def test_scan_counts_unresponsive_bookies_as_down_only_if_another_bookie_respond
 
 
 def test_daemon_has_a_critical_finding_while_all_known_bookies_stop_responding(broker, bookies, serve):
+    broker.stats_seconds = 1
     daemon = serve(broker.url, overrides=urls_of(bookies))
     daemon.wait_total(2, "tidemark_bookie_state")
     for bookie in bookies:
         bookie.override(".*", **DEAD)
-    daemon.wait_polls()
-    assert daemon.total("tidemark_finding", rule="writable_bookies_low", severity="critical") == 1
+    wait_until(lambda: shortage(daemon.findings()) == "critical", "no topic has grown since the bookies stopped responding")
+    assert daemon.total("tidemark_finding", rule="writable_bookies_low", severity="critical", cause="unconfirmed") == 1
     assert daemon.values("tidemark_bookie_state") == []
     assert {bookie["status"] for bookie in json.loads(daemon.get("/api/v1/bookies")[1])["bookies"]} == {"not_responding"}
     for bookie in bookies:
