@@ -151,7 +151,7 @@ class AllTopicsEvaluator {
   model::TopicSource& topics_;
   const EvaluateOptions& options_;
   UpdateContext context_;
-  const std::int64_t capacity_bytes_ = total_disk_capacity_bytes(context_.snapshot);
+  const std::int64_t capacity_bytes_ = last_known_disk_capacity_bytes(context_.snapshot);
   history::History::PollUpdater history_walk_;
   GrowthSum growth_{context_.snapshot};
   TopicEvaluator evaluator_;

@@ -251,6 +251,7 @@ Result<void> Bookies::ingest_metrics(Bookie& bookie, const model::Exchange& exch
   view.status_since_ms = view.status == before.status && before.status_since_ms != 0 ? before.status_since_ms : now_;
   view.name = exchange.name;
   view.reachable = any_responded_ = true;
+  view.read_ms = now_;
   view.usage_threshold = before.usage_threshold;
   view.when_full = before.when_full;
   view.compaction = before.compaction;

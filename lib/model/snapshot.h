@@ -415,6 +415,7 @@ struct BookieView {
   std::string problem;                            // why the bookie's metrics could not be read
   std::optional<int> status;                      // bookie_SERVER_STATUS: 1 writable, 0 read-only, -1 unregistered
   TimeMs status_since_ms = 0;                     // when the bookie first reported its current `status`
+  TimeMs read_ms = 0;                             // the last poll that read the bookie's metrics; 0 if none has
   std::map<std::string, double> dir_usage_ratio;  // usage ratio (0 to 1) by ledger directory
   std::optional<int> writable_dirs;
   // Usage ratio (0 to 1) by index directory. The names start with kIndexDirPrefix. Empty unless indexDirectories is

@@ -82,6 +82,13 @@ std::int64_t total_disk_capacity_bytes(const model::Snapshot& snapshot) {
   return sum;
 }
 
+std::int64_t last_known_disk_capacity_bytes(const model::Snapshot& snapshot) {
+  if (std::ranges::any_of(snapshot.bookies, &model::BookieView::reachable)) return total_disk_capacity_bytes(snapshot);
+  std::int64_t sum = 0;
+  for (const auto& bookie : snapshot.bookies) sum += bookie.capacity_bytes.value_or(0);
+  return sum;
+}
+
 std::optional<double> mean_usage(const model::BookieView& bookie) {
   if (!bookie.reachable || bookie.dir_usage_ratio.empty()) return std::nullopt;
   double sum = 0;
@@ -132,6 +139,7 @@ std::vector<results::Disk> list_bookie_disks(std::span<const model::BookieView> 
     const auto dirs = static_cast<double>(bookie.dir_usage_ratio.size());
     for (const auto& [dir, usage] : all_directories(bookie)) {
       auto& disk = disks.emplace_back(results::Disk{bookie.name, std::string(dir), usage, disk_usage_limit(bookie)});
+      if (!bookie.reachable && bookie.read_ms != 0) disk.usage_age = Duration{now - bookie.read_ms};
       if (is_index_disk(disk)) continue;
       const bool is_reported = bookie.capacity_bytes > 0;
       disk.size_bytes = is_reported

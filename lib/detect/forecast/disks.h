@@ -31,6 +31,8 @@ std::optional<double> mean_usage(const model::BookieView& bookie);
 std::optional<double> cluster_usage(const model::Snapshot& snapshot);
 // Returns the total disk size of all reachable bookies in bytes, or 0 if any size is unknown.
 std::int64_t total_disk_capacity_bytes(const model::Snapshot& snapshot);
+// Like total_disk_capacity_bytes(), but adds up the last known sizes while no bookie is reachable.
+std::int64_t last_known_disk_capacity_bytes(const model::Snapshot& snapshot);
 
 inline bool is_index_disk(const results::Disk& disk) { return disk.dir.starts_with(model::kIndexDirPrefix); }
 

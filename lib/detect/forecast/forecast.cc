@@ -97,6 +97,14 @@ double days_until(double level, const DiskForecast& disk, const results::Growth&
   return left <= kMaxDays ? left : results::kUnlimited;
 }
 
+// Returns for how many days the disk is assumed to have grown since its usage was read, so that its date does not
+// recede while the bookie is unreachable. The limit lets every warning reach its date, but keeps a dead bookie with
+// ample space from ever paging. The backlogs that only the last scenario counts are at most a day old.
+double unobserved_days(const DiskForecast& disk, Scenario scenario) {
+  const double max_days = scenario == Scenario::kAllBacklogsGrow ? 1 : kOutlookDays;
+  return std::min(in_days(disk.usage_age), max_days);
+}
+
 // Returns the days until the disk reaches its usage limit. If a much earlier peak only narrowly misses the limit,
 // returns the days until that peak, because the forecast is not exact.
 double days_left(const DiskForecast& disk, const results::Growth& growth, Scenario scenario) {
@@ -105,7 +113,9 @@ double days_left(const DiskForecast& disk, const results::Growth& growth, Scenar
   const auto near_limit = std::max(disk.limit - kMaxGap, std::lerp(disk.usage, disk.limit, kNearlyAll));
   const auto full = days_until(disk.limit, disk, growth, scenario);
   const auto nearly_full = days_until(near_limit, disk, growth, scenario);
-  return nearly_full <= in_days(kForecastHorizon) && full > kFarLaterFactor * nearly_full ? nearly_full : full;
+  const bool narrowly_misses_limit = nearly_full <= in_days(kForecastHorizon) && full > kFarLaterFactor * nearly_full;
+  const double days_after_last_read = narrowly_misses_limit ? nearly_full : full;
+  return std::max(0.0, days_after_last_read - unobserved_days(disk, scenario));
 }
 
 Severity severity_for_days_left(double days, const SeverityThresholds& day_limits, Severity before) {
@@ -116,7 +126,7 @@ Severity severity_for_days_left(double days, const SeverityThresholds& day_limit
 
 void set_fill_date(DiskForecast& disk, double days, TimeMs now) {
   disk.full_ms = now + rounded(days * kDayMs);
-  if (days > 0) disk.per_day = (disk.limit - disk.usage) / days;
+  if (days > 0) disk.per_day = (disk.limit - disk.usage) / (days + unobserved_days(disk, disk.scenario));
 }
 
 // True if recent backlogs whose consumers may still return (Permanence::kYoung) cause more than a tenth of the growth.
@@ -237,7 +247,8 @@ void forecast_fill_date(DiskForecast& disk, const results::Growth& growth, TimeM
 void add_fast_rise(DiskForecast& disk, const history::TimeSeriesStore& store, TimeMs now) {
   const auto per_day = fast_rise_per_day(disk, store);
   if (!per_day) return;
-  const auto days = std::max(0.0, disk.limit - disk.usage) / *per_day;
+  const double days_after_last_read = (disk.limit - disk.usage) / *per_day;
+  const double days = std::max(0.0, days_after_last_read - unobserved_days(disk, Scenario::kJobsReturn));
   if (disk.full_ms && *disk.full_ms <= now + rounded(days * kDayMs)) return;
   set_fill_date(disk, days, now);
   disk.per_day = *per_day;

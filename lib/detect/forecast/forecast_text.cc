@@ -126,6 +126,8 @@ std::string caveats_text(const results::Evaluation& evaluation, const results::D
         fmt::format(" {}, so a disk may {}.", evaluation.growth.caveat, disk.full_ms ? "fill sooner" : "still fill");
   if (disk.size_estimated && disk.full_ms && !disk.unexplained_per_day)
     text += " The disk size is unknown, so this assumes that the disk holds only topic data.";
+  if (disk.usage_age > Duration{0})
+    text += fmt::format(" The usage was last read {} ago.", format_duration(disk.usage_age));
   return text;
 }
 

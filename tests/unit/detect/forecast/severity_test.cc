@@ -19,6 +19,46 @@ TEST_CASE("a forecast turns critical later if a nightly job may consume the back
   }
 }
 
+// Makes the bookies unreachable after the poll of day 0. They keep their last usage.
+static void block_metrics_port(TestCluster& cluster) {
+  for (auto& view : cluster.snapshot.bookies) {
+    view.reachable = false;
+    view.read_ms = kStart;
+  }
+}
+
+TEST_CASE("a disk keeps its date and its page while its bookie is unreachable") {
+  TestCluster cluster;
+  cluster.usage = 0.89;
+  const double days_at_last_read = days_left(cluster.scan());
+  REQUIRE(is_about(days_at_last_read, 2));
+  block_metrics_port(cluster);
+  for (const double day : {5.0 / 1440, 1.0 / 24, 1.0, 3.0}) {
+    const auto evaluation = cluster.scan(day);
+    CHECK(severity_of(evaluation) == Severity::kCritical);
+    CHECK(is_about(days_left(evaluation), std::max(0.0, days_at_last_read - day), /*tolerance=*/0.02));
+    CHECK(says(evaluation, "disk_full_forecast", "3.0% per day"));
+    CHECK(says(evaluation, "disk_full_forecast", "The usage was last read"));
+  }
+}
+
+TEST_CASE("an unreachable bookie pages in time if it had a warning, and never if it had ample space") {
+  TestCluster cluster;
+  SECTION("nine days were left") {
+    cluster.usage = 0.68;
+    REQUIRE(severity_of(cluster.scan()) == Severity::kWarning);
+    block_metrics_port(cluster);
+    CHECK(severity_of(cluster.scan(5.5)) == Severity::kWarning);
+    CHECK(severity_of(cluster.scan(6.5)) == Severity::kCritical);
+  }
+  SECTION("25 days were left") {
+    cluster.usage = 0.2;
+    cluster.scan();
+    block_metrics_port(cluster);
+    CHECK(severity_of(cluster.scan(100)) == Severity::kInfo);
+  }
+}
+
 // A backlog of less than eight days may belong to a periodic job, so the summary also says "If ... does not return".
 TEST_CASE("the severity of a forecast caused by a young backlog depends on its age and the days left") {
   struct Row {
