@@ -51,12 +51,17 @@ void export_group_offloaded_bytes(Samples& out, const MetricSource& source) {
     add_offloaded_bytes_sample(out, group.second, group.first.offloaded.reclaimable);
 }
 
-// Exports the seconds for which each cursor is known to have been inactive, or 0 if it has no backlog.
-void export_proven_inactivity(Samples& out, const MetricSource& source) {
-  const auto now = source.evaluation->at_ms;
+// Exports the age that decides each cursor's state. For a suspect, that is the age of its backlog, which proves no
+// inactivity. The restore from Prometheus does not read this metric; see export_last_activity().
+void export_cursor_age(Samples& out, const MetricSource& source) {
   for (const auto& [cursor, labels] : source.cursors) {
-    const bool is_caught_up = cursor->pinned_entries.value_or(cursor->backlog_entries.value_or(1)) == 0;
-    out.add(labels, seconds(elapsed_ms(is_caught_up ? now : cursor->inactivity.confirmed_since_ms, now)));
+    std::optional<std::int64_t> age_ms = cursor->age.low_ms.get();
+    bool is_confirmed = !cursor->age.confirmed_since_ms && !cursor->assumes_inactivity;
+    if (last_known_state(*cursor) == model::State::kSuspect && cursor->backlog_age_ms.get() > age_ms) {
+      age_ms = cursor->backlog_age_ms.get();
+      is_confirmed = false;
+    }
+    out.add(labels.with("confirmed", is_confirmed ? "true" : "false"), seconds(age_ms));
   }
 }
 
@@ -124,8 +129,9 @@ void export_group_subscription_counts(Samples& out, const MetricSource& source) 
 
 constexpr auto kCursorFamilies = std::to_array<FamilyDefinition>({
     {"tidemark_cursor_age_seconds",
-     "Proven lower bound on how long the cursor has been inactive. 0 if the cursor has no backlog.",
-     export_proven_inactivity},
+     "Age that decides the cursor's state: how long it has been inactive or stuck, or the backlog age of a suspect. "
+     "An estimate if confirmed is false. 0 if the cursor has no backlog.",
+     export_cursor_age},
     {"tidemark_cursor_backlog_age_seconds",
      "Lower bound on the age of the cursor's oldest unacknowledged message. Absent if the cursor has no backlog.",
      export_backlog_age},

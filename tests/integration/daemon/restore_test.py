@@ -7,6 +7,7 @@ import unittest
 
 import pytest
 
+from integration.daemon.cleanup.plan_file import suspect
 from support.conda import debian_only
 from support.fake_broker import DAY, Broker, Subscription, Topic, iso, refusing_url, topic_path
 from support.processes import free_ports
@@ -172,16 +173,18 @@ def test_time_without_acknowledgments_is_not_restored_as_inactivity(tmp_path):
         assert found["age_seconds"]["low"] <= time.time() - began
 
 
-def test_age_metric_exports_only_confirmed_ages():
+def test_age_metric_has_the_age_that_decides_the_state_and_the_restore_gets_only_the_proven_part():
     """A cursor that has read nothing after its mark-delete position may have been reset at any time."""
     reset = Subscription("reset", backlog=120, idle_days=30, extra_cursor={"readPosition": "10:80"})
-    with Broker([Topic("orders", Subscription("live", consumers=1), Subscription("gone", backlog=120, idle_days=30), reset)]) as broker:
-        report = scan(broker.url).json()
+    topics = [Topic("orders", Subscription("live", consumers=1), Subscription("gone", backlog=120, idle_days=30), reset),
+              Topic("restarted", suspect("old", minutes=5))]
+    with Broker(topics) as broker:
         samples = parse_metrics(run("scan", broker.url, "--format", "prometheus").out)
-    ages = {labels["subscription"]: value for name, labels, value in samples if name == "tidemark_cursor_age_seconds"}
-    assert cursor(report)["age_confirmed"] and not cursor(report, "reset")["age_confirmed"]
-    assert ages["gone"] == pytest.approx(30 * DAY, abs=120)
-    assert ages.get("reset", 0) < DAY
+    ages = {labels["subscription"]: (labels["confirmed"], round(value / DAY)) for name, labels, value in samples if name == "tidemark_cursor_age_seconds"}
+    assert ages == {"gone": ("true", 30), "reset": ("false", 30), "old": ("false", 38)}
+    proven_days = {labels["subscription"]: round((time.time() - value) / DAY) for name, labels, value in samples
+                   if name == "tidemark_cursor_last_activity_timestamp_seconds" and labels["bound"] == "latest"}
+    assert proven_days == {"gone": 30, "reset": 0, "old": 0}
 
 
 @pytest.mark.slow

@@ -71,7 +71,8 @@ class ExpectedMetrics final : public prometheus::Collectable {
     add("cursor_last_activity_timestamp_seconds", with("bound", "latest"), static_cast<double>(kNow - 9 * kDay) / 1000);
     add("cursor_state_since_timestamp_seconds", with("state", std::string(model::name_of(state))),
         static_cast<double>(kNow - kDay) / 1000);
-    add("cursor_age_seconds", labels, 777600);
+    const bool is_suspect = state == model::State::kSuspect;
+    add("cursor_age_seconds", with("confirmed", is_suspect ? "false" : "true"), is_suspect ? 864000 : 777600);
     add("cursor_backlog_age_seconds", labels, 864000);
     auto finding = with("group", verdict.group);
     if (verdict.owner) finding.emplace_back("subscription_owner", *verdict.owner);
