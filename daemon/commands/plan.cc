@@ -174,13 +174,16 @@ void print_plan_overview(const cleanup::Plan& plan) {
 }
 
 // If the plan frees fewer bytes than `tidemark scan` reports as reclaimable, prints both numbers and the reason.
-void print_reclaimable_shortfall(const cleanup::Plan& plan, const results::Evaluation& evaluation, bool has_min_bytes) {
+void print_reclaimable_shortfall(const cleanup::Plan& plan, const results::Evaluation& evaluation, bool has_min_bytes,
+                                 bool is_waiting) {
   const auto total = evaluation.totals().pinned.reclaimable_bytes.value_or(0);
   if (plan.frees().bytes >= total) return;
   std::cerr << fmt::format(
-      "The plan frees {} of the reclaimable {}, because it skips subscriptions that fail its checks{}.\n",
-      format_bytes(plan.frees().bytes), format_bytes(total), has_min_bytes ? " or are below --min-bytes" : "");
-  std::cerr << "A scan runs fewer checks, and suggests such a removal until you silence the subscription.\n";
+      "The plan frees {} of the reclaimable {}, because it skips subscriptions that {}fail its checks{}.\n",
+      format_bytes(plan.frees().bytes), format_bytes(total), is_waiting ? "it is waiting for or that " : "",
+      has_min_bytes ? " or are below --min-bytes" : "");
+  if (!is_waiting)
+    std::cerr << "A scan runs fewer checks, and suggests such a removal until you silence the subscription.\n";
 }
 
 // Prints how many suspect, idle and unknown subscriptions the default plan omits.
@@ -304,6 +307,9 @@ int run(const PlanArguments& command) {
   add_disk_target({*input->snapshot, *input->evaluation, command.invocation}, plan);
   const auto missed = incomplete_plan_notes(*input);
   plan.notes.insert(plan.notes.end(), missed.begin(), missed.end());
+  const std::string wait_note =
+      options->globs.empty() ? cleanup::reconnect_wait_note(*input->snapshot, *input->evaluation) : "";
+  if (!wait_note.empty()) plan.notes.push_back(wait_note);
   if (const auto written = write_plan_output(format_plan_as(plan, command.format), command.out); !written)
     return fail(written.error());
   print_plan_overview(plan);
@@ -311,7 +317,8 @@ int run(const PlanArguments& command) {
   if (const auto& outage = input->evaluation->outage)
     print_note(fmt::format("{} First, {}.", outage->cause, outage->remedy));
   if (options->globs.empty()) {
-    print_reclaimable_shortfall(plan, *input->evaluation, options->min_bytes > 0);
+    if (!wait_note.empty()) std::cerr << wait_note << "\n";
+    print_reclaimable_shortfall(plan, *input->evaluation, options->min_bytes > 0, !wait_note.empty());
     print_omitted_subscription_counts(*input->evaluation);
   }
   if (plan.groups.empty()) {

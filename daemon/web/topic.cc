@@ -44,8 +44,8 @@ class LedgerDeletionPredictor {
     return freed;
   }
 
-  // Returns why the broker would keep a ledger even after the default cleanup plan: "pinned" if a cursor needs the
-  // ledger now, "retained" if no cursor does, or "unknown".
+  // Returns why the broker would keep a ledger even without the reclaimable subscriptions: "pinned" if a cursor needs
+  // the ledger now, "retained" if no cursor does, or "unknown".
   const char* reason_ledger_is_kept(const model::Ledger& ledger) const {
     if (!can_predict_) return "unknown";
     const bool acknowledged = unpinned_.last > 0 && ledger.id == view_.ledgers.list().back().id;
@@ -63,9 +63,9 @@ class LedgerDeletionPredictor {
 };
 
 void write_ledgers(JsonWriter& json, const model::Snapshot& snapshot, const model::TopicView& view,
-                   const Names& plannable, const Names& selected) {
+                   const Names& removable, const Names& selected) {
   const LedgerDeletionPredictor deletion_predictor(snapshot, view);
-  const auto reclaimable = deletion_predictor.ledgers_freed_by_removing(plannable);
+  const auto reclaimable = deletion_predictor.ledgers_freed_by_removing(removable);
   const auto freed = deletion_predictor.ledgers_freed_by_removing(selected);
   json.objects("ledgers", view.ledgers.list(), [&](const model::Ledger& ledger) {
     json.member("id", ledger.id);
@@ -186,11 +186,13 @@ void write_partition(JsonWriter& json, const PollResult& poll, const PartitionSt
   json.member("reclaimable_bytes", shown.pinned.reclaimable_bytes);
   json.member("last_confirmed", position_text(cursors.empty() ? std::nullopt : cursors.front().last_confirmed));
   write_retention(json, view != nullptr ? model::effective_retention(*poll.snapshot, *view).value : std::nullopt);
+  Names reclaimable;
   Names plannable;
   for (const auto& subscription : find_merged_subscriptions(*poll.evaluation, name)) {
+    if (is_reclaimable(subscription)) reclaimable.insert(subscription.cursor);
     if (is_plannable(subscription)) plannable.insert(subscription.cursor);
   }
-  if (view != nullptr) write_ledgers(json, *poll.snapshot, *view, plannable, selected);
+  if (view != nullptr) write_ledgers(json, *poll.snapshot, *view, reclaimable, selected);
   if (view == nullptr) json.member("ledgers", nullptr);
   write_cursors(json, view, cursors, plannable);
 }

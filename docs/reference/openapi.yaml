@@ -706,7 +706,7 @@ components:
         estimated_bytes: {type: integer, description: The part of `topic_bytes` whose cause is estimated without the topic's ledger list.}
         unmeasured_topics: {type: integer, description: Topics and partitions whose size in `topic_bytes` is missing or outdated.}
         unmeasured_last_ledgers: {type: integer, description: Topics and partitions whose last ledger is missing from `topic_bytes`.}
-        reclaimable_bytes: {type: [integer, "null"], description: "What the default cleanup plan frees, counting one copy."}
+        reclaimable_bytes: {type: [integer, "null"], description: "What a cleanup of the inactive subscriptions frees, counting one copy."}
         disks:
           description: The sums over all ledger disks. Null if they cannot be compared with the topics; `not_seen` then says why.
           type: [object, "null"]
@@ -898,7 +898,7 @@ components:
               offloaded: {type: boolean}
               part:
                 description: |
-                  `reclaimable`: deleted by the default cleanup plan.
+                  `reclaimable`: deleted by a cleanup of the inactive subscriptions.
                   `pinned`: needed by a cursor, and not reclaimable. `retained`: needed by no cursor, but not yet deleted.
                   `unknown`: the position of a cursor is unknown.
                 enum: [reclaimable, pinned, retained, unknown]

@@ -168,7 +168,7 @@ class Planner {
       if (partition->cursors.empty() && partition->totals.topics.evaluated == 0)
         candidate.skip(fmt::format("the subscriptions of partition {} are unknown", partition->name));
       if (verdict == nullptr) continue;
-      if (!options_.globs.empty() || verdict->consumer_gone) {
+      if (!options_.globs.empty() || is_gone_and_not_reconnecting(*verdict)) {
         add_cursor(*verdict, partition->view.get(), candidate);
       } else {
         candidate.skip(partition_skip_reason(*verdict, partition->view.get()));
@@ -197,10 +197,10 @@ class Planner {
       const Duration age{std::max<TimeMs>(0, snapshot_.at_ms - *used_ms)};
       if (age < window) return fmt::format("its last activity was {} ago", format_duration(age));
     }
-    if (lacks_stats(*topic, *cursor) && !verdict.consumer_gone)
+    if (lacks_stats(*topic, *cursor) && !is_gone_and_not_reconnecting(verdict))
       return "the topic's stats, which show its last use, were not read";
     const Duration inactive{snapshot_.at_ms - verdict.inactivity.since_ms.value_or(snapshot_.at_ms)};
-    if (inactive < window && !verdict.consumer_gone)
+    if (inactive < window && !is_gone_and_not_reconnecting(verdict))
       return "the time of its last use is unknown (a topic load resets it)";
     return {};
   }
@@ -422,6 +422,22 @@ std::string approval_text(const RemovalTotals& approved, const RemovalTotals& wa
   }
   if (declined > 0) text += fmt::format(" Declined or kept at the prompt: {}.", counted(declined, "subscription"));
   return text;
+}
+
+std::string reconnect_wait_note(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
+  std::size_t waiting = 0;
+  TimeMs last_end_ms = 0;
+  evaluation.for_each_subscription(results::with_findings(), [&](const results::Subscription& subscription) {
+    if (!is_reclaimable(subscription) || !subscription.reconnect_wait_end_ms) return;
+    ++waiting;
+    last_end_ms = std::max(last_end_ms, *subscription.reconnect_wait_end_ms);
+  });
+  if (waiting == 0) return {};
+  return fmt::format(
+      "The plan is waiting for {} whose consumer may only be reconnecting, as after a broker restart. The wait ends in "
+      "{}, at {}.",
+      counted(waiting, "subscription"), format_duration(Duration{last_end_ms - evaluation.at_ms}),
+      format_iso8601(last_end_ms + snapshot.clock_offset.count()));
 }
 
 Plan make_plan(const model::Snapshot& snapshot, const results::Evaluation& evaluation, const PlanOptions& options) {

@@ -206,6 +206,10 @@ struct PlanOptions {
   bool require_metadata = true;
 };
 
+// Returns a sentence that says for how many reclaimable subscriptions the default plan still waits, and until when.
+// Returns an empty string if it waits for none.
+std::string reconnect_wait_note(const model::Snapshot& snapshot, const results::Evaluation& evaluation);
+
 // Builds a plan in which nothing is approved yet. Without `options.globs`, it lists the inactive subscriptions (see
 // model::is_plannable()) that pass the safety checks.
 Plan make_plan(const model::Snapshot& snapshot, const results::Evaluation& evaluation, const PlanOptions& options);

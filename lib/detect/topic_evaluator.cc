@@ -81,12 +81,12 @@ bool is_kept_by_retention(retention::Topic topic) {
 }
 
 // Adds to the verdicts of a topic how much of their reclaimable bytes is in tiered storage.
-void fill_offloaded(const TrimView& trim, const std::vector<std::size_t>& plannable,
+void fill_offloaded(const TrimView& trim, const std::vector<std::size_t>& reclaimable,
                     std::span<model::CursorVerdict> verdicts) {
   if (std::ranges::none_of(trim.topic.ledgers->list(), &model::Ledger::offloaded)) return;
   const auto part = retention::offloaded_part(trim.topic);
   const auto by_slowest = retention::find_slowest_cursors(part).bytes.value_or(0);
-  const auto together = retention::bytes_freed_by_removing(part, plannable).value_or(0);
+  const auto together = retention::bytes_freed_by_removing(part, reclaimable).value_or(0);
   for (auto& verdict : verdicts) {
     const bool frees = verdict.reclaimable_bytes.value_or(0) > 0;
     verdict.offloaded = model::OffloadedBytes{offloaded_or_zero(verdict).pinned, frees ? by_slowest : 0, together};
@@ -127,7 +127,7 @@ void retain_last_verdict(const CursorContext& c, model::CursorVerdict& verdict) 
 
 // Saves the sizes that retain_last_verdict() reports while the cursor cannot be read.
 void store_reclaimable(const CursorContext& c, const model::CursorVerdict& verdict, history::PinnedStorage& pinned) {
-  if (!is_plan_candidate(verdict)) {
+  if (!is_abandoned_unused_or_suspect(last_known_state(verdict))) {
     pinned.reclaimable.reset();
   } else if (c.position_fresh) {
     pinned.offloaded.reclaimable = offloaded_or_zero(verdict).reclaimable;
@@ -350,7 +350,7 @@ void TopicEvaluator::fill_protections() {
     if (is_inactive(result_.cursors[i]) && cursors_[i].cursor.stats_at_ms == 0)
       result_.cursors[i].protection = cursors_[i].history.verdict.protection;
   }
-  const auto found = protections_.classify(*topic_, [&](std::size_t i) { return is_plannable(result_.cursors[i]); });
+  const auto found = protections_.classify(*topic_, [&](std::size_t i) { return is_reclaimable(result_.cursors[i]); });
   for (std::size_t i = 0; i < cursors_.size(); ++i) {
     auto& verdict = result_.cursors[i];
     if (!is_inactive(verdict)) continue;
@@ -433,7 +433,7 @@ void TopicEvaluator::estimate_scalable_topic_reclaimable() {
   const auto slowest = select([&](const auto& verdict) { return verdict.pinned_bytes == most; });
   const auto tie = make_slowest_cursor_tie(slowest, verdicts);
   const auto by_slowest = freed_by(slowest);
-  const auto by_plan = freed_by(select(model::is_plannable));
+  const auto by_plan = freed_by(select(model::is_reclaimable));
   for (auto& verdict : verdicts) verdict.topic_reclaimable_bytes = by_plan;
   for (const auto i : sized) verdicts[i].reclaimable_bytes = 0;
   for (const auto i : slowest) {
@@ -457,11 +457,11 @@ void TopicEvaluator::fill_reclaimable() {
   const auto verdict_at = [&](std::size_t i) -> model::CursorVerdict& {
     return result_.cursors[trim_.cursor_indices[i]];
   };
-  std::vector<std::size_t> plannable;
+  std::vector<std::size_t> reclaimable;
   for (std::size_t i = 0; i < trim_.cursor_indices.size(); ++i) {
     auto& verdict = verdict_at(i);
     if (verdict.mark_delete) verdict.reclaimable_bytes = 0;
-    if (is_plannable(verdict)) plannable.push_back(i);
+    if (is_reclaimable(verdict)) reclaimable.push_back(i);
   }
   auto slowest = slowest_->cursors;
   for (auto& i : slowest) i = trim_.cursor_indices[i];
@@ -475,15 +475,15 @@ void TopicEvaluator::fill_reclaimable() {
     if (verdict.kept_by_retention) verdict.details.emplace_back("kept_by_retention", true);
     verdict.tie = tie;
   }
-  const auto together = retention::bytes_freed_by_removing(trim_.topic, plannable);
+  const auto together = retention::bytes_freed_by_removing(trim_.topic, reclaimable);
   for (auto& verdict : result_.cursors) verdict.topic_reclaimable_bytes = together;
-  fill_offloaded(trim_, plannable, result_.cursors);
+  fill_offloaded(trim_, reclaimable, result_.cursors);
   fill_bytes_freed_by_removals();
-  if (plannable.empty()) return;
+  if (reclaimable.empty()) return;
   const auto copies = model::effective_write_quorum(snapshot_, *topic_).value;
   if (copies.value_or(0) < 1) return;
-  const auto physical = retention::bytes_freed_by_removing(trim_.topic, plannable, *copies);
-  for (const auto i : plannable) verdict_at(i).details.add_if_known("topic_reclaimable_physical_bytes", physical);
+  const auto physical = retention::bytes_freed_by_removing(trim_.topic, reclaimable, *copies);
+  for (const auto i : reclaimable) verdict_at(i).details.add_if_known("topic_reclaimable_physical_bytes", physical);
 }
 
 }  // namespace tidemark::detect

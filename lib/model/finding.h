@@ -109,8 +109,8 @@ struct CursorVerdict {
   bool relies_on_estimate = false;
   // True if the cursor was inactive earlier and is assumed to still be, because this poll has no consumer count.
   bool assumes_inactivity = false;
-  // True if the consumer appears to be gone: no activity is known within the period detect.abandoned_after,
-  // and the absence is too long for a reconnect. Always true for an abandoned or unused cursor. A cursor in the state
+  // True if the consumer appears to be gone: none is connected, and no activity is known within the period
+  // detect.abandoned_after. Always true for an abandoned or unused cursor. A cursor in the state
   // `unknown` keeps the last known value. For a partitioned subscription, it must be true on every partition.
   bool consumer_gone = false;
   // True if the setting detect.overrides lets this subscription stay inactive for longer than detect.abandoned_after.
@@ -127,7 +127,9 @@ struct CursorVerdict {
   Inactivity inactivity;
   DisplayedAge age;
   OptionalInt64 no_consumer_since_ms;  // it is proven that no consumer has been connected after this time
-  OptionalInt64 state_since_ms;        // when the cursor entered its current state
+  // Set while `consumer_gone` is so recent that the consumer may only be reconnecting: when the plan stops waiting.
+  OptionalInt64 reconnect_wait_end_ms;
+  OptionalInt64 state_since_ms;  // when the cursor entered its current state
   OptionalInt64 created_ms;
   // The broker's timer for subscription expiration started at or after this time. Empty while a consumer is connected.
   OptionalInt64 expiration_start_ms;
@@ -150,7 +152,7 @@ struct CursorVerdict {
   OptionalInt64 max_pinned_bytes;
   // Bytes that would be freed by removing this cursor together with any equally slow cursors.
   OptionalInt64 reclaimable_bytes;
-  // Bytes freed on this topic or partition by removing all subscriptions that the default cleanup plan lists.
+  // Bytes freed on this topic or partition by removing all reclaimable subscriptions; see is_reclaimable().
   OptionalInt64 topic_reclaimable_bytes;
   // Bytes that the broker would delete if every cursor that is slower than this one were removed. Computed only for
   // topics with a cursor that appears in reports; see is_notable().
@@ -200,12 +202,17 @@ inline bool is_silenced_or_protected(const CursorVerdict& verdict) {
   return verdict.silence || verdict.protection != Protection::kNone;
 }
 
+// True if the consumer appears to be gone, and has been absent for too long to be reconnecting.
+inline bool is_gone_and_not_reconnecting(const CursorVerdict& verdict) {
+  return verdict.consumer_gone && !verdict.reconnect_wait_end_ms;
+}
+
 // True if the default cleanup plan considers removing the subscription. It does so if the subscription is abandoned or
 // unused on any partition, or is suspect and its consumer is gone. The plan may still skip it, such as for a silence.
 inline bool is_plan_candidate(const CursorVerdict& verdict) {
   static const auto kAbandonedOrUnused = StateSet::where(is_abandoned_or_unused);
   return verdict.partitions.states.intersects(kAbandonedOrUnused) ||
-         (is_abandoned_unused_or_suspect(last_known_state(verdict)) && verdict.consumer_gone);
+         (is_abandoned_unused_or_suspect(last_known_state(verdict)) && is_gone_and_not_reconnecting(verdict));
 }
 
 // True if detect.overrides gives the subscription a longer inactivity threshold, and the subscription is not known to
@@ -214,10 +221,16 @@ inline bool is_in_allowed_pause(const CursorVerdict& verdict) {
   return verdict.has_longer_threshold && !is_abandoned_unused_or_suspect(last_known_state(verdict));
 }
 
+// True if the totals of reclaimable bytes count the subscription. They do not wait for a consumer to reconnect, so that
+// they hold through a broker restart.
+inline bool is_reclaimable(const CursorVerdict& verdict) {
+  const bool is_inactive = is_plan_candidate(verdict) || is_abandoned_unused_or_suspect(last_known_state(verdict));
+  return is_inactive && verdict.consumer_gone && !is_silenced_or_protected(verdict);
+}
+
 // True if `tidemark plan` proposes to remove the subscription by default, provided that its final safety checks pass.
-// The totals of reclaimable bytes count exactly these subscriptions.
 inline bool is_plannable(const CursorVerdict& verdict) {
-  return is_plan_candidate(verdict) && verdict.consumer_gone && !is_silenced_or_protected(verdict);
+  return is_reclaimable(verdict) && is_gone_and_not_reconnecting(verdict);
 }
 
 // Returns the bytes that the cursor is known to pin. For an unloaded topic or partition, only closed ledgers count.

@@ -163,7 +163,7 @@ class Explainer {
     }
     if (verdict_.topic_reclaimable_bytes.value_or(0) > 0 &&
         (verdict_.tie || verdict_.topic_reclaimable_bytes != verdict_.reclaimable_bytes)) {
-      add("On this topic, the default plan frees up to {}.",
+      add("On this topic, up to {} is reclaimable.",
           bytes_text(verdict_.topic_reclaimable_bytes, offloaded.topic_reclaimable));
     }
   }

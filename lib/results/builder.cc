@@ -43,7 +43,7 @@ bool differs_by_partition(const Subscription& subscription) {
   static const auto kAbandonedUnusedOrSuspect = model::StateSet::where(model::is_abandoned_unused_or_suspect);
   const auto& partitions = subscription.partitions;
   return partitions.states.intersects(kAbandonedUnusedOrSuspect) &&
-         (partitions.count_in_worst_state < partitions.count || !is_plannable(subscription));
+         (partitions.count_in_worst_state < partitions.count || !is_reclaimable(subscription));
 }
 
 // Repoints the string_views in `topic` to the names stored in `row`, so that they stay valid without the TopicView.

@@ -38,15 +38,15 @@ void add_member(Group& group, const Subscription& member, bool is_listed, TimeMs
 // Subscriptions of one topic, by name.
 using Members = std::map<std::string_view, const Subscription*>;
 
-// Returns the bytes freed by removing those `members` that the default cleanup plan lists, or nullopt if it lists none.
-std::optional<std::int64_t> freed_by_plan(const TrimOrder& order, const Members& members) {
-  if (std::ranges::none_of(members, [](const auto& member) { return is_plannable(*member.second); })) return {};
-  return order.freed_by(
-      [&](const auto& cursor) { return members.contains(cursor.cursor) && is_plannable(*members.at(cursor.cursor)); });
+// Returns the bytes freed by removing the reclaimable `members`, or nullopt if there is none.
+std::optional<std::int64_t> freed_by_reclaimable(const TrimOrder& order, const Members& members) {
+  if (std::ranges::none_of(members, [](const auto& member) { return is_reclaimable(*member.second); })) return {};
+  return order.freed_by([&](const auto& cursor) {
+    return members.contains(cursor.cursor) && is_reclaimable(*members.at(cursor.cursor));
+  });
 }
 
-// Returns how many bytes a group's members pin on one partition, and how many the default cleanup plan would free by
-// removing them.
+// Returns how many bytes a group's members pin on one partition, and how many of those are reclaimable.
 PinnedTotals sizes_on_partition(const Topic& partition, const TrimOrder& order, const Members& members) {
   PinnedTotals sizes;
   for (const auto& [name, member] : members) {
@@ -56,7 +56,7 @@ PinnedTotals sizes_on_partition(const Topic& partition, const TrimOrder& order, 
     sizes.include_pinned(*cursor);
     if (member->partitions.unsized) sizes.pinned_complete = false;
   }
-  sizes.reclaimable_bytes = freed_by_plan(order, members);
+  sizes.reclaimable_bytes = freed_by_reclaimable(order, members);
   // The freed bytes come from tiered storage first, because the oldest ledgers are both offloaded and deleted first.
   sizes.offloaded.reclaimable =
       std::min(sizes.reclaimable_bytes.value_or(0), partition.totals.pinned.offloaded.reclaimable);

@@ -52,6 +52,7 @@ void add_partition(Subscription& to, const model::CursorVerdict& other) {
   if (!to.silence) to.silence = other.silence;
   if (to.protection == model::Protection::kNone) to.protection = other.protection;
   to.consumer_gone = to.consumer_gone && other.consumer_gone;
+  to.reconnect_wait_end_ms = std::max(to.reconnect_wait_end_ms, other.reconnect_wait_end_ms);
   to.stale = to.stale || other.stale;
 }
 

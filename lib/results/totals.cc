@@ -46,7 +46,7 @@ void PinnedTotals::include_pinned(const CursorVerdict& cursor) {
 PinnedTotals PinnedTotals::of_topic(std::span<const CursorVerdict> cursors,
                                     std::span<const CursorVerdict> subscriptions) {
   PinnedTotals sum;
-  bool has_plannable = false;
+  bool has_reclaimable = false;
   // Set if the cleanup plan removes a cursor here only because of its subscription's state on another partition. This
   // partition's `topic_reclaimable_bytes` was computed without that removal, and is corrected below.
   const CursorVerdict* uncounted = nullptr;
@@ -60,16 +60,16 @@ PinnedTotals PinnedTotals::of_topic(std::span<const CursorVerdict> cursors,
     sum.reclaimable_bytes = std::max(sum.reclaimable_bytes, cursor.topic_reclaimable_bytes.get());
     const auto* merged = find_sorted(subscriptions, cursor.cursor, &CursorVerdict::cursor);
     const auto& subscription = merged != nullptr ? *merged : cursor;
-    if (!is_plannable(subscription)) {
+    if (!is_reclaimable(subscription)) {
       // The cleanup plan keeps this cursor, so only the data before its position can be freed. On a non-partitioned
       // topic, `topic_reclaimable_bytes` already accounts for that.
       if (&subscription == &cursor) continue;
-      const auto limit = cursor.freed_without_slower_cursors_bytes.value_or(is_plannable(cursor) ? 0 : INT64_MAX);
+      const auto limit = cursor.freed_without_slower_cursors_bytes.value_or(is_reclaimable(cursor) ? 0 : INT64_MAX);
       max_reclaimable = std::min(max_reclaimable, limit);
       continue;
     }
-    has_plannable = true;
-    if (!is_plannable(cursor) && cursor.freed_without_slower_cursors_bytes) uncounted = &cursor;
+    has_reclaimable = true;
+    if (!is_reclaimable(cursor) && cursor.freed_without_slower_cursors_bytes) uncounted = &cursor;
     if (last_known_state(cursor) == State::kAbandoned)
       sum.oldest_abandoned_ms = earlier_of(sum.oldest_abandoned_ms, cursor.inactivity.since_ms).get();
   }
@@ -79,7 +79,7 @@ PinnedTotals PinnedTotals::of_topic(std::span<const CursorVerdict> cursors,
     sum.offloaded.reclaimable =
         std::max(sum.offloaded.reclaimable, std::min(sum.offloaded.pinned, sum.reclaimable_bytes.value_or(0)));
   }
-  if (has_plannable && !sum.reclaimable_bytes) sum.topics_with_unknown_reclaimable = 1;
+  if (has_reclaimable && !sum.reclaimable_bytes) sum.topics_with_unknown_reclaimable = 1;
   if (sum.reclaimable_bytes > max_reclaimable) sum.reclaimable_bytes = max_reclaimable;
   // Cap the offloaded bytes too, because they are a part of the reclaimable bytes.
   sum.offloaded.reclaimable = std::min(sum.offloaded.reclaimable, max_reclaimable);

@@ -83,10 +83,10 @@ struct OffloadedSum {
 // Storage that the cursors of one topic pin, or its sum over several topics. An empty value is unknown.
 struct PinnedTotals {
   std::optional<std::int64_t> pinned_bytes;  // bytes pinned by the slowest cursor
-  // Bytes that the default cleanup plan frees; see model::is_plannable().
+  // Bytes freed by removing all reclaimable subscriptions; see model::is_reclaimable().
   std::optional<std::int64_t> reclaimable_bytes;
   OffloadedSum offloaded;
-  std::optional<TimeMs> oldest_abandoned_ms;        // last activity of the oldest plannable abandoned subscription
+  std::optional<TimeMs> oldest_abandoned_ms;        // last activity of the oldest reclaimable abandoned subscription
   bool pinned_complete = true;                      // false if the pinned bytes of an unhealthy cursor are unknown
   std::size_t topics_with_unknown_reclaimable = 0;  // topics with subscriptions to delete but unknown reclaimable bytes
   std::size_t stale_topics = 0;                     // topics with a durable cursor whose stats are out of date

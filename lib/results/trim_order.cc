@@ -18,9 +18,9 @@ std::optional<std::int64_t> TrimOrder::freed_by(const IsRemoved& is_removed) con
   const bool has_positions = !slowest_first_.empty() && slowest_first_.front()->freed_without_slower_cursors_bytes;
   if (!has_positions) {
     // Without cursor positions, fall back to the reclaimable bytes saved by an earlier poll. That value was computed
-    // for the default cleanup plan, so it is valid only if the caller removes the same subscriptions.
+    // for the reclaimable subscriptions, so it is valid only if the caller removes the same subscriptions.
     const bool matches_saved_size = std::ranges::all_of(slowest_first_, [&](const auto* cursor) {
-      return cursor->state == model::State::kOk || is_removed(*cursor) == is_plannable(*cursor);
+      return cursor->state == model::State::kOk || is_removed(*cursor) == is_reclaimable(*cursor);
     });
     return matches_saved_size ? partition_.totals.pinned.reclaimable_bytes : std::nullopt;
   }

@@ -85,7 +85,7 @@ def test_subscription_page_shows_the_consumer_that_names_the_owner(browser, demo
 def test_overview_leads_to_a_plan_for_the_largest_leak(browser, demo):
     browser.open(demo)
     overview = api(demo, "overview")
-    assert size_in(browser.wait_text(".totals", "The default plan frees")) == pytest.approx(overview["reclaimable_bytes"], rel=0.02)
+    assert size_in(browser.wait_text(".totals", "Reclaimable:")) == pytest.approx(overview["reclaimable_bytes"], rel=0.02)
     assert {"This disk", "All ledger disks", "Publish rate (right axis)"} <= set(browser.texts(".legend > span"))
     assert browser.texts(".answer h2") == overview["answer"][:1]
     assert "Plan the removal of 'dashboard-trial'" in browser.wait_text(".steps li", "tidemark plan")

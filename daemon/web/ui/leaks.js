@@ -38,7 +38,7 @@ function totalsText({ storage, reclaimable_offloaded_bytes: offloaded, subscript
   const bytes = storage.reclaimable_bytes;
   return el(
     "span.totals",
-    "The default plan frees ",
+    "Reclaimable: ",
     el("strong", bytes == null ? "an unknown amount" : format.bytes(bytes)),
     offloaded > 0 && `, of which ${format.bytes(offloaded)} is offloaded`,
     ". Sizes count one copy.",

@@ -26,7 +26,7 @@ const MAX_SEGMENTS = 80;
 
 // The values of a ledger's `part`, with their tones, labels and meanings.
 const PARTS = {
-  reclaimable: ["warning", "Reclaimable", "Freed by the default cleanup plan"],
+  reclaimable: ["warning", "Reclaimable", "Freed by removing the inactive subscriptions"],
   pinned: ["info", "Pinned, not reclaimable", "Needed by a cursor that a cleanup would keep"],
   retained: ["retained", "Retained", "Needed by no cursor, but not yet deleted"],
   unknown: ["neutral", "Unknown", "The position of a cursor is unknown"],
@@ -284,7 +284,7 @@ export async function topicPage({ api, params, query }) {
       "div.stats",
       storedStat(topic),
       stat("Pinned", format.bytes(topic.pinned_bytes), "after the slowest cursor"),
-      stat("Reclaimable", format.bytes(topic.reclaimable_bytes), "by the default cleanup plan"),
+      stat("Reclaimable", format.bytes(topic.reclaimable_bytes), "from inactive subscriptions"),
       topic.ledgers
         ? stat("Retention", retentionText(topic.retention), "for acknowledged messages")
         : stat("Cursors", format.number(topic.total_cursors), "including readers and replicators"),

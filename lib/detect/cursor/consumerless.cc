@@ -55,10 +55,12 @@ OptionalTime no_consumer_since(const CursorContext& c) {
   return earlier_of(since, history::clean_unload_ms(c.topic, c.cursor));
 }
 
-bool is_consumer_gone(const CursorContext& c) {
+bool is_consumer_gone(const CursorContext& c) { return is_subscription_without_consumer(c) && has_no_recent_use(c); }
+
+OptionalTime reconnect_wait_end(const CursorContext& c) {
   constexpr Duration kMaxReconnectTime = std::chrono::hours{1};
-  const Duration absence{c.now - no_consumer_since(c).value_or(c.now)};
-  return absence >= std::min(kMaxReconnectTime, c.abandoned_after) && has_no_recent_use(c);
+  const OptionalTime end_ms = no_consumer_since(c) + std::min(kMaxReconnectTime, c.abandoned_after);
+  return is_after(end_ms, c.now) ? end_ms : std::nullopt;
 }
 
 bool is_unused(const CursorContext& c) {

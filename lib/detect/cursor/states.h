@@ -57,9 +57,12 @@ bool is_shared(const model::CursorView& cursor);
 // Returns the time after which the subscription has provably had no consumer, or nullopt if it may have one now.
 OptionalTime no_consumer_since(const CursorContext& c);
 
-// True if the subscription has had no consumer for an hour, or for detect.abandoned_after if that is shorter, and no
-// activity within detect.abandoned_after is known.
+// True if the subscription has no consumer, and no activity within detect.abandoned_after is known.
 bool is_consumer_gone(const CursorContext& c);
+
+// Returns when the subscription will have had no consumer for an hour, or for detect.abandoned_after if that is
+// shorter. Returns nullopt if that time has passed, or if it may have a consumer now.
+OptionalTime reconnect_wait_end(const CursorContext& c);
 
 // True if unacknowledged messages keep the broker from sending more to the subscription's consumers.
 bool delivery_is_blocked(const CursorContext& c);

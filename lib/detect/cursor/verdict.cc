@@ -157,6 +157,7 @@ void fill_unknown_verdict(const CursorContext& c, model::CursorVerdict& verdict)
   if (c.is_unloaded() || verdict.max_pinned_bytes) verdict.symptom = Symptom::kTopicUnloaded;
   verdict.drain = model::Drain::kNone;
   verdict.consumer_gone = false;
+  verdict.reconnect_wait_end_ms = {};
   verdict.assumes_inactivity =
       !c.consumers_fresh && is_at_or_before(c.inactivity.confirmed_since_ms, c.history.consumers.counted_ms);
   if (states::is_stuck(c.history.verdict.state)) set_age_from_position(c, verdict);
@@ -290,6 +291,8 @@ void fill_consumers(const CursorContext& c, model::CursorVerdict& verdict) {
   if (const auto pause = c.history.pauses.longest()) verdict.longest_pause_ms = pause->count();
   verdict.no_consumer_since_ms = states::no_consumer_since(c).get();
   verdict.consumer_gone = is_abandoned_or_unused(verdict.state) || states::is_consumer_gone(c);
+  if (verdict.consumer_gone && !is_abandoned_or_unused(verdict.state))
+    verdict.reconnect_wait_end_ms = states::reconnect_wait_end(c).get();
   verdict.has_longer_threshold = c.abandoned_after > c.thresholds.abandoned_after;
   // Internal cursors, such as the compactor's, have no consumer count.
   const bool has_count = c.cursor.consumers || c.is_subscription();

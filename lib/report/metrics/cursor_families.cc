@@ -167,8 +167,7 @@ constexpr auto kCursorFamilies = std::to_array<FamilyDefinition>({
      "Lower bound on the bytes that the group's subscriptions without a consumer pin. Each topic counts once.",
      export_group_pinned_bytes},
     {"tidemark_group_reclaimable_bytes",
-     "Bytes freed by deleting the group's subscriptions that the default cleanup plan lists, while other groups "
-     "remain.",
+     "Bytes freed by a cleanup of the group's inactive subscriptions, while other groups remain.",
      export_group_reclaimable_bytes},
     {"tidemark_group_reclaimable_offloaded_bytes",
      "Part of tidemark_group_reclaimable_bytes that is in tiered storage. Absent if 0.", export_group_offloaded_bytes},

@@ -138,7 +138,8 @@ constexpr auto kNamespaceFamilies = std::to_array<FamilyDefinition>({
     {"tidemark_namespace_pinned_offloaded_bytes", "Part of tidemark_namespace_pinned_bytes that is in tiered storage.",
      export_pinned_bytes_in_tier<&results::StorageSplit::offloaded>},
     {"tidemark_namespace_reclaimable_bytes",
-     "Bytes that the default cleanup plan frees in the namespace, counting one copy.",
+     "Bytes freed in the namespace by a cleanup of its inactive subscriptions, counting one copy. After a broker "
+     "restart, the plan waits up to an hour to list some of them.",
      export_pinned_totals_field<&results::PinnedTotals::reclaimable_bytes>},
     {"tidemark_namespace_reclaimable_bookie_bytes",
      "Part of tidemark_namespace_reclaimable_bytes that is on the bookies.",

@@ -212,7 +212,7 @@ def test_subscription_endpoint_gives_a_summary_evidence_and_a_remedy(api):
     assert explanation["summary"].startswith("Inactive for at least ")
     assert {"No consumer is connected.", "The backlog has 180 entries.", "It keeps 36.0 kB from being deleted. Sizes count one copy.",
             "Removing it frees nothing while 1 other cursor needs the same ledger. Removing all of them frees 20.0 kB.",
-            "On this topic, the default plan frees up to 40.0 kB."} <= set(explanation["evidence"])
+            "On this topic, up to 40.0 kB is reclaimable."} <= set(explanation["evidence"])
     assert explanation["remedy"][1] == "Contact the owner, team-web."
     assert "one shared subscription name" in explanation["remedy"][-1]
     unjudged = api.get("subscription", topic=topic_name("orders"), subscription="live")["explanation"]

@@ -1,6 +1,9 @@
 """One scan without history finds suspects and consumers that never acknowledge."""
 import json
+import re
 import time
+
+import pytest
 
 from integration.daemon.cleanup.plan_file import abandoned, live, suspect
 from support.fake_broker import DAY, STARTED, Broker, Subscription, Topic, iso, topic_name, topic_path
@@ -19,7 +22,11 @@ def test_suspect_is_a_warning_but_is_not_planned_one_minute_after_a_broker_resta
         [cursor] = result.json()["cursors"]
         assert (result.code, cursor["state"], cursor["severity"]) == (1, "suspect", "warning")
         assert 38 * DAY - 2 <= cursor["backlog_age_seconds"] <= 38 * DAY + time.time() - STARTED + 2
-        assert run("plan", broker.url, "--format", "json", *options(FAST)).json()["remove"] == []
+        assert result.json()["storage"]["reclaimable_bytes"] == 20000
+        plan = run("plan", broker.url, "--format", "json", *options(FAST))
+        assert plan.json()["remove"] == []
+        assert re.search(r"The plan is waiting for 1 subscription .* The wait ends in 5[89]m", plan.err), plan
+        assert "The plan frees 0 B of the reclaimable 20.0 kB" in plan.err
         text = explain(broker, "gone")
         assert "The oldest unacknowledged message is at least 3" in text and "--subscription '[g]one'" in text, text
 
@@ -63,17 +70,18 @@ def test_publish_time_gives_the_backlog_age_if_the_ledgers_have_no_close_time():
         assert states(scan(broker.url).json()) == {("orders", "job"): "unacked_blocked"}
 
 
-def test_the_reclaimable_total_survives_the_loss_of_the_state():
+@pytest.mark.parametrize("minutes", [1, 120])
+def test_the_reclaimable_total_survives_the_loss_of_the_state(minutes):
     with Broker([Topic("orders", abandoned("gone"), live())]) as broker:
         with Daemon(broker.url) as daemon:
             daemon.wait_states(gone="abandoned")
             wait_until(lambda: daemon.total("tidemark_namespace_reclaimable_bytes") == 20000, "the reclaimable total")
-        broker.topics = [Topic("orders", suspect("gone", minutes=120), live())]  # A broker restart erases the timestamps.
+        broker.topics = [Topic("orders", suspect("gone", minutes), live())]  # A broker restart erases the timestamps.
         with Daemon(broker.url) as daemon:
             daemon.wait_states(gone="suspect")
             wait_until(lambda: daemon.total("tidemark_namespace_reclaimable_bytes") == 20000, "the same total without the state")
             [row] = json.loads(daemon.get("/api/v1/subscriptions?state=suspect")[1])["subscriptions"]
-            assert (row["plannable"], row["reclaimable_bytes"]) == (True, 20000)
+            assert (row["plannable"], row["reclaimable_bytes"]) == (minutes > 60, 20000)
 
 
 def test_plan_that_skips_a_subscription_reports_both_freed_and_reclaimable_bytes():

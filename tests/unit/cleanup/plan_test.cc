@@ -216,7 +216,7 @@ TEST_CASE("only abandoned, unused and long-disconnected suspect subscriptions ar
   auto garbage = leftover(kTopic, "bad\xFF", /*entry=*/1);
   auto reconnecting = leftover(kTopic, "reconnecting", /*entry=*/1);
   reconnecting.state = State::kSuspect;
-  reconnecting.consumer_gone = false;
+  reconnecting.reconnect_wait_end_ms = report_samples::kNow + 1000;
   for (const auto& candidate : {kept, stale, no_position, was_abandoned, garbage, reconnecting})
     cursors.push_back(candidate);
   cluster.topic(kTopic, cursors);

@@ -84,21 +84,37 @@ TEST_CASE("a partitioned subscription has the age of its oldest backlog") {
   CHECK(merged->backlog_age_ms == 20 * kDay);
 }
 
-TEST_CASE("a subscription with an old backlog is suspect, but not yet reclaimable, just after a topic load") {
+TEST_CASE(
+    "a subscription with an old backlog is suspect and reclaimable, but not yet plannable, just after a topic load") {
   JustLoadedTopic cluster;
   const auto evaluation = cluster.poll(kStart);
   const auto& verdict = evaluation.cursors.at(0);
   CHECK(verdict.state == State::kSuspect);
   CHECK(!is_plannable(verdict));
-  CHECK(evaluation.totals().pinned.reclaimable_bytes == 0);
+  CHECK(verdict.reconnect_wait_end_ms == kStart + 59 * kMinute);
+  CHECK(evaluation.totals().pinned.reclaimable_bytes == kClosedLedgerBytes);
   CHECK(evaluation.storage.stored[results::StorageCause::kIdle] == kBacklogBytes);
   const auto finding = findings_of(evaluation, "suspect").at(0);
   CHECK(finding.severity == Severity::kWarning);
   CHECK(finding.summary.starts_with("Suspect: the backlog is at least 20d old"));
 
-  const auto during_outage = cluster.poll_without_data(kStart + 5 * kMinute).cursors.at(0);
-  CHECK(during_outage.state == State::kUnknown);
-  CHECK(during_outage.last_state == State::kSuspect);
+  const auto during_outage = cluster.poll_without_data(kStart + 5 * kMinute);
+  CHECK(during_outage.cursors.at(0).state == State::kUnknown);
+  CHECK(during_outage.cursors.at(0).last_state == State::kSuspect);
+  CHECK(during_outage.totals().pinned.reclaimable_bytes == kClosedLedgerBytes);
+}
+
+TEST_CASE("a partitioned suspect is reclaimable at once, and plannable an hour after its last partition was loaded") {
+  JustLoadedTopic cluster;
+  const auto load_first_partition_earlier = [](int partition, model::TopicView& topic) {
+    if (partition == 0) topic.cursors.front().ledger_switched_ms = kStart - 2 * kHour;
+  };
+  for (int minute = 0; minute <= 60; ++minute) {
+    INFO("minute " << minute);
+    const auto evaluation = cluster.poll_partitions(kStart + minute * kMinute, 2, load_first_partition_earlier);
+    CHECK(evaluation.totals().pinned.reclaimable_bytes == 2 * kClosedLedgerBytes);
+    CHECK(is_plannable(evaluation.find_subscription(cluster.topic.name, "sub").value()) == (minute >= 59));
+  }
 }
 
 TEST_CASE("a suspect with no consumer for two hours is reclaimable in the first poll and during an outage") {

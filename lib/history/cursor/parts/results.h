@@ -18,7 +18,7 @@ namespace tidemark::history {
 // Bytes that deleting an abandoned, unused or suspect subscription is expected to free, as of its last evaluation.
 struct ReclaimableBytes {
   std::optional<std::int64_t> reclaimable_bytes;  // bytes freed by deleting only this subscription
-  // Bytes freed on the topic by removing all subscriptions that the default cleanup plan lists.
+  // Bytes freed on the topic by removing all reclaimable subscriptions.
   std::optional<std::int64_t> topic_reclaimable_bytes;
 
   bool operator==(const ReclaimableBytes&) const = default;
@@ -50,7 +50,7 @@ struct LastVerdict {
   OptionalTime state_since_ms;
   model::Severity severity = model::Severity::kInfo;
   model::Drain drain = model::Drain::kNone;
-  bool consumer_gone = false;  // the consumer has been absent for too long to be reconnecting
+  bool consumer_gone = false;  // see model::CursorVerdict
   // The next two members come from topic stats. They are saved so that they also apply right after Tidemark restarts,
   // before the stats have been read again.
   std::optional<SubscriptionAnnotations> annotations;
