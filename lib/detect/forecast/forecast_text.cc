@@ -105,16 +105,18 @@ std::string condition_text(const results::Evaluation& evaluation, results::Scena
 std::string outlook_text(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
                          const results::DiskForecast& disk) {
   if (!disk.full_ms) return no_fill_date_text(snapshot, evaluation, disk);
-  auto condition = condition_text(evaluation, disk.scenario);
+  const auto time_left_until = [&](TimeMs at) { return time_left_text(Duration{at - snapshot.at_ms}); };
+  const bool condition_matters =
+      !disk.optimistic_full_ms || time_left_until(*disk.optimistic_full_ms) != time_left_until(*disk.full_ms);
+  std::string condition = condition_matters ? condition_text(evaluation, disk.scenario) : "";
   if (condition.empty())
     condition = disk.rises_fast ? "If it keeps rising as in the last hours" : "At the current traffic";
   auto text = fmt::format("{}, {}.", condition, date_text(snapshot, disk));
-  if (disk.optimistic_full_ms)
-    text += fmt::format(" Otherwise, it still fills {}.",
-                        time_left_text(Duration{*disk.optimistic_full_ms - snapshot.at_ms}));
+  if (disk.optimistic_full_ms && condition_matters)
+    text += fmt::format(" Otherwise, it still fills {}.", time_left_until(*disk.optimistic_full_ms));
   if (disk.pessimistic_full_ms) {
     text += fmt::format(" {}, it fills {}.", condition_text(evaluation, disk.pessimistic_scenario),
-                        time_left_text(Duration{*disk.pessimistic_full_ms - snapshot.at_ms}));
+                        time_left_until(*disk.pessimistic_full_ms));
   }
   return text;
 }

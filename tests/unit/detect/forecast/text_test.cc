@@ -47,6 +47,22 @@ TEST_CASE("the forecast for a disk above its 95% limit says that the bookie is r
   CHECK(says(cluster.scan(), "disk_full_forecast", "At the current traffic, read-only now."));
 }
 
+TEST_CASE("a forecast states its condition only if that changes the time left") {
+  TestCluster cluster;
+  cluster.topics = {{.stored_days = 6, .backlog_days = 6}};
+  const auto evaluation = cluster.scan();
+  results::DiskForecast disk = evaluation.disks.at(0);
+  disk.scenario = results::Scenario::kYoungBacklogsGrow;
+  disk.pessimistic_full_ms.reset();
+  disk.full_ms = kStart + 59 * kHour;
+  disk.optimistic_full_ms = kStart + 61 * kHour;
+  CHECK(detect::outlook_text(cluster.snapshot, evaluation, disk) ==
+        "At the current traffic, read-only in about 2.5 days.");
+  disk.optimistic_full_ms = kStart + 4 * kDay;
+  CHECK(detect::outlook_text(cluster.snapshot, evaluation, disk) ==
+        "If 'crm-sync' does not return, read-only in about 2.5 days. Otherwise, it still fills in about 4 days.");
+}
+
 TEST_CASE("time_left_text rounds to minutes, hours, half days or days") {
   using namespace std::chrono_literals;
   CHECK(detect::time_left_text(-1h) == "now");
