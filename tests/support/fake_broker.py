@@ -188,7 +188,7 @@ class Override:
 class Broker:
     """Context manager that serves the admin API for the tenant acme. Tests may change its attributes while it runs."""
 
-    def __init__(self, topics=None, token=None, tls=None, cluster=CLUSTER):
+    def __init__(self, topics=None, token=None, tls=None, cluster=CLUSTER, host="127.0.0.1", port=0):
         self.topics = default_topics() if topics is None else topics
         self.token = token
         self.cluster = cluster
@@ -238,12 +238,12 @@ class Broker:
             def handle_error(self, *_):  # tests disconnect in the middle of responses on purpose
                 pass
 
-        self.server = Server(("127.0.0.1", 0), Handler)
+        self.server = Server((host, port), Handler)
         if tls:
             self.server.socket = tls.wrap_socket(self.server.socket, server_side=True, do_handshake_on_connect=False)
         self.tls = bool(tls)
         self.port = self.server.server_address[1]
-        self.authority = f"127.0.0.1:{self.port}"
+        self.authority = f"{host}:{self.port}"
         self.url = f"{'https' if tls else 'http'}://{self.authority}"
 
     def __enter__(self):

@@ -211,24 +211,15 @@ struct Client::State {
   static asio::awaitable<Result<Response>> run_and_buffer_body(std::shared_ptr<State> self, std::shared_ptr<Call> call);
 };
 
-// Opens a connection. First tries the IP addresses in the DNS cache for half of the connect timeout. If that fails,
-// resolves the host name again.
+// Resolves the host name and opens a connection.
 asio::awaitable<Result<std::shared_ptr<Connection>>> Client::State::connect(CallPointer call) {
-  const auto& host = proxy ? proxy->server.host : call->origin.host;
-  for (;;) {
-    const bool cached = resolver.is_cached(host);
-    const auto addresses = co_await resolver.find(host, call->connect_deadline);
-    if (!addresses) co_return addresses.error();
-    const auto now = Clock::now();
-    const auto deadline = cached ? now + (call->connect_deadline - now) / 2 : call->connect_deadline;
-    auto connection = pool->create(call->origin);
-    const auto connected = co_await connection->connect(*addresses, proxy, tls, deadline);
-    if (connected) co_return connection;
-    resolver.evict(host);
-    const auto code = connected.error().code();
-    const bool may_have_moved = code == Errc::kNetwork || code == Errc::kTimeout;
-    if (!cached || !may_have_moved) co_return connected.error();
-  }
+  const std::string& host = proxy ? proxy->server.host : call->origin.host;
+  const auto addresses = co_await resolver.find(host, call->connect_deadline);
+  if (!addresses) co_return addresses.error();
+  auto connection = pool->create(call->origin);
+  const auto connected = co_await connection->connect(*addresses, proxy, tls, call->connect_deadline);
+  if (!connected) co_return connected.error();
+  co_return connection;
 }
 
 asio::awaitable<AttemptResult> Client::State::send_on_connection(std::shared_ptr<Connection> connection,
@@ -259,7 +250,7 @@ asio::awaitable<AttemptResult> Client::State::send_on_connection(std::shared_ptr
     co_return outcome;
   }
   // Do not reuse a connection that has unexpected bytes after the response.
-  if (reader->keep_alive() && connection->stream().buffered().empty()) pool->put(std::move(connection));
+  if (reader->keep_alive() && connection->stream().buffered().empty()) pool->put(std::move(connection), Clock::now());
   auto& head = reader->head();
   if (contains_secret(authorization, head.reason) || contains_password(authorization, head.reason)) head.reason.clear();
   if (contains_secret(authorization, head.location)) head.location.clear();

@@ -35,6 +35,7 @@ class Connection {
   boost::asio::awaitable<Result<std::size_t>> read(Deadline deadline);
 
   const urls::Origin& origin() const { return origin_; }
+  std::chrono::steady_clock::time_point created_at() const { return created_at_; }
   Stream& stream() { return *stream_; }  // Call only after connect() has succeeded.
   void close();
 
@@ -46,6 +47,7 @@ class Connection {
 
   boost::asio::any_io_executor executor_;
   urls::Origin origin_;
+  std::chrono::steady_clock::time_point created_at_ = std::chrono::steady_clock::now();
   std::optional<Stream> stream_;  // The socket is recreated for every connection attempt.
   bool closed_ = false;
 };

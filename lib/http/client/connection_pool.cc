@@ -12,6 +12,9 @@ using Clock = std::chrono::steady_clock;
 // Idle connections kept per server: enough for all concurrent requests of `tidemark scan` to reuse one.
 constexpr std::size_t kMaxIdlePerOrigin = 20;
 constexpr auto kMaxConnectionIdleTime = std::chrono::seconds(25);
+// A connection that was opened while a DNS record was outdated can lead to another server. Without this limit, steady
+// requests would keep it open for ever.
+constexpr auto kMaxConnectionAge = std::chrono::minutes(1);
 constexpr auto kEvictionInterval = std::chrono::seconds(5);
 
 }  // namespace
@@ -50,11 +53,11 @@ std::shared_ptr<Connection> ConnectionPool::create(const urls::Origin& origin) {
   return connection;
 }
 
-void ConnectionPool::put(std::shared_ptr<Connection> connection) {
-  if (closed_) return;
+void ConnectionPool::put(std::shared_ptr<Connection> connection, Clock::time_point now) {
+  if (closed_ || now - connection->created_at() >= kMaxConnectionAge) return;
   auto& list = idle_[connection->origin()];
   if (list.size() >= kMaxIdlePerOrigin) list.erase(list.begin());
-  list.push_back({std::move(connection), Clock::now()});
+  list.push_back({std::move(connection), now});
   schedule_eviction();
 }
 

@@ -23,7 +23,8 @@ class ConnectionPool : public std::enable_shared_from_this<ConnectionPool> {
   std::shared_ptr<Connection> create(const urls::Origin& origin);
 
   // Keeps the connection for reuse: up to 20 per server, for 25 s. Pulsar closes idle connections after 30 s.
-  void put(std::shared_ptr<Connection> connection);
+  // Drops a connection that is a minute old at `now`.
+  void put(std::shared_ptr<Connection> connection, std::chrono::steady_clock::time_point now);
 
   void close();
 

@@ -30,6 +30,15 @@ struct DnsLookup {
   }
 };
 
+Result<Addresses> to_addresses(const std::string& host, const boost::system::error_code& ec,
+                               const tcp::resolver::results_type& found) {
+  if (ec)
+    return Error{Errc::kNetwork, "cannot resolve host '" + host + "': " + ec.message() + "; check the name and DNS"};
+  Addresses addresses;
+  for (const auto& entry : found) addresses.push_back(entry.endpoint().address().to_string());
+  return addresses;
+}
+
 }  // namespace
 
 struct Resolver::State : std::enable_shared_from_this<Resolver::State> {
@@ -37,7 +46,6 @@ struct Resolver::State : std::enable_shared_from_this<Resolver::State> {
 
   asio::any_io_executor executor;
   bool closed = false;
-  std::map<std::string, Addresses> cache;
   std::map<std::string, std::shared_ptr<DnsLookup>> lookups_in_progress;
 
   // Returns the DNS lookup in progress for `host`, starting one if there is none.
@@ -48,20 +56,10 @@ struct Resolver::State : std::enable_shared_from_this<Resolver::State> {
     lookup->resolver.async_resolve(
         host, "", [self = shared_from_this(), lookup, host](const boost::system::error_code& ec, const auto& found) {
           self->lookups_in_progress.erase(host);
-          lookup->result = self->cache_result(host, ec, found);
+          lookup->result = to_addresses(host, ec, found);
           lookup->wake();
         });
     return lookup;
-  }
-
-  Result<Addresses> cache_result(const std::string& host, const boost::system::error_code& ec,
-                                 const tcp::resolver::results_type& found) {
-    if (ec)
-      return Error{Errc::kNetwork, "cannot resolve host '" + host + "': " + ec.message() + "; check the name and DNS"};
-    Addresses addresses;
-    for (const auto& entry : found) addresses.push_back(entry.endpoint().address().to_string());
-    if (!addresses.empty()) cache[host] = addresses;
-    return addresses;
   }
 };
 
@@ -74,7 +72,6 @@ asio::awaitable<Result<Addresses>> Resolver::find(std::string host, std::chrono:
   asio::ip::make_address(host, ec);
   if (!ec) co_return Addresses(1, host);
   if (state->closed) co_return Error{Errc::kCancelled, "shutting down"};
-  if (const auto cache = state->cache.find(host); cache != state->cache.end()) co_return cache->second;
 
   const auto lookup = state->find_or_start_lookup(host);
   const auto timer = std::make_shared<asio::steady_timer>(state->executor, deadline);
@@ -84,9 +81,6 @@ asio::awaitable<Result<Addresses>> Resolver::find(std::string host, std::chrono:
   if (!lookup->result) co_return Error{Errc::kTimeout, "DNS lookup of '" + host + "' timed out"};
   co_return *lookup->result;
 }
-
-bool Resolver::is_cached(const std::string& host) const { return state_->cache.count(host) > 0; }
-void Resolver::evict(const std::string& host) { state_->cache.erase(host); }
 
 void Resolver::close() {
   state_->closed = true;

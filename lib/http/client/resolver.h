@@ -1,6 +1,7 @@
 #pragma once
-// A caching DNS resolver. Concurrent callers share one lookup per host. getaddrinfo cannot be cancelled, so a lookup
-// continues after its callers time out. Not thread-safe.
+// A DNS resolver. It keeps no results, because a restarted pod can get the old IP address of another one. Concurrent
+// callers share one lookup per host. getaddrinfo cannot be cancelled, so a lookup continues after its callers time out.
+// Not thread-safe.
 
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
@@ -24,9 +25,6 @@ class Resolver {
   // Resolver must outlive the call.
   boost::asio::awaitable<Result<Addresses>> find(std::string host, std::chrono::steady_clock::time_point deadline);
 
-  bool is_cached(const std::string& host) const;
-  // Removes `host` from the DNS cache, so that the next find() resolves it again.
-  void evict(const std::string& host);
   void close();
 
  private:

@@ -23,20 +23,6 @@ TEST_CASE("IP addresses need no DNS lookup") {
   Resolver resolver(io.executor());
   CHECK(io.run(resolver.find("10.1.2.3", in(Duration{0}))).value() == Addresses{"10.1.2.3"});
   CHECK(io.run(resolver.find("2001:db8::1", in(Duration{0}))).value() == Addresses{"2001:db8::1"});
-  CHECK_FALSE(resolver.is_cached("10.1.2.3"));
-}
-
-TEST_CASE("resolved addresses are cached until evicted") {
-  Io io;
-  Resolver resolver(io.executor());
-  CHECK_FALSE(resolver.is_cached("localhost"));
-  const auto first = io.run(resolver.find("localhost", in(Duration{20'000})));
-  REQUIRE(first.has_value());
-  CHECK_FALSE(first->empty());
-  CHECK(resolver.is_cached("localhost"));
-  CHECK(io.run(resolver.find("localhost", in(Duration{0}))).value() == *first);
-  resolver.evict("localhost");
-  CHECK_FALSE(resolver.is_cached("localhost"));
 }
 
 TEST_CASE("concurrent callers share a lookup but have separate deadlines") {
@@ -67,15 +53,6 @@ TEST_CASE("close cancels pending lookups") {
   resolver.close();
   REQUIRE(io.until([&] { return code != Errc::kNone; }));
   CHECK(code == Errc::kCancelled);
-  CHECK(io.run(resolver.find("localhost", in(Duration{20'000}))).error().code() == Errc::kCancelled);
-}
-
-TEST_CASE("a closed Resolver fails with kCancelled even for a cached host") {
-  Io io;
-  Resolver resolver(io.executor());
-  REQUIRE(io.run(resolver.find("localhost", in(Duration{20'000}))).has_value());
-  resolver.close();
-  CHECK(resolver.is_cached("localhost"));
   CHECK(io.run(resolver.find("localhost", in(Duration{20'000}))).error().code() == Errc::kCancelled);
 }
 
