@@ -17,9 +17,7 @@ namespace tidemark::daemon {
 namespace {
 
 constexpr Duration kRedrawInterval{200};
-constexpr Duration kFirstPreviewDelay{5000};
-constexpr Duration kPreviewInterval{10000};
-// If a request has been pending for this long, the progress line shows "waiting for SERVER" instead of the ETA.
+// If a request has been pending for this long, the progress line shows "waiting for SERVER" instead of the bar.
 constexpr Duration kStalledAfter{3000};
 
 Duration steady_time() { return collect::steady_now().time_since_epoch(); }
@@ -31,21 +29,11 @@ void ProgressBar::show() {
   visible_ = true;
   // A line that reaches the last column would wrap, and could then not be overwritten.
   const auto width = terminal_width(STDERR_FILENO) - 1;
-  if (estimate_.fraction() && !pending_.empty()) print_preview(width);
   std::cerr << "\r" + report::shorten(line(width), width) + "\x1b[K" << std::flush;
   timer_.expires_after(kRedrawInterval);
   timer_.async_wait([this](const boost::system::error_code& cancelled) {
     if (!cancelled) show();
   });
-}
-
-void ProgressBar::print_preview(std::size_t width) {
-  queue_run_time_ += kRedrawInterval;
-  if (queue_run_time_ % kPreviewInterval != kFirstPreviewDelay) return;
-  const auto text = preview_(width);
-  if (queue_run_time_ < next_preview_) return;
-  next_preview_ = 3 * queue_run_time_;
-  if (std::exchange(last_preview_, text) != text) std::cerr << "\r\x1b[K" + text;
 }
 
 void ProgressBar::hide() {
@@ -71,12 +59,25 @@ void ProgressBar::on_waiting_for_stats(const std::string& broker, Duration limit
 }
 
 void ProgressBar::on_progress(const std::string& queue, std::size_t completed, std::size_t remaining) {
-  estimate_.update(queue, completed, remaining, steady_time());
+  QueueProgress& progress = queues_[queue];
+  progress.completed += completed;
+  progress.remaining = remaining;
+}
+
+std::optional<double> ProgressBar::completed_share() const {
+  std::optional<double> lowest;
+  for (const auto& [name, queue] : queues_) {
+    const std::size_t total = queue.completed + queue.remaining;
+    if (total == 0) continue;
+    const double share = static_cast<double>(queue.completed) / static_cast<double>(total);
+    lowest = std::min(lowest.value_or(1), share);
+  }
+  return lowest;
 }
 
 std::string ProgressBar::line(std::size_t width) const {
   const auto now = steady_time();
-  const auto fraction = estimate_.fraction();
+  const auto fraction = completed_share();
   const auto percent = static_cast<std::size_t>(100 * fraction.value_or(0));
   if (!pending_.empty() && (!fraction || now - pending_.front().sent >= kStalledAfter)) {
     const auto& oldest = pending_.front();
@@ -86,11 +87,7 @@ std::string ProgressBar::line(std::size_t width) const {
   if (!fraction) return labels_.before;
   if (percent == 100) return labels_.after;
   const auto cells = std::min<std::size_t>(40, width / 3);
-  auto text =
-      fmt::format("{} [{:-<{}}] {:2}%", labels_.during, std::string(cells * percent / 100, '#'), cells, percent);
-  if (const auto left = estimate_.time_left(now))
-    text += "  ETA " + format_duration(std::chrono::ceil<std::chrono::seconds>(*left));
-  return text;
+  return fmt::format("{} [{:-<{}}] {:2}%", labels_.during, std::string(cells * percent / 100, '#'), cells, percent);
 }
 
 }  // namespace tidemark::daemon

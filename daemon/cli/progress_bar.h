@@ -3,13 +3,13 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <cstddef>
-#include <functional>
+#include <map>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "collect/observer.h"
-#include "daemon/cli/progress_estimate.h"
 
 namespace tidemark::daemon {
 
@@ -26,10 +26,6 @@ class ProgressBar : public collect::Observer {
   // `io` must outlive the progress bar.
   explicit ProgressBar(boost::asio::io_context& io, ProgressLabels labels = {})
       : timer_(io), labels_(std::move(labels)) {}
-
-  // Sets a callback that formats the scan's results so far, in lines of at most `width` columns. It is called every ten
-  // seconds while topics are being read. New text is printed above the bar, less often as the scan goes on.
-  void set_preview(std::function<std::string(std::size_t width)> preview) { preview_ = std::move(preview); }
 
   // Redraws the line periodically while `io` runs. Does nothing unless stderr is a terminal.
   void show();
@@ -48,18 +44,20 @@ class ProgressBar : public collect::Observer {
     Duration sent;  // When the request was sent, on the steady clock.
   };
 
-  void print_preview(std::size_t width);
+  struct QueueProgress {
+    std::size_t completed = 0;  // Total since the start of the scan.
+    std::size_t remaining = 0;
+  };
+
+  // The completed share of the queue that is furthest behind, from 0 to 1. Empty until there are items.
+  std::optional<double> completed_share() const;
   // Formats the progress line for a terminal of `width` columns.
   std::string line(std::size_t width) const;
 
   boost::asio::steady_timer timer_;
   ProgressLabels labels_;
-  std::function<std::string(std::size_t)> preview_ = [](std::size_t) { return std::string(); };
-  std::string last_preview_;
-  Duration queue_run_time_{0};  // how long the request queues have run; advances with each redraw
-  Duration next_preview_{0};    // the next preview is due when `queue_run_time_` reaches this
-  ProgressEstimate estimate_;
-  std::vector<PendingRequest> pending_;  // Oldest first.
+  std::map<std::string, QueueProgress> queues_;  // By queue name.
+  std::vector<PendingRequest> pending_;          // Oldest first.
   bool visible_ = false;
 };
 

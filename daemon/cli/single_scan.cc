@@ -1,24 +1,16 @@
 #include "daemon/cli/single_scan.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/thread_pool.hpp>
-#include <map>
 #include <optional>
-#include <ranges>
 #include <string>
-#include <vector>
 
-#include "base/units.h"
 #include "daemon/cli/options.h"
 #include "daemon/cli/progress_bar.h"
 #include "daemon/cli/run_blocking.h"
 #include "daemon/cli/saved_state.h"
 #include "daemon/monitor/access_text.h"
-#include "report/overview.h"
-#include "report/text/display_text.h"
 #include "state_file/state_folder.h"
 
 namespace tidemark::daemon {
@@ -78,35 +70,6 @@ std::optional<Error> empty_scan_error(const inventory::Filter& filter, const Pol
   return std::nullopt;
 }
 
-// Ranks the subscription groups that a running scan has found so far. Each add() brings the results of further topics.
-class LargestGroups {
- public:
-  void add(const results::Evaluation& preview) {
-    for (const auto& group : report::groups_in_display_order(preview)) {
-      if (group.rank_bytes > 0)
-        bytes_[fmt::format("{} in {}", group.name(), model::namespace_of(group.worst.topic))] += group.rank_bytes;
-    }
-  }
-
-  // Formats the subscription groups with the largest backlogs so far. The text avoids the word "abandoned", because
-  // interim results are evaluated without history.
-  std::string text(std::size_t width) const {
-    constexpr std::size_t kMaxGroups = 5;
-    if (bytes_.empty()) return {};
-    std::vector<std::pair<std::string_view, std::int64_t>> groups(bytes_.begin(), bytes_.end());
-    std::ranges::stable_sort(groups, std::greater{}, [](const auto& group) { return group.second; });
-    std::string lines = "Largest idle or stuck backlogs so far (Ctrl-C stops the scan):\n";
-    for (const auto& [name, bytes] : groups | std::views::take(kMaxGroups)) {
-      const auto line = fmt::format("  >= {:>9}  {}", format_bytes(bytes), name);
-      lines += report::shorten(report::escape_unprintable(line), width) + "\n";
-    }
-    return lines + "\n";
-  }
-
- private:
-  std::map<std::string, std::int64_t> bytes_;  // by "GROUP in NAMESPACE"
-};
-
 boost::asio::awaitable<PollResult> restore_inventory_and_poll(ClusterMonitor* monitor) {
   co_await monitor->restore_inventory_from_history();
   auto result = co_await monitor->poll(SystemClock{}.now());
@@ -156,10 +119,6 @@ Result<PollResult> scan_once(const settings::Settings& settings, const settings:
   if (!monitor) return monitor.error();
   auto* running = monitor->get();
   if (!settings.state.path.empty()) restore_history(settings, *running);
-  progress.set_preview([running, groups = LargestGroups()](std::size_t width) mutable {
-    groups.add(running->preview());
-    return groups.text(width);
-  });
   progress.show();
   bool interrupted = false;
   auto result = run_blocking(io, restore_inventory_and_poll(running), [running, &interrupted] {

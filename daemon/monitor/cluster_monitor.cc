@@ -274,14 +274,6 @@ asio::awaitable<PollResult> ClusterMonitor::poll(TimeMs at) {
   co_return result;
 }
 
-results::Evaluation ClusterMonitor::preview() {
-  // Limit the topics per call, because this evaluation blocks the I/O thread. The next call takes the remaining topics.
-  constexpr std::size_t kMaxTopics = 10'000;
-  const auto snapshot = inventory_.preview(kMaxTopics);
-  history::History scratch(history_options_);
-  return detect::evaluate(*snapshot, inventory_.topics(), scratch, patterns_, thresholds_, {});
-}
-
 void ClusterMonitor::stop() {
   poller_.stop();
   client_->close();

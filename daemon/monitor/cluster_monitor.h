@@ -88,10 +88,6 @@ class ClusterMonitor {
   // Runs one poll with the start time `at`. Failed requests are reported in PollResult::problems.
   boost::asio::awaitable<PollResult> poll(TimeMs at);
 
-  // Evaluates the topics that a one-time scan has read since the last call, without history. Call it while the scan
-  // waits for a broker. It does not change the result of the scan.
-  results::Evaluation preview();
-
   // Cancels a running poll by closing its connections. The monitor cannot poll again.
   void stop();
 

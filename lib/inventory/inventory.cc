@@ -264,12 +264,6 @@ std::shared_ptr<const model::Snapshot> Inventory::end_poll() {
   return snapshot;
 }
 
-std::shared_ptr<const model::Snapshot> Inventory::preview(std::size_t max_topics) {
-  auto snapshot = build_snapshot(state_);
-  state_.views.keep_topics_for_preview(max_topics);
-  return snapshot;
-}
-
 Result<void> Inventory::ingest(const model::Exchange& exchange, const pulsar::Route& route) {
   if (!scheduler_) state_.access.set_mode_for_replay(exchange.per_topic);
   if (exchange.target == model::Target::kBookie) {

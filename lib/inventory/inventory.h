@@ -34,9 +34,6 @@ class Inventory {
   void reconcile();
   // Returns the snapshot of this poll. Calls reconcile() if the caller has not.
   std::shared_ptr<const model::Snapshot> end_poll();
-  // Returns partial results while a one-time scan is still running. Until the next response is ingested, topics() holds
-  // up to `max_topics` topics that have been read and were in no earlier preview.
-  std::shared_ptr<const model::Snapshot> preview(std::size_t max_topics);
   // The topics of the last snapshot. Valid from end_poll() until the next begin_poll().
   TopicViews& topics() { return state_.views; }
 

@@ -137,7 +137,6 @@ struct TopicCacheEntry {
   bool has_delayed_messages = false;  // some subscription had delayed messages in the latest stats
   bool among_largest_topics = false;  // the topic holds a large share of the cluster's acknowledged data
   bool may_need_protection = false;   // a response suggests that cleanup must skip the topic
-  bool in_earlier_preview = false;    // the topic was already part of a scan's partial results
   FirstReadTracker first_reads;
 
   // Values derived from the latest broker stats, so that scheduling need not unpack them.

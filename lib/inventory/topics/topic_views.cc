@@ -12,7 +12,6 @@ void TopicViews::reset(AssembleContext context, std::vector<std::string_view> sc
   context_ = std::move(context);
   entries_.clear();
   changes_.clear();
-  is_preview_ = false;
   last_view_.reset();  // do not reuse the last view, which another thread may be reading
 }
 
@@ -23,18 +22,6 @@ std::size_t TopicViews::add(TopicCacheEntry& entry) {
   changes_.push_back(change);
   entry.changed = entry.traffic_changed = false;
   return entries_.size() - 1;
-}
-
-void TopicViews::keep_topics_for_preview(std::size_t count) {
-  std::erase_if(entries_, [](const auto* entry) {
-    const bool expects_stats = entry->schedule.due_ms != 0 || entry->load_hint == pulsar::LoadHint::kLoaded;
-    return entry->in_earlier_preview || !entry->info.response || (expects_stats && !entry->stats.response);
-  });
-  entries_.resize(std::min(entries_.size(), count));
-  for (auto* entry : entries_) entry->in_earlier_preview = true;
-  changes_.assign(entries_.size(), model::TopicChange::kOther);
-  scalable_names_.clear();
-  is_preview_ = true;
 }
 
 void TopicViews::prefetch_after(std::size_t index) const {
@@ -61,7 +48,7 @@ std::shared_ptr<const model::TopicView> TopicViews::view(std::size_t index) {
     scalable_.drop_consumer_identities(name(index));
     return result;
   }
-  if (!is_preview_) entries_[index]->new_consumers.reset();
+  entries_[index]->new_consumers.reset();
   return result;
 }
 

@@ -21,9 +21,6 @@ class TopicViews final : public model::TopicSource {
   void reset(AssembleContext context, std::vector<std::string_view> scalable_names);
   // Appends a classic topic and clears its change flags. Topics must be added in name order. Returns its index.
   std::size_t add(TopicCacheEntry& entry);
-  // Reduces the list to the topics for a running scan's next partial result: up to `count` non-scalable topics that
-  // have been read and were in no earlier result. Until reset(), view() leaves the consumer identities in the cache.
-  void keep_topics_for_preview(std::size_t count);
 
   std::size_t size() const override { return entries_.size() + scalable_names_.size(); }
   std::string_view name(std::size_t index) const override {
@@ -54,7 +51,6 @@ class TopicViews final : public model::TopicSource {
   std::vector<TopicCacheEntry*> entries_;
   std::vector<model::TopicChange> changes_;
   std::size_t next_idle_topic_index_ = 0;
-  bool is_preview_ = false;
   TopicResponses responses_;
   std::shared_ptr<model::TopicView> last_view_;
   model::TopicView traffic_view_;

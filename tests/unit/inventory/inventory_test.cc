@@ -162,25 +162,6 @@ TEST_CASE("an unloaded topic is read daily, and again after a load or a gap in m
   CHECK(hours == std::vector{0, 24, 31, 36});
 }
 
-TEST_CASE("successive calls of preview() return each completely read topic exactly once") {
-  inventory::Inventory inventory(options());
-  inventory.begin_poll(kStart);
-  feed_topology(inventory, kStart, "[\"" + kOrders + "\",\"" + kOrders + "2\"]");
-  feed_broker_stats(inventory, kStart, broker_stats_of({{kOther, {{.name = "gone", .backlog = 9, .consumers = 0}}}}));
-  inventory.reconcile();
-  for (const auto& topic : {kOther, kOrders, kOrders + "2"})
-    CHECK(inventory
-              .ingest(from_broker(kStart, pulsar::internal_info_path(topic), internal_info_json(/*cursor_ledger=*/9)))
-              .has_value());
-  for (const auto& topic : {kOrders, kOrders + "2"}) {
-    inventory.preview(/*max_topics=*/1);
-    REQUIRE(inventory.topics().size() == 1);
-    CHECK(inventory.topics().name(0) == topic);
-  }
-  inventory.preview(/*max_topics=*/1);
-  CHECK(inventory.topics().size() == 0);  // the loaded topic still lacks its stats
-}
-
 TEST_CASE("a memory budget of 4 GiB leaves room for the findings of 600,000 topics") {
   // 600,000 topics with 180,000 leaks have about 1.25 GB of findings, which exist twice during a poll.
   const auto bytes =

@@ -253,15 +253,6 @@ def test_plan_pauses_after_server_errors():
         assert broker.arrivals[-1][0] - broker.arrivals[0][0] > 0.2
 
 
-def test_long_scan_shows_the_largest_groups_so_far():
-    with StoreBroker(4) as broker:
-        broker.topics[0].subscriptions[0].name = "small"
-        broker.override(topic_path("T003", "internal-info"), hang=True)
-        with on_terminal("scan", broker.url, "--set", "poll.request_timeout=10m") as (_, read_until):
-            rows = read_until(b"small in acme/shop").partition("so far")[2].splitlines()[1:3]
-    assert [" ".join(row.split()) for row in rows] == [">= 80.0 kB gone in acme/shop", ">= 40.0 kB small in acme/shop"]
-
-
 def test_queued_topics_count_as_pending_and_unreadable_ones_as_unknown():
     """One of 200 unloaded topics returns 403. At five requests per second, most others are still queued."""
     with StoreBroker(200) as broker:
