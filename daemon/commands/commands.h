@@ -60,8 +60,6 @@ struct RecordArguments {
   FilterArguments filter;
   std::string out;
   std::string duration = "0s";
-  std::string from;  // a recording to copy instead of polling a cluster
-  bool anonymize = false;
 };
 int run(const RecordArguments& arguments);
 

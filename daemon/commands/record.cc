@@ -1,9 +1,7 @@
-// `tidemark record` saves a cluster's API responses for `tidemark replay`. With --from it copies an existing recording,
-// usually to anonymize it.
+// `tidemark record` saves a cluster's API responses for `tidemark replay`.
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/thread_pool.hpp>
 #include <iostream>
-#include <memory>
 
 #include "async/spawn.h"
 #include "base/units.h"
@@ -14,7 +12,6 @@
 #include "daemon/cli/single_scan.h"
 #include "daemon/commands/commands.h"
 #include "daemon/monitor/cluster_monitor.h"
-#include "recording/anonymizer.h"
 #include "recording/recording.h"
 
 namespace tidemark::daemon {
@@ -25,8 +22,7 @@ namespace asio = boost::asio;
 // Writes each API response to the recording, in addition to showing the progress.
 class RecordingObserver final : public ProgressBar {
  public:
-  RecordingObserver(asio::io_context& io, std::ostream& out, recording::Anonymizer* anonymizer)
-      : ProgressBar(io), writer_(out, anonymizer) {}
+  RecordingObserver(asio::io_context& io, std::ostream& out) : ProgressBar(io), writer_(out) {}
 
   recording::RecordingWriter& writer() { return writer_; }
 
@@ -100,38 +96,9 @@ asio::awaitable<ClusterIdentity> fetch_identity(ClusterMonitor* monitor) {
   co_return identity;
 }
 
-int copy_recording(const RecordArguments& options) {
-  if (auto writable = OutputFile::check(options.out, {options.from}); !writable) return fail(writable.error());
-  OutputFile file;
-  std::unique_ptr<recording::RecordingWriter> writer;
-  recording::Anonymizer anonymizer;
-  std::int64_t lines = 0;
-  auto done = recording::RecordingReader::read_file(
-      options.from,
-      [&](const recording::RecordingHead& head) -> Result<void> {
-        // Open the --out file only after the header of the --from recording has been validated.
-        if (auto opened = file.open(options.out, OutputFile::Mode::kAtomic); !opened) return opened.error();
-        writer = std::make_unique<recording::RecordingWriter>(file.stream(), options.anonymize ? &anonymizer : nullptr);
-        writer->write_head(head.cluster, head.version, head.filtered);
-        return {};
-      },
-      [&](const model::Exchange& exchange) -> Result<bool> {
-        writer->write(exchange);
-        ++lines;
-        return true;
-      });
-  if (!done && done.error().code() == Errc::kTruncated)
-    done = Error{Errc::kTruncated, done.error().text() + "; delete the incomplete last line and try again"};
-  if (done) done = file.finish();
-  if (!done) return report_input_error(done.error());
-  std::cerr << "copied " << counted(lines, "response") << " from " << options.from << std::endl;
-  return kClean;
-}
-
 }  // namespace
 
 int run(const RecordArguments& arguments) {
-  if (!arguments.from.empty()) return copy_recording(arguments);
   auto settings = load_settings(arguments.common);
   if (!settings) return fail(settings.error());
   auto cluster = chosen_cluster(*settings, arguments.common);
@@ -160,8 +127,7 @@ int run(const RecordArguments& arguments) {
   if (auto opened = file.open(arguments.out, OutputFile::Mode::kStreaming); !opened) return fail(opened.error());
   io.restart();
 
-  recording::Anonymizer anonymizer;
-  RecordingObserver observer(io, file.stream(), arguments.anonymize ? &anonymizer : nullptr);
+  RecordingObserver observer(io, file.stream());
   MonitorOptions options;
   options.filter = *filter;
   options.observer = &observer;
@@ -186,6 +152,8 @@ int run(const RecordArguments& arguments) {
   if (!job.reached) return fail(Error{Errc::kNetwork, job.problem});
   std::cerr << "recorded " << counted(polls, "poll") << " of " << identity.name << " (" << identity.version << ")"
             << std::endl;
+  print_note(
+      "the recording contains the names of hosts, topics, subscriptions and clients; review it before you share it");
   return kClean;
 }
 

@@ -290,12 +290,6 @@ void add_options(CLI::App& command, RecordArguments& record) {
   add_nonempty_option(command, "--out,-o", "FILE", record.out, "Output file, or - for standard output")->required();
   add_nonempty_option(command, "--for", "TIME", record.duration,
                       "Record for this long, e.g. 10m (default: one complete scan)");
-  command.add_flag("--anonymize", record.anonymize, "Replace names with pseudonyms");
-  auto* from =
-      add_nonempty_option(command, "--from", "FILE", record.from, "Copy this recording instead of polling a cluster");
-  for (const auto* name : {"url", "--for", "--config", "--set", "--cluster", "--tenant", "--namespace", "--topic"}) {
-    from->excludes(name);
-  }
 }
 
 void add_options(CLI::App& command, ReplayArguments& replay) {
@@ -397,7 +391,9 @@ hour. To select it anyway, pass --topic and its exact name.)");
   tidemark check --config tidemark.yml)");
   add(app.get_subcommand("record"), R"(
   tidemark record http://localhost:8080 --out cluster.ndjson
-  tidemark record --from cluster.ndjson --anonymize --out public.ndjson)");
+
+A recording omits credentials and client addresses, but contains the names of
+hosts, topics, subscriptions and clients.)");
   add(app.get_subcommand("replay"), R"(
   tidemark replay cluster.ndjson --abandoned-after 30d)");
   add(app.get_subcommand("demo"), R"(

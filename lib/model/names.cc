@@ -99,13 +99,6 @@ std::string full_topic_name(std::string_view name) {
       .append(name);
 }
 
-std::string_view dead_letter_suffix(std::string_view name) {
-  for (const std::string_view suffix : {"-DLQ", "-RETRY", "-dlq", "-retry"}) {
-    if (name.ends_with(suffix)) return suffix;
-  }
-  return {};
-}
-
 std::string_view shadow_source_of_producer(std::string_view producer) {
   const auto begin = producer.find("-persistent://");
   const auto end = producer.find("-->", begin);

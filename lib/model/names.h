@@ -67,10 +67,6 @@ bool is_excluded_namespace(std::string_view ns);
 // Expands the short forms "topic" and "tenant/namespace/topic" to a full topic name, as Pulsar's TopicName does.
 std::string full_topic_name(std::string_view name);
 
-// Returns the "-DLQ" or "-RETRY" suffix of `name`, in upper or lower case, or an empty string. Pulsar clients append
-// these suffixes to the names of dead-letter and retry topics (RetryMessageUtil in the Java client).
-std::string_view dead_letter_suffix(std::string_view name);
-
 // Returns the source topic in a shadow replicator's producer name, "<prefix>-<source topic>--><shadow topic>", or an
 // empty string for any other producer. The result points into `producer`.
 std::string_view shadow_source_of_producer(std::string_view producer);

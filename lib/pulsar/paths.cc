@@ -263,7 +263,6 @@ std::string functions_path(std::string_view ns, bool sinks) {
   return std::string(sinks ? kSinksPrefix : kFunctionsPathPrefix) + encode(ns.substr(0, slash)) + "/" +
          encode(ns.substr(slash + 1));
 }
-bool requests_sinks(std::string_view functions_path) { return functions_path.starts_with(kSinksPrefix); }
 std::string schema_metadata_path(std::string_view topic) { return topic_path_under_api(topic, "schemas", "metadata"); }
 std::string topic_resource_path(std::string_view topic, std::string_view resource) {
   if (model::is_scalable(topic)) return topic_path_under_api(topic, "scalable", resource);

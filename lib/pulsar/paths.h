@@ -103,8 +103,6 @@ PolicyQuery parse_policy_query(std::string_view path);
 std::string topic_path(std::string_view topic, Endpoint endpoint, PolicyQuery query = PolicyQuery::kLocal);
 // Path that lists a namespace's sinks if `sinks` is true, otherwise its functions.
 std::string functions_path(std::string_view ns, bool sinks);
-// True if a path from functions_path() asks for sinks instead of functions.
-bool requests_sinks(std::string_view functions_path);
 // True if `status`, in response to listing functions or sinks, means that the broker runs no function worker.
 inline bool means_no_function_worker(int status) { return status == 404 || status == 409; }
 std::string schema_metadata_path(std::string_view topic);

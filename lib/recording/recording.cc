@@ -59,24 +59,7 @@ Result<std::string> sanitize(pulsar::Endpoint endpoint, const std::string& body)
   return version;
 }
 
-}  // namespace
-
-void RecordingWriter::write_head(const std::string& cluster, const std::string& version, bool filtered) {
-  out_ << R"({"tidemark_recording":1,"pulsar_cluster":)"
-       << formats::quote_json(anonymizer_ ? anonymizer_->cluster(cluster) : cluster) << R"(,"pulsar_version":)"
-       << formats::quote_json(anonymizer_ ? strip_version_suffix(version) : version)
-       << (filtered ? R"(,"filtered":true)" : "") << "}\n";
-}
-
-void RecordingWriter::begin_line(const model::Exchange& exchange) {
-  const auto name = anonymizer_ ? anonymizer_->broker_or_bookie(exchange.name) : exchange.name;
-  const auto path = anonymizer_ ? anonymizer_->path(exchange.path) : exchange.path;
-  out_ << R"({"at_ms":)" << exchange.at_ms << R"(,"target":")" << name_of(exchange.target) << R"(","name":)"
-       << formats::quote_json(name) << R"(,"path":)" << formats::quote_json(path) << R"(,"status":)" << exchange.status
-       << R"(,"body":)";
-}
-
-std::string RecordingWriter::body_to_record(const model::Exchange& exchange) {
+std::string body_to_record(const model::Exchange& exchange) {
   // Error bodies are not needed for detection and may echo the request's credentials.
   if (exchange.status != 200) return "null";
   // Pulsar sends an empty body when asked for the schema of a topic that has none.
@@ -85,9 +68,20 @@ std::string RecordingWriter::body_to_record(const model::Exchange& exchange) {
   const bool is_text = endpoint == pulsar::Endpoint::kVersion || endpoint == pulsar::Endpoint::kBookieMetrics;
   auto known = sanitize(endpoint, exchange.body);
   if (!known) return formats::quote_json(kMalformedBodyPlaceholder);
-  if (!anonymizer_) return is_text || known->empty() ? formats::quote_json(*known) : *known;
-  return anonymizer_->body(
-      {exchange.at_ms, exchange.target, exchange.name, exchange.path, exchange.status, std::move(*known)});
+  return is_text || known->empty() ? formats::quote_json(*known) : *known;
+}
+
+}  // namespace
+
+void RecordingWriter::write_head(const std::string& cluster, const std::string& version, bool filtered) {
+  out_ << R"({"tidemark_recording":1,"pulsar_cluster":)" << formats::quote_json(cluster) << R"(,"pulsar_version":)"
+       << formats::quote_json(version) << (filtered ? R"(,"filtered":true)" : "") << "}\n";
+}
+
+void RecordingWriter::begin_line(const model::Exchange& exchange) {
+  out_ << R"({"at_ms":)" << exchange.at_ms << R"(,"target":")" << name_of(exchange.target) << R"(","name":)"
+       << formats::quote_json(exchange.name) << R"(,"path":)" << formats::quote_json(exchange.path) << R"(,"status":)"
+       << exchange.status << R"(,"body":)";
 }
 
 void RecordingWriter::write(const model::Exchange& exchange) {
@@ -128,16 +122,9 @@ void RecordingWriter::open_parent_objects(std::span<const std::string> path) {
 void RecordingWriter::write_topic(std::span<const std::string> path, std::string_view object) {
   const auto json = scrub(pulsar::Endpoint::kBrokerStats, object);
   if (!json) return;
-  if (!anonymizer_) return append_topic(path, *json);
-  std::vector<std::string> other;
-  for (std::size_t i = 0; i < path.size(); ++i) other.push_back(anonymizer_->broker_stats_key(i, path[i]));
-  append_topic(other, anonymizer_->broker_stats_topic(*json));
-}
-
-void RecordingWriter::append_topic(std::span<const std::string> path, std::string_view json) {
   open_parent_objects(path);
   out_ << (innermost_object_is_empty_ ? "" : ",") << '"' << formats::escape_json(path.back())
-       << "\":" << formats::escape_json(json);
+       << "\":" << formats::escape_json(*json);
   innermost_object_is_empty_ = false;
 }
 

@@ -12,15 +12,13 @@
 
 #include "base/result.h"
 #include "model/exchange.h"
-#include "recording/anonymizer.h"
 
 namespace tidemark::recording {
 
 class RecordingWriter {
  public:
-  // `out` and the optional `anonymizer` must outlive the writer. Flush `out` and check its state to detect write
-  // errors.
-  explicit RecordingWriter(std::ostream& out, Anonymizer* anonymizer = nullptr) : out_(out), anonymizer_(anonymizer) {}
+  // `out` must outlive the writer. Flush `out` and check its state to detect write errors.
+  explicit RecordingWriter(std::ostream& out) : out_(out) {}
 
   // Writes the recording's header line. Call it before any other function.
   void write_head(const std::string& cluster, const std::string& version, bool filtered = false);
@@ -34,13 +32,10 @@ class RecordingWriter {
 
  private:
   void begin_line(const model::Exchange& exchange);
-  std::string body_to_record(const model::Exchange& exchange);
-  void append_topic(std::span<const std::string> path, std::string_view json);
   void open_parent_objects(std::span<const std::string> path);
   void close_objects_to_depth(std::size_t depth);
 
   std::ostream& out_;
-  Anonymizer* anonymizer_;
   // Keys (namespace, bundle, domain) of the broker stats JSON objects whose closing brace is not written yet. The keys
   // are JSON-escaped.
   std::vector<std::string> open_object_keys_;

@@ -111,36 +111,23 @@ class Scrubber final : public formats::SaxHandler {
   int omitted_depth_ = 0;                     // nesting depth inside an omitted object or array
 };
 
-}  // namespace
-
+// True for the broker and bookie configuration endpoints, whose responses contain secrets.
 bool is_configuration_endpoint(pulsar::Endpoint endpoint) {
   return endpoint == pulsar::Endpoint::kRuntimeConfiguration || endpoint == pulsar::Endpoint::kBookieConfiguration;
 }
 
-std::optional<NameKind> kind_listed_by(pulsar::Endpoint endpoint) {
+bool returns_list_of_names(pulsar::Endpoint endpoint) {
   using pulsar::Endpoint;
-  switch (endpoint) {
-    case Endpoint::kClusters:
-      return NameKind::kCluster;
-    case Endpoint::kBrokers:
-      return NameKind::kHost;
-    case Endpoint::kTenants:
-      return NameKind::kTenant;
-    case Endpoint::kNamespaces:
-      return NameKind::kNamespace;
-    case Endpoint::kTopics:
-    case Endpoint::kPartitionedTopics:
-    case Endpoint::kScalableTopics:
-      return NameKind::kTopic;
-    case Endpoint::kFunctions:
-      return NameKind::kCursor;
-    default:
-      return std::nullopt;
-  }
+  constexpr std::array kLists{Endpoint::kClusters,       Endpoint::kBrokers,  Endpoint::kTenants,
+                              Endpoint::kNamespaces,     Endpoint::kTopics,   Endpoint::kPartitionedTopics,
+                              Endpoint::kScalableTopics, Endpoint::kFunctions};
+  return std::ranges::find(kLists, endpoint) != kLists.end();
 }
 
+}  // namespace
+
 Result<std::string> scrub(pulsar::Endpoint endpoint, std::string_view json) {
-  if (kind_listed_by(endpoint)) {
+  if (returns_list_of_names(endpoint)) {
     if (auto names = pulsar::decode_string_list(json); !names) return names.error();
   }
   Scrubber scrubber(is_configuration_endpoint(endpoint));

@@ -1,5 +1,5 @@
 // Checks that a damaged recording gives an error that names the file, and that the accepted lines can be written
-// again, with and without anonymization, as a valid recording.
+// again as a valid recording.
 #include <sstream>
 #include <vector>
 
@@ -35,9 +35,9 @@ Recording read_recording(std::string_view text) {
   return result;
 }
 
-void check_round_trip(const Recording& original, recording::Anonymizer* anonymizer) {
+void check_round_trip(const Recording& original) {
   std::ostringstream text;
-  recording::RecordingWriter writer(text, anonymizer);
+  recording::RecordingWriter writer(text);
   writer.write_head(original.head.cluster, original.head.version);
   for (const auto& exchange : original.exchanges) writer.write(exchange);
   const auto again = read_recording(text.str());
@@ -54,8 +54,6 @@ void check_round_trip(const Recording& original, recording::Anonymizer* anonymiz
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const auto original = read_recording(fuzz::text_of(data, size));
-  check_round_trip(original, nullptr);
-  recording::Anonymizer anonymizer;
-  check_round_trip(original, &anonymizer);
+  check_round_trip(original);
   return 0;
 }

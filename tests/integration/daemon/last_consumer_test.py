@@ -156,12 +156,11 @@ def test_owner_property_of_the_namespace_overrides_the_team_of_the_consumer(leak
     assert cursor(run("scan", "--config", leak.config, "--format", "json").json())["owner"] == "team-shop"
 
 
-@pytest.mark.parametrize("arguments, hidden", [([], []), (["--anonymize"], ["indexer-7", "Pulsar-Go"])])
-def test_recordings_omit_the_address_role_and_metadata_of_consumers(broker, arguments, hidden):
+def test_recordings_omit_the_address_role_and_metadata_of_consumers(broker):
     broker.topics = [Topic("orders", connected(), Subscription("gone", backlog=120, idle_days=30))]
-    recording = run("record", broker.url, "--out", "-", *options(FAST), *arguments).out
+    recording = run("record", broker.url, "--out", "-", *options(FAST)).out
     assert "/stats" in recording and "consumerName" in recording
-    assert not [text for text in ("198.51.100.9", "search-role", "team-search", "hunter2", *hidden) if text in recording]
+    assert not [text for text in ("198.51.100.9", "search-role", "team-search", "hunter2") if text in recording]
 
 
 def test_clients_cannot_add_unlimited_owners_to_the_metrics(broker, serve):

@@ -1,4 +1,4 @@
-"""Protected subscriptions and recording secrets, tested on real broker recordings and edited copies of them."""
+"""Protected subscriptions, tested on real broker recordings and edited copies of them."""
 import json
 import pathlib
 
@@ -73,16 +73,13 @@ def replay(recording):
     return json.loads(output("replay", recording, "--format", "json"))
 
 
-@pytest.fixture(params=[[], ["--anonymize"]], ids=["plain", "anonymized"])
-def record(request, tmp_path):
-    """Passes responses through `tidemark record` and returns the path of the new recording."""
+@pytest.fixture
+def record(tmp_path):
+    """Writes the lines of a recording and returns its path."""
     def write(lines):
-        source, copy = tmp_path / "source.ndjson", tmp_path / "copy.ndjson"
-        source.write_text("".join(json.dumps(line) + "\n" for line in lines))
-        result = run("record", "--from", str(source), "--out", str(copy), *request.param)
-        assert result.code == 0, result
-        assert ("acme" in copy.read_text()) != bool(request.param)
-        return str(copy)
+        path = tmp_path / "recording.ndjson"
+        path.write_text("".join(json.dumps(line) + "\n" for line in lines))
+        return str(path)
     return write
 
 
@@ -151,7 +148,7 @@ def test_expiration_is_advised_only_without_protected_subscriptions(record, topi
     assert ("expiration_unset" in [finding["rule"] for finding in replay(recording)["findings"]]) == advised
 
 
-def test_shadow_topic_is_recognized_by_its_partitioned_metadata(record, tmp_path):
+def test_shadow_topic_is_recognized_by_its_partitioned_metadata(tmp_path):
     topics = [Topic(f"{name}-partition-0", Subscription("old", backlog=120, idle_days=30))
               for name in ("source", "view", "ordinary")]
     metadata = {"partitions": 1, "properties": {"PULSAR.SHADOW_SOURCE": topic_name("source")}}
@@ -160,7 +157,7 @@ def test_shadow_topic_is_recognized_by_its_partitioned_metadata(record, tmp_path
         broker.override(topic_path("view", "partitions"), body=json.dumps(metadata))
         scanned = json.loads(output("plan", broker.url, "--format", "json"))
         output("record", broker.url, "--out", str(live))
-    for actual in scanned, plan(record(map(json.loads, live.read_text().splitlines()))):
+    for actual in scanned, plan(str(live)):
         assert len(actual["remove"]) == 1
         assert ["shadow" in row["reason"] for row in actual["skipped"]] == [True, True]
 
@@ -176,23 +173,6 @@ def test_what_if_warns_about_protected_subscriptions(record):
     result = plan(record(load(DEAD_LETTERS)), "--what-if", "expire=5m")
     assert result["protected_or_silenced"] == 1
     assert (result["deleted"][0]["protection"], result["deleted"][0]["silence"]) == ("dead_letter", None)
-
-
-@pytest.mark.parametrize("secret", ["hunter2", "86420975", 86420975])
-def test_recording_omits_passwords(record, secret):
-    lines = load(STANDBY)
-    body(lines, "configuration/runtime").update(managedLedgerPassword=secret, clusterNameSecret=secret)
-    body(lines, "/stats")["password"] = secret
-    assert str(secret) not in pathlib.Path(record(lines)).read_text()
-
-
-@pytest.mark.parametrize("name", ["metadata", "auth_policies", "address", "password", "subscriptions"])
-def test_recording_keeps_subscription_named_like_a_sensitive_field(record, name):
-    lines = load(DEAD_LETTERS, ("parked", name))
-    body(lines, "-DLQ/stats")["subscriptions"][name]["metadata"] = {"token": "hunter2"}
-    recording = record(lines)
-    assert [row["pinned_bytes"] for row in replay(recording)["cursors"] if row["state"] == "abandoned"] == [82884]
-    assert "hunter2" not in pathlib.Path(recording).read_text()
 
 
 def test_plan_of_a_shard_says_that_it_is_partial(broker):

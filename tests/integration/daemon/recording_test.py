@@ -55,6 +55,18 @@ class Recording(unittest.TestCase):
         self.assertEqual(set(re.findall(r'"address":"[^"]*"', text)), {'"address":""'})
         self.assertEqual(set(re.findall(r'"metadata":.{2}', text)), {'"metadata":{}'})
 
+    def test_record_says_that_the_recording_contains_names(self):
+        self.assertIn("contains the names of hosts, topics, subscriptions and clients", self.record().err)
+
+    def test_malformed_recording_is_rejected_with_its_line_number(self):
+        self.record()
+        head, first, *_ = self.lines()
+        earlier = first | {"at_ms": first["at_ms"] - 1}
+        self.file.write_text("".join(json.dumps(line) + "\n" for line in (head, first, earlier)))
+        result = run("replay", str(self.file))
+        self.assertEqual((result.code, result.out), (2, ""), result)
+        self.assertIn("recording.ndjson:3: at_ms decreases from ", result.err)
+
     def test_recording_written_to_stdout_can_be_replayed(self):
         result = run("record", self.broker.url, "--out", "-", *options(FAST))
         self.assertEqual(result.code, 0, result)

@@ -251,16 +251,14 @@ def test_persistent_topic_and_scalable_topic_with_the_same_name_are_reported_sep
 
 
 @pytest.mark.parametrize("migrated", [False, True])
-@pytest.mark.parametrize("anonymize", [[], ["--anonymize"]])
-def test_recording_replays_like_the_scan(broker, tmp_path, migrated, anonymize):
+def test_recording_replays_like_the_scan(broker, tmp_path, migrated):
     if migrated:
         migrate(broker, "clicks")
     scanned = scan(broker.url).json()
-    assert run("record", broker.url, "--out", tmp_path / "recording", *anonymize).code == 0
+    assert run("record", broker.url, "--out", tmp_path / "recording").code == 0
     replayed = run("replay", tmp_path / "recording", "--format", "json").json()
     assert sorted(states(replayed).values()) == sorted(states(scanned).values())
     assert (replayed["coverage"]["unknown"], replayed["storage"]["topic_bytes"]) == (0, scanned["storage"]["topic_bytes"])
-    assert ("clicks" in (tmp_path / "recording").read_text()) != bool(anonymize)
 
 
 class ConfirmedCleanup(Cleanup):
@@ -388,10 +386,9 @@ def test_topic_of_an_unknown_domain_is_counted_named_and_recorded(broker, tmp_pa
         assert result.code == 4 and "1 of 2 topics not evaluated" in result.out and "queue://acme/shop/jobs" in result.out, result
     assert "queue://acme/shop/jobs" in run("check", broker.url).out
     assert scan(broker.url, "--strict", "--topic", CLICKS).code == 0
-    for anonymize in ([], ["--anonymize"]):
-        assert run("record", broker.url, "--out", tmp_path / "recording", *anonymize).code == 0
-        assert ('"depth":7' in (tmp_path / "recording").read_text()) != bool(anonymize)
-        assert run("replay", tmp_path / "recording", "--format", "json").json()["coverage"]["unknown"] == 1
+    assert run("record", broker.url, "--out", tmp_path / "recording").code == 0
+    assert '"depth":7' in (tmp_path / "recording").read_text()
+    assert run("replay", tmp_path / "recording", "--format", "json").json()["coverage"]["unknown"] == 1
 
 
 @pytest.mark.parametrize("version, warnings", [("5.0.9", 0), ("5.1.0", 1), ("6.0.0-SNAPSHOT", 1)])

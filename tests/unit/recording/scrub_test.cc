@@ -19,6 +19,20 @@ TEST_CASE("client addresses, client metadata and roles are removed") {
   CHECK(*policies == R"({"auth_policies":{},"deleted":false})");
 }
 
+TEST_CASE("a password is removed whether it is text or a number") {
+  CHECK(recording::scrub(Endpoint::kStats, R"({"password":"hunter2"})").value() == R"({"password":""})");
+  CHECK(recording::scrub(Endpoint::kStats, R"({"password":86420975})").value() == R"({"password":null})");
+}
+
+TEST_CASE("a subscription that is named like a sensitive field is kept") {
+  const std::string name = GENERATE("metadata", "auth_policies", "address", "password", "subscriptions");
+  const auto stats_with_metadata = [&](const std::string& metadata) {
+    return R"({"subscriptions":{")" + name + R"(":{"msgBacklog":7,"metadata":)" + metadata + "}}}";
+  };
+  const auto clean = recording::scrub(Endpoint::kStats, stats_with_metadata(R"({"token":"hunter2"})"));
+  CHECK(clean.value() == stats_with_metadata("{}"));
+}
+
 TEST_CASE("a broker configuration keeps only the decoded settings") {
   const auto clean = recording::scrub(
       Endpoint::kRuntimeConfiguration,

@@ -128,7 +128,7 @@ class Command(Case):
             os.link(file, folder.path / "hard")
             before = sorted((item.name, item.read_text()) for item in folder.path.iterdir())
             for out in ("days.ndjson", "link", "hard"):
-                for command in (["plan", "--from", file], ["record", "--from", file], ["plan", "--what-if", "expire=7d", "--from", file]):
+                for command in (["plan", "--from", file], ["plan", "--what-if", "expire=7d", "--from", file]):
                     with self.subTest(out=out, command=command):
                         result = run(*command, "--out", str(folder.path / out))
                         self.assertEqual((result.code, len(result.err.splitlines())), (2, 1), result)

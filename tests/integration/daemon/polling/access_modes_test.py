@@ -56,10 +56,8 @@ def test_every_command_detects_the_mode(broker, serve, tmp_path, mode):
     result = run("plan", *arguments, "--format", "json")
     assert result.code == 0 and '"gone"' in result.out and '"billing"' not in result.out, result
 
-    for anonymize in ([], ["--anonymize"]):
-        assert run("record", *arguments, "--out", tmp_path / "recording", *anonymize).code == 0
-        replayed = states(run("replay", tmp_path / "recording", "--format", "json").json())
-        assert sorted(replayed.values()) == sorted(EXPECTED.values()) and (anonymize or replayed == EXPECTED)
+    assert run("record", *arguments, "--out", tmp_path / "recording").code == 0
+    assert states(run("replay", tmp_path / "recording", "--format", "json").json()) == EXPECTED
 
     daemon = serve(broker.url, arguments=tenant, poll__topology_interval="300ms")
     daemon.wait_states(gone="abandoned", old="abandoned", live="ok")

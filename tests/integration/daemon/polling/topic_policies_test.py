@@ -103,12 +103,11 @@ def test_daemon_notices_a_removed_policy():
         daemon.follow(lambda report: reclaimable(report.document) == [40000], "the namespace's retention applies")
 
 
-@pytest.mark.parametrize("flags", [[], ["--anonymize"]], ids=str)
-def test_recording_keeps_the_policies(flags, tmp_path):
+def test_recording_keeps_the_policies(tmp_path):
     with Broker([leaking("kept", retention=FOREVER), leaking("orders")]) as broker:
         broker.override(TOPOLOGY["policies"], body=json.dumps({"message_ttl_in_seconds": 10}))
         broker.override(RETENTION, body="")
-        recorded = run("record", broker.url, "--out", tmp_path / "r.ndjson", *options(FAST), *flags)
+        recorded = run("record", broker.url, "--out", tmp_path / "r.ndjson", *options(FAST))
     assert recorded.code == 0, recorded
     result = run("replay", tmp_path / "r.ndjson", "--format", "json")
     assert result.err == ""
