@@ -21,15 +21,12 @@ namespace {
 
 namespace asio = boost::asio;
 
-// Adds to `inventory` the topics that still existed when `history` was saved. A topic qualifies if its last-seen time
-// is within `max_age` of the newest such time. This tolerance is needed because a state file may hold only part of the
-// last poll. Runs on the worker thread.
-void restore_recent_topics(history::History& history, Duration max_age, inventory::Inventory& inventory) {
-  TimeMs newest_ms = 0;
-  history.for_each_packed([&](const history::PackedTopic& topic) { newest_ms = std::max(newest_ms, topic.seen_ms()); });
+// Adds the topics of `history` for which `is_wanted` returns true to `inventory`. Runs on the worker thread.
+void restore_topics(history::History& history, const std::function<bool(const history::PackedTopic&)>& is_wanted,
+                    inventory::Inventory& inventory) {
   history::Topic unpacked;
   history.for_each_packed([&](const history::PackedTopic& topic) {
-    if (newest_ms - topic.seen_ms() > max_age.count() || !topic.unpack(unpacked)) return;
+    if (!is_wanted(topic) || !topic.unpack(unpacked)) return;
     inventory::RestoredTopic restored;
     restored.name = topic.name();
     restored.seen_ms = topic.seen_ms();
@@ -44,6 +41,18 @@ void restore_recent_topics(history::History& history, Duration max_age, inventor
     }
     inventory.restore_topic(std::move(restored));
   });
+}
+
+// Adds to `inventory` the topics that still existed when `history` was saved. A topic qualifies if its last-seen time
+// is within `max_age` of the newest such time. This tolerance is needed because a state file may hold only part of the
+// last poll. Runs on the worker thread.
+void restore_recent_topics(history::History& history, Duration max_age, inventory::Inventory& inventory) {
+  TimeMs newest_ms = 0;
+  history.for_each_packed([&](const history::PackedTopic& topic) { newest_ms = std::max(newest_ms, topic.seen_ms()); });
+  const auto is_recent = [&](const history::PackedTopic& topic) {
+    return newest_ms - topic.seen_ms() <= max_age.count();
+  };
+  restore_topics(history, is_recent, inventory);
 }
 
 // Returns the history's memory usage, and takes its counts of objects that exceeded the memory limit.
@@ -106,45 +115,66 @@ std::vector<std::string> PollResult::problem_lines() const {
   return lines;
 }
 
+Result<ClusterMonitor::Configuration> ClusterMonitor::Configuration::load(const asio::any_io_executor& io,
+                                                                          const settings::Settings& settings,
+                                                                          const settings::Cluster& cluster) {
+  auto connection = connection_from_settings(settings, cluster);
+  if (!connection) return connection.error();
+  auto client = http::Client::create(io, connection->tls, connection->proxy);
+  if (!client) return client.error();
+  auto prometheus = make_prometheus_history_client(io, settings.restore);
+  if (!prometheus) return prometheus.error();
+  detect::Thresholds thresholds = thresholds_from_settings(settings);
+  auto patterns = detect::Patterns::compile(thresholds);
+  if (!patterns) return patterns.error();
+  return Configuration{.connection = std::move(*connection),
+                       .client = std::move(*client),
+                       .prometheus = std::move(*prometheus),
+                       .thresholds = std::move(thresholds),
+                       .patterns = std::move(*patterns),
+                       .history_options = history_options_from_settings(settings),
+                       .namespaces = cluster.namespaces};
+}
+
+Result<void> ClusterMonitor::Configuration::check_credentials() {
+  if (auto readable = connection.credentials.check(); !readable) return readable;
+  if (prometheus) return prometheus->check_credentials();
+  return {};
+}
+
 Result<std::unique_ptr<ClusterMonitor>> ClusterMonitor::create(const asio::any_io_executor& io, asio::thread_pool& pool,
                                                                const settings::Settings& settings,
                                                                const settings::Cluster& cluster,
                                                                report::SelfMetrics& metrics,
                                                                const MonitorOptions& options) {
-  auto connection = connection_from_settings(settings, cluster);
-  if (!connection) return connection.error();
+  auto configuration = Configuration::load(io, settings, cluster);
+  if (!configuration) return configuration.error();
   if (!options.serving) {  // Only one-time commands fail here. The daemon retries the token file in each poll.
-    if (auto readable = connection->credentials.check(); !readable) return readable.error();
+    if (auto readable = configuration->connection.credentials.check(); !readable) return readable.error();
   }
-  auto client = http::Client::create(io, connection->tls, connection->proxy);
-  if (!client) return client.error();
-  auto prometheus = make_prometheus_history_client(io, settings.restore);
-  if (!prometheus) return prometheus.error();
-  auto patterns = detect::Patterns::compile(thresholds_from_settings(settings));
-  if (!patterns) return patterns.error();
-  Clients clients{std::move(*client), std::move(*prometheus)};
-  return std::unique_ptr<ClusterMonitor>(new ClusterMonitor(io, pool, settings, cluster, metrics, options, *connection,
-                                                            std::move(clients), std::move(*patterns)));
+  return std::unique_ptr<ClusterMonitor>(
+      new ClusterMonitor(io, pool, settings, cluster, metrics, options, std::move(*configuration)));
 }
 
 ClusterMonitor::ClusterMonitor(const asio::any_io_executor& io, asio::thread_pool& pool,
                                const settings::Settings& settings, const settings::Cluster& cluster,
-                               report::SelfMetrics& metrics, const MonitorOptions& options,
-                               const Connection& connection, Clients clients, detect::Patterns patterns)
+                               report::SelfMetrics& metrics, const MonitorOptions& options, Configuration configuration)
     : pool_(pool),
       is_daemon_(options.serving),
       detail_(options.detail),
-      address_(connection.seed.authority()),
+      address_(configuration.connection.seed.authority()),
       invocation_(options.invocation),
-      thresholds_(thresholds_from_settings(settings)),
-      history_options_(history_options_from_settings(settings)),
-      patterns_(std::move(patterns)),
+      thresholds_(std::move(configuration.thresholds)),
+      history_options_(configuration.history_options),
+      patterns_(std::move(configuration.patterns)),
       history_(history_options_),
-      client_(std::move(clients.client)),
-      prometheus_(std::move(clients.prometheus)),
+      client_(std::move(configuration.client)),
+      prometheus_(std::move(configuration.prometheus)),
       restore_interval_(settings.restore.interval),
-      fetcher_(io, *client_, connection.credentials, connection.seed, connection.bookies, settings.poll),
-      inventory_(apply_monitor_options(inventory_options_from_settings(settings, cluster, connection), options)),
+      fetcher_(io, *client_, configuration.connection.credentials, configuration.connection.seed,
+               configuration.connection.bookies, settings.poll),
+      inventory_(
+          apply_monitor_options(inventory_options_from_settings(settings, cluster, configuration.connection), options)),
       observer_(metrics),
       poller_(io, fetcher_, inventory_, options.observer != nullptr ? *options.observer : observer_,
               {.time_budget = settings.poll.interval * 9 / 10,
@@ -221,6 +251,37 @@ asio::awaitable<void> ClusterMonitor::restore_inventory_from_history() {
   for (const auto& bookie : detect::known_bookies(history_.series())) {
     inventory_.restore_bookie(bookie.name, bookie.status, bookie.since_ms);
   }
+}
+
+asio::awaitable<void> ClusterMonitor::reconfigure(std::shared_ptr<Configuration> configuration) {
+  assert(!polling_);
+  client_->swap(*configuration->client);
+  configuration->client->close();
+  fetcher_.set_credentials(configuration->connection.credentials);
+  if (prometheus_) prometheus_->take_credentials_from(std::move(configuration->prometheus));
+  // A list that the old credentials could not read would otherwise wait for poll.topology_interval.
+  if (!poller_.problems().empty()) inventory_.refresh_topology_soon();
+
+  thresholds_ = std::move(configuration->thresholds);
+  patterns_ = std::move(configuration->patterns);
+  history_options_ = configuration->history_options;
+  history_.set_options(history_options_);
+  if (backfill_) backfill_->set_thresholds(thresholds_);
+
+  const std::function<void()> job = [&] { reconfigure_topics(configuration->namespaces); };
+  co_await async::offload(pool_.get_executor(), job);
+}
+
+void ClusterMonitor::reconfigure_topics(const NamespaceSelection& namespaces) {
+  previous_ = {};  // Its verdicts rest on the old settings, so the next poll must not reuse them.
+  const inventory::Filter old_filter = inventory_.options().filter;
+  inventory_.reconfigure(thresholds_, namespaces);
+  if (old_filter.namespaces == namespaces) return;
+  // The known topics of a namespace that is selected again must not count as deleted until its topic list is read.
+  const auto was_unselected = [&](const history::PackedTopic& topic) {
+    return !old_filter.matches_topic(std::string(topic.name()));
+  };
+  restore_topics(history_, was_unselected, inventory_);
 }
 
 void ClusterMonitor::evaluate(PollResult& result) {

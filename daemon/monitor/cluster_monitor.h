@@ -73,6 +73,24 @@ inline detect::DetailLevel detail_level_for_command(const inventory::Filter& fil
 // worker thread, so the history must not be accessed during poll().
 class ClusterMonitor {
  public:
+  // The part of a monitor that a configuration reload replaces, with its files read and its patterns compiled.
+  struct Configuration {
+    // Returns kConfig for an invalid URL, pattern or TLS file.
+    static Result<Configuration> load(const boost::asio::any_io_executor& io, const settings::Settings& settings,
+                                      const settings::Cluster& cluster);
+    // Returns kConfig if a token, password or key for Pulsar or Prometheus cannot be read.
+    Result<void> check_credentials();
+
+    Connection connection;
+    std::unique_ptr<http::Client> client;
+    // Reads cursor history back from Prometheus. Null if restore.prometheus_url is not configured.
+    std::unique_ptr<prometheus_reader::PrometheusHistoryClient> prometheus;
+    detect::Thresholds thresholds;
+    detect::Patterns patterns;
+    history::HistoryOptions history_options;
+    NamespaceSelection namespaces;
+  };
+
   // Creates a monitor, or returns kConfig for an invalid URL, pattern or TLS file. `pool` and `metrics` must outlive
   // the monitor.
   static Result<std::unique_ptr<ClusterMonitor>> create(const boost::asio::any_io_executor& io,
@@ -84,6 +102,10 @@ class ClusterMonitor {
   // Adds the topics and bookies known from the state file to the inventory (the monitor's cache of cluster data). Call
   // after loading the history and before the first poll.
   boost::asio::awaitable<void> restore_inventory_from_history();
+
+  // Applies `configuration` and keeps everything that is known about the selected namespaces. Its settings must have
+  // passed settings::check_reloadable(). Call between polls, and not after stop().
+  boost::asio::awaitable<void> reconfigure(std::shared_ptr<Configuration> configuration);
 
   // Runs one poll with the start time `at`. Failed requests are reported in PollResult::problems.
   boost::asio::awaitable<PollResult> poll(TimeMs at);
@@ -99,15 +121,17 @@ class ClusterMonitor {
     assert(!polling_);
     return history_;
   }
-  history::History release_history() { return std::move(history()); }
   void set_history(history::History history) {
     assert(!polling_);
     previous_ = {};
     history_ = std::move(history);
     history_.set_options(history_options_);
   }
-  // After a configuration reload, takes over the web UI's chart data and recent errors from the `previous` monitor.
-  void inherit_charts_and_errors(const ClusterMonitor& previous) { details_ = previous.details_; }
+  // Takes the history and the web UI's chart data and recent errors from `previous`, which cannot poll again.
+  void take_history_from(ClusterMonitor& previous) {
+    set_history(std::move(previous.history()));
+    details_ = previous.details_;
+  }
   const history::HistoryOptions& history_options() const { return history_options_; }
   // Returns how many cursors the latest successful history query found in Prometheus, or nullopt if none has succeeded.
   std::optional<std::size_t> cursor_count_in_prometheus() const { return cursor_count_in_prometheus_; }
@@ -122,17 +146,12 @@ class ClusterMonitor {
   const report::HistoryUsage& history_memory_usage() const { return history_memory_usage_; }
 
  private:
-  // The HTTP clients for the Pulsar cluster and for Prometheus.
-  struct Clients {
-    std::unique_ptr<http::Client> client;
-    // Reads cursor history back from Prometheus. Null if restore.prometheus_url is not configured.
-    std::unique_ptr<prometheus_reader::PrometheusHistoryClient> prometheus;
-  };
   ClusterMonitor(const boost::asio::any_io_executor& io, boost::asio::thread_pool& pool,
                  const settings::Settings& settings, const settings::Cluster& cluster, report::SelfMetrics& metrics,
-                 const MonitorOptions& options, const Connection& connection, Clients clients,
-                 detect::Patterns patterns);
+                 const MonitorOptions& options, Configuration configuration);
 
+  // The part of reconfigure() that visits all topics. Runs on the worker thread.
+  void reconfigure_topics(const NamespaceSelection& namespaces);
   // Evaluates `result.snapshot`, completes `result` and evicts expired history. Runs on the worker thread.
   void evaluate(PollResult& result);
   // Adds a warning to `problems` if several bookies share a host, because only one of them is then monitored.

@@ -52,10 +52,7 @@ asio::awaitable<ReadResult> read_state_file_job(File file, history::HistoryOptio
   co_return read;
 }
 
-asio::awaitable<Result<void>> check_ownership_job(File file, File previous) {
-  if (previous) file->take_over_from(*previous);
-  co_return file->check_ownership();
-}
+asio::awaitable<Result<void>> check_ownership_job(File file) { co_return file->check_ownership(); }
 
 asio::awaitable<Result<void>> flush_state_file_job(File file) { co_return file->flush(); }
 
@@ -105,7 +102,7 @@ Checkpointer::Checkpointer(ServiceContext& context, const settings::Settings& se
       disk_tasks_(context.io) {}
 
 asio::awaitable<void> Checkpointer::restore(ClusterMonitor* monitor) {
-  if (!has_read_file_) disk_tasks_.spawn("state", read(shared_from_this(), monitor->history_options()));
+  disk_tasks_.spawn("state", read(shared_from_this(), monitor->history_options()));
   co_await wait_for_disk();
   apply_restored_history(*monitor);
 }
@@ -115,14 +112,6 @@ bool Checkpointer::apply_restored_history(ClusterMonitor& monitor) {
   monitor.set_history(std::move(*pending_history_));
   pending_history_.reset();
   return true;
-}
-
-void Checkpointer::take_over_state_from(Checkpointer& previous) {
-  has_read_file_ = previous.has_read_file_;
-  pending_history_ = std::exchange(previous.pending_history_, std::nullopt);
-  // Keep the old StateFile object, because only the object that last read or wrote the file knows its contents. If
-  // `previous` has never saved, that object is the one that `previous` itself inherited.
-  if (has_read_file_) previous_file_ = previous.previous_file_ ? previous.previous_file_ : previous.file_;
 }
 
 asio::awaitable<void> Checkpointer::save(ClusterMonitor* monitor, TimeMs at) {
@@ -138,7 +127,7 @@ asio::awaitable<void> Checkpointer::save(ClusterMonitor* monitor, TimeMs at) {
     co_return;
   }
   if (!writable_) co_return;
-  assert(has_read_file_ && disk_tasks_.running() == 0);
+  assert(disk_tasks_.running() == 0);
   saved_poll_ms_ = at;
   auto job = serialize_history_job(file_, &monitor->history(), at);
   const auto packed = co_await asio::co_spawn(context_.worker, std::move(job), asio::use_awaitable);
@@ -164,14 +153,13 @@ std::string Checkpointer::write_error_message() const {
 asio::awaitable<void> Checkpointer::read(Self self, history::HistoryOptions options) {
   auto job = read_state_file_job(self->file_, options);
   auto read = co_await asio::co_spawn(self->context_.disk, std::move(job), asio::use_awaitable);
-  self->has_read_file_ = true;
   if (read.restored.written_ms != 0) self->pending_history_ = std::move(read.history);
   self->log_disk_recovery();
   log_restore(self->file_->path(), self->has_configured_name_, read, self->context_.clock.now());
 }
 
 asio::awaitable<void> Checkpointer::check_file_ownership(Self self, std::string cluster) {
-  auto job = check_ownership_job(self->file_, std::exchange(self->previous_file_, nullptr));
+  auto job = check_ownership_job(self->file_);
   const auto checked = co_await asio::co_spawn(self->context_.disk, std::move(job), asio::use_awaitable);
   self->log_disk_recovery();
   self->writable_ = checked.has_value();

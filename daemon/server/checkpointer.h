@@ -23,16 +23,12 @@ class Checkpointer : public std::enable_shared_from_this<Checkpointer> {
   // false if it was derived from the URL.
   Checkpointer(ServiceContext& context, const settings::Settings& settings, const std::string& cluster, bool named);
 
-  // Loads the state file into the monitor's history. Does not read it again after a configuration reload.
+  // Loads the state file into the monitor's history.
   boost::asio::awaitable<void> restore(ClusterMonitor* monitor);
 
   // If the state file has been read but its history is not in `monitor` yet, moves it there and returns true. This
   // happens when a slow disk finishes the read after restore() has timed out. Call between polls.
   bool apply_restored_history(ClusterMonitor& monitor);
-
-  // Takes over the cluster's state file from `previous` after a configuration reload, with any history that `previous`
-  // has read but not applied.
-  void take_over_state_from(Checkpointer& previous);
 
   // Writes the history after the poll that started at `at`. Skips the write if an earlier one is still running.
   boost::asio::awaitable<void> save(ClusterMonitor* monitor, TimeMs at);
@@ -58,12 +54,9 @@ class Checkpointer : public std::enable_shared_from_this<Checkpointer> {
 
   ServiceContext& context_;
   std::shared_ptr<state_file::StateFile> file_;
-  // The StateFile used before a configuration reload. `file_` takes over its open file in the next save().
-  std::shared_ptr<state_file::StateFile> previous_file_;
   bool has_configured_name_;
   Duration io_timeout_;
   async::Tasks disk_tasks_;
-  bool has_read_file_ = false;
   // History that was read from the state file but not yet passed to the monitor.
   std::optional<history::History> pending_history_;
   // False if the latest StateFile::check_ownership() failed, e.g. because another process wrote the state file.

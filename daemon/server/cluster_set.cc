@@ -10,28 +10,21 @@
 
 #include "base/log.h"
 #include "base/units.h"
+#include "settings/keys.h"
 
 namespace tidemark::daemon {
 
 ClusterSet::ClusterSet(ServiceContext& context, settings::Settings settings)
-    : context_(context),
-      settings_(std::move(settings)),
-      clock_offset_(context.clock.now() - context.clock.steady()),
-      timers_(context.io),
-      tasks_(context.io) {}
+    : context_(context), settings_(std::move(settings)), timers_(context.io), tasks_(context.io) {}
 
 Result<std::unique_ptr<ClusterSet>> ClusterSet::create(ServiceContext& context, settings::Settings settings) {
   std::unique_ptr<ClusterSet> set(new ClusterSet(context, std::move(settings)));
-  MonitorOptions options;
-  options.time_scale = context.options.time_scale;
-  options.invocation = context.options.invocation;
-  options.serving = true;
   for (const auto& configured : set->settings_.clusters) {
-    auto monitor =
-        ClusterMonitor::create(context.io, context.worker, set->settings_, configured, context.metrics, options);
+    auto monitor = set->create_monitor(configured);
     if (!monitor) return monitor.error();
     auto& cluster = set->clusters_[configured.url];
     cluster.monitor = std::move(*monitor);
+    cluster.clock_offset = Duration{context.clock.now() - context.clock.steady()};
     if (!context.state_folder) continue;
     cluster.checkpointer =
         std::make_shared<Checkpointer>(context, set->settings_, cluster.monitor->name(), !configured.name.empty());
@@ -39,56 +32,67 @@ Result<std::unique_ptr<ClusterSet>> ClusterSet::create(ServiceContext& context, 
   return set;
 }
 
-void ClusterSet::take_over_state_from(ClusterSet& previous) {
-  auto& old_clusters = previous.clusters_;
-  const auto transfer = [&](Cluster& cluster, auto old) {
-    if (old == old_clusters.end()) return false;
-    cluster.monitor->set_history(old->second.monitor->release_history());
-    cluster.monitor->inherit_charts_and_errors(*old->second.monitor);
-    if (cluster.checkpointer) cluster.checkpointer->take_over_state_from(*old->second.checkpointer);
-    cluster.published = std::move(old->second.published);
-    cluster.log = std::move(old->second.log);
-    old_clusters.erase(old);
-    return true;
-  };
-  const auto monitor_name = [](const auto& entry) { return entry.second.monitor->name(); };
-  std::vector<std::string> unmatched;
-  for (auto& [url, cluster] : clusters_) {
-    if (!transfer(cluster, std::ranges::find(old_clusters, cluster.monitor->name(), monitor_name)))
-      unmatched.push_back(url);
-  }
-  for (const auto& url : unmatched) transfer(clusters_.at(url), old_clusters.find(url));
-  if (context_.state_folder) return;
-  for (const auto& [url, old] : old_clusters) {
-    log::warning("reload", fmt::format("Cluster is no longer configured; discarding its history. cluster={} url={}",
-                                       old.monitor->name(), url));
-  }
+Result<std::unique_ptr<ClusterMonitor>> ClusterSet::create_monitor(const settings::Cluster& configured) {
+  MonitorOptions options;
+  options.time_scale = context_.options.time_scale;
+  options.invocation = context_.options.invocation;
+  options.serving = true;
+  return ClusterMonitor::create(context_.io, context_.worker, settings_, configured, context_.metrics, options);
 }
 
-void ClusterSet::start(std::function<void()> restart) {
-  restart_ = std::move(restart);
+void ClusterSet::start() {
   tasks_.spawn("publish", context_.supervise(publish()));
-  for (auto& [url, cluster] : clusters_) tasks_.spawn("poll", context_.supervise(poll_loop(&cluster)));
+  for (auto& [url, cluster] : clusters_) tasks_.spawn("poll", context_.supervise(poll_loop(url, &cluster)));
 }
 
-void ClusterSet::stop(bool save_state) {
+Result<void> ClusterSet::reload(settings::Settings settings) {
+  if (auto reloadable = settings::check_reloadable(settings_, settings); !reloadable) return reloadable;
+  std::map<std::string, std::shared_ptr<ClusterMonitor::Configuration>> by_url;
+  for (const settings::Cluster& configured : settings.clusters) {
+    auto configuration = ClusterMonitor::Configuration::load(context_.io, settings, configured);
+    if (!configuration) return configuration.error();
+    if (auto readable = configuration->check_credentials(); !readable) return readable;
+    by_url[configured.url] = std::make_shared<ClusterMonitor::Configuration>(std::move(*configuration));
+  }
+  for (auto& [url, cluster] : clusters_) cluster.reloaded = by_url.at(url);
+  settings_ = std::move(settings);
+  return {};
+}
+
+void ClusterSet::stop() {
   stopped_ = true;
-  save_on_stop_ = save_state;
   timers_.close();
   for (auto& [url, cluster] : clusters_) cluster.monitor->stop();
 }
 
-boost::asio::awaitable<void> ClusterSet::poll_loop(Cluster* cluster) {
-  auto& monitor = *cluster->monitor;
+boost::asio::awaitable<void> ClusterSet::restart_monitor(std::string url, Cluster* cluster) {
+  const settings::Cluster& configured = *std::ranges::find(settings_.clusters, url, &settings::Cluster::url);
+  auto monitor = create_monitor(configured);
+  if (!monitor) {
+    log::error("serve", fmt::format("Cannot restart the poll loop; keeping the running one. cluster={} error=\"{}\"",
+                                    cluster->monitor->name(), monitor.error().text()));
+    co_return;
+  }
+  cluster->monitor->stop();
+  (*monitor)->take_history_from(*cluster->monitor);
+  cluster->monitor = std::move(*monitor);
+  co_await cluster->monitor->restore_inventory_from_history();
+}
+
+boost::asio::awaitable<void> ClusterSet::poll_loop(std::string url, Cluster* cluster) {
   auto* checkpointer = cluster->checkpointer.get();
   const auto& options = context_.options;
-  if (checkpointer != nullptr) co_await checkpointer->restore(&monitor);
-  co_await monitor.restore_inventory_from_history();
+  if (checkpointer != nullptr) co_await checkpointer->restore(cluster->monitor.get());
+  co_await cluster->monitor->restore_inventory_from_history();
   TimeMs poll_ms = 0;
   while (!stopped_) {
-    const bool history_replaced = checkpointer != nullptr && checkpointer->apply_restored_history(monitor);
-    if (history_replaced || detect_clock_step()) restart_();
+    if (cluster->reloaded) co_await cluster->monitor->reconfigure(std::move(cluster->reloaded));
     if (stopped_) break;
+    const bool history_replaced = checkpointer != nullptr && checkpointer->apply_restored_history(*cluster->monitor);
+    const bool clock_stepped = detect_clock_step(*cluster);
+    if (history_replaced || clock_stepped) co_await restart_monitor(url, cluster);
+    if (stopped_) break;
+    ClusterMonitor& monitor = *cluster->monitor;
     const auto next_poll = std::chrono::steady_clock::now() + settings_.poll.interval;
     auto result = co_await monitor.poll(context_.clock.now());
     poll_ms = result.snapshot->at_ms;
@@ -101,8 +105,7 @@ boost::asio::awaitable<void> ClusterSet::poll_loop(Cluster* cluster) {
     if (options.pause) delay = options.pause(delay);
     if (delay.count() > 0) co_await timers_.sleep_for(delay);
   }
-  if (save_on_stop_ && checkpointer != nullptr && poll_ms != 0)
-    co_await checkpointer->save_at_shutdown(&monitor, poll_ms);
+  if (checkpointer != nullptr && poll_ms != 0) co_await checkpointer->save_at_shutdown(cluster->monitor.get(), poll_ms);
 }
 
 boost::asio::awaitable<void> ClusterSet::checkpoint(Cluster* cluster, TimeMs poll_ms) {
@@ -134,7 +137,7 @@ boost::asio::awaitable<void> ClusterSet::publish() {
       pending.push_back(cluster.monitor->name());
       continue;
     }
-    // Also keep the metrics labeled with the cluster name from the last poll. After a configuration reload, the new
+    // Also keep the metrics labeled with the cluster name from the last poll. After restart_monitor(), the new
     // monitor does not know a broker-reported name until its first poll.
     names.insert(cluster.published.result.snapshot->cluster);
     results.push_back(cluster.published);
@@ -143,14 +146,15 @@ boost::asio::awaitable<void> ClusterSet::publish() {
   return context_.cache.publish(std::move(results), std::move(pending), metric_limits_from_settings(settings_));
 }
 
-// Returns true if the system clock has jumped by a minute or more. The poll loops must then restart, because request
+// Returns true if the system clock has jumped by a minute or more. The monitor must then restart, because request
 // schedules and cached responses hold system clock timestamps.
-bool ClusterSet::detect_clock_step() {
-  const auto step = Duration{context_.clock.now() - context_.clock.steady()} - clock_offset_;
+bool ClusterSet::detect_clock_step(Cluster& cluster) {
+  const auto step = Duration{context_.clock.now() - context_.clock.steady()} - cluster.clock_offset;
   if (std::chrono::abs(step) < std::chrono::minutes{1}) return false;
-  clock_offset_ += step;
-  log::warning("clock", fmt::format("System clock was set {} by {}; restarting the poll loops.",
-                                    step.count() > 0 ? "forward" : "back", format_duration(std::chrono::abs(step))));
+  cluster.clock_offset += step;
+  log::warning("clock", fmt::format("System clock was set {} by {}; restarting the poll loop. cluster={}",
+                                    step.count() > 0 ? "forward" : "back", format_duration(std::chrono::abs(step)),
+                                    cluster.monitor->name()));
   return true;
 }
 

@@ -53,7 +53,8 @@ Result<void> Service::start() {
   if (!clusters) return clusters.error();
   if (auto listening = listen(); !listening) return listening;
   context_.metrics.record_config_load(true);
-  reloader_.start(std::move(*clusters));
+  clusters_ = std::move(*clusters);
+  clusters_->start();
   async::spawn(context_.io, "signals", supervise(handle_signals()));
   if (web_config_) async::spawn(context_.io, "web configuration", supervise(watch_web_config()));
   return {};
@@ -82,7 +83,7 @@ Result<void> Service::listen() {
   // Both listen addresses have already been validated.
   const auto [host, port] = settings::parse_listen_address(initial_settings_.listen).value();
   RouteContext routes{context_.cache, context_.metrics, {}};
-  if (context_.options.enable_http_reload) routes.reload = [this] { reloader_.reload(); };
+  if (context_.options.enable_http_reload) routes.reload = [this] { return reload(); };
   routes.local_only = !web_config_ && (host.starts_with("127.") || host == "::1");
   http::ServerLimits limits;
   limits.workers = api_worker_.get_executor();
@@ -108,6 +109,27 @@ Result<void> Service::listen() {
   return {};
 }
 
+Result<void> Service::reload() {
+  if (!context_.options.reload) return Error{Errc::kConfig, "this command has no configuration to reload"};
+  Result<settings::Settings> loaded = context_.options.reload();
+  Result<void> applied;
+  if (loaded) {
+    applied = clusters_->reload(std::move(*loaded));
+  } else {
+    applied = loaded.error();
+  }
+  // Loading a configuration sets the log level, even if the reload is then refused.
+  log::set_level(clusters_->settings().log.level);
+  context_.metrics.record_config_load(applied.has_value());
+  if (applied) {
+    log::info("reload", "Configuration reloaded; it applies from the next poll.");
+  } else {
+    log::error("reload",
+               fmt::format("Reload failed; keeping the previous configuration. error=\"{}\"", applied.error().text()));
+  }
+  return applied;
+}
+
 // Runs `task`, and stops the daemon if it throws, because the history may be half updated. After a restart, the daemon
 // reads a consistent history from the state file.
 asio::awaitable<void> Service::supervise(asio::awaitable<void> task) {
@@ -127,7 +149,7 @@ asio::awaitable<void> Service::handle_signals() {
     const auto& [error, number] = received;
     if (error) co_return;
     if (number == SIGHUP) {
-      reloader_.reload();
+      (void)reload();  // reload() logs its result.
     } else {
       log::info("serve", fmt::format("Shutting down. signal={}", number));
       stop();
@@ -149,12 +171,13 @@ void Service::stop() {
   server_->stop();
   probe_server_.reset();
   signals_.cancel();
-  async::spawn(context_.io, "shutdown", drain(reloader_.stop(kDrainTimeout)));
+  clusters_->stop();
+  async::spawn(context_.io, "shutdown", drain());
 }
 
-asio::awaitable<void> Service::drain(asio::awaitable<bool> polls_stopped) {
+asio::awaitable<void> Service::drain() {
   co_await server_->wait_until_drained(kDrainTimeout);
-  const bool stopped = co_await std::move(polls_stopped);
+  const bool stopped = co_await clusters_->join(kDrainTimeout);
   if (!stopped) log::warning("serve", "Shutdown timed out waiting for a poll or a state file write.");
   io_.stop();
 }

@@ -7,7 +7,7 @@
 #include <optional>
 
 #include "async/spawn.h"
-#include "daemon/server/reloader.h"
+#include "daemon/server/cluster_set.h"
 #include "daemon/server/service_context.h"
 #include "daemon/server/web_config_watcher.h"
 #include "http/server/server.h"
@@ -35,16 +35,18 @@ class Service {
  private:
   Result<void> open_state_folder();
   Result<void> listen();
+  // Reads the configuration again and passes it to the clusters. Logs the result and exports it as a metric.
+  Result<void> reload();
   boost::asio::awaitable<void> supervise(boost::asio::awaitable<void> task);
   boost::asio::awaitable<void> handle_signals();
   boost::asio::awaitable<void> watch_web_config();
   // Waits for pending HTTP responses and for the poll loops to end, then stops the event loop.
-  boost::asio::awaitable<void> drain(boost::asio::awaitable<bool> polls_stopped);
+  boost::asio::awaitable<void> drain();
 
   boost::asio::io_context& io_;
   settings::Settings initial_settings_;
   ServiceContext context_;
-  Reloader reloader_{context_};
+  std::unique_ptr<ClusterSet> clusters_;  // Null until start().
   // The thread that builds large HTTP API responses, so that API clients cannot delay polling or rule evaluation.
   boost::asio::thread_pool api_worker_{1};
   std::optional<WebConfigWatcher> web_config_;

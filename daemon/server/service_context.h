@@ -20,7 +20,7 @@ namespace tidemark::daemon {
 
 // Options for running the daemon. All callbacks are optional and run on the I/O thread.
 struct ServiceOptions {
-  // Reads the configuration again. If unset, reload requests are ignored.
+  // Reads the configuration again. If unset, a reload fails.
   std::function<Result<settings::Settings>()> reload;
   // Enables POST /-/reload.
   bool enable_http_reload = false;
@@ -36,7 +36,7 @@ struct ServiceOptions {
   std::function<Duration(Duration remaining)> pause;
 };
 
-// The resources that the components of a Service share. They are kept across configuration reloads.
+// The resources that the components of a Service share.
 struct ServiceContext {
   ServiceContext(boost::asio::any_io_executor executor, const Clock& service_clock, ServiceOptions service_options)
       : io(std::move(executor)), clock(service_clock), options(std::move(service_options)) {}

@@ -175,8 +175,9 @@ http::ServerResponse respond(const RouteContext& context, const http::ServerRequ
     if (!context.reload)
       return text_response(403, "Reloading over HTTP is disabled. Send SIGHUP, or start with --enable-reload.");
     if (may_be_cross_site(request)) return text_response(403, "Cross-site reloads are not allowed.");
-    context.reload();
-    return text_response(202, "Reload requested. See the log or tidemark_config_reload_success for the result.");
+    const Result<void> reloaded = context.reload();
+    if (!reloaded) return text_response(500, "Reload failed: " + reloaded.error().text());
+    return text_response(200, "Configuration reloaded. It applies from the next poll.");
   }
   if (request.method != "GET" && request.method != "HEAD") return method_not_allowed("GET, HEAD");
   if (request.path == "/-/ready" && !context.cache.pages())

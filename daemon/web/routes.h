@@ -12,7 +12,7 @@ namespace tidemark::daemon {
 struct RouteContext {
   const PageCache& cache;
   const report::SelfMetrics& metrics;
-  std::function<void()> reload;  // Triggers a configuration reload. If unset, /-/reload responds with 403.
+  std::function<Result<void>()> reload;  // Reloads the configuration. If unset, /-/reload responds with 403.
   // True if the server listens on a loopback address and web.config_file is not set. A request whose Host header is a
   // domain such as "example.com" then gets 403, to prevent DNS rebinding attacks.
   bool local_only = false;

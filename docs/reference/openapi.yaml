@@ -499,8 +499,9 @@ paths:
     post: &reload
       summary: Reloads the configuration.
       responses:
-        "202": {description: The reload was requested., content: *plain}
+        "200": {description: The configuration applies from the next poll., content: *plain}
         "403": {description: "The daemon was started without `--enable-reload`, or another web site sent the request.", content: *plain}
+        "500": {description: "The configuration is invalid, or a changed key needs a restart.", content: *plain}
     put: *reload
 
 components:

@@ -3,6 +3,7 @@
 #include <boost/asio/awaitable.hpp>
 #include <map>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "async/spawn.h"
@@ -42,6 +43,9 @@ class Fetcher final : public Transport {
     uses_configured_url_ = enabled;
     allows_unlisted_brokers_ = enabled && !has_broker_list;
   }
+
+  // Replaces the credentials for the brokers. No request may be in progress.
+  void set_credentials(http::Credentials credentials) { credentials_ = std::move(credentials); }
 
   urls::Origin origin_of(const inventory::Request& request) const override;
   // The request's URL for use in messages. The query is omitted because it could contain secrets.

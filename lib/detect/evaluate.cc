@@ -162,8 +162,8 @@ class AllTopicsEvaluator {
 void add_deleted_topics(const model::Snapshot& snapshot, history::History& history, results::Evaluation& evaluation) {
   history.for_each_missing(snapshot.at_ms, [&](std::string_view topic, history::Topic& topic_history) {
     const std::string_view ns = model::namespace_of(topic);
-    if (snapshot.shard.owns(ns) && snapshot.selection.contains(ns))
-      mark_all_cursors_removed(topic_history, snapshot.at_ms);
+    if (!snapshot.selection.contains(ns)) return;
+    if (snapshot.shard.owns(ns)) mark_all_cursors_removed(topic_history, snapshot.at_ms);
     add_removed_cursors(topic, topic_history, snapshot.at_ms, evaluation);
   });
 }

@@ -47,7 +47,7 @@ struct ClusterState {
     return {};
   }
 
-  const Options options;
+  Options options;  // changed only by Inventory::reconfigure()
   Topology topology{options};
   TopicCache topics{options, topology};
   ScalableTopics scalable{options, topics};

@@ -221,6 +221,22 @@ void Inventory::restore_bookie(const std::string& name, int status, TimeMs since
   state_.bookies.restore(name, status, since_ms);
 }
 
+void Inventory::reconfigure(const settings::Detect& thresholds, const NamespaceSelection& namespaces) {
+  Options& options = state_.options;
+  options.abandoned_after = thresholds.abandoned_after;
+  options.overrides = thresholds.overrides;
+  options.stuck_after = thresholds.stuck_after;
+  ingester_.update_refresh_intervals();
+
+  if (options.filter.namespaces == namespaces) return;
+  options.filter.namespaces = namespaces;
+  state_.topics.on_selection_changed();
+  state_.scalable.drop_unselected_topics();
+  state_.topic_list_check.retain([&](const std::string& ns) { return namespaces.contains(ns); });
+  state_.ledger_scan.start_over();
+  state_.topology.refresh_soon();
+}
+
 void Inventory::begin_poll(TimeMs now) {
   state_.previous_poll_ms = std::exchange(state_.now, now);
   reconciled_ = false;

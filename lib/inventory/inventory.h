@@ -29,6 +29,12 @@ class Inventory {
   void restore_topic(RestoredTopic topic);
   void restore_bookie(const std::string& name, int status, TimeMs since_ms);
 
+  // Applies the thresholds and the namespace selection from the next poll on, and keeps all responses about the
+  // selected namespaces. Call between polls. Visits every topic.
+  void reconfigure(const settings::Detect& thresholds, const NamespaceSelection& namespaces);
+  // Makes the next poll list the brokers, namespaces, policies and topics again.
+  void refresh_topology_soon() { state_.topology.refresh_soon(); }
+
   void begin_poll(TimeMs now);
   // Call after the last broker stats response. Finds unloaded and deleted topics and fills the request queues.
   void reconcile();

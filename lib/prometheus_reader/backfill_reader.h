@@ -38,6 +38,9 @@ class BackfillReader {
   boost::asio::awaitable<Response> read(std::shared_ptr<const model::Snapshot> snapshot,
                                         model::TopicViewList idle_topics, std::string cluster, Deadline deadline);
 
+  // Replaces the thresholds for later queries. Data that has been fetched is not fetched again.
+  void set_thresholds(const detect::Thresholds& thresholds) { thresholds_ = thresholds; }
+
   // Returns the labels of the cluster's metrics, or nullopt if none were found yet.
   const std::optional<ClusterLabels>& labels() const { return labels_; }
 

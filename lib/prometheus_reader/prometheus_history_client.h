@@ -7,6 +7,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "base/result.h"
 #include "base/time.h"
@@ -55,6 +56,14 @@ class PrometheusHistoryClient {
   // Returns now plus the configured timeout, as the shared deadline for a sequence of queries.
   Deadline new_deadline() const { return std::chrono::steady_clock::now() + options_.timeout; }
   std::string base_url() const { return options_.base.origin.url() + base_path_; }
+
+  // Returns kConfig if the token or password cannot be read. Sends no request.
+  Result<void> check_credentials() { return options_.credentials.check(); }
+  // Continues with the credentials, headers and TLS files of `other`. No request may be in progress.
+  void take_credentials_from(std::unique_ptr<PrometheusHistoryClient> other) {
+    options_ = std::move(other->options_);
+    client_ = std::move(other->client_);
+  }
 
   // Cancels any request in progress.
   void stop() { client_->close(); }

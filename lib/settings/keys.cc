@@ -52,6 +52,17 @@ Key http_header_key(const char* name, std::vector<std::string> HttpHeader::* lis
   key.get = [=](Settings settings, const Index& index) { return *find(settings, index); };
   // Validation has nothing to do: headers are optional, and key.set has already checked each value.
   key.check = [](const Settings&, std::vector<Error>&) {};
+  key.values = [list, path = key.path](const Settings& settings) {
+    std::map<std::string, std::string> printed;
+    for (const auto& [header_name, header] : settings.restore.http_headers) {
+      Index index{.header = header_name};
+      const auto visitor = [&](const std::string& value, const Index& entry) {
+        printed[display_path(path, entry)] = value;
+      };
+      visit_setting(header, index, 0, visitor, list);
+    }
+    return printed;
+  };
   key.is_secret = [list](std::string_view) { return list != &HttpHeader::files; };
   return key;
 }

@@ -5,6 +5,7 @@
 #include <array>
 #include <cstddef>
 #include <functional>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -37,6 +38,8 @@ struct Key {
   std::function<std::string(Settings, const Index&)> get;
   // Appends an error, prefixed with the key name, for each value of this key that is invalid or missing.
   std::function<void(const Settings&, std::vector<Error>&)> check;
+  // Returns this key's value in every list entry, by its display_path(). The values can be secrets.
+  std::function<std::map<std::string, std::string>(const Settings&)> values;
   // Returns true if the value `text` is a secret. --set rejects such a value, because other users can see command
   // lines.
   std::function<bool(std::string_view text)> is_secret = [](std::string_view) { return false; };
@@ -47,6 +50,10 @@ const std::vector<Key>& keys();
 
 // Returns the definition of the configuration key with a path such as "clusters[].url", or nullptr if there is none.
 const Key* find_key(std::string_view path);
+
+// Returns kConfig, naming the key, if `running` and `reloaded` differ in a key that only a restart can apply. A reload
+// applies the thresholds, overrides, owners, silences, namespace lists and credentials.
+Result<void> check_reloadable(const Settings& running, const Settings& reloaded);
 
 // Returns the key names directly under `group`, or {"[]"} if it is a list. Pass "" for the top level.
 std::vector<std::string> child_key_names(std::string_view group);

@@ -1,6 +1,7 @@
 #pragma once
 // Templates that build a Key from a chain of member pointers into Settings. Used only by keys.cc.
 
+#include <map>
 #include <string>
 #include <tuple>
 #include <type_traits>
@@ -92,7 +93,16 @@ Key row(std::string path, std::tuple<Members...> members, Kind kind, std::string
     Index index{};
     std::apply([&](auto... m) { visit_setting(settings, index, 0, visitor, m...); }, members);
   };
-  return {path, kind.describe(), std::move(help), set, get, check};
+  const auto values = [=](const Settings& settings) {
+    std::map<std::string, std::string> printed;
+    const auto visitor = [&](const auto& value, const Index& index) {
+      printed[display_path(path, index)] = kind.print(value);
+    };
+    Index index{};
+    std::apply([&](auto... m) { visit_setting(settings, index, 0, visitor, m...); }, members);
+    return printed;
+  };
+  return {path, kind.describe(), std::move(help), set, get, check, values};
 }
 
 }  // namespace tidemark::settings

@@ -232,14 +232,6 @@ Result<StateFile::ReadResult> StateFile::read(StateVisitor& visitor) {
   return found;
 }
 
-void StateFile::take_over_from(StateFile& before) {
-  if (before.path() != path()) return;
-  backup_reason_ = before.backup_reason_;
-  file_ = std::exchange(before.file_, -1);
-  file_size_ = before.file_size_;
-  needs_rewrite_ = before.needs_rewrite_ || before.replace_on_flush_;
-}
-
 std::string StateFile::create_backup(const char* reason) {
   if (options_.read_only) return {};
   close();

@@ -62,10 +62,6 @@ class StateFile {
   // replaced by the next write. Returns kIo if the file exists but cannot be read.
   Result<ReadResult> read(StateVisitor& visitor);
 
-  // After a configuration reload, takes over the open file from the previous StateFile, `before`. Call it instead of
-  // read(). If the path has changed, any existing file at the new path is backed up before the first write.
-  void take_over_from(StateFile& before);
-
   // Backs up the file as `PATH.REASON-TIME` and returns that path, or an empty string on failure. The file is never
   // replaced until a backup has succeeded.
   std::string create_backup(const char* reason);

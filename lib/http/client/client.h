@@ -123,6 +123,9 @@ class Client {
   boost::asio::awaitable<Result<Response>> post_form(urls::Origin origin, std::string path, std::string form,
                                                      GetOptions options);
 
+  // Exchanges the TLS settings, the proxy and the open connections of the two clients.
+  void swap(Client& other) noexcept { state_.swap(other.state_); }
+
   void close();
 
  private:

@@ -38,6 +38,14 @@ void LedgerScan::begin_poll(TimeMs now) {
   start_ledger_scan();
 }
 
+void LedgerScan::start_over() {
+  running_ = false;
+  started_ms_ = 0;
+  largest_topics_.clear();
+  result_.reset();
+  previous_result_.reset();
+}
+
 void LedgerScan::start_ledger_scan() {
   running_ = true;
   list_complete_ = false;

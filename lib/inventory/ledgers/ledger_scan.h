@@ -27,6 +27,8 @@ class LedgerScan {
 
   // Starts a ledger scan if one is due.
   void begin_poll(TimeMs now);
+  // Discards the running scan and the results, which depend on the selected topics. The next poll starts a new scan.
+  void start_over();
 
   // The request for the next page. Empty if no list is being read or this poll's page budget is used up.
   std::optional<Request> next_page(const std::vector<std::string>& bookies);

@@ -39,6 +39,10 @@ void ScalableTopics::restore(RestoredTopic saved) {
   if (auto* topic = find_or_add_topic(saved.name)) topic->restored_cursors = std::move(saved.cursors);
 }
 
+void ScalableTopics::drop_unselected_topics() {
+  std::erase_if(topics_, [&](const auto& item) { return !options_.filter.matches_topic(item.first); });
+}
+
 bool ScalableTopics::is_loaded_in_this_poll(const TopicCacheEntry* entry) const {
   return entry != nullptr && std::max(entry->broker_stats.at_ms, entry->rare().seen_loaded_ms) == now_;
 }

@@ -28,6 +28,8 @@ class ScalableTopics {
   void begin_poll(TimeMs now) { now_ = now; }
   bool may_exist(const std::string& name) const { return topics_.contains(name) && !topics_.at(name).not_found; }
   void restore(RestoredTopic saved);
+  // Call between polls, after Filter::namespaces has changed.
+  void drop_unselected_topics();
   // Ingests a response of kScalableTopics, kSegmentLayout or kSegmentStats, with any status. Fails if it is invalid.
   Result<void> ingest(const model::Exchange& exchange, const pulsar::Route& route);
   // Call after the broker stats of a poll, and before TopicCache::evict(). Assigns the segments to their topics, and

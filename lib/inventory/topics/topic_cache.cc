@@ -64,6 +64,13 @@ void TopicCache::restore(RestoredTopic topic) {
   entry->restored = topic;
 }
 
+void TopicCache::on_selection_changed() {
+  may_hold_unselected_topics_ = true;
+  const auto is_unselected = [&](const auto& item) { return !options_.filter.namespaces.contains(item.first); };
+  std::erase_if(listed_ms_, is_unselected);
+  std::erase_if(rejected_, is_unselected);
+}
+
 void TopicCache::end_list(const std::string& ns, bool complete) {
   if (const auto rejected = rejected_.find(ns); rejected != rejected_.end()) {
     const auto count = std::exchange(rejected->second.in_current_list, 0);
@@ -110,8 +117,10 @@ void TopicCache::evict(TimeMs metadata_read_ms) {
   for (auto& [ns, at] : listed_ms_) {
     if (!options_.replay && !topology_.is_namespace_listed(ns)) at = now_;
   }
+  const bool checks_selection = std::exchange(may_hold_unselected_topics_, false);
   entries_.erase_if([&](const TopicCacheEntry& entry) {
-    if (!should_evict(entry, metadata_read_ms)) return false;
+    const bool is_unselected = checks_selection && !options_.filter.matches_topic(entry.name);
+    if (!is_unselected && !should_evict(entry, metadata_read_ms)) return false;
     tracked_objects_ -= entry.tracked_objects;
     topic_objects_ -= MemoryBudget::object_count_for_name(entry.name);
     initial_epoch_ = std::max(initial_epoch_, entry.epoch + 1);

@@ -46,6 +46,9 @@ class TopicCache {
   }
   void restore(RestoredTopic topic);
 
+  // Call after Filter::namespaces has changed. The next evict() drops the topics that are no longer selected.
+  void on_selection_changed();
+
   // Call after the last name of a namespace's topic list. If the list is `complete`, cached topics that it lacks count
   // as deleted.
   void end_list(const std::string& ns, bool complete);
@@ -103,6 +106,7 @@ class TopicCache {
   Topology& topology_;
   TimeMs now_ = 0;
   TopicTable entries_;
+  bool may_hold_unselected_topics_ = false;
   std::int64_t deferred_inspections_ = 0;
   // Counts of the topics that did not fit in the cache, by namespace.
   std::map<std::string, RejectedTopicCounts> rejected_;

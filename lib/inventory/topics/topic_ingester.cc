@@ -91,6 +91,18 @@ StorageSample storage_in_topic_stats(const TopicCacheEntry& entry) {
 
 }  // namespace
 
+void TopicIngester::update_refresh_intervals() {
+  intervals_ = IntervalsByTopic(state_.options);
+  for (TopicCacheEntry* entry : state_.topics.entries()) {
+    Schedule& schedule = entry->schedule;
+    const RefreshIntervals& intervals = intervals_.for_topic(*entry);
+    if (schedule.reason == InspectionReason::kNoConsumer)
+      schedule.interval = std::min(schedule.interval, intervals.no_consumer);
+    if (schedule.reason == InspectionReason::kUnconsumedBacklog)
+      schedule.interval = std::min(schedule.interval, intervals.max_for_idle_backlog);
+  }
+}
+
 void TopicIngester::ingest_broker_stats_topic(const std::string& broker, pulsar::BrokerStatsTopic&& topic,
                                               std::string_view json) {
   state_.brokers.count_topic(broker);

@@ -14,6 +14,10 @@ class TopicIngester {
   // `state` must outlive the ingester.
   explicit TopicIngester(ClusterState& state) : state_(state), intervals_(state.options) {}
 
+  // Call after the thresholds in the options have changed. Shortens the waits for the next inspections that have become
+  // too long.
+  void update_refresh_intervals();
+
   // Ingests one topic from the broker stats of `broker`. `json` is the text that it was decoded from.
   void ingest_broker_stats_topic(const std::string& broker, pulsar::BrokerStatsTopic&& topic, std::string_view json);
   // Records the topic without decoding it if its JSON, at the start of `text`, is the same as in the last poll. Returns

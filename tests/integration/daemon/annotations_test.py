@@ -109,7 +109,7 @@ class Annotations(unittest.TestCase):
             # After the silence is extended, the subscription's bytes no longer count as reclaimable.
             self.assertGreater(daemon.total("tidemark_topic_reclaimable_bytes", topic=topic_name("audit")), 0)
             daemon.folder.write("tidemark.yaml", text.replace(str(LAST_YEAR), str(NEXT_YEAR)))
-            self.assertEqual(daemon.request("/-/reload", "POST")[0], 202)
+            self.assertEqual(daemon.request("/-/reload", "POST")[0], 200)
             wait_until(lambda: daemon.total("tidemark_subscriptions_muted", **abandoned) == 2, "both are silenced")
             self.assertEqual(daemon.total("tidemark_subscriptions", **abandoned), 2)
             self.assertEqual(daemon.total("tidemark_topic_reclaimable_bytes", topic=topic_name("audit")), 0)

@@ -108,7 +108,7 @@ class ClockSteps(unittest.TestCase):
                 with self.daemon(poll__topology_interval="300ms") as daemon:
                     self.wait_evaluated(daemon)
                     self.clock.set(0)
-                    wait_until(lambda: daemon.log_lines("restarting the poll loops"), "the step is seen")
+                    wait_until(lambda: daemon.log_lines("restarting the poll loop"), "the step is seen")
                     wait_until(lambda: daemon.log_lines("Shifted stored timestamps"), "the step is logged")
                     self.wait_evaluated(daemon)
                     self.check_follows(daemon)
@@ -121,7 +121,7 @@ class ClockSteps(unittest.TestCase):
             self.broker.override(".*", status=503)
             self.wait_stats_requests()
             self.clock.set(0)
-            wait_until(lambda: daemon.log_lines("restarting the poll loops"), "the step is seen")
+            wait_until(lambda: daemon.log_lines("restarting the poll loop"), "the step is seen")
             self.wait_stats_requests()
             self.broker.clear_overrides()
             self.wait_evaluated(daemon)

@@ -55,7 +55,7 @@ class HangingDisk(unittest.TestCase):
             daemon.wait_states(gone="abandoned", live="ok")
             wait_until(lambda: daemon.total(WRITTEN), "the state is written")
             daemon.wait_states(gone="abandoned", live="ok")
-            self.assertEqual(len(daemon.log_lines("monitoring continues without the file")), 2, daemon.log_text())
+            self.assertEqual(len(daemon.log_lines("monitoring continues without the file")), 1, daemon.log_text())
         with self.daemon() as daemon:
             daemon.wait_states(gone="abandoned", live="ok")
 

@@ -50,18 +50,6 @@ def test_http_reload_is_disabled_by_default(broker):
         wait_until(lambda: daemon.total("tidemark_config_reload_success") == 0, "SIGHUP reads the configuration")
 
 
-def test_reload_removes_all_series_of_a_removed_cluster(broker, tmp_path):
-    state = {"state": {"path": str(tmp_path)}}
-    with Broker() as other, Daemon(broker.url, config=config(state, kept=broker, removed=other)) as daemon:
-        wait_for_findings(daemon, "removed")
-        other.override(BROKER_STATS, body="{")
-        wait_until(lambda: {"tidemark_decode_errors_total", "tidemark_state_last_write_timestamp_seconds"} <= metric_names(daemon, "removed"), "all self metrics")
-        daemon.config.write_text(config(state, kept=broker))
-        daemon.process.send_signal(signal.SIGHUP)
-        wait_until(lambda: not metric_names(daemon, "removed"), lambda: f"removal of {metric_names(daemon, 'removed')}")
-        daemon.wait_total(0, "tidemark_up", pulsar_cluster="kept")
-
-
 def test_compressed_metrics_are_one_gzip_member(broker, serve):
     daemon = serve(broker.url, poll__interval="1h")
     daemon.wait_ready()

@@ -125,7 +125,7 @@ class Reload(unittest.TestCase):
                 if trigger == "SIGHUP":
                     daemon.process.send_signal(signal.SIGHUP)
                 else:
-                    self.assertEqual(daemon.request("/-/reload", trigger)[0], 202)
+                    self.assertEqual(daemon.request("/-/reload", trigger)[0], 200)
                 daemon.wait_states(gone="idle", live="ok")
                 self.assertEqual(self.since(daemon, "live"), before["live"])
                 self.change(daemon, detect__abandoned_after="5d")
@@ -171,14 +171,20 @@ class Reload(unittest.TestCase):
             daemon.wait_polls(2)
             daemon.wait_states(gone="abandoned")
 
-    def test_reload_takes_effect_while_a_broker_request_hangs(self):
+    def test_reload_returns_while_a_broker_request_hangs_and_applies_after_that_poll(self):
         with Broker() as broker, Daemon(broker.url, detect__abandoned_after="5d") as daemon:
             daemon.wait_states(gone="abandoned")
-            before = len(broker.requests_to(BROKER_STATS))
-            broker.override(BROKER_STATS, hang=True, times=1)
-            wait_until(lambda: len(broker.requests_to(BROKER_STATS)) > before, "a broker stats request hangs")
+            hanging, released = threading.Event(), threading.Event()
+
+            def hang(path):
+                if path == BROKER_STATS:
+                    hanging.set()
+                    released.wait(TIMEOUT)
+            broker.choose_fault = hang
+            self.assertTrue(hanging.wait(TIMEOUT))
             self.change(daemon, detect__abandoned_after="90d")
-            daemon.process.send_signal(signal.SIGHUP)
+            self.assertEqual(daemon.request("/-/reload", "POST")[0], 200)
+            released.set()
             daemon.wait_states(gone="idle")
 
     def test_twenty_reloads_in_a_row_apply_the_change_without_errors(self):
@@ -186,7 +192,7 @@ class Reload(unittest.TestCase):
             daemon.wait_states(gone="abandoned")
             self.change(daemon, detect__abandoned_after="90d")
             for _ in range(20):
-                self.assertEqual(daemon.request("/-/reload", "POST")[0], 202)
+                self.assertEqual(daemon.request("/-/reload", "POST")[0], 200)
             daemon.wait_states(gone="idle")
             daemon.wait_polls(2)
             self.assertEqual(daemon.log_lines(" error "), [])

@@ -10,7 +10,7 @@ import unittest
 
 import pytest
 
-from support.fake_broker import BROKER_STATS, Broker, Subscription, Topic, topic_path
+from support.fake_broker import Broker, Subscription, Topic, topic_path
 from support.program import SANITIZED, Daemon, Folder, run
 from support.state_file import with_format
 from support.waiting import wait_until
@@ -123,37 +123,6 @@ class Restart(State):
             self.written(daemon, time.time())
             self.assertEqual(daemon.log_lines(" warning "), [])
         self.assertEqual(self.files(), [FILE])
-
-    def change_url(self, daemon, url):
-        daemon.url = url
-        daemon.folder.write("tidemark.yaml", daemon.config_text())
-        daemon.request("/-/reload", "POST")
-
-    def test_named_cluster_keeps_its_history_when_its_url_changes(self):
-        for name, state, forgotten in ((NAMED, "abandoned", 0), ("", "idle", 1)):
-            with self.subTest(name), broker() as moved, Daemon(self.broker.url, url_settings=name) as daemon:
-                self.reset_timestamps(moved)
-                daemon.wait_states(gone="abandoned")
-                self.change_url(daemon, moved.url)
-                wait_until(lambda m=moved: len(m.requests_to(BROKER_STATS)) > 2, "the new URL is polled")
-                daemon.wait_states(gone=state)
-                self.assertEqual(len(daemon.log_lines("discarding its history")), forgotten, daemon.log_text())
-
-    def test_renaming_a_cluster_backs_up_the_state_file_it_replaces(self):
-        with self.daemon() as daemon:
-            self.written(daemon)
-        before = (self.path / FILE).read_bytes()
-        with Daemon(self.broker.url, url_settings="    name: green", state__path=str(self.path)) as daemon:
-            self.written(daemon)
-            daemon.url_settings = NAMED
-            self.change_url(daemon, self.broker.url)
-            kept = wait_until(lambda: daemon.log_lines("Replaced an existing state file"), "a warning is logged")
-            self.written(daemon, time.time())
-            daemon.request("/-/reload", "POST")
-            self.written(daemon, time.time())
-        aside = [item for item in self.path.iterdir() if item.name.startswith(FILE + ".replaced-")]
-        self.assertEqual([item.read_bytes() for item in aside], [before])
-        self.assertEqual((len(kept), kept[0].split("backup=")[-1]), (1, str(aside[0])))
 
     def test_unnamed_cluster_with_a_new_url_logs_how_to_recover_its_state(self):
         with Daemon(self.broker.url, state__path=str(self.path)) as daemon:

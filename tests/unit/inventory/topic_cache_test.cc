@@ -82,6 +82,29 @@ TEST_CASE("a broker is degraded from its first failure until it recovers") {
   CHECK(degraded_since(/*minute=*/4, /*status=*/0) == kStart + 4 * kMinute);
 }
 
+TEST_CASE("a lowered threshold shortens the wait for the next inspection, and an unchanged one does not") {
+  const bool is_lowered = GENERATE(false, true);
+  inventory::Inventory inventory(options());
+  const auto poll = [&](TimeMs now) {
+    inventory.begin_poll(now);
+    feed_broker_stats(inventory, now, broker_stats_of({{kOrders, {{.name = "gone", .backlog = 40, .consumers = 0}}}}));
+    inventory.reconcile();
+    return inspected_topics(inventory);
+  };
+  REQUIRE(poll(kStart).contains(kOrders));
+  disable_topic_policies(inventory, kStart);
+  const auto internal = from_broker(kStart, pulsar::internal_stats_path(kOrders), internal_stats_json("8:49"));
+  const auto stats = from_broker(kStart, pulsar::stats_path(kOrders), R"({"subscriptions":{}})");
+  REQUIRE(inventory.ingest(internal).has_value());
+  REQUIRE(inventory.ingest(stats).has_value());
+  inventory.end_poll();
+
+  settings::Detect thresholds;
+  if (is_lowered) thresholds.abandoned_after = std::chrono::hours{1};
+  inventory.reconfigure(thresholds, /*namespaces=*/{});
+  CHECK(poll(kStart + 5 * kMinute).contains(kOrders) == is_lowered);
+}
+
 // Returns the smallest memory budget that holds `objects` topics and subscriptions.
 static inventory::MemoryBudget budget_for(std::size_t objects) {
   std::size_t bytes = 0;

@@ -49,6 +49,32 @@ TEST_CASE("every key can be set, is read back and changes nothing else") {
   }
 }
 
+TEST_CASE("a reload is refused for every key except thresholds, owners, silences, namespace lists and credentials") {
+  Settings running;
+  running.clusters.resize(1);
+  CHECK(check_reloadable(running, running).has_value());
+  std::set<std::string> reloadable;
+  for (const auto& key : keys()) {
+    INFO(key.path);
+    Settings changed = running;
+    REQUIRE(key.set(changed, {}, other_value(key)).has_value());
+    const Result<void> checked = check_reloadable(running, changed);
+    CHECK(check_reloadable(changed, running).has_value() == checked.has_value());
+    if (checked) {
+      reloadable.insert(key.path);
+    } else if (!key.path.starts_with("origins[]")) {  // A new list entry is named by its first key.
+      CHECK(checked.error().text().starts_with(display_path(key.path, {}) + " has changed, which needs a restart"));
+    }
+  }
+  for (const auto* path : {"detect.abandoned_after", "detect.overrides[].topic", "owners[].owner", "silences[].until",
+                           "clusters[].namespaces.exclude[]", "clusters[].auth.token_file", "clusters[].tls.cert_file",
+                           "clusters[].tls.ca_file", "restore.auth.token_file"})
+    CHECK(reloadable.contains(path));
+  for (const auto* path : {"listen", "clusters[].url", "clusters[].bookies.urls[]", "clusters[].tls.verify",
+                           "poll.interval", "origins[].origin", "memory.max_bytes", "restore.prometheus_url"})
+    CHECK_FALSE(reloadable.contains(path));
+}
+
 TEST_CASE("every default is within its own range and can be written in a file") {
   for (const auto& key : keys()) {
     INFO(key.path);

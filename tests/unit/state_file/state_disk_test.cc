@@ -117,37 +117,25 @@ TEST_CASE("a corrupt file is not replaced until it has been backed up") {
   CHECK(restored->problem.has_value());
   CHECK(restored->backup_path.empty());
   testing::observe_poll(history, unchanged_topics(/*topics=*/5, kStart));
-  state_file::StateFile next(options(path));  // simulates a configuration reload
-  next.take_over_from(file);
-  for (auto* writer : {&file, &next}) {
-    const auto saved = testing::save_state(*writer, history, kStart);
-    REQUIRE_FALSE(saved.has_value());
-    CHECK(saved.error().text().starts_with(path + ": cannot be backed up, so it was not replaced: "));
-    CHECK(bytes_of(path) == "something else");
-  }
+  const auto saved = testing::save_state(file, history, kStart);
+  REQUIRE_FALSE(saved.has_value());
+  CHECK(saved.error().text().starts_with(path + ": cannot be backed up, so it was not replaced: "));
+  CHECK(bytes_of(path) == "something else");
   fs::remove(path);
-  CHECK(testing::save_state(next, history, kStart).has_value());
+  CHECK(testing::save_state(file, history, kStart).has_value());
 }
 
-TEST_CASE("renaming a cluster backs up a state file that already has the new name") {
+TEST_CASE("a state file that was never read is backed up before it is replaced") {
   const Folder folder;
   const auto path = folder / "green.state";
   write_bytes(path, "green's");
   history::History history;
-  state_file::StateFile blue(options(folder / "blue.state"));
   testing::observe_poll(history, unchanged_topics(/*topics=*/5, kStart));
-  REQUIRE(testing::save_state(blue, history, kStart).has_value());
-  CHECK(blue.take_backup_path().empty());
   state_file::StateFile green(options(path));
-  green.take_over_from(blue);
-  REQUIRE(testing::save_state(green, history, kStart + kMinute).has_value());
+  REQUIRE(testing::save_state(green, history, kStart).has_value());
   const auto kept = green.take_backup_path();
   CHECK(kept.starts_with(path + ".replaced-2"));
   CHECK(bytes_of(kept) == "green's");
-  state_file::StateFile next(options(path));  // simulates a reload with unchanged configuration
-  next.take_over_from(green);
-  REQUIRE(testing::save_state(next, history, kStart + 2 * kMinute).has_value());
-  CHECK(folder.files().size() == 3);
 }
 
 TEST_CASE("a file without write permission is read and replaced") {
@@ -255,18 +243,14 @@ TEST_CASE("writing stops when another process has written the file") {
   testing::observe_poll(other, cluster.poll(kStart + kMinute));
   REQUIRE(testing::save_state(theirs, other, kStart + kMinute).has_value());
   const auto good = bytes_of(path);
-  state_file::StateFile next(options(path));  // simulates a configuration reload
   testing::observe_poll(history, cluster.poll(kStart + kMinute));
-  for (auto* writer : {&ours, &next}) {
-    const auto saved = testing::save_state(*writer, history, kStart + kMinute);
-    REQUIRE_FALSE(saved.has_value());
-    CHECK(saved.error().text().starts_with(path + ": was modified by another process"));
-    CHECK(bytes_of(path) == good);
-    if (writer == &ours) next.take_over_from(ours);
-  }
+  const auto saved = testing::save_state(ours, history, kStart + kMinute);
+  REQUIRE_FALSE(saved.has_value());
+  CHECK(saved.error().text().starts_with(path + ": was modified by another process"));
+  CHECK(bytes_of(path) == good);
   CHECK(testing::save_state(theirs, other, kStart + 2 * kMinute).has_value());
   fs::remove(path);
-  CHECK(testing::save_state(next, history, kStart + 2 * kMinute).has_value());
+  CHECK(testing::save_state(ours, history, kStart + 2 * kMinute).has_value());
 }
 
 TEST_CASE("a second daemon cannot lock the state directory") {

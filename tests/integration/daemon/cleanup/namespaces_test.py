@@ -93,9 +93,32 @@ def test_a_reload_does_not_report_excluded_subscriptions_as_removed(broker):
         daemon.wait_states(gone="abandoned")
         daemon.url_settings = "    namespaces: {exclude: [acme/vault]}"
         daemon.folder.write("tidemark.yaml", daemon.config_text())
-        assert daemon.request("/-/reload", "POST")[0] == 202
+        assert daemon.request("/-/reload", "POST")[0] == 200
         wait_until(lambda: NOTE in daemon.get("/api/v1/overview")[1], "the web UI shows the exclusion")
         broker.requests.clear()
         daemon.wait_polls(3)
         assert names(daemon.findings()["cursors"]) == ["copy", "orders"] and not vault_requests(broker)
         assert daemon.findings()["removed"] == []
+        assert 'acme/vault"' not in daemon.get("/metrics")[1]
+
+
+def test_a_namespace_that_is_selected_again_keeps_its_history_while_its_topic_list_fails(broker):
+    def reload(url_settings):
+        daemon.url_settings = url_settings
+        daemon.folder.write("tidemark.yaml", daemon.config_text())
+        assert daemon.request("/-/reload", "POST")[0] == 200
+        daemon.wait_polls(2)
+
+    def abandoned_since():
+        return {cursor["topic"]: cursor["state_since_ms"] for cursor in daemon.findings()["cursors"] if cursor["state"] == "abandoned"}
+
+    with Daemon(broker.url) as daemon:
+        daemon.wait_ready()
+        wait_until(lambda: len(abandoned_since()) == 4, "all four subscriptions are abandoned")
+        before = abandoned_since()
+        reload("    namespaces: {exclude: [acme/vault]}")
+        broker.override("/admin/v2/persistent/acme/vault", status=500)
+        reload("")
+        assert daemon.findings()["removed"] == []
+        broker.clear_overrides()
+        wait_until(lambda: abandoned_since() == before, lambda: f"{before}; got {abandoned_since()}")

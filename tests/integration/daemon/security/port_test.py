@@ -82,8 +82,8 @@ def test_flood_of_unfinished_tls_handshakes_does_not_block_a_new_client(broker, 
 
 
 @pytest.mark.parametrize("headers, status", [
-    ({}, 202),
-    ({"Host": "localhost:1", "Origin": "http://localhost:1", "Sec-Fetch-Site": "same-origin"}, 202),
+    ({}, 200),
+    ({"Host": "localhost:1", "Origin": "http://localhost:1", "Sec-Fetch-Site": "same-origin"}, 200),
     ({"Host": "localhost:1", "Origin": "http://localhost:2"}, 403),
     ({"Origin": "http://other.example"}, 403),
     ({"Origin": "null"}, 403),
