@@ -37,6 +37,7 @@ void restore_topics(history::History& history, const std::function<bool(const hi
     for (auto& [name, cursor] : unpacked.cursors) {
       if (cursor.lifetime.removed_ms) continue;
       restored.has_delayed_messages = restored.has_delayed_messages || cursor.backlog.delayed.value_or(0) > 0;
+      if (model::is_finding(cursor.verdict.state)) ++restored.cursors_with_finding;
       restored.cursors.push_back(std::move(name));
     }
     inventory.restore_topic(std::move(restored));
@@ -53,18 +54,6 @@ void restore_recent_topics(history::History& history, Duration max_age, inventor
     return newest_ms - topic.seen_ms() <= max_age.count();
   };
   restore_topics(history, is_recent, inventory);
-}
-
-// Returns the history's memory usage, and takes its counts of objects that exceeded the memory limit.
-report::HistoryUsage history_usage(history::History& history) {
-  const auto overflow = history.take_overflow_counts();
-  report::HistoryUsage use;
-  use.bytes = static_cast<std::int64_t>(history.bytes() + history.series().bytes());
-  use.untracked_topics = static_cast<std::int64_t>(overflow.topics);
-  use.untracked_cursors = static_cast<std::int64_t>(overflow.cursors);
-  use.untracked_series = static_cast<std::int64_t>(overflow.series);
-  use.evicted = static_cast<std::int64_t>(overflow.evicted);
-  return use;
 }
 
 // True if a Prometheus query failed for any reason other than being cancelled by stop().
@@ -286,12 +275,11 @@ void ClusterMonitor::reconfigure_topics(const NamespaceSelection& namespaces) {
 
 void ClusterMonitor::evaluate(PollResult& result) {
   assert(polling_ && pool_.get_executor().running_in_this_thread());
-  const detect::EvaluateOptions options{
-      .detail =
-          is_daemon_ ? detect::DetailLevel::kFindings : detail_level_for_command(inventory_.options().filter, detail_),
-      .max_detail_bytes = inventory_.options().memory.max_detail_bytes(inventory_.state().topics.objects()),
-      .previous_snapshot = previous_.snapshot.get(),
-      .previous = previous_.evaluation.get()};
+  const detect::EvaluateOptions options{.detail = is_daemon_
+                                                      ? detect::DetailLevel::kFindings
+                                                      : detail_level_for_command(inventory_.options().filter, detail_),
+                                        .previous_snapshot = previous_.snapshot.get(),
+                                        .previous = previous_.evaluation.get()};
   result.evaluation = std::make_shared<const results::Evaluation>(
       detect::evaluate(*result.snapshot, inventory_.topics(), history_, patterns_, thresholds_, options));
   if (is_daemon_) {
@@ -329,7 +317,8 @@ asio::awaitable<PollResult> ClusterMonitor::poll(TimeMs at) {
   co_await async::offload(pool_.get_executor(), job);
   polling_ = false;
   if (history_.take_unrestored_count() > 0) restore_needed_ = true;
-  history_memory_usage_ = history_usage(history_);
+  result.history_bytes = history_.bytes() + history_.series().bytes();
+  result.reached_series_limit = history_.series().take_rejected_count() > 0;
   result.clock_shift = history_.take_clock_shift();
   result.took = std::chrono::duration_cast<Duration>(std::chrono::steady_clock::now() - before);
   co_return result;

@@ -37,9 +37,11 @@ struct PollResult {
   std::shared_ptr<const PollDetails> details;  // Null unless MonitorOptions::serving is set.
   collect::Problems problems;
   inventory::AccessMode access = inventory::AccessMode::kDirect;
-  Duration took{0};          // Duration of the poll.
-  Duration clock_shift{0};   // How far stored timestamps were shifted after a system clock change.
-  bool interrupted = false;  // True if a signal ended a one-time scan early.
+  Duration took{0};                   // Duration of the poll.
+  Duration clock_shift{0};            // How far stored timestamps were shifted after a system clock change.
+  bool interrupted = false;           // True if a signal ended a one-time scan early.
+  std::size_t history_bytes = 0;      // Approximate memory use of the history, including its time series.
+  bool reached_series_limit = false;  // True if the history had no room for a new time series.
 
   bool any_broker_responded() const;
   bool partial() const;  // True if part of the cluster could not be evaluated.
@@ -141,9 +143,6 @@ class ClusterMonitor {
   }
   // Returns one message for each configured silence that has expired.
   std::vector<std::string> expired_silences(TimeMs now) const { return patterns_.silences.expiry_messages(now); }
-  // Returns the history's memory usage after the latest poll, and how many cursors, topics and series it could not keep
-  // because of memory.max_bytes.
-  const report::HistoryUsage& history_memory_usage() const { return history_memory_usage_; }
 
  private:
   ClusterMonitor(const boost::asio::any_io_executor& io, boost::asio::thread_pool& pool,
@@ -177,7 +176,6 @@ class ClusterMonitor {
   bool polling_ = false;  // While true, the worker thread may be using the history and the inventory.
   PollResult previous_;   // The previous poll's result, parts of which the next evaluation can reuse.
   std::shared_ptr<const PollDetails> details_ = std::make_shared<const PollDetails>();
-  report::HistoryUsage history_memory_usage_;
   std::unique_ptr<http::Client> client_;
   std::unique_ptr<prometheus_reader::PrometheusHistoryClient> prometheus_;
   Duration restore_interval_;

@@ -85,7 +85,6 @@ history::HistoryOptions history_options_from_settings(const settings::Settings& 
   options.rhythm_merge = settings.detect.rhythm_merge;
   options.lag_window = settings.detect.lag_window;
   options.remember_consumers = settings.poll.remember_consumers;
-  options.max_bytes = budget.max_history_bytes();
   options.max_removed = budget.max_removed();
   options.max_series = budget.max_series();
   return options;

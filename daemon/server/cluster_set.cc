@@ -121,7 +121,10 @@ boost::asio::awaitable<void> ClusterSet::checkpoint(Cluster* cluster, TimeMs pol
 void ClusterSet::record_poll(Cluster& cluster, PollResult result) {
   const auto& name = cluster.monitor->name();
   context_.metrics.record_completed_poll(name, result.took, result.any_broker_responded());
-  context_.metrics.record_history_usage(name, cluster.monitor->history_memory_usage());
+  const model::Untracked& untracked = result.snapshot->untracked;
+  context_.metrics.record_memory_usage(name, {.history_bytes = static_cast<std::int64_t>(result.history_bytes),
+                                              .untracked_topics = untracked.topics,
+                                              .untracked_subscriptions = untracked.subscriptions});
   cluster.log.update(*cluster.monitor, result);
   cluster.published.result = std::move(result);
   cluster.published.poll_end_ms = context_.clock.steady();

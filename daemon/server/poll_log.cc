@@ -15,7 +15,7 @@ namespace tidemark::daemon {
 
 void PollLog::update(const ClusterMonitor& monitor, const PollResult& result) {
   cluster_ = monitor.name();
-  log_memory_limits(monitor.history_memory_usage(), result);
+  log_series_limit(result);
   log_problems(result.problems);
   log_outage(result.evaluation->outage.value_or(results::Outage{}).cause);
   log_access_changes(result);
@@ -25,32 +25,12 @@ void PollLog::update(const ClusterMonitor& monitor, const PollResult& result) {
   }
 }
 
-void PollLog::log_memory_limits(const report::HistoryUsage& use, const PollResult& result) {
-  const auto& snapshot = *result.snapshot;
-  const auto log_limit = [&](const char* limit, std::int64_t affected, const char* effect) {
-    const auto reached = limits_reached_.find(limit);
-    const bool logged = reached != limits_reached_.end();
-    if (affected > 0) {
-      limits_reached_[limit] = snapshot.at_ms;
-      if (logged) return;
-      log::warning("limits",
-                   fmt::format("Memory limit reached; {}. Raise memory.max_bytes. limit={} affected={} cluster={}",
-                               effect, limit, affected, cluster_));
-    } else if (logged && Duration{snapshot.at_ms - reached->second} > std::chrono::hours{1}) {
-      log::info("limits",
-                fmt::format("Usage has been below the memory limit for an hour. limit={} cluster={}", limit, cluster_));
-      limits_reached_.erase(reached);
-    }
-  };
-  log_limit("history", use.untracked_cursors + use.untracked_topics,
-            "new subscriptions and topics are evaluated without history");
-  log_limit("removed", use.evicted, "evicting the oldest deleted subscriptions");
-  log_limit("series", use.untracked_series, "trends of new topics, namespaces and disks are not tracked");
-  std::int64_t topics = 0;
-  for (const auto& [name, ns] : snapshot.namespaces) topics += ns.untracked_topics + ns.oversized_topics;
-  log_limit("topics", topics, "new topics and topics with new subscriptions are not monitored");
-  log_limit("findings", std::max(result.evaluation->omitted.topics, snapshot.deferred_inspections),
-            "only the topics with the largest leaks are inspected and listed");
+void PollLog::log_series_limit(const PollResult& result) {
+  if (!result.reached_series_limit || std::exchange(series_limit_logged_, true)) return;
+  log::warning("limits",
+               "Too many time series; trends of new topics, namespaces and disks are not tracked. Raise "
+               "memory.max_bytes. cluster=" +
+                   cluster_);
 }
 
 void PollLog::log_problems(const collect::Problems& problems) {

@@ -1,10 +1,8 @@
 #pragma once
 
-#include <map>
 #include <set>
 #include <string>
 
-#include "base/time.h"
 #include "daemon/monitor/cluster_monitor.h"
 #include "settings/settings.h"
 
@@ -18,7 +16,7 @@ class PollLog {
   void update(const ClusterMonitor& monitor, const PollResult& result);
 
  private:
-  void log_memory_limits(const report::HistoryUsage& use, const PollResult& result);
+  void log_series_limit(const PollResult& result);
   void log_problems(const collect::Problems& problems);
   void log_outage(const std::string& cause);
   // Logs a changed access mode, new reasons for missing data, an untested Pulsar version and triggered topic loads.
@@ -28,12 +26,11 @@ class PollLog {
   std::string outage_;  // the cause in the previous poll; empty if there was no outage
   std::string cluster_;
   std::set<collect::ProblemKey> problems_;  // Keys of the PollResult::problems that have been logged.
-  // When each memory limit, such as "history", was last reached. Prevents repeated warnings.
-  std::map<std::string, TimeMs> limits_reached_;
   std::set<std::string> expired_silences_;
   inventory::AccessMode last_access_mode_ = inventory::AccessMode::kDirect;
   std::int64_t logged_topic_load_count_ = 0;
   std::size_t missing_data_note_count_ = 0;
+  bool series_limit_logged_ = false;
   bool version_logged_ = false;
   bool clock_skew_logged_ = false;
 };

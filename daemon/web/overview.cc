@@ -63,7 +63,6 @@ void write_finding_counts(JsonWriter& json, const results::Evaluation& evaluatio
   std::map<std::pair<Severity, std::string_view>, std::int64_t, std::greater<>> by_rule;
   for (const auto& group : finding_groups(evaluation, [](const auto&) { return true; }))
     ++by_rule[{group.largest->severity, group.largest->rule}];
-  for (const auto& [key, count] : evaluation.omitted.by_rule) by_rule[{key.second, key.first}] += count;
   json.objects("findings_by_rule", by_rule, [&](const auto& entry) {
     json.member("rule", entry.first.second);
     json.member("severity", model::name_of(entry.first.first));

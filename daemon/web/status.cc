@@ -64,7 +64,8 @@ void write_poll(JsonWriter& json, const PublishedCluster& cluster, const Clock& 
   json.member("inspection_queue_length", snapshot.inspection_queue_length);
   json.member("pending_topics", poll.evaluation->totals().topics.pending);
   json.member("pending_time_left_ms", snapshot.pending_time_left_ms);
-  json.member("omitted_topics", poll.evaluation->omitted.topics);
+  json.member("untracked_topics", snapshot.untracked.topics);
+  json.member("untracked_subscriptions", snapshot.untracked.subscriptions);
   write_problems(json, cluster);
 }
 

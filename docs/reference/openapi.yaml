@@ -47,7 +47,8 @@ paths:
                       inspection_queue_length: 0
                       pending_topics: 0
                       pending_time_left_ms: null
-                      omitted_topics: 0
+                      untracked_topics: 0
+                      untracked_subscriptions: 0
                       brokers:
                         - {name: "broker-0:8080", reachable: true, partial: false, topics: 118, problem: null}
                       errors:
@@ -422,10 +423,6 @@ paths:
                   actions: {$ref: "#/components/schemas/Actions"}
                   cursors: {type: array, items: {$ref: "#/components/schemas/Cursor"}}
                   findings: {type: array, items: {$ref: "#/components/schemas/Finding"}}
-                  omitted:
-                    x-optional: true
-                    type: object
-                    properties: {topics: {type: integer}, findings: {type: integer}, reclaimable_bytes: {type: integer}}
                   removed: {type: array, items: {$ref: "#/components/schemas/RemovedCursor"}}
                   storage: {$ref: "#/components/schemas/Storage"}
                   coverage: {$ref: "#/components/schemas/Coverage"}
@@ -608,7 +605,8 @@ components:
             inspection_queue_length: {type: integer}
             pending_topics: {type: integer, description: The part of `coverage.unknown` that has not been read yet.}
             pending_time_left_ms: {type: [integer, "null"], description: The time to read them at the pace of the last poll.}
-            omitted_topics: {type: integer, description: Topics whose findings do not fit in `memory.max_bytes`.}
+            untracked_topics: {type: integer, description: Topics that do not fit in `memory.max_bytes`.}
+            untracked_subscriptions: {type: integer, description: Subscriptions of the topics whose latest statistics do not fit.}
             brokers:
               type: array
               items:

@@ -72,7 +72,7 @@ class AllTopicsEvaluator {
         history_walk_(history, snapshot, topics),
         evaluator_(snapshot, history.series(), patterns, thresholds, growth_, out),
         reuse_(snapshot, options.previous_snapshot, history.options()),
-        builder_(out, options.previous, topics.size(), options.max_detail_bytes) {}
+        builder_(out, options.previous, topics.size()) {}
 
   results::Growth run() && {
     for (std::size_t i = 0; i < topics_.size(); ++i) {
@@ -145,7 +145,7 @@ class AllTopicsEvaluator {
 
   void keep_for_report(results::Topic topic, std::vector<model::Finding> findings) {
     if (!topic.needed_by_rule && !advice_reads_view(topic, findings)) topic.view.reset();
-    builder_.keep_without_limit(std::move(topic), std::move(findings));
+    builder_.keep_details(std::move(topic), std::move(findings));
   }
 
   model::TopicSource& topics_;

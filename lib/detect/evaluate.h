@@ -1,6 +1,5 @@
 #pragma once
 
-#include <cstddef>
 #include <cstdint>
 #include <string_view>
 
@@ -20,15 +19,12 @@ enum class DetailLevel : std::uint8_t {
   kUnhealthy,  // also topics with a cursor in the state `unknown`, or a subscription without a consumer
   // Like kUnhealthy, but saves memory in a scan that is only printed: drops each topic's statistics and new history
   // unless a cluster-wide rule or the advice needs them. The result cannot be used for a cleanup plan or another poll.
-  // Ignores `max_detail_bytes`.
   kReport,
   kAll,
 };
 
 struct EvaluateOptions {
   DetailLevel detail = DetailLevel::kFindings;
-  // Memory limit for the topic details that the result keeps.
-  std::size_t max_detail_bytes = SIZE_MAX;
   // The previous poll of the same cluster, with the same history and settings. Healthy topics keep their verdicts from
   // it while only their traffic changes; see RowReuse. If both are null, every topic is evaluated.
   const model::Snapshot* previous_snapshot = nullptr;

@@ -65,11 +65,9 @@ bool RowReuse::has_same_settings_and_no_poll_gap(std::string_view topic) const {
 
 bool RowReuse::has_steady_cursors(const results::Topic& topic, const history::Topic& history) const {
   const auto is_ok = [](const auto& verdict) { return verdict.state == model::State::kOk; };
-  // A topic with deleted or untracked cursors cannot be skipped, because every poll must count those cursors against
-  // the history limits.
-  const auto is_live = [](const auto& cursor) {
-    return !cursor.second.lifetime.removed_ms && !cursor.second.lifetime.untracked;
-  };
+  // A topic with deleted cursors cannot be skipped, because every poll must count those cursors against the history
+  // limits.
+  const auto is_live = [](const auto& cursor) { return !cursor.second.lifetime.removed_ms; };
   return has_only_broker_stats(snapshot_, *topic.view) && std::ranges::all_of(topic.cursors, is_ok) &&
          std::ranges::all_of(topic.view->cursors, is_caught_up) && std::ranges::all_of(history.cursors, is_live);
 }

@@ -125,6 +125,15 @@ void retain_last_verdict(const CursorContext& c, model::CursorVerdict& verdict) 
   verdict.topic_reclaimable_bytes = history.pinned.reclaimable->topic_reclaimable_bytes;
 }
 
+// Removes from a retained verdict the claim that the cursor can be removed to free storage. Used for a topic with
+// untracked cursors, any of which may hold the same data.
+void withdraw_removal(model::CursorVerdict& verdict) {
+  verdict.consumer_gone = false;
+  verdict.reclaimable_bytes = std::nullopt;
+  verdict.topic_reclaimable_bytes = std::nullopt;
+  if (verdict.offloaded) verdict.offloaded = model::OffloadedBytes{.pinned = offloaded_or_zero(verdict).pinned};
+}
+
 // Saves the sizes that retain_last_verdict() reports while the cursor cannot be read.
 void store_reclaimable(const CursorContext& c, const model::CursorVerdict& verdict, history::PinnedStorage& pinned) {
   if (!is_abandoned_unused_or_suspect(last_known_state(verdict))) {
@@ -197,6 +206,7 @@ void TopicEvaluator::update_history(std::shared_ptr<const model::TopicView> topi
         annotations == history::SubscriptionAnnotations{} ? std::nullopt : std::optional(annotations);
   }
   slowest_.reset();
+  if (topic_->has_untracked_cursors) return;
   if (protections_.is_shadow(*topic_) || !build_trim_view(snapshot_, *topic_, unpacked.topic.topic_level, trim_))
     return;
   slowest_ = retention::find_slowest_cursors(trim_.topic);
@@ -214,7 +224,7 @@ bool TopicEvaluator::run_rules(const history::Topic& topic_history) {
   for (const auto& cursor : cursors_) classify(cursor, result_.cursors.emplace_back());
   fill_protections();
   if (slowest_) fill_reclaimable();
-  if (topic_->scalable) estimate_scalable_topic_reclaimable();
+  if (topic_->scalable && !topic_->has_untracked_cursors) estimate_scalable_topic_reclaimable();
   const bool shadow = !slowest_ && protections_.is_shadow(*topic_);
   for (auto& verdict : result_.cursors) {
     verdict.on_shadow_topic = shadow;
@@ -289,6 +299,7 @@ void TopicEvaluator::classify(const CursorContext& c, model::CursorVerdict& verd
   escalate_replicator_stall(c, disk_full_ms_, verdict);
   if (state == State::kUnknown) {
     if (c.history.verdict.is_known()) retain_last_verdict(c, verdict);
+    if (topic_->has_untracked_cursors) withdraw_removal(verdict);
   } else if (&c.history != &kNoHistory) {
     verdict.state_since_ms =
         c.last_state_was(state) ? c.history.verdict.state_since_ms.value_or(c.now) : snapshot_.at_ms;

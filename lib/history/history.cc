@@ -36,9 +36,6 @@ using NamedCursorHistory = std::pair<std::string, CursorHistory>;
 
 bool cursor_name_less(const NamedCursorHistory& a, const NamedCursorHistory& b) { return a.first < b.first; }
 
-// Estimated packed size of a new topic or cursor, in bytes.
-std::size_t estimated_size(std::string_view name) { return 64 + name.size(); }
-
 bool topic_name_less(const PackedTopic& a, const PackedTopic& b) { return a.name() < b.name(); }
 
 void insert_topics_sorted(std::vector<PackedTopic>& topics, std::vector<PackedTopic>& added) {
@@ -103,13 +100,8 @@ void History::PollUpdater::observe_topic_level(const model::TopicView& topic) {
 void History::PollUpdater::load_topic_history(const model::TopicView& topic) {
   current_ = find_packed_topic(topic.name);
   if (current_ == nullptr && (!topic.cursors.empty() || topic.has_size())) {
-    if (history_.available_bytes() < estimated_size(topic.name)) {
-      ++history_.overflow_.topics;
-      history_.memory_full_ = true;
-    } else {
-      current_ = &added_.emplace_back(topic.name);
-      history_.adjust_totals(*current_, 1);
-    }
+    current_ = &added_.emplace_back(topic.name);
+    history_.adjust_totals(*current_, 1);
   }
   if (current_ != nullptr) {
     current_->unpack(unpacked_topic_);
@@ -169,24 +161,6 @@ void History::PollUpdater::add_new_cursors(const model::TopicView& topic) {
   if (unpacked_topic_.cursors.size() == known) return;
   std::sort(unpacked_topic_.cursors.begin(), unpacked_topic_.cursors.end(), cursor_name_less);
   find_cursors(topic);
-  enforce_memory_limit(topic);
-}
-
-// Marks new cursors as `untracked` if their history would exceed the memory limit. Rules still check these cursors, but
-// nothing is remembered about them between polls.
-void History::PollUpdater::enforce_memory_limit(const model::TopicView& topic) {
-  auto available = history_.available_bytes();
-  for (std::size_t i = 0; i < topic.cursors.size(); ++i) {
-    if (cursor_histories_[i] == nullptr || cursor_histories_[i]->lifetime.seen_ms) continue;
-    const auto needed = estimated_size(topic.cursors[i].name);
-    cursor_histories_[i]->lifetime.untracked = current_ == nullptr || needed > available;
-    if (cursor_histories_[i]->lifetime.untracked) {
-      ++history_.overflow_.cursors;
-      history_.memory_full_ = true;
-    } else {
-      available -= needed;
-    }
-  }
 }
 
 // Marks cursors that are missing from `topic` as deleted, unless no response has listed the topic's cursors yet.
@@ -239,10 +213,7 @@ bool History::PollUpdater::follows_gap() const {
 
 void History::PollUpdater::update_last_consumer(const model::CursorView& cursor, CursorHistory& history) const {
   if (!cursor.consumer_identity) return;
-  // Store consumer identities only while half of the history's memory is free, to leave room for new cursors.
-  const bool has_room = history_.bytes_ < history_.options_.max_bytes / 2;
-  history.consumers.set_last_consumer(has_room ? *cursor.consumer_identity : model::ConsumerIdentity{},
-                                      snapshot_.at_ms);
+  history.consumers.set_last_consumer(*cursor.consumer_identity, snapshot_.at_ms);
 }
 
 History::OpenTopic History::PollUpdater::observe(const model::TopicView& topic) {
@@ -258,7 +229,7 @@ History::OpenTopic History::PollUpdater::observe(const model::TopicView& topic) 
     Observation seen{topic, topic.cursors[i], snapshot_.at_ms, drains, had_gap};
     add_prometheus_results(seen);
     if (topic.scalable) migrated_cursors_.copy_to_scalable_cursor(seen, history.consumers);
-    const bool awaits_position = !history.position.mark_delete && !history.lifetime.untracked;
+    const bool awaits_position = !history.position.mark_delete;
     history.observe(seen, history_.options_);
     update_last_consumer(seen.cursor, history);
     if (!seen.exports.empty()) {
@@ -313,12 +284,6 @@ void History::erase_consumer_identities() {
   }
 }
 
-History::OverflowCounts History::take_overflow_counts() {
-  overflow_.series = series_.take_rejected_count();
-  overflow_.evicted = evictor_.take_evicted_count();
-  return std::exchange(overflow_, {});
-}
-
 const PackedTopic* History::packed(std::string_view topic) const {
   return find_sorted(topics_, topic, &PackedTopic::name);
 }
@@ -334,7 +299,7 @@ std::optional<Topic> History::unpack_topic(std::string_view topic) const {
 void History::drop_cursors(std::vector<NamedCursorHistory>& cursors, TimeMs now) {
   std::erase_if(cursors, [&](const auto& cursor) {
     const auto& [name, history] = cursor;
-    if (!history.lifetime.removed_ms) return history.lifetime.untracked;
+    if (!history.lifetime.removed_ms) return false;
     return now - *history.lifetime.removed_ms > options_.keep_removed.count() ||
            !evictor_.try_keep(TombstoneEvictor::eviction_rank(history, now), TombstoneEvictor::eviction_weight(name));
   });
@@ -358,7 +323,7 @@ void History::evict_expired(TimeMs now) {
     if (evict) adjust_totals(topic, -1);
     return evict;
   });
-  evictor_.end_poll(options_.max_removed, std::exchange(memory_full_, false));
+  evictor_.end_poll(options_.max_removed);
 }
 
 // Returns true if the history of a topic that the current poll did not find should be dropped.

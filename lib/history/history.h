@@ -1,6 +1,6 @@
 #pragma once
 // History of all topics and durable cursors of one cluster. Topics are stored packed and are unpacked one at a time for
-// evaluation. HistoryOptions limits memory use and how long deleted cursors are kept. Not thread-safe.
+// evaluation. HistoryOptions limits how many deleted cursors are kept, and for how long. Not thread-safe.
 
 #include <cstddef>
 #include <functional>
@@ -94,7 +94,6 @@ class History {
     // Fills `cursor_histories_` with the history of each of the topic's cursors.
     void find_cursors(const model::TopicView& topic);
     void add_new_cursors(const model::TopicView& topic);
-    void enforce_memory_limit(const model::TopicView& topic);
     void mark_deleted_cursors(const model::TopicView& topic);
     void update_last_consumer(const model::CursorView& cursor, CursorHistory& history) const;
     // True if monitoring of the current topic was interrupted for a long time before this poll.
@@ -126,16 +125,6 @@ class History {
   // Returns true if stored consumer identities were erased since the last call. They are erased when
   // HistoryOptions::remember_consumers is turned off.
   bool take_consumers_erased_flag() { return std::exchange(erased_consumers_, false); }
-
-  // Counts of objects dropped because of history limits since the last take_overflow_counts() call.
-  struct OverflowCounts {
-    std::size_t topics = 0;
-    // Number of cursors left without history, including those whose whole topic did not fit in memory.
-    std::size_t cursors = 0;
-    std::size_t series = 0;   // time series samples that were rejected
-    std::size_t evicted = 0;  // number of deleted cursors and topics whose history was dropped early
-  };
-  OverflowCounts take_overflow_counts();
 
   // Unpacks and returns a copy of the topic's history, or nullopt if there is none.
   std::optional<Topic> unpack_topic(std::string_view topic) const;
@@ -170,11 +159,10 @@ class History {
   PackedTopic::Change repack(PackedTopic& packed, Topic& topic);
   // Adds the topic's cursor count and memory use to the totals if `sign` is 1, or subtracts them if it is -1.
   void adjust_totals(const PackedTopic& topic, int sign);
-  std::size_t available_bytes() const { return options_.max_bytes > bytes_ ? options_.max_bytes - bytes_ : 0; }
   // Adds `by` to the stored timestamps after a jump of the local clock.
   void shift(Duration by);
   void erase_consumer_identities();
-  // Erases the cursors that do not fit in memory, and the deleted cursors that are too old or too many to keep.
+  // Erases the deleted cursors that are too old or too many to keep.
   void drop_cursors(std::vector<std::pair<std::string, CursorHistory>>& cursors, TimeMs now);
   bool should_evict(const PackedTopic& topic, TimeMs now);
 
@@ -185,8 +173,6 @@ class History {
   ExportedCursors cursors_from_prometheus_;
   Backfill backfill_;
   std::size_t unrestored_cursor_count_ = 0;
-  OverflowCounts overflow_;
-  bool memory_full_ = false;                   // the memory limit rejected a topic or cursor in this poll
   bool may_store_consumer_identities_ = true;  // false once erase_consumer_identities() has run
   bool erased_consumers_ = false;
   TombstoneEvictor evictor_;

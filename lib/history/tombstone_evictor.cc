@@ -15,7 +15,6 @@ bool TombstoneEvictor::try_keep(Rank rank, std::size_t weight) {
   const bool evict = cutoff_ && (rank < cutoff_->rank || (rank == cutoff_->rank && cutoff_->weight > 0));
   if (evict) {
     if (rank == cutoff_->rank) cutoff_->weight -= std::min(cutoff_->weight, weight);
-    ++evicted_count_;
     return false;
   }
   retained_.emplace_back(rank, weight);
@@ -23,9 +22,8 @@ bool TombstoneEvictor::try_keep(Rank rank, std::size_t weight) {
   return true;
 }
 
-void TombstoneEvictor::end_poll(std::size_t capacity, bool memory_full) {
+void TombstoneEvictor::end_poll(std::size_t capacity) {
   cutoff_.reset();
-  if (memory_full) capacity = std::min(capacity, retained_weight_ / 2);
   if (retained_weight_ > capacity) {
     std::sort(retained_.begin(), retained_.end());
     auto over = retained_weight_ - capacity;

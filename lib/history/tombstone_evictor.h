@@ -40,12 +40,8 @@ class TombstoneEvictor {
   // Returns true to keep the history of a deleted cursor or topic, and false to evict it. Call once per poll for each
   // of them.
   bool try_keep(Rank rank, std::size_t weight);
-  // Selects the deleted cursors and topics to evict in the next poll, so that at most `capacity` remain. If
-  // `memory_full` is set, about half are selected even below that limit.
-  void end_poll(std::size_t capacity, bool memory_full);
-
-  // Returns how many deleted cursors and topics were evicted from the history since the last call.
-  std::size_t take_evicted_count() { return std::exchange(evicted_count_, 0); }
+  // Selects the deleted cursors and topics to evict in the next poll, so that at most `capacity` remain.
+  void end_poll(std::size_t capacity);
 
  private:
   // The threshold for evicting the history of deleted cursors and topics. Those with a sort key below `rank` are
@@ -59,7 +55,6 @@ class TombstoneEvictor {
   std::vector<WeightedRank> retained_;  // deleted cursors and topics kept in the current poll
   std::size_t retained_weight_ = 0;
   std::optional<Cutoff> cutoff_;
-  std::size_t evicted_count_ = 0;
 };
 
 }  // namespace tidemark::history

@@ -264,7 +264,6 @@ void Inventory::reconcile() {
   if (scheduler_) ingester_.schedule_largest_topics();
   state_.scalable.update(state_.access.is_per_topic());
   state_.topics.evict(state_.metadata_read_ms);
-  state_.topics.limit_cached_responses();
   if (scheduler_) scheduler_->rebuild_queues();
 }
 

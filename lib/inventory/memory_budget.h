@@ -7,14 +7,21 @@
 
 namespace tidemark::inventory {
 
-// Divides memory.max_bytes among the parts of the daemon that grow with the cluster. An object is a topic or a
-// subscription. The sizes were measured with tests/bench/scale_bench.py and include allocator overhead.
+// The properties of a topic that decide how much memory it takes. All are 0 while only its name is known.
+struct TopicSize {
+  std::uint32_t objects = 0;            // the topic and its subscriptions; see MemoryBudget::object_count_for_name()
+  std::uint32_t possible_findings = 0;  // subscriptions that have a finding, or will get one if nothing changes
+  std::uint32_t ledgers = 0;
+};
+
+// Divides memory.max_bytes among the parts of the daemon that grow with the cluster. All results are in bytes unless
+// they are counts. The sizes were measured with tests/bench/scale_bench.py and include allocator overhead. Immutable.
 //
-// Every monitored object has a fixed cost. Up to half of the remaining memory holds the responses and cursor positions
-// of inspected topics, and the rest holds findings.
+// TopicCache enforces the limit on topics and subscriptions. It charges each topic in advance for everything that the
+// later steps keep about it, so the history and the results need no limit of their own.
 class MemoryBudget {
  public:
-  MemoryBudget() = default;  // no memory limit, but at most 5 million topics and subscriptions
+  MemoryBudget() = default;  // for one-time commands: only a limit that no real cluster reaches
   // Each of the `clusters` that the process monitors gets an equal share.
   MemoryBudget(std::size_t process_bytes, std::size_t clusters)
       : bytes_((process_bytes - std::min(process_bytes, kBaseBytes)) / std::max<std::size_t>(1, clusters)) {}
@@ -25,28 +32,33 @@ class MemoryBudget {
     return std::max<std::size_t>(1, name.size() / 64);
   }
 
-  // Returns how many objects can be monitored. It leaves at least a fifth of the memory for inspections and findings.
-  std::size_t max_objects() const { return bytes_ == SIZE_MAX ? 5'000'000 : bytes_ / 5 * 4 / kBytesPerObject; }
-  // `objects` is the number of monitored topics and subscriptions. max_inspected_objects() returns how many of them can
-  // have their stats and internalStats cached. max_detail_bytes() returns the memory left for findings.
-  std::size_t max_inspected_objects(std::size_t objects) const {
-    return bytes_left_after(objects) / 2 / kBytesPerInspectedObject;
+  // Estimates the memory for a topic's responses, history and results.
+  static std::size_t estimate_topic_bytes(const std::string& name, const TopicSize& size) {
+    std::size_t bytes = object_count_for_name(name) * kBytesPerTopicName + size.objects * kBytesPerObject;
+    if (size.possible_findings == 0) return bytes;
+    // The results keep a topic with a finding unpacked, with all of its subscriptions and ledgers.
+    bytes += size.objects * kBytesPerUnpackedObject;
+    bytes += size.ledgers * kBytesPerUnpackedLedger;
+    bytes += size.possible_findings * kBytesPerFinding;
+    return bytes;
   }
-  std::size_t max_detail_bytes(std::size_t objects) const {
-    const auto room =
-        bytes_left_after(objects) - std::min(objects, max_inspected_objects(objects)) * kBytesPerInspectedObject;
-    // Subtract the memory for /metrics, then divide by 2.2: the findings of two polls exist at the same time, and heap
-    // fragmentation adds 10%.
-    return (room - std::min(room / 8 * 3, kMaxMetricsBytes)) / 11 * 5;
+
+  // The limit on the sum of estimate_topic_bytes().
+  std::size_t max_topic_bytes() const {
+    if (bytes_ == SIZE_MAX) return kMaxTopicBytesWithoutLimit;
+    return bytes_ - std::min(bytes_ / 4, kMaxMetricsBytes);
   }
+  // The part of max_topic_bytes() that new topics and subscriptions may fill. The rest is for new findings about the
+  // monitored ones.
+  std::size_t max_bytes_for_new_objects() const { return max_topic_bytes() / 20 * 19; }
+  // How many topics fit if only their names are known.
+  std::size_t max_topics() const { return max_topic_bytes() / kBytesPerTopicName; }
 
   // The memory for storing lists of names and responses that are much larger than usual.
   std::size_t max_large_response_bytes() const { return kBaseBytes / 8 + bytes_ / 4; }
   // The memory limit for all responses that are being received, including their estimated size after decoding.
   std::size_t max_buffer_bytes() const { return kBaseBytes / 2 + bytes_ / 8; }
 
-  // The memory limit of the history. It matters only if names are long; otherwise max_objects() is reached first.
-  std::size_t max_history_bytes() const { return bytes_ / 4; }
   // The maximum number of deleted topics and cursors that the history remembers.
   std::size_t max_removed() const { return bytes_ / (32 << 10); }
   // The maximum number of time series in the history. kBaseBytes covers the memory of the first 20,000.
@@ -54,14 +66,15 @@ class MemoryBudget {
 
  private:
   static constexpr std::size_t kBaseBytes = std::size_t{40} << 20;  // code, buffers and time series
-  static constexpr std::size_t kBytesPerObject = 450;
-  static constexpr std::size_t kBytesPerInspectedObject = 350;
+  static constexpr std::size_t kBytesPerTopicName = 700;
+  static constexpr std::size_t kBytesPerObject = 425;  // includes the responses of an inspection
+  // The next three sizes count twice what one poll needs, because the results of two polls exist at the same time.
+  static constexpr std::size_t kBytesPerUnpackedObject = 2500;
+  static constexpr std::size_t kBytesPerUnpackedLedger = 200;
+  static constexpr std::size_t kBytesPerFinding = 4000;
   // The most memory to set aside for the /metrics text, which stops growing at the limits on exported series.
-  static constexpr std::size_t kMaxMetricsBytes = std::size_t{128} << 20;
-
-  std::size_t bytes_left_after(std::size_t objects) const {
-    return bytes_ - std::min(objects, max_objects()) * kBytesPerObject;
-  }
+  static constexpr std::size_t kMaxMetricsBytes = std::size_t{40} << 20;
+  static constexpr std::size_t kMaxTopicBytesWithoutLimit = std::size_t{16} << 30;
 
   std::size_t bytes_ = SIZE_MAX;
 };

@@ -32,6 +32,15 @@ void add_missing_data_notes(const ClusterState& state, const std::vector<std::st
 
 constexpr const char* kSelectedNamespacesNote = "Only the namespaces that clusters[].namespaces selects are monitored.";
 
+void add_untracked_counts(ClusterState& state, model::Snapshot& snapshot) {
+  const model::Untracked untracked = state.topics.count_untracked();
+  snapshot.untracked = untracked;
+  if (untracked.topics == 0 && untracked.subscriptions == 0) return;
+  snapshot.missing_data_notes.push_back(
+      fmt::format("The memory limit is reached, so {} and {} are not monitored. Raise memory.max_bytes and restart.",
+                  counted(untracked.topics, "topic"), counted(untracked.subscriptions, "subscription")));
+}
+
 void apply_namespace_selection(const ClusterState& state, model::Snapshot& snapshot) {
   snapshot.selection = state.options.filter.namespaces;
   // Drop the namespaces that are not selected. A recording may have been made with another selection.
@@ -100,12 +109,11 @@ void add_topics(ClusterState& state, model::Snapshot& snapshot) {
     if (found != snapshot.namespaces.end()) {
       auto& ns = found->second;
       if (ns.deleted) continue;
-      if (entry->oversized) ++ns.oversized_topics;
+      if (entry->is_oversized()) ++ns.oversized_topics;
     }
     const auto index = state.views.add(*entry);
     if (entry->may_need_protection) marks.add(*state.views.peek_view(index));
   }
-  snapshot.deferred_inspections = state.topics.deferred_inspections();
   for (auto& [name, ns] : snapshot.namespaces)
     ns.untracked_topics = ns.deleted ? 0 : state.topics.rejected_topics_in(name);
 }
@@ -185,6 +193,7 @@ std::shared_ptr<model::Snapshot> build_snapshot(ClusterState& state) {
   snapshot->triggered_topic_loads = state.triggered_topic_loads;
   state.topic_list_check.add_results(snapshot->namespaces);
   add_topics(state, *snapshot);
+  add_untracked_counts(state, *snapshot);
   return snapshot;
 }
 

@@ -237,7 +237,7 @@ std::vector<std::string_view> Topology::unselected_namespaces() const {
 }
 
 bool Topology::add_active_namespace(const std::string& ns) {
-  const bool fits = ns.size() < 256 && namespaces_with_topics_.size() < 1000 + options_.memory.max_objects() / 64;
+  const bool fits = ns.size() < 256 && namespaces_with_topics_.size() < 1000 + options_.memory.max_topics() / 64;
   if (fits || is_namespace_listed(ns)) namespaces_with_topics_.insert(ns);
   return namespaces_with_topics_.contains(ns);
 }

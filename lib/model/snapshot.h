@@ -224,6 +224,8 @@ struct TopicView {
   bool positions_read_since_unload = false;
   // True if the topic may be loaded on a broker that sent no statistics.
   bool owner_unreachable = false;
+  // True if the topic's latest response did not fit in memory.max_bytes. `cursors` is then outdated and may lack some.
+  bool has_untracked_cursors = false;
 
   // Interval between requests for this topic's stats, or for its internal-info if it is unloaded. 0 if no requests are
   // scheduled, as when replaying a recording.
@@ -269,6 +271,12 @@ inline const CursorView* find_cursor(const TopicView& topic, std::string_view na
   if (at == cursors.end() || at->name != name) at = std::ranges::find(cursors, name, &CursorView::name);
   return at != cursors.end() ? &*at : nullptr;
 }
+
+// What is not monitored because memory.max_bytes is reached.
+struct Untracked {
+  std::int64_t topics = 0;  // topics and partitions of which nothing is kept; their subscriptions are not counted
+  std::int64_t subscriptions = 0;  // all subscriptions of the topics with TopicView::has_untracked_cursors
+};
 
 struct NamespaceView {
   std::string name;  // namespace name as "tenant/namespace"
@@ -518,8 +526,7 @@ struct Snapshot {
   // The estimated time until every topic has been read once, at the speed of this poll. Empty if this poll read no
   // topic for the first time.
   std::optional<std::int64_t> pending_time_left_ms;
-  // The number of unhealthy topics whose stats and internalStats are not requested, to stay within memory.max_bytes.
-  std::int64_t deferred_inspections = 0;
+  Untracked untracked;
 };
 
 }  // namespace tidemark::model

@@ -4,7 +4,6 @@
 #include <cassert>
 #include <iterator>
 #include <map>
-#include <tuple>
 #include <utility>
 
 #include "base/prefetch.h"
@@ -13,24 +12,6 @@
 
 namespace tidemark::results {
 namespace {
-
-// Estimated memory per object, including its strings, its details and the metrics that are built from it.
-constexpr std::size_t kBytesPerVerdict = sizeof(model::CursorVerdict) + 250;
-constexpr std::size_t kBytesPerLedger = sizeof(model::Ledger) + sizeof(model::LedgerSums);
-constexpr std::size_t kBytesPerFinding = sizeof(model::Finding) + 1300;
-
-std::size_t estimate_view_memory_bytes(const model::TopicView& topic) {
-  auto bytes = sizeof(Topic) + sizeof topic + 4 * topic.name.size() + topic.ledgers.list().size() * kBytesPerLedger;
-  for (const auto& cursor : topic.cursors) {
-    bytes += sizeof cursor + sizeof(BacklogProjection) + kBytesPerVerdict + 4 * cursor.name.size() +
-             cursor.acked.size() * sizeof(model::AckRange) +
-             topic.name.size() / 256 * 1024;  // A cursor's finding repeats the topic's name.
-    for (const auto& consumer : cursor.consumer_list)
-      bytes += sizeof consumer + consumer.name.size() + consumer.address.size();
-    for (const auto& [key, value] : cursor.properties) bytes += 100 + key.size() + value.size();
-  }
-  return bytes;
-}
 
 bool all_healthy_and_connected(const SubscriptionCounts& counts) {
   return counts.by_state[model::State::kOk] == counts.by_state.total() && counts.connected == counts.by_state.total() &&
@@ -75,11 +56,8 @@ void delete_rows(std::vector<TopicRow>* rows) {
 
 }  // namespace
 
-Builder::Builder(Evaluation& out, const Evaluation* previous, std::size_t topics, std::size_t max_detail_bytes)
-    : out_(out),
-      rows_(new std::vector<TopicRow>, delete_rows),
-      previous_(previous),
-      max_detail_bytes_(max_detail_bytes) {
+Builder::Builder(Evaluation& out, const Evaluation* previous, std::size_t topics)
+    : out_(out), rows_(new std::vector<TopicRow>, delete_rows), previous_(previous) {
   rows_->reserve(topics);
 }
 
@@ -118,55 +96,14 @@ bool Builder::add(Topic& topic) {
 
 void Builder::set_hints(ReuseHints hints) { rows_->back().hints = hints; }
 
-// True if `a` is more worth keeping than `b`. Ties are broken by name, so that every poll keeps the same topics.
-bool Builder::ranks_higher(const DetailedTopic& a, const DetailedTopic& b) {
-  const auto rank = [](const DetailedTopic& details) {
-    const auto& pinned = details.topic->totals.pinned;
-    return std::tuple(details.critical, pinned.reclaimable_bytes.value_or(0),
-                      pinned.pinned_bytes.value_or(details.topic->view->backlog_bytes.value_or(0)));
-  };
-  return std::pair(rank(a), b.row) > std::pair(rank(b), a.row);
-}
-
 void Builder::keep_details(Topic topic, std::vector<model::Finding> findings) {
-  assert(topic.view && topic.name == rows_->back().name());
-  DetailedTopic details;
-  details.row = rows_->size() - 1;
-  details.memory_bytes = estimate_view_memory_bytes(*topic.view) + findings.size() * kBytesPerFinding;
-  details.critical = std::ranges::count(findings, model::Severity::kCritical, &model::Finding::severity) > 0;
-  details.topic = std::make_shared<const Topic>(std::move(topic));
-  details.findings = std::move(findings);
-  // Reject a topic that exceeds the whole budget before it can evict other topics.
-  if (details.memory_bytes > max_detail_bytes_) return count_as_omitted(details);
-  detail_bytes_ += details.memory_bytes;
-  detailed_topics_.push_back(std::move(details));
-  std::ranges::push_heap(detailed_topics_, ranks_higher);
-  while (detail_bytes_ > max_detail_bytes_) {
-    std::ranges::pop_heap(detailed_topics_, ranks_higher);
-    detail_bytes_ -= detailed_topics_.back().memory_bytes;
-    count_as_omitted(detailed_topics_.back());
-    detailed_topics_.pop_back();
-  }
-}
-
-void Builder::keep_without_limit(Topic topic, std::vector<model::Finding> findings) {
-  assert(detailed_topics_.empty() && topic.name == rows_->back().name());
-  repoint_names_to_row(rows_->back(), topic);
-  store_detailed_topic(rows_->size() - 1, std::make_shared<const Topic>(std::move(topic)), std::move(findings));
-}
-
-void Builder::store_detailed_topic(std::size_t row, TopicPtr topic, std::vector<model::Finding> findings) {
-  (*rows_)[row].detailed = true;
-  (*rows_)[row].detailed_index = static_cast<std::uint32_t>(out_.detailed_.size());
-  out_.detailed_.push_back(std::move(topic));
+  TopicRow& row = rows_->back();
+  assert(topic.name == row.name());
+  if (!topic.view) repoint_names_to_row(row, topic);
+  row.detailed = true;
+  row.detailed_index = static_cast<std::uint32_t>(out_.detailed_.size());
+  out_.detailed_.push_back(std::make_shared<const Topic>(std::move(topic)));
   std::ranges::move(findings, std::back_inserter(out_.findings));
-}
-
-void Builder::count_as_omitted(const DetailedTopic& details) {
-  auto& omitted = out_.omitted;
-  ++omitted.topics;
-  omitted.reclaimable_bytes += details.topic->totals.pinned.reclaimable_bytes.value_or(0);
-  for (const auto& finding : details.findings) ++omitted.by_rule[{finding.rule, finding.severity}];
 }
 
 void Builder::add_partitioned_topic(std::span<const std::size_t> partitions, Totals& sum) {
@@ -245,9 +182,6 @@ void Builder::compute_totals() {
 }
 
 void Builder::finish(const model::Snapshot& snapshot) && {
-  std::ranges::sort(detailed_topics_, {}, &DetailedTopic::row);
-  for (auto& details : detailed_topics_)
-    store_detailed_topic(details.row, std::move(details.topic), std::move(details.findings));
   out_.rows_ = rows_;
   compute_totals();
   const auto add_coverage = [&](const std::string& ns, std::int64_t topics, std::int64_t evaluated) {

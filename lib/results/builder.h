@@ -23,8 +23,8 @@ struct ReuseHints {
 class Builder {
  public:
   // `previous` is the result of the previous poll, or null. `previous` and `out` must outlive the builder, and
-  // `out.at_ms` must be set. `max_detail_bytes` limits the memory used by keep_details().
-  Builder(Evaluation& out, const Evaluation* previous, std::size_t topics, std::size_t max_detail_bytes);
+  // `out.at_ms` must be set.
+  Builder(Evaluation& out, const Evaluation* previous, std::size_t topics);
 
   // Begins adding the topic `name`. Returns the ReuseHints that the previous poll stored for it, or nullptr if the
   // topic is new.
@@ -37,31 +37,14 @@ class Builder {
   bool add(Topic& topic);
   // Records whether the next poll may reuse the result of the most recently added topic.
   void set_hints(ReuseHints hints);
-  // Keeps the view, verdict details and findings of the topic that was added last. If memory runs out, topics with a
-  // critical finding are kept first, followed by those with the most reclaimable bytes. The others are counted in
-  // Evaluation::omitted.
+  // Keeps the view, verdict details and findings of the topic that was added last. If `topic.view` is null, the names
+  // in `topic` need to be valid only during the call.
   void keep_details(Topic topic, std::vector<model::Finding> findings);
-  // Like keep_details(), but ignores the memory limit. Do not mix the two in one evaluation. If `topic.view` is null,
-  // the names in `topic` need to be valid only during the call.
-  void keep_without_limit(Topic topic, std::vector<model::Finding> findings);
 
   // Stores the topics, their findings, the totals and the coverage in the evaluation.
   void finish(const model::Snapshot& snapshot) &&;
 
  private:
-  // A topic's full result and findings, kept in addition to its compact row as long as `max_detail_bytes_` allows.
-  struct DetailedTopic {
-    std::size_t row = 0;  // index in `rows_`
-    TopicPtr topic;
-    std::vector<model::Finding> findings;
-    std::size_t memory_bytes = 0;
-    bool critical = false;
-  };
-
-  static bool ranks_higher(const DetailedTopic& a, const DetailedTopic& b);
-  // Updates Evaluation::omitted for a topic whose findings are dropped because of the memory limit.
-  void count_as_omitted(const DetailedTopic& details);
-  void store_detailed_topic(std::size_t row, TopicPtr topic, std::vector<model::Finding> findings);
   // Adds the totals of one partitioned topic to `sum`. `partitions` are indices in `rows_`.
   void add_partitioned_topic(std::span<const std::size_t> partitions, Totals& sum);
   // Adds consecutive topics to their namespace's totals: row `first`, and the following rows whose names have the same
@@ -74,9 +57,6 @@ class Builder {
   const Evaluation* previous_;
   std::size_t next_previous_row_index_ = 0;  // index of the first row of `previous_` that start() has not passed
   const TopicRow* previous_row_ = nullptr;   // the current topic's row in the previous poll
-  std::size_t max_detail_bytes_;
-  std::size_t detail_bytes_ = 0;
-  std::vector<DetailedTopic> detailed_topics_;  // a heap with the lowest-ranking topic on top
   StorageRanking storage_;
 };
 

@@ -51,14 +51,6 @@ struct Topic {
 };
 using TopicPtr = std::shared_ptr<const Topic>;
 
-// Findings that were left out because of memory.max_bytes. Their cursors still count toward all totals.
-struct OmittedFindings {
-  std::int64_t topics = 0;
-  std::int64_t reclaimable_bytes = 0;
-  // The number of findings by rule name and severity.
-  std::map<std::pair<std::string, model::Severity>, std::int64_t> by_rule;
-};
-
 // A failure of the cluster that must be repaired before a cleanup can work.
 struct Outage {
   std::string cause;   // what has failed, in whole sentences
@@ -73,8 +65,7 @@ class Evaluation : public model::Measurements {
   // The totals of each namespace that has topics.
   const std::map<std::string, Totals, std::less<>>& namespaces() const { return namespaces_; }
 
-  // The topics that have a finding or that the caller of detect::evaluate() asked for, except those in `omitted`.
-  // Sorted by name.
+  // The topics that have a finding or that the caller of detect::evaluate() asked for. Sorted by name.
   std::span<const TopicPtr> detailed_topics() const { return detailed_; }
   // Returns a partition or non-partitioned topic, or nullptr if it is not monitored.
   TopicPtr find_topic(std::string_view name) const;
@@ -109,7 +100,6 @@ class Evaluation : public model::Measurements {
 
   TimeMs at_ms = 0;
   std::vector<model::Finding> findings;  // highest severity first
-  OmittedFindings omitted;
   Storage storage;
   std::optional<Outage> outage;
   std::vector<model::RemovedCursor> removed;  // cursors deleted within the last day

@@ -142,7 +142,7 @@ def main():
         used, longest_wait = watch(daemon, poll_started, args.polls, lambda: not args.inspect_all or sum(cluster.inspected) >= 0.99 * cluster.loaded)
         peak = memory_bytes(daemon.process.pid, "VmHWM")
         found = int(sum(daemon.values("tidemark_subscriptions", state="abandoned")))
-        omitted, skipped = (int(daemon.total("tidemark_memory_limited_topics", effect=effect)) for effect in ("findings_omitted", "not_inspected"))
+        untracked = int(daemon.total("tidemark_untracked"))
         api_memory = extra_memory(daemon)
         print(*(line for line in daemon.log_text().splitlines() if "max_bytes" in line), sep="\n")
     cpu = statistics.median(used)
@@ -152,9 +152,9 @@ def main():
           f"Longest /-/healthy wait:   {longest_wait * 1000:.0f} ms\n"
           f"Extra memory per request:  {api_memory / 1e6:.1f} MB\n"
           f"Abandoned subscriptions:   {found} of {expected}\n"
-          f"Limited by memory:         findings of {omitted} topics omitted, {skipped} topics not inspected")
+          f"Limited by memory:         {untracked} topics and subscriptions untracked")
     if args.memory_limit_mb:
-        return int(peak > args.memory_limit_mb * 1e6 or found > expected or (found < expected and not skipped))
+        return int(peak > args.memory_limit_mb * 1e6 or found > expected or (found < expected and not untracked))
     return int(found != expected)
 
 

@@ -38,7 +38,7 @@ inline results::Evaluation build_evaluation(std::vector<model::CursorVerdict> cu
 
   results::Evaluation evaluation;
   evaluation.at_ms = poll.at_ms;
-  results::Builder builder(evaluation, nullptr, topics.size(), SIZE_MAX);
+  results::Builder builder(evaluation, nullptr, topics.size());
   for (auto& [name, topic] : topics) {
     if (!topic.view) {
       auto view = std::make_shared<model::TopicView>();

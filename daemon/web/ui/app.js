@@ -123,14 +123,13 @@ function showClusterStatus(status, cluster) {
       "warning",
       `Stats are missing from ${failing} of ${format.count(poll.brokers.length, "broker")}. Their topics keep the last known state.`,
     );
+  } else if (poll?.untracked_topics || poll?.untracked_subscriptions) {
+    const topics = format.count(poll.untracked_topics, "topic");
+    const subscriptions = format.count(poll.untracked_subscriptions, "subscription");
+    showBanner("warning", `The memory limit is reached, so ${topics} and ${subscriptions} are not monitored. Raise memory.max_bytes.`);
   } else if (poll?.pending_topics) {
     const timeLeft = poll.pending_time_left_ms ? ` About ${format.duration(poll.pending_time_left_ms)} left.` : "";
     showBanner("neutral", `Not read yet: ${format.count(poll.pending_topics, "topic")}.${timeLeft}`);
-  } else if (poll?.omitted_topics) {
-    showBanner(
-      "warning",
-      `The findings of ${format.count(poll.omitted_topics, "topic")} are omitted because of memory.max_bytes.`,
-    );
   } else if (poll?.not_monitored.length) {
     showBanner("neutral", poll.not_monitored.join(" "));
   } else {

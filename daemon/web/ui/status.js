@@ -85,10 +85,8 @@ export async function statusPage({ status, cluster }) {
           ["Topics not read yet", format.number(poll.pending_topics)],
           ["Topics in an unknown state", format.number(coverage.unknown - poll.pending_topics)],
           ["Queued reads", format.number(poll.inspection_queue_length)],
-          [
-            "Topics omitted",
-            [format.number(poll.omitted_topics), poll.omitted_topics > 0 && muted(" Raise memory.max_bytes.")],
-          ],
+          ["Topics over the memory limit", format.number(poll.untracked_topics)],
+          ["Subscriptions over the memory limit", format.number(poll.untracked_subscriptions)],
         ),
       ),
       card(

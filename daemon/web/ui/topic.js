@@ -156,7 +156,7 @@ function missingBarText({ topic, ledgers, cursors }, findings) {
   if (ledgers) return "The topic's ledgers are empty, or their sizes are unknown.";
   return !findings.length && cursors.every((cursor) => cursor.state === "ok")
     ? "This topic has no finding, so its ledgers are not shown. Tidemark keeps them only for topics with a finding, to save memory."
-    : "The ledgers of this topic are not available. See the Status page for failed requests and omitted topics.";
+    : "The ledgers of this topic are not available. See the Status page for failed requests.";
 }
 
 function cursorCard(api, topic, findings, remove) {

@@ -25,8 +25,6 @@ struct HistoryOptions {
   Duration keep_removed{30LL * 24 * 3600000};  // how long deleted cursors and topics are remembered
   bool remember_consumers = true;              // if false, the saved last consumers are erased
 
-  // Memory limit for topic and cursor history. New topics and cursors are not tracked while it is reached.
-  std::size_t max_bytes = std::size_t{1} << 30;
   std::size_t max_removed = 100000;  // limit on remembered deleted cursors and topics
   std::size_t max_series = 20000;    // capacity of the TimeSeriesStore
 };

@@ -32,7 +32,7 @@ ScalableTopics::Topic* ScalableTopics::find_or_add_topic(const std::string& name
   const auto ns = model::namespace_of(name);
   const bool monitored = model::is_scalable(name) && !ns.empty() && !model::is_excluded_namespace(ns) &&
                          options_.shard.owns(ns) && options_.filter.matches_topic(name);
-  return monitored && topics_.size() < options_.memory.max_objects() ? &topics_[name] : nullptr;
+  return monitored && topics_.size() < options_.memory.max_topics() ? &topics_[name] : nullptr;
 }
 
 void ScalableTopics::restore(RestoredTopic saved) {
@@ -184,8 +184,7 @@ Result<void> ScalableTopics::ingest_stats(const model::Exchange& exchange, const
       route.segment, fmt::format("segment://{}/{}/-{}", route.ns,
                                  urls::percent_encode(model::parse_topic(route.topic)->local), route.segment));
   auto* entry = cache_.find_or_add_topic(name->second);
-  if (entry == nullptr || !cache_.reserve(*entry, stats->subscriptions, &pulsar::BrokerStatsSubscription::name))
-    return {};
+  if (entry == nullptr || !cache_.reserve(*entry, *stats)) return {};
   const auto json = options_.remember_consumers ? std::string_view(exchange.body) : std::string_view();
   entry->ingest_broker_stats(std::move(*stats), entry->owner.get().empty() ? exchange.name : entry->owner.get(), now_,
                              Duration{0}, json);
@@ -251,6 +250,8 @@ std::shared_ptr<const model::TopicView> ScalableTopics::view(std::string_view na
     parts.push_back({{.id = INT64_MAX}, nullptr, context.broker_stats_complete ? now_ : 0});
   auto view = merge_segments(key, parts);
   view.has_unseen_segments = view.has_unseen_segments || parts.empty();
+  view.has_untracked_cursors =
+      std::ranges::any_of(parts, [](const SegmentView& part) { return part.view && part.view->has_untracked_cursors; });
   view.listed = static_cast<bool>(topic.layout);
   view.internal_info_at_ms = topic.layout ? topic.layout_ms : 0;
   view.metadata_created_ms = newest_created_ms;

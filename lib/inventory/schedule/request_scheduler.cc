@@ -164,7 +164,7 @@ void RequestScheduler::rebuild_queues() {
 void RequestScheduler::queue_due_inspections() {
   const auto& brokers = state_.topology.brokers();
   for (auto* entry : state_.topics.entries()) {
-    const bool due = entry->schedule.due_ms != 0 && !entry->inspection_deferred;
+    const bool due = entry->schedule.due_ms != 0;
     const bool unread = state_.options.filter.current_consumers && entry->schedule.requested_ms == 0;
     // A stats request loads an unloaded topic, so queue only topics that a broker reported as loaded in this poll.
     if ((due || unread) && entry->broker_stats.at_ms == state_.now) {
@@ -258,7 +258,7 @@ std::vector<TopicCacheEntry*> RequestScheduler::queue_internal_info_requests() {
     // Request internal-info for an unhealthy topic, to get its cursor creation times and ledger close times. Also
     // request it for a topic that no broker has reported, if some broker sent no stats.
     const bool is_unreported = entry->broker_stats.at_ms == 0 && reads_unreported;
-    const bool needs_times = (entry->looks_unhealthy() || is_unreported) && !entry->inspection_deferred;
+    const bool needs_times = entry->looks_unhealthy() || is_unreported;
     // Delay a topic's first internal-info request while its broker is unstable, as during a restart. Do not delay later
     // requests, because they detect re-created subscriptions, whose reported age would otherwise be wrong.
     const bool is_due = schedule.requested_ms == 0 ? !is_paused(entry->owner) : schedule.forced && expired;

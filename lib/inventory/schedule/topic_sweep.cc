@@ -38,7 +38,7 @@ bool TopicSweep::should_request(const pulsar::Route& route) const {
   if (found == nullptr) return false;
   const auto& entry = *found;
   if (route.endpoint == pulsar::Endpoint::kStats) return entry.internal.at_ms == state_.now;
-  if (state_.options.load_topics) return !entry.oversized;
+  if (state_.options.load_topics) return !entry.is_oversized();
   return entry.info.at_ms == state_.now && entry.load_hint == pulsar::LoadHint::kLoaded;
 }
 

@@ -165,6 +165,7 @@ void assemble_into(TopicView& view, const TopicCacheEntry& entry, const TopicRes
   view.owner = entry.owner.get();
   view.system = entry.system;
   view.listed = entry.listed_ms != 0;
+  view.has_untracked_cursors = entry.is_oversized();
   view.pending = entry.first_reads.is_pending();
   view.loaded = loaded_state(entry, responses, context);
   view.broker_stats_at_ms = entry.broker_stats.at_ms;

@@ -1,11 +1,39 @@
 #include "inventory/topics/topic_cache.h"
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 
 #include "model/names.h"
 
 namespace tidemark::inventory {
+namespace {
+
+std::uint32_t to_saturated_count(std::size_t count) {
+  return static_cast<std::uint32_t>(std::min<std::size_t>(count, UINT32_MAX));
+}
+
+// Returns TopicSize::objects for a topic with `subscriptions`, whose names `name_of` returns.
+std::uint32_t count_objects(const TopicCacheEntry& entry, const auto& subscriptions, auto name_of) {
+  std::size_t objects = MemoryBudget::object_count_for_name(entry.name);
+  // Reserve extra capacity per subscription if the topic name is very long, because each finding copies that name.
+  const std::size_t repeats = entry.name.size() / 256;
+  for (const auto& item : subscriptions)
+    objects += MemoryBudget::object_count_for_name(std::invoke(name_of, item)) + repeats;
+  return to_saturated_count(objects);
+}
+
+// Counts the subscriptions among `cursors` for which `may_have_finding` returns true.
+std::uint32_t count_subscriptions_if(const TopicCacheEntry& entry, const auto& cursors, auto may_have_finding) {
+  std::size_t count = 0;
+  for (const auto& cursor : cursors) {
+    if (!may_have_finding(cursor)) continue;
+    if (model::classify_cursor_name(cursor.name, entry.system, {}) == model::CursorKind::kSubscription) ++count;
+  }
+  return to_saturated_count(count);
+}
+
+}  // namespace
 
 void TopicCache::begin_poll(TimeMs now) {
   now_ = now;
@@ -24,16 +52,19 @@ TopicCacheEntry* TopicCache::find_or_add_topic(const std::string& topic, Source 
   if (!is_supported(topic) || model::is_excluded_topic(*name) || !options_.filter.matches_topic(topic)) return nullptr;
   if (!options_.shard.owns(name->ns)) return nullptr;
   std::string ns{name->ns};
-  const bool ns_fits = topology_.add_active_namespace(ns);
+  const bool is_saved = source == Source::kSavedState;
+  const bool ns_fits = topology_.add_active_namespace(ns) || is_saved;
   if (!ns_fits) ns.resize(ns.rfind('/'));  // A topic with a slash in its name is counted in the enclosing namespace.
-  if (!ns_fits && !topology_.is_namespace_listed(ns)) return nullptr;
-  if (!ns_fits || objects() + MemoryBudget::object_count_for_name(topic) > capacity()) {
+  if (!ns_fits && !topology_.is_namespace_listed(ns)) ns.clear();
+  const std::size_t bytes = MemoryBudget::estimate_topic_bytes(topic, {});
+  const bool has_room = used_bytes_ + bytes <= options_.memory.max_bytes_for_new_objects();
+  if (!ns_fits || (!has_room && !is_saved)) {
     if (source == Source::kBrokerStats) ++rejected_[ns].in_broker_stats;
     if (source == Source::kTopicList) ++rejected_[ns].in_current_list;
     return nullptr;
   }
   if (source == Source::kBrokerStats) topology_.on_namespace_loaded(ns);
-  topic_objects_ += MemoryBudget::object_count_for_name(topic);
+  used_bytes_ += bytes;
   auto& entry = entries_.add(topic);
   entry.epoch = initial_epoch_;
   entry.ns = ns;
@@ -42,22 +73,63 @@ TopicCacheEntry* TopicCache::find_or_add_topic(const std::string& topic, Source 
   return &entry;
 }
 
-bool TopicCache::reserve_objects(TopicCacheEntry& entry, std::size_t needed) {
-  const auto others = tracked_objects_ - entry.tracked_objects;
-  entry.oversized = needed > entry.tracked_objects && others + needed > capacity();
-  // An oversized topic is cached without its subscriptions. Still count the topic itself toward the cache limit, so
-  // that oversized topics cannot use unlimited memory.
-  if (entry.oversized)
-    needed = std::max<std::size_t>(entry.tracked_objects, MemoryBudget::object_count_for_name(entry.name));
-  tracked_objects_ = others + needed;
-  entry.tracked_objects = static_cast<std::uint32_t>(needed);
-  return !entry.oversized;
+bool TopicCache::resize(TopicCacheEntry& entry, const TopicSize& size, std::size_t subscriptions) {
+  const std::size_t old_bytes = MemoryBudget::estimate_topic_bytes(entry.name, entry.size);
+  const std::size_t new_bytes = MemoryBudget::estimate_topic_bytes(entry.name, size);
+  const bool has_new_objects = size.objects > entry.size.objects;
+  const std::size_t limit =
+      has_new_objects ? options_.memory.max_bytes_for_new_objects() : options_.memory.max_topic_bytes();
+  const std::size_t total_bytes = used_bytes_ - old_bytes + new_bytes;
+  if (new_bytes > old_bytes && total_bytes > limit) {
+    entry.untracked_subscriptions = to_saturated_count(std::max<std::size_t>(1, subscriptions));
+    return false;
+  }
+  used_bytes_ = total_bytes;
+  entry.size = size;
+  entry.untracked_subscriptions = 0;
+  return true;
+}
+
+bool TopicCache::reserve(TopicCacheEntry& entry, const pulsar::BrokerStatsTopic& response) {
+  // A subscription without a consumer becomes idle or unused in time. Any other backlog is normal, unless the topic's
+  // earlier stats showed an anomaly.
+  const bool has_anomaly = entry.schedule.reason == InspectionReason::kAnomaly;
+  const auto may_be_stuck = [&](const auto& cursor) { return has_anomaly && cursor.backlog_entries > 0; };
+  const auto may_have_finding = [&](const auto& subscription) {
+    return subscription.consumers.value_or(0) == 0 || may_be_stuck(subscription);
+  };
+  TopicSize size = entry.size;
+  size.objects = count_objects(entry, response.subscriptions, &pulsar::BrokerStatsSubscription::name);
+  size.possible_findings = count_subscriptions_if(entry, response.subscriptions, may_have_finding);
+  size.possible_findings += static_cast<std::uint32_t>(std::ranges::count_if(response.replicators, may_be_stuck));
+  return resize(entry, size, response.subscriptions.size());
+}
+
+bool TopicCache::reserve(TopicCacheEntry& entry, const pulsar::TopicStats& response) {
+  const auto has_no_consumer = [](const auto& subscription) { return subscription.consumers.empty(); };
+  TopicSize size = entry.size;
+  size.objects = count_objects(entry, response.subscriptions, &pulsar::StatsSubscription::name);
+  size.possible_findings = count_subscriptions_if(entry, response.subscriptions, has_no_consumer);
+  return resize(entry, size, response.subscriptions.size());
+}
+
+bool TopicCache::reserve(TopicCacheEntry& entry, const pulsar::InternalInfo& response, bool is_unloaded) {
+  // The metadata does not show consumers, so it cannot overrule the broker stats that were refused in this poll.
+  if (entry.is_oversized() && entry.rare().seen_loaded_ms == now_) return false;
+  const auto every_cursor = [](const auto& /*cursor*/) { return true; };
+  TopicSize size = entry.size;
+  size.objects = count_objects(entry, response.cursors, &pulsar::InfoCursor::name);
+  size.ledgers = to_saturated_count(response.ledgers.size());
+  if (is_unloaded) size.possible_findings = count_subscriptions_if(entry, response.cursors, every_cursor);
+  return resize(entry, size, response.cursors.size());
 }
 
 void TopicCache::restore(RestoredTopic topic) {
-  auto* entry = find_or_add_topic(topic.name);
+  auto* entry = find_or_add_topic(topic.name, Source::kSavedState);
   if (entry == nullptr) return;
-  if (!reserve(*entry, topic.cursors, std::identity{})) return;
+  const TopicSize size{.objects = count_objects(*entry, topic.cursors, std::identity{}),
+                       .possible_findings = topic.cursors_with_finding};
+  if (!resize(*entry, size, topic.cursors.size())) return;
   entry->epoch = topic.epoch;
   entry->has_delayed_messages = topic.has_delayed_messages;
   topic.name.clear();  // avoids keeping a second copy of the name
@@ -121,8 +193,7 @@ void TopicCache::evict(TimeMs metadata_read_ms) {
   entries_.erase_if([&](const TopicCacheEntry& entry) {
     const bool is_unselected = checks_selection && !options_.filter.matches_topic(entry.name);
     if (!is_unselected && !should_evict(entry, metadata_read_ms)) return false;
-    tracked_objects_ -= entry.tracked_objects;
-    topic_objects_ -= MemoryBudget::object_count_for_name(entry.name);
+    used_bytes_ -= MemoryBudget::estimate_topic_bytes(entry.name, entry.size);
     initial_epoch_ = std::max(initial_epoch_, entry.epoch + 1);
     return true;
   });
@@ -132,35 +203,6 @@ void TopicCache::evict(TimeMs metadata_read_ms) {
   std::erase_if(listed_ms_, [&](const auto& item) {
     return !topology_.is_namespace_listed(item.first) && !has_topics(item.first);
   });
-}
-
-void TopicCache::limit_cached_responses() {
-  auto room = options_.memory.max_inspected_objects(objects());
-  if (std::exchange(deferred_inspections_, 0) == 0 && tracked_objects_ <= room) return;
-  std::vector<TopicCacheEntry*> wanted;
-  for (auto* entry : entries()) {
-    entry->inspection_deferred = false;
-    if (entry->broker_stats.response && !entry->missing_since_ms &&
-        (entry->looks_unhealthy() || entry->internal.response))
-      wanted.push_back(entry);
-  }
-  std::ranges::stable_sort(wanted, std::greater{},
-                           [](const auto* entry) { return std::pair(entry->looks_unhealthy(), entry->backlog_bytes); });
-  for (auto* entry : wanted) {
-    if (entry->tracked_objects <= room) {
-      room -= entry->tracked_objects;
-      continue;
-    }
-    entry->stats = {};
-    entry->internal = {};
-    entry->info = {};
-    entry->mutable_rare().info_schedule = {};
-    entry->changed = true;
-    if (!entry->looks_unhealthy()) continue;
-    entry->inspection_deferred = true;
-    entry->schedule.due_ms = now_;  // inspect the topic as soon as there is room
-    ++deferred_inspections_;
-  }
 }
 
 std::span<TopicCacheEntry* const> TopicCache::entries_with_prefix(std::string_view prefix) {
@@ -187,6 +229,13 @@ std::optional<TimeMs> TopicCache::listed_ms(const std::string& ns) const {
 std::int64_t TopicCache::rejected_topics_in(const std::string& ns) const {
   const auto found = rejected_.find(ns);
   return found == rejected_.end() ? 0 : std::max(found->second.in_broker_stats, found->second.in_last_list);
+}
+
+model::Untracked TopicCache::count_untracked() {
+  model::Untracked untracked;
+  for (const auto& [ns, counts] : rejected_) untracked.topics += rejected_topics_in(ns);
+  for (const TopicCacheEntry* entry : entries_.sorted()) untracked.subscriptions += entry->untracked_subscriptions;
+  return untracked;
 }
 
 }  // namespace tidemark::inventory

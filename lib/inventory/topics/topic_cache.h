@@ -1,9 +1,7 @@
 #pragma once
 
-#include <algorithm>
 #include <cstddef>
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <optional>
 #include <span>
@@ -18,12 +16,13 @@
 
 namespace tidemark::inventory {
 
-// The table of monitored topics. Decides which topics are admitted and when they are evicted, and keeps the number of
-// topics and subscriptions within Options::memory. Pointers to an entry are valid until it is evicted.
+// The table of monitored topics. Decides which topics are admitted and when they are evicted, and keeps the
+// topics and subscriptions within Options::memory. It never evicts a topic to make room for another. Pointers to an
+// entry are valid until it is evicted.
 class TopicCache {
  public:
-  // The kind of response that mentioned a topic.
-  enum class Source { kBrokerStats, kTopicList, kOther };
+  // Where the name of a topic came from.
+  enum class Source { kBrokerStats, kTopicList, kSavedState, kOther };
 
   // Both arguments must outlive the cache.
   TopicCache(const Options& options, Topology& topology) : options_(options), topology_(topology) {}
@@ -34,16 +33,12 @@ class TopicCache {
   static bool is_supported(std::string_view topic);
   // Finds a topic in the cache or adds it. Returns nullptr if the topic is not monitored or the cache is full.
   TopicCacheEntry* find_or_add_topic(const std::string& topic, Source source = Source::kOther);
-  // Reserves cache capacity for a topic and its subscriptions, whose names `name_of` returns. If they do not fit, marks
-  // the topic as oversized and returns false.
-  bool reserve(TopicCacheEntry& entry, const auto& subscriptions, auto name_of) {
-    auto needed = MemoryBudget::object_count_for_name(entry.name);
-    // Reserve extra capacity per subscription if the topic name is very long, because each finding copies that name.
-    const auto repeats = entry.name.size() / 256;
-    for (const auto& item : subscriptions)
-      needed += MemoryBudget::object_count_for_name(std::invoke(name_of, item)) + repeats;
-    return reserve_objects(entry, needed);
-  }
+  // Call reserve() before storing a response in `entry`. It charges the topic for the subscriptions in the response. If
+  // they do not fit, it marks the topic as oversized and returns false, and the response must not be stored.
+  bool reserve(TopicCacheEntry& entry, const pulsar::BrokerStatsTopic& response);
+  bool reserve(TopicCacheEntry& entry, const pulsar::TopicStats& response);
+  bool reserve(TopicCacheEntry& entry, const pulsar::InternalInfo& response, bool is_unloaded);
+  // Adds a topic from saved state. Its name is added even to a full cache, so that the topic does not count as deleted.
   void restore(RestoredTopic topic);
 
   // Call after Filter::namespaces has changed. The next evict() drops the topics that are no longer selected.
@@ -57,14 +52,6 @@ class TopicCache {
   void mark_unreported_as_unloaded();
   // Evicts deleted topics. `metadata_read_ms` is the last poll in which the metadata store was readable.
   void evict(TimeMs metadata_read_ms);
-
-  // Keeps the cached stats, internalStats and internal-info responses within Options::memory. If they do not fit, drops
-  // the responses of healthy topics and of topics with the smallest backlogs, and puts off requesting them again.
-  void limit_cached_responses();
-  // The number of unhealthy topics whose stats and internalStats requests are put off for lack of memory.
-  std::int64_t deferred_inspections() const { return deferred_inspections_; }
-  // The number of topics and subscriptions. A long name counts as several; see MemoryBudget::object_count_for_name().
-  std::size_t objects() const { return std::max(tracked_objects_, topic_objects_); }
 
   // Returns nullptr if the topic is not in the cache.
   TopicCacheEntry* find(std::string_view topic) const { return entries_.find(topic); }
@@ -89,6 +76,8 @@ class TopicCache {
   }
   // The number of topics in a namespace that were rejected because the cache is full.
   std::int64_t rejected_topics_in(const std::string& ns) const;
+  // What the cache has not taken on because it is full. Visits every topic.
+  model::Untracked count_untracked();
 
  private:
   struct RejectedTopicCounts {
@@ -98,8 +87,8 @@ class TopicCache {
   };
 
   std::span<TopicCacheEntry* const> entries_with_prefix(std::string_view prefix);
-  bool reserve_objects(TopicCacheEntry& entry, std::size_t needed);
-  std::size_t capacity() const { return options_.memory.max_objects(); }
+  // Changes the topic's size to `size` if that fits. Otherwise counts its `subscriptions` as untracked.
+  bool resize(TopicCacheEntry& entry, const TopicSize& size, std::size_t subscriptions);
   bool should_evict(const TopicCacheEntry& entry, TimeMs metadata_read_ms) const;
 
   const Options& options_;
@@ -107,15 +96,11 @@ class TopicCache {
   TimeMs now_ = 0;
   TopicTable entries_;
   bool may_hold_unselected_topics_ = false;
-  std::int64_t deferred_inspections_ = 0;
   // Counts of the topics that did not fit in the cache, by namespace.
   std::map<std::string, RejectedTopicCounts> rejected_;
   // When each namespace's topic list was last read completely.
   std::map<std::string, TimeMs> listed_ms_;
-  // The number of topics and subscriptions that count toward the cache limit. Topics known only from a topic list are
-  // left out, so that they do not use up the room for subscriptions.
-  std::size_t tracked_objects_ = 0;
-  std::size_t topic_objects_ = 0;  // the part of the object count that is topics, not subscriptions
+  std::size_t used_bytes_ = 0;  // the sum of MemoryBudget::estimate_topic_bytes() over all entries
   // The initial reload counter (`epoch`) of a newly cached topic. It exceeds that of every evicted topic, so a topic
   // that is evicted and added again counts as reloaded.
   std::uint64_t initial_epoch_ = 0;

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "base/time.h"
+#include "inventory/memory_budget.h"
 #include "model/compact/optional_int64.h"
 #include "model/compact/packed.h"
 #include "model/snapshot.h"
@@ -90,6 +91,7 @@ struct RestoredTopic {
   std::optional<model::Ledger> last_ledger = {};
   bool has_delayed_messages = false;
   bool has_size = false;  // the state file has the topic's last known size
+  std::uint32_t cursors_with_finding = 0;
 };
 
 // The fields of a cache entry that are allocated on demand to save memory. A healthy topic needs them only after it is
@@ -119,11 +121,11 @@ struct RareTopicState {
 struct TopicCacheEntry {
   std::string name;
   InternedName ns;
-  std::uint32_t tracked_objects = 0;  // cache capacity reserved for the topic and its subscriptions
+  TopicSize size;  // what the topic is charged for; changed only by TopicCache
+  // The number of subscriptions in the topic's latest response if that response did not fit in memory, else 0.
+  std::uint32_t untracked_subscriptions = 0;
   bool system = false;
   bool is_partition = false;
-  // Whether the topic has more subscriptions than the cache has room for.
-  bool oversized = false;
 
   // Whether a cursor has moved backwards, as after a seek. While this is set, any acknowledgement triggers a new
   // internalStats request.
@@ -133,7 +135,6 @@ struct TopicCacheEntry {
   // Whether the topic's sizes, publish counters or rates changed since the last snapshot; see model::TopicChange.
   bool traffic_changed = false;
   bool changed = true;                // something other than the traffic has changed
-  bool inspection_deferred = false;   // the topic is not inspected, because larger backlogs use up memory.max_bytes
   bool has_delayed_messages = false;  // some subscription had delayed messages in the latest stats
   bool among_largest_topics = false;  // the topic holds a large share of the cluster's acknowledged data
   bool may_need_protection = false;   // a response suggests that cleanup must skip the topic
@@ -187,6 +188,8 @@ struct TopicCacheEntry {
     return !rare().previous_owner.get().empty() && broker == rare().previous_owner && broker_stats.at_ms >= before;
   }
 
+  // Whether the topic's latest response did not fit in memory, so that its cached subscriptions are outdated.
+  bool is_oversized() const { return untracked_subscriptions > 0; }
   // Whether the state file has no size for this topic. Such topics are read first, to complete the storage totals.
   bool lacks_saved_size() const { return !restored.unpack().has_size; }
   // Whether the broker stats show a possible problem, such as a subscription without consumers. The stats and

@@ -61,7 +61,7 @@ Result<void> reserve_excess_memory(ClusterState& state, const TopicCacheEntry& e
   model::ByteWriter packed;
   packed.write(response);
   const auto bytes = packed.bytes().size();
-  const auto usual = kUsualBytesPerObject * (1 + entry.tracked_objects);
+  const auto usual = kUsualBytesPerObject * (1 + entry.size.objects);
   return state.reserve_response_memory(endpoint, entry.name, bytes - std::min(bytes, usual));
 }
 
@@ -142,7 +142,11 @@ std::size_t TopicIngester::ingest_unchanged(const std::string& broker, std::stri
   }
   // Make the caller decode the unchanged JSON anyway in three cases: the topic did not fit in the cache, a newer
   // internal-info response may have changed its subscription count, or monitoring was interrupted.
-  if (entry->oversized || entry->info.at_ms >= entry->broker_stats.at_ms || needs_stats_after_gap(*entry)) return 0;
+  if (entry->is_oversized() || entry->info.at_ms >= entry->broker_stats.at_ms || needs_stats_after_gap(*entry))
+    return 0;
+  // A backlog can become an anomaly while the JSON stays the same. TopicCache::reserve() must then charge its finding.
+  const bool may_be_stuck = entry->backlog_since_ms && entry->schedule.reason == InspectionReason::kAnomaly;
+  if (may_be_stuck && entry->size.possible_findings == 0) return 0;
   state_.brokers.count_topic(broker);
   state_.namespace_loads.on_topic_loaded(topic, broker);
   entry->confirm_broker_stats(broker, state_.now);
@@ -188,12 +192,11 @@ void TopicIngester::schedule_largest_topics() {
 void TopicIngester::store_broker_stats_topic(TopicCacheEntry& entry, const std::string& broker,
                                              pulsar::BrokerStatsTopic&& topic, std::string_view json) {
   const auto now = state_.now;
-  if (!state_.topics.reserve(entry, topic.subscriptions, &pulsar::BrokerStatsSubscription::name))
-    return entry.mark_loaded(broker, now);
+  if (!state_.topics.reserve(entry, topic)) return entry.mark_loaded(broker, now);
   // reserve() covers only subscriptions, so reserve memory for the replicators separately.
   if (!topic.replicators.empty() &&
       !reserve_excess_memory(state_, entry, pulsar::Endpoint::kBrokerStats, topic.replicators)) {
-    entry.oversized = true;
+    entry.untracked_subscriptions = static_cast<std::uint32_t>(topic.subscriptions.size() + topic.replicators.size());
     return entry.mark_loaded(broker, now);
   }
   const auto epoch = entry.epoch;
@@ -242,6 +245,8 @@ Result<void> TopicIngester::ingest_stats(TopicCacheEntry& entry, const model::Ex
   // Skip a second stats response in the same poll, which only adds the age of the backlog.
   if (entry.stats.at_ms != state_.now) schedule_after_inspection(entry, state_.now, intervals_.for_topic(entry));
   if (!stats) return stats.error();
+  // Without broker stats, only this response shows which subscriptions have consumers.
+  if (state_.access.is_per_topic() && !state_.topics.reserve(entry, *stats)) return {};
   if (auto fits = reserve_excess_memory(state_, entry, pulsar::Endpoint::kStats, *stats); !fits) return fits;
   if (pulsar::requests_backlog_age(exchange.path)) entry.mutable_rare().backlog_age_read_ms = state_.now;
   if (state_.options.remember_consumers && has_durable_consumer(*stats)) {
@@ -293,7 +298,10 @@ Result<void> TopicIngester::ingest_info(TopicCacheEntry* entry, const model::Exc
   if (entry != nullptr) schedule_after_info(*entry, state_.now, intervals_.for_topic(*entry));
   state_.metadata_read_ms = state_.now;
   state_.namespace_loads.on_internal_info(route.ns, route.topic, *info);
-  if (entry == nullptr || !state_.topics.reserve(*entry, info->cursors, &pulsar::InfoCursor::name)) return {};
+  if (entry == nullptr) return {};
+  bool is_unloaded = entry->missing_since_ms.has_value();
+  if (state_.access.is_per_topic()) is_unloaded = pulsar::infer_load_state(*info) != pulsar::LoadHint::kLoaded;
+  if (!state_.topics.reserve(*entry, *info, is_unloaded)) return {};
   if (auto fits = reserve_excess_memory(state_, *entry, route.endpoint, *info); !fits) return fits;
   if (state_.access.is_per_topic()) update_load_hint(*entry, *info);
   if (entry->missing_since_ms) entry->mutable_rare().info_schedule.interval = intervals_.for_topic(*entry).unloaded;

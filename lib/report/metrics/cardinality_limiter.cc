@@ -61,10 +61,8 @@ CardinalityLimiter::Selection CardinalityLimiter::select(const results::Evaluati
     const auto topic = evaluation.find_topic(name);
     std::erase_if(cursors, [&](const auto& entry) {
       const auto* verdict = topic ? topic->find(entry.first) : nullptr;
-      // Forget cursors that are gone or were last selected at least 24 hours ago. Also forget cursors whose finding was
-      // dropped to stay within memory.max_bytes; their topic has no `view`.
-      return verdict == nullptr || now - entry.second >= kKeepSeriesForMs ||
-             (qualifies_for_own_series(*verdict) && !topic->view);
+      // Forget cursors that are gone or were last selected at least 24 hours ago.
+      return verdict == nullptr || now - entry.second >= kKeepSeriesForMs;
     });
     for (const auto& [cursor, chosen_ms] : cursors) {
       if (chosen_ms != now) kept.push_back(topic->find(cursor));

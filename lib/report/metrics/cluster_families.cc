@@ -120,13 +120,6 @@ void export_stale_topic_count(Samples& out, const MetricSource& source) {
   out.add(source.cluster, source.evaluation->totals().pinned.stale_topics);
 }
 
-void export_memory_limited_topics(Samples& out, const MetricSource& source) {
-  const auto omitted = source.evaluation->omitted.topics;
-  const auto deferred = source.snapshot->deferred_inspections;
-  out.add(source.cluster.with("effect", "findings_omitted"), omitted);
-  out.add(source.cluster.with("effect", "not_inspected"), deferred);
-}
-
 constexpr auto kBookieFamilies = std::to_array<FamilyDefinition>({
     {"tidemark_bookie_up",
      "1 if the last poll read the bookie's metrics. If 0, its disk series keep their last known values.",
@@ -164,9 +157,6 @@ constexpr auto kPollFamilies = std::to_array<FamilyDefinition>({
      [](auto& out, const auto& source) { out.add(source.cluster, source.snapshot->inspection_queue_length); }},
     {"tidemark_clock_offset_seconds", "Broker time minus local time, measured from HTTP Date headers.",
      [](auto& out, const auto& source) { out.add(source.cluster, seconds(source.snapshot->clock_offset.count())); }},
-    {"tidemark_memory_limited_topics",
-     "Topics that are not inspected, or whose findings are only counted, because of memory.max_bytes.",
-     export_memory_limited_topics},
     {"tidemark_series_suppressed",
      "Cursors with a finding that have no tidemark_cursor series because of metrics.max_cursor_series.",
      [](auto& out, const auto& source) { out.add(source.cluster, source.suppressed_cursors); }},

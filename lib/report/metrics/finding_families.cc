@@ -51,7 +51,6 @@ void export_each_finding(Samples& out, const MetricSource& source) {
 void count_findings(Samples& out, const MetricSource& source, std::size_t skip) {
   std::map<std::string_view, std::size_t> per_rule;
   std::map<std::pair<std::string_view, model::Severity>, std::int64_t> counts;
-  for (const auto& [key, count] : source.evaluation->omitted.by_rule) counts[{key.first, key.second}] = count;
   for (const auto& finding : source.evaluation->findings) {
     counts[{finding.rule, finding.severity}] += ++per_rule[finding.rule] > skip ? 1 : 0;
   }
@@ -66,7 +65,7 @@ constexpr auto kFindingFamilies = std::to_array<FamilyDefinition>({
     {"tidemark_findings", "Number of current findings, including those that have no tidemark_finding series.",
      [](auto& out, const auto& source) { count_findings(out, source, 0); }},
     {"tidemark_findings_overflow",
-     "Findings that have no tidemark_finding series because of metrics.max_finding_series or memory.max_bytes.",
+     "Findings that have no tidemark_finding series because of metrics.max_finding_series.",
      [](auto& out, const auto& source) { count_findings(out, source, source.limits.max_finding_series); }},
 });
 

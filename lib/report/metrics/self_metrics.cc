@@ -76,8 +76,8 @@ struct SelfMetrics::Impl {
   Family<Gauge>& history_bytes = register_family(registry, prometheus::BuildGauge(), "tidemark_history_bytes",
                                                  "Memory used by the cursor history.");
   Family<Gauge>& untracked =
-      register_family(registry, prometheus::BuildGauge(), "tidemark_history_untracked",
-                      "Cursors, topics and series that have no history because of memory.max_bytes.");
+      register_family(registry, prometheus::BuildGauge(), "tidemark_untracked",
+                      "Topics and subscriptions that are not monitored because memory.max_bytes is reached.");
   Family<Gauge>& state_file_write_time =
       register_family(registry, prometheus::BuildGauge(), "tidemark_state_last_write_timestamp_seconds",
                       "Time of the last successful write of the state file.");
@@ -158,17 +158,16 @@ void SelfMetrics::record_decode_failure(const std::string& cluster, const std::s
   impl_->decode_errors.Add(labels).Increment(static_cast<double>(count));
 }
 
-void SelfMetrics::record_history_usage(const std::string& cluster, const HistoryUsage& use) {
+void SelfMetrics::record_memory_usage(const std::string& cluster, const MemoryUsage& use) {
   const auto labels = cluster_labels(cluster);
-  impl_->history_bytes.Add(labels).Set(static_cast<double>(use.bytes));
+  impl_->history_bytes.Add(labels).Set(static_cast<double>(use.history_bytes));
   const auto set_untracked = [&](const char* kind, std::int64_t count) {
     auto kind_labels = labels;
     kind_labels.emplace("kind", kind);
     impl_->untracked.Add(kind_labels).Set(static_cast<double>(count));
   };
-  set_untracked("cursors", use.untracked_cursors);
+  set_untracked("subscriptions", use.untracked_subscriptions);
   set_untracked("topics", use.untracked_topics);
-  set_untracked("series", use.untracked_series);
 }
 
 void SelfMetrics::record_state_write(const std::string& cluster, TimeMs now) {

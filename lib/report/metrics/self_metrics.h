@@ -11,15 +11,12 @@
 
 namespace tidemark::report {
 
-// The memory used by a cluster's history across polls. The `untracked_` fields count the topics, cursors and time
-// series that got no history in the last poll, because memory.max_bytes was reached.
-struct HistoryUsage {
-  std::int64_t bytes = 0;
+// How a cluster stands with memory.max_bytes after a poll.
+struct MemoryUsage {
+  std::int64_t history_bytes = 0;
+  // The topics and subscriptions that are not monitored because the limit is reached.
   std::int64_t untracked_topics = 0;
-  std::int64_t untracked_cursors = 0;
-  std::int64_t untracked_series = 0;
-  // Number of deleted cursors and topics forgotten since the previous poll to stay within memory.max_bytes.
-  std::int64_t evicted = 0;
+  std::int64_t untracked_subscriptions = 0;
 };
 
 class SelfMetrics {
@@ -48,7 +45,7 @@ class SelfMetrics {
   // Removes the series of all clusters that are not in `clusters`. Must not run concurrently with updates.
   void retain_clusters(const std::set<std::string>& clusters);
 
-  void record_history_usage(const std::string& cluster, const HistoryUsage& use);
+  void record_memory_usage(const std::string& cluster, const MemoryUsage& use);
 
   // Record a successful or a failed write of the state file.
   void record_state_write(const std::string& cluster, TimeMs now);

@@ -190,17 +190,6 @@ void add_cursors(JsonStream& stream, results::CursorReader reader, std::function
   stream.add(&JsonWriter::end_array);
 }
 
-void write_omitted_finding_counts(JsonWriter& json, const results::OmittedFindings& omitted) {
-  if (omitted.topics == 0) return;
-  std::int64_t findings = 0;
-  for (const auto& [rule, count] : omitted.by_rule) findings += count;
-  json.object("omitted", [&] {
-    json.member("topics", omitted.topics);
-    json.member("findings", findings);
-    json.member("reclaimable_bytes", omitted.reclaimable_bytes);
-  });
-}
-
 void write_bytes_by_cause(JsonWriter& json, const results::StoredBytes& stored) {
   json.object("by_cause", [&] {
     for (const auto& cause : results::kStorageCauses) json.member(cause.name, stored[cause.cause]);
@@ -287,7 +276,6 @@ JsonStream findings_stream(const results::Evaluation& evaluation, HealthyCursors
     filter.states = model::StateSet::where([](model::State state) { return state != model::State::kOk; });
   add_cursors(stream, results::CursorReader(evaluation, filter), [] { return true; });
   add_array(stream, "findings", evaluation.findings, write_finding);
-  stream.add([&evaluation](JsonWriter& json) { write_omitted_finding_counts(json, evaluation.omitted); });
   add_array(stream, "removed", evaluation.removed, write_removed_cursor);
   stream.add([&evaluation](JsonWriter& json) { write_storage(json, evaluation); });
   end_with_coverage(stream, evaluation);

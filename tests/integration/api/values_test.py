@@ -318,17 +318,12 @@ def test_topic_lists_a_limited_number_of_cursors(serve):
         assert (len(topic["cursors"]), topic["total_cursors"]) == (1000, 1700)
 
 
-def test_subscriptions_beyond_the_memory_limit_are_listed(serve):
-    with Broker([Topic(f"t{i}", live(), *[abandoned(f"s{j}", 120) for j in range(200)]) for i in range(10)]) as broker:
-        daemon = serve(broker.url, memory__max_bytes="56MiB", poll__interval="1s")
-        api = Api("http://" + daemon.address)
-        wait_until(lambda: api.request("subscriptions", state="abandoned", limit=0)[2].get("total") == 2000, "all subscriptions")
-        # Reclaimable bytes need each topic's retention policy, which can arrive a poll later than the states.
-        wait_until(lambda: api.get("overview")["reclaimable_bytes"] == 10 * 20000, "the reclaimable bytes of all topics")
-        omitted = api.get("status")["clusters"][0]["poll"]["omitted_topics"]
-        assert omitted > 0
-        overview = api.get("overview")
-        assert (overview["subscriptions"], overview["reclaimable_bytes"]) == ({"abandoned": 2000, "ok": 10}, 10 * 20000)
+def test_status_counts_the_subscriptions_beyond_the_memory_limit(serve):
+    with Broker([Topic("small", abandoned("s", 120)), Topic("crowded", *[abandoned(f"s{i}", 120) for i in range(200)])]) as broker:
+        daemon = serve(broker.url, memory__max_bytes="41MiB")
+        daemon.wait_states(s="abandoned")
+        poll = Api("http://" + daemon.address).get("status")["clusters"][0]["poll"]
+        assert (poll["untracked_topics"], poll["untracked_subscriptions"], poll["coverage"]["unknown"]) == (0, 200, 1)
 
 
 def test_explain_prints_the_explanation_of_the_api(cluster):

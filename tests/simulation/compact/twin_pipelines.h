@@ -43,7 +43,6 @@ struct Pipeline {
     static_cast<model::Measurements&>(copy) = evaluation;
     copy.at_ms = evaluation.at_ms;
     copy.findings = evaluation.findings;
-    copy.omitted = evaluation.omitted;
     copy.removed = evaluation.removed;
     copy.coverage = evaluation.coverage;
     copy.coverage_by_namespace = evaluation.coverage_by_namespace;
@@ -86,9 +85,7 @@ class TwinPipelines {
                                             patterns_, thresholds, {.detail = detect::DetailLevel::kAll});
     auto snapshot = *compact.inventory.end_poll();
     compact.evaluation = detect::evaluate(snapshot, compact.inventory.topics(), compact.history, patterns_, thresholds,
-                                          {.max_detail_bytes = max_detail_bytes,
-                                           .previous_snapshot = &compact.snapshot,
-                                           .previous = &compact.evaluation});
+                                          {.previous_snapshot = &compact.snapshot, .previous = &compact.evaluation});
     compact.snapshot = std::move(snapshot);
     for (auto* pipeline : {&reference, &compact}) pipeline->history.evict_expired(compact.snapshot.at_ms);
   }
@@ -155,7 +152,6 @@ class TwinPipelines {
   Pipeline reference;
   Pipeline compact;
   detect::Thresholds thresholds;
-  std::size_t max_detail_bytes = SIZE_MAX;
 
  private:
   static inventory::Options variant(inventory::Options options, bool is_compact) {

@@ -476,26 +476,6 @@ TEST_CASE("a cursor that cannot be read keeps its severity and the note that the
   CHECK(kept.drain == model::Drain::kTtl);
 }
 
-TEST_CASE("a cursor that does not fit in the history is evaluated as newly seen") {
-  SubscriptionBuilder sub;
-  history::HistoryOptions options;
-  options.max_bytes = 0;
-  sub.history = history::History(options);
-  SECTION("without broker timestamps") {
-    for (int day = 0; day < 20; ++day) CHECK(sub.state_at(kStart + day * kDay) == State::kIdle);
-  }
-  SECTION("with broker timestamps") {
-    sub.cursor.flow_ms = kStart - 40 * kDay;
-    for (int day = 0; day < 3; ++day) {
-      const auto cursor = sub.poll(kStart + day * kDay).cursors.at(0);
-      CHECK(cursor.state == State::kAbandoned);
-      CHECK(cursor.age.evidence_kind == model::EvidenceKind::kBounded);
-      CHECK(cursor.reclaimable_bytes == kClosedLedgerBytes);
-    }
-  }
-  CHECK(sub.history.topics() == 0);
-}
-
 // Both shards get the same data here. Shard 0 really has it, because it reads the policies of all namespaces.
 TEST_CASE("shard 0 reports the findings about bookies, and a namespace's own shard those about the namespace") {
   ClusterBuilder cluster;

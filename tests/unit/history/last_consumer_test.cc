@@ -90,14 +90,6 @@ TEST_CASE("a consumer identity shared by 100 subscriptions of a topic costs unde
   CHECK(bytes_with(worker()) - bytes_with({}) < 100 * 10);
 }
 
-TEST_CASE("consumer identities are not stored once the history uses half of its memory limit") {
-  Polls polls;
-  polls.poll(kStart, /*consumers=*/1, worker());
-  polls.history.set_options({.max_bytes = 2 * polls.history.bytes()});
-  polls.poll(kStart + kMinute, /*consumers=*/1, worker("worker-2"));
-  CHECK_FALSE(polls.last());
-}
-
 TEST_CASE("turning remember_consumers off also erases the consumers of topics that are no longer listed") {
   Polls polls;
   polls.poll(kStart, /*consumers=*/1, worker());

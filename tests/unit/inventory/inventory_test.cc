@@ -162,12 +162,15 @@ TEST_CASE("an unloaded topic is read daily, and again after a load or a gap in m
   CHECK(hours == std::vector{0, 24, 31, 36});
 }
 
-TEST_CASE("a memory budget of 4 GiB leaves room for the findings of 600,000 topics") {
-  // 600,000 topics with 180,000 leaks have about 1.25 GB of findings, which exist twice during a poll.
-  const auto bytes =
-      inventory::MemoryBudget(std::size_t{4} << 30, /*clusters=*/1).max_detail_bytes(/*objects=*/1'600'000);
-  CHECK(bytes > 1'250'000'000);
-  CHECK(bytes < 1'500'000'000);
+TEST_CASE("the default memory limit holds 600,000 topics, of which half are unloaded and 30% have a leak") {
+  using inventory::MemoryBudget;
+  const auto bytes_of = [](inventory::TopicSize size) { return MemoryBudget::estimate_topic_bytes(kOrders, size); };
+  std::size_t total = 210'000 * bytes_of({.objects = 4}) + 210'000 * bytes_of({.objects = 1});
+  total += 90'000 * bytes_of({.objects = 4, .possible_findings = 1, .ledgers = 10});
+  total += 90'000 * bytes_of({.objects = 2, .possible_findings = 1, .ledgers = 10});
+  const MemoryBudget budget(static_cast<std::size_t>(settings::Memory{}.max_bytes), /*clusters=*/1);
+  CHECK(total < budget.max_bytes_for_new_objects());
+  CHECK(total > 3'200'000'000);  // the measured memory use of such a cluster
 }
 
 // Without a second internal-info request, a new subscription would never get a creation time.

@@ -105,16 +105,19 @@ TEST_CASE("a lowered threshold shortens the wait for the next inspection, and an
   CHECK(poll(kStart + 5 * kMinute).contains(kOrders) == is_lowered);
 }
 
-// Returns the smallest memory budget that holds `objects` topics and subscriptions.
-static inventory::MemoryBudget budget_for(std::size_t objects) {
+// Returns the smallest memory budget that takes on `topics` topics of the given size.
+static inventory::MemoryBudget budget_for(std::size_t topics, const inventory::TopicSize& size) {
+  const std::size_t needed = topics * inventory::MemoryBudget::estimate_topic_bytes(kOrders, size);
   std::size_t bytes = 0;
-  while (inventory::MemoryBudget(bytes, /*clusters=*/1).max_objects() < objects) bytes += 64;
+  while (inventory::MemoryBudget(bytes, /*clusters=*/1).max_bytes_for_new_objects() < needed) bytes += 64;
   return {bytes, /*clusters=*/1};
 }
 
+constexpr inventory::TopicSize kTopicWithLeak{.objects = 2, .possible_findings = 1};
+
 TEST_CASE("a full cache keeps its topics and counts the rejected ones") {
   auto small = options();
-  small.memory = budget_for(/*objects=*/4);
+  small.memory = budget_for(/*topics=*/2, kTopicWithLeak);
   inventory::Inventory inventory(small);
   const auto poll = [&](TimeMs now, const std::vector<std::string>& listed, const std::vector<std::string>& loaded) {
     inventory.begin_poll(now);
@@ -133,6 +136,7 @@ TEST_CASE("a full cache keeps its topics and counts the rejected ones") {
   const auto full = poll(kStart + 10 * kMinute, many, {kOrders + "-0", kOrders, kOther});
   // The topic that is also in the broker stats counts once.
   CHECK(full->namespaces.at("acme/shop").untracked_topics == 3);
+  CHECK(full->untracked.topics == 3);
   REQUIRE(full->topics.size() == 2);
   CHECK(find(*full, kOrders) != nullptr);
   // Rejected topics must not be reported as missing from the topic list.
@@ -147,7 +151,8 @@ TEST_CASE("a full cache keeps its topics and counts the rejected ones") {
 
 TEST_CASE("a topic keeps its previous state if its new subscriptions do not fit in the cache") {
   auto small = options();
-  small.memory = budget_for(/*objects=*/6);
+  // The budget holds three subscriptions without a consumer on one topic, and a healthy topic.
+  small.memory = budget_for(/*topics=*/1, {.objects = 5, .possible_findings = 3});
   inventory::Inventory inventory(small);
   const auto poll = [&](TimeMs now, int others) {
     std::vector<SubscriptionSpec> subs{{.name = "gone", .backlog = 40, .consumers = 0}};
@@ -162,6 +167,8 @@ TEST_CASE("a topic keeps its previous state if its new subscriptions do not fit 
   CHECK(find(*poll(kStart, /*others=*/1), kOrders)->cursors.size() == 2);
   const auto full = poll(kStart + kMinute, /*others=*/4);
   CHECK(full->namespaces.at("acme/shop").oversized_topics == 1);
+  CHECK(full->untracked.subscriptions == 5);
+  CHECK(find(*full, kOrders)->has_untracked_cursors);
   CHECK(full->namespaces.at("acme/shop").untracked_topics == 0);
   CHECK(find(*full, kOrders)->cursors.size() == 2);
   CHECK(find(*full, kOrders)->broker_stats_at_ms == kStart);
@@ -178,42 +185,88 @@ TEST_CASE("a topic keeps its previous state if its new subscriptions do not fit 
 
 TEST_CASE("a topic whose subscriptions do not fit in the cache still uses capacity for itself") {
   auto small = options();
-  small.memory = budget_for(/*objects=*/10);
+  small.memory = budget_for(/*topics=*/5, {});
   inventory::Inventory inventory(small);
-  // Each topic counts as six objects, because its subscription has a long name. The ten objects hold one whole topic
-  // and four topics without their subscriptions.
   std::vector<std::pair<std::string, std::vector<SubscriptionSpec>>> topics;
   for (int i = 0; i < 20; ++i)
-    topics.push_back(
-        {kOrders + std::to_string(i), {{.name = std::string(5 * 64, 's'), .backlog = 40, .consumers = 0}}});
+    topics.push_back({kOrders + std::to_string(i), {{.name = "gone", .backlog = 40, .consumers = 0}}});
   inventory.begin_poll(kStart);
   feed_topology(inventory, kStart, "[]");
   feed_broker_stats(inventory, kStart, broker_stats_of(topics));
-  const auto ns = testing::end_poll(inventory)->namespaces.at("acme/shop");
-  CHECK(ns.oversized_topics == 4);
-  CHECK(ns.untracked_topics == 15);
+  const auto poll = testing::end_poll(inventory);
+  CHECK(poll->untracked.subscriptions == 5);
+  CHECK(poll->untracked.topics == 15);
 }
 
-TEST_CASE("a topic whose responses do not fit in the cache counts as deferred only if it looks unhealthy") {
-  const bool is_healthy = GENERATE(false, true);
-  const SubscriptionSpec sub{.backlog = 40, .consumers = is_healthy ? 1 : 0};
+TEST_CASE("a full cache keeps room for a finding on a monitored topic, but not for findings on all of them") {
+  constexpr int kTopics = 200;
   auto small = options();
-  small.memory = budget_for(/*objects=*/2);
+  small.memory = budget_for(kTopics, {.objects = 2});
   inventory::Inventory inventory(small);
-  inventory.begin_poll(kStart);
-  feed_broker_stats(inventory, kStart, broker_stats_of({{kOrders, {sub}}}));
-  inventory.reconcile();
-  const auto internal = from_broker(kStart, pulsar::internal_stats_path(kOrders), internal_stats_json("8:49"));
-  REQUIRE(inventory.ingest(internal).has_value());
-  inventory.end_poll();
+  const auto poll = [&](TimeMs now, int without_consumer) {
+    std::vector<std::pair<std::string, std::vector<SubscriptionSpec>>> topics;
+    for (int i = 0; i < kTopics + 1; ++i) {
+      const int consumers = i < without_consumer ? 0 : 1;
+      topics.push_back({kOrders + std::to_string(i), {{.name = "sub", .backlog = 0, .consumers = consumers}}});
+    }
+    inventory.begin_poll(now);
+    feed_broker_stats(inventory, now, broker_stats_of(topics));
+    return inventory.end_poll()->untracked;
+  };
+  CHECK(poll(kStart, /*without_consumer=*/0).topics == 1);
+  CHECK(poll(kStart + kMinute, /*without_consumer=*/1).subscriptions == 0);
+  CHECK(poll(kStart + 2 * kMinute, /*without_consumer=*/kTopics).subscriptions == kTopics - 1);
+  CHECK(poll(kStart + 3 * kMinute, /*without_consumer=*/0).subscriptions == 0);
+}
+
+TEST_CASE("a backlog that stops shrinking is charged for its finding until it is consumed") {
+  auto small = options();
+  small.memory = budget_for(/*topics=*/1, {.objects = 2});
+  inventory::Inventory inventory(small);
+  const auto untracked_at = [&](int minute, std::int64_t backlog) {
+    const TimeMs now = kStart + minute * kMinute;
+    inventory.begin_poll(now);
+    feed_broker_stats(inventory, now, broker_stats_of({{kOrders, {{.backlog = backlog, .consumers = 1}}}}));
+    return inventory.end_poll()->untracked.subscriptions;
+  };
+  for (int minute = 0; minute <= 10; ++minute) REQUIRE(untracked_at(minute, /*backlog=*/40) == 0);
+  CHECK(untracked_at(/*minute=*/11, /*backlog=*/40) == 1);
+  CHECK(untracked_at(/*minute=*/12, /*backlog=*/0) == 0);
+}
+
+TEST_CASE("a year of changing topic and subscription names does not fill the cache") {
+  auto small = options();
+  small.memory = budget_for(/*topics=*/3, kTopicWithLeak);
+  inventory::Inventory inventory(small);
+  for (int day = 0; day < 365; ++day) {
+    const TimeMs now = kStart + day * 24 * 60 * kMinute;
+    const std::string temporary = kOrders + std::to_string(day);
+    const SubscriptionSpec leak{.name = "pod-" + std::to_string(day), .backlog = 40, .consumers = 0};
+    inventory.begin_poll(now);
+    feed_topology(inventory, now, "[\"" + kOrders + "\",\"" + temporary + "\"]");
+    feed_broker_stats(inventory, now, broker_stats_of({{kOrders, {leak}}, {temporary, {leak}}}));
+    const model::Untracked untracked = inventory.end_poll()->untracked;
+    REQUIRE(untracked.topics + untracked.subscriptions == 0);
+  }
+}
+
+TEST_CASE("a saved topic that does not fit in the cache is kept as untracked, so that it does not count as deleted") {
+  auto small = options();
+  small.memory = budget_for(/*topics=*/1, kTopicWithLeak);
+  inventory::Inventory inventory(small);
+  for (const std::string& topic : {kOrders, kOther})
+    inventory.restore_topic({.name = topic, .seen_ms = kStart, .cursors = {"gone"}, .cursors_with_finding = 1});
   inventory.begin_poll(kStart + kMinute);
-  feed_broker_stats(inventory, kStart + kMinute, broker_stats_of({{kOrders, {sub}}}));
-  CHECK(testing::end_poll(inventory)->deferred_inspections == (is_healthy ? 0 : 1));
+  const auto poll = testing::end_poll(inventory);
+  REQUIRE(poll->topics.size() == 2);
+  CHECK_FALSE(find(*poll, kOrders)->has_untracked_cursors);
+  CHECK(find(*poll, kOther)->has_untracked_cursors);
+  CHECK(poll->untracked.subscriptions == 1);
 }
 
 TEST_CASE("a list of tenants is rejected if the memory limit cannot hold that many tenants") {
   auto small = options();
-  small.memory = budget_for(/*objects=*/10);
+  small.memory = budget_for(/*topics=*/5, {});
   inventory::Inventory inventory(small);
   inventory.begin_poll(kStart);
   const auto ingest = [&](int tenants) {

@@ -207,8 +207,6 @@ class ExpectedMetrics final : public prometheus::Collectable {
     add("poll_interval_seconds", {}, 60);
     add("clock_offset_seconds", {}, 0);
     add("series_suppressed", {}, 0);
-    for (const auto* effect : {"findings_omitted", "not_inspected"})
-      add("memory_limited_topics", {{"effect", effect}}, 0);
     add("topics_loaded_total", {}, 3);
     add("topics_stale", {}, 1);
   }
@@ -357,8 +355,6 @@ TEST_CASE("an empty cluster exports its polling metrics") {
                                {R"(tidemark_disk_growth_bytes_per_second{pulsar_cluster="c",cause="retention"})", 0},
                                {R"(tidemark_clock_offset_seconds{pulsar_cluster="c"})", 0},
                                {R"(tidemark_series_suppressed{pulsar_cluster="c"})", 0},
-                               {R"(tidemark_memory_limited_topics{pulsar_cluster="c",effect="findings_omitted"})", 0},
-                               {R"(tidemark_memory_limited_topics{pulsar_cluster="c",effect="not_inspected"})", 0},
                                {R"(tidemark_shards{pulsar_cluster="c",shard="0"})", 1},
                                {R"(tidemark_inspection_queue_length{pulsar_cluster="c"})", 0},
                                {R"(tidemark_topics_loaded_total{pulsar_cluster="c"})", 0},

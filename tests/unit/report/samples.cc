@@ -280,8 +280,7 @@ std::string self_metrics() {
   metrics.record_completed_poll(cluster, Duration{1500}, /*reached=*/true);
   metrics.record_http_response(cluster, "stats", 200, Duration{30});
   metrics.record_decode_failure(cluster, "stats", Errc::kMalformed);
-  metrics.record_history_usage(
-      cluster, {.bytes = 4096, .untracked_topics = 1, .untracked_cursors = 2, .untracked_series = 3, .evicted = 4});
+  metrics.record_memory_usage(cluster, {.history_bytes = 4096, .untracked_topics = 1, .untracked_subscriptions = 2});
   metrics.record_state_write(cluster, kNow);
   metrics.record_config_load(/*succeeded=*/true);
   return metrics.serialize();

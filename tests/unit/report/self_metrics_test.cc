@@ -28,10 +28,8 @@ TEST_CASE("self metrics record polls, requests, decode errors, state writes and 
   metrics.record_request_failure("c", "stats", Errc::kTimeout, Duration{30000});
   metrics.record_decode_failure("c", "broker-stats/topics", Errc::kTooLarge, /*count=*/3);
   metrics.record_decode_failure("c", "broker-stats/topics", Errc::kMalformed);
-  metrics.record_history_usage(
-      "c", {.bytes = 4000, .untracked_topics = 7, .untracked_cursors = 8, .untracked_series = 9, .evicted = 10});
-  metrics.record_history_usage(
-      "c", {.bytes = 4096, .untracked_topics = 2, .untracked_cursors = 3, .untracked_series = 0, .evicted = 5});
+  metrics.record_memory_usage("c", {.history_bytes = 4000, .untracked_topics = 7, .untracked_subscriptions = 8});
+  metrics.record_memory_usage("c", {.history_bytes = 4096, .untracked_topics = 2, .untracked_subscriptions = 3});
   metrics.record_state_write("c", /*now=*/1736467200000);
   metrics.record_state_write_failure("c");
   metrics.record_state_write_failure("c");
@@ -49,9 +47,8 @@ TEST_CASE("self metrics record polls, requests, decode errors, state writes and 
   CHECK(text[rejected + R"(reason="too_large"})"] == 3);
   CHECK(text[rejected + R"(reason="malformed"})"] == 1);
   CHECK(text[R"(tidemark_history_bytes{pulsar_cluster="c"})"] == 4096);
-  CHECK(text[R"(tidemark_history_untracked{kind="topics",pulsar_cluster="c"})"] == 2);
-  CHECK(text[R"(tidemark_history_untracked{kind="cursors",pulsar_cluster="c"})"] == 3);
-  CHECK(text[R"(tidemark_history_untracked{kind="series",pulsar_cluster="c"})"] == 0);
+  CHECK(text[R"(tidemark_untracked{kind="topics",pulsar_cluster="c"})"] == 2);
+  CHECK(text[R"(tidemark_untracked{kind="subscriptions",pulsar_cluster="c"})"] == 3);
   CHECK(text[R"(tidemark_state_last_write_timestamp_seconds{pulsar_cluster="c"})"] == 1736467200);
   CHECK(text[R"(tidemark_state_write_errors_total{pulsar_cluster="c"})"] == 2);
   CHECK(text["tidemark_config_reload_success"] == 0);

@@ -13,7 +13,7 @@ using namespace tidemark;
 TEST_CASE("the cluster totals are the exact sums of many similar topics") {
   constexpr std::int64_t kTopics = 75;  // Most of them are too small for the list of the largest topics.
   results::Evaluation evaluation;
-  results::Builder builder(evaluation, /*previous=*/nullptr, kTopics, /*max_detail_bytes=*/0);
+  results::Builder builder(evaluation, /*previous=*/nullptr, kTopics);
   std::int64_t all_bytes = 0;
   for (std::int64_t i = 0; i < kTopics; ++i) {
     const auto name = fmt::format("persistent://t/n/topic{:02}", i);

@@ -17,8 +17,7 @@ struct Lifetime {
   OptionalTime seen_ms;     // last poll that listed the cursor
   OptionalTime removed_ms;  // first poll that found the cursor deleted
 
-  // The next two members describe the current poll, and are not saved.
-  bool untracked = false;  // the memory limit is reached, so the history will be discarded after the poll
+  // The next member describes the current poll, and is not saved.
   bool restored_from_prometheus = false;  // Prometheus has an earlier finding for the cursor
 
   // True if the subscription was deleted and created again. A new creation time that comes from a metadata store

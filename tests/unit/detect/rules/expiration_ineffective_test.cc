@@ -149,9 +149,6 @@ TEST_CASE("expiration_ineffective names the inactive partition when healthy part
   CHECK(detail_of<std::int64_t>(found[0], "subscriptions") == 1);
   CHECK(detail_of<std::string>(found[0], "worst_topic") ==
         cluster.topic.name + "-partition-" + std::to_string(inactive));
-
-  cluster.options.max_detail_bytes = 0;
-  CHECK(cluster.poll_partitions(kStart + 26 * kHour, 3, consume_others).omitted.topics == 1);
 }
 
 }  // namespace expiration_ineffective_test

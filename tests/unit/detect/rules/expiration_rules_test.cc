@@ -115,8 +115,6 @@ TEST_CASE("expiration_unset counts a subscription on a partitioned topic once") 
   cluster.snapshot.interval = Duration{kDay};
   cluster.snapshot.defaults.expiration_minutes = 0;
   cluster.add_cursor({.name = "sub", .mark_delete = {102, 9}});
-  SECTION("with details") {}
-  SECTION("without details") { cluster.options.max_detail_bytes = 0; }
   Evaluated late;
   for (int day = 0; day <= 9; ++day) late = cluster.poll_partitions(kStart + day * kDay, 3);
   REQUIRE(late.totals().cursors[State::kAbandoned] == 3);
