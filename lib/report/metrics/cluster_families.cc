@@ -160,8 +160,6 @@ constexpr auto kPollFamilies = std::to_array<FamilyDefinition>({
     {"tidemark_series_suppressed",
      "Cursors with a finding that have no tidemark_cursor series because of metrics.max_cursor_series.",
      [](auto& out, const auto& source) { out.add(source.cluster, source.suppressed_cursors); }},
-    {"tidemark_topics_loaded_total", "Topic loads that Tidemark's requests may have caused.",
-     [](auto& out, const auto& source) { out.add(source.cluster, source.snapshot->triggered_topic_loads); }},
 });
 
 constexpr auto kFreshnessFamilies = std::to_array<FamilyDefinition>({

@@ -17,8 +17,7 @@
 namespace tidemark::report {
 namespace {
 
-// Selects the cursors and topics that get their own series. Topics with an exported cursor come first. Other topics
-// with findings are added up to the series limit.
+// Selects the cursors that get their own series.
 void select_cursors(MetricSource& source, CardinalityLimiter& limiter) {
   auto selection = limiter.select(*source.evaluation, source.limits.max_cursor_series, source.snapshot->at_ms);
   source.suppressed_cursors = selection.suppressed;
@@ -27,13 +26,7 @@ void select_cursors(MetricSource& source, CardinalityLimiter& limiter) {
   };
   for (const auto* cursor : selection.cursors)
     source.cursors.emplace_back(cursor, labels_of(cursor->topic).with("subscription", cursor->cursor));
-  auto& topics = selection.topics;
-  for (const auto& finding : source.evaluation->findings) {
-    if (topics.size() >= source.limits.max_cursor_series) break;
-    if (!finding.topic || topics.contains(*finding.topic)) continue;
-    if (const auto topic = source.evaluation->find_topic(*finding.topic)) topics.emplace(topic->name, topic);
-  }
-  for (const auto& [name, topic] : topics) source.topics.emplace_back(topic, labels_of(name));
+  source.topics = std::move(selection.topics);
 }
 
 // Selects the largest subscription groups to get their own Prometheus series. A group's size is the larger of its
@@ -91,8 +84,7 @@ void copy_samples(const Samples& samples, std::vector<prometheus::ClientMetric>&
   for (std::size_t i = 0; i < metrics.size(); ++i) {
     const auto& [labels, value] = samples.values[i];
     labels.copy_to(metrics[i].label);
-    // Set both values. The serializer reads the one that matches the family's type.
-    metrics[i].gauge.value = metrics[i].counter.value = value;
+    metrics[i].gauge.value = value;
   }
 }
 
@@ -117,7 +109,7 @@ void write_families(RenderedMetrics& rendered, std::span<const FamilyDefinition>
       copy_samples(samples, family.metric);
       family.name = name;
       family.help = help;
-      family.type = name.ends_with("_total") ? prometheus::MetricType::Counter : prometheus::MetricType::Gauge;
+      family.type = prometheus::MetricType::Gauge;
       prometheus::TextSerializer{}.Serialize(out, batch);
     }
     rendered.families[hash] = {offset, text.size() - offset};

@@ -15,7 +15,7 @@ namespace tidemark::report {
 
 // Cardinality limits. They apply to each cluster separately.
 struct MetricLimits {
-  // Limits the number of cursors that get their own series. The same limit applies to topics and subscription groups.
+  // Limits the number of cursors that get their own series. The same limit applies to subscription groups.
   std::size_t max_cursor_series = static_cast<std::size_t>(settings::Metrics{}.max_cursor_series);
   // Limits the number of tidemark_finding series per rule.
   std::size_t max_finding_series = static_cast<std::size_t>(settings::Metrics{}.max_finding_series);

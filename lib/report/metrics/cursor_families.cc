@@ -1,4 +1,4 @@
-// Metrics for individual cursors, topics and subscription groups. metrics.max_cursor_series limits all of them.
+// Metrics for individual cursors and subscription groups. metrics.max_cursor_series limits both.
 #include <algorithm>
 #include <array>
 #include <map>
@@ -22,10 +22,6 @@ void export_mark_delete_field(Samples& out, const MetricSource& source) {
   for (const auto& [cursor, labels] : source.cursors) {
     if (cursor->mark_delete) out.add(labels, (*cursor->mark_delete).*field);
   }
-}
-
-void export_topic_reclaimable_bytes(Samples& out, const MetricSource& source) {
-  for (const auto& [topic, labels] : source.topics) out.add(labels, topic->totals.pinned.reclaimable_bytes);
 }
 
 // Adds a sample of bytes in tiered storage, unless it is 0. Clusters without tiered storage then have no such series.
@@ -159,10 +155,6 @@ constexpr auto kCursorFamilies = std::to_array<FamilyDefinition>({
     {"tidemark_cursor_individually_acknowledged_entries",
      "Acknowledged entries after the cursor's mark-delete position. Absent if the cursor has no acknowledgment hole.",
      export_individually_acked_entries},
-    {"tidemark_topic_reclaimable_bytes",
-     "Bytes that the default cleanup plan frees on the topic, counting one copy. A partition's value ignores the other "
-     "partitions.",
-     export_topic_reclaimable_bytes},
     {"tidemark_group_pinned_bytes",
      "Lower bound on the bytes that the group's subscriptions without a consumer pin. Each topic counts once.",
      export_group_pinned_bytes},
@@ -172,8 +164,8 @@ constexpr auto kCursorFamilies = std::to_array<FamilyDefinition>({
     {"tidemark_group_reclaimable_offloaded_bytes",
      "Part of tidemark_group_reclaimable_bytes that is in tiered storage. Absent if 0.", export_group_offloaded_bytes},
     {"tidemark_group_subscriptions",
-     "Abandoned, unused, suspect and idle subscriptions, except those in tidemark_subscriptions_muted. A "
-     "subscription on a partitioned topic counts once.",
+     "Abandoned, unused, suspect and idle subscriptions, unless a silence or a protection mutes them. A subscription "
+     "on a partitioned topic counts once.",
      export_group_subscription_counts},
 });
 

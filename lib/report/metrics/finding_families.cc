@@ -46,13 +46,12 @@ void export_each_finding(Samples& out, const MetricSource& source) {
   for (const auto& [labels, count] : series) out.add(labels, count);
 }
 
-// Exports the number of findings per rule and severity. Pass the per-rule series limit as `skip` to count only the
-// findings that exceed it.
-void count_findings(Samples& out, const MetricSource& source, std::size_t skip) {
+// Exports the number of findings per rule and severity that exceed the per-rule series limit.
+void export_findings_overflow(Samples& out, const MetricSource& source) {
   std::map<std::string_view, std::size_t> per_rule;
   std::map<std::pair<std::string_view, model::Severity>, std::int64_t> counts;
   for (const auto& finding : source.evaluation->findings) {
-    counts[{finding.rule, finding.severity}] += ++per_rule[finding.rule] > skip ? 1 : 0;
+    counts[{finding.rule, finding.severity}] += ++per_rule[finding.rule] > source.limits.max_finding_series ? 1 : 0;
   }
   for (const auto& [key, count] : counts) {
     out.add(source.cluster.with("rule", key.first).with("severity", model::name_of(key.second)), count);
@@ -62,11 +61,9 @@ void count_findings(Samples& out, const MetricSource& source, std::size_t skip) 
 constexpr auto kFindingFamilies = std::to_array<FamilyDefinition>({
     {"tidemark_finding", "1 for each current finding. Only the labels that apply to the affected object are set.",
      export_each_finding},
-    {"tidemark_findings", "Number of current findings, including those that have no tidemark_finding series.",
-     [](auto& out, const auto& source) { count_findings(out, source, 0); }},
     {"tidemark_findings_overflow",
      "Findings that have no tidemark_finding series because of metrics.max_finding_series.",
-     [](auto& out, const auto& source) { count_findings(out, source, source.limits.max_finding_series); }},
+     export_findings_overflow},
 });
 
 }  // namespace

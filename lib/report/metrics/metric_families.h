@@ -42,7 +42,7 @@ class LabelSet {
   std::size_t hash_ = 0;
 };
 
-// Collects the samples of one gauge or counter family.
+// Collects the samples of one gauge family.
 struct Samples {
   // Hash of the family's name and of the samples added so far. It detects a family that is unchanged since the last
   // poll.
@@ -69,10 +69,10 @@ struct MetricSource {
   // The `pulsar_cluster` label, which every series has.
   LabelSet cluster;
 
-  // The cursors, topics and subscription groups that get their own Prometheus series, with their labels. `topics` owns
-  // the objects that `cursors` points to.
+  // The cursors and subscription groups that get their own Prometheus series, with their labels. `topics` owns the
+  // objects that `cursors` points to.
   std::vector<std::pair<const model::CursorVerdict*, LabelSet>> cursors;
-  std::vector<std::pair<results::TopicPtr, LabelSet>> topics;
+  std::map<std::string_view, results::TopicPtr> topics;
   std::map<results::GroupKey, std::pair<results::PinnedTotals, LabelSet>> groups;
   // Number of cursors with a finding that get no series of their own because of metrics.max_cursor_series.
   std::size_t suppressed_cursors = 0;
@@ -81,7 +81,7 @@ struct MetricSource {
   LabelSet namespace_labels(std::string_view ns) const;
 };
 
-// Defines a Prometheus metric family. It is a counter if its name ends in "_total", and a gauge otherwise.
+// Defines a family of Prometheus gauges.
 struct FamilyDefinition {
   std::string_view name;
   std::string_view help;

@@ -9,25 +9,21 @@
 namespace tidemark::report {
 namespace {
 
-// Exports `counts` with a `state` label. Only the states that occur in `present` get a sample, which can be 0. For
-// example, a namespace with abandoned subscriptions reports that 0 of them are muted.
-void export_counts_by_state(Samples& out, const LabelSet& labels, const results::StateCounts& counts,
-                            const results::StateCounts& present) {
+// Exports `counts` with a `state` label. Only the states that occur get a sample.
+void export_counts_by_state(Samples& out, const LabelSet& labels, const results::StateCounts& counts) {
   for (const auto& state : model::kStates) {
-    if (present[state.state] != 0) out.add(labels.with("state", state.name), counts[state.state]);
+    if (counts[state.state] != 0) out.add(labels.with("state", state.name), counts[state.state]);
   }
 }
 
-template <auto field>
 void export_subscription_counts(Samples& out, const MetricSource& source) {
   for (const auto& [ns, totals] : source.evaluation->namespaces())
-    export_counts_by_state(out, source.namespace_labels(ns), totals.subscriptions.*field,
-                           totals.subscriptions.by_state);
+    export_counts_by_state(out, source.namespace_labels(ns), totals.subscriptions.by_state);
 }
 
 void export_cursor_counts(Samples& out, const MetricSource& source) {
   for (const auto& [ns, totals] : source.evaluation->namespaces())
-    export_counts_by_state(out, source.namespace_labels(ns), totals.cursors, totals.cursors);
+    export_counts_by_state(out, source.namespace_labels(ns), totals.cursors);
 }
 
 void export_topic_counts(Samples& out, const MetricSource& source) {
@@ -116,10 +112,7 @@ void export_unmeasured_topics(Samples& out, const MetricSource& source) {
 constexpr auto kNamespaceFamilies = std::to_array<FamilyDefinition>({
     {"tidemark_subscriptions",
      "Subscriptions by state. A subscription on a partitioned topic counts once, in its worst state.",
-     export_subscription_counts<&results::SubscriptionCounts::by_state>},
-    {"tidemark_subscriptions_muted",
-     "Subscriptions in tidemark_subscriptions that raise no alert because they are silenced or protected.",
-     export_subscription_counts<&results::SubscriptionCounts::muted>},
+     export_subscription_counts},
     {"tidemark_subscription_cursors", "Subscriptions by state, counted once per partition.", export_cursor_counts},
     {"tidemark_topics",
      "Topics and partitions that are listed, loaded, empty, pending (not read yet), inconclusive (unloaded, and the "

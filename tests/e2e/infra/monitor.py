@@ -15,9 +15,7 @@ def daemon(url, abandoned_after="5s", interval="2s", settings=None):
 
 def topics_loaded_by(daemon):
     """Returns how many topics the daemon's requests have loaded."""
-    values = daemon.values("tidemark_topics_loaded_total")
-    assert values
-    return sum(values)
+    return sum(int(line.rpartition("topics=")[2]) for line in daemon.log_lines("Requests caused topic loads."))
 
 
 def unload_while_monitored(daemon, admin, topic):

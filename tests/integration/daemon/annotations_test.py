@@ -104,15 +104,15 @@ class Annotations(unittest.TestCase):
             self.assertIn(f"until={LAST_YEAR} reason='read once a year'", logged[0])
             abandoned = {"pulsar_namespace": NAMESPACE, "state": "abandoned"}
             self.assertEqual(daemon.total("tidemark_subscriptions", **abandoned), 2)
-            self.assertEqual(daemon.total("tidemark_subscriptions_muted", **abandoned), 1)
-            self.assertEqual(daemon.total("tidemark_findings", rule="abandoned", severity="warning"), 1)
+            self.assertEqual(daemon.total("tidemark_group_subscriptions", **abandoned), 1)
+            self.assertEqual(daemon.total("tidemark_finding", rule="abandoned", severity="warning"), 1)
             # After the silence is extended, the subscription's bytes no longer count as reclaimable.
-            self.assertGreater(daemon.total("tidemark_topic_reclaimable_bytes", topic=topic_name("audit")), 0)
+            self.assertGreater(daemon.total("tidemark_namespace_reclaimable_bytes"), 0)
             daemon.folder.write("tidemark.yaml", text.replace(str(LAST_YEAR), str(NEXT_YEAR)))
             self.assertEqual(daemon.request("/-/reload", "POST")[0], 200)
-            wait_until(lambda: daemon.total("tidemark_subscriptions_muted", **abandoned) == 2, "both are silenced")
+            wait_until(lambda: daemon.total("tidemark_finding", rule="abandoned", severity="info") == 2, "both are silenced")
             self.assertEqual(daemon.total("tidemark_subscriptions", **abandoned), 2)
-            self.assertEqual(daemon.total("tidemark_topic_reclaimable_bytes", topic=topic_name("audit")), 0)
+            self.assertEqual(daemon.total("tidemark_namespace_reclaimable_bytes"), 0)
 
     def test_invalid_entries_are_rejected_with_line_and_column(self):
         for text, location in (("owners:\n  - {topic: '(', owner: a}\n", "3:13: owners.0.topic: '(' is not"),

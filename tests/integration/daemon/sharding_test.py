@@ -67,7 +67,7 @@ class Shards(unittest.TestCase):
             self.states, self.others, _ = reported(single)
             self.metrics = {metric: sums([single], metric) for metric in (
                 "tidemark_subscriptions", "tidemark_topics", "tidemark_namespace_reclaimable_bytes", "tidemark_namespace_pinned_bytes",
-                "tidemark_topic_reclaimable_bytes", "tidemark_cursor_pinned_bytes")}
+                "tidemark_cursor_pinned_bytes")}
 
     def is_complete(self, daemons):
         """Returns whether each cursor is reported by exactly one daemon, in the same state as by a single daemon."""

@@ -28,7 +28,6 @@ class ExpectedMetrics final : public prometheus::Collectable {
   ExpectedMetrics(const model::Snapshot& snapshot, const results::Evaluation& evaluation) : cluster_(snapshot.cluster) {
     for (results::CursorReader cursors(evaluation); const auto* verdict = cursors.next();) add_cursor(*verdict);
     for (const auto& bookie : snapshot.bookies) add("bookie_up", {{"bookie", bookie.name}}, bookie.reachable ? 1 : 0);
-    add_topics();
     add_namespaces();
     add_cluster();
   }
@@ -44,12 +43,11 @@ class ExpectedMetrics final : public prometheus::Collectable {
     auto& family = families_["tidemark_" + name];
     family.name = "tidemark_" + name;
     family.help = "help";
-    const bool counter = name.ends_with("_total");
-    family.type = counter ? prometheus::MetricType::Counter : prometheus::MetricType::Gauge;
+    family.type = prometheus::MetricType::Gauge;
     prometheus::ClientMetric metric;
     metric.label.push_back({"pulsar_cluster", cluster_});
     for (const auto& [label, entry_value] : labels) metric.label.push_back({label, formats::escape_name(entry_value)});
-    (counter ? metric.counter.value : metric.gauge.value) = value;
+    metric.gauge.value = value;
     family.metric.push_back(std::move(metric));
   }
 
@@ -86,21 +84,6 @@ class ExpectedMetrics final : public prometheus::Collectable {
     add("cursor_mark_delete_ledger_id", labels, 101);
     add("cursor_mark_delete_entry_id", labels, -1);
     if (verdict.hole) add("cursor_individually_acknowledged_entries", labels, 90);
-  }
-
-  void add_topic(const std::string& ns, const std::string& topic, std::optional<double> reclaimable) {
-    const Labels labels{{"tenant", ns.substr(0, ns.find('/'))}, {"pulsar_namespace", ns}, {"topic", topic}};
-    if (reclaimable) add("topic_reclaimable_bytes", labels, *reclaimable);
-  }
-
-  void add_topics() {
-    const std::string audit = "persistent://acme/orders/audit";
-    add_topic("acme/orders", audit, /*reclaimable=*/900);
-    add_topic("acme/orders", "persistent://acme/orders/events-partition-0", /*reclaimable=*/4000);
-    add_topic("acme/orders", "persistent://acme/orders/events-partition-1", /*reclaimable=*/0);  // Has a topic finding.
-    add_topic("acme/orders", "persistent://acme/orders/other", /*reclaimable=*/700);
-    add_topic("beta/jobs", report_samples::hostile_topic(), std::nullopt);
-    add_topic("beta/jobs", "persistent://beta/jobs/kept", std::nullopt);
   }
 
   void add_namespaces() {
@@ -161,9 +144,6 @@ class ExpectedMetrics final : public prometheus::Collectable {
     add("subscriptions", with(jobs, "state", "abandoned"), 1);
     add("subscriptions", with(jobs, "state", "idle"), 1);
     add("subscriptions", with(jobs, "state", "unknown"), 1);
-    for (const auto* state : {"abandoned", "unused"}) add("subscriptions_muted", with(orders, "state", state), 0);
-    for (const auto* state : {"abandoned", "idle", "unknown"})
-      add("subscriptions_muted", with(jobs, "state", state), 0);
     for (const auto& [state, count] :
          {std::pair{"listed", 3}, {"loaded", 2}, {"empty", 1}, {"pending", 0}, {"unknown", 4}}) {
       add("topics", with(orders, "state", state), count);
@@ -177,13 +157,13 @@ class ExpectedMetrics final : public prometheus::Collectable {
   }
 
   void add_cluster() {
-    const auto count = [this](const char* rule, const char* severity, int findings) {
-      add("findings", {{"rule", rule}, {"severity", severity}}, findings);
+    const auto no_overflow = [this](const char* rule, const char* severity) {
       add("findings_overflow", {{"rule", rule}, {"severity", severity}}, 0);
     };
-    count("abandoned", "warning", 5);
-    for (const auto* rule : {"abandoned", "unused", "idle", "rewound", "held_without_cursor"}) count(rule, "info", 1);
-    count("bookie_read_only", "critical", 1);
+    no_overflow("abandoned", "warning");
+    for (const auto* rule : {"abandoned", "unused", "idle", "rewound", "held_without_cursor"})
+      no_overflow(rule, "info");
+    no_overflow("bookie_read_only", "critical");
     add("finding", {{"bookie", "bookie-1:8000"}, {"rule", "bookie_read_only"}, {"severity", "critical"}}, 1);
     add("bookie_dir_usage_ratio", {{"bookie", "bookie-0:8000"}, {"dir", "/data/a"}}, 0.5);
     add("bookie_dir_usage_ratio", {{"bookie", "bookie-0:8000"}, {"dir", "/data/b"}}, 0.8125);
@@ -207,7 +187,6 @@ class ExpectedMetrics final : public prometheus::Collectable {
     add("poll_interval_seconds", {}, 60);
     add("clock_offset_seconds", {}, 0);
     add("series_suppressed", {}, 0);
-    add("topics_loaded_total", {}, 3);
     add("topics_stale", {}, 1);
   }
 
@@ -333,8 +312,6 @@ TEST_CASE("silenced subscriptions keep their state but do not count as the oldes
   };
   const std::string abandoned = R"(,state="abandoned"})";
   CHECK(metrics[of("tidemark_subscriptions", "acme/orders") + abandoned] == 5);
-  CHECK(metrics[of("tidemark_subscriptions_muted", "acme/orders") + abandoned] == 1);
-  CHECK(metrics[of("tidemark_subscriptions_muted", "beta/jobs") + abandoned] == 1);
   CHECK(metrics.has("tidemark_oldest_abandoned_timestamp_seconds"));
   CHECK_FALSE(metrics.samples.contains(of("tidemark_oldest_abandoned_timestamp_seconds", "beta/jobs") + "}"));
 }
@@ -357,7 +334,6 @@ TEST_CASE("an empty cluster exports its polling metrics") {
                                {R"(tidemark_series_suppressed{pulsar_cluster="c"})", 0},
                                {R"(tidemark_shards{pulsar_cluster="c",shard="0"})", 1},
                                {R"(tidemark_inspection_queue_length{pulsar_cluster="c"})", 0},
-                               {R"(tidemark_topics_loaded_total{pulsar_cluster="c"})", 0},
                                {R"(tidemark_topics_stale{pulsar_cluster="c"})", 0}});
 }
 
@@ -369,7 +345,6 @@ TEST_CASE("cursor series are limited and suppressed cursors are counted") {
                                  [&](const auto& sample) { return sample.first.starts_with(family + "{"); });
   };
   CHECK(count("tidemark_cursor_pinned_bytes") == 2);
-  CHECK(count("tidemark_topic_reclaimable_bytes") == 2);
   CHECK(count("tidemark_group_pinned_bytes") == 2);
   CHECK(metrics[R"(tidemark_series_suppressed{pulsar_cluster="prod \"eu\""})"] == 7);
   CHECK(text.find(R"(subscription="billing")") != std::string::npos);

@@ -60,7 +60,6 @@ TEST_CASE("tidemark_finding is limited per rule and the overflow is counted") {
   CHECK(metrics.series_of("tidemark_findings_overflow") == Series{{R"(rule="r",severity="critical")", 0},
                                                                   {R"(rule="r",severity="info")", 2},
                                                                   {R"(rule="other",severity="info")", 0}});
-  CHECK(metrics[R"(tidemark_findings{rule="r",severity="info"})"] == 2);
 }
 
 TEST_CASE("findings with identical labels share one series") {

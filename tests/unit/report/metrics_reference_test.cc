@@ -25,7 +25,7 @@ Tidemark serves these metrics at `/metrics`.
 - Bytes count one copy of the data, unless the description mentions replicas.
 - An unknown value has no series.
 - A `group` is a subscription name with its generated part replaced by `*`, such as `worker-*`.
-- Cursors, topics and groups with findings get their own series, up to `metrics.max_cursor_series`. A cursor keeps its
+- Cursors and groups with findings get their own series, up to `metrics.max_cursor_series`. A cursor keeps its
   series for 24 hours after it recovers, if the limit leaves room.
 - A poll's metrics stay until the next poll ends, however long it takes. `tidemark_snapshot_timestamp_seconds` shows
   their age.
@@ -83,7 +83,7 @@ TEST_CASE("docs/reference/metrics.md is current") {
   std::string page = kIntroduction;
   for (const auto& [title, families] : {std::pair{"Findings", report::finding_families()},
                                         {"Namespaces", report::namespace_families()},
-                                        {"Cursors, topics and groups", report::cursor_families()},
+                                        {"Cursors and groups", report::cursor_families()},
                                         {"Bookies", report::bookie_families()},
                                         {"Polling", report::poll_families()},
                                         {"Freshness", report::freshness_families()}}) {

@@ -268,7 +268,6 @@ testing::Poll snapshot() {
   read_only.name = "bookie-1:8000";
   read_only.status = 0;
   out.bookies = {bookie, read_only};
-  out.triggered_topic_loads = 3;
   out.inspection_queue_length = 17;
   return out;
 }
