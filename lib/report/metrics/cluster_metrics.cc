@@ -52,6 +52,8 @@ MetricSource make_source(const ClusterMetricsInput& part, MetricLimits limits) {
   source.cluster = LabelSet{}.with("pulsar_cluster", part.snapshot->cluster);
   select_cursors(source, *part.limiter);
   select_groups(source);
+  const auto has_series = [&](const results::GroupKey& group) { return source.groups.contains(group); };
+  source.owned_groups = find_owned_groups(*part.evaluation, has_series);
   return source;
 }
 

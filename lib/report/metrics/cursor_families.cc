@@ -2,8 +2,8 @@
 #include <algorithm>
 #include <array>
 #include <map>
-#include <set>
-#include <tuple>
+#include <string_view>
+#include <utility>
 #include <vector>
 
 #include "report/metrics/metric_families.h"
@@ -99,28 +99,48 @@ void export_group_pinned_bytes(Samples& out, const MetricSource& source) {
   for (const auto& [key, group] : source.groups) out.add(group.second, group.first.pinned_bytes);
 }
 
+LabelSet owned_group_labels(const MetricSource& source, const OwnedGroupKey& key) {
+  const auto& [ns, group] = key.group;
+  return source.namespace_labels(ns).with("group", group).with("subscription_owner", key.owner);
+}
+
 // Exports the number of subscriptions without a consumer per name pattern, such as "web-*". Silenced and protected ones
 // are left out. Patterns beyond metrics.max_cursor_series get no `group` label, but still count in the totals.
 void export_group_subscription_counts(Samples& out, const MetricSource& source) {
-  // Limits the number of series. The owner (a team) comes from a subscription property or consumer metadata, so clients
-  // can create any number of values.
-  constexpr std::size_t kMaxOwners = 1000;
-  std::set<std::string> owners;
-  std::map<std::tuple<results::GroupKey, std::string, std::string_view>, int> counts;
-  const results::Filter consumerless{.states = model::StateSet::where(model::is_consumerless)};
-  source.evaluation->for_each_subscription(consumerless, [&](const results::Subscription& subscription) {
-    if (subscription.kind != model::CursorKind::kSubscription || is_muted(subscription)) return;
-    results::GroupKey group{model::namespace_of(subscription.topic), subscription.group};
-    if (!source.groups.contains(group)) group.second = {};
-    const auto owner = subscription.owner.value_or("");
-    if (owners.size() < kMaxOwners) owners.insert(owner);
-    ++counts[{group, owners.contains(owner) ? owner : "", model::name_of(last_known_state(subscription))}];
-  });
-  for (const auto& [key, count] : counts) {
-    const auto& [group, owner, state] = key;
-    const auto labels = source.namespace_labels(group.first).with("group", group.second);
-    out.add(labels.with("subscription_owner", owner).with("state", state), count);
+  for (const auto& [key, group] : source.owned_groups) {
+    const LabelSet labels = owned_group_labels(source, key);
+    for (const auto& [state, count] : group.subscriptions) out.add(labels.with("state", state), count);
   }
+}
+
+void export_group_cumulative_pinned_bytes(Samples& out, const MetricSource& source) {
+  for (const auto& [key, group] : source.owned_groups)
+    out.add(owned_group_labels(source, key), group.cumulative_pinned_bytes);
+}
+
+// Exports the group or cursor name whose backlog uses the most space on the bookies. Both are candidates, because the
+// groups lack the cursors that are in use, and the cursors lack those beyond metrics.max_cursor_series.
+void export_largest_backlog(Samples& out, const MetricSource& source) {
+  std::map<std::pair<std::string_view, std::string_view>, std::int64_t> by_cursor_name;
+  for (const auto& [cursor, labels] : source.cursors) {
+    if (cursor->on_shadow_topic) continue;
+    const std::int64_t on_bookies = known_pinned_bytes(*cursor) - offloaded_or_zero(*cursor).pinned;
+    by_cursor_name[{model::namespace_of(cursor->topic), cursor->cursor}] += on_bookies;
+  }
+
+  LabelSet largest;
+  std::int64_t largest_bytes = 0;
+  const auto consider = [&](std::string_view ns, std::string_view name, std::int64_t bytes) {
+    if (bytes <= largest_bytes) return;
+    largest = source.namespace_labels(ns).with("group", name);
+    largest_bytes = bytes;
+  };
+  for (const auto& [key, group] : source.groups) {
+    const results::PinnedTotals& sizes = group.first;
+    consider(key.first, key.second, sizes.pinned_bytes.value_or(0) - sizes.offloaded.pinned);
+  }
+  for (const auto& [key, bytes] : by_cursor_name) consider(key.first, key.second, bytes);
+  if (largest_bytes > 0) out.add(largest, largest_bytes);
 }
 
 constexpr auto kCursorFamilies = std::to_array<FamilyDefinition>({
@@ -167,6 +187,14 @@ constexpr auto kCursorFamilies = std::to_array<FamilyDefinition>({
      "Abandoned, unused, suspect and idle subscriptions, unless a silence or a protection mutes them. A subscription "
      "on a partitioned topic counts once.",
      export_group_subscription_counts},
+    {"tidemark_group_cumulative_pinned_bytes",
+     "Lower bound on the bytes that the group's abandoned and suspect subscriptions pin, together with the smaller "
+     "groups of the same tenant and owner. Each topic counts once.",
+     export_group_cumulative_pinned_bytes},
+    {"tidemark_largest_backlog_bytes",
+     "Bytes on the bookies that the group or cursor name with the largest backlog pins. Healthy cursors may be "
+     "missing.",
+     export_largest_backlog},
 });
 
 }  // namespace

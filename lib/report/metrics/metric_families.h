@@ -18,6 +18,7 @@
 
 #include "base/time.h"
 #include "report/metrics/cluster_metrics.h"
+#include "report/metrics/owned_groups.h"
 #include "results/groups.h"
 
 namespace tidemark::report {
@@ -74,6 +75,7 @@ struct MetricSource {
   std::vector<std::pair<const model::CursorVerdict*, LabelSet>> cursors;
   std::map<std::string_view, results::TopicPtr> topics;
   std::map<results::GroupKey, std::pair<results::PinnedTotals, LabelSet>> groups;
+  OwnedGroups owned_groups;
   // Number of cursors with a finding that get no series of their own because of metrics.max_cursor_series.
   std::size_t suppressed_cursors = 0;
 

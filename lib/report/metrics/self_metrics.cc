@@ -81,6 +81,9 @@ struct SelfMetrics::Impl {
   Family<Gauge>& state_file_write_time =
       register_family(registry, prometheus::BuildGauge(), "tidemark_state_last_write_timestamp_seconds",
                       "Time of the last successful write of the state file.");
+  Family<Gauge>& state_file_write_success =
+      register_family(registry, prometheus::BuildGauge(), "tidemark_state_write_success",
+                      "1 if the last write of the state file succeeded, 0 if it failed.");
   Family<Counter>& state_file_write_errors = register_family(
       registry, prometheus::BuildCounter(), "tidemark_state_write_errors_total", "Failed writes of the state file.");
   Family<Gauge>& reload_success = register_family(registry, prometheus::BuildGauge(), "tidemark_config_reload_success",
@@ -129,7 +132,8 @@ void SelfMetrics::retain_clusters(const std::set<std::string>& clusters) {
     }
   };
   auto& m = *impl_;
-  for (auto* gauges : {&m.up, &m.history_bytes, &m.untracked, &m.state_file_write_time}) prune(*gauges);
+  for (auto* gauges : {&m.up, &m.history_bytes, &m.untracked, &m.state_file_write_time, &m.state_file_write_success})
+    prune(*gauges);
   for (auto* counters : {&m.requests, &m.decode_errors, &m.state_file_write_errors}) prune(*counters);
   prune(m.poll_duration, kPollSecondsBuckets);
   prune(m.request_duration, kRequestSecondsBuckets);
@@ -172,10 +176,12 @@ void SelfMetrics::record_memory_usage(const std::string& cluster, const MemoryUs
 
 void SelfMetrics::record_state_write(const std::string& cluster, TimeMs now) {
   impl_->state_file_write_time.Add(cluster_labels(cluster)).Set(seconds(now));
+  impl_->state_file_write_success.Add(cluster_labels(cluster)).Set(1);
 }
 
 void SelfMetrics::record_state_write_failure(const std::string& cluster) {
   impl_->state_file_write_errors.Add(cluster_labels(cluster)).Increment();
+  impl_->state_file_write_success.Add(cluster_labels(cluster)).Set(0);
 }
 
 void SelfMetrics::record_config_load(bool succeeded) { impl_->reload_success.Add({}).Set(succeeded ? 1 : 0); }

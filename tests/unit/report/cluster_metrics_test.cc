@@ -139,6 +139,11 @@ class ExpectedMetrics final : public prometheus::Collectable {
     add("group_pinned_bytes", with(jobs, "group", "nightly"), 1000);
     for (const auto& [name, bytes] : {std::pair{"billing", 5010}, {"worker-*", 3000}, {"spark-*", 800}})
       add("group_pinned_bytes", with(orders, "group", name), bytes);
+    add("group_cumulative_pinned_bytes", billing, 5010);
+    add("group_cumulative_pinned_bytes", with(orders, "group", "spark-*"), 800);
+    add("group_cumulative_pinned_bytes", with(orders, "group", "worker-*"), 800 + 3000);
+    add("group_cumulative_pinned_bytes", with(jobs, "group", "nightly"), 1000);
+    add("largest_backlog_bytes", with(orders, "group", "billing"), 5010);
     add("subscriptions", with(orders, "state", "abandoned"), 5);  // The partitions of "billing" count once.
     add("subscriptions", with(orders, "state", "unused"), 1);
     add("subscriptions", with(jobs, "state", "abandoned"), 1);

@@ -54,6 +54,19 @@ TEST_CASE("self metrics record polls, requests, decode errors, state writes and 
   CHECK(text["tidemark_config_reload_success"] == 0);
 }
 
+TEST_CASE("tidemark_state_write_success follows the last write of the state file") {
+  const std::string series = R"(tidemark_state_write_success{pulsar_cluster="c"})";
+  SelfMetrics metrics("0.1.0");
+  metrics.add_cluster("c");
+  CHECK_FALSE(MetricsText(metrics.serialize()).samples.contains(series));
+  metrics.record_state_write_failure("c");
+  CHECK(MetricsText(metrics.serialize())[series] == 0);
+  metrics.record_state_write("c", /*now=*/1000);
+  CHECK(MetricsText(metrics.serialize())[series] == 1);
+  metrics.record_state_write_failure("c");
+  CHECK(MetricsText(metrics.serialize())[series] == 0);
+}
+
 TEST_CASE("process metrics have plausible values") {
   SelfMetrics metrics("0.1.0");
   const MetricsText text(metrics.serialize());
