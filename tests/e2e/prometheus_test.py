@@ -1,4 +1,4 @@
-"""A first scan after a broker restart, with history from a real Prometheus that scraped the broker."""
+"""Tests with a real Prometheus that scrapes the broker."""
 import time
 
 import pytest
@@ -7,7 +7,7 @@ from e2e.infra import monitor
 from e2e.infra.client import Admin, Clients, consume_and_disconnect
 from e2e.infra.standalone import Standalone
 from support.program import Report
-from support.prometheus import Prometheus
+from support.prometheus import Prometheus, documented_join
 from support.waiting import wait_until
 
 pytestmark = pytest.mark.single_version
@@ -69,3 +69,22 @@ def test_first_scan_after_a_restart(version, tmp_path):
         admin.wait_loaded([TOPIC])
         assert_ages(scan("--prometheus", prometheus.url))
         assert scan().state(TOPIC, "gone") in ("idle", "suspect")  # The brokers alone prove no inactivity.
+
+
+def test_documented_join_finds_the_backlog_of_abandoned_subscriptions(version, tmp_path):
+    plain = "persistent://public/default/audit"
+    with Standalone(version, config={"splitTopicAndPartitionLabelInPrometheus": "true"}) as broker:
+        admin = Admin(broker)
+        admin.make_topic(PARENT, partitions=1)
+        admin.make_topic(plain)
+        with Clients(broker) as clients:
+            for topic in (TOPIC, plain):
+                admin.make_subscription(topic, "gone")
+                clients.publish(topic, 50)
+                consume_and_disconnect(clients, topic, "gone", 5)
+        with monitor.daemon(broker.url) as daemon:
+            targets = [broker.url.removeprefix("http://"), daemon.address]
+            with Prometheus(tmp_path, targets, "pulsar", f"{SCRAPE}s", {"cluster": "kubernetes", "namespace": "pulsar"}) as prometheus:
+                def joined_topics():
+                    return {row["metric"]["topic"] for row in prometheus.query(documented_join()) if row["metric"]["subscription"] == "gone"}
+                wait_until(lambda: joined_topics() == {TOPIC, plain}, "the join returns both topics", 180)

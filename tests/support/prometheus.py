@@ -1,11 +1,13 @@
 """Runs a real Prometheus."""
 import json
+import re
 import subprocess
 import urllib.parse
 import urllib.request
 
 from support.conda import debian_only
 from support.processes import free_ports
+from support.program import ROOT
 from support.waiting import wait_until
 
 
@@ -43,6 +45,12 @@ class Prometheus:
 
     def wait_for(self, promql, deadline=60):
         wait_until(lambda: self.query(promql), f"a result for {promql}", deadline, every=0.2)
+
+
+def documented_join():
+    """Returns the query with which the metrics reference joins Tidemark's and Pulsar's series."""
+    [query] = re.findall(r"```promql\n(.*?)```", (ROOT / "docs/reference/metrics.md").read_text(), re.S)
+    return query
 
 
 def backfill(folder, series):

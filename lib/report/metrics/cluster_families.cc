@@ -71,8 +71,6 @@ bool is_expected_to_continue(const results::GrowthSource& source) {
   return source.permanence != results::Permanence::kSameDay;
 }
 
-// Exports the expected disk growth by cause. With shards or sidecars, no instance sees all topics, so the alerting
-// rules add up these rates to forecast when the disks fill.
 void export_growth_by_cause(Samples& out, const MetricSource& source) {
   using results::GrowthCause;
   const auto& evaluation = *source.evaluation;
@@ -82,14 +80,8 @@ void export_growth_by_cause(Samples& out, const MetricSource& source) {
   for (const auto& one : evaluation.growth.sources)
     per_day[name_of(one.cause)] += is_expected_to_continue(one) ? one.bytes_per_day : 0;
   for (const auto& disk : evaluation.disks) {
-    const auto bytes = disk.unexplained_per_day.value_or(0) * disk.size_bytes;
-    if (!source.snapshot->covers_all_topics()) {
-      // This instance monitors only some topics, so other topics may explain the growth: label it "unattributed". The
-      // alerting rules also recognize a sharded deployment by this label.
-      per_day["unattributed"] += bytes;
-    } else if (disk.unexplained_per_day && disk.size_bytes > 0) {
-      per_day[name_of(GrowthCause::kUnexplained)] += bytes;
-    }
+    if (disk.unexplained_per_day && disk.size_bytes > 0)
+      per_day[name_of(GrowthCause::kUnexplained)] += *disk.unexplained_per_day * disk.size_bytes;
   }
   for (const auto& [cause, bytes] : per_day) out.add(source.cluster.with("cause", cause), bytes / kSecondsPerDay);
 }
@@ -142,9 +134,7 @@ constexpr auto kBookieFamilies = std::to_array<FamilyDefinition>({
      "data that is live but in no topic, and the remainder, which includes excluded namespaces and other shards.",
      export_disk_used_bytes},
     {"tidemark_disk_growth_bytes_per_second",
-     "Mean disk growth expected in the next ten days by cause, including replicas. A shard or companion reports the "
-     "measured growth that its own topics do not explain as unattributed.",
-     export_growth_by_cause},
+     "Mean disk growth expected in the next ten days by cause, including replicas.", export_growth_by_cause},
     {"tidemark_namespace_disk_growth_bytes_per_second",
      "Part of tidemark_disk_growth_bytes_per_second that the namespace causes.", export_growth_by_namespace},
 });
