@@ -2,7 +2,6 @@
 """Generates the Grafana dashboards. Needs Python 3.11 and the packages in requirements.txt.
 
 Queries use only the series that Tidemark exports: no recording rules, Pulsar metrics or job names.
-docs/reference/metrics.md explains how to aggregate each metric across shards and sidecars.
 """
 import argparse
 import pathlib
@@ -19,6 +18,9 @@ BY_DIRECTORY = "bookie, dir"
 # The colors of the web UI's dark theme. Grafana cannot draw stripes, so two causes share a color.
 STORAGE_CAUSES = {"pinned": "#f0a132", "idle": "#d8c35a", "lagging": "#5b9cf0", "replication": "#a98aeb", "retention": "#6b788b",
                   "open_ledger": "#3cc4c4", "partial_ledger": "#e58cc0", "awaiting_trim": "#b08d68", "compacted": "#6b788b", "unknown": "#8792a2"}
+# The causes that a table column adds up. One column for each cause would not fit on a laptop's screen.
+STORAGE_COLUMNS = {**{cause: cause for cause in ("pinned", "idle", "lagging", "replication", "retention")},
+                   "other": "open_ledger|partial_ledger|awaiting_trim|compacted", "unknown": "unknown"}
 GROWTH_CAUSES = {**{cause: STORAGE_CAUSES[cause] for cause in ("pinned", "idle", "lagging", "replication", "retention")},
                  "unexplained": STORAGE_CAUSES["unknown"]}
 
@@ -42,7 +44,7 @@ def total(metric, by=""):
 
 
 def used_disk_space():
-    """The remainder of the instance that reads the bookies includes the topics of the other shards or sidecars."""
+    """The remainder of the instance that reads the bookies includes the topics of the other shards."""
     topics, remainder, others = (cluster("disk_used_bytes", matcher) for matcher in ('part="topics"', 'part="remainder"', 'part!="remainder"'))
     # Unmeasured topics make the remainder unknown, but not the other parts.
     unmeasured = f"{cluster('namespace_unmeasured_topics')} > 0 and on () {cluster('bookie_dir_usage_ratio')}"
@@ -59,35 +61,19 @@ def per_instance(expr):
     return f"{expr} and on (job, instance) {cluster('up')}"
 
 
-def count_once(counts, details, by):
-    """Sums subscription counts, and subtracts the duplicates that arise when several sidecars report one partitioned topic.
-
-    `details` has topic and subscription labels. Counting it directly would give too low a result beyond the series limits.
-    """
-    named = f'label_replace({details}, "parent", "$1", "topic", "(.+?)(-partition-[0-9]+)?")'
-    reporters = f"count without (job, instance) (group by (job, instance, {by}, parent, subscription) ({named}))"
-    summed = aggregate("sum", counts, by)
-    return f"{summed}\n- sum by ({by}) ({reporters} - 1)\nor {summed}"
-
-
 def seconds_until_full():
     return f"clamp_min({highest('bookie_full_timestamp_seconds', BY_DIRECTORY)} - time(), 0)"
 
 
 def leftover_count(by):
     """Counts abandoned, suspect and unused subscriptions, except those that a silence or a protection mutes."""
-    findings = selected("finding", 'rule=~"abandoned|suspect|unused"')
-    # Muted findings have no label of their own, but their severity is always info.
-    info, muted = selected("finding", 'severity="info"'), selected("subscriptions_muted", 'state=~"abandoned|suspect|unused"')
-    return count_once(selected("group_subscriptions", 'state=~"abandoned|suspect|unused"'),
-                      f"{findings} unless ({info} and on ({BY_NAMESPACE}) {muted} > 0)", by)
+    return aggregate("sum", selected("group_subscriptions", 'state=~"abandoned|suspect|unused"'), by)
 
 
 def state_count(state):
     """A monitored namespace without such subscriptions counts 0. If monitoring stops, the result is empty instead."""
-    return count_once(selected("subscriptions", f'state="{state}"'),
-                      selected("cursor_state_since_timestamp_seconds", f'state="{state}"'),
-                      BY_NAMESPACE) + f"\nor 0 * {total('topics', BY_NAMESPACE)}"
+    counts = aggregate("sum", selected("subscriptions", f'state="{state}"'), BY_NAMESPACE)
+    return f"{counts} or 0 * {total('topics', BY_NAMESPACE)}"
 
 
 ABANDONED, SUSPECT = state_count("abandoned"), state_count("suspect")
@@ -100,7 +86,7 @@ VARIABLES = [variable("cluster", "tidemark_snapshot_timestamp_seconds", "pulsar_
 
 
 def reclaimable_storage():
-    return stat_panel("Reclaimable storage", "Storage that the default cleanup plan frees, counting one copy. Includes tiered storage.",
+    return stat_panel("Reclaimable storage", "Storage freed by removing the inactive subscriptions, counting one copy. Includes tiered storage.",
                       total("namespace_reclaimable_bytes"), "decbytes")
 
 
@@ -111,13 +97,14 @@ def topic_data_by_cause():
 
 
 def storage_table(title, description, label, column, select):
-    """Has one row for each value of `label`, and one column for each cause. `select` turns label matchers into a selector."""
+    """Has one row for each value of `label`, and the columns in STORAGE_COLUMNS. `select` turns label matchers into a selector."""
     def summed(*matchers):
         return aggregate("sum", select(*matchers), label)
 
     # A cause without data has no series.
-    causes = [Query(cause, summed(f'cause="{cause}"') + f" or 0 * {summed()}", "decbytes") for cause in STORAGE_CAUSES]
-    return table_panel(title, description, {label: column}, Query("Total", summed(), "decbytes"), *causes)
+    columns = [Query(name, summed(f'cause=~"{causes}"') + f" or 0 * {summed()}", "decbytes") for name, causes in STORAGE_COLUMNS.items()]
+    description += " The column other has acknowledged data in open, partly needed, untrimmed or compacted ledgers."
+    return table_panel(title, description, {label: column}, Query("Total", summed(), "decbytes"), *columns)
 
 
 def findings_table():
@@ -185,6 +172,7 @@ def overview():
     to_namespace = [link("Show subscriptions", "tidemark-namespace")]
     to_bookies = [link("Show bookies", "tidemark-bookies")]
     cursor_age = aggregate("max", selected("cursor_age_seconds"), BY_NAMESPACE)
+    backlog_age = aggregate("max", selected("cursor_backlog_age_seconds"), BY_NAMESPACE)
     return build_dashboard(
         "Overview", "Where the bookies' disk space went, and the subscriptions that pin it.", VARIABLES,
         [fullest_disk().data_links(to_bookies),
@@ -205,7 +193,7 @@ def overview():
                        "and those beyond the 100 largest. This panel always shows the whole cluster.", "subscription_owner", "Owner",
                        lambda *matchers: cluster("owner_storage_bytes", *matchers))],
         "Signs of a subscription leak",
-        [graph_panel("Oldest cursor age", "Longest confirmed inactivity of any cursor with a finding, for the top ten namespaces. "
+        [graph_panel("Oldest cursor age", "Highest age, confirmed or estimated, of any cursor with a finding, for the top ten namespaces. "
                      "A line that keeps rising indicates a backlog that is not being consumed.",
                      Query("{{pulsar_namespace}}", f"topk(10, {cursor_age})", "s")),
          subscriptions_and_consumers().data_links(to_namespace), disk_and_traffic().data_links(to_bookies)],
@@ -215,8 +203,9 @@ def overview():
                      Query("Reclaimable", total("namespace_reclaimable_bytes", BY_NAMESPACE), "decbytes"),
                      Query("On bookies", total("namespace_reclaimable_bookie_bytes", BY_NAMESPACE), "decbytes"),
                      Query("Offloaded", total("namespace_reclaimable_offloaded_bytes", BY_NAMESPACE), "decbytes"),
-                     Query("Abandoned", ABANDONED), Query("Suspect", SUSPECT), Query("Oldest cursor", cursor_age, "s")),
-         graph_panel("Reclaimable storage by namespace", "The ten namespaces in which a cleanup would free the most storage, counting one copy.",
+                     Query("Abandoned", ABANDONED), Query("Suspect", SUSPECT), Query("Oldest cursor", cursor_age, "s"),
+                     Query("Oldest backlog", backlog_age, "s"))],
+        [graph_panel("Reclaimable storage by namespace", "The ten namespaces in which a cleanup would free the most storage, counting one copy.",
                      Query("{{pulsar_namespace}}", f"topk(10, {total('namespace_reclaimable_bytes', BY_NAMESPACE)} > 0)", "decbytes"))])
 
 
@@ -224,6 +213,7 @@ def namespace():
     def per_cursor(metric, by=BY_CURSOR):
         return aggregate("max", selected(f"cursor_{metric}"), by)
 
+    cursor_rows = "Cursors with a current or recent finding, one row per partition, up to metrics.max_cursor_series."
     return build_dashboard(
         "Namespace", "Subscriptions, groups, owners and cleanup results of the selected namespaces.", VARIABLES,
         [reclaimable_storage(), abandoned_subscriptions(), suspect_subscriptions(),
@@ -231,14 +221,17 @@ def namespace():
                     f"time() - min({selected('oldest_abandoned_timestamp_seconds')})", "dtdurations")],
         [topic_data_by_cause()],
         "Subscriptions",
-        [table_panel("Subscriptions by age and bytes", "Cursors with a current or recent finding, one row per partition, up to "
-                     "metrics.max_cursor_series. Sizes count one copy. Do not add up the rows: cursors on one topic can pin the same bytes.",
-                     {"topic": "Topic", "subscription": "Subscription", "state": "State"},
+        [table_panel("Subscriptions by size", f"{cursor_rows} Sizes count one copy. Do not add up the rows: cursors on one topic can pin the same bytes.",
+                     {"topic": "Topic", "subscription": "Subscription"},
                      Query("Pinned", per_cursor("pinned_bytes"), "decbytes"),
                      Query("Reclaimable", per_cursor("reclaimable_bytes"), "decbytes"),
                      Query("Of which offloaded", per_cursor("reclaimable_offloaded_bytes") + " or 0 * " + per_cursor("reclaimable_bytes"), "decbytes"),
-                     Query("Inactive for at least", per_cursor("age_seconds"), "s"),
-                     Query("Backlog entries", per_cursor("backlog_entries")),
+                     Query("Backlog entries", per_cursor("backlog_entries")))],
+        [table_panel("Subscriptions by age", f"{cursor_rows} A cursor age that is not confirmed is an estimate. "
+                     "The backlog age is a lower bound on the age of the oldest unacknowledged message.",
+                     {"topic": "Topic", "subscription": "Subscription", "state": "State", "confirmed": "Confirmed"},
+                     Query("Cursor age", per_cursor("age_seconds", f"{BY_CURSOR}, confirmed"), "s"),
+                     Query("Backlog age", per_cursor("backlog_age_seconds"), "s"),
                      Query("Time in state", "time() - " + per_cursor("state_since_timestamp_seconds", f"{BY_CURSOR}, state"), "s"))],
         [graph_panel("Subscriptions by state", "All durable subscriptions, counted once per partition.",
                      Query("{{state}}", total("subscription_cursors", "state")), stacked=True),
@@ -249,8 +242,8 @@ def namespace():
                      Query("Reclaimable at least", total("group_reclaimable_bytes", BY_GROUP), "decbytes"),
                      Query("Of which offloaded", total("group_reclaimable_offloaded_bytes", BY_GROUP) + " or 0 * "
                            + total("group_reclaimable_bytes", BY_GROUP), "decbytes"),
-                     Query("Subscriptions", leftover_count(BY_GROUP))),
-         table_panel("Owners", "Abandoned, suspect and unused subscriptions by owner. The owner is empty if it is unknown. "
+                     Query("Subscriptions", leftover_count(BY_GROUP)))],
+        [table_panel("Owners", "Abandoned, suspect and unused subscriptions by owner. The owner is empty if it is unknown. "
                      "Subscriptions that raise no alert because they are silenced or protected are not counted.",
                      {"subscription_owner": "Owner", "pulsar_namespace": "Namespace", "group": "Group"},
                      Query("Subscriptions", leftover_count(f"subscription_owner, {BY_GROUP}")))],
@@ -267,8 +260,7 @@ def bookies():
     limit = highest("bookie_dir_usage_limit_ratio", BY_DIRECTORY)
     state, reachable = highest("bookie_state", "bookie"), highest("bookie_up", "bookie")
     namespace_growth = total("namespace_disk_growth_bytes_per_second", BY_NAMESPACE)
-    # Unattributed growth includes the topics of the other shards or sidecars, which would then count twice.
-    cause_growth = aggregate("sum", cluster("disk_growth_bytes_per_second", 'cause!="unattributed"'), "cause")
+    cause_growth = aggregate("sum", cluster("disk_growth_bytes_per_second"), "cause")
     growth_note = "The mean expected in the next ten days at constant traffic, counting all copies."
     return build_dashboard(
         "Bookies", "Bookie disk usage, its forecast and the causes of its growth.", VARIABLES,
@@ -292,7 +284,7 @@ def bookies():
                      Query("Full in", seconds_until_full(), "s"))],
         "Growth",
         [graph_panel("Daily growth by cause", f"Disk growth per day of all bookies. {growth_note} "
-                     "With shards or sidecars, it shows only the growth of topics.",
+                     "With shards, it shows only the growth of topics.",
                      Query("{{cause}}", f"{cause_growth} * {DAY}", "decbytes"), stacked=True, colors=GROWTH_CAUSES),
          graph_panel("Daily growth by namespace", f"Disk growth per day of the ten fastest-growing namespaces. {growth_note}",
                      Query("{{pulsar_namespace}}", f"topk(10, {namespace_growth}) * {DAY}", "decbytes"))],
@@ -341,7 +333,7 @@ def health():
          .override_by_name("Polling", yes_no).override_by_name("Configuration loaded", yes_no).height(6)],
         "Polling",
         # The minimum interval makes each rate window span several polls.
-        [graph_panel("Poll duration", "Average duration of a poll. Consider shards or sidecars if it approaches poll.interval.",
+        [graph_panel("Poll duration", "Average duration of a poll. Consider shards if it approaches poll.interval.",
                      Query("{{instance}}", f"{rate('poll_duration_seconds_sum', 'instance')} / "
                            f"({rate('poll_duration_seconds_count', 'instance')} > 0)", "s")).interval("2m"),
          graph_panel("Requests by result", "Requests to brokers and bookies, by HTTP status or kind of error.",
@@ -355,9 +347,7 @@ def health():
          graph_panel("Objects beyond limits", "Objects omitted because of a configured limit. The legend names the setting to raise.",
                      Query("metrics.max_cursor_series", summed("series_suppressed")),
                      Query("metrics.max_finding_series", or_zero(summed("findings_overflow"))),
-                     Query("memory.max_bytes (no history)", summed("history_untracked")),
-                     Query("memory.max_bytes (not monitored)", or_zero(topics("untracked"))),
-                     Query("memory.max_bytes", summed("memory_limited_topics"))),
+                     Query("memory.max_bytes ({{kind}})", aggregate("sum", cluster("untracked"), "kind"))),
          graph_panel("Errors", "Responses that could not be decoded, and failed writes of the state file. See the log for the cause.",
                      Query("Decode errors", or_zero(rate("decode_errors_total")), "cps"),
                      Query("State write errors", or_zero(rate("state_write_errors_total")), "cps")).interval("2m")],

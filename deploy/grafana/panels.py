@@ -20,8 +20,8 @@ UI_LINKS = {"topic": ("topic", {"topic": "topic"}),
             "rule": ("findings", {"rule": "rule"}),
             "bookie": ("bookies", {"bookie": "bookie"})}
 # Pixels. Columns of other labels, such as the topic, share the remaining width.
-LABEL_WIDTHS = {"severity": 100, "state": 130, "rule": 210, "cause": 170, "version": 120}
-MIN_LABEL_WIDTHS = {"topic": 360, "object": 360, "subscription": 220, "group": 180, "pulsar_namespace": 180}
+LABEL_WIDTHS = {"severity": 100, "state": 130, "rule": 210, "cause": 170, "version": 120, "confirmed": 110}
+MIN_LABEL_WIDTHS = {"topic": 320, "object": 360, "subscription": 220, "group": 180, "pulsar_namespace": 180}
 
 Property = model.DynamicConfigValue
 

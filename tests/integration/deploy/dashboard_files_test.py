@@ -77,6 +77,20 @@ def test_panels_are_unique_and_do_not_overlap(uid):
     assert len(cells) == len(set(cells)) and max(x for x, _ in cells) < 24
 
 
+@pytest.mark.parametrize("name", [name for name, panel in PANELS.items() if panel["type"] == "table"])
+def test_table_fits_a_screen_of_1280_pixels(name):
+    """Assumes that Grafana's menu is closed."""
+    screen, page_padding, scrollbar, grid_columns, grid_gap, panel_border, panel_padding, default_column = 1280, 16, 16, 24, 8, 1, 8, 150
+    panel = PANELS[name]
+    grid = screen - 2 * page_padding - scrollbar
+    panel_width = (grid + grid_gap) * panel["gridPos"]["w"] / grid_columns - grid_gap
+    available = panel_width - 2 * (panel_border + panel_padding) - scrollbar
+    widths = {override["matcher"]["options"]: item["value"] for override in panel["fieldConfig"]["overrides"]
+              for item in override["properties"] if item["id"] in ("custom.width", "custom.minWidth")}
+    columns = [*panel["transformations"][-1]["options"]["renameByName"].values(), *column_titles(panel).values()]
+    assert sum(widths.get(column, default_column) for column in columns) <= available
+
+
 @pytest.mark.slow
 def test_committed_dashboards_match_the_output_of_their_generator(tmp_path, build_dir):
     venv = build_dir / "grafana-venv"

@@ -42,7 +42,10 @@ def assert_storage(view, storage):
         sizes = {tuple(filter(None, [share["name"]])): {"Total": share["topic_bytes"], **share["by_cause"]} for share in shares}
         titles = column_titles(PANELS[panel])
         shown = {titles[target["refId"]]: view.values(panel, index) for index, target in enumerate(PANELS[panel]["targets"])}
-        assert shown == {title: {name: row[title] for name, row in sizes.items()} for title in ("Total", *storage["by_cause"])}
+        other_causes = storage["by_cause"].keys() - shown.keys()
+        for row in sizes.values():
+            row["other"] = sum(row[cause] for cause in other_causes)
+        assert shown == {title: {name: row[title] for name, row in sizes.items()} for title in titles.values()}
 
 
 def test_demo_fills_every_panel_and_matches_the_json_api(tmp_path):
@@ -104,17 +107,17 @@ def test_demo_fills_every_panel_and_matches_the_json_api(tmp_path):
         assert [name for name, panel in PANELS.items() if any(map(unmonitored.run, panel["targets"]))] == []
 
 
-def test_shards_and_sidecars_show_the_same_totals_as_one_daemon(tmp_path, serve):
-    def start(name, *lines, broker=0, **settings):
-        return serve(cluster.brokers[broker].url, url_settings="\n".join(f"    {line}" for line in (f"name: {name}", *lines)),
+def test_shards_show_the_same_totals_as_one_daemon(tmp_path, serve):
+    def start(name, *lines, **settings):
+        return serve(cluster.brokers[0].url, url_settings="\n".join(f"    {line}" for line in (f"name: {name}", *lines)),
                      detect__abandoned_after="5d", poll__interval="2s", poll__topology_interval="2s",
                      silences="[{topic: '.*/events-0.*', reason: test}]", **settings)
 
     def totals_match():
         cursors = daemons[0].findings()["cursors"]
         assert len(subscriptions(cursors, "abandoned")) == 20
-        single, shards, sidecars, limited = (View(prometheus, name) for name in ("single", "shards", "sidecars", "limited"))
-        for view, instances in ((single, 1), (shards, 2), (sidecars, 3), (limited, 1)):
+        single, shards, limited = (View(prometheus, name) for name in ("single", "shards", "limited"))
+        for view, instances in ((single, 1), (shards, 2), (limited, 1)):
             assert_headlines(view, cursors)
             assert_storage(view, daemons[0].findings()["storage"])
             assert sum(view.values("namespace/Owners").values()) == 19  # One subscription is silenced.
@@ -122,25 +125,23 @@ def test_shards_and_sidecars_show_the_same_totals_as_one_daemon(tmp_path, serve)
             assert view.value("health/Brokers not responding") == 0
         for name, panel in PANELS.items():
             for index, target in enumerate(panel["targets"]):
-                results = [view.values(name, index) for view in (single, shards, sidecars)]
+                results = [view.values(name, index) for view in (single, shards)]
                 if name.startswith("health/"):
                     continue
                 if re.search(r"_(age|timestamp)_seconds", target["expr"]):  # Ages depend on when each daemon polled.
                     results = [set(result) for result in results]
-                assert results[0] == results[1] == results[2], f"{name} {target['refId']}"
+                assert results[0] == results[1], f"{name} {target['refId']}"
 
     with Cluster() as cluster:
-        daemons = [start("single"), start("limited", metrics__max_cursor_series=3), start("sidecars", "mode: sidecar_companion")]
-        for index in range(2):
-            daemons += [start("shards", "shards: 2", f"shard: {index}"), start("sidecars", "mode: sidecar", broker=index)]
+        daemons = [start("single"), start("limited", metrics__max_cursor_series=3)]
+        daemons += [start("shards", "shards: 2", f"shard: {index}") for index in range(2)]
         with Prometheus(tmp_path, [daemon.address for daemon in daemons], JOB) as prometheus:
-            # A plain sum counts the subscriptions of the 8 partitioned topics twice.
-            prometheus.wait_for('sum(tidemark_subscriptions{pulsar_cluster="sidecars", state="abandoned"}) == 28')
+            prometheus.wait_for("count(tidemark_up) == 4")
             eventually(totals_match)
 
 
 def test_only_the_health_dashboard_lists_a_cluster_that_was_never_reached(tmp_path, serve, broker):
-    """A sidecar starts before its broker and uses the broker's address as the cluster name until it connects."""
+    """A daemon that starts before its broker uses the broker's address as the cluster name until it connects."""
     def variables_match():
         for uid, dashboard in DASHBOARDS.items():
             variable = next(item for item in dashboard["templating"]["list"] if item["name"] == "cluster")
