@@ -9,8 +9,6 @@ route:
       group_interval: 10m
       repeat_interval: 1d
       routes:
-        - matchers: ['severity="info"']
-          receiver: discard
         # Writes are at risk or messages are being lost. If the alert has a tenant, its team is notified too.
         - matchers: ['severity="critical"']
           receiver: pager
@@ -38,16 +36,16 @@ route:
 # While a source alert fires, Alertmanager mutes the targets that have equal labels. No target has a shorter `for` than
 # its source, so none notifies first. Nothing mutes the alerts that name an owner's leaks.
 inhibit_rules:
-  # Disks and bookies: the most urgent alert replaces the earlier stages.
-  - source_matchers: ['alertname="TidemarkWritesFail"', 'rule="writable_bookies_low"']
+  # Disks and bookies: the most urgent alert replaces the earlier stages. An outage has no cause once it is confirmed.
+  - source_matchers: &confirmed_outage ['alertname="TidemarkWritesFail"', 'rule="writable_bookies_low"', 'cause=""']
     target_matchers: ['alertname=~"Tidemark(BookieLost|BookieReadOnly|DiskFullSoon)"']
     equal: [pulsar_cluster]
-  - source_matchers: ['alertname="TidemarkWritesFail"', 'rule="writable_bookies_low"']
+  - source_matchers: *confirmed_outage
     target_matchers: ['alertname="TidemarkCursorFault"', 'rule="position_not_persisted"']
     equal: [pulsar_cluster]
   # A read-only bookie does not mute the forecasts, because they are about the bookies that are still writable.
   - source_matchers: ['alertname="TidemarkBookieReadOnly"']
-    target_matchers: ['alertname="TidemarkReclaimStuck"']
+    target_matchers: ['alertname=~"Tidemark(ReclaimStuck|CompactionSuspended)"']
     equal: [pulsar_cluster, bookie]
   - source_matchers: ['alertname="TidemarkDiskFullSoon"']
     target_matchers: ['alertname="TidemarkDiskFullForecast"']
@@ -60,6 +58,9 @@ inhibit_rules:
   - source_matchers: ['alertname="TidemarkSubscriptionAbandoned"']
     target_matchers: ['alertname=~"Tidemark(DataNotDeleted|CursorFault)"', 'rule=~"ttl_overdue|dangling_position"']
     equal: [pulsar_cluster, pulsar_namespace, group, subscription_owner]
+  - source_matchers: ['alertname="TidemarkCursorFault"', 'rule!="stalled"']
+    target_matchers: ['alertname="TidemarkCursorFault"', 'rule="stalled"']
+    equal: [pulsar_cluster, topic, subscription]
   - source_matchers: ['alertname="TidemarkDelayedMessagesLost"']
     target_matchers: ['alertname="TidemarkMessagesMayExpire"']
     equal: [pulsar_cluster, pulsar_namespace, group, subscription_owner, rule]
@@ -71,7 +72,13 @@ inhibit_rules:
   - source_matchers: ['alertname="TidemarkAdminApiStall"']
     target_matchers: ['alertname="TidemarkReadsFail"']
     equal: [pulsar_cluster, broker]
-  - source_matchers: ['alertname=~"Tidemark(SnapshotStale|LimitReached)"', 'rule=""']
+  - source_matchers: ['alertname="TidemarkBookieLost"', 'bookie!=""']
+    target_matchers: ['alertname="TidemarkReadsFail"']
+    equal: [pulsar_cluster, bookie]
+  - source_matchers: ['alertname="TidemarkSnapshotStale"']
+    target_matchers: ['alertname=~"Tidemark(ReadsFail|TopicsNotReadYet)"', 'bookie=""']
+    equal: [pulsar_cluster]
+  - source_matchers: ['alertname="TidemarkLimitReached"', 'rule=""']
     target_matchers: ['alertname=~"Tidemark(ReadsFail|TopicsNotReadYet)"', 'broker=""', 'bookie=""']
     equal: [pulsar_cluster]
 
@@ -85,3 +92,12 @@ receivers:
   - name: team-data
     webhook_configs: [{url: 'http://localhost:8060/team-data'}]
   - name: discard
+  # A template for your pager. A webhook has no title, and the other integrations build theirs from the alert's name and
+  # labels. This title is the summary instead, such as "A bookie disk in cluster prod will be full in about 2d 6h."
+  # Use the same text for Slack's `title` or Opsgenie's `message`.
+  - name: pagerduty
+    pagerduty_configs:
+      - routing_key: YOUR-KEY
+        description: >-
+          {{ with .Alerts.Firing }}{{ (index . 0).Annotations.summary }}{{ if gt (len .) 1 }} ({{ len . }} alerts){{ end }}
+          {{- else }}Resolved: {{ (index .Alerts 0).Annotations.summary }}{{ end }}

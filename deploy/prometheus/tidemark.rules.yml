@@ -4,210 +4,43 @@
 #   sed 's|https://runbooks.example.com/tidemark|https://YOUR-HOST/docs/runbooks|' tidemark.rules.yml
 # Likewise, replace https://tidemark.example.com in every ui_url with the address of Tidemark's web UI.
 #
+# The daemon decides what is wrong and how urgent it is. A rule only selects a series, waits, and words the alert.
+# alertmanager.example.yml decides which alert replaces another. No alert has an `instance` label, so each one
+# continues when a pod gets a new address.
+#
 # Annotations use the units of the web UI: the pipelines around `humanize` print "20.7 GB" and "6d 3h".
 groups:
-  # Totals across shards and sidecars. While a topic moves between brokers, two sidecars report it for a few polls, or
-  # none does. A plain sum is too high or too low during that time.
-  - name: tidemark-totals
-    rules:
-      - record: namespace:tidemark_subscriptions:sum
-        expr: sum by (pulsar_cluster, tenant, pulsar_namespace, state) (tidemark_subscriptions)
-      - record: namespace:tidemark_subscriptions_muted:sum
-        expr: sum by (pulsar_cluster, tenant, pulsar_namespace, state) (tidemark_subscriptions_muted)
-      # Counts a subscription once even if several sidecars report its partitions. Includes muted subscriptions.
-      # Exact while tidemark_series_suppressed is 0.
-      - record: namespace:tidemark_subscriptions:abandoned
-        expr: |
-          count by (pulsar_cluster, tenant, pulsar_namespace) (
-            count by (pulsar_cluster, tenant, pulsar_namespace, parent, subscription) (
-              label_replace(
-                tidemark_cursor_state_since_timestamp_seconds{state="abandoned"}, "parent", "$1", "topic", "(.+?)(-partition-[0-9]+)?"
-              )
-            )
-          )
-      - record: namespace:tidemark_topics:sum
-        expr: sum by (pulsar_cluster, tenant, pulsar_namespace, state) (tidemark_topics)
-      # The next two totals count a moving topic once. They add three terms, which `or` keeps because their labels differ:
-      #   1. The namespace gauge of each instance.
-      #   2. Minus the topics for which that instance exports series. Topics without series stay in the total.
-      #   3. Plus each of those topics once, if any instance reported it in the last 10 minutes.
-      # A cleanup therefore takes up to 10 minutes to show. A total could be negative without clamp_min, because a gauge
-      # leaves out some bytes that have series, such as those of shadow topics.
-      - record: namespace:tidemark_namespace_pinned_bytes:sum
-        expr: |
-          clamp_min(sum by (pulsar_cluster, tenant, pulsar_namespace) (
-            tidemark_namespace_pinned_bytes
-            or -max without (subscription) (tidemark_cursor_pinned_bytes)
-            or max by (pulsar_cluster, tenant, pulsar_namespace, topic) (last_over_time(tidemark_cursor_pinned_bytes[10m]))
-          ), 0)
-      - record: namespace:tidemark_namespace_reclaimable_bytes:sum
-        expr: |
-          clamp_min(sum by (pulsar_cluster, tenant, pulsar_namespace) (
-            tidemark_namespace_reclaimable_bytes
-            or -tidemark_topic_reclaimable_bytes
-            or max by (pulsar_cluster, tenant, pulsar_namespace, topic) (last_over_time(tidemark_topic_reclaimable_bytes[10m]))
-          ), 0)
-      - record: namespace:tidemark_namespace_storage_bytes:sum
-        expr: sum by (pulsar_cluster, tenant, pulsar_namespace, cause) (tidemark_namespace_storage_bytes)
-      # The remainder of the instance that reads the bookies includes the topics of the other instances.
-      # It is therefore unknown while another instance waits for the sizes of its topics.
-      - record: part:tidemark_disk_used_bytes:sum
-        expr: |
-          sum by (pulsar_cluster, part) (tidemark_disk_used_bytes{part!="remainder"})
-            and on (pulsar_cluster) (tidemark_disk_used_bytes{part="remainder"} or tidemark_namespace_unmeasured_topics > 0)
-          or
-          max by (pulsar_cluster, part) (tidemark_disk_used_bytes{part="remainder"}) - on (pulsar_cluster) group_left () (
-            sum by (pulsar_cluster) (tidemark_disk_used_bytes{part="topics"})
-            - sum by (pulsar_cluster) (tidemark_disk_used_bytes{part="topics"} and ignoring (part) tidemark_disk_used_bytes{part="remainder"})
-          )
-          unless on (pulsar_cluster) (tidemark_topics{state="pending"} > 0 unless on (pulsar_cluster, instance) tidemark_disk_used_bytes)
-      - record: namespace:tidemark_oldest_abandoned_timestamp_seconds:min
-        expr: min by (pulsar_cluster, tenant, pulsar_namespace) (tidemark_oldest_abandoned_timestamp_seconds)
-      - record: tenant:tidemark_namespace_reclaimable_bytes:sum
-        expr: sum by (pulsar_cluster, tenant) (namespace:tidemark_namespace_reclaimable_bytes:sum)
-      - record: group:tidemark_group_reclaimable_bytes:sum
-        expr: sum by (pulsar_cluster, tenant, pulsar_namespace, group) (tidemark_group_reclaimable_bytes)
-      - record: topic:tidemark_topic_reclaimable_bytes:max
-        expr: max by (pulsar_cluster, tenant, pulsar_namespace, topic) (tidemark_topic_reclaimable_bytes)
-      - record: cluster:tidemark_findings:sum
-        expr: sum by (pulsar_cluster, rule, severity) (tidemark_findings)
-      - record: cluster:tidemark_topics_stale:sum
-        expr: sum by (pulsar_cluster) (tidemark_topics_stale)
-      - record: cluster:tidemark_inspection_queue_length:sum
-        expr: sum by (pulsar_cluster) (tidemark_inspection_queue_length)
-      - record: cluster:tidemark_series_suppressed:sum
-        expr: sum by (pulsar_cluster) (tidemark_series_suppressed)
-
-  # vmalert sees a recorded series one evaluation late. A recording rule that decides an alert's labels must therefore
-  # read only scraped series.
   - name: tidemark-findings
     rules:
       # The size floor of TidemarkSubscriptionAbandoned, in bytes.
       - record: tidemark:abandoned_alert_min_bytes
         expr: vector(50000000)
 
-      # One series per finding, without target labels, so that an alert survives a pod restart or a topic's move to
-      # another sidecar. The five-minute window keeps a failed scrape or a slow poll from resetting `for`.
+      # One series per finding, without target labels. The window keeps a failed scrape from resetting `for`.
+      # Alerts that must not fire for a brief finding read tidemark_finding instead.
       - record: object:tidemark_finding:recent
         expr: |
           group by (pulsar_cluster, tenant, pulsar_namespace, topic, subscription, group, subscription_owner, bookie, broker, cause, rule, severity) (
             last_over_time(tidemark_finding[5m])
           )
 
-      # The window applies only to a group that is missing, so that a subscription that changes its state counts once.
-      - record: group:tidemark_group_subscriptions:sum
+      - record: group:tidemark_group_subscriptions:abandoned_or_suspect
         expr: |
-          sum by (pulsar_cluster, tenant, pulsar_namespace, group, subscription_owner, state) (
-            tidemark_group_subscriptions or ignoring (state) last_over_time(tidemark_group_subscriptions[5m])
-          )
+          sum without (state) (max by (pulsar_cluster, tenant, pulsar_namespace, group, subscription_owner, state) (
+            tidemark_group_subscriptions{state=~"abandoned|suspect"}
+          ))
 
-      # Bytes that each subscription name, or group of generated names, pins in a namespace: the larger of two lower
-      # bounds. The first lacks the cursors that are in use, and the second those beyond the series limits.
-      # Cursors of one topic pin the same bytes, so only the largest counts.
-      - record: group:tidemark_cursor_pinned_bytes:sum
-        expr: |
-          max without (source) (
-            label_replace(sum by (pulsar_cluster, tenant, pulsar_namespace, group) (last_over_time(tidemark_group_pinned_bytes[5m])), "source", "group", "group", ".*")
-            or
-            sum without (topic) (
-              max by (pulsar_cluster, tenant, pulsar_namespace, topic, group) (
-                group without (job, instance) (last_over_time(tidemark_finding[5m])) * on (pulsar_cluster, topic, subscription) group_left ()
-                  max by (pulsar_cluster, topic, subscription) (last_over_time(tidemark_cursor_pinned_bytes[5m]))
-                or on (pulsar_cluster, topic, subscription)
-                label_replace(last_over_time(tidemark_cursor_pinned_bytes[5m]), "group", "$1", "subscription", "(.+)")
-              )
-            )
-          )
-
-      # The part that subscriptions without a consumer pin, or the total if that part is unknown.
-      - record: group:tidemark_pinned_bytes:sum
-        expr: |
-          sum by (pulsar_cluster, tenant, pulsar_namespace, group) (last_over_time(tidemark_group_pinned_bytes[5m]))
-          or group:tidemark_cursor_pinned_bytes:sum
-
-      # The size of each namespace's backlogs on the bookies.
-      - record: namespace:tidemark_storage_bytes:backlog
-        expr: |
-          sum by (pulsar_cluster, pulsar_namespace) (
-            last_over_time(tidemark_namespace_storage_bytes{cause=~"pinned|idle|lagging|replication"}[5m])
-          )
-
-      # Only for shards and sidecars, which each see a part of the topics. Seconds until a ledger disk reaches its limit:
-      # free share * size of all disks / growth of all topics. It assumes disks of equal size, and that the consumers of
-      # young backlogs return. min_over_time keeps a topic that moves between sidecars from counting twice.
-      - record: dir:tidemark_disk_full_in_seconds:sharded
-        expr: |
-          min by (pulsar_cluster, bookie, dir) (tidemark_bookie_dir_usage_limit_ratio - tidemark_bookie_dir_usage_ratio{dir!~"index:.*"})
-          * on (pulsar_cluster) group_left () (
-            sum by (pulsar_cluster) (tidemark_disk_used_bytes and ignoring (part) tidemark_disk_used_bytes{part="remainder"})
-            / avg by (pulsar_cluster) (tidemark_bookie_dir_usage_ratio{dir!~"index:.*"})
-            / (sum by (pulsar_cluster) (
-              min_over_time(tidemark_disk_growth_bytes_per_second{cause!~"idle|unattributed"}[10m]) and tidemark_disk_growth_bytes_per_second
-            ) > 0)
-            and on (pulsar_cluster) tidemark_disk_growth_bytes_per_second{cause="unattributed"}
-          )
-          and on (pulsar_cluster, bookie) tidemark_bookie_state == 1
-
-      # An instance has been missing for 5 to 60 minutes, or has started and does not know the sizes of its topics yet.
-      # A firing disk alert continues during that time. `keep_firing_for` alone cannot tell a restart from a cleanup.
-      - record: cluster:tidemark_instances:restarting
-        expr: |
-          group by (pulsar_cluster) (
-            last_over_time(tidemark_snapshot_timestamp_seconds[1h]) unless last_over_time(tidemark_snapshot_timestamp_seconds[5m])
-            or
-            tidemark_topics{state="pending"} > 0 unless on (pulsar_cluster, instance) tidemark_namespace_storage_bytes
-          )
-
-      # Only annotations use the next two rules.
-      # The group whose backlog uses the most space on the bookies. Pinned bytes include tiered storage, so a group is
-      # ranked by its pinned bytes or by the backlogs of its namespace on the bookies, whichever is smaller.
-      - record: cluster:tidemark_cursor_pinned_bytes:largest
-        expr: |
-          group:tidemark_cursor_pinned_bytes:sum > 0
-          and topk by (pulsar_cluster) (1,
-            group:tidemark_cursor_pinned_bytes:sum <= on (pulsar_cluster, pulsar_namespace) group_left () namespace:tidemark_storage_bytes:backlog
-            or 0 * group:tidemark_cursor_pinned_bytes:sum + on (pulsar_cluster, pulsar_namespace) group_left () namespace:tidemark_storage_bytes:backlog
-          )
-
-      # The largest use of disk space: one namespace and cause, unless deleted or unknown data exceeds all topic data.
-      - record: cluster:tidemark_disk_used_bytes:largest
-        expr: |
-          max by (pulsar_cluster, part) (
-            topk by (pulsar_cluster) (1, last_over_time(part:tidemark_disk_used_bytes:sum[5m]))
-            unless last_over_time(part:tidemark_disk_used_bytes:sum{part="topics"}[5m])
-          )
-          or on (pulsar_cluster)
-          topk by (pulsar_cluster) (1, sum by (pulsar_cluster, pulsar_namespace, cause) (last_over_time(tidemark_namespace_storage_bytes[5m])))
+      # For your own queries. No alert reads it.
+      - record: namespace:tidemark_namespace_pinned_bytes:sum
+        expr: sum by (pulsar_cluster, tenant, pulsar_namespace) (tidemark_namespace_pinned_bytes)
 
       # One alert per subscription name and namespace. Generated names, such as worker-1 and worker-2, share an alert.
-      # A group is skipped if its measured size is small. Groups beyond metrics.max_cursor_series have no name and no
-      # size, so the size of their namespace counts.
-      # An owner's small groups also alert if they reach the floor together. Groups of one topic pin the same bytes, so
-      # their namespaces must reach it too.
+      # A group whose size is unknown alerts too.
       - alert: TidemarkSubscriptionAbandoned
         expr: |
-          sum without (state) (group:tidemark_group_subscriptions:sum{state=~"abandoned|suspect"})
-          unless on (pulsar_cluster, pulsar_namespace, group)
-          max by (pulsar_cluster, pulsar_namespace, group) (
-            group:tidemark_pinned_bytes:sum
-            or sum by (pulsar_cluster, pulsar_namespace, group) (last_over_time(tidemark_group_reclaimable_bytes[5m]))
-            or sum by (pulsar_cluster, pulsar_namespace) (last_over_time(tidemark_namespace_pinned_bytes[5m]))
-          ) < scalar(tidemark:abandoned_alert_min_bytes)
-          or
-          sum without (state) (group:tidemark_group_subscriptions:sum{state=~"abandoned|suspect"})
-          and on (pulsar_cluster, tenant, subscription_owner) (
-            sum by (pulsar_cluster, tenant, subscription_owner) (
-              group without (state) (group:tidemark_group_subscriptions:sum{state=~"abandoned|suspect"})
-              * on (pulsar_cluster, tenant, pulsar_namespace, group) group_left ()
-              (group:tidemark_pinned_bytes:sum < scalar(tidemark:abandoned_alert_min_bytes))
-            ) >= scalar(tidemark:abandoned_alert_min_bytes)
-            unless
-            sum by (pulsar_cluster, tenant, subscription_owner) (
-              group without (state, group) (group:tidemark_group_subscriptions:sum{state=~"abandoned|suspect"})
-              * on (pulsar_cluster, pulsar_namespace) group_left ()
-              sum by (pulsar_cluster, pulsar_namespace) (last_over_time(tidemark_namespace_pinned_bytes[5m]))
-            ) < scalar(tidemark:abandoned_alert_min_bytes)
-          )
+          last_over_time(group:tidemark_group_subscriptions:abandoned_or_suspect[5m])
+          unless on (pulsar_cluster, pulsar_namespace, group, subscription_owner)
+          last_over_time(tidemark_group_cumulative_pinned_bytes[5m]) < scalar(tidemark:abandoned_alert_min_bytes)
         for: 15m
         keep_firing_for: 10m
         labels:
@@ -215,21 +48,21 @@ groups:
         annotations:
           summary: >-
             {{ $value }}
-            {{- if printf `group:tidemark_group_subscriptions:sum{state="suspect",pulsar_cluster=%q,pulsar_namespace=%q,group=%q,subscription_owner=%q}`
+            {{- if printf `last_over_time(tidemark_group_subscriptions{state="suspect",pulsar_cluster=%q,pulsar_namespace=%q,group=%q,subscription_owner=%q}[5m])`
             $labels.pulsar_cluster $labels.pulsar_namespace $labels.group $labels.subscription_owner | query }} possibly{{ end }}
             abandoned subscription{{ if gt $value 1.0 }}s{{ end }}{{ with $labels.group }} named {{ . }}{{ end }} in {{ $labels.pulsar_namespace }}.
           description: >-
             No consumer is connected, and no recent use is known. Unsubscribe if the backlog is not needed.
-            {{- with printf `group:tidemark_pinned_bytes:sum{pulsar_cluster=%q,pulsar_namespace=%q,group=%q}` $labels.pulsar_cluster $labels.pulsar_namespace $labels.group | query }}
+            {{- with printf `tidemark_group_pinned_bytes{pulsar_cluster=%q,pulsar_namespace=%q,group=%q}` $labels.pulsar_cluster $labels.pulsar_namespace $labels.group | query }}
             The backlog pins {{ . | first | value | printf "%.3g" | humanize | reReplaceAll "[0-9.]+" "$0 " }}B.{{ end }}
-            {{- with printf `sum(tidemark_group_reclaimable_bytes{pulsar_cluster=%q,pulsar_namespace=%q,group=%q}) > 0` $labels.pulsar_cluster $labels.pulsar_namespace $labels.group | query }}
-            The default cleanup plan would free {{ . | first | value | printf "%.3g" | humanize | reReplaceAll "[0-9.]+" "$0 " }}B.{{ end }}
-            {{- with printf `sum(tidemark_group_reclaimable_offloaded_bytes{pulsar_cluster=%q,pulsar_namespace=%q,group=%q})` $labels.pulsar_cluster $labels.pulsar_namespace $labels.group | query }}
+            {{- with printf `tidemark_group_reclaimable_bytes{pulsar_cluster=%q,pulsar_namespace=%q,group=%q} > 0` $labels.pulsar_cluster $labels.pulsar_namespace $labels.group | query }}
+            Removing the inactive subscriptions would free {{ . | first | value | printf "%.3g" | humanize | reReplaceAll "[0-9.]+" "$0 " }}B.{{ end }}
+            {{- with printf `tidemark_group_reclaimable_offloaded_bytes{pulsar_cluster=%q,pulsar_namespace=%q,group=%q}` $labels.pulsar_cluster $labels.pulsar_namespace $labels.group | query }}
             Of that, {{ . | first | value | printf "%.3g" | humanize | reReplaceAll "[0-9.]+" "$0 " }}B is in tiered storage.{{ end }}
           # The same for all alerts of a tenant and owner, so it is among the CommonAnnotations of their notification.
           largest_groups: &largest_groups >-
-            {{ range $index, $group := printf `sort_desc(topk(5, group:tidemark_pinned_bytes:sum{pulsar_cluster=%q,tenant=%q}
-            and on (pulsar_namespace, group) group:tidemark_group_subscriptions:sum{state=~"abandoned|suspect",pulsar_cluster=%[1]q,tenant=%[2]q,subscription_owner=%[3]q}))`
+            {{ range $index, $group := printf `sort_desc(topk(5, tidemark_group_pinned_bytes{pulsar_cluster=%q,tenant=%q}
+            and on (pulsar_namespace, group) tidemark_group_subscriptions{state=~"abandoned|suspect",pulsar_cluster=%[1]q,tenant=%[2]q,subscription_owner=%[3]q}))`
             $labels.pulsar_cluster $labels.tenant $labels.subscription_owner | query }}{{ if $index }}, {{ end }}
             {{- label "group" $group }} in {{ label "pulsar_namespace" $group }} ({{ value $group | printf "%.3g" | humanize | reReplaceAll "[0-9.]+" "$0 " }}B){{ end }}
           runbook_url: https://runbooks.example.com/tidemark/abandoned.md#abandoned
@@ -272,12 +105,10 @@ groups:
           runbook_url: https://runbooks.example.com/tidemark/stuck.md#tidemarkconsumerbehind
           ui_url: https://tidemark.example.com/#/subscription?cluster={{ urlquery $labels.pulsar_cluster }}&topic={{ urlquery $labels.topic }}&subscription={{ urlquery $labels.subscription }}
 
-      # A leftover replicator is also stalled. Only the more specific finding alerts.
       - alert: TidemarkCursorFault
         expr: |
           group without (severity) (
-            object:tidemark_finding:recent{rule=~"leftover_replicator|dangling_position|position_not_persisted", severity!="info"}
-            or on (pulsar_cluster, topic, subscription) object:tidemark_finding:recent{rule="stalled", severity!="info"}
+            object:tidemark_finding:recent{rule=~"stalled|leftover_replicator|dangling_position|position_not_persisted", severity!="info"}
           )
         for: 20m
         keep_firing_for: 10m
@@ -362,52 +193,12 @@ groups:
           runbook_url: https://runbooks.example.com/tidemark/policies.md#tidemarkbacklogquota
           ui_url: https://tidemark.example.com/#/topic?cluster={{ urlquery $labels.pulsar_cluster }}&topic={{ urlquery $labels.topic }}
 
-      - alert: TidemarkNotice
-        expr: |
-          object:tidemark_finding:recent{rule=~"growth_without_publishers|stale_topic_metadata|ttl_retention", severity="info"}
-          or
-          object:tidemark_finding:recent{rule="reclaim_pending", severity="info", cause="compaction_suspended"}
-          or
-          increase(tidemark_topics_loaded_total[90m]) > 0
-        for: 1h
-        keep_firing_for: 1h # After a restart, Tidemark must read the topic lists twice.
-        labels:
-          severity: info
-        annotations:
-          summary: >-
-            {{ if eq $labels.rule "growth_without_publishers" }}Topic {{ $labels.topic }} is growing faster than producers publish.
-            {{- else if eq $labels.cause "empty_topics" }}Most topics in {{ $labels.pulsar_namespace }} look empty and unused.
-            {{- else if eq $labels.rule "stale_topic_metadata" }}Topic metadata in {{ $labels.pulsar_namespace }} is inconsistent (cause: {{ $labels.cause }}).
-            {{- else if eq $labels.rule "ttl_retention" }}Namespace {{ $labels.pulsar_namespace }} stores {{ $labels.cause }} data that is older than its policies allow.
-            {{- else if eq $labels.rule "reclaim_pending" }}Compaction is suspended on bookie {{ $labels.bookie }}.
-            {{- else }}Tidemark instance {{ $labels.instance }} may have caused a topic load in cluster {{ $labels.pulsar_cluster }}.{{ end }}
-          description: >-
-            Review this during routine maintenance.
-          runbook_url: https://runbooks.example.com/tidemark/storage.md#tidemarknotice
-          ui_url: https://tidemark.example.com/#/findings?cluster={{ urlquery $labels.pulsar_cluster }}&rule={{ urlquery $labels.rule }}&namespace={{ urlquery $labels.pulsar_namespace }}
-
-      # The next three alerts are the stages of a filling disk. Each is one alert per cluster and follows the severity of
-      # the daemon's finding. A later stage fires sooner and resolves later than the stages that it inhibits.
-      #
-      # A shard or companion reports the growth as unattributed. It is then a leak if the pinned backlogs of all instances
-      # explain more than half of it, or if the remainder grows faster than the topics. 14d is the default detect.disk_window.
+      # The next three alerts are the stages of a filling disk. Each is one alert per cluster. A later stage fires sooner
+      # and resolves later than the stages that it inhibits. `keep_firing_for` covers a restart without state.
       - alert: TidemarkDiskGrowthFlatTraffic
-        expr: |
-          group by (pulsar_cluster) (
-            object:tidemark_finding:recent{rule="disk_growth_flat_traffic", severity="warning"}
-            or
-            object:tidemark_finding:recent{rule="disk_growth_flat_traffic", cause="unattributed"} and on (pulsar_cluster) (
-              sum by (pulsar_cluster) (last_over_time(tidemark_disk_growth_bytes_per_second{cause="pinned"}[5m]))
-                > 0.5 * max by (pulsar_cluster) (last_over_time(tidemark_disk_growth_bytes_per_second{cause="unattributed"}[5m]) > 0)
-              or
-              deriv(part:tidemark_disk_used_bytes:sum{part="remainder"}[14d])
-                > ignoring (part) abs(deriv(part:tidemark_disk_used_bytes:sum{part="topics"}[14d]))
-            )
-            or
-            ALERTS{alertname="TidemarkDiskGrowthFlatTraffic", alertstate="firing"} and on (pulsar_cluster) cluster:tidemark_instances:restarting
-          )
+        expr: group by (pulsar_cluster) (object:tidemark_finding:recent{rule="disk_growth_flat_traffic", severity="warning"})
         for: 30m
-        keep_firing_for: 4m
+        keep_firing_for: 20m
         labels:
           severity: warning
         annotations:
@@ -417,39 +208,28 @@ groups:
             If the growth continues, bookies become read-only.
             {{- with printf `tidemark_finding{rule="disk_growth_flat_traffic",cause!="",pulsar_cluster=%q}` $labels.pulsar_cluster | query }}
             Cause: {{ . | first | label "cause" }}.{{ end }}
-            {{- with printf `topk(1, 86400 * sum by (pulsar_namespace) (tidemark_namespace_disk_growth_bytes_per_second{pulsar_cluster=%q}) > 0)` $labels.pulsar_cluster | query }}
+            {{- with printf `topk(1, 86400 * tidemark_namespace_disk_growth_bytes_per_second{pulsar_cluster=%q} > 0)` $labels.pulsar_cluster | query }}
             The fastest-growing namespace is {{ . | first | label "pulsar_namespace" }}, at
             {{ . | first | value | printf "%.3g" | humanize | reReplaceAll "[0-9.]+" "$0 " }}B per day.{{ end }}
           largest_disk_use: &largest_disk_use >-
-            {{ with printf `cluster:tidemark_disk_used_bytes:largest{pulsar_cluster=%q}` $labels.pulsar_cluster | query -}}
-            {{ $use := first . }}{{ value $use | printf "%.3g" | humanize | reReplaceAll "[0-9.]+" "$0 " }}B of
-            {{ if eq (label "part" $use) "deleted" }}deleted data that awaits compaction.
-            {{- else if label "part" $use }}data that belongs to no known topic.
-            {{- else }}topic data in {{ label "pulsar_namespace" $use }} (cause: {{ label "cause" $use }}).{{ end }}
-            {{- else }}Unknown.{{ end }}
-            {{- with printf `cluster:tidemark_cursor_pinned_bytes:largest{pulsar_cluster=%q}` $labels.pulsar_cluster | query }}
+            {{ with printf `topk(1, tidemark_namespace_storage_bytes{pulsar_cluster=%q})` $labels.pulsar_cluster | query -}}
+            Most topic data: {{ . | first | value | printf "%.3g" | humanize | reReplaceAll "[0-9.]+" "$0 " }}B
+            in {{ . | first | label "pulsar_namespace" }} (cause: {{ . | first | label "cause" }}).
+            {{- else }}The size of the topic data is unknown.{{ end }}
+            {{- with printf `topk(1, tidemark_largest_backlog_bytes{pulsar_cluster=%q})` $labels.pulsar_cluster | query }}
             Largest backlog: {{ . | first | label "group" }} in {{ . | first | label "pulsar_namespace" }}
             ({{ . | first | value | printf "%.3g" | humanize | reReplaceAll "[0-9.]+" "$0 " }}B).{{ end }}
+            {{- with printf `topk(1, tidemark_disk_used_bytes{pulsar_cluster=%q,part=~"deleted|unreferenced"} > 0)` $labels.pulsar_cluster | query }}
+            The disks also hold {{ . | first | value | printf "%.3g" | humanize | reReplaceAll "[0-9.]+" "$0 " }}B
+            of {{ . | first | label "part" }} data.{{ end }}
           runbook_url: https://runbooks.example.com/tidemark/bookies.md#disk_growth_flat_traffic
           ui_url: https://tidemark.example.com/#/?cluster={{ urlquery $labels.pulsar_cluster }}
 
-      # The ticket. It stays open while the page fires. TidemarkReclaimStuck covers a disk that is nearly full of deleted
-      # data, but a collector can stop at any usage. Only the date of shards and sidecars needs thresholds here.
+      # The ticket. It stays open while the page fires.
       - alert: TidemarkDiskFullForecast
-        expr: |
-          group by (pulsar_cluster) (
-            tidemark_finding{rule="disk_full_forecast", severity!="info", cause=""}
-            or
-            tidemark_finding{rule="disk_full_forecast", severity!="info", cause="near_limit"}
-              unless on (pulsar_cluster, bookie) tidemark_finding{rule="reclaim_stuck", severity="warning", cause!="collector_stopped"}
-            or
-            dir:tidemark_disk_full_in_seconds:sharded < 10 * 86400
-            or
-            ALERTS{alertname="TidemarkDiskFullForecast", alertstate="firing"}
-              and on (pulsar_cluster) (cluster:tidemark_instances:restarting or dir:tidemark_disk_full_in_seconds:sharded < 12 * 86400)
-          )
+        expr: group by (pulsar_cluster) (tidemark_finding{rule="disk_full_forecast", severity!="info"})
         for: 5m
-        keep_firing_for: 12m
+        keep_firing_for: 27m
         labels:
           severity: warning
         annotations:
@@ -457,9 +237,8 @@ groups:
             A bookie in cluster {{ $labels.pulsar_cluster }} is running out of disk space.
           description: &disk_outlook >-
             When a ledger or index disk is full, the bookie becomes read-only or fails.
-            {{- with printf `bottomk(1, clamp_min(dir:tidemark_disk_full_in_seconds:sharded{pulsar_cluster=%q}
-            or tidemark_bookie_full_timestamp_seconds{pulsar_cluster=%[1]q} - scalar(max(tidemark_snapshot_timestamp_seconds{pulsar_cluster=%[1]q})), 0)
-            unless on (bookie) tidemark_bookie_state{pulsar_cluster=%[1]q} != 1)` $labels.pulsar_cluster | query }}
+            {{- with printf `bottomk(1, clamp_min(tidemark_bookie_full_timestamp_seconds{pulsar_cluster=%q} - time(), 0)
+            and on (pulsar_cluster, bookie) tidemark_finding{rule="disk_full_forecast"})` $labels.pulsar_cluster | query }}
             Disk {{ . | first | label "dir" }} of bookie {{ . | first | label "bookie" }} fills first.
             Estimated time left: {{ . | first | value | humanizeDuration | reReplaceAll "^([^ ]+ [^ ]+) .*" "$1" }}.
             This can assume that an idle consumer does not return; the finding says which.{{ end }}
@@ -470,23 +249,24 @@ groups:
           ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}
 
       # The page. When a bookie becomes read-only, TidemarkBookieReadOnly pages, and this alert covers the other bookies.
+      # A disk that pages only because it is near its limit has no reliable date, so the summary gives its usage.
       - alert: TidemarkDiskFullSoon
-        expr: |
-          group by (pulsar_cluster) (
-            tidemark_finding{rule="disk_full_forecast", severity="critical"}
-            or
-            dir:tidemark_disk_full_in_seconds:sharded < 3 * 86400
-            or
-            ALERTS{alertname="TidemarkDiskFullSoon", alertstate="firing"}
-              and on (pulsar_cluster) (cluster:tidemark_instances:restarting or dir:tidemark_disk_full_in_seconds:sharded < 4 * 86400)
-          )
+        expr: group by (pulsar_cluster) (tidemark_finding{rule="disk_full_forecast", severity="critical"})
         for: 2m # A fast fill leaves only minutes.
-        keep_firing_for: 15m
+        keep_firing_for: 30m
         labels:
           severity: critical
         annotations:
           summary: >-
-            A bookie in cluster {{ $labels.pulsar_cluster }} is forecast to run out of disk space within about three days.
+            A bookie disk in cluster {{ $labels.pulsar_cluster }}
+            {{ with printf `bottomk(1, tidemark_bookie_full_timestamp_seconds{pulsar_cluster=%q} - time() and on (pulsar_cluster, bookie)
+            tidemark_finding{rule="disk_full_forecast",severity="critical",cause!="near_limit"}) > 0` $labels.pulsar_cluster | query -}}
+            will be full in about {{ . | first | value | printf "%.0f" | humanizeDuration | reReplaceAll "^([^ ]+ [^ ]+) .*" "$1" }}.
+            {{- else -}}
+            is {{ with printf `max(100 * tidemark_bookie_dir_usage_ratio{pulsar_cluster=%q} and on (pulsar_cluster, bookie)
+            tidemark_finding{rule="disk_full_forecast",severity="critical"})` $labels.pulsar_cluster | query -}}
+            {{ . | first | value | printf "%.0f" }}%{{ else }}nearly{{ end }} full.
+            {{- end }}
           description: *disk_outlook
           largest_disk_use: *largest_disk_use
           runbook_url: https://runbooks.example.com/tidemark/bookies.md#disk_full_forecast
@@ -505,6 +285,20 @@ groups:
             {{ if eq $labels.cause "collector_stopped" }}Its garbage collector has stopped. Restart the bookie, and then force a compaction.
             {{- else }}The disk is nearly full, which suspends compaction. Force a compaction.{{ end }}
           runbook_url: https://runbooks.example.com/tidemark/bookies.md#reclaim_stuck
+          ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}&bookie={{ urlquery $labels.bookie }}
+
+      - alert: TidemarkCompactionSuspended
+        expr: group without (severity) (object:tidemark_finding:recent{rule="reclaim_pending", cause="compaction_suspended"})
+        for: 1h # A cleanup can suspend compaction for a short time.
+        keep_firing_for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            Compaction is suspended on bookie {{ $labels.bookie }} in cluster {{ $labels.pulsar_cluster }}.
+          description: >-
+            Deleted data stays on its disks. Force a compaction, which also resumes it.
+          runbook_url: https://runbooks.example.com/tidemark/bookies.md#tidemarkcompactionsuspended
           ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}&bookie={{ urlquery $labels.bookie }}
 
       # Only confirmed orphans have no cause. The other findings may be about data that was just deleted.
@@ -537,55 +331,45 @@ groups:
           runbook_url: https://runbooks.example.com/tidemark/bookies.md#read_cache_thrash
           ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}&bookie={{ urlquery $labels.bookie }}
 
-      # The next four alerts read tidemark_finding directly. With the five-minute window, a single sample would fire them.
-      #
-      # The lack of a spare bookie alerts after ten minutes, unless this alert already names a bookie.
-      # A shortage that is only forecast raises the alerts about the filling disks instead.
+      # TidemarkReadsFail reports a bookie that only does not respond to Tidemark.
       - alert: TidemarkBookieLost
         expr: |
-          group by (pulsar_cluster, bookie, rule) (tidemark_finding{rule="bookie_unregistered", severity="critical"})
-          or
-          group by (pulsar_cluster, rule) (tidemark_finding{rule="writable_bookies_low", severity="warning"})
-          and on (pulsar_cluster) object:tidemark_finding:recent{rule="writable_bookies_low"} offset 7m
-          unless on (pulsar_cluster) ALERTS{alertname="TidemarkBookieLost", alertstate="firing", bookie!=""}
-          unless on (pulsar_cluster) (
-            object:tidemark_finding:recent{rule="disk_full_forecast", severity!="info", cause=""}
-            unless on (pulsar_cluster) object:tidemark_finding:recent{rule=~"bookie_read_only|bookie_unregistered"}
-            unless on (pulsar_cluster) tidemark_bookie_up == 0
+          group by (pulsar_cluster, bookie, rule) (
+            tidemark_finding{rule="bookie_unregistered", severity="critical"}
+            or tidemark_finding{rule="writable_bookies_low", severity="warning", cause!="unconfirmed"}
           )
-        for: 3m # A bookie is briefly unregistered while it starts.
+        for: 10m # Allows for a rolling restart.
         keep_firing_for: 10m
         labels:
           severity: warning # If too few bookies remain, TidemarkWritesFail pages.
         annotations:
           summary: >-
             {{ with $labels.bookie }}Bookie {{ . }} in cluster {{ $labels.pulsar_cluster }} is not registered in the metadata store.
-            {{- if printf `object:tidemark_finding:recent{rule="writable_bookies_low",pulsar_cluster=%q}` $labels.pulsar_cluster | query }}
-            The cluster is running out of writable bookies.{{ end }}
             {{- else }}Cluster {{ $labels.pulsar_cluster }} has no spare writable bookie.{{ end }}
           description: >-
             Restore or replace the bookie. Producers fail if fewer bookies are writable than the ensemble size.
           runbook_url: https://runbooks.example.com/tidemark/bookies.md#tidemarkbookielost
           ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}&bookie={{ urlquery $labels.bookie }}
 
-      # A backlog quota pages after three minutes, because it may hold producers briefly while a consumer catches up.
       - alert: TidemarkWritesFail
         expr: |
-          group by (pulsar_cluster, rule) (tidemark_finding{rule="writable_bookies_low", severity="critical"})
-          or
-          group without (severity) (object:tidemark_finding:recent{rule="quota_forecast", cause="blocks_producers", severity!="info"} offset 2m)
-          and on (pulsar_cluster, topic, subscription) tidemark_finding{rule="quota_forecast", cause="blocks_producers"}
-        for: 1m
+          group by (pulsar_cluster, tenant, pulsar_namespace, topic, subscription, group, subscription_owner, cause, rule) (
+            tidemark_finding{rule="writable_bookies_low", severity="critical"}
+            or tidemark_finding{rule="quota_forecast", severity!="info", cause="blocks_producers"}
+          )
+        for: 2m # Bookies register again after a pause of the metadata store, and a quota can hold producers briefly.
         keep_firing_for: 10m
         labels:
           severity: critical
         annotations:
           summary: >-
-            {{ with $labels.topic }}Topic {{ . }} has reached its backlog quota, which stops its producers.
+            {{ if $labels.topic }}Topic {{ $labels.topic }} has reached its backlog quota, which stops its producers.
             {{- with $labels.subscription }} The backlog belongs to {{ . }}.{{ end }}
+            {{- else if eq $labels.cause "unconfirmed" }}Too few bookies in cluster {{ $labels.pulsar_cluster }} respond, so writes may fail.
             {{- else }}Cluster {{ $labels.pulsar_cluster }} has too few writable bookies.{{ end }}
           description: >-
             {{ if $labels.topic }}Consume or remove the oldest backlog, or raise the quota.
+            {{- else if eq $labels.cause "unconfirmed" }}The bookies are down, or Tidemark cannot reach their metrics port. Check whether producers can write.
             {{- else }}Topics cannot create ledgers. Producers fail or hang, and brokers cannot trim old data.{{ end }}
           largest_disk_use: *largest_disk_use
           runbook_url: https://runbooks.example.com/tidemark/bookies.md#writable_bookies_low
@@ -632,73 +416,70 @@ groups:
           or
           up and on (job) last_over_time(tidemark_build_info[1d]) unless on (job) (up == 1 unless on (job, instance) tidemark_build_info)
 
-      # In order: a target is down; there has been none for a day; a job has lost its targets; sidecars have no companion,
-      # or the reverse (the Helm chart sets sidecar_role); a shard is missing, duplicated or misconfigured.
+      # In order: a target is down; a job has lost its targets; there has been none for a day.
       - alert: TidemarkDown
         expr: |
-          instance:tidemark_target:up == 0
-          or
-          absent_over_time(tidemark_build_info[1d])
-          or
-          group by (job) (last_over_time(tidemark_build_info[1d])) unless on (job) instance:tidemark_target:up
-          or
-          count by (job) (group by (job, sidecar_role) (instance:tidemark_target:up{sidecar_role!=""})) == 1
-          or
-          (
-            count by (pulsar_cluster) (group by (pulsar_cluster, shard) (last_over_time(tidemark_shards[10m]))) < max by (pulsar_cluster) (tidemark_shards)
-            unless on () instance:tidemark_target:up == 0
-          )
-          or
-          count by (pulsar_cluster) (tidemark_shards and tidemark_shards offset 10m) > min by (pulsar_cluster) (tidemark_shards)
+          group by (job) (instance:tidemark_target:up == 0)
+          or group by (job) (last_over_time(tidemark_build_info[1d])) unless on (job) instance:tidemark_target:up
+          or absent_over_time(tidemark_build_info[1d])
         for: 5m
         keep_firing_for: 5m
         labels:
           severity: warning
         annotations:
           summary: >-
-            {{ if $labels.instance }}Prometheus cannot scrape Tidemark instance {{ $labels.instance }}.
-            {{- else if $labels.pulsar_cluster }}The Tidemark shards for cluster {{ $labels.pulsar_cluster }} are incomplete or duplicated.
+            {{ with printf `instance:tidemark_target:up{job=%q} == 0` $labels.job | query -}}
+            Prometheus cannot scrape Tidemark at {{ range $index, $target := sortByLabel "instance" . }}{{ if $index }}, {{ end }}{{ label "instance" $target }}{{ end }}.
             {{- else }}Prometheus is missing a Tidemark target{{ with $labels.job }} in job {{ . }}{{ end }}.{{ end }}
           description: >-
             A missing instance detects no problems, and its alerts resolve even if their cause remains. Check the
             deployment and the scrape configuration.
           runbook_url: https://runbooks.example.com/tidemark/daemon.md#tidemarkdown
 
-      # The last successful poll is old, or there has been none. The value of tidemark_up is ignored: it stays 1 while a poll hangs.
+      - alert: TidemarkShardsIncomplete
+        expr: |
+          count by (pulsar_cluster) (group by (pulsar_cluster, shard) (tidemark_shards)) < max by (pulsar_cluster) (tidemark_shards)
+          or count by (pulsar_cluster) (tidemark_shards) > min by (pulsar_cluster) (tidemark_shards)
+        for: 15m # Allows for a rolling restart.
+        keep_firing_for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            The Tidemark instances for cluster {{ $labels.pulsar_cluster }} are incomplete or duplicated.
+          description: >-
+            A missing shard detects no problems in its namespaces. A duplicate doubles the totals.
+          runbook_url: https://runbooks.example.com/tidemark/daemon.md#tidemarkshardsincomplete
+          ui_url: https://tidemark.example.com/#/status?cluster={{ urlquery $labels.pulsar_cluster }}
+
+      # The last successful poll is old, or there has been none. The value of tidemark_up is ignored: it stays 1 while a
+      # poll hangs. The timestamp is the start of a poll, so it gets ten minutes old if each poll takes five.
       - alert: TidemarkSnapshotStale
         expr: |
-          time() - tidemark_snapshot_timestamp_seconds > clamp_min(2.5 * tidemark_poll_interval_seconds, 300)
-          or
-          tidemark_up unless tidemark_snapshot_timestamp_seconds
-          or
-          group by (job, instance) (tidemark_build_info unless on (job, instance) tidemark_up)
+          group by (pulsar_cluster) (time() - tidemark_snapshot_timestamp_seconds > clamp_min(2.5 * tidemark_poll_interval_seconds, 600))
+          or group by (pulsar_cluster) (tidemark_up unless tidemark_snapshot_timestamp_seconds)
+          or group by (job) (tidemark_build_info unless on (job, instance) tidemark_up)
         for: 5m
         keep_firing_for: 5m
         labels:
           severity: warning
         annotations:
           summary: >-
-            Tidemark instance {{ $labels.instance }} has no recent data from {{ or $labels.pulsar_cluster "its cluster" }}.
+            Tidemark has no recent data from {{ with $labels.pulsar_cluster }}cluster {{ . }}{{ else }}any cluster{{ end }}.
           description: >-
             The brokers are unreachable, reject requests or respond too slowly. New problems are not detected, and
             firing alerts may resolve even if their cause remains.
           runbook_url: https://runbooks.example.com/tidemark/daemon.md#tidemarksnapshotstale
           ui_url: https://tidemark.example.com/#/status?cluster={{ urlquery $labels.pulsar_cluster }}
 
-      # If no broker responds, TidemarkSnapshotStale fires instead. For an unregistered bookie, TidemarkBookieLost does.
-      # Topics alert only if no broker explains them. min_over_time resets `for` whenever a poll has read them all.
+      # min_over_time resets `for` whenever a poll has read all topics. Topics are stale until the first pass reaches them.
       - alert: TidemarkReadsFail
         expr: |
           min by (pulsar_cluster, broker) (last_over_time(tidemark_broker_up[5m])) == 0
-          and on (pulsar_cluster) last_over_time(tidemark_up[5m]) == 1
-          or on (pulsar_cluster)
-          sum by (pulsar_cluster) (min_over_time(tidemark_topics{state="unknown"}[5m])) > 0
-          or on (pulsar_cluster)
-          sum by (pulsar_cluster) (min_over_time(tidemark_topics_stale[5m])) > 0
-          unless on (pulsar_cluster) max_over_time(tidemark_topics{state="pending"}[5m]) > 0
-          or
-          max by (pulsar_cluster, bookie) (last_over_time(tidemark_bookie_up[5m])) == 0
-          unless on (pulsar_cluster, bookie) last_over_time(tidemark_bookie_state[5m]) == -1
+          or max by (pulsar_cluster, bookie) (last_over_time(tidemark_bookie_up[5m])) == 0
+          or sum by (pulsar_cluster) (min_over_time(tidemark_topics{state="unknown"}[5m])) > 0
+          or sum by (pulsar_cluster) (min_over_time(tidemark_topics_stale[5m])) > 0
+            unless on (pulsar_cluster) max_over_time(tidemark_topics{state="pending"}[5m]) > 0
         for: 30m # Allows for a rolling restart.
         keep_firing_for: 5m
         labels:
@@ -731,42 +512,45 @@ groups:
       # TidemarkSubscriptionAbandoned does not use tidemark_finding, so the series limit does not affect it.
       - alert: TidemarkLimitReached
         expr: |
-          sum by (pulsar_cluster, rule) (last_over_time(tidemark_findings_overflow{rule!~"abandoned|suspect", severity!="info"}[5m])) > 0
-          or
-          last_over_time(tidemark_history_untracked[5m]) > 0
-          or
-          sum without (tenant, pulsar_namespace, state) (last_over_time(tidemark_topics{state="untracked"}[5m])) > 0
-          or
-          last_over_time(tidemark_memory_limited_topics[5m]) > 0
+          max by (pulsar_cluster, kind) (last_over_time(tidemark_untracked[5m])) > 0
+          or max by (pulsar_cluster, rule) (last_over_time(tidemark_findings_overflow{rule!~"abandoned|suspect", severity!="info"}[5m])) > 0
         for: 15m
         keep_firing_for: 15m
         labels:
           severity: warning
         annotations:
           summary: >-
-            {{ if $labels.rule }}{{ $value }} {{ $labels.rule }} findings in cluster {{ $labels.pulsar_cluster }} have no alert of their own.
-            {{- else }}Tidemark instance {{ $labels.instance }} cannot fully monitor {{ $value }} {{ or $labels.kind "topics" }} in cluster {{ $labels.pulsar_cluster }}.{{ end }}
+            {{ if $labels.rule }}{{ $value }} {{ $labels.rule }} findings in cluster {{ $labels.pulsar_cluster }} have no alert. Raise metrics.max_finding_series.
+            {{- else }}Tidemark does not monitor {{ $value }} {{ $labels.kind }} in cluster {{ $labels.pulsar_cluster }}. Raise memory.max_bytes.{{ end }}
           description: >-
-            Some problems raise no alert. Raise {{ if $labels.rule }}metrics.max_finding_series{{ else }}memory.max_bytes{{ end }}.
+            Some problems raise no alert. Restart Tidemark after you change the setting.
           runbook_url: https://runbooks.example.com/tidemark/daemon.md#tidemarklimitreached
           ui_url: https://tidemark.example.com/#/status?cluster={{ urlquery $labels.pulsar_cluster }}
 
-      # The state file is an hour and at least two polls behind, or no write has ever succeeded.
       - alert: TidemarkStateNotWritten
-        expr: |
-          last_over_time(tidemark_snapshot_timestamp_seconds[5m]) - last_over_time(tidemark_state_last_write_timestamp_seconds[5m])
-            > clamp_min(1.5 * last_over_time(tidemark_poll_interval_seconds[5m]), 3600)
-          or
-          max_over_time(tidemark_state_write_errors_total[5m]) > 1 unless last_over_time(tidemark_state_last_write_timestamp_seconds[5m])
+        expr: min by (pulsar_cluster) (last_over_time(tidemark_state_write_success[5m])) == 0
         for: 15m
         keep_firing_for: 15m
         labels:
           severity: warning
         annotations:
           summary: >-
-            Tidemark instance {{ $labels.instance }} cannot write its state file for cluster {{ $labels.pulsar_cluster }}.
+            Tidemark cannot write its state file for cluster {{ $labels.pulsar_cluster }}.
           description: >-
             Monitoring continues, but a restart would lose recent history and delay the detection of abandoned
             subscriptions.
           runbook_url: https://runbooks.example.com/tidemark/daemon.md#tidemarkstatenotwritten
           ui_url: https://tidemark.example.com/#/status?cluster={{ urlquery $labels.pulsar_cluster }}
+
+      - alert: TidemarkConfigReloadFailed
+        expr: min by (job) (tidemark_config_reload_success) == 0
+        for: 5m
+        keep_firing_for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            Tidemark in job {{ $labels.job }} could not reload its configuration.
+          description: >-
+            It continues with the previous configuration. The log names the setting that is invalid or needs a restart.
+          runbook_url: https://runbooks.example.com/tidemark/daemon.md#tidemarkconfigreloadfailed

@@ -234,7 +234,9 @@ def test_alert_links_open_their_object(browser, demo):
     groups = yaml.safe_load((ROOT / "deploy/prometheus/tidemark.rules.yml").read_text())["groups"]
     opened = set()
     for alert in (rule for group in groups for rule in group["rules"] if "alert" in rule):
-        rules = re.search(r'(?:rule|state)=~?"(.*?)"|$', alert["expr"])[1] or ""
+        rules = re.search(r'rule=~?"(.*?)"|$', alert["expr"])[1] or ""
+        if alert["alert"] == "TidemarkSubscriptionAbandoned":
+            rules = "abandoned|suspect"
         for labels in filter(None, map(findings.get, rules.split("|"))):
             url = re.sub(r"{{ urlquery \$labels\.(\w+) }}", lambda match: urllib.parse.quote_plus(labels.get(match[1], "")), alert["annotations"]["ui_url"])
             browser.open(url.replace("https://tidemark.example.com/", demo))

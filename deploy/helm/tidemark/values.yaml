@@ -149,11 +149,11 @@ rules:
   enabled: true
   # URL at which you publish docs/runbooks. If empty, alerts name the file in a `runbook` annotation and have no runbook_url.
   runbookBaseUrl: ""
-  # Alerts to leave out, for example {TidemarkNotice: true}.
+  # Alerts to leave out, for example {TidemarkReadCacheThrash: true}.
   disabled: {}
   # Labels for every alert, for routing in Alertmanager. For example {team: streaming}.
   additionalRuleLabels: {}
-  # Minimum size, such as 1GiB, for TidemarkSubscriptionAbandoned. It applies to each group, and to the sum of an owner's smaller groups.
+  # Minimum size, such as 1GiB, for TidemarkSubscriptionAbandoned. A group's size includes its owner's smaller groups.
   abandonedMinBytes: 50000000
 dashboards:
   enabled: true

@@ -27,8 +27,8 @@ def selector(labels):
 
 def series(name, values, **labels):
     """Returns a promtool input series with one value per minute. Fails if the daemon does not export the metric or a label."""
-    assert labels.keys() <= {*TARGET, *CLUSTER, *(["sidecar_role"] if name == "up" else METRICS[name])}
-    common = TARGET if name in ("up", "tidemark_build_info") else TARGET | CLUSTER
+    assert labels.keys() <= {*TARGET, *CLUSTER, *([] if name == "up" else METRICS[name])}
+    common = TARGET if name in ("up", "tidemark_build_info", "tidemark_config_reload_success") else TARGET | CLUSTER
     return {"series": name + selector(common | labels), "values": values}
 
 

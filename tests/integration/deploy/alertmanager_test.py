@@ -34,13 +34,13 @@ def test_repeat_intervals_are_shorter_than_the_default_retention():
     ("TidemarkDiskFullSoon", "pulsar_cluster=prod", "pager"),
     ("TidemarkDelayedMessagesLost", "tenant=shop", "pager,team-shop"),
     ("TidemarkBookieLost", "bookie=bookie-0", "platform"),
-    ("TidemarkNotice", "tenant=shop", "discard"),
+    ("TidemarkCompactionSuspended", "bookie=bookie-0", "platform"),
     ("TidemarkDiskFullForecast", "pulsar_cluster=prod", "platform"),
     ("TidemarkBookieReadOnly", "bookie=bookie-0", "pager"),
     ("TidemarkWritesFail", "pulsar_cluster=prod", "pager"),
     ("TidemarkWritesFail", "tenant=shop", "pager,team-shop"),
-    ("TidemarkDown", "instance=a", "platform"),
-    ("TidemarkNotice", "instance=a", "discard"),
+    ("TidemarkDown", "job=a", "platform"),
+    ("TidemarkConfigReloadFailed", "job=a", "platform"),
 ])
 def test_alert_reaches_the_receivers_for_its_name_severity_and_tenant(alert, label, receivers):
     subprocess.run([debian_only("amtool"), "config", "routes", "test", f"--config.file={EXAMPLE}", f"--verify.receivers={receivers}",
@@ -66,6 +66,19 @@ def test_inhibit_rules_name_existing_alerts():
         assert {f"Tidemark{name}" for name in names.strip("()").split("|")} <= ALERTS.keys()
 
 
+@pytest.mark.parametrize("statuses, title", [
+    (["firing"], "Summary 0."), (["resolved", "firing", "firing"], "Summary 1. (2 alerts)"), (["resolved"], "Resolved: Summary 0.")])
+def test_title_of_a_page_is_the_summary_without_the_name_of_the_alert(tmp_path, statuses, title):
+    [receiver] = [item for item in yaml.safe_load(EXAMPLE.read_text())["receivers"] if item["name"] == "pagerduty"]
+    alerts = [{"status": status, "labels": {"alertname": "TidemarkDiskFullSoon"}, "annotations": {"summary": f"Summary {index}."}}
+              for index, status in enumerate(statuses)]
+    (tmp_path / "data.json").write_text(json.dumps({"alerts": alerts}))
+    (tmp_path / "empty.tmpl").touch()
+    rendered = subprocess.check_output([debian_only("amtool"), "template", "render", f"--template.glob={tmp_path}/empty.tmpl", f"--template.data={tmp_path}/data.json",
+                                        f"--template.text={receiver['pagerduty_configs'][0]['description']}"], text=True)
+    assert rendered == title
+
+
 TENANT = "tenant=shop"
 NAMESPACE = f"{TENANT} pulsar_namespace=shop/eu"
 TOPIC = f"{NAMESPACE} topic=orders"
@@ -74,9 +87,15 @@ CURSOR = f"{GROUP} topic=orders subscription=billing"
 
 # Description: the alerts that notify, and the alerts that are muted. An alert is its name without "Tidemark", then its labels.
 INHIBITIONS = {
-    "writes fail": (["WritesFail rule=writable_bookies_low", f"CursorFault {CURSOR} rule=stalled"], [
+    "writes fail": (["WritesFail rule=writable_bookies_low", f"CursorFault {TOPIC} subscription=other rule=stalled"], [
         "BookieLost", "BookieReadOnly bookie=a", "BookieLost bookie=b", "DiskFullSoon", f"CursorFault {CURSOR} rule=position_not_persisted"]),
-    "bookie is read-only": (["BookieReadOnly bookie=a", "DiskFullForecast", "ReclaimStuck bookie=b"], ["ReclaimStuck bookie=a"]),
+    "outage is not confirmed": ([
+        "WritesFail rule=writable_bookies_low cause=unconfirmed", "DiskFullSoon", "BookieReadOnly bookie=a", f"CursorFault {CURSOR} rule=position_not_persisted"], []),
+    "bookie is read-only": (["BookieReadOnly bookie=a", "DiskFullForecast", "ReclaimStuck bookie=b"], ["ReclaimStuck bookie=a", "CompactionSuspended bookie=a"]),
+    "leftover replicator is also stalled": ([f"CursorFault {CURSOR} rule=leftover_replicator", f"CursorFault {TOPIC} subscription=other rule=stalled"], [
+        f"CursorFault {CURSOR} rule=stalled"]),
+    "bookie is unregistered": (["BookieLost bookie=a", "BookieLost", "ReadsFail bookie=b", "ReadsFail"], ["ReadsFail bookie=a"]),
+    "no broker responds": (["SnapshotStale", "ReadsFail bookie=a", "DiskFullSoon"], ["ReadsFail broker=a", "ReadsFail"]),
     "another bookie fills while one is read-only": (["BookieReadOnly bookie=a", "DiskFullSoon"], ["DiskFullForecast"]),
     "leaking client fills a disk": ([
         "DiskFullSoon", f"SubscriptionAbandoned {NAMESPACE} group=pod-*", f"SubscriptionCountGrowth {NAMESPACE} group=pod-*", f"ConsumerBehind {CURSOR}"], [

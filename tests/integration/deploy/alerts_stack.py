@@ -38,9 +38,7 @@ def speed_up(keys, text):
 def fast_rules(floor, delayed):
     """Returns the rules with shortened durations. Ranges and age thresholds still span several scrapes."""
     text = RULES_FILE.read_text() if floor is None else with_floor(RULES_FILE.read_text(), floor)
-    text = substitute(r"\[(90m|\dh)\]", "[10s]", text)
     text = substitute(r"\[\d+m\]", "[3s]", text)
-    text = substitute(r"offset \d+m", "offset 3s", text)
     text = substitute(r"(clamp_min\(.*, )(\d+)\)", lambda match: f"{match[1]}{max(5, int(match[2]) // SPEEDUP)})", text)
     if delayed:
         # Each recording rule then lags by one evaluation. Five minutes really span ten evaluations, but sped up only one.

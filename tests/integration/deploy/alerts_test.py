@@ -31,9 +31,6 @@ DEMO_ALERTS = [
     ("TidemarkCursorFault", "leftover_replicator", "subscription"),
     ("TidemarkDataNotDeleted", "ttl_overdue", "subscription"),
     ("TidemarkDelayedMessagesLost", "delayed_outlives_ttl", "subscription"),
-    ("TidemarkNotice", "ttl_retention", "pulsar_namespace"),
-    ("TidemarkNotice", "growth_without_publishers", "topic"),
-    ("TidemarkNotice", "stale_topic_metadata", "pulsar_namespace"),
     ("TidemarkAdminApiStall", "admin_api_stall", "broker"),
     ("TidemarkReadsFail", None, "broker"),
     ("TidemarkBookieLost", "bookie_unregistered", "bookie"),
@@ -49,7 +46,7 @@ FAULT_ALERTS = [
     ("TidemarkCursorFault", "platform", {"rule": "position_not_persisted", "subscription": "billing"}),
     ("TidemarkDataNotDeleted", "platform", {"rule": "held_without_cursor", "topic": "persistent://acme/archive/year-2019"}),
     ("TidemarkDataNotDeleted", "platform", {"rule": "expiration_ineffective", "pulsar_namespace": "acme/archive"}),
-    ("TidemarkNotice", "discard", {"job": "monitoring/any-name"}),  # a topic load
+    ("TidemarkCompactionSuspended", "platform", {}),
     ("TidemarkReadsFail", "platform", {}),
     ("TidemarkDiskFullSoon", "pager", {}),
     ("TidemarkDiskFullForecast", "platform", {}),
@@ -142,23 +139,30 @@ def test_orphan_ledgers_resolve_after_deletion(stack, clusters):
 
 
 def test_degraded_shards_raise_health_alerts(stack, clusters):
-    """Shard 1 freezes. Shard 0 exceeds its limits and loses its state directory."""
-    names = ("TidemarkLimitReached", "TidemarkStateNotWritten")
+    """Shard 1 freezes. Shard 0 exceeds its limits, loses its state directory, and refuses to reload other limits."""
+    names = ("TidemarkLimitReached", "TidemarkStateNotWritten", "TidemarkShardsIncomplete")
     clusters.healthy.topics.append(crowded_topic())
     moved = clusters.state.rename(clusters.folder.path / "moved")
     stack.processes["shard-1"].send_signal(signal.SIGSTOP)
     for name in names:
         stack.wait_firing("platform", name, pulsar_cluster="healthy")
-    stack.wait_firing("platform", "TidemarkDown", instance=stack.addresses["shard-1"])
+    stack.wait_firing("platform", "TidemarkDown")
+    stack.wait(lambda: stack.addresses["shard-1"] in stack.get("alertmanager", "/api/v2/alerts?filter=alertname%3DTidemarkDown"), "TidemarkDown names shard 1")
     stack.wait(lambda: {"rule" in alert["labels"] for alert in stack.alerts("TidemarkLimitReached")} == {True, False}, "both limits alert")
     clusters.healthy.topics.pop()
     clusters.configure_shard(0)
-    stack.processes["shard-0"].send_signal(signal.SIGHUP)
+    shard = stack.processes["shard-0"]
+    shard.send_signal(signal.SIGHUP)
+    stack.wait_firing("platform", "TidemarkConfigReloadFailed")
+    shard.terminate()
+    shard.wait()
     moved.rename(clusters.state)
+    stack.start("shard-0", shard.args)
     stack.processes["shard-1"].send_signal(signal.SIGCONT)
     for name in names:
         stack.wait_resolved(name, pulsar_cluster="healthy")
-    stack.wait_resolved("TidemarkDown")
+    for name in ("TidemarkDown", "TidemarkConfigReloadFailed"):
+        stack.wait_resolved(name)
 
 
 def test_unresponsive_brokers_make_the_snapshot_stale(stack, clusters):
@@ -213,6 +217,6 @@ def test_every_notification_was_routed_and_rendered_correctly(stack):
         is_broker_fault = alert["labels"]["alertname"] in ("TidemarkCursorFault", "TidemarkDataNotDeleted")
         team = "platform" if is_broker_fault else teams.get(alert["labels"].get("tenant"), "platform")
         paged = {"pager", team} if "tenant" in alert["labels"] else {"pager"}
-        assert alert["receiver"] in {"info": {"discard"}, "warning": {team}, "critical": paged}[alert["labels"]["severity"]], alert
+        assert alert["receiver"] in {"warning": {team}, "critical": paged}[alert["labels"]["severity"]], alert
         assert not re.search("<error|<no value>|  ", "|".join(alert["annotations"].values())), alert
     assert "Evaluating rule failed" not in stack.log("prometheus")

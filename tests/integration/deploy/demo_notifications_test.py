@@ -22,7 +22,7 @@ def notifications_of(folder, address, **rule_options):
     """Returns the alerts of each notification about the daemon at `address`."""
     def is_settled():
         """True once the rules have run a few times, and each alert has fired and been delivered or muted."""
-        has_run = urllib.parse.quote("count_over_time(group:tidemark_group_subscriptions:sum[5m]) > 4")
+        has_run = urllib.parse.quote("count_over_time(group:tidemark_group_subscriptions:abandoned_or_suspect[5m]) > 4")
         if not json.loads(stack.get("prometheus", f"/api/v1/query?query={has_run}"))["data"]["result"]:
             return False
         alerts = json.loads(stack.get("prometheus", "/api/v1/alerts"))["data"]["alerts"]

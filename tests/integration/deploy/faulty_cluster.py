@@ -38,16 +38,6 @@ class UnpersistedTopic(Topic):
         return response
 
 
-class ReloadedTopic(Topic):
-    """The topic appears to have been loaded by every request."""
-
-    def internal_stats(self):
-        response = super().internal_stats()
-        for cursor in response["cursors"].values():
-            cursor["lastLedgerSwitchTimestamp"] = iso(time.time())
-        return response
-
-
 class UnloadedTopic(Topic):
     """The topic was unloaded a month ago, so it is not trimmed and its subscriptions do not expire."""
 
@@ -80,7 +70,6 @@ def faulty_topics():
     return [
         RewoundTopic("orders", Subscription("audit", backlog=120), first_ledger=110),
         UnpersistedTopic("payments", Subscription("billing", backlog=150), first_ledger=120),
-        ReloadedTopic("mails", Subscription("mailer", backlog=120), first_ledger=130),
         Topic("weather", PeriodicSubscription("forecast", backlog=120), first_ledger=140, ns=PERIODIC),
         UnloadedTopic("year-2019", Subscription("loader", backlog=50), first_ledger=150, ns=ARCHIVE, parked=True),
         Topic("reminders", Subscription("sender", consumers=1, backlog=120, extra_stats={"type": "Shared", "msgDelayed": 120}),
@@ -127,8 +116,9 @@ class FaultyCluster(contextlib.ExitStack):
         self.unreadable = self.enter_context(Broker([]))  # A bookie without a metrics endpoint.
         self.read_only = self.enter_context(Broker([]))  # Gives shard 0 a finding that exceeds its series limit.
         self.read_only.override("/metrics", content_type="text/plain", body="bookie_SERVER_STATUS 0\n")
-        self.nearly_full = self.enter_context(Broker([]))  # A bookie whose disk does not grow.
+        self.nearly_full = self.enter_context(Broker([]))  # A bookie whose disk does not grow, and whose compaction is suspended.
         self.nearly_full.override("/metrics", content_type="text/plain", body="bookie_SERVER_STATUS 1\nbookie_ledger_dir__data_usage 93\n")
+        self.nearly_full.override("/api/v1/bookie/gc/suspend_compaction", body=json.dumps({"isMajorGcSuspended": "true", "isMinorGcSuspended": "false"}))
         self.fills_since = time.time()
         self.orphan_ledgers = {"7": ledger_metadata(f"{NAMESPACE}/persistent/orders")}
         self.bookie.override("/metrics", content_type="text/plain", pieces=lambda _: [self.metrics().encode()])

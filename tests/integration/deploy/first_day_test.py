@@ -31,22 +31,21 @@ def test_exported_pinned_growth_counts_replicas_and_ends_at_the_ttl(ttl_days, gr
     assert rate * 10 * 86400 == pytest.approx(2 * BYTES_PER_DAY * growing_days, rel=0.02)
 
 
-@pytest.mark.parametrize("modes", [["cluster"], ["sidecar_companion", "sidecar"]], ids=["single", "sidecars"])
-def test_disk_full_alert_names_the_largest_backlog_and_resolves_after_its_removal(tmp_path, modes):
+def test_disk_full_alert_names_the_largest_backlog_and_resolves_after_its_removal(tmp_path):
     def disk_alerts():
         alerts = json.loads(stack.get("prometheus", "/api/v1/alerts"))["data"]["alerts"]
         return {alert["labels"]["alertname"]: alert for alert in alerts if "Disk" in alert["labels"]["alertname"]}
 
     topic = AgedTopic("orders", Subscription("debug", backlog=200, idle_days=20))
-    with Broker([topic]) as broker, Bookie(85) as bookie, Stack(tmp_path, modes) as stack:
+    with Broker([topic]) as broker, Bookie(85) as bookie, Stack(tmp_path, ["daemon"]) as stack:
         broker.configuration["managedLedgerDefaultWriteQuorum"] = "1"
-        for mode in modes:
-            bookies = "" if mode == "sidecar" else f"\n    bookies: {{urls: ['{bookie.url}']}}"
-            stack.addresses[mode] = stack.enter_context(Daemon(broker.url, url_settings=f"    mode: {mode}{bookies}")).address
+        daemon = Daemon(broker.url, url_settings=f"    bookies: {{urls: ['{bookie.url}']}}")
+        stack.addresses["daemon"] = stack.enter_context(daemon).address
         stack.start_prometheus()
         stack.wait(lambda: disk_alerts().get("TidemarkDiskFullSoon", {}).get("state") == "firing", "the page fires")
         annotations = disk_alerts()["TidemarkDiskFullSoon"]["annotations"]
         assert "Largest backlog: debug in" in annotations["largest_disk_use"]
-        assert "Estimated time left: 2d 1" in annotations["description"]  # 10% are left, at 4% per day
+        assert "will be full in about 2d 1" in annotations["summary"]  # 10% are left, at 4% per day
+        assert "Estimated time left: 2d 1" in annotations["description"]
         topic.subscriptions.clear()
         stack.wait(lambda: not disk_alerts(), "the disk alerts end")

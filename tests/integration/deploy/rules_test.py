@@ -1,13 +1,15 @@
 """Unit tests of the Prometheus rules. In promtool's notation, "1x9" is ten samples of 1 and "_x3" is three missing samples."""
+import json
 import re
 import subprocess
 import urllib.parse
 
 import pytest
 
-from alert_rules import ALERTS, CLUSTER, DEPLOY, METRICS, RULES, RULES_FILE, TARGET, check, ever_fired, firing, query, series
+from alert_rules import ALERTS, CLUSTER, DEPLOY, METRICS, RULES, RULES_FILE, TARGET, check, ever_fired, firing, query, selector, series
 from support.conda import debian_only
 from support.program import ROOT
+from support.prometheus import documented_join
 
 pytestmark = pytest.mark.alerts
 
@@ -21,7 +23,7 @@ CURSOR = TOPIC | {"subscription": "billing", "group": "billing", "subscription_o
 GROUP = NAMESPACE | {"group": "pod-*"}
 BOOKIE = CLUSTER | {"bookie": "bookie-0:8000"}
 BROKER = CLUSTER | {"broker": "broker-0:8080"}
-INSTANCE = CLUSTER | TARGET
+JOB = {"job": TARGET["job"]}
 
 # Alert, rule, severity, object, minutes until the alert fires, minutes that it outlasts the finding, part of its summary.
 FINDING_ALERTS = [
@@ -39,19 +41,16 @@ FINDING_ALERTS = [
     ("TidemarkMessagesMayExpire", "delayed_outlives_ttl", "warning", CURSOR, 3, 15, "may expire before delivery."),
     ("TidemarkDelayedMessagesLost", "delayed_outlives_ttl", "critical", CURSOR, 1, 15, "expired before delivery."),
     ("TidemarkBacklogQuota", "quota_forecast", "warning", TOPIC, 15, 125, "is approaching a backlog quota"),
-    ("TidemarkWritesFail", "quota_forecast", "warning", CURSOR | {"cause": "blocks_producers"}, 3, 10, "which stops its producers. The backlog belongs to billing."),
+    ("TidemarkWritesFail", "quota_forecast", "warning", CURSOR | {"cause": "blocks_producers"}, 2, 10, "which stops its producers. The backlog belongs to billing."),
     ("TidemarkBacklogQuota", "quota_eviction", "warning", CURSOR, 15, 125, "discards unread messages of billing."),
-    ("TidemarkNotice", "growth_without_publishers", "info", TOPIC, 60, 65, "faster than producers publish."),
-    ("TidemarkNotice", "stale_topic_metadata", "info", NAMESPACE | {"cause": "not_listed"}, 60, 65, "is inconsistent"),
-    ("TidemarkNotice", "stale_topic_metadata", "info", NAMESPACE | {"cause": "empty_topics"}, 60, 65, "look empty"),
-    ("TidemarkNotice", "ttl_retention", "info", NAMESPACE | {"cause": "acknowledged"}, 60, 65, "stores acknowledged data"),
-    ("TidemarkNotice", "reclaim_pending", "info", BOOKIE | {"cause": "compaction_suspended"}, 60, 65, "Compaction is suspended"),
+    ("TidemarkCompactionSuspended", "reclaim_pending", "info", BOOKIE | {"cause": "compaction_suspended"}, 60, 15, "Compaction is suspended"),
     ("TidemarkOrphanLedgers", "orphan_ledgers", "warning", CLUSTER, 60, 365, "nothing in Pulsar references."),
     ("TidemarkReclaimStuck", "reclaim_stuck", "warning", BOOKIE | {"cause": "collector_stopped"}, 15, 20, "is not freeing"),
     ("TidemarkReadCacheThrash", "read_cache_thrash", "warning", BOOKIE, 15, 35, "is thrashing."),
-    ("TidemarkBookieLost", "writable_bookies_low", "warning", CLUSTER, 12, 10, "has no spare writable bookie."),  # 10 without failed scrapes
-    ("TidemarkBookieLost", "bookie_unregistered", "critical", BOOKIE, 3, 10, "is not registered"),
-    ("TidemarkWritesFail", "writable_bookies_low", "critical", CLUSTER, 1, 10, "too few writable bookies."),
+    ("TidemarkBookieLost", "writable_bookies_low", "warning", CLUSTER, 10, 10, "has no spare writable bookie."),
+    ("TidemarkBookieLost", "bookie_unregistered", "critical", BOOKIE, 10, 10, "is not registered"),
+    ("TidemarkWritesFail", "writable_bookies_low", "critical", CLUSTER, 2, 10, "too few writable bookies."),
+    ("TidemarkWritesFail", "writable_bookies_low", "critical", CLUSTER | {"cause": "unconfirmed"}, 2, 10, "so writes may fail."),
     ("TidemarkBookieReadOnly", "bookie_read_only", "critical", BOOKIE, 2, 10, "is read-only."),
     ("TidemarkAdminApiStall", "admin_api_stall", "warning", BROKER, 3, 10, "is slow or timing out."),
     ("TidemarkAdminApiStall", "admin_api_stall", "warning", CLUSTER, 3, 10, "appears to be down."),
@@ -72,10 +71,13 @@ def steps(minutes, *values):
 def test_finding_alert_fires_per_object_and_survives_failed_scrapes(tmp_path, case):
     alert, rule, severity, labels, delay, hold, phrase = case
     name = next(name for name in ("subscription", "topic", "pulsar_namespace", "bookie", "broker", "pulsar_cluster") if name in labels)
-    assert ALERTS[alert]["labels"] == {"severity": {"TidemarkBookieLost": "warning", "TidemarkWritesFail": "critical"}.get(alert, severity)}
+    own_severity = {"TidemarkBookieLost": "warning", "TidemarkCompactionSuspended": "warning", "TidemarkWritesFail": "critical"}
+    assert ALERTS[alert]["labels"] == {"severity": own_severity.get(alert, severity)}
     first = labels | {"rule": rule}
     second = first | {name: "second"}
-    inputs = [series("tidemark_finding", with_gaps(1), severity=severity, **finding)
+    # This alert needs ten minutes without a gap, or a rolling restart of the bookies would fire it.
+    values = "1x17 " + "1x5 stale _x2 " * 6 + "1x8 stale" if alert == "TidemarkBookieLost" else with_gaps(1)
+    inputs = [series("tidemark_finding", values, severity=severity, **finding)
               for finding in (first, second, first | {"instance": "b"}, first | {"rule": "other"})]
     for lower in {"info": [], "warning": ["info"], "critical": ["info", "warning"]}[severity]:
         inputs.append(series("tidemark_finding", "1x80", severity=lower, **first | {name: "less-severe"}))
@@ -96,7 +98,7 @@ def test_alert_continues_when_its_finding_becomes_critical(tmp_path, alert, rule
 
 
 SNAPSHOT, INTERVAL = "tidemark_snapshot_timestamp_seconds", "tidemark_poll_interval_seconds"
-WRITTEN, WRITE_ERRORS = "tidemark_state_last_write_timestamp_seconds", "tidemark_state_write_errors_total"
+WRITTEN, CUMULATIVE = "tidemark_state_write_success", "tidemark_group_cumulative_pinned_bytes"
 SCRAPED = [series("up", "1x200"), series("tidemark_build_info", "1x200")]
 RUNNING = [*SCRAPED, series("tidemark_up", "1x200")]
 GB = 10**9
@@ -104,43 +106,23 @@ LEAK = GROUP | {"subscription_owner": "payments"}
 FORECAST = BOOKIE | {"rule": "disk_full_forecast"}
 DISK_FULL = "When a ledger or index disk is full, the bookie becomes read-only or fails."
 CONDITION = "This can assume that an idle consumer does not return; the finding says which."
+UNKNOWN_USE = "The size of the topic data is unknown."
 
 
 def constant(name, value, **labels):
     return series(name, f"{value}x30", **labels)
 
 
-def cursor(name, pinned, topic="orders", rule="abandoned", severity="warning", labels=LEAK):
-    """Returns the series of a cursor with a finding. `pinned` is in promtool's notation."""
-    where = {key: labels[key] for key in NAMESPACE} | {"topic": topic, "subscription": name}
-    return [series("tidemark_cursor_pinned_bytes", pinned, **where), constant("tidemark_finding", 1, rule=rule, severity=severity, **labels | where)]
+def filling_disk(days_left=6, severity="warning", **finding):
+    """Returns the series of a disk that is 88% full. At minute 30, it has `days_left` days and 30 minutes left."""
+    return [constant("tidemark_finding", 1, severity=severity, **FORECAST | finding), constant("tidemark_bookie_dir_usage_ratio", 0.88, dir="/data", **BOOKIE),
+            constant("tidemark_bookie_full_timestamp_seconds", days_left * 86400 + 3600, dir="/data", **BOOKIE)]
 
 
-def filling_disk(days_left=6, retained=GB, severity="warning"):
-    """Returns the series of a cluster with 21 GB of backlog in NAMESPACE, and a disk that is forecast to fill."""
-    return [constant("tidemark_finding", 1, severity=severity, **FORECAST), series(SNAPSHOT, "0+60x30"),
-            constant("tidemark_bookie_full_timestamp_seconds", days_left * 86400 + 3600, dir="/data", **BOOKIE),
-            constant("tidemark_namespace_storage_bytes", 21 * GB, cause="pinned", **NAMESPACE),
-            constant("tidemark_namespace_storage_bytes", retained, cause="retention", pulsar_namespace="shop/archive")]
-
-
-REPLICATOR = NAMESPACE | {"group": "pulsar.repl.west"}
-# The group pins 20.7 GB on two topics. A larger backlog in another namespace is in tiered storage.
-BACKLOGS = [*cursor("pod-1", f"{10 * GB}x30"), *cursor("pod-2", f"{9 * GB}x30"), *cursor("pod-1", f"{10.68 * GB}x30", "returns"),
-            *cursor("pulsar.repl.west", f"{GB // 10}x30", "geo", "stalled", "critical", REPLICATOR),
-            *cursor("offloaded", f"{900 * GB}x30", "cold", labels=NAMESPACE | {"pulsar_namespace": "shop/cold", "group": "offloaded"})]
-# One group is stuck on a large topic, and has no consumer on a small one.
-SHARED_NAME = [*cursor("pod-1", f"{20 * GB}x30", rule="ack_hole"), constant("tidemark_group_pinned_bytes", 2000, **GROUP)]
-
-
-def shared_growth(topics="0+1x60", **rates):
-    """Returns the series of two shards. Shard `a` sees the disks grow by 1 byte per second. The topics of `b` grow at `rates`, by cause."""
-    return [series("tidemark_finding", "1x60", instance="a", severity="info", cause="unattributed", **GROWTH),
-            series(DISK_GROWTH, "1x60", instance="a", cause="unattributed"),
-            *(series(DISK_GROWTH, values, instance="b", cause=cause) for cause, values in ({"pinned": "0x60"} | rates).items()),
-            series("tidemark_disk_used_bytes", "100x60", instance="a", part="topics"),
-            series("tidemark_disk_used_bytes", topics, instance="b", part="topics"),
-            series("tidemark_disk_used_bytes", "50+1x60", instance="a", part="remainder")]
+def moving(name, value, **labels):
+    """Returns a constant series whose pod gets a new address at minutes 10 and 40, each time after two minutes without one."""
+    return [series(name, f"{value}x7 stale", **labels), series(name, f"_x10 {value}x27 stale", instance="b", **labels),
+            series(name, f"_x40 {value}x30", instance="c", **labels)]
 
 
 def disk_findings(values, **target):
@@ -149,24 +131,12 @@ def disk_findings(values, **target):
             series("tidemark_finding", values, severity="warning", cause="pinned", **GROWTH | target)]
 
 
-def growing_topics(*rates, cause="pinned", reader="unattributed"):
-    """Returns the series of instances without history. The disk is full in ten days if their rates add up to 1 byte per second."""
-    return [*(series(DISK_GROWTH, rate, cause=cause, instance=str(index)) for index, rate in enumerate(rates)), series(DISK_GROWTH, "0x90", cause=reader),
-            series("tidemark_bookie_dir_usage_ratio", "0.8x90", dir="0", **BOOKIE), series("tidemark_bookie_dir_usage_limit_ratio", "0.9x90", dir="0", **BOOKIE),
-            series("tidemark_bookie_state", "1x90", **BOOKIE), series("tidemark_disk_used_bytes", f"{80 * 86400}x90", part="remainder"),
-            series("tidemark_disk_used_bytes", f"{70 * 86400}x90", part="topics", instance="0")]
-
-
-DISK_GROWTH = "tidemark_disk_growth_bytes_per_second"
 GROWTH = CLUSTER | {"rule": "disk_growth_flat_traffic"}
 COUNT_GROWTH = {"rule": "subscription_count_growth", "severity": "warning"}
 # Alert: the last minute at which it fires if its finding ends after minute 40.
-DISK_STAGES = {"TidemarkDiskGrowthFlatTraffic": 48, "TidemarkDiskFullForecast": 51, "TidemarkDiskFullSoon": 54}
-# The daemon stops after minute 40 and returns under another address at minute 70. It has read its topics at minute 130.
-RESTART = [*disk_findings("1x40 stale"), series(SNAPSHOT, "0+60x40 stale"),
-           *disk_findings("_x130 1x30 stale", instance="b"), series(SNAPSHOT, "_x70 4200+60x130", instance="b"),
-           series("tidemark_topics", "_x70 9x59 0x70", state="pending", instance="b", **NAMESPACE),
-           series("tidemark_namespace_storage_bytes", "_x130 100x70", instance="b", **NAMESPACE)]
+DISK_STAGES = {"TidemarkDiskGrowthFlatTraffic": 64, "TidemarkDiskFullForecast": 66, "TidemarkDiskFullSoon": 69}
+# The daemon stops after minute 40, and returns without state and under another address. It has read its topics at minute 63.
+RESTART = [*disk_findings("1x40 stale"), *disk_findings("_x63 1x60", instance="b")]
 
 # Description: alert, its labels, minutes at which it fires, minutes at which it does not, input series.
 SCENARIOS = {
@@ -176,20 +146,21 @@ SCENARIOS = {
         series("tidemark_group_subscriptions", "3x7 stale", state="abandoned", **GROUP),
         series("tidemark_group_subscriptions", "3x30", state="unused", **GROUP)]),
     "large suspects": ("TidemarkSubscriptionAbandoned", LEAK, [15], [14], [
-        constant("tidemark_group_subscriptions", 3, state="suspect", **LEAK), constant("tidemark_group_pinned_bytes", 10**8, **GROUP)]),
+        constant("tidemark_group_subscriptions", 3, state="suspect", **LEAK), constant(CUMULATIVE, 10**8, **LEAK)]),
     "suspects become abandoned": ("TidemarkSubscriptionAbandoned", LEAK, range(15, 60), [14], [
         series("tidemark_group_subscriptions", "3x19 stale", state="suspect", **LEAK), series("tidemark_group_subscriptions", "_x20 3x40", state="abandoned", **LEAK)]),
     "small suspects, also beyond the series limit": ("TidemarkSubscriptionAbandoned", LEAK, [], [30], [
         *(constant("tidemark_group_subscriptions", 3, state="suspect", **labels) for labels in (LEAK, NAMESPACE)),
-        constant("tidemark_group_pinned_bytes", 2000, **GROUP), constant("tidemark_namespace_pinned_bytes", 4000, **NAMESPACE)]),
-    "two sidecars report a leak until a cleanup": ("TidemarkSubscriptionCountGrowth", LEAK, [15, 100], [14, 110, 200], [
-        series("tidemark_finding", "1x40 stale", instance=instance, **COUNT_GROWTH, **LEAK) for instance in "01"]),
-    "small leak has the name of a large backlog in use": ("TidemarkSubscriptionAbandoned", LEAK, [], [30], [
-        constant("tidemark_group_subscriptions", 1, state="abandoned", **LEAK), *SHARED_NAME]),
+        constant(CUMULATIVE, 2000, **LEAK), constant(CUMULATIVE, 4000, **NAMESPACE)]),
+    "only another owner's subscriptions of the group are small": ("TidemarkSubscriptionAbandoned", LEAK, [15], [14], [
+        *(constant("tidemark_group_subscriptions", 3, state="abandoned", **labels) for labels in (LEAK, GROUP)),
+        constant(CUMULATIVE, GB, **LEAK), constant(CUMULATIVE, 2000, **GROUP)]),
+    "abandoned group while the pod moves": ("TidemarkSubscriptionAbandoned", LEAK, range(15, 71), [14], [
+        *moving("tidemark_group_subscriptions", 15, state="abandoned", **LEAK), *moving(CUMULATIVE, GB, **LEAK)]),
+    "a leak lasts until a cleanup": ("TidemarkSubscriptionCountGrowth", LEAK, [15, 100], [14, 110, 200], [
+        series("tidemark_finding", "1x40 stale", **COUNT_GROWTH, **LEAK)]),
     "leaked names have no pattern": ("TidemarkSubscriptionCountGrowth", NAMESPACE, [15], [14], [
         constant("tidemark_finding", 1, **COUNT_GROWTH, **NAMESPACE)]),
-    "leftover replicator is also stalled": ("TidemarkCursorFault", CURSOR | {"rule": "leftover_replicator"}, [20], [19], [
-        constant("tidemark_finding", 1, rule=rule, severity="warning", **CURSOR) for rule in ("stalled", "leftover_replicator")]),
     "lost messages raise only the page": ("TidemarkMessagesMayExpire", CURSOR, [], [30], [
         constant("tidemark_finding", 1, rule="delayed_outlives_ttl", severity="critical", **CURSOR)]),
     "a reached quota raises only the page": ("TidemarkBacklogQuota", CURSOR, [], [30], [
@@ -204,12 +175,6 @@ SCENARIOS = {
     "critical forecast": ("TidemarkDiskFullSoon", CLUSTER, [2, 71], [1], [series("tidemark_finding", with_gaps(1), severity="critical", **FORECAST)]),
     "near its limit without a forecast": ("TidemarkDiskFullForecast", CLUSTER, [5, 71], [4], [
         series("tidemark_finding", with_gaps(1), severity="warning", cause="near_limit", **FORECAST)]),
-    "near its limit because of deleted data": ("TidemarkDiskFullForecast", CLUSTER, [], [30], [
-        constant("tidemark_finding", 1, severity="warning", cause="near_limit", **FORECAST),
-        constant("tidemark_finding", 1, severity="warning", rule="reclaim_stuck", cause="compaction_suspended", **BOOKIE)]),
-    "near its limit with a stopped collector": ("TidemarkDiskFullForecast", CLUSTER, [5], [4], [
-        constant("tidemark_finding", 1, severity="warning", cause="near_limit", **FORECAST),
-        constant("tidemark_finding", 1, severity="warning", rule="reclaim_stuck", cause="collector_stopped", **BOOKIE)]),
     "an info finding with a near date opens no ticket": ("TidemarkDiskFullForecast", CLUSTER, [], [30], filling_disk(6, severity="info")),
     "a warning with a far date keeps the ticket": ("TidemarkDiskFullForecast", CLUSTER, [5, 30], [4], filling_disk(11)),
     "a warning with a near date does not page": ("TidemarkDiskFullSoon", CLUSTER, [], range(31), filling_disk(1)),
@@ -220,101 +185,66 @@ SCENARIOS = {
         series("tidemark_finding", "_x41 1x39", severity="critical", rule="bookie_read_only", **BOOKIE)])
        for alert in ("TidemarkDiskFullForecast", "TidemarkDiskFullSoon")},
     **{f"{alert} survives failed scrapes": (alert, CLUSTER, range(30, 81), [1], disk_findings(with_gaps(1))) for alert in DISK_STAGES},
-    **{f"{alert} survives a restart": (alert, CLUSTER, range(30, 161), [180], RESTART) for alert in DISK_STAGES},
-    **{f"{alert} ends after a cleanup, even while new topics are pending": (alert, CLUSTER, [30, last], [last + 3, 90], [
-        *disk_findings("1x40 stale"), series(SNAPSHOT, "0+60x90"), series("tidemark_topics", "2x90", state="pending", **NAMESPACE),
-        series("tidemark_namespace_storage_bytes", "100x90", **NAMESPACE)]) for alert, last in DISK_STAGES.items()},
-    "the page ends an hour after the daemon is removed": ("TidemarkDiskFullSoon", CLUSTER, [100], [120], RESTART[:3]),
-    "sidecars' backlogs fill a disk only together": ("TidemarkDiskFullSoon", CLUSTER, [2], [1], growing_topics("1.7x30", "1.7x30")),
-    "sidecars' backlogs fill a disk within ten days": ("TidemarkDiskFullForecast", CLUSTER, [5], [4], growing_topics("0.6x30", "0.5x30")),
-    "sidecars' retention fills a disk": ("TidemarkDiskFullForecast", CLUSTER, [5], [4], growing_topics("0.6x30", "0.5x30", cause="retention")),
-    "sidecars' backlogs grow slowly": ("TidemarkDiskFullForecast", CLUSTER, [], [30], growing_topics("0.4x30", "0.5x30")),
-    **{f"sidecars' date leaves out {cause} growth": ("TidemarkDiskFullForecast", CLUSTER, [], [30], growing_topics("9x30", cause=cause))
-       for cause in ("idle", "unattributed")},
-    "sidecars' date moves just beyond three days, until a cleanup": ("TidemarkDiskFullSoon", CLUSTER, range(2, 61), [77], growing_topics("3.4x10 3x49 0x30")),
-    "a shard restarts while its backlog fills a disk": ("TidemarkDiskFullSoon", CLUSTER, range(2, 91), [1], [
-        *growing_topics("1.7x90", "1.7x10 stale _x18 0x19 1.7x40"), series(SNAPSHOT, "0+60x10 stale _x18 1800+60x60", instance="1"),
-        series("tidemark_topics", "_x30 9x19 0x40", state="pending", instance="1", **NAMESPACE)]),
-    "two sidecars report a moving backlog": ("TidemarkDiskFullSoon", CLUSTER, [], [30], growing_topics("3x16 0x14", "0x10 3x20")),
-    "replicas of a single daemon make their own forecast": ("TidemarkDiskFullSoon", CLUSTER, [], [30], growing_topics("9x30", "9x30", reader="unexplained")),
-    "another shard's leak grows the disks": ("TidemarkDiskGrowthFlatTraffic", CLUSTER, [32, 60], [29], shared_growth(pinned="1x60")),
-    "another shard's leak is cleaned up": ("TidemarkDiskGrowthFlatTraffic", CLUSTER, [39], [50, 162], shared_growth(pinned="1x39 0x20")),
-    "another shard's retention grows the disks": ("TidemarkDiskGrowthFlatTraffic", CLUSTER, [], [60], shared_growth(retention="0.9x60", pinned="0.1x60")),
-    "another shard's idle backlog grows the disks": ("TidemarkDiskGrowthFlatTraffic", CLUSTER, [], [60], shared_growth(idle="1x60")),
-    "no shard's topics explain the disks": ("TidemarkDiskGrowthFlatTraffic", CLUSTER, [32], [29], shared_growth(topics="0x60")),
-    "shortage of bookies is only forecast": ("TidemarkBookieLost", CLUSTER, [], [30], [
-        *filling_disk(), constant("tidemark_finding", 1, rule="writable_bookies_low", severity="warning")]),
+    **{f"{alert} survives a restart without state": (alert, CLUSTER, range(30, 121), [1], RESTART) for alert in DISK_STAGES},
+    **{f"{alert} ends after a cleanup": (alert, CLUSTER, [30, last], [last + 2, 90], disk_findings("1x40 stale")) for alert, last in DISK_STAGES.items()},
+    "near its limit without history": ("TidemarkDiskFullSoon", CLUSTER, [2], [1], [
+        constant("tidemark_finding", 1, severity="critical", cause="near_limit", **FORECAST)]),
+    "deleted data awaits a compaction that is not suspended": ("TidemarkCompactionSuspended", BOOKIE, [], [70], [
+        series("tidemark_finding", "1x70", rule="reclaim_pending", severity="info", cause="garbage", **BOOKIE)]),
     "last spare bookie is lost while a disk fills": ("TidemarkBookieLost", CLUSTER | {"rule": "writable_bookies_low"}, [10], [9], [
-        *filling_disk(), constant("tidemark_finding", 1, rule="writable_bookies_low", severity="warning"),
-        constant("tidemark_finding", 1, rule="bookie_read_only", severity="critical", bookie="other")]),
-    "last spare bookie stops responding while a disk fills": ("TidemarkBookieLost", CLUSTER | {"rule": "writable_bookies_low"}, [10], [9], [
-        *filling_disk(), constant("tidemark_finding", 1, rule="writable_bookies_low", severity="warning"),
-        constant("tidemark_bookie_up", 0, bookie="other")]),
-    "last spare bookie is unregistered": ("TidemarkBookieLost", BOOKIE | {"rule": "bookie_unregistered"}, range(3, 41), [2, 42, 60], [
-        series("tidemark_finding", "1x30 stale", rule="writable_bookies_low", severity="warning"),
-        series("tidemark_finding", "1x30 stale", rule="bookie_unregistered", severity="critical", **BOOKIE)]),
+        *filling_disk(), constant("tidemark_finding", 1, rule="writable_bookies_low", severity="warning")]),
+    "spare bookie only does not respond to Tidemark": ("TidemarkBookieLost", CLUSTER, [], range(31), [
+        constant("tidemark_finding", 1, rule="writable_bookies_low", severity="warning", cause="unconfirmed")]),
     "rolling restart of the bookies": ("TidemarkBookieLost", BOOKIE, [], range(30), [
-        series("tidemark_finding", "1x1 stale _x2 " * 4, rule="writable_bookies_low", severity="warning"),
-        series("tidemark_finding", "1x1 stale", rule="bookie_unregistered", severity="critical", **BOOKIE)]),
-    "target is down in a job shared with other programs": ("TidemarkDown", TARGET, [17], [10, 15, 38], [
+        series("tidemark_finding", "1x5 stale _x2 " * 3, rule="writable_bookies_low", severity="warning"),
+        series("tidemark_finding", "1x5 stale", rule="bookie_unregistered", severity="critical", **BOOKIE)]),
+    "a bookie is unregistered while the metadata store pauses": ("TidemarkWritesFail", CLUSTER, [], range(10), [
+        series("tidemark_finding", "1x1 stale", rule="writable_bookies_low", severity="critical")]),
+    "target is down in a job shared with other programs": ("TidemarkDown", JOB, [17], [10, 15, 38], [
         series("up", "1x10 0x20 1x10"), series("tidemark_build_info", "1x10 stale _x20 1x10"),
         series("up", "1x40", instance="web-1"), series("up", "0x40", instance="web-2"), series("up", "0x40", job="other")]),
-    "one sidecar never starts": ("TidemarkDown", TARGET | {"instance": "b"}, [5], [4], [*SCRAPED, series("up", "0x10", instance="b")]),
-    "short restart": ("TidemarkDown", TARGET, [], range(15), [
+    "a second instance never starts, under changing addresses": ("TidemarkDown", JOB, range(5, 31), [4], [
+        *SCRAPED, series("up", "0x9 stale", instance="b"), series("up", "_x10 0x20", instance="c")]),
+    "short restart": ("TidemarkDown", JOB, [], range(15), [
         series("up", "1x5 0x2 1x9"), series("tidemark_build_info", "1x5 stale _x2 1x9")]),
     "never scraped": ("TidemarkDown", {}, [5], [4, 20], [series("up", "0x9 1x20"), series("tidemark_build_info", "_x10 1x20")]),
-    "target disappears": ("TidemarkDown", {"job": TARGET["job"]}, [17], [10, 15], [
+    "target disappears": ("TidemarkDown", JOB, [17], [10, 15], [
         series("up", "1x10 stale"), series("tidemark_build_info", "1x10 stale")]),
-    **{f"{missing} has no target": ("TidemarkDown", {"job": TARGET["job"]}, [5, 19], [4, 30], [
-        series("up", "1x30", sidecar_role=present), series("tidemark_build_info", "1x30"),
-        series("up", "_x20 1x10", sidecar_role=missing, instance="b"), series("tidemark_build_info", "_x20 1x10", instance="b")])
-       for missing, present in [("companion", "sidecar"), ("sidecar", "companion")]},
-    "poll hangs while tidemark_up is 1": ("TidemarkSnapshotStale", INSTANCE, [21, 25], [12, 20, 38], [
+    "poll hangs while tidemark_up is 1": ("TidemarkSnapshotStale", CLUSTER, [26, 30], [12, 25, 38], [
         *RUNNING, series(SNAPSHOT, "0+60x10 600x20 1860+60x30"), series(INTERVAL, "60x60")]),
-    "snapshot time disappears while tidemark_up is 1": ("TidemarkSnapshotStale", INSTANCE, [17], [10], [
+    "each poll takes five minutes": ("TidemarkSnapshotStale", CLUSTER, [], range(40), [
+        *RUNNING, series(SNAPSHOT, steps(6, *range(-360, 2400, 360))), series(INTERVAL, "60x60")]),
+    "snapshot time disappears while tidemark_up is 1": ("TidemarkSnapshotStale", CLUSTER, [17], [10], [
         *RUNNING, series(SNAPSHOT, "0+60x10 stale"), series(INTERVAL, "60x10 stale")]),
-    "long poll interval": ("TidemarkSnapshotStale", INSTANCE, [95], [*range(87), 115], [
+    "long poll interval": ("TidemarkSnapshotStale", CLUSTER, [95], [*range(87), 115], [
         *RUNNING, series(SNAPSHOT, steps(15, 0, 900, 1800) + " 2700x60 6300x30"), series(INTERVAL, "900x140")]),
-    "no cluster is exported": ("TidemarkSnapshotStale", TARGET, [5], [4], SCRAPED),
-    "second cluster was never reached": ("TidemarkSnapshotStale", TARGET | {"pulsar_cluster": "other"}, [10], [4, 25], [
+    "no cluster is exported": ("TidemarkSnapshotStale", JOB, [5], [4], SCRAPED),
+    "second cluster was never reached": ("TidemarkSnapshotStale", {"pulsar_cluster": "other"}, [10], [4, 25], [
         *RUNNING, series(SNAPSHOT, "0+60x30"), series("tidemark_up", "0x14 1x16", pulsar_cluster="other"),
         series(SNAPSHOT, "_x14 840+60x16", pulsar_cluster="other")]),
-    "one broker fails, then all": ("TidemarkReadsFail", BROKER, [30, 71], [29, 100, 170], [
-        series("tidemark_broker_up", with_gaps(0) + " 1x39 0x60", **BROKER), series("tidemark_up", with_gaps(1) + " 1x39 0x60")]),
+    "a broker fails": ("TidemarkReadsFail", BROKER, [30, 71], [29, 100], [series("tidemark_broker_up", with_gaps(0) + " 1x39", **BROKER)]),
     "topics cannot be read": ("TidemarkReadsFail", CLUSTER, [30, 71], [29, 100], [
         series("tidemark_topics", with_gaps(6), state="unknown", **NAMESPACE), series("tidemark_topics", "6x100", state="pending", **NAMESPACE)]),
-    "a broker explains the unknown topics": ("TidemarkReadsFail", BROKER, [30], [29], [
-        *RUNNING, constant("tidemark_broker_up", 0, **BROKER), constant("tidemark_topics", 6, state="unknown", **NAMESPACE)]),
     "first pass is no failure": ("TidemarkReadsFail", CLUSTER, [], [30], [
         constant("tidemark_topics", 6, state="pending", **NAMESPACE), constant("tidemark_topics_stale", 6)]),
     "first pass takes hours": ("TidemarkTopicsNotReadYet", CLUSTER, [360, 400], [359, 430], [
         series("tidemark_topics", "6x319 " + with_gaps(6), state="pending", **NAMESPACE), series("tidemark_topics", "6x430", state="unknown", **NAMESPACE)]),
     "topics stay stale": ("TidemarkReadsFail", CLUSTER, [30, 71], [29, 100], [series("tidemark_topics_stale", with_gaps(2) + " 0x30")]),
     "topics are stale most of the time, but recover": ("TidemarkReadsFail", CLUSTER, [], [200], [series("tidemark_topics_stale", "2x28 0 " * 7)]),
-    "bookie is unreadable, then unregistered": ("TidemarkReadsFail", BOOKIE, [30, 71], [29, 90, 140], [
-        series("tidemark_bookie_up", with_gaps(0) + " 1x15 0x50", **BOOKIE), series("tidemark_bookie_state", "1x97 -1x50", **BOOKIE)]),
+    "bookie is unreadable": ("TidemarkReadsFail", BOOKIE, [30, 71], [29, 90], [series("tidemark_bookie_up", with_gaps(0) + " 1x15", **BOOKIE)]),
     "too many findings": ("TidemarkLimitReached", CLUSTER | {"rule": "lagging"}, [15, 71], [14, 105], [
         series("tidemark_findings_overflow", with_gaps(count), rule=rule, severity=severity) for rule, severity, count in
         [("lagging", "warning", 9), ("stalled", "warning", 0), ("delayed", "info", 9), ("suspect", "warning", 9), ("abandoned", "warning", 9)]]),
-    "history limit": ("TidemarkLimitReached", INSTANCE | {"kind": "cursors"}, [15, 71], [14, 100], [
-        series("tidemark_history_untracked", with_gaps(7) + " 0x30", kind="cursors")]),
-    "topic limit": ("TidemarkLimitReached", INSTANCE, [15, 71], [14, 105], [
-        series("tidemark_topics", with_gaps(7), state="untracked", **NAMESPACE), series("tidemark_topics", "7x110", state="listed", **NAMESPACE)]),
-    **{f"memory limit: {effect}": ("TidemarkLimitReached", INSTANCE | {"effect": effect}, [15, 71], [14, 100], [
-        series("tidemark_memory_limited_topics", with_gaps(7) + " 0x30", effect=effect)]) for effect in ("findings_omitted", "not_inspected")},
-    "state writes start failing": ("TidemarkStateNotWritten", INSTANCE, [90], [60, 150], [
-        series(WRITE_ERRORS, "0x10 1+1x120 121x90"), series(WRITTEN, "0+60x10 600x120 7860+60x90"), series(SNAPSHOT, "0+60x221"),
-        series(INTERVAL, "60x221")]),
-    "state was never written": ("TidemarkStateNotWritten", INSTANCE, [30, 55], [29], [series(WRITE_ERRORS, steps(15, 1, 2, 3, 4))]),
-    "state was never written across restarts": ("TidemarkStateNotWritten", INSTANCE, [20, 71], [14], [series(WRITE_ERRORS, with_gaps("1+1"))]),
-    "every second state write fails": ("TidemarkStateNotWritten", INSTANCE, [], range(150), [
-        series(WRITE_ERRORS, "0x14 " + steps(30, 1, 2, 3, 4, 5)), series(WRITTEN, steps(30, *range(0, 9000, 1800))),
-        series(SNAPSHOT, steps(15, *range(0, 9000, 900))), series(INTERVAL, "900x150")]),
-    "state writes fail with a two-hour poll interval": ("TidemarkStateNotWritten", INSTANCE, range(375, 615, 10), [374, 616], [
-        series(WRITTEN, "0x119 7200x479 36000x120"), series(SNAPSHOT, steps(120, *range(0, 36001, 7200))), series(INTERVAL, "7200x720")]),
-    "topic load": ("TidemarkNotice", INSTANCE, [72], [70, 165], [series("tidemark_topics_loaded_total", "0x10 1x160")]),
-    "single instance": ("TidemarkDown", CLUSTER, [], [60], [*SCRAPED, series("tidemark_shards", "1x60", shard="0")]),
-    "shard is missing, duplicated, then misconfigured": ("TidemarkDown", CLUSTER, [40, 118, 190], [20, 34, 90], SCRAPED + [
+    "memory limit": ("TidemarkLimitReached", CLUSTER | {"kind": "topics"}, [15, 71], [14, 100], [
+        series("tidemark_untracked", with_gaps(7) + " 0x30", kind="topics"), series("tidemark_untracked", "0x110", kind="subscriptions")]),
+    "memory limit while the pod moves": ("TidemarkLimitReached", CLUSTER | {"kind": "topics"}, range(15, 71), [14], moving("tidemark_untracked", 7, kind="topics")),
+    "state writes start failing": ("TidemarkStateNotWritten", CLUSTER, [25, 69], [24, 90], [series(WRITTEN, "1x9 0x59 1x30")]),
+    "state writes fail while the pod moves": ("TidemarkStateNotWritten", CLUSTER, range(15, 71), [14], moving(WRITTEN, 0)),
+    "every second state write fails": ("TidemarkStateNotWritten", CLUSTER, [], range(60), [series(WRITTEN, "0 1 " * 30)]),
+    "reload fails": ("TidemarkConfigReloadFailed", JOB, [15, 29], [14, 36], [
+        series("tidemark_config_reload_success", "1x9 0x19 1x10"), series("tidemark_config_reload_success", "1x40", instance="b")]),
+    "single instance moves": ("TidemarkShardsIncomplete", CLUSTER, [], range(70), moving("tidemark_shards", 1, shard="0")),
+    "shard is missing, duplicated, then misconfigured": ("TidemarkShardsIncomplete", CLUSTER, [40, 118, 190], [20, 34, 90], [
         series("tidemark_shards", values, shard=shard, instance=instance) for instance, shard, values in
         [("a", "0", "3x200"), ("b", "1", "3x200"), ("c", "2", "3x20 stale _x28 3x70 stale"), ("d", "1", "_x100 3x19 stale"), ("e", "2", "_x121 4x79")]]),
 }
@@ -350,13 +280,11 @@ def test_annotations_name_the_object_and_the_cost(tmp_path):
     advice = "No consumer is connected, and no recent use is known. Unsubscribe if the backlog is not needed."
     cursor_page = "subscription?cluster=prod&topic=persistent%3A%2F%2Fshop%2Feu%2Forders&subscription=billing"
     check(tmp_path, [
-        series("tidemark_group_subscriptions", "100x30", state="abandoned", **GROUP),
-        series("tidemark_group_subscriptions", "43x30", state="abandoned", instance="b", **GROUP),
+        constant("tidemark_group_subscriptions", 143, state="abandoned", **GROUP),
         constant("tidemark_group_reclaimable_bytes", 314572800, **GROUP), constant("tidemark_group_pinned_bytes", 4 * 10**8, **GROUP),
         *(item for name, owner in [("small", {}), ("foreign", {"subscription_owner": "other"})] for item in (
             constant("tidemark_group_subscriptions", 1, state="abandoned", group=name, **NAMESPACE | owner),
-            constant("tidemark_group_pinned_bytes", 2000, group=name, **NAMESPACE))),
-        series(SNAPSHOT, "0+60x30"),
+            constant("tidemark_group_pinned_bytes", 2000, group=name, **NAMESPACE), constant(CUMULATIVE, 2000, group=name, **NAMESPACE | owner))),
         series("tidemark_cursor_pinned_bytes", "5242880x30", subscription="billing", **TOPIC),
         series("tidemark_bookie_full_timestamp_seconds", "174600x30", dir="/data", **BOOKIE),
         series("tidemark_bookie_full_timestamp_seconds", "9000x30", dir="/data", bookie="read-only"), constant("tidemark_bookie_state", 0, bookie="read-only"),
@@ -367,7 +295,7 @@ def test_annotations_name_the_object_and_the_cost(tmp_path):
         series("tidemark_finding", "1x30", severity="warning", **disk),
     ], [
         notification("TidemarkSubscriptionAbandoned", GROUP, group_page, summary="143 abandoned subscriptions named pod-* in shop/eu.",
-                     description=f"{advice} The backlog pins 400 MB. The default cleanup plan would free 315 MB.",
+                     description=f"{advice} The backlog pins 400 MB. Removing the inactive subscriptions would free 315 MB.",
                      largest_groups="pod-* in shop/eu (400 MB), small in shop/eu (2 kB)"),
         notification("TidemarkCursorFault", stalled, cursor_page, summary="Cursor billing on persistent://shop/eu/orders has a backlog but is not advancing.",
                      description="The topic retains every new message. Search the broker log for the topic.", pinned_storage="5.24 MB"),
@@ -376,7 +304,7 @@ def test_annotations_name_the_object_and_the_cost(tmp_path):
         notification("TidemarkDiskFullForecast", CLUSTER, "bookies?cluster=prod",
                      summary="A bookie in cluster prod is running out of disk space.",
                      description=f"{DISK_FULL} Disk /data of bookie bookie-0:8000 fills first. Estimated time left: 2d 0h. {CONDITION} "
-                                 "The fullest disk is at 91%, on bookie fullest.", largest_disk_use="Unknown."),
+                                 "The fullest disk is at 91%, on bookie fullest.", largest_disk_use=UNKNOWN_USE),
     ])
     # Without the byte metrics, the sentences about cost are omitted.
     check(tmp_path, [series("tidemark_group_subscriptions", "1x30", state="suspect", **GROUP)], [
@@ -384,13 +312,44 @@ def test_annotations_name_the_object_and_the_cost(tmp_path):
                      description=advice, largest_groups="")])
 
 
-def test_disk_full_alert_calculates_the_time_left_from_the_summed_growth_of_all_sidecars(tmp_path):
-    """The disk fills in ten days at 1 byte per second, so in 2d 6h at 2 + 2.4. One instance's own forecast of 40 days is ignored."""
-    own_date = [series(SNAPSHOT, "0+60x30"), constant("tidemark_bookie_full_timestamp_seconds", 40 * 86400, dir="0", **BOOKIE)]
-    check(tmp_path, growing_topics("2x30", "2.4x30") + own_date, [notification(
-        "TidemarkDiskFullSoon", CLUSTER, "bookies?cluster=prod", largest_disk_use="Unknown.",
-        summary="A bookie in cluster prod is forecast to run out of disk space within about three days.",
-        description=f"{DISK_FULL} Disk 0 of bookie bookie-0:8000 fills first. Estimated time left: 2d 6h. {CONDITION} The fullest disk is at 80%, on bookie bookie-0:8000.")])
+def summary_is(folder, alert, inputs, minute, expected):
+    """promtool compares only all annotations together, but it can select a label with the same template."""
+    labeled = [rule | {"labels": {"summary": rule["annotations"]["summary"]}} if rule.get("alert") == alert else rule for rule in RULES]
+    check(folder, inputs, [query(f'count by (summary) (ALERTS{{alertname="{alert}"}})', minute, ({"summary": expected}, 1))], labeled)
+
+
+OTHER_BOOKIE = [constant("tidemark_finding", 1, severity="warning", **FORECAST | {"bookie": "other"}),
+                constant("tidemark_bookie_full_timestamp_seconds", 9 * 86400, dir="/data", bookie="other")]
+
+
+@pytest.mark.parametrize("inputs, outlook", [
+    pytest.param(filling_disk(2.25, "critical") + OTHER_BOOKIE, "will be full in about 2d 6h.", id="days"),
+    pytest.param(filling_disk(0, "critical"), "will be full in about 59m 0s.", id="minutes"),
+    pytest.param(filling_disk(-1, "critical"), "is 88% full.", id="the date has passed"),
+    pytest.param(filling_disk(40, "critical", cause="near_limit") + OTHER_BOOKIE, "is 88% full.", id="near the limit with an unreliable date"),
+    pytest.param(filling_disk(40, "critical", cause="near_limit")[:2], "is 88% full.", id="near the limit without a date"),
+    pytest.param(filling_disk(40, "critical")[:1], "is nearly full.", id="the other series are dropped")])
+def test_title_of_the_disk_page_has_the_time_left_or_else_the_usage(tmp_path, inputs, outlook):
+    summary_is(tmp_path, "TidemarkDiskFullSoon", inputs, 1, f"A bookie disk in cluster prod {outlook}")
+
+
+def test_disk_page_keeps_its_text_while_the_daemon_restarts(tmp_path):
+    inputs = [item | {"values": item["values"].replace("x30", "x10 stale")} for item in filling_disk(2.25, "critical")]
+    check(tmp_path, inputs, [notification(
+        "TidemarkDiskFullSoon", CLUSTER, "bookies?cluster=prod", largest_disk_use=UNKNOWN_USE,
+        summary="A bookie disk in cluster prod will be full in about 2d 6h.",
+        description=f"{DISK_FULL} Disk /data of bookie bookie-0:8000 fills first. Estimated time left: 2d 6h. {CONDITION} The fullest disk is at 88%, on bookie bookie-0:8000.")])
+
+
+@pytest.mark.parametrize("alert, scenario, minute, expected", [
+    ("TidemarkLimitReached", "memory limit", 0, "Tidemark does not monitor 7 topics in cluster prod. Raise memory.max_bytes."),
+    ("TidemarkLimitReached", "too many findings", 0, "9 lagging findings in cluster prod have no alert. Raise metrics.max_finding_series."),
+    ("TidemarkDown", "a second instance never starts, under changing addresses", 20, "Prometheus cannot scrape Tidemark at c."),
+    ("TidemarkDown", "target disappears", 20, "Prometheus is missing a Tidemark target in job monitoring/any-name."),
+    ("TidemarkSubscriptionAbandoned", "abandoned group while the pod moves", 41, "15 abandoned subscriptions named pod-* in shop/eu."),
+    ("TidemarkSubscriptionAbandoned", "suspects become abandoned", 21, "3 possibly abandoned subscriptions named pod-* in shop/eu.")])
+def test_summary_names_the_setting_the_target_or_the_count(tmp_path, alert, scenario, minute, expected):
+    summary_is(tmp_path, alert, SCENARIOS[scenario][-1], minute, expected)
 
 
 @pytest.mark.parametrize("cause, rate, expected", [
@@ -398,147 +357,63 @@ def test_disk_full_alert_calculates_the_time_left_from_the_summed_growth_of_all_
 def test_alert_for_disk_growth_with_flat_traffic_describes_the_source_of_the_growth(tmp_path, cause, rate, expected):
     growth = "tidemark_namespace_disk_growth_bytes_per_second"
     check(tmp_path, [constant("tidemark_finding", 1, severity="warning", cause=cause, **GROWTH), constant(growth, 1.5 * rate, pulsar_namespace="shop/us"),
-                     *(constant(growth, rate, instance=instance, **NAMESPACE) for instance in "ab")], [
+                     constant(growth, 2 * rate, instance="b", **NAMESPACE)], [
         notification("TidemarkDiskGrowthFlatTraffic", CLUSTER, "?cluster=prod", summary="Disk usage in cluster prod is growing while traffic is flat.",
-                     description=f"If the growth continues, bookies become read-only. {expected}", largest_disk_use="Unknown.")])
-
-
-def test_lost_bookie_alert_says_if_the_cluster_is_running_out_of_writable_bookies(tmp_path):
-    lost = BOOKIE | {"rule": "bookie_unregistered"}
-    check(tmp_path, [constant("tidemark_finding", 1, severity="critical", **lost), constant("tidemark_finding", 1, rule="writable_bookies_low", severity="warning")], [
-        notification("TidemarkBookieLost", lost, "bookies?cluster=prod&bookie=bookie-0%3A8000",
-                     summary="Bookie bookie-0:8000 in cluster prod is not registered in the metadata store. The cluster is running out of writable bookies.")])
-
-
-def test_group_metric_counts_a_subscription_once_when_it_turns_from_suspect_to_abandoned(tmp_path):
-    *_, inputs = SCENARIOS["suspects become abandoned"]
-    check(tmp_path, inputs, [query("group:tidemark_group_subscriptions:sum", 21, (LEAK | {"state": "abandoned"}, 3))])
+                     description=f"If the growth continues, bookies become read-only. {expected}", largest_disk_use=UNKNOWN_USE)])
 
 
 @pytest.mark.parametrize("floor, expected", [
-    ("0", ["empty", "small", "large", "shared", "unsized"]), (None, ["small", "large", "shared", "unsized"]), ("1e9", ["large", "shared", "unsized"])])
+    ("0", ["empty", "small", "large", "unsized"]), (None, ["small", "large", "unsized"]), ("1e9", ["large", "unsized"])])
 def test_minimum_alert_size_omits_only_groups_known_to_be_smaller(tmp_path, floor, expected):
-    inputs = []
-    # The reclaimable and pinned bytes of each group. Another group also pins the bytes of "shared".
-    for name, (reclaimable, pinned) in {"empty": (0, 0), "small": (GB - 1, GB - 1), "large": (GB, None), "shared": (0, GB), "unsized": (None, None)}.items():
-        labels = NAMESPACE | {"group": name}
-        inputs.append(constant("tidemark_group_subscriptions", 1, state="abandoned", **labels))
-        if reclaimable is not None:
-            inputs.append(constant("tidemark_group_reclaimable_bytes", reclaimable, **labels))
-        if pinned is not None:
-            inputs += cursor(name, f"{pinned}x30", labels=labels)
+    sizes = {"empty": 0, "small": GB - 1, "large": GB}
+    inputs = [constant("tidemark_group_subscriptions", 1, state="abandoned", group=name, **NAMESPACE) for name in (*sizes, "unsized")]
+    inputs += [constant(CUMULATIVE, size, group=name, **NAMESPACE) for name, size in sizes.items()]
     rules = [rule | {"expr": f"vector({floor})"} if floor and rule.get("record") == "tidemark:abandoned_alert_min_bytes" else rule for rule in RULES]
     check(tmp_path, inputs, [firing("TidemarkSubscriptionAbandoned", 30, *(NAMESPACE | {"group": name} for name in expected))], rules)
 
 
-@pytest.mark.parametrize("delayed", [False, True])
-@pytest.mark.parametrize("differing, state, namespace_mb, fires", [
-    pytest.param("group", "abandoned", 60, True, id="one namespace"), pytest.param("pulsar_namespace", "suspect", 20, True, id="three namespaces"),
-    pytest.param("group", "abandoned", 20, False, id="the same ledgers"), pytest.param("group", "idle", 60, False, id="idle"),
-    pytest.param("subscription_owner", "abandoned", 60, False, id="three owners")])
-def test_small_groups_of_one_owner_alert_if_their_total_reaches_the_minimum_size(tmp_path, differing, state, namespace_mb, fires, delayed):
-    """Three groups pin 20 MB each and differ in the label `differing`. `namespace_mb` is the total that each namespace pins."""
-    groups = [LEAK | {"group": name} | {differing: name} for name in "abc"]
-    inputs = [constant("tidemark_namespace_pinned_bytes", namespace_mb * 10**6, tenant="shop", pulsar_namespace=name)
-              for name in {labels["pulsar_namespace"] for labels in groups}]
-    for labels in groups:
-        inputs += [constant("tidemark_group_subscriptions", 4, state=state, **labels),
-                   constant("tidemark_group_pinned_bytes", 20 * 10**6, **{name: labels[name] for name in GROUP})]
-    check(tmp_path, inputs, [ever_fired("TidemarkSubscriptionAbandoned", 30, *(groups if fires else []))], delayed=delayed)
-
-
-@pytest.mark.parametrize("backlogs, labels, size", [
-    pytest.param(BACKLOGS, GROUP, 20.68, id="leak beside a replicator and an offloaded backlog"),
-    pytest.param(SHARED_NAME + cursor("pulsar.repl.west", f"{GB}x30", "geo", "stalled", labels=REPLICATOR), GROUP, 20, id="stuck, and idle on another topic"),
-    pytest.param([*cursor("pod-1", f"{GB}x30"), constant("tidemark_group_pinned_bytes", 20 * GB, **GROUP)], GROUP, 20, id="most cursors have no series"),
-    pytest.param(cursor("pulsar.repl.west", f"{20 * GB}x30", "geo", "stalled", "critical", REPLICATOR), REPLICATOR, 20, id="replicator"),
-    pytest.param([*cursor("pod-1", f"{5 * GB}x30"), constant("tidemark_cursor_pinned_bytes", 15 * GB, subscription="audit", **TOPIC)],
-                 NAMESPACE | {"group": "audit"}, 15, id="no finding series"),
-    pytest.param([*BACKLOGS, constant("tidemark_namespace_storage_bytes", 30 * GB, cause="lagging", pulsar_namespace="shop/many"),
-                  constant("tidemark_cursor_pinned_bytes", GB, pulsar_namespace="shop/many", topic="one-of-30", subscription="small")],
-                 GROUP, 20.68, id="another namespace has more in small backlogs"),
-])
-def test_largest_backlog_metric_names_the_right_subscription_even_if_recording_rules_run_late(tmp_path, backlogs, labels, size):
-    check(tmp_path, filling_disk() + backlogs, [query("max_over_time(cluster:tidemark_cursor_pinned_bytes:largest[1h])", 30, (labels, size * GB))], delayed=True)
-
-
-@pytest.mark.parametrize("retained, largest_part, expected", [
-    (GB, None, "21 GB of topic data in shop/eu (cause: pinned)."),
-    (500 * GB, "topics", "500 GB of topic data in shop/archive (cause: retention)."),
-    (GB, "deleted", "2 TB of deleted data that awaits compaction."),
-    (GB, "unreferenced", "2 TB of data that belongs to no known topic."),
-    (GB, "remainder", "2 TB of data that belongs to no known topic."),
-])
-def test_disk_alert_names_the_largest_use(tmp_path, retained, largest_part, expected):
-    parts = [constant("tidemark_disk_used_bytes", 2000 * GB if part == largest_part else 44 * GB, part=part)
-             for part in ("topics", "deleted", "unreferenced", "remainder") if largest_part]
-    check(tmp_path, filling_disk(retained=retained) + BACKLOGS + parts, [notification(
+@pytest.mark.parametrize("parts, expected", [
+    ({"deleted": 0}, ""), ({"deleted": 2000 * GB, "unreferenced": GB}, " The disks also hold 2 TB of deleted data."),
+    ({"deleted": GB, "unreferenced": 2000 * GB}, " The disks also hold 2 TB of unreferenced data.")])
+def test_disk_alert_names_the_largest_uses_of_all_shards(tmp_path, parts, expected):
+    archive = {"instance": "b", "pulsar_namespace": "shop/archive"}
+    inputs = [constant("tidemark_namespace_storage_bytes", 21 * GB, cause="pinned", **NAMESPACE), constant("tidemark_largest_backlog_bytes", 20.68 * GB, **GROUP),
+              constant("tidemark_namespace_storage_bytes", 500 * GB, cause="retention", **archive), constant("tidemark_largest_backlog_bytes", GB, group="a", **archive),
+              *(constant("tidemark_disk_used_bytes", size, part=part) for part, size in ({"topics": 9000 * GB} | parts).items())]
+    check(tmp_path, filling_disk() + inputs, [notification(
         "TidemarkDiskFullForecast", CLUSTER, "bookies?cluster=prod",
         summary="A bookie in cluster prod is running out of disk space.",
-        description=f"{DISK_FULL} Disk /data of bookie bookie-0:8000 fills first. Estimated time left: 6d 0h. {CONDITION}",
-        largest_disk_use=f"{expected} Largest backlog: pod-* in shop/eu (20.7 GB).")])
+        description=f"{DISK_FULL} Disk /data of bookie bookie-0:8000 fills first. Estimated time left: 6d 0h. {CONDITION} The fullest disk is at 88%, on bookie bookie-0:8000.",
+        largest_disk_use=f"Most topic data: 500 GB in shop/archive (cause: retention). Largest backlog: pod-* in shop/eu (20.7 GB).{expected}")])
 
 
-def test_disk_breakdown_omits_the_remainder_while_a_shard_has_pending_topics(tmp_path):
-    """The remainder is the used space that nothing explains, so it would include the topics that shard `b` has not read yet."""
-    inputs = [series("tidemark_disk_used_bytes", "7x5", part="topics", instance="a"), series("tidemark_disk_used_bytes", "900x5", part="remainder", instance="a"),
-              series("tidemark_topics", "3x5", state="pending", instance="b")]
-    check(tmp_path, inputs, [query("part:tidemark_disk_used_bytes:sum", 5, (CLUSTER | {"part": "topics"}, 7))])
+def test_pinned_bytes_are_recorded_without_target_labels(tmp_path):
+    check(tmp_path, moving("tidemark_namespace_pinned_bytes", 7, **NAMESPACE),
+          [query("namespace:tidemark_namespace_pinned_bytes:sum", minute, (NAMESPACE, 7)) for minute in (5, 11, 41)])
 
 
-def test_disk_breakdown_keeps_the_known_topic_bytes_if_one_topic_is_unmeasured(tmp_path):
-    inputs = [series("tidemark_disk_used_bytes", "7x5", part="topics"), series("tidemark_namespace_unmeasured_topics", "1x5")]
-    check(tmp_path, inputs, [query("part:tidemark_disk_used_bytes:sum", 5, (CLUSTER | {"part": "topics"}, 7))])
+@pytest.mark.parametrize("partitions", [
+    pytest.param({"orders": "0", "audit": "-1", "live": "-1"}, id="split"),
+    pytest.param({"orders-partition-0": "", "audit": "", "live": ""}, id="not split")])
+def test_documented_join_matches_pulsar_series_of_the_helm_chart(tmp_path, partitions):
+    """The scrape has overwritten Pulsar's labels `cluster` and `namespace`. Only partition 0 of `orders` is abandoned."""
+    prefix = "persistent://shop/eu/"
+    broker = {"job": "broker", "instance": "10.0.0.7:8080", "cluster": "kubernetes", "exported_cluster": "pulsar", "namespace": "pulsar",
+              "exported_namespace": "shop/eu", "subscription": "billing"}
+    others = [{"topic": prefix + "orders", "partition": "1"}, {"topic": prefix + "audit", "subscription": "other"}]
+    pulsar = [broker | {"topic": prefix + topic} | ({"partition": partition} if partition else {}) for topic, partition in partitions.items()]
+    inputs = [{"series": "pulsar_subscription_back_log" + selector(broker | labels), "values": "42x30"} for labels in pulsar + others]
+    inputs += [constant("tidemark_finding", 1, rule="abandoned", severity="warning", **CURSOR | {"topic": prefix + topic}) for topic in ("orders-partition-0", "audit")]
+    expected = [({"topic": prefix + topic}, 42) for topic in ("orders-partition-0", "audit")]
+    test = {"interval": "1m", "input_series": inputs, "promql_expr_test": [query(f"sum by (topic) ({documented_join()})", 5, *expected)]}
+    (tmp_path / "test.yml").write_text(json.dumps({"tests": [test]}))
+    subprocess.run([debian_only("promtool"), "test", "rules", tmp_path / "test.yml"], check=True)
 
 
-@pytest.mark.parametrize("record, labels, expected", [
-    ("namespace:tidemark_subscriptions:sum", NAMESPACE | {"state": "abandoned"}, 5),
-    ("namespace:tidemark_topics:sum", NAMESPACE | {"state": "listed"}, 5),
-    ("namespace:tidemark_namespace_reclaimable_bytes:sum", NAMESPACE, 5),
-    ("tenant:tidemark_namespace_reclaimable_bytes:sum", CLUSTER | {"tenant": "shop"}, 5),
-    ("namespace:tidemark_oldest_abandoned_timestamp_seconds:min", NAMESPACE, 2),
-    ("topic:tidemark_topic_reclaimable_bytes:max", TOPIC, 3),
-    ("cluster:tidemark_findings:sum", CLUSTER | {"rule": "abandoned", "severity": "warning"}, 5),
-])
-def test_recording_rule_combines_instances(tmp_path, record, labels, expected):
-    """Two instances report 2 and 3, so the sum is 5, the minimum 2 and the maximum 3."""
-    source = NAMESPACE | labels if "tenant" in labels else labels
-    check(tmp_path, [series(record.split(":")[1], f"{value}x5", instance=str(value), **source) for value in (2, 3)],
-          [query(record, 5, (labels, expected))])
-
-
-# `instances` maps each instance to (its namespace total, the part of it on one topic). `expected` maps minutes to the recorded total.
-@pytest.mark.parametrize("instances, expected", [
-    pytest.param({"a": ("107x30", "100x30"), "b": ("3x30", None)}, {20: 110}, id="steady"),
-    pytest.param({"a": ("107x30", None), "b": ("3x30", None)}, {20: 110}, id="series suppressed"),
-    pytest.param({"a": ("107x14 7x15", "100x14 stale"), "b": ("3x9 103x20", "_x10 100x20")},
-                 {9: 110, 12: 110, 16: 110, 30: 110}, id="two sidecars report the topic"),
-    pytest.param({"a": ("107x9 7x20", "100x9 stale"), "b": ("3x17 103x12", "_x18 100x12")},
-                 {10: 110, 17: 110, 18: 110, 30: 110}, id="no sidecar reports the topic"),
-    pytest.param({"a": ("107x9 7x20", "100x9 stale")}, {9: 107, 20: 7}, id="cleanup"),
-    pytest.param({"a": ("107x9 27x20", "100x9 20x20")}, {9: 107, 10: 27}, id="backlog shrinks"),
-    pytest.param({"a": ("0x30", "100x30"), "b": ("0x30", "100x30")}, {20: 0}, id="gauges leave out the topic"),
-])
-@pytest.mark.parametrize("size", ["pinned", "reclaimable"])
-def test_byte_totals_count_each_topic_once(tmp_path, size, instances, expected):
-    gauge, inputs = f"tidemark_namespace_{size}_bytes", []
-    for instance, (of_namespace, of_topic) in instances.items():
-        inputs.append(series(gauge, of_namespace, instance=instance, **NAMESPACE))
-        if of_topic and size == "pinned":  # Both cursors pin the same bytes.
-            inputs += [series("tidemark_cursor_pinned_bytes", of_topic, instance=instance, subscription=name, **TOPIC) for name in "xy"]
-        elif of_topic:
-            inputs.append(series("tidemark_topic_reclaimable_bytes", of_topic, instance=instance, **TOPIC))
-    records = {f"namespace:{gauge}:sum": NAMESPACE}
-    if size == "reclaimable":
-        records[f"tenant:{gauge}:sum"] = CLUSTER | {"tenant": "shop"}
-    check(tmp_path, inputs, [query(record, minute, (labels, value)) for record, labels in records.items() for minute, value in expected.items()])
-
-
-def test_partitions_and_moving_topics_count_once_across_sidecars(tmp_path):
-    topics = [("a", "p-partition-0"), ("b", "p-partition-1"), ("b", "p-partition-2"), ("a", "moving"), ("b", "moving"), ("b", "other")]
-    check(tmp_path, [series("tidemark_cursor_state_since_timestamp_seconds", "1x5", state="abandoned", subscription="s", instance=instance,
-                            topic=topic, **NAMESPACE) for instance, topic in topics],
-          [query("namespace:tidemark_subscriptions:abandoned", 5, (NAMESPACE, 3))])
+def test_expressions_are_short_and_read_no_alerts():
+    for rule in RULES:
+        assert len(rule["expr"].splitlines()) <= 5, rule
+        assert not re.search(r"ALERTS|predict_linear|deriv", json.dumps(rule)), rule
 
 
 def test_rules_and_example_configuration_pass_promtool_lint():
@@ -559,7 +434,7 @@ def test_every_alert_links_to_a_runbook_entry_that_covers_its_rules():
 def test_alerts_link_to_documented_pages_of_the_web_ui():
     rows = re.findall(r"^\| `#/(\w*)` \|(.*?)\|", (ROOT / "docs/web-ui.md").read_text(), re.M)
     documented = {page: {"cluster", *re.findall(r"`(\w+)`", parameters)} for page, parameters in rows}
-    for alert in ALERTS.keys() - {"TidemarkDown"}:  # The UI may be unavailable when it fires.
+    for alert in ALERTS.keys() - {"TidemarkDown", "TidemarkConfigReloadFailed"}:  # These concern a job, not a cluster.
         page, _, parameters = ALERTS[alert]["annotations"]["ui_url"].removeprefix(UI_BASE).partition("?")
         assert {"cluster"} <= urllib.parse.parse_qs(parameters).keys() <= documented[page], alert
         labels = re.findall(r"{{ urlquery \$labels\.(\w+) }}", parameters)
@@ -577,5 +452,5 @@ def test_rules_and_runbooks_use_only_existing_metrics_and_rule_names():
 
 
 def test_disk_forecast_alert_never_fires_if_its_finding_ends_while_the_alert_is_pending(tmp_path):
-    inputs = [series("tidemark_finding", "1x3 stale", severity="warning", **FORECAST), series(SNAPSHOT, "0+60x20")]
+    inputs = [series("tidemark_finding", "1x3 stale", severity="warning", **FORECAST)]
     check(tmp_path, inputs, [query('count_over_time(ALERTS{alertname="TidemarkDiskFullForecast", alertstate="firing"}[15m])', 15)])
