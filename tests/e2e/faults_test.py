@@ -1,4 +1,4 @@
-"""One instance, two shards, and two sidecars with their companion monitor the same two-broker cluster during faults.
+"""An instance with a state file, one without, and two shards monitor the same two-broker cluster during faults.
 
 No deployment may report a subscription that is in use as abandoned. After each fault, every deployment must report every
 abandoned subscription again, with an age that did not restart.
@@ -152,15 +152,14 @@ def workload(cluster):
 
 @pytest.fixture(scope="module")
 def deployments(cluster, workload, tmp_path_factory):
-    """The single instance keeps its history in a state file, the sidecars in Prometheus, and the shards in both."""
+    """The single instance keeps its history in a state file, the stateless one in Prometheus, and the shards in both."""
     prometheus = Prometheus(tmp_path_factory.mktemp("prometheus"), [], interval="1s")
     history = {"restore.prometheus_url": prometheus.url}
     first = cluster.brokers[0]  # no fault stops this broker, so it stands in for a load balancer
     members = {
         "single": [(first, {"state.path": tmp_path_factory.mktemp("single")})],
         "shards": [(first, {**history, "state.path": tmp_path_factory.mktemp("shard"), "clusters.0.shards": 2, "clusters.0.shard": i}) for i in range(2)],
-        "sidecars": [*((broker, {**history, "clusters.0.mode": "sidecar"}) for broker in cluster.brokers),
-                     (first, {**history, "clusters.0.mode": "sidecar_companion"})],
+        "stateless": [(first, history)],
     }
     with contextlib.ExitStack() as stack:
         running = [Deployment(name, members[name], workload, stack) for name in members]

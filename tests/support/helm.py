@@ -1,18 +1,21 @@
 """Renders the Helm chart and recreates a pod's files in a local folder."""
 import functools
 import json
+import re
+import shutil
 import subprocess
 
 import pytest
 import yaml
 
-from support.program import ROOT
+from support.program import BINARY, ROOT
 
 HELM_DIR = ROOT / "deploy/helm"
 CHART = HELM_DIR / "tidemark"
-MODES = ["single", "sharded", "sidecar-companion"]
+MODES = ["single", "sharded"]
 REQUIRED = ["--set", "image.repository=registry.example.com/tidemark,pulsar.url=https://pulsar-broker:8443"]
 TLS_EXAMPLE = ["--values", HELM_DIR / "examples/pulsar-tls-jwt.yaml"]
+IMAGE_COMMANDS = re.search(r"for command in ([a-z ]+);", (ROOT / "deploy/release/image_root.sh").read_text())[1].split()
 
 
 @functools.cache
@@ -35,13 +38,45 @@ def run_tool(name, *arguments, stdin=None, check=True):
 def render(*arguments, chart=CHART, **values):
     """Returns the objects of a release called tidemark as {"Kind/name": object}."""
     text = run_tool("helm", "template", "tidemark", chart, *REQUIRED, *arguments, "--values", "-", stdin=values).stdout
-    return {f"{item['kind']}/{item['metadata']['name']}": item for item in yaml.safe_load_all(text) if item}
+    return by_name(yaml.safe_load_all(text))
+
+
+def by_name(objects):
+    return {f"{item['kind']}/{item['metadata']['name']}": item for item in objects if item}
+
+
+def manifest(name):
+    """Returns the objects of deploy/kubernetes/NAME.yaml, like render()."""
+    return by_name(yaml.safe_load_all((ROOT / f"deploy/kubernetes/{name}.yaml").read_text()))
 
 
 def sidecar_overlay():
-    """Returns (container, volumes) that the overlay adds to a broker pod."""
-    broker = yaml.safe_load((HELM_DIR / "pulsar-overlays/sidecar.yaml").read_text())["broker"]
-    return broker["initContainers"][0], broker["extraVolumes"]
+    """Returns the container and the volumes that the overlay adds to a broker pod, and its other objects, like render()."""
+    values = yaml.safe_load((HELM_DIR / "pulsar-overlays/sidecar.yaml").read_text())
+    return values["broker"]["initContainers"][0], values["broker"]["extraVolumes"], by_name(values["extraDeploy"])
+
+
+def container_command(container, command, root, pod_index=0):
+    """Returns a command line that runs `command` with the container's environment and only the programs of the image.
+
+    `command` is the result of mount_volumes(). The programs are linked into `root`. Skips the test without BusyBox.
+    """
+    busybox = shutil.which("busybox") or pytest.skip("BusyBox is not installed; run deploy/install.sh busybox")
+    programs = root / "bin"
+    programs.mkdir()
+    (programs / "tidemark").symlink_to(BINARY)
+    for name in IMAGE_COMMANDS:
+        (programs / name).symlink_to(busybox)
+
+    limit_kib = int(container["resources"]["limits"]["memory"].removesuffix("Mi")) * 1024
+    downward_api = [({"fieldRef": {"fieldPath": "metadata.labels['apps.kubernetes.io/pod-index']"}}, pod_index),
+                    ({"resourceFieldRef": {"resource": "limits.memory", "divisor": "1Ki"}}, limit_kib)]
+    environment = [f"PATH={programs}"]
+    for variable in container.get("env", []):
+        [value] = [variable["value"]] if "value" in variable else [value for source, value in downward_api if source == variable["valueFrom"]]
+        environment.append(f"{variable['name']}={value}")
+    entrypoint = [] if "command" in container else ["tidemark"]
+    return ["env", *environment, *entrypoint, *command]
 
 
 def mount_volumes(container, volumes, objects, secrets, root):

@@ -2,6 +2,7 @@
 import contextlib
 import ctypes
 import os
+import pathlib
 import random
 import signal
 import socket
@@ -37,6 +38,11 @@ def start_process(command, folder, log_path):
     with open(log_path, "ab") as log:
         return subprocess.Popen(command, cwd=folder, stdin=subprocess.DEVNULL, stdout=log, stderr=subprocess.STDOUT, start_new_session=True,
                                 preexec_fn=lambda: ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, signal.SIGKILL))
+
+
+def oldest_child(pid):
+    """Returns the ID of the process's oldest child."""
+    return int(pathlib.Path(f"/proc/{pid}/task/{pid}/children").read_text().split()[0])
 
 
 def kill_group(process):

@@ -1,8 +1,50 @@
-# Values for apache/pulsar-helm-chart that add Tidemark to every broker pod as a native sidecar (Kubernetes 1.29 or later).
-# The Tidemark chart with mode=sidecar-companion provides the configuration. See docs/kubernetes.md.
+# Values for apache/pulsar-helm-chart that run Tidemark as a native sidecar (Kubernetes 1.29 or later). The container in the
+# first broker pod monitors the whole cluster. In the other pods it idles. See docs/kubernetes.md.
 #
-# Set the image below. The names assume releases called "pulsar" and "tidemark" in the same namespace.
-# Helm replaces lists, so add any broker.initContainers and broker.extraVolumes that you already use.
+# Set the image below. The names assume a release called "pulsar".
+# Helm replaces lists, so add any extraDeploy, broker.initContainers and broker.extraVolumes that you already use.
+extraDeploy:
+  # A change to this ConfigMap restarts Tidemark, but no broker.
+  - apiVersion: v1
+    kind: ConfigMap
+    metadata:
+      name: tidemark-sidecar
+    data:
+      tidemark.yml: |
+        clusters:
+          - name: pulsar
+            # With TLS, use https://pulsar-broker:8443.
+            url: http://pulsar-broker:8080
+            # tls: {ca_file: /etc/tidemark/ca.crt}
+            # auth: {token_file: /etc/tidemark/token}
+        memory:
+          # Enough for about 40,000 topics with three subscriptions each. Keep it 96 MiB below the container's limit,
+          # and at most 70% of it.
+          max_bytes: 160MiB
+        state:
+          path: /var/lib/tidemark
+        # The state is deleted with the pod. Tidemark then restores the ages from the chart's VictoriaMetrics.
+        restore:
+          prometheus_url: http://vmsingle-pulsar-victoria-metrics-k8s-stack:8428
+  # For the Prometheus operator, use monitoring.coreos.com/v1, PodMonitor, and relabelings instead of relabelConfigs.
+  - apiVersion: operator.victoriametrics.com/v1beta1
+    kind: VMPodScrape
+    metadata:
+      name: tidemark-sidecar
+    spec:
+      selector:
+        matchLabels: {release: pulsar, component: broker}
+        matchExpressions:
+          # List one index for each shard: ["0", "1"] if SHARDS is 2.
+          - {key: apps.kubernetes.io/pod-index, operator: In, values: ["0"]}
+      podMetricsEndpoints:
+        - port: tidemark
+          path: /metrics
+          interval: 30s
+          relabelConfigs:
+            # Unlike the pod's address, its name stays the same after a replacement.
+            - {action: replace, sourceLabels: [__meta_kubernetes_pod_name], targetLabel: instance}
+
 broker:
   initContainers:
     - name: tidemark
@@ -18,11 +60,15 @@ broker:
         - |
           config=/etc/tidemark/tidemark.yml
           trap 'kill $pid $! 2>/dev/null; wait; exit 0' TERM INT
+          until [ "$POD_INDEX" -lt "$SHARDS" ]; do
+            echo "Tidemark is idle in this pod. pod_index=$POD_INDEX shards=$SHARDS" >&2
+            sleep 86400 & wait $!
+          done
           # Make allocations fail below the memory limit, at which the kernel would kill the whole container.
           ulimit -d $((MEMORY_LIMIT_KIB * 9 / 10))
           while true; do
             loaded=$(cat "$config" 2>/dev/null)
-            tidemark serve --config "$config" &
+            tidemark serve --config "$config" --set "clusters.0.shards=$SHARDS" --set "clusters.0.shard=$POD_INDEX" &
             pid=$!
             while sleep 5 & wait $!; kill -0 "$pid" 2>/dev/null; do
               [ "$(cat "$config" 2>/dev/null)" = "$loaded" ] || kill "$pid"
@@ -31,14 +77,21 @@ broker:
             echo "Restarting Tidemark. exit_code=$?" >&2
           done
       env:
+        # Number of broker pods that divide the namespaces between them. It must not exceed the number of brokers.
+        - name: SHARDS
+          value: "1"
+        - name: POD_INDEX
+          valueFrom:
+            fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}
         - name: MEMORY_LIMIT_KIB
           valueFrom:
             resourceFieldRef: {resource: limits.memory, divisor: 1Ki}
       ports:
         - {name: tidemark, containerPort: 10920}
+      # A pod that uses more memory than it requests is evicted first, so keep the request equal to the limit.
       resources:
-        requests: {cpu: 50m, memory: 768Mi}
-        limits: {memory: 768Mi}
+        requests: {cpu: 50m, memory: 256Mi}
+        limits: {memory: 256Mi}
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
@@ -63,7 +116,7 @@ broker:
               optional: true
               items:
                 - {key: TOKEN, path: token}
-          # These Secrets are needed only if the Tidemark release sets pulsar.oauth2 or web. Use the same names in both.
+          # These Secrets are needed only if tidemark.yml or web.yml names their files.
           - secret: {name: tidemark-oauth2, optional: true, items: [{key: key.json, path: oauth2.json}]}
           - secret: {name: pulsar-ca-tls, optional: true, items: [{key: ca.crt, path: ca.crt}]}
           - secret: {name: tidemark-web, optional: true, items: [{key: web.yml, path: web.yml}]}

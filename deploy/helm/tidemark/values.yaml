@@ -18,7 +18,7 @@ pulsar:
   tenant: ""
   # The lists `include` and `exclude`, with regular expressions for the whole tenant/namespace.
   namespaces: {}
-  # HTTP or SOCKS5 proxy for the brokers, the bookies and the OAuth2 issuer, without credentials. Sidecars do not use it.
+  # HTTP or SOCKS5 proxy for the brokers, the bookies and the OAuth2 issuer, without credentials.
   proxyUrl: ""
   # Existing Secret with a superuser or tenant admin token. A rotated token is used without a restart.
   tokenSecret:
@@ -90,22 +90,14 @@ ingress:
   # - secretName: tidemark-ingress-tls
   #   hosts: [tidemark.example.com]
 
-# single:            one pod monitors the whole cluster.
-# sharded:           several pods divide the namespaces between them.
-# sidecar-companion: one pod monitors unloaded topics and bookies, and a sidecar in each broker pod monitors loaded topics.
+# single:  one pod monitors the whole cluster.
+# sharded: several pods divide the namespaces between them.
 # Two replicas of one instance are not supported, and a restart keeps the history. See docs/scale.md.
 mode: single
 # Number of pods. Requires mode: sharded, where the default is 3.
 # shards: 3
-# Used only in sidecar-companion mode, to configure and scrape the sidecars.
-sidecar:
-  # The broker's plain HTTP port, to which the sidecar connects on localhost.
-  brokerPort: 8080
-  # Labels that select the broker pods. Helm adds yours to the default; set `component: null` to remove it.
-  podLabels:
-    component: broker
 
-# Any key of docs/reference/configuration.md except clusters, listen, web and state. Also applies to the sidecars.
+# Any key of docs/reference/configuration.md except clusters, listen, web and state.
 config:
   # Recommended: read history from the Prometheus that scrapes Pulsar. This is the URL in the official Pulsar chart.
   # restore:

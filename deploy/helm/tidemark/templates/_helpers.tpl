@@ -78,7 +78,7 @@ Empty if the host is a wildcard or the path is a regular expression.
 
 {{/*
 The URL of the web UI for links, without a trailing slash. Empty if it is unknown.
-The Ingress is used only in single mode, because in the other modes no pod can show every finding.
+The Ingress is used only in single mode, because no shard can show every finding.
 */}}
 {{- define "tidemark.uiUrl" -}}
 {{- if .Values.web.externalUrl }}{{ trimSuffix "/" .Values.web.externalUrl }}
@@ -87,19 +87,13 @@ The Ingress is used only in single mode, because in the other modes no pod can s
 {{- end }}
 {{- end }}
 
-{{/* The content of tidemark.yml. Arguments: root, and sidecar (true for the configuration of the sidecars). */}}
+{{/* The content of tidemark.yml. */}}
 {{- define "tidemark.config" -}}
-{{- $values := .root.Values -}}
+{{- $values := .Values -}}
 clusters:
-  {{- if .sidecar }}
-  - url: http://localhost:{{ $values.sidecar.brokerPort }}
-    mode: sidecar
-  {{- else }}
   - url: {{ $values.pulsar.url | quote }}
     {{- if eq $values.mode "sharded" }}
-    shards: {{ include "tidemark.replicas" .root }}
-    {{- else if eq $values.mode "sidecar-companion" }}
-    mode: sidecar_companion
+    shards: {{ include "tidemark.replicas" . }}
     {{- end }}
     {{- with $values.pulsar.proxyUrl }}
     proxy_url: {{ quote . }}
@@ -119,7 +113,6 @@ clusters:
       key_file: /etc/tidemark/pulsar-tls.key
       {{- end }}
     {{- end }}
-  {{- end }}
     {{- with $values.pulsar.tenant }}
     tenant: {{ quote . }}
     {{- end }}
@@ -148,15 +141,11 @@ clusters:
         ca_file: /etc/tidemark/ca.crt
         {{- end }}
     {{- end }}
-{{- if or $values.web.configSecret.name (not .sidecar) }}
 web:
   {{- if $values.web.configSecret.name }}
   config_file: /etc/tidemark/web.yml
   {{- end }}
-  {{- if not .sidecar }}
   probe_listen: 0.0.0.0:10921
-  {{- end }}
-{{- end }}
 {{ merge (dict "state" (dict "path" "/var/lib/tidemark")) (deepCopy $values.config) | toYaml }}
 {{- end }}
 

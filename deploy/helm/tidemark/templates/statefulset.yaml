@@ -1,4 +1,4 @@
-{{- /* All modes use a StatefulSet. Its volume claims survive an uninstall, and the pod ordinal is the shard index. */ -}}
+{{- /* Both modes use a StatefulSet. Its volume claims survive an uninstall, and the pod ordinal is the shard index. */ -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -16,7 +16,7 @@ spec:
       labels:
         {{- merge (include "tidemark.selectorLabels" . | fromYaml) (.Values.podLabels | default dict) (.Values.commonLabels | default dict) | toYaml | nindent 8 }}
       annotations:
-        checksum/config: {{ include "tidemark.config" (dict "root" .) | sha256sum }}
+        checksum/config: {{ include "tidemark.config" . | sha256sum }}
         {{- with .Values.podAnnotations }}
         {{- toYaml . | nindent 8 }}
         {{- end }}

@@ -25,10 +25,6 @@
 {{- if or (hasKey .Values "replicas") (hasKey .Values "replicaCount") -}}
   {{- fail "Remove replicas and replicaCount. Two replicas would count every subscription twice, and a restarted pod keeps its history. To divide the work, set mode=sharded. See docs/scale.md." -}}
 {{- end -}}
-{{- $sidecarDefaults := dict "brokerPort" 8080 "podLabels" (dict "component" "broker") -}}
-{{- if and (ne (toJson .Values.sidecar) (toJson $sidecarDefaults)) (ne .Values.mode "sidecar-companion") -}}
-  {{- fail (printf "sidecar has no effect with mode=%s. Set mode=sidecar-companion, or remove sidecar." .Values.mode) -}}
-{{- end -}}
 {{- if regexMatch `^pulsar(\+ssl)?://` .Values.pulsar.url -}}
   {{- fail "pulsar.url must be the web service URL, for example http://pulsar-broker:8080 or https://pulsar-broker:8443" -}}
 {{- end -}}

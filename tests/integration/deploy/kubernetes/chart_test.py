@@ -11,7 +11,7 @@ import yaml
 
 from support.conda import debian_only
 from support.fake_broker import Broker, refusing_url
-from support.helm import CHART, HELM_DIR, MODES, REQUIRED, TLS_EXAMPLE, mount_volumes, render, run_tool, sidecar_overlay, tool
+from support.helm import CHART, HELM_DIR, MODES, REQUIRED, TLS_EXAMPLE, by_name, mount_volumes, render, run_tool, sidecar_overlay, tool
 from support.program import ROOT, Daemon, run
 from support.security import Authority, Issuer, bcrypt, fetch
 from support.waiting import wait_until
@@ -72,11 +72,6 @@ def test_working_directory_of_the_pod_is_on_a_writable_volume(mode, persistence)
     assert pod["securityContext"]["fsGroup"] == pod["securityContext"]["runAsGroup"]
 
 
-def test_the_working_directory_of_a_sidecar_is_writable():
-    container, volumes = sidecar_overlay()
-    assert {"name": working_volume(container), "emptyDir": {}} in volumes
-
-
 def test_prometheus_history_values_reach_the_configuration():
     objects = render(pulsar={"prometheusSelector": 'env="prod"'}, config={"restore": {"prometheus_url": "http://prometheus:9090"}})
     config = yaml.safe_load(objects["ConfigMap/tidemark"]["data"]["tidemark.yml"])
@@ -126,7 +121,6 @@ def test_dashboards_link_to_the_external_url():
     ({"ingress": {**INGRESS, "hosts": [{"host": "*.ops.test"}]}}, None),
     ({"ingress": {**INGRESS, "enabled": False}}, None),
     ({"ingress": INGRESS, "mode": "sharded"}, None),
-    ({"ingress": INGRESS, "mode": "sidecar-companion"}, None),
 ])
 def test_links_use_the_ingress_only_if_it_shows_every_finding_at_a_known_url(values, url):
     objects = render(monitoring={"operator": "prometheus"}, **values)
@@ -208,22 +202,20 @@ def test_promtool_accepts_the_adjusted_rules(tmp_path):
 
 
 @pytest.mark.parametrize("api, scrape, rule", OPERATORS)
-def test_scrape_objects_select_the_server_and_the_sidecars(api, scrape, rule):
-    objects = render("--api-versions", f"{api}/{scrape}", mode="sidecar-companion", rules={"enabled": False})
+def test_scrape_object_selects_the_server(api, scrape, rule):
+    objects = render("--api-versions", f"{api}/{scrape}", rules={"enabled": False})
     assert f"{rule}/tidemark" not in objects
     server = objects["StatefulSet/tidemark"]["spec"]["template"]
-    for name, labels, container in [("tidemark", server["metadata"]["labels"], server["spec"]["containers"][0]),
-                                    ("tidemark-sidecar", {"app": "pulsar", "component": "broker"}, sidecar_overlay()[0])]:
-        spec = objects[f"{scrape}/{name}"]["spec"]
-        assert spec["selector"]["matchLabels"].items() <= labels.items()
-        assert spec["podMetricsEndpoints"][0]["port"] == container["ports"][0]["name"]
+    spec = objects[f"{scrape}/tidemark"]["spec"]
+    assert spec["selector"]["matchLabels"].items() <= server["metadata"]["labels"].items()
+    assert spec["podMetricsEndpoints"][0]["port"] == server["spec"]["containers"][0]["ports"][0]["name"]
 
 
-@pytest.mark.parametrize("mode, expected", [("sharded", {}), ("sidecar-companion", {"tidemark": "companion", "tidemark-sidecar": "sidecar"})])
-def test_only_sidecar_mode_sets_the_role_label(mode, expected):
-    monitors = [item for item in render(mode=mode, monitoring={"operator": "prometheus"}).values() if item["kind"] == "PodMonitor"]
-    assert {item["metadata"]["name"]: rule["replacement"] for item in monitors
-            for rule in item["spec"]["podMetricsEndpoints"][0]["relabelings"] if rule["targetLabel"] == "sidecar_role"} == expected
+def test_command_in_the_guide_renders_only_the_rules_and_dashboards_for_a_sidecar():
+    guide = (ROOT / "docs/kubernetes.md").read_text().replace("\\\n", "")
+    arguments = re.search(r"helm template tidemark deploy/helm/tidemark (.*)\| kubectl apply", guide)[1].split()
+    text = run_tool("helm", "template", "tidemark", CHART, *arguments).stdout
+    assert set(by_name(yaml.safe_load_all(text))) == {"VMRule/tidemark", "ConfigMap/tidemark-dashboards"}
 
 
 @pytest.mark.parametrize("setting, message", [
@@ -232,9 +224,6 @@ def test_only_sidecar_mode_sets_the_role_label(mode, expected):
     ("pulsar.bookies.urls[0]=http://bookie:0", "pulsar.bookies.urls"),
     ("image.tag=sha256:abc", "image.tag"),
     ("shards=3", "Set mode=sharded"),
-    ("mode=sidecar-companion,shards=4", "Set mode=sharded"),
-    ("sidecar.brokerPort=8081", "Set mode=sidecar-companion"),
-    ("mode=sharded,sidecar.podLabels.app=pulsar", "Set mode=sidecar-companion"),
     ("monitoring.interval=0s", "monitoring.interval"),
     ("monitoring.interval=5m", "monitoring.interval"),
     ("resources.limits.memory=512m", "resources.limits.memory"),
@@ -270,10 +259,9 @@ def test_only_sidecar_mode_sets_the_role_label(mode, expected):
     ("monitoring.operator=prometheus,rules.additionalRuleLabels.topic=a", "rules.additionalRuleLabels.topic"),
     ("rules.additionalRuleLabels.on-call=a", "on-call"),
     ("rules.abandonedMinBytes=-1", "rules.abandonedMinBytes"),
-    # These three would allow every peer or scrape every pod.
+    # These two would allow every peer.
     ("networkPolicy.ingressFrom[0].podSelector.matchLabel.app=prometheus", "matchLabel"),
     ("networkPolicy.enabled=true,networkPolicy.ingressFrom=null", "missing property 'ingressFrom'"),
-    ("mode=sidecar-companion,sidecar.podLabels=null", "missing property 'podLabels'"),
     ("pulsar.tokenSecret=null", "missing property 'tokenSecret'"),
 ])
 def test_chart_rejects_invalid_values_with_a_specific_message(setting, message):
@@ -313,11 +301,10 @@ def test_numeric_image_tag_is_preserved_or_rejected(tag, tmp_path):
 
 
 def test_optional_chart_values_can_be_unset_with_null():
-    objects = render(resources=None, podSecurityContext={"runAsUser": None}, tolerations=None, config={"memory": None}, mode="sidecar-companion",
+    objects = render(resources=None, podSecurityContext={"runAsUser": None}, tolerations=None, config={"memory": None},
                      podLabels=None, commonLabels=None, rules={"additionalRuleLabels": None, "disabled": None},
-                     sidecar={"podLabels": {"component": None, "role": "broker"}}, monitoring={"operator": "prometheus"})
+                     monitoring={"operator": "prometheus"})
     assert "runAsUser" not in objects["StatefulSet/tidemark"]["spec"]["template"]["spec"]["securityContext"]
-    assert objects["PodMonitor/tidemark-sidecar"]["spec"]["selector"]["matchLabels"] == {"role": "broker"}
 
 
 def test_chart_accepts_an_ipv6_url_an_image_digest_and_a_selector_with_quotes():
@@ -336,7 +323,7 @@ def test_pod_labels_neither_duplicate_nor_replace_the_release_labels():
 
 
 def test_common_labels_are_on_every_object_and_change_no_immutable_field():
-    values = {"mode": "sidecar-companion", "monitoring": {"operator": "prometheus"}, "networkPolicy": {"enabled": True}, "ingress": INGRESS}
+    values = {"mode": "sharded", "monitoring": {"operator": "prometheus"}, "networkPolicy": {"enabled": True}, "ingress": INGRESS}
     objects = render(commonLabels={"team": "streaming", "app.kubernetes.io/name": "other"}, **values)
     spec, default = objects["StatefulSet/tidemark"]["spec"], render(**values)["StatefulSet/tidemark"]["spec"]
     for item in (*objects.values(), spec["template"]):
@@ -393,14 +380,8 @@ def test_client_certificate_is_sent_to_pulsar(tmp_path):
         assert run_test_pod(render("--set", f"{setting},pulsar.clientCertSecret.name=client"), tmp_path, **secrets).code == 0
 
 
-@pytest.mark.parametrize("token, warns", [("", True), ("admin", False)])
-def test_sidecars_with_only_a_client_certificate_cause_a_warning(token, warns):
-    text = notes(mode="sidecar-companion", pulsar={"clientCertSecret": {"name": "client"}, "tokenSecret": {"name": token}})
-    assert ("cannot use the client certificate" in text) == warns
-
-
-@pytest.mark.parametrize("api, scrape, suffix", [(*OPERATORS[0][:2], ""), (*OPERATORS[1][:2], "-sidecar")])
-def test_pod_with_tls_basic_auth_and_oauth2_can_be_probed_and_scraped(api, scrape, suffix, tmp_path):
+@pytest.mark.parametrize("api, scrape, rule", OPERATORS)
+def test_pod_with_tls_basic_auth_and_oauth2_can_be_probed_and_scraped(api, scrape, rule, tmp_path):
     ca = Authority(tmp_path)
     cert, key = ca.issue("tls")
     web = {"basic_auth_users": {"prometheus": bcrypt("secret")}, "tls_server_config": {
@@ -410,20 +391,20 @@ def test_pod_with_tls_basic_auth_and_oauth2_can_be_probed_and_scraped(api, scrap
                    "tidemark-web": {"web.yml": json.dumps(web), "username": "prometheus", "password": "secret"},
                    "tidemark-tls": {"tls.crt": cert.read_text(), "tls.key": key.read_text(), "ca.crt": ca.path.read_text()}}
         objects = render("--values", HELM_DIR / "examples/https.yaml", "--api-versions", f"{api}/{scrape}", "--set", f"pulsar.url={broker.url}",
-                         mode="sidecar-companion", sidecar={"brokerPort": broker.port}, web={"clientCaSecret": {"name": "tidemark-tls"}},
+                         web={"clientCaSecret": {"name": "tidemark-tls"}},
                          pulsar={"oauth2": {"keySecret": {"name": "tidemark-oauth2"}, "audience": "urn:pulsar"}})
         pod = objects["StatefulSet/tidemark"]["spec"]["template"]["spec"]
-        container, volumes = sidecar_overlay() if suffix else (pod["containers"][0], pod["volumes"])
-        mount_volumes(container, volumes, objects, secrets, tmp_path)
+        [container] = pod["containers"]
+        mount_volumes(container, pod["volumes"], objects, secrets, tmp_path)
         config = (tmp_path / "etc/tidemark/tidemark.yml").read_text()
-        [endpoint] = objects[f"{scrape}/tidemark{suffix}"]["spec"]["podMetricsEndpoints"]
+        [endpoint] = objects[f"{scrape}/tidemark"]["spec"]["podMetricsEndpoints"]
         assert endpoint["scheme"] == "https" and endpoint["tlsConfig"]["ca"]["secret"] == {"name": "tidemark-tls", "key": "ca.crt"}
         login = ":".join(secrets[item["name"]][item["key"]] for item in map(endpoint["basicAuth"].get, ("username", "password")))
         with Daemon(None, config, overrides={"listen": "127.0.0.1:0", "web.probe_listen": "127.0.0.1:0"}) as daemon:
             wait_until(lambda: re.search(r"(?m)^tidemark_up\S* 1$", fetch(daemon.port, endpoint["path"], login, ca.client(cert, key))[2]), "a poll")
             assert fetch(daemon.port, tls=ca.client(cert, key))[0] == 401 and issuer.grants[0]["audience"] == "urn:pulsar"
             ports = {port["name"]: port["containerPort"] for port in container["ports"]}
-            for probe in [] if suffix else [container[name]["httpGet"] for name in ("livenessProbe", "readinessProbe")]:
+            for probe in [container[name]["httpGet"] for name in ("livenessProbe", "readinessProbe")]:
                 assert yaml.safe_load(config)["web"]["probe_listen"] == f"0.0.0.0:{ports[probe['port']]}"
                 assert fetch(int(re.search(r"probes enabled. port=(\d+)", daemon.log_text())[1]), probe["path"])[0] == 200
 

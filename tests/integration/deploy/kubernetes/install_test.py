@@ -42,17 +42,16 @@ def wait_for_pods(namespace, count, replacing=None):
 def test_upgrade_replaces_the_pods_and_a_reinstall_reuses_the_volume_claims(namespace, mode):
     release = [*RELEASE, "--set", f"mode={mode}"]
     replicas = 3 if mode == "sharded" else 1
-    scraped = ["tidemark", "tidemark-sidecar"] if mode == "sidecar-companion" else ["tidemark"]
 
     namespace.helm("install", *release)
     pods = wait_for_pods(namespace, replicas)
     claims = namespace.uids("pvc")
     assert len(claims) == replicas
-    assert set(namespace.uids(MONITORING_KINDS)) == {"VMRule/tidemark", *(f"VMPodScrape/{name}" for name in scraped)}
+    assert set(namespace.uids(MONITORING_KINDS)) == {"VMRule/tidemark", "VMPodScrape/tidemark"}
 
     namespace.helm("upgrade", *release, "--set", "config.detect.abandoned_after=3d,monitoring.operator=prometheus,networkPolicy.enabled=true")
     wait_for_pods(namespace, replicas, replacing=pods)
-    assert set(namespace.uids(MONITORING_KINDS)) == {"PrometheusRule/tidemark", *(f"PodMonitor/{name}" for name in scraped)}
+    assert set(namespace.uids(MONITORING_KINDS)) == {"PrometheusRule/tidemark", "PodMonitor/tidemark"}
     assert namespace.uids("networkpolicies")
 
     namespace.helm("uninstall", "tidemark")
@@ -62,8 +61,8 @@ def test_upgrade_replaces_the_pods_and_a_reinstall_reuses_the_volume_claims(name
     assert namespace.uids("pvc") == claims
 
 
-def test_helm_upgrade_switches_between_single_sharded_and_sidecar_companion_mode(namespace):
-    for mode, replicas in [("single", 1), ("sharded", 3), ("sidecar-companion", 1)]:
+def test_helm_upgrade_switches_between_single_and_sharded_mode(namespace):
+    for mode, replicas in [("single", 1), ("sharded", 3), ("single", 1)]:
         namespace.helm("upgrade", "--install", *RELEASE, "--set", f"mode={mode}")
         wait_for_pods(namespace, replicas)
 
@@ -117,7 +116,9 @@ def test_restricted_profile_admits_the_test_pod_and_the_sidecar(namespace):
     objects = render(*namespace.options)
     namespace.kubectl("create", "-f-", stdin=objects["ServiceAccount/tidemark"])
     pod = objects["Pod/tidemark-test"]
-    sidecar, volumes = sidecar_overlay()
+    sidecar, volumes, extra_objects = sidecar_overlay()
+    for item in extra_objects.values():
+        namespace.kubectl("create", "--warnings-as-errors", "-f-", stdin=item)
     pod["spec"]["initContainers"] = [sidecar]
     pod["spec"]["volumes"] += volumes
     namespace.kubectl("create", "--dry-run=server", "--warnings-as-errors", "-f-", stdin=pod)
