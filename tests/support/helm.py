@@ -13,6 +13,7 @@ from support.program import BINARY, ROOT
 HELM_DIR = ROOT / "deploy/helm"
 CHART = HELM_DIR / "tidemark"
 MODES = ["single", "sharded"]
+MANIFESTS = [*MODES, "standalone"]
 REQUIRED = ["--set", "image.repository=registry.example.com/tidemark,pulsar.url=https://pulsar-broker:8443"]
 TLS_EXAMPLE = ["--values", HELM_DIR / "examples/pulsar-tls-jwt.yaml"]
 IMAGE_COMMANDS = re.search(r"for command in ([a-z ]+);", (ROOT / "deploy/release/image_root.sh").read_text())[1].split()

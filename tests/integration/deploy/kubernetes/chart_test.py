@@ -1,6 +1,7 @@
 """Renders the Helm chart without a cluster."""
 import json
 import os
+import pathlib
 import re
 import runpy
 import shutil
@@ -11,7 +12,8 @@ import yaml
 
 from support.conda import debian_only
 from support.fake_broker import Broker, refusing_url
-from support.helm import CHART, HELM_DIR, MODES, REQUIRED, TLS_EXAMPLE, by_name, mount_volumes, render, run_tool, sidecar_overlay, tool
+from support.helm import (CHART, HELM_DIR, MANIFESTS, MODES, REQUIRED, TLS_EXAMPLE, by_name, manifest, mount_volumes, render, run_tool,
+                          sidecar_overlay, tool)
 from support.program import ROOT, Daemon, run
 from support.security import Authority, Issuer, bcrypt, fetch
 from support.waiting import wait_until
@@ -41,6 +43,13 @@ def run_test_pod(objects, folder, **secrets):
     return run(*mount_volumes(pod["containers"][0], pod["volumes"], objects, secrets, folder))
 
 
+def find_server(objects):
+    """Returns the spec of the StatefulSet and its Tidemark container."""
+    [spec] = [item["spec"] for item in objects.values() if item["kind"] == "StatefulSet"]
+    [container] = [container for container in spec["template"]["spec"]["containers"] if container["name"] == "tidemark"]
+    return spec, container
+
+
 @pytest.mark.parametrize("files", ["schema_files", "manifest_files"])
 def test_generated_files_are_current(files):
     tool("helm")
@@ -51,7 +60,8 @@ def test_generated_files_are_current(files):
 def test_image_tags_match_the_program_version():
     version = yaml.safe_load((CHART / "Chart.yaml").read_text())["appVersion"]
     assert version in run("--version").out.split()
-    assert sidecar_overlay()[0]["image"].endswith(f":{version}")
+    for container in (sidecar_overlay()[0], find_server(manifest("standalone"))[1]):
+        assert container["image"].endswith(f":{version}")
 
 
 def working_volume(container):
@@ -70,6 +80,23 @@ def test_working_directory_of_the_pod_is_on_a_writable_volume(mode, persistence)
     empty_dirs = [volume["name"] for volume in pod["volumes"] if "emptyDir" in volume]
     assert working_volume(pod["containers"][0]) in (claims if persistence else empty_dirs)
     assert pod["securityContext"]["fsGroup"] == pod["securityContext"]["runAsGroup"]
+
+
+@pytest.mark.parametrize("name", MANIFESTS)
+def test_plain_manifest_monitors_a_broker_and_saves_the_state_on_its_volume(name, broker, tmp_path):
+    objects = manifest(name)
+    spec, container = find_server(objects)
+    assert working_volume(container) in [claim["metadata"]["name"] for claim in spec["volumeClaimTemplates"]]
+    arguments = mount_volumes(container, spec["template"]["spec"]["volumes"], objects, {}, tmp_path)
+    config = pathlib.Path(arguments[-1]).read_text()
+    ports = {port["name"]: port["containerPort"] for port in container["ports"]}
+    assert yaml.safe_load(config)["web"]["probe_listen"] == f"0.0.0.0:{ports[container['livenessProbe']['httpGet']['port']]}"
+
+    overrides = {"clusters.0.url": broker.url, "clusters.0.shard": 0, "listen": "127.0.0.1:0", "web.probe_listen": "127.0.0.1:0"}
+    with Daemon(None, config, overrides=overrides) as daemon:
+        daemon.wait_total(0, "tidemark_up")
+        daemon.wait_total(0, "tidemark_state_last_write_timestamp_seconds")
+    assert list((tmp_path / container["workingDir"].lstrip("/")).iterdir())
 
 
 def test_prometheus_history_values_reach_the_configuration():

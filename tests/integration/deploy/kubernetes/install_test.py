@@ -5,7 +5,7 @@ import secrets
 import pytest
 
 from control_plane import control_plane
-from support.helm import CHART, MODES, REQUIRED, TLS_EXAMPLE, render, sidecar_overlay
+from support.helm import CHART, MANIFESTS, MODES, REQUIRED, TLS_EXAMPLE, render, sidecar_overlay
 from support.program import ROOT
 from support.waiting import wait_until
 
@@ -106,10 +106,10 @@ def test_install_with_optional_values_and_the_longest_release_name(namespace):
     assert not namespace.uids("pvc")
 
 
-@pytest.mark.parametrize("mode", MODES)
-def test_plain_manifest_is_accepted(namespace, mode):
-    namespace.kubectl("apply", "--warnings-as-errors", "-f", ROOT / f"deploy/kubernetes/{mode}.yaml")
-    wait_for_pods(namespace, 3 if mode == "sharded" else 1)
+@pytest.mark.parametrize("name", MANIFESTS)
+def test_plain_manifest_is_accepted(namespace, name):
+    namespace.kubectl("apply", "--warnings-as-errors", "-f", ROOT / f"deploy/kubernetes/{name}.yaml")
+    wait_for_pods(namespace, 3 if name == "sharded" else 1)
 
 
 def test_restricted_profile_admits_the_test_pod_and_the_sidecar(namespace):
