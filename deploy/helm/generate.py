@@ -112,6 +112,7 @@ def values_schema():
     hostname = matching(r"(\*\.)?[a-z0-9]([a-z0-9.-]*[a-z0-9])?")
     path = record(path=matching("/.*"), pathType={"enum": ["Prefix", "Exact", "ImplementationSpecific"]})
     host = record(host=hostname, paths=array({**path, "required": ["path"]}), shard=integer(0, 999))
+    relabelings = array(fields("action modulus regex replacement separator sourceLabels targetLabel"))
     security = "appArmorProfile runAsGroup runAsNonRoot runAsUser seLinuxOptions seccompProfile"
     return {"$schema": "http://json-schema.org/draft-07/schema#", "$comment": NOTICE, **record(
         image=record(repository=matching(r"|([\w.:-]+/)*[a-z0-9._-]+"), tag=IMAGE_TAG,
@@ -132,6 +133,7 @@ def values_schema():
         config=config_schema(),
         persistence=record(enabled=BOOLEAN, size=matching(r"[0-9]+(\.[0-9]+)?[MGT]i?"), storageClass=NAME),
         monitoring=record(operator={"enum": ["auto", "prometheus", "victoriametrics", "none"]}, interval=DURATION, labels=STRING_MAP,
+                          scrapeTimeout=matching("([0-9]+(ms|s|m))*"), relabelings=relabelings, metricRelabelings=relabelings,
                           basicAuth={**record(username=credential, password=credential),
                                      "dependencies": {"username": ["password"], "password": ["username"]}},
                           tlsConfig=fields("ca cert insecureSkipVerify keySecret serverName")),

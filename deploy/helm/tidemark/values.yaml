@@ -130,6 +130,12 @@ monitoring:
   operator: auto
   # Scrape interval, at most 2m.
   interval: 30s
+  # At most the interval. If empty, the operator's default applies.
+  scrapeTimeout: ""
+  # Relabeling of the targets and of the samples, in the format of a PodMonitor endpoint, also for VictoriaMetrics.
+  # The alerts, the dashboards and config.restore need Tidemark's own metrics and labels unchanged.
+  relabelings: []
+  metricRelabelings: []
   # Labels for the scrape and rule objects. kube-prometheus-stack selects them by `release: ITS_RELEASE_NAME`.
   labels: {}
   # Credentials for scraping a protected port, in the format of a PodMonitor endpoint. A tlsConfig selects HTTPS.

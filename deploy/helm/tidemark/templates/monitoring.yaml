@@ -13,6 +13,9 @@ spec:
     - port: tidemark
       path: /metrics
       interval: {{ .Values.monitoring.interval }}
+      {{- with .Values.monitoring.scrapeTimeout }}
+      scrapeTimeout: {{ . }}
+      {{- end }}
       {{- with .Values.monitoring.tlsConfig }}
       scheme: https
       tlsConfig: {{ toJson . }}
@@ -25,4 +28,11 @@ spec:
         - action: replace
           sourceLabels: [__meta_kubernetes_pod_name]
           targetLabel: instance
+        {{- with .Values.monitoring.relabelings }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+      {{- with .Values.monitoring.metricRelabelings }}
+      {{ $prometheus | ternary "metricRelabelings" "metricRelabelConfigs" }}:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
 {{- end }}

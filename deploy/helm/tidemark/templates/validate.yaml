@@ -98,6 +98,10 @@
 {{- if or (lt $interval 1000.0) (gt $interval 120000.0) -}}
   {{- fail "monitoring.interval must be between 1s and 2m. The alert rules need at least two scrapes every five minutes." -}}
 {{- end -}}
+{{- $timeout := include "tidemark.baseUnits" (.Values.monitoring.scrapeTimeout | default 0) | float64 -}}
+{{- if gt $timeout $interval -}}
+  {{- fail "monitoring.scrapeTimeout must not exceed monitoring.interval. The operator would not scrape Tidemark." -}}
+{{- end -}}
 
 {{- $amounts := dict -}}
 {{- range $key, $range := .Files.Get "files/ranges.yaml" | fromYaml -}}

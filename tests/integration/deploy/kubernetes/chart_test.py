@@ -238,6 +238,20 @@ def test_scrape_object_selects_the_server(api, scrape, rule):
     assert spec["podMetricsEndpoints"][0]["port"] == server["spec"]["containers"][0]["ports"][0]["name"]
 
 
+@pytest.mark.parametrize("operator, scrape, target_key, metric_key", [
+    ("prometheus", "PodMonitor", "relabelings", "metricRelabelings"), ("victoriametrics", "VMPodScrape", "relabelConfigs", "metricRelabelConfigs")])
+def test_relabelings_and_the_scrape_timeout_reach_the_scrape_object(operator, scrape, target_key, metric_key):
+    def endpoint(**values):
+        return render(monitoring={"operator": operator, **values})[f"{scrape}/tidemark"]["spec"]["podMetricsEndpoints"][0]
+
+    target_rule = {"targetLabel": "env", "replacement": "prod"}
+    metric_rule = {"action": "drop", "sourceLabels": ["__name__"], "regex": "process_.*"}
+    default = endpoint()
+    assert not {"scrapeTimeout", metric_key} & default.keys()
+    expected = default | {"scrapeTimeout": "30s", target_key: [*default[target_key], target_rule], metric_key: [metric_rule]}
+    assert endpoint(scrapeTimeout="30s", relabelings=[target_rule], metricRelabelings=[metric_rule]) == expected
+
+
 def test_command_in_the_guide_renders_only_the_rules_and_dashboards_for_a_sidecar():
     guide = (ROOT / "docs/kubernetes.md").read_text().replace("\\\n", "")
     arguments = re.search(r"helm template tidemark deploy/helm/tidemark (.*)\| kubectl apply", guide)[1].split()
@@ -253,6 +267,8 @@ def test_command_in_the_guide_renders_only_the_rules_and_dashboards_for_a_sideca
     ("shards=3", "Set mode=sharded"),
     ("monitoring.interval=0s", "monitoring.interval"),
     ("monitoring.interval=5m", "monitoring.interval"),
+    ("monitoring.scrapeTimeout=31s", "monitoring.scrapeTimeout must not exceed"),
+    ("monitoring.metricRelabelings[0].source_labels[0]=topic", "source_labels"),
     ("resources.limits.memory=512m", "resources.limits.memory"),
     ("persistence.size=500m", "persistence.size"),
     ("pulsar.oauth2.audience=a", "pulsar.oauth2.keySecret"),
