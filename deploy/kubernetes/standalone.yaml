@@ -13,7 +13,7 @@ data:
     web:
       probe_listen: 0.0.0.0:10921
     memory:
-      max_bytes: 160MiB
+      max_bytes: 192MiB
     state:
       path: /var/lib/tidemark
 ---

@@ -18,9 +18,8 @@ extraDeploy:
             # tls: {ca_file: /etc/tidemark/ca.crt}
             # auth: {token_file: /etc/tidemark/token}
         memory:
-          # Enough for about 40,000 topics with three subscriptions each. Keep it 96 MiB below the container's limit,
-          # and at most 70% of it.
-          max_bytes: 160MiB
+          # Enough for about 40,000 topics with three subscriptions each. Keep it at 75% of the container's limit.
+          max_bytes: 192MiB
         state:
           path: /var/lib/tidemark
         # The state is deleted with the pod. Tidemark then restores the ages from the chart's VictoriaMetrics.

@@ -103,7 +103,7 @@ config:
   # restore:
   #   prometheus_url: http://vmsingle-pulsar-victoria-metrics-k8s-stack:8428
 
-  # Enough for about 150,000 topics with three subscriptions each. Keep memory.max_bytes at 80% of
+  # Enough for about 120,000 topics with three subscriptions each. Keep memory.max_bytes at 80% of
   # resources.limits.memory. See docs/scale.md.
   memory:
     max_bytes: 400MiB

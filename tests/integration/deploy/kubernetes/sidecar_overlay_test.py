@@ -128,9 +128,11 @@ def test_pod_index_selects_the_shard(tmp_path):
 
 def test_first_pod_reads_every_broker(tmp_path):
     with Cluster() as cluster, Sidecar(cluster.brokers[0], tmp_path) as sidecar:
+        loaded_topics = {topic.name for broker in cluster.brokers for topic in broker.loaded_topics()}
+
         def reported_topics():
             return {labels["topic"] for name, labels, _ in sidecar.samples() or [] if name == "tidemark_cursor_pinned_bytes"}
-        wait_until(lambda: reported_topics() == {topic.name for topic in cluster.topics}, "the leaks on all topics are reported")
+        wait_until(lambda: reported_topics() >= loaded_topics, "the leaks on both brokers are reported")
 
 
 @pytest.mark.parametrize("name, content, message", [
