@@ -1,10 +1,12 @@
 """Usage: python3 -m e2e.aged.applications SERVICE_URL
 
 Runs the producers and consumers for each day that it reads from standard input, and then prints that day. This is a separate process
-because producers set the publish time, so they need the cluster's clock.
+because producers set the publish time, so they need the cluster's clock. At the end of the input, it continues in real time.
 """
+import contextlib
 import ctypes
 import os
+import select
 import sys
 
 from e2e.aged.history import TOPICS
@@ -16,6 +18,7 @@ import pulsar  # noqa: E402
 
 MESSAGE_BYTES = 20_000
 TIMEOUT = 120  # seconds
+TICK = 10  # seconds between messages in real time
 
 
 class Application:
@@ -52,6 +55,16 @@ class Application:
         if day == self.topic.last > 0:
             self.producer.close()
 
+    def tick(self):
+        """Publishes the bytes of one TICK, and acknowledges what has arrived. It does not wait for the cluster, which may be down."""
+        if not self.topic.last:
+            size = self.topic.messages_per_day * MESSAGE_BYTES * TICK // 86400
+            self.producer.send_async(bytes(size), lambda *_: None)
+        for consumer in self.consumers.values():
+            with contextlib.suppress(pulsar.PulsarException):  # a timeout ends the loop
+                while True:
+                    consumer.acknowledge(consumer.receive(timeout_millis=10))
+
 
 def main():
     client = pulsar.Client(sys.argv[1], operation_timeout_seconds=TIMEOUT, logger=pulsar.FileLogger(pulsar.LoggerLevel.Error, os.devnull))
@@ -60,6 +73,9 @@ def main():
         for application in applications:
             application.run(day)
         print(day, flush=True)
+    while not select.select([sys.stdout], [], [], TICK)[0]:  # select() returns the pipe once the test has exited
+        for application in applications:
+            application.tick()
 
 
 if __name__ == "__main__":

@@ -64,10 +64,13 @@ def collect_garbage(bookie):
 
 
 @contextlib.contextmanager
-def aged_cluster(version, folder):
-    """Yields a cluster with two brokers and two nearly full bookies. The consumers that are still in use stay connected."""
+def aged_cluster(version, folder, cluster_type=StockCluster, disk_usage=DISK_USAGE, keep_publishing=False):
+    """Yields a cluster with two brokers and two nearly full bookies. The consumers that are still in use stay connected.
+
+    With `keep_publishing`, the applications continue in real time at their daily rates.
+    """
     clock = Clock(folder / "clock")
-    cluster = StockCluster(version, disks_mb=(1024, 1024), copies=2)
+    cluster = cluster_type(version, disks_mb=(1024, 1024), copies=2)
     cluster.launcher = clock.launcher
     with cluster, contextlib.ExitStack() as stack:
         create_topics(Admin(cluster.brokers[0]))
@@ -84,9 +87,11 @@ def aged_cluster(version, folder):
                 collect_garbage(bookie)
         for process in (cluster.zookeeper, *cluster.brokers, applications):
             stack.callback(remove_shared_memory, process.pid)
+        if keep_publishing:
+            applications.stdin.close()
         present = time.monotonic()
         wait_until(lambda: time.monotonic() > present + 61, "the bookies have flushed, and the brokers have refreshed their statistics", 90)
         for index in range(len(cluster.bookies)):
-            cluster.resize_disk(index, DISK_USAGE)
+            cluster.resize_disk(index, disk_usage)
         wait_until(lambda: all(bookie.reported_usage() > 0.8 for bookie in cluster.bookies), "the bookies have checked their disks")
         yield cluster

@@ -115,11 +115,15 @@ class Process:
             kill_group(self._process)
             self._process = None
 
-    def restart(self):
-        """Shuts the process down cleanly, so that it leaves ZooKeeper at once, and waits until it is ready again."""
+    def stop(self):
+        """Shuts the process down cleanly, so that it leaves ZooKeeper at once."""
         self._process.terminate()
         self._process.wait(START_DEADLINE)
         self.kill()
+
+    def restart(self):
+        """Stops the process, and waits until it is ready again."""
+        self.stop()
         start_all([self])
 
     def _has_started(self):
@@ -429,10 +433,10 @@ def unshare_command():
     pytest.skip("mounting a tmpfs for the bookies needs root or user namespaces")
 
 
-def enter_command(pid):
-    """Returns the command prefix that enters the mount namespace of process `pid`."""
+def enter_command(pid, *namespaces):
+    """Returns the command prefix that enters the mount namespace of process `pid`, and others such as "--net"."""
     more = [] if os.geteuid() == 0 else ["--user", "--preserve-credentials"]
-    return ["nsenter", "--target", str(pid), "--mount", *more, "--root", "--wd", "--"]  # --root is needed inside a chroot
+    return ["nsenter", "--target", str(pid), "--mount", *namespaces, *more, "--root", "--wd", "--"]  # --root is needed inside a chroot
 
 
 def listens(port):

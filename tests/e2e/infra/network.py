@@ -49,11 +49,16 @@ def empty_network_namespace():
             assert libc.setns(original.fileno(), CLONE_NEWNET) == 0
 
 
-@contextlib.contextmanager
 def delayed_route(source, target, delay):
     """Forwards connections from one (host, port) to another. Each request waits for `delay()` seconds."""
+    return forwarded(source, [target], delay)
+
+
+@contextlib.contextmanager
+def forwarded(source, targets, delay=None):
+    """Forwards connections from one (host, port) to `targets` in turn. Open connections outlast the block."""
     with socket.create_server(source, backlog=128) as listener:
-        threading.Thread(target=forward, args=(listener, [target], delay), daemon=True).start()
+        threading.Thread(target=forward, args=(listener, targets, delay), daemon=True).start()
         try:
             yield
         finally:
