@@ -7,6 +7,7 @@
 #   test      test frameworks, proxies, Prometheus and Alertmanager
 #   pulsar    Java, Maven, Python, curl and jq, to run and query real Pulsar brokers
 #   aged      libfaketime and pexpect, to test the cleanup on a cluster with weeks of history
+#   network   iproute2, to give the daemons of the operations test their own addresses
 #   lint      formatter and static analyzers
 #   node      Node.js and npm, to validate the Grafana dashboards and to run an OpenID Connect server
 #   browser   Chromium and Selenium, to test the web UI
@@ -35,6 +36,7 @@ declare -A groups=(
     python3-jsonschema python3-yaml libnss-wrapper microsocks openssh-client python3-asyncssh tinyproxy-bin"
   [pulsar]="openjdk-21-jre-headless|openjdk-17-jre-headless maven ca-certificates curl jq python3-venv"
   [aged]="libfaketime python3-pexpect"
+  [network]="iproute2"
   [lint]="clang-format-19 clang-tidy-19 git pyflakes3 shellcheck"
   [node]="nodejs npm"
   [browser]="chromium chromium-driver fonts-inter python3-pil python3-selenium"

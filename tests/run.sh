@@ -33,6 +33,7 @@ tests/run.sh release runs:
   fuzz         fuzzing with libFuzzer
   portability  a build with conda-forge's current GCC, and a syntax check with libc++ (needs micromamba)
   long         long simulations, the soak test, 1,000 kills, and the longest tests on real clusters
+  operations   pages through restarts and network faults on a real cluster, with default intervals (needs root)
   instrumented all checks of UndefinedBehaviorSanitizer, the tests that are slow under it, and ThreadSanitizer
   coverage     line coverage by module
   benchmarks   benchmarks on fake and real brokers
@@ -46,7 +47,7 @@ TEXT
 
 default_parts=(unit golden integration pulsar)
 full_parts=("${default_parts[@]}" lint alerts sanitizers simulation slow ui standalone cluster)
-release_parts=(versions packages tidy fuzz portability long instrumented coverage benchmarks)
+release_parts=(versions packages tidy fuzz portability long operations instrumented coverage benchmarks)
 
 jobs=$(nproc)
 waiting_jobs=$((4 * jobs)) # integration tests mostly wait for polls, so several share a core
@@ -157,6 +158,8 @@ part_long() {
   TIDEMARK_KILLS=1000 check run_pytest tests/integration/daemon/state_test.py::Kills -m slow
   check run_e2e long
 }
+
+part_operations() { deploy/install.sh aged busybox network && run_e2e operations; }
 
 # Runs the tests that are too slow for part_sanitizers.
 run_slow_under_asan() {

@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [full, versions, packages, tidy, fuzz, portability, long, instrumented, coverage, benchmarks]
+        part: [full, versions, packages, tidy, fuzz, portability, long, operations, instrumented, coverage, benchmarks]
     steps:
       - uses: actions/checkout@v5
         with:

@@ -13,6 +13,7 @@ Usage: tests/e2e/run.sh COMMAND [VERSION...] [PYTEST_OPTION...]
   standalone  all tests on a standalone broker
   cluster     the tests with separate brokers and bookies, except the longest
   long        the longest tests
+  operations  pages through restarts and network faults, with default intervals; needs root
   bench       scan compared with a curl and jq loop on 1,000 leaking topics
   defaults    time, requests and producer latency of every command with default settings
   release     the tarball in dist/, in an otherwise empty root, against a broker with TLS
@@ -36,7 +37,8 @@ while [[ ${1:-} == [0-9]* ]]; do requested+=("$1") && shift; done
 # The tests mostly wait for the broker, so several modules run at once. Each needs up to 3 GB of memory.
 case $command in
   smoke | release | long) options=(-m "$command") ;;
-  standalone) options=(-m "not cluster and not release" -n 4 --dist loadgroup) ;;
+  operations) options=(-m operations --capture=no) ;;
+  standalone) options=(-m "not cluster and not release and not operations" -n 4 --dist loadgroup) ;;
   cluster) options=(-m "cluster and not long" -n 4 --dist loadgroup) ;;
   bench | defaults | fetch | record) ;;
   *) usage ;;
