@@ -39,6 +39,7 @@ std::string date_text(const model::Snapshot& snapshot, const results::DiskForeca
 std::string no_fill_date_text(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
                               const results::DiskForecast& disk) {
   if (!disk.is_known()) {
+    if (disk.lacks_trend() && snapshot.is_scan) return "Scan the whole cluster for a forecast.";
     const auto per_day = rounded(lasting_bytes_per_day(evaluation.growth));
     if (disk.lacks_trend() || is_index_disk(disk) || disk.size_bytes > 0 || per_day <= 0)
       return "There is not enough history for a forecast.";

@@ -130,7 +130,8 @@ results::DiskUse disk_use(const model::Snapshot& snapshot, const history::TimeSe
   }
   const auto topic_bytes = disks.topic_bytes.at_least();
   if (!topic_bytes || evaluation.storage.may_omit_topics()) return disks;
-  if (bookies_without_deleted_size > 0 && total_disk_capacity_bytes(snapshot) > 0) {
+  const bool shows_remainder = snapshot.covers_all_topics() && total_disk_capacity_bytes(snapshot) > 0;
+  if (shows_remainder && bookies_without_deleted_size > 0) {
     missing_data_notes.push_back(fmt::format(
         "The remainder includes any deleted data on {} of {}, because no garbage collection has measured it yet.",
         bookies_without_deleted_size, counted(snapshot.bookies.size(), "bookie")));
