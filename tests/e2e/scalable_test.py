@@ -40,6 +40,8 @@ def world(tmp_path_factory):
         admin = Admin(broker)
         for namespace in ("acme/web", "acme/old"):
             admin.make_namespace(namespace)
+        # The load balancer could put all segments on one broker.
+        cluster.spread_bundles([f"persistent://acme/web/any-{i}" for i in range(32)])
         admin.call("PUT", f"{path_of(SPLIT)}?numInitialSegments=4", {})
         admin.make_topic(CLASSIC)
         for name in ("old-stream", "live-stream"):

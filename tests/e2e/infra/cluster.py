@@ -273,17 +273,23 @@ class Cluster:
         admin = Admin(self.brokers[0])
         admin.make_namespace(namespace)
         topics = [f"persistent://{namespace}/left-{i}" for i in range(8)]
-        bundles = {}
         for topic in topics:
             admin.make_topic(topic)
             admin.make_subscription(topic, subscription)
-            bundles.setdefault(self.bundle(topic), []).append(topic)
-        for i, group in enumerate(bundles.values()):
-            self.move(group[0], self.brokers[i % len(self.brokers)])
+        by_bundle = self.spread_bundles(topics)
         with Clients(self.brokers[0]) as clients:
             for topic in topics:
                 clients.publish(topic, entries)
         wait_until(lambda: set(topics) <= self.loaded_topics(), "the brokers list all topics as loaded", 150)
+        return by_bundle
+
+    def spread_bundles(self, topics):
+        """Assigns the bundles of `topics`, which need not exist, to the brokers in turn. Returns the topics grouped by bundle."""
+        bundles = {}
+        for topic in topics:
+            bundles.setdefault(self.bundle(topic), []).append(topic)
+        for i, group in enumerate(bundles.values()):
+            self.move(group[0], self.brokers[i % len(self.brokers)])
         return list(bundles.values())
 
     def loaded_topics(self):
