@@ -71,7 +71,7 @@ def test_forecast_also_names_another_disk_that_is_near_its_limit(tmp_path):
     pytest.param([96, 30], 1, False, id="one of two is full"),
     pytest.param([90], 0, False, id="above the low-water mark"),
     pytest.param([0], 0, False, id="usage is unknown"),
-    pytest.param([30], 1, id="has space"),
+    pytest.param([30], 1, True, id="has space"),
 ])
 def test_read_only_bookie_is_stuck_only_if_its_index_disks_have_space(tmp_path, usages, writable, stuck):
     """A bookie is called stuck if it stays read-only although its disks have free space."""

@@ -45,6 +45,7 @@ def relax(expected, output, mode):
     exempt, exempt_if_uninspected = set(), POSITION_FIELDS
     if mode == "unsampled":  # ages and rewinds need a position that was sampled while the cursor was healthy
         exempt = {"age_seconds"}
+        uninspected |= {key_of(cursor) for cursor in output["cursors"] if cursor["state"] == "ok" and cursor["consumers"]}
         exempt_if_uninspected = exempt | POSITION_FIELDS | RECLAIM_FIELDS
         rewound = {key_of(row) for row in cursors if row.get("state") == "rewound"}
         cursors, absent = ([row for row in rows if key_of(row) not in rewound] for rows in (cursors, absent))

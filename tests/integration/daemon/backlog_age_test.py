@@ -22,11 +22,11 @@ def test_suspect_is_a_warning_but_is_not_planned_one_minute_after_a_broker_resta
         [cursor] = result.json()["cursors"]
         assert (result.code, cursor["state"], cursor["severity"]) == (1, "suspect", "warning")
         assert 38 * DAY - 2 <= cursor["backlog_age_seconds"] <= 38 * DAY + time.time() - STARTED + 2
-        assert result.json()["storage"]["reclaimable_bytes"] == 20000
+        assert result.json()["storage"]["reclaimable_bytes"] == 40000
         plan = run("plan", broker.url, "--format", "json", *options(FAST))
         assert plan.json()["remove"] == []
         assert re.search(r"The plan is waiting for 1 subscription .* The wait ends in 5[89]m", plan.err), plan
-        assert "The plan frees 0 B of the reclaimable 20.0 kB" in plan.err
+        assert "The plan frees 0 B of the reclaimable 40.0 kB" in plan.err
         text = explain(broker, "gone")
         assert "The oldest unacknowledged message is at least 3" in text and "--subscription '[g]one'" in text, text
 

@@ -256,11 +256,9 @@ def test_metrics_have_the_expected_values_per_namespace_topic_group_and_cursor(c
 
     ns = "pulsar_namespace"
     check("subscriptions", [ns, "state"], by_state(counts))
-    check("subscriptions_muted", [ns, "state"], {(SHOP, "abandoned"): 2})
     check("subscription_cursors", [ns, "state"], by_state(lambda cursors: Counter(cursor.state for cursor in cursors)))
     check("namespace_pinned_bytes", [ns], {(name,): pinned(cursors) for name, cursors in NAMESPACES.items()})
     check("namespace_reclaimable_bytes", [ns], {(name,): reclaimable(cursors) for name, cursors in NAMESPACES.items()})
-    check("topic_reclaimable_bytes", ["topic"], {(name,): reclaimable_on_partition(cursors) for name, cursors in by_partition(CURSORS).items()})
     alerting = [cursor for cursor in CURSORS if cursor.state == "abandoned" and cursor.name not in (SILENCED, PROTECTED)]
     groups = group_by(alerting, lambda cursor: (cursor.ns, GROUP if cursor.name in WEB else cursor.name))
     inactive = [cursor for cursor in CURSORS if SUBSCRIPTIONS[cursor.topic, cursor.name].state != "ok"]

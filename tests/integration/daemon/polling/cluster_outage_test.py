@@ -55,7 +55,7 @@ def test_scan_counts_unresponsive_bookies_as_down_only_if_another_bookie_respond
         bookie.override(".*", **fault)
     assert shortage(scan(broker.url, **urls_of(bookies)).json()) == severity
     checked = run("check", broker.url, *options(urls_of(bookies)))
-    assert ("FAIL  critical: Only 1 of 3 bookies" in checked.out) == (severity == "critical"), checked
+    assert (checked.code, checked.out.count("FAIL  bookie")) == (1, count), checked
 
 
 def test_daemon_has_a_critical_finding_while_all_known_bookies_stop_responding(broker, bookies, serve):
