@@ -52,10 +52,10 @@ void check(const ClusterContext& c, RuleOutput& out) {
                      {"unreachable", bookies.not_responding},
                      {"ensemble_size", value_or_null(bookies.ensemble)},
                      {"topics_without_ledger", std::ssize(failing)}};
-  if (failing.empty() && bookies.is_unconfirmed()) {
-    finding.cause = "unconfirmed";
-    finding.details.emplace_back("cause", finding.cause);
-  }
+  // Only a confirmed shortage has no cause. The example routes let it mute the disk page.
+  if (failing.empty() && bookies.is_unconfirmed()) finding.cause = "unconfirmed";
+  if (!failing.empty() && !bookies.has_too_few_writable()) finding.cause = "ledger_creation";
+  if (!finding.cause.empty()) finding.details.emplace_back("cause", finding.cause);
   if (!bookies.too_large.empty()) finding.details.emplace_back("ensemble_too_large", bookies.too_large);
   if (c.snapshot.largest_topics_in_ledger_list.empty()) return;
   finding.details.emplace_back("largest_topic", c.snapshot.largest_topics_in_ledger_list.front().topic);

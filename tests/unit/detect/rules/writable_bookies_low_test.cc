@@ -107,6 +107,7 @@ TEST_CASE("a ledger creation failure is critical regardless of bookie status") {
   REQUIRE(found.size() == 1);
   CHECK(found[0].severity == model::Severity::kCritical);
   CHECK(detail_of<std::int64_t>(found[0], "topics_without_ledger") == 1);
+  CHECK(found[0].cause == "ledger_creation");  // Only a finding without a cause mutes the disk page.
   cluster.topic.loaded = model::Loaded::kNo;
   CHECK(findings_with(cluster, {}, {}).empty());
 }
