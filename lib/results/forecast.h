@@ -157,7 +157,7 @@ struct Disk {
   double size_bytes = 0;  // 0 if unknown
   // True if `size_bytes` is an estimate. The estimate assumes that the bookie's emptiest disk holds only topic data.
   bool size_estimated = false;
-  Duration usage_age{0};  // how long ago `usage` was read; 0 unless the bookie is unreachable
+  Duration usage_age{0};  // how long ago `usage` was read; 0 unless the bookie is unreachable and may be running
 };
 
 // When a bookie's disk is expected to be full.

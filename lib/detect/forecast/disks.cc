@@ -132,14 +132,18 @@ std::optional<std::int64_t> cluster_topic_bytes(const model::Snapshot& snapshot,
 std::vector<results::Disk> list_bookie_disks(std::span<const model::BookieView> bookies, TimeMs now,
                                              std::optional<std::int64_t> topic_bytes) {
   const auto writable = std::ranges::count_if(bookies, [&](const auto& one) { return receives_writes(one, now); });
+  const bool reaches_some_bookie = std::ranges::any_of(bookies, &model::BookieView::reachable);
   std::vector<results::Disk> disks;
   for (const auto& bookie : bookies) {
+    // A firewall that rejects connections would reject those to the other bookies too.
+    const bool is_stopped = bookie.refuses_connection && reaches_some_bookie;
+    const bool may_fill_unseen = !bookie.reachable && !is_stopped && bookie.read_ms != 0;
     const auto old_share = share_of_stored_data(bookie, bookies);
     const auto new_share = receives_writes(bookie, now) ? 1 / static_cast<double>(writable) : 0;
     const auto dirs = static_cast<double>(bookie.dir_usage_ratio.size());
     for (const auto& [dir, usage] : all_directories(bookie)) {
       auto& disk = disks.emplace_back(results::Disk{bookie.name, std::string(dir), usage, disk_usage_limit(bookie)});
-      if (!bookie.reachable && bookie.read_ms != 0) disk.usage_age = Duration{now - bookie.read_ms};
+      if (may_fill_unseen) disk.usage_age = Duration{now - bookie.read_ms};
       if (is_index_disk(disk)) continue;
       const bool is_reported = bookie.capacity_bytes > 0;
       disk.size_bytes = is_reported

@@ -59,6 +59,19 @@ TEST_CASE("an unreachable bookie pages in time if it had a warning, and never if
   }
 }
 
+TEST_CASE("the disk of a stopped bookie does not go on filling") {
+  TestCluster cluster;
+  cluster.usage = 0.68;
+  cluster.scan();
+  model::BookieView& stopped = cluster.snapshot.bookies.front();
+  stopped.reachable = false;
+  stopped.refuses_connection = true;
+  stopped.read_ms = kStart;
+  const Evaluated evaluation = cluster.scan(6.5);
+  REQUIRE(evaluation.disks.size() == 2);
+  for (const results::DiskForecast& disk : evaluation.disks) CHECK(disk.severity != Severity::kCritical);
+}
+
 // A backlog of less than eight days may belong to a periodic job, so the summary also says "If ... does not return".
 TEST_CASE("the severity of a forecast caused by a young backlog depends on its age and the days left") {
   struct Row {
