@@ -203,7 +203,9 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            Disk usage in cluster {{ $labels.pulsar_cluster }} is growing while traffic is flat.
+            Disk usage in cluster {{ $labels.pulsar_cluster }} is growing
+            {{ if printf `tidemark_finding{rule="disk_growth_flat_traffic",cause="unattributed",pulsar_cluster=%q}` $labels.pulsar_cluster | query -}}
+            steadily.{{ else }}while traffic is flat.{{ end }}
           description: >-
             If the growth continues, bookies become read-only.
             {{- with printf `tidemark_finding{rule="disk_growth_flat_traffic",cause!="",pulsar_cluster=%q}` $labels.pulsar_cluster | query }}
@@ -366,6 +368,7 @@ groups:
             {{ if $labels.topic }}Topic {{ $labels.topic }} has reached its backlog quota, which stops its producers.
             {{- with $labels.subscription }} The backlog belongs to {{ . }}.{{ end }}
             {{- else if eq $labels.cause "unconfirmed" }}Too few bookies in cluster {{ $labels.pulsar_cluster }} respond, so writes may fail.
+            {{- else if $labels.cause }}A topic in cluster {{ $labels.pulsar_cluster }} cannot create a ledger.
             {{- else }}Cluster {{ $labels.pulsar_cluster }} has too few writable bookies.{{ end }}
           description: >-
             {{ if $labels.topic }}Consume or remove the oldest backlog, or raise the quota.
