@@ -257,8 +257,8 @@ def run_operations(site):
             journal.fail(f"false notification for {page}")
     logs = "".join((folder / "log").read_text(errors="replace") for folder in site.sidecar.folders)
     exit_codes = re.findall(r"Restarting Tidemark. exit_code=(\d+)", logs)
-    if exit_codes != ["0", "137"]:
-        journal.fail(f"only the reload and the kill may restart Tidemark in the sidecar, but it exited with {exit_codes}")
+    if exit_codes != ["137"]:
+        journal.fail(f"only the kill may restart Tidemark in the sidecar, but it exited with {exit_codes}")
 
     journal.begin("kill_bookies")
     for bookie in site.cluster.bookies:

@@ -4,7 +4,8 @@
 # Set the image below. The names assume a release called "pulsar".
 # Helm replaces lists, so add any extraDeploy, broker.initContainers and broker.extraVolumes that you already use.
 extraDeploy:
-  # A change to this ConfigMap restarts Tidemark, but no broker.
+  # Tidemark reloads this ConfigMap when it changes. To apply a key that needs a restart, without restarting the broker, run:
+  #   kubectl exec pulsar-broker-0 -c tidemark -- sh -c 'kill -USR1 1'
   - apiVersion: v1
     kind: ConfigMap
     metadata:
@@ -52,25 +53,29 @@ broker:
       restartPolicy: Always
       workingDir: /var/lib/tidemark
       # A sidecar that exits or fails a probe makes the broker pod unready. This container therefore has no probes,
-      # and the script restarts Tidemark inside it after an exit or a configuration change.
+      # and the script restarts Tidemark inside it after an exit.
       command:
         - sh
         - -c
         - |
           config=/etc/tidemark/tidemark.yml
-          trap 'kill $pid $! 2>/dev/null; wait; exit 0' TERM INT
+          trap 'exit 0' TERM INT
           until [ "$POD_INDEX" -lt "$SHARDS" ]; do
             echo "Tidemark is idle in this pod. pod_index=$POD_INDEX shards=$SHARDS" >&2
             sleep 86400 & wait $!
           done
           # Make allocations fail below the memory limit, at which the kernel would kill the whole container.
           ulimit -d $((MEMORY_LIMIT_KIB * 9 / 10))
+          trap 'kill $pid $! 2>/dev/null; wait; exit 0' TERM INT
+          trap 'kill $pid' USR1
           while true; do
             loaded=$(cat "$config" 2>/dev/null)
             tidemark serve --config "$config" --set "clusters.0.shards=$SHARDS" --set "clusters.0.shard=$POD_INDEX" &
             pid=$!
             while sleep 5 & wait $!; kill -0 "$pid" 2>/dev/null; do
-              [ "$(cat "$config" 2>/dev/null)" = "$loaded" ] || kill "$pid"
+              current=$(cat "$config" 2>/dev/null)
+              [ "$current" = "$loaded" ] || kill -HUP "$pid"
+              loaded=$current
             done
             wait "$pid"
             echo "Restarting Tidemark. exit_code=$?" >&2

@@ -166,11 +166,22 @@ def test_keeps_monitoring_if_the_state_cannot_be_saved(sidecar):
         sidecar.wait_metric("tidemark_up")
 
 
-def test_restarts_tidemark_after_a_crash_and_after_a_configuration_change(sidecar):
+def test_restarts_tidemark_after_a_crash_and_on_request(sidecar):
     with sidecar:
         sidecar.wait_metric("tidemark_up")
         os.kill(oldest_child(sidecar.process.pid), signal.SIGKILL)
         sidecar.wait_log("exit_code=137")
         sidecar.wait_metric("tidemark_up")
         sidecar.configure_new_port()
+        sidecar.wait_log("listen has changed, which needs a restart")
+        sidecar.process.send_signal(signal.SIGUSR1)
         sidecar.wait_metric("tidemark_up")
+
+
+def test_invalid_configuration_fails_the_reload_and_keeps_tidemark_running(sidecar):
+    with sidecar:
+        sidecar.wait_metric("tidemark_up")
+        with open(sidecar.files / "tidemark.yml", "a", encoding="utf-8") as config:
+            config.write("silencs: []\n")
+        sidecar.wait_metric("tidemark_config_reload_success", lambda value: value == 0)
+    assert "Restarting Tidemark" not in sidecar.log.read_text()
