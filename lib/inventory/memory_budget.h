@@ -48,9 +48,13 @@ class MemoryBudget {
     if (bytes_ == SIZE_MAX) return kMaxTopicBytesWithoutLimit;
     return bytes_ - std::min(bytes_ / 4, kMaxMetricsBytes);
   }
-  // The part of max_topic_bytes() that new topics and subscriptions may fill. The rest is for new findings about the
+  // The part of max_topic_bytes() that new topics may fill. The rest is for new subscriptions and findings on the
   // monitored ones.
-  std::size_t max_bytes_for_new_objects() const { return max_topic_bytes() / 20 * 19; }
+  std::size_t max_bytes_for_new_topics() const { return max_topic_bytes() / 20 * 19; }
+  // Up to how many topics a topic list may add names. That leaves room for three subscriptions on each.
+  std::size_t max_listed_topics() const {
+    return max_bytes_for_new_topics() / (kBytesPerTopicName + 4 * kBytesPerObject);
+  }
   // How many topics fit if only their names are known.
   std::size_t max_topics() const { return max_topic_bytes() / kBytesPerTopicName; }
 

@@ -35,7 +35,7 @@ constexpr const char* kSelectedNamespacesNote = "Only the namespaces that cluste
 void add_untracked_counts(ClusterState& state, model::Snapshot& snapshot) {
   const model::Untracked untracked = state.topics.count_untracked();
   snapshot.untracked = untracked;
-  if (untracked.topics == 0 && untracked.subscriptions == 0) return;
+  if (untracked.is_empty()) return;
   snapshot.missing_data_notes.push_back(
       fmt::format("The memory limit is reached, so {} and {} are not monitored. Raise memory.max_bytes and restart.",
                   counted(untracked.topics, "topic"), counted(untracked.subscriptions, "subscription")));

@@ -274,6 +274,8 @@ inline const CursorView* find_cursor(const TopicView& topic, std::string_view na
 
 // What is not monitored because memory.max_bytes is reached.
 struct Untracked {
+  bool is_empty() const { return topics == 0 && subscriptions == 0; }
+
   std::int64_t topics = 0;  // topics and partitions of which nothing is kept; their subscriptions are not counted
   std::int64_t subscriptions = 0;  // all subscriptions of the topics with TopicView::has_untracked_cursors
 };
@@ -472,7 +474,7 @@ using TopicViewList = std::vector<std::shared_ptr<const TopicView>>;
 // The cluster's state without its topics, which are too large to hold at once. A TopicSource provides the topics.
 struct Snapshot {
   // False if the bookies also store topics that this process does not monitor.
-  bool covers_all_topics() const { return !filtered && shard.count == 1; }
+  bool covers_all_topics() const { return !filtered && shard.count == 1 && untracked.is_empty(); }
 
   TimeMs at_ms = 0;       // start time of the poll that produced this snapshot
   TimeMs reached_ms = 0;  // start of the last poll in which any broker responded

@@ -57,7 +57,9 @@ TopicCacheEntry* TopicCache::find_or_add_topic(const std::string& topic, Source 
   if (!ns_fits) ns.resize(ns.rfind('/'));  // A topic with a slash in its name is counted in the enclosing namespace.
   if (!ns_fits && !topology_.is_namespace_listed(ns)) ns.clear();
   const std::size_t bytes = MemoryBudget::estimate_topic_bytes(topic, {});
-  const bool has_room = used_bytes_ + bytes <= options_.memory.max_bytes_for_new_objects();
+  const bool name_fits = used_bytes_ + bytes <= options_.memory.max_bytes_for_new_topics();
+  const bool list_fits = source != Source::kTopicList || entries_.size() < options_.memory.max_listed_topics();
+  const bool has_room = name_fits && list_fits;
   if (!ns_fits || (!has_room && !is_saved)) {
     if (source == Source::kBrokerStats) ++rejected_[ns].in_broker_stats;
     if (source == Source::kTopicList) ++rejected_[ns].in_current_list;
@@ -76,9 +78,9 @@ TopicCacheEntry* TopicCache::find_or_add_topic(const std::string& topic, Source 
 bool TopicCache::resize(TopicCacheEntry& entry, const TopicSize& size, std::size_t subscriptions) {
   const std::size_t old_bytes = MemoryBudget::estimate_topic_bytes(entry.name, entry.size);
   const std::size_t new_bytes = MemoryBudget::estimate_topic_bytes(entry.name, size);
-  const bool has_new_objects = size.objects > entry.size.objects;
+  const bool is_new_topic = entry.size.objects == 0;
   const std::size_t limit =
-      has_new_objects ? options_.memory.max_bytes_for_new_objects() : options_.memory.max_topic_bytes();
+      is_new_topic ? options_.memory.max_bytes_for_new_topics() : options_.memory.max_topic_bytes();
   const std::size_t total_bytes = used_bytes_ - old_bytes + new_bytes;
   if (new_bytes > old_bytes && total_bytes > limit) {
     entry.untracked_subscriptions = to_saturated_count(std::max<std::size_t>(1, subscriptions));

@@ -109,7 +109,7 @@ TEST_CASE("a lowered threshold shortens the wait for the next inspection, and an
 static inventory::MemoryBudget budget_for(std::size_t topics, const inventory::TopicSize& size) {
   const std::size_t needed = topics * inventory::MemoryBudget::estimate_topic_bytes(kOrders, size);
   std::size_t bytes = 0;
-  while (inventory::MemoryBudget(bytes, /*clusters=*/1).max_bytes_for_new_objects() < needed) bytes += 64;
+  while (inventory::MemoryBudget(bytes, /*clusters=*/1).max_bytes_for_new_topics() < needed) bytes += 64;
   return {bytes, /*clusters=*/1};
 }
 
@@ -217,6 +217,45 @@ TEST_CASE("a full cache keeps room for a finding on a monitored topic, but not f
   CHECK(poll(kStart + kMinute, /*without_consumer=*/1).subscriptions == 0);
   CHECK(poll(kStart + 2 * kMinute, /*without_consumer=*/kTopics).subscriptions == kTopics - 1);
   CHECK(poll(kStart + 3 * kMinute, /*without_consumer=*/0).subscriptions == 0);
+}
+
+TEST_CASE("the names in a long topic list leave room for the subscriptions of the topics that fit") {
+  constexpr int kFitting = 100;
+  auto small = options();
+  small.memory = budget_for(kFitting, {.objects = 4});
+  inventory::Inventory inventory(small);
+  std::string list;
+  std::vector<std::pair<std::string, std::vector<SubscriptionSpec>>> topics;
+  for (int i = 0; i < 10 * kFitting; ++i) {
+    const std::string topic = kOrders + std::to_string(i);
+    list += (list.empty() ? "[\"" : ",\"") + topic + '"';
+    topics.push_back(
+        {topic, {{.name = "a", .consumers = 1}, {.name = "b", .consumers = 1}, {.name = "c", .consumers = 1}}});
+  }
+  inventory.begin_poll(kStart);
+  feed_topology(inventory, kStart, list + "]");
+  feed_broker_stats(inventory, kStart, broker_stats_of(topics));
+  const model::Untracked untracked = inventory.end_poll()->untracked;
+  CHECK(untracked.topics == 9 * kFitting);
+  CHECK(untracked.subscriptions == 0);
+}
+
+TEST_CASE("a full cache keeps room for a new subscription on a monitored topic") {
+  constexpr int kTopics = 200;
+  auto small = options();
+  small.memory = budget_for(kTopics, {.objects = 2});
+  inventory::Inventory inventory(small);
+  std::vector<std::pair<std::string, std::vector<SubscriptionSpec>>> topics;
+  for (int i = 0; i < kTopics + 1; ++i)
+    topics.push_back({kOrders + std::to_string(i), {{.name = "a", .consumers = 1}}});
+  const auto poll = [&](TimeMs now) {
+    inventory.begin_poll(now);
+    feed_broker_stats(inventory, now, broker_stats_of(topics));
+    return inventory.end_poll()->untracked;
+  };
+  REQUIRE(poll(kStart).topics == 1);
+  topics.front().second.push_back({.name = "b", .consumers = 1});
+  CHECK(poll(kStart + kMinute).subscriptions == 0);
 }
 
 TEST_CASE("a backlog that stops shrinking is charged for its finding until it is consumed") {

@@ -1,17 +1,20 @@
-// Tests the disk findings of an instance that monitors only some topics: shard 0, or one with a namespace list.
+// Tests the disk findings of an instance that monitors only some topics: shard 0, one with a namespace list, or
+// one at its memory limit.
 #include "detect/forecast/forecast_text.h"
 #include "unit/detect/forecast/test_cluster.h"
 
 namespace forecast_test {
 namespace {
 
-// Returns a cluster whose only monitored topic has a constant size. Runs the calling test for both kinds of instance.
+// Returns a cluster whose only monitored topic has a constant size. Runs the calling test for each kind of instance.
 TestCluster partly_monitored_cluster() {
   TestCluster cluster;
   cluster.topics = {{.stored_days = 1, .backlog_days = {}, .set_policies = retention({.days = 1})}};
-  const bool is_shard = GENERATE(true, false);
-  cluster.snapshot.shard.count = is_shard ? 2 : 1;
-  cluster.snapshot.filtered = !is_shard;
+  const std::string kind = GENERATE("shard", "namespace list", "untracked topics", "untracked subscriptions");
+  if (kind == "shard") cluster.snapshot.shard.count = 2;
+  if (kind == "namespace list") cluster.snapshot.filtered = true;
+  if (kind == "untracked topics") cluster.snapshot.untracked.topics = 1;
+  if (kind == "untracked subscriptions") cluster.snapshot.untracked.subscriptions = 1;
   return cluster;
 }
 
