@@ -75,10 +75,10 @@ TopicCacheEntry* TopicCache::find_or_add_topic(const std::string& topic, Source 
   return &entry;
 }
 
-bool TopicCache::resize(TopicCacheEntry& entry, const TopicSize& size, std::size_t subscriptions) {
+bool TopicCache::resize(TopicCacheEntry& entry, const TopicSize& size, std::size_t subscriptions, Source source) {
   const std::size_t old_bytes = MemoryBudget::estimate_topic_bytes(entry.name, entry.size);
   const std::size_t new_bytes = MemoryBudget::estimate_topic_bytes(entry.name, size);
-  const bool is_new_topic = entry.size.objects == 0;
+  const bool is_new_topic = entry.size.objects == 0 && source != Source::kSavedState;
   const std::size_t limit =
       is_new_topic ? options_.memory.max_bytes_for_new_topics() : options_.memory.max_topic_bytes();
   const std::size_t total_bytes = used_bytes_ - old_bytes + new_bytes;
@@ -131,7 +131,7 @@ void TopicCache::restore(RestoredTopic topic) {
   if (entry == nullptr) return;
   const TopicSize size{.objects = count_objects(*entry, topic.cursors, std::identity{}),
                        .possible_findings = topic.cursors_with_finding};
-  if (!resize(*entry, size, topic.cursors.size())) return;
+  if (!resize(*entry, size, topic.cursors.size(), Source::kSavedState)) return;
   entry->epoch = topic.epoch;
   entry->has_delayed_messages = topic.has_delayed_messages;
   topic.name.clear();  // avoids keeping a second copy of the name

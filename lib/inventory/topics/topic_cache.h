@@ -88,7 +88,7 @@ class TopicCache {
 
   std::span<TopicCacheEntry* const> entries_with_prefix(std::string_view prefix);
   // Changes the topic's size to `size` if that fits. Otherwise counts its `subscriptions` as untracked.
-  bool resize(TopicCacheEntry& entry, const TopicSize& size, std::size_t subscriptions);
+  bool resize(TopicCacheEntry& entry, const TopicSize& size, std::size_t subscriptions, Source source = Source::kOther);
   bool should_evict(const TopicCacheEntry& entry, TimeMs metadata_read_ms) const;
 
   const Options& options_;

@@ -303,6 +303,19 @@ TEST_CASE("a saved topic that does not fit in the cache is kept as untracked, so
   CHECK(poll->untracked.subscriptions == 1);
 }
 
+TEST_CASE("saved topics may use the room that is kept for monitored topics") {
+  constexpr int kTopics = 100;
+  auto small = options();
+  small.memory = budget_for(kTopics, kTopicWithLeak);
+  inventory::Inventory inventory(small);
+  for (int i = 0; i < kTopics + 1; ++i) {
+    inventory.restore_topic(
+        {.name = kOrders + std::to_string(i), .seen_ms = kStart, .cursors = {"gone"}, .cursors_with_finding = 1});
+  }
+  inventory.begin_poll(kStart + kMinute);
+  CHECK(testing::end_poll(inventory)->untracked.subscriptions == 0);
+}
+
 TEST_CASE("a list of tenants is rejected if the memory limit cannot hold that many tenants") {
   auto small = options();
   small.memory = budget_for(/*topics=*/5, {});
