@@ -111,10 +111,19 @@ TEST_CASE("a Prometheus sample is ignored if a write to the cursor ledger shows 
   CHECK(inactivity_restored_from(seen, exports).since_ms == inactivity_restored_from(seen, {}).since_ms);
 }
 
-TEST_CASE("a position that differs from the last Prometheus sample is recorded as possible client activity") {
-  const auto known = inactivity_restored_from(
-      idle_cursor(), {{.at = kStart - kMinute, .mark_delete = {{101, 18}}, .latest = kStart - 20 * kDay}});
-  CHECK(known.possible_use_ms == kStart - kMinute);
+TEST_CASE("a position that differs from the last Prometheus sample overrules the age from the brokers' metrics") {
+  // A client acknowledged messages and left after the last scrape, and the broker was then restarted.
+  const CursorBuilder seen = idle_cursor();
+  history::Backfill backfill;
+  backfill.inactivity[seen.topic.name]["sub"].since_ms = kStart - 20 * kDay;
+  history::History history;
+  history.set_backfill(std::move(backfill));
+  history.queue_exported_cursors(
+      exports_of({{.at = kStart - kMinute, .mark_delete = {{101, 18}}, .latest = kStart - 20 * kDay}}, kStart));
+  testing::observe_poll(history, snapshot_of(seen, kStart));
+  const history::SourcedInactivity known = activity_of(history, seen);
+  CHECK(known.used_ms == kStart - kMinute);
+  CHECK(known.since_ms == kStart);
 }
 
 TEST_CASE("a Prometheus sample without a cursor position can prove activity, but not inactivity") {

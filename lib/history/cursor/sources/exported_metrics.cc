@@ -51,7 +51,9 @@ Facts derive_facts(const SourceInput& in) {
   }
   const auto use_end_ms = may_have_had_consumer(*last_used) ? last_used->at + kMaxMonitoringGap : last_used->latest;
   Facts facts{.uses = {make_activity_range(in.history, last_used->earliest, use_end_ms)}};
-  if (in.seen.drains.ttl_seconds == 0) facts.possible_use_ms = changed_ms;
+  // Without a TTL, a move since the export is a use. The brokers' timestamps and metrics may both have missed it.
+  const bool was_read_since = is_at_or_before(changed_ms, in.history.position.read_ms);
+  if (was_read_since && in.seen.drains.ttl_seconds == 0) facts.uses.push_back({.earliest = changed_ms});
 
   // A client may have reset the cursor after the Tidemark instance that exported these metrics last read its position.
   // The cursor ledger would show such a reset.
