@@ -62,8 +62,7 @@ constexpr auto kFindingFamilies = std::to_array<FamilyDefinition>({
     {"tidemark_finding", "1 for each current finding. Only the labels that apply to the affected object are set.",
      export_each_finding},
     {"tidemark_findings_overflow",
-     "Findings that have no tidemark_finding series because of metrics.max_finding_series.",
-     export_findings_overflow},
+     "Findings that have no tidemark_finding series because of metrics.max_finding_series.", export_findings_overflow},
 });
 
 }  // namespace

@@ -3,7 +3,7 @@ import datetime
 import json
 import unittest
 
-from support.fake_broker import NAMESPACE, Broker, Subscription, Topic, topic_name
+from support.fake_broker import NAMESPACE, Broker, Subscription, Topic
 from support.program import FAST, Daemon, Folder, options, run
 from support.waiting import wait_until
 
