@@ -1,4 +1,5 @@
 """Tests with a real Prometheus that scrapes the broker."""
+import contextlib
 import time
 
 import pytest
@@ -88,3 +89,29 @@ def test_documented_join_finds_the_backlog_of_abandoned_subscriptions(version, t
                 def joined_topics():
                     return {row["metric"]["topic"] for row in prometheus.query(documented_join()) if row["metric"]["subscription"] == "gone"}
                 wait_until(lambda: joined_topics() == {TOPIC, plain}, "the join returns both topics", 180)
+
+
+def test_restore_notices_acknowledgments_that_no_scrape_saw(version, tmp_path):
+    """The consumer returns while Tidemark is down, and a broker restart then erases its timestamps."""
+    topic, threshold = "persistent://public/default/resumed", f"{8 * SCRAPE}s"
+    with Standalone(version) as broker, contextlib.ExitStack() as daemon_stack:
+        admin = Admin(broker)
+        admin.make_topic(topic)
+        admin.make_subscription(topic, "gone")
+        daemon = daemon_stack.enter_context(monitor.daemon(broker.url, threshold))
+        targets = [broker.url.removeprefix("http://"), daemon.address]
+        with Prometheus(tmp_path, targets, "pulsar", f"{SCRAPE}s") as prometheus:
+            with Clients(broker) as clients:
+                clients.publish(topic, 50)
+                prometheus.wait_for('tidemark_finding{rule="abandoned"} offset 30s', 240)
+                daemon_stack.close()
+                wait_for_scrape(prometheus, time.time())
+                consume_and_disconnect(clients, topic, "gone", 5)
+                clients.publish(topic, 10)  # hides the drop in the backlog
+            broker.restart()
+            admin.stats(topic)  # loads the topic
+            admin.wait_loaded([topic])
+            with monitor.daemon(broker.url, threshold, settings={"restore.prometheus_url": prometheus.url}) as restored:
+                restored.wait_ready()
+                reports = restored.follow(lambda report: report.state(topic, "gone") not in (None, "unknown"), "the cursor is read", 60)
+                assert reports[-1].state(topic, "gone") == "idle"
