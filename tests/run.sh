@@ -21,7 +21,7 @@ tests/run.sh runs these parts:
 tests/run.sh full runs all of the above, and adds:
   sanitizers   unit, replay and daemon tests under AddressSanitizer and UndefinedBehaviorSanitizer
   simulation   simulated weeks of traffic and faults, the forecast and advice scores, and short benchmark runs
-  slow         100 kills, OpenAPI, notifications, dashboards and Helm (needs PyPI, npm and micromamba)
+  slow         100 kills of the daemon, OpenAPI, notifications, dashboards and Helm (needs PyPI, npm and micromamba)
   ui           the web UI in headless Chromium (needs npm)
   standalone   all tests on a standalone Pulsar 4.0, with OAuth2, Prometheus and the tutorial (needs npm)
   cluster      real Pulsar 4.0 clusters with faults, full disks, TLS and 45 days of history
@@ -34,7 +34,7 @@ tests/run.sh release runs:
   portability  a build with conda-forge's current GCC, and a syntax check with libc++ (needs micromamba)
   long         long simulations, the soak test, 1,000 kills, and the longest tests on real clusters
   operations   pages through restarts and network faults on a real cluster, with default intervals (needs root)
-  instrumented all checks of UndefinedBehaviorSanitizer, the tests that are slow under it, and ThreadSanitizer
+  instrumented all checks of UndefinedBehaviorSanitizer, the tests that `sanitizers` omits, and ThreadSanitizer
   coverage     line coverage by module
   benchmarks   benchmarks on fake and real brokers
 
