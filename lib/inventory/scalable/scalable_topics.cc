@@ -113,11 +113,18 @@ void ScalableTopics::update(bool per_topic) {
 void ScalableTopics::queue_segment_stats(const std::string& name, const Topic& topic) {
   if (!options_.load_topics) return;
   for (const auto& segment : known_segments(topic)) {
+    const TimeMs read_ms = last_stats_read_ms(find_segment_entry(topic, segment));
+    const bool was_read_in_this_poll = read_ms == now_;
+    if (was_read_in_this_poll) continue;
+
     const auto linked = topic.entries.find(segment.id);
-    const bool loaded = is_loaded_in_this_poll(cache_.find(segment.legacy_topic)) ||
-                        (linked != topic.entries.end() && is_loaded_in_this_poll(cache_.find(linked->second)));
-    const auto read_ms = last_stats_read_ms(find_segment_entry(topic, segment));
-    if (read_ms == now_ || !(loaded || per_topic_ || read_ms == 0)) continue;
+    const bool is_loaded_as_segment =
+        linked != topic.entries.end() && is_loaded_in_this_poll(cache_.find(linked->second));
+    const bool is_loaded_as_legacy_topic = is_loaded_in_this_poll(cache_.find(segment.legacy_topic));
+    const bool was_never_read = read_ms == 0;
+    const bool needs_stats = is_loaded_as_segment || is_loaded_as_legacy_topic || per_topic_ || was_never_read;
+    if (!needs_stats) continue;
+
     auto& request = requests_.emplace_back(topic_request(Endpoint::kSegmentStats, options_.seed, name));
     request.segment = segment.id;
     request.path = pulsar::segment_stats_path(name, segment.id);
