@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <cstdint>
 #include <vector>
 
 #include "base/rounded.h"
@@ -36,24 +37,36 @@ std::string date_text(const model::Snapshot& snapshot, const results::DiskForeca
   return fmt::format("{} {}", effect, time_left_text(Duration{disk.full_ms.value() - snapshot.at_ms}));
 }
 
+// Says what is missing to forecast a disk whose growth is unknown.
+std::string unknown_growth_text(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
+                                const results::DiskForecast& disk) {
+  constexpr const char* kNeedsHistory = "There is not enough history for a forecast.";
+  if (disk.lacks_trend()) return snapshot.is_scan ? "Scan the whole cluster for a forecast." : kNeedsHistory;
+
+  const std::int64_t bytes_per_day = rounded(lasting_bytes_per_day(evaluation.growth));
+  const bool lacks_size = !is_index_disk(disk) && disk.size_bytes <= 0;
+  if (!lacks_size || bytes_per_day <= 0) return kNeedsHistory;
+  return fmt::format("The topics grow by {} per day. A forecast needs the disk size (httpServerEnabled=true).",
+                     format_bytes(bytes_per_day));
+}
+
+bool knows_growth_of_all_topics(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
+  if (!snapshot.covers_all_topics() || evaluation.storage.may_omit_topics()) return false;
+  return evaluation.growth.unknown_bytes == 0 && partly_read_bytes(snapshot, evaluation) == 0;
+}
+
 std::string no_fill_date_text(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
                               const results::DiskForecast& disk) {
-  if (!disk.is_known()) {
-    if (disk.lacks_trend() && snapshot.is_scan) return "Scan the whole cluster for a forecast.";
-    const auto per_day = rounded(lasting_bytes_per_day(evaluation.growth));
-    if (disk.lacks_trend() || is_index_disk(disk) || disk.size_bytes > 0 || per_day <= 0)
-      return "There is not enough history for a forecast.";
-    return fmt::format("The topics grow by {} per day. A forecast needs the disk size (httpServerEnabled=true).",
-                       format_bytes(per_day));
-  }
-  if (!evaluation.growth.caveat.empty()) {
-    const bool knows_topics = cluster_topic_bytes(snapshot, evaluation) && !evaluation.storage.may_omit_topics() &&
-                              evaluation.growth.unknown_bytes == 0 && partly_read_bytes(snapshot, evaluation) == 0;
-    if (!knows_topics) return "There is no forecast.";
+  if (!disk.is_known()) return unknown_growth_text(snapshot, evaluation, disk);
+
+  const bool omits_much_growth = !evaluation.growth.caveat.empty();
+  if (omits_much_growth) {
+    if (!knows_growth_of_all_topics(snapshot, evaluation)) return "There is no forecast.";
     return fmt::format("At the current traffic, backlogs and retained data will not fill it within {:.0f} days.",
                        in_days(kForecastHorizon));
   }
-  if (disk.unexplained_per_day || disk.trend_per_day) return "At the current traffic, it is not forecast to fill.";
+  const bool has_measured_growth = disk.unexplained_per_day || disk.trend_per_day;
+  if (has_measured_growth) return "At the current traffic, it is not forecast to fill.";
   return "At the current traffic, topic data will not fill it. The growth of other data is not known yet.";
 }
 
