@@ -194,7 +194,9 @@ struct DiskForecast : Disk {
   // True if the disk's growth can be forecast, from either the topics' growth or the disk's usage history.
   bool is_known() const {
     if (lacks_trend()) return full_ms.has_value();
-    return usage_per_new_byte > 0 || unexplained_per_day || trend_per_day || rises_fast;
+    const bool can_project_topics = usage_per_new_byte > 0;
+    const bool has_measured_growth = unexplained_per_day || trend_per_day;
+    return can_project_topics || has_measured_growth || rises_fast;
   }
 };
 
