@@ -311,6 +311,22 @@ class Advisor {
     return action;
   }
 
+  // The step has a command only if no setting leaves out topics, because the command repeats the user's settings.
+  Action scan_whole_cluster_step() const {
+    std::string_view setting;
+    if (situation_.snapshot.shard.count > 1) {
+      setting = "clusters[].shards";
+    } else if (situation_.snapshot.selection.has_patterns()) {
+      setting = "clusters[].namespaces";
+    }
+    if (setting.empty()) {
+      return {Step::kAddSpace, "the bookies", "Scan the whole cluster to see what fills the disks.",
+              invocation_.scan_cluster()};
+    }
+    return {Step::kAddSpace, "the bookies",
+            fmt::format("Scan the whole cluster without {} to see what fills the disks, or add disk space.", setting)};
+  }
+
   // Adds general advice where the specific actions are not enough: add disk space, check access, or start monitoring.
   void add_fallback_steps() {
     const auto is_full_index = [&](const auto& disk) {
@@ -319,15 +335,9 @@ class Advisor {
     // Deleting retained data does not count as a solution here, so that more disk space is suggested as an alternative.
     const bool is_solved = ends_risk_with_loss_below(Loss::kRetainedData);
     const bool is_full = disk_headroom_ == DiskHeadroom::kAtRisk || has_read_only_bookie_;
-    const bool is_sharded = situation_.snapshot.shard.count > 1;
-    if ((is_sharded || situation_.snapshot.selection.has_patterns()) && is_short_of_space(disk_headroom_)) {
-      const std::string_view setting = is_sharded ? "clusters[].shards" : "clusters[].namespaces";
-      actions_.push_back(
-          {Step::kAddSpace, "the bookies",
-           fmt::format("Scan the whole cluster without {} to see what fills the disks, or add disk space.", setting)});
-    } else if (situation_.snapshot.filtered && is_short_of_space(disk_headroom_)) {
-      actions_.push_back({Step::kAddSpace, "the bookies", "Scan the whole cluster to see what fills the disks.",
-                          invocation_.scan_cluster()});
+    const bool leaves_out_topics = situation_.snapshot.filtered || situation_.snapshot.shard.count > 1;
+    if (leaves_out_topics && is_short_of_space(disk_headroom_)) {
+      actions_.push_back(scan_whole_cluster_step());
     } else if ((is_full && !is_solved) || std::ranges::any_of(evaluation_.disks, is_full_index)) {
       actions_.push_back(
           {Step::kAddSpace, "the bookies",
