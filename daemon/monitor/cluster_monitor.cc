@@ -238,7 +238,7 @@ asio::awaitable<void> ClusterMonitor::restore_inventory_from_history() {
   };
   co_await async::offload(pool_.get_executor(), job);
   for (const auto& bookie : detect::known_bookies(history_.series())) {
-    inventory_.restore_bookie(bookie.name, bookie.status, bookie.since_ms);
+    inventory_.restore_bookie(bookie);
   }
 }
 

@@ -89,11 +89,8 @@ void Bookies::begin_poll(TimeMs now) {
   }
 }
 
-void Bookies::restore(const std::string& name, int status, TimeMs since_ms) {
-  auto& view = bookies_[name].view;
-  view.name = name;
-  view.status = status;
-  view.status_since_ms = since_ms;
+void Bookies::restore(const model::BookieView& saved) {
+  bookies_[saved.name].view = saved;
   any_responded_ = true;
 }
 

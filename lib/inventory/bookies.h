@@ -26,8 +26,8 @@ class Bookies {
  public:
   void begin_poll(TimeMs now);
 
-  // Restores a bookie's last `bookie_SERVER_STATUS` value, and the time it changed, from saved state.
-  void restore(const std::string& name, int status, TimeMs since_ms);
+  // Restores a bookie from saved state. Its status and disks hold until valid metrics arrive.
+  void restore(const model::BookieView& saved);
 
   // Stores the bookie `ids` that the brokers list. Drops the state of bookies that are no longer listed.
   void set_listed_bookies(const std::vector<std::string>& ids);

@@ -216,9 +216,15 @@ void Inventory::restore_topic(RestoredTopic topic) {
   state_.topics.restore(std::move(topic));
 }
 
-void Inventory::restore_bookie(const std::string& name, int status, TimeMs since_ms) {
-  state_.topology.restore_bookie(name);
-  state_.bookies.restore(name, status, since_ms);
+void Inventory::restore_bookie(model::BookieView saved) {
+  // A scan has no alert to hold, so it reports only the disks that it can read.
+  if (state_.options.single_scan) {
+    saved.dir_usage_ratio.clear();
+    saved.index_usage_ratio.clear();
+    saved.capacity_bytes.reset();
+  }
+  state_.topology.restore_bookie(saved.name);
+  state_.bookies.restore(saved);
 }
 
 void Inventory::reconfigure(const settings::Detect& thresholds, const NamespaceSelection& namespaces) {

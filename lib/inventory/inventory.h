@@ -27,7 +27,7 @@ class Inventory {
   // Call these before the first poll to restore saved state. Restored topics and bookies are assumed to exist until a
   // response shows otherwise.
   void restore_topic(RestoredTopic topic);
-  void restore_bookie(const std::string& name, int status, TimeMs since_ms);
+  void restore_bookie(model::BookieView saved);
 
   // Applies the thresholds and the namespace selection from the next poll on, and keeps all responses about the
   // selected namespaces. Call between polls. Visits every topic.

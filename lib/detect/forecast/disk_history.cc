@@ -127,6 +127,24 @@ void observe_disks(const model::Snapshot& snapshot, const results::Evaluation& e
   if (snapshot.covers_all_topics() && topics.loaded > 0) add(kPublishRateSeries, topics.published_bytes_per_second);
 }
 
+void restore_last_disk_usage(const history::TimeSeriesStore& store, model::BookieView& bookie) {
+  const std::string prefix = disk_series_name(bookie.name, "");
+  std::map<std::string, history::Point> last_sample_by_dir;
+  store.for_each([&](std::string_view name, const history::Series& series) {
+    if (!name.starts_with(prefix)) return;
+    const std::string dir(name.substr(prefix.size()));
+    last_sample_by_dir[dir] = history::Point{series.last_ms(), series.last_value()};
+    bookie.read_ms = std::max(bookie.read_ms, series.last_ms());
+  });
+
+  for (const auto& [dir, sample] : last_sample_by_dir) {
+    const bool was_removed = sample.at < bookie.read_ms;
+    if (was_removed) continue;
+    auto& usage_by_dir = dir.starts_with(model::kIndexDirPrefix) ? bookie.index_usage_ratio : bookie.dir_usage_ratio;
+    usage_by_dir[dir] = static_cast<double>(sample.value) / kMillion;
+  }
+}
+
 void backfill_disks(const model::Snapshot& snapshot, const history::TrendBackfill& trends, const Thresholds& thresholds,
                     history::TimeSeriesStore& store) {
   const auto window = thresholds.disk_window;

@@ -132,8 +132,7 @@ class Monitor {
     } else {
       history_.emplace();
     }
-    for (const auto& bookie : detect::known_bookies(history_->series()))
-      inventory.restore_bookie(bookie.name, bookie.status, bookie.since_ms);
+    for (const auto& bookie : detect::known_bookies(history_->series())) inventory.restore_bookie(bookie);
   }
 
  private:

@@ -82,7 +82,11 @@ TEST_CASE("a writable status is accepted unless a read-only bookie has just rest
 
 TEST_CASE("a restored bookie status holds until valid metrics arrive") {
   inventory::Bookies bookies;
-  bookies.restore(kBookie, /*status=*/0, kStart);
+  model::BookieView saved;
+  saved.name = kBookie;
+  saved.status = 0;
+  saved.status_since_ms = kStart;
+  bookies.restore(saved);
   bookies.begin_poll(kStart + kMinute);
   CHECK(bookies.take_due_requests({kBookie}).size() == 1);
   CHECK(ingest(bookies, kStart + kMinute, Endpoint::kBookieMetrics, "<html></html>").has_error());

@@ -1,8 +1,7 @@
 #pragma once
-// Persists the last status of each bookie. Without it, restarting Tidemark while a read-only bookie is unreachable
-// would resolve the alert.
+// Persists the last status and the disks of each bookie. Without it, restarting Tidemark while a read-only or filling
+// bookie is unreachable would resolve the alert.
 
-#include <string>
 #include <vector>
 
 #include "history/series/time_series_store.h"
@@ -10,16 +9,11 @@
 
 namespace tidemark::detect {
 
-// Saves the status of every bookie whose status is known.
+// Saves the status, disk size and usage limit of every bookie whose status is known.
 void observe_bookie_status(const model::Snapshot& snapshot, history::TimeSeriesStore& store);
 
-struct KnownBookie {
-  std::string name;
-  int status = 0;       // value of the bookie_SERVER_STATUS metric
-  TimeMs since_ms = 0;  // when the bookie entered this status
-};
-
-// Returns the bookies saved by the most recent poll, sorted by name.
-std::vector<KnownBookie> known_bookies(const history::TimeSeriesStore& store);
+// Returns the bookies saved by the most recent poll, sorted by name. Each is unreachable, and has only its status, disk
+// size and usage limit, and the last usage that observe_disks() recorded.
+std::vector<model::BookieView> known_bookies(const history::TimeSeriesStore& store);
 
 }  // namespace tidemark::detect

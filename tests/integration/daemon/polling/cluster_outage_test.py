@@ -4,6 +4,7 @@ import json
 
 import pytest
 
+from support.aged_topic import AgedTopic
 from support.fake_bookie import Bookie
 from support.fake_broker import BROKER_STATS, TOPOLOGY, Broker, Subscription, Topic, topic_name
 from support.program import options, run, scan, states
@@ -71,6 +72,27 @@ def test_daemon_has_a_critical_finding_while_all_known_bookies_stop_responding(b
     for bookie in bookies:
         bookie.clear_overrides()
     wait_until(lambda: not shortage(daemon.findings()), "the finding resolves")
+
+
+def test_disk_page_holds_through_a_restart_while_the_metrics_port_is_blocked(broker, bookies, serve, tmp_path):
+    broker.topics = [AgedTopic("orders", Subscription("gone", backlog=120, idle_days=30))]
+    for bookie in bookies:
+        bookie.usage = [75]
+        bookie.configuration["diskUsageThreshold"] = "0.8"
+
+    def start():
+        daemon = serve(broker.url, overrides=urls_of(bookies), state__path=tmp_path / "state")
+        daemon.wait_total(2, "tidemark_finding", rule="disk_full_forecast", severity="critical")
+        return daemon
+
+    before = start()
+    dates = before.values("tidemark_bookie_full_timestamp_seconds")
+    before.end()
+    for bookie in bookies:
+        bookie.override(".*", **DEAD)
+    after = start()
+    assert after.values("tidemark_bookie_up") == [0, 0, 0]
+    assert after.values("tidemark_bookie_full_timestamp_seconds") == pytest.approx(dates, abs=3600)
 
 
 def test_fewer_listed_bookies_than_the_ensemble_size_is_critical(broker, bookies):
