@@ -222,6 +222,7 @@ Result<void> Bookies::ingest_metrics(Bookie& bookie, const model::Exchange& exch
   // the process has ended.
   if (!exchange.timed_out) bookie.blocked_by_store_query = false;
   before.refuses_connection = exchange.error.find(std::generic_category().message(ECONNREFUSED)) != std::string::npos;
+  before.times_out = exchange.timed_out;
   if (exchange.status != 200) {
     before.reachable = false;
     before.problem = describe_metrics_failure(exchange);

@@ -75,10 +75,10 @@ struct ClusterState {
   TimeMs metadata_read_ms = 0;             // last poll in which the metadata store was readable
   TimeMs metadata_failed_ms = 0;           // last poll in which a broker failed to read the metadata store
   TimeMs timed_out_ms = 0;                 // last poll in which a request other than for broker stats timed out
-  TimeMs entry_stored_after_ms = 0;        // see model::Snapshot
   std::int64_t triggered_topic_loads = 0;  // topic loads caused by Tidemark's requests
   // The number of newly seen topics whose cursor history may be restorable from Prometheus.
   std::size_t new_topics = 0;
+  std::map<std::int64_t, model::WriteActivity> writes_by_ensemble;  // see model::Snapshot
 };
 
 }  // namespace tidemark::inventory

@@ -137,7 +137,7 @@ void apply_per_topic_access(const ClusterState& state, model::Snapshot& snapshot
 void add_bookies(ClusterState& state, model::Snapshot& snapshot) {
   snapshot.bookies = state.bookies.views();
   snapshot.has_all_bookies = state.bookies.has_all_listed_bookies();
-  snapshot.entry_stored_after_ms = state.entry_stored_after_ms;
+  snapshot.writes_by_ensemble = state.writes_by_ensemble;
   // If no bookie responds, Tidemark may just have no network route to them. Report them all as down only if a broker
   // responds. A one-time scan never does so, because its bookie addresses may come from a state file written in another
   // network.

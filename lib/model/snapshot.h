@@ -452,6 +452,13 @@ struct BookieView {
   // The first poll since which the bookie has been `down` without interruption. 0 if that is unknown.
   TimeMs down_since_ms = 0;
   bool refuses_connection = false;  // its HTTP port refuses connections
+  bool times_out = false;           // the last request for its metrics timed out
+};
+
+// What the statistics of some topics show about writes to the bookies. A time is 0 if no such write was seen.
+struct WriteActivity {
+  TimeMs stored_after_ms = 0;  // a topic has stored a new entry after this time, so enough bookies were writable
+  TimeMs failed_after_ms = 0;  // a topic has received messages after this time, and stored none of them
 };
 
 // How many topics exist (`listed`), how many of them were evaluated, and how many could not be (`unknown`).
@@ -509,8 +516,8 @@ struct Snapshot {
   std::vector<BrokerView> brokers;
   std::vector<BookieView> bookies;
   bool has_all_bookies = false;  // `bookies` has one entry for each bookie in the brokers' list
-  // Some topic has stored a new entry after this time, so enough bookies were writable. 0 if no such entry was seen.
-  TimeMs entry_stored_after_ms = 0;
+  // The latest writes to the namespaces with each ensemble size.
+  std::map<std::int64_t, WriteActivity> writes_by_ensemble;
   bool has_unread_lists = false;  // a list of tenants, namespaces or topics could not be read
   // Text for the operator that says why the metadata store appears to be down. Empty if it appears to work.
   std::string metadata_store_symptom;

@@ -201,6 +201,7 @@ bool TopicCacheEntry::ingest_broker_stats(pulsar::BrokerStatsTopic response, con
   unacknowledged_span_seconds = static_cast<float>(inventory::unacknowledged_span_seconds(response));
   backlog_bytes = std::max<std::int64_t>(0, response.backlog_bytes);
   storage_bytes = std::max<std::int64_t>(0, response.storage_bytes);
+  messages_in = response.messages_in;
   // Move the hash of the JSON out of the response before comparing responses. The hash also changes with fields that
   // Tidemark does not use.
   fingerprint = std::exchange(response.fingerprint, {});

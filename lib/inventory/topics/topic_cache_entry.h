@@ -147,6 +147,7 @@ struct TopicCacheEntry {
   pulsar::Fingerprint fingerprint;
   std::int64_t backlog_bytes = 0;  // never negative
   std::int64_t storage_bytes = 0;  // never negative
+  std::int64_t messages_in = 0;
   // Since when a subscription with consumers has had a backlog that has not shrunk.
   model::OptionalInt64 backlog_since_ms;
 

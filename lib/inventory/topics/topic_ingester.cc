@@ -70,23 +70,38 @@ struct StorageSample {
   TimeMs measured_after_ms = 0;  // 0 if there is no report
   std::uint64_t epoch = 0;
   std::int64_t bytes = 0;
+  std::int64_t messages_in = 0;
 };
 
+std::int64_t ensemble_size_of(const Topology& topology, const std::string& ns) {
+  const std::int64_t by_default = topology.defaults().ensemble.value_or(1);
+  const auto found = topology.namespaces().find(ns);
+  if (found == topology.namespaces().end()) return by_default;
+  return found->second.ensemble.value_or(by_default);
+}
+
 // Records that the bookies have accepted a write, if the topic has grown without a reload. The publish counters cannot
-// show that, because a broker also counts the messages that it fails to store.
-void note_storage_growth(ClusterState& state, const StorageSample& before, const StorageSample& now) {
-  if (before.measured_after_ms == 0 || before.epoch != now.epoch || now.bytes <= before.bytes) return;
-  state.entry_stored_after_ms = std::max(state.entry_stored_after_ms, before.measured_after_ms);
+// show that, because a broker also counts the messages that it fails to store. If only they rise, writes have failed.
+void note_writes(ClusterState& state, const std::string& ns, const StorageSample& before, const StorageSample& now) {
+  if (before.measured_after_ms == 0 || before.epoch != now.epoch) return;
+  const bool has_stored = now.bytes > before.bytes;
+  const bool has_failed = now.bytes == before.bytes && now.messages_in > before.messages_in;
+  if (!has_stored && !has_failed) return;
+
+  model::WriteActivity& writes = state.writes_by_ensemble[ensemble_size_of(state.topology, ns)];
+  TimeMs& latest_ms = has_stored ? writes.stored_after_ms : writes.failed_after_ms;
+  latest_ms = std::max(latest_ms, before.measured_after_ms);
 }
 
 StorageSample storage_in_broker_stats(const TopicCacheEntry& entry, Duration stats_period) {
   if (!entry.broker_stats.response) return {};
-  return {entry.broker_stats.at_ms - stats_period.count(), entry.epoch, entry.storage_bytes};
+  return {entry.broker_stats.at_ms - stats_period.count(), entry.epoch, entry.storage_bytes, entry.messages_in};
 }
 
 StorageSample storage_in_topic_stats(const TopicCacheEntry& entry) {
   if (!entry.stats.response) return {};
-  return {entry.stats.at_ms, entry.epoch, entry.stats.response.unpack().storage_bytes};
+  const pulsar::TopicStats stats = entry.stats.response.unpack();
+  return {entry.stats.at_ms, entry.epoch, stats.storage_bytes, stats.messages_in};
 }
 
 }  // namespace
@@ -208,7 +223,7 @@ void TopicIngester::store_broker_stats_topic(TopicCacheEntry& entry, const std::
   const Duration stats_period = state_.topology.stats_period();
   const StorageSample storage_before = storage_in_broker_stats(entry, stats_period);
   const bool changed = entry.ingest_broker_stats(std::move(topic), broker, now, stats_period, json);
-  note_storage_growth(state_, storage_before, storage_in_broker_stats(entry, stats_period));
+  note_writes(state_, entry.ns, storage_before, storage_in_broker_stats(entry, stats_period));
   if (state_.options.replay) return;
   if (entry.epoch != epoch) state_.brokers.count_reload(broker);
   schedule_after_broker_stats(entry, changed || after_gap, now, intervals_.for_topic(entry));
@@ -258,8 +273,9 @@ Result<void> TopicIngester::ingest_stats(TopicCacheEntry& entry, const model::Ex
   }
   const StorageSample storage_before = storage_in_topic_stats(entry);
   const std::int64_t storage_bytes = stats->storage_bytes;
+  const std::int64_t messages_in = stats->messages_in;
   entry.ingest_stats(std::move(*stats), state_.now);
-  note_storage_growth(state_, storage_before, {state_.now, entry.epoch, storage_bytes});
+  note_writes(state_, entry.ns, storage_before, {state_.now, entry.epoch, storage_bytes, messages_in});
   entry.load_hint = pulsar::LoadHint::kLoaded;
   entry.schedule_info_for_new_subscriptions(state_.clocks.broker_offset(exchange.name));
   return {};

@@ -10,36 +10,48 @@
 namespace tidemark::detect {
 namespace {
 
-// Returns the fewest writable bookies with which some namespace can still be written.
-std::int64_t smallest_ensemble(const model::Snapshot& snapshot) {
-  std::int64_t smallest = snapshot.defaults.ensemble.value_or(1);
-  for (const auto& [name, ns] : snapshot.namespaces) smallest = std::min(smallest, ns.ensemble.value_or(smallest));
-  return smallest;
-}
-
-// Returns since when so many bookies have been silent that every write would fail if they were down. Returns 0 if that
-// is not the case, or the time is unknown. `writable` counts the other bookies that may be writable.
-TimeMs total_silence_since_ms(const model::Snapshot& snapshot, std::int64_t writable) {
+// Returns since when so many bookies have been silent that writes would fail if they were down. Returns 0 if that is
+// not the case, or the time is unknown. `capacity` counts every silent bookie as down.
+TimeMs silent_shortage_since_ms(const model::Snapshot& snapshot, const WriteCapacity& capacity) {
   std::vector<TimeMs> newest_first;
   for (const auto& bookie : snapshot.bookies) {
     if (bookie.state() == model::BookieState::kNotResponding) newest_first.push_back(bookie.down_since_ms);
   }
   std::ranges::sort(newest_first, std::greater{});
-  const std::int64_t missing = smallest_ensemble(snapshot) - writable;
+  const std::int64_t missing = -capacity.spare_count().value_or(0);
   if (missing <= 0 || missing > std::ssize(newest_first)) return 0;
   return newest_first[static_cast<std::size_t>(missing - 1)];
 }
 
-// True if a topic has recently stored an entry, and did so after `since_ms`. Also true while it is too early to tell.
-bool writes_may_have_continued(const model::Snapshot& snapshot, TimeMs since_ms) {
+bool is_too_early_to_see_writes(const model::Snapshot& snapshot, TimeMs since_ms) {
   // Broker stats are up to one period old. Growth shows in the poll after that, or in the next one.
   const std::chrono::seconds stats_period{snapshot.defaults.stats_period_seconds.value_or(60)};
   const Duration time_to_see_writes = stats_period + 2 * snapshot.interval;
-  if (!snapshot.is_scan && Duration{snapshot.at_ms - since_ms} < time_to_see_writes) return true;
-  // Allow for pauses in the traffic and for broker restarts, but still notice if the silent bookies fail later.
-  constexpr Duration kMaxWritePause = std::chrono::minutes{10};
-  const Duration without_writes{snapshot.at_ms - snapshot.entry_stored_after_ms};
-  return snapshot.entry_stored_after_ms >= since_ms && without_writes <= time_to_see_writes + kMaxWritePause;
+  return !snapshot.is_scan && Duration{snapshot.at_ms - since_ms} < time_to_see_writes;
+}
+
+// Returns how many of the silent bookies that writes need may only have a blocked metrics port. `capacity` counts every
+// silent bookie as down.
+std::int64_t count_possibly_blocked(const model::Snapshot& snapshot, const WriteCapacity& capacity) {
+  const TimeMs since_ms = silent_shortage_since_ms(snapshot, capacity);
+  if (since_ms == 0) return 0;
+  if (is_too_early_to_see_writes(snapshot, since_ms)) return capacity.not_responding;
+
+  bool has_stored_since = false;
+  for (const auto& [ensemble, writes] : snapshot.writes_by_ensemble) {
+    const bool needs_silent_bookies = ensemble > capacity.writable();
+    if (!needs_silent_bookies) continue;
+    const bool is_failing = writes.failed_after_ms > writes.stored_after_ms;
+    if (is_failing) return 0;
+    if (writes.stored_after_ms >= since_ms) has_stored_since = true;
+  }
+  if (has_stored_since) return capacity.not_responding;
+  if (snapshot.is_scan) return 0;  // One poll cannot show that writes fail.
+
+  // No producer has tried to write. A firewall usually drops packets, whereas a stopped bookie causes an error at once.
+  return std::ranges::count_if(snapshot.bookies, [](const model::BookieView& bookie) {
+    return bookie.state() == model::BookieState::kNotResponding && bookie.times_out;
+  });
 }
 
 }  // namespace
@@ -52,8 +64,6 @@ WriteCapacity::WriteCapacity(const model::Snapshot& snapshot)
   read_only = count(model::BookieState::kReadOnly);
   unregistered = count(model::BookieState::kUnregistered);
   not_responding = count(model::BookieState::kNotResponding);
-  const TimeMs silent_since_ms = total_silence_since_ms(snapshot, writable());
-  if (silent_since_ms != 0 && writes_may_have_continued(snapshot, silent_since_ms)) not_responding = 0;
   for (const auto& [name, ns] : snapshot.namespaces) {
     if (ns.ensemble <= all) {
       ensemble = std::max(ensemble, ns.ensemble);
@@ -61,6 +71,8 @@ WriteCapacity::WriteCapacity(const model::Snapshot& snapshot)
       too_large = name;
     }
   }
+  const std::int64_t possibly_blocked = count_possibly_blocked(snapshot, *this);
+  not_responding -= possibly_blocked;
 }
 
 std::optional<std::int64_t> WriteCapacity::spare_count() const {

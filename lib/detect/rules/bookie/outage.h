@@ -11,8 +11,8 @@
 namespace tidemark::detect {
 
 // Counts the writable and unavailable bookies, to tell whether enough remain to create a ledger. A
-// firewall can block the bookies' metrics port while they accept writes. So if no topic could be written without the
-// silent bookies, they count as unavailable only once the topics have been seen not to grow.
+// firewall can block the bookies' metrics port while they accept writes. So silent bookies that writes need count as
+// unavailable only if the topics fail to store messages. Without any writes, those that do not time out count too.
 struct WriteCapacity {
   explicit WriteCapacity(const model::Snapshot& snapshot);
 

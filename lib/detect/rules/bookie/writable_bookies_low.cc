@@ -70,7 +70,8 @@ extern constexpr Rule kRule{
     .severity = model::Severity::kCritical,
     .description = "Fewer bookies are writable than the ensemble size requires, or the last spare bookie is lost.",
     .needs =
-        "One poll. If too few bookies respond, three minutes in which no topic grows; the cause is then `unconfirmed`.",
+        "One poll. If too few bookies respond, three minutes without a successful write; the cause is then "
+        "`unconfirmed`.",
     .remedy = "Free disk space, start any stopped bookies, or add bookies.",
     .needs_topic = [](const TopicContext& c) { return c.topic.last_ledger_failed; },
     .check_cluster = check,

@@ -18,6 +18,9 @@ namespace {
 struct Cluster {
   bool has_network = true;
   int silent_bookies = 0;
+  bool times_out = false;  // otherwise the requests to a silent bookie fail at once
+  bool publishes = true;
+  int namespace_ensemble = 0;  // overrides the default unless it is 0
   bool stores_entries = true;  // the broker counts the published messages in either case
   int bookie_status = kWritable;
 
@@ -42,17 +45,26 @@ struct Cluster {
   void respond(model::Target target, const std::string& name, pulsar::Endpoint endpoint, const std::string& body,
                bool responds) {
     const int status = responds && has_network ? 200 : 0;
-    (void)inventory_.ingest({now_, target, name, pulsar::fixed_path(endpoint), status, body});
+    model::Exchange exchange{now_, target, name, pulsar::fixed_path(endpoint), status, body};
+    exchange.timed_out = !responds && times_out;
+    (void)inventory_.ingest(exchange);
   }
 
   char poll_once() {
     now_ += kMinute;
-    ++published_;
-    if (stores_entries) ++stored_;
+    if (publishes) ++published_;
+    if (publishes && stores_entries) ++stored_;
     inventory_.begin_poll(now_);
     const std::string& broker = inventory_.options().seed;
     respond(model::Target::kBroker, broker, pulsar::Endpoint::kRuntimeConfiguration,
             R"({"managedLedgerDefaultEnsembleSize":"2"})", /*responds=*/true);
+    if (namespace_ensemble != 0) {
+      const std::string policies =
+          fmt::format(R"({{"persistence":{{"bookkeeperEnsemble":{},"bookkeeperWriteQuorum":1}}}})", namespace_ensemble);
+      const model::Exchange exchange{now_,    model::Target::kBroker, broker, pulsar::policies_path("acme/shop"), 200,
+                                     policies};
+      REQUIRE(inventory_.ingest(exchange).has_value());
+    }
     const std::string topic = fmt::format(
         R"({{"publishers":[],"subscriptions":{{}},"storageSize":{},"backlogSize":0,"msgInCount":{},"bytesInCount":{}}})",
         10 * stored_, published_, 10 * published_);
@@ -87,12 +99,52 @@ TEST_CASE("a blocked metrics port is no outage while topics grow, but a later fa
   cluster.silent_bookies = GENERATE(2, 3);
   CHECK(cluster.poll(60) == std::string(60, '.'));
   CHECK(cluster.outage.empty());
+  cluster.publishes = false;
+  CHECK(cluster.poll(60) == std::string(60, '.'));
+  cluster.publishes = true;
   cluster.stores_entries = false;
-  CHECK(cluster.poll(13) == "...........uu");
+  CHECK(cluster.poll(2) == "uu");
+}
+
+TEST_CASE("on an idle cluster, bookies that time out are an outage only once a write fails") {
+  Cluster cluster;
+  cluster.publishes = false;
+  cluster.times_out = true;
+  REQUIRE(cluster.poll(3) == "...");
+  cluster.silent_bookies = GENERATE(2, 3);
+  CHECK(cluster.poll(60) == std::string(60, '.'));
+  cluster.publishes = true;
+  cluster.stores_entries = false;
+  CHECK(cluster.poll(2) == "uu");
+}
+
+TEST_CASE("killed bookies are an unconfirmed outage on an idle cluster too") {
+  Cluster cluster;
+  cluster.publishes = false;
+  REQUIRE(cluster.poll(3) == "...");
+  cluster.silent_bookies = 3;
+  CHECK(cluster.poll(5) == "...uu");
+}
+
+TEST_CASE("with mixed ensemble sizes, only the writes that need a silent bookie show that it is up") {
+  Cluster cluster;
+  SECTION("the namespace needs all three bookies") {
+    cluster.namespace_ensemble = 3;
+    REQUIRE(cluster.poll(3) == "...");
+    cluster.silent_bookies = 1;
+    CHECK(cluster.poll(5) == ".....");
+  }
+  SECTION("the namespace needs only the bookie that responds") {
+    cluster.namespace_ensemble = 1;
+    REQUIRE(cluster.poll(3) == "...");
+    cluster.silent_bookies = 2;
+    CHECK(cluster.poll(5) == "...uu");
+  }
 }
 
 TEST_CASE("dead bookies are an unconfirmed outage after three minutes, although producers keep sending") {
   Cluster cluster;
+  cluster.times_out = GENERATE(false, true);
   REQUIRE(cluster.poll(3) == "...");
   cluster.silent_bookies = GENERATE(2, 3);
   // The first broker stats after the failure still show earlier writes.
