@@ -30,8 +30,6 @@ void add_missing_data_notes(const ClusterState& state, const std::vector<std::st
   }
 }
 
-constexpr const char* kSelectedNamespacesNote = "Only the namespaces that clusters[].namespaces selects are monitored.";
-
 void add_untracked_counts(ClusterState& state, model::Snapshot& snapshot) {
   const model::Untracked untracked = state.topics.count_untracked();
   snapshot.untracked = untracked;
@@ -50,8 +48,8 @@ void apply_namespace_selection(const ClusterState& state, model::Snapshot& snaps
     snapshot.selection_note =
         fmt::format("Left out by clusters[].namespaces: {}{}.", names.front(),
                     names.size() > 1 ? " and " + counted(names.size() - 1, "more namespace") : "");
-  } else if (!state.topology.has_namespace_list()) {
-    snapshot.selection_note = kSelectedNamespacesNote;
+  } else if (!state.topology.has_all_namespace_lists()) {
+    snapshot.selection_note = "Only the namespaces that clusters[].namespaces selects are monitored.";
   }
 }
 
@@ -72,8 +70,7 @@ std::vector<std::string> describe_scope(const Options& options, const std::strin
   } else if (!filter.tenant.empty()) {
     notes.push_back(fmt::format("Topics outside the tenant {} are left out.", filter.tenant));
   }
-  if (filter.namespaces.has_patterns())
-    notes.push_back(selection_note.empty() ? kSelectedNamespacesNote : selection_note);
+  if (!selection_note.empty()) notes.push_back(selection_note);
   if (options.filtered_recording) notes.emplace_back("The recording has only some of the cluster's topics.");
   return notes;
 }
@@ -172,11 +169,13 @@ std::shared_ptr<model::Snapshot> build_snapshot(ClusterState& state) {
   snapshot->shard = state.options.shard;
   snapshot->compact_command = state.options.compact_command;
   snapshot->curl_command = state.options.curl_command;
-  snapshot->filtered = state.options.filtered_recording || state.options.filter.is_set();
   snapshot->is_scan = state.options.single_scan || (state.options.replay && state.previous_poll_ms == 0);
   snapshot->version = state.topology.version();
   snapshot->namespaces = state.topology.namespaces();
   if (state.options.filter.namespaces.has_patterns()) apply_namespace_selection(state, *snapshot);
+  const bool is_within_one_tenant = !state.options.filter.tenant_name().empty();
+  const bool may_exclude_namespaces = !snapshot->selection_note.empty();
+  snapshot->filtered = state.options.filtered_recording || is_within_one_tenant || may_exclude_namespaces;
   snapshot->scope_notes = describe_scope(state.options, snapshot->selection_note);
   snapshot->defaults = state.topology.defaults();
   snapshot->topic_policies = state.topic_policies.resolve(state.topology);

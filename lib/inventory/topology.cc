@@ -221,6 +221,13 @@ bool Topology::lacks_namespace(const std::string& tenant, const std::string& ns)
   return !tenants_.contains(tenant);
 }
 
+bool Topology::has_all_namespace_lists() const {
+  const auto lacks_list = [&](const std::string& tenant) {
+    return options_.filter.matches_tenant(tenant) && !namespaces_by_tenant_.contains(tenant);
+  };
+  return has_namespace_list() && std::ranges::none_of(tenants_, lacks_list);
+}
+
 bool Topology::is_namespace_listed(const std::string& ns) const {
   const auto known = namespaces_by_tenant_.find(ns.substr(0, ns.find('/')));
   return known != namespaces_by_tenant_.end() && known->second.contains(ns);

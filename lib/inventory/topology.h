@@ -64,6 +64,8 @@ class Topology {
   bool has_broker_list() const { return has_broker_list_; }
   // Whether the namespaces of at least one tenant have been listed.
   bool has_namespace_list() const { return !namespaces_by_tenant_.empty(); }
+  // Whether the namespaces of every tenant that the filter selects have been listed.
+  bool has_all_namespace_lists() const;
   // Whether a list of tenants, namespaces or topics has failed in this refresh round, so that topics may be missing.
   bool has_unread_lists() const { return !unread_lists_.empty(); }
   const std::vector<std::string>& bookies() const { return bookies_; }

@@ -178,6 +178,7 @@ def test_index_disk_is_forecast_from_its_own_history(prometheus):
 def test_daemon_that_monitors_some_topics_restores_the_disk_history_from_its_own_metrics(tmp_path, selection):
     """This Prometheus has no metrics of brokers or bookies."""
     with Broker(cluster="sharded") as broker, Bookie(86) as bookie:
+        broker.topics.append(Topic("keys", ns="acme/vault"))
         backfill(tmp_path, exported_series(bookie.authority))
         with Prometheus(tmp_path, []) as running:
             running.wait_for("vector(1)")
