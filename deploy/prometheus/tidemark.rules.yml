@@ -204,8 +204,8 @@ groups:
         annotations:
           summary: >-
             Disk usage in cluster {{ $labels.pulsar_cluster }} is growing
-            {{ if printf `tidemark_finding{rule="disk_growth_flat_traffic",cause="unattributed",pulsar_cluster=%q}` $labels.pulsar_cluster | query -}}
-            steadily.{{ else }}while traffic is flat.{{ end }}
+            {{- if printf `tidemark_finding{rule="disk_growth_flat_traffic",cause!="unattributed",pulsar_cluster=%q}` $labels.pulsar_cluster | query }}, even at constant traffic.
+            {{- else }} steadily.{{ end }}
           description: >-
             If the growth continues, bookies become read-only.
             {{- with printf `tidemark_finding{rule="disk_growth_flat_traffic",cause!="",pulsar_cluster=%q}` $labels.pulsar_cluster | query }}

@@ -358,8 +358,14 @@ def test_alert_for_disk_growth_with_flat_traffic_describes_the_source_of_the_gro
     growth = "tidemark_namespace_disk_growth_bytes_per_second"
     check(tmp_path, [constant("tidemark_finding", 1, severity="warning", cause=cause, **GROWTH), constant(growth, 1.5 * rate, pulsar_namespace="shop/us"),
                      constant(growth, 2 * rate, instance="b", **NAMESPACE)], [
-        notification("TidemarkDiskGrowthFlatTraffic", CLUSTER, "?cluster=prod", summary="Disk usage in cluster prod is growing while traffic is flat.",
+        notification("TidemarkDiskGrowthFlatTraffic", CLUSTER, "?cluster=prod", summary="Disk usage in cluster prod is growing, even at constant traffic.",
                      description=f"If the growth continues, bookies become read-only. {expected}", largest_disk_use=UNKNOWN_USE)])
+
+
+@pytest.mark.parametrize("samples", [pytest.param("1x60", id="finding"), pytest.param("1x40 stale", id="failed scrape")])
+def test_alert_for_unattributed_disk_growth_claims_nothing_about_the_traffic(tmp_path, samples):
+    finding = series("tidemark_finding", samples, severity="warning", cause="unattributed", **GROWTH)
+    summary_is(tmp_path, "TidemarkDiskGrowthFlatTraffic", [finding], 42, "Disk usage in cluster prod is growing steadily.")
 
 
 @pytest.mark.parametrize("floor, expected", [

@@ -184,7 +184,9 @@ extern constexpr Rule kRule{
     .name = "disk_growth_flat_traffic",
     .level = model::Level::kCluster,
     .severity = model::Severity::kWarning,
-    .description = "Bookie disk usage keeps growing although the publish rate does not.",
+    .description =
+        "Bookie disk usage keeps growing even at constant traffic. With the cause `unattributed`, the traffic is "
+        "unknown.",
     .needs = "One poll. Growth that no topic explains needs about a week.",
     .remedy =
         "Remove or repair what the finding names. If no topic explains the growth, check compaction and other files.",
