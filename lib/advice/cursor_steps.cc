@@ -107,7 +107,7 @@ class CursorSteps {
                             display_name_, model::name_of(cursor_.state), cursor_.partitions.count_in_worst_state,
                             cursor_.partitions.count)};
       case BacklogCause::kUnread:
-        return reach_brokers();
+        return is_in_namespace_over_memory_limit() ? raise_memory_limit() : reach_brokers();
       case BacklogCause::kUnloaded:
         return {Step::kLoadTopic, display_name_,
                 fmt::format("Load the topic of {}, whose backlog is unknown while it is unloaded. This resets the "
@@ -197,6 +197,19 @@ class CursorSteps {
     return {Step::kAskAboutKeptBacklog, display_name_,
             fmt::format("Keep {}, and ask its owner about the backlog. It is {}.{}", display_name_, reason,
                         backlog_age_sentence())};
+  }
+
+  bool is_in_namespace_over_memory_limit() const {
+    const auto& namespaces = situation_.snapshot.namespaces;
+    const auto found = namespaces.find(std::string(model::namespace_of(cursor_.topic)));
+    return found != namespaces.end() && found->second.oversized_topics > 0;
+  }
+
+  Action raise_memory_limit() const {
+    return {Step::kReachBrokers, display_name_,
+            fmt::format("Raise memory.max_bytes and restart Tidemark. The state of {} is unknown, and its namespace "
+                        "has subscriptions that are not monitored.",
+                        backlogs_.front()->display_label())};
   }
 
   Action reach_brokers() const {

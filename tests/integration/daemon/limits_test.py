@@ -1,4 +1,5 @@
 """Memory limits: when topics or subscriptions exceed a limit, known ones stay monitored and the limit is logged once."""
+import json
 import unittest
 
 from support.fake_broker import Broker, Subscription, Topic, default_topics
@@ -54,6 +55,8 @@ class Limits(unittest.TestCase):
             self.assertEqual(daemon.total("tidemark_namespace_reclaimable_bytes"), 0)
             self.assertEqual(daemon.total("tidemark_untracked", kind="subscriptions"), len(few) + OBJECTS)
             self.assertEqual((after["coverage"]["listed"], after["coverage"]["unknown"], after["removed"]), (2, 1, []))
+            steps = [action["summary"] for action in json.loads(daemon.get("/api/v1/overview")[1])["actions"]]
+            self.assertTrue(any(step.startswith("Raise memory.max_bytes") for step in steps), steps)
             self.broker.topics[0].subscriptions = few
             daemon.wait_states(gone="abandoned")
             self.assertEqual(daemon.total("tidemark_untracked"), 0)
