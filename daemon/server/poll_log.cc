@@ -16,6 +16,7 @@ namespace tidemark::daemon {
 void PollLog::update(const ClusterMonitor& monitor, const PollResult& result) {
   cluster_ = monitor.name();
   log_series_limit(result);
+  log_end_of_memory_limit(result.snapshot->untracked);
   log_problems(result.problems);
   log_outage(result.evaluation->outage.value_or(results::Outage{}).cause);
   log_access_changes(result);
@@ -31,6 +32,12 @@ void PollLog::log_series_limit(const PollResult& result) {
                "Too many time series; trends of new topics, namespaces and disks are not tracked. Raise "
                "memory.max_bytes. cluster=" +
                    cluster_);
+}
+
+void PollLog::log_end_of_memory_limit(const model::Untracked& untracked) {
+  const bool was_at_limit = std::exchange(is_at_memory_limit_, !untracked.is_empty());
+  if (was_at_limit && !is_at_memory_limit_)
+    log::info("limits", "All topics and subscriptions fit in the memory limit again. cluster=" + cluster_);
 }
 
 void PollLog::log_problems(const collect::Problems& problems) {

@@ -17,6 +17,8 @@ class PollLog {
 
  private:
   void log_series_limit(const PollResult& result);
+  // log_access_changes() logs the start, as a reason for missing data.
+  void log_end_of_memory_limit(const model::Untracked& untracked);
   void log_problems(const collect::Problems& problems);
   void log_outage(const std::string& cause);
   // Logs a changed access mode, new reasons for missing data, an untested Pulsar version and triggered topic loads.
@@ -31,6 +33,7 @@ class PollLog {
   std::int64_t logged_topic_load_count_ = 0;
   std::size_t missing_data_note_count_ = 0;
   bool series_limit_logged_ = false;
+  bool is_at_memory_limit_ = false;
   bool version_logged_ = false;
   bool clock_skew_logged_ = false;
 };

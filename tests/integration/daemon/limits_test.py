@@ -41,6 +41,7 @@ class Limits(unittest.TestCase):
             self.assertEqual(len(daemon.log_lines("are not monitored. Raise memory.max_bytes")), 1)
             self.broker.topics = default_topics()
             wait_until(lambda: daemon.total("tidemark_untracked") == 0, "all topics are tracked")
+            wait_until(lambda: daemon.log_lines("fit in the memory limit again"), "the recovery is logged")
 
     def test_topic_with_too_many_subscriptions_is_unknown_and_promises_no_reclaimable_bytes(self):
         with Daemon(self.broker.url, **SMALLEST) as daemon:
