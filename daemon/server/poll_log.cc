@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <chrono>
 #include <utility>
+#include <vector>
 
 #include "base/log.h"
 #include "base/units.h"
@@ -18,6 +19,7 @@ void PollLog::update(const ClusterMonitor& monitor, const PollResult& result) {
   log_series_limit(result);
   log_end_of_memory_limit(result.snapshot->untracked);
   log_problems(result.problems);
+  log_unread_bookies(result);
   log_outage(result.evaluation->outage.value_or(results::Outage{}).cause);
   log_access_changes(result);
   log_clock_problems(result);
@@ -50,6 +52,27 @@ void PollLog::log_problems(const collect::Problems& problems) {
                                   formats::escape_for_log(key.server), key.kind()));
     return true;
   });
+}
+
+void PollLog::log_unread_bookies(const PollResult& result) {
+  const auto is_unread_without_error = [&](const model::BookieView& bookie) {
+    const auto is_about_bookie = [&](const auto& problem) { return problem.first.server == bookie.name; };
+    return !bookie.reachable && !bookie.problem.empty() && std::ranges::none_of(result.problems, is_about_bookie);
+  };
+  const std::vector<model::BookieView>& bookies = result.snapshot->bookies;
+  if (std::ranges::all_of(bookies, &model::BookieView::reachable)) {
+    if (std::exchange(unread_bookies_logged_, false))
+      log::info("poll", "All bookies respond again. cluster=" + cluster_);
+    return;
+  }
+  const auto first = std::ranges::find_if(bookies, is_unread_without_error);
+  if (first == bookies.end() || unread_bookies_logged_) return;
+  unread_bookies_logged_ = true;
+  log::warning("poll",
+               fmt::format("Cannot read a bookie's disk usage. If the bookie is running, check "
+                           "clusters[].bookies.metrics_port. cluster={} bookie={} affected_bookies={} error=\"{}\"",
+                           cluster_, first->name, std::ranges::count_if(bookies, is_unread_without_error),
+                           formats::escape_for_log(first->problem)));
 }
 
 void PollLog::log_outage(const std::string& cause) {

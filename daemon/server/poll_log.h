@@ -20,6 +20,8 @@ class PollLog {
   // log_access_changes() logs the start, as a reason for missing data.
   void log_end_of_memory_limit(const model::Untracked& untracked);
   void log_problems(const collect::Problems& problems);
+  // Covers the discovered bookies, whose failed requests are not in PollResult::problems.
+  void log_unread_bookies(const PollResult& result);
   void log_outage(const std::string& cause);
   // Logs a changed access mode, new reasons for missing data, an untested Pulsar version and triggered topic loads.
   void log_access_changes(const PollResult& result);
@@ -34,6 +36,7 @@ class PollLog {
   std::size_t missing_data_note_count_ = 0;
   bool series_limit_logged_ = false;
   bool is_at_memory_limit_ = false;
+  bool unread_bookies_logged_ = false;
   bool version_logged_ = false;
   bool clock_skew_logged_ = false;
 };

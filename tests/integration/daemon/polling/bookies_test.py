@@ -4,6 +4,7 @@ import unittest
 
 from support.fake_broker import HTML, Broker, refusing_url
 from support.program import FAST, Daemon, options, run
+from support.waiting import wait_until
 
 METRICS = "bookie_SERVER_STATUS 1\nbookie_ledger_dir__a_usage 50.0\n"
 NO_BOOKIE = "the response contains no bookie metrics"
@@ -39,6 +40,17 @@ class Bookies(unittest.TestCase):
                     daemon.wait_total(0, "tidemark_bookie_dir_usage_ratio")
                     self.assertEqual(self.warnings(daemon), logged)
                     self.assertIn("Request recovered", daemon.log_text())
+
+    def test_wrong_metrics_port_of_a_discovered_bookie_is_logged_once_and_so_is_the_recovery(self):
+        self.bookie.override(".*", status=404)
+        with Daemon(self.broker.url, url_settings=self.discovery["named by the broker"]) as daemon:
+            daemon.wait_polls(3)
+            logged = self.warnings(daemon)
+            self.assertEqual(len(logged), 1, logged)
+            self.assertIn("clusters[].bookies.metrics_port", logged[0])
+            self.bookie.clear_overrides()
+            self.bookie.override("/metrics", body=METRICS, content_type="text/plain")
+            wait_until(lambda: daemon.log_lines("All bookies respond again"), "the recovery is logged")
 
     def test_reclaim_stuck_is_reported_only_if_entry_logs_rather_than_other_files_fill_the_disk(self):
         """The 90 entry logs fill the 1 GB disk if each has 10 MB, but not if each has 1 MB. Only the admin API reports their size limit."""
