@@ -51,7 +51,9 @@ void export_group_offloaded_bytes(Samples& out, const MetricSource& source) {
 // inactivity. The restore from Prometheus does not read this metric; see export_last_activity().
 void export_cursor_age(Samples& out, const MetricSource& source) {
   for (const auto& [cursor, labels] : source.cursors) {
-    std::optional<std::int64_t> age_ms = cursor->age.low_ms.get();
+    std::optional<std::int64_t> age_ms;
+    if (const std::optional<Duration> age = model::age_to_display(*cursor, source.evaluation->at_ms))
+      age_ms = age->count();
     bool is_confirmed = !cursor->age.confirmed_since_ms && !cursor->assumes_inactivity;
     if (last_known_state(*cursor) == model::State::kSuspect && cursor->backlog_age_ms.get() > age_ms) {
       age_ms = cursor->backlog_age_ms.get();
@@ -146,7 +148,7 @@ void export_largest_backlog(Samples& out, const MetricSource& source) {
 constexpr auto kCursorFamilies = std::to_array<FamilyDefinition>({
     {"tidemark_cursor_age_seconds",
      "Age that decides the cursor's state: how long it has been inactive or stuck, or the backlog age of a suspect. "
-     "An estimate if confirmed is false. 0 if the cursor has no backlog.",
+     "An estimate if confirmed is false.",
      export_cursor_age},
     {"tidemark_cursor_backlog_age_seconds",
      "Lower bound on the age of the cursor's oldest unacknowledged message. Absent if the cursor has no backlog.",

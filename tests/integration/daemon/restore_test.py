@@ -177,14 +177,14 @@ def test_age_metric_has_the_age_that_decides_the_state_and_the_restore_gets_only
     """A cursor that has read nothing after its mark-delete position may have been reset at any time."""
     reset = Subscription("reset", backlog=120, idle_days=30, extra_cursor={"readPosition": "10:80"})
     topics = [Topic("orders", Subscription("live", consumers=1), Subscription("gone", backlog=120, idle_days=30), reset),
-              Topic("restarted", suspect("old", minutes=5))]
+              Topic("restarted", suspect("old", minutes=5)), Topic("quiet", Subscription("unused", idle_days=20))]
     with Broker(topics) as broker:
         samples = parse_metrics(run("scan", broker.url, "--format", "prometheus").out)
     ages = {labels["subscription"]: (labels["confirmed"], round(value / DAY)) for name, labels, value in samples if name == "tidemark_cursor_age_seconds"}
-    assert ages == {"gone": ("true", 30), "reset": ("false", 30), "old": ("false", 38)}
+    assert ages == {"gone": ("true", 30), "reset": ("false", 30), "old": ("false", 38), "unused": ("false", 20)}
     proven_days = {labels["subscription"]: round((time.time() - value) / DAY) for name, labels, value in samples
                    if name == "tidemark_cursor_last_activity_timestamp_seconds" and labels["bound"] == "latest"}
-    assert proven_days == {"gone": 30, "reset": 0, "old": 0}
+    assert proven_days == {"gone": 30, "reset": 0, "old": 0, "unused": 0}
 
 
 @pytest.mark.slow
