@@ -38,10 +38,12 @@ Use make_activity_range(const CursorHistory& history, OptionalTime earliest, Opt
 }
 
 Facts facts_from_activity_timestamp(const CursorHistory& history, OptionalTime used_ms) {
-  const auto first_position_check_ms = history.coverage.first_position_check_ms;
-  if (!used_ms || is_after(used_ms, first_position_check_ms + kClockError)) return {.possible_use_ms = used_ms};
-  return {.uses = {make_activity_range(history, not_after(used_ms, first_position_check_ms), first_position_check_ms,
-                                       kMaxClockSkew)}};
+  // Polls detect a move by comparing exact positions. After a broker crash, the stored position is only a lower bound.
+  const OptionalTime undetected_until_ms =
+      history.position.first_read_ms.or_else(history.coverage.last_position_check_ms);
+  if (!used_ms || is_after(used_ms, undetected_until_ms + kClockError)) return {.possible_use_ms = used_ms};
+  const OptionalTime earliest_ms = not_after(used_ms, undetected_until_ms);
+  return {.uses = {make_activity_range(history, earliest_ms, undetected_until_ms, kMaxClockSkew)}};
 }
 
 // A write to the cursor ledger suggests a reset only if neither the TTL nor the backlog quota has moved the cursor. The

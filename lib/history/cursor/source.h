@@ -50,7 +50,7 @@ Use make_activity_range(const CursorHistory& history, OptionalTime earliest, Opt
                         Duration tolerance = kClockError);
 
 // Converts `used_ms`, a broker's timestamp of client activity, to Facts. Activity from before Tidemark first read the
-// cursor's position counts as certain. Later activity counts only as possible, because Tidemark's polls detect it
+// cursor's exact position counts as certain. Later activity counts only as possible, because Tidemark's polls detect it
 // without relying on the broker's clock.
 Facts facts_from_activity_timestamp(const CursorHistory& history, OptionalTime used_ms);
 

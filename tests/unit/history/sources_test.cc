@@ -345,6 +345,45 @@ TEST_CASE("watching a topic stay unloaded after a crash counts as inactivity") {
   }
 }
 
+// A topic also looks like this while its broker is missing from Tidemark's list of brokers.
+TEST_CASE("an acknowledgment restarts the inactivity if earlier polls read only a lower bound on the position") {
+  StoppedConsumer seen;
+  seen.close_first_ledger(std::nullopt);
+  seen.topic.loaded = model::Loaded::kNo;
+  seen.topic.positions_read_since_unload = true;
+  seen.cursor.position_is_lower_bound = true;
+  seen.cursor.flow_ms = seen.cursor.mark_delete_advanced_ms = std::nullopt;
+  REQUIRE(seen.poll(kStart).since_ms == kStart);
+
+  SECTION("the broker has the time of the acknowledgment") {
+    const TimeMs acknowledged_ms = kStart + 3 * kMinute;
+    seen.topic.loaded = model::Loaded::kYes;
+    seen.cursor.position_is_lower_bound = false;
+    seen.cursor.mark_delete = {101, 60};
+    seen.cursor.read_position = {101, 61};
+    seen.cursor.flow_ms = kStart - kMinute;
+    seen.cursor.mark_delete_advanced_ms = acknowledged_ms;
+    const auto inactivity = seen.poll(kStart + 10 * kMinute);
+    CHECK(inactivity.since_ms == acknowledged_ms);
+    CHECK(inactivity.confirmed_since_ms == acknowledged_ms);
+  }
+  SECTION("the cursor is in a ledger that was opened after the first poll") {
+    const TimeMs opened_ms = kStart + kDay;
+    seen.close_first_ledger(opened_ms);
+    seen.topic.modified_ms = opened_ms;
+    seen.cursor.mark_delete = {102, 3};
+    SECTION("the broker crashed again") {}
+    SECTION("the topic was unloaded cleanly") {
+      seen.unload(opened_ms + kHour);
+      seen.cursor.position_is_lower_bound = false;
+    }
+    const TimeMs now = kStart + 2 * kDay;
+    const auto inactivity = seen.poll(now);
+    CHECK(inactivity.used_ms == opened_ms);
+    CHECK(inactivity.since_ms == now);
+  }
+}
+
 // The stored position of a topic that was not closed cleanly may lack the latest acknowledgments.
 TEST_CASE("after a broker crash, earlier inactivity is only an estimate until the topic is loaded again") {
   StoppedConsumer seen;
