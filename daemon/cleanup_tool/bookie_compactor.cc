@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/units.h"
+#include "cleanup/compaction_guards.h"
 #include "formats/text/escape.h"
 
 namespace tidemark::daemon {
@@ -169,7 +170,7 @@ Result<void> BookieCompactor::compact_until(WaitUntil goal, const AllBookiesChec
   if (has_pending_forced_gc() || !failure_.empty()) return {};
   // A nearly full bookie suspends its scheduled compactions. Resume them only after the forced compaction has freed
   // space, or the bookie would suspend them again. A forced compaction runs even while they are suspended.
-  if (const cleanup::Decision permit = cleanup::decide({safety_check().compaction_guard()})) {
+  if (const cleanup::Decision permit = cleanup::decide({cleanup::compaction_guard(safety_check())})) {
     if (auto resumed = resume_suspended_compaction(*permit); !resumed) return resumed;
   }
   is_compacted_ = failure_.empty();
@@ -200,12 +201,12 @@ GuardResult BookieCompactor::guard_for(CollectionKind pass) const {
   const cleanup::CompactionCheck check = safety_check();
   if (pass == CollectionKind::kDeleteOnly && check.may_delete_unused_logs()) return GuardResult::safe();
   if (check.is_safe() && pass == CollectionKind::kMajor) return write_rate_guard();
-  return check.compaction_guard();
+  return cleanup::compaction_guard(check);
 }
 
 GuardResult BookieCompactor::removal_guard() const {
   const cleanup::CompactionCheck check = safety_check();
-  GuardResult guard = check.removal_guard();
+  GuardResult guard = cleanup::removal_guard(check);
   if (guard.is_safe() && check.compacts_automatically) return write_rate_guard();
   return guard;
 }

@@ -11,6 +11,7 @@
 #include "base/time.h"
 #include "cleanup/apply/audit_log.h"
 #include "cleanup/compaction_safety.h"
+#include "cleanup/guard.h"
 #include "daemon/cleanup_tool/bookie_reader.h"
 #include "daemon/cli/admin_session.h"
 

@@ -286,18 +286,6 @@ bool CompactionCheck::may_delete_unused_logs() const {
   return false;
 }
 
-GuardResult CompactionCheck::compaction_guard() const {
-  if (is_safe()) return GuardResult::safe();
-  const bool is_unknown = verdict == CompactionVerdict::kUnreadable || verdict == CompactionVerdict::kUnknownRoom;
-  return is_unknown ? GuardResult::unknown(advice) : GuardResult::unsafe(advice);
-}
-
-GuardResult CompactionCheck::removal_guard() const {
-  if (verdict == CompactionVerdict::kUnreadable) return GuardResult::unknown(advice);
-  if (compacts_automatically && risks_data_loss()) return compaction_guard();
-  return GuardResult::safe();
-}
-
 CompactionCheck check_compaction(const model::BookieView& bookie, const EarlierBookieMeasurements& history) {
   if (!bookie.reachable) {
     return refuse_unreadable(

@@ -9,7 +9,6 @@
 #include <string>
 #include <vector>
 
-#include "cleanup/guard.h"
 #include "model/snapshot.h"
 
 namespace tidemark::cleanup {
@@ -61,11 +60,6 @@ struct CompactionCheck {
   // True if the compaction is refused for lack of space, and deleting the entry logs without live data may make room.
   // False if the open entry log may be damaged, because the bookie would become writable and append to that log.
   bool may_delete_unused_logs() const;
-
-  // The guard for forcing or resuming a compaction.
-  GuardResult compaction_guard() const;
-  // The guard for removing subscriptions, which can make the bookie compact on its own.
-  GuardResult removal_guard() const;
 };
 
 // Decides whether it is safe to force an entry log compaction on `bookie`.

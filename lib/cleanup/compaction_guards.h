@@ -1,0 +1,14 @@
+#pragma once
+// Turns the safety check of a bookie's compaction into guards. The functions are thread-safe.
+
+#include "cleanup/compaction_safety.h"
+#include "cleanup/guard.h"
+
+namespace tidemark::cleanup {
+
+// The guard for forcing or resuming a compaction.
+GuardResult compaction_guard(const CompactionCheck& check);
+// The guard for removing subscriptions, which can make the bookie compact on its own.
+GuardResult removal_guard(const CompactionCheck& check);
+
+}  // namespace tidemark::cleanup
