@@ -10,10 +10,10 @@
 #include "base/result.h"
 #include "base/time.h"
 #include "cleanup/apply/audit_log.h"
-#include "cleanup/compaction_safety.h"
 #include "cleanup/guard.h"
 #include "daemon/cleanup_tool/bookie_reader.h"
 #include "daemon/cli/admin_session.h"
+#include "detect/compaction/compaction_safety.h"
 
 namespace tidemark::daemon {
 

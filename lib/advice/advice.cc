@@ -14,7 +14,7 @@
 #include "advice/holdings.h"
 #include "advice/policy_steps.h"
 #include "advice/topic_steps.h"
-#include "cleanup/compaction_safety.h"
+#include "detect/compaction/compaction_safety.h"
 #include "detect/forecast/disks.h"
 #include "detect/forecast/rates.h"
 #include "detect/forecast/topic_projection.h"

@@ -7,7 +7,7 @@
 #include <ranges>
 
 #include "advice/disk_space.h"
-#include "cleanup/compaction_safety.h"
+#include "detect/compaction/compaction_safety.h"
 #include "detect/rules/bookie/garbage.h"
 #include "formats/text/display_text.h"
 #include "formats/text/escape.h"

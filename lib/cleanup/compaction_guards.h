@@ -1,8 +1,8 @@
 #pragma once
 // Turns the safety check of a bookie's compaction into guards. The functions are thread-safe.
 
-#include "cleanup/compaction_safety.h"
 #include "cleanup/guard.h"
+#include "detect/compaction/compaction_safety.h"
 
 namespace tidemark::cleanup {
 

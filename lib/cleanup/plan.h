@@ -11,10 +11,10 @@
 #include <vector>
 
 #include "base/time.h"
-#include "cleanup/compaction_safety.h"
 #include "cleanup/disk_estimate.h"
 #include "cleanup/safeguards.h"
 #include "cleanup/topic_trim.h"
+#include "detect/compaction/compaction_safety.h"
 #include "model/consumer_identity.h"
 #include "model/snapshot.h"
 #include "results/evaluation.h"

@@ -1,12 +1,12 @@
-#include "cleanup/compaction_safety.h"
+#include "detect/compaction/compaction_safety.h"
 
 #include <map>
 #include <random>
 
 #include "base/units.h"
-#include "cleanup/ledger_disks.h"
+#include "detect/compaction/ledger_disks.h"
 #include "support/catch.h"
-#include "unit/cleanup/bookie_model.h"
+#include "unit/detect/compaction/bookie_model.h"
 
 namespace compaction_safety_test {
 

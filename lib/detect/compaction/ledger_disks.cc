@@ -1,4 +1,4 @@
-#include "cleanup/ledger_disks.h"
+#include "detect/compaction/ledger_disks.h"
 
 #include <algorithm>
 #include <cmath>

@@ -1,4 +1,4 @@
-#include "cleanup/compaction_safety.h"
+#include "detect/compaction/compaction_safety.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -9,7 +9,7 @@
 
 #include "base/rounded.h"
 #include "base/units.h"
-#include "cleanup/ledger_disks.h"
+#include "detect/compaction/ledger_disks.h"
 #include "detect/forecast/disks.h"
 #include "detect/rules/bookie/garbage.h"
 
