@@ -304,7 +304,7 @@ class Advisor {
     if (action.outcome && depends_on_unread_retention(*action.outcome, assumed_cleanup))
       action.outcome->is_uncertain = true;
     if (is_removal(action.step) && action.outcome && action.frees_bytes > 0) {
-      const cleanup::ClusterCompactionCheck compaction(situation_.snapshot.bookies, *action.frees_bytes);
+      const detect::ClusterCompactionCheck compaction(situation_.snapshot.bookies, *action.frees_bytes);
       if (compaction.has_admin_api && !compaction.refusals.empty()) action.summary += " Compaction is not safe yet.";
     }
     if (has_read_only_bookie_ && ends_disk_risk(action)) action.urgency = Urgency::kBlocksWrites;

@@ -44,7 +44,7 @@ model::BookieView bookie_named(const Situation& situation, const std::string& na
 // compact, the step says how to make one safe.
 Action compaction_step(const Situation& situation, const std::string& summary) {
   constexpr std::size_t kMaxRefusals = 2;  // how many reasons against compacting a bookie are shown
-  const cleanup::ClusterCompactionCheck compaction(situation.snapshot.bookies);
+  const detect::ClusterCompactionCheck compaction(situation.snapshot.bookies);
   std::string refusals;
   for (const auto& refusal : compaction.refusals | std::views::take(kMaxRefusals))
     refusals += (compaction.has_safe_bookie ? " It skips " : " ") + refusal;
@@ -122,7 +122,7 @@ std::vector<Action> deleted_data_steps(const Situation& situation, const Holding
   // Do not suggest resuming compaction while a disk is nearly full, because the bookie would suspend it again.
   if (is_short_of_space(assess_disk_headroom(situation))) return steps;
   for (const auto* finding : findings_with_rule_prefix(situation, "reclaim_pending", {"compaction_suspended"})) {
-    if (cleanup::check_compaction(bookie_named(situation, finding->subject)).is_safe())
+    if (detect::check_compaction(bookie_named(situation, finding->subject)).is_safe())
       steps.push_back(resume_compaction_step(situation, *finding));
   }
   return steps;

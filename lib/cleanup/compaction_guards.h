@@ -7,8 +7,8 @@
 namespace tidemark::cleanup {
 
 // The guard for forcing or resuming a compaction.
-GuardResult compaction_guard(const CompactionCheck& check);
+GuardResult compaction_guard(const detect::CompactionCheck& check);
 // The guard for removing subscriptions, which can make the bookie compact on its own.
-GuardResult removal_guard(const CompactionCheck& check);
+GuardResult removal_guard(const detect::CompactionCheck& check);
 
 }  // namespace tidemark::cleanup

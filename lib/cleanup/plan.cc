@@ -448,7 +448,7 @@ Plan make_plan(const model::Snapshot& snapshot, const results::Evaluation& evalu
   plan.disk = fullest_disk(snapshot.bookies, detect::cluster_topic_bytes(snapshot, evaluation));
   plan.include = options.include;
   Planner(snapshot, evaluation, options).fill(plan);
-  plan.compaction = ClusterCompactionCheck(snapshot.bookies, plan.frees().disk_bytes);
+  plan.compaction = detect::ClusterCompactionCheck(snapshot.bookies, plan.frees().disk_bytes);
   if (!snapshot.selection_note.empty()) plan.notes.push_back(snapshot.selection_note);
   for (const auto& finding : evaluation.findings) {
     if (finding.rule == "stale_topic_metadata")

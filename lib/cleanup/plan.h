@@ -169,7 +169,7 @@ struct Plan {
   std::optional<results::Disk> disk;
   DiskTarget disk_target;
   // Whether the bookies can be compacted safely after all removals. parse_plan() restores only `has_admin_api`.
-  ClusterCompactionCheck compaction;
+  detect::ClusterCompactionCheck compaction;
   model::ProtectionSet include;      // the protections that the user has waived
   std::vector<PlannedGroup> groups;  // largest first
   std::vector<SkippedSubscription> skipped;

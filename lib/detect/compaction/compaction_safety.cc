@@ -13,7 +13,7 @@
 #include "detect/forecast/disks.h"
 #include "detect/rules/bookie/garbage.h"
 
-namespace tidemark::cleanup {
+namespace tidemark::detect {
 namespace {
 
 constexpr Duration kDefaultDiskCheckInterval = std::chrono::seconds{10};
@@ -27,7 +27,7 @@ std::string size_text(double bytes) { return format_bytes(rounded(bytes)); }
 // entry log in total, which matches Pulsar's default of 512 MB.
 double write_cache_of_directory(const model::BookieView& bookie) {
   const auto directories = std::max<std::int64_t>(1, std::ssize(bookie.dir_usage_ratio));
-  const auto total = bookie.compaction.write_cache_bytes.value_or(detect::entry_log_size_limit(bookie) / 2);
+  const auto total = bookie.compaction.write_cache_bytes.value_or(entry_log_size_limit(bookie) / 2);
   return static_cast<double>(bookie.dir_write_cache_bytes.value_or(total / directories));
 }
 
@@ -42,11 +42,11 @@ double rocksdb_preallocated_bytes(const model::BookieView& bookie) {
 // A bookie's settings, with BookKeeper's defaults for those that it does not report. Sizes are for one directory.
 struct DiskLimits {
   explicit DiskLimits(const model::BookieView& bookie)
-      : read_only_above(detect::disk_usage_limit(bookie)),
+      : read_only_above(disk_usage_limit(bookie)),
         writable_below(bookie.when_full.low_water_mark.value_or(read_only_above)),
-        warn_above(detect::suspension_usage_ratio(bookie)),
+        warn_above(suspension_usage_ratio(bookie)),
         max_live_share(bookie.compaction.major_threshold.value_or(0.8)),
-        entry_log_limit_bytes(static_cast<double>(detect::entry_log_size_limit(bookie))),
+        entry_log_limit_bytes(static_cast<double>(entry_log_size_limit(bookie))),
         write_cache_bytes(write_cache_of_directory(bookie)),
         index_allocation_bytes(rocksdb_preallocated_bytes(bookie)),
         disk_check_period(std::max(kDefaultDiskCheckInterval, disk_check_interval_or_default(bookie))) {}
@@ -80,7 +80,7 @@ struct DiskLimits {
 double used_bytes(const model::BookieView& bookie) {
   const auto total = bookie.capacity_bytes.value_or(0);
   if (bookie.free_bytes) return static_cast<double>(total - *bookie.free_bytes);
-  return static_cast<double>(total) * detect::mean_usage(bookie).value_or(0);
+  return static_cast<double>(total) * mean_usage(bookie).value_or(0);
 }
 
 // Checks whether one bookie is safe to compact. `directories` must not be empty, and the constructor's arguments must
@@ -106,7 +106,7 @@ class CompactionSafetyRules {
               "An earlier run found less than one entry log free, so the open entry log may be damaged. Restart the "
               "bookie now. Until then, new messages can be damaged too."};
     }
-    if (detect::fullest_index_dir_usage(bookie_) > limits_.read_only_above)
+    if (fullest_index_dir_usage(bookie_) > limits_.read_only_above)
       return {kIndexFull, "An index disk is above its limit. Enlarge it, and then restart the bookie."};
     for (const auto& directory : directories_) {
       if (has_room(directory, directory.max_bytes)) continue;
@@ -144,7 +144,7 @@ class CompactionSafetyRules {
 
  private:
   bool has_ample_room(const LedgerDirectory& directory, double bytes) const {
-    return detect::fullest_ledger_dir_usage(bookie_) < limits_.warn_above &&
+    return fullest_ledger_dir_usage(bookie_) < limits_.warn_above &&
            bytes * (1 - directory.usage) >= kAmpleFreeEntryLogs * limits_.entry_log_limit_bytes;
   }
 
@@ -179,8 +179,7 @@ class CompactionSafetyRules {
   double min_free_bytes() const {
     const bool has_one_disk = std::ranges::count(directories_, directories_.front().usage, &LedgerDirectory::usage) ==
                               std::ssize(directories_);
-    return (has_one_disk || detect::stops_on_any_disk(bookie_) ? 1 : kAmpleFreeEntryLogs) *
-           limits_.entry_log_limit_bytes;
+    return (has_one_disk || stops_on_any_disk(bookie_) ? 1 : kAmpleFreeEntryLogs) * limits_.entry_log_limit_bytes;
   }
 
   // Returns how much space the operator is told to free before restarting the bookie: what the compaction needs, plus
@@ -304,7 +303,7 @@ CompactionCheck check_compaction(const model::BookieView& bookie, const EarlierB
   const auto& compaction = bookie.compaction;
   const bool is_suspended = compaction.major_suspended == true && compaction.minor_suspended == true;
   check.compacts_automatically = compaction.forced_when_full == true && !is_suspended &&
-                                 detect::fullest_ledger_dir_usage(bookie) > detect::suspension_usage_ratio(bookie);
+                                 fullest_ledger_dir_usage(bookie) > suspension_usage_ratio(bookie);
   return check;
 }
 
@@ -313,7 +312,7 @@ CompactionCheck check_compaction(const model::BookieView& bookie, const EarlierB
 std::optional<std::int64_t> bytes_outside_entry_logs(const model::BookieView& bookie) {
   if (!bookie.capacity_bytes || !bookie.live_bytes) return std::nullopt;
   const auto& logs = bookie.logs;
-  const auto open_logs = detect::entry_log_size_limit(bookie) * std::ssize(bookie.dir_usage_ratio);
+  const auto open_logs = entry_log_size_limit(bookie) * std::ssize(bookie.dir_usage_ratio);
   const auto since_start = logs.written_bytes && logs.reclaimed_bytes ? *logs.written_bytes - *logs.reclaimed_bytes : 0;
   const auto closed_logs = std::max({*bookie.live_bytes, logs.total_bytes.value_or(0), since_start - open_logs});
   return std::max<std::int64_t>(0, rounded(used_bytes(bookie)) - closed_logs);
@@ -351,8 +350,7 @@ Duration disk_check_interval_or_default(const model::BookieView& bookie) {
 
 std::string read_only_advice(const model::BookieView& bookie) {
   const DiskLimits limits(bookie);
-  const auto usage =
-      std::max(detect::fullest_ledger_dir_usage(bookie), detect::fullest_index_dir_usage(bookie)).value_or(1);
+  const auto usage = std::max(fullest_ledger_dir_usage(bookie), fullest_index_dir_usage(bookie)).value_or(1);
   if (usage > limits.read_only_above) {
     return fmt::format(
         "The bookie is read-only, because a disk is more than {:.0f}% full. Remove more data, or enlarge the disk and "
@@ -391,4 +389,4 @@ ClusterCompactionCheck::ClusterCompactionCheck(std::span<const model::BookieView
   refusals = merge_bookie_notes(notes);
 }
 
-}  // namespace tidemark::cleanup
+}  // namespace tidemark::detect

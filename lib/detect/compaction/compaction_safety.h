@@ -11,7 +11,7 @@
 
 #include "model/snapshot.h"
 
-namespace tidemark::cleanup {
+namespace tidemark::detect {
 
 enum class CompactionVerdict : std::uint8_t {
   kSafe,
@@ -110,4 +110,4 @@ struct ClusterCompactionCheck {
   std::vector<std::string> refusals;  // one line for each reason not to compact, with the names of its bookies
 };
 
-}  // namespace tidemark::cleanup
+}  // namespace tidemark::detect

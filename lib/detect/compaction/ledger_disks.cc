@@ -6,7 +6,7 @@
 
 #include "detect/rules/bookie/garbage.h"
 
-namespace tidemark::cleanup {
+namespace tidemark::detect {
 namespace {
 
 // Returns a lower bound for the total size of the disks that have exactly this `usage`. The bookie's overall usage is
@@ -23,8 +23,8 @@ double min_disk_bytes_from_mean_usage(const model::BookieView& bookie, double us
   if (!bookie.free_bytes) return 0;
   const auto overall = 1 - static_cast<double>(*bookie.free_bytes) / total;
   // The usage of each directory was measured a few seconds before the total, so allow an error of one entry log each.
-  const auto tolerance = static_cast<double>(detect::entry_log_size_limit(bookie)) *
-                         static_cast<double>(bookie.dir_usage_ratio.size()) / total;
+  const auto tolerance =
+      static_cast<double>(entry_log_size_limit(bookie)) * static_cast<double>(bookie.dir_usage_ratio.size()) / total;
   const auto [lowest, highest] = std::ranges::minmax(others);
   double share = 0;
   if (usage > highest) share = (overall - tolerance - highest) / (usage - highest);
@@ -64,4 +64,4 @@ std::vector<LedgerDirectory> ledger_directories(const model::BookieView& bookie)
   return directories;
 }
 
-}  // namespace tidemark::cleanup
+}  // namespace tidemark::detect

@@ -7,7 +7,7 @@
 
 #include "model/snapshot.h"
 
-namespace tidemark::cleanup {
+namespace tidemark::detect {
 
 // A bookie's ledger directory, with bounds on its size. Directories on one disk each get an equal share of the disk,
 // because they compact at the same time.
@@ -22,4 +22,4 @@ struct LedgerDirectory {
 // Directories that report exactly the same usage are assumed to share a disk.
 std::vector<LedgerDirectory> ledger_directories(const model::BookieView& bookie);
 
-}  // namespace tidemark::cleanup
+}  // namespace tidemark::detect

@@ -11,7 +11,7 @@
 namespace compaction_safety_test {
 
 using namespace tidemark;
-using namespace tidemark::cleanup;
+using namespace tidemark::detect;
 using testing::BookieModel;
 using enum CompactionVerdict;
 
