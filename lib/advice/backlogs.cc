@@ -7,9 +7,9 @@
 #include <span>
 
 #include "advice/disk_space.h"
-#include "cleanup/plan.h"
 #include "detect/forecast/topic_projection.h"
 #include "detect/storage/topic_storage.h"
+#include "detect/thresholds.h"
 
 namespace tidemark::advice {
 namespace {
@@ -36,7 +36,7 @@ BacklogCause cause_without_consumer(const results::Evaluation& evaluation, const
   if (detect::is_within_schedule(*evaluation.find_topic(one.topic), one, evaluation.at_ms))
     return BacklogCause::kScheduledJob;
   const Duration unused{evaluation.at_ms - one.inactivity.used_ms.value_or(0)};
-  return unused < cleanup::kMaxReconnectTime ? BacklogCause::kJustUsed : BacklogCause::kIdle;
+  return unused < detect::kMaxReconnectTime ? BacklogCause::kJustUsed : BacklogCause::kIdle;
 }
 
 BacklogCause diagnose_backlog(const results::Evaluation& evaluation, const Subscription& one, bool fills_quota) {

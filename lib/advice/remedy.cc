@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "cleanup/group_text.h"
+#include "detect/naming/origin.h"
 #include "detect/rules/registry.h"
 
 namespace tidemark::advice {
@@ -53,7 +53,7 @@ std::vector<std::string> describe_remedy(const Action& action, const results::Gr
         fmt::format("A job that runs rarely, such as a monthly one, looks the same. To keep it, {}add a silence. To "
                     "give it more time, use detect.overrides.",
                     model::is_scalable(worst.topic) ? "" : "set its tidemark.keep property or "));
-    remedy.emplace_back(cleanup::prevention_advice_for(worst.origin));
+    remedy.emplace_back(detect::prevention_advice_for(worst.origin));
   } else if (!is_consumerless(worst.state)) {
     remedy.emplace_back(general_advice_for_state(worst.state));
   }

@@ -18,19 +18,4 @@ std::string overlap_text(const results::Overlap& overlap) {
                      format_bytes(overlap.joint_bytes));
 }
 
-std::string_view prevention_advice_for(model::Origin origin) {
-  switch (origin) {
-    case model::Origin::kPerInstance:
-    case model::Origin::kReaderLike:
-      return "Give all instances one shared subscription name. If each instance needs every message, use a "
-             "non-durable subscription or a reader.";
-    case model::Origin::kBatchJob:
-      return "Use the same subscription name for every run of a job, or unsubscribe when a run ends.";
-    case model::Origin::kTestOrDev:
-      return "For tests and debugging, use a non-durable subscription or a reader.";
-    default:
-      return "Unsubscribe when an application is retired or stops reading a topic.";
-  }
-}
-
 }  // namespace tidemark::cleanup

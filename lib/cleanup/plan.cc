@@ -12,6 +12,7 @@
 #include "detect/cursor/verdict.h"
 #include "detect/forecast/disks.h"
 #include "detect/naming/name_glob.h"
+#include "detect/thresholds.h"
 #include "formats/text/display_text.h"
 #include "history/cursor/observation.h"
 #include "model/names.h"
@@ -187,7 +188,7 @@ class Planner {
   // nothing, because consumers reconnect constantly while bookies are read-only.
   std::string describe_possible_use(const model::CursorVerdict& verdict, const model::TopicView* topic,
                                     Duration abandoned_after) const {
-    const auto window = std::min(kMaxReconnectTime, abandoned_after);
+    const auto window = std::min(detect::kMaxReconnectTime, abandoned_after);
     if (last_known_state(verdict) == model::State::kOk) return "its state is ok";
     const auto* cursor = topic != nullptr ? model::find_cursor(*topic, verdict.cursor) : nullptr;
     if (cursor == nullptr) return {};  // add_cursor() has already excluded the subscription from the plan

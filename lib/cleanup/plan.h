@@ -22,9 +22,6 @@
 
 namespace tidemark::cleanup {
 
-// A subscription that was used within this time may still be in use, because its consumer may only be reconnecting.
-inline constexpr Duration kMaxReconnectTime = std::chrono::hours{1};
-
 // The decision about a group. A plan file can only approve it; an answer at the prompt lasts for one run.
 enum class Answer : std::uint8_t { kNone, kApproved, kDeclined };
 

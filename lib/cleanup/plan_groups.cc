@@ -76,7 +76,7 @@ PlannedGroup make_planned_group(const results::Group& found, std::vector<Planned
   group.frees = {found.frees_bytes.value_or(0), 0, found.frees_complete};
   if (found.overlap) group.overlap = overlap_text(*found.overlap);
   group.not_listed = found.unlisted_idle;
-  group.prevention = prevention_advice_for(found.worst.origin);
+  group.prevention = detect::prevention_advice_for(found.worst.origin);
   std::set<std::string> owners;
   TimeMs seen_ms = 0;
   for (const auto& member : members) {

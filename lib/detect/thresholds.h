@@ -9,6 +9,9 @@
 
 namespace tidemark::detect {
 
+// A subscription that was used within this time may still be in use, because its consumer may only be reconnecting.
+inline constexpr Duration kMaxReconnectTime = std::chrono::hours{1};
+
 // Maps subscription names that match an RE2 pattern to an origin: the kind of client that created the subscription.
 // Takes precedence over the built-in patterns.
 struct OriginPattern {

@@ -14,8 +14,8 @@ LAYERS = [
     {"settings"},
     {"pulsar", "bookie", "history", "results", "retention", "sim"},
     {"inventory", "recording", "state_file", "detect"},
-    {"collect", "cleanup"},
-    {"prometheus_reader", "advice"},
+    {"collect", "cleanup", "advice"},
+    {"prometheus_reader"},
     {"report"},
     {"daemon"},
 ]

@@ -3,6 +3,7 @@
 
 #include "detect/cursor/message_age.h"
 #include "detect/cursor/states.h"
+#include "detect/thresholds.h"
 
 namespace tidemark::detect::states {
 namespace {
@@ -58,7 +59,6 @@ OptionalTime no_consumer_since(const CursorContext& c) {
 bool is_consumer_gone(const CursorContext& c) { return is_subscription_without_consumer(c) && has_no_recent_use(c); }
 
 OptionalTime reconnect_wait_end(const CursorContext& c) {
-  constexpr Duration kMaxReconnectTime = std::chrono::hours{1};
   const OptionalTime end_ms = no_consumer_since(c) + std::min(kMaxReconnectTime, c.abandoned_after);
   return is_after(end_ms, c.now) ? end_ms : std::nullopt;
 }

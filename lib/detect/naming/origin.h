@@ -34,4 +34,7 @@ class OriginPatterns {
   std::vector<std::pair<Pattern, model::Origin>> patterns_;
 };
 
+// Returns advice on preventing new abandoned subscriptions. `origin` is the kind of client, guessed from the name.
+std::string_view prevention_advice_for(model::Origin origin);
+
 }  // namespace tidemark::detect
