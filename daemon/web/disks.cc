@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/units.h"
 #include "daemon/web/endpoints.h"
 #include "daemon/web/json_values.h"
 #include "detect/forecast/disk_history.h"
@@ -71,8 +72,7 @@ void write_bookie(JsonWriter& json, const PollResult& poll, const model::BookieV
     json.member("directory", disk.first.substr(index ? model::kIndexDirPrefix.size() : 0));
     json.member("index", index);
     json.member("usage_ratio", disk.second);
-    write_series(json, "history", poll.details->points(detect::disk_series_name(bookie.name, disk.first)),
-                 detect::kMillion);
+    write_series(json, "history", poll.details->points(detect::disk_series_name(bookie.name, disk.first)), kMillion);
     write_forecast(json, poll, bookie.name, disk.first);
   });
 }
@@ -91,7 +91,7 @@ const model::BookieView* first_bookie_to_fill(const PollResult& poll) {
 }  // namespace
 
 void write_disk_trends(JsonWriter& json, const PollResult& poll) {
-  write_series(json, "disk_usage_ratio", poll.details->points(detect::kMeanDiskUsageSeries), detect::kMillion);
+  write_series(json, "disk_usage_ratio", poll.details->points(detect::kMeanDiskUsageSeries), kMillion);
   write_series(json, "published_bytes_per_second", poll.details->points(detect::kPublishRateSeries), 1);
   const auto* bookie = first_bookie_to_fill(poll);
   json.object_or_null("first_full", bookie, [&] { write_bookie(json, poll, *bookie); });

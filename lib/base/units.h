@@ -11,6 +11,9 @@
 
 namespace tidemark {
 
+inline constexpr double kPercent = 100;
+inline constexpr double kMillion = 1e6;  // time series store ratios in millionths
+
 // Parses a duration such as "500ms", "30m", "2w" or "1d12h". Returns kConfig if it is invalid or has no unit.
 Result<Duration> parse_duration(std::string_view text);
 

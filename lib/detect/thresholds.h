@@ -27,10 +27,6 @@ struct SilenceRule {
 
 // The detect.* configuration keys, and the patterns that classify subscriptions.
 struct Thresholds : settings::Detect {
-  Duration effective_abandoned_after(std::string_view topic, std::string_view subscription) const {
-    return find_override(overrides, topic, subscription).value_or(abandoned_after);
-  }
-
   std::vector<OriginPattern> origins;
   std::vector<settings::Owner> owners;
   std::vector<SilenceRule> silences;

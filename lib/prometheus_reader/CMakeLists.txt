@@ -1,1 +1,1 @@
-tidemark_library(prometheus_reader PCH asio DEPS base collect detect formats history http inventory model settings)
+tidemark_library(prometheus_reader PCH asio DEPS base collect formats history http inventory model settings)

@@ -11,8 +11,8 @@
 
 #include "base/lookup.h"
 #include "base/rounded.h"
+#include "base/units.h"
 #include "base/url.h"
-#include "detect/rules/constants.h"
 #include "formats/text/escape.h"
 
 namespace tidemark::prometheus_reader {
@@ -81,7 +81,7 @@ void add_disk_usage(const TimeSeries& series, Duration clock_offset, history::Po
   dir = dir.substr(0, dir.rfind("_usage"));
   const auto prefix = dir.starts_with("bookie_index_") ? model::kIndexDirPrefix : std::string_view{};
   dir = std::string(prefix) + dir.erase(0, dir.find(kDir) + kDir.size());
-  merge_samples(series, detect::kMillion / detect::kPercent, clock_offset, dirs[dir]);
+  merge_samples(series, kMillion / kPercent, clock_offset, dirs[dir]);
 }
 
 TrendQuery disk_query(const ClusterLabels& labels, const model::Snapshot& snapshot, Duration window) {
@@ -154,14 +154,14 @@ TrendQuery exported_disk_query(const model::Snapshot& snapshot, Duration window)
       const auto bookie = std::ranges::find(snapshot.bookies, name, &model::BookieView::name);
       if (bookie == snapshot.bookies.end() || !bookie->reachable) continue;
       const std::string dir = formats::unescape_name(series.label("dir"));
-      merge_samples(series, detect::kMillion, snapshot.clock_offset, trends.disks[name][dir]);
+      merge_samples(series, kMillion, snapshot.clock_offset, trends.disks[name][dir]);
     }
   };
   return {trend_range_query(std::move(promql), snapshot, window), ingest};
 }
 
 std::vector<TrendQuery> trend_queries(const ClusterLabels& labels, const model::Snapshot& snapshot,
-                                      const inventory::Filter& filter, const detect::Thresholds& thresholds) {
+                                      const inventory::Filter& filter, const settings::Detect& thresholds) {
   std::vector<TrendQuery> queries;
   if (reads_disk_history(snapshot, filter)) queries.push_back(disk_query(labels, snapshot, thresholds.disk_window));
   if (snapshot.covers_all_topics()) add_storage_queries(labels, snapshot, thresholds.disk_window, queries);
@@ -179,7 +179,7 @@ model::Snapshot with_disk_usage_from_prometheus(model::Snapshot snapshot, const 
     scraped.reachable = true;
     for (const auto& [dir, points] : dirs) {
       if (points.empty() || snapshot.at_ms - points.back().at > kMaxAge.count()) continue;
-      scraped.dir_usage_ratio[dir] = static_cast<double>(points.back().value) / detect::kMillion;
+      scraped.dir_usage_ratio[dir] = static_cast<double>(points.back().value) / kMillion;
     }
     if (scraped.dir_usage_ratio.empty()) continue;
     const auto known = std::ranges::find(snapshot.bookies, name, &model::BookieView::name);

@@ -145,6 +145,11 @@ inline std::optional<Duration> find_namespace_override(const Overrides& override
 
 // Thresholds and time windows of the detection rules.
 struct Detect {
+  // Returns `abandoned_after`, or the override that applies to the subscription.
+  Duration effective_abandoned_after(std::string_view topic, std::string_view subscription) const {
+    return find_override(overrides, topic, subscription).value_or(abandoned_after);
+  }
+
   Duration abandoned_after = std::chrono::hours{8 * 24};
   Overrides overrides;
   // Time without progress after which a cursor with a backlog counts as stuck.

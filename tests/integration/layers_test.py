@@ -25,7 +25,12 @@ ALL = set(LAYER_OF)
 # Only these modules and files may use Asio and coroutines.
 NETWORK = {"async", "http", "collect", "prometheus_reader", "daemon"}
 NETWORK_FILES = ("lib/sim/http_", "lib/cleanup/admin_api.")
-RESTRICTED_MODULES = {"async": NETWORK | {"sim", "cleanup"}, "http": NETWORK, "sim": {"daemon"}}
+RESTRICTED_MODULES = {
+    "async": NETWORK | {"sim", "cleanup"},
+    "http": NETWORK,
+    "sim": {"daemon"},
+    "detect": {"cleanup", "advice", "report", "daemon"},
+}
 
 # Header prefix -> the modules that may include it.
 HEADERS = {
@@ -136,6 +141,12 @@ def test_dependency_check_reports_a_module_that_breaks_a_rule(module, cmake, sou
 def test_only_the_results_module_uses_the_topic_row_type():
     sources = [path for folder in ("lib", "daemon") for path in (ROOT / folder).rglob("*.[ch]*")]
     assert {path.relative_to(ROOT).parts[1] for path in sources if "TopicRow" in path.read_text()} == {"results"}
+
+
+def test_the_metrics_do_not_depend_on_other_outputs():
+    headers = {header for path in (ROOT / "lib/report/metrics").iterdir() for _, header in INCLUDE.findall(path.read_text())}
+    outputs = {header for header in headers if header.startswith(("report/", "advice/", "cleanup/"))}
+    assert {header.rpartition("/")[0] for header in outputs} == {"report/metrics"}
 
 
 def test_only_the_command_line_parser_includes_cli11():

@@ -4,11 +4,10 @@
 #include <cstdint>
 
 #include "base/time.h"
+#include "base/units.h"
 
 namespace tidemark::detect {
 
-inline constexpr double kPercent = 100;
-inline constexpr double kMillion = 1e6;  // time series store ratios in millionths
 inline constexpr double kDayMs = 86'400'000;
 inline constexpr double kSecondsPerDay = 86'400;
 inline constexpr Duration kOneDay = std::chrono::days{1};
