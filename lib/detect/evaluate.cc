@@ -20,6 +20,7 @@
 #include "detect/rules/bookie/outage.h"
 #include "detect/rules/registry.h"
 #include "detect/storage/cluster_storage.h"
+#include "detect/storage/measure_disks.h"
 #include "detect/topic_evaluator.h"
 #include "detect/topic_totals.h"
 #include "model/names.h"
@@ -172,7 +173,8 @@ void add_forecast(const model::Snapshot& snapshot, const Thresholds& thresholds,
                   results::Evaluation& evaluation) {
   auto& store = history.series();
   observe_disks(snapshot, evaluation, thresholds, store);
-  if (const auto trends = history.take_backfill().trends) backfill_disks(snapshot, *trends, thresholds, store);
+  if (const auto trends = history.take_backfill().trends)
+    backfill_disks(snapshot, evaluation.measured_disks, *trends, thresholds, store);
   forecast_disks(snapshot, thresholds, store, evaluation);
 }
 
@@ -220,7 +222,8 @@ results::Evaluation evaluate(const model::Snapshot& snapshot, model::TopicSource
   add_deleted_topics(snapshot, history, evaluation);
   evaluation.outage = find_outage(snapshot, evaluation.storage);
   track_first_pass(history.series(), evaluation);
-  break_down_disk_usage(snapshot, history.series(), evaluation);
+  evaluation.measured_disks = measure_disks(snapshot, history.series(), evaluation);
+  break_down_disk_usage(snapshot, evaluation);
   add_forecast(snapshot, thresholds, history, evaluation);
   run_cluster_rules(options.cluster_rule_prefix, snapshot, thresholds, history, evaluation);
   sort_by_severity(evaluation.findings);

@@ -18,6 +18,7 @@
 #include "base/result.h"
 #include "model/finding.h"
 #include "results/forecast.h"
+#include "results/measured_disks.h"
 #include "results/subscription.h"
 #include "results/totals.h"
 
@@ -105,6 +106,7 @@ class Evaluation : public model::Measurements {
   std::vector<model::RemovedCursor> removed;  // cursors deleted within the last day
   model::Coverage coverage;
   std::map<std::string, model::Coverage> coverage_by_namespace;
+  MeasuredDisks measured_disks;
   Growth growth;
   std::vector<DiskForecast> disks;      // the disks whose usage is known, sorted by bookie and directory
   std::size_t reused_topics = 0;        // unchanged topics that were not evaluated again

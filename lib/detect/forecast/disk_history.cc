@@ -25,6 +25,8 @@ constexpr const char* kProjectedBytes = "projected topics";
 constexpr Duration kFastRiseWindow = std::chrono::hours{6};
 constexpr double kMinFastRise = 0.02;  // fraction of the disk size; a smaller rise can be a single entry log
 
+bool has_reported_size(const results::Disk& disk) { return disk.size_bytes > 0 && !disk.size_estimated; }
+
 std::vector<history::Point> samples_including_latest(const history::TimeSeriesStore& store, std::string_view name) {
   const auto* series = store.find(name);
   return series != nullptr ? series->points_with_latest() : std::vector<history::Point>{};
@@ -57,9 +59,9 @@ std::vector<history::Point> to_points(const std::map<TimeMs, double>& values) {
 
 // Backfills the mean usage, weighted as in cluster_usage(). Does nothing if a disk has no history, because the mean of
 // the other disks is not comparable with later samples.
-void backfill_cluster_usage(const model::Snapshot& snapshot, const history::TrendBackfill& trends, Duration window,
-                            history::TimeSeriesStore& store) {
-  const bool sized = total_disk_capacity_bytes(snapshot) > 0;
+void backfill_cluster_usage(const model::Snapshot& snapshot, const results::MeasuredDisks& measured,
+                            const history::TrendBackfill& trends, Duration window, history::TimeSeriesStore& store) {
+  const bool sized = measured.capacity_bytes > 0;
   std::map<TimeMs, double> usage;
   std::map<TimeMs, double> weights;
   for (const auto& bookie : model::reachable_bookies(snapshot)) {
@@ -112,14 +114,14 @@ void observe_disks(const model::Snapshot& snapshot, const results::Evaluation& e
   };
   const auto latest_window = std::min(kFastRiseWindow, 2 * snapshot.interval * history::Series::kSlots);
   for (const auto& bookie : model::reachable_bookies(snapshot)) {
-    for (const auto& disk : list_bookie_disks({&bookie, 1}, snapshot.at_ms, std::nullopt)) {
+    for (const auto& disk : evaluation.measured_disks.of(bookie.name).directories) {
       const auto name = disk_series_name(disk.bookie, disk.dir);
       add(name, disk.usage * kMillion);
-      if (disk.size_bytes > 0) add(kUsedBytes.name(name), disk.usage * disk.size_bytes);
+      if (has_reported_size(disk)) add(kUsedBytes.name(name), disk.usage * disk.size_bytes);
       store.add(kLatestUsage.name(name), snapshot.at_ms, rounded(disk.usage * kMillion), latest_window);
     }
   }
-  const auto usage = cluster_usage(snapshot);
+  const auto usage = evaluation.measured_disks.mean_usage;
   if (!usage) return;
   add(kMeanDiskUsageSeries, *usage * kMillion);
   const auto& topics = evaluation.totals().topics;
@@ -145,25 +147,29 @@ void restore_last_disk_usage(const history::TimeSeriesStore& store, model::Booki
   }
 }
 
-void backfill_disks(const model::Snapshot& snapshot, const history::TrendBackfill& trends, const Thresholds& thresholds,
+void backfill_disks(const model::Snapshot& snapshot, const results::MeasuredDisks& measured,
+                    const history::TrendBackfill& trends, const Thresholds& thresholds,
                     history::TimeSeriesStore& store) {
   const auto window = thresholds.disk_window;
-  for (const auto& disk : list_bookie_disks(snapshot.bookies, snapshot.at_ms, std::nullopt)) {
-    const auto dirs = trends.disks.find(disk.bookie);
-    if (dirs == trends.disks.end() || !dirs->second.contains(disk.dir)) continue;
-    const auto& usage = dirs->second.at(disk.dir);
-    const auto name = disk_series_name(disk.bookie, disk.dir);
-    store.prepend(name, usage, window);
-    if (disk.size_bytes > 0) store.prepend(kUsedBytes.name(name), scaled(usage, disk.size_bytes / kMillion), window);
+  for (const results::BookieDisks& disks : measured.bookies) {
+    for (const auto& disk : disks.directories) {
+      const auto dirs = trends.disks.find(disk.bookie);
+      if (dirs == trends.disks.end() || !dirs->second.contains(disk.dir)) continue;
+      const auto& usage = dirs->second.at(disk.dir);
+      const auto name = disk_series_name(disk.bookie, disk.dir);
+      store.prepend(name, usage, window);
+      if (has_reported_size(disk))
+        store.prepend(kUsedBytes.name(name), scaled(usage, disk.size_bytes / kMillion), window);
+    }
   }
-  backfill_cluster_usage(snapshot, trends, window, store);
+  backfill_cluster_usage(snapshot, measured, trends, window, store);
   backfill_topics(snapshot, trends, window, store);
   store.prepend(kPublishRateSeries, trends.published, window);
 }
 
 std::vector<history::Point> usage_history(const results::Disk& disk, const history::TimeSeriesStore& store) {
   const auto name = disk_series_name(disk.bookie, disk.dir);
-  if (disk.size_bytes == 0 || disk.size_estimated) return samples_including_latest(store, name);
+  if (!has_reported_size(disk)) return samples_including_latest(store, name);
   return scaled(samples_including_latest(store, kUsedBytes.name(name)), kMillion / disk.size_bytes);
 }
 

@@ -23,7 +23,7 @@ inline constexpr const char* kPublishRateSeries = "published";
 std::string disk_series_name(std::string_view bookie, std::string_view dir);
 
 // Records the disk usage of every reachable bookie, and the total size of the topics whose growth is forecast.
-// `evaluation.growth` must be set.
+// `evaluation.measured_disks` and `evaluation.growth` must be set.
 void observe_disks(const model::Snapshot& snapshot, const results::Evaluation& evaluation, const Thresholds& thresholds,
                    history::TimeSeriesStore& store);
 
@@ -32,7 +32,8 @@ void observe_disks(const model::Snapshot& snapshot, const results::Evaluation& e
 void restore_last_disk_usage(const history::TimeSeriesStore& store, model::BookieView& bookie);
 
 // Adds disk usage samples from Prometheus for the time before observe_disks() began recording.
-void backfill_disks(const model::Snapshot& snapshot, const history::TrendBackfill& trends, const Thresholds& thresholds,
+void backfill_disks(const model::Snapshot& snapshot, const results::MeasuredDisks& measured,
+                    const history::TrendBackfill& trends, const Thresholds& thresholds,
                     history::TimeSeriesStore& store);
 
 // Returns the disk's used space over time, in millionths of its current capacity. Using the current capacity for old

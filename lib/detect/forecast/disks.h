@@ -1,5 +1,6 @@
 #pragma once
 // The bookies' disks as of one poll. Usage is a fraction of the disk size (0 to 1). All functions are pure.
+// Once the topics are evaluated, read Evaluation::measured_disks instead of measuring a BookieView again.
 
 #include <functional>
 #include <optional>

@@ -293,12 +293,14 @@ std::string omitted_data_warning(const model::Snapshot& snapshot, const results:
 void forecast_disks(const model::Snapshot& snapshot, const Thresholds& thresholds, history::TimeSeriesStore& store,
                     results::Evaluation& evaluation) {
   const auto now = snapshot.at_ms;
-  for (auto& disk : list_bookie_disks(snapshot.bookies, now, cluster_topic_bytes(snapshot, evaluation))) {
+  for (const model::BookieView& bookie : snapshot.bookies) {
     // An unregistered bookie receives no writes, and may have been decommissioned.
-    if (std::ranges::find(snapshot.bookies, disk.bookie, &model::BookieView::name)->status == kUnregistered) continue;
-    DiskForecast& forecast = evaluation.disks.emplace_back();
-    static_cast<results::Disk&>(forecast) = std::move(disk);
-    forecast.has_unmonitored_topics = !snapshot.covers_all_topics();
+    if (bookie.status == kUnregistered) continue;
+    for (const results::Disk& disk : evaluation.measured_disks.of(bookie.name).directories) {
+      DiskForecast& forecast = evaluation.disks.emplace_back();
+      static_cast<results::Disk&>(forecast) = disk;
+      forecast.has_unmonitored_topics = !snapshot.covers_all_topics();
+    }
   }
   measure_unexplained_growth(evaluation.disks, store, thresholds);
   evaluation.growth.caveat = omitted_data_warning(snapshot, evaluation);

@@ -17,7 +17,8 @@ namespace tidemark::detect {
 inline constexpr Duration kForecastHorizon = std::chrono::days{30};
 
 // Forecasts when each disk fills, and writes the results to `evaluation.disks` and `evaluation.growth.caveat`. The rest
-// of `evaluation.growth` must be set. Saves the severities in `store`, so that they do not flap between polls.
+// of `evaluation.growth`, and `evaluation.measured_disks`, must be set. Saves the severities in `store`, so that they
+// do not flap between polls.
 void forecast_disks(const model::Snapshot& snapshot, const Thresholds& thresholds, history::TimeSeriesStore& store,
                     results::Evaluation& evaluation);
 

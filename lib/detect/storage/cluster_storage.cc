@@ -10,9 +10,6 @@
 
 #include "base/rounded.h"
 #include "base/units.h"
-#include "detect/forecast/disks.h"
-#include "detect/rules/bookie/garbage.h"
-#include "detect/rules/bookie/stopped_collector.h"
 
 namespace tidemark::detect {
 namespace {
@@ -71,7 +68,8 @@ std::optional<std::string> why_not_comparable(const model::Snapshot& snapshot, c
   if (snapshot.bookies.empty()) return "no bookie was found; set clusters[].bookies.urls";
   for (const auto& bookie : snapshot.bookies) {
     if (!bookie.reachable) return fmt::format("the metrics of bookie {} could not be read", bookie.name);
-    if (!mean_usage(bookie)) return fmt::format("bookie {} reports no disk usage", bookie.name);
+    if (!evaluation.measured_disks.of(bookie.name).mean_usage)
+      return fmt::format("bookie {} reports no disk usage", bookie.name);
   }
   for (const auto& share : evaluation.storage.namespaces) {
     const auto ns = snapshot.namespaces.find(share.name);
@@ -92,11 +90,11 @@ std::int64_t live_payload_bytes(const model::BookieView& bookie) {
 
 // Returns a DiskUse with only `capacity_bytes` and `used_bytes` set. If a disk size is unknown, both are estimated from
 // the bookies' live data.
-results::DiskUse disk_space(const model::Snapshot& snapshot) {
+results::DiskUse disk_space(const model::Snapshot& snapshot, const results::MeasuredDisks& measured) {
   constexpr double kMinUsage = 1e-6;
-  const auto usage = cluster_usage(snapshot).value_or(0);
+  const auto usage = measured.mean_usage.value_or(0);
   results::DiskUse disks;
-  disks.capacity_bytes = total_disk_capacity_bytes(snapshot);
+  disks.capacity_bytes = measured.capacity_bytes;
   if (disks.capacity_bytes <= 0) {
     const auto live =
         std::transform_reduce(snapshot.bookies.begin(), snapshot.bookies.end(), 0.0, std::plus{},
@@ -107,21 +105,20 @@ results::DiskUse disk_space(const model::Snapshot& snapshot) {
   return disks;
 }
 
-results::DiskUse disk_use(const model::Snapshot& snapshot, const history::TimeSeriesStore& store,
-                          results::Evaluation& evaluation) {
+results::DiskUse disk_use(const model::Snapshot& snapshot, results::Evaluation& evaluation) {
   auto& missing_data_notes = evaluation.storage.missing_data_notes;
-  const auto stopped = find_stopped_collectors(snapshot, evaluation);
-  const auto uncounted = uncounted_live_bytes(snapshot, evaluation);
-  auto disks = disk_space(snapshot);
+  const results::MeasuredDisks& measured = evaluation.measured_disks;
+  auto disks = disk_space(snapshot, measured);
   disks.topic_bytes = evaluation.storage.measured(evaluation.totals().topics.disk_bytes());
   std::size_t bookies_without_deleted_size = 0;
   double live = 0;
   for (const auto& bookie : snapshot.bookies) {
-    auto deleted = measure_deleted_bytes(bookie, store, uncounted);
+    const results::BookieDisks& bookie_disks = measured.of(bookie.name);
+    std::optional<results::DeletedBytes> deleted = bookie_disks.deleted;
     auto payload = live_payload_bytes(bookie);
-    if (const auto collector = stopped.find(bookie.name); collector != stopped.end()) {
-      deleted = {collector->second.deleted_bytes.value_or(0), true};
-      payload = std::min(payload, collector->second.live_bytes);
+    if (const auto& collector = bookie_disks.stopped_collector) {
+      deleted = {collector->deleted_bytes.value_or(0), true};
+      payload = std::min(payload, collector->live_bytes);
     }
     live += static_cast<double>(payload);
     bookies_without_deleted_size += deleted ? 0U : 1U;
@@ -130,7 +127,7 @@ results::DiskUse disk_use(const model::Snapshot& snapshot, const history::TimeSe
   }
   const auto topic_bytes = disks.topic_bytes.at_least();
   if (!topic_bytes || evaluation.storage.may_omit_topics()) return disks;
-  const bool shows_remainder = snapshot.covers_all_topics() && total_disk_capacity_bytes(snapshot) > 0;
+  const bool shows_remainder = snapshot.covers_all_topics() && measured.capacity_bytes > 0;
   if (shows_remainder && bookies_without_deleted_size > 0) {
     missing_data_notes.push_back(fmt::format(
         "The remainder includes any deleted data on {} of {}, because no garbage collection has measured it yet.",
@@ -157,25 +154,24 @@ void track_first_pass(history::TimeSeriesStore& store, results::Evaluation& eval
   if (!storage.is_first_pass && storage.stored.total() > 0) store.add(kEnded, evaluation.at_ms, 1, Duration{1});
 }
 
-void break_down_disk_usage(const model::Snapshot& snapshot, const history::TimeSeriesStore& store,
-                           results::Evaluation& evaluation) {
+void break_down_disk_usage(const model::Snapshot& snapshot, results::Evaluation& evaluation) {
   auto& storage = evaluation.storage;
   add_notes_on_unmeasured_topics(snapshot, evaluation);
   auto reason = why_not_comparable(snapshot, evaluation);
   const auto unsized = std::ranges::find_if(snapshot.bookies, [](const auto& one) { return one.capacity_bytes <= 0; });
   if (!reason && unsized != snapshot.bookies.end()) {
     reason = fmt::format("bookie {} reports no disk size; that needs httpServerEnabled=true", unsized->name);
-    if (snapshot.covers_all_topics()) storage.disks_of_unknown_size = disk_use(snapshot, store, evaluation);
+    if (snapshot.covers_all_topics()) storage.disks_of_unknown_size = disk_use(snapshot, evaluation);
   }
   if (!snapshot.covers_all_topics()) {
-    if (!reason) storage.shared_disks = disk_use(snapshot, store, evaluation);
+    if (!reason) storage.shared_disks = disk_use(snapshot, evaluation);
     reason = "these results cover only part of the cluster's topics";
   }
   if (reason) {
     storage.why_no_disks = fmt::format("Used disk space is not broken down: {}.", *reason);
     storage.missing_data_notes.push_back(storage.why_no_disks);
   } else {
-    storage.disks = disk_use(snapshot, store, evaluation);
+    storage.disks = disk_use(snapshot, evaluation);
   }
 }
 

@@ -12,8 +12,7 @@ namespace tidemark::detect {
 void track_first_pass(history::TimeSeriesStore& store, results::Evaluation& evaluation);
 
 // Splits the bookies' used disk space into topic data, deleted data and the rest, and notes what could not be measured.
-// Writes to `evaluation.storage`. All topics must have been evaluated. Thread-safe for distinct evaluations.
-void break_down_disk_usage(const model::Snapshot& snapshot, const history::TimeSeriesStore& store,
-                           results::Evaluation& evaluation);
+// Writes to `evaluation.storage`. `evaluation.measured_disks` must be set. Thread-safe for distinct evaluations.
+void break_down_disk_usage(const model::Snapshot& snapshot, results::Evaluation& evaluation);
 
 }  // namespace tidemark::detect

@@ -1,4 +1,5 @@
 #include "detect/forecast/disk_history.h"
+#include "detect/storage/measure_disks.h"
 #include "support/catch.h"
 #include "unit/builders/subscription_builder.h"
 
@@ -96,7 +97,9 @@ TEST_CASE("a disconnected replicator is critical while a disk is filling") {
       model::Snapshot snapshot;
       snapshot.at_ms = kStart - (7 * 24 - hour) * 60 * kMinute;
       snapshot.bookies = {bookie};
-      detect::observe_disks(snapshot, {}, sub.thresholds, sub.history.series());
+      results::Evaluation earlier;
+      earlier.measured_disks = detect::measure_disks(snapshot, sub.history.series(), earlier);
+      detect::observe_disks(snapshot, earlier, sub.thresholds, sub.history.series());
     }
     sub.snapshot.bookies = {bookie};
     sub.poll(kStart);

@@ -11,11 +11,12 @@
 #include "base/rounded.h"
 #include "base/units.h"
 #include "detect/forecast/disks.h"
-#include "detect/rules/bookie/stopped_collector.h"
 #include "detect/rules/constants.h"
 
 namespace tidemark::detect {
 namespace {
+
+using results::DeletedBytes;
 
 constexpr double kDefaultSuspendCompactionUsage = 0.90;  // default of BookKeeper's diskUsageWarnThreshold
 constexpr Duration kTwoGcRuns{30LL * 60000};  // Pulsar runs bookie garbage collection every 15 minutes by default
@@ -220,14 +221,19 @@ void add_compaction_command(const model::Snapshot& snapshot, Garbage& garbage) {
   }
 }
 
-Garbage garbage_of_stopped_collector(const model::BookieView& bookie, const StoppedCollector& collector, TimeMs now) {
-  Garbage garbage{
-      .bookie = bookie, .deleted = {}, .stuck = true, .cause = "collector_stopped", .since_ms = collector.since_ms};
+Garbage garbage_of_stopped_collector(const model::BookieView& bookie, const results::BookieDisks& disks, TimeMs now) {
+  const results::StoppedCollector& collector = disks.stopped_collector.value();
+  Garbage garbage{.bookie = bookie,
+                  .disks = disks,
+                  .deleted = {},
+                  .stuck = true,
+                  .cause = "collector_stopped",
+                  .since_ms = collector.since_ms};
   if (collector.deleted_bytes) garbage.deleted = {*collector.deleted_bytes, true};
   garbage.summary = fmt::format(
       "No garbage collection has finished for about {}. The disk is {:.0f}% full, and those of the other bookies "
       "{:.0f}%. Restart the bookie.",
-      format_duration(Duration{now - collector.since_ms}), mean_usage(bookie).value_or(0) * kPercent,
+      format_duration(Duration{now - collector.since_ms}), disks.mean_usage.value_or(0) * kPercent,
       collector.peer_usage * kPercent);
   return garbage;
 }
@@ -271,9 +277,10 @@ std::optional<DeletedBytes> measure_deleted_bytes(const model::BookieView& booki
 
 std::string compaction_hint(const model::BookieView& bookie, const ClusterContext& c) {
   const auto used = last_known_used_bytes(bookie);
-  if (!used || !bookie.live_bytes || fullest_ledger_dir_usage(bookie) < suspension_usage_ratio(bookie)) return {};
-  const auto uncounted = uncounted_live_bytes(c.snapshot, c.evaluation);
-  const auto deleted = measure_deleted_bytes(bookie, c.store, uncounted);
+  const results::BookieDisks& disks = c.evaluation.measured_disks.of(bookie.name);
+  if (!used || !bookie.live_bytes || disks.fullest_ledger_usage < suspension_usage_ratio(bookie)) return {};
+  const std::optional<std::int64_t> uncounted = c.evaluation.measured_disks.uncounted_live_bytes;
+  const std::optional<DeletedBytes>& deleted = disks.deleted;
   if (deleted && is_most_of_used_space(bookie, static_cast<double>(deleted->bytes)))
     return " Most of the used space is deleted data that awaits compaction.";
   // The estimate `deleted` omits data written before the bookie's last restart, so also compute the most that could be
@@ -295,15 +302,14 @@ std::string resume_compaction_command(const model::Snapshot& snapshot, std::stri
 
 std::vector<Garbage> find_garbage(const ClusterContext& c) {
   std::vector<Garbage> found;
-  const auto uncounted = uncounted_live_bytes(c.snapshot, c.evaluation);
-  const auto stopped = find_stopped_collectors(c.snapshot, c.evaluation);
   for (const auto& bookie : c.snapshot.bookies) {
-    const auto state = kGarbage.load(c.store, bookie.name);
-    Garbage garbage{bookie, measure_deleted_bytes(bookie, c.store, uncounted)};
-    if (const auto collector = stopped.find(bookie.name); collector != stopped.end()) {
-      found.push_back(garbage_of_stopped_collector(bookie, collector->second, c.snapshot.at_ms));
+    const results::BookieDisks& disks = c.evaluation.measured_disks.of(bookie.name);
+    if (disks.stopped_collector) {
+      found.push_back(garbage_of_stopped_collector(bookie, disks, c.snapshot.at_ms));
       continue;
     }
+    const auto state = kGarbage.load(c.store, bookie.name);
+    Garbage garbage{bookie, disks, disks.deleted};
     if (is_half_garbage(garbage, state)) {
       describe_half_garbage(garbage, state, c.snapshot.at_ms);
     } else if (is_suspended(bookie) == true) {
@@ -323,7 +329,7 @@ void add_garbage_finding(const Garbage& garbage, RuleOutput& out) {
   finding.cause = garbage.cause;
   finding.summary = garbage.summary;
   finding.since_ms = garbage.since_ms;
-  if (const auto usage = fullest_ledger_dir_usage(bookie)) finding.usage_percent = *usage * kPercent;
+  if (const auto usage = garbage.disks.fullest_ledger_usage) finding.usage_percent = *usage * kPercent;
   finding.details = {{"cause", finding.cause},
                      {"usage_percent", value_or_null(finding.usage_percent)},
                      {"live_bytes", value_or_null(bookie.live_bytes)},

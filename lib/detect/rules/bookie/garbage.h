@@ -9,14 +9,9 @@
 #include <vector>
 
 #include "detect/rules/rule.h"
+#include "results/measured_disks.h"
 
 namespace tidemark::detect {
-
-// The size of the deleted ledgers that still occupy a bookie's entry logs.
-struct DeletedBytes {
-  std::int64_t bytes = 0;
-  bool estimated = false;  // true before BookKeeper 4.18, which is the first to report the size of the entry logs
-};
 
 // Returns the topic bytes per bookie, including replicas, that the bookies' live-data metric does not include yet.
 // Bookies update the metric only during garbage collection, so newer data would be mistaken for deleted data. Empty if
@@ -27,9 +22,9 @@ std::optional<std::int64_t> uncounted_live_bytes(const model::Snapshot& snapshot
 // Returns how much deleted data the bookie's closed entry logs held at its last garbage collection. Needs no history,
 // but uses what observe_garbage() has stored. Returns nullopt if the bookie reports too little: before its first
 // garbage collection, and before 4.18 often after a restart. `uncounted` is uncounted_live_bytes().
-std::optional<DeletedBytes> measure_deleted_bytes(const model::BookieView& bookie,
-                                                  const history::TimeSeriesStore& store,
-                                                  std::optional<std::int64_t> uncounted = 0);
+std::optional<results::DeletedBytes> measure_deleted_bytes(const model::BookieView& bookie,
+                                                           const history::TimeSeriesStore& store,
+                                                           std::optional<std::int64_t> uncounted);
 
 // Returns text to append to a finding about a full disk, if most of the used space is or may be deleted data. The text
 // starts with a space. Otherwise returns an empty string.
@@ -49,8 +44,9 @@ std::string resume_compaction_command(const model::Snapshot& snapshot, std::stri
 
 // Why a bookie has not freed the space of deleted ledgers.
 struct Garbage {
-  const model::BookieView& bookie;  // refers into the cluster snapshot, which must outlive this struct
-  std::optional<DeletedBytes> deleted;
+  const model::BookieView& bookie;    // refers into the cluster snapshot, which must outlive this struct
+  const results::BookieDisks& disks;  // refers into the evaluation, which must outlive this struct
+  std::optional<results::DeletedBytes> deleted;
   bool stuck = false;  // true if the space will not be freed without an operator (rule reclaim_stuck)
   std::string_view cause = {};
   std::string summary = {};

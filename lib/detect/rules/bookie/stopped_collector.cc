@@ -65,8 +65,8 @@ PeerDisks summarize_peer_disks(std::span<const CollectorReading> peers) {
 
 }  // namespace
 
-std::map<std::string, StoppedCollector> find_stopped_collectors(const model::Snapshot& snapshot,
-                                                                const results::Evaluation& evaluation) {
+std::map<std::string, results::StoppedCollector> find_stopped_collectors(const model::Snapshot& snapshot,
+                                                                         const results::Evaluation& evaluation) {
   constexpr double kMinExcessUsage = 0.05;
   std::vector<CollectorReading> readings;
   TimeMs latest_run_ms = 0;
@@ -80,7 +80,7 @@ std::map<std::string, StoppedCollector> find_stopped_collectors(const model::Sna
   const auto peers = summarize_peer_disks({readings.begin(), late.begin()});
   const auto topic_bytes = static_cast<double>(evaluation.totals().topics.disk_bytes());
 
-  std::map<std::string, StoppedCollector> stopped;
+  std::map<std::string, results::StoppedCollector> stopped;
   for (const auto& reading : late) {
     // A bookie updates its live data size only during garbage collection, so estimate the size. Use the larger of the
     // healthy bookies' mean and this bookie's share of the topic data that is not on healthy bookies.

@@ -63,10 +63,11 @@ void fill_disk_finding(const ClusterContext& c, const model::BookieView& bookie,
 
 void update(const UpdateContext& c) {
   for (const auto& bookie : c.snapshot.bookies) {
+    const results::BookieDisks& disks = c.evaluation.measured_disks.of(bookie.name);
     auto state = kState.load(c.store, bookie.name);
     const auto margin = state.near_limit_since.ms != 0 ? kRecoveryMargin : kNearLimitMargin;
-    if (const auto usage = std::max(fullest_ledger_dir_usage(bookie), fullest_index_dir_usage(bookie)))
-      state.near_limit_since.track(*usage >= disk_usage_limit(bookie) - margin, c.snapshot.at_ms);
+    if (const auto usage = std::max(disks.fullest_ledger_usage, disks.fullest_index_usage))
+      state.near_limit_since.track(*usage >= disks.limit - margin, c.snapshot.at_ms);
     kState.save(c.store, bookie.name, c.snapshot.at_ms, state);
   }
 }

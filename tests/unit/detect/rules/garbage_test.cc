@@ -1,5 +1,6 @@
 #include "detect/rules/bookie/garbage.h"
 
+#include "detect/storage/measure_disks.h"
 #include "unit/detect/rules/full_bookie.h"
 
 namespace garbage_test {
@@ -99,11 +100,13 @@ TEST_CASE("a single poll distinguishes deleted data from live data and other fil
     row.change(cluster.bookie());
     CHECK(cluster.findings_after_polls(1, "reclaim_stuck").empty() != row.stuck);
     const auto& store = cluster.history.series();
-    const auto deleted = detect::measure_deleted_bytes(cluster.bookie(), store);
+    results::Evaluation evaluation;
+    evaluation.measured_disks = detect::measure_disks(cluster.snapshot, store, evaluation);
+    const auto deleted = evaluation.measured_disks.of(cluster.bookie().name).deleted;
     CHECK((deleted ? deleted->bytes : -kGb) == row.deleted_gb * kGb);
     if (deleted) CHECK(deleted->estimated != cluster.bookie().logs.total_bytes.has_value());
     const history::History history;
-    const auto hint = detect::compaction_hint(cluster.bookie(), {{}, {}, history, store, {}});
+    const auto hint = detect::compaction_hint(cluster.bookie(), {{}, evaluation, history, store, {}});
     CHECK((row.hint.empty() ? hint : hint.substr(0, row.hint.size())) == row.hint);
   }
 }

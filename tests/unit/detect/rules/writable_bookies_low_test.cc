@@ -3,6 +3,7 @@
 #include <functional>
 
 #include "detect/forecast/disk_history.h"
+#include "detect/storage/measure_disks.h"
 #include "unit/builders/cluster_builder.h"
 
 namespace writable_bookies_low_test {
@@ -124,7 +125,9 @@ struct FillingBookie : ClusterBuilder {
       model::Snapshot seen;
       seen.at_ms = kStart - (hours - hour) * kHour;
       seen.bookies = {view};
-      detect::observe_disks(seen, {}, thresholds, history.series());
+      results::Evaluation earlier;
+      earlier.measured_disks = detect::measure_disks(seen, history.series(), earlier);
+      detect::observe_disks(seen, earlier, thresholds, history.series());
     }
     snapshot.defaults.ensemble = 3;
   }
