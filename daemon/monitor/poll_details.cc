@@ -5,7 +5,6 @@
 #include "daemon/monitor/access_text.h"
 #include "daemon/monitor/cluster_monitor.h"
 #include "detect/forecast/disk_history.h"
-#include "detect/forecast/disks.h"
 #include "detect/rules/rule_state.h"
 
 namespace tidemark::daemon {
@@ -44,8 +43,8 @@ PollDetails::PollDetails(const PollDetails& previous, const PollResult& result, 
     if (const auto* measured = history.series().find(name)) series[name] = measured->points_with_latest();
   };
   copy(detect::kMeanDiskUsageSeries);
-  for (const auto& bookie : result.snapshot->bookies) {
-    for (const auto& [dir, ratio] : detect::all_directories(bookie)) copy(detect::disk_series_name(bookie.name, dir));
+  for (const results::BookieDisks& disks : result.evaluation->measured_disks.bookies) {
+    for (const results::Disk& disk : disks.directories) copy(detect::disk_series_name(disk.bookie, disk.dir));
   }
 }
 

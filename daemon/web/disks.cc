@@ -65,15 +65,15 @@ void write_bookie(JsonWriter& json, const PollResult& poll, const model::BookieV
   json.member("status", status_name(bookie));
   json.member("capacity_bytes", bookie.capacity_bytes);
   json.member("live_bytes", bookie.live_bytes);
-  json.member("limit_ratio", detect::disk_usage_limit(bookie));
-  const auto disks = detect::all_directories(bookie);
-  json.objects("disks", disks, [&](const auto& disk) {
-    const bool index = disk.first.starts_with(model::kIndexDirPrefix);
-    json.member("directory", disk.first.substr(index ? model::kIndexDirPrefix.size() : 0));
+  const results::BookieDisks& disks = poll.evaluation->measured_disks.of(bookie.name);
+  json.member("limit_ratio", disks.limit);
+  json.objects("disks", disks.directories, [&](const results::Disk& disk) {
+    const bool index = detect::is_index_disk(disk);
+    json.member("directory", std::string_view(disk.dir).substr(index ? model::kIndexDirPrefix.size() : 0));
     json.member("index", index);
-    json.member("usage_ratio", disk.second);
-    write_series(json, "history", poll.details->points(detect::disk_series_name(bookie.name, disk.first)), kMillion);
-    write_forecast(json, poll, bookie.name, disk.first);
+    json.member("usage_ratio", disk.usage);
+    write_series(json, "history", poll.details->points(detect::disk_series_name(bookie.name, disk.dir)), kMillion);
+    write_forecast(json, poll, bookie.name, disk.dir);
   });
 }
 

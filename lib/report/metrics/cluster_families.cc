@@ -4,7 +4,6 @@
 #include <map>
 #include <string>
 
-#include "detect/forecast/disks.h"
 #include "report/metrics/metric_families.h"
 
 namespace tidemark::report {
@@ -27,16 +26,14 @@ LabelSet disk_labels(const MetricSource& source, std::string_view bookie, std::s
 }
 
 void export_disk_usage_ratio(Samples& out, const MetricSource& source) {
-  for (const auto& bookie : source.snapshot->bookies) {
-    for (const auto& [dir, ratio] : detect::all_directories(bookie))
-      out.add(disk_labels(source, bookie.name, dir), ratio);
+  for (const results::BookieDisks& disks : source.evaluation->measured_disks.bookies) {
+    for (const results::Disk& disk : disks.directories) out.add(disk_labels(source, disk.bookie, disk.dir), disk.usage);
   }
 }
 
 void export_disk_usage_limit(Samples& out, const MetricSource& source) {
-  for (const auto& bookie : source.snapshot->bookies) {
-    for (const auto& [dir, ratio] : detect::all_directories(bookie))
-      out.add(disk_labels(source, bookie.name, dir), detect::disk_usage_limit(bookie));
+  for (const results::BookieDisks& disks : source.evaluation->measured_disks.bookies) {
+    for (const results::Disk& disk : disks.directories) out.add(disk_labels(source, disk.bookie, disk.dir), disk.limit);
   }
 }
 

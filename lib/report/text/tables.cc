@@ -251,9 +251,9 @@ std::string incomplete_data_notice(const model::Snapshot& snapshot, const result
         fmt::format("the metadata of {} does not show the backlog", counted(inconclusive, "unloaded topic")));
   if (const auto brokers = std::ranges::count_if(snapshot.brokers, &model::BrokerView::partial))
     gaps.push_back(fmt::format("no complete statistics from {}", counted(brokers, "broker")));
-  const auto lacks_usage = [](const auto& bookie) { return !bookie.reachable || bookie.dir_usage_ratio.empty(); };
+  const auto lacks_usage = [](const results::BookieDisks& disks) { return !disks.mean_usage; };
   // Count the bookies that did not report their disk usage. If none reported it, the report's headline already says so.
-  if (const auto bookies = std::ranges::count_if(snapshot.bookies, lacks_usage);
+  if (const auto bookies = std::ranges::count_if(evaluation.measured_disks.bookies, lacks_usage);
       bookies > 0 && !evaluation.disks.empty())
     gaps.push_back(fmt::format("no disk usage from {}", counted(bookies, "bookie")));
   if (gaps.empty() && !options.problems.empty()) gaps.emplace_back("some requests failed");

@@ -4,7 +4,8 @@
 #include <memory>
 #include <utility>
 
-#include "detect/forecast/disks.h"
+#include "detect/storage/measure_disks.h"
+#include "history/history.h"
 #include "report/metrics/self_metrics.h"
 #include "support/build_evaluation.h"
 
@@ -198,7 +199,9 @@ results::Evaluation evaluation_of(const std::vector<CursorVerdict>& verdicts) {
 results::Evaluation evaluation(const std::vector<CursorVerdict>& verdicts) {
   auto out = testing::build_evaluation(verdicts, snapshot());
   add_findings(verdicts, out);
-  for (const auto& disk : detect::list_bookie_disks(snapshot().bookies, kNow, std::nullopt))
+  const history::History history;
+  out.measured_disks = detect::measure_disks(snapshot(), history.series(), out);
+  for (const auto& disk : out.measured_disks.of("bookie-0:8000").directories)
     static_cast<results::Disk&>(out.disks.emplace_back()) = disk;
   auto& filling = *std::ranges::find(out.disks, "/data/b", &results::Disk::dir);
   filling.per_day = *(filling.unexplained_per_day = 0.025);
