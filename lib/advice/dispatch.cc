@@ -58,8 +58,8 @@ Dispatch collect_dispatch_stats(const Situation& situation, const results::Subsc
   if (const auto base = results::topic_of(subscription); base != subscription.topic)
     dispatch.partition = subscription.topic.substr(base.size() + 1);
   dispatch.rate_in = topic->rate_in;
-  dispatch.rate_out = cursor->rate_out;
-  dispatch.unacked_messages = cursor->unacked_messages;
+  dispatch.rate_out = cursor->load.rate_out;
+  dispatch.unacked_messages = cursor->load.unacked_messages;
   const auto is_waiting = [](const model::Consumer& one) { return one.available_permits > 0 && !one.blocked; };
   dispatch.has_permits = !cursor->consumer_list.empty() && std::ranges::all_of(cursor->consumer_list, is_waiting);
   dispatch.was_throttled = cursor->was_throttled;
@@ -67,9 +67,9 @@ Dispatch collect_dispatch_stats(const Situation& situation, const results::Subsc
   const auto* ns = find_value(situation.snapshot.namespaces, topic->ns);
   if (ns == nullptr) return dispatch;
   double topic_rate_out = 0;
-  for (const auto& one : topic->cursors) topic_rate_out += one.rate_out;
+  for (const auto& one : topic->cursors) topic_rate_out += one.load.rate_out;
   dispatch.reached_limit =
-      limit_reached_by(cursor->rate_out, ns->subscription_dispatch_rates, situation.snapshot, *topic);
+      limit_reached_by(cursor->load.rate_out, ns->subscription_dispatch_rates, situation.snapshot, *topic);
   if (dispatch.reached_limit.empty())
     dispatch.reached_limit = limit_reached_by(topic_rate_out, ns->topic_dispatch_rates, situation.snapshot, *topic);
   return dispatch;

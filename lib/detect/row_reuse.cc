@@ -76,7 +76,7 @@ bool RowReuse::broker_stats_determine_totals(const results::Topic& result) const
   const auto& topic = *result.view;
   // If the broker-wide stats omit a cursor, its `rate_out` is left over from an earlier per-topic `stats` response.
   const auto has_old_rate = [&](const auto& cursor) {
-    return cursor.rate_out != 0 && cursor.backlog_at_ms != snapshot_.at_ms;
+    return cursor.load.rate_out != 0 && cursor.backlog_at_ms != snapshot_.at_ms;
   };
   // The broker's storageSize must equal the bytes on the bookies. It does not for a shadow topic, or for a topic with
   // offloaded or compacted ledgers.

@@ -55,7 +55,7 @@ void record_backlog_counter(const CursorContext& c, history::CursorHistory& hist
   if (!c.pin.entries || !cursor.backlog_entries) return;
   const auto acked = c.hole ? c.hole->acked_entries_behind : 0;
   constexpr double kSecondsBetweenRequests = 5;  // generous, because traffic comes in bursts
-  const auto in_flight = std::ceil(kSecondsBetweenRequests * std::max(c.topic.rate_in, cursor.rate_out));
+  const auto in_flight = std::ceil(kSecondsBetweenRequests * std::max(c.topic.rate_in, cursor.load.rate_out));
   history.backlog.check_backlog_counter({at, *cursor.backlog_entries - (*c.pin.entries - acked), *c.pin.entries, acked},
                                         history.position.unchanged_since_ms, in_flight);
 }

@@ -26,6 +26,7 @@
 #include "model/segments.h"
 #include "model/shard.h"
 #include "model/stored_ledgers.h"
+#include "model/subscription_load.h"
 
 namespace tidemark::model {
 
@@ -83,9 +84,7 @@ struct CursorView {
   TimeMs backlog_at_ms = 0;
   std::optional<std::int64_t> delayed_entries;  // number of delayed entries; only topic stats report it
   std::optional<std::int64_t> messages_out;     // messages dispatched since the topic was loaded
-  std::int64_t unacked_messages = 0;
-  bool blocked_on_unacked = false;
-  double rate_out = 0;          // dispatch rate in messages per second
+  SubscriptionLoad load;
   std::string active_consumer;  // name of the active consumer of an Exclusive or Failover subscription
   bool replicated = false;
   bool has_expired = false;    // the TTL has expired some of its messages since the topic was loaded

@@ -37,10 +37,6 @@ void set_type(BrokerStatsSubscription& self, const Scalar& value) {
   self.type = subscription_type_named(value.as_text().value_or(""));
 }
 
-void set_blocked_if_true(BrokerStatsSubscription& self, const Scalar& value) {
-  self.blocked_on_unacked = value.as_bool().value_or(false) || self.blocked_on_unacked;
-}
-
 void set_expired(BrokerStatsSubscription& self, const Scalar& value) { self.has_expired = value.as_real() > 0; }
 
 void keep_earliest_connect_time(BrokerStatsSubscription& self, const Scalar& value) {
@@ -52,18 +48,15 @@ void keep_earliest_connect_time(BrokerStatsSubscription& self, const Scalar& val
 const Shape<BrokerStatsSubscription>& broker_stats_subscription_shape() {
   using S = BrokerStatsSubscription;
   static const auto consumer = Shape<S>()
-                                   .set<set_blocked_if_true>("blockedConsumerOnUnackedMsgs")
+                                   .set<set_blocked_if_true<S>>("blockedConsumerOnUnackedMsgs")
                                    .set<keep_earliest_connect_time>("connectedSince");
-  static const auto shape = Shape<S>()
+  static const auto shape = subscription_load_shape<S>()
                                 .set<set_type>("type")
                                 .for_each<&S::consumers>("consumers", consumer)
                                 .value<&S::backlog_entries>("msgBacklog")
                                 .value<&S::acked_ranges>("totalNonContiguousDeletedMessagesRange")
                                 .value<&S::read_ahead>("numberOfEntriesSinceFirstNotAckedMessage")
-                                .value<&S::unacked_messages>("unackedMessages")
-                                .set<set_blocked_if_true>("blockedSubscriptionOnUnackedMsgs")
-                                .set<set_expired>("msgRateExpired")
-                                .value<&S::rate_out>("msgRateOut");
+                                .set<set_expired>("msgRateExpired");
   return shape;
 }
 

@@ -12,6 +12,7 @@
 #include "base/result.h"
 #include "base/time.h"
 #include "formats/json/member_splitter.h"
+#include "model/subscription_load.h"
 #include "pulsar/fingerprint.h"
 
 namespace tidemark::pulsar {
@@ -31,12 +32,10 @@ struct BrokerStatsSubscription {
   std::int64_t acked_ranges = 0;  // totalNonContiguousDeletedMessagesRange in the response
   // Entries from the mark-delete position to the read position (numberOfEntriesSinceFirstNotAckedMessage).
   std::int64_t read_ahead = 0;
-  std::int64_t unacked_messages = 0;
-  bool blocked_on_unacked = false;  // true if the subscription or any of its consumers is blocked
   // True if messages have expired since the topic was loaded, as shown by a positive msgRateExpired. The broker keeps
   // reporting the rate of the last expiry.
   bool has_expired = false;
-  double rate_out = 0;
+  model::SubscriptionLoad load;
 
   bool operator==(const BrokerStatsSubscription&) const = default;
 };

@@ -9,6 +9,7 @@
 #include "model/ledgers.h"
 #include "model/names.h"
 #include "model/position.h"
+#include "model/subscription_load.h"
 #include "pulsar/broker_stats.h"
 
 namespace tidemark::pulsar {
@@ -46,6 +47,23 @@ void set_replicated(Cursor& self, const formats::Scalar& value) {
 inline formats::Shape<model::Ledger> ledger_shape() {
   using L = model::Ledger;
   return formats::Shape<L>().value<&L::id>("ledgerId").value<&L::entries>("entries").value<&L::bytes>("size");
+}
+
+// Never clears the flag, because the broker stats also set it for a blocked consumer, which may be decoded first.
+template <class Subscription>
+void set_blocked_if_true(Subscription& self, const formats::Scalar& value) {
+  if (value.as_bool().value_or(false)) self.load.blocked_on_unacked = true;
+}
+
+// The subscription fields that the broker stats and the topic stats have in common. They are decoded into `S::load`.
+template <class S>
+formats::Shape<S> subscription_load_shape() {
+  using L = model::SubscriptionLoad;
+  formats::Shape<S> shape;
+  shape.template value_in<&S::load, &L::rate_out>("msgRateOut");
+  shape.template value_in<&S::load, &L::unacked_messages>("unackedMessages");
+  shape.template set<set_blocked_if_true<S>>("blockedSubscriptionOnUnackedMsgs");
+  return shape;
 }
 
 inline const formats::Shape<Replicator>& replicator_shape() {

@@ -23,7 +23,7 @@ const Shape<StatsSubscription>& subscription_shape() {
                                    .value<&C::blocked>("blockedConsumerOnUnackedMsgs")
                                    .set<set_iso8601_time<&C::connected_ms, C>>("connectedSince");
   using S = StatsSubscription;
-  static const auto shape = Shape<S>()
+  static const auto shape = subscription_load_shape<S>()
                                 .value<&S::durable>("durable")
                                 .value<&S::durable>("isDurable")
                                 .value<&S::replicated>("replicated")
@@ -32,9 +32,6 @@ const Shape<StatsSubscription>& subscription_shape() {
                                 .list<&S::consumers>("consumers", consumer)
                                 .value<&S::backlog_entries>("msgBacklog")
                                 .value<&S::delayed_entries>("msgDelayed")
-                                .value<&S::unacked_messages>("unackedMessages")
-                                .value<&S::blocked_on_unacked>("blockedSubscriptionOnUnackedMsgs")
-                                .value<&S::rate_out>("msgRateOut")
                                 .value<&S::messages_out>("msgOutCounter")
                                 .value<&S::active_consumer>("activeConsumerName")
                                 .value<&S::dispatched_ms>("lastConsumedTimestamp")

@@ -13,6 +13,7 @@
 #include "base/result.h"
 #include "base/time.h"
 #include "model/snapshot.h"
+#include "model/subscription_load.h"
 #include "pulsar/broker_stats.h"
 
 namespace tidemark::pulsar {
@@ -26,9 +27,7 @@ struct StatsSubscription {
   std::vector<model::Consumer> consumers;
   std::int64_t backlog_entries = 0;  // the broker's msgBacklog counter, which can be negative
   std::int64_t delayed_entries = 0;
-  std::int64_t unacked_messages = 0;
-  bool blocked_on_unacked = false;
-  double rate_out = 0;
+  model::SubscriptionLoad load;
   std::int64_t messages_out = 0;
   std::string active_consumer;
   std::optional<TimeMs> flow_ms;        // when a consumer last requested messages

@@ -21,10 +21,10 @@ bool same_rate(double a, double b) { return std::abs(a - b) <= 1e-12 * std::max(
 
 bool same_subscription(const BrokerStatsSubscription& a, const BrokerStatsSubscription& b) {
   const auto exact = [](const BrokerStatsSubscription& s) {
-    return std::tie(s.name, s.type, s.consumers, s.connected_ms, s.backlog_entries, s.acked_ranges, s.unacked_messages,
-                    s.blocked_on_unacked);
+    return std::tie(s.name, s.type, s.consumers, s.connected_ms, s.backlog_entries, s.acked_ranges,
+                    s.load.unacked_messages, s.load.blocked_on_unacked);
   };
-  return exact(a) == exact(b) && same_rate(a.rate_out, b.rate_out);
+  return exact(a) == exact(b) && same_rate(a.load.rate_out, b.load.rate_out);
 }
 
 bool same_replicator(const Replicator& a, const Replicator& b) {

@@ -87,7 +87,7 @@ OptionalTime last_consumer_acknowledgment_ms(const model::CursorView& cursor) {
 // True if the broker has dispatched nothing for `length`, although entries are waiting and a consumer has permits.
 // `since` is when polls first saw that.
 bool awaits_dispatch(const CursorContext& c, OptionalTime since, Duration length) {
-  if (!c.consumer_stats_fresh || !c.position_fresh || c.cursor.rate_out > 0) return false;
+  if (!c.consumer_stats_fresh || !c.position_fresh || c.cursor.load.rate_out > 0) return false;
   if (!has_undispatched_entries(c) || !has_available_permits(c.cursor)) return false;
   // Until its consumers' last acknowledgment, the broker may have been waiting for them.
   const OptionalTime stopped_ms = dispatch_stopped_ms(c, since);

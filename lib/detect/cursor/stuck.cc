@@ -34,7 +34,7 @@ bool has_long_transaction(const CursorContext& c) {
 // Shared and Key_Shared subscriptions. For other types, compare the read position with the mark-delete position.
 bool has_delivered_backlog(const CursorContext& c) {
   const auto& cursor = c.cursor;
-  if (is_shared(cursor)) return cursor.unacked_messages > 0;
+  if (is_shared(cursor)) return cursor.load.unacked_messages > 0;
   return cursor.messages_out > 0 && cursor.read_position &&
          model::entries_between(c.topic.ledgers, model::clamp_entry_id(*cursor.mark_delete), true,
                                 model::clamp_entry_id(*cursor.read_position)) > 1;
@@ -57,7 +57,7 @@ bool is_stuck(model::State state) {
 }
 
 bool delivery_is_blocked(const CursorContext& c) {
-  const bool flagged = c.cursor.blocked_on_unacked && c.cursor.unacked_messages > 0;
+  const bool flagged = c.cursor.load.blocked_on_unacked && c.cursor.load.unacked_messages > 0;
   return flagged || (c.consumer_stats_fresh && consumers_are_blocked(c.cursor));
 }
 

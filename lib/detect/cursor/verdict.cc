@@ -141,7 +141,7 @@ model::Details common_details(const CursorContext& c, const model::CursorVerdict
 
 // True if the broker reports a subscription or consumer as blocked although it has no unacknowledged messages.
 bool is_blocked_without_unacked(const model::CursorView& cursor) {
-  const bool flagged = cursor.blocked_on_unacked && cursor.unacked_messages == 0;
+  const bool flagged = cursor.load.blocked_on_unacked && cursor.load.unacked_messages == 0;
   return flagged || std::any_of(cursor.consumer_list.begin(), cursor.consumer_list.end(), [](const auto& consumer) {
            return consumer.blocked && consumer.unacked_messages == 0;
          });

@@ -313,8 +313,8 @@ class TopicProjector {
     const auto messages_in = static_cast<double>(c_.topic.messages_in.value_or(0));
     if (messages_in <= 0 || published_bytes_per_day_ <= 0) return 0;
     const auto bytes_per_message = static_cast<double>(c_.topic.bytes_in.value_or(0)) / messages_in;
-    const auto by_rate = 1 - cursor.rate_out * kSecondsPerDay * bytes_per_message / published_bytes_per_day_;
-    const bool is_catching_up = cursor.rate_out > 2 * c_.topic.rate_in;
+    const auto by_rate = 1 - cursor.load.rate_out * kSecondsPerDay * bytes_per_message / published_bytes_per_day_;
+    const bool is_catching_up = cursor.load.rate_out > 2 * c_.topic.rate_in;
     const auto by_counters =
         cursor.messages_out && !is_catching_up ? 1 - static_cast<double>(*cursor.messages_out) / messages_in : 0;
     return std::clamp(std::max(by_rate, by_counters), 0.0, 1.0);

@@ -163,6 +163,16 @@ class Shape : public ShapeTable {
     return set<[](T& self, const Scalar& scalar) { shape_detail::assign(self.*Member, scalar); }>(key);
   }
 
+  // Like value(), for the field `Member` of the struct that is T's field `Group`.
+  template <auto Group, auto Member>
+  Shape& value_in(std::string_view key) {
+    add({.key = key, .scalar = [](void* self, const Scalar& scalar) {
+           auto& group = as_target(self).*Group;
+           shape_detail::assign(group.*Member, scalar);
+         }});
+    return *this;
+  }
+
   // Passes a scalar member to Setter(T&, const Scalar&). `in_place` avoids copying a string, for values that can be
   // megabytes long.
   template <auto Setter>

@@ -76,8 +76,7 @@ void add_cursor(const CursorView& cursor, const model::SegmentCursor& own, Curso
   merged.kind = cursor.kind;
   merged.segments.push_back(own);
   add_saturating(merged.backlog_entries, own.backlog_entries);
-  merged.unacked_messages += cursor.unacked_messages;
-  merged.rate_out += cursor.rate_out;
+  merged.load += cursor.load;
   // Take the highest consumer count of any segment, not the sum, because one client opens a consumer on each segment.
   merged.consumers = std::max(merged.consumers.value_or(0), cursor.consumers.value_or(0));
   if (cursor.consumers > 0) {

@@ -14,8 +14,8 @@ constexpr std::int64_t kMaxBytesOutsideBacklog = 1LL << 30;
 // Whether a subscription with consumers, or a replicator, shows signs of not making progress.
 bool may_be_stuck(const pulsar::BrokerStatsTopic& topic) {
   const auto looks_stuck = [](const pulsar::BrokerStatsSubscription& item) {
-    const bool nothing_sent = item.backlog_entries > 0 && item.rate_out == 0;
-    return item.consumers > 0 && (item.blocked_on_unacked || nothing_sent);
+    const bool nothing_sent = item.backlog_entries > 0 && item.load.rate_out == 0;
+    return item.consumers > 0 && (item.load.blocked_on_unacked || nothing_sent);
   };
   return std::any_of(topic.subscriptions.begin(), topic.subscriptions.end(), looks_stuck) ||
          std::any_of(topic.replicators.begin(), topic.replicators.end(),
@@ -103,7 +103,7 @@ double unacknowledged_span_seconds(const pulsar::BrokerStatsTopic& topic) {
     // An entry can be a batch. Only the slowest cursor has a size in bytes, which can be converted to messages.
     const std::int64_t entries = entries_after_mark_delete(subscription);
     const double messages = std::max(static_cast<double>(entries), entries == most_entries ? most_messages : 0);
-    span = std::max(span, seconds_of_traffic(messages, subscription.rate_out));
+    span = std::max(span, seconds_of_traffic(messages, subscription.load.rate_out));
   }
   return span;
 }
@@ -133,7 +133,8 @@ bool backlog_exceeds_dispatch(const TopicCacheEntry& entry, const RefreshInterva
   return std::ranges::any_of(topic.subscriptions, [&](const auto& item) {
     const auto messages =
         std::max(static_cast<double>(item.backlog_entries), item.backlog_entries == largest ? largest_messages : 0);
-    return item.consumers > 0 && messages > item.rate_out * std::chrono::duration<double>(intervals.anomaly).count();
+    return item.consumers > 0 &&
+           messages > item.load.rate_out * std::chrono::duration<double>(intervals.anomaly).count();
   });
 }
 

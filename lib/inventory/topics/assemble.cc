@@ -213,7 +213,7 @@ void assemble_traffic_into(TopicView& view, const TopicCacheEntry& entry,
   copy_counters(broker_stats, view);
   view.cursors.resize(broker_stats.subscriptions.size());
   for (std::size_t i = 0; i < view.cursors.size(); ++i)
-    view.cursors[i].rate_out = broker_stats.subscriptions[i].rate_out;
+    view.cursors[i].load.rate_out = broker_stats.subscriptions[i].load.rate_out;
 }
 
 std::shared_ptr<const TopicView> assemble(const TopicCacheEntry& entry, const AssembleContext& context) {

@@ -122,11 +122,9 @@ class CursorMerger {
       view.backlog_entries = subscription.backlog_entries;
       view.backlog_at_ms = at;
       view.acked_ranges = subscription.acked_ranges;
-      view.unacked_messages = subscription.unacked_messages;
-      view.blocked_on_unacked = subscription.blocked_on_unacked;
       view.read_ahead = subscription.read_ahead;
       view.has_expired = subscription.has_expired;
-      view.rate_out = subscription.rate_out;
+      view.load = subscription.load;
     }
     merge_replicators(broker_stats.replicators, at, at - 1);
   }
@@ -179,9 +177,7 @@ class CursorMerger {
     view.type = subscription.type;
     view.backlog_entries = subscription.backlog_entries;
     view.backlog_at_ms = topic_.stats.at_ms;
-    view.unacked_messages = subscription.unacked_messages;
-    view.blocked_on_unacked = subscription.blocked_on_unacked;
-    view.rate_out = subscription.rate_out;
+    view.load = subscription.load;
     view.connected_since_ms = connected_since(subscription);
   }
 

@@ -63,7 +63,7 @@ bool differs_only_in_traffic(pulsar::BrokerStatsTopic& before, const pulsar::Bro
   before.bytes_in = std::max(before.bytes_in, now.bytes_in);
   before.rate_in = now.rate_in;
   for (std::size_t i = 0; i < now.subscriptions.size(); ++i)
-    before.subscriptions[i].rate_out = now.subscriptions[i].rate_out;
+    before.subscriptions[i].load.rate_out = now.subscriptions[i].load.rate_out;
   return before == now;
 }
 

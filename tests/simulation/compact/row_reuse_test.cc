@@ -17,7 +17,7 @@ TEST_CASE("traffic is updated without evaluation only if the broker stats determ
   topic.total_bytes = 1000;
   topic.backlog_bytes = 0;
   auto& cursor = topic.cursors.emplace_back();
-  cursor.rate_out = 5;
+  cursor.load.rate_out = 5;
   cursor.backlog_at_ms = snapshot.at_ms;
   auto& acknowledged = result.totals.topics.stored[results::StorageCause::kOpenLedger];
   acknowledged = 1000;

@@ -102,16 +102,16 @@ TEST_CASE("ack_hole is reported only once a position read after stuck_after conf
 TEST_CASE("consumers blocked by unacknowledged messages are reported") {
   SubscriptionBuilder sub;
   sub.cursor.type = "Shared";
-  sub.cursor.unacked_messages = 50;
+  sub.cursor.load.unacked_messages = 50;
   sub.poll(kStart, {.consumers = 2});
   const auto after_30_minutes = [&] { return sub.state_at(kStart + 30 * kMinute, {.consumers = 2}); };
   SECTION("the subscription is blocked") {
-    sub.cursor.blocked_on_unacked = true;
+    sub.cursor.load.blocked_on_unacked = true;
     CHECK(after_30_minutes() == State::kUnackedBlocked);
   }
   SECTION("a blocked flag without unacknowledged messages is ignored") {
-    sub.cursor.blocked_on_unacked = true;
-    sub.cursor.unacked_messages = 0;
+    sub.cursor.load.blocked_on_unacked = true;
+    sub.cursor.load.unacked_messages = 0;
     CHECK(after_30_minutes() == State::kOk);
   }
   SECTION("all consumers are blocked") {
@@ -150,7 +150,7 @@ TEST_CASE("a subscription is stalled if nothing is dispatched despite available 
     CHECK(verdict.age.low_ms == 30 * kMinute);
   }
   SECTION("a spurious blocked flag on the subscription appears in the evidence") {
-    cursor.blocked_on_unacked = true;
+    cursor.load.blocked_on_unacked = true;
     CHECK(detail_of(after_30_minutes(), "false_block") == model::DetailValue{true});
   }
   SECTION("a spurious blocked flag on a consumer appears in the evidence") {
@@ -226,7 +226,7 @@ TEST_CASE("after a stall ends, a consumer is reported as blocked only once it ha
   REQUIRE(sub.state_at(kStart + 30 * kMinute, {.mark_delete = {101, 19}, .consumers = 1}) == State::kStalled);
   cursor.read_position = model::Position{103, 50};
   cursor.messages_out = 250;
-  cursor.unacked_messages = kBacklogEntries;
+  cursor.load.unacked_messages = kBacklogEntries;
   cursor.consumer_list = {{.name = "c-1", .available_permits = 0, .unacked_messages = kBacklogEntries}};
   CHECK(sub.state_at(kStart + 31 * kMinute, {.mark_delete = {101, 19}, .consumers = 1}) != State::kUnackedBlocked);
   CHECK(sub.state_at(kStart + 41 * kMinute, {.mark_delete = {101, 19}, .consumers = 1}) == State::kUnackedBlocked);
@@ -236,8 +236,8 @@ TEST_CASE("time in which unacknowledged messages block the dispatch does not cou
   auto sub = with_undispatched_backlog();
   auto& cursor = sub.cursor;
   cursor.type = "Shared";
-  cursor.blocked_on_unacked = true;
-  cursor.unacked_messages = 20;
+  cursor.load.blocked_on_unacked = true;
+  cursor.load.unacked_messages = 20;
   cursor.consumer_list = {{.name = "c-1", .available_permits = 980, .unacked_messages = 20}};
   const CursorReading unmoved{.mark_delete = {101, 19}, .consumers = 1};
   sub.poll(kStart, unmoved);
@@ -245,8 +245,8 @@ TEST_CASE("time in which unacknowledged messages block the dispatch does not cou
 
   // A poll falls between the acknowledgments and the next dispatch.
   const TimeMs acked_ms = kStart + kHour + kMinute;
-  cursor.blocked_on_unacked = false;
-  cursor.unacked_messages = 0;
+  cursor.load.blocked_on_unacked = false;
+  cursor.load.unacked_messages = 0;
   cursor.consumer_list = {{.name = "c-1", .available_permits = 980, .unacked_messages = 0, .acked_ms = acked_ms}};
   CHECK(sub.state_at(acked_ms, unmoved) != State::kStalled);
   CHECK(sub.state_at(acked_ms + 30 * kMinute, unmoved) == State::kStalled);

@@ -25,7 +25,7 @@ pulsar::BrokerStatsTopic topic_with(const SubscriptionSpec& sub) {
   subscription.name = sub.name;
   subscription.backlog_entries = sub.backlog;
   subscription.consumers = sub.consumers;
-  subscription.rate_out = sub.consumers;
+  subscription.load.rate_out = sub.consumers;
   topic.subscriptions = {subscription};
   topic.backlog_bytes = sub.backlog * 10;
   return topic;
@@ -36,7 +36,7 @@ pulsar::BrokerStatsTopic busy_topic() {
   pulsar::BrokerStatsTopic topic = topic_with({.backlog = 0, .consumers = 1});
   topic.messages_in = 100'000;
   topic.bytes_in = 1'000'000;
-  topic.rate_in = topic.subscriptions[0].rate_out = 6;
+  topic.rate_in = topic.subscriptions[0].load.rate_out = 6;
   return topic;
 }
 
@@ -103,7 +103,7 @@ TEST_CASE("an old acknowledgment hole or unexplained backlog is inspected from t
     edit = [](int, pulsar::BrokerStatsTopic& topic) {
       add_hole(topic, /*entries=*/40);
       topic.backlog_bytes = kMessagesInElevenMinutes * 10;
-      topic.subscriptions.push_back({.name = "world", .consumers = 1, .backlog_entries = 2, .rate_out = 600});
+      topic.subscriptions.push_back({.name = "world", .consumers = 1, .backlog_entries = 2, .load = {.rate_out = 600}});
     };
   }
   SECTION("bytes that no subscription counts") {
@@ -149,9 +149,9 @@ TEST_CASE("a topic with both a possibly stuck cursor and an unconsumed backlog i
   topic.subscriptions.push_back(
       {.name = "left", .type = pulsar::SubscriptionType::kNone, .consumers = 0, .backlog_entries = 5});
   CHECK(inventory::inspection_reason(topic) == InspectionReason::kUnconsumedBacklog);
-  SECTION("no messages are dispatched") { topic.subscriptions[0].rate_out = 0; }
+  SECTION("no messages are dispatched") { topic.subscriptions[0].load.rate_out = 0; }
   SECTION("the subscription is blocked on unacknowledged messages") {
-    topic.subscriptions[0].blocked_on_unacked = true;
+    topic.subscriptions[0].load.blocked_on_unacked = true;
   }
   SECTION("a replicator has a backlog") {
     topic.replicators.push_back({.cluster = "far", .connected = true, .backlog_entries = 7});
@@ -167,7 +167,7 @@ TEST_CASE("a topic whose dispatch stops every other minute is inspected at most 
   int requested = 0;
   for (int minute = 0; minute < 60; ++minute) {
     const auto now = kStart + minute * kMinute;
-    topic.subscriptions[0].rate_out = minute % 2;
+    topic.subscriptions[0].load.rate_out = minute % 2;
     topic.subscriptions[0].backlog_entries = 5 - minute % 2;
     entry.ingest_broker_stats(topic, "broker-0:8080", now);
     inventory::schedule_after_broker_stats(entry, /*force=*/false, now, kIntervals);

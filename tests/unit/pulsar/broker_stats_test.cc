@@ -83,9 +83,9 @@ TEST_CASE("broker stats: a subscription with a blocked consumer is decoded for e
     CHECK(workers.consumers == 1);
     CHECK(workers.backlog_entries == 60);
     CHECK(workers.acked_ranges == 0);
-    CHECK(workers.unacked_messages == 20);
-    CHECK(workers.blocked_on_unacked);  // only the consumer has the blocked flag
-    CHECK(near(workers.rate_out, want.rate_out));
+    CHECK(workers.load.unacked_messages == 20);
+    CHECK(workers.load.blocked_on_unacked);  // only the consumer has the blocked flag
+    CHECK(near(workers.load.rate_out, want.rate_out));
   }
 }
 
@@ -99,8 +99,8 @@ TEST_CASE("broker stats: the number of individually acknowledged ranges is decod
     const auto& cursor = named(topic.subscriptions, "team/a%b+c d \xC3\xA9");
     CHECK(cursor.acked_ranges == 2);
     CHECK(cursor.backlog_entries == 83);
-    CHECK(cursor.unacked_messages == 20);
-    CHECK(cursor.blocked_on_unacked);
+    CHECK(cursor.load.unacked_messages == 20);
+    CHECK(cursor.load.blocked_on_unacked);
     CHECK(cursor.consumers == 1);
   }
 }
@@ -154,7 +154,7 @@ TEST_CASE("broker stats: replicators, blocked subscriptions and producer counts 
     CHECK(topic.replicators[0].cluster == "west");
     CHECK(topic.replicators[0].connected);
     CHECK(topic.replicators[0].backlog_entries == 7);
-    CHECK(topic.subscriptions.at(0).blocked_on_unacked);
+    CHECK(topic.subscriptions.at(0).load.blocked_on_unacked);
     CHECK(topic.publishers == 1);  // falls back to the length of `publishers`
   }
   CHECK(

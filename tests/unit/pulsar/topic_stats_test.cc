@@ -103,7 +103,7 @@ TEST_CASE("stats: a live and an abandoned subscription are decoded for each Puls
     CHECK(live.durable);
     CHECK(!live.replicated);
     CHECK(live.backlog_entries == 0);
-    CHECK(near(live.rate_out, want.live_rate_out));
+    CHECK(near(live.load.rate_out, want.live_rate_out));
     CHECK(live.messages_out == 130);
     CHECK(live.flow_ms == want.live_flow);
     CHECK(live.mark_delete_advanced_ms == want.live_advanced);
@@ -121,7 +121,7 @@ TEST_CASE("stats: a live and an abandoned subscription are decoded for each Puls
     CHECK(abandoned.backlog_entries == 100);
     CHECK(abandoned.flow_ms == want.abandoned_flow);
     CHECK(abandoned.mark_delete_advanced_ms == want.abandoned_advanced);
-    CHECK(abandoned.rate_out == 0);
+    CHECK(abandoned.load.rate_out == 0);
   }
 }
 
@@ -156,8 +156,8 @@ TEST_CASE("stats: delayed and unacknowledged messages, readers and replicated su
 
     auto unacked = read(version, "stats-unacked.json");
     const auto& workers = named(unacked.subscriptions, "workers");
-    CHECK(workers.unacked_messages == 20);
-    CHECK(!workers.blocked_on_unacked);
+    CHECK(workers.load.unacked_messages == 20);
+    CHECK(!workers.load.blocked_on_unacked);
     CHECK(workers.messages_out == 20);
     REQUIRE(workers.consumers.size() == 1);
     CHECK(workers.consumers[0].available_permits == 980);
@@ -200,7 +200,7 @@ TEST_CASE("stats: transactions, replicators, properties and a negative backlog a
     CHECK(stats.replicators[0].backlog_entries == 42);
     CHECK(!stats.replicators[1].connected);
     const auto& workers = named(stats.subscriptions, "workers");
-    CHECK(workers.blocked_on_unacked);
+    CHECK(workers.load.blocked_on_unacked);
     CHECK(workers.earliest_publish_ms == 1795988574000);
     CHECK(workers.properties == std::map<std::string, std::string>{{"keep", "yes"}, {"owner", "team a"}});
     CHECK(workers.backlog_entries == -3);

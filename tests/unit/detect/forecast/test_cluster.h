@@ -104,7 +104,7 @@ struct TestCluster : ClusterBuilder {
       auto& cursor = add_cursor({.name = "crm-sync", .mark_delete = {first_unread, -1}});
       cursor.backlog_entries = topic.ledgers.sums_from(first_unread).entries;
       cursor.consumers = spec.consumed_share ? 1 : 0;
-      cursor.rate_out = topic.rate_in * spec.consumed_share.value_or(0);
+      cursor.load.rate_out = topic.rate_in * spec.consumed_share.value_or(0);
       spec.edit_cursor(cursor);
     }
     broker_stats_only = spec.has_only_broker_stats;
