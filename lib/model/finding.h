@@ -23,6 +23,7 @@
 #include "model/protection.h"
 #include "model/snapshot.h"
 #include "model/states.h"
+#include "model/subscription_load.h"
 
 namespace tidemark::model {
 
@@ -116,6 +117,7 @@ struct CursorVerdict {
   // True if the setting detect.overrides lets this subscription stay inactive for longer than detect.abandoned_after.
   bool has_longer_threshold = false;
   std::optional<int> consumers;
+  std::optional<SubscriptionLoad> load;  // empty if the topic is unloaded, or no statistics list the cursor
   std::shared_ptr<const ConsumerIdentity> last_consumer;  // null if no consumer was seen
   // The connected consumer that holds the unacknowledged messages. Null if the topic stats do not identify a single
   // such consumer. Only its name and, with poll.remember_consumers, its address are set.

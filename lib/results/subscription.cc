@@ -33,6 +33,11 @@ void add_partition(Subscription& to, const model::CursorVerdict& other) {
     to.*member = plus(to.*member, other.*member);
   }
   if (other.consumers) to.consumers = to.consumers.value_or(0) + *other.consumers;
+  if (other.load) {
+    model::SubscriptionLoad sum = to.load.value_or(model::SubscriptionLoad{});
+    sum += *other.load;
+    to.load = sum;
+  }
   if (other.offloaded) {
     const auto own = offloaded_or_zero(to);
     to.offloaded =

@@ -285,6 +285,7 @@ constexpr auto kStateRules = std::to_array<StateRule>({
 
 void fill_consumers(const CursorContext& c, model::CursorVerdict& verdict) {
   verdict.consumers = c.is_unloaded() ? std::optional(0) : c.cursor.consumers;
+  if (c.cursor.consumers && !c.is_unloaded()) verdict.load = c.cursor.load;
   if (c.consumers_fresh)
     verdict.connection = c.is_known_to_have_no_consumer() ? model::Connection::kIdle : model::Connection::kConnected;
   if (verdict.consumers == 0) verdict.expiration_start_ms = expiration_start(c).get();

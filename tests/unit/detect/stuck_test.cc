@@ -99,6 +99,17 @@ TEST_CASE("ack_hole is reported only once a position read after stuck_after conf
   CHECK(unread(kStart + 50 * kMinute, kStart + 41 * kMinute) == State::kAckHole);
 }
 
+TEST_CASE("a verdict has the subscription's load only while the topic is loaded") {
+  SubscriptionBuilder sub;
+  sub.cursor.load.unacked_messages = 50;
+  const auto loaded = sub.poll(kStart, {.consumers = 2});
+  CHECK((loaded.cursors.at(0).load == sub.cursor.load));
+
+  sub.topic.loaded = model::Loaded::kNo;
+  const auto unloaded = sub.poll(kStart + kMinute);
+  CHECK_FALSE(unloaded.cursors.at(0).load.has_value());
+}
+
 TEST_CASE("consumers blocked by unacknowledged messages are reported") {
   SubscriptionBuilder sub;
   sub.cursor.type = "Shared";

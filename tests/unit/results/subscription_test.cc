@@ -57,6 +57,16 @@ TEST_CASE("merging partitions in any order gives their worst state and the sums 
   } while (std::ranges::next_permutation(partitions, {}, &CursorVerdict::topic).found);
 }
 
+TEST_CASE("a subscription's load is the sum of the partitions whose load is known") {
+  std::vector partitions{verdict("x-partition-0", "s"), verdict("x-partition-1", "s"), verdict("x-partition-2", "s")};
+  CHECK_FALSE(merge(partitions).load.has_value());
+
+  partitions[1].load = model::SubscriptionLoad{.rate_out = 1.5, .unacked_messages = 20, .blocked_on_unacked = true};
+  partitions[2].load = model::SubscriptionLoad{.rate_out = 4, .unacked_messages = 3};
+  const model::SubscriptionLoad sum{.rate_out = 5.5, .unacked_messages = 23, .blocked_on_unacked = true};
+  CHECK((merge(partitions).load == sum));
+}
+
 TEST_CASE("a subscription is silenced or protected if any partition is") {
   auto kept = verdict("x-partition-0", "s");
   auto other = verdict("x-partition-1", "s");
