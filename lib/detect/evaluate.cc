@@ -77,7 +77,6 @@ class AllTopicsEvaluator {
 
   results::Growth run() && {
     for (std::size_t i = 0; i < topics_.size(); ++i) {
-      topics_.prefetch_after(i);
       const auto name = topics_.name(i);
       const auto* before = builder_.start(name);
       const bool comparable = before != nullptr && topics_.change(i) != model::TopicChange::kOther &&

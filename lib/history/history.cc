@@ -56,7 +56,6 @@ History::PollUpdater::PollUpdater(History& history, const model::Snapshot& snaps
 
 PackedTopic* History::PollUpdater::find_packed_topic(std::string_view topic) {
   auto& topics = history_.topics_;
-  if (topic_index_ + kPrefetchDistance < topics.size()) topics[topic_index_ + kPrefetchDistance].prefetch();
   if (topic_index_ + 1 < topics.size() && topics[topic_index_ + 1].name() == topic) return &topics[++topic_index_];
   if (topic_index_ > 0 && topics[topic_index_ - 1].name() >= topic)
     topic_index_ = 0;  // restart the search if topics arrive out of order
@@ -336,10 +335,7 @@ bool History::should_evict(const PackedTopic& topic, TimeMs now) {
 }
 
 void History::for_each_packed(const std::function<void(PackedTopic&)>& visit) {
-  for (std::size_t i = 0; i < topics_.size(); ++i) {
-    if (i + kPrefetchDistance < topics_.size()) topics_[i + kPrefetchDistance].prefetch();
-    visit(topics_[i]);
-  }
+  for (PackedTopic& topic : topics_) visit(topic);
 }
 
 void History::put_packed(PackedTopic topic) {

@@ -1,1 +1,1 @@
-tidemark_library(model DEPS base LIBS zstd::zstd)
+tidemark_library(model DEPS base)

@@ -35,8 +35,6 @@ class TopicSource {
   // Returns a view with only the topic's traffic counters and rates, and each cursor's `rate_out`. It is much cheaper
   // to build than view(), and is valid until the next call. Call only if change(index) is kNone or kTraffic.
   virtual const TopicView& traffic_view(std::size_t index) = 0;
-  // Lets the source load upcoming topics into the CPU cache. `index` is the topic that the caller reads next.
-  virtual void prefetch_after(std::size_t /*index*/) const {}
 };
 
 }  // namespace tidemark::model

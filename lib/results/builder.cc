@@ -6,7 +6,6 @@
 #include <map>
 #include <utility>
 
-#include "base/prefetch.h"
 #include "model/topic_folder.h"
 #include "results/packed/topic_row.h"
 
@@ -47,17 +46,10 @@ void repoint_names_to_row(const TopicRow& row, Topic& topic) {
   for (auto& name : tie->cursors) name = topic.find(name)->cursor;
 }
 
-// Deletes the rows, prefetching ahead. Each row decrements an atomic reference count, so the CPU would otherwise stall
-// on one cache miss per row.
-void delete_rows(std::vector<TopicRow>* rows) {
-  for (; rows->size() > kPrefetchDistance; rows->pop_back()) (*rows)[rows->size() - kPrefetchDistance].prefetch();
-  delete rows;
-}
-
 }  // namespace
 
 Builder::Builder(Evaluation& out, const Evaluation* previous, std::size_t topics)
-    : out_(out), rows_(new std::vector<TopicRow>, delete_rows), previous_(previous) {
+    : out_(out), rows_(std::make_shared<std::vector<TopicRow>>()), previous_(previous) {
   rows_->reserve(topics);
 }
 
@@ -65,8 +57,6 @@ const ReuseHints* Builder::start(std::string_view name) {
   assert(rows_->empty() || rows_->back().name() < name);
   previous_row_ = nullptr;
   const auto rows = previous_ != nullptr ? previous_->rows() : std::span<const TopicRow>();
-  if (next_previous_row_index_ + kPrefetchDistance < rows.size())
-    rows[next_previous_row_index_ + kPrefetchDistance].prefetch();
   for (; next_previous_row_index_ < rows.size() && previous_row_ == nullptr; ++next_previous_row_index_) {
     const auto order = rows[next_previous_row_index_].name().compare(name);
     if (order > 0) break;
@@ -150,7 +140,6 @@ std::size_t Builder::add_namespace_rows(std::size_t first, std::vector<bool>& ad
   StorageOwners owners;
   auto i = first;
   for (; i < rows.size() && model::is_in_folder(rows[i].name(), folder); ++i) {
-    if (i + kPrefetchDistance < rows.size()) rows[i + kPrefetchDistance].prefetch();
     if (added[i]) continue;
     const auto& row = rows[i];
     const auto name = row.name();

@@ -64,7 +64,7 @@ HEADERS = {
     "simdjson.h": {"formats"},
     "xxhash.h": {"pulsar"},
     "xxh_x86dispatch.h": {"pulsar"},
-    "zstd.h": {"model", "state_file"},
+    "zstd.h": {"state_file"},
 }
 
 INCLUDE = re.compile(r'^\s*#\s*include\s*([<"])([^>"]+)', re.M)

@@ -10,7 +10,6 @@
 #include <utility>
 #include <vector>
 
-#include "base/prefetch.h"
 #include "base/time.h"
 #include "history/cursor/cursor_history.h"
 #include "history/encoding/packing.h"
@@ -71,11 +70,7 @@ class PackedTopic {
   Change pack_topic_level(TopicHistory& topic_level, std::string_view encoded_cursors, Packer& packer,
                           std::string& scratch);
 
-  void prefetch() const { tidemark::prefetch(buffer_.get(), kPrefetchBytes); }
-
  private:
-  static constexpr std::size_t kPrefetchBytes = 256;  // bytes to prefetch, including the Head and the topic name
-
   // The start of the buffer. The topic name and the encoded history follow it.
   struct Head {
     TimeMs seen_ms = 0;

@@ -55,9 +55,6 @@ class TopicCache {
 
   // Returns nullptr if the topic is not in the cache.
   TopicCacheEntry* find(std::string_view topic) const { return entries_.find(topic); }
-  TopicCacheEntry* find_in_stats_order(const std::string& broker, std::string_view topic) {
-    return entries_.find_in_stats_order(broker, topic);
-  }  // see TopicTable
   // entries() returns the "persistent://" topics and segments() the segments of scalable topics, in name order. They
   // are separate because the ordinary topic endpoints do not work for segments. A span is valid until a topic is added
   // or evicted.

@@ -29,9 +29,9 @@ namespace tidemark::inventory {
 using InternedName = boost::flyweight<std::string>;
 
 // A response in compact encoding, and the start time of the poll that read it.
-template <class T, class Bytes = model::SharedBytes>
+template <class T>
 struct Cached {
-  model::Packed<T, Bytes> response;
+  model::Packed<T> response;
   TimeMs at_ms = 0;
 };
 
@@ -159,10 +159,8 @@ struct TopicCacheEntry {
   model::OptionalInt64 missing_since_ms;
 
   Cached<pulsar::BrokerStatsTopic> broker_stats;
-  // These two responses are stored as differences from another topic's response. That saves memory, because topics are
-  // read in name order and neighbors, such as partitions, are similar.
-  Cached<pulsar::TopicStats, model::DeltaBytes> stats;
-  Cached<pulsar::InternalStats, model::DeltaBytes> internal;
+  Cached<pulsar::TopicStats> stats;
+  Cached<pulsar::InternalStats> internal;
   Cached<pulsar::InternalInfo> info;
   // A counter that increases each time a broker is seen to reload the topic.
   std::uint64_t epoch = 0;

@@ -148,13 +148,9 @@ bool TopicIngester::needs_stats_after_gap(const TopicCacheEntry& entry) const {
 }
 
 std::size_t TopicIngester::ingest_unchanged(const std::string& broker, std::string_view topic, std::string_view text) {
-  auto* entry = state_.topics.find_in_stats_order(broker, topic);
+  TopicCacheEntry* entry = state_.topics.find(topic);
   if (entry == nullptr) return 0;
-  if (!entry->fingerprint.matches_start_of(text) || entry->owner != broker) {
-    // The topic has changed. Prefetch its previous stats into the CPU cache while the caller decodes the new JSON.
-    entry->broker_stats.response.prefetch();
-    return 0;
-  }
+  if (!entry->fingerprint.matches_start_of(text) || entry->owner != broker) return 0;
   // Make the caller decode the unchanged JSON anyway in three cases: the topic did not fit in the cache, a newer
   // internal-info response may have changed its subscription count, or monitoring was interrupted.
   if (entry->is_oversized() || entry->info.at_ms >= entry->broker_stats.at_ms || needs_stats_after_gap(*entry))

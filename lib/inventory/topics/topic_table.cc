@@ -32,19 +32,9 @@ TopicTable::TopicTable() : index_(std::make_unique<Index>()) {}
 TopicTable::~TopicTable() = default;
 
 TopicCacheEntry* TopicTable::find(std::string_view topic) const {
-  if (last_found_entry_ != nullptr && last_found_entry_->name == topic) return last_found_entry_;
   const auto& slots = index_->slots_for(topic);
   const auto slot = slots.find(topic);
   return slot != slots.end() ? slot->entry.get() : nullptr;
-}
-
-TopicCacheEntry* TopicTable::find_in_stats_order(const std::string& broker, std::string_view topic) {
-  auto& order = report_orders_[broker];
-  auto* entry = order.find_predicted_entry(topic);
-  if (entry == nullptr) entry = find(topic);
-  // Record no more topics than the table has. Only a malformed response that repeats topics reaches that limit.
-  if (entry != nullptr && order.recorded_topic_count() < size()) order.add(*entry);
-  return last_found_entry_ = entry;
 }
 
 TopicCacheEntry& TopicTable::add(const std::string& topic) {
@@ -61,10 +51,6 @@ void TopicTable::erase_if(const std::function<bool(const TopicCacheEntry&)>& sho
   std::erase_if(order_,
                 [&](const TopicCacheEntry* entry) { return should_erase(*entry) && erased.insert(entry).second; });
   sorted_count_ = order_.size();
-  last_found_entry_ = nullptr;
-  for (auto& [broker, order] : report_orders_)
-    order.end_poll([&](const auto* entry) { return !erased.empty() && erased.contains(entry); });
-  std::erase_if(report_orders_, [](const auto& item) { return item.second.empty(); });
   for (const auto* entry : erased) {
     auto& slots = index_->slots_for(entry->name);
     slots.erase(slots.find(std::string_view(entry->name)));

@@ -2,14 +2,12 @@
 
 #include <cstddef>
 #include <functional>
-#include <map>
 #include <memory>
 #include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "inventory/topics/report_order.h"
 #include "inventory/topics/topic_cache_entry.h"
 
 namespace tidemark::inventory {
@@ -24,12 +22,9 @@ class TopicTable {
   std::size_t size() const { return order_.size(); }
   // Returns nullptr if the topic is not in the table.
   TopicCacheEntry* find(std::string_view topic) const;
-  // Like find(), but faster for the topics of a broker stats response; see ReportOrder.
-  TopicCacheEntry* find_in_stats_order(const std::string& broker, std::string_view topic);
   // Adds an empty entry for `topic`, which must not be in the table yet.
   TopicCacheEntry& add(const std::string& topic);
-  // Erases the matching entries, and saves this poll's topic order for find_in_stats_order(). Call once per poll, after
-  // the broker stats.
+  // Erases the matching entries.
   void erase_if(const std::function<bool(const TopicCacheEntry&)>& should_erase);
   // Returns all entries in name order. The span is valid until the table changes.
   std::span<TopicCacheEntry* const> sorted();
@@ -38,8 +33,6 @@ class TopicTable {
   struct Index;
   std::unique_ptr<Index> index_;
   std::vector<TopicCacheEntry*> order_;
-  std::map<std::string, ReportOrder> report_orders_;  // by broker
-  TopicCacheEntry* last_found_entry_ = nullptr;
   std::size_t sorted_count_ = 0;  // the length of the sorted prefix of `order_`
 };
 

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/prefetch.h"
-
 namespace tidemark::inventory {
 
 void TopicViews::reset(AssembleContext context, std::vector<std::string_view> scalable_names) {
@@ -22,18 +20,6 @@ std::size_t TopicViews::add(TopicCacheEntry& entry) {
   changes_.push_back(change);
   entry.changed = entry.traffic_changed = false;
   return entries_.size() - 1;
-}
-
-void TopicViews::prefetch_after(std::size_t index) const {
-  // Prefetch in two stages: the entry of a topic far ahead, and the name and stats of a nearer topic, whose entry an
-  // earlier call has already prefetched.
-  if (index + 2 * kPrefetchDistance >= entries_.size()) return;
-  const auto needs_only_name = [this](std::size_t at) { return changes_[at] == model::TopicChange::kNone; };
-  const auto near = index + kPrefetchDistance;
-  const auto far = near + kPrefetchDistance;
-  prefetch(entries_[far], needs_only_name(far) ? 0 : sizeof(TopicCacheEntry));
-  prefetch(entries_[near]->name.data(), entries_[near]->name.size());
-  if (!needs_only_name(near)) entries_[near]->broker_stats.response.prefetch();
 }
 
 const model::TopicView& TopicViews::traffic_view(std::size_t index) {

@@ -37,8 +37,6 @@ class TopicViews final : public model::TopicSource {
   }
   // Returns a partial view with only the topic's sizes, counters and rates. Valid until the next call.
   const model::TopicView& traffic_view(std::size_t index) override;
-  // Prefetches the data of upcoming topics into the CPU cache.
-  void prefetch_after(std::size_t index) const override;
 
   // Returns the views of up to `count` topics that may have a subscription without consumers, sorted by name. The first
   // call returns the largest backlogs, and later calls continue with the remaining topics in rotation.

@@ -4,17 +4,13 @@
 #include <cstddef>
 
 #include "model/compact/byte_codec.h"
-#include "model/compact/delta_bytes.h"
 #include "model/compact/shared_bytes.h"
 
 namespace tidemark::model {
 
 // An optional T that is stored in encoded form, typically in a quarter of the memory. It takes 8 bytes when empty. An
 // empty container is stored as no value.
-//
-// With DeltaBytes as `Bytes`, each value is also compressed against a T that this thread stored earlier, and an empty
-// Packed takes 16 bytes. Use DeltaBytes for values that are rarely unpacked.
-template <class T, class Bytes = SharedBytes>
+template <class T>
 class Packed {
  public:
   Packed& operator=(const T& value) {
@@ -31,18 +27,12 @@ class Packed {
     writer.clear();
     writer.write(value);
     if (writer.bytes() == bytes_.view()) return false;
-    if constexpr (std::same_as<Bytes, DeltaBytes>) {
-      thread_local SharedBytes base;
-      bytes_ = DeltaBytes(writer.bytes(), base);
-    } else {
-      bytes_.assign(writer.bytes());
-    }
+    bytes_.assign(writer.bytes());
     return true;
   }
   void reset() { bytes_ = {}; }
 
   explicit operator bool() const { return static_cast<bool>(bytes_); }
-  void prefetch() const { bytes_.prefetch(kPrefetchBytes); }
 
   // Returns a copy of the value, or a default-constructed T if there is none.
   T unpack() const { return bytes_ ? ByteReader(bytes_.view()).read<T>() : T{}; }
@@ -64,9 +54,7 @@ class Packed {
   }
 
  private:
-  static constexpr std::size_t kPrefetchBytes = 192;
-
-  Bytes bytes_;
+  SharedBytes bytes_;
 };
 
 }  // namespace tidemark::model

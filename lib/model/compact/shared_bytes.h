@@ -8,8 +8,6 @@
 #include <string_view>
 #include <utility>
 
-#include "base/prefetch.h"
-
 namespace tidemark::model {
 
 // A copy-on-write, reference-counted byte string of less than 4 GiB. It has 16 bytes of overhead and one allocation,
@@ -43,14 +41,9 @@ class SharedBytes {
   }
 
   explicit operator bool() const { return header_ != nullptr; }
-  // The number of handles that share the string. Another thread may change it at any time.
-  std::uint32_t use_count() const { return header_ != nullptr ? header_->references.load() : 0; }
   std::string_view view() const {
     return header_ != nullptr ? std::string_view(data(), header_->size) : std::string_view();
   }
-
-  // Loads the start of the string into the CPU cache. `bytes` may exceed the string's length.
-  void prefetch(std::size_t bytes) const { tidemark::prefetch(header_, bytes); }
 
  private:
   struct Header {

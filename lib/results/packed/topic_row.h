@@ -31,8 +31,6 @@ class TopicRow {
 
   // True if both rows hold the same packed result. Does not compare `traffic`.
   bool has_same_result(const TopicRow& other) const { return bytes_.view() == other.bytes_.view(); }
-  // Loads the topic's name and totals into the CPU cache.
-  void prefetch() const { bytes_.prefetch(kPrefetchBytes); }
 
   TopicTraffic traffic;
   ReuseHints hints;
@@ -43,8 +41,6 @@ class TopicRow {
   std::uint32_t detailed_index = 0;  // the topic's index in Evaluation::detailed_topics()
 
  private:
-  static constexpr std::size_t kPrefetchBytes = 128;
-
   model::SharedBytes bytes_;
 };
 

@@ -59,33 +59,4 @@ TEST_CASE("changing a packed value does not affect its copies") {
   CHECK(second.unpack() == "text");
 }
 
-TEST_CASE("delta-compressed values stay readable after later values replace their shared base string") {
-  std::vector<std::string> texts;
-  for (const std::size_t size : {1U, 200U, 200U, 4094U, 4095U, 100000U, 200U}) {
-    texts.emplace_back(size, 'a');
-    texts.push_back(texts.back() + "b");
-  }
-  std::vector<Packed<std::string, DeltaBytes>> packed(texts.size());
-  for (std::size_t i = 0; i < texts.size(); ++i) CHECK(packed[i].assign(texts[i]));
-  for (std::size_t i = 0; i < texts.size(); ++i) {
-    CHECK(packed[i].unpack() == texts[i]);
-    CHECK_FALSE(packed[i].assign(texts[i]));
-    packed[i].reset();
-  }
-}
-
-TEST_CASE("DeltaBytes keeps its base string for a similar value and replaces it for a different value") {
-  const std::string first = "billing-service search-indexer analytics-export Exclusive 1795988573817";
-  const std::string other = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ";
-  SharedBytes base;
-  const DeltaBytes original(first, base);
-  const DeltaBytes similar(first + "1", base);
-  CHECK(base.view() == first);
-  const DeltaBytes different(other, base);
-  CHECK(base.view() == other);
-  CHECK(original.view() == first);
-  CHECK(similar.view() == first + "1");
-  CHECK(different.view() == other);
-}
-
 }  // namespace packed_test
