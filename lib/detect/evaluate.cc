@@ -13,8 +13,8 @@
 #include "detect/forecast/forecast.h"
 #include "detect/forecast/growth.h"
 #include "detect/forecast/publish_history.h"
+#include "detect/idle_topics.h"
 #include "detect/removed.h"
-#include "detect/row_reuse.h"
 #include "detect/rules/bookie/bookie_status.h"
 #include "detect/rules/bookie/garbage.h"
 #include "detect/rules/bookie/outage.h"
@@ -25,6 +25,7 @@
 #include "detect/topic_totals.h"
 #include "model/names.h"
 #include "results/builder.h"
+#include "results/packed/topic_row.h"
 
 namespace tidemark::detect {
 namespace {
@@ -69,50 +70,36 @@ class AllTopicsEvaluator {
                      results::Evaluation& out)
       : topics_(topics),
         options_(options),
+        out_(out),
         context_{snapshot, thresholds, history.series(), out},
         history_walk_(history, snapshot, topics),
         evaluator_(snapshot, history.series(), patterns, thresholds, growth_, out),
-        reuse_(snapshot, options.previous_snapshot, history.options()),
+        idle_(snapshot, options.previous_snapshot, history.options()),
         builder_(out, options.previous, topics.size()) {}
 
   results::Growth run() && {
     for (std::size_t i = 0; i < topics_.size(); ++i) {
-      const auto name = topics_.name(i);
-      const auto* before = builder_.start(name);
-      const bool comparable = before != nullptr && topics_.change(i) != model::TopicChange::kOther &&
-                              reuse_.has_same_settings_and_no_poll_gap(name);
-      if (!comparable || !try_reuse_verdicts(i, *before)) evaluate(i, comparable);
+      const std::string_view name = topics_.name(i);
+      const results::TopicRow* before = builder_.start(name);
+      const bool is_unchanged = before != nullptr && !topics_.has_changed(i) && idle_.has_same_policies(name);
+      if (is_unchanged && try_keep(*before)) continue;
+      evaluate(i, is_unchanged);
     }
     std::move(builder_).finish(context_.snapshot);
     return std::move(growth_).finish(context_.snapshot, context_.evaluation, context_.thresholds, context_.store);
   }
 
  private:
-  using Change = history::PackedTopic::Change;
-
-  // Adds the topic with the verdicts of the previous poll. Returns false if it must be evaluated instead.
-  bool try_reuse_verdicts(std::size_t index, results::ReuseHints hints) {
-    const auto name = topics_.name(index);
-    const auto previous_ms = options_.previous_snapshot->at_ms;
-    if (topics_.change(index) == model::TopicChange::kNone && context_.snapshot.at_ms < hints.valid_until_ms &&
-        history_walk_.try_mark_unchanged(name, previous_ms)) {
-      builder_.reuse_previous_result(nullptr, hints);
-      return true;
-    }
-    if (!hints.steady) return false;
-    const auto& view = topics_.traffic_view(index);
-    // Evaluate an empty topic in full, so that it is counted in TopicTotals::empty.
-    if (view.total_bytes <= 0) return false;
-    const auto update = history_walk_.observe_traffic(name, view, previous_ms);
-    if (!update || reuse_.has_unexplained_growth(update->history)) return false;
-    const auto traffic = compute_topic_traffic(view);
-    hints.valid_until_ms = update->change == Change::kNone ? reuse_.valid_until(update->history) : 0;
-    builder_.reuse_previous_result(&traffic, hints);
+  // Adds the topic with its result of the previous poll. Returns false if it must be evaluated instead.
+  bool try_keep(const results::TopicRow& row) {
+    if (context_.snapshot.at_ms >= row.keep_until_ms) return false;
+    if (!history_walk_.try_mark_unchanged(row.name(), options_.previous_snapshot->at_ms)) return false;
+    builder_.add(row);
+    ++out_.idle_topics;
     return true;
   }
 
-  // `comparable` is true if at most the topic's traffic has changed since the previous poll.
-  void evaluate(std::size_t index, bool comparable) {
+  void evaluate(std::size_t index, bool is_unchanged) {
     auto view = topics_.view(index);
     const auto unpacked = history_walk_.observe(*view);
     // A Pulsar 5 scalable topic consists of segment topics and is evaluated as a whole. So for a single segment, only
@@ -127,18 +114,16 @@ class AllTopicsEvaluator {
     const bool has_finding = evaluator_.run_rules(unpacked.topic);
     auto findings = evaluator_.commit(unpacked);
     auto& topic = evaluator_.result();
-    const bool unchanged = builder_.add(topic);
+    results::TopicRow& row = builder_.add(topic);
     const bool is_detailed = has_finding || detail_level_includes(options_.detail, topic);
     if (options_.detail == DetailLevel::kReport) {
       if (is_detailed) keep_for_report(topic, std::move(findings));
       if (!topic.needed_by_rule) history_walk_.discard_if_new();
     } else if (is_detailed) {
       builder_.keep_details(topic, std::move(findings));
-    } else if (comparable && unchanged && context_.store.add_call_count() == writes &&
-               reuse_.has_steady_cursors(topic, unpacked.topic)) {
-      const auto change = history_walk_.store_current();
-      builder_.set_hints({change == Change::kNone ? reuse_.valid_until(unpacked.topic.topic_level) : 0,
-                          change != Change::kCursors && reuse_.broker_stats_determine_totals(topic)});
+    } else if (is_unchanged && context_.store.add_call_count() == writes && !topic.projection) {
+      const TimeMs due_ms = idle_.due_ms(*topic.view, topic, unpacked.topic);
+      if (due_ms != 0 && !history_walk_.store_current()) row.keep_until_ms = due_ms;
     }
     topic.view.reset();  // lets the TopicSource reuse the view's memory for the next topic
   }
@@ -150,12 +135,13 @@ class AllTopicsEvaluator {
 
   model::TopicSource& topics_;
   const EvaluateOptions& options_;
+  results::Evaluation& out_;
   UpdateContext context_;
   const std::int64_t capacity_bytes_ = last_known_disk_capacity_bytes(context_.snapshot);
   history::History::PollUpdater history_walk_;
   GrowthSum growth_{context_.snapshot};
   TopicEvaluator evaluator_;
-  RowReuse reuse_;
+  IdleTopics idle_;
   results::Builder builder_;
 };
 

@@ -25,8 +25,8 @@ enum class DetailLevel : std::uint8_t {
 
 struct EvaluateOptions {
   DetailLevel detail = DetailLevel::kFindings;
-  // The previous poll of the same cluster, with the same history and settings. Healthy topics keep their verdicts from
-  // it while only their traffic changes; see RowReuse. If both are null, every topic is evaluated.
+  // The previous poll of the same cluster, with the same history and settings; see IdleTopics. If both are null, every
+  // topic is evaluated.
   const model::Snapshot* previous_snapshot = nullptr;
   const results::Evaluation* previous = nullptr;
   // Runs only the cluster-wide rules whose names start with this prefix. Used to speed up simulations.

@@ -95,11 +95,4 @@ bool is_long_empty(const EvaluatedTopic& c, const results::TopicTotals& totals, 
          });
 }
 
-results::TopicTraffic compute_topic_traffic(const model::TopicView& topic) {
-  results::TopicTotals totals;
-  add_traffic(topic, totals);
-  return {std::min(topic.total_bytes.value_or(0), kMaxTopicBytes), totals.published_bytes_per_second,
-          totals.dispatched_bytes_per_second};
-}
-
 }  // namespace tidemark::detect

@@ -13,8 +13,4 @@ results::TopicTotals compute_topic_totals(const EvaluatedTopic& c);
 // may have an unknown size. `totals` is the result of compute_topic_totals().
 bool is_long_empty(const EvaluatedTopic& c, const results::TopicTotals& totals, Duration min_age);
 
-// Returns the traffic values that compute_topic_totals() computes for a loaded topic that has no backlog, has no
-// offloaded ledgers and is not a shadow topic. `topic` may be a TopicSource::traffic_view().
-results::TopicTraffic compute_topic_traffic(const model::TopicView& topic);
-
 }  // namespace tidemark::detect

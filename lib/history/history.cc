@@ -63,37 +63,12 @@ PackedTopic* History::PollUpdater::find_packed_topic(std::string_view topic) {
   return topic_index_ < topics.size() && topics[topic_index_].name() == topic ? &topics[topic_index_] : nullptr;
 }
 
-PackedTopic* History::PollUpdater::find_if_seen_in_previous_poll(std::string_view topic, TimeMs previous_ms) {
-  auto* known = find_packed_topic(topic);
-  if (known == nullptr || known->seen_ms() != previous_ms || history_.cursors_from_prometheus_.topics.contains(topic))
-    return nullptr;
-  return known;
-}
-
 bool History::PollUpdater::try_mark_unchanged(std::string_view topic, TimeMs previous_ms) {
-  auto* known = find_if_seen_in_previous_poll(topic, previous_ms);
-  if (known != nullptr) known->mark_seen_unchanged(snapshot_.at_ms);
-  return known != nullptr;
-}
-
-std::optional<History::PollUpdater::TrafficUpdate> History::PollUpdater::observe_traffic(
-    std::string_view topic, const model::TopicView& traffic, TimeMs previous_ms) {
-  store_current();
-  auto* known = find_if_seen_in_previous_poll(topic, previous_ms);
-  if (known == nullptr) return std::nullopt;
-  const auto cursors = known->unpack_topic_level(unpacked_topic_.topic_level);
-  observe_topic_level(traffic);
-  unpacked_topic_.topic_level.last_size.total_bytes = traffic.total_bytes;
-  history_.adjust_totals(*known, -1);
-  const auto change =
-      known->pack_topic_level(unpacked_topic_.topic_level, cursors, history_.packer_, history_.scratch_);
-  history_.adjust_totals(*known, 1);
-  return TrafficUpdate{unpacked_topic_.topic_level, change};
-}
-
-void History::PollUpdater::observe_topic_level(const model::TopicView& topic) {
-  unpacked_topic_.topic_level.observe(topic, history_.options_.lag_window, 2 * snapshot_.interval);
-  unpacked_topic_.topic_level.seen_ms = snapshot_.at_ms;
+  PackedTopic* known = find_packed_topic(topic);
+  if (known == nullptr || known->seen_ms() != previous_ms) return false;
+  if (history_.cursors_from_prometheus_.topics.contains(topic)) return false;
+  known->mark_seen_unchanged(snapshot_.at_ms);
+  return true;
 }
 
 void History::PollUpdater::load_topic_history(const model::TopicView& topic) {
@@ -109,8 +84,8 @@ void History::PollUpdater::load_topic_history(const model::TopicView& topic) {
   }
 }
 
-PackedTopic::Change History::PollUpdater::store_current() {
-  if (current_ == nullptr) return PackedTopic::Change::kCursors;
+bool History::PollUpdater::store_current() {
+  if (current_ == nullptr) return true;
   history_.drop_cursors(unpacked_topic_.cursors, snapshot_.at_ms);
   return history_.repack(*std::exchange(current_, nullptr), unpacked_topic_);
 }
@@ -220,7 +195,8 @@ History::OpenTopic History::PollUpdater::observe(const model::TopicView& topic) 
   load_topic_history(topic);
   add_new_cursors(topic);
   const bool had_gap = follows_gap();
-  observe_topic_level(topic);
+  unpacked_topic_.topic_level.observe(topic, history_.options_.lag_window, 2 * snapshot_.interval);
+  unpacked_topic_.topic_level.seen_ms = snapshot_.at_ms;
   const auto drains = resolve_drain_policies(snapshot_, topic);
   for (std::size_t i = 0; i < topic.cursors.size(); ++i) {
     if (cursor_histories_[i] == nullptr) continue;
@@ -256,11 +232,11 @@ void History::adjust_to_clock(const ClockSample& now) {
   clock_shift_ += by;
 }
 
-PackedTopic::Change History::repack(PackedTopic& packed, Topic& topic) {
+bool History::repack(PackedTopic& packed, Topic& topic) {
   adjust_totals(packed, -1);
-  const auto change = packed.pack(topic, packer_, scratch_);
+  const bool has_changed = packed.pack(topic, packer_, scratch_);
   adjust_totals(packed, 1);
-  return change;
+  return has_changed;
 }
 
 void History::shift(Duration by) {

@@ -65,9 +65,9 @@ class History {
     // Updates and returns the history of `topic`. Call once per topic; ascending name order is fastest.
     OpenTopic observe(const model::TopicView& topic);
 
-    // Encodes and stores the history that observe() returned, and returns which part changed. The next observe() and
-    // the destructor do this automatically.
-    PackedTopic::Change store_current();
+    // Encodes and stores the history that observe() returned. Returns whether it has changed, apart from times that
+    // only advance with the poll. The next observe() and the destructor do this automatically.
+    bool store_current();
     // Cancels the last observe() call if it added a new topic to the history. Does nothing for an already known topic.
     void discard_if_new();
 
@@ -75,19 +75,7 @@ class History {
     // the history is not decoded. Returns false, and changes nothing, if the caller must use observe() instead.
     bool try_mark_unchanged(std::string_view topic, TimeMs previous_ms);
 
-    // The result of observe_traffic(). `history` is valid until the next call.
-    struct TrafficUpdate {
-      const TopicHistory& history;
-      PackedTopic::Change change;
-    };
-    // Updates a topic whose size and publish counters have changed, but whose cursors have not. Returns nullopt if the
-    // caller must use observe() instead. observe() may also follow a successful call.
-    std::optional<TrafficUpdate> observe_traffic(std::string_view topic, const model::TopicView& traffic,
-                                                 TimeMs previous_ms);
-
    private:
-    PackedTopic* find_if_seen_in_previous_poll(std::string_view topic, TimeMs previous_ms);
-    void observe_topic_level(const model::TopicView& topic);
     // Decodes the topic's history into `unpacked_topic_`. A new topic starts with an empty history.
     void load_topic_history(const model::TopicView& topic);
     PackedTopic* find_packed_topic(std::string_view topic);
@@ -156,7 +144,7 @@ class History {
   // Returns the topic's encoded history, or nullptr if there is none.
   const PackedTopic* packed(std::string_view topic) const;
   // Encodes `topic` into `packed`, and updates the total cursor count and memory use.
-  PackedTopic::Change repack(PackedTopic& packed, Topic& topic);
+  bool repack(PackedTopic& packed, Topic& topic);
   // Adds the topic's cursor count and memory use to the totals if `sign` is 1, or subtracts them if it is -1.
   void adjust_totals(const PackedTopic& topic, int sign);
   // Adds `by` to the stored timestamps after a jump of the local clock.

@@ -53,38 +53,29 @@ Builder::Builder(Evaluation& out, const Evaluation* previous, std::size_t topics
   rows_->reserve(topics);
 }
 
-const ReuseHints* Builder::start(std::string_view name) {
-  assert(rows_->empty() || rows_->back().name() < name);
-  previous_row_ = nullptr;
+const TopicRow* Builder::start(std::string_view name) {
   const auto rows = previous_ != nullptr ? previous_->rows() : std::span<const TopicRow>();
-  for (; next_previous_row_index_ < rows.size() && previous_row_ == nullptr; ++next_previous_row_index_) {
-    const auto order = rows[next_previous_row_index_].name().compare(name);
-    if (order > 0) break;
-    if (order == 0) previous_row_ = &rows[next_previous_row_index_];
-  }
-  return previous_row_ != nullptr ? &previous_row_->hints : nullptr;
+  std::size_t& next = next_previous_row_index_;
+  while (next < rows.size() && rows[next].name() < name) ++next;
+  if (next == rows.size() || rows[next].name() != name) return nullptr;
+  return &rows[next];
 }
 
-void Builder::reuse_previous_result(const TopicTraffic* traffic, ReuseHints hints) {
-  assert(previous_row_ != nullptr && !previous_row_->detailed);
-  auto& row = rows_->emplace_back(*previous_row_);
-  row.hints = hints;
-  if (traffic != nullptr) row.traffic = *traffic;
-  ++(traffic != nullptr ? out_.traffic_only_topics : out_.reused_topics);
+void Builder::add(TopicRow row) {
+  assert(rows_->empty() || rows_->back().name() < row.name());
+  rows_->push_back(std::move(row));
 }
 
-bool Builder::add(Topic& topic) {
+TopicRow& Builder::add(Topic& topic) {
   assert(std::ranges::is_sorted(topic.cursors, {}, &model::CursorVerdict::cursor));
-  auto& totals = topic.totals;
+  Totals& totals = topic.totals;
   totals.pinned = PinnedTotals::of_topic(topic.cursors);
   totals.subscriptions = {};
-  for (const auto& cursor : topic.cursors) totals.subscriptions.add(cursor);
+  for (const model::CursorVerdict& cursor : topic.cursors) totals.subscriptions.add(cursor);
   totals.cursors = totals.subscriptions.by_state;
-  const auto& row = rows_->emplace_back(topic, out_.at_ms, previous_row_);
-  return previous_row_ != nullptr && row.has_same_result(*previous_row_);
+  add(TopicRow(topic, out_.at_ms));
+  return rows_->back();
 }
-
-void Builder::set_hints(ReuseHints hints) { rows_->back().hints = hints; }
 
 void Builder::keep_details(Topic topic, std::vector<model::Finding> findings) {
   TopicRow& row = rows_->back();
@@ -130,43 +121,32 @@ void Builder::add_partitioned_topic(std::span<const std::size_t> partitions, Tot
   sum += of_topic;
 }
 
-std::size_t Builder::add_namespace_rows(std::size_t first, std::vector<bool>& added) {
-  const auto rows = out_.rows();
-  const auto first_name = rows[first].name();
-  const auto folder = first_name.substr(0, first_name.rfind('/') + 1);
-  auto& sum = out_.namespaces_[std::string(model::namespace_of(first_name))];
-  std::map<std::string_view, SameSummaryRows> by_summary;
+void Builder::compute_totals() {
+  const std::span<const TopicRow> rows = out_.rows();
+  std::vector<bool> is_added(rows.size());
+  std::string_view folder;  // such as "persistent://tenant/namespace/"
+  Totals* of_namespace = nullptr;
   Totals totals;
   StorageOwners owners;
-  auto i = first;
-  for (; i < rows.size() && model::is_in_folder(rows[i].name(), folder); ++i) {
-    if (added[i]) continue;
-    const auto& row = rows[i];
-    const auto name = row.name();
-    if (model::without_partition(name).size() < name.size()) {
-      const auto partitions = partition_indices(rows, i);
-      for (const auto partition : partitions) added[partition] = true;
-      add_partitioned_topic(partitions, sum);
-    } else if (!row.notable && row.traffic.stored_bytes > 0 && storage_.is_too_small(row.traffic.stored_bytes)) {
-      by_summary[row.summary()].add(row);
-    } else {
-      row.read_totals(totals, owners);
-      storage_.add_owners(owners, totals.topics.stored);
-      storage_.add_topic(name, totals.topics.stored);
-      sum += totals;
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    if (is_added[i]) continue;
+    const std::string_view name = rows[i].name();
+    if (of_namespace == nullptr || !model::is_in_folder(name, folder)) {
+      folder = name.substr(0, name.rfind('/') + 1);
+      of_namespace = &out_.namespaces_[std::string(model::namespace_of(name))];
     }
-  }
-  for (const auto& [summary, alike] : by_summary) {
-    alike.read_totals(totals, owners);
+    const bool is_partition = model::without_partition(name).size() < name.size();
+    if (is_partition) {
+      const std::vector<std::size_t> partitions = partition_indices(rows, i);
+      for (const std::size_t partition : partitions) is_added[partition] = true;
+      add_partitioned_topic(partitions, *of_namespace);
+      continue;
+    }
+    rows[i].read_totals(totals, owners);
     storage_.add_owners(owners, totals.topics.stored);
-    sum += totals;
+    storage_.add_topic(name, totals.topics.stored);
+    *of_namespace += totals;
   }
-  return i;
-}
-
-void Builder::compute_totals() {
-  std::vector<bool> added(rows_->size());
-  for (std::size_t next = 0; next < rows_->size();) next = add_namespace_rows(next, added);
   for (const auto& [name, ns] : out_.namespaces_) out_.totals_ += ns;
 }
 

@@ -108,9 +108,8 @@ class Evaluation : public model::Measurements {
   std::map<std::string, model::Coverage> coverage_by_namespace;
   MeasuredDisks measured_disks;
   Growth growth;
-  std::vector<DiskForecast> disks;      // the disks whose usage is known, sorted by bookie and directory
-  std::size_t reused_topics = 0;        // unchanged topics that were not evaluated again
-  std::size_t traffic_only_topics = 0;  // topics for which only the traffic was updated
+  std::vector<DiskForecast> disks;  // the disks whose usage is known, sorted by bookie and directory
+  std::size_t idle_topics = 0;      // topics that were not evaluated again; see detect::IdleTopics
 
  private:
   friend class Builder;

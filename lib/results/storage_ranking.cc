@@ -27,7 +27,7 @@ void StorageRanking::add_owners(const StorageOwners& owners, const StoredBytes& 
 }
 
 void StorageRanking::add_topic(std::string_view name, const StoredBytes& stored) {
-  if (is_too_small(stored.total())) return;
+  if (stored.total() <= min_topic_bytes_) return;
   topics_.insert(std::ranges::upper_bound(topics_, stored.total(), std::greater{}, total_share_bytes),
                  {std::string(name), stored});
   if (topics_.size() > kLargestTopics) topics_.pop_back();

@@ -21,8 +21,6 @@ class StorageRanking {
   void add_owners(const StorageOwners& owners, const StoredBytes& stored);
   // Adds the topic to the ranking if it is among the largest. Call once per topic, with the sum of its partitions.
   void add_topic(std::string_view name, const StoredBytes& stored);
-  // True if add_topic() would ignore a topic of this size.
-  bool is_too_small(std::int64_t stored_bytes) const { return stored_bytes <= min_topic_bytes_; }
   // Returns all of Storage except `disks` and `missing_data_notes`. The totals of `evaluation` must be complete.
   Storage finish(const Evaluation& evaluation) &&;
 

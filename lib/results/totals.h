@@ -58,13 +58,6 @@ struct TopicTotals {
   TopicTotals& operator+=(const TopicTotals& other);
 };
 
-// The members of TopicTotals that change in every poll while a healthy topic has traffic.
-struct TopicTraffic {
-  std::int64_t stored_bytes = 0;  // StoredBytes::total(), if all of it has one cause; otherwise 0
-  double published_bytes_per_second = 0;
-  double dispatched_bytes_per_second = 0;
-};
-
 // A byte count split by where the data is stored. Both parts are empty if the total is unknown.
 struct StorageSplit {
   std::optional<std::int64_t> bookie;     // bytes on the bookies

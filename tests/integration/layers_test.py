@@ -138,9 +138,9 @@ def test_dependency_check_reports_a_module_that_breaks_a_rule(module, cmake, sou
     assert expected in violation
 
 
-def test_only_the_results_module_uses_the_topic_row_type():
+def test_no_output_uses_the_topic_row_type():
     sources = [path for folder in ("lib", "daemon") for path in (ROOT / folder).rglob("*.[ch]*")]
-    assert {path.relative_to(ROOT).parts[1] for path in sources if "TopicRow" in path.read_text()} == {"results"}
+    assert {path.relative_to(ROOT).parts[1] for path in sources if "TopicRow" in path.read_text()} == {"results", "detect"}
 
 
 def test_the_metrics_do_not_depend_on_other_outputs():

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <cstdlib>
 #include <memory>
 #include <optional>
 #include <string_view>
@@ -36,8 +35,7 @@ class TopicList final : public model::TopicSource {
   std::string_view name(std::size_t index) const override { return topics_[index]->name; }
   std::shared_ptr<const model::TopicView> view(std::size_t index) override { return topics_[index]; }
   std::shared_ptr<const model::TopicView> peek_view(std::size_t index) override { return topics_[index]; }
-  model::TopicChange change(std::size_t /*index*/) const override { return model::TopicChange::kOther; }
-  const model::TopicView& traffic_view(std::size_t /*index*/) override { std::abort(); }
+  bool has_changed(std::size_t /*index*/) const override { return true; }
 
  private:
   const model::TopicViewList& topics_;

@@ -26,7 +26,7 @@ void observe_published(const model::Snapshot& snapshot, const model::TopicView& 
   const auto* sum = store.find(kSummedBytesIn.name(topic.name));
   const bool is_busy = sum != nullptr && sum->last_value() - sum->first().value >= min_bytes;
   // Do not start recording a topic that is known only from broker-wide stats. Polls may skip evaluating such a topic
-  // (see RowReuse), and that optimization must not change the recorded history.
+  // (see IdleTopics), and that optimization must not change the recorded history.
   if (!is_busy && (topic.total_bytes < min_bytes || has_only_broker_stats(snapshot, topic))) return;
   const auto* counter = store.find(kBytesIn.name(topic.name));
   const auto bytes_in = std::min(*topic.bytes_in, kMaxTopicBytes);

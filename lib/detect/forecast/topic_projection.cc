@@ -414,7 +414,7 @@ bool needs_own_projection(const EvaluatedTopic& c, const history::TimeSeriesStor
   if (has_only_broker_stats(c.snapshot, c.topic)) {
     const bool is_recent = Duration{c.snapshot.at_ms - c.topic.internal_stats_at_ms} < daily_cycle_length(thresholds);
     if (!is_recent || totals.stored[results::StorageCause::kRetention] == 0) return false;
-    // Polls may skip evaluating a topic whose publish history is not recorded (see RowReuse). Always forecast such a
+    // Polls may skip evaluating a topic whose publish history is not recorded (see IdleTopics). Always forecast such a
     // topic with its namespace, so that skipping does not change the result.
     if (!has_current_publish_sample(store, c.topic.name, c.snapshot.at_ms)) return false;
   }

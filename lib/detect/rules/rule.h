@@ -87,8 +87,7 @@ struct Rule {
   // only its own member of RuleMemory. Called before check_topic.
   void (*update_cursor)(const CursorContext&, history::RuleMemory&) = nullptr;
   // Checks one topic, after the state of each cursor is determined. The caller applies the configured owners and
-  // silences to the findings. Per-topic callbacks are skipped for healthy topics while only their traffic
-  // changes; see RowReuse.
+  // silences to the findings.
   void (*check_topic)(const TopicContext&, RuleOutput&) = nullptr;
   // Optional. Returns true if check_cluster needs the topic's view or history. See results::Topic::needed_by_rule.
   bool (*needs_topic)(const TopicContext&) = nullptr;

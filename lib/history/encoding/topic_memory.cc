@@ -42,47 +42,22 @@ void PackedTopic::mark_seen_unchanged(TimeMs now) {
   std::memcpy(buffer_.get(), &changed, sizeof changed);
 }
 
-PackedTopic::Change PackedTopic::replace(TimeMs poll_ms, std::size_t cursor_count, std::string_view encoded,
-                                         std::size_t cursors_offset) {
-  auto change = Change::kCursors;
-  if (cursor_count == cursors() && packed().ends_with(encoded.substr(cursors_offset)))
-    change = encoded == packed() ? Change::kNone : Change::kTopicLevel;
-  auto saved = head().saved;
-  if (change != Change::kNone || (saved == Saved::kMissed && poll_ms != seen_ms())) saved = Saved::kDirty;
-  assign(name(), {poll_ms, 0, 0, static_cast<std::uint32_t>(cursor_count), saved}, encoded);
-  return change;
-}
-
 // Layout: the topic record, followed by a name and a record for each cursor.
-PackedTopic::Change PackedTopic::pack(Topic& topic, Packer& packer, std::string& scratch) {
+bool PackedTopic::pack(Topic& topic, Packer& packer, std::string& scratch) {
   scratch.clear();
   const auto poll_ms = topic.topic_level.seen_ms;
   packer.first_record(topic.topic_level, scratch, poll_ms);
-  const auto cursors_offset = scratch.size();
   for (auto& [name, history] : topic.cursors) {
     packer.begin();
     history.fields(packer);
     put_text(name, scratch);
     packer.end(scratch);
   }
-  return replace(poll_ms, topic.cursors.size(), scratch, cursors_offset);
-}
-
-std::string_view PackedTopic::unpack_topic_level(TopicHistory& topic_level) const {
-  topic_level = {};
-  topic_level.seen_ms = seen_ms();
-  Unpacker unpacker(packed());
-  unpacker.first_record(topic_level, seen_ms());
-  return unpacker.rest();
-}
-
-PackedTopic::Change PackedTopic::pack_topic_level(TopicHistory& topic_level, std::string_view encoded_cursors,
-                                                  Packer& packer, std::string& scratch) {
-  scratch.clear();
-  packer.first_record(topic_level, scratch, topic_level.seen_ms);
-  const auto cursors_offset = scratch.size();
-  scratch += encoded_cursors;
-  return replace(topic_level.seen_ms, cursors(), scratch, cursors_offset);
+  const bool has_changed = scratch != packed();
+  Saved saved = head().saved;
+  if (has_changed || (saved == Saved::kMissed && poll_ms != seen_ms())) saved = Saved::kDirty;
+  assign(name(), {poll_ms, 0, 0, static_cast<std::uint32_t>(topic.cursors.size()), saved}, scratch);
+  return has_changed;
 }
 
 bool PackedTopic::unpack(Topic& topic, Duration shift) const {

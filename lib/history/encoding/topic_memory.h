@@ -53,22 +53,12 @@ class PackedTopic {
   // Marks the topic as present and unchanged in the poll at `now`.
   void mark_seen_unchanged(TimeMs now);
 
-  // Which part of the encoded history was changed by packing. A timestamp that only advances with the poll time is not
-  // a change.
-  enum class Change : std::uint8_t { kNone, kTopicLevel, kCursors };
-
-  // Encodes `topic` into this object, and returns which part changed. `scratch` is a reusable buffer.
-  Change pack(Topic& topic, Packer& packer, std::string& scratch);
+  // Encodes `topic` into this object, and returns whether it has changed. A timestamp that only advances with the poll
+  // time is not a change. `scratch` is a reusable buffer.
+  bool pack(Topic& topic, Packer& packer, std::string& scratch);
   // Decodes into `topic`, adding `shift` to all timestamps. Returns false, with a partial result, if the data is
   // corrupt.
   bool unpack(Topic& topic, Duration shift = Duration{0}) const;
-
-  // These two functions update the topic-level history without decoding the cursors. Cursor timestamps that equal the
-  // previous poll time advance to the new one. unpack_topic_level() returns the encoded cursors, which must be passed
-  // to pack_topic_level().
-  std::string_view unpack_topic_level(TopicHistory& topic_level) const;
-  Change pack_topic_level(TopicHistory& topic_level, std::string_view encoded_cursors, Packer& packer,
-                          std::string& scratch);
 
  private:
   // The start of the buffer. The topic name and the encoded history follow it.
@@ -90,8 +80,6 @@ class PackedTopic {
     return copy;
   }
   void assign(std::string_view name, Head head, std::string_view packed);
-  // Stores `encoded`, whose cursor records start at the offset `cursors_offset`.
-  Change replace(TimeMs poll_ms, std::size_t cursor_count, std::string_view encoded, std::size_t cursors_offset);
 
   std::unique_ptr<char[]> buffer_;
 };

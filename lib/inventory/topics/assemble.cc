@@ -205,17 +205,6 @@ void assemble_into(TopicView& view, const TopicCacheEntry& entry, const TopicRes
   if (offset != Duration{0}) to_local_time(view, offset);
 }
 
-void assemble_traffic_into(TopicView& view, const TopicCacheEntry& entry,
-                           const pulsar::BrokerStatsTopic& broker_stats) {
-  view.loaded = Loaded::kYes;
-  view.broker_stats_at_ms = entry.broker_stats.at_ms;
-  view.epoch = entry.epoch;
-  copy_counters(broker_stats, view);
-  view.cursors.resize(broker_stats.subscriptions.size());
-  for (std::size_t i = 0; i < view.cursors.size(); ++i)
-    view.cursors[i].load.rate_out = broker_stats.subscriptions[i].load.rate_out;
-}
-
 std::shared_ptr<const TopicView> assemble(const TopicCacheEntry& entry, const AssembleContext& context) {
   auto view = std::make_shared<TopicView>();
   assemble_into(*view, entry, TopicResponses(entry), context);

@@ -34,11 +34,6 @@ std::shared_ptr<const model::TopicView> assemble(const TopicCacheEntry& entry, c
 void assemble_into(model::TopicView& view, const TopicCacheEntry& entry, const TopicResponses& responses,
                    const AssembleContext& context);
 
-// A faster assemble_into() for a topic in which only the traffic figures have changed. Sets just the load state, sizes,
-// counters and rates; see TopicSource::traffic_view().
-void assemble_traffic_into(model::TopicView& view, const TopicCacheEntry& entry,
-                           const pulsar::BrokerStatsTopic& broker_stats);
-
 // Replaces `view.cursors` with the cursors from all cached responses of a topic, sorted by name. A cursor counts as
 // deleted if a newer response should list it but does not. For that comparison, broker stats count as one stats period
 // old, because brokers cache them. `view.loaded` must be set.

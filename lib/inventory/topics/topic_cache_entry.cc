@@ -53,20 +53,6 @@ bool idle_subscription_deleted(const pulsar::BrokerStatsTopic& before, const pul
   });
 }
 
-// Whether the two responses differ only in storage size, publish counters and message rates. Overwrites those values in
-// `before`.
-bool differs_only_in_traffic(pulsar::BrokerStatsTopic& before, const pulsar::BrokerStatsTopic& now) {
-  if (before.subscriptions.size() != now.subscriptions.size()) return false;
-  before.storage_bytes = now.storage_bytes;
-  // Ignore counters that have grown. A counter that has dropped must remain a difference, because it shows a reload.
-  before.messages_in = std::max(before.messages_in, now.messages_in);
-  before.bytes_in = std::max(before.bytes_in, now.bytes_in);
-  before.rate_in = now.rate_in;
-  for (std::size_t i = 0; i < now.subscriptions.size(); ++i)
-    before.subscriptions[i].load.rate_out = now.subscriptions[i].load.rate_out;
-  return before == now;
-}
-
 // Whether each subscription appears to have the same consumers in both responses. Comparing the connection time detects
 // that the longest-connected consumer was replaced.
 bool lists_same_consumers(const pulsar::BrokerStatsTopic& before, const pulsar::BrokerStatsTopic& now) {
@@ -206,8 +192,7 @@ bool TopicCacheEntry::ingest_broker_stats(pulsar::BrokerStatsTopic response, con
   // Tidemark does not use.
   fingerprint = std::exchange(response.fingerprint, {});
   response.name.clear();
-  if (broker_stats.response.assign(response)) traffic_changed = true;
-  if (before == nullptr || !differs_only_in_traffic(buffer, response)) changed = true;
+  if (broker_stats.response.assign(response)) changed = true;
   confirm_broker_stats(broker, at);
   return inspect;
 }
@@ -297,7 +282,7 @@ void TopicCacheEntry::ingest_info(pulsar::InternalInfo response, TimeMs at) {
 }
 
 void TopicResponses::unpack(const TopicCacheEntry& entry) {
-  unpack_broker_stats(entry);
+  broker_stats = entry.broker_stats.response.unpack(broker_stats_);
   stats = entry.stats.response.unpack(stats_);
   internal = entry.internal.response.unpack(internal_);
   info = entry.info.response.unpack(info_);

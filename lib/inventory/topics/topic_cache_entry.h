@@ -132,9 +132,7 @@ struct TopicCacheEntry {
   bool rewound = false;
   // Whether the topic is loaded according to its latest per-topic response. Used if there are no broker stats.
   pulsar::LoadHint load_hint = pulsar::LoadHint::kUnknown;
-  // Whether the topic's sizes, publish counters or rates changed since the last snapshot; see model::TopicChange.
-  bool traffic_changed = false;
-  bool changed = true;                // something other than the traffic has changed
+  bool changed = true;                // the topic has changed since the last snapshot
   bool has_delayed_messages = false;  // some subscription had delayed messages in the latest stats
   bool among_largest_topics = false;  // the topic holds a large share of the cluster's acknowledged data
   bool may_need_protection = false;   // a response suggests that cleanup must skip the topic
@@ -238,10 +236,6 @@ class TopicResponses {
 
   // Unpacks all responses of `entry`, reusing the memory of the previous ones.
   void unpack(const TopicCacheEntry& entry);
-  // Like unpack(), but unpacks only the broker stats and leaves the other responses unchanged.
-  void unpack_broker_stats(const TopicCacheEntry& entry) {
-    broker_stats = entry.broker_stats.response.unpack(broker_stats_);
-  }
 
   const pulsar::BrokerStatsTopic* broker_stats = nullptr;
   const pulsar::TopicStats* stats = nullptr;

@@ -9,23 +9,16 @@ void TopicViews::reset(AssembleContext context, std::vector<std::string_view> sc
   scalable_names_ = std::move(scalable_names);
   context_ = std::move(context);
   entries_.clear();
-  changes_.clear();
+  changed_.clear();
   last_view_.reset();  // do not reuse the last view, which another thread may be reading
 }
 
 std::size_t TopicViews::add(TopicCacheEntry& entry) {
   entries_.push_back(&entry);
-  auto change = entry.traffic_changed ? model::TopicChange::kTraffic : model::TopicChange::kNone;
-  if (entry.changed || entry.broker_stats.at_ms != context_.now) change = model::TopicChange::kOther;
-  changes_.push_back(change);
-  entry.changed = entry.traffic_changed = false;
+  const bool was_reported = entry.broker_stats.at_ms == context_.now;
+  changed_.push_back(entry.changed || !was_reported);
+  entry.changed = false;
   return entries_.size() - 1;
-}
-
-const model::TopicView& TopicViews::traffic_view(std::size_t index) {
-  responses_.unpack_broker_stats(*entries_[index]);
-  assemble_traffic_into(traffic_view_, *entries_[index], *responses_.broker_stats);
-  return traffic_view_;
 }
 
 std::shared_ptr<const model::TopicView> TopicViews::view(std::size_t index) {

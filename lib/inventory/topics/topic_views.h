@@ -19,7 +19,7 @@ class TopicViews final : public model::TopicSource {
   // Clears the list for a new poll, and fills it with `scalable_names` from ScalableTopics::finish_poll(). Topics that
   // add() inserts later come before these scalable topics.
   void reset(AssembleContext context, std::vector<std::string_view> scalable_names);
-  // Appends a classic topic and clears its change flags. Topics must be added in name order. Returns its index.
+  // Appends a classic topic and clears its flag `changed`. Topics must be added in name order. Returns its index.
   std::size_t add(TopicCacheEntry& entry);
 
   std::size_t size() const override { return entries_.size() + scalable_names_.size(); }
@@ -31,12 +31,7 @@ class TopicViews final : public model::TopicSource {
   std::shared_ptr<const model::TopicView> view(std::size_t index) override;
   // Like view(), but leaves the consumer identities in the cache.
   std::shared_ptr<const model::TopicView> peek_view(std::size_t index) override;
-  // What has changed in the topic since the previous snapshot.
-  model::TopicChange change(std::size_t index) const override {
-    return index < changes_.size() ? changes_[index] : model::TopicChange::kOther;
-  }
-  // Returns a partial view with only the topic's sizes, counters and rates. Valid until the next call.
-  const model::TopicView& traffic_view(std::size_t index) override;
+  bool has_changed(std::size_t index) const override { return index >= changed_.size() || changed_[index]; }
 
   // Returns the views of up to `count` topics that may have a subscription without consumers, sorted by name. The first
   // call returns the largest backlogs, and later calls continue with the remaining topics in rotation.
@@ -47,11 +42,10 @@ class TopicViews final : public model::TopicSource {
   std::vector<std::string_view> scalable_names_;
   AssembleContext context_;
   std::vector<TopicCacheEntry*> entries_;
-  std::vector<model::TopicChange> changes_;
+  std::vector<bool> changed_;  // one for each of `entries_`
   std::size_t next_idle_topic_index_ = 0;
   TopicResponses responses_;
   std::shared_ptr<model::TopicView> last_view_;
-  model::TopicView traffic_view_;
 };
 
 }  // namespace tidemark::inventory

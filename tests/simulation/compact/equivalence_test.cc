@@ -1,7 +1,5 @@
-// The daemon packs healthy topics and skips those that have not changed, or only in their traffic. Its output and its
-// history must be the same as if it evaluated everything, after every poll.
-#include <fmt/format.h>
-
+// The daemon skips idle topics; see detect::IdleTopics. Its output and its history must be the same as if it evaluated
+// everything, after every poll.
 #include <array>
 #include <filesystem>
 #include <optional>
@@ -45,8 +43,7 @@ class Simulation {
   }
 
   void run(int polls) {
-    std::size_t reused = 0;
-    std::size_t traffic_only = 0;
+    std::size_t idle = 0;
     std::size_t with_findings = 0;
     for (int poll = 0; poll < polls; ++poll) {
       clock_.advance(1min + Duration{random_.between(0, 2000)});
@@ -58,13 +55,11 @@ class Simulation {
       twins_.poll(cluster_, clock_.now() + skew_ms_);
       twins_.require_same_results();
       if (poll % 10 == 0) twins_.require_same_scan();
-      reused += twins_.compact.evaluation.reused_topics;
-      traffic_only += twins_.compact.evaluation.traffic_only_topics;
+      idle += twins_.compact.evaluation.idle_topics;
       with_findings += twins_.compact.evaluation.detailed_topics().size();
     }
     // The comparison proves nothing unless all paths were taken often.
-    CHECK(reused > static_cast<std::size_t>(polls) / 2);
-    CHECK(traffic_only > static_cast<std::size_t>(polls) / 10);
+    CHECK(idle > static_cast<std::size_t>(polls) / 2);
     CHECK(with_findings > static_cast<std::size_t>(polls) / 10);
   }
 
@@ -110,7 +105,7 @@ class Simulation {
     const auto& [always, bursts, markers] = kBusyTopics;
     for (const auto* name : {always, bursts, kUndisturbedTopic}) {
       auto* topic = world_.find(name);
-      // A topic with more than 1 MiB of acknowledged data is inspected, and is then evaluated in full.
+      // A topic with more than 1 MiB of acknowledged data is inspected.
       const auto entry_bytes = name == kUndisturbedTopic ? 1 : 1024;
       if (topic != nullptr && (name != bursts || random_.fraction() < 0.3))
         topic->publish(random_.between(1, 500), entry_bytes, now, now);
@@ -243,37 +238,6 @@ TEST_CASE("compact evaluation equals full evaluation on every recording") {
     ++recordings;
   }
   CHECK(recordings > 50);
-}
-
-TEST_CASE("a topic is evaluated again if its storage falls to zero or outgrows its traffic") {
-  // Storage size in each poll. The topic receives 1,000 bytes per poll.
-  std::int64_t (*storage)(std::int64_t poll) = nullptr;
-  bool expect_finding = false;
-  SECTION("storage falls to zero") {
-    storage = [](std::int64_t poll) { return poll % 10 * 1000; };
-  }
-  SECTION("storage grows faster than publishing explains") {
-    storage = [](std::int64_t poll) { return (poll + 1) * 10'000'000; };
-    expect_finding = true;
-  }
-  inventory::Options options;
-  options.replay = true;
-  TwinPipelines twins(options);
-  std::size_t traffic_only = 0;
-  for (std::int64_t poll = 0; poll < 45; ++poll) {
-    const auto now = kStart + poll * 60'000;
-    const auto stats = fmt::format(
-        R"({{"a/b":{{"0x0_0xf":{{"persistent":{{"persistent://a/b/t":{{"storageSize":{},"backlogSize":0,"msgInCount":{},)"
-        R"("bytesInCount":{},"producerCount":1,"subscriptions":{{"s":{{"consumers":[{{}}],"msgBacklog":0}}}}}}}}}}}}}})",
-        storage(poll), poll, poll * 1000);
-    twins.begin_poll(now);
-    twins.ingest({now, model::Target::kBroker, "broker", "/admin/v2/broker-stats/topics", 200, stats});
-    twins.end_poll();
-    twins.require_same_results();
-    traffic_only += twins.compact.evaluation.traffic_only_topics;
-  }
-  CHECK(traffic_only >= 20);
-  CHECK(twins.compact.evaluation.detailed_topics().empty() != expect_finding);
 }
 
 TEST_CASE("compact evaluation equals full evaluation under faults") { Simulation(1, sim::Scenarios::none()).run(200); }

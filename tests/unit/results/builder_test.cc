@@ -2,6 +2,7 @@
 
 #include <memory>
 
+#include "results/packed/topic_row.h"
 #include "unit/results/verdicts.h"
 
 namespace builder_test {
@@ -13,80 +14,71 @@ namespace {
 
 constexpr auto kRetention = results::StorageCause::kRetention;
 
-// Returns a topic with one abandoned subscription.
-results::Topic leak(const std::string& name, std::int64_t reclaimable) {
-  const auto view = std::make_shared<model::TopicView>();
-  view->name = topic_name(name);
+// Returns a topic with one healthy subscription, which a consumer uses at `now`.
+results::Topic idle_topic(const std::string& name, TimeMs now) {
   results::Topic topic;
-  topic.view = view;
-  topic.name = view->name;
-  topic.totals.topics.topics = topic.totals.topics.evaluated = 1;
-  topic.cursors = {verdict(name, "s")};
-  topic.cursors[0].topic_reclaimable_bytes = reclaimable;
+  topic.name = intern(topic_name(name));
+  topic.totals.topics.topics = 1;
+  topic.totals.topics.evaluated = 1;
+  topic.totals.topics.stored[kRetention] = 3;
+  CursorVerdict& cursor = topic.cursors.emplace_back(verdict(name, "s", State::kOk));
+  cursor.inactivity = {.used_ms = now - 500, .since_ms = now, .confirmed_since_ms = now};
+  cursor.age.since_ms = now;
+  cursor.age.low_ms = 0;
+  cursor.age.high_ms = 500;
+  cursor.state_since_ms = now - kDay;
   return topic;
+}
+
+// Adds the result of idle_topic(), as an evaluation in the poll at `now` does.
+void add_idle_topic(results::Builder& builder, const std::string& name, TimeMs now) {
+  results::Topic topic = idle_topic(name, now);
+  builder.add(topic);
 }
 
 }  // namespace
 
-// In the second poll, "a" is deleted and "b" is new. "c" is reused unchanged, "d" is reused with new traffic figures,
-// and "e" and "f" are evaluated again.
-TEST_CASE("a topic reused from the previous evaluation gets updated ages and stays valid after that one is freed") {
+// In the second poll, "a" is deleted, "b" is new, "c" is kept and "d" is evaluated again.
+TEST_CASE("the ages of a kept idle topic advance, and it stays valid after the previous evaluation is freed") {
   auto previous = std::make_unique<results::Evaluation>();
   previous->at_ms = kNow;
-  results::Builder first(*previous, nullptr, /*topics=*/5);
-  for (auto topic : {leak("a", /*reclaimable=*/1), leak("c", /*reclaimable=*/1), leak("d", /*reclaimable=*/1),
-                     leak("e", /*reclaimable=*/1), leak("f", /*reclaimable=*/1)}) {
-    topic.cursors[0].state = State::kOk;
-    topic.cursors[0].age.since_ms = kNow;
-    topic.cursors[0].age.high_ms = 500;
-    topic.totals.topics.published_bytes_per_second = 10;
-    topic.totals.topics.stored[kRetention] = topic.totals.topics.stored.estimated = 3;
-    topic.totals.topics.extra_copies_bytes = 6;
-    CHECK(first.start(topic.name) == nullptr);
-    CHECK_FALSE(first.add(topic));
-    first.set_hints({.valid_until_ms = kNow + kDay, .steady = true});
+  results::Builder first(*previous, /*previous=*/nullptr, /*topics=*/3);
+  for (const char* name : {"a", "c", "d"}) {
+    CHECK(first.start(topic_name(name)) == nullptr);
+    add_idle_topic(first, name, kNow);
   }
   std::move(first).finish({});
 
+  constexpr TimeMs kLater = kNow + 1000;
   results::Evaluation evaluation;
-  evaluation.at_ms = kNow + 1000;
-  results::Builder second(evaluation, previous.get(), /*topics=*/5);
-  auto added = leak("b", /*reclaimable=*/1);
-  CHECK(second.start(added.name) == nullptr);
-  CHECK_FALSE(second.add(added));
-  const auto* hints = second.start(topic_name("c"));
-  REQUIRE(hints != nullptr);
-  CHECK((hints->valid_until_ms == kNow + kDay && hints->steady));
-  second.reuse_previous_result(nullptr, *hints);
-  const results::TopicTraffic traffic{
-      .stored_bytes = 7, .published_bytes_per_second = 20, .dispatched_bytes_per_second = 30};
-  REQUIRE(second.start(topic_name("d")) != nullptr);
-  second.reuse_previous_result(&traffic, {});
-  for (auto topic : {leak("e", /*reclaimable=*/1), leak("f", /*reclaimable=*/2)}) {
-    topic.cursors[0].state = State::kOk;
-    topic.cursors[0].age.since_ms = evaluation.at_ms;
-    topic.cursors[0].age.high_ms = 1500;
-    topic.totals.topics.stored[kRetention] = topic.totals.topics.stored.estimated = 50;
-    topic.totals.topics.extra_copies_bytes = 100;
-    second.start(topic.name);
-    CHECK(second.add(topic) == topic.name.ends_with('e'));
-  }
+  evaluation.at_ms = kLater;
+  results::Builder second(evaluation, previous.get(), /*topics=*/3);
+  CHECK(second.start(topic_name("b")) == nullptr);
+  add_idle_topic(second, "b", kLater);
+  const results::TopicRow* kept_row = second.start(topic_name("c"));
+  REQUIRE(kept_row != nullptr);
+  second.add(*kept_row);
+  CHECK(second.start(topic_name("d")) != nullptr);
+  add_idle_topic(second, "d", kLater);
   model::Snapshot snapshot;
-  snapshot.namespaces["t/n"].untracked_topics = 3;
+  snapshot.namespaces["t/n"].untracked_topics = 2;
   std::move(second).finish(snapshot);
   previous.reset();
 
-  CHECK(subscriptions_of(evaluation) == "b:s c:s d:s e:s f:s");
-  CHECK((evaluation.reused_topics == 1 && evaluation.traffic_only_topics == 1));
-  const auto repeated = evaluation.find_subscription(topic_name("c"), "s").value();
-  CHECK((repeated.age.since_ms == evaluation.at_ms && repeated.age.high_ms == 1500));
-  const auto& totals = evaluation.totals().topics;
-  const auto stored = 3 + 7 + 50 + 50;
-  CHECK((totals.stored[kRetention] == stored && totals.stored.estimated == stored));
-  CHECK(totals.extra_copies_bytes == 2 * stored);
-  CHECK((totals.published_bytes_per_second == 30 && totals.dispatched_bytes_per_second == 30));
-  CHECK((evaluation.coverage.listed == 8 && evaluation.coverage.evaluated == 5 && evaluation.coverage.unknown == 3));
-  CHECK(evaluation.coverage_by_namespace.at("t/n").listed == 8);
+  CHECK(subscriptions_of(evaluation) == "b:s c:s d:s");
+  const results::Subscription kept = evaluation.find_subscription(topic_name("c"), "s").value();
+  // What was current stays current.
+  CHECK((kept.age.since_ms == kLater && kept.age.low_ms == 0));
+  CHECK((kept.inactivity.since_ms.get() == kLater && kept.inactivity.confirmed_since_ms.get() == kLater));
+  // Earlier times stay, so their ages grow.
+  CHECK((kept.inactivity.used_ms.get() == kNow - 500 && kept.state_since_ms == kNow - kDay));
+  CHECK((kept.age.high_ms == 1500 && !kept.backlog_age_ms));
+  const results::Subscription evaluated = evaluation.find_subscription(topic_name("d"), "s").value();
+  CHECK((evaluated.age.high_ms == 500));
+
+  CHECK(evaluation.totals().topics.stored[kRetention] == 3 * 3);
+  CHECK((evaluation.coverage.listed == 5 && evaluation.coverage.evaluated == 3 && evaluation.coverage.unknown == 2));
+  CHECK(evaluation.coverage_by_namespace.at("t/n").listed == 5);
 }
 
 }  // namespace builder_test

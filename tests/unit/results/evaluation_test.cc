@@ -205,7 +205,7 @@ TEST_CASE("CursorReader returns each verdict unchanged, whether its topic is sto
   cursors[3].group.clear();
   cursors[4].tie = cursors[5].tie =
       std::make_shared<model::Tie>(model::Tie{.cursors = {"tied-1", "tied-2"}, .count = 2});
-  // Packing stores times relative to the poll time.
+  // Times around the poll time must not change.
   for (const TimeMs time : {TimeMs{-1}, TimeMs{0}, TimeMs{1}, kNow - 1, kNow, kNow + 1}) {
     auto& cursor = cursors.emplace_back(verdict("c", std::to_string(cursors.size() + 10)));
     cursor.inactivity = {time, time, time};

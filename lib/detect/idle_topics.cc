@@ -1,4 +1,4 @@
-#include "detect/row_reuse.h"
+#include "detect/idle_topics.h"
 
 #include <algorithm>
 
@@ -25,8 +25,8 @@ bool is_caught_up(const model::CursorView& cursor) {
 
 }  // namespace
 
-RowReuse::RowReuse(const model::Snapshot& snapshot, const model::Snapshot* before,
-                   const history::HistoryOptions& options)
+IdleTopics::IdleTopics(const model::Snapshot& snapshot, const model::Snapshot* before,
+                       const history::HistoryOptions& options)
     : snapshot_(snapshot), growth_window_(options.lag_window) {
   if (before == nullptr) return;
   // Reuse verdicts only if the previous poll was recent. After a longer gap, every topic must be evaluated so that its
@@ -38,7 +38,7 @@ RowReuse::RowReuse(const model::Snapshot& snapshot, const model::Snapshot* befor
   if (previous_poll_is_comparable_) find_changed_namespaces(*before);
 }
 
-void RowReuse::find_changed_namespaces(const model::Snapshot& before) {
+void IdleTopics::find_changed_namespaces(const model::Snapshot& before) {
   const auto add_differences = [this](const model::Snapshot& a, const model::Snapshot& b) {
     for (const auto& [name, ns] : a.namespaces) {
       const auto other = b.namespaces.find(name);
@@ -58,31 +58,24 @@ void RowReuse::find_changed_namespaces(const model::Snapshot& before) {
   add_differences(before, snapshot_);
 }
 
-bool RowReuse::has_same_settings_and_no_poll_gap(std::string_view topic) const {
+bool IdleTopics::has_same_policies(std::string_view topic) const {
   return previous_poll_is_comparable_ &&
          (changed_namespaces_.empty() || !changed_namespaces_.contains(namespace_of(topic)));
 }
 
-bool RowReuse::has_steady_cursors(const results::Topic& topic, const history::Topic& history) const {
-  const auto is_ok = [](const auto& verdict) { return verdict.state == model::State::kOk; };
-  // A topic with deleted cursors cannot be skipped, because every poll must count those cursors against the history
-  // limits.
-  const auto is_live = [](const auto& cursor) { return !cursor.second.lifetime.removed_ms; };
-  return has_only_broker_stats(snapshot_, *topic.view) && std::ranges::all_of(topic.cursors, is_ok) &&
-         std::ranges::all_of(topic.view->cursors, is_caught_up) && std::ranges::all_of(history.cursors, is_live);
-}
-
-bool RowReuse::broker_stats_determine_totals(const results::Topic& result) const {
-  const auto& topic = *result.view;
-  // If the broker-wide stats omit a cursor, its `rate_out` is left over from an earlier per-topic `stats` response.
-  const auto has_old_rate = [&](const auto& cursor) {
-    return cursor.load.rate_out != 0 && cursor.backlog_at_ms != snapshot_.at_ms;
-  };
-  // The broker's storageSize must equal the bytes on the bookies. It does not for a shadow topic, or for a topic with
-  // offloaded or compacted ledgers.
-  const auto& stored = result.totals.topics.stored;
-  return topic.total_bytes > 0 && topic.total_bytes == stored[stored.largest_cause()] && topic.backlog_bytes == 0 &&
-         stored[results::StorageCause::kCompacted] == 0 && std::ranges::none_of(topic.cursors, has_old_rate);
+TimeMs IdleTopics::due_ms(const model::TopicView& view, const results::Topic& result,
+                          const history::Topic& history) const {
+  // The responses of an inspection expire, which can change a verdict.
+  if (!has_only_broker_stats(snapshot_, view)) return 0;
+  if (!std::ranges::all_of(view.cursors, is_caught_up)) return 0;
+  for (const model::CursorVerdict& verdict : result.cursors) {
+    if (verdict.state != model::State::kOk) return 0;
+  }
+  // Every poll must count the deleted cursors against the limits of the history.
+  for (const auto& [name, cursor] : history.cursors) {
+    if (cursor.lifetime.removed_ms) return 0;
+  }
+  return history.topic_level.growth.result_valid_until(growth_window_);
 }
 
 }  // namespace tidemark::detect
