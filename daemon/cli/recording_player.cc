@@ -96,8 +96,7 @@ class Player {
     const auto& snapshot = *result_.snapshot;
     has_cluster_data_ = has_cluster_data_ || snapshot.reached_ms != 0 || inventory_->topics().size() > 0 ||
                         !snapshot.bookies.empty() || !snapshot.namespaces.empty();
-    result_.evaluation = detect::evaluate(snapshot, inventory_->topics(), history_, patterns_, thresholds_,
-                                          {.detail = detail_level_for_command(options_.filter)});
+    result_.evaluation = detect::evaluate(snapshot, inventory_->topics(), history_, patterns_, thresholds_, {});
     ++result_.polls;
     if (on_poll_) on_poll_(result_);
   }

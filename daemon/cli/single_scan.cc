@@ -101,7 +101,7 @@ void drop_bookie_problems(PollResult& result) {
 }
 
 Result<PollResult> scan_once(const settings::Settings& settings, const settings::Cluster& cluster,
-                             const inventory::Filter& filter, OnInterrupt on_interrupt, detect::DetailLevel detail,
+                             const inventory::Filter& filter, OnInterrupt on_interrupt,
                              const advice::Invocation& invocation) {
   boost::asio::io_context io(1);
   boost::asio::thread_pool pool(1);
@@ -112,7 +112,6 @@ Result<PollResult> scan_once(const settings::Settings& settings, const settings:
   MonitorOptions options;
   options.single_scan = true;
   options.filter = filter;
-  options.detail = detail;
   options.invocation = invocation;
   options.observer = &progress;
   auto monitor = ClusterMonitor::create(io.get_executor(), pool, settings, cluster, metrics, options);

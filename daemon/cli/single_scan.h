@@ -22,7 +22,6 @@ enum class OnInterrupt { kFail, kReturnPartial };
 // `invocation` supplies the arguments of the commands that findings suggest.
 Result<PollResult> scan_once(const settings::Settings& settings, const settings::Cluster& cluster,
                              const inventory::Filter& filter, OnInterrupt on_interrupt = OnInterrupt::kFail,
-                             detect::DetailLevel detail = detect::DetailLevel::kUnhealthy,
                              const advice::Invocation& invocation = {});
 
 // Returns whether scan_once() can use history, from a state file or from Prometheus.

@@ -17,9 +17,8 @@ int run(const ScanArguments& arguments) {
   if (!filter) return fail(filter.error());
   // An interrupted scan must not print metrics, because Prometheus would treat the missing findings as resolved.
   const bool needs_all = arguments.output.format == "prometheus";
-  const auto result =
-      scan_once(*settings, *cluster, *filter, needs_all ? OnInterrupt::kFail : OnInterrupt::kReturnPartial,
-                detect::DetailLevel::kReport, arguments.invocation);
+  const auto result = scan_once(*settings, *cluster, *filter,
+                                needs_all ? OnInterrupt::kFail : OnInterrupt::kReturnPartial, arguments.invocation);
   if (!result) return fail(result.error());
   const auto problems = result->problem_lines();
   if (arguments.output.format != "table") {

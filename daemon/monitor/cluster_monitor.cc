@@ -150,7 +150,6 @@ ClusterMonitor::ClusterMonitor(const asio::any_io_executor& io, asio::thread_poo
                                report::SelfMetrics& metrics, const MonitorOptions& options, Configuration configuration)
     : pool_(pool),
       is_daemon_(options.serving),
-      detail_(options.detail),
       address_(configuration.connection.seed.authority()),
       invocation_(options.invocation),
       thresholds_(std::move(configuration.thresholds)),
@@ -275,10 +274,7 @@ void ClusterMonitor::reconfigure_topics(const NamespaceSelection& namespaces) {
 
 void ClusterMonitor::evaluate(PollResult& result) {
   assert(polling_ && pool_.get_executor().running_in_this_thread());
-  const detect::EvaluateOptions options{.detail = is_daemon_
-                                                      ? detect::DetailLevel::kFindings
-                                                      : detail_level_for_command(inventory_.options().filter, detail_),
-                                        .previous_snapshot = previous_.snapshot.get(),
+  const detect::EvaluateOptions options{.previous_snapshot = previous_.snapshot.get(),
                                         .previous = previous_.evaluation.get()};
   result.evaluation = std::make_shared<const results::Evaluation>(
       detect::evaluate(*result.snapshot, inventory_.topics(), history_, patterns_, thresholds_, options));

@@ -55,21 +55,12 @@ struct MonitorOptions {
   // HTTP.
   bool serving = false;
   inventory::Filter filter;
-  // Which topics keep their full details in the results; see detail_level_for_command(). Ignored if `serving` is set.
-  detect::DetailLevel detail = detect::DetailLevel::kUnhealthy;
   collect::Observer* observer = nullptr;  // If set, replaces the observer that records the request metrics.
   Duration retry_time{0};                 // How long a poll may run past its time limit to retry failed requests.
   // Simulated seconds per real second. Only simulations such as `tidemark demo` change it.
   double time_scale = 1;
   advice::Invocation invocation;  // The arguments for the commands that findings and the web UI suggest.
 };
-
-// Returns the detail level for the results of a command such as `scan` or `explain`. Normally, healthy topics are only
-// summarized. If `filter` selects one topic, all details are kept, because the user may ask about any subscription.
-inline detect::DetailLevel detail_level_for_command(const inventory::Filter& filter,
-                                                    detect::DetailLevel usual = detect::DetailLevel::kUnhealthy) {
-  return filter.topic.empty() ? usual : detect::DetailLevel::kAll;
-}
 
 // Polls one cluster, updates its history and evaluates the rules. Use on the I/O thread only. Evaluation runs on a
 // worker thread, so the history must not be accessed during poll().
@@ -166,7 +157,6 @@ class ClusterMonitor {
 
   boost::asio::thread_pool& pool_;
   bool is_daemon_;
-  detect::DetailLevel detail_;
   std::string address_;
   advice::Invocation invocation_;
   detect::Thresholds thresholds_;

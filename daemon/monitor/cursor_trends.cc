@@ -31,36 +31,39 @@ Samples::value_type make_chart_sample(const model::CursorVerdict& verdict, TimeM
   return sample;
 }
 
+// A cursor that competes for a chart. The names point into the evaluation.
+struct RankedCursor {
+  CursorKey key;
+  bool has_finding = false;
+  model::OptionalInt64 pinned_bytes;
+};
+
+// Ties are broken by name, so that every poll selects the same cursors.
+bool ranks_higher(const RankedCursor& a, const RankedCursor& b) {
+  if (a.has_finding != b.has_finding) return a.has_finding;
+  if (a.pinned_bytes != b.pinned_bytes) return a.pinned_bytes > b.pinned_bytes;
+  return a.key < b.key;
+}
+
 // Returns the cursors to track, sorted by topic and cursor.
-std::vector<model::CursorVerdict> tracked_cursors(const results::Evaluation& evaluation) {
+std::vector<RankedCursor> tracked_cursors(const results::Evaluation& evaluation) {
   constexpr auto kMax = CursorTrends::kMaxCursors;
-  std::vector<const model::CursorVerdict*> ranked;
-  for (const auto& topic : evaluation.detailed_topics()) {
-    for (const auto& verdict : topic->cursors) {
-      if (verdict.kind != model::CursorKind::kReader) ranked.push_back(&verdict);
+  // On a small cluster, also track the cursors of healthy topics, so that a chart can later show when a cursor stopped.
+  const bool is_small = evaluation.totals().topics.topics <= std::int64_t{kMax};
+  const auto is_tracked = [is_small](const results::TopicFlags& flags) { return is_small || flags.notable; };
+  std::vector<RankedCursor> ranked;
+  evaluation.for_each_topic_where(is_tracked, [&](const results::Topic& topic) {
+    for (const model::CursorVerdict& verdict : topic.cursors) {
+      if (verdict.kind == model::CursorKind::kReader) continue;
+      ranked.push_back({make_cursor_key(verdict), has_finding(verdict), verdict.pinned_bytes});
     }
-  }
+  });
   if (ranked.size() > kMax) {
-    // Ties are broken by name, so that every poll selects the same cursors.
-    const auto ranks_higher = [](const auto* a, const auto* b) {
-      return std::tuple(has_finding(*a), a->pinned_bytes, make_cursor_key(*b)) >
-             std::tuple(has_finding(*b), b->pinned_bytes, make_cursor_key(*a));
-    };
     std::ranges::nth_element(ranked, ranked.begin() + kMax, ranks_higher);
     ranked.resize(kMax);
   }
-  std::vector<model::CursorVerdict> tracked;
-  tracked.reserve(ranked.size());
-  for (const auto* verdict : ranked) tracked.push_back(*verdict);
-  // On a small cluster, also track the cursors of healthy topics, so that a chart can later show when a cursor stopped.
-  results::CursorReader all(evaluation);
-  const bool is_small = evaluation.totals().topics.topics <= std::int64_t{kMax};
-  while (const auto* verdict = is_small && tracked.size() < kMax ? all.next() : nullptr) {
-    if (verdict->kind != model::CursorKind::kReader && evaluation.find_view(verdict->topic) == nullptr)
-      tracked.push_back(*verdict);
-  }
-  std::ranges::sort(tracked, {}, make_cursor_key);
-  return tracked;
+  std::ranges::sort(ranked, {}, &RankedCursor::key);
+  return ranked;
 }
 
 Samples samples_from_history(const history::CursorHistory& history) {
@@ -95,7 +98,10 @@ CursorTrends::CursorTrends(const CursorTrends& previous, const results::Evaluati
                            const history::History& history) {
   std::string saved_topic;
   std::optional<history::Topic> saved;
-  for (const auto& verdict : tracked_cursors(evaluation)) {
+  for (const RankedCursor& tracked : tracked_cursors(evaluation)) {
+    const auto& [topic_name, cursor_name] = tracked.key;
+    const results::TopicPtr topic = evaluation.find_topic(topic_name);
+    const model::CursorVerdict& verdict = *topic->find(cursor_name);
     Samples samples;
     if (const auto* trend = previous.find(verdict)) {
       samples = trend->samples;

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "history/history.h"
+#include "model/compact/codecs.h"
 #include "model/compact/packed.h"
-#include "model/compact/verdict_codec.h"
 #include "results/evaluation.h"
 
 namespace tidemark::daemon {

@@ -4,17 +4,20 @@
 #include <numeric>
 #include <ranges>
 #include <span>
+#include <string_view>
 #include <tuple>
 
 namespace tidemark::daemon::web {
 namespace {
 
 // If the finding reports a subscription's state, returns that subscription's name pattern, such as "web-*". Otherwise
-// returns an empty string. The result points into `evaluation`.
-std::string_view find_subscription_pattern(const results::Evaluation& evaluation, const model::Finding& finding) {
+// returns an empty string.
+std::string find_subscription_pattern(const results::Evaluation& evaluation, const model::Finding& finding) {
   if (!finding.is_state()) return {};
-  const auto* cursor = evaluation.find_topic(finding.topic.value())->find(finding.cursor.value());
-  return cursor != nullptr ? results::group_of(*cursor) : std::string_view();
+  const results::TopicPtr topic = evaluation.find_topic(finding.topic.value());
+  const model::CursorVerdict* cursor = topic->find(finding.cursor.value());
+  if (cursor == nullptr) return {};
+  return std::string(results::group_of(*cursor));
 }
 
 auto make_finding_group_key(const FindingGroup& group) {

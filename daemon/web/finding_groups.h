@@ -2,7 +2,7 @@
 
 #include <cstdint>
 #include <functional>
-#include <string_view>
+#include <string>
 #include <vector>
 
 #include "results/evaluation.h"
@@ -13,7 +13,7 @@ namespace tidemark::daemon::web {
 // topic or subscriptions with one name pattern.
 struct FindingGroup {
   const model::Finding* largest = nullptr;  // the finding with the most pinned bytes
-  std::string_view pattern;                 // the subscriptions' name pattern, such as "web-*", or empty
+  std::string pattern;                      // the subscriptions' name pattern, such as "web-*", or empty
   std::int64_t count = 1;
   // A lower bound on the bytes that the cursors pin together, without replicas. Only the largest cursor of each
   // partition counts, because the others pin the same messages.

@@ -7,6 +7,7 @@
 #include "cleanup/topic_trim.h"
 #include "daemon/web/endpoints.h"
 #include "daemon/web/json_values.h"
+#include "detect/cursor/cursor_context.h"
 #include "model/policies.h"
 #include "retention/pins.h"
 #include "retention/view.h"
@@ -116,6 +117,13 @@ void write_cursors(JsonWriter& json, const model::TopicView* view, Cursors curso
   });
 }
 
+// Returns the brokers' data about a partition, or null if its ledgers and positions were not read recently.
+std::shared_ptr<const model::TopicView> find_inspected_view(const PollResult& poll, std::string_view name) {
+  std::shared_ptr<const model::TopicView> view = poll.evaluation->find_view(name);
+  if (!view->scalable && detect::has_only_broker_stats(*poll.snapshot, *view)) return nullptr;
+  return view;
+}
+
 struct PartitionStorageSizes {
   std::string_view name;
   results::PinnedTotals pinned;
@@ -152,7 +160,8 @@ std::vector<PartitionStorageSizes> compute_partition_sizes(const PollResult& pol
     if (partitions.empty()) subscriptions = find_merged_subscriptions(*poll.evaluation, name);
     partitions.push_back({name, results::PinnedTotals::of_topic(found->cursors, subscriptions), {}});
     if (removed.empty()) continue;
-    for (const auto& step : cleanup::freed_in_order(*poll.snapshot, found->view.get(), removed))
+    const std::shared_ptr<const model::TopicView> view = find_inspected_view(poll, name);
+    for (const auto& step : cleanup::freed_in_order(*poll.snapshot, view.get(), removed))
       partitions.back().freed += step;
   }
   return partitions;
@@ -173,7 +182,7 @@ void write_partition(JsonWriter& json, const PollResult& poll, const PartitionSt
   const auto name = shown.name;
   const auto topic = poll.evaluation->find_topic(name);
   const auto& cursors = topic->cursors;
-  const auto* view = topic->view.get();
+  std::shared_ptr<const model::TopicView> view = find_inspected_view(poll, name);
   if (view != nullptr && view->ledgers.empty()) view = nullptr;
   json.member("topic", name);
   json.member("parent", model::without_partition(name));
@@ -194,7 +203,7 @@ void write_partition(JsonWriter& json, const PollResult& poll, const PartitionSt
   }
   if (view != nullptr) write_ledgers(json, *poll.snapshot, *view, reclaimable, selected);
   if (view == nullptr) json.member("ledgers", nullptr);
-  write_cursors(json, view, cursors, plannable);
+  write_cursors(json, view.get(), cursors, plannable);
 }
 
 }  // namespace

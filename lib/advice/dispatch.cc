@@ -49,7 +49,7 @@ std::string Dispatch::text() const {
 }
 
 Dispatch collect_dispatch_stats(const Situation& situation, const results::Subscription& subscription) {
-  const auto* topic = situation.evaluation.find_view(subscription.topic);
+  const std::shared_ptr<const model::TopicView> topic = situation.evaluation.find_view(subscription.topic);
   const auto* cursor = topic != nullptr ? model::find_cursor(*topic, subscription.cursor) : nullptr;
   if (cursor == nullptr || subscription.kind != model::CursorKind::kSubscription) return {};
   Dispatch dispatch;

@@ -18,7 +18,7 @@ namespace {
 struct BlockingQuota {
   bool is_age_quota = false;
   bool is_topic_level = false;
-  std::string_view topic;
+  std::string topic;
   std::string_view policy;  // empty if unknown
   std::int64_t limit = 0;
   std::int64_t used = 0;
@@ -92,12 +92,12 @@ std::string policy_text(const model::Policy<model::Retention>& policy) {
 }  // namespace
 
 std::vector<Action> quota_steps(const Situation& situation) {
-  std::map<std::pair<std::string_view, bool>, BlockingQuota> worst_quotas;  // by topic or namespace, and `is_age_quota`
+  std::map<std::pair<std::string, bool>, BlockingQuota> worst_quotas;  // by topic or namespace, and `is_age_quota`
   for (const auto& finding : situation.evaluation.findings | std::views::filter(blocks_producers)) {
-    const auto* topic = situation.evaluation.find_view(finding.topic.value());
+    const std::shared_ptr<const model::TopicView> topic = situation.evaluation.find_view(finding.topic.value());
     if (topic == nullptr) continue;
     const auto quota = blocking_quota(situation.snapshot, *topic, finding);
-    auto& known = worst_quotas[{quota.is_topic_level ? quota.topic : std::string_view(topic->ns), quota.is_age_quota}];
+    auto& known = worst_quotas[{quota.is_topic_level ? quota.topic : topic->ns, quota.is_age_quota}];
     if (quota.used > known.used) known = quota;
   }
   std::vector<Action> steps;

@@ -244,9 +244,10 @@ boost::asio::awaitable<Result<void>> look_up_functions(Subscriptions subscriptio
   co_return result;
 }
 
-boost::asio::awaitable<Result<void>> look_up_messages(const model::TopicView* topic, model::Position from,
-                                                      model::ProtectionMarks* marks, PlanOptions* options, Get get) {
-  const Result<MessageSample> sample = co_await sample_messages(get, topic, from, marks);
+boost::asio::awaitable<Result<void>> look_up_messages(std::shared_ptr<const model::TopicView> topic,
+                                                      model::Position from, model::ProtectionMarks* marks,
+                                                      PlanOptions* options, Get get) {
+  const Result<MessageSample> sample = co_await sample_messages(get, topic.get(), from, marks);
   if (!sample) co_return sample.error().at("cannot check for dead letters and delayed messages");
   options->message_samples[topic->name] = *sample;
   co_return kDone;
@@ -280,8 +281,8 @@ std::vector<Lookup> plan_lookups(model::Snapshot& snapshot, const results::Evalu
   for (auto& [ns, subscriptions] : by_namespace)
     lookups.push_back({"", std::string(ns), std::bind_front(look_up_functions, std::move(subscriptions), &marks)});
   for (const auto& [topic, from] : slowest) {
-    const auto& view = *evaluation.find_view(topic);
-    lookups.push_back({view.owner, view.name, std::bind_front(look_up_messages, &view, from, &marks, &options)});
+    const std::shared_ptr<const model::TopicView> view = evaluation.find_view(topic);
+    lookups.push_back({view->owner, view->name, std::bind_front(look_up_messages, view, from, &marks, &options)});
   }
   return lookups;
 }

@@ -40,6 +40,12 @@ struct Candidate {
   void add_risk(std::string_view risk) { removal.risks.emplace(risk); }
 };
 
+// The result and the brokers' data of one partition or non-partitioned topic.
+struct UnpackedPartition {
+  results::TopicPtr result;
+  std::shared_ptr<const model::TopicView> view;
+};
+
 // The planned removals from one partition or non-partitioned topic.
 using TopicRemovals = std::vector<std::pair<PlannedRemoval*, PlannedCursor*>>;
 
@@ -89,9 +95,9 @@ bool lacks_stats(const model::TopicView& topic, const model::CursorView& cursor)
 
 // Returns why a subscription is skipped when it may still be in use on this partition. If the cursor's position or
 // stats were not read, the text says so. It then omits the state, which would be `idle` even for an abandoned cursor.
-std::string partition_skip_reason(const model::CursorVerdict& verdict, const model::TopicView* topic) {
-  const auto* cursor = topic != nullptr ? model::find_cursor(*topic, verdict.cursor) : nullptr;
-  const bool is_read = cursor != nullptr && has_current_position(verdict, *cursor) && !lacks_stats(*topic, *cursor);
+std::string partition_skip_reason(const model::CursorVerdict& verdict, const model::TopicView& topic) {
+  const model::CursorView* cursor = model::find_cursor(topic, verdict.cursor);
+  const bool is_read = cursor != nullptr && has_current_position(verdict, *cursor) && !lacks_stats(topic, *cursor);
   if (model::is_consumerless(verdict.state) && !is_read)
     return fmt::format("partition {} was not read completely, so its last use is unknown", verdict.topic);
   return fmt::format("it may still be in use on partition {} (state: {})", verdict.topic,
@@ -106,12 +112,12 @@ class Planner {
     results::Filter filter;
     if (options.globs.empty()) filter.partition_states = model::StateSet::where(model::is_consumerless);
     evaluation.subscriptions_by_topic(filter, [&](std::span<const results::Subscription> subscriptions) {
-      std::vector<results::TopicPtr> partitions;
+      std::vector<UnpackedPartition> partitions;
       for (const auto& subscription : subscriptions) {
         if (!is_selected(subscription)) continue;
         if (partitions.empty()) {
           for (const auto name : evaluation.partitions_of(subscription.topic))
-            partitions.push_back(evaluation.find_topic(name));
+            partitions.push_back({evaluation.find_topic(name), evaluation.find_view(name)});
         }
         add_candidate(subscription, partitions);
       }
@@ -151,7 +157,7 @@ class Planner {
     return options_.globs.empty() ? is_plan_candidate(subscription) : std::ranges::any_of(options_.globs, matches);
   }
 
-  void add_candidate(const results::Subscription& subscription, const std::vector<results::TopicPtr>& partitions) {
+  void add_candidate(const results::Subscription& subscription, const std::vector<UnpackedPartition>& partitions) {
     auto& candidate = candidates_.emplace_back();
     auto& removal = candidate.removal;
     removal.topic = results::topic_of(subscription);
@@ -164,15 +170,15 @@ class Planner {
     }
     removal.state = model::name_of(shown_state(subscription));
     removal.group = subscription.group;
-    for (const auto& partition : partitions) {
+    for (const auto& [partition, view] : partitions) {
       const auto* verdict = partition->find(subscription.cursor);
       if (partition->cursors.empty() && partition->totals.topics.evaluated == 0)
         candidate.skip(fmt::format("the subscriptions of partition {} are unknown", partition->name));
       if (verdict == nullptr) continue;
       if (!options_.globs.empty() || is_gone_and_not_reconnecting(*verdict)) {
-        add_cursor(*verdict, partition->view.get(), candidate);
+        add_cursor(*verdict, *view, candidate);
       } else {
-        candidate.skip(partition_skip_reason(*verdict, partition->view.get()));
+        candidate.skip(partition_skip_reason(*verdict, *view));
       }
     }
     removal.abandoned_after = removal.longest_override(options_.overrides);
@@ -186,11 +192,11 @@ class Planner {
 
   // Returns why the cursor may belong to a running application, or an empty string. Having no consumer right now proves
   // nothing, because consumers reconnect constantly while bookies are read-only.
-  std::string describe_possible_use(const model::CursorVerdict& verdict, const model::TopicView* topic,
+  std::string describe_possible_use(const model::CursorVerdict& verdict, const model::TopicView& topic,
                                     Duration abandoned_after) const {
     const auto window = std::min(detect::kMaxReconnectTime, abandoned_after);
     if (last_known_state(verdict) == model::State::kOk) return "its state is ok";
-    const auto* cursor = topic != nullptr ? model::find_cursor(*topic, verdict.cursor) : nullptr;
+    const model::CursorView* cursor = model::find_cursor(topic, verdict.cursor);
     if (cursor == nullptr) return {};  // add_cursor() has already excluded the subscription from the plan
     // Find the last use. The broker reports when a consumer last requested messages, but forgets that time when it
     // reloads the topic, so also consult Tidemark's history.
@@ -198,7 +204,7 @@ class Planner {
       const Duration age{std::max<TimeMs>(0, snapshot_.at_ms - *used_ms)};
       if (age < window) return fmt::format("its last activity was {} ago", format_duration(age));
     }
-    if (lacks_stats(*topic, *cursor) && !is_gone_and_not_reconnecting(verdict))
+    if (lacks_stats(topic, *cursor) && !is_gone_and_not_reconnecting(verdict))
       return "the topic's stats, which show its last use, were not read";
     const Duration inactive{snapshot_.at_ms - verdict.inactivity.since_ms.value_or(snapshot_.at_ms)};
     if (inactive < window && !is_gone_and_not_reconnecting(verdict))
@@ -209,14 +215,14 @@ class Planner {
   // Keeps --subscription from selecting a subscription whose application may still be running. Such a subscription is
   // skipped, unless the user passed its topic and its exact name; then it is planned with a warning.
   void skip_or_warn_if_possibly_in_use(const results::Subscription& subscription,
-                                       const std::vector<results::TopicPtr>& partitions, Candidate& candidate) const {
+                                       const std::vector<UnpackedPartition>& partitions, Candidate& candidate) const {
     auto& removal = candidate.removal;
     const auto abandoned_after = removal.abandoned_after.value_or(options_.abandoned_after);
     std::string sign;
-    for (const auto& partition : partitions) {
+    for (const auto& [partition, view] : partitions) {
       const auto* verdict = partition->find(removal.subscription);
       if (verdict == nullptr) continue;
-      sign = describe_possible_use(*verdict, partition->view.get(), abandoned_after);
+      sign = describe_possible_use(*verdict, *view, abandoned_after);
       if (sign.empty()) continue;
       if (partitions.size() > 1) sign += fmt::format(" ({})", verdict->topic.substr(removal.topic.size() + 1));
       break;
@@ -244,7 +250,7 @@ class Planner {
     if (removal.has_delayed_messages) candidate.add_risk(kDelayedMessagesRisk);
   }
 
-  void add_cursor(const model::CursorVerdict& verdict, const model::TopicView* topic, Candidate& candidate) const {
+  void add_cursor(const model::CursorVerdict& verdict, const model::TopicView& topic, Candidate& candidate) const {
     auto& removal = candidate.removal;
     removal.inactive_since_ms =
         std::max(removal.inactive_since_ms, verdict.inactivity.since_ms.value_or(snapshot_.at_ms));
@@ -265,32 +271,32 @@ class Planner {
     if (verdict.consumers > 0) candidate.skip("a consumer is connected");
     if (verdict.silence) candidate.skip("silenced: " + verdict.silence->reason);
 
-    const auto* cursor = topic != nullptr ? model::find_cursor(*topic, verdict.cursor) : nullptr;
+    const model::CursorView* cursor = model::find_cursor(topic, verdict.cursor);
     const bool is_unknown = cursor == nullptr || verdict.state == model::State::kUnknown;
-    const bool unloaded = cursor != nullptr && !topic->scalable && topic->loaded == model::Loaded::kNo;
+    const bool unloaded = cursor != nullptr && !topic.scalable && topic.loaded == model::Loaded::kNo;
     if ((cursor != nullptr && cursor->position_is_lower_bound) || (is_unknown && unloaded)) {
       candidate.skip(
           "the topic looks unloaded, so the position or the backlog is unknown; to load it, plan with --topic and "
           "--set poll.load_topics=true");
     }
     if (is_unknown) return candidate.skip("no recent broker response confirms that the subscription is still inactive");
-    skip_if_unverifiable(verdict, *topic, *cursor, candidate);
+    skip_if_unverifiable(verdict, topic, *cursor, candidate);
     planned.segments = cursor->segments;
-    if (topic->scalable) candidate.add_risk(kScalableTopicRisk);
-    if (retention::is_geo_replicated(snapshot_, *topic)) candidate.add_risk(kGeoReplicatedRisk);
+    if (topic.scalable) candidate.add_risk(kScalableTopicRisk);
+    if (retention::is_geo_replicated(snapshot_, topic)) candidate.add_risk(kGeoReplicatedRisk);
     planned.backlog_bytes = verdict.pinned_bytes;
     planned.backlog_entries = verdict.backlog_entries;
     if (unloaded) {
-      const auto pin = retention::pinned_at_least(topic->ledgers, planned.mark_delete);
+      const auto pin = retention::pinned_at_least(topic.ledgers, planned.mark_delete);
       if (!planned.backlog_bytes) planned.backlog_bytes = pin.bytes;
       if (!planned.backlog_entries) planned.backlog_entries = pin.entries;
     }
-    planned.acked_entries = history::individually_acked_entries(topic->ledgers, *cursor);
+    planned.acked_entries = history::individually_acked_entries(topic.ledgers, *cursor);
     if (cursor->cursor_ledger >= 0) planned.cursor_ledger = {cursor->cursor_ledger, cursor->cursor_ledger_last_entry};
     planned.position_ms = cursor->position_at_ms + snapshot_.clock_offset.count();
     const bool is_estimate = verdict.relies_on_estimate && is_abandoned_or_unused(verdict.state);
     if (is_estimate || may_have_moved_without_consumer(verdict)) candidate.add_risk(kUnconfirmedAgeRisk);
-    candidate.has_acknowledged = candidate.has_acknowledged || !may_never_have_acknowledged(snapshot_, *topic, *cursor);
+    candidate.has_acknowledged = candidate.has_acknowledged || !may_never_have_acknowledged(snapshot_, topic, *cursor);
     const MessageSample sample = value_or_default(options_.message_samples, planned.topic);
     if (verdict.has_delayed_messages || sample.newest_delayed > planned.mark_delete)
       removal.has_delayed_messages = true;
@@ -315,8 +321,7 @@ class Planner {
   }
 
   void apply_protections() {
-    // The candidates by partition and subscription name. find_view() cannot return null for these partitions, because
-    // add_cursor() has skipped every candidate without topic data.
+    // The candidates by partition and subscription name.
     std::map<std::string_view, std::map<std::string_view, Candidate*>> topics;
     for (auto& candidate : candidates_) {
       if (!candidate.skip_reason.empty()) continue;
@@ -325,7 +330,8 @@ class Planner {
     }
     const retention::Protections protections(snapshot_, options_.include);
     for (const auto& entry : topics) {
-      const auto& topic = *evaluation_.find_view(entry.first);
+      const std::shared_ptr<const model::TopicView> view = evaluation_.find_view(entry.first);
+      const model::TopicView& topic = *view;
       const auto& leaving = entry.second;
       auto found = protections.classify(topic, [&](std::size_t i) { return leaving.contains(topic.cursors[i].name); });
       for (const auto& [name, candidate] : leaving)

@@ -73,7 +73,8 @@ ExpiringSubscription make_preview_entry(const results::Subscription& subscriptio
 }
 
 // Applies the policy to one partition of the topic that `entries` belong to.
-void preview_partition(const model::Snapshot& snapshot, const ExpirationPolicy& policy, const results::Topic& partition,
+void preview_partition(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
+                       const ExpirationPolicy& policy, const results::Topic& partition,
                        std::span<ExpiringSubscription> entries) {
   std::vector<std::string_view> names;
   std::vector<ExpiringSubscription*> freeing;
@@ -87,13 +88,14 @@ void preview_partition(const model::Snapshot& snapshot, const ExpirationPolicy& 
     entry.expiry = std::min(entry.expiry, expiry);
     if (at) entry.expires_ms = std::min(*at, entry.expires_ms.value_or(*at));
     // Compute freed bytes only for unprotected subscriptions that would expire immediately. Skip cursors without a
-    // finding, because Tidemark does not keep the ledger lists of healthy topics.
+    // finding, because Tidemark rarely reads the ledger lists of healthy topics.
     if (expiry != Expiry::kNow || !is_finding(cursor->state) || entry.protection != model::Protection::kNone) continue;
     names.push_back(cursor->cursor);
     freeing.push_back(&entry);
   }
   if (names.empty()) return;
-  const auto freed = freed_in_order(snapshot, partition.view.get(), names);
+  const std::shared_ptr<const model::TopicView> view = evaluation.find_view(partition.name);
+  const auto freed = freed_in_order(snapshot, view.get(), names);
   for (std::size_t i = 0; i < freed.size(); ++i) freeing[i]->frees += freed[i];
 }
 
@@ -177,7 +179,7 @@ ExpirationPreview what_if(const model::Snapshot& snapshot, const results::Evalua
       if (subscription.kind == model::CursorKind::kSubscription) entries.push_back(make_preview_entry(subscription));
     }
     for (const auto name : evaluation.partitions_of(subscriptions.front().topic))
-      preview_partition(snapshot, policy, *evaluation.find_topic(name), entries);
+      preview_partition(snapshot, evaluation, policy, *evaluation.find_topic(name), entries);
     for (auto& entry : entries) add_to_preview(result, std::move(entry), max_entries);
   });
   for (const auto& section : kPreviewSections)

@@ -25,7 +25,6 @@
 #include "detect/topic_totals.h"
 #include "model/names.h"
 #include "results/builder.h"
-#include "results/packed/topic_row.h"
 
 namespace tidemark::detect {
 namespace {
@@ -34,32 +33,6 @@ void update_bookie_history(const model::Snapshot& snapshot, history::History& hi
   if (snapshot.clock_measured) history.adjust_to_clock({snapshot.at_ms, snapshot.clock_offset});
   observe_bookie_status(snapshot, history.series());
   observe_garbage(snapshot, history.series());
-}
-
-// True if `detail` asks to keep the topic's details even when the topic has no finding.
-bool detail_level_includes(DetailLevel detail, const results::Topic& topic) {
-  switch (detail) {
-    case DetailLevel::kFindings:
-      return false;
-    case DetailLevel::kUnhealthy:
-    case DetailLevel::kReport:
-      return std::ranges::any_of(topic.cursors, [](const auto& verdict) {
-        return verdict.state == model::State::kUnknown || verdict.no_consumer_since_ms;
-      });
-    case DetailLevel::kAll:
-      break;
-  }
-  return true;
-}
-
-// True if lib/advice will need the topic's TopicView: to read the policies behind a rule's finding, or the consumers of
-// a slow or stuck subscription.
-bool advice_reads_view(const results::Topic& topic, std::span<const model::Finding> findings) {
-  const auto may_have_consumers = [](const auto& verdict) {
-    return is_notable(verdict) && !is_consumerless(verdict.state);
-  };
-  return !std::ranges::all_of(findings, &model::Finding::is_state) ||
-         std::ranges::any_of(topic.cursors, may_have_consumers);
 }
 
 // Evaluates the topics of one poll in name order, and adds them to the evaluation.
@@ -100,37 +73,28 @@ class AllTopicsEvaluator {
   }
 
   void evaluate(std::size_t index, bool is_unchanged) {
-    auto view = topics_.view(index);
-    const auto unpacked = history_walk_.observe(*view);
+    topics_.take_view(index, view_);
+    const history::History::OpenTopic unpacked = history_walk_.observe(view_);
+    // The history now has the consumers' identities, so the result need not store them again.
+    for (model::CursorView& cursor : view_.cursors) cursor.consumer_identity.reset();
     // A Pulsar 5 scalable topic consists of segment topics and is evaluated as a whole. So for a single segment, only
     // update the history.
-    if (!view->segment_of.empty()) return;
+    if (!view_.segment_of.empty()) return;
     const auto writes = context_.store.add_call_count();
     for (const auto* rule : all_rules()) {
-      if (rule->update_topic != nullptr && !view->scalable) rule->update_topic(context_, *view);
+      if (rule->update_topic != nullptr && !view_.scalable) rule->update_topic(context_, view_);
     }
-    observe_published(context_.snapshot, *view, capacity_bytes_, context_.thresholds.disk_window, context_.store);
-    evaluator_.update_history(std::move(view), unpacked);
-    const bool has_finding = evaluator_.run_rules(unpacked.topic);
-    auto findings = evaluator_.commit(unpacked);
-    auto& topic = evaluator_.result();
-    results::TopicRow& row = builder_.add(topic);
-    const bool is_detailed = has_finding || detail_level_includes(options_.detail, topic);
-    if (options_.detail == DetailLevel::kReport) {
-      if (is_detailed) keep_for_report(topic, std::move(findings));
-      if (!topic.needed_by_rule) history_walk_.discard_if_new();
-    } else if (is_detailed) {
-      builder_.keep_details(topic, std::move(findings));
-    } else if (is_unchanged && context_.store.add_call_count() == writes && !topic.projection) {
-      const TimeMs due_ms = idle_.due_ms(*topic.view, topic, unpacked.topic);
-      if (due_ms != 0 && !history_walk_.store_current()) row.keep_until_ms = due_ms;
-    }
-    topic.view.reset();  // lets the TopicSource reuse the view's memory for the next topic
-  }
-
-  void keep_for_report(results::Topic topic, std::vector<model::Finding> findings) {
-    if (!topic.needed_by_rule && !advice_reads_view(topic, findings)) topic.view.reset();
-    builder_.keep_details(std::move(topic), std::move(findings));
+    observe_published(context_.snapshot, view_, capacity_bytes_, context_.thresholds.disk_window, context_.store);
+    evaluator_.update_history(view_, unpacked);
+    evaluator_.run_rules(unpacked.topic);
+    std::vector<model::Finding> findings = evaluator_.commit(unpacked);
+    results::Topic& topic = evaluator_.result();
+    results::TopicRow& row = builder_.add(topic, view_);
+    const bool had_effect = !findings.empty() || context_.store.add_call_count() != writes;
+    std::ranges::move(findings, std::back_inserter(out_.findings));
+    if (!is_unchanged || had_effect) return;
+    const TimeMs due_ms = idle_.due_ms(view_, topic, unpacked.topic);
+    if (due_ms != 0 && !history_walk_.store_current()) row.keep_until_ms = due_ms;
   }
 
   model::TopicSource& topics_;
@@ -143,6 +107,7 @@ class AllTopicsEvaluator {
   TopicEvaluator evaluator_;
   IdleTopics idle_;
   results::Builder builder_;
+  model::TopicView view_;  // of the current topic
 };
 
 void add_deleted_topics(const model::Snapshot& snapshot, history::History& history, results::Evaluation& evaluation) {

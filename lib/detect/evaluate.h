@@ -1,6 +1,5 @@
 #pragma once
 
-#include <cstdint>
 #include <string_view>
 
 #include "detect/naming/patterns.h"
@@ -12,19 +11,7 @@
 
 namespace tidemark::detect {
 
-// Selects the topics for which the result keeps full statistics and per-cursor details, which cost memory. See
-// results::Evaluation::detailed_topics().
-enum class DetailLevel : std::uint8_t {
-  kFindings,   // topics with a finding
-  kUnhealthy,  // also topics with a cursor in the state `unknown`, or a subscription without a consumer
-  // Like kUnhealthy, but saves memory in a scan that is only printed: drops each topic's statistics and new history
-  // unless a cluster-wide rule or the advice needs them. The result cannot be used for a cleanup plan or another poll.
-  kReport,
-  kAll,
-};
-
 struct EvaluateOptions {
-  DetailLevel detail = DetailLevel::kFindings;
   // The previous poll of the same cluster, with the same history and settings; see IdleTopics. If both are null, every
   // topic is evaluated.
   const model::Snapshot* previous_snapshot = nullptr;

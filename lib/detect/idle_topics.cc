@@ -65,6 +65,8 @@ bool IdleTopics::has_same_policies(std::string_view topic) const {
 
 TimeMs IdleTopics::due_ms(const model::TopicView& view, const results::Topic& result,
                           const history::Topic& history) const {
+  const results::TopicFlags flags = results::TopicFlags::of(result);
+  if (flags.notable || flags.restored_from_prometheus || flags.needed_by_rule || result.is_projected) return 0;
   // The responses of an inspection expire, which can change a verdict.
   if (!has_only_broker_stats(snapshot_, view)) return 0;
   if (!std::ranges::all_of(view.cursors, is_caught_up)) return 0;

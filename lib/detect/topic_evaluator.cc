@@ -182,10 +182,8 @@ TopicEvaluator::TopicEvaluator(const model::Snapshot& snapshot, const history::T
   trim_.topic.behavior = retention::trim_behavior_for_version(snapshot.version);
 }
 
-void TopicEvaluator::update_history(std::shared_ptr<const model::TopicView> topic,
-                                    const history::History::OpenTopic& unpacked) {
-  topic_ = topic.get();
-  result_.view = std::move(topic);
+void TopicEvaluator::update_history(const model::TopicView& topic, const history::History::OpenTopic& unpacked) {
+  topic_ = &topic;
   result_.name = topic_->name;
   result_.loaded = topic_->loaded;
   const auto ns = snapshot_.namespaces.find(topic_->ns);
@@ -217,7 +215,7 @@ void TopicEvaluator::update_history(std::shared_ptr<const model::TopicView> topi
   unpacked.topic.topic_level.oldest_needed_ledger.add({snapshot_.at_ms, slowest_->bound}, two_checks);
 }
 
-bool TopicEvaluator::run_rules(const history::Topic& topic_history) {
+void TopicEvaluator::run_rules(const history::Topic& topic_history) {
   result_.cursors.clear();
   unmuted_severities_.clear();
   findings_.clear();
@@ -252,8 +250,6 @@ bool TopicEvaluator::run_rules(const history::Topic& topic_history) {
   assign_storage_to_teams();
   const auto needs_topic = [&](const Rule* rule) { return rule->needs_topic != nullptr && rule->needs_topic(context); };
   result_.needed_by_rule = std::ranges::any_of(all_rules(), needs_topic);
-  return !findings_.empty() || std::ranges::any_of(result_.cursors, model::is_notable) || result_.needed_by_rule ||
-         std::ranges::any_of(result_.cursors, &model::CursorVerdict::restored_from_prometheus);
 }
 
 std::vector<model::Finding> TopicEvaluator::commit(const history::History::OpenTopic& unpacked) {
@@ -404,9 +400,10 @@ void TopicEvaluator::fill_bytes_freed_by_removals() {
 
 void TopicEvaluator::project_topic_growth(const EvaluatedTopic& evaluated) {
   result_.projection.reset();
-  if (!needs_own_projection(evaluated, store_, result_.totals.topics, thresholds_)) return;
+  result_.is_projected = needs_own_projection(evaluated, store_, result_.totals.topics, thresholds_);
+  if (!result_.is_projected) return;
   result_.projection = project_topic(evaluated, cursors_, store_, result_.totals.topics, thresholds_);
-  growth_.add(result_);
+  growth_.add(result_, topic_->ns);
   if (!result_.projection) return;
   const results::Traffic mean{.bytes_per_day = result_.projection->traffic.bytes_per_day};
   for (const auto& backlog : result_.projection->backlogs) {

@@ -19,11 +19,12 @@ class TopicEvaluator {
   TopicEvaluator(const model::Snapshot& snapshot, const history::TimeSeriesStore& store, const Patterns& patterns,
                  const Thresholds& thresholds, GrowthSum& growth, results::Evaluation& out);
 
-  // Step 1: makes `topic` the current topic and updates its history with values derived from its stats.
-  void update_history(std::shared_ptr<const model::TopicView> topic, const history::History::OpenTopic& unpacked);
+  // Step 1: makes `topic` the current topic and updates its history with values derived from its stats. `topic` must
+  // outlive result().
+  void update_history(const model::TopicView& topic, const history::History::OpenTopic& unpacked);
   // Step 2: determines each cursor's state, such as abandoned, and runs the per-topic rules. Does not change the
-  // history. Returns true if the topic has a finding or a cluster-wide rule needs it.
-  bool run_rules(const history::Topic& topic_history);
+  // history.
+  void run_rules(const history::Topic& topic_history);
   // Step 3: saves the cursor states and findings in the topic's history. Returns the findings.
   std::vector<model::Finding> commit(const history::History::OpenTopic& unpacked);
 
@@ -60,7 +61,7 @@ class TopicEvaluator {
 
   // Data of the current topic. The buffers are reused to avoid allocations.
   results::Topic result_;
-  const model::TopicView* topic_ = nullptr;  // the current topic's view, owned by `result_.view`
+  const model::TopicView* topic_ = nullptr;
   const Properties* ns_properties_ = nullptr;
   std::vector<CursorContext> cursors_;
   // Each cursor's severity before it is lowered by a silence or by a reason to keep the subscription.

@@ -90,12 +90,6 @@ bool History::PollUpdater::store_current() {
   return history_.repack(*std::exchange(current_, nullptr), unpacked_topic_);
 }
 
-void History::PollUpdater::discard_if_new() {
-  if (added_.empty() || current_ != &added_.back()) return;
-  history_.adjust_totals(*std::exchange(current_, nullptr), -1);
-  added_.pop_back();
-}
-
 History::PollUpdater::~PollUpdater() {
   store_current();
   insert_topics_sorted(history_.topics_, added_);

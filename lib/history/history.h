@@ -68,9 +68,6 @@ class History {
     // Encodes and stores the history that observe() returned. Returns whether it has changed, apart from times that
     // only advance with the poll. The next observe() and the destructor do this automatically.
     bool store_current();
-    // Cancels the last observe() call if it added a new topic to the history. Does nothing for an already known topic.
-    void discard_if_new();
-
     // Marks a topic as seen again and unchanged since the poll at `previous_ms`. This is faster than observe(), because
     // the history is not decoded. Returns false, and changes nothing, if the caller must use observe() instead.
     bool try_mark_unchanged(std::string_view topic, TimeMs previous_ms);

@@ -36,7 +36,7 @@ class MemoryBudget {
   static std::size_t estimate_topic_bytes(const std::string& name, const TopicSize& size) {
     std::size_t bytes = object_count_for_name(name) * kBytesPerTopicName + size.objects * kBytesPerObject;
     if (size.possible_findings == 0) return bytes;
-    // The results keep a topic with a finding unpacked, with all of its subscriptions and ledgers.
+    // A topic with a finding is inspected, so its result also has its ledgers and the details of its verdicts.
     bytes += size.objects * kBytesPerUnpackedObject;
     bytes += size.ledgers * kBytesPerUnpackedLedger;
     bytes += size.possible_findings * kBytesPerFinding;

@@ -109,7 +109,10 @@ void add_topics(ClusterState& state, model::Snapshot& snapshot) {
       if (entry->is_oversized()) ++ns.oversized_topics;
     }
     const auto index = state.views.add(*entry);
-    if (entry->may_need_protection) marks.add(*state.views.peek_view(index));
+    if (!entry->may_need_protection) continue;
+    model::TopicView view;
+    state.views.peek_view(index, view);
+    marks.add(view);
   }
   for (auto& [name, ns] : snapshot.namespaces)
     ns.untracked_topics = ns.deleted ? 0 : state.topics.rejected_topics_in(name);

@@ -21,7 +21,7 @@ using DetailValue = std::variant<std::nullptr_t, bool, std::int64_t, double, std
 // modified. Concurrent reads are safe; modification is not thread-safe.
 class Details {
  public:
-  // A name and its value. The name and any string_view value must be string literals.
+  // A name and its value. The name and any string_view value must outlive the list, as string literals do.
   using value_type = std::pair<std::string_view, DetailValue>;
   using const_iterator = const value_type*;
 

@@ -79,7 +79,7 @@ enum class Symptom : std::uint8_t {
 };
 
 // The state of one cursor and the measurements that support it. An empty optional means the value is unknown. All
-// names point into the results::Evaluation that the verdict comes from.
+// names, also those in `details`, point into the results::Evaluation that the verdict comes from.
 struct CursorVerdict {
   std::string_view topic;
   std::string_view cursor;

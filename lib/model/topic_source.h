@@ -1,7 +1,6 @@
 #pragma once
 
 #include <cstddef>
-#include <memory>
 #include <string_view>
 
 #include "model/snapshot.h"
@@ -16,12 +15,11 @@ class TopicSource {
 
   virtual std::size_t size() const = 0;
   virtual std::string_view name(std::size_t index) const = 0;
-  // Returns the topic at `index`. If possible, release the previous view first, so that the source can reuse its
-  // memory.
-  // A source may hand over each CursorView::consumer_identity only once, so only the evaluation should call this.
-  virtual std::shared_ptr<const TopicView> view(std::size_t index) = 0;
-  // Like view(), but a later view of the topic still has its consumer identities.
-  virtual std::shared_ptr<const TopicView> peek_view(std::size_t index) = 0;
+  // Overwrites `view` with the topic at `index`, reusing its memory. A source may hand over each
+  // CursorView::consumer_identity only once, so only the evaluation should call this.
+  virtual void take_view(std::size_t index, TopicView& view) = 0;
+  // Like take_view(), but a later view of the topic still has its consumer identities.
+  virtual void peek_view(std::size_t index, TopicView& view) = 0;
   // False if the topic's broker has reported the same stats as in the previous poll, and nothing else was read.
   virtual bool has_changed(std::size_t index) const = 0;
 };

@@ -2,12 +2,10 @@
 
 #include <algorithm>
 #include <cassert>
-#include <iterator>
-#include <map>
+#include <memory>
 #include <utility>
 
 #include "model/topic_folder.h"
-#include "results/packed/topic_row.h"
 
 namespace tidemark::results {
 namespace {
@@ -26,31 +24,10 @@ bool differs_by_partition(const Subscription& subscription) {
          (partitions.count_in_worst_state < partitions.count || !is_reclaimable(subscription));
 }
 
-// Repoints the string_views in `topic` to the names stored in `row`, so that they stay valid without the TopicView.
-void repoint_names_to_row(const TopicRow& row, Topic& topic) {
-  Totals totals;
-  StorageOwners owners;
-  std::vector<std::string_view> names;
-  row.read_totals(totals, owners, &names);
-  topic.name = row.name();
-  std::shared_ptr<model::Tie> tie;  // all tied cursors of a topic share one Tie object
-  for (std::size_t i = 0; i < names.size(); ++i) {
-    auto& verdict = topic.cursors[i];
-    verdict.topic = topic.name;
-    verdict.cursor = names[i];
-    if (!verdict.tie) continue;
-    if (!tie) tie = std::make_shared<model::Tie>(*verdict.tie);
-    verdict.tie = tie;
-  }
-  if (!tie) return;
-  for (auto& name : tie->cursors) name = topic.find(name)->cursor;
-}
-
 }  // namespace
 
-Builder::Builder(Evaluation& out, const Evaluation* previous, std::size_t topics)
-    : out_(out), rows_(std::make_shared<std::vector<TopicRow>>()), previous_(previous) {
-  rows_->reserve(topics);
+Builder::Builder(Evaluation& out, const Evaluation* previous, std::size_t topics) : out_(out), previous_(previous) {
+  rows_.reserve(topics);
 }
 
 const TopicRow* Builder::start(std::string_view name) {
@@ -62,32 +39,23 @@ const TopicRow* Builder::start(std::string_view name) {
 }
 
 void Builder::add(TopicRow row) {
-  assert(rows_->empty() || rows_->back().name() < row.name());
-  rows_->push_back(std::move(row));
+  assert(rows_.empty() || rows_.back().name() < row.name());
+  rows_.push_back(std::move(row));
 }
 
-TopicRow& Builder::add(Topic& topic) {
+TopicRow& Builder::add(Topic& topic, const model::TopicView& view) {
   assert(std::ranges::is_sorted(topic.cursors, {}, &model::CursorVerdict::cursor));
   Totals& totals = topic.totals;
   totals.pinned = PinnedTotals::of_topic(topic.cursors);
   totals.subscriptions = {};
   for (const model::CursorVerdict& cursor : topic.cursors) totals.subscriptions.add(cursor);
   totals.cursors = totals.subscriptions.by_state;
-  add(TopicRow(topic, out_.at_ms));
-  return rows_->back();
-}
-
-void Builder::keep_details(Topic topic, std::vector<model::Finding> findings) {
-  TopicRow& row = rows_->back();
-  assert(topic.name == row.name());
-  if (!topic.view) repoint_names_to_row(row, topic);
-  row.detailed = true;
-  row.detailed_index = static_cast<std::uint32_t>(out_.detailed_.size());
-  out_.detailed_.push_back(std::make_shared<const Topic>(std::move(topic)));
-  std::ranges::move(findings, std::back_inserter(out_.findings));
+  add(TopicRow(topic, view, out_.at_ms));
+  return rows_.back();
 }
 
 void Builder::add_partitioned_topic(std::span<const std::size_t> partitions, Totals& sum) {
+  const std::span<const TopicRow> rows = out_.rows();
   Totals totals;
   Totals of_topic;
   StorageOwners owners;
@@ -95,14 +63,14 @@ void Builder::add_partitioned_topic(std::span<const std::size_t> partitions, Tot
   std::vector<std::string_view> previous_names;
   bool alike = true;
   for (const auto partition : partitions) {
-    (*rows_)[partition].read_totals(totals, owners, &names);
+    rows[partition].read_totals(totals, owners, &names);
     storage_.add_owners(owners, totals.topics.stored);
     of_topic += totals;
     alike = alike && all_healthy_and_connected(totals.subscriptions) &&
             (partition == partitions.front() || names == previous_names);
     names.swap(previous_names);
   }
-  const auto topic = model::without_partition((*rows_)[partitions.front()].name());
+  const auto topic = model::without_partition(rows[partitions.front()].name());
   storage_.add_topic(topic, of_topic.topics.stored);
   // A subscription counts once per topic, not once per partition. If all partitions have the same healthy
   // subscriptions, take the counts of one partition. That avoids merging them, which can add 15% to a poll's time.
@@ -115,7 +83,7 @@ void Builder::add_partitioned_topic(std::span<const std::size_t> partitions, Tot
       if (std::ranges::none_of(subscriptions, differs_by_partition)) return;
       of_topic.pinned = {};
       for (const auto partition : partitions)
-        of_topic.pinned += PinnedTotals::of_topic(out_.find_topic((*rows_)[partition].name())->cursors, subscriptions);
+        of_topic.pinned += PinnedTotals::of_topic(out_.find_topic(rows[partition].name())->cursors, subscriptions);
     });
   }
   sum += of_topic;
@@ -151,7 +119,7 @@ void Builder::compute_totals() {
 }
 
 void Builder::finish(const model::Snapshot& snapshot) && {
-  out_.rows_ = rows_;
+  out_.rows_ = std::make_shared<const TopicRows>(std::move(rows_), out_.at_ms);
   compute_totals();
   const auto add_coverage = [&](const std::string& ns, std::int64_t topics, std::int64_t evaluated) {
     const model::Coverage coverage{topics, evaluated, topics - evaluated};

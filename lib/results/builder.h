@@ -1,7 +1,6 @@
 #pragma once
 
 #include <cstddef>
-#include <memory>
 #include <span>
 #include <string_view>
 #include <vector>
@@ -24,21 +23,17 @@ class Builder {
   // Adds a topic that is already packed.
   void add(TopicRow row);
   // Completes `topic.totals` from its cursors, and adds the topic. The result is valid until the next topic is added.
-  TopicRow& add(Topic& topic);
-  // Keeps the view, verdict details and findings of the topic that was added last. If `topic.view` is null, the names
-  // in `topic` need to be valid only during the call.
-  void keep_details(Topic topic, std::vector<model::Finding> findings);
-
-  // Stores the topics, their findings, the totals and the coverage in the evaluation.
+  TopicRow& add(Topic& topic, const model::TopicView& view);
+  // Stores the topics, the totals and the coverage in the evaluation.
   void finish(const model::Snapshot& snapshot) &&;
 
  private:
-  // Adds the totals of one partitioned topic to `sum`. `partitions` are indices in `rows_`.
+  // Adds the totals of one partitioned topic to `sum`. `partitions` are indices of rows.
   void add_partitioned_topic(std::span<const std::size_t> partitions, Totals& sum);
   void compute_totals();
 
   Evaluation& out_;
-  std::shared_ptr<std::vector<TopicRow>> rows_;
+  std::vector<TopicRow> rows_;  // finish() moves them to the evaluation
   const Evaluation* previous_;
   std::size_t next_previous_row_index_ = 0;  // index of the first row of `previous_` that start() has not passed
   StorageRanking storage_;

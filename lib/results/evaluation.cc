@@ -5,18 +5,15 @@
 #include <algorithm>
 #include <ranges>
 
-#include "base/sorted.h"
-#include "results/packed/topic_row.h"
-
 namespace tidemark::results {
 namespace {
 
 // Returns false if the row can be skipped without unpacking its cursors. It never rejects a row with a matching cursor,
 // and accepts at least one partition of every matching subscription.
 bool may_match(const Filter& filter, const TopicRow& row) {
-  const auto has_any = [&](model::StateSet states) { return states.empty() || states.intersects(row.states); };
+  const auto has_any = [&](model::StateSet states) { return states.empty() || states.intersects(row.flags().states); };
   const bool needs_notable = filter.notable || !filter.group.empty();
-  if (!has_any(filter.states) || (needs_notable && !row.notable) || (filter.detailed && !row.detailed)) return false;
+  if (!has_any(filter.states) || (needs_notable && !row.flags().notable)) return false;
   // Each row is one partition. A subscription can match `partition_states` on one partition and the other state filters
   // on another. So reject a row for `partition_states` only if no other state filter is set.
   if (filter.states.empty() && !needs_notable && !has_any(filter.partition_states)) return false;
@@ -32,15 +29,9 @@ bool may_match(const Filter& filter, const TopicRow& row) {
 
 }  // namespace
 
-const model::CursorVerdict* Topic::find(std::string_view cursor) const {
-  return find_sorted(cursors, cursor, &model::CursorVerdict::cursor);
-}
-
 std::span<const TopicRow> Evaluation::rows(std::string_view prefix) const {
   if (!rows_) return {};
-  if (prefix.empty()) return *rows_;
-  return std::ranges::equal_range(*rows_, prefix, {},
-                                  [&](const TopicRow& row) { return row.name().substr(0, prefix.size()); });
+  return rows_->starting_with(prefix);
 }
 
 std::array<std::span<const TopicRow>, 2> Evaluation::candidates(const Filter& filter) const {
@@ -48,28 +39,26 @@ std::array<std::span<const TopicRow>, 2> Evaluation::candidates(const Filter& fi
   return {rows("persistent://" + filter.ns + "/"), rows(std::string(model::kScalablePrefix) + filter.ns + "/")};
 }
 
-const TopicPtr* Evaluation::find_detailed(std::string_view name) const {
-  return find_sorted(detailed_, name, &Topic::name);
-}
-
-const Topic& Evaluation::read(const TopicRow& row, Topic& buffer) const {
-  if (row.detailed) return *detailed_[row.detailed_index];
-  row.unpack(at_ms, buffer);
-  return buffer;
-}
-
 TopicPtr Evaluation::find_topic(std::string_view name) const {
-  if (const auto* detailed = find_detailed(name)) return *detailed;
-  const auto found = rows(name);
-  if (found.empty() || found.front().name() != name) return nullptr;
-  auto topic = std::make_shared<Topic>();
-  found.front().unpack(at_ms, *topic);
-  return topic;
+  const TopicRow* row = rows_ ? rows_->find(name) : nullptr;
+  if (row == nullptr) return nullptr;
+  return rows_->unpack(*row);
 }
 
-const model::TopicView* Evaluation::find_view(std::string_view name) const {
-  const auto* detailed = find_detailed(name);
-  return detailed != nullptr ? (*detailed)->view.get() : nullptr;
+std::shared_ptr<const model::TopicView> Evaluation::find_view(std::string_view name) const {
+  const TopicRow* row = rows_ ? rows_->find(name) : nullptr;
+  if (row == nullptr) return nullptr;
+  return std::make_shared<const model::TopicView>(row->unpack_view());
+}
+
+void Evaluation::for_each_topic_where(const std::function<bool(const TopicFlags&)>& selects,
+                                      const std::function<void(const Topic&)>& visit) const {
+  Topic topic;
+  for (const TopicRow& row : rows()) {
+    if (!selects(row.flags())) continue;
+    row.unpack(at_ms, topic);
+    visit(topic);
+  }
 }
 
 std::vector<std::string_view> Evaluation::partitions_of(std::string_view topic) const {
@@ -125,7 +114,8 @@ void Evaluation::merge_partitions(std::span<const TopicRow> candidates, const Fi
     for (const auto partition : partitions) {
       merged[partition] = true;
       if (!filter.matches_topic(candidates[partition].name())) continue;
-      for (const auto& cursor : read(candidates[partition], buffer).cursors) {
+      candidates[partition].unpack(at_ms, buffer);
+      for (const model::CursorVerdict& cursor : buffer.cursors) {
         if (cursor.kind == model::CursorKind::kReader && filter.name.empty()) continue;
         // With only one partition, merging cannot change the state, so apply the state filter early.
         if (partitions.size() == 1 && !filter.states.empty() && !filter.states.contains(last_known_state(cursor)))
@@ -147,14 +137,20 @@ void Evaluation::for_each_subscription(const Filter& filter,
 }
 
 Result<Subscription> Evaluation::find_subscription(std::string_view topic, std::string_view name) const {
-  std::optional<Subscription> found;
-  // Pulsar allows an empty subscription name, which as a filter matches every name.
-  if (!topic.empty()) {
-    for_each_subscription({.topic = std::string(topic), .name = std::string(name)}, [&](const auto& one) {
-      if (one.cursor == name) found = one;
-    });
+  // Callers look up many subscriptions of one topic in a row, so read the rows through their cache.
+  PartitionMerger merger;
+  const auto add_cursor_of = [&](const TopicRow& row) {
+    const TopicPtr partition = rows_->unpack(row);
+    const model::CursorVerdict* cursor = partition->find(name);
+    if (cursor != nullptr) merger.add(*cursor);
+  };
+  for (const TopicRow& row : rows(std::string(topic) + "-partition-")) {
+    if (model::without_partition(row.name()) == topic) add_cursor_of(row);
   }
-  if (found) return std::move(*found);
+  // A non-partitioned topic can have the name of a partitioned one. Their subscriptions are not merged.
+  const TopicRow* own_row = rows_ ? rows_->find(topic) : nullptr;
+  if (own_row != nullptr && merger.merged.partitions.count == 0) add_cursor_of(*own_row);
+  if (merger.merged.partitions.count > 0) return std::move(merger.merged);
   const auto object = fmt::format("subscription '{}' on {}", name, topic);
   return not_found(topic, object, "found no " + object + "; list them with `pulsar-admin topics subscriptions`");
 }
@@ -188,7 +184,9 @@ const model::CursorVerdict* CursorReader::next() {
     auto& rows = rows_[0].empty() ? rows_[1] : rows_[0];
     if (rows.empty()) return nullptr;
     const auto& row = std::exchange(rows, rows.subspan(1)).front();
-    if (may_match(filter_, row)) remaining_cursors_ = evaluation_.read(row, *buffer_).cursors;
+    if (!may_match(filter_, row)) continue;
+    row.unpack(evaluation_.at_ms, *buffer_);
+    remaining_cursors_ = buffer_->cursors;
   }
 }
 

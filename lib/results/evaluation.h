@@ -1,6 +1,6 @@
 #pragma once
-// Read access to the results of a poll. Most topics are stored packed and are unpacked one at a time, so reading them
-// needs the same amount of memory for any cluster size.
+// Read access to the results of a poll. Topics are stored packed and are unpacked one at a time, so reading them needs
+// the same amount of memory for any cluster size.
 
 #include <array>
 #include <cstddef>
@@ -19,38 +19,12 @@
 #include "model/finding.h"
 #include "results/forecast.h"
 #include "results/measured_disks.h"
+#include "results/packed/topic_rows.h"
 #include "results/subscription.h"
+#include "results/topic.h"
 #include "results/totals.h"
 
 namespace tidemark::results {
-
-class TopicRow;
-
-// The teams that are responsible for a topic's data (not the owning broker). A name is empty if the team is unknown.
-struct StorageOwners {
-  std::string backlog;       // the owner of the slowest cursor
-  std::string acknowledged;  // the owner of the topic
-};
-
-// The result for one partition or non-partitioned topic.
-struct Topic {
-  // Returns the verdict of the cursor with this name, or nullptr.
-  const model::CursorVerdict* find(std::string_view cursor) const;
-
-  std::string_view name;
-  model::Loaded loaded = model::Loaded::kUnknown;
-  Totals totals;
-  StorageOwners owners;
-  std::vector<model::CursorVerdict> cursors;  // sorted by name, like `view->cursors`
-  // The brokers' data about the topic. To save memory, only Evaluation::detailed_topics() keep this data and the
-  // `details` of their cursors. Null for other topics.
-  std::shared_ptr<const model::TopicView> view;
-  // The inputs for forecasting the topic's size. Set only for Evaluation::detailed_topics() with enough data: the
-  // publish rate must be known, and the topic must have ledger close times or a growing backlog.
-  std::optional<TopicProjection> projection = {};
-  bool needed_by_rule = false;  // a cluster-wide rule reads `view`; see detect::Rule::needs_topic
-};
-using TopicPtr = std::shared_ptr<const Topic>;
 
 // A failure of the cluster that must be repaired before a cleanup can work.
 struct Outage {
@@ -66,13 +40,14 @@ class Evaluation : public model::Measurements {
   // The totals of each namespace that has topics.
   const std::map<std::string, Totals, std::less<>>& namespaces() const { return namespaces_; }
 
-  // The topics that have a finding or that the caller of detect::evaluate() asked for. Sorted by name.
-  std::span<const TopicPtr> detailed_topics() const { return detailed_; }
-  // Returns a partition or non-partitioned topic, or nullptr if it is not monitored.
+  // Unpacks a partition or non-partitioned topic. Returns nullptr if it is not monitored. Pointers to its verdicts are
+  // valid only while the caller holds the result.
   TopicPtr find_topic(std::string_view name) const;
-  // Returns the brokers' data about a topic, or nullptr if it was not kept. It is kept only for detailed_topics(), and
-  // with detect::DetailLevel::kReport only for those that a rule or the advice needs.
-  const model::TopicView* find_view(std::string_view name) const;
+  // Unpacks the brokers' data about a topic, as of its last evaluation. Returns nullptr if it is not monitored.
+  std::shared_ptr<const model::TopicView> find_view(std::string_view name) const;
+  // Unpacks the topics whose flags `selects` accepts, in name order. Each topic is valid only during the call.
+  void for_each_topic_where(const std::function<bool(const TopicFlags&)>& selects,
+                            const std::function<void(const Topic&)>& visit) const;
   // Returns the sorted names of the topic's partitions, or its own name if it is not partitioned. `topic` may name any
   // one of the partitions.
   std::vector<std::string_view> partitions_of(std::string_view topic) const;
@@ -123,13 +98,8 @@ class Evaluation : public model::Measurements {
   // Merges each topic's cursors across its partitions, and visits the subscriptions that match `filter`.
   void merge_partitions(std::span<const TopicRow> candidates, const Filter& filter,
                         const std::function<void(std::span<const Subscription>)>& visit) const;
-  const TopicPtr* find_detailed(std::string_view name) const;
-  // Returns the result of the topic in `row`. Uses the copy in detailed_topics() if there is one, and otherwise unpacks
-  // the row into `buffer`.
-  const Topic& read(const TopicRow& row, Topic& buffer) const;
 
-  std::shared_ptr<const std::vector<TopicRow>> rows_;  // one for each monitored topic, sorted by name
-  std::vector<TopicPtr> detailed_;
+  std::shared_ptr<const TopicRows> rows_;  // one for each monitored topic
   Totals totals_;
   std::map<std::string, Totals, std::less<>> namespaces_;
 };

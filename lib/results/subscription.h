@@ -57,10 +57,7 @@ struct Filter {
   model::StateSet partition_states = {};  // selects subscriptions that are in one of these states on any partition
   std::string owner = {};
   std::string group = {};  // a group name such as "web-*"; see group_of()
-  // Selects only Evaluation::detailed_topics(), which are mainly the topics with a finding. Their number is limited by
-  // memory.max_bytes, so a caller can safely collect all matches.
-  bool detailed = false;
-  bool notable = false;  // selects only the cursors that appear in reports; see model::is_notable()
+  bool notable = false;    // selects only the cursors that appear in reports; see model::is_notable()
 };
 
 // Returns a filter for the cursors whose state is reported as a finding, such as `abandoned` or `stalled`.

@@ -45,6 +45,7 @@ HEADERS = {
     "boost/container_hash/": {"report"},
     "boost/endian/": {"state_file"},
     "boost/flyweight.hpp": {"inventory"},
+    "boost/mp11/": {"model"},
     "boost/pending/disjoint_sets.hpp": {"advice"},
     "boost/pfr/": {"model", "results"},
     "boost/unordered/": {"inventory"},

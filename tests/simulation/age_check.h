@@ -14,6 +14,7 @@
 #include <array>
 #include <cstdlib>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -86,14 +87,17 @@ struct AgeReport {
   TimeMs inspected_at_ms = 0;      // When both stats and internalStats were read; 0 if the last inspection was partial.
   TimeMs internal_info_at_ms = 0;  // When internal-info was read.
   TimeMs confirmed_since_ms = 0;   // Set only if the subscription is abandoned, idle or unused.
-  const model::CursorVerdict* verdict = nullptr;  // Optional, for messages. Points into the evaluation.
+  // Optional, for messages. Its names point into the evaluation.
+  model::SharedOptional<model::CursorVerdict> verdict = {};
 };
 
-// Returns a report for every durable subscription. The evaluation must have been made with detect::DetailLevel::kAll.
+// Returns a report for every durable subscription. The evaluation must not have skipped idle topics.
 inline std::vector<AgeReport> age_reports(const results::Evaluation& evaluation) {
   std::vector<AgeReport> reports;
-  for (const auto& result : evaluation.detailed_topics()) {
-    const auto& topic = *result->view;
+  const auto any_topic = [](const results::TopicFlags& /*flags*/) { return true; };
+  evaluation.for_each_topic_where(any_topic, [&](const results::Topic& result) {
+    const std::shared_ptr<const model::TopicView> view = evaluation.find_view(result.name);
+    const model::TopicView& topic = *view;
     const TimeMs inspected_at_ms = topic.internal_stats_at_ms == topic.stats_at_ms ? topic.stats_at_ms : 0;
     for (const auto& cursor : topic.cursors) {
       if (cursor.kind != model::CursorKind::kSubscription) continue;
@@ -104,14 +108,14 @@ inline std::vector<AgeReport> age_reports(const results::Evaluation& evaluation)
                        inspected_at_ms,
                        topic.internal_info_at_ms};
       if (topic.loaded == model::Loaded::kNo) report.consumers_at_ms = topic.confirmed_unloaded_ms;  // a count of zero
-      if (const auto* verdict = result->find(cursor.name);
+      if (const auto* verdict = result.find(cursor.name);
           verdict->inactivity.since_ms && is_consumerless(verdict->state)) {
-        report.verdict = verdict;
+        report.verdict = *verdict;
         report.confirmed_since_ms = verdict->inactivity.confirmed_since_ms.value_or(evaluation.at_ms);
       }
       reports.push_back(std::move(report));
     }
-  }
+  });
   return reports;
 }
 
@@ -303,11 +307,11 @@ class AgeCheck {
     }
     if (std::exchange(record.has_violation, true)) return std::nullopt;
     const Duration excess{record.active_ms - report.confirmed_since_ms};
-    return Violation{report.topic, report.subscription,
-                     fmt::format("confirmed age exceeds the true age by {} ({} at {})", format_duration(excess),
-                                 record.activity, record.active_ms),
-                     report.verdict != nullptr ? text_of(*report.verdict)
-                                               : fmt::format("confirmed_since={}", report.confirmed_since_ms)};
+    return Violation{
+        report.topic, report.subscription,
+        fmt::format("confirmed age exceeds the true age by {} ({} at {})", format_duration(excess), record.activity,
+                    record.active_ms),
+        report.verdict ? text_of(*report.verdict) : fmt::format("confirmed_since={}", report.confirmed_since_ms)};
   }
 
   std::map<std::string, std::map<std::string, Record>> records_;  // Keyed by topic and subscription.

@@ -2,13 +2,13 @@
 // Builds a results::Evaluation from hand-written verdicts.
 
 #include <algorithm>
-#include <functional>
 #include <map>
 #include <memory>
 #include <set>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <variant>
 #include <vector>
 
 #include "detect/topic_totals.h"
@@ -23,36 +23,49 @@ inline std::string_view intern(std::string_view name) {
   return *names.emplace(name).first;
 }
 
-// Tells whether a topic keeps its details instead of being packed.
-using IsDetailed = std::function<bool(std::string_view topic)>;
-inline bool all_detailed(std::string_view /*topic*/) { return true; }
-inline bool all_packed(std::string_view /*topic*/) { return false; }
+// Interns all names in `verdict`, so that it can outlive its evaluation. Not thread-safe.
+inline void intern_names(model::CursorVerdict& verdict) {
+  verdict.topic = intern(verdict.topic);
+  verdict.cursor = intern(verdict.cursor);
+  model::Details details;
+  for (const auto& [name, value] : verdict.details) {
+    const std::string_view* text = std::get_if<std::string_view>(&value);
+    details.emplace_back(intern(name), text != nullptr ? model::DetailValue(intern(*text)) : value);
+  }
+  verdict.details = details;
+  if (!verdict.tie) return;
+  const auto tie = std::make_shared<model::Tie>(*verdict.tie);
+  for (std::string_view& name : tie->cursors) name = intern(name);
+  verdict.tie = tie;
+}
 
-// The evaluation has the topics of `poll` and those that `cursors` name, and no findings. Both may be in any order. The
-// names in `cursors` must outlive the result.
-inline results::Evaluation build_evaluation(std::vector<model::CursorVerdict> cursors, const Poll& poll = {},
-                                            const IsDetailed& is_detailed = all_detailed) {
-  std::map<std::string_view, results::Topic> topics;
-  for (const auto& view : sorted(poll.topics)) topics[view->name].view = view;
-  for (auto& cursor : cursors) topics[cursor.topic].cursors.push_back(std::move(cursor));
+// The evaluation has the topics of `poll` and those that `cursors` name, and no findings. Both may be in any order. All
+// cursors of a topic that have a model::Tie form one, whatever names it lists.
+inline results::Evaluation build_evaluation(std::vector<model::CursorVerdict> cursors, const Poll& poll = {}) {
+  struct Input {
+    std::shared_ptr<const model::TopicView> view;
+    std::vector<model::CursorVerdict> cursors;
+  };
+  const model::TopicViewList views = sorted(poll.topics);
+  std::map<std::string_view, Input> inputs;
+  for (const auto& view : views) inputs[view->name].view = view;
+  for (auto& cursor : cursors) inputs[cursor.topic].cursors.push_back(std::move(cursor));
 
   results::Evaluation evaluation;
   evaluation.at_ms = poll.at_ms;
-  results::Builder builder(evaluation, nullptr, topics.size());
-  for (auto& [name, topic] : topics) {
-    if (!topic.view) {
-      auto view = std::make_shared<model::TopicView>();
-      view->name = name;
-      topic.view = view;
-    }
+  results::Builder builder(evaluation, nullptr, inputs.size());
+  for (auto& [name, input] : inputs) {
+    model::TopicView name_only;
+    name_only.name = name;
+    const model::TopicView& view = input.view ? *input.view : name_only;
+    results::Topic topic;
+    topic.name = name;
+    topic.loaded = view.loaded;
+    topic.cursors = std::move(input.cursors);
     if (!std::ranges::is_sorted(topic.cursors, {}, &model::CursorVerdict::cursor))
       std::ranges::stable_sort(topic.cursors, {}, &model::CursorVerdict::cursor);
-    topic.name = topic.view->name;
-    topic.loaded = topic.view->loaded;
-    topic.totals.topics = detect::compute_topic_totals({poll, *topic.view, topic.cursors});
-    builder.start(name);
-    builder.add(topic);
-    if (is_detailed(name)) builder.keep_details(topic, {});
+    topic.totals.topics = detect::compute_topic_totals({poll, view, topic.cursors});
+    builder.add(topic, view);
   }
   std::move(builder).finish(poll);
   return evaluation;

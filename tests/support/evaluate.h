@@ -14,11 +14,10 @@ struct Evaluated : results::Evaluation {
 
 // Calls detect::evaluate(). The topics and cursors of `poll` may be in any order.
 inline Evaluated evaluate(const Poll& poll, history::History& history, const detect::Patterns& patterns,
-                          const detect::Thresholds& thresholds,
-                          const detect::EvaluateOptions& options = {.detail = detect::DetailLevel::kAll}) {
+                          const detect::Thresholds& thresholds) {
   const auto views = sorted(poll.topics);
   TopicList topics(views);
-  Evaluated result{detect::evaluate(poll.with_marks(), topics, history, patterns, thresholds, options), {}};
+  Evaluated result{detect::evaluate(poll.with_marks(), topics, history, patterns, thresholds, {}), {}};
   for (const auto& view : poll.topics) {
     const auto topic = result.find_topic(view->name);
     for (const auto& cursor : view->cursors) result.cursors.push_back(*topic->find(cursor.name));

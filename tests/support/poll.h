@@ -33,8 +33,8 @@ class TopicList final : public model::TopicSource {
 
   std::size_t size() const override { return topics_.size(); }
   std::string_view name(std::size_t index) const override { return topics_[index]->name; }
-  std::shared_ptr<const model::TopicView> view(std::size_t index) override { return topics_[index]; }
-  std::shared_ptr<const model::TopicView> peek_view(std::size_t index) override { return topics_[index]; }
+  void take_view(std::size_t index, model::TopicView& view) override { view = *topics_[index]; }
+  void peek_view(std::size_t index, model::TopicView& view) override { view = *topics_[index]; }
   bool has_changed(std::size_t /*index*/) const override { return true; }
 
  private:
@@ -70,12 +70,22 @@ auto next_metadata_request(Inventory& inventory) {
   return requests.empty() ? std::nullopt : std::optional(requests.front());
 }
 
+// Returns the views of all topics; see model::TopicSource::take_view().
+inline model::TopicViewList take_views(model::TopicSource& topics) {
+  model::TopicViewList views;
+  for (std::size_t i = 0; i < topics.size(); ++i) {
+    const auto view = std::make_shared<model::TopicView>();
+    topics.take_view(i, *view);
+    views.push_back(view);
+  }
+  return views;
+}
+
 // Ends the poll of an inventory::Inventory and builds the views of all topics.
 template <class Inventory>
 std::shared_ptr<const Poll> end_poll(Inventory& inventory) {
   auto poll = std::make_shared<Poll>(Poll{*inventory.end_poll(), {}, true});
-  auto& topics = inventory.topics();
-  for (std::size_t i = 0; i < topics.size(); ++i) poll->topics.push_back(topics.view(i));
+  poll->topics = take_views(inventory.topics());
   return poll;
 }
 

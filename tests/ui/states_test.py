@@ -248,7 +248,7 @@ def test_waits_for_the_first_poll(browser, broker, show, axe_violations):
 
 def test_healthy_cluster_shows_empty_states(browser, broker, show, axe_violations):
     broker.topics = [Topic("payments", Subscription("billing", consumers=2))]
-    show(broker.url)
+    show(broker.url, poll__healthy_sample_ratio=0)
     browser.wait_text(".empty", "No confirmed leaks")
     browser.wait_text(".empty", "No bookie metrics")
     assert not browser.all(".notice") and axe_violations() == []
@@ -256,7 +256,7 @@ def test_healthy_cluster_shows_empty_states(browser, broker, show, axe_violation
     browser.wait_text(".empty", "No bookie metrics")
     browser.click("nav a", "Subscriptions")
     browser.click("td a", "payments")
-    browser.wait_text(".card", "This topic has no finding, so its ledgers are not shown.")
+    browser.wait_text(".card", "This topic has no finding, so Tidemark has not read its ledgers recently.")
     browser.wait_text(".stat", "Stored 40.0 kB")
     browser.wait_text("tr", "billing ok 2 0")
     assert not browser.all(".ledger-bar") and axe_violations() == []

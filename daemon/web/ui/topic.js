@@ -155,7 +155,7 @@ function missingBarText({ topic, ledgers, cursors }, findings) {
   if (topic.startsWith("topic://")) return "Pulsar reports no ledgers for a scalable topic, so these sizes are estimates.";
   if (ledgers) return "The topic's ledgers are empty, or their sizes are unknown.";
   return !findings.length && cursors.every((cursor) => cursor.state === "ok")
-    ? "This topic has no finding, so its ledgers are not shown. Tidemark keeps them only for topics with a finding, to save memory."
+    ? "This topic has no finding, so Tidemark has not read its ledgers recently."
     : "The ledgers of this topic are not available. See the Status page for failed requests.";
 }
 

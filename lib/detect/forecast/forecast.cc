@@ -332,19 +332,21 @@ std::vector<DiskForecast> forecast_after_cleanup(const results::Evaluation& eval
                                                  const AssumedCleanup& assumed_cleanup) {
   auto growth = evaluation.growth;
   double freed = 0;
-  for (const auto& topic : evaluation.detailed_topics()) {
-    if (!topic->projection || !assumed_cleanup.is_removed) continue;
-    const auto& before = *topic->projection;
+  const auto may_lose_backlog = [&](const results::TopicFlags& flags) {
+    return flags.has_projected_backlog && assumed_cleanup.is_removed != nullptr;
+  };
+  evaluation.for_each_topic_where(may_lose_backlog, [&](const results::Topic& topic) {
+    const results::TopicProjection& before = *topic.projection;
     const auto is_removed = [&](const auto& backlog) {
-      return assumed_cleanup.is_removed(topic->cursors[backlog.cursor]);
+      return assumed_cleanup.is_removed(topic.cursors[backlog.cursor]);
     };
-    if (std::ranges::none_of(before.backlogs, is_removed)) continue;
+    if (std::ranges::none_of(before.backlogs, is_removed)) return;
     auto after = before;
     std::erase_if(after.backlogs, is_removed);
     freed += disk_bytes(before, Scenario::kNone, {}) - disk_bytes(after, Scenario::kNone, {});
     add_projected_growth(before, -1, growth);
     add_projected_growth(after, 1, growth);
-  }
+  });
   if (assumed_cleanup.freed_bytes) freed = static_cast<double>(*assumed_cleanup.freed_bytes);
   if (const auto* source = assumed_cleanup.stopped_retention) {
     for (auto& gained : growth.gained_bytes) {

@@ -27,7 +27,7 @@ std::optional<TimeMs> earliest_warned_fill_ms(const history::TimeSeriesStore& st
 
 // A hypothetical cleanup for forecast_after_cleanup(): the data that it frees and the growth that it stops.
 struct AssumedCleanup {
-  // Selects the cursors that are deleted or catch up. Only those of Evaluation::detailed_topics() can be selected.
+  // Selects the cursors that are deleted or catch up.
   std::function<bool(const model::CursorVerdict&)> is_removed = {};
   // The bytes freed immediately, with all copies. If empty, they are computed from the selected cursors' backlogs.
   std::optional<std::int64_t> freed_bytes = {};

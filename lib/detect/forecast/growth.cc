@@ -98,14 +98,14 @@ void add_projected_growth(const results::TopicProjection& topic, double factor, 
   }
 }
 
-void GrowthSum::add(const results::Topic& topic) {
+void GrowthSum::add(const results::Topic& topic, const std::string& ns) {
   const auto& totals = topic.totals.topics;
-  auto& added = added_by_namespace_[topic.view->ns];
+  auto& added = added_by_namespace_[ns];
   ++added.count;
   added.bytes += static_cast<double>(totals.stored.total());
   if (topic.projection) {
     added.bytes_per_day += topic.projection->traffic.bytes_per_day;
-    add_projection(*topic.projection, topic.view->ns, topic.view->name, topic.cursors);
+    add_projection(*topic.projection, ns, topic.name, topic.cursors);
   } else {
     added.bytes_per_day += totals.published_bytes_per_second * kSecondsPerDay;
     growth_.unknown_bytes += static_cast<double>(totals.disk_bytes());

@@ -31,7 +31,7 @@ class GrowthSum {
 
   // Adds a topic that is forecast individually; see needs_own_projection(). If `topic.projection` is empty, the topic's
   // size is counted as data whose growth is unknown.
-  void add(const results::Topic& topic);
+  void add(const results::Topic& topic, const std::string& ns);
 
   // Returns the total growth. Estimates the topics that were not passed to add() from their namespace's publish rate,
   // and records that rate in `store`. `evaluation` must have the totals of all topics.

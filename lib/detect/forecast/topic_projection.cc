@@ -440,12 +440,15 @@ bool has_known_retention(const model::Snapshot& snapshot, std::string_view topic
 double partly_read_bytes(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
   const auto lacks_position = [](const CursorVerdict& cursor) { return is_notable(cursor) && !cursor.mark_delete; };
   double bytes = 0;
-  for (const auto& topic : evaluation.detailed_topics()) {
-    const auto& totals = topic->totals.topics;
-    const bool is_unread = totals.evaluated == 0 && std::ranges::any_of(topic->cursors, lacks_position);
-    if (is_unread || (topic->projection && !has_known_retention(snapshot, topic->name)))
-      bytes += static_cast<double>(totals.disk_bytes());
-  }
+  const auto may_be_partly_read = [](const results::TopicFlags& flags) {
+    return flags.notable || flags.has_projection;
+  };
+  evaluation.for_each_topic_where(may_be_partly_read, [&](const results::Topic& topic) {
+    const results::TopicTotals& totals = topic.totals.topics;
+    const bool is_unread = totals.evaluated == 0 && std::ranges::any_of(topic.cursors, lacks_position);
+    const bool lacks_retention = topic.projection && !has_known_retention(snapshot, topic.name);
+    if (is_unread || lacks_retention) bytes += static_cast<double>(totals.disk_bytes());
+  });
   return bytes;
 }
 

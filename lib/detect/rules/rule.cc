@@ -40,6 +40,14 @@ model::Finding& RuleOutput::add_bookie_status(const model::BookieView& bookie) {
   return finding;
 }
 
+void for_each_needed_topic(const results::Evaluation& evaluation,
+                           const std::function<void(const model::TopicView&, const results::Topic&)>& visit) {
+  evaluation.for_each_topic_where(&results::TopicFlags::needed_by_rule, [&](const results::Topic& topic) {
+    const std::shared_ptr<const model::TopicView> view = evaluation.find_view(topic.name);
+    visit(*view, topic);
+  });
+}
+
 std::int64_t retention_check_seconds(const model::Snapshot& snapshot) {
   constexpr std::int64_t kDefault = 120;
   return std::clamp<std::int64_t>(snapshot.defaults.retention_check_seconds.value_or(kDefault), 1, 86400);

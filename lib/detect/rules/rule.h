@@ -4,6 +4,7 @@
 // because the same functions evaluate every cluster.
 
 #include <cstddef>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
@@ -56,7 +57,6 @@ struct TopicContext {
 };
 
 // Input of Rule::check_cluster. `evaluation` holds the disk forecasts and the totals of all topics.
-// Its detailed_topics() are those that have a finding or were selected by Rule::needs_topic.
 struct ClusterContext {
   const model::Snapshot& snapshot;
   const results::Evaluation& evaluation;
@@ -89,7 +89,7 @@ struct Rule {
   // Checks one topic, after the state of each cursor is determined. The caller applies the configured owners and
   // silences to the findings.
   void (*check_topic)(const TopicContext&, RuleOutput&) = nullptr;
-  // Optional. Returns true if check_cluster needs the topic's view or history. See results::Topic::needed_by_rule.
+  // Optional. Returns true if check_cluster needs the topic's view or history; see for_each_needed_topic().
   bool (*needs_topic)(const TopicContext&) = nullptr;
   // Called once per poll, after all topics.
   void (*check_cluster)(const ClusterContext&, RuleOutput&) = nullptr;
@@ -110,6 +110,11 @@ struct RuleOutput {
   // Appends a finding for the bookie, with `since_ms` set to the time of the bookie's last status change.
   model::Finding& add_bookie_status(const model::BookieView& bookie);
 };
+
+// Unpacks each topic that the Rule::needs_topic of any rule has selected. The arguments of `visit` are valid only
+// during the call, except for the names in the results::Topic.
+void for_each_needed_topic(const results::Evaluation& evaluation,
+                           const std::function<void(const model::TopicView&, const results::Topic&)>& visit);
 
 // Converts an optional to a value for a finding's details. An unknown value becomes null.
 template <class T>

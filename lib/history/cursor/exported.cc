@@ -45,18 +45,19 @@ TimeMs cursors_listed_ms(const model::TopicView& topic) {
 void ExportedCursors::retain_monitored(model::TopicSource& monitored, TimeMs now) {
   if (topics.empty()) return;
   decltype(topics) kept;
+  model::TopicView view;
   for (std::size_t i = 0; i < monitored.size(); ++i) {
     const auto known = topics.find(monitored.name(i));
     if (known == topics.end()) continue;
-    const auto topic = monitored.peek_view(i);
+    monitored.peek_view(i, view);
     auto& [queried_ms, cursors, taken_over_ms] = known->second;
-    if (topic->loaded != model::Loaded::kUnknown) taken_over_ms = taken_over_ms.or_else(now);
-    const auto listed_ms = cursors_listed_ms(*topic);
-    const auto monitored_ms = std::max({queried_ms, listed_ms, topic->confirmed_unloaded_ms});
+    if (view.loaded != model::Loaded::kUnknown) taken_over_ms = taken_over_ms.or_else(now);
+    const auto listed_ms = cursors_listed_ms(view);
+    const auto monitored_ms = std::max({queried_ms, listed_ms, view.confirmed_unloaded_ms});
     if (now - monitored_ms > kMaxMonitoringGap.count()) continue;
     // Drop samples of deleted cursors: a later cursor with the same name is a different subscription.
     if (listed_ms != 0)
-      std::erase_if(cursors, [&](const auto& cursor) { return !model::find_cursor(*topic, cursor.first); });
+      std::erase_if(cursors, [&](const auto& cursor) { return !model::find_cursor(view, cursor.first); });
     if (!cursors.empty()) kept.insert(topics.extract(known));
   }
   topics = std::move(kept);

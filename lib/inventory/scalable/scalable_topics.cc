@@ -233,7 +233,7 @@ void ScalableTopics::drop_consumer_identities(std::string_view name) {
   }
 }
 
-std::shared_ptr<const model::TopicView> ScalableTopics::view(std::string_view name, const AssembleContext& context) {
+model::TopicView ScalableTopics::view(std::string_view name, const AssembleContext& context) {
   auto& [key, topic] = *topics_.find(name);
   const auto offset_ms = context.clocks != nullptr ? context.clocks->median_offset().count() : 0;
   std::optional<TimeMs> newest_created_ms;
@@ -266,7 +266,7 @@ std::shared_ptr<const model::TopicView> ScalableTopics::view(std::string_view na
   std::erase_if(topic.restored_cursors, [&](const auto& cursor) { return model::find_cursor(view, cursor); });
   for (const auto& cursor : topic.restored_cursors) view.cursors.emplace_back().name = cursor;
   std::ranges::sort(view.cursors, {}, &model::CursorView::name);
-  return std::make_shared<const model::TopicView>(std::move(view));
+  return view;
 }
 
 }  // namespace tidemark::inventory

@@ -50,7 +50,7 @@ class ScalableTopics {
   // finish_poll().
   bool has_unseen_segments(std::string_view name) const;
   // Returns the merged view of the topic's segments.
-  std::shared_ptr<const model::TopicView> view(std::string_view name, const AssembleContext& context);
+  model::TopicView view(std::string_view name, const AssembleContext& context);
   // Frees the newly read consumer identities of the topic's segments, so that later views lack them.
   void drop_consumer_identities(std::string_view name);
 

@@ -10,7 +10,6 @@ void TopicViews::reset(AssembleContext context, std::vector<std::string_view> sc
   context_ = std::move(context);
   entries_.clear();
   changed_.clear();
-  last_view_.reset();  // do not reuse the last view, which another thread may be reading
 }
 
 std::size_t TopicViews::add(TopicCacheEntry& entry) {
@@ -21,27 +20,23 @@ std::size_t TopicViews::add(TopicCacheEntry& entry) {
   return entries_.size() - 1;
 }
 
-std::shared_ptr<const model::TopicView> TopicViews::view(std::size_t index) {
-  auto result = peek_view(index);
-  if (index >= entries_.size()) {
+void TopicViews::take_view(std::size_t index, model::TopicView& view) {
+  peek_view(index, view);
+  if (index < entries_.size()) {
+    entries_[index]->new_consumers.reset();
+  } else {
     scalable_.drop_consumer_identities(name(index));
-    return result;
   }
-  entries_[index]->new_consumers.reset();
-  return result;
 }
 
-std::shared_ptr<const model::TopicView> TopicViews::peek_view(std::size_t index) {
-  if (index >= entries_.size()) return scalable_.view(name(index), context_);
-  if (last_view_.use_count() != 1) last_view_ = std::make_shared<model::TopicView>();
+void TopicViews::peek_view(std::size_t index, model::TopicView& view) {
+  if (index >= entries_.size()) {
+    view = scalable_.view(name(index), context_);
+    return;
+  }
   responses_.unpack(*entries_[index]);
-  assemble_into(*last_view_, *entries_[index], responses_, context_);
-  last_view_->segment_of = scalable_.scalable_topic_containing(last_view_->name);
-  // The reused cursor list may have the capacity of a much larger topic. Shrink it, because the caller may keep the
-  // view.
-  auto& cursors = last_view_->cursors;
-  if (cursors.capacity() > 2 * cursors.size() + 2) cursors.shrink_to_fit();
-  return last_view_;
+  assemble_into(view, *entries_[index], responses_, context_);
+  view.segment_of = scalable_.scalable_topic_containing(view.name);
 }
 
 model::TopicViewList TopicViews::next_idle_topics(std::size_t count) {

@@ -26,11 +26,8 @@ class TopicViews final : public model::TopicSource {
   std::string_view name(std::size_t index) const override {
     return index < entries_.size() ? entries_[index]->name : scalable_names_[index - entries_.size()];
   }
-  // Builds the view of a topic, and moves the newly read consumer identities into it. A second view of the same topic
-  // therefore has no CursorView::consumer_identity.
-  std::shared_ptr<const model::TopicView> view(std::size_t index) override;
-  // Like view(), but leaves the consumer identities in the cache.
-  std::shared_ptr<const model::TopicView> peek_view(std::size_t index) override;
+  void take_view(std::size_t index, model::TopicView& view) override;
+  void peek_view(std::size_t index, model::TopicView& view) override;
   bool has_changed(std::size_t index) const override { return index >= changed_.size() || changed_[index]; }
 
   // Returns the views of up to `count` topics that may have a subscription without consumers, sorted by name. The first
@@ -45,7 +42,6 @@ class TopicViews final : public model::TopicSource {
   std::vector<bool> changed_;  // one for each of `entries_`
   std::size_t next_idle_topic_index_ = 0;
   TopicResponses responses_;
-  std::shared_ptr<model::TopicView> last_view_;
 };
 
 }  // namespace tidemark::inventory

@@ -32,7 +32,7 @@ void select_cursors(MetricSource& source, CardinalityLimiter& limiter) {
 // Selects the largest subscription groups to get their own Prometheus series. A group's size is the larger of its
 // reclaimable and its pinned bytes, because a group that is not abandoned yet has no reclaimable bytes.
 void select_groups(MetricSource& source) {
-  const results::Filter filter{.states = model::StateSet::where(model::is_consumerless), .detailed = true};
+  const results::Filter filter{.states = model::StateSet::where(model::is_consumerless)};
   std::vector<std::pair<results::GroupKey, results::PinnedTotals>> groups;
   for (const auto& [key, group] : results::find_groups(*source.evaluation, {filter}))
     groups.emplace_back(key, group.pinned);

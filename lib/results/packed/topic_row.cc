@@ -1,13 +1,11 @@
 #include "results/packed/topic_row.h"
 
 #include <algorithm>
-#include <array>
-#include <cassert>
 #include <memory>
 #include <span>
 #include <utility>
 
-#include "model/compact/verdict_codec.h"
+#include "model/compact/codecs.h"
 
 namespace tidemark::results {
 namespace {
@@ -44,7 +42,8 @@ void restore_tie(std::vector<CursorVerdict>& verdicts) {
 }  // namespace
 
 // The fields are ordered so that the cheaper reads can stop early.
-TopicRow::TopicRow(const Topic& topic, TimeMs evaluated_ms) : evaluated_ms_(evaluated_ms) {
+TopicRow::TopicRow(const Topic& topic, const model::TopicView& view, TimeMs evaluated_ms)
+    : flags_(TopicFlags::of(topic)), evaluated_ms_(evaluated_ms) {
   thread_local ByteWriter out;
   out.clear();
   out.write(topic.name);
@@ -58,9 +57,11 @@ TopicRow::TopicRow(const Topic& topic, TimeMs evaluated_ms) : evaluated_ms_(eval
     without_names.topic = {};
     without_names.cursor = {};
     out.write(without_names);
-    states.add(last_known_state(verdict));
-    if (is_notable(verdict)) notable = true;
   }
+  out.write(topic.is_projected);
+  if (topic.projection) out.write(*topic.projection);
+  view_offset_ = out.bytes().size();
+  out.write(view);
   bytes_ = model::SharedBytes(out.bytes());
 }
 
@@ -90,6 +91,15 @@ void TopicRow::unpack(TimeMs now, Topic& topic) const {
     if (now != evaluated_ms_) advance_verdict(verdict, evaluated_ms_, now);
   }
   restore_tie(topic.cursors);
+  in.read(topic.is_projected);
+  topic.projection.reset();
+  if (flags_.has_projection) in.read(topic.projection.emplace());
+  topic.needed_by_rule = flags_.needed_by_rule;
+}
+
+model::TopicView TopicRow::unpack_view() const {
+  ByteReader in(bytes_.view().substr(view_offset_));
+  return in.read<model::TopicView>();
 }
 
 std::vector<std::size_t> partition_indices(std::span<const TopicRow> rows, std::size_t index) {

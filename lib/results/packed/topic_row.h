@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "model/compact/shared_bytes.h"
-#include "results/evaluation.h"
+#include "results/topic.h"
 
 namespace tidemark::results {
 
@@ -16,24 +16,24 @@ namespace tidemark::results {
 // All names that a row returns are valid as long as the row or a copy of it exists.
 class TopicRow {
  public:
-  // Packs the result of the poll at `evaluated_ms`.
-  TopicRow(const Topic& topic, TimeMs evaluated_ms);
+  TopicRow() = default;  // of a topic that was not evaluated; it cannot be read
+  // Packs the result of the poll at `evaluated_ms`, and the view from which it was computed.
+  TopicRow(const Topic& topic, const model::TopicView& view, TimeMs evaluated_ms);
 
   std::string_view name() const;
+  const TopicFlags& flags() const { return flags_; }
   // Unpacks the topic's totals and owners, and its cursor names unless `cursor_names` is null.
   void read_totals(Totals& totals, StorageOwners& owners, std::vector<std::string_view>* cursor_names = nullptr) const;
   // Unpacks the result into `topic`, with its ages as of `now`.
   void unpack(TimeMs now, Topic& topic) const;
+  model::TopicView unpack_view() const;
 
   TimeMs keep_until_ms = 0;  // see detect::IdleTopics
-  // Copies of packed values, so that a search can skip the row without unpacking it.
-  model::StateSet states;            // the last_known_state() of each cursor
-  bool notable = false;              // a cursor appears in reports; see model::is_notable()
-  bool detailed = false;             // the topic is in Evaluation::detailed_topics()
-  std::uint32_t detailed_index = 0;  // the topic's index in Evaluation::detailed_topics()
 
  private:
+  TopicFlags flags_;
   TimeMs evaluated_ms_ = 0;
+  std::size_t view_offset_ = 0;  // where the view starts in `bytes_`
   model::SharedBytes bytes_;
 };
 

@@ -172,8 +172,14 @@ def test_topic_shows_ledgers_and_positions(api):
     assert pick(topic, "partitions", "selection", "total_cursors") == ([], None, 2)
     silenced = api.get("topic", topic=topic_name("audit", "acme/books"))
     assert {ledger["part"] for ledger in silenced["ledgers"]} == {"pinned"}
-    healthy = api.get("topic", topic=topic_name("healthy", "acme/books"))
-    assert (healthy["ledgers"], len(healthy["partitions"]), healthy["cursors"][0]["state"], healthy["stored_bytes"]) == (None, 2, "ok", 40000)
+
+
+def test_healthy_topic_shows_its_ledgers_once_it_is_inspected(api):
+    name = topic_name("healthy", "acme/books")
+    ledgers = wait_until(lambda: api.get("topic", topic=name)["ledgers"], "the inspection of the healthy topic")
+    assert [ledger["id"] for ledger in ledgers] == [10, 11, 12]
+    healthy = api.get("topic", topic=name)
+    assert (len(healthy["partitions"]), healthy["cursors"][0]["state"], healthy["stored_bytes"]) == (2, "ok", 40000)
 
 
 @pytest.mark.parametrize("removed, ledgers", [(WEB[:1], []), (WEB[1:], []), (WEB[:2], [10]), (WEB, [10, 11]), (WEB[:2] + WEB[:1], [10])])

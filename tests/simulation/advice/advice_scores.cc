@@ -92,8 +92,7 @@ class ClusterScorer {
       weeks::InventorySource source(cluster, clock, options);
       history::History history;
       const auto snapshot = source.poll_with_bookies(now_, true);
-      score({snapshot, detect::evaluate(*snapshot, source.inventory().topics(), history, patterns, {},
-                                        {.detail = detect::DetailLevel::kUnhealthy})});
+      score({snapshot, detect::evaluate(*snapshot, source.inventory().topics(), history, patterns, {}, {})});
     }
   }
 

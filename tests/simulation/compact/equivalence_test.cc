@@ -1,9 +1,11 @@
 // The daemon skips idle topics; see detect::IdleTopics. Its output and its history must be the same as if it evaluated
 // everything, after every poll.
+#include <algorithm>
 #include <array>
 #include <filesystem>
 #include <optional>
 
+#include "detect/forecast/publish_history.h"
 #include "recording/recording.h"
 #include "sim/random.h"
 #include "simulation/compact/twin_pipelines.h"
@@ -22,13 +24,21 @@ constexpr TimeMs kStart = 1'790'000'040'000;
 constexpr const char* kUndisturbedTopic = "persistent://busy/a/undisturbed";  // affected only by faults
 constexpr std::array kBusyTopics{"persistent://busy/a/always", "persistent://busy/a/bursts",
                                  "persistent://busy/a/markers"};
+constexpr const char* kLeakingTopic = "persistent://busy/a/leaking";
+constexpr const char* kRetiredTopic = "persistent://busy/a/retired";
+
+// With kFilling, Tidemark reads the bookies, a leak fills their disks, and all namespaces have a retention policy.
+enum class Disks { kUnread, kFilling };
 
 // Idle and busy topics that are disturbed at random, so that they keep entering and leaving the skipped state. The
 // thresholds are short, so that every timer expires many times.
 class Simulation {
  public:
-  Simulation(std::uint64_t seed, const sim::Scenarios& scenarios)
-      : random_(sim::mix(seed)), cluster_(cluster_options(seed, scenarios), clock_), twins_(inventory_options(seed)) {
+  Simulation(std::uint64_t seed, const sim::Scenarios& scenarios, Disks disks = Disks::kUnread)
+      : disks_(disks),
+        random_(sim::mix(seed)),
+        cluster_(cluster_options(seed, scenarios, disks), clock_),
+        twins_(inventory_options(seed)) {
     twins_.thresholds.abandoned_after = 1h;
     twins_.thresholds.stuck_after = 6min;
     world_.ns("idle/a");
@@ -40,35 +50,49 @@ class Simulation {
     world_.ns("busy/a");
     for (const auto* name : kBusyTopics) create(topics_.emplace_back(name));
     create(kUndisturbedTopic);
+    if (disks_ == Disks::kFilling) set_up_filling_disks();
   }
 
   void run(int polls) {
     std::size_t idle = 0;
-    std::size_t with_findings = 0;
+    std::size_t findings = 0;
+    int polls_with_fill_date = 0;
+    int polls_with_publish_sample = 0;
     for (int poll = 0; poll < polls; ++poll) {
       clock_.advance(1min + Duration{random_.between(0, 2000)});
       cluster_.faults().clear();
       if (random_.fraction() < 0.08) inject_fault();
       add_traffic(poll);
+      if (disks_ == Disks::kFilling) fill_disks(poll);
       cluster_.advance_to(clock_.now());
       if (random_.fraction() < 0.3) disturb(topics_[random_.next() % topics_.size()]);
       twins_.poll(cluster_, clock_.now() + skew_ms_);
       twins_.require_same_results();
-      if (poll % 10 == 0) twins_.require_same_scan();
-      idle += twins_.compact.evaluation.idle_topics;
-      with_findings += twins_.compact.evaluation.detailed_topics().size();
+      const results::Evaluation& evaluation = twins_.compact.evaluation;
+      idle += evaluation.idle_topics;
+      findings += evaluation.findings.size();
+      const auto has_fill_date = [](const results::DiskForecast& disk) { return disk.full_ms.has_value(); };
+      if (std::ranges::any_of(evaluation.disks, has_fill_date)) ++polls_with_fill_date;
+      if (detect::has_current_publish_sample(twins_.compact.history.series(), kLeakingTopic, evaluation.at_ms))
+        ++polls_with_publish_sample;
     }
     // The comparison proves nothing unless all paths were taken often.
     CHECK(idle > static_cast<std::size_t>(polls) / 2);
-    CHECK(with_findings > static_cast<std::size_t>(polls) / 10);
+    CHECK(findings > static_cast<std::size_t>(polls) / 10);
+    if (disks_ == Disks::kUnread) return;
+    CHECK(polls_with_fill_date > polls / 10);
+    CHECK(polls_with_publish_sample > polls / 10);
   }
 
  private:
-  static sim::ClusterOptions cluster_options(std::uint64_t seed, const sim::Scenarios& scenarios) {
+  static sim::ClusterOptions cluster_options(std::uint64_t seed, const sim::Scenarios& scenarios, Disks disks) {
     sim::ClusterOptions options;
     options.world.seed = seed;
     options.world.start_ms = kStart;
     options.scenarios = scenarios;
+    if (disks == Disks::kUnread) return options;
+    // The publish history is recorded for topics that hold 0.1% of the disks, which is about 3 MB here.
+    for (sim::BookieOptions& bookie : options.world.bookies) bookie.capacity_bytes = std::int64_t{1} << 30;
     return options;
   }
 
@@ -98,6 +122,23 @@ class Simulation {
     auto& topic = world_.find(name) != nullptr ? *world_.find(name) : world_.create_topic(name);
     connect(topic, "first");
     connect(topic, "second");
+  }
+
+  void set_up_filling_disks() {
+    twins_.reads_bookies = true;
+    twins_.thresholds.disk_window = 2h;
+    for (const char* name : {"idle/a", "idle/b", "busy/a"})
+      world_.ns(name).retention = sim::RetentionPolicy{.minutes = 30, .megabytes = -1};
+    create(kRetiredTopic);
+    create(kLeakingTopic);
+    disconnect(*world_.find(kLeakingTopic), "first");
+  }
+
+  // The retired topic gets a publish history and then loses its traffic, so that the history expires while it is idle.
+  void fill_disks(int poll) {
+    const TimeMs now = world_.now();
+    world_.find(kLeakingTopic)->publish(/*entries=*/500, /*entry_bytes=*/1024, now, now);
+    if (poll <= 50) world_.find(kRetiredTopic)->publish(/*entries=*/2000, /*entry_bytes=*/100, now, now);
   }
 
   void add_traffic(int poll) {
@@ -191,6 +232,7 @@ class Simulation {
     cluster_.faults().add(rule);
   }
 
+  Disks disks_;
   sim::Random random_;
   test::VirtualClock clock_{kStart};
   test::FaultyCluster cluster_;
@@ -224,7 +266,6 @@ void compare_on_recording(const std::string& path) {
   };
   REQUIRE(recording::RecordingReader::read_file(path, on_head, on_exchange).has_value());
   end_poll();
-  twins.require_same_scan();
 }
 
 }  // namespace
@@ -241,6 +282,10 @@ TEST_CASE("compact evaluation equals full evaluation on every recording") {
 }
 
 TEST_CASE("compact evaluation equals full evaluation under faults") { Simulation(1, sim::Scenarios::none()).run(200); }
+
+TEST_CASE("compact evaluation equals full evaluation with bookies and a retention policy") {
+  Simulation(3, sim::Scenarios::none(), Disks::kFilling).run(250);
+}
 
 TEST_CASE("compact evaluation equals full evaluation for many seeds and all workloads", "[.][long][slow]") {
   for (std::uint64_t seed = 1; seed <= 42; ++seed) {

@@ -7,7 +7,6 @@
 #include <tuple>
 #include <vector>
 
-#include "advice/advice.h"
 #include "cleanup/what_if.h"
 #include "detect/evaluate.h"
 #include "inventory/inventory.h"
@@ -15,9 +14,9 @@
 #include "report/text/json.h"
 #include "report/text/tables.h"
 #include "simulation/age_check.h"
-#include "support/build_evaluation.h"
 #include "support/catch.h"
 #include "support/faulty_cluster.h"
+#include "support/poll.h"
 
 namespace tidemark::testing {
 
@@ -31,23 +30,7 @@ struct Pipeline {
   std::string what_if() const {
     return cleanup::what_if_json(cleanup::what_if(snapshot, evaluation, std::chrono::minutes{5}));
   }
-
-  // Rows do not keep evidence, so it is compared only for cursors with a finding.
-  std::string json() const {
-    std::vector<model::CursorVerdict> cursors;
-    for (results::CursorReader reader(evaluation); const auto* cursor = reader.next();) {
-      cursors.push_back(*cursor);
-      if (!is_finding(last_known_state(*cursor))) cursors.back().details = {};
-    }
-    auto copy = build_evaluation(std::move(cursors));
-    static_cast<model::Measurements&>(copy) = evaluation;
-    copy.at_ms = evaluation.at_ms;
-    copy.findings = evaluation.findings;
-    copy.removed = evaluation.removed;
-    copy.coverage = evaluation.coverage;
-    copy.coverage_by_namespace = evaluation.coverage_by_namespace;
-    return report::findings_stream(copy, report::HealthyCursors::kInclude).rest();
-  }
+  std::string json() const { return report::findings_stream(evaluation, report::HealthyCursors::kInclude).rest(); }
 
   std::string packed_history() {
     std::string all;
@@ -82,7 +65,7 @@ class TwinPipelines {
   void end_poll() {
     reference.snapshot = *reference.inventory.end_poll();
     reference.evaluation = detect::evaluate(reference.snapshot, reference.inventory.topics(), reference.history,
-                                            patterns_, thresholds, {.detail = detect::DetailLevel::kAll});
+                                            patterns_, thresholds, {});
     auto snapshot = *compact.inventory.end_poll();
     compact.evaluation = detect::evaluate(snapshot, compact.inventory.topics(), compact.history, patterns_, thresholds,
                                           {.previous_snapshot = &compact.snapshot, .previous = &compact.evaluation});
@@ -102,7 +85,8 @@ class TwinPipelines {
         for (const auto& request : requests) {
           const auto [response, is_new] = responses.try_emplace(request.name + request.path);
           if (is_new) response->second = cluster.get(request.target, request.name, request.path);
-          inventory->on_server_time(request.name, cluster.clock().now(), now, now);
+          if (request.target == model::Target::kBroker)
+            inventory->on_server_time(request.name, cluster.clock().now(), now, now);
           std::ignore = inventory->ingest(response->second);
         }
         return !requests.empty();
@@ -112,6 +96,8 @@ class TwinPipelines {
       }
       send(scheduler.broker_stats_requests());
       inventory->reconcile();
+      while (reads_bookies && send(scheduler.bookie_requests())) {
+      }
       for (const auto& broker : inventory->state().topology.brokers()) {
         while (send(scheduler.next_inspection(broker))) {
         }
@@ -135,23 +121,10 @@ class TwinPipelines {
     require_same("table", reference.table(), compact.table());
   }
 
-  // Scans the latest poll with and without the views that DetailLevel::kReport drops.
-  void require_same_scan() {
-    const auto output = [&](detect::DetailLevel detail) {
-      Pipeline scan({});
-      scan.snapshot = reference.snapshot;
-      scan.evaluation = detect::evaluate(scan.snapshot, reference.inventory.topics(), scan.history, patterns_,
-                                         thresholds, {.detail = detail});
-      const auto steps = advice::advise({scan.snapshot, scan.evaluation}).actions;
-      return scan.table() + scan.metrics() +
-             report::findings_stream(scan.evaluation, report::HealthyCursors::kInclude, steps).rest();
-    };
-    require_same("scan", output(detect::DetailLevel::kUnhealthy), output(detect::DetailLevel::kReport));
-  }
-
   Pipeline reference;
   Pipeline compact;
   detect::Thresholds thresholds;
+  bool reads_bookies = false;  // whether poll() also sends the requests to the bookies
 
  private:
   static inventory::Options variant(inventory::Options options, bool is_compact) {

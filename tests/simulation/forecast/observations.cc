@@ -105,11 +105,9 @@ class Monitor {
     const bool reads_topics = !snapshot_ || at - topics_read_ms_ >= kTopicReadInterval;
     if (reads_topics) topics_read_ms_ = at;
     auto snapshot = source_->poll_with_bookies(at, reads_topics);
-    const detect::EvaluateOptions options{
-        .detail = options_.single_scan ? detect::DetailLevel::kUnhealthy : detect::DetailLevel::kFindings,
-        .previous_snapshot = snapshot_.get(),
-        .previous = evaluation_.get(),
-        .cluster_rule_prefix = traces_ ? "disk_" : "disk_full_forecast"};
+    const detect::EvaluateOptions options{.previous_snapshot = snapshot_.get(),
+                                          .previous = evaluation_.get(),
+                                          .cluster_rule_prefix = traces_ ? "disk_" : "disk_full_forecast"};
     evaluation_ = std::make_unique<const results::Evaluation>(
         detect::evaluate(*snapshot, source_->inventory().topics(), *history_, patterns_, thresholds_, options));
     snapshot_ = std::move(snapshot);
@@ -122,8 +120,7 @@ class Monitor {
   // Requires an earlier poll.
   void restart(bool keeps_state) {
     testing::Poll last_poll{*snapshot_, {}, true};
-    auto& topics = source_->inventory().topics();
-    for (std::size_t i = 0; i < topics.size(); ++i) last_poll.topics.push_back(topics.view(i));
+    last_poll.topics = testing::take_views(source_->inventory().topics());
     evaluation_.reset();
     snapshot_.reset();
     auto& inventory = source_.emplace(cluster_, clock_, options_).inventory();

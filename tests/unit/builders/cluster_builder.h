@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "support/build_evaluation.h"
 #include "support/catch.h"
 #include "support/evaluate.h"
 #include "unit/builders/cursor_builder.h"
@@ -16,7 +17,6 @@ namespace tidemark::testing {
 struct PolledCluster {
   history::History history;
   detect::Thresholds thresholds;
-  detect::EvaluateOptions options{.detail = detect::DetailLevel::kAll};
   Poll snapshot;
   model::NamespaceView ns;
 
@@ -33,7 +33,10 @@ struct PolledCluster {
     snapshot.at_ms = now;
     const auto patterns = detect::Patterns::compile(thresholds);
     REQUIRE(patterns.has_value());
-    return testing::evaluate(snapshot, history, *patterns, thresholds, options);
+    Evaluated result = testing::evaluate(snapshot, history, *patterns, thresholds);
+    // Many tests keep a verdict without its evaluation.
+    for (model::CursorVerdict& verdict : result.cursors) intern_names(verdict);
+    return result;
   }
 };
 

@@ -489,4 +489,15 @@ TEST_CASE("shard 0 reports the findings about bookies, and a namespace's own sha
   CHECK(findings_of(evaluation, "expiration_legacy_zero").size() == (index == 1 ? 1 : 0));
 }
 
+TEST_CASE("find_view returns the brokers' data about a healthy topic") {
+  SubscriptionBuilder sub;
+  const Evaluated evaluation = sub.poll(kStart, {.mark_delete = kCaughtUp, .consumers = 1});
+  REQUIRE(evaluation.cursors.at(0).state == State::kOk);
+  for (const model::Finding& finding : evaluation.findings) REQUIRE_FALSE(finding.topic);
+  const std::shared_ptr<const model::TopicView> view = evaluation.find_view(sub.topic.name);
+  REQUIRE(view != nullptr);
+  CHECK(view->ledgers.list().size() == 3);
+  CHECK((view->cursors.at(0).mark_delete == kCaughtUp));
+}
+
 }  // namespace evaluate_test

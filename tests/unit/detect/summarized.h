@@ -23,7 +23,7 @@ inline results::Evaluation summarized(const Poll& poll, std::vector<model::Curso
     }
   }
   verdicts.resize(count);
-  return build_evaluation(std::move(verdicts), poll, all_packed);
+  return build_evaluation(std::move(verdicts), poll);
 }
 
 }  // namespace tidemark::testing

@@ -1,6 +1,5 @@
 #include "report/metrics/cardinality_limiter.h"
 
-#include "support/build_evaluation.h"
 #include "support/catch.h"
 #include "unit/report/samples.h"
 
@@ -40,7 +39,8 @@ TEST_CASE("the limiter selects the cursors with the most reclaimable bytes and c
              cursor("o", /*reclaimable=*/99, State::kOk),
              cursor("u", /*reclaimable=*/99, State::kUnknown),
              reader};
-  const auto selection = limiter.select(evaluation_of(cursors), /*max=*/2, /*now=*/0);
+  const results::Evaluation evaluation = evaluation_of(cursors);
+  const auto selection = limiter.select(evaluation, /*max=*/2, /*now=*/0);
   CHECK(names(selection) == "bc");
   CHECK(selection.suppressed == 1);
   CHECK(names(limiter.select(evaluation_of(cursors), /*max=*/0, 100 * kHour)).empty());
@@ -52,19 +52,12 @@ TEST_CASE("a selected cursor keeps its series for a day after it recovers") {
   cursors = {cursor("a", /*reclaimable=*/10), cursor("b", /*reclaimable=*/5)};
   CHECK(names(limiter.select(evaluation_of(cursors), /*max=*/2, /*now=*/0)) == "ab");
   cursors[0].state = State::kOk;
-  const auto later = limiter.select(evaluation_of(cursors), /*max=*/2, 23 * kHour);
+  const results::Evaluation recovered = evaluation_of(cursors);
+  const auto later = limiter.select(recovered, /*max=*/2, 23 * kHour);
   CHECK(names(later) == "ab");
   CHECK(later.suppressed == 0);
   CHECK(names(limiter.select(evaluation_of(cursors), /*max=*/2, 24 * kHour)) == "b");
   CHECK(names(limiter.select(evaluation_of(cursors), /*max=*/2, 25 * kHour)) == "b");
-}
-
-TEST_CASE("a recovered cursor keeps its series even if the evaluation stores its healthy topic in packed form") {
-  CardinalityLimiter limiter;
-  CHECK(names(limiter.select(evaluation_of({cursor("a", /*reclaimable=*/10)}), /*max=*/1, /*now=*/0)) == "a");
-  const auto recovered =
-      testing::build_evaluation({cursor("a", /*reclaimable=*/0, State::kOk)}, {}, testing::all_packed);
-  CHECK(names(limiter.select(recovered, /*max=*/1, kHour)) == "a");
 }
 
 TEST_CASE("a cursor taken over from another instance keeps its series for a day") {

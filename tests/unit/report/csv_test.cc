@@ -65,8 +65,13 @@ TEST_CASE("CSV has one CRLF-terminated row per cursor") {
   cursor.created_ms = std::nullopt;
   cursor.offloaded = model::OffloadedBytes{.pinned = 600};
   cursor.silence = model::Silence{.reason = "kept, by law", .until_ms = 1767225600000};
-  const auto evaluation = report_samples::evaluation_of({cursor});
-  CHECK(csv_rows(evaluation) ==
+  std::vector<model::CursorVerdict> tied(3, cursor);
+  tied[0].cursor = "a";
+  tied[1].cursor = "b";
+  const std::string rows = csv_rows(report_samples::evaluation_of(tied));
+  CHECK(std::ranges::count(rows, '\n') == 3);
+  const std::string last_row = rows.substr(rows.rfind("1736467200000,persistent"));
+  CHECK(last_row ==
         "1736467200000,persistent://t/n/x,s,subscription,ack_hole,,1736380800000,warning,none,named,s,,1735689600000,,"
         "777600,777601.5,observed,101,-1,107,3,0,42,42,1000,0,,2,100,15,5,'-consumer,false,"
         "\"5 unacknowledged entries hold back 90 acknowledged entries. Cursor has not advanced for 9d and pins "
@@ -80,7 +85,7 @@ TEST_CASE("CSV has one CRLF-terminated row per cursor") {
       "reclaimable_bookie_bytes,reclaimable_offloaded_bytes,topic_reclaimable_bookie_bytes,"
       "topic_reclaimable_offloaded_bytes,protection,age_confirmed,backlog_age_seconds,measured_ms\r\n"));
   // Three of the row's commas are inside quoted fields.
-  CHECK(std::ranges::count(header, ',') == std::ranges::count(csv_rows(evaluation), ',') - 3);
+  CHECK(std::ranges::count(header, ',') == std::ranges::count(last_row, ',') - 3);
 }
 
 }  // namespace csv_test

@@ -33,7 +33,7 @@ results::Topic idle_topic(const std::string& name, TimeMs now) {
 // Adds the result of idle_topic(), as an evaluation in the poll at `now` does.
 void add_idle_topic(results::Builder& builder, const std::string& name, TimeMs now) {
   results::Topic topic = idle_topic(name, now);
-  builder.add(topic);
+  builder.add(topic, model::TopicView{});
 }
 
 }  // namespace

@@ -1,6 +1,6 @@
 #include "results/evaluation.h"
 
-#include "model/compact/verdict_codec.h"
+#include "model/compact/codecs.h"
 #include "model/consumer_identity.h"
 #include "unit/results/verdicts.h"
 
@@ -25,7 +25,7 @@ std::vector<CursorVerdict> interleaved() {
           verdict("a-partition-archive", "s", State::kOk)};
 }
 
-// Serializes a verdict for comparison. The result omits `details` and the content of `tie`.
+// Serializes a verdict for comparison. The result omits the content of `tie`.
 std::string encoded(const CursorVerdict& cursor) {
   model::ByteWriter out;
   out.write(cursor);
@@ -46,7 +46,7 @@ TEST_CASE("an empty evaluation has no topics and no totals") {
 }
 
 TEST_CASE("partitions are merged although other topics sort between them") {
-  const auto evaluation = build(interleaved(), generate_detail_modes());
+  const auto evaluation = build(interleaved());
   CHECK(subscriptions_of(evaluation) ==
         "a:only a:s a-partition-1-DLQ:s a-partition-1-DLQ-RETRY:s a-partition-archive:s");
   CHECK(evaluation.totals().subscriptions.by_state.total() == 5);
@@ -72,19 +72,19 @@ TEST_CASE("partitions are merged although other topics sort between them") {
 }
 
 TEST_CASE("topics are found by their exact name") {
-  const auto is_detailed = generate_detail_modes();
-  const auto evaluation = build(interleaved(), is_detailed);
+  const auto evaluation = build(interleaved());
   for (const auto& cursor : interleaved()) {
     const auto topic = evaluation.find_topic(cursor.topic);
     REQUIRE(topic != nullptr);
     CHECK(topic->name == cursor.topic);
     CHECK(topic->find(cursor.cursor)->state == cursor.state);
     CHECK(topic->find("p") == nullptr);
-    CHECK((topic->view != nullptr) == is_detailed(cursor.topic));
-    CHECK(evaluation.find_view(cursor.topic) == topic->view.get());
+    CHECK(evaluation.find_view(cursor.topic)->name == cursor.topic);
   }
-  for (const auto* name : {"", "a", "a-partition-", "a-partition-3", "b"})
+  for (const auto* name : {"", "a", "a-partition-", "a-partition-3", "b"}) {
     CHECK(evaluation.find_topic(topic_name(name)) == nullptr);
+    CHECK(evaluation.find_view(topic_name(name)) == nullptr);
+  }
   CHECK(evaluation.partitions_of(topic_name("a")) == Names{topic_name("a-partition-0"), topic_name("a-partition-1"),
                                                            topic_name("a-partition-10"), topic_name("a-partition-2")});
   CHECK(evaluation.partitions_of(topic_name("a-partition-archive")) == Names{topic_name("a-partition-archive")});
@@ -101,7 +101,7 @@ TEST_CASE("each field of results::Filter selects the matching subscriptions and 
   cursors[3].protection = model::Protection::kFunction;
   cursors[4].kind = model::CursorKind::kReplicator;
   cursors[5].kind = model::CursorKind::kReader;
-  const auto evaluation = build(cursors, generate_detail_modes());
+  const auto evaluation = build(cursors);
   const auto check = [&](const results::Filter& filter, const std::string& subscriptions, const char* read = nullptr) {
     CHECK(subscriptions_of(evaluation, filter) == subscriptions);
     CHECK(cursors_of(evaluation, filter) == (read != nullptr ? read : subscriptions));
@@ -145,7 +145,7 @@ TEST_CASE("a healthy subscription counts once, whichever partitions it is on") {
   const auto count = [](const std::vector<std::pair<std::string, std::string>>& names) {
     std::vector<CursorVerdict> cursors;
     for (const auto& [topic, name] : names) cursors.push_back(verdict(topic, name, State::kOk));
-    return build(cursors, [](std::string_view) { return false; }).totals().subscriptions.by_state[State::kOk];
+    return build(cursors).totals().subscriptions.by_state[State::kOk];
   };
   CHECK(count({{"x-partition-0", "a"}, {"x-partition-1", "a"}, {"x-partition-2", "a"}}) == 1);
   CHECK(count({{"x-partition-0", "a"}, {"x-partition-1", "b"}, {"x-partition-2", "b"}}) == 2);
@@ -153,11 +153,38 @@ TEST_CASE("a healthy subscription counts once, whichever partitions it is on") {
   CHECK(count({{"x", "a"}, {"x-partition-0", "a"}, {"x-partition-1", "b"}}) == 3);
 }
 
-// An evaluation stores a topic either with all details or in a packed form that saves memory.
-TEST_CASE("the detailed filter returns subscriptions from all partitions if one partition has details") {
-  const auto evaluation = build(interleaved(), [](auto topic) { return topic.ends_with("/a-partition-10"); });
-  CHECK(subscriptions_of(evaluation, {.detailed = true}) == "a:only a:s");
-  CHECK(cursors_of(evaluation, {.detailed = true}) == "a-partition-10:s");
+TEST_CASE("find_subscription does not merge a partitioned and a non-partitioned topic of the same name") {
+  const auto evaluation = build({verdict("x", "both"), verdict("x", "plain"), verdict("x-partition-0", "both"),
+                                 verdict("x-partition-1", "both")});
+  CHECK(evaluation.find_subscription(topic_name("x"), "both").value().partitions.count == 2);
+  CHECK(evaluation.find_subscription(topic_name("x"), "plain").value().topic == topic_name("x"));
+}
+
+// Unpacking a topic for each of its subscriptions would take quadratic time.
+TEST_CASE("many lookups on a topic with many subscriptions unpack it once") {
+  std::vector<CursorVerdict> cursors;
+  for (const char* partition : {"a-partition-0", "a-partition-1"}) {
+    for (int i = 0; i < 100; ++i) {
+      CursorVerdict& cursor = cursors.emplace_back(verdict(partition, std::to_string(i)));
+      cursor.last_consumer = std::make_shared<const model::ConsumerIdentity>();
+    }
+  }
+  cursors.push_back(verdict("b", "s"));
+  const results::Evaluation evaluation = build(cursors);
+  const results::TopicPtr first = evaluation.find_topic(topic_name("a-partition-0"));
+  const results::TopicPtr second = evaluation.find_topic(topic_name("a-partition-1"));
+  REQUIRE(first->cursors.size() == 100);
+  for (const CursorVerdict& cursor : first->cursors) {
+    CHECK(evaluation.find_topic(first->name) == first);
+    CHECK(evaluation.find_topic(second->name) == second);
+    // Each unpacking allocates the consumer anew, whereas a copy of a verdict shares it.
+    const results::Subscription merged = evaluation.find_subscription(topic_name("a"), cursor.cursor).value();
+    CHECK(merged.last_consumer == cursor.last_consumer);
+  }
+
+  // Only the most recent topic stays unpacked.
+  REQUIRE(evaluation.find_topic(topic_name("b")) != nullptr);
+  CHECK(evaluation.find_topic(first->name) != first);
 }
 
 TEST_CASE("a cursor reader skips topics without cursors and can be moved") {
@@ -167,8 +194,7 @@ TEST_CASE("a cursor reader skips topics without cursors and can be moved") {
     view->name = topic_name(name);
     poll.topics.push_back(view);
   }
-  const auto evaluation =
-      build_evaluation({verdict("b", "1"), verdict("b", "2"), verdict("d", "3")}, poll, generate_detail_modes());
+  const auto evaluation = build_evaluation({verdict("b", "1"), verdict("b", "2"), verdict("d", "3")}, poll);
   auto first = std::make_unique<results::CursorReader>(evaluation);
   CHECK(first->next()->cursor == "1");
   auto second = std::move(*first);
@@ -179,7 +205,7 @@ TEST_CASE("a cursor reader skips topics without cursors and can be moved") {
   CHECK(second.next() == nullptr);
 }
 
-TEST_CASE("CursorReader returns each verdict unchanged, whether its topic is stored detailed or packed") {
+TEST_CASE("CursorReader returns each verdict unchanged") {
   auto full = verdict("a", "full", State::kUnknown);
   full.last_state = State::kAckHole;
   full.drain = model::Drain::kTtl;
@@ -211,7 +237,7 @@ TEST_CASE("CursorReader returns each verdict unchanged, whether its topic is sto
     cursor.inactivity = {time, time, time};
     cursor.age.since_ms = cursor.age.low_ms = cursor.age.high_ms = time;
   }
-  const auto evaluation = build(cursors, generate_detail_modes());
+  const auto evaluation = build(cursors);
   results::CursorReader reader(evaluation);
   for (const auto& expected : cursors) {
     INFO(expected.cursor);
@@ -245,7 +271,7 @@ TEST_CASE("totals count the bytes that several cursors pin once, and a partition
   cursors[6].on_shadow_topic = true;
   cursors[7].pinned_bytes = std::nullopt;
   cursors[7].stale = true;
-  const auto evaluation = build(cursors, generate_detail_modes());
+  const auto evaluation = build(cursors);
 
   REQUIRE(evaluation.namespaces().size() == 2);
   const auto& ns = evaluation.namespaces().at("t/n");
@@ -269,8 +295,7 @@ TEST_CASE("totals count the bytes that several cursors pin once, and a partition
 }
 
 TEST_CASE("namespace totals are correct if a topic of another namespace sorts between its topics") {
-  const auto evaluation =
-      build({verdict("a/b/a", "s"), verdict("a/b/c/d", "s"), verdict("a/b/e", "s")}, generate_detail_modes());
+  const auto evaluation = build({verdict("a/b/a", "s"), verdict("a/b/c/d", "s"), verdict("a/b/e", "s")});
   CHECK(evaluation.namespaces().at("a/b").subscriptions.by_state.total() == 2);
   CHECK(evaluation.namespaces().at("a/b/c").subscriptions.by_state.total() == 1);
   CHECK(subscriptions_of(evaluation, {.ns = "a/b"}) == "a:s e:s");

@@ -27,8 +27,8 @@ CursorVerdict idle(CursorVerdict cursor) {
 
 // Returns "NAME=FREED_BYTES" for each group, in ranking order. If a group pins the same ledgers as other groups,
 // "+OTHER_NAMES=BYTES_FREED_TOGETHER" follows.
-std::string ranking_of(const std::vector<CursorVerdict>& cursors, const IsDetailed& storage) {
-  const auto evaluation = build(cursors, storage);
+std::string ranking_of(const std::vector<CursorVerdict>& cursors) {
+  const auto evaluation = build(cursors);
   std::string text;
   for (const auto& group : results::ranked_groups(evaluation, {})) {
     text += (text.empty() ? "" : " ") + group.worst.group + "=";
@@ -44,21 +44,21 @@ std::string ranking_of(const std::vector<CursorVerdict>& cursors, const IsDetail
 
 // "g=900+h=1000" means that removing group g frees 900 bytes, and removing it together with h frees 1000.
 TEST_CASE("removing a subscription group frees the ledgers before the slowest remaining cursor") {
-  const auto storage = generate_detail_modes();
-  const auto ranking = [&](const std::vector<CursorVerdict>& cursors) { return ranking_of(cursors, storage); };
-  CHECK(ranking({leftover("a", "g", /*passed_bytes=*/0), leftover("b", "g", /*passed_bytes=*/100)}) == "g=1000");
-  CHECK(ranking({leftover("a", "g", /*passed_bytes=*/0), leftover("b", "g", /*passed_bytes=*/100),
-                 leftover("h", "h", /*passed_bytes=*/900)}) == "g=900+h=1000 h=0+g=1000");
-  CHECK(ranking({leftover("g", "g", /*passed_bytes=*/0), leftover("h", "h", /*passed_bytes=*/1000)}) == "g=1000 h=0");
-  CHECK(ranking({leftover("a", "g", /*passed_bytes=*/0), idle(leftover("b", "g", /*passed_bytes=*/600))}) == "g=600");
-  CHECK(ranking({idle(leftover("a", "g", /*passed_bytes=*/0)), idle(leftover("b", "g", /*passed_bytes=*/600))}) ==
+  CHECK(ranking_of({leftover("a", "g", /*passed_bytes=*/0), leftover("b", "g", /*passed_bytes=*/100)}) == "g=1000");
+  CHECK(ranking_of({leftover("a", "g", /*passed_bytes=*/0), leftover("b", "g", /*passed_bytes=*/100),
+                    leftover("h", "h", /*passed_bytes=*/900)}) == "g=900+h=1000 h=0+g=1000");
+  CHECK(ranking_of({leftover("g", "g", /*passed_bytes=*/0), leftover("h", "h", /*passed_bytes=*/1000)}) ==
+        "g=1000 h=0");
+  CHECK(ranking_of({leftover("a", "g", /*passed_bytes=*/0), idle(leftover("b", "g", /*passed_bytes=*/600))}) ==
+        "g=600");
+  CHECK(ranking_of({idle(leftover("a", "g", /*passed_bytes=*/0)), idle(leftover("b", "g", /*passed_bytes=*/600))}) ==
         "g=1000");
   auto silenced = leftover("b", "g", /*passed_bytes=*/300);
   silenced.silence = model::Silence{.reason = "kept"};
-  CHECK(ranking({leftover("a", "g", /*passed_bytes=*/0), silenced}) == "g=300");
+  CHECK(ranking_of({leftover("a", "g", /*passed_bytes=*/0), silenced}) == "g=300");
   auto unsized = leftover("a", "g", /*passed_bytes=*/0);
   unsized.freed_without_any_cursor_bytes = std::nullopt;
-  CHECK(ranking({unsized}) == "g=?");
+  CHECK(ranking_of({unsized}) == "g=?");
 }
 
 // "g=0+f+h=2000" means that removing group g frees nothing, and removing it together with f and h frees 2000 bytes.
@@ -66,16 +66,15 @@ TEST_CASE("groups that free nothing alone are ranked by the bytes that they free
   auto small = leftover("a", "a", /*passed_bytes=*/0, "small");
   small.freed_without_any_cursor_bytes = 10;
   CHECK(ranking_of({small, leftover("f", "f", /*passed_bytes=*/0), leftover("g", "g", /*passed_bytes=*/0),
-                    leftover("g", "g", /*passed_bytes=*/0, "y"), leftover("h", "h", /*passed_bytes=*/0, "y")},
-                   generate_detail_modes()) == "g=0+f+h=2000 f=0+g+h=2000 h=0+f+g=2000 a=10");
+                    leftover("g", "g", /*passed_bytes=*/0, "y"), leftover("h", "h", /*passed_bytes=*/0, "y")}) ==
+        "g=0+f+h=2000 f=0+g+h=2000 h=0+f+g=2000 a=10");
 }
 
 // "g=10+h=1000" means that removing group g frees 10 bytes, and removing it together with h frees 1000.
 TEST_CASE("an abandoned group lists an idle group as overlapping only if that group pins most of the same bytes") {
-  const auto storage = generate_detail_modes();
-  CHECK(ranking_of({leftover("g", "g", /*passed_bytes=*/0), idle(leftover("h", "h", /*passed_bytes=*/990))}, storage) ==
+  CHECK(ranking_of({leftover("g", "g", /*passed_bytes=*/0), idle(leftover("h", "h", /*passed_bytes=*/990))}) ==
         "g=990 h=0+g=1000");
-  CHECK(ranking_of({leftover("g", "g", /*passed_bytes=*/0), idle(leftover("h", "h", /*passed_bytes=*/10))}, storage) ==
+  CHECK(ranking_of({leftover("g", "g", /*passed_bytes=*/0), idle(leftover("h", "h", /*passed_bytes=*/10))}) ==
         "g=10+h=1000 h=0+g=1000");
 }
 
@@ -95,7 +94,7 @@ TEST_CASE("a group counts each subscription and each topic once") {
   cursors[3].pinned_bytes = 5000;
   cursors[4].protection = model::Protection::kDeadLetter;
   cursors[4].age.evidence_kind = model::EvidenceKind::kBounded;
-  const auto evaluation = build(cursors, generate_detail_modes());
+  const auto evaluation = build(cursors);
 
   const auto groups = find_groups(evaluation, {});
   REQUIRE(groups.size() == 2);
@@ -137,15 +136,14 @@ TEST_CASE("a partitioned subscription adds to the reclaimable total only if its 
   other.state = GENERATE(State::kSuspect, State::kIdle);
   other.consumer_gone = GENERATE(true, false);
   other.topic_reclaimable_bytes = is_plannable(other) ? 1000 : 0;
-  CHECK(build({old, other}, generate_detail_modes()).totals().pinned.reclaimable_bytes ==
-        (other.consumer_gone ? 2000 : 0));
+  CHECK(build({old, other}).totals().pinned.reclaimable_bytes == (other.consumer_gone ? 2000 : 0));
 }
 
 TEST_CASE("a group counts all its topics but lists only the five largest") {
   std::vector<CursorVerdict> cursors;
   for (const int size : {3, 7, 1, 5, 2, 6, 4})
     cursors.emplace_back(verdict(std::to_string(cursors.size()), "s")).pinned_bytes = size;
-  const auto evaluation = build(cursors, generate_detail_modes());
+  const auto evaluation = build(cursors);
   const auto group = find_groups(evaluation, {}).at({"t/n", "s"});
   CHECK(group.topics == 7);
   std::vector<std::int64_t> sizes;
@@ -161,7 +159,7 @@ TEST_CASE("subscriptions that have a consumer or exceed the limit on groups are 
                       leftover("w-1", "w-*", /*passed_bytes=*/0),
                       verdict("y", "named-1"),
                       leftover("v-2", "v-*", /*passed_bytes=*/0, "y")};
-  const auto evaluation = build(cursors, generate_detail_modes());
+  const auto evaluation = build(cursors);
   std::string ungrouped;
   const auto add = [&](const auto& one) { append_name(ungrouped, one.topic, one.cursor); };
   CHECK(find_groups(evaluation, {.ungrouped = add}).size() == 4);

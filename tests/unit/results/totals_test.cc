@@ -28,7 +28,7 @@ TEST_CASE("the cluster totals are the exact sums of many similar topics") {
     totals.stored[results::StorageCause::kRetention] = bytes;
     totals.extra_copies_bytes = 2 * bytes;
     builder.start(name);
-    builder.add(topic);
+    builder.add(topic, model::TopicView{});
     all_bytes += bytes;
   }
   std::move(builder).finish(model::Snapshot{});

@@ -44,16 +44,10 @@ inline model::StateSet states(std::initializer_list<State> list) {
   return set;
 }
 
-inline results::Evaluation build(const std::vector<CursorVerdict>& cursors, const IsDetailed& is_detailed) {
+inline results::Evaluation build(const std::vector<CursorVerdict>& cursors) {
   Poll poll;
   poll.at_ms = kNow;
-  return build_evaluation(cursors, poll, is_detailed);
-}
-
-// Runs the test case three times: with all topics detailed, all packed, and both mixed among partitions.
-inline IsDetailed generate_detail_modes() {
-  const auto storage = GENERATE(0, 1, 2);
-  return [storage](std::string_view topic) { return storage == 2 ? topic.back() % 2 == 0 : storage == 1; };
+  return build_evaluation(cursors, poll);
 }
 
 // Appends " TOPIC:CURSOR", with only the last part of the topic name.

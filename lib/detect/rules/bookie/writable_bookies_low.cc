@@ -13,14 +13,11 @@ namespace {
 // Returns the names of the topics that could not create a ledger.
 std::vector<std::string_view> failing_topics(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
   std::vector<std::string_view> failing;
-  for (const auto& detailed : evaluation.detailed_topics()) {
-    if (!detailed->needed_by_rule) continue;
-    const auto& topic = detailed->view;
-    const bool fresh =
-        snapshot.at_ms - topic->internal_stats_at_ms <= (topic->refresh_interval + 2 * snapshot.interval).count();
-    if (!topic->last_ledger_failed || !fresh || topic->loaded == model::Loaded::kNo) continue;
-    failing.emplace_back(topic->name);
-  }
+  for_each_needed_topic(evaluation, [&](const model::TopicView& view, const results::Topic& topic) {
+    const Duration max_age = view.refresh_interval + 2 * snapshot.interval;
+    const bool is_fresh = snapshot.at_ms - view.internal_stats_at_ms <= max_age.count();
+    if (view.last_ledger_failed && is_fresh && view.loaded != model::Loaded::kNo) failing.push_back(topic.name);
+  });
   return failing;
 }
 

@@ -78,7 +78,7 @@ bool is_inactive(const model::CursorVerdict& verdict) {
 
 // The subscriptions of one namespace that should have expired, and did not for the same reason.
 struct UnexpiredGroup {
-  std::set<std::pair<std::string_view, std::string_view>> subscriptions;  // topic without "-partition-N", and name
+  std::set<std::pair<std::string, std::string>> subscriptions;  // topic without "-partition-N", and name
   // How often a subscription's topic was loaded since the subscription was last active; the maximum in this group.
   std::int64_t loads = 0;
   TimeMs inactive_since = 0;
@@ -151,14 +151,13 @@ void report_unexpired_group(const ClusterContext& c, const std::string& ns, std:
 
 void check(const ClusterContext& c, RuleOutput& out) {
   UnexpiredGroups groups;
-  for (const auto& topic : c.evaluation.detailed_topics()) {
-    if (!topic->needed_by_rule) continue;
-    const auto topic_history = c.history.unpack_topic(topic->name).value_or(history::Topic{});
-    for (const auto& survivor : find_unexpired_subscriptions(c.snapshot, *topic->view, topic->cursors)) {
+  for_each_needed_topic(c.evaluation, [&](const model::TopicView& view, const results::Topic& topic) {
+    const history::Topic topic_history = c.history.unpack_topic(topic.name).value_or(history::Topic{});
+    for (const auto& survivor : find_unexpired_subscriptions(c.snapshot, view, topic.cursors)) {
       if (const auto cause = diagnose_missed_expiration(c.snapshot, survivor, topic_history))
         add_to_group(groups[{survivor.topic.ns, cause->name}], survivor, *cause);
     }
-  }
+  });
   for (const auto& [key, group] : groups) report_unexpired_group(c, key.first, key.second, group, out);
 }
 

@@ -99,7 +99,9 @@ bool may_have_overdue_data(const model::Snapshot& snapshot, const model::TopicVi
 
 // The oldest data in a namespace that has outlived its TTL or retention, and the number of topics with such data.
 struct OldestOverdueData {
-  OverdueData old;
+  OverdueData old;  // its pointer `topic` is null
+  std::string topic;
+  bool is_loaded = false;
   std::int64_t topics = 0;
 };
 
@@ -110,7 +112,11 @@ void record_overdue_data(OverdueDataByCause& by_cause, const std::string& cause,
   if (!old) return;
   auto& worst = by_cause[{old->topic->ns, cause}];
   ++worst.topics;
-  if (worst.old.topic == nullptr || old->written_ms < worst.old.written_ms) worst.old = std::move(*old);
+  if (worst.topics > 1 && worst.old.written_ms <= old->written_ms) return;
+  worst.topic = old->topic->name;
+  worst.is_loaded = old->topic->loaded != model::Loaded::kNo;
+  worst.old = std::move(*old);
+  worst.old.topic = nullptr;
 }
 
 void report_overdue_data(const std::string& ns, const std::string& cause, const OldestOverdueData& worst,
@@ -127,8 +133,8 @@ void report_overdue_data(const std::string& ns, const std::string& cause, const 
                      {"oldest_ms", old.written_ms},
                      {"allowed_seconds", std::chrono::duration_cast<std::chrono::seconds>(old.allowed).count()},
                      {"topics", worst.topics},
-                     {"worst_topic", old.topic->name},
-                     {"worst_topic_loaded", old.topic->loaded != model::Loaded::kNo}};
+                     {"worst_topic", worst.topic},
+                     {"worst_topic_loaded", worst.is_loaded}};
   if (!old.cursor.empty()) finding.details.emplace_back("worst_cursor", old.cursor);
 }
 
@@ -142,17 +148,15 @@ bool has_overdue_data(const TopicContext& c) {
 
 void check(const ClusterContext& c, RuleOutput& out) {
   OverdueDataByCause by_cause;
-  for (const auto& detailed : c.evaluation.detailed_topics()) {
-    if (!detailed->needed_by_rule) continue;
-    const auto& topic = detailed->view;
-    const auto lifetime = allowed_data_lifetime(c.snapshot, *topic);
-    if (!may_have_overdue_data(c.snapshot, *topic, lifetime)) continue;
-    const auto topic_history = c.history.unpack_topic(topic->name);
-    if (!topic_history) continue;
-    record_overdue_data(by_cause, "unacknowledged", find_overdue_backlog(c, *topic, *topic_history, lifetime));
+  for_each_needed_topic(c.evaluation, [&](const model::TopicView& topic, const results::Topic& /*result*/) {
+    const Lifetime lifetime = allowed_data_lifetime(c.snapshot, topic);
+    if (!may_have_overdue_data(c.snapshot, topic, lifetime)) return;
+    const std::optional<history::Topic> topic_history = c.history.unpack_topic(topic.name);
+    if (!topic_history) return;
+    record_overdue_data(by_cause, "unacknowledged", find_overdue_backlog(c, topic, *topic_history, lifetime));
     record_overdue_data(by_cause, "acknowledged",
-                        find_overdue_ledger(c, *topic, topic_history->topic_level, *lifetime.acknowledged));
-  }
+                        find_overdue_ledger(c, topic, topic_history->topic_level, *lifetime.acknowledged));
+  });
   for (const auto& [key, worst] : by_cause) report_overdue_data(key.first, key.second, worst, out);
 }
 

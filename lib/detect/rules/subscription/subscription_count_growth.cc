@@ -44,7 +44,7 @@ bool is_expected_to_return(const results::Subscription& subscription, Duration u
 
 std::map<std::string, LeftoversByNamePattern> leftovers_by_namespace(const ClusterContext& c) {
   std::map<std::string, LeftoversByNamePattern> namespaces;
-  const results::Filter filter{.states = model::StateSet::where(model::is_consumerless), .detailed = true};
+  const results::Filter filter{.states = model::StateSet::where(model::is_consumerless)};
   c.evaluation.for_each_subscription(filter, [&](const results::Subscription& one) {
     if (results::group_of(one).empty() || one.connection == model::Connection::kConnected || is_muted(one) ||
         !one.created_ms)

@@ -128,10 +128,9 @@ TEST_CASE("expiration_ineffective counts a subscription on a partitioned topic o
   CHECK(found[0].summary.starts_with("1 subscription did not expire"));
 }
 
-TEST_CASE("expiration_ineffective names the inactive partition when healthy partitions are stored without details") {
+TEST_CASE("expiration_ineffective names the inactive partition when the other partitions are healthy") {
   const int inactive = GENERATE(0, 1, 2);
   ExpiringSubscription cluster("4.0.7");
-  cluster.options.detail = detect::DetailLevel::kFindings;
   cluster.thresholds = {};  // the open ledger of a healthy partition is then too small for a finding
   cluster.cursor.replicated = true;
   const auto consume_others = [&](int partition, model::TopicView& view) {
@@ -143,7 +142,7 @@ TEST_CASE("expiration_ineffective names the inactive partition when healthy part
   };
   Evaluated evaluation;
   for (int hour = 0; hour <= 25; ++hour) evaluation = cluster.poll_partitions(kStart + hour * kHour, 3, consume_others);
-  REQUIRE(evaluation.detailed_topics().size() == 1);
+  REQUIRE(evaluation.totals().cursors[model::State::kOk] == 2);
   const auto found = findings_of(evaluation, "expiration_ineffective");
   REQUIRE(found.size() == 1);
   CHECK(detail_of<std::int64_t>(found[0], "subscriptions") == 1);

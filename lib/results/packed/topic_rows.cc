@@ -1,0 +1,35 @@
+#include "results/packed/topic_rows.h"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include "base/sorted.h"
+#include "model/names.h"
+
+namespace tidemark::results {
+
+TopicRows::TopicRows(std::vector<TopicRow> rows, TimeMs at_ms) : rows_(std::move(rows)), at_ms_(at_ms) {}
+
+std::span<const TopicRow> TopicRows::starting_with(std::string_view prefix) const {
+  if (prefix.empty()) return rows_;
+  const auto start_of_name = [&](const TopicRow& row) { return row.name().substr(0, prefix.size()); };
+  return std::ranges::equal_range(rows_, prefix, {}, start_of_name);
+}
+
+const TopicRow* TopicRows::find(std::string_view name) const { return find_sorted(rows_, name, &TopicRow::name); }
+
+TopicPtr TopicRows::unpack(const TopicRow& row) const {
+  const std::string_view topic = model::without_partition(row.name());
+  const std::lock_guard lock(mutex_);
+  if (topic != recent_topic_) recent_partitions_.clear();
+  recent_topic_ = topic;
+  TopicPtr& partition = recent_partitions_[&row];
+  if (partition) return partition;
+  const std::shared_ptr<Topic> unpacked = std::make_shared<Topic>();
+  row.unpack(at_ms_, *unpacked);
+  partition = unpacked;
+  return partition;
+}
+
+}  // namespace tidemark::results

@@ -1,0 +1,35 @@
+#pragma once
+
+#include <map>
+#include <mutex>
+#include <span>
+#include <string_view>
+#include <vector>
+
+#include "results/packed/topic_row.h"
+
+namespace tidemark::results {
+
+// The rows of all topics of one poll. Thread-safe.
+class TopicRows {
+ public:
+  // `rows` must be sorted by name. `at_ms` is the time of the poll.
+  TopicRows(std::vector<TopicRow> rows, TimeMs at_ms);
+
+  // Returns the rows whose names start with `prefix`.
+  std::span<const TopicRow> starting_with(std::string_view prefix) const;
+  // Returns nullptr if the topic has no row.
+  const TopicRow* find(std::string_view name) const;
+  // Unpacks one of the rows. Many outputs look up a topic once for each of its subscriptions, so the partitions of the
+  // most recent topic stay unpacked.
+  TopicPtr unpack(const TopicRow& row) const;
+
+ private:
+  const std::vector<TopicRow> rows_;
+  const TimeMs at_ms_;
+  mutable std::mutex mutex_;  // guards the next two members
+  mutable std::string_view recent_topic_;
+  mutable std::map<const TopicRow*, TopicPtr> recent_partitions_;
+};
+
+}  // namespace tidemark::results

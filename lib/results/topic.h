@@ -1,0 +1,53 @@
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "model/finding.h"
+#include "model/snapshot.h"
+#include "results/forecast.h"
+#include "results/totals.h"
+
+namespace tidemark::results {
+
+// The teams that are responsible for a topic's data (not the owning broker). A name is empty if the team is unknown.
+struct StorageOwners {
+  std::string backlog;       // the owner of the slowest cursor
+  std::string acknowledged;  // the owner of the topic
+};
+
+// The result for one partition or non-partitioned topic.
+struct Topic {
+  // Returns the verdict of the cursor with this name, or nullptr.
+  const model::CursorVerdict* find(std::string_view cursor) const;
+
+  std::string_view name;
+  model::Loaded loaded = model::Loaded::kUnknown;
+  Totals totals;
+  StorageOwners owners;
+  std::vector<model::CursorVerdict> cursors;  // sorted by name, like model::TopicView::cursors
+  bool is_projected = false;                  // the topic is forecast individually; see detect::needs_own_projection()
+  // The inputs for forecasting the topic's size. Set only if `is_projected` and there is enough data: the publish rate
+  // must be known, and the topic must have ledger close times or a growing backlog.
+  std::optional<TopicProjection> projection = {};
+  bool needed_by_rule = false;  // a cluster-wide rule reads the topic; see detect::Rule::needs_topic
+};
+
+using TopicPtr = std::shared_ptr<const Topic>;
+
+// What a search can test without unpacking the topic.
+struct TopicFlags {
+  static TopicFlags of(const Topic& topic);
+
+  model::StateSet states;                 // the last_known_state() of each cursor
+  bool notable = false;                   // a cursor appears in reports; see model::is_notable()
+  bool restored_from_prometheus = false;  // see model::CursorVerdict
+  bool has_projection = false;
+  bool has_projected_backlog = false;
+  bool needed_by_rule = false;
+};
+
+}  // namespace tidemark::results
