@@ -12,10 +12,11 @@ dependencies:
   - mold >=2
   - ninja >=1.11
   - nodejs >=20
-  # Libraries
+  # Libraries. libprotobuf includes protoc.
   - cli11 >=2.1,<3
   - fmt >=9,<13
   - libboost-devel >=1.82,<1.92
+  - libprotobuf >=3.21,<8
   - libutf8proc >=2.8,<3
   - libxcrypt >=4.4,<5
   - openssl >=3.2,<4

@@ -19,6 +19,15 @@ if(NOT TARGET yaml-cpp::yaml-cpp)
   add_library(yaml-cpp::yaml-cpp ALIAS yaml-cpp)
 endif()
 
+# Since version 22, protobuf needs Abseil, which only its own package file declares. Debian's 3.21 has no such file.
+find_package(Protobuf CONFIG QUIET)
+if(NOT Protobuf_FOUND)
+  find_package(Protobuf 3.21 MODULE REQUIRED)
+endif()
+if(NOT TARGET protobuf::protoc)
+  message(FATAL_ERROR "protoc was not found. Run deploy/install.sh, or install the Protocol Buffers compiler.")
+endif()
+
 # Debian 12's re2 ships no package file for CMake.
 find_library(RE2_LIBRARY re2 REQUIRED)
 find_path(RE2_INCLUDE_DIR re2/re2.h REQUIRED)

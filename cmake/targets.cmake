@@ -17,13 +17,18 @@ endif()
 if(TIDEMARK_WERROR)
   target_compile_options(tidemark_flags INTERFACE -Werror)
 endif()
+
+# A target of its own, because generated code gets the sanitizers but not the warnings.
+add_library(tidemark_sanitizer_flags INTERFACE)
+target_link_libraries(tidemark_flags INTERFACE tidemark_sanitizer_flags)
 if(TIDEMARK_SANITIZE)
-  target_compile_options(tidemark_flags INTERFACE -fsanitize=${TIDEMARK_SANITIZE} -fno-omit-frame-pointer
-                                                  -fno-sanitize-recover=all)
+  target_compile_options(tidemark_sanitizer_flags INTERFACE -fsanitize=${TIDEMARK_SANITIZE} -fno-omit-frame-pointer
+                                                            -fno-sanitize-recover=all)
   # Sanitizers do not detect a read from an empty std::optional; the library's assertions do.
-  target_compile_definitions(tidemark_flags INTERFACE _GLIBCXX_ASSERTIONS)
-  target_link_options(tidemark_flags INTERFACE -fsanitize=${TIDEMARK_SANITIZE})
+  target_compile_definitions(tidemark_sanitizer_flags INTERFACE _GLIBCXX_ASSERTIONS)
+  target_link_options(tidemark_sanitizer_flags INTERFACE -fsanitize=${TIDEMARK_SANITIZE})
 endif()
+
 # A precompiled header is valid only with the definitions that it was built with, so every target gets fmt's.
 target_link_libraries(tidemark_flags INTERFACE Boost::headers fmt::fmt)
 
@@ -65,6 +70,31 @@ function(tidemark_library name)
   cmake_path(GET CMAKE_CURRENT_SOURCE_DIR PARENT_PATH parent)
   target_include_directories(tidemark_${name} PUBLIC ${parent})
   tidemark_configure_target(tidemark_${name} ${ARGN})
+endfunction()
+
+# tidemark_schema(NAME FILE) compiles a Protocol Buffers schema for the lite runtime into the library tidemark_NAME.
+# The header of lib/PATH.proto is included as "PATH.pb.h". The target tidemark_NAME_sources only runs protoc.
+function(tidemark_schema name file)
+  set(root ${PROJECT_SOURCE_DIR}/lib)
+  set(generated ${PROJECT_BINARY_DIR}/generated)
+  cmake_path(ABSOLUTE_PATH file)
+  cmake_path(RELATIVE_PATH file BASE_DIRECTORY ${root} OUTPUT_VARIABLE stem)
+  cmake_path(REMOVE_EXTENSION stem)
+  set(sources ${generated}/${stem}.pb.h ${generated}/${stem}.pb.cc)
+  add_custom_command(
+    OUTPUT ${sources}
+    COMMAND ${CMAKE_COMMAND} -E make_directory ${generated}
+    COMMAND protobuf::protoc --proto_path=${root} --cpp_out=${generated} ${file}
+    DEPENDS ${file} protobuf::protoc
+    VERBATIM)
+  add_custom_target(tidemark_${name}_sources DEPENDS ${sources})
+
+  add_library(tidemark_${name} STATIC ${sources})
+  add_dependencies(tidemark_${name} tidemark_${name}_sources)
+  set_target_properties(tidemark_${name} PROPERTIES UNITY_BUILD OFF)
+  target_include_directories(tidemark_${name} SYSTEM PUBLIC ${generated})
+  # In recent versions, ThreadSanitizer adds a member to each message, so this library needs the sanitizers of its users.
+  target_link_libraries(tidemark_${name} PUBLIC protobuf::libprotobuf-lite PRIVATE tidemark_sanitizer_flags)
 endfunction()
 
 # tidemark_test_program(NAME ...) declares a helper program for tests, built as bin/NAME.

@@ -16,11 +16,16 @@ in_batches() { xargs -r -d '\n' -P "$(nproc)" -n "$@"; }
 
 clang_tidy() { in_batches 1 clang-tidy-19 --quiet "$@" 2>&1 | sed -E '/^[0-9]+ warnings? generated/d'; }
 
+# prepare_tidy FOLDER [CMAKE_OPTION...]: writes the compile commands, and the generated headers that the sources include.
+prepare_tidy() {
+  cmake --preset tidy -B "$@" >/dev/null </dev/null && ninja --quiet -C "$1" tidemark_state_schema_sources </dev/null
+}
+
 # tidy_modules CHECKS: checks the modules of the source files read from standard input. It uses the unity build's files,
 # so that the headers are parsed once per module instead of once per source file.
 tidy_modules() {
   local file
-  cmake --preset tidy -B build/lint -DCMAKE_UNITY_BUILD=ON >/dev/null </dev/null || return
+  prepare_tidy build/lint -DCMAKE_UNITY_BUILD=ON || return
   while read -r file; do
     grep -rlF "/$file\"" --include='unity_*.cxx' build/lint || echo "$file"
   done | sort -u | clang_tidy -p build/lint --checks="$1"
@@ -37,7 +42,7 @@ for check in "$@"; do
     python) git ls-files '*.py' | in_batches 40 pyflakes3 ;;
     coroutines) git grep -lwE 'co_(await|return)' "${sources[@]}" | tidy_modules '-*,*coroutine*' ;;
     tidy) git ls-files "${sources[@]}" | tidy_modules -bugprone-suspicious-include ;; # a unity file includes .cc files
-    tidy-files) cmake --preset tidy >/dev/null && git ls-files "${sources[@]}" | clang_tidy -p build/tidy ;;
+    tidy-files) prepare_tidy build/tidy && git ls-files "${sources[@]}" | clang_tidy -p build/tidy ;;
     *) echo "Unknown check '$check'. Use format, shell, python, coroutines, tidy or tidy-files." >&2 && exit 2 ;;
   esac || failed=1
 done

@@ -20,7 +20,7 @@ if [[ $1 == gcc ]]; then
   ctest --test-dir "$build" -j "$(nproc)" -L 'unit|short_simulation' --no-tests=error --output-on-failure
 else
   CXX=clang++ cmake --preset debug -B "$build" -DTIDEMARK_WERROR=ON -DCMAKE_DISABLE_PRECOMPILE_HEADERS=ON >/dev/null
-  ninja -C "$build" tidemark_generated
+  ninja -C "$build" tidemark_generated tidemark_state_schema_sources
   jq -r '.[].command + " -stdlib=libc++ -fsyntax-only -Wno-unused-command-line-argument"' "$build/compile_commands.json" |
     xargs -d '\n' -n 1 -P "$(nproc)" sh -c
 fi

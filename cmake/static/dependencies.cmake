@@ -29,11 +29,18 @@ tidemark_import(Boost::url boost_url)
 tidemark_import(CLI11::CLI11)
 tidemark_import_archive(OpenSSL::Crypto libcrypto)
 tidemark_import_archive(OpenSSL::SSL libssl)
+tidemark_import_archive(protobuf::libprotobuf-lite protobuf-lite)
 tidemark_import_archive(re2::re2 re2)
 tidemark_import_archive(yaml-cpp::yaml-cpp yaml-cpp)
 tidemark_import_archive(ZLIB::ZLIB zlib)
 tidemark_import_archive(zstd::zstd libzstd)
 set(UTF8PROC_LIBRARY utf8proc)
+
+# protoc runs on the host and must have the library's version. The sysroot comes from the host's Debian release, so
+# Debian's protoc does, but another one in PATH might not.
+find_program(PROTOC protoc PATHS /usr/bin NO_DEFAULT_PATH REQUIRED)
+add_executable(protobuf::protoc IMPORTED)
+set_target_properties(protobuf::protoc PROPERTIES IMPORTED_LOCATION ${PROTOC})
 
 # Debian has no static form of these libraries. spdlog is used in its header-only mode.
 tidemark_import_source(fmt::fmt libfmt-dev src/format.cc)

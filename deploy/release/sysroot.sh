@@ -16,7 +16,8 @@ state=$PWD/build/apt-$arch
 build=$PWD/build/static-$arch
 sysroot=$build/sysroot
 
-with_dependencies=(libc6-dev libcrypt-dev libre2-dev libssl-dev libutf8proc-dev libyaml-cpp-dev libzstd-dev zlib1g-dev)
+with_dependencies=(libc6-dev libcrypt-dev libprotobuf-dev libre2-dev libssl-dev libutf8proc-dev libyaml-cpp-dev
+  libzstd-dev zlib1g-dev)
 with_source=(libfmt-dev libsimdjson-dev libxxhash-dev prometheus-cpp-dev)
 without_dependencies=(libcli11-dev libjs-chart.js libspdlog-dev rapidjson-dev)
 for_image=(busybox-static ca-certificates)

@@ -13,8 +13,8 @@ endfunction()
 
 if(TIDEMARK_FUZZ)
   # Instrument the libraries for coverage as well.
-  target_compile_options(tidemark_flags INTERFACE -fsanitize=fuzzer-no-link)
-  target_link_options(tidemark_flags INTERFACE -fsanitize=fuzzer-no-link)
+  target_compile_options(tidemark_sanitizer_flags INTERFACE -fsanitize=fuzzer-no-link)
+  target_link_options(tidemark_sanitizer_flags INTERFACE -fsanitize=fuzzer-no-link)
 endif()
 
 fuzz_target(splitter DEPS formats)

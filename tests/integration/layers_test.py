@@ -55,6 +55,7 @@ HEADERS = {
     "re2/": {"base"},
     "yaml-cpp/": {"settings", "http", "cleanup"},
     "crypt.h": {"http"},
+    "google/protobuf/": {"history"},
     "netinet/": {"http"},
     "rapidjson/": {"formats"},
     "utf8proc.h": {"formats"},

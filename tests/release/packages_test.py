@@ -64,8 +64,8 @@ def test_tarball_has_the_licenses_of_the_bundled_libraries(tmp_path):
     folder = unpack_tarball(tmp_path)
     assert list(tmp_path.iterdir()) == [folder] and (folder / "LICENSE").is_file()
     sections = re.findall(r"^======== (\S+)", (folder / "third-party-licenses.txt").read_text(), re.M)
-    for name in ("boost", "chart.js", "cli11", "fmtlib", "gcc", "glibc", "libxcrypt", "libzstd", "openssl", "prometheus-cpp", "rapidjson", "re2",
-                 "simdjson", "spdlog", "utf8proc", "xxhash", "yaml-cpp", "zlib", "LGPL-2.1"):
+    for name in ("boost", "chart.js", "cli11", "fmtlib", "gcc", "glibc", "libxcrypt", "libzstd", "openssl", "prometheus-cpp", "protobuf",
+                 "rapidjson", "re2", "simdjson", "spdlog", "utf8proc", "xxhash", "yaml-cpp", "zlib", "LGPL-2.1"):
         assert any(name in section for section in sections), name
 
 
