@@ -531,17 +531,20 @@ groups:
           ui_url: https://tidemark.example.com/#/status?cluster={{ urlquery $labels.pulsar_cluster }}
 
       - alert: TidemarkStateNotWritten
-        expr: min by (pulsar_cluster) (last_over_time(tidemark_state_write_success[5m])) == 0
+        expr: |
+          min by (pulsar_cluster) (last_over_time(tidemark_state_write_success[5m])) == 0
+          or max by (pulsar_cluster) (last_over_time(tidemark_state_damaged[5m])) == 1
         for: 15m
         keep_firing_for: 15m
         labels:
           severity: warning
         annotations:
           summary: >-
-            Tidemark cannot write its state file for cluster {{ $labels.pulsar_cluster }}.
+            {{ if eq $value 1.0 }}Tidemark found its state file for cluster {{ $labels.pulsar_cluster }} damaged.
+            {{- else }}Tidemark cannot write its state file for cluster {{ $labels.pulsar_cluster }}.{{ end }}
           description: >-
-            Monitoring continues, but a restart would lose recent history and delay the detection of abandoned
-            subscriptions.
+            Monitoring continues, but lost history can delay the detection of abandoned subscriptions. Check the log
+            and the disk.
           runbook_url: https://runbooks.example.com/tidemark/daemon.md#tidemarkstatenotwritten
           ui_url: https://tidemark.example.com/#/status?cluster={{ urlquery $labels.pulsar_cluster }}
 

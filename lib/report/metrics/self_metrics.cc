@@ -86,6 +86,9 @@ struct SelfMetrics::Impl {
                       "1 if the last write of the state file succeeded, 0 if it failed.");
   Family<Counter>& state_file_write_errors = register_family(
       registry, prometheus::BuildCounter(), "tidemark_state_write_errors_total", "Failed writes of the state file.");
+  Family<Gauge>& state_file_damaged =
+      register_family(registry, prometheus::BuildGauge(), "tidemark_state_damaged",
+                      "1 for 24 hours after a start at which the state file was damaged or unreadable, otherwise 0.");
   Family<Gauge>& reload_success = register_family(registry, prometheus::BuildGauge(), "tidemark_config_reload_success",
                                                   "1 if the last configuration load succeeded, 0 if it failed.");
 
@@ -132,7 +135,8 @@ void SelfMetrics::retain_clusters(const std::set<std::string>& clusters) {
     }
   };
   auto& m = *impl_;
-  for (auto* gauges : {&m.up, &m.history_bytes, &m.untracked, &m.state_file_write_time, &m.state_file_write_success})
+  for (auto* gauges : {&m.up, &m.history_bytes, &m.untracked, &m.state_file_write_time, &m.state_file_write_success,
+                       &m.state_file_damaged})
     prune(*gauges);
   for (auto* counters : {&m.requests, &m.decode_errors, &m.state_file_write_errors}) prune(*counters);
   prune(m.poll_duration, kPollSecondsBuckets);
@@ -182,6 +186,10 @@ void SelfMetrics::record_state_write(const std::string& cluster, TimeMs now) {
 void SelfMetrics::record_state_write_failure(const std::string& cluster) {
   impl_->state_file_write_errors.Add(cluster_labels(cluster)).Increment();
   impl_->state_file_write_success.Add(cluster_labels(cluster)).Set(0);
+}
+
+void SelfMetrics::record_state_damage(const std::string& cluster, bool is_damaged) {
+  impl_->state_file_damaged.Add(cluster_labels(cluster)).Set(is_damaged ? 1 : 0);
 }
 
 void SelfMetrics::record_config_load(bool succeeded) { impl_->reload_success.Add({}).Set(succeeded ? 1 : 0); }

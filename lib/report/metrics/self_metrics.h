@@ -50,6 +50,8 @@ class SelfMetrics {
   // Record a successful or a failed write of the state file.
   void record_state_write(const std::string& cluster, TimeMs now);
   void record_state_write_failure(const std::string& cluster);
+  // Records whether the state file was recently found damaged or unreadable.
+  void record_state_damage(const std::string& cluster, bool is_damaged);
 
   // Records the result of loading the configuration, at startup and on every reload.
   void record_config_load(bool succeeded);

@@ -240,6 +240,7 @@ SCENARIOS = {
     "memory limit while the pod moves": ("TidemarkLimitReached", CLUSTER | {"kind": "topics"}, range(15, 71), [14], moving("tidemark_untracked", 7, kind="topics")),
     "state writes start failing": ("TidemarkStateNotWritten", CLUSTER, [25, 69], [24, 90], [series(WRITTEN, "1x9 0x59 1x30")]),
     "state writes fail while the pod moves": ("TidemarkStateNotWritten", CLUSTER, range(15, 71), [14], moving(WRITTEN, 0)),
+    "a damaged state file": ("TidemarkStateNotWritten", CLUSTER, [25, 69], [24, 90], [series(WRITTEN, "1x100"), series("tidemark_state_damaged", "0x9 1x59 0x30")]),
     "every second state write fails": ("TidemarkStateNotWritten", CLUSTER, [], range(60), [series(WRITTEN, "0 1 " * 30)]),
     "reload fails": ("TidemarkConfigReloadFailed", JOB, [15, 29], [14, 36], [
         series("tidemark_config_reload_success", "1x9 0x19 1x10"), series("tidemark_config_reload_success", "1x40", instance="b")]),
@@ -344,6 +345,8 @@ def test_disk_page_keeps_its_text_while_the_daemon_restarts(tmp_path):
 @pytest.mark.parametrize("alert, scenario, minute, expected", [
     ("TidemarkLimitReached", "memory limit", 0, "Tidemark does not monitor 7 topics in cluster prod. Raise memory.max_bytes."),
     ("TidemarkLimitReached", "too many findings", 0, "9 lagging findings in cluster prod have no alert. Raise metrics.max_finding_series."),
+    ("TidemarkStateNotWritten", "state writes start failing", 25, "Tidemark cannot write its state file for cluster prod."),
+    ("TidemarkStateNotWritten", "a damaged state file", 25, "Tidemark found its state file for cluster prod damaged."),
     ("TidemarkDown", "a second instance never starts, under changing addresses", 20, "Prometheus cannot scrape Tidemark at c."),
     ("TidemarkDown", "target disappears", 20, "Prometheus is missing a Tidemark target in job monitoring/any-name."),
     ("TidemarkSubscriptionAbandoned", "abandoned group while the pod moves", 41, "15 abandoned subscriptions named pod-* in shop/eu."),

@@ -284,6 +284,7 @@ std::string self_metrics() {
   metrics.record_decode_failure(cluster, "stats", Errc::kMalformed);
   metrics.record_memory_usage(cluster, {.history_bytes = 4096, .untracked_topics = 1, .untracked_subscriptions = 2});
   metrics.record_state_write(cluster, kNow);
+  metrics.record_state_damage(cluster, /*is_damaged=*/false);
   metrics.record_config_load(/*succeeded=*/true);
   return metrics.serialize();
 }

@@ -67,6 +67,15 @@ TEST_CASE("tidemark_state_write_success follows the last write of the state file
   CHECK(MetricsText(metrics.serialize())[series] == 0);
 }
 
+TEST_CASE("tidemark_state_damaged is set per cluster, and removed with the cluster") {
+  const std::string series = R"(tidemark_state_damaged{pulsar_cluster="c"})";
+  SelfMetrics metrics("0.1.0");
+  metrics.record_state_damage("c", /*is_damaged=*/true);
+  CHECK(MetricsText(metrics.serialize())[series] == 1);
+  metrics.retain_clusters({"other"});
+  CHECK_FALSE(MetricsText(metrics.serialize()).samples.contains(series));
+}
+
 TEST_CASE("process metrics have plausible values") {
   SelfMetrics metrics("0.1.0");
   const MetricsText text(metrics.serialize());
