@@ -47,6 +47,10 @@ constexpr double kNoticeablyEarlierRatio = 0.8;
 // If two plausible forecasts differ by more than this factor, such as 4 days and 15 days, the earlier one is shown.
 constexpr double kFarLaterFactor = 3;
 
+// The state file has these numbers.
+static_assert(static_cast<int>(Severity::kInfo) == 0 && static_cast<int>(Severity::kWarning) == 1 &&
+              static_cast<int>(Severity::kCritical) == 2);
+
 struct LastForecast : RuleState {
   std::int64_t severity = 0;
   Timestamp full;

@@ -63,13 +63,14 @@ struct Timestamp {
 
 // Base of all state structs. A derived struct lists its members in `auto fields() { return std::tie(...); }`.
 // Members can be std::int64_t, std::optional<std::int64_t> or Timestamp. They are stored by position, so add new
-// members at the end of the list.
+// members at the end of the list, and never remove one. Other versions of Tidemark read them, so the numbers that
+// stand for an enum must not change either.
 struct RuleState {
   TimeMs updated_ms = 0;  // time of the last save; 0 if no state was saved
 };
 
-// Stores a rule's state struct `T` per key, such as a bookie name. Each key uses one time series per field and one for
-// the field count.
+// Stores a rule's state struct `T` per key, such as a bookie name. Each key uses one time series per field and one that
+// says which fields have a value. See Series in history/state/state.proto.
 template <class T>
 class StateTable {
  public:
@@ -85,14 +86,15 @@ class StateTable {
     if (header == nullptr) return {};
     T state;
     const auto at = state.updated_ms = header->last_ms();
-    std::int64_t count = 0;
-    for_each_field(state, key, [&](const std::string& name, auto& field) {
+    bool is_complete = true;
+    for_each_field(state, key, [&](const std::string& name, std::int64_t bit, auto& field) {
       const auto* series = store.find(name);
       const bool present = series != nullptr && series->last_ms() == at;
       decode(present ? Value(series->last_value()) : std::nullopt, at, field);
-      count += present ? 1 : 0;
+      const bool was_saved = (header->last_value() & bit) != 0;
+      if (present != was_saved) is_complete = false;
     });
-    return count == header->last_value() ? state : T{};
+    return is_complete ? state : T{};
   }
 
   // Saves `state` for `key`, unless that key was already saved at or after `now`. The state is lost if `store` has
@@ -100,14 +102,16 @@ class StateTable {
   void save(history::TimeSeriesStore& store, std::string_view key, TimeMs now, T state) const {
     const auto* header = store.find(table_.name(key));
     if (header != nullptr && header->last_ms() >= now) return;
-    // Store the number of non-empty fields in an extra time series, so that load() can detect a missing field.
-    std::int64_t count = 0;
-    for_each_field(state, key, [&](const std::string& name, const auto& field) {
+    // Store one bit per non-empty field in an extra time series. load() can then detect a missing field, and ignore the
+    // fields that a newer version has added.
+    std::int64_t saved_fields = 0;
+    for_each_field(state, key, [&](const std::string& name, std::int64_t bit, const auto& field) {
       const auto value = encode(field, now);
-      if (value) store.add(name, now, *value, kWindow);
-      count += value ? 1 : 0;
+      if (!value) return;
+      store.add(name, now, *value, kWindow);
+      saved_fields |= bit;
     });
-    store.add(table_.name(key), now, count, kWindow);
+    store.add(table_.name(key), now, saved_fields, kWindow);
   }
 
  private:
@@ -125,8 +129,12 @@ class StateTable {
   template <class Visitor>
   void for_each_field(T& state, std::string_view key, Visitor visit) const {
     int index = 0;
-    const auto next_name = [&] { return std::to_string(index++).append(":").append(table_.name(key)); };
-    std::apply([&](auto&... fields) { (visit(next_name(), fields), ...); }, state.fields());
+    const auto visit_next = [&](auto& field) {
+      const std::string name = std::to_string(index).append(":").append(table_.name(key));
+      visit(name, std::int64_t{1} << index, field);
+      ++index;
+    };
+    std::apply([&](auto&... fields) { (visit_next(fields), ...); }, state.fields());
   }
 
   SeriesTable table_;

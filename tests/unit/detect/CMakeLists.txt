@@ -1,1 +1,1 @@
-tidemark_unit_test(detect DEPS detect inventory state_file)
+tidemark_unit_test(detect DEPS detect inventory)

@@ -1,11 +1,6 @@
 #include "detect/rules/rule_state.h"
 
-#include <cstdlib>
-#include <filesystem>
-
-#include "state_file/state.h"
 #include "support/catch.h"
-#include "support/save_state.h"
 #include "unit/builders/times.h"
 
 namespace rule_state_test {
@@ -24,31 +19,43 @@ struct Example : detect::RuleState {
 constexpr detect::StateTable<Example> kTable{"example"};
 constexpr Example kSaved{{}, -3, 0, {kStart - kHour}};
 
-TEST_CASE("rule state survives a restart through the state file") {
-  auto folder = (std::filesystem::temp_directory_path() / "tidemark-rule-state-XXXXXX").string();
-  REQUIRE(::mkdtemp(folder.data()) != nullptr);
-  const state_file::StateFile::Options options{
-      .path = folder + "/state", .cluster = "west", .version = "test", .max_bytes = 1 << 20};
-  {
-    history::History history;
-    state_file::StateFile file(options);
-    CHECK(state_file::restore(file, history).has_value());
-    kTable.save(history.series(), "a", kStart - kHour, {});
-    kTable.save(history.series(), "a", kStart, kSaved);
-    CHECK(testing::save_state(file, history, kStart).has_value());
-  }
-  history::History history;
-  state_file::StateFile file(options);
-  CHECK(state_file::restore(file, history).has_value());
-  std::filesystem::remove_all(folder);
+TEST_CASE("a saved rule state is loaded by its key") {
+  history::TimeSeriesStore store(/*capacity=*/10);
+  kTable.save(store, "a", kStart - kHour, {});
+  kTable.save(store, "a", kStart, kSaved);
 
-  const auto state = kTable.load(history.series(), "a");
+  const auto state = kTable.load(store, "a");
   CHECK(state.updated_ms == kStart);
   CHECK(state.count == -3);
   CHECK(state.limit == 0);
   CHECK(state.since.ms == kStart - kHour);
-  CHECK(kTable.keys(history.series()) == std::set<std::string_view>{"a"});
-  CHECK(kTable.load(history.series(), "b").updated_ms == 0);
+  CHECK(kTable.keys(store) == std::set<std::string_view>{"a"});
+  CHECK(kTable.load(store, "b").updated_ms == 0);
+}
+
+// The same state in a later version.
+struct NewerExample : Example {
+  std::int64_t added = 9;
+
+  auto fields() { return std::tie(count, limit, since, added); }
+};
+
+TEST_CASE("a rule state survives an upgrade that adds a field, and the rollback") {
+  constexpr detect::StateTable<NewerExample> kNewerTable{"example"};
+  history::TimeSeriesStore store(/*capacity=*/10);
+  kTable.save(store, "a", kStart, kSaved);
+
+  NewerExample upgraded = kNewerTable.load(store, "a");
+  CHECK(upgraded.count == -3);
+  CHECK(upgraded.added == 9);
+  upgraded.added = 1;
+  kNewerTable.save(store, "a", kStart + 1, upgraded);
+
+  const Example rolled_back = kTable.load(store, "a");
+  CHECK(rolled_back.count == -3);
+  CHECK(rolled_back.since.ms == kStart - kHour);
+  kTable.save(store, "a", kStart + 2, rolled_back);
+  CHECK(kNewerTable.load(store, "a").added == 9);
 }
 
 TEST_CASE("cleared fields of a rule state stay empty") {
