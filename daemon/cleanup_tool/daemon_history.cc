@@ -22,6 +22,7 @@ Result<std::string> DaemonHistory::load() {
   const auto state = load_saved_state(path_, read, [&](std::string_view topic) { return topics_.contains(topic); });
   if (state.folder_has_no_state_files && !is_required_)
     return state.outcome + ", so the daemon's history is not checked.";
+  // Do not accept the previous snapshot, because only the damaged one may show that a consumer has returned.
   if (!state.loaded || state.damaged) {
     const auto problem = state.damaged ? path_ + ": the state file is damaged" : state.outcome + ". " + state.advice;
     return Error{

@@ -18,7 +18,7 @@ namespace {
 
 // Returns a predicate that loads only the topics matching `filter` from the state file. The scan polls only those
 // topics, so comparing it with the history of all topics would show a false drop in the totals.
-state_file::TopicFilter topic_predicate(const inventory::Filter& filter) {
+history::TopicFilter topic_predicate(const inventory::Filter& filter) {
   if (!filter.is_set()) return {};
   return [&filter](std::string_view topic) { return filter.matches_topic(std::string(topic)); };
 }

@@ -22,13 +22,15 @@ namespace {
 namespace asio = boost::asio;
 
 // Adds the topics of `history` for which `is_wanted` returns true to `inventory`. Runs on the worker thread.
-void restore_topics(history::History& history, const std::function<bool(const history::PackedTopic&)>& is_wanted,
+void restore_topics(history::History& history,
+                    const std::function<bool(std::string_view, const history::PackedHistory&)>& is_wanted,
                     inventory::Inventory& inventory) {
   history::Topic unpacked;
-  history.for_each_packed([&](const history::PackedTopic& topic) {
-    if (!is_wanted(topic) || !topic.unpack(unpacked)) return;
+  history.for_each_packed([&](std::string_view topic_name, const history::PackedHistory& topic) {
+    if (!is_wanted(topic_name, topic)) return;
+    topic.unpack(unpacked);
     inventory::RestoredTopic restored;
-    restored.name = topic.name();
+    restored.name = topic_name;
     restored.seen_ms = topic.seen_ms();
     restored.epoch = unpacked.topic_level.epoch();
     restored.messages_in = unpacked.topic_level.messages_in();
@@ -49,8 +51,9 @@ void restore_topics(history::History& history, const std::function<bool(const hi
 // last poll. Runs on the worker thread.
 void restore_recent_topics(history::History& history, Duration max_age, inventory::Inventory& inventory) {
   TimeMs newest_ms = 0;
-  history.for_each_packed([&](const history::PackedTopic& topic) { newest_ms = std::max(newest_ms, topic.seen_ms()); });
-  const auto is_recent = [&](const history::PackedTopic& topic) {
+  history.for_each_packed(
+      [&](std::string_view, const history::PackedHistory& topic) { newest_ms = std::max(newest_ms, topic.seen_ms()); });
+  const auto is_recent = [&](std::string_view, const history::PackedHistory& topic) {
     return newest_ms - topic.seen_ms() <= max_age.count();
   };
   restore_topics(history, is_recent, inventory);
@@ -266,8 +269,8 @@ void ClusterMonitor::reconfigure_topics(const NamespaceSelection& namespaces) {
   inventory_.reconfigure(thresholds_, namespaces);
   if (old_filter.namespaces == namespaces) return;
   // The known topics of a namespace that is selected again must not count as deleted until its topic list is read.
-  const auto was_unselected = [&](const history::PackedTopic& topic) {
-    return !old_filter.matches_topic(std::string(topic.name()));
+  const auto was_unselected = [&](std::string_view topic, const history::PackedHistory&) {
+    return !old_filter.matches_topic(std::string(topic));
   };
   restore_topics(history_, was_unselected, inventory_);
 }

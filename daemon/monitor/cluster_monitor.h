@@ -114,15 +114,15 @@ class ClusterMonitor {
     assert(!polling_);
     return history_;
   }
-  void set_history(history::History history) {
+  // Replaces the history. Call between polls, on the I/O thread or the worker thread.
+  void restore_history(history::SavedHistory saved) {
     assert(!polling_);
     previous_ = {};
-    history_ = std::move(history);
-    history_.set_options(history_options_);
+    history_.restore(std::move(saved));
   }
   // Takes the history and the web UI's chart data and recent errors from `previous`, which cannot poll again.
   void take_history_from(ClusterMonitor& previous) {
-    set_history(std::move(previous.history()));
+    restore_history(previous.history().save());
     details_ = previous.details_;
   }
   const history::HistoryOptions& history_options() const { return history_options_; }

@@ -65,6 +65,13 @@ void ClusterSet::stop() {
   for (auto& [url, cluster] : clusters_) cluster.monitor->stop();
 }
 
+bool ClusterSet::has_large_history() const {
+  for (const auto& [url, cluster] : clusters_) {
+    if (cluster.checkpointer && cluster.checkpointer->has_large_history()) return true;
+  }
+  return false;
+}
+
 boost::asio::awaitable<void> ClusterSet::restart_monitor(std::string url, Cluster* cluster) {
   const settings::Cluster& configured = *std::ranges::find(settings_.clusters, url, &settings::Cluster::url);
   auto monitor = create_monitor(configured);
@@ -88,7 +95,9 @@ boost::asio::awaitable<void> ClusterSet::poll_loop(std::string url, Cluster* clu
   while (!stopped_) {
     if (cluster->reloaded) co_await cluster->monitor->reconfigure(std::move(cluster->reloaded));
     if (stopped_) break;
-    const bool history_replaced = checkpointer != nullptr && checkpointer->apply_restored_history(*cluster->monitor);
+    bool history_replaced = false;
+    if (checkpointer != nullptr)
+      history_replaced = co_await checkpointer->apply_restored_history(cluster->monitor.get());
     const bool clock_stepped = detect_clock_step(*cluster);
     if (history_replaced || clock_stepped) co_await restart_monitor(url, cluster);
     if (stopped_) break;

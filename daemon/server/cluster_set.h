@@ -33,6 +33,9 @@ class ClusterSet {
   // Waits for the poll loops to end. Returns false on timeout.
   boost::asio::awaitable<bool> join(Duration timeout) { return tasks_.wait_for_all(timeout); }
 
+  // True if a poll loop needs several seconds to end, because it has a large history to save.
+  bool has_large_history() const;
+
   const settings::Settings& settings() const { return settings_; }
 
  private:
@@ -52,7 +55,7 @@ class ClusterSet {
   boost::asio::awaitable<void> poll_loop(std::string url, Cluster* cluster);
   // Replaces the cluster's monitor with one that has the same history, but no cached responses or request schedules.
   boost::asio::awaitable<void> restart_monitor(std::string url, Cluster* cluster);
-  // Writes the cluster's state file. If writing has started or stopped failing, updates the status in the HTTP API.
+  // Saves the cluster's history. If writing has started or stopped failing, updates the status in the HTTP API.
   boost::asio::awaitable<void> checkpoint(Cluster* cluster, TimeMs poll_ms);
   // Updates the daemon's metrics and log after a poll, and stores `result` for publish().
   void record_poll(Cluster& cluster, PollResult result);

@@ -21,6 +21,8 @@ namespace asio = boost::asio;
 
 // Shutdown waits this long for HTTP responses, and then this long again for the poll loops.
 constexpr Duration kDrainTimeout{2000};
+// The wait for the poll loops if they have a large history to save. Kubernetes kills a pod after 30 seconds.
+constexpr Duration kLargeHistoryDrainTimeout{20000};
 constexpr Duration kWebConfigCheckInterval{1000};
 
 // Handles a request on the web.probe_listen port, which serves only the health endpoints. That port has no TLS or
@@ -177,7 +179,8 @@ void Service::stop() {
 
 asio::awaitable<void> Service::drain() {
   co_await server_->wait_until_drained(kDrainTimeout);
-  const bool stopped = co_await clusters_->join(kDrainTimeout);
+  const Duration timeout = clusters_->has_large_history() ? kLargeHistoryDrainTimeout : kDrainTimeout;
+  const bool stopped = co_await clusters_->join(timeout);
   if (!stopped) log::warning("serve", "Shutdown timed out waiting for a poll or a state file write.");
   io_.stop();
 }

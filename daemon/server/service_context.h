@@ -46,7 +46,7 @@ struct ServiceContext {
   ServiceOptions options;
   // Wraps a task so that an exception in it shuts the service down instead of silently ending the task.
   std::function<boost::asio::awaitable<void>(boost::asio::awaitable<void>)> supervise;
-  // The thread that evaluates detection rules, renders /metrics and serializes history.
+  // The thread that evaluates detection rules, renders /metrics and copies the history for saving.
   boost::asio::thread_pool worker{1};
   // The thread that reads and writes state files, so that a hung disk blocks nothing else.
   boost::asio::thread_pool disk{1};

@@ -4,8 +4,8 @@
 #include <string_view>
 
 #include "base/time.h"
-#include "history/encoding/topic_memory.h"
 #include "history/tombstone_evictor.h"
+#include "history/topic/topic.h"
 #include "results/evaluation.h"
 
 namespace tidemark::detect {

@@ -9,14 +9,6 @@ namespace tidemark::history {
 struct ClockSample {
   TimeMs at_ms = 0;   // local time of the poll; 0 if there is no sample
   Duration ahead{0};  // broker clock minus local clock
-
-  template <class Archive>
-  void fields(Archive& archive) {
-    std::int64_t ahead_ms = ahead.count();
-    archive.time(at_ms);
-    archive.number(ahead_ms);
-    ahead = Duration{ahead_ms};
-  }
 };
 
 // Returns how far the local clock jumped between the polls `then` and `now`. Add the result to stored timestamps. Jumps

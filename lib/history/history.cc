@@ -36,9 +36,9 @@ using NamedCursorHistory = std::pair<std::string, CursorHistory>;
 
 bool cursor_name_less(const NamedCursorHistory& a, const NamedCursorHistory& b) { return a.first < b.first; }
 
-bool topic_name_less(const PackedTopic& a, const PackedTopic& b) { return a.name() < b.name(); }
+bool topic_name_less(const SavedTopic& a, const SavedTopic& b) { return a.name < b.name; }
 
-void insert_topics_sorted(std::vector<PackedTopic>& topics, std::vector<PackedTopic>& added) {
+void insert_topics_sorted(std::vector<SavedTopic>& topics, std::vector<SavedTopic>& added) {
   std::sort(added.begin(), added.end(), topic_name_less);
   const auto known = static_cast<std::ptrdiff_t>(topics.size());
   std::move(added.begin(), added.end(), std::back_inserter(topics));
@@ -54,31 +54,31 @@ History::PollUpdater::PollUpdater(History& history, const model::Snapshot& snaps
     history_.erase_consumer_identities();
 }
 
-PackedTopic* History::PollUpdater::find_packed_topic(std::string_view topic) {
+SavedTopic* History::PollUpdater::find_packed_topic(std::string_view topic) {
   auto& topics = history_.topics_;
-  if (topic_index_ + 1 < topics.size() && topics[topic_index_ + 1].name() == topic) return &topics[++topic_index_];
-  if (topic_index_ > 0 && topics[topic_index_ - 1].name() >= topic)
+  if (topic_index_ + 1 < topics.size() && topics[topic_index_ + 1].name == topic) return &topics[++topic_index_];
+  if (topic_index_ > 0 && topics[topic_index_ - 1].name >= topic)
     topic_index_ = 0;  // restart the search if topics arrive out of order
-  while (topic_index_ < topics.size() && topics[topic_index_].name() < topic) ++topic_index_;
-  return topic_index_ < topics.size() && topics[topic_index_].name() == topic ? &topics[topic_index_] : nullptr;
+  while (topic_index_ < topics.size() && topics[topic_index_].name < topic) ++topic_index_;
+  return topic_index_ < topics.size() && topics[topic_index_].name == topic ? &topics[topic_index_] : nullptr;
 }
 
 bool History::PollUpdater::try_mark_unchanged(std::string_view topic, TimeMs previous_ms) {
-  PackedTopic* known = find_packed_topic(topic);
-  if (known == nullptr || known->seen_ms() != previous_ms) return false;
+  SavedTopic* known = find_packed_topic(topic);
+  if (known == nullptr || known->history.seen_ms() != previous_ms) return false;
   if (history_.cursors_from_prometheus_.topics.contains(topic)) return false;
-  known->mark_seen_unchanged(snapshot_.at_ms);
+  known->history.mark_seen(snapshot_.at_ms);
   return true;
 }
 
 void History::PollUpdater::load_topic_history(const model::TopicView& topic) {
   current_ = find_packed_topic(topic.name);
   if (current_ == nullptr && (!topic.cursors.empty() || topic.has_size())) {
-    current_ = &added_.emplace_back(topic.name);
+    current_ = &added_.emplace_back(SavedTopic{topic.name, {}});
     history_.adjust_totals(*current_, 1);
   }
   if (current_ != nullptr) {
-    current_->unpack(unpacked_topic_);
+    current_->history.unpack(unpacked_topic_);
   } else {
     unpacked_topic_ = Topic{};
   }
@@ -226,9 +226,10 @@ void History::adjust_to_clock(const ClockSample& now) {
   clock_shift_ += by;
 }
 
-bool History::repack(PackedTopic& packed, Topic& topic) {
+bool History::repack(SavedTopic& packed, Topic& topic) {
   adjust_totals(packed, -1);
-  const bool has_changed = packed.pack(topic, packer_, scratch_);
+  const PackedHistory before = std::exchange(packed.history, PackedHistory(topic));
+  const bool has_changed = !before.has_same_content(packed.history);
   adjust_totals(packed, 1);
   return has_changed;
 }
@@ -237,31 +238,29 @@ void History::shift(Duration by) {
   series_.shift(by);
   Topic open;
   for (auto& topic : topics_) {
-    topic.unpack(open, by);
+    topic.history.unpack(open, by);
     repack(topic, open);
-    // Save the topic again: its last-seen time has shifted, even if its encoded history is unchanged.
-    topic.set_save_status(PackedTopic::Saved::kDirty);
   }
 }
 
 void History::erase_consumer_identities() {
   Topic open;
   for (auto& topic : topics_) {
-    topic.unpack(open);
-    for (auto& [name, cursor] : open.cursors) erased_consumers_ |= cursor.consumers.erase_last_consumer();
+    topic.history.unpack(open);
+    for (auto& [name, cursor] : open.cursors) cursor.consumers.erase_last_consumer();
     repack(topic, open);
   }
 }
 
-const PackedTopic* History::packed(std::string_view topic) const {
-  return find_sorted(topics_, topic, &PackedTopic::name);
+const SavedTopic* History::packed(std::string_view topic) const {
+  return find_sorted(topics_, topic, &SavedTopic::name);
 }
 
 std::optional<Topic> History::unpack_topic(std::string_view topic) const {
   const auto* known = packed(topic);
   if (known == nullptr) return std::nullopt;
   Topic open;
-  known->unpack(open);
+  known->history.unpack(open);
   return open;
 }
 
@@ -277,9 +276,9 @@ void History::drop_cursors(std::vector<NamedCursorHistory>& cursors, TimeMs now)
 void History::for_each_missing(TimeMs now, const std::function<void(std::string_view, Topic&)>& visit) {
   Topic open;
   for (auto& topic : topics_) {
-    if (topic.seen_ms() == now || now - topic.seen_ms() >= kReportRemovedFor.count()) continue;
-    topic.unpack(open);
-    visit(topic.name(), open);
+    if (topic.history.seen_ms() == now || now - topic.history.seen_ms() >= kReportRemovedFor.count()) continue;
+    topic.history.unpack(open);
+    visit(topic.name, open);
     drop_cursors(open.cursors, now);
     repack(topic, open);
   }
@@ -287,8 +286,8 @@ void History::for_each_missing(TimeMs now, const std::function<void(std::string_
 
 void History::evict_expired(TimeMs now) {
   series_.evict_expired(now, options_.keep_removed);
-  std::erase_if(topics_, [&](const PackedTopic& topic) {
-    const bool evict = topic.seen_ms() != now && should_evict(topic, now);
+  std::erase_if(topics_, [&](const SavedTopic& topic) {
+    const bool evict = topic.history.seen_ms() != now && should_evict(topic, now);
     if (evict) adjust_totals(topic, -1);
     return evict;
   });
@@ -296,39 +295,31 @@ void History::evict_expired(TimeMs now) {
 }
 
 // Returns true if the history of a topic that the current poll did not find should be dropped.
-bool History::should_evict(const PackedTopic& topic, TimeMs now) {
-  const auto missing_ms = now - topic.seen_ms();
+bool History::should_evict(const SavedTopic& topic, TimeMs now) {
+  const auto missing_ms = now - topic.history.seen_ms();
   if (missing_ms > options_.keep_removed.count()) return true;
-  if (missing_ms < kReportRemovedFor.count() && topic.cursors() != 0) return false;
-  return !evictor_.try_keep({TombstoneEvictor::Rank::Priority::kNone, topic.seen_ms()},
-                            topic.cursors() + TombstoneEvictor::eviction_weight(topic.name()));
+  if (missing_ms < kReportRemovedFor.count() && topic.history.cursors() != 0) return false;
+  return !evictor_.try_keep({TombstoneEvictor::Rank::Priority::kNone, topic.history.seen_ms()},
+                            topic.history.cursors() + TombstoneEvictor::eviction_weight(topic.name));
 }
 
-void History::for_each_packed(const std::function<void(PackedTopic&)>& visit) {
-  for (PackedTopic& topic : topics_) visit(topic);
+void History::for_each_packed(const std::function<void(std::string_view topic, const PackedHistory&)>& visit) const {
+  for (const SavedTopic& topic : topics_) visit(topic.name, topic.history);
 }
 
-void History::put_packed(PackedTopic topic) {
-  adjust_totals(topic, 1);
-  const bool is_last = topics_.empty() || topic_name_less(topics_.back(), topic);
-  const auto at = is_last ? topics_.end() : std::ranges::lower_bound(topics_, topic, topic_name_less);
-  if (at == topics_.end() || at->name() != topic.name()) {
-    topics_.insert(at, std::move(topic));
-    return;
-  }
-  adjust_totals(*at, -1);
-  *at = std::move(topic);
+void History::restore(SavedHistory saved) {
+  clock_ = saved.clock;
+  series_ = std::move(saved.series);
+  set_options(options_);
+  topics_ = std::move(saved.topics);
+  cursor_count_ = bytes_ = 0;
+  for (const SavedTopic& topic : topics_) adjust_totals(topic, 1);
 }
 
-void History::add_packed(std::vector<PackedTopic> topics) {
-  for (const auto& topic : topics) adjust_totals(topic, 1);
-  insert_topics_sorted(topics_, topics);
-}
-
-void History::adjust_totals(const PackedTopic& topic, int sign) {
+void History::adjust_totals(const SavedTopic& topic, int sign) {
   const auto add = [sign](std::size_t& sum, std::size_t more) { sign > 0 ? sum += more : sum -= more; };
-  add(cursor_count_, topic.cursors());
-  add(bytes_, topic.bytes() + sizeof topic);
+  add(cursor_count_, topic.history.cursors());
+  add(bytes_, topic.history.bytes() + topic.name.size());
 }
 
 }  // namespace tidemark::history

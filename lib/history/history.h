@@ -16,9 +16,10 @@
 #include "history/cursor/cursor_history.h"
 #include "history/cursor/exported.h"
 #include "history/cursor/legacy_cursors.h"
-#include "history/encoding/topic_memory.h"
 #include "history/series/time_series_store.h"
+#include "history/state/saved_history.h"
 #include "history/tombstone_evictor.h"
+#include "history/topic/topic.h"
 #include "history/topic/topic_history.h"
 #include "model/snapshot.h"
 
@@ -50,8 +51,6 @@ class History {
   // Returns how far stored timestamps were shifted since the last call to compensate for jumps of the local clock.
   Duration take_clock_shift() { return std::exchange(clock_shift_, Duration{0}); }
   const ClockSample& clock() const { return clock_; }
-  // Restores the clock reading saved in the state file, which adjust_to_clock() uses to detect a clock jump.
-  void restore_clock(const ClockSample& clock) { clock_ = clock; }
 
   // Updates the history from one snapshot, topic by topic. The destructor stores the last topic, so do not read topics
   // from the History while a PollUpdater exists.
@@ -75,7 +74,7 @@ class History {
    private:
     // Decodes the topic's history into `unpacked_topic_`. A new topic starts with an empty history.
     void load_topic_history(const model::TopicView& topic);
-    PackedTopic* find_packed_topic(std::string_view topic);
+    SavedTopic* find_packed_topic(std::string_view topic);
     // Fills `cursor_histories_` with the history of each of the topic's cursors.
     void find_cursors(const model::TopicView& topic);
     void add_new_cursors(const model::TopicView& topic);
@@ -89,9 +88,9 @@ class History {
 
     History& history_;
     const model::Snapshot& snapshot_;
-    std::size_t topic_index_ = 0;     // current index in the sorted topic list
-    std::vector<PackedTopic> added_;  // new topics, merged into the history by the destructor
-    PackedTopic* current_ = nullptr;  // encoded history of the topic being updated; null if it is not stored
+    std::size_t topic_index_ = 0;    // current index in the sorted topic list
+    std::vector<SavedTopic> added_;  // new topics, merged into the history by the destructor
+    SavedTopic* current_ = nullptr;  // encoded history of the topic being updated; null if it is not stored
     Topic unpacked_topic_;
     std::vector<CursorHistory*> cursor_histories_;  // in the order of TopicView::cursors; null for a reader
     LegacyCursors migrated_cursors_;
@@ -107,10 +106,6 @@ class History {
   // Returns and resets the number of new cursors that have no consumer and no values restored from Prometheus.
   std::size_t take_unrestored_count() { return std::exchange(unrestored_cursor_count_, 0); }
 
-  // Returns true if stored consumer identities were erased since the last call. They are erased when
-  // HistoryOptions::remember_consumers is turned off.
-  bool take_consumers_erased_flag() { return std::exchange(erased_consumers_, false); }
-
   // Unpacks and returns a copy of the topic's history, or nullopt if there is none.
   std::optional<Topic> unpack_topic(std::string_view topic) const;
 
@@ -125,12 +120,12 @@ class History {
   // Evicts topics and time series that have expired or exceed the limits. Call at the end of each poll.
   void evict_expired(TimeMs now);
 
-  // Visits the encoded history of each topic. Used to save and load the state file.
-  void for_each_packed(const std::function<void(PackedTopic&)>& visit);
-  // Inserts a topic's encoded history, replacing any history of the same topic.
-  void put_packed(PackedTopic topic);
-  // Inserts topics that are not yet in the history. Faster than calling put_packed() for each.
-  void add_packed(std::vector<PackedTopic> topics);
+  // Visits the packed history of each topic, in name order.
+  void for_each_packed(const std::function<void(std::string_view topic, const PackedHistory&)>& visit) const;
+  // Returns a copy of everything that the state file holds. It shares the packed histories.
+  SavedHistory save() const { return {clock_, series_, topics_}; }
+  // Replaces the history. Call between polls.
+  void restore(SavedHistory saved);
   bool contains(std::string_view topic) const { return packed(topic) != nullptr; }
 
   std::size_t topics() const { return topics_.size(); }
@@ -139,33 +134,30 @@ class History {
 
  private:
   // Returns the topic's encoded history, or nullptr if there is none.
-  const PackedTopic* packed(std::string_view topic) const;
+  const SavedTopic* packed(std::string_view topic) const;
   // Encodes `topic` into `packed`, and updates the total cursor count and memory use.
-  bool repack(PackedTopic& packed, Topic& topic);
+  bool repack(SavedTopic& packed, Topic& topic);
   // Adds the topic's cursor count and memory use to the totals if `sign` is 1, or subtracts them if it is -1.
-  void adjust_totals(const PackedTopic& topic, int sign);
+  void adjust_totals(const SavedTopic& topic, int sign);
   // Adds `by` to the stored timestamps after a jump of the local clock.
   void shift(Duration by);
   void erase_consumer_identities();
   // Erases the deleted cursors that are too old or too many to keep.
   void drop_cursors(std::vector<std::pair<std::string, CursorHistory>>& cursors, TimeMs now);
-  bool should_evict(const PackedTopic& topic, TimeMs now);
+  bool should_evict(const SavedTopic& topic, TimeMs now);
 
   HistoryOptions options_;
   ClockSample clock_;
   Duration clock_shift_{0};
-  std::vector<PackedTopic> topics_;  // sorted by name
+  std::vector<SavedTopic> topics_;  // sorted by name
   ExportedCursors cursors_from_prometheus_;
   Backfill backfill_;
   std::size_t unrestored_cursor_count_ = 0;
   bool may_store_consumer_identities_ = true;  // false once erase_consumer_identities() has run
-  bool erased_consumers_ = false;
   TombstoneEvictor evictor_;
   TimeSeriesStore series_;
   std::size_t cursor_count_ = 0;
   std::size_t bytes_ = 0;
-  Packer packer_;
-  std::string scratch_;  // encoding buffer reused by repack()
 };
 
 }  // namespace tidemark::history

@@ -25,10 +25,8 @@ struct ConsumerIdentity {
   bool operator==(const ConsumerIdentity&) const = default;
 };
 
-// Serializes an identity, without `seen_ms`, for the state file. Returns "" if all fields are empty. The result is
-// under 1 KiB: each string is cut at 100 bytes, and metadata beyond 512 bytes is dropped. Metadata whose key suggests a
-// secret is dropped too. The fields that many clients share come first. Changing the layout changes the state file
-// format.
+// Serializes an identity, without `seen_ms`. Returns "" if all fields are empty. The result is under 1 KiB: each string
+// is cut at 100 bytes, and metadata beyond 512 bytes is dropped. Metadata whose key suggests a secret is dropped too.
 std::string encode_consumer(const ConsumerIdentity& consumer);
 // Reverses encode_consumer(). Accepts any input.
 ConsumerIdentity decode_consumer(std::string_view encoded);

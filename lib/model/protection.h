@@ -9,8 +9,7 @@
 
 namespace tidemark::model {
 
-// A reason why cleanup must keep a subscription. If several reasons apply, the first in this list is reported. The
-// state file stores the numeric values, so add new enumerators at the end.
+// A reason why cleanup must keep a subscription. If several reasons apply, the first in this list is reported.
 enum class Protection : std::uint8_t {
   kNone,
   kShadow,        // the subscription is on a shadow topic

@@ -1,119 +1,91 @@
 #pragma once
-// An append-only file of records. Each poll appends its changes, and the file is rewritten atomically once it has
-// doubled in size. Writes are synced, so a crash loses at most the last poll. See docs/state.md.
+// Saves snapshots of a cluster's history, and reads them after a restart. See docs/development/state-format.md.
 //
-// Not thread-safe. File operations block without a timeout; pack() performs no I/O.
+//   FILE           the latest snapshot; it is only ever replaced by a complete, synced file
+//   FILE.previous  the snapshot before it, which is read if FILE is damaged
+//   FILE.clean     exists if the daemon has shut down, and FILE includes its last poll
+//
+// File operations block without a timeout.
 
+#include <cstddef>
 #include <cstdint>
-#include <functional>
 #include <optional>
 #include <string>
 #include <utility>
 
 #include "base/result.h"
 #include "base/time.h"
-#include "state_file/state_frames.h"
+#include "history/state/state_stream.h"
 
 namespace tidemark::state_file {
 
-// Receives the records to write to the state file after one poll of the cluster.
-using StateSink = std::function<void(const Record&)>;
+// The result of reading a state file.
+struct LoadedState {
+  enum class Problem { kNone, kUnreadable, kDamaged, kOlderFormat };
 
-// Receives the contents of a state file in the order they were written.
-class StateVisitor {
- public:
-  virtual ~StateVisitor() = default;
-  // Called for each readable record.
-  virtual void record(const FrameInfo& info, const Record& record) = 0;
-  // Called after the last record of each poll, unless saving that poll was interrupted.
-  virtual void end_of_poll(const FrameInfo& info) = 0;
-  // Called for each corrupt or missing part of the state file.
-  virtual void on_unreadable_data() = 0;
+  // Empty if the file does not exist or no snapshot could be read. If there is a problem, this is the previous
+  // snapshot.
+  std::optional<history::StateSnapshot> snapshot;
+  // True if polls after the snapshot may be lost. Call SavedHistory::mark_crash() before you use its history.
+  bool follows_crash = false;
+  Problem problem = Problem::kNone;
+  std::string error;        // describes the problem, and names the file
+  std::string backup_path;  // where StateFile::load() has kept the file that had a problem; empty if that failed
 };
 
-// The file in which one cluster's history is saved across restarts.
+// Reads the state file at `path` without changing anything, so its daemon may be running. See read_state_stream() for
+// `wanted`. Thread-safe.
+LoadedState read_state_file(const std::string& path, const history::TopicFilter& wanted = {});
+
+// Returns how often a history that uses `bytes` of memory should be saved: zero, for after every poll, or up to five
+// minutes. Thread-safe.
+Duration save_interval(std::size_t bytes);
+
+// The daemon's access to the state file of one cluster. Not thread-safe.
 class StateFile {
  public:
   struct Options {
     std::string path;
-    std::string cluster;  // cluster name, stored for diagnostics only
-    std::string version;  // Tidemark version to record in the file
     std::int64_t max_bytes = 0;
-    bool read_only = false;  // never modify or back up the file, because a daemon may own it
   };
-
-  // Summary of a read() call.
-  struct ReadResult {
-    bool any = false;                    // at least one record was read
-    TimeMs written_ms = 0;               // time of the last poll with a readable frame
-    std::uint64_t topics = 0;            // topic count recorded by the last complete poll
-    std::optional<std::string> problem;  // set if the file is corrupt or has another format
-    bool other_format = false;           // true if `problem` is that the file has an older or newer format
-    bool torn = false;                   // the last write was incomplete, as after a crash
-    std::string backup_path;             // where a file with a problem was backed up
-  };
+  // Whether a snapshot may contain the identities of consumers.
+  enum class Consumers { kRemembered, kErased };
 
   explicit StateFile(Options options) : options_(std::move(options)) {}
   ~StateFile();
   StateFile(const StateFile&) = delete;
   StateFile& operator=(const StateFile&) = delete;
 
-  // Passes all readable records to `visitor`. A file that is corrupt or has another format is backed up and then
-  // replaced by the next write. Returns kIo if the file exists but cannot be read.
-  Result<ReadResult> read(StateVisitor& visitor);
+  // Reads the file, and backs it up if it has a problem. Call once, before the first write().
+  LoadedState load();
 
-  // Backs up the file as `PATH.REASON-TIME` and returns that path, or an empty string on failure. The file is never
-  // replaced until a backup has succeeded.
-  std::string create_backup(const char* reason);
+  // Replaces the file. With kErased, no earlier snapshot that may have identities is kept. Returns kIo if the disk
+  // fails or another process has replaced the file, and kTooLarge if it would exceed Options::max_bytes.
+  Result<void> write(const history::StateSnapshot& snapshot, Consumers consumers = Consumers::kRemembered);
 
-  // A callback that produces the records to save after a poll. To save them, call check_ownership(), pack() and flush()
-  // in that order.
-  using RecordProducer = std::function<void(const StateSink&)>;
-  // Checks that no other process has written the state file, and returns kIo if one has. Schedules a full rewrite if
-  // the file was deleted.
-  Result<void> check_ownership();
-  // Encodes the poll at time `at` into the write buffer. The records come from `changes` when appending to the file,
-  // and from `all` when rewriting it. Returns kTooLarge if the file would exceed max_bytes.
-  Result<void> pack(TimeMs at, std::uint64_t topics, const RecordProducer& changes, const RecordProducer& all);
-  // Makes the next pack() replace the file, which removes all outdated records from the disk.
-  void schedule_rewrite() { needs_rewrite_ = true; }
-  // Writes the buffer to disk. On failure, returns kIo and keeps the data for the next call.
-  Result<void> flush();
+  // Records that no poll follows the last write(). If this fails, the next load() reports a crash.
+  void mark_clean_shutdown();
 
-  const std::string& path() const { return options_.path; }
+  const std::string& path() const { return options_.path; }  // thread-safe
   // Returns and clears the path of the backup made by the last write, if any.
   std::string take_backup_path() { return std::exchange(backup_path_, {}); }
-  std::int64_t bytes() const { return append_offset_; }          // the size of the completely saved polls on disk
-  std::int64_t written_bytes() const { return written_bytes_; }  // total bytes written by this object
 
  private:
-  struct Reader;
-
-  bool should_rewrite(TimeMs at) const;
-  bool encode_poll(TimeMs at, std::uint64_t topics, const RecordProducer& fill);
-  // Appends the write buffer to the state file.
-  Result<void> append();
-  // Atomically replaces the state file with the contents of the write buffer.
-  Result<void> replace();
+  // Returns kIo if another process has replaced the file.
+  Result<void> check_ownership() const;
+  // Writes and syncs the empty file `file`, whose path is `new_path`, and renames it to path().
+  Result<void> replace_with(int file, const std::string& new_path, const history::StateSnapshot& snapshot,
+                            Consumers consumers);
+  // Updates FILE.previous before FILE is replaced by a snapshot with `consumers`.
+  void keep_previous_snapshot(Consumers consumers) const;
   std::string link_or_rename_to_backup();
-  // Returns the size that the file will have after the next flush().
-  std::int64_t size() const {
-    return (replace_on_flush_ ? 0 : append_offset_) + static_cast<std::int64_t>(write_buffer_.size());
-  }
   void close();
 
   Options options_;
-  // Descriptor of the state file, or -1. It stays open to detect whether another process replaces the file.
+  // Descriptor of the last intact snapshot that was read or written, or -1. It stays open to detect whether another
+  // process replaces the file.
   int file_ = -1;
-  std::int64_t append_offset_ = 0;       // file offset at which the next write appends
-  std::int64_t file_size_ = 0;           // file size, including any incomplete last poll
-  std::string write_buffer_;             // encoded frames not yet written
-  bool replace_on_flush_ = false;        // the next flush() replaces the file instead of appending
-  bool needs_rewrite_ = false;           // the next pack() must encode all records, not only the changed ones
-  std::int64_t size_after_rewrite_ = 0;  // file size after the last full rewrite
-  std::uint64_t frames_ = 0;             // number of frames written or buffered
-  TimeMs last_ms_ = 0;                   // time of the last poll written or buffered
-  std::int64_t written_bytes_ = 0;
+  Consumers file_consumers_ = Consumers::kRemembered;  // of the snapshots on disk
   // If not empty, the state file must be backed up before it is replaced. The text becomes part of the backup's name.
   std::string backup_reason_ = "replaced";
   std::string backup_path_;

@@ -16,7 +16,7 @@ add_test(NAME bench_input COMMAND python3 -B -m bench.write_broker_stats 1000 ${
 add_test(NAME bench_smoke COMMAND broker_stats_bench --no-jq ${input})
 set_tests_properties(bench_input PROPERTIES FIXTURES_SETUP bench_input)
 set_tests_properties(bench_smoke PROPERTIES FIXTURES_REQUIRED bench_input)
-add_test(NAME bench_state COMMAND state_bench ${CMAKE_CURRENT_BINARY_DIR} --cursors 1000 --polls 2)
+add_test(NAME bench_state COMMAND state_bench ${CMAKE_CURRENT_BINARY_DIR} --cursors 1000)
 add_test(NAME bench_evaluate COMMAND evaluate_bench --cursors 1000 --polls 2)
 add_test(NAME bench_history COMMAND history_bench --cursors 1000 --polls 4)
 set_tests_properties(bench_input bench_smoke bench_state bench_evaluate bench_history PROPERTIES LABELS benchmark)

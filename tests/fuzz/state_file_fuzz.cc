@@ -1,40 +1,52 @@
-// Checks that any state file can be restored, and that every restored topic can be unpacked. Random changes rarely pass
-// the checksums, so the input is also used as the records of a valid frame.
+// Checks that any state file is rejected or restored, and that a restored history can be saved and read again. Random
+// changes rarely pass the checksum, so the input is also used as the uncompressed content of a file.
 #include "fuzz/memory_file.h"
-#include "state_file/state.h"
+#include "history/state/state_stream.h"
+#include "state_file/state_file.h"
 
 namespace {
 
 using namespace tidemark;
 using fuzz::require;
 
-void check_restore(std::string_view bytes) {
-  const fuzz::MemoryFile content(bytes);
-  state_file::StateFile file({content.path(), "fuzz", "1.0.0", std::int64_t{1} << 30, true});
-  history::History history;
-  const auto restored = state_file::restore(file, history);
-  require(restored.has_value(), "a damaged file caused an I/O error");
-  std::size_t topics = 0;
-  history.for_each_packed([&](history::PackedTopic& packed) {
-    history::Topic topic;
-    require(packed.unpack(topic), "a restored topic cannot be unpacked");
-    require(history.contains(packed.name()), "a restored topic cannot be found by name");
-    ++topics;
+std::optional<history::StateSnapshot> read_uncompressed(std::string_view rest) {
+  return history::read_state_stream([&](std::span<char> buffer) {
+    const std::size_t size = rest.copy(buffer.data(), buffer.size());
+    rest.remove_prefix(size);
+    return size;
   });
-  require(topics == restored->topics, "the number of restored topics is wrong");
+}
+
+void check_restored(history::StateSnapshot snapshot) {
+  snapshot.history.mark_crash();
+  snapshot.history.series.for_each([](std::string_view, const history::Series& series) { (void)series.points(); });
+  history::Topic topic;
+  for (const history::SavedTopic& saved : snapshot.history.topics) {
+    saved.history.unpack(topic);
+    for (const auto& [name, cursor] : topic.cursors) {
+      require(topic.find(name) == &cursor, "a restored cursor cannot be found by name");
+      (void)cursor.consumers.last();
+    }
+  }
+
+  std::string written;
+  history::write_state_stream(snapshot, [&](std::string_view bytes) {
+    written += bytes;
+    return true;
+  });
+  const std::optional<history::StateSnapshot> again = read_uncompressed(written);
+  require(again.has_value(), "a saved history cannot be read");
+  require(again->history.cursors() == snapshot.history.cursors(), "a saved history has lost cursors");
 }
 
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const auto bytes = fuzz::text_of(data, size);
-  check_restore(bytes);
-
-  // Two polls, because topics that first appear after the first poll are restored differently.
-  constexpr TimeMs kStart = 1'800'000'000'000;
-  std::string frames;
-  state_file::put_frame({kStart, 0, "fuzz", "1.0.0", true, 1}, bytes.substr(0, size / 2), frames);
-  state_file::put_frame({kStart + 60'000, 1, "fuzz", "1.0.0", true, 1}, bytes, frames);
-  check_restore(frames);
+  const fuzz::MemoryFile content(bytes);
+  const state_file::LoadedState loaded = state_file::read_state_file(content.path());
+  require(loaded.problem != state_file::LoadedState::Problem::kUnreadable, "a damaged file caused an I/O error");
+  if (loaded.snapshot) check_restored(*loaded.snapshot);
+  if (const auto snapshot = read_uncompressed(bytes)) check_restored(*snapshot);
   return 0;
 }

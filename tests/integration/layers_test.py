@@ -43,7 +43,6 @@ HEADERS = {
     "boost/crc.hpp": {"sim", "state_file"},
     "boost/container/": {"detect", "formats", "history"},
     "boost/container_hash/": {"report"},
-    "boost/endian/": {"state_file"},
     "boost/flyweight.hpp": {"inventory"},
     "boost/mp11/": {"model"},
     "boost/pending/disjoint_sets.hpp": {"advice"},

@@ -1,9 +1,17 @@
 """Edits state files. See docs/development/state-format.md."""
 
+# The start of a state file from before the schema.
+OLDER_FORMAT = b"\x50\x2a\x4d\x18\x14\0\0\0TIDEMARK\x0e\0\0\0"
 
-def with_format(state, version):
-    """Returns the bytes of a state file with another format version, and a matching checksum, in the first header."""
-    changed = bytearray(state)
-    changed[16] = version
-    changed[26] ^= state[16] ^ version
-    return bytes(changed)
+
+def with_flipped_bit(state):
+    middle = len(state) // 2
+    return state[:middle] + bytes([state[middle] ^ 1]) + state[middle + 1:]
+
+
+def rewrite(file, change):
+    """Replaces the bytes of `file` with `change(bytes)`, without affecting a hard link to it. Returns the new bytes."""
+    changed = change(file.read_bytes())
+    file.unlink()
+    file.write_bytes(changed)
+    return changed

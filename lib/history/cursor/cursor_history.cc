@@ -55,7 +55,7 @@ SourcedInactivity CursorHistory::inactivity(const BacklogStart& backlog_start) c
       consumers.is_connected() ? now : later_of(coverage.last_position_check_ms, coverage.use_end_ms);
   auto current = evidence;
   current.add({.quiet = {{unchecked_ms, now, Certainty::kLikely},
-                         {not_before(unchecked_ms, coverage.gap_end_ms), now, Certainty::kProven}}},
+                         {not_before(unchecked_ms, coverage.unbroken_since_ms()), now, Certainty::kProven}}},
               kPollsSourceId, now);
   return current.inactivity(now, not_after(backlog_start.estimate(), backlog.began_ms));
 }

@@ -56,24 +56,6 @@ struct CursorHistory {
   SourcedInactivity inactivity(const BacklogStart& backlog_start = {}) const;
 
   bool operator==(const CursorHistory&) const = default;
-
-  // Serializes the members; see history/encoding/packing.h. The order is part of the state file format. Members that
-  // a healthy cursor does not need come last, which shortens its record.
-  template <class Archive>
-  void fields(Archive& archive) {
-    lifetime.fields(archive);
-    verdict.fields(archive);
-    evidence.fields(archive);
-    pauses.fields(archive);
-    consumers.fields(archive);
-    coverage.fields(archive);
-    backlog.fields(archive);
-    position.fields(archive);
-    cursor_ledger.fields(archive);
-    dispatch.fields(archive);
-    pinned.fields(archive);
-    rules.fields(archive);
-  }
 };
 
 }  // namespace tidemark::history

@@ -81,23 +81,9 @@ class ActivityEvidence {
 
   bool operator==(const ActivityEvidence&) const = default;
 
-  // Serializes the members; see history/encoding/packing.h.
-  template <class Archive>
-  void fields(Archive& archive) {
-    used_from_.fields(archive);
-    used_until_.fields(archive);
-    for (auto& periods : inactive_periods_) {
-      archive.list(periods, [](Archive& nested, Period& period, const Period& /*before*/) {
-        nested.next_time(period.from);
-        nested.next_time(period.to);
-        nested.next_enum(period.source, SourceId{UINT8_MAX});
-      });
-    }
-    archive.time(possible_use_ms_);
-    archive.time(timestamps_doubted_ms_);
-  }
-
  private:
+  friend class Converter;
+
   // A time, and the source of evidence that reported it.
   struct SourcedTime {
     OptionalTime at;
@@ -105,11 +91,6 @@ class ActivityEvidence {
 
     void keep_later(SourcedTime other);
     bool operator==(const SourcedTime&) const = default;
-    template <class Archive>
-    void fields(Archive& archive) {
-      archive.time(at);
-      archive.enumeration(source, SourceId{UINT8_MAX});
-    }
   };
   struct Period {
     TimeMs from = 0;

@@ -29,7 +29,7 @@ std::span<const Source> all_sources() {
 std::string_view source_name(SourceId id) {
   const auto all = all_sources();
   const auto found = std::ranges::find(all, id, &Source::id);
-  return found != all.end() ? found->name : std::string_view();
+  return found != all.end() ? found->name : "another Tidemark version";
 }
 
 Use make_activity_range(const CursorHistory& history, OptionalTime earliest, OptionalTime latest, Duration tolerance) {

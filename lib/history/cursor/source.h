@@ -40,7 +40,8 @@ inline constexpr SourceId kStoredMetadataSourceId = 10;
 
 // Returns the sources in the order of their IDs. Thread-safe.
 std::span<const Source> all_sources();
-// Returns the display name of a source of evidence, or "" if no source has this ID. Thread-safe.
+// Returns the display name of a source of evidence. An unknown ID comes from the state file of another version, and
+// gets a name that says so. Thread-safe.
 std::string_view source_name(SourceId id);
 
 // Returns the time range of client activity that began at or after `earliest`. Normally the range has no upper bound.

@@ -31,16 +31,9 @@ class SampleWindow {
 
   bool operator==(const SampleWindow&) const = default;
 
-  template <class Archive>
-  void fields(Archive& archive) {
-    archive.list(samples_, [](Archive& nested, Sample& sample, const Sample& before) {
-      nested.next_time(sample.at);
-      nested.next_delta(sample.value, before.value);
-      nested.next_delta(sample.counter, before.counter);
-    });
-  }
-
  private:
+  friend class Converter;
+
   // SampleWindow::add() keeps samples at least half of its `window` apart, so three are enough to span that duration.
   static constexpr std::size_t kCapacity = 3;
   boost::container::static_vector<Sample, kCapacity> samples_;  // oldest first

@@ -1,24 +1,12 @@
 #include "history/series/series.h"
 
 #include <algorithm>
-#include <bit>
 #include <cmath>
 #include <limits>
 
 #include "base/rounded.h"
 
 namespace tidemark::history {
-namespace {
-
-// Serializes a double as its 64-bit pattern.
-template <class Archive>
-void serialize_double(Archive& archive, double& value) {
-  auto number = std::bit_cast<std::int64_t>(value);
-  archive.number(number);
-  value = std::bit_cast<double>(number);
-}
-
-}  // namespace
 
 void Series::add(TimeMs at, std::int64_t value, Duration window) {
   if (at <= last_sample_.at) return;
@@ -121,45 +109,18 @@ std::vector<Point> Series::points_with_latest() const {
   return all;
 }
 
-template <class Archive>
-void Series::fields(Archive& archive) {
-  archive.time(last_sample_.at);
-  archive.number(last_sample_.value);
-  archive.number(slot_ms_);
-  archive.list(runs_, [](Archive& nested, Run& run, const Run& before) {
-    nested.next_time(run.first);
-    nested.next_time(run.last);
-    nested.next_delta(run.value, before.value);
-  });
-  archive.number_relative_to(slot_end_, last_sample_.at);
-  archive.number(slot_covered_ms_);
-  serialize_double(archive, slot_mean_);
-  serialize_double(archive, mean_ms_before_slot_end_);
-}
-
-void Series::pack(std::string& out) const {
-  auto copy = *this;  // serialize a copy, because fields() is not const
-  Packer().first_record(copy, out);
-}
-
-bool Series::unpack(std::string_view bytes) {
-  *this = {};
-  Unpacker unpacker(bytes);
-  unpacker.first_record(*this);
-  constexpr auto kMaxValue = std::numeric_limits<std::int64_t>::max() / 4;
-  const auto is_valid_time = [](std::int64_t time) { return time >= 0 && time < kMaxValue; };
-  const auto in_range = [](double number) {
-    return std::abs(number) < static_cast<double>(kMaxValue);
-  };  // the range check also rejects NaN
-  const auto in_order = [&](const Run& run) {
-    return is_valid_time(run.first) && is_valid_time(run.last) && run.first <= run.last;
-  };
-  const bool valid = !unpacker.failed() && unpacker.at_end() && is_valid_time(last_sample_.at) &&
-                     is_valid_time(slot_end_) && is_valid_time(slot_ms_) && is_valid_time(slot_covered_ms_) &&
-                     in_range(slot_mean_) && in_range(mean_ms_before_slot_end_) && mean_ms_before_slot_end_ >= 0 &&
-                     (slot_ms_ > 0 || runs_.empty()) && std::all_of(runs_.begin(), runs_.end(), in_order);
-  if (!valid) *this = {};
-  return valid;
+bool Series::is_valid() const {
+  constexpr std::int64_t kMaxValue = std::numeric_limits<std::int64_t>::max() / 4;
+  for (const std::int64_t time : {last_sample_.at, slot_end_, slot_ms_, slot_covered_ms_}) {
+    if (time < 0 || time >= kMaxValue) return false;
+  }
+  for (const Run& run : runs_) {
+    if (run.first < 0 || run.first > run.last || run.last >= kMaxValue) return false;
+  }
+  if (slot_ms_ == 0 && !runs_.empty()) return false;
+  // These comparisons also reject NaN.
+  constexpr auto kMaxMean = static_cast<double>(kMaxValue);
+  return std::abs(slot_mean_) < kMaxMean && mean_ms_before_slot_end_ >= 0 && mean_ms_before_slot_end_ < kMaxMean;
 }
 
 }  // namespace tidemark::history

@@ -7,11 +7,9 @@
 #include <map>
 #include <span>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "base/time.h"
-#include "history/encoding/packing.h"
 
 namespace tidemark::history {
 
@@ -56,14 +54,9 @@ class Series {
 
   bool operator==(const Series&) const = default;
 
-  // Serialization for the state file. On corrupt input, unpack() returns false and leaves the series empty.
-  void pack(std::string& out) const;
-  bool unpack(std::string_view bytes);
-  // Lists the members that pack() and unpack() serialize; see history/encoding/packing.h.
-  template <class Archive>
-  void fields(Archive& archive);
-
  private:
+  friend class Converter;
+
   // Consecutive downsampling intervals with the same mean value. `first` and `last` are the mean times of the data in
   // the first and in the last interval.
   struct Run {
@@ -79,6 +72,8 @@ class Series {
   void finish_slot();
   void drop_before(TimeMs before);
   Point current_slot_point() const;
+  // True if the members, as read from a state file, cannot make the other functions overflow or divide by zero.
+  bool is_valid() const;
 
   std::int64_t slot_ms_ = 0;
   std::vector<Run> runs_;

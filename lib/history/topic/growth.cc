@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "history/encoding/packing.h"
+#include "history/wrapping_add.h"
 
 namespace tidemark::history {
 namespace {

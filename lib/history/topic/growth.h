@@ -37,21 +37,9 @@ class Growth {
 
   bool operator==(const Growth&) const = default;
 
-  // Serializes the members; see history/encoding/packing.h.
-  template <class Archive>
-  void fields(Archive& archive) {
-    archive.count(epoch_);
-    if (!archive.presence(newest_.at != 0)) return;
-    archive.next_time(newest_.at);
-    archive.next_time(baseline_.at);
-    archive.next_time(last_excess_growth_ms_);
-    archive.next_delta(newest_.total, 0);
-    archive.next_delta(baseline_.total, newest_.total);
-    archive.next_delta(newest_.published, 0);
-    archive.next_delta(baseline_.published, newest_.published);
-  }
-
  private:
+  friend class Converter;
+
   struct Sample {
     TimeMs at = 0;               // when the topic's stats were read; 0 if the sample is empty
     std::int64_t total = 0;      // the topic's storage size in bytes

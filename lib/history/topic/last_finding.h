@@ -14,14 +14,6 @@ struct LastFinding {
   TimeMs since_ms = 0;  // when the problem that the rule reports began; 0 if unknown
 
   bool operator==(const LastFinding&) const = default;
-
-  // Serializes the members as a list item; see history/encoding/packing.h.
-  template <class Archive>
-  void fields(Archive& archive) {
-    archive.next_text(rule);
-    archive.next_enum(severity, model::Severity::kCritical);
-    archive.next_time(since_ms);
-  }
 };
 
 }  // namespace tidemark::history

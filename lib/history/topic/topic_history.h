@@ -65,36 +65,9 @@ class TopicHistory {
 
   bool operator==(const TopicHistory&) const = default;
 
-  // Serializes all members except seen_ms; see history/encoding/packing.h.
-  template <class Archive>
-  void fields(Archive& archive) {
-    archive.time(producers_read_ms_);
-    archive.time(ledgers_read_ms_);
-    archive.time(no_producer_since_ms_);
-    archive.number(messages_in_);
-    archive.count(epoch_);
-    archive.number(last_ledger_, -1);
-    archive.number(first_ledger_, -1);
-    archive.time(first_unneeded_since_ms_);
-    growth.fields(archive);
-    oldest_needed_ledger.fields(archive);
-    archive.list(ledger_close_times_, [](Archive& nested, auto& closing, const auto& before) {
-      nested.next_delta(closing.first, before.first);
-      nested.next_time(closing.second);
-    });
-    archive.number(last_ledger_entries_);
-    archive.number(last_ledger_bytes_);
-    archive.list(last_findings,
-                 [](Archive& nested, LastFinding& item, const auto& /*before*/) { item.fields(nested); });
-    archive.number(last_size.total_bytes);
-    archive.number(last_size.backlog_bytes);
-    archive.number(last_size.compacted_bytes);
-    // Make the timestamps of the following cursor records independent of this record. PackedTopic can then replace this
-    // record without encoding the cursors again.
-    archive.reset_time_base();
-  }
-
  private:
+  friend class Converter;
+
   void observe_producers(const model::TopicView& topic);
   void observe_ledgers(const model::TopicView& topic);
   void observe_last_ledger(const model::Ledger& last);

@@ -1,6 +1,6 @@
 #pragma once
 // A compact encoding of plain structs, for data that stays in this process. Struct members are found by reflection, so
-// a new member needs no code here. The format changes with the structs; the state file uses history/encoding instead.
+// a new member needs no code here. The format changes with the structs; the state file uses history/state instead.
 //
 // A struct is a bit mask of its non-empty members, followed by those members. Integers are zigzag varints. Members can
 // be numbers, enums, strings, optionals, standard containers and other structs without constructors or base classes.

@@ -44,8 +44,8 @@ def details(daemon, topic="orders"):
 
 
 def saved_text(folder):
-    """Returns all records of the state file, including outdated ones."""
-    return with_decompressed_frames((folder / "fake.state").read_bytes())
+    """Returns the content of the state file and of the previous snapshot."""
+    return b"".join(with_decompressed_frames(file.read_bytes()) for file in folder.iterdir())
 
 
 @pytest.fixture
@@ -110,6 +110,13 @@ def test_disabling_remember_consumers_erases_the_saved_consumers(leak, broker, s
         report = daemon.wait_states(index="abandoned", other="abandoned")
     assert [(item["last_consumer"], item["owner"]) for item in report["cursors"]] == [(None, None)] * 2
     assert b"indexer-7" not in saved_text(tmp_path / "state")
+
+
+def test_first_write_without_consumers_also_erases_them_from_the_previous_snapshot(leak, serve, tmp_path):
+    leak.end()
+    with serve(poll__remember_consumers="false", poll__interval="1h") as daemon:
+        daemon.wait_total(0, "tidemark_state_last_write_timestamp_seconds")
+        assert b"indexer-7" not in saved_text(tmp_path / "state")
 
 
 def test_role_comes_from_topic_stats_and_the_latest_consumer_wins(broker, serve):

@@ -3,7 +3,7 @@ import signal
 
 from support.fake_broker import BROKER_STATS
 from support.program import FAST, options, run
-from support.state_file import with_format
+from support.state_file import OLDER_FORMAT, rewrite, with_flipped_bit
 from state_test import FILE, State, cursor
 
 NO_HISTORY = "using idle times from the brokers"
@@ -16,7 +16,7 @@ class SavedState(State):
         super().setUp()
         self.running = self.enterContext(self.daemon())
         self.running.wait_states(gone="abandoned", live="ok")
-        self.written(self.running)
+        self.wait_saved(self.running)
         self.reset_timestamps()
         self.config = self.running.config
         self.file = self.path / FILE
@@ -96,7 +96,7 @@ class StateIsNotModified(SavedState):
         self.assertEqual(self.files(), before)
 
     def write(self, change):
-        return lambda: self.file.write_bytes(change(self.file.read_bytes()))
+        return lambda: rewrite(self.file, change)
 
     def test_scan_falls_back_to_broker_timestamps_if_the_state_file_is_missing(self):
         self.check_corrupted(self.file.unlink, "state file not found; " + NO_HISTORY, "Run this command on the daemon's host")
@@ -105,14 +105,14 @@ class StateIsNotModified(SavedState):
         other = self.path / "localhost%3A8080.state"
         self.check_corrupted(lambda: self.file.rename(other), "state file not found; " + NO_HISTORY, f"If {other} is for this cluster")
 
-    def test_scan_uses_the_history_despite_an_incomplete_last_record(self):
-        self.check_corrupted(self.write(lambda good: good + good[:20]), ": using the history that the daemon saved", state="abandoned")
+    def test_scan_uses_the_previous_snapshot_if_the_state_file_is_damaged(self):
+        self.check_corrupted(self.write(with_flipped_bit), "is damaged; using the history that the daemon saved", state="abandoned")
 
-    def test_scan_reports_corrupt_records_and_uses_the_intact_ones(self):
-        self.check_corrupted(self.write(lambda good: good[:60] + b"?" * 9 + good[69:] + good), "is damaged in 2 places; using the history", state="abandoned")
-
-    def test_scan_falls_back_to_broker_timestamps_if_the_whole_state_file_is_corrupt(self):
-        self.check_corrupted(self.write(lambda good: b"?" * 99), "is damaged in 1 place; " + NO_HISTORY)
+    def test_scan_falls_back_to_broker_timestamps_if_both_snapshots_are_damaged(self):
+        def damage_both():
+            for file in self.path.glob(FILE + "*"):
+                rewrite(file, lambda _: b"?" * 99)
+        self.check_corrupted(damage_both, "is damaged; " + NO_HISTORY)
 
     def test_scan_reports_and_ignores_a_state_file_in_an_older_format(self):
-        self.check_corrupted(self.write(lambda good: with_format(good, 8)), "has the older format 8", "Use the same Tidemark version", NO_HISTORY)
+        self.check_corrupted(self.write(lambda _: OLDER_FORMAT), "an earlier Tidemark version", "Use the same Tidemark version", NO_HISTORY)

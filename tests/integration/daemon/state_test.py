@@ -1,9 +1,10 @@
-"""The state file preserves ages and states across restarts and crashes. Corruption is logged and loses only the affected records."""
+"""The state file preserves ages and states across restarts and crashes. A damaged file is reported, and the previous snapshot is used."""
 import datetime
 import json
 import os
 import random
 import re
+import signal
 import subprocess
 import time
 import unittest
@@ -12,7 +13,7 @@ import pytest
 
 from support.fake_broker import Broker, Subscription, Topic, topic_path
 from support.program import SANITIZED, Daemon, Folder, run
-from support.state_file import with_format
+from support.state_file import OLDER_FORMAT, rewrite, with_flipped_bit
 from support.waiting import wait_until
 
 MANY_KILLS = int(os.environ.get("TIDEMARK_KILLS", 100))
@@ -39,13 +40,19 @@ class State(unittest.TestCase):
         return Daemon(self.broker.url, url_settings=NAMED, state__path=str(self.path), **settings)
 
     def files(self):
-        return sorted(item.name for item in self.path.iterdir() if item.name != "lock")
+        """Returns the names of the state files and their backups."""
+        return sorted(item.name for item in self.path.iterdir() if item.name != "lock" and item.suffix not in (".previous", ".clean"))
 
     def written(self, daemon, since=0):
         """Waits for the next state write that is later than `since`, and returns its Unix time."""
         before = daemon.total("tidemark_state_last_write_timestamp_seconds")
         wait_until(lambda: daemon.total("tidemark_state_last_write_timestamp_seconds") > max(before, since), "the state is written")
         return daemon.total("tidemark_state_last_write_timestamp_seconds")
+
+    def wait_saved(self, daemon):
+        """Waits until the state file includes the last published poll. One older snapshot may be in progress, and one queued."""
+        for _ in range(3):
+            self.written(daemon)
 
     def reset_timestamps(self, broker=None):
         """Resets the activity and ledger timestamps, as a topic reload does."""
@@ -176,17 +183,22 @@ class StorageErrors(State):
         self.assertEqual((result.code, len(result.err.splitlines())), (2, 1), result)
         self.assertIn("state.path", result.err)
 
-    def damaged(self, change, *words):
-        """Restarts the daemon after applying `change` to its state file. Expects one warning with `words`, and returns the backup's name."""
+    def damaged(self, change, *words, state, alerts):
+        """Restarts the daemon after applying `change` to its state file. Expects one warning with `words`, and `state` for the
+        subscription "gone". Returns the backup's name.
+        """
         with self.daemon() as daemon:
             daemon.wait_states(gone="abandoned")
+            self.wait_saved(daemon)
             self.written(daemon)
+            self.assertEqual(daemon.values("tidemark_state_damaged"), [0])
+        self.reset_timestamps()
         file = self.path / FILE
-        bad = change(file.read_bytes())
-        file.write_bytes(bad)
+        bad = rewrite(file, change)
         with self.daemon() as daemon:
-            daemon.wait_states(gone="abandoned", live="ok")
+            daemon.wait_states(gone=state, live="ok")
             self.written(daemon)
+            self.assertEqual(daemon.values("tidemark_state_damaged"), [int(alerts)])
             lines = daemon.log_lines(" warning ")
             self.assertEqual(len(lines), 1, lines)
             for word in (str(file), *words):
@@ -195,13 +207,13 @@ class StorageErrors(State):
         self.assertEqual([item.read_bytes() for item in aside], [bad])
         return aside[0].name
 
-    def test_state_file_with_a_corrupt_record_is_backed_up_with_a_warning(self):
-        name = self.damaged(lambda good: good[:60] + bytes([good[60] ^ 1]) + good[61:], "damaged in 1 place", "backup=", "subscriptions=")
+    def test_damaged_state_file_is_backed_up_and_the_previous_snapshot_is_used(self):
+        name = self.damaged(with_flipped_bit, "using the previous snapshot", "is damaged", "backup=", state="abandoned", alerts=True)
         self.assertTrue(name.startswith(FILE + ".damaged-2"), name)
 
-    def test_state_file_in_a_newer_format_is_backed_up_with_a_warning(self):
-        name = self.damaged(lambda good: with_format(good, 200), "from another Tidemark version", "has the newer format 200")
-        self.assertTrue(name.startswith(FILE + ".newer-2"), name)
+    def test_state_file_from_before_the_schema_is_backed_up_with_a_warning(self):
+        name = self.damaged(lambda _: OLDER_FORMAT, "from an earlier Tidemark version", state="idle", alerts=False)
+        self.assertTrue(name.startswith(FILE + ".older-2"), name)
 
     def test_repeated_write_failures_and_their_recovery_are_each_logged_once(self):
         with self.daemon() as daemon:
@@ -221,6 +233,40 @@ class StorageErrors(State):
 
 
 class Kills(State):
+    def restart_after_a_reload(self, number):
+        """Ends a daemon with the signal `number`, and reloads the topic while it is down, so that the broker cannot tell whether
+        the subscription "gone" had a consumer. Its state and the totals must hold. Returns it as the next daemon reports it.
+        """
+        def totals(daemon):
+            return {name: daemon.total(name, state="abandoned") for name in ("tidemark_subscriptions", "tidemark_group_subscriptions")}
+
+        daemon = self.daemon().__enter__()
+        try:
+            before = cursor(daemon.wait_states(gone="abandoned", live="ok"))
+            self.wait_saved(daemon)
+            totals_before = totals(daemon)
+            daemon.end(number)
+        finally:
+            daemon.kill()
+        ended = time.time()
+        wait_until(lambda: time.time() > ended + 4, "the broker's timestamps, which are in seconds, can show a later reload")
+        self.reset_timestamps()
+        with self.daemon() as daemon:
+            daemon.wait_ready()
+            self.assertEqual(totals(daemon), totals_before)
+            after = cursor(daemon.wait_states(gone="abandoned", live="ok"))
+            self.assertEqual(totals(daemon), totals_before)
+        self.assertTrue(before["age_confirmed"])
+        for key in ("since_ms", "state_since_ms", "severity", "pinned_bytes", "reclaimable_bytes"):
+            self.assertEqual(after[key], before[key], key)
+        return after
+
+    def test_time_that_a_crash_lost_is_not_confirmed(self):
+        self.assertFalse(self.restart_after_a_reload(signal.SIGKILL)["age_confirmed"])
+
+    def test_short_downtime_after_a_clean_shutdown_is_confirmed(self):
+        self.assertTrue(self.restart_after_a_reload(signal.SIGTERM)["age_confirmed"])
+
     def test_state_survives_sigkill_at_random_times(self):
         self.kill_repeatedly(50)
 
@@ -229,7 +275,7 @@ class Kills(State):
         self.kill_repeatedly(MANY_KILLS)
 
     def kill_repeatedly(self, kills):
-        """After each kill the file must be intact and at most one poll old."""
+        """After each kill the file must be intact and include the last poll that was certainly saved."""
         generator = random.Random(kills)
         written = None
         for _ in range(kills // 5 if SANITIZED else kills):
@@ -237,20 +283,15 @@ class Kills(State):
             try:
                 logged = wait_until(lambda d=daemon: d.log_lines(FILE) or None, "the state is read")[0]
                 if written:
-                    self.assertNotIn("backup=", logged)
+                    self.assertIn("clean_shutdown=false", logged)
                     self.assertGreaterEqual(milliseconds(re.search(r"written=(\S+)", logged).group(1)), written)
-                written = self.second_newest(daemon)
+                daemon.wait_ready()
+                written = daemon.findings()["at_ms"]
+                self.wait_saved(daemon)
                 time.sleep(generator.random() * 0.15)  # picks a random point in the poll cycle
             finally:
                 daemon.kill()
         self.assertEqual(set(self.files()) - {FILE + ".new"}, {FILE})
-
-    def second_newest(self, daemon):
-        """Returns the time of a poll that has certainly been saved, because a later poll has been published."""
-        daemon.wait_ready()
-        first = daemon.findings()["at_ms"]
-        wait_until(lambda: daemon.findings()["at_ms"] > first, "the next poll")
-        return first
 
 
 def milliseconds(text):

@@ -34,8 +34,8 @@ struct Pipeline {
 
   std::string packed_history() {
     std::string all;
-    history.for_each_packed([&](const history::PackedTopic& topic) {
-      all.append(topic.name()).append(std::to_string(topic.seen_ms())).append(topic.packed());
+    history.for_each_packed([&](std::string_view name, const history::PackedHistory& topic) {
+      all.append(name).append(std::to_string(topic.seen_ms())).append(topic.message());
     });
     return all;
   }

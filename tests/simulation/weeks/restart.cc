@@ -7,20 +7,19 @@
 #include <stdexcept>
 #include <utility>
 
-#include "support/save_state.h"
+#include "state_file/state_file.h"
 
 namespace tidemark::weeks {
 
 void restart_from_state_file(const testing::Poll& last_poll, std::optional<history::History>& history,
                              inventory::Inventory& inventory) {
   const auto path = std::filesystem::temp_directory_path() / fmt::format("tidemark-simulation-{}.state", gettid());
-  const state_file::StateFile::Options options{.path = path, .cluster = {}, .version = {}, .max_bytes = 1 << 24};
-  state_file::StateFile written(options);
-  if (const auto saved = testing::save_state(written, *history, last_poll.at_ms); !saved)
+  state_file::StateFile file({.path = path, .max_bytes = 1 << 24});
+  if (const auto saved = file.write({history->save(), last_poll.at_ms}); !saved)
     throw std::runtime_error(saved.error().text());
-  state_file::StateFile read(options);
-  if (const auto restored = state_file::restore(read, history.emplace()); !restored)
-    throw std::runtime_error(restored.error().text());
+  state_file::LoadedState loaded = state_file::read_state_file(path);
+  if (!loaded.snapshot) throw std::runtime_error(loaded.error);
+  history.emplace().restore(std::move(loaded.snapshot->history));
   std::filesystem::remove(path);
 
   for (const auto& view : last_poll.topics) {

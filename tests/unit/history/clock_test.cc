@@ -1,7 +1,6 @@
 // Tests for correcting stored timestamps after a clock jump.
 #include "history/clock.h"
 
-#include "history/encoding/packing.h"
 #include "history/history.h"
 #include "support/catch.h"
 #include "support/poll.h"
@@ -73,11 +72,11 @@ TEST_CASE("all stored timestamps are shifted when the local clock jumps forward"
   CHECK(set.take_clock_shift() == Duration{kBehind});
   CHECK(set.take_clock_shift() == Duration{0});
   int topics = 0;
-  right.for_each_packed([&](const history::PackedTopic& topic) {
+  right.for_each_packed([&](std::string_view name, const history::PackedHistory& topic) {
     ++topics;
     history::Topic expected;
-    REQUIRE(topic.unpack(expected));
-    const auto other = set.unpack_topic(topic.name());
+    topic.unpack(expected);
+    const auto other = set.unpack_topic(name);
     REQUIRE(other.has_value());
     CHECK(other->topic_level.seen_ms == expected.topic_level.seen_ms);
     CHECK(other->topic_level == expected.topic_level);

@@ -6,7 +6,7 @@
 #include <random>
 #include <vector>
 
-#include "history/encoding/packing.h"
+#include "history/state/packed_history.h"
 #include "support/catch.h"
 
 namespace evidence_test {
@@ -150,12 +150,11 @@ TEST_CASE("ActivityEvidence survives a packing round trip") {
     CAPTURE(seed);
     RandomFacts facts(seed, /*min_length=*/2);
     facts.all.push_back({{.possible_use_ms = facts.roll(1, kNow), .timestamps_doubted_ms = facts.roll(1, kNow)}, 0});
-    auto saved = facts.merged();
-    std::string bytes;
-    history::Packer().first_record(saved, bytes, kNow);
-    ActivityEvidence loaded;
-    REQUIRE(history::Unpacker(bytes).first_record(loaded, kNow));
-    REQUIRE(loaded == saved);
+    history::Topic topic;
+    topic.topic_level.seen_ms = kNow;
+    topic.cursors.emplace_back().second.evidence = facts.merged();
+    history::PackedHistory(topic).unpack(topic);
+    REQUIRE(topic.cursors.at(0).second.evidence == facts.merged());
   }
 }
 

@@ -117,12 +117,14 @@ TEST_CASE("the history of an idle cursor does not grow over time") {
   history::History history;
   CursorBuilder seen;
   testing::observe_poll(history, snapshot_of(seen.at(kStart), kStart));
+  // After the first poll, all times are the time of that poll, which takes only one byte.
+  testing::observe_poll(history, snapshot_of(seen.at(kStart + kMinute), kStart + kMinute));
   const auto bytes = history.bytes();
-  for (int poll = 1; poll <= 1000; ++poll) {
+  for (int poll = 2; poll <= 1000; ++poll) {
     const auto now = kStart + poll * kMinute;
     testing::observe_poll(history, snapshot_of(seen.at(now), now));
   }
-  CHECK(history.bytes() <= bytes + 16);  // larger time deltas need slightly longer varints
+  CHECK(history.bytes() <= bytes);
 }
 
 }  // namespace history_test

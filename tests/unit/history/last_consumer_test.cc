@@ -79,27 +79,23 @@ TEST_CASE("a recreated subscription forgets a last consumer that was seen before
   if (own) CHECK(polls.last()->seen_ms == kStart);
 }
 
-TEST_CASE("a consumer identity shared by 100 subscriptions of a topic costs under ten bytes per subscription") {
-  const auto bytes_with = [](const std::optional<ConsumerIdentity>& identity) {
-    Polls polls;
-    for (int i = 100; i < 199; ++i) polls.names.push_back("sub-" + std::to_string(i));
-    polls.poll(kStart, /*consumers=*/1, identity);
-    if (identity) CHECK(polls.last("sub-198")->metadata == identity->metadata);
-    return polls.history.bytes();
-  };
-  CHECK(bytes_with(worker()) - bytes_with({}) < 100 * 10);
+TEST_CASE("the history stores neither secrets nor long strings of a consumer") {
+  ConsumerIdentity identity = worker(std::string(5000, 'n'));
+  identity.metadata["apiToken"] = "hunter2";
+  Polls polls;
+  polls.poll(kStart, /*consumers=*/1, identity);
+  CHECK(polls.last()->name.size() == 100);
+  CHECK(polls.last()->metadata == worker().metadata);
 }
 
 TEST_CASE("turning remember_consumers off also erases the consumers of topics that are no longer listed") {
   Polls polls;
   polls.poll(kStart, /*consumers=*/1, worker());
-  CHECK_FALSE(polls.history.take_consumers_erased_flag());
   polls.history.set_options({.remember_consumers = false});
   testing::Poll empty;
   empty.at_ms = kStart + 2 * kDay;
   testing::observe_poll(polls.history, empty);
   CHECK_FALSE(polls.last());
-  CHECK(polls.history.take_consumers_erased_flag());
 }
 
 }  // namespace last_consumer_test

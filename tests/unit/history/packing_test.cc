@@ -1,10 +1,11 @@
-// Round-trip tests for the history encoding. Random input reveals any member that is missing from fields().
+// Round-trip tests for the history encoding. Random input reveals any member that is missing from converter.cc.
 #include <limits>
 #include <map>
 #include <random>
 
 #include "history/cursor/source.h"
 #include "history/history.h"
+#include "history/state/packed_history.h"
 #include "support/catch.h"
 #include "support/poll.h"
 #include "unit/history/find_cursor.h"
@@ -85,85 +86,94 @@ TEST_CASE("packing after every poll loses no history") {
   }
 }
 
+namespace {
+
+history::Topic topic_with(const CursorHistory& cursor) {
+  history::Topic topic;
+  topic.topic_level.seen_ms = kStart;
+  topic.cursors = {{"sub", cursor}};
+  return topic;
+}
+
+CursorHistory after_round_trip(const CursorHistory& cursor) {
+  history::Topic topic;
+  history::PackedHistory(topic_with(cursor)).unpack(topic);
+  return topic.cursors.at(0).second;
+}
+
+// Returns the history of a topic whose one subscription has a consumer and no backlog in every poll.
+history::Topic healthy_topic(int polls) {
+  history::Topic topic = topic_with({});
+  CursorBuilder seen;
+  seen.cursor.consumers = 1;
+  seen.cursor.backlog_entries = 0;
+  for (int poll = 0; poll < polls; ++poll) {
+    const TimeMs now = kStart + poll * kMinute;
+    seen.cursor.consumers_at_ms = seen.cursor.backlog_at_ms = now;
+    topic.topic_level.seen_ms = now;
+    topic.cursors[0].second.observe({seen.topic, seen.cursor, now}, {});
+  }
+  return topic;
+}
+
+}  // namespace
+
 TEST_CASE("extreme integers survive a round trip") {
   constexpr auto kMin = std::numeric_limits<std::int64_t>::min();
   constexpr auto kMax = std::numeric_limits<std::int64_t>::max();
-  for (const auto number : {kMin, kMin + 1, std::int64_t{-1}, std::int64_t{0}, std::int64_t{1}, kMax}) {
+  for (const auto number : {kMin, kMin + 1, std::int64_t{-2}, std::int64_t{0}, std::int64_t{1}, kMax}) {
     CursorHistory history;
     history.position.read_ms = kStart;
     history.position.first_read_ms = number;
-    history.position.mark_delete = model::Position{number, -number - 1};
-    history.coverage.use_end_ms = number / 2;
+    history.position.mark_delete = model::Position{number, ~number};
+    history.coverage.use_end_ms = number / 4;
     history.pinned.bytes = number;
     history.pinned.reclaimable = history::ReclaimableBytes{number, {}};
-    history.verdict.annotations = history::SubscriptionAnnotations{std::string(200, 'k'), "team-ä"};
+    history.pinned.offloaded = {number, 1, 2};
+    history.verdict.annotations = history::SubscriptionAnnotations{std::string(200, 'k'), "not UTF-8: \xff"};
     history.rules.ttl_overdue.expired.epoch = static_cast<std::uint64_t>(number);
-    std::string bytes;
-    history::Packer packer;
-    packer.start(kStart);
-    packer.begin();
-    history.fields(packer);
-    packer.end(bytes);
-    history::Unpacker unpacker(bytes);
-    unpacker.start(kStart);
-    unpacker.begin();
-    CursorHistory again;
-    again.fields(unpacker);
-    CHECK_FALSE(unpacker.failed());
-    CHECK(unpacker.at_end());
-    CHECK(again == history);
+    CHECK(after_round_trip(history) == history);
   }
 }
 
-TEST_CASE("a record with the maximum of 128 members survives a packing round trip") {
-  history::Packer packer;
-  packer.start(kStart);
-  packer.begin();
-  for (int i = 0; i < 128; ++i) packer.number(i % 3 == 0 ? i : 0);
-  std::string bytes;
-  packer.end(bytes);
-  history::Unpacker unpacker(bytes);
-  unpacker.start(kStart);
-  unpacker.begin();
-  for (int i = 0; i < 128; ++i) {
-    std::int64_t number = -1;
-    unpacker.number(number);
-    CHECK(number == (i % 3 == 0 ? i : 0));
-  }
-  CHECK(unpacker.at_end());
-  CHECK_FALSE(unpacker.failed());
-}
-
-TEST_CASE("truncated and corrupt records are decoded safely") {
+TEST_CASE("the time -1 is not mistaken for the time of the poll") {
   CursorHistory history;
-  history.position.read_ms = kStart;
-  history.position.mark_delete = model::Position{101, 19};
-  for (int i = 0; i < 5; ++i) history.pauses.add(kStart + i * kDay, kStart + i * kDay, Duration{kHour});
-  std::string bytes;
-  history::Packer packer;
-  packer.start(kStart);
-  packer.begin();
-  history.fields(packer);
-  packer.end(bytes);
-  for (std::size_t size = 0; size < bytes.size(); ++size) {
-    history::Unpacker unpacker(std::string_view(bytes).substr(0, size));
-    unpacker.start(kStart);
-    unpacker.begin();
-    CursorHistory cut;
-    cut.fields(unpacker);
-    CHECK(unpacker.failed());
+  history.backlog.oldest_publish_ms = -1;
+  CHECK(after_round_trip(history).backlog.oldest_publish_ms == -2);
+}
+
+TEST_CASE("every state and protection survives a round trip") {
+  CursorHistory history;
+  for (int state = 0; state <= static_cast<int>(model::State::kOk); ++state) {
+    for (std::size_t protection = 0; protection < model::kProtections.size(); ++protection) {
+      history.verdict.state = static_cast<model::State>(state);
+      history.verdict.protection = static_cast<model::Protection>(protection);
+      CHECK(after_round_trip(history) == history);
+    }
   }
-  std::mt19937_64 rng(7);
-  for (int round = 0; round < 20000; ++round) {
-    auto damaged = bytes;
-    damaged[rng() % damaged.size()] = static_cast<char>(rng());
-    history::Unpacker unpacker(damaged);
-    unpacker.start(kStart);
-    unpacker.begin();
-    CursorHistory any;
-    any.fields(unpacker);
-    CHECK(any.verdict.state <= model::State::kOk);
-  }
+}
+
+TEST_CASE("an unchanged healthy topic packs to the same few bytes in every poll") {
+  history::PackedHistory packed(healthy_topic(/*polls=*/2));
+  const history::Topic later = healthy_topic(/*polls=*/10);
+  CHECK(packed.message().size() < 40);
+  CHECK(packed.has_same_content(history::PackedHistory(later)));
+
+  const history::PackedHistory copy = packed;
+  packed.mark_seen(later.topic_level.seen_ms);
+  history::Topic unpacked;
+  packed.unpack(unpacked);
+  CHECK(unpacked.cursors == later.cursors);
+  CHECK(copy.seen_ms() == kStart + kMinute);
+}
+
+TEST_CASE("unpacking leaves nothing of the previous topic") {
+  history::Topic topic = healthy_topic(/*polls=*/2);
+  history::PackedHistory(topic_with({})).unpack(topic);
+  CHECK(topic.cursors.at(0).second == CursorHistory{});
+  history::PackedHistory().unpack(topic);
+  CHECK(topic.cursors.empty());
+  CHECK(topic.topic_level == history::TopicHistory{});
 }
 
 }  // namespace packing_test

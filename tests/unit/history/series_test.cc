@@ -2,6 +2,8 @@
 
 #include <random>
 
+#include "history/state/converter.h"
+#include "history/state/state.pb.h"
 #include "support/catch.h"
 #include "unit/builders/times.h"
 
@@ -80,13 +82,12 @@ TEST_CASE("a series survives a packing round trip") {
     const auto value = static_cast<std::int64_t>(rng() % (rng() % 2 == 0 ? 3 : 100000)) - 10;
     series.add(at, value, kWindow);
     if (i % 40 != 0) continue;
-    std::string bytes;
-    series.pack(bytes);
-    CHECK(bytes.size() < 3000);
-    Series read;
-    REQUIRE(read.unpack(bytes));
-    CHECK(read == series);
-    series = read;
+    state::Series message;
+    history::to_message(series, message);
+    CHECK(message.ByteSizeLong() < 4000);
+    const std::optional<Series> read = history::from_message(message);
+    REQUIRE(read == series);
+    series = *read;
   }
 }
 
@@ -94,16 +95,17 @@ TEST_CASE("corrupt bytes decode to an empty or bounded series") {
   std::mt19937_64 rng(5);
   Series series;
   for (int i = 0; i < 300; ++i) series.add(kFullHour + i * 20 * kMinute, i % 7, kWindow);
-  std::string whole;
-  series.pack(whole);
+  state::Series message;
+  history::to_message(series, message);
+  const std::string whole = message.SerializeAsString();
   for (int i = 0; i < 3000; ++i) {
     auto bytes = whole;
     if (i % 2 == 0) bytes.resize(rng() % bytes.size());
     for (std::size_t n = rng() % 4; n > 0 && !bytes.empty(); --n) {
       bytes[rng() % bytes.size()] = static_cast<char>(rng());
     }
-    Series read;
-    if (!read.unpack(bytes)) CHECK(read == Series{});
+    if (!message.ParseFromString(bytes)) continue;
+    Series read = history::from_message(message).value_or(Series{});
     CHECK(read.points().size() < 2000);
     read.add(kFullHour + 400 * kHour, /*value=*/1, kWindow);
   }

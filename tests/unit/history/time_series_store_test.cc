@@ -55,21 +55,4 @@ TEST_CASE("a full store rejects low-priority series first and evicts stale ones"
   for (std::size_t i = 0; i < 3; ++i) CHECK(add("new " + std::to_string(i), kStart + 2 * kDay));
 }
 
-TEST_CASE("a time series store survives a packing round trip") {
-  history::TimeSeriesStore store(/*capacity=*/10);
-  for (int i = 0; i < 500; ++i) {
-    store.add("disk", kStart + i * kMinute, i, Duration{kDay});
-    store.add("count", kStart + i * kMinute, /*value=*/3, Duration{kDay});
-  }
-  history::TimeSeriesStore read(/*capacity=*/10);
-  store.for_each([&](std::string_view name, const history::Series& series) {
-    std::string bytes;
-    series.pack(bytes);
-    history::Series back;
-    REQUIRE(back.unpack(bytes));
-    read.put(name, back);
-  });
-  CHECK(read == store);
-}
-
 }  // namespace time_series_store_test

@@ -1,1 +1,1 @@
-tidemark_unit_test(state_file DEPS state_file)
+tidemark_unit_test(state_file DEPS detect state_file)

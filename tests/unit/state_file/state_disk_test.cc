@@ -5,83 +5,67 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <atomic>
 #include <csignal>
 #include <filesystem>
 #include <memory>
 #include <set>
 #include <string>
+#include <thread>
 
-#include "state_file/state.h"
+#include "state_file/state_file.h"
 #include "state_file/state_folder.h"
 #include "support/catch.h"
-#include "support/poll.h"
-#include "support/save_state.h"
 #include "unit/state_file/state_files.h"
 
 namespace state_disk_test {
 
 using namespace tidemark;
 using namespace tidemark::testing;
+using state_file::LoadedState;
+using state_file::StateFile;
 namespace fs = std::filesystem;
 
-TEST_CASE("a save that would exceed the size limit fails and leaves the state file unchanged") {
-  const Folder folder;
-  const auto path = folder / "blue.state";
-  history::History history;
-  testing::observe_poll(history, unchanged_topics(/*topics=*/50, kStart));
-  state_file::StateFile file(options(path));
-  REQUIRE(testing::save_state(file, history, kStart).has_value());
-  const auto good = bytes_of(path);
-  history::History larger;
-  state_file::StateFile limited(options(path, static_cast<std::int64_t>(good.size()) + 100));
-  REQUIRE(state_file::restore(limited, larger).has_value());
-  Cluster cluster(/*seed=*/1, /*topics=*/300);
-  testing::observe_poll(larger, cluster.poll(kStart + kMinute));
-  const auto written = testing::save_state(limited, larger, kStart + kMinute);
+TEST_CASE("a save that would exceed the size limit fails and leaves both snapshots unchanged") {
+  const Recorded recorded;
+  StateFile limited(options(recorded.path, /*max_bytes=*/2000));
+  REQUIRE(limited.load().snapshot);
+  const auto written = limited.write(random_snapshot(kStart + kHour, /*topics=*/300));
   REQUIRE_FALSE(written.has_value());
   CHECK(written.error().code() == Errc::kTooLarge);
   CHECK(written.error().text().find("memory.max_bytes") != std::string::npos);
-  CHECK(bytes_of(path) == good);
-  CHECK(folder.files() == std::set<std::string>{"blue.state"});
+  CHECK(saved_poll_ms(recorded.path) == recorded.latest.poll_ms);
+  CHECK(recorded.folder.files() == std::set<std::string>{"blue.state", "blue.state.previous"});
 }
 
-TEST_CASE("a temporarily full disk loses no history") {
-  const Folder folder;
-  const auto path = folder / "blue.state";
-  Cluster cluster(/*seed=*/4, /*topics=*/200);
-  history::History history;
-  state_file::StateFile file(options(path));
-  testing::observe_poll(history, cluster.poll(kStart));
-  REQUIRE(testing::save_state(file, history, kStart).has_value());
-  const auto good = bytes_of(path);
-  testing::observe_poll(history, cluster.poll(kStart + kMinute));
+TEST_CASE("a full disk leaves both snapshots unchanged, and the next write succeeds") {
+  const Recorded recorded;
+  StateFile file(options(recorded.path));
+  REQUIRE(file.load().snapshot);
+  const history::StateSnapshot snapshot = random_snapshot(kStart + kHour, /*topics=*/200);
   {
     // Simulate a full disk with a file size limit, which also applies to root.
     struct rlimit before{};
     REQUIRE(::getrlimit(RLIMIT_FSIZE, &before) == 0);
     const auto old = std::signal(SIGXFSZ, SIG_IGN);
-    const struct rlimit tight{good.size() + 100, before.rlim_max};
+    const struct rlimit tight{1000, before.rlim_max};
     REQUIRE(::setrlimit(RLIMIT_FSIZE, &tight) == 0);
-    const auto failed = testing::save_state(file, history, kStart + kMinute);
+    const auto failed = file.write(snapshot);
     REQUIRE(::setrlimit(RLIMIT_FSIZE, &before) == 0);
     std::signal(SIGXFSZ, old);
     REQUIRE_FALSE(failed.has_value());
-    CHECK(failed.error().text().starts_with(path + ": cannot be written: "));
+    CHECK(failed.error().text().starts_with(recorded.path + ": cannot be written: "));
   }
-  CHECK(bytes_of(path) == good);
-  testing::observe_poll(history, cluster.poll(kStart + 2 * kMinute));
-  REQUIRE(testing::save_state(file, history, kStart + 2 * kMinute).has_value());
-  history::History again;
-  state_file::StateFile reader(options(path));
-  REQUIRE(state_file::restore(reader, again).has_value());
-  check_same(history, again);
+  CHECK(saved_poll_ms(recorded.path) == recorded.latest.poll_ms);
+  CHECK(saved_poll_ms(recorded.path + ".previous") == recorded.previous.poll_ms);
+  CHECK(recorded.folder.files().size() == 2);
+  REQUIRE(file.write(snapshot).has_value());
+  CHECK(saved_poll_ms(recorded.path) == snapshot.poll_ms);
 }
 
 TEST_CASE("errors for an unwritable directory include the path") {
-  history::History history;
-  testing::observe_poll(history, unchanged_topics(/*topics=*/1, kStart));
-  state_file::StateFile file(options("/proc/tidemark/blue.state"));
-  const auto written = testing::save_state(file, history, kStart);
+  StateFile file(options("/proc/tidemark/blue.state"));
+  const auto written = file.write(random_snapshot(kStart));
   REQUIRE_FALSE(written.has_value());
   CHECK(written.error().text().find("/proc/tidemark/blue.state: cannot be written: ") == 0);
   const auto folder = state_file::StateFolder::open("/proc/tidemark");
@@ -89,168 +73,115 @@ TEST_CASE("errors for an unwritable directory include the path") {
   CHECK(folder.error().text().find("/proc/tidemark: cannot be used as state.path: ") == 0);
 }
 
-TEST_CASE("the first successful write includes the polls that failed to save") {
-  const Folder folder;
-  const auto path = folder / "later/blue.state";
-  Cluster cluster(/*seed=*/5, /*topics=*/50);
-  history::History history;
-  state_file::StateFile file(options(path));
-  for (int poll = 0; poll < 4; ++poll) {
-    testing::observe_poll(history, cluster.poll(kStart + poll * kMinute));
-    if (poll == 3) fs::create_directory(folder / "later");
-    CHECK(testing::save_state(file, history, kStart + poll * kMinute).has_value() == (poll == 3));
-  }
-  history::History again;
-  state_file::StateFile reader(options(path));
-  REQUIRE(state_file::restore(reader, again).has_value());
-  check_same(history, again);
-}
-
-TEST_CASE("a corrupt file is not replaced until it has been backed up") {
+TEST_CASE("a damaged file is not replaced until it has been backed up") {
   const Folder folder;
   const auto path = folder / std::string(250, 'b');  // too long to append a backup suffix
   write_bytes(path, "something else");
-  history::History history;
-  state_file::StateFile file(options(path));
-  const auto restored = state_file::restore(file, history);
-  REQUIRE(restored.has_value());
-  CHECK(restored->problem.has_value());
-  CHECK(restored->backup_path.empty());
-  testing::observe_poll(history, unchanged_topics(/*topics=*/5, kStart));
-  const auto saved = testing::save_state(file, history, kStart);
+  StateFile file(options(path));
+  const LoadedState loaded = file.load();
+  CHECK(loaded.problem == LoadedState::Problem::kDamaged);
+  CHECK(loaded.backup_path.empty());
+  const auto saved = file.write(random_snapshot(kStart));
   REQUIRE_FALSE(saved.has_value());
   CHECK(saved.error().text().starts_with(path + ": cannot be backed up, so it was not replaced: "));
   CHECK(bytes_of(path) == "something else");
   fs::remove(path);
-  CHECK(testing::save_state(file, history, kStart).has_value());
+  CHECK(file.write(random_snapshot(kStart)).has_value());
 }
 
 TEST_CASE("a state file that was never read is backed up before it is replaced") {
   const Folder folder;
   const auto path = folder / "green.state";
   write_bytes(path, "green's");
-  history::History history;
-  testing::observe_poll(history, unchanged_topics(/*topics=*/5, kStart));
-  state_file::StateFile green(options(path));
-  REQUIRE(testing::save_state(green, history, kStart).has_value());
+  StateFile green(options(path));
+  REQUIRE(green.write(random_snapshot(kStart)).has_value());
   const auto kept = green.take_backup_path();
   CHECK(kept.starts_with(path + ".replaced-2"));
   CHECK(bytes_of(kept) == "green's");
 }
 
 TEST_CASE("a file without write permission is read and replaced") {
-  const Recorded recorded(/*polls=*/3);
+  const Recorded recorded;
   REQUIRE(::chmod(recorded.path.c_str(), 0444) == 0);
   constexpr uid_t kNobody = 65534;
   const bool root = ::geteuid() == 0;  // root ignores file permissions
   if (root) REQUIRE(::chown(fs::path(recorded.path).parent_path().c_str(), kNobody, kNobody) == 0);
   if (root) REQUIRE(::seteuid(kNobody) == 0);
-  check_recovery(recorded);
+  StateFile file(options(recorded.path));
+  CHECK(file.load().problem == LoadedState::Problem::kNone);
+  CHECK(file.write(random_snapshot(kStart + kHour)).has_value());
   if (root) REQUIRE(::seteuid(0) == 0);
-  CHECK(recorded.folder.files() == std::set<std::string>{"blue.state"});
+  CHECK(saved_poll_ms(recorded.path) == kStart + kHour);
+  CHECK(saved_poll_ms(recorded.path + ".previous") == recorded.latest.poll_ms);
 }
 
-TEST_CASE("read-only mode never modifies or backs up the file") {
+TEST_CASE("a reader never modifies or backs up the file") {
   const Folder folder;
   const auto path = folder / "blue.state";
   for (const std::string bytes : {"", "something else"}) {
     write_bytes(path, bytes);
-    auto reading = options(path);
-    reading.read_only = true;
-    state_file::StateFile file(reading);
-    history::History history;
-    const auto restored = state_file::restore(file, history);
-    REQUIRE(restored.has_value());
-    CHECK(restored->problem.has_value());
-    CHECK(restored->backup_path.empty());
+    CHECK(state_file::read_state_file(path).problem == LoadedState::Problem::kDamaged);
     CHECK(bytes_of(path) == bytes);
     CHECK(folder.files() == std::set<std::string>{"blue.state"});
   }
 }
 
-TEST_CASE("data appended during a read is ignored") {
-  const Recorded recorded(/*polls=*/4);
-  const auto bytes = bytes_of(recorded.path);
-  const auto third = bytes.find(state_file::kFrameMark, bytes.find(state_file::kFrameMark, 1) + 1);
-  write_bytes(recorded.path, bytes.substr(0, third + 60));
-  class Growing : public state_file::StateVisitor {
-   public:
-    Growing(const std::string& path, const std::string& whole) : path_(path), whole_(whole) {}
-    void record(const state_file::FrameInfo&, const state_file::Record&) override {}
-    void end_of_poll(const state_file::FrameInfo&) override { ++polls; }
-    void on_unreadable_data() override { write_bytes(path_, whole_); }
-    int polls = 0;
-
-   private:
-    const std::string& path_;
-    const std::string& whole_;
-  } visitor(recorded.path, bytes);
-  state_file::StateFile file(options(recorded.path));
-  const auto found = file.read(visitor);
-  REQUIRE(found.has_value());
-  CHECK_FALSE(found->problem.has_value());
-  CHECK(found->torn);
-  CHECK(visitor.polls == 2);
+TEST_CASE("a reader always finds an intact file while the daemon writes") {
+  const Recorded recorded;
+  StateFile file(options(recorded.path));
+  REQUIRE(file.load().snapshot);
+  std::atomic<bool> is_writing = true;
+  int failed_reads = 0;
+  std::thread reader([&] {
+    while (is_writing) {
+      const LoadedState loaded = state_file::read_state_file(recorded.path);
+      if (!loaded.snapshot || loaded.problem != LoadedState::Problem::kNone) ++failed_reads;
+    }
+  });
+  for (int i = 0; i < 100; ++i) CHECK(file.write(recorded.latest).has_value());
+  is_writing = false;
+  reader.join();
+  CHECK(failed_reads == 0);
 }
 
 TEST_CASE("a topic filter restores only matching topics and no time series") {
-  const Recorded recorded(/*polls=*/3);
-  const auto& whole = recorded.after.back();
-  history::History history;
-  state_file::StateFile file(options(recorded.path));
-  const auto restored =
-      state_file::restore(file, history, [](std::string_view topic) { return topic.ends_with("-1"); });
-  REQUIRE(restored.has_value());
-  CHECK(restored->lost == 0);
-  const auto all = unpack_all_topics(history);
-  REQUIRE(all.size() == 1);
-  const auto& [name, topic] = *all.begin();
-  CHECK(name.ends_with("-1"));
-  CHECK(topic.cursors == whole.unpack_topic(name)->cursors);
-  CHECK(history.series().size() == 0);
+  const Recorded recorded;
+  const history::SavedTopic& wanted = recorded.latest.history.topics.at(1);
+  const LoadedState loaded =
+      state_file::read_state_file(recorded.path, [&](std::string_view topic) { return topic == wanted.name; });
+  REQUIRE(loaded.snapshot);
+  history::SavedHistory expected;
+  expected.topics = {wanted};
+  check_same(expected, loaded.snapshot->history);
 }
 
 TEST_CASE("a deleted state file is recreated") {
   const Folder folder;
   const auto path = folder / "blue.state";
-  history::History history;
-  state_file::StateFile file(options(path));
-  testing::observe_poll(history, unchanged_topics(/*topics=*/5, kStart));
-  REQUIRE(testing::save_state(file, history, kStart).has_value());
+  StateFile file(options(path));
+  REQUIRE(file.write(random_snapshot(kStart)).has_value());
   fs::remove(path);
-  testing::observe_poll(history, unchanged_topics(/*topics=*/5, kStart + kMinute));
-  REQUIRE(testing::save_state(file, history, kStart + kMinute).has_value());
-  history::History again;
-  state_file::StateFile reader(options(path));
-  REQUIRE(state_file::restore(reader, again).has_value());
-  check_same(history, again);
+  REQUIRE(file.write(random_snapshot(kStart + kMinute)).has_value());
+  CHECK(saved_poll_ms(path) == kStart + kMinute);
 }
 
 // Two writers are possible on file systems without locking.
 TEST_CASE("writing stops when another process has written the file") {
   const Folder folder;
   const auto path = folder / "blue.state";
-  Cluster cluster(/*seed=*/6, /*topics=*/50);
-  history::History history;
-  history::History other;
-  state_file::StateFile ours(options(path));
-  testing::observe_poll(history, cluster.poll(kStart));
-  REQUIRE(testing::save_state(ours, history, kStart).has_value());
-  state_file::StateFile theirs(options(path));
-  REQUIRE(state_file::restore(theirs, other).has_value());
-  const bool recreate = GENERATE(false, true);
-  if (recreate) fs::remove(path);
-  testing::observe_poll(other, cluster.poll(kStart + kMinute));
-  REQUIRE(testing::save_state(theirs, other, kStart + kMinute).has_value());
-  const auto good = bytes_of(path);
-  testing::observe_poll(history, cluster.poll(kStart + kMinute));
-  const auto saved = testing::save_state(ours, history, kStart + kMinute);
+  StateFile ours(options(path));
+  REQUIRE(ours.write(random_snapshot(kStart)).has_value());
+  StateFile theirs(options(path));
+  REQUIRE(theirs.load().snapshot);
+  REQUIRE(theirs.write(random_snapshot(kStart + kMinute)).has_value());
+
+  const auto saved = ours.write(random_snapshot(kStart + kHour));
   REQUIRE_FALSE(saved.has_value());
   CHECK(saved.error().text().starts_with(path + ": was modified by another process"));
-  CHECK(bytes_of(path) == good);
-  CHECK(testing::save_state(theirs, other, kStart + 2 * kMinute).has_value());
+  CHECK(saved_poll_ms(path) == kStart + kMinute);
+  CHECK(theirs.write(random_snapshot(kStart + 2 * kMinute)).has_value());
   fs::remove(path);
-  CHECK(testing::save_state(ours, history, kStart + 2 * kMinute).has_value());
+  CHECK(ours.write(random_snapshot(kStart + kHour)).has_value());
 }
 
 TEST_CASE("a second daemon cannot lock the state directory") {

@@ -7,7 +7,6 @@
 #include <filesystem>
 #include <fstream>
 #include <iterator>
-#include <map>
 #include <memory>
 #include <random>
 #include <set>
@@ -15,10 +14,10 @@
 #include <string_view>
 #include <vector>
 
-#include "state_file/state.h"
+#include "history/history.h"
+#include "state_file/state_file.h"
 #include "support/catch.h"
 #include "support/poll.h"
-#include "support/save_state.h"
 #include "unit/history/random_topic.h"
 
 namespace tidemark::testing {
@@ -51,29 +50,26 @@ inline void write_bytes(const std::string& path, std::string_view bytes) {
 }
 
 inline state_file::StateFile::Options options(const std::string& path, std::int64_t max_bytes = 1 << 30) {
-  return {.path = path, .cluster = "blue", .version = "1.2.3", .max_bytes = max_bytes};
+  return {.path = path, .max_bytes = max_bytes};
 }
 
-// Unpacks every topic in the history.
-inline std::map<std::string, history::Topic> unpack_all_topics(history::History& history) {
-  std::map<std::string, history::Topic> all;
-  history.for_each_packed([&](history::PackedTopic& topic) { CHECK(topic.unpack(all[std::string(topic.name())])); });
-  return all;
+inline history::Topic unpacked(const history::SavedTopic& saved) {
+  history::Topic topic;
+  saved.history.unpack(topic);
+  return topic;
 }
 
-inline void check_same(history::History& a, history::History& b) {
-  const auto expected = unpack_all_topics(a);
-  const auto other = unpack_all_topics(b);
-  REQUIRE(expected.size() == other.size());
-  for (const auto& [name, topic] : expected) {
-    INFO(name);
-    const auto& again = other.at(name);
-    REQUIRE(again.topic_level == topic.topic_level);
-    REQUIRE(again.topic_level.seen_ms == topic.topic_level.seen_ms);
-    REQUIRE(again.cursors == topic.cursors);
+inline void check_same(const history::SavedHistory& expected, const history::SavedHistory& actual) {
+  REQUIRE(actual.topics.size() == expected.topics.size());
+  for (std::size_t i = 0; i < expected.topics.size(); ++i) {
+    REQUIRE(actual.topics[i].name == expected.topics[i].name);
+    INFO(expected.topics[i].name);
+    const history::Topic expected_topic = unpacked(expected.topics[i]);
+    const history::Topic actual_topic = unpacked(actual.topics[i]);
+    REQUIRE(actual_topic.topic_level == expected_topic.topic_level);
+    REQUIRE(actual_topic.cursors == expected_topic.cursors);
   }
-  CHECK(a.cursors() == b.cursors());
-  CHECK(a.series() == b.series());
+  CHECK(actual.series == expected.series);
 }
 
 // Generates snapshots of topics that change randomly and are occasionally missing.
@@ -100,78 +96,32 @@ class Cluster {
   std::vector<RandomTopic> topics_;
 };
 
-inline Poll unchanged_topics(int topics, TimeMs now) {
-  Poll snapshot;
-  snapshot.at_ms = now;
-  CursorBuilder seen;
-  for (int i = 0; i < topics; ++i) {
-    auto topic = std::make_shared<model::TopicView>(seen.topic);
-    topic->name += "-" + std::to_string(1000 + i);
-    seen.at(kStart, {.consumers = i % 2});
-    seen.cursor.consumers_at_ms = seen.cursor.backlog_at_ms = now;
-    topic->cursors = {seen.cursor};
-    snapshot.topics.push_back(std::move(topic));
-  }
-  return snapshot;
+// Returns the history of `topics` random topics after one poll at `now`.
+inline history::StateSnapshot random_snapshot(TimeMs now, int topics = 5) {
+  history::History history;
+  observe_poll(history, Cluster(/*seed=*/7, topics).poll(now));
+  history.series().add("disk", now, /*value=*/42, Duration{kDay});
+  return {history.save(), now};
 }
 
-// A state file with several polls, and a copy of the history after each poll.
+// Returns the time of the poll that a reader gets from the state file, or 0 if it gets none.
+inline TimeMs saved_poll_ms(const std::string& path) {
+  const state_file::LoadedState loaded = state_file::read_state_file(path);
+  return loaded.snapshot ? loaded.snapshot->poll_ms : 0;
+}
+
+// A state file with a snapshot, and the previous snapshot from a minute earlier.
 struct Recorded {
   Folder folder;
   std::string path = folder / "blue.state";
-  std::vector<history::History> after;
+  history::StateSnapshot previous = random_snapshot(kStart, /*topics=*/4);
+  history::StateSnapshot latest = random_snapshot(kStart + kMinute, /*topics=*/4);
 
-  explicit Recorded(int polls, int topics = 3) {
-    Cluster cluster(/*seed=*/7, topics);
-    history::History history;
+  Recorded() {
     state_file::StateFile file(options(path));
-    for (int poll = 0; poll < polls; ++poll) {
-      const auto now = kStart + poll * kMinute;
-      observe_poll(history, cluster.poll(now));
-      REQUIRE(testing::save_state(file, history, now).has_value());
-      history::History copy;
-      history.for_each_packed([&](history::PackedTopic& topic) {
-        copy.put_packed({topic.name(), topic.seen_ms(), topic.cursors(), topic.packed()});
-      });
-      after.push_back(std::move(copy));
-    }
+    REQUIRE(file.write(previous).has_value());
+    REQUIRE(file.write(latest).has_value());
   }
 };
-
-// Checks that each restored topic equals its state after one of the recorded polls.
-inline void check_matches_recorded_poll(const std::vector<history::History>& after, history::History& history) {
-  for (const auto& [name, topic] : unpack_all_topics(history)) {
-    bool found = false;
-    for (const auto& then : after) {
-      const auto known = then.unpack_topic(name);
-      found = found || (known && known->cursors == topic.cursors && known->topic_level == topic.topic_level &&
-                        known->topic_level.seen_ms == topic.topic_level.seen_ms);
-    }
-    INFO(name);
-    CHECK(found);
-  }
-}
-
-// Checks that a damaged file can be read and that the next write produces a valid file.
-inline state_file::RestoreSummary check_recovery(const Recorded& recorded, bool write = true) {
-  history::History history;
-  state_file::StateFile file(options(recorded.path));
-  const auto restored = state_file::restore(file, history);
-  REQUIRE(restored.has_value());
-  check_matches_recorded_poll(recorded.after, history);
-  if (!write) return *restored;
-  const auto now = kStart + 1000 * kMinute;
-  Cluster cluster(/*seed=*/8);
-  observe_poll(history, cluster.poll(now));
-  REQUIRE(testing::save_state(file, history, now).has_value());
-  history::History again;
-  state_file::StateFile reader(options(recorded.path));
-  const auto whole = state_file::restore(reader, again);
-  REQUIRE(whole.has_value());
-  CHECK_FALSE(whole->problem.has_value());
-  CHECK_FALSE(whole->torn);
-  check_same(history, again);
-  return *restored;
-}
 
 }  // namespace tidemark::testing

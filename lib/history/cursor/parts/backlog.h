@@ -49,25 +49,9 @@ struct BacklogHistory {
 
   bool operator==(const BacklogHistory&) const = default;
 
-  template <class Archive>
-  void fields(Archive& archive) {
-    archive.time(backlog_read_ms_);
-    archive.number(entries_at_last_move);
-    archive.flag(has_ttl);
-    samples.fields(archive);
-    archive.time(stats_read_ms_);
-    archive.number(delayed);
-    archive.time(counter.at);
-    archive.number(counter.excess);
-    archive.number(counter.behind);
-    archive.number(counter.acked);
-    archive.number(counter_error);
-    archive.time(oldest_reported_ms);
-    archive.time(oldest_publish_ms);
-    archive.time(began_ms);
-  }
-
  private:
+  friend class Converter;
+
   void observe_stats(const model::CursorView& cursor);
   void add_backlog_sample(const Observation& seen, Duration lag_window);
 

@@ -5,6 +5,8 @@
 #include <tuple>
 #include <utility>
 
+#include "history/state/converter.h"
+
 namespace tidemark::history {
 
 ConsumerChange ConsumerHistory::observe(const Observation& seen, OptionalTime checked_ms) {
@@ -34,17 +36,19 @@ ConsumerChange ConsumerHistory::observe(const Observation& seen, OptionalTime ch
 
 std::shared_ptr<const model::ConsumerIdentity> ConsumerHistory::last() const {
   if (encoded_last_consumer_.empty()) return nullptr;
-  auto consumer = std::make_shared<model::ConsumerIdentity>(model::decode_consumer(encoded_last_consumer_));
+  auto consumer = std::make_shared<model::ConsumerIdentity>(parse_consumer(encoded_last_consumer_));
   consumer->seen_ms = later_of(last_seen_ms_, connected_ms).value_or(consumer->seen_ms);
   return consumer;
 }
 
 void ConsumerHistory::set_last_consumer(model::ConsumerIdentity consumer, TimeMs seen_ms) {
   // Broker stats omit the consumer's authentication role, so keep the role from earlier topic stats.
-  const auto known = model::decode_consumer(encoded_last_consumer_);
+  const model::ConsumerIdentity known = parse_consumer(encoded_last_consumer_);
   const bool is_same = consumer.name == known.name && consumer.address == known.address;
   if (is_same && consumer.role.empty()) consumer.role = known.role;
-  encoded_last_consumer_ = model::encode_consumer(consumer);
+  // encode_consumer() shortens long strings and drops secrets.
+  const model::ConsumerIdentity limited = model::decode_consumer(model::encode_consumer(consumer));
+  encoded_last_consumer_ = serialize_consumer(limited);
   // If the consumer is connected, `connected_ms` already says when it was last seen. Otherwise store that time here:
   // cached broker stats can still name a consumer that has disconnected.
   last_seen_ms_ = is_connected() ? OptionalTime{} : seen_ms;

@@ -38,18 +38,10 @@ struct ConsumerHistory {
 
   bool operator==(const ConsumerHistory&) const = default;
 
-  template <class Archive>
-  void fields(Archive& archive) {
-    archive.time(counted_ms);
-    archive.time(connected_ms);
-    archive.prefix_compressed_text(encoded_last_consumer_);
-    archive.time(last_seen_ms_);
-    archive.time(stats_read_ms_);
-    archive.time(flow_ms_);
-  }
-
  private:
-  std::string encoded_last_consumer_;  // in the form of model::encode_consumer(); empty if unknown
+  friend class Converter;
+
+  std::string encoded_last_consumer_;  // in the form of serialize_consumer(); empty if unknown
   OptionalTime last_seen_ms_;          // when the last consumer was seen; empty if `connected_ms` has that time
   OptionalTime stats_read_ms_;
   OptionalTime flow_ms_;  // lastConsumedFlowTimestamp as of `stats_read_ms_`
@@ -68,14 +60,9 @@ class Pauses {
 
   bool operator==(const Pauses&) const = default;
 
-  template <class Archive>
-  void fields(Archive& archive) {
-    archive.time(last_use_ms_);
-    archive.list(lengths_,
-                 [](Archive& nested, Duration& item, const Duration& before) { nested.next_delta(item, before); });
-  }
-
  private:
+  friend class Converter;
+
   boost::container::static_vector<Duration, 8> lengths_;  // oldest first
   OptionalTime last_use_ms_;
 };

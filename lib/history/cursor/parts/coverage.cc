@@ -8,6 +8,8 @@ PositionCheck Coverage::observe(const Observation& seen, OptionalTime position_m
   assert(!is_after(use.earliest, use.latest));
   use_end_ms = later_of(use_end_ms, not_after(use.latest, seen.now));
   if (seen.follows_gap) gap_end_ms = seen.now;
+  if (follows_crash) crash_end_ms = seen.now;
+  follows_crash = false;
   // Limit the time to now, because a cached response is dated in the future after the clock steps back.
   const auto at =
       not_after(seen.was_closed_uncleanly() ? response_time(seen.cursor.position_at_ms) : position_ms, seen.now);

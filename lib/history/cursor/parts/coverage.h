@@ -24,20 +24,19 @@ struct Coverage {
   OptionalTime use_end_ms;    // the last use that polls detected ended at or before this time
   bool was_unloaded = false;  // the topic was unloaded when the position was last read
 
+  // A crash loses the polls since the history was last saved, and one of them may have seen a consumer. Unlike a long
+  // gap, it leaves the inactivity likely, so it changes no state.
+  bool follows_crash = false;  // the next poll is the first after a crash
+  OptionalTime crash_end_ms;   // the first poll after the last crash
+
+  // Returns since when all polls have run and are remembered. Polls prove inactivity only from then on.
+  OptionalTime unbroken_since_ms() const { return later_of(gap_end_ms, crash_end_ms); }
+
   // Updates the times from one poll. `position_ms` is set if the poll read a new position. `use` is the client activity
   // that the poll detected, if any.
   PositionCheck observe(const Observation& seen, OptionalTime position_ms, const Use& use);
 
   bool operator==(const Coverage&) const = default;
-
-  template <class Archive>
-  void fields(Archive& archive) {
-    archive.time(use_end_ms);
-    archive.time(gap_end_ms);
-    archive.time(first_position_check_ms);
-    archive.time(last_position_check_ms);
-    archive.flag(was_unloaded);
-  }
 };
 
 }  // namespace tidemark::history

@@ -23,18 +23,9 @@ class CursorLedgerHistory {
 
   bool operator==(const CursorLedgerHistory&) const = default;
 
-  template <class Archive>
-  void fields(Archive& archive) {
-    archive.time(read_ms_);
-    archive.count(epoch_);
-    archive.number(last_entry_.ledger_id, -1);
-    archive.number(last_entry_.entry_id, -1);
-    archive.flag(is_open_);
-    archive.flag(may_be_rolling_over_);
-    archive.position(last_persisted_position_);
-  }
-
  private:
+  friend class Converter;
+
   OptionalTime read_ms_;
   std::uint64_t epoch_ = 0;  // the topic's reload count at `read_ms_`
   model::Position last_entry_{-1, -1};

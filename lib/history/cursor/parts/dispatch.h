@@ -19,18 +19,9 @@ struct DispatchHistory {
 
   bool operator==(const DispatchHistory&) const = default;
 
-  template <class Archive>
-  void fields(Archive& archive) {
-    archive.time(read_ms);
-    archive.time(unchanged_since_ms);
-    archive.time(transaction_wait_since_ms);
-    archive.time(disconnected_since_ms);
-    archive.count(progress_.epoch);
-    archive.position(progress_.read_position);
-    archive.number(progress_.messages_out);
-  }
-
  private:
+  friend class Converter;
+
   // The values that are compared between polls. If none has changed, nothing was dispatched.
   struct Progress {
     std::uint64_t epoch = 0;  // the topic's reload count

@@ -36,13 +36,6 @@ struct Lifetime {
   }
 
   bool operator==(const Lifetime&) const = default;
-
-  template <class Archive>
-  void fields(Archive& archive) {
-    archive.time(seen_ms);
-    archive.time(removed_ms);
-    archive.number(metadata_created_ms);
-  }
 };
 
 }  // namespace tidemark::history

@@ -55,34 +55,9 @@ struct PositionHistory {
 
   bool operator==(const PositionHistory&) const = default;
 
-  template <class Archive>
-  void fields(Archive& archive) {
-    archive.time(read_ms);
-    if (!read_ms) return;
-    archive.time(unchanged_since_ms);
-    archive.time(first_read_ms);
-    archive.position(mark_delete);
-    archive.number(acked_entries);
-    archive.time(expiry_moved_ms);
-    archive.time(eviction_moved_ms);
-    archive.time(backward_move.at);
-    archive.position(backward_move.from);
-    archive.flag(backward_move.during_reload);
-    archive.flag(at_end_of_ledger_);
-    archive.number(backlog_ledger_);
-    archive.count(epoch_);
-    archive.number(expired_total_);
-    archive.list(segments_, [](Archive& nested, model::SegmentCursor& item, const model::SegmentCursor& before) {
-      nested.next_delta(item.segment, before.segment);
-      nested.next_delta(item.backlog_entries, 0);
-      nested.next_delta(item.messages_in, 0);
-      nested.next_enum(item.had_consumer, true);
-      nested.next_delta(item.read_ahead, 0);
-      nested.next_delta(item.created, before.created);
-    });
-  }
-
  private:
+  friend class Converter;
+
   PositionChange observe_mark_delete(const Observation& seen, const KnownClientActivity& clients);
   PositionChange observe_segments(const Observation& seen);
   void record_advance(const Observation& seen, const KnownClientActivity& clients, PositionChange& change);

@@ -22,12 +22,6 @@ struct ReclaimableBytes {
   std::optional<std::int64_t> topic_reclaimable_bytes;
 
   bool operator==(const ReclaimableBytes&) const = default;
-
-  template <class Archive>
-  void fields(Archive& archive) {
-    archive.number(reclaimable_bytes);
-    archive.number(topic_reclaimable_bytes);
-  }
 };
 
 // Cached subscription properties. They are only available from per-topic stats, which are not fetched in every poll.
@@ -36,12 +30,6 @@ struct SubscriptionAnnotations {
   std::string owner;        // from the subscription's or namespace's `owner` property; empty if not set
 
   bool operator==(const SubscriptionAnnotations&) const = default;
-
-  template <class Archive>
-  void fields(Archive& archive) {
-    archive.next_text(keep_reason);
-    archive.next_text(owner);
-  }
 };
 
 // The cursor's state and findings as of the last poll that could evaluate it.
@@ -60,18 +48,6 @@ struct LastVerdict {
   bool is_known() const { return state != model::State::kUnknown; }
 
   bool operator==(const LastVerdict&) const = default;
-
-  template <class Archive>
-  void fields(Archive& archive) {
-    archive.enumeration(state, model::State::kOk);
-    archive.time(state_since_ms);
-    archive.enumeration(severity, model::Severity::kCritical);
-    archive.enumeration(drain, model::Drain::kEviction);
-    archive.flag(consumer_gone);
-    archive.part(annotations);
-    archive.enumeration(protection, model::Protection::kMaybeReplicated);
-    archive.list(findings, [](Archive& nested, LastFinding& item, const auto& /*before*/) { item.fields(nested); });
-  }
 };
 
 // The bytes that a cursor keeps from being deleted.
@@ -82,16 +58,6 @@ struct PinnedStorage {
   model::OffloadedBytes offloaded;  // the parts of `bytes` and `reclaimable` that are in tiered storage
 
   bool operator==(const PinnedStorage&) const = default;
-
-  template <class Archive>
-  void fields(Archive& archive) {
-    samples.fields(archive);
-    archive.number_relative_to(bytes, samples.newest().value_or(Sample{}).value);
-    archive.part(reclaimable);
-    archive.number(offloaded.pinned);
-    archive.number(offloaded.reclaimable);
-    archive.number(offloaded.topic_reclaimable);
-  }
 };
 
 }  // namespace tidemark::history

@@ -28,13 +28,6 @@ struct ExpiredCounter {
   }
 
   bool operator==(const ExpiredCounter&) const = default;
-
-  template <class Archive>
-  void fields(Archive& archive) {
-    archive.time(read_ms);
-    archive.count(epoch);
-    archive.number(total);
-  }
 };
 
 // What detection rules remember about a cursor between polls, with one member per rule.
@@ -73,21 +66,6 @@ struct RuleMemory {
   } expiration_ineffective;
 
   bool operator==(const RuleMemory&) const = default;
-
-  template <class Archive>
-  void fields(Archive& archive) {
-    archive.count(expiration_ineffective.active_epoch);
-    archive.time(expiration_ineffective.active_ms);
-    ttl_overdue.expired.fields(archive);
-    archive.time(ttl_overdue.unchanged_since_ms);
-    archive.time(ttl_overdue.nothing_expired_ms);
-    delayed_outlives_ttl.expired.fields(archive);
-    archive.number(delayed_outlives_ttl.delayed);
-    archive.number(delayed_outlives_ttl.not_delayed);
-    archive.number(delayed_outlives_ttl.dispatched);
-    archive.number(delayed_outlives_ttl.lost);
-    archive.time(delayed_outlives_ttl.lost_ms);
-  }
 };
 
 }  // namespace tidemark::history

@@ -30,12 +30,15 @@ bool may_have_had_consumer(const ExportedCursorValues& exported) {
 }
 
 // Returns until when the cursor was monitored without interruption, first by the Tidemark instance that exported the
-// metrics and then by this instance. A gap of up to kMaxMonitoringGap between the two is ignored.
+// metrics and then by this instance. A gap of up to kMaxMonitoringGap between the two is ignored, unless a crash lost
+// polls in it.
 OptionalTime monitored_until(const ExportedCursorValues& exported, const SourceInput& in) {
   const auto until = exported.at + kMaxMonitoringGap;
   const auto compared_ms = in.history.position.read_ms;
   const auto taken_over_ms = not_before(in.seen.taken_over_ms, in.history.coverage.gap_end_ms);
-  return is_at_or_before(taken_over_ms, until) ? compared_ms : not_after(compared_ms, exported.at);
+  const bool has_crashed_since = is_after(in.history.coverage.crash_end_ms, exported.at);
+  if (is_at_or_before(taken_over_ms, until) && !has_crashed_since) return compared_ms;
+  return not_after(compared_ms, exported.at);
 }
 
 // Returns when the cursor was active and inactive, according to the metrics that Tidemark exported earlier.

@@ -31,7 +31,8 @@ Facts derive_facts(const SourceInput& in) {
   facts.quiet.push_back({likely_ms, check.at, Certainty::kLikely});
   if (!position.may_hide_use) {
     const auto compared_ms = earlier_of(position.previous_ms, check.previous_ms);
-    facts.quiet.push_back({watched_from(compared_ms), position.read_ms, Certainty::kProven});
+    const OptionalTime proven_ms = not_before(unused_from(compared_ms), coverage.unbroken_since_ms());
+    facts.quiet.push_back({proven_ms, position.read_ms, Certainty::kProven});
   }
   // A topic that stayed unloaded had no clients, even during a gap in Tidemark's monitoring.
   if (check.stayed_unloaded) facts.quiet.push_back({unused_from(check.previous_ms), check.at, Certainty::kProven});

@@ -7,7 +7,7 @@ import pytest
 from integration.daemon.cleanup.plan_file import CONFIRMATION, PODS, abandoned, after_removal, live, save_history
 from support.fake_broker import DAY, NAMESPACE, TOPOLOGY, Subscription, Topic, iso, topic_name
 from support.program import FAST, options, run, scan
-from support.state_file import with_format
+from support.state_file import OLDER_FORMAT, rewrite, with_flipped_bit
 
 FUNCTION = f"{NAMESPACE}/enrich"  # the default subscription name of a function or sink
 CAUGHT_UP = "delete_when_subscriptions_caught_up"
@@ -133,10 +133,21 @@ def test_history_in_an_older_format_is_refused_and_left_alone(cleanup, broker, t
     cleanup.plan(Topic("orders", abandoned("gone"), live()))
     save_history(broker, tmp_path / "state")
     [file] = tmp_path.glob("state/*.state")
-    older = with_format(file.read_bytes(), 8)
-    file.write_bytes(older)
-    cleanup.assert_refused("has the older format 8.*Use the same Tidemark version", "--state", file.parent)
-    assert [found.read_bytes() for found in tmp_path.glob("state/*.state*")] == [older]
+    file.write_bytes(OLDER_FORMAT)
+    before = {found.name: found.read_bytes() for found in file.parent.iterdir()}
+    cleanup.assert_refused("an earlier Tidemark version.*Use the same Tidemark version", "--state", file.parent)
+    assert {found.name: found.read_bytes() for found in file.parent.iterdir()} == before
+
+
+def test_previous_snapshot_does_not_replace_a_damaged_state_file(cleanup, broker, tmp_path):
+    """Only the latest snapshot may show that a consumer has returned."""
+    cleanup.plan(Topic("orders", abandoned("gone"), live()))
+    for _ in range(2):
+        save_history(broker, tmp_path / "state")
+    [file] = tmp_path.glob("state/*.state")
+    assert file.with_suffix(".state.previous").exists()
+    rewrite(file, with_flipped_bit)
+    cleanup.assert_refused("the state file is damaged", "--state", file.parent)
 
 
 def test_cursor_that_the_broker_may_have_moved_does_not_count_as_used_in_the_saved_history(cleanup, broker, tmp_path):

@@ -1,0 +1,43 @@
+#include "history/state/packed_history.h"
+
+#include <stdexcept>
+#include <string>
+
+#include "history/state/converter.h"
+#include "history/state/state.pb.h"
+
+namespace tidemark::history {
+namespace {
+
+// A cleared message keeps its strings and nested messages, so reusing one avoids nearly all allocations.
+state::Topic& reused_topic_message() {
+  thread_local state::Topic message;
+  return message;
+}
+
+}  // namespace
+
+PackedHistory::PackedHistory(const Topic& topic) : seen_ms_(topic.topic_level.seen_ms), cursors_(topic.cursors.size()) {
+  state::Topic& saved = reused_topic_message();
+  to_message(topic, saved);
+  thread_local std::string buffer;
+  if (!saved.SerializeToString(&buffer)) throw std::length_error("the history of a topic exceeds 2 GB");
+  message_ = model::SharedBytes(buffer);
+}
+
+std::size_t PackedHistory::bytes() const {
+  constexpr std::size_t kAllocationOverheadBytes = 24;
+  if (empty()) return 0;
+  return sizeof(PackedHistory) + kAllocationOverheadBytes + message().size();
+}
+
+void PackedHistory::unpack(Topic& topic, Duration shift) const {
+  state::Topic& saved = reused_topic_message();
+  const std::string_view serialized = message();
+  // The constructor wrote these bytes. Those of a state file are converted when the file is read.
+  if (!saved.ParseFromArray(serialized.data(), static_cast<int>(serialized.size())))
+    throw std::logic_error("the packed history of a topic cannot be parsed");
+  from_message(saved, seen_ms_, shift, topic);
+}
+
+}  // namespace tidemark::history

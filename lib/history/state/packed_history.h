@@ -1,0 +1,42 @@
+#pragma once
+
+#include <cstddef>
+#include <string_view>
+
+#include "base/time.h"
+#include "history/topic/topic.h"
+#include "model/compact/shared_bytes.h"
+
+namespace tidemark::history {
+
+// The history of one topic between polls, as a serialized state::Topic message. Copies share those bytes, which never
+// change, so a copy is cheap and may be used on another thread.
+class PackedHistory {
+ public:
+  PackedHistory() = default;
+  explicit PackedHistory(const Topic& topic);
+
+  bool empty() const { return !message_; }     // true if default-constructed
+  TimeMs seen_ms() const { return seen_ms_; }  // the last poll that included the topic
+  std::size_t cursors() const { return cursors_; }
+  std::size_t bytes() const;  // approximate memory use; 0 if empty
+  // Returns the serialized message. It is valid until this object is assigned to or destroyed.
+  std::string_view message() const { return message_.view(); }
+
+  // Replaces the content of `topic`, and reuses its memory. Adds `shift` to all times. An empty history gives Topic{}.
+  void unpack(Topic& topic, Duration shift = Duration{0}) const;
+
+  // Records that the poll at `now` found the topic unchanged. All times that equal seen_ms() advance with it.
+  void mark_seen(TimeMs now) { seen_ms_ = now; }
+  // True if the histories differ at most in seen_ms() and the times that equal it.
+  bool has_same_content(const PackedHistory& other) const {
+    return empty() == other.empty() && message() == other.message();
+  }
+
+ private:
+  model::SharedBytes message_;
+  TimeMs seen_ms_ = 0;
+  std::size_t cursors_ = 0;
+};
+
+}  // namespace tidemark::history

@@ -1,0 +1,26 @@
+#include "history/state/saved_history.h"
+
+namespace tidemark::history {
+
+std::size_t SavedHistory::cursors() const {
+  std::size_t count = 0;
+  for (const SavedTopic& topic : topics) count += topic.history.cursors();
+  return count;
+}
+
+std::size_t SavedHistory::bytes() const {
+  std::size_t sum = series.bytes();
+  for (const SavedTopic& topic : topics) sum += topic.name.size() + topic.history.bytes();
+  return sum;
+}
+
+void SavedHistory::mark_crash() {
+  Topic unpacked;
+  for (SavedTopic& topic : topics) {
+    topic.history.unpack(unpacked);
+    for (auto& [name, cursor] : unpacked.cursors) cursor.coverage.follows_crash = true;
+    topic.history = PackedHistory(unpacked);
+  }
+}
+
+}  // namespace tidemark::history

@@ -1,0 +1,168 @@
+#include "history/state/state_stream.h"
+
+#include <google/protobuf/io/coded_stream.h>
+#include <google/protobuf/io/zero_copy_stream_impl_lite.h>
+
+#include <array>
+#include <cstdint>
+#include <utility>
+
+#include "history/state/converter.h"
+#include "history/state/state.pb.h"
+
+namespace tidemark::history {
+namespace {
+
+namespace protobuf_io = google::protobuf::io;
+
+// The tag of a field is its number, followed by three bits for its wire type.
+constexpr std::uint32_t kWireTypeBits = 3;
+constexpr std::uint32_t kWireTypeMask = 7;
+constexpr std::uint32_t kLengthDelimited = 2;
+
+// Appends the field `number`, whose value is the serialized `message`.
+void append_message_field(int number, std::string_view message, std::string& out) {
+  const std::uint32_t tag = static_cast<std::uint32_t>(number) << kWireTypeBits | kLengthDelimited;
+  std::array<std::uint8_t, 15> prefix{};  // a 32-bit and a 64-bit varint
+  std::uint8_t* end = protobuf_io::CodedOutputStream::WriteTagToArray(tag, prefix.data());
+  end = protobuf_io::CodedOutputStream::WriteVarint64ToArray(message.size(), end);
+  out.append(reinterpret_cast<const char*>(prefix.data()), static_cast<std::size_t>(end - prefix.data()));
+  out.append(message);
+}
+
+std::string serialize_header(const StateSnapshot& snapshot) {
+  state::Header header;
+  header.set_cluster(snapshot.cluster);
+  header.set_version(snapshot.version);
+  header.set_poll_ms(snapshot.poll_ms);
+  header.set_clock_read_ms(snapshot.history.clock.at_ms);
+  header.set_broker_clock_ahead_ms(snapshot.history.clock.ahead.count());
+  return header.SerializeAsString();
+}
+
+class SourceAdapter final : public protobuf_io::CopyingInputStream {
+ public:
+  explicit SourceAdapter(const ByteSource& source) : source_(source) {}
+
+  int Read(void* buffer, int size) override {
+    const std::span<char> space(static_cast<char*>(buffer), static_cast<std::size_t>(size));
+    return static_cast<int>(source_(space));
+  }
+
+ private:
+  const ByteSource& source_;
+};
+
+// Builds a snapshot from the fields of a StateFile message. Each function returns false if its field is malformed.
+class SnapshotBuilder {
+ public:
+  explicit SnapshotBuilder(const TopicFilter& wanted) : wanted_(wanted) {}
+
+  bool add_field(int number, const std::string& bytes) {
+    if (!has_header_) return number == state::StateFile::kHeaderFieldNumber && add_header(bytes);
+    if (number == state::StateFile::kSeriesFieldNumber && !wanted_) return add_series(bytes);
+    if (number == state::StateFile::kTopicsFieldNumber) return add_topic(bytes);
+    return true;
+  }
+
+  std::optional<StateSnapshot> finish() && {
+    if (!has_header_) return std::nullopt;
+    return std::move(snapshot_);
+  }
+
+ private:
+  bool add_header(const std::string& bytes) {
+    state::Header header;
+    if (!header.ParseFromString(bytes)) return false;
+    snapshot_.cluster = header.cluster();
+    snapshot_.version = header.version();
+    snapshot_.poll_ms = header.poll_ms();
+    snapshot_.history.clock = {header.clock_read_ms(), Duration{header.broker_clock_ahead_ms()}};
+    has_header_ = true;
+    return true;
+  }
+
+  bool add_series(const std::string& bytes) {
+    if (!series_message_.ParseFromString(bytes)) return false;
+    std::optional<Series> series = from_message(series_message_);
+    if (!series) return false;
+    snapshot_.history.series.put(series_message_.name(), std::move(*series));
+    return true;
+  }
+
+  bool add_topic(const std::string& bytes) {
+    if (!topic_message_.ParseFromString(bytes)) return false;
+    const std::string& name = topic_message_.name();
+    if (wanted_ && !wanted_(name)) return true;
+    std::vector<SavedTopic>& topics = snapshot_.history.topics;
+    if (!topics.empty() && topics.back().name >= name) return false;
+
+    from_message(topic_message_.history(), topic_message_.seen_ms(), Duration{0}, topic_);
+    for (std::size_t i = 1; i < topic_.cursors.size(); ++i) {
+      if (topic_.cursors[i - 1].first >= topic_.cursors[i].first) return false;
+    }
+    topics.push_back({name, PackedHistory(topic_)});
+    return true;
+  }
+
+  const TopicFilter& wanted_;
+  StateSnapshot snapshot_;
+  bool has_header_ = false;
+  // Reused for each field.
+  state::Series series_message_;
+  state::SavedTopic topic_message_;
+  Topic topic_;
+};
+
+}  // namespace
+
+void write_state_stream(const StateSnapshot& snapshot, const ByteSink& sink) {
+  std::string field;
+  const auto write_field = [&](int number, std::string_view message) {
+    field.clear();
+    append_message_field(number, message, field);
+    return sink(field);
+  };
+  bool is_open = write_field(state::StateFile::kHeaderFieldNumber, serialize_header(snapshot));
+
+  state::Series series_message;
+  snapshot.history.series.for_each([&](std::string_view name, const Series& series) {
+    if (!is_open) return;
+    to_message(series, series_message);
+    series_message.set_name(std::string(name));
+    is_open = write_field(state::StateFile::kSeriesFieldNumber, series_message.SerializeAsString());
+  });
+
+  state::SavedTopic topic_message;
+  std::string topic_bytes;
+  for (const SavedTopic& topic : snapshot.history.topics) {
+    if (!is_open) break;
+    topic_message.set_name(topic.name);
+    topic_message.set_seen_ms(topic.history.seen_ms());
+    topic_bytes = topic_message.SerializeAsString();
+    // The history is already serialized.
+    append_message_field(state::SavedTopic::kHistoryFieldNumber, topic.history.message(), topic_bytes);
+    is_open = write_field(state::StateFile::kTopicsFieldNumber, topic_bytes);
+  }
+}
+
+std::optional<StateSnapshot> read_state_stream(const ByteSource& source, const TopicFilter& wanted) {
+  constexpr int kBufferBytes = 128 << 10;
+  SourceAdapter adapter(source);
+  protobuf_io::CopyingInputStreamAdaptor stream(&adapter, kBufferBytes);
+  SnapshotBuilder builder(wanted);
+  std::string bytes;
+  while (true) {
+    // A CodedInputStream reads at most 2 GB, so each field gets its own.
+    protobuf_io::CodedInputStream input(&stream);
+    const std::uint32_t tag = input.ReadTag();
+    if (tag == 0 && input.ConsumedEntireMessage()) break;
+    if ((tag & kWireTypeMask) != kLengthDelimited) return std::nullopt;
+    int size = 0;
+    if (!input.ReadVarintSizeAsInt(&size) || !input.ReadString(&bytes, size)) return std::nullopt;
+    if (!builder.add_field(static_cast<int>(tag >> kWireTypeBits), bytes)) return std::nullopt;
+  }
+  return std::move(builder).finish();
+}
+
+}  // namespace tidemark::history

@@ -1,0 +1,37 @@
+#pragma once
+// Writes and reads the StateFile message of state.proto, one topic or series at a time. Performs no I/O. Thread-safe.
+
+#include <cstddef>
+#include <functional>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "base/time.h"
+#include "history/state/saved_history.h"
+
+namespace tidemark::history {
+
+// The content of a state file.
+struct StateSnapshot {
+  SavedHistory history;
+  TimeMs poll_ms = 0;        // the start of the last poll that `history` includes
+  std::string cluster = {};  // for diagnostics
+  std::string version = {};  // the version of Tidemark, for diagnostics
+};
+
+// Receives the next bytes of the message. Returns false to stop.
+using ByteSink = std::function<bool(std::string_view bytes)>;
+// Fills the start of `buffer` with the next bytes of the message, and returns their number. Returns 0 at the end.
+using ByteSource = std::function<std::size_t(std::span<char> buffer)>;
+// Selects the topics to read. An empty function selects all topics.
+using TopicFilter = std::function<bool(std::string_view topic)>;
+
+void write_state_stream(const StateSnapshot& snapshot, const ByteSink& sink);
+
+// Reads `source` to its end. Returns nullopt if the message is malformed. Unknown fields are dropped. Time series are
+// skipped if a topic filter is given, because they aggregate over topics.
+std::optional<StateSnapshot> read_state_stream(const ByteSource& source, const TopicFilter& wanted = {});
+
+}  // namespace tidemark::history

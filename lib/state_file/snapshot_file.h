@@ -1,0 +1,25 @@
+#pragma once
+// The bytes of a state file: one zstd frame with a checksum, around the StateFile message of state.proto. The functions
+// block without a timeout, and need little memory besides the snapshot. Their error messages do not name the file.
+
+#include <cstdint>
+
+#include "base/result.h"
+#include "history/state/state_stream.h"
+
+namespace tidemark::state_file {
+
+// Writes `snapshot` to the empty file with the descriptor `file`. Returns kIo, or kTooLarge if the file would exceed
+// `max_bytes`.
+Result<void> write_snapshot(int file, const history::StateSnapshot& snapshot, std::int64_t max_bytes);
+
+// Reads the whole file. Returns kIo, or kMalformed if it is damaged. See read_state_stream() for `wanted`.
+Result<history::StateSnapshot> read_snapshot(int file, const history::TopicFilter& wanted);
+
+// True if the file has the format that Tidemark used before it had a schema.
+bool has_older_format(int file);
+
+// Returns kIo with the message "PROBLEM: " and the description of `errno`.
+Error errno_error(const char* problem);
+
+}  // namespace tidemark::state_file
