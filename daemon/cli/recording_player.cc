@@ -41,7 +41,7 @@ class Player {
     for (const auto& cluster : clusters_) {
       if (clusters_.size() == 1 || cluster.name == head.cluster) options_.filter.namespaces = cluster.namespaces;
     }
-    inventory_ = std::make_unique<inventory::Inventory>(options_);
+    inventory_ = std::make_unique<inventory::Inventory>(options_, history_.table());
     model::Exchange version{0, model::Target::kBroker, "recording", "/admin/v2/brokers/version", 200, head.version};
     (void)inventory_->ingest(version);
     if (const auto warning = version_warning(inventory_->state().topology.version()))

@@ -21,44 +21,6 @@ namespace {
 
 namespace asio = boost::asio;
 
-// Adds the topics of `history` for which `is_wanted` returns true to `inventory`. Runs on the worker thread.
-void restore_topics(history::History& history,
-                    const std::function<bool(std::string_view, const history::PackedHistory&)>& is_wanted,
-                    inventory::Inventory& inventory) {
-  history::Topic unpacked;
-  history.for_each_packed([&](std::string_view topic_name, const history::PackedHistory& topic) {
-    if (!is_wanted(topic_name, topic)) return;
-    topic.unpack(unpacked);
-    inventory::RestoredTopic restored;
-    restored.name = topic_name;
-    restored.seen_ms = topic.seen_ms();
-    restored.epoch = unpacked.topic_level.epoch();
-    restored.messages_in = unpacked.topic_level.messages_in();
-    restored.has_size = unpacked.topic_level.last_size.total_bytes.has_value();
-    restored.last_ledger = unpacked.topic_level.last_ledger();
-    for (auto& [name, cursor] : unpacked.cursors) {
-      if (cursor.lifetime.removed_ms) continue;
-      restored.has_delayed_messages = restored.has_delayed_messages || cursor.backlog.delayed.value_or(0) > 0;
-      if (model::is_finding(cursor.verdict.state)) ++restored.cursors_with_finding;
-      restored.cursors.push_back(std::move(name));
-    }
-    inventory.restore_topic(std::move(restored));
-  });
-}
-
-// Adds to `inventory` the topics that still existed when `history` was saved. A topic qualifies if its last-seen time
-// is within `max_age` of the newest such time. This tolerance is needed because a state file may hold only part of the
-// last poll. Runs on the worker thread.
-void restore_recent_topics(history::History& history, Duration max_age, inventory::Inventory& inventory) {
-  TimeMs newest_ms = 0;
-  history.for_each_packed(
-      [&](std::string_view, const history::PackedHistory& topic) { newest_ms = std::max(newest_ms, topic.seen_ms()); });
-  const auto is_recent = [&](std::string_view, const history::PackedHistory& topic) {
-    return newest_ms - topic.seen_ms() <= max_age.count();
-  };
-  restore_topics(history, is_recent, inventory);
-}
-
 // True if a Prometheus query failed for any reason other than being cancelled by stop().
 bool failed_without_cancellation(const std::optional<Error>& problem) {
   return problem && problem->code() != Errc::kCancelled;
@@ -165,7 +127,8 @@ ClusterMonitor::ClusterMonitor(const asio::any_io_executor& io, asio::thread_poo
       fetcher_(io, *client_, configuration.connection.credentials, configuration.connection.seed,
                configuration.connection.bookies, settings.poll),
       inventory_(
-          apply_monitor_options(inventory_options_from_settings(settings, cluster, configuration.connection), options)),
+          apply_monitor_options(inventory_options_from_settings(settings, cluster, configuration.connection), options),
+          history_.table()),
       observer_(metrics),
       poller_(io, fetcher_, inventory_, options.observer != nullptr ? *options.observer : observer_,
               {.time_budget = settings.poll.interval * 9 / 10,
@@ -235,9 +198,7 @@ asio::awaitable<std::shared_ptr<const model::Snapshot>> ClusterMonitor::backfill
 }
 
 asio::awaitable<void> ClusterMonitor::restore_inventory_from_history() {
-  const std::function<void()> job = [this] {
-    restore_recent_topics(history_, 2 * inventory_.options().interval, inventory_);
-  };
+  const std::function<void()> job = [this] { inventory_.restore_topics(); };
   co_await async::offload(pool_.get_executor(), job);
   for (const auto& bookie : detect::known_bookies(history_.series())) {
     inventory_.restore_bookie(bookie);
@@ -264,21 +225,13 @@ asio::awaitable<void> ClusterMonitor::reconfigure(std::shared_ptr<Configuration>
 }
 
 void ClusterMonitor::reconfigure_topics(const NamespaceSelection& namespaces) {
-  previous_ = {};  // Its verdicts rest on the old settings, so the next poll must not reuse them.
-  const inventory::Filter old_filter = inventory_.options().filter;
+  previous_snapshot_ = nullptr;  // The verdicts rest on the old settings, so the next poll must not keep any.
   inventory_.reconfigure(thresholds_, namespaces);
-  if (old_filter.namespaces == namespaces) return;
-  // The known topics of a namespace that is selected again must not count as deleted until its topic list is read.
-  const auto was_unselected = [&](std::string_view topic, const history::PackedHistory&) {
-    return !old_filter.matches_topic(std::string(topic));
-  };
-  restore_topics(history_, was_unselected, inventory_);
 }
 
 void ClusterMonitor::evaluate(PollResult& result) {
   assert(polling_ && pool_.get_executor().running_in_this_thread());
-  const detect::EvaluateOptions options{.previous_snapshot = previous_.snapshot.get(),
-                                        .previous = previous_.evaluation.get()};
+  const detect::EvaluateOptions options{.previous_snapshot = previous_snapshot_.get()};
   result.evaluation = std::make_shared<const results::Evaluation>(
       detect::evaluate(*result.snapshot, inventory_.topics(), history_, patterns_, thresholds_, options));
   if (is_daemon_) {
@@ -286,8 +239,9 @@ void ClusterMonitor::evaluate(PollResult& result) {
     details->invocation = invocation_;
     result.details = details_ = std::move(details);
   }
-  previous_ = result;
+  previous_snapshot_ = result.snapshot;
   history_.evict_expired(result.evaluation->at_ms);
+  result.history_bytes = history_.size().bytes + history_.series().bytes();
 }
 
 asio::awaitable<PollResult> ClusterMonitor::poll(TimeMs at) {
@@ -316,7 +270,6 @@ asio::awaitable<PollResult> ClusterMonitor::poll(TimeMs at) {
   co_await async::offload(pool_.get_executor(), job);
   polling_ = false;
   if (history_.take_unrestored_count() > 0) restore_needed_ = true;
-  result.history_bytes = history_.bytes() + history_.series().bytes();
   result.reached_series_limit = history_.series().take_rejected_count() > 0;
   result.clock_shift = history_.take_clock_shift();
   result.took = std::chrono::duration_cast<Duration>(std::chrono::steady_clock::now() - before);

@@ -117,7 +117,6 @@ class ClusterMonitor {
   // Replaces the history. Call between polls, on the I/O thread or the worker thread.
   void restore_history(history::SavedHistory saved) {
     assert(!polling_);
-    previous_ = {};
     history_.restore(std::move(saved));
   }
   // Takes the history and the web UI's chart data and recent errors from `previous`, which cannot poll again.
@@ -164,7 +163,7 @@ class ClusterMonitor {
   detect::Patterns patterns_;
   history::History history_;
   bool polling_ = false;  // While true, the worker thread may be using the history and the inventory.
-  PollResult previous_;   // The previous poll's result, parts of which the next evaluation can reuse.
+  std::shared_ptr<const model::Snapshot> previous_snapshot_;  // see detect::EvaluateOptions
   std::shared_ptr<const PollDetails> details_ = std::make_shared<const PollDetails>();
   std::unique_ptr<http::Client> client_;
   std::unique_ptr<prometheus_reader::PrometheusHistoryClient> prometheus_;

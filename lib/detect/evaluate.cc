@@ -38,71 +38,75 @@ void update_bookie_history(const model::Snapshot& snapshot, history::History& hi
 // Evaluates the topics of one poll in name order, and adds them to the evaluation.
 class AllTopicsEvaluator {
  public:
-  AllTopicsEvaluator(const model::Snapshot& snapshot, model::TopicSource& topics, history::History& history,
+  AllTopicsEvaluator(const model::Snapshot& snapshot, history::TopicSource& topics, history::History& history,
                      const Patterns& patterns, const Thresholds& thresholds, const EvaluateOptions& options,
                      results::Evaluation& out)
       : topics_(topics),
-        options_(options),
         out_(out),
         context_{snapshot, thresholds, history.series(), out},
-        history_walk_(history, snapshot, topics),
+        updater_(history, snapshot, topics),
         evaluator_(snapshot, history.series(), patterns, thresholds, growth_, out),
-        idle_(snapshot, options.previous_snapshot, history.options()),
-        builder_(out, options.previous, topics.size()) {}
+        idle_(snapshot, options.previous_snapshot, history),
+        builder_(out, topics.size()) {}
 
   results::Growth run() && {
     for (std::size_t i = 0; i < topics_.size(); ++i) {
-      const std::string_view name = topics_.name(i);
-      const results::TopicRow* before = builder_.start(name);
-      const bool is_unchanged = before != nullptr && !topics_.has_changed(i) && idle_.has_same_policies(name);
-      if (is_unchanged && try_keep(*before)) continue;
-      evaluate(i, is_unchanged);
+      history::TopicRecord& record = topics_.record(i);
+      const bool is_unchanged = idle_.is_unchanged(record);
+      if (is_unchanged && idle_.try_keep(record)) {
+        builder_.add(record.result);
+        ++out_.idle_topics;
+        continue;
+      }
+      topics_.take_view(i, view_);
+      evaluate(record, is_unchanged);
     }
     std::move(builder_).finish(context_.snapshot);
     return std::move(growth_).finish(context_.snapshot, context_.evaluation, context_.thresholds, context_.store);
   }
 
  private:
-  // Adds the topic with its result of the previous poll. Returns false if it must be evaluated instead.
-  bool try_keep(const results::TopicRow& row) {
-    if (context_.snapshot.at_ms >= row.keep_until_ms) return false;
-    if (!history_walk_.try_mark_unchanged(row.name(), options_.previous_snapshot->at_ms)) return false;
-    builder_.add(row);
-    ++out_.idle_topics;
-    return true;
-  }
-
-  void evaluate(std::size_t index, bool is_unchanged) {
-    topics_.take_view(index, view_);
-    const history::History::OpenTopic unpacked = history_walk_.observe(view_);
+  // Evaluates `view_`, and stores the history and the verdicts in `record`.
+  void evaluate(history::TopicRecord& record, bool is_unchanged) {
+    record.changed = false;
+    record.due_ms = 0;
+    const history::History::OpenTopic unpacked = updater_.observe(record, view_);
     // The history now has the consumers' identities, so the result need not store them again.
     for (model::CursorView& cursor : view_.cursors) cursor.consumer_identity.reset();
     // A Pulsar 5 scalable topic consists of segment topics and is evaluated as a whole. So for a single segment, only
     // update the history.
-    if (!view_.segment_of.empty()) return;
-    const auto writes = context_.store.add_call_count();
-    for (const auto* rule : all_rules()) {
-      if (rule->update_topic != nullptr && !view_.scalable) rule->update_topic(context_, view_);
+    if (!view_.segment_of.empty()) {
+      updater_.store(record);
+      return;
     }
-    observe_published(context_.snapshot, view_, capacity_bytes_, context_.thresholds.disk_window, context_.store);
+    const bool has_new_samples = update_time_series();
     evaluator_.update_history(view_, unpacked);
     evaluator_.run_rules(unpacked.topic);
     std::vector<model::Finding> findings = evaluator_.commit(unpacked);
-    results::Topic& topic = evaluator_.result();
-    results::TopicRow& row = builder_.add(topic, view_);
-    const bool had_effect = !findings.empty() || context_.store.add_call_count() != writes;
+    const bool has_findings = !findings.empty();
     std::ranges::move(findings, std::back_inserter(out_.findings));
-    if (!is_unchanged || had_effect) return;
-    const TimeMs due_ms = idle_.due_ms(view_, topic, unpacked.topic);
-    if (due_ms != 0 && !history_walk_.store_current()) row.keep_until_ms = due_ms;
+    record.result = builder_.add(evaluator_.result(), view_);
+    const bool has_new_history = updater_.store(record);
+
+    const bool had_effect = has_new_samples || has_findings || has_new_history;
+    if (is_unchanged && !had_effect) record.due_ms = idle_.due_ms(view_, evaluator_.result(), unpacked.topic);
   }
 
-  model::TopicSource& topics_;
-  const EvaluateOptions& options_;
+  // Lets the rules and the forecast record samples of `view_`. Returns whether any of them did.
+  bool update_time_series() {
+    const std::uint64_t samples_before = context_.store.add_call_count();
+    for (const Rule* rule : all_rules()) {
+      if (rule->update_topic != nullptr && !view_.scalable) rule->update_topic(context_, view_);
+    }
+    observe_published(context_.snapshot, view_, capacity_bytes_, context_.thresholds.disk_window, context_.store);
+    return context_.store.add_call_count() != samples_before;
+  }
+
+  history::TopicSource& topics_;
   results::Evaluation& out_;
   UpdateContext context_;
   const std::int64_t capacity_bytes_ = last_known_disk_capacity_bytes(context_.snapshot);
-  history::History::PollUpdater history_walk_;
+  history::History::PollUpdater updater_;
   GrowthSum growth_{context_.snapshot};
   TopicEvaluator evaluator_;
   IdleTopics idle_;
@@ -163,7 +167,7 @@ void sort_by_severity(std::vector<model::Finding>& findings) {
 
 }  // namespace
 
-results::Evaluation evaluate(const model::Snapshot& snapshot, model::TopicSource& topics, history::History& history,
+results::Evaluation evaluate(const model::Snapshot& snapshot, history::TopicSource& topics, history::History& history,
                              const Patterns& patterns, const Thresholds& thresholds, const EvaluateOptions& options) {
   results::Evaluation evaluation;
   evaluation.at_ms = snapshot.at_ms;

@@ -5,17 +5,16 @@
 #include "detect/naming/patterns.h"
 #include "detect/thresholds.h"
 #include "history/history.h"
+#include "history/record/topic_source.h"
 #include "model/snapshot.h"
-#include "model/topic_source.h"
 #include "results/evaluation.h"
 
 namespace tidemark::detect {
 
 struct EvaluateOptions {
-  // The previous poll of the same cluster, with the same history and settings; see IdleTopics. If both are null, every
+  // The previous poll of the same cluster, with the same history and settings; see IdleTopics. If it is null, every
   // topic is evaluated.
   const model::Snapshot* previous_snapshot = nullptr;
-  const results::Evaluation* previous = nullptr;
   // Runs only the cluster-wide rules whose names start with this prefix. Used to speed up simulations.
   std::string_view cluster_rule_prefix = {};
 };
@@ -30,7 +29,7 @@ struct EvaluateOptions {
 // one. Cluster-wide rules run last because they read the results of all topics.
 //
 // Snapshots must be passed in time order. Performs no I/O. The caller must have exclusive access to `history`.
-results::Evaluation evaluate(const model::Snapshot& snapshot, model::TopicSource& topics, history::History& history,
+results::Evaluation evaluate(const model::Snapshot& snapshot, history::TopicSource& topics, history::History& history,
                              const Patterns& patterns, const Thresholds& thresholds, const EvaluateOptions& options);
 
 }  // namespace tidemark::detect

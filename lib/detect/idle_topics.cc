@@ -25,17 +25,18 @@ bool is_caught_up(const model::CursorView& cursor) {
 
 }  // namespace
 
-IdleTopics::IdleTopics(const model::Snapshot& snapshot, const model::Snapshot* before,
-                       const history::HistoryOptions& options)
-    : snapshot_(snapshot), growth_window_(options.lag_window) {
+IdleTopics::IdleTopics(const model::Snapshot& snapshot, const model::Snapshot* before, const history::History& history)
+    : snapshot_(snapshot), history_(history) {
   if (before == nullptr) return;
   // Reuse verdicts only if the previous poll was recent. After a longer gap, every topic must be evaluated so that its
   // history records the gap.
   const Duration elapsed{snapshot.at_ms - before->at_ms};
-  const bool continuous = elapsed.count() > 0 && elapsed <= std::min(2 * snapshot.interval, options.rhythm_merge);
-  previous_poll_is_comparable_ = continuous && snapshot.interval == before->interval &&
-                                 snapshot.version == before->version && snapshot.defaults == before->defaults;
-  if (previous_poll_is_comparable_) find_changed_namespaces(*before);
+  const Duration max_elapsed = std::min(2 * snapshot.interval, history.options().rhythm_merge);
+  if (elapsed.count() <= 0 || elapsed > max_elapsed) return;
+  if (snapshot.interval != before->interval) return;
+  if (snapshot.version != before->version || snapshot.defaults != before->defaults) return;
+  previous_poll_ms_ = before->at_ms;
+  find_changed_namespaces(*before);
 }
 
 void IdleTopics::find_changed_namespaces(const model::Snapshot& before) {
@@ -58,9 +59,16 @@ void IdleTopics::find_changed_namespaces(const model::Snapshot& before) {
   add_differences(before, snapshot_);
 }
 
-bool IdleTopics::has_same_policies(std::string_view topic) const {
-  return previous_poll_is_comparable_ &&
-         (changed_namespaces_.empty() || !changed_namespaces_.contains(namespace_of(topic)));
+bool IdleTopics::is_unchanged(const history::TopicRecord& record) const {
+  if (record.changed || record.history.seen_ms() != previous_poll_ms_) return false;
+  if (history_.has_queued_cursors(record.name)) return false;
+  return changed_namespaces_.empty() || !changed_namespaces_.contains(namespace_of(record.name));
+}
+
+bool IdleTopics::try_keep(history::TopicRecord& record) const {
+  if (snapshot_.at_ms >= record.due_ms) return false;
+  record.history.mark_seen(snapshot_.at_ms);
+  return true;
 }
 
 TimeMs IdleTopics::due_ms(const model::TopicView& view, const results::Topic& result,
@@ -77,7 +85,7 @@ TimeMs IdleTopics::due_ms(const model::TopicView& view, const results::Topic& re
   for (const auto& [name, cursor] : history.cursors) {
     if (cursor.lifetime.removed_ms) return 0;
   }
-  return history.topic_level.growth.result_valid_until(growth_window_);
+  return history.topic_level.growth.result_valid_until(history_.options().lag_window);
 }
 
 }  // namespace tidemark::detect

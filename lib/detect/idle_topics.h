@@ -1,13 +1,13 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <set>
 #include <string>
-#include <string_view>
 
 #include "history/history.h"
 #include "model/snapshot.h"
-#include "results/evaluation.h"
+#include "results/topic.h"
 
 namespace tidemark::detect {
 
@@ -19,22 +19,24 @@ namespace tidemark::detect {
 // evaluating every topic in every poll.
 class IdleTopics {
  public:
-  // `before` is the snapshot of the previous poll, or null. `snapshot` must outlive this object.
-  IdleTopics(const model::Snapshot& snapshot, const model::Snapshot* before, const history::HistoryOptions& options);
+  // `before` is the snapshot of the previous poll, or null. The arguments must outlive this object.
+  IdleTopics(const model::Snapshot& snapshot, const model::Snapshot* before, const history::History& history);
 
-  // True if no poll was missed, and neither the broker settings nor any policy in the topic's namespace has changed
-  // since the previous poll.
-  bool has_same_policies(std::string_view topic) const;
+  // True if the topic was in the previous poll, which was recent, and neither its stats nor its policies have changed.
+  bool is_unchanged(const history::TopicRecord& record) const;
 
-  // Returns when a topic is due, if its evaluation in this poll had no effect. Returns 0 if it is not idle.
+  // Carries an unchanged topic's record over to this poll. Returns false if the topic is due instead.
+  bool try_keep(history::TopicRecord& record) const;
+
+  // Returns when an unchanged topic is due, if its evaluation in this poll had no effect. Returns 0 if it is not idle.
   TimeMs due_ms(const model::TopicView& view, const results::Topic& result, const history::Topic& history) const;
 
  private:
   void find_changed_namespaces(const model::Snapshot& before);
 
   const model::Snapshot& snapshot_;
-  Duration growth_window_;
-  bool previous_poll_is_comparable_ = false;
+  const history::History& history_;
+  std::optional<TimeMs> previous_poll_ms_;  // empty if a poll was missed, or the broker settings have changed
   std::set<std::string, std::less<>> changed_namespaces_;
 };
 

@@ -1,12 +1,10 @@
 #include "history/history.h"
 
 #include <algorithm>
-#include <iterator>
 #include <tuple>
 #include <utility>
 
 #include "base/lookup.h"
-#include "base/sorted.h"
 #include "model/consumer_identity.h"
 #include "model/policies.h"
 
@@ -36,63 +34,22 @@ using NamedCursorHistory = std::pair<std::string, CursorHistory>;
 
 bool cursor_name_less(const NamedCursorHistory& a, const NamedCursorHistory& b) { return a.first < b.first; }
 
-bool topic_name_less(const SavedTopic& a, const SavedTopic& b) { return a.name < b.name; }
-
-void insert_topics_sorted(std::vector<SavedTopic>& topics, std::vector<SavedTopic>& added) {
-  std::sort(added.begin(), added.end(), topic_name_less);
-  const auto known = static_cast<std::ptrdiff_t>(topics.size());
-  std::move(added.begin(), added.end(), std::back_inserter(topics));
-  std::inplace_merge(topics.begin(), topics.begin() + known, topics.end(), topic_name_less);
-}
-
 }  // namespace
 
-History::PollUpdater::PollUpdater(History& history, const model::Snapshot& snapshot, model::TopicSource& topics)
+History::PollUpdater::PollUpdater(History& history, const model::Snapshot& snapshot, TopicSource& topics)
     : history_(history), snapshot_(snapshot) {
   history_.cursors_from_prometheus_.retain_monitored(topics, snapshot.at_ms);
   if (!history_.options_.remember_consumers && std::exchange(history_.may_store_consumer_identities_, false))
     history_.erase_consumer_identities();
 }
 
-SavedTopic* History::PollUpdater::find_packed_topic(std::string_view topic) {
-  auto& topics = history_.topics_;
-  if (topic_index_ + 1 < topics.size() && topics[topic_index_ + 1].name == topic) return &topics[++topic_index_];
-  if (topic_index_ > 0 && topics[topic_index_ - 1].name >= topic)
-    topic_index_ = 0;  // restart the search if topics arrive out of order
-  while (topic_index_ < topics.size() && topics[topic_index_].name < topic) ++topic_index_;
-  return topic_index_ < topics.size() && topics[topic_index_].name == topic ? &topics[topic_index_] : nullptr;
-}
-
-bool History::PollUpdater::try_mark_unchanged(std::string_view topic, TimeMs previous_ms) {
-  SavedTopic* known = find_packed_topic(topic);
-  if (known == nullptr || known->history.seen_ms() != previous_ms) return false;
-  if (history_.cursors_from_prometheus_.topics.contains(topic)) return false;
-  known->history.mark_seen(snapshot_.at_ms);
-  return true;
-}
-
-void History::PollUpdater::load_topic_history(const model::TopicView& topic) {
-  current_ = find_packed_topic(topic.name);
-  if (current_ == nullptr && (!topic.cursors.empty() || topic.has_size())) {
-    current_ = &added_.emplace_back(SavedTopic{topic.name, {}});
-    history_.adjust_totals(*current_, 1);
-  }
-  if (current_ != nullptr) {
-    current_->history.unpack(unpacked_topic_);
-  } else {
-    unpacked_topic_ = Topic{};
-  }
-}
-
-bool History::PollUpdater::store_current() {
-  if (current_ == nullptr) return true;
+bool History::PollUpdater::store(TopicRecord& record) {
+  if (!has_history_) return false;
   history_.drop_cursors(unpacked_topic_.cursors, snapshot_.at_ms);
-  return history_.repack(*std::exchange(current_, nullptr), unpacked_topic_);
-}
-
-History::PollUpdater::~PollUpdater() {
-  store_current();
-  insert_topics_sorted(history_.topics_, added_);
+  PackedHistory packed(unpacked_topic_);
+  const bool has_changed = !packed.has_same_content(record.history);
+  record.history = std::move(packed);
+  return has_changed;
 }
 
 void History::PollUpdater::find_cursors(const model::TopicView& topic) {
@@ -184,9 +141,9 @@ void History::PollUpdater::update_last_consumer(const model::CursorView& cursor,
   history.consumers.set_last_consumer(*cursor.consumer_identity, snapshot_.at_ms);
 }
 
-History::OpenTopic History::PollUpdater::observe(const model::TopicView& topic) {
-  store_current();
-  load_topic_history(topic);
+History::OpenTopic History::PollUpdater::observe(const TopicRecord& record, const model::TopicView& topic) {
+  has_history_ = !record.history.empty() || !topic.cursors.empty() || topic.has_size();
+  record.history.unpack(unpacked_topic_);
   add_new_cursors(topic);
   const bool had_gap = follows_gap();
   unpacked_topic_.topic_level.observe(topic, history_.options_.lag_window, 2 * snapshot_.interval);
@@ -226,41 +183,29 @@ void History::adjust_to_clock(const ClockSample& now) {
   clock_shift_ += by;
 }
 
-bool History::repack(SavedTopic& packed, Topic& topic) {
-  adjust_totals(packed, -1);
-  const PackedHistory before = std::exchange(packed.history, PackedHistory(topic));
-  const bool has_changed = !before.has_same_content(packed.history);
-  adjust_totals(packed, 1);
-  return has_changed;
-}
-
 void History::shift(Duration by) {
   series_.shift(by);
   Topic open;
-  for (auto& topic : topics_) {
-    topic.history.unpack(open, by);
-    repack(topic, open);
-  }
+  table_.for_each_history([&](std::string_view /*topic*/, PackedHistory& packed) {
+    packed.unpack(open, by);
+    packed = PackedHistory(open);
+  });
 }
 
 void History::erase_consumer_identities() {
   Topic open;
-  for (auto& topic : topics_) {
-    topic.history.unpack(open);
+  table_.for_each_history([&](std::string_view /*topic*/, PackedHistory& packed) {
+    packed.unpack(open);
     for (auto& [name, cursor] : open.cursors) cursor.consumers.erase_last_consumer();
-    repack(topic, open);
-  }
-}
-
-const SavedTopic* History::packed(std::string_view topic) const {
-  return find_sorted(topics_, topic, &SavedTopic::name);
+    packed = PackedHistory(open);
+  });
 }
 
 std::optional<Topic> History::unpack_topic(std::string_view topic) const {
-  const auto* known = packed(topic);
-  if (known == nullptr) return std::nullopt;
+  const PackedHistory* packed = table_.find_history(topic);
+  if (packed == nullptr) return std::nullopt;
   Topic open;
-  known->history.unpack(open);
+  packed->unpack(open);
   return open;
 }
 
@@ -275,51 +220,73 @@ void History::drop_cursors(std::vector<NamedCursorHistory>& cursors, TimeMs now)
 
 void History::for_each_missing(TimeMs now, const std::function<void(std::string_view, Topic&)>& visit) {
   Topic open;
-  for (auto& topic : topics_) {
-    if (topic.history.seen_ms() == now || now - topic.history.seen_ms() >= kReportRemovedFor.count()) continue;
-    topic.history.unpack(open);
-    visit(topic.name, open);
+  table_.for_each_history([&](std::string_view topic, PackedHistory& packed) {
+    if (packed.seen_ms() == now || now - packed.seen_ms() >= kReportRemovedFor.count()) return;
+    packed.unpack(open);
+    visit(topic, open);
     drop_cursors(open.cursors, now);
-    repack(topic, open);
-  }
+    packed = PackedHistory(open);
+  });
 }
 
 void History::evict_expired(TimeMs now) {
   series_.evict_expired(now, options_.keep_removed);
-  std::erase_if(topics_, [&](const SavedTopic& topic) {
-    const bool evict = topic.history.seen_ms() != now && should_evict(topic, now);
-    if (evict) adjust_totals(topic, -1);
-    return evict;
+  table_.for_each_history([&](std::string_view topic, PackedHistory& packed) {
+    if (packed.seen_ms() != now && should_evict(topic, packed, now)) packed = PackedHistory();
   });
+  std::erase_if(table_.unmonitored(), [](const auto& topic) { return topic.second.empty(); });
   evictor_.end_poll(options_.max_removed);
 }
 
 // Returns true if the history of a topic that the current poll did not find should be dropped.
-bool History::should_evict(const SavedTopic& topic, TimeMs now) {
-  const auto missing_ms = now - topic.history.seen_ms();
+bool History::should_evict(std::string_view name, const PackedHistory& topic, TimeMs now) {
+  const auto missing_ms = now - topic.seen_ms();
   if (missing_ms > options_.keep_removed.count()) return true;
-  if (missing_ms < kReportRemovedFor.count() && topic.history.cursors() != 0) return false;
-  return !evictor_.try_keep({TombstoneEvictor::Rank::Priority::kNone, topic.history.seen_ms()},
-                            topic.history.cursors() + TombstoneEvictor::eviction_weight(topic.name));
+  if (missing_ms < kReportRemovedFor.count() && topic.cursors() != 0) return false;
+  return !evictor_.try_keep({TombstoneEvictor::Rank::Priority::kNone, topic.seen_ms()},
+                            topic.cursors() + TombstoneEvictor::eviction_weight(name));
 }
 
-void History::for_each_packed(const std::function<void(std::string_view topic, const PackedHistory&)>& visit) const {
-  for (const SavedTopic& topic : topics_) visit(topic.name, topic.history);
+void History::for_each_packed(const std::function<void(std::string_view topic, const PackedHistory&)>& visit) {
+  table_.for_each_history(visit);
+}
+
+SavedHistory History::save() {
+  SavedHistory saved{.clock = clock_, .series = series_, .topics = {}};
+  saved.topics.reserve(table_.size() + table_.unmonitored().size());
+  for_each_packed([&](std::string_view topic, const PackedHistory& packed) {
+    saved.topics.push_back({std::string(topic), packed});
+  });
+  return saved;
 }
 
 void History::restore(SavedHistory saved) {
   clock_ = saved.clock;
   series_ = std::move(saved.series);
   set_options(options_);
-  topics_ = std::move(saved.topics);
-  cursor_count_ = bytes_ = 0;
-  for (const SavedTopic& topic : topics_) adjust_totals(topic, 1);
+  for (TopicRecord* record : table_.sorted()) {
+    record->history = PackedHistory();
+    record->changed = true;
+  }
+  TopicTable::HistoryByTopic& unmonitored = table_.unmonitored();
+  unmonitored.clear();
+  for (SavedTopic& topic : saved.topics) {
+    if (TopicRecord* record = table_.find(topic.name)) {
+      record->history = std::move(topic.history);
+    } else {
+      unmonitored.emplace_hint(unmonitored.end(), std::move(topic.name), std::move(topic.history));
+    }
+  }
 }
 
-void History::adjust_totals(const SavedTopic& topic, int sign) {
-  const auto add = [sign](std::size_t& sum, std::size_t more) { sign > 0 ? sum += more : sum -= more; };
-  add(cursor_count_, topic.history.cursors());
-  add(bytes_, topic.history.bytes() + topic.name.size());
+History::Size History::size() {
+  Size size;
+  for_each_packed([&](std::string_view topic, const PackedHistory& packed) {
+    ++size.topics;
+    size.cursors += packed.cursors();
+    size.bytes += topic.size() + packed.bytes();
+  });
+  return size;
 }
 
 }  // namespace tidemark::history

@@ -16,6 +16,8 @@
 #include "history/cursor/cursor_history.h"
 #include "history/cursor/exported.h"
 #include "history/cursor/legacy_cursors.h"
+#include "history/record/topic_source.h"
+#include "history/record/topic_table.h"
 #include "history/series/time_series_store.h"
 #include "history/state/saved_history.h"
 #include "history/tombstone_evictor.h"
@@ -39,8 +41,8 @@ class History {
 
   const HistoryOptions& options() const { return options_; }
 
-  // Mutable history of a topic and its cursors, valid until the next PollUpdater::observe() call or the PollUpdater's
-  // destruction. `cursors` has the order of TopicView::cursors. Its entries for Pulsar readers are null.
+  // Mutable history of a topic and its cursors, valid until the next PollUpdater::observe() call.
+  // `cursors` has the order of TopicView::cursors. Its entries for Pulsar readers are null.
   struct OpenTopic {
     Topic& topic;
     std::span<CursorHistory* const> cursors;
@@ -52,29 +54,20 @@ class History {
   Duration take_clock_shift() { return std::exchange(clock_shift_, Duration{0}); }
   const ClockSample& clock() const { return clock_; }
 
-  // Updates the history from one snapshot, topic by topic. The destructor stores the last topic, so do not read topics
-  // from the History while a PollUpdater exists.
+  // Updates the history from one snapshot, topic by topic.
   class PollUpdater {
    public:
-    PollUpdater(History& history, const model::Snapshot& snapshot, model::TopicSource& topics);
-    ~PollUpdater();
+    PollUpdater(History& history, const model::Snapshot& snapshot, TopicSource& topics);
     PollUpdater(const PollUpdater&) = delete;
     PollUpdater& operator=(const PollUpdater&) = delete;
 
-    // Updates and returns the history of `topic`. Call once per topic; ascending name order is fastest.
-    OpenTopic observe(const model::TopicView& topic);
-
-    // Encodes and stores the history that observe() returned. Returns whether it has changed, apart from times that
-    // only advance with the poll. The next observe() and the destructor do this automatically.
-    bool store_current();
-    // Marks a topic as seen again and unchanged since the poll at `previous_ms`. This is faster than observe(), because
-    // the history is not decoded. Returns false, and changes nothing, if the caller must use observe() instead.
-    bool try_mark_unchanged(std::string_view topic, TimeMs previous_ms);
+    // Unpacks the history in `record`, and adds `topic` to it. Call once per topic, in name order, and then store().
+    OpenTopic observe(const TopicRecord& record, const model::TopicView& topic);
+    // Packs the history that observe() returned into `record`. Returns whether it has changed, apart from times that
+    // only advance with the poll.
+    bool store(TopicRecord& record);
 
    private:
-    // Decodes the topic's history into `unpacked_topic_`. A new topic starts with an empty history.
-    void load_topic_history(const model::TopicView& topic);
-    SavedTopic* find_packed_topic(std::string_view topic);
     // Fills `cursor_histories_` with the history of each of the topic's cursors.
     void find_cursors(const model::TopicView& topic);
     void add_new_cursors(const model::TopicView& topic);
@@ -88,9 +81,7 @@ class History {
 
     History& history_;
     const model::Snapshot& snapshot_;
-    std::size_t topic_index_ = 0;    // current index in the sorted topic list
-    std::vector<SavedTopic> added_;  // new topics, merged into the history by the destructor
-    SavedTopic* current_ = nullptr;  // encoded history of the topic being updated; null if it is not stored
+    bool has_history_ = false;  // some response has described the current topic
     Topic unpacked_topic_;
     std::vector<CursorHistory*> cursor_histories_;  // in the order of TopicView::cursors; null for a reader
     LegacyCursors migrated_cursors_;
@@ -99,6 +90,7 @@ class History {
   // Queues cursor activity times read back from Prometheus. They are applied once the cursor's position is known.
   // Timestamps must use the local clock. Topics that are already queued are ignored.
   void queue_exported_cursors(ExportedCursors exported) { cursors_from_prometheus_.topics.merge(exported.topics); }
+  bool has_queued_cursors(std::string_view topic) const { return cursors_from_prometheus_.topics.contains(topic); }
   // Sets the history that was read from the brokers' metrics in Prometheus. The next PollUpdater applies its inactivity
   // to the cursors. The evaluator then calls take_backfill() to get the samples for the disk forecast.
   void set_backfill(Backfill backfill) { backfill_ = std::move(backfill); }
@@ -120,44 +112,41 @@ class History {
   // Evicts topics and time series that have expired or exceed the limits. Call at the end of each poll.
   void evict_expired(TimeMs now);
 
+  // The records of the monitored topics. The poller adds and erases them.
+  TopicTable& table() { return table_; }
   // Visits the packed history of each topic, in name order.
-  void for_each_packed(const std::function<void(std::string_view topic, const PackedHistory&)>& visit) const;
+  void for_each_packed(const std::function<void(std::string_view topic, const PackedHistory&)>& visit);
   // Returns a copy of everything that the state file holds. It shares the packed histories.
-  SavedHistory save() const { return {clock_, series_, topics_}; }
-  // Replaces the history. Call between polls.
+  SavedHistory save();
+  // Replaces the history. The records keep what the brokers reported. Call between polls.
   void restore(SavedHistory saved);
-  bool contains(std::string_view topic) const { return packed(topic) != nullptr; }
 
-  std::size_t topics() const { return topics_.size(); }
-  std::size_t cursors() const { return cursor_count_; }
-  std::size_t bytes() const { return bytes_; }  // approximate memory use, excluding time series
+  struct Size {
+    std::size_t topics = 0;
+    std::size_t cursors = 0;
+    std::size_t bytes = 0;  // approximate memory use, excluding time series
+  };
+  // Visits every topic.
+  Size size();
 
  private:
-  // Returns the topic's encoded history, or nullptr if there is none.
-  const SavedTopic* packed(std::string_view topic) const;
-  // Encodes `topic` into `packed`, and updates the total cursor count and memory use.
-  bool repack(SavedTopic& packed, Topic& topic);
-  // Adds the topic's cursor count and memory use to the totals if `sign` is 1, or subtracts them if it is -1.
-  void adjust_totals(const SavedTopic& topic, int sign);
   // Adds `by` to the stored timestamps after a jump of the local clock.
   void shift(Duration by);
   void erase_consumer_identities();
   // Erases the deleted cursors that are too old or too many to keep.
   void drop_cursors(std::vector<std::pair<std::string, CursorHistory>>& cursors, TimeMs now);
-  bool should_evict(const SavedTopic& topic, TimeMs now);
+  bool should_evict(std::string_view name, const PackedHistory& topic, TimeMs now);
 
   HistoryOptions options_;
   ClockSample clock_;
   Duration clock_shift_{0};
-  std::vector<SavedTopic> topics_;  // sorted by name
+  TopicTable table_;
   ExportedCursors cursors_from_prometheus_;
   Backfill backfill_;
   std::size_t unrestored_cursor_count_ = 0;
   bool may_store_consumer_identities_ = true;  // false once erase_consumer_identities() has run
   TombstoneEvictor evictor_;
   TimeSeriesStore series_;
-  std::size_t cursor_count_ = 0;
-  std::size_t bytes_ = 0;
 };
 
 }  // namespace tidemark::history

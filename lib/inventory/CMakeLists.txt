@@ -1,1 +1,1 @@
-tidemark_library(inventory DEPS base formats model pulsar bookie retention settings LIBS fmt::fmt)
+tidemark_library(inventory DEPS base formats history model pulsar bookie retention settings LIBS fmt::fmt)

@@ -25,7 +25,9 @@ namespace tidemark::inventory {
 // Everything known about one cluster. Responses update it; requests and snapshots are derived from it. It cannot be
 // copied because its members refer to each other.
 struct ClusterState {
-  explicit ClusterState(Options configured) : options(std::move(configured)) {}
+  // `table` must outlive the state.
+  ClusterState(Options configured, history::TopicTable& table)
+      : options(std::move(configured)), topics(options, topology, table) {}
   ClusterState(const ClusterState&) = delete;
   ClusterState& operator=(const ClusterState&) = delete;
 
@@ -49,7 +51,7 @@ struct ClusterState {
 
   Options options;  // changed only by Inventory::reconfigure()
   Topology topology{options};
-  TopicCache topics{options, topology};
+  TopicCache topics;
   ScalableTopics scalable{options, topics};
   TopicViews views{scalable};
   LedgerScan ledger_scan{options};

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cassert>
 #include <functional>
 
 #include "base/log.h"
@@ -205,15 +206,57 @@ void compare_topic_lists(ClusterState& state) {
   }
 }
 
+// Returns what stands in for a topic's responses until it has been read again.
+RestoredTopic summarize_history(const std::string& name, const history::Topic& topic) {
+  RestoredTopic restored;
+  restored.name = name;
+  restored.seen_ms = topic.topic_level.seen_ms;
+  restored.epoch = topic.topic_level.epoch();
+  restored.messages_in = topic.topic_level.messages_in();
+  restored.has_size = topic.topic_level.last_size.total_bytes.has_value();
+  restored.last_ledger = topic.topic_level.last_ledger();
+  for (const auto& [cursor_name, cursor] : topic.cursors) {
+    if (cursor.lifetime.removed_ms) continue;
+    if (cursor.backlog.delayed.value_or(0) > 0) restored.has_delayed_messages = true;
+    if (model::is_finding(cursor.verdict.state)) ++restored.cursors_with_finding;
+    restored.cursors.push_back(cursor_name);
+  }
+  return restored;
+}
+
 }  // namespace
 
-Inventory::Inventory(Options options) : state_(std::move(options)) {
+Inventory::Inventory(Options options, history::TopicTable& table) : table_(table), state_(std::move(options), table) {
   if (!state_.options.replay) scheduler_.emplace(state_);
 }
 
-void Inventory::restore_topic(RestoredTopic topic) {
-  if (model::is_scalable(topic.name)) return state_.scalable.restore(std::move(topic));
-  state_.topics.restore(std::move(topic));
+void Inventory::restore_topics() {
+  assert(table_.size() == 0);
+  TimeMs newest_ms = 0;
+  for (const auto& [topic, packed] : table_.unmonitored()) newest_ms = std::max(newest_ms, packed.seen_ms());
+  // A topic that was missing from only the last polls may still exist.
+  const Duration max_age = 2 * options().interval;
+  restore_topics_if([&](const std::string& /*topic*/, const history::PackedHistory& packed) {
+    return newest_ms - packed.seen_ms() <= max_age.count();
+  });
+}
+
+void Inventory::restore_topics_if(
+    const std::function<bool(const std::string& topic, const history::PackedHistory&)>& is_wanted) {
+  const history::TopicTable::HistoryByTopic& unmonitored = table_.unmonitored();
+  history::Topic unpacked;
+  for (auto next = unmonitored.begin(); next != unmonitored.end();) {
+    const auto& [topic, packed] = *next;
+    ++next;  // a topic leaves the map when it gets a record
+    if (!is_wanted(topic, packed)) continue;
+    packed.unpack(unpacked);
+    RestoredTopic restored = summarize_history(topic, unpacked);
+    if (model::is_scalable(restored.name)) {
+      state_.scalable.restore(std::move(restored));
+    } else {
+      state_.topics.restore(std::move(restored));
+    }
+  }
 }
 
 void Inventory::restore_bookie(model::BookieView saved) {
@@ -235,12 +278,17 @@ void Inventory::reconfigure(const settings::Detect& thresholds, const NamespaceS
   ingester_.update_refresh_intervals();
 
   if (options.filter.namespaces == namespaces) return;
+  const Filter old_filter = options.filter;
   options.filter.namespaces = namespaces;
   state_.topics.on_selection_changed();
   state_.scalable.drop_unselected_topics();
   state_.topic_list_check.retain([&](const std::string& ns) { return namespaces.contains(ns); });
   state_.ledger_scan.start_over();
   state_.topology.refresh_soon();
+  // The known topics of a namespace that is selected again must not count as deleted until its topic list is read.
+  restore_topics_if([&](const std::string& topic, const history::PackedHistory& /*packed*/) {
+    return !old_filter.matches_topic(topic);
+  });
 }
 
 void Inventory::begin_poll(TimeMs now) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -22,11 +23,13 @@ namespace tidemark::inventory {
 // thread-safe.
 class Inventory {
  public:
-  explicit Inventory(Options options);
+  // The inventory stores the responses about topics in `table`, which must have no records yet, and must outlive it.
+  Inventory(Options options, history::TopicTable& table);
 
   // Call these before the first poll to restore saved state. Restored topics and bookies are assumed to exist until a
-  // response shows otherwise.
-  void restore_topic(RestoredTopic topic);
+  // response shows otherwise. restore_topics() monitors the topics in the table's history that still existed when it
+  // was saved.
+  void restore_topics();
   void restore_bookie(model::BookieView saved);
 
   // Applies the thresholds and the namespace selection from the next poll on, and keeps all responses about the
@@ -91,6 +94,10 @@ class Inventory {
   const Options& options() const { return state_.options; }
 
  private:
+  // Monitors each topic that has only a history, if `is_wanted` accepts it.
+  void restore_topics_if(const std::function<bool(const std::string& topic, const history::PackedHistory&)>& is_wanted);
+
+  history::TopicTable& table_;
   ClusterState state_;
   TopicIngester ingester_{state_};
   std::optional<RequestScheduler> scheduler_;

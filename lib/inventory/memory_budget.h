@@ -5,14 +5,11 @@
 #include <cstdint>
 #include <string>
 
+#include "history/record/topic_size.h"
+
 namespace tidemark::inventory {
 
-// The properties of a topic that decide how much memory it takes. All are 0 while only its name is known.
-struct TopicSize {
-  std::uint32_t objects = 0;            // the topic and its subscriptions; see MemoryBudget::object_count_for_name()
-  std::uint32_t possible_findings = 0;  // subscriptions that have a finding, or will get one if nothing changes
-  std::uint32_t ledgers = 0;
-};
+using history::TopicSize;
 
 // Divides memory.max_bytes among the parts of the daemon that grow with the cluster. All results are in bytes unless
 // they are counts. The sizes were measured with tests/bench/scale_bench.py and include allocator overhead. Immutable.

@@ -85,9 +85,9 @@ void add_topics(ClusterState& state, model::Snapshot& snapshot) {
                                 state.access.is_per_topic() ? std::optional(2 * snapshot.interval) : std::nullopt,
                                 state.infers_unloaded_topics()};
   const bool clocks_changed = state.clocks.take_changed_flag();
-  auto scalable = state.scalable.finish_poll();
+  const std::vector<std::string_view> scalable = state.scalable.finish_poll();
   add_missing_data_notes(state, scalable, snapshot);
-  state.views.reset(context, std::move(scalable));
+  state.views.reset(context);
   const bool only_scalable = model::is_scalable(state.options.filter.topic);
   auto& marks = snapshot.protection_marks;
   for (const auto& [path, subscriptions] : state.function_subscriptions) {
@@ -114,6 +114,7 @@ void add_topics(ClusterState& state, model::Snapshot& snapshot) {
     state.views.peek_view(index, view);
     marks.add(view);
   }
+  for (TopicRecord* record : state.topics.set_scalable_topics(scalable)) state.views.add(*record);
   for (auto& [name, ns] : snapshot.namespaces)
     ns.untracked_topics = ns.deleted ? 0 : state.topics.rejected_topics_in(name);
 }

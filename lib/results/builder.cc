@@ -26,24 +26,14 @@ bool differs_by_partition(const Subscription& subscription) {
 
 }  // namespace
 
-Builder::Builder(Evaluation& out, const Evaluation* previous, std::size_t topics) : out_(out), previous_(previous) {
-  rows_.reserve(topics);
-}
-
-const TopicRow* Builder::start(std::string_view name) {
-  const auto rows = previous_ != nullptr ? previous_->rows() : std::span<const TopicRow>();
-  std::size_t& next = next_previous_row_index_;
-  while (next < rows.size() && rows[next].name() < name) ++next;
-  if (next == rows.size() || rows[next].name() != name) return nullptr;
-  return &rows[next];
-}
+Builder::Builder(Evaluation& out, std::size_t topics) : out_(out) { rows_.reserve(topics); }
 
 void Builder::add(TopicRow row) {
   assert(rows_.empty() || rows_.back().name() < row.name());
   rows_.push_back(std::move(row));
 }
 
-TopicRow& Builder::add(Topic& topic, const model::TopicView& view) {
+const TopicRow& Builder::add(Topic& topic, const model::TopicView& view) {
   assert(std::ranges::is_sorted(topic.cursors, {}, &model::CursorVerdict::cursor));
   Totals& totals = topic.totals;
   totals.pinned = PinnedTotals::of_topic(topic.cursors);

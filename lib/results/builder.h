@@ -2,7 +2,6 @@
 
 #include <cstddef>
 #include <span>
-#include <string_view>
 #include <vector>
 
 #include "results/evaluation.h"
@@ -14,16 +13,13 @@ namespace tidemark::results {
 // must be added in name order. Not thread-safe.
 class Builder {
  public:
-  // `previous` is the result of the previous poll, or null. `previous` and `out` must outlive the builder, and
-  // `out.at_ms` must be set.
-  Builder(Evaluation& out, const Evaluation* previous, std::size_t topics);
+  // `out` must outlive the builder, and `out.at_ms` must be set. `topics` is the expected number of topics.
+  Builder(Evaluation& out, std::size_t topics);
 
-  // Begins adding the topic `name`. Returns its row of the previous poll, or nullptr if the topic is new.
-  const TopicRow* start(std::string_view name);
   // Adds a topic that is already packed.
   void add(TopicRow row);
   // Completes `topic.totals` from its cursors, and adds the topic. The result is valid until the next topic is added.
-  TopicRow& add(Topic& topic, const model::TopicView& view);
+  const TopicRow& add(Topic& topic, const model::TopicView& view);
   // Stores the topics, the totals and the coverage in the evaluation.
   void finish(const model::Snapshot& snapshot) &&;
 
@@ -34,8 +30,6 @@ class Builder {
 
   Evaluation& out_;
   std::vector<TopicRow> rows_;  // finish() moves them to the evaluation
-  const Evaluation* previous_;
-  std::size_t next_previous_row_index_ = 0;  // index of the first row of `previous_` that start() has not passed
   StorageRanking storage_;
 };
 

@@ -15,6 +15,7 @@
 #include "bench/cluster.h"
 #include "detect/evaluate.h"
 #include "history/history.h"
+#include "support/topic_list.h"
 
 namespace {
 
@@ -82,7 +83,7 @@ int main(int argc, char** argv) {
     auto start = std::chrono::steady_clock::now();
     hash += copy_and_hash(*snapshot);
     const auto copied = seconds_since(start);
-    testing::TopicList source(snapshot->topics);
+    testing::TopicList source(snapshot->topics, history.table());
     start = std::chrono::steady_clock::now();
     const auto evaluation = detect::evaluate(*snapshot, source, history, patterns, thresholds, {});
     if (poll == 0) continue;  // The first poll creates the history and is not measured.
@@ -97,6 +98,6 @@ int main(int argc, char** argv) {
   std::printf("copy and hash %.2f million cursors/s (%zx)\n", count / copying / 1e6, hash);
   std::printf("ratio         %.1f times the time of copy and hash\n", evaluating / copying);
   std::printf("history       %.0f bytes per cursor\n",
-              static_cast<double>(history.bytes()) / static_cast<double>(history.cursors()));
+              static_cast<double>(history.size().bytes) / static_cast<double>(history.size().cursors));
   return evaluated == topics * kCursorsPerTopic * arguments.polls ? 0 : 1;
 }

@@ -15,6 +15,7 @@
 #include "bench/cluster.h"
 #include "detect/evaluate.h"
 #include "history/history.h"
+#include "support/topic_list.h"
 
 namespace {
 
@@ -30,11 +31,11 @@ double resident_bytes() {
   return resident * 4096;
 }
 
-// Evaluates one snapshot. Only the history stays in memory afterwards.
+// Evaluates one snapshot. Only the topics' records, with their histories and verdicts, stay in memory afterwards.
 void poll_once(history::History& history, std::size_t topics, std::size_t poll) {
   static const detect::Patterns patterns(detect::Patterns::compile({}).value());
   const auto snapshot = bench::snapshot_of(topics, poll, 5);
-  testing::TopicList source(snapshot->topics);
+  testing::TopicList source(snapshot->topics, history.table());
   detect::evaluate(*snapshot, source, history, patterns, detect::Thresholds{}, {});
   history.evict_expired(snapshot->at_ms);
 }
@@ -75,6 +76,6 @@ int main(int argc, char** argv) {
   const auto late = resident_bytes() - before;
   std::string when = "history after " + std::to_string(polls) + " polls";
   print(when.c_str(), late, cursors, names);
-  print("History::bytes()", static_cast<double>(history.bytes()), cursors, names);
-  return history.cursors() == topics * kCursorsPerTopic ? 0 : 1;
+  print("History::size().bytes", static_cast<double>(history.size().bytes), cursors, names);
+  return history.size().cursors == topics * kCursorsPerTopic ? 0 : 1;
 }

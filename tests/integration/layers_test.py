@@ -12,7 +12,8 @@ LAYERS = [
     {"async", "formats"},
     {"http", "model"},
     {"settings"},
-    {"pulsar", "bookie", "history", "results", "retention", "sim"},
+    {"pulsar", "bookie", "results", "retention", "sim"},
+    {"history"},
     {"inventory", "recording", "state_file", "detect"},
     {"collect", "cleanup", "advice"},
     {"prometheus_reader"},
@@ -43,11 +44,11 @@ HEADERS = {
     "boost/crc.hpp": {"sim", "state_file"},
     "boost/container/": {"detect", "formats", "history"},
     "boost/container_hash/": {"report"},
-    "boost/flyweight.hpp": {"inventory"},
+    "boost/flyweight.hpp": {"history"},
     "boost/mp11/": {"model"},
     "boost/pending/disjoint_sets.hpp": {"advice"},
     "boost/pfr/": {"model", "results"},
-    "boost/unordered/": {"inventory"},
+    "boost/unordered/": {"history", "inventory"},
     "boost/url": {"base"},
     "boost/version.hpp": {"http"},
     "spdlog/": {"base"},
@@ -141,7 +142,7 @@ def test_dependency_check_reports_a_module_that_breaks_a_rule(module, cmake, sou
 
 def test_no_output_uses_the_topic_row_type():
     sources = [path for folder in ("lib", "daemon") for path in (ROOT / folder).rglob("*.[ch]*")]
-    assert {path.relative_to(ROOT).parts[1] for path in sources if "TopicRow" in path.read_text()} == {"results", "detect"}
+    assert {path.relative_to(ROOT).parts[1] for path in sources if "TopicRow" in path.read_text()} == {"results", "history"}
 
 
 def test_the_metrics_do_not_depend_on_other_outputs():

@@ -53,7 +53,7 @@ inline results::Evaluation build_evaluation(std::vector<model::CursorVerdict> cu
 
   results::Evaluation evaluation;
   evaluation.at_ms = poll.at_ms;
-  results::Builder builder(evaluation, nullptr, inputs.size());
+  results::Builder builder(evaluation, inputs.size());
   for (auto& [name, input] : inputs) {
     model::TopicView name_only;
     name_only.name = name;

@@ -4,6 +4,7 @@
 
 #include "detect/evaluate.h"
 #include "support/poll.h"
+#include "support/topic_list.h"
 
 namespace tidemark::testing {
 
@@ -16,7 +17,7 @@ struct Evaluated : results::Evaluation {
 inline Evaluated evaluate(const Poll& poll, history::History& history, const detect::Patterns& patterns,
                           const detect::Thresholds& thresholds) {
   const auto views = sorted(poll.topics);
-  TopicList topics(views);
+  TopicList topics(views, history.table());
   Evaluated result{detect::evaluate(poll.with_marks(), topics, history, patterns, thresholds, {}), {}};
   for (const auto& view : poll.topics) {
     const auto topic = result.find_topic(view->name);

@@ -9,7 +9,6 @@
 #include <string_view>
 
 #include "model/snapshot.h"
-#include "model/topic_source.h"
 
 namespace tidemark::testing {
 
@@ -24,21 +23,6 @@ struct Poll : model::Snapshot {
 
   model::TopicViewList topics;
   bool has_marks = false;  // true if an inventory has collected `protection_marks`
-};
-
-// Reports every topic as changed. `topics` must outlive it.
-class TopicList final : public model::TopicSource {
- public:
-  explicit TopicList(const model::TopicViewList& topics) : topics_(topics) {}
-
-  std::size_t size() const override { return topics_.size(); }
-  std::string_view name(std::size_t index) const override { return topics_[index]->name; }
-  void take_view(std::size_t index, model::TopicView& view) override { view = *topics_[index]; }
-  void peek_view(std::size_t index, model::TopicView& view) override { view = *topics_[index]; }
-  bool has_changed(std::size_t /*index*/) const override { return true; }
-
- private:
-  const model::TopicViewList& topics_;
 };
 
 // Sorts the topics and their cursors by name, as an inventory does.
@@ -70,8 +54,9 @@ auto next_metadata_request(Inventory& inventory) {
   return requests.empty() ? std::nullopt : std::optional(requests.front());
 }
 
-// Returns the views of all topics; see model::TopicSource::take_view().
-inline model::TopicViewList take_views(model::TopicSource& topics) {
+// Returns the views of all topics; see history::TopicSource::take_view().
+template <class TopicSource>
+model::TopicViewList take_views(TopicSource& topics) {
   model::TopicViewList views;
   for (std::size_t i = 0; i < topics.size(); ++i) {
     const auto view = std::make_shared<model::TopicView>();
@@ -87,20 +72,6 @@ std::shared_ptr<const Poll> end_poll(Inventory& inventory) {
   auto poll = std::make_shared<Poll>(Poll{*inventory.end_poll(), {}, true});
   poll->topics = take_views(inventory.topics());
   return poll;
-}
-
-// Starts a walk through a history::History. `poll` must outlive the walk.
-template <class History>
-typename History::PollUpdater start_walk(History& history, const Poll& poll) {
-  TopicList topics(poll.topics);
-  return typename History::PollUpdater(history, poll, topics);
-}
-
-// Adds every topic of `poll` to a history::History.
-template <class History>
-void observe_poll(History& history, const Poll& poll) {
-  auto walk = start_walk(history, poll);
-  for (const auto& topic : poll.topics) walk.observe(*topic);
 }
 
 }  // namespace tidemark::testing

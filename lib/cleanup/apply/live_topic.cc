@@ -35,7 +35,7 @@ std::shared_ptr<const model::TopicView> merge_partition_responses(
   context.now = SystemClock{}.now();
   context.cursor_names = cursor_names;
   const auto parts = model::parse_topic(name).value();
-  inventory::TopicCacheEntry entry;
+  history::TopicRecord entry;
   entry.name = name;
   entry.ns = std::string(parts.ns);
   entry.system = model::is_system_topic(parts);
@@ -53,7 +53,7 @@ Result<std::shared_ptr<const model::TopicView>> read_segment(AdminApi& api, cons
                                                              std::set<std::string>& owners) {
   inventory::AssembleContext context;
   context.now = SystemClock{}.now();
-  inventory::TopicCacheEntry entry;
+  history::TopicRecord entry;
   const auto decode = [&](std::string_view body) {
     owners.insert(pulsar::decode_owner_broker(body));
     return pulsar::decode_broker_stats_topic("segment", body);

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "history/record/topic_source.h"
+
 namespace tidemark::history {
 
 std::size_t ExportedCursors::cursors() const {
@@ -42,12 +44,12 @@ TimeMs cursors_listed_ms(const model::TopicView& topic) {
   return std::max({topic.broker_stats_at_ms, topic.stats_at_ms, topic.internal_stats_at_ms, topic.internal_info_at_ms});
 }
 
-void ExportedCursors::retain_monitored(model::TopicSource& monitored, TimeMs now) {
+void ExportedCursors::retain_monitored(TopicSource& monitored, TimeMs now) {
   if (topics.empty()) return;
   decltype(topics) kept;
   model::TopicView view;
   for (std::size_t i = 0; i < monitored.size(); ++i) {
-    const auto known = topics.find(monitored.name(i));
+    const auto known = topics.find(monitored.record(i).name);
     if (known == topics.end()) continue;
     monitored.peek_view(i, view);
     auto& [queried_ms, cursors, taken_over_ms] = known->second;

@@ -10,9 +10,10 @@
 #include "model/position.h"
 #include "model/snapshot.h"
 #include "model/states.h"
-#include "model/topic_source.h"
 
 namespace tidemark::history {
+
+class TopicSource;
 
 // The last values that one Tidemark instance exported for one cursor.
 struct ExportedCursorValues {
@@ -50,7 +51,7 @@ struct ExportedCursors {
   void shift(Duration by);
   // Discards the Prometheus results of topics that are missing from `monitored` or were last observed over 15 minutes
   // ago. Their cursors may have been active since the query.
-  void retain_monitored(model::TopicSource& monitored, TimeMs now);
+  void retain_monitored(TopicSource& monitored, TimeMs now);
 };
 
 // Returns the time of the latest response that listed the topic's cursors, or 0.

@@ -5,7 +5,7 @@
 #include <memory>
 #include <utility>
 
-#include "inventory/topics/name_lookup.h"
+#include "base/name_lookup.h"
 #include "model/names.h"
 #include "model/version.h"
 
@@ -60,8 +60,7 @@ LedgerReference find_reference(const StoredLedger& ledger, const pulsar::Interna
 }
 
 // A topic counts as deleted only if it is absent from the metadata store, the topic list and all broker stats.
-bool is_topic_deleted(const ClusterState& state, const std::string& topic,
-                      const std::vector<TopicCacheEntry*>& entries) {
+bool is_topic_deleted(const ClusterState& state, const std::string& topic, const std::vector<TopicRecord*>& entries) {
   // The metadata of a schema ledger names the topic without "persistent://" or "topic://". Even if the persistent topic
   // does not exist, the ledger may belong to a scalable topic of the same name.
   if (!state.ledger_scan.was_not_found(topic) || state.scalable.may_exist(model::to_scalable_topic_name(topic)))
@@ -77,7 +76,7 @@ bool is_topic_deleted(const ClusterState& state, const std::string& topic,
   });
 }
 
-std::deque<TopicResponses> unpack_responses(const std::vector<TopicCacheEntry*>& entries) {
+std::deque<TopicResponses> unpack_responses(const std::vector<TopicRecord*>& entries) {
   std::deque<TopicResponses> responses;
   for (const auto* entry : entries) responses.emplace_back(*entry);
   return responses;
@@ -86,7 +85,7 @@ std::deque<TopicResponses> unpack_responses(const std::vector<TopicCacheEntry*>&
 // Returns why a ledger appears to be unused, or nullopt if Pulsar still refers to it. `entries` are the cache entries
 // of the ledger's topic and of that topic's partitions.
 std::optional<Unreferenced> why_unreferenced(const ClusterState& state, const StoredLedger& ledger,
-                                             const std::vector<TopicCacheEntry*>& entries,
+                                             const std::vector<TopicRecord*>& entries,
                                              const std::deque<TopicResponses>& responses) {
   if (ledger.use == LedgerUse::kUnknown) return Unreferenced::kUnproven;
   const auto* schema_ledgers = state.ledger_scan.schema_ledgers(ledger.topic);

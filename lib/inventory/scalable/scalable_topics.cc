@@ -21,7 +21,7 @@ bool has_segment(const std::vector<pulsar::Segment>& layout, std::int64_t id) {
   return std::ranges::binary_search(layout, id, {}, &pulsar::Segment::id);
 }
 
-TimeMs last_stats_read_ms(const TopicCacheEntry* entry) {
+TimeMs last_stats_read_ms(const TopicRecord* entry) {
   return entry != nullptr ? std::max(entry->broker_stats.at_ms, entry->stats.at_ms) : 0;
 }
 
@@ -43,13 +43,13 @@ void ScalableTopics::drop_unselected_topics() {
   std::erase_if(topics_, [&](const auto& item) { return !options_.filter.matches_topic(item.first); });
 }
 
-bool ScalableTopics::is_loaded_in_this_poll(const TopicCacheEntry* entry) const {
+bool ScalableTopics::is_loaded_in_this_poll(const TopicRecord* entry) const {
   return entry != nullptr && std::max(entry->broker_stats.at_ms, entry->rare().seen_loaded_ms) == now_;
 }
 
 // Returns the segment's cache entry, or nullptr if nothing is known about the segment. A migrated partition is normally
 // cached under its "persistent://" name.
-TopicCacheEntry* ScalableTopics::find_segment_entry(const Topic& topic, const pulsar::Segment& segment) const {
+TopicRecord* ScalableTopics::find_segment_entry(const Topic& topic, const pulsar::Segment& segment) const {
   const auto name = topic.entries.find(segment.id);
   auto* own = name != topic.entries.end() ? cache_.find(name->second) : nullptr;
   auto* classic = segment.legacy_topic.empty() ? nullptr : cache_.find(segment.legacy_topic);

@@ -68,8 +68,8 @@ class ScalableTopics {
 
   // Returns nullptr if the topic is not monitored or there are too many topics.
   Topic* find_or_add_topic(const std::string& name);
-  bool is_loaded_in_this_poll(const TopicCacheEntry* entry) const;
-  TopicCacheEntry* find_segment_entry(const Topic& topic, const pulsar::Segment& segment) const;
+  bool is_loaded_in_this_poll(const TopicRecord* entry) const;
+  TopicRecord* find_segment_entry(const Topic& topic, const pulsar::Segment& segment) const;
   std::vector<pulsar::Segment> known_segments(const Topic& topic) const;
   void assign_segments_to_topics();
   void queue_segment_stats(const std::string& name, const Topic& topic);

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "inventory/topics/name_lookup.h"
+#include "base/name_lookup.h"
 #include "model/names.h"
 #include "model/policies.h"
 #include "model/version.h"
@@ -13,26 +13,26 @@ namespace {
 
 // Whether the topic has closed ledgers, the only ones to which retention applies. The last ledger of an unloaded topic
 // counts too, because the next load closes it.
-bool has_closed_ledgers(const TopicCacheEntry& entry, bool loaded) {
+bool has_closed_ledgers(const TopicRecord& entry, bool loaded) {
   if (loaded) return entry.internal.response.unpack().ledgers.size() > 1;
-  const auto ledgers = known_ledgers(entry, TopicResponses(entry), model::Loaded::kNo);
+  const auto ledgers = history::known_ledgers(entry, TopicResponses(entry), model::Loaded::kNo);
   return std::ranges::any_of(ledgers.list(), [](const auto& ledger) { return ledger.bytes > 0; });
 }
 
-bool has_backlog_or_expired_messages(const TopicCacheEntry& entry) {
+bool has_backlog_or_expired_messages(const TopicRecord& entry) {
   return std::ranges::any_of(entry.stats.response.unpack().subscriptions, [](const auto& item) {
     return item.expired_ms || item.expired_total > 0 || item.delayed_entries > 0 || item.backlog_entries > 0;
   });
 }
 
-bool may_reach_quota(const TopicCacheEntry& entry) {
+bool may_reach_quota(const TopicRecord& entry) {
   const auto stats = entry.stats.response.unpack();
   return (stats.quota_bytes > 0 && stats.backlog_bytes >= *stats.quota_bytes / 2) ||
          (stats.quota_seconds > 0 && stats.backlog_bytes > 0);
 }
 
 // Whether the responses prove that the topic holds no message in this poll.
-bool is_proven_empty(const TopicCacheEntry& entry, TimeMs now) {
+bool is_proven_empty(const TopicRecord& entry, TimeMs now) {
   const TopicResponses responses(entry);
   if (responses.internal == nullptr || !pulsar::is_empty(*responses.internal)) return false;
   if (entry.internal.at_ms == now) return true;
@@ -41,7 +41,7 @@ bool is_proven_empty(const TopicCacheEntry& entry, TimeMs now) {
 }
 
 // Returns the cursors that have no consumer, as far as the topic's latest response shows.
-std::vector<std::string> consumerless_cursors(const TopicCacheEntry& entry, bool loaded) {
+std::vector<std::string> consumerless_cursors(const TopicRecord& entry, bool loaded) {
   std::vector<std::string> names;
   if (!loaded) {
     for (auto& cursor : entry.info.response.unpack().cursors) names.push_back(std::move(cursor.name));
@@ -55,9 +55,9 @@ std::vector<std::string> consumerless_cursors(const TopicCacheEntry& entry, bool
 
 // Whether the publish time of the oldest backlog message is needed to determine a subscription's state. It is needed if
 // the close time of that message's ledger is unknown or too recent. `now` is on the broker's clock.
-bool needs_backlog_age(const TopicCacheEntry& entry, TimeMs now, const Options& options) {
+bool needs_backlog_age(const TopicRecord& entry, TimeMs now, const Options& options) {
   const TopicResponses responses(entry);
-  const auto ledgers = known_ledgers(entry, responses, model::Loaded::kYes);
+  const auto ledgers = history::known_ledgers(entry, responses, model::Loaded::kYes);
   return std::ranges::any_of(responses.stats->subscriptions, [&](const auto& item) {
     const auto* cursor = find_named(responses.internal->cursors, item.name);
     if (!item.durable || cursor == nullptr || !cursor->mark_delete) return false;
@@ -146,7 +146,7 @@ bool PolicyRequests::should_request(const model::TopicName& name, bool loaded) {
 
 // The backlog's age gets its own stats request, because the broker must read from the bookies to answer it. If that
 // read fails, the topic's other stats are still available.
-void PolicyRequests::queue_backlog_age(TopicCacheEntry& entry, pulsar::Endpoint after, const std::string& broker) {
+void PolicyRequests::queue_backlog_age(TopicRecord& entry, pulsar::Endpoint after, const std::string& broker) {
   const auto now = state_.now;
   const bool inspected = entry.stats.at_ms == now && entry.internal.at_ms == now && entry.info.response;
   if (!inspected || entry.rare().backlog_age_read_ms == now || !state_.topology.reports_backlog_age()) return;

@@ -41,7 +41,7 @@ bool reaches_only_some_brokers(const ClusterState& state) {
 }
 
 // Returns why a topic is in a broker's queue, for the debug log.
-const char* queue_reason(const TopicCacheEntry& entry) {
+const char* queue_reason(const TopicRecord& entry) {
   if (entry.missing_since_ms) return "load_topics";
   if (entry.schedule.reason == InspectionReason::kNoConsumer) return "no_consumer";
   if (entry.schedule.reason == InspectionReason::kUnconsumedBacklog) return "unconsumed_backlog";
@@ -50,7 +50,7 @@ const char* queue_reason(const TopicCacheEntry& entry) {
   return entry.schedule.due_ms == 0 ? "healthy_sample" : "ledger_scan";
 }
 
-TopicCacheEntry& dequeue(std::deque<TopicCacheEntry*>& queue, FirstReadTracker::Kind kind) {
+TopicRecord& dequeue(std::deque<TopicRecord*>& queue, FirstReadTracker::Kind kind) {
   auto& entry = *queue.front();
   queue.pop_front();
   entry.first_reads.on_dequeued(kind);
@@ -69,8 +69,8 @@ std::size_t total_queue_length(const auto& queues) {
 
 // Alternates loaded and unloaded topics, keeping the order within each group, so that neither group has to wait until
 // the other is finished.
-std::vector<TopicCacheEntry*> alternate_loaded_and_unloaded(const std::vector<TopicCacheEntry*>& entries) {
-  std::vector<TopicCacheEntry*> turns(2 * entries.size());
+std::vector<TopicRecord*> alternate_loaded_and_unloaded(const std::vector<TopicRecord*>& entries) {
+  std::vector<TopicRecord*> turns(2 * entries.size());
   std::size_t loaded = 0;
   std::size_t unloaded = 0;
   for (auto* entry : entries) turns[entry->missing_since_ms ? 2 * unloaded++ + 1 : 2 * loaded++] = entry;
@@ -125,7 +125,7 @@ void RequestScheduler::rebuild_queues() {
   }
   scheduled_reads_ = 0;
   sweep_.rebuild();
-  std::vector<TopicCacheEntry*> infos(sweep_.queue().begin(), sweep_.queue().end());
+  std::vector<TopicRecord*> infos(sweep_.queue().begin(), sweep_.queue().end());
   if (!state_.access.is_per_topic()) {
     queue_due_inspections();
     infos = queue_internal_info_requests();
@@ -148,7 +148,7 @@ void RequestScheduler::rebuild_queues() {
       if (name && name->partition && parents.insert(name->parent).second)
         partition_count_queue_.emplace_back(name->parent);
     };
-    std::ranges::for_each(infos, queue_parent, &TopicCacheEntry::name);
+    std::ranges::for_each(infos, queue_parent, &TopicRecord::name);
     // Request the partition counts of other topics too, to find leftovers such as partition 7 of a topic with 4
     // partitions. Limit these requests to keep the scan fast. A leftover partition has no clients, so its topic was
     // usually queued above.
@@ -199,7 +199,7 @@ void RequestScheduler::queue_healthy_samples() {
   const Duration without_metadata{state_.now - state_.metadata_read_ms};
   bool tests_store = total_queue_length(internal_info_queues_) == 0 && state_.metadata_read_ms != 0 &&
                      without_metadata > std::max<Duration>(options.interval, std::chrono::minutes{1}) * 3 / 2;
-  auto it = std::ranges::upper_bound(entries, last_sampled_topic_, {}, &TopicCacheEntry::name);
+  auto it = std::ranges::upper_bound(entries, last_sampled_topic_, {}, &TopicRecord::name);
   for (std::size_t visited = 0; visited < entries.size() && budget > 0; ++visited, ++it) {
     if (it == entries.end()) it = entries.begin();
     auto& entry = **it;
@@ -224,7 +224,7 @@ void RequestScheduler::queue_metadata_store_probe() {
   if (failed_ms == 0 || failed_ms < state_.previous_poll_ms || some_brokers_sent_no_stats(state_)) return;
   const auto entries = state_.topics.entries();
   const auto start = random_();
-  TopicCacheEntry* probe = nullptr;
+  TopicRecord* probe = nullptr;
   for (std::size_t i = 0; i < entries.size(); ++i) {
     auto* entry = entries[(start + i) % entries.size()];
     if (entry->system || entry->broker_stats.at_ms != state_.now) continue;
@@ -237,10 +237,10 @@ void RequestScheduler::queue_metadata_store_probe() {
   queue.push_front(probe);
 }
 
-std::vector<TopicCacheEntry*> RequestScheduler::queue_internal_info_requests() {
+std::vector<TopicRecord*> RequestScheduler::queue_internal_info_requests() {
   const IntervalsByTopic intervals(state_.options);
   const bool reads_unreported = some_brokers_sent_no_stats(state_);
-  std::vector<TopicCacheEntry*> due;
+  std::vector<TopicRecord*> due;
   for (auto* entry : state_.topics.entries()) {
     const bool is_loaded_and_healthy =
         entry->broker_stats.at_ms != 0 && !entry->missing_since_ms && !entry->looks_unhealthy();
@@ -264,7 +264,7 @@ std::vector<TopicCacheEntry*> RequestScheduler::queue_internal_info_requests() {
     const bool is_due = schedule.requested_ms == 0 ? !is_paused(entry->owner) : schedule.forced && expired;
     if (refresh || (needs_times && is_due)) due.push_back(entry);
   }
-  std::ranges::stable_partition(due, &TopicCacheEntry::lacks_saved_size);
+  std::ranges::stable_partition(due, &TopicRecord::lacks_saved_size);
   std::ranges::stable_sort(due, {}, [](const auto* entry) {
     return std::pair(entry->rare().info_schedule.requested_ms, -entry->backlog_bytes);
   });
@@ -284,7 +284,7 @@ void RequestScheduler::queue_ledger_scan_requests() {
   auto& pending = state_.ledger_scan.pending();
   std::set<std::string_view> queued(ledger_scan_info_queue_.begin(), ledger_scan_info_queue_.end());
   for (const auto& [server, queue] : internal_info_queues_)
-    std::ranges::transform(queue, std::inserter(queued, queued.end()), &TopicCacheEntry::name);
+    std::ranges::transform(queue, std::inserter(queued, queued.end()), &TopicRecord::name);
   std::ranges::copy_if(pending.infos, std::back_inserter(ledger_scan_info_queue_),
                        [&](const auto& topic) { return !queued.contains(topic); });
   schema_queue_.assign(pending.schemas.begin(), pending.schemas.end());
@@ -306,7 +306,7 @@ void RequestScheduler::queue_ledger_scan_requests() {
 // Whether the next stats request should also ask for the age of the backlog, which the TTL rules need. The broker must
 // read from the bookies to answer, so the age is requested only once a day, and for each new backlog of delayed
 // messages. PolicyRequests::queue_backlog_age() requests the age for other rules.
-bool RequestScheduler::ttl_needs_backlog_age(const TopicCacheEntry& entry) const {
+bool RequestScheduler::ttl_needs_backlog_age(const TopicRecord& entry) const {
   const auto read_ms = entry.rare().backlog_age_read_ms;
   const bool new_backlog = entry.has_delayed_messages && entry.backlog_since_ms.value_or(0) > read_ms;
   if (read_ms != 0 && !new_backlog && Duration{state_.now - read_ms} < std::chrono::days{1}) return false;
@@ -421,7 +421,7 @@ std::string RequestScheduler::choose_other_server(const Request& request) {
   return choose_server(request);
 }
 
-std::vector<Request> RequestScheduler::inspection_requests_for(const TopicCacheEntry& entry,
+std::vector<Request> RequestScheduler::inspection_requests_for(const TopicRecord& entry,
                                                                const std::string& server) const {
   auto stats = topic_request(Endpoint::kStats, server, entry.name);
   if (ttl_needs_backlog_age(entry)) stats.path = pulsar::stats_with_backlog_age_path(entry.name);
@@ -474,7 +474,7 @@ std::size_t RequestScheduler::metadata_queue_length(const std::string& server) c
 
 std::int64_t RequestScheduler::count_unread_topics() const {
   if (inspection_queue_length() == 0) return 0;  // saves a pass over all topics in most polls
-  return std::ranges::count_if(state_.topics.entries(), &FirstReadTracker::is_pending, &TopicCacheEntry::first_reads);
+  return std::ranges::count_if(state_.topics.entries(), &FirstReadTracker::is_pending, &TopicRecord::first_reads);
 }
 
 void RequestScheduler::add_status_to_snapshot(model::Snapshot& snapshot) const {

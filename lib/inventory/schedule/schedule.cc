@@ -1,55 +1,12 @@
 #include "inventory/schedule/schedule.h"
 
 #include <algorithm>
-#include <limits>
 #include <ranges>
 
 namespace tidemark::inventory {
 namespace {
 
 constexpr Duration kHour{3600000};
-// A topic that stores more than this in addition to its backlog counts as an anomaly.
-constexpr std::int64_t kMaxBytesOutsideBacklog = 1LL << 30;
-
-// Whether a subscription with consumers, or a replicator, shows signs of not making progress.
-bool may_be_stuck(const pulsar::BrokerStatsTopic& topic) {
-  const auto looks_stuck = [](const pulsar::BrokerStatsSubscription& item) {
-    const bool nothing_sent = item.backlog_entries > 0 && item.load.rate_out == 0;
-    return item.consumers > 0 && (item.load.blocked_on_unacked || nothing_sent);
-  };
-  return std::any_of(topic.subscriptions.begin(), topic.subscriptions.end(), looks_stuck) ||
-         std::any_of(topic.replicators.begin(), topic.replicators.end(),
-                     [](const auto& replicator) { return replicator.backlog_entries > 0; });
-}
-
-// Whether the stats show a negative backlog, acknowledgement holes without a consumer, or a large amount of storage
-// outside the backlog.
-bool has_anomaly(const pulsar::BrokerStatsTopic& topic) {
-  for (const auto& subscription : topic.subscriptions) {
-    const bool has_unattended_holes = subscription.acked_ranges > 0 && subscription.consumers.value_or(0) == 0;
-    if (subscription.backlog_entries < 0 || has_unattended_holes) return true;
-  }
-  return topic.storage_bytes - topic.backlog_bytes > kMaxBytesOutsideBacklog;
-}
-
-// Estimates how many messages follow the topic's slowest cursor. Returns 0 if the message size is unknown.
-double messages_after_slowest_cursor(const pulsar::BrokerStatsTopic& topic) {
-  const auto bytes_per_message =
-      static_cast<double>(topic.bytes_in) / static_cast<double>(std::max<std::int64_t>(1, topic.messages_in));
-  return bytes_per_message > 0 ? static_cast<double>(topic.backlog_bytes) / bytes_per_message : 0;
-}
-
-// Returns a lower bound on the entries after the subscription's mark-delete position, including acknowledged ones.
-std::int64_t entries_after_mark_delete(const pulsar::BrokerStatsSubscription& subscription) {
-  return std::max(subscription.backlog_entries, subscription.read_ahead);
-}
-
-// Returns how long `messages`, but at least one, take at `messages_per_second`.
-double seconds_of_traffic(double messages, double messages_per_second) {
-  if (messages_per_second <= 0) return std::numeric_limits<double>::infinity();
-  return std::max(1.0, messages) / messages_per_second;
-}
-
 Duration initial_interval(InspectionReason reason, const RefreshIntervals& intervals) {
   switch (reason) {
     case InspectionReason::kNoConsumer:
@@ -77,59 +34,28 @@ RefreshIntervals::RefreshIntervals(Duration abandoned_after, Duration stuck_afte
       info(min_for_idle_backlog),
       unloaded(no_consumer) {}
 
-InspectionReason inspection_reason(const pulsar::BrokerStatsTopic& topic) {
-  if (may_be_stuck(topic)) return InspectionReason::kAnomaly;
-  auto reason = has_anomaly(topic) ? InspectionReason::kAnomaly : InspectionReason::kNone;
-  for (const auto& subscription : topic.subscriptions) {
-    if (subscription.consumers > 0) continue;
-    if (subscription.backlog_entries > 0) return InspectionReason::kUnconsumedBacklog;
-    reason = std::max(reason, InspectionReason::kNoConsumer);
-  }
-  return reason;
-}
-
-double unacknowledged_span_seconds(const pulsar::BrokerStatsTopic& topic) {
-  std::int64_t backlog_entries = 0;
-  std::int64_t most_entries = 0;
-  for (const auto& subscription : topic.subscriptions) {
-    backlog_entries += subscription.backlog_entries;
-    most_entries = std::max(most_entries, entries_after_mark_delete(subscription));
-  }
-  const double most_messages = messages_after_slowest_cursor(topic);
-  const bool has_unexplained_bytes = topic.backlog_bytes > 0 && backlog_entries == 0;
-  double span = has_unexplained_bytes ? seconds_of_traffic(most_messages, topic.rate_in) : 0;
-  for (const auto& subscription : topic.subscriptions) {
-    if (subscription.acked_ranges <= 0 || subscription.consumers.value_or(0) == 0) continue;
-    // An entry can be a batch. Only the slowest cursor has a size in bytes, which can be converted to messages.
-    const std::int64_t entries = entries_after_mark_delete(subscription);
-    const double messages = std::max(static_cast<double>(entries), entries == most_entries ? most_messages : 0);
-    span = std::max(span, seconds_of_traffic(messages, subscription.load.rate_out));
-  }
-  return span;
-}
-
 namespace {
 
 // Whether the topic's acknowledgment holes, or its unexplained backlog bytes, are too old to be messages in flight.
-bool exceeds_messages_in_flight(const TopicCacheEntry& entry, const RefreshIntervals& intervals) {
+bool exceeds_messages_in_flight(const TopicRecord& entry, const RefreshIntervals& intervals) {
   return entry.unacknowledged_span_seconds > std::chrono::duration<float>(intervals.max_in_flight).count();
 }
 
 // Whether a subscription with consumers has a backlog that has not shrunk for at least `intervals.anomaly`.
-bool backlog_is_not_shrinking(const TopicCacheEntry& entry, TimeMs now, const RefreshIntervals& intervals) {
+bool backlog_is_not_shrinking(const TopicRecord& entry, TimeMs now, const RefreshIntervals& intervals) {
   return entry.backlog_since_ms && now - *entry.backlog_since_ms >= intervals.anomaly.count();
 }
 
 // Whether a subscription's consumers would need longer than `intervals.anomaly` to receive its backlog. This finds
 // consumers that receive messages without acknowledging them, and needs only one poll.
-bool backlog_exceeds_dispatch(const TopicCacheEntry& entry, const RefreshIntervals& intervals) {
+bool backlog_exceeds_dispatch(const TopicRecord& entry, const RefreshIntervals& intervals) {
   if (!entry.backlog_since_ms) return false;
   const auto topic = entry.broker_stats.response.unpack();
   const auto largest =
       std::ranges::max(topic.subscriptions | std::views::transform(&pulsar::BrokerStatsSubscription::backlog_entries));
   // The backlog counts entries, which can be batches, but the dispatch rate counts messages. The broker reports a size
   // in bytes only for the largest backlog, so only that backlog can be converted to messages.
-  const double largest_messages = messages_after_slowest_cursor(topic);
+  const double largest_messages = history::messages_after_slowest_cursor(topic);
   return std::ranges::any_of(topic.subscriptions, [&](const auto& item) {
     const auto messages =
         std::max(static_cast<double>(item.backlog_entries), item.backlog_entries == largest ? largest_messages : 0);
@@ -139,12 +65,9 @@ bool backlog_exceeds_dispatch(const TopicCacheEntry& entry, const RefreshInterva
 }
 
 // Whether a backlog may consist of delayed messages, which are counted in the topic's stats but not in broker stats.
-bool may_have_delayed_backlog(const TopicCacheEntry& entry) {
-  return entry.backlog_since_ms && entry.has_delayed_messages;
-}
+bool may_have_delayed_backlog(const TopicRecord& entry) { return entry.backlog_since_ms && entry.has_delayed_messages; }
 
-InspectionReason current_inspection_reason(const TopicCacheEntry& entry, TimeMs now,
-                                           const RefreshIntervals& intervals) {
+InspectionReason current_inspection_reason(const TopicRecord& entry, TimeMs now, const RefreshIntervals& intervals) {
   if (!entry.broker_stats.response) return InspectionReason::kUnconsumedBacklog;
   const bool needs_stats = backlog_is_not_shrinking(entry, now, intervals) || may_have_delayed_backlog(entry) ||
                            backlog_exceeds_dispatch(entry, intervals) || exceeds_messages_in_flight(entry, intervals);
@@ -168,7 +91,7 @@ IntervalsByTopic::IntervalsByTopic(const Options& options)
   for (auto& [selector, intervals] : override_intervals_) intervals.max_in_flight = Duration{0};
 }
 
-void schedule_after_broker_stats(TopicCacheEntry& entry, bool force, TimeMs now, const RefreshIntervals& intervals) {
+void schedule_after_broker_stats(TopicRecord& entry, bool force, TimeMs now, const RefreshIntervals& intervals) {
   const auto reason = current_inspection_reason(entry, now, intervals);
   auto& schedule = entry.schedule;
   // Request the topic's stats at once if its InspectionReason has become more urgent. If the stats were already read
@@ -192,7 +115,7 @@ void schedule_after_broker_stats(TopicCacheEntry& entry, bool force, TimeMs now,
   if (schedule.due_ms == 0 && (schedule.forced || worse || expired)) schedule.due_ms = now;
 }
 
-void schedule_after_inspection(TopicCacheEntry& entry, TimeMs now, const RefreshIntervals& intervals) {
+void schedule_after_inspection(TopicRecord& entry, TimeMs now, const RefreshIntervals& intervals) {
   auto& schedule = entry.schedule;
   const auto reason = current_inspection_reason(entry, now, intervals);
   schedule.requested_ms = now;
@@ -209,7 +132,7 @@ void schedule_after_inspection(TopicCacheEntry& entry, TimeMs now, const Refresh
       grows ? std::min(2 * schedule.interval, intervals.max_for_idle_backlog) : initial_interval(reason, intervals);
 }
 
-void schedule_after_info(TopicCacheEntry& entry, TimeMs now, const RefreshIntervals& intervals) {
+void schedule_after_info(TopicRecord& entry, TimeMs now, const RefreshIntervals& intervals) {
   entry.mutable_rare().info_schedule = {.requested_ms = now, .interval = intervals.info};
 }
 

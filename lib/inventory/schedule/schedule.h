@@ -7,18 +7,9 @@
 
 #include "base/time.h"
 #include "inventory/options.h"
-#include "inventory/topics/topic_cache_entry.h"
+#include "inventory/topics/record.h"
 
 namespace tidemark::inventory {
-
-// Returns why the topic's stats and internalStats should be requested, judging only by its current broker stats.
-InspectionReason inspection_reason(const pulsar::BrokerStatsTopic& topic);
-
-// Returns how many seconds of the current traffic lie between a missing acknowledgment and the present. It covers the
-// acknowledgment holes of subscriptions with consumers, and backlog bytes that no subscription counts. On a healthy,
-// busy topic, messages in flight cause both, but only for seconds. Returns 0 if the topic has neither, and infinity if
-// it has no traffic.
-double unacknowledged_span_seconds(const pulsar::BrokerStatsTopic& topic);
 
 // How often a topic's statistics are requested, depending on its condition. Lowering the `abandoned_after` or
 // `stuck_after` threshold below its default shortens the intervals.
@@ -47,7 +38,7 @@ class IntervalsByTopic {
  public:
   explicit IntervalsByTopic(const Options& options);
 
-  const RefreshIntervals& for_topic(const TopicCacheEntry& entry) const {
+  const RefreshIntervals& for_topic(const TopicRecord& entry) const {
     for (const auto& [selector, intervals] : override_intervals_) {
       if (selector.matches_topic(entry.name)) return intervals;
     }
@@ -62,12 +53,12 @@ class IntervalsByTopic {
 
 // Schedules the topic's stats and internalStats requests if `force` is set. For a topic that looks unhealthy, also
 // schedules them if its condition got worse or its refresh interval has elapsed.
-void schedule_after_broker_stats(TopicCacheEntry& entry, bool force, TimeMs now, const RefreshIntervals& intervals);
+void schedule_after_broker_stats(TopicRecord& entry, bool force, TimeMs now, const RefreshIntervals& intervals);
 
 // Call after a topic's stats response. Sets the time until its stats and internalStats are requested again.
-void schedule_after_inspection(TopicCacheEntry& entry, TimeMs now, const RefreshIntervals& intervals);
+void schedule_after_inspection(TopicRecord& entry, TimeMs now, const RefreshIntervals& intervals);
 
 // Sets the time until the topic's next internal-info request.
-void schedule_after_info(TopicCacheEntry& entry, TimeMs now, const RefreshIntervals& intervals);
+void schedule_after_info(TopicRecord& entry, TimeMs now, const RefreshIntervals& intervals);
 
 }  // namespace tidemark::inventory

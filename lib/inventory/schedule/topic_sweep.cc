@@ -16,16 +16,15 @@ void TopicSweep::rebuild() {
     queue_.push_back(entry);
     entry->first_reads.on_queued(FirstReadTracker::kInfo);
   }
-  std::rotate(queue_.begin(), std::ranges::upper_bound(queue_, last_topic_, {}, &TopicCacheEntry::name), queue_.end());
-  const auto rotation =
-      std::ranges::stable_partition(queue_, &FirstReadTracker::is_pending, &TopicCacheEntry::first_reads);
-  std::ranges::stable_partition(queue_.begin(), rotation.begin(), &TopicCacheEntry::lacks_saved_size);
+  std::rotate(queue_.begin(), std::ranges::upper_bound(queue_, last_topic_, {}, &TopicRecord::name), queue_.end());
+  const auto rotation = std::ranges::stable_partition(queue_, &FirstReadTracker::is_pending, &TopicRecord::first_reads);
+  std::ranges::stable_partition(queue_.begin(), rotation.begin(), &TopicRecord::lacks_saved_size);
   // If there is no topic to read, refresh the topology, because no other request would show that the cluster still
   // responds.
   if (queue_.empty()) state_.topology.refresh_soon();
 }
 
-const TopicCacheEntry& TopicSweep::next() {
+const TopicRecord& TopicSweep::next() {
   auto& entry = *queue_.front();
   queue_.pop_front();
   if (!entry.first_reads.is_pending()) last_topic_ = entry.name;

@@ -18,15 +18,15 @@ class TopicSweep {
   // poll stopped. If broker stats are available, no sweep is needed and the queue is left empty.
   void rebuild();
   // Removes the next topic. Requires a queue that is not empty.
-  const TopicCacheEntry& next();
-  const std::deque<TopicCacheEntry*>& queue() const { return queue_; }
+  const TopicRecord& next();
+  const std::deque<TopicRecord*>& queue() const { return queue_; }
 
   // Whether to request the stats or internalStats of a topic, given the responses for it in this poll.
   bool should_request(const pulsar::Route& route) const;
 
  private:
   ClusterState& state_;
-  std::deque<TopicCacheEntry*> queue_;
+  std::deque<TopicRecord*> queue_;
   std::string last_topic_;
 };
 

@@ -20,14 +20,14 @@ bool closed_gracefully(const pulsar::InternalInfo& info) {
                      [](const auto& cursor) { return cursor.cursor_ledger == -1; });
 }
 
-Loaded load_state_without_broker_stats(const TopicCacheEntry& entry, const TopicResponses& responses, TimeMs now) {
+Loaded load_state_without_broker_stats(const TopicRecord& entry, const TopicResponses& responses, TimeMs now) {
   const auto own = std::max(entry.stats.at_ms, entry.internal.at_ms);
   if (own == now) return Loaded::kYes;
   if (responses.info != nullptr && entry.info.at_ms > own && closed_gracefully(*responses.info)) return Loaded::kNo;
   return Loaded::kUnknown;
 }
 
-Loaded load_state_in_per_topic_mode(const TopicCacheEntry& entry, TimeMs now, Duration max_age) {
+Loaded load_state_in_per_topic_mode(const TopicRecord& entry, TimeMs now, Duration max_age) {
   if (entry.load_hint == pulsar::LoadHint::kUnloaded) return Loaded::kNo;
   return Duration{now - entry.stats.at_ms} <= max_age ? Loaded::kYes : Loaded::kUnknown;
 }
@@ -42,7 +42,7 @@ void copy_counters(const auto& source, TopicView& view) {
   view.rate_in = source.rate_in;
 }
 
-void fill_counters(const TopicCacheEntry& entry, const TopicResponses& responses, TopicView& view) {
+void fill_counters(const TopicRecord& entry, const TopicResponses& responses, TopicView& view) {
   if (responses.broker_stats != nullptr) copy_counters(*responses.broker_stats, view);
   const auto* stats = responses.stats;
   if (stats == nullptr) return;
@@ -103,20 +103,20 @@ void fill_load_time(const pulsar::InternalStats& internal, TopicView& view) {
 }
 
 // The clock of the topic's broker minus the local clock.
-Duration owner_clock_offset(const TopicCacheEntry& entry, const AssembleContext& context) {
+Duration owner_clock_offset(const TopicRecord& entry, const AssembleContext& context) {
   return context.clocks != nullptr ? context.clocks->broker_offset(entry.owner) : Duration{0};
 }
 
 // True if the topic was loaded so recently that the broker stats, which are cached for one stats period, may not list
 // it yet.
-bool was_just_loaded(const TopicCacheEntry& entry, const pulsar::InternalInfo& info, const AssembleContext& context) {
+bool was_just_loaded(const TopicRecord& entry, const pulsar::InternalInfo& info, const AssembleContext& context) {
   const auto modified_ms = info.modified_ms.value_or(0) - owner_clock_offset(entry, context).count();
   const bool is_recent = Duration{entry.rare().missing_ms - modified_ms} < context.stats_period;
   return is_recent && pulsar::infer_load_state(info) == pulsar::LoadHint::kLoaded;
 }
 
 // Whether a broker has the topic loaded. Returns kUnknown unless the responses prove one or the other.
-Loaded loaded_state(const TopicCacheEntry& entry, const TopicResponses& responses, const AssembleContext& context) {
+Loaded loaded_state(const TopicRecord& entry, const TopicResponses& responses, const AssembleContext& context) {
   if (context.per_topic_max_age) return load_state_in_per_topic_mode(entry, context.now, *context.per_topic_max_age);
   if (!context.has_broker_stats) return load_state_without_broker_stats(entry, responses, context.now);
   if (std::max({entry.broker_stats.at_ms, entry.stats.at_ms, entry.internal.at_ms}) == context.now) return Loaded::kYes;
@@ -157,7 +157,7 @@ void reset(TopicView& view) {
 
 }  // namespace
 
-void assemble_into(TopicView& view, const TopicCacheEntry& entry, const TopicResponses& responses,
+void assemble_into(TopicView& view, const TopicRecord& entry, const TopicResponses& responses,
                    const AssembleContext& context) {
   reset(view);
   view.name = entry.name;
@@ -192,7 +192,7 @@ void assemble_into(TopicView& view, const TopicCacheEntry& entry, const TopicRes
     view.compacted_bytes =
         std::max<std::int64_t>(0, internal->compacted_ledger.value_or(model::Ledger{}).bytes.value_or(0));
   }
-  view.ledgers = known_ledgers(entry, responses, view.loaded);
+  view.ledgers = history::known_ledgers(entry, responses, view.loaded);
   fill_counters(entry, responses, view);
   merge_cursors(entry, responses, context, view);
   if (view.loaded == Loaded::kNo) {
@@ -205,7 +205,7 @@ void assemble_into(TopicView& view, const TopicCacheEntry& entry, const TopicRes
   if (offset != Duration{0}) to_local_time(view, offset);
 }
 
-std::shared_ptr<const TopicView> assemble(const TopicCacheEntry& entry, const AssembleContext& context) {
+std::shared_ptr<const TopicView> assemble(const TopicRecord& entry, const AssembleContext& context) {
   auto view = std::make_shared<TopicView>();
   assemble_into(*view, entry, TopicResponses(entry), context);
   return view;

@@ -7,7 +7,7 @@
 
 #include "base/time.h"
 #include "inventory/clock_offset.h"
-#include "inventory/topics/topic_cache_entry.h"
+#include "inventory/topics/record.h"
 #include "model/snapshot.h"
 
 namespace tidemark::inventory {
@@ -28,16 +28,16 @@ struct AssembleContext {
 };
 
 // Merges a topic's cached responses into an immutable TopicView, with all timestamps on the local clock.
-std::shared_ptr<const model::TopicView> assemble(const TopicCacheEntry& entry, const AssembleContext& context);
+std::shared_ptr<const model::TopicView> assemble(const TopicRecord& entry, const AssembleContext& context);
 
 // Like assemble(), but overwrites `view` and reuses its allocations. `responses` must be those of `entry`.
-void assemble_into(model::TopicView& view, const TopicCacheEntry& entry, const TopicResponses& responses,
+void assemble_into(model::TopicView& view, const TopicRecord& entry, const TopicResponses& responses,
                    const AssembleContext& context);
 
 // Replaces `view.cursors` with the cursors from all cached responses of a topic, sorted by name. A cursor counts as
 // deleted if a newer response should list it but does not. For that comparison, broker stats count as one stats period
 // old, because brokers cache them. `view.loaded` must be set.
-void merge_cursors(const TopicCacheEntry& topic, const TopicResponses& responses, const AssembleContext& context,
+void merge_cursors(const TopicRecord& topic, const TopicResponses& responses, const AssembleContext& context,
                    model::TopicView& view);
 
 }  // namespace tidemark::inventory

@@ -6,9 +6,9 @@
 #include <string_view>
 #include <utility>
 
+#include "base/name_lookup.h"
 #include "base/optional_time.h"
 #include "inventory/topics/assemble.h"
-#include "inventory/topics/name_lookup.h"
 #include "model/consumer_identity.h"
 
 namespace tidemark::inventory {
@@ -40,7 +40,7 @@ bool has_same_consumers(const pulsar::StatsSubscription& subscription, const Cur
 
 class CursorMerger {
  public:
-  CursorMerger(const TopicCacheEntry& topic, const TopicResponses& responses, const model::TopicView& view,
+  CursorMerger(const TopicRecord& topic, const TopicResponses& responses, const model::TopicView& view,
                const AssembleContext& context)
       : topic_(topic),
         responses_(responses),
@@ -253,7 +253,7 @@ class CursorMerger {
     view.position_outdated = false;
   }
 
-  const TopicCacheEntry& topic_;
+  const TopicRecord& topic_;
   const TopicResponses& responses_;
   const std::set<std::string> outdated_positions_ = topic_.rare().outdated_positions.unpack();
   Loaded loaded_;
@@ -266,7 +266,7 @@ class CursorMerger {
 
 }  // namespace
 
-void merge_cursors(const TopicCacheEntry& topic, const TopicResponses& responses, const AssembleContext& context,
+void merge_cursors(const TopicRecord& topic, const TopicResponses& responses, const AssembleContext& context,
                    model::TopicView& view) {
   CursorMerger(topic, responses, view, context).run(view.cursors);
   assert(std::ranges::is_sorted(view.cursors, {}, &CursorView::name));

@@ -111,7 +111,7 @@ std::vector<std::string> ListCheck::take_due_rechecks(TimeMs now) {
   return names;
 }
 
-void ListCheck::compare(const std::string& ns, std::span<TopicCacheEntry* const> topics, TimeMs at,
+void ListCheck::compare(const std::string& ns, std::span<TopicRecord* const> topics, TimeMs at,
                         TimeMs metadata_read_ms) {
   auto& known = namespaces_[ns];
   auto result = std::make_shared<ListCheckResult>();

@@ -14,7 +14,7 @@ std::uint32_t to_saturated_count(std::size_t count) {
 }
 
 // Returns TopicSize::objects for a topic with `subscriptions`, whose names `name_of` returns.
-std::uint32_t count_objects(const TopicCacheEntry& entry, const auto& subscriptions, auto name_of) {
+std::uint32_t count_objects(const TopicRecord& entry, const auto& subscriptions, auto name_of) {
   std::size_t objects = MemoryBudget::object_count_for_name(entry.name);
   // Reserve extra capacity per subscription if the topic name is very long, because each finding copies that name.
   const std::size_t repeats = entry.name.size() / 256;
@@ -24,7 +24,7 @@ std::uint32_t count_objects(const TopicCacheEntry& entry, const auto& subscripti
 }
 
 // Counts the subscriptions among `cursors` for which `may_have_finding` returns true.
-std::uint32_t count_subscriptions_if(const TopicCacheEntry& entry, const auto& cursors, auto may_have_finding) {
+std::uint32_t count_subscriptions_if(const TopicRecord& entry, const auto& cursors, auto may_have_finding) {
   std::size_t count = 0;
   for (const auto& cursor : cursors) {
     if (!may_have_finding(cursor)) continue;
@@ -46,7 +46,25 @@ bool TopicCache::is_supported(std::string_view topic) {
   return name && (name->domain == model::Domain::kPersistent || model::parse_segment(topic));
 }
 
-TopicCacheEntry* TopicCache::find_or_add_topic(const std::string& topic, Source source) {
+TopicRecord* TopicCache::find(std::string_view topic) const {
+  if (model::is_scalable(topic)) return nullptr;
+  return entries_.find(topic);
+}
+
+std::span<TopicRecord* const> TopicCache::set_scalable_topics(std::span<const std::string_view> names) {
+  const std::span<TopicRecord* const> known = entries_with_prefix(model::kScalablePrefix);
+  if (std::ranges::equal(known, names, std::equal_to<>{}, &TopicRecord::name)) return known;
+  entries_.erase_if([&](const TopicRecord& record) {
+    const std::string_view name = record.name;
+    return model::is_scalable(name) && !std::ranges::binary_search(names, name);
+  });
+  for (const std::string_view name : names) {
+    if (entries_.find(name) == nullptr) entries_.add(std::string(name));
+  }
+  return entries_with_prefix(model::kScalablePrefix);
+}
+
+TopicRecord* TopicCache::find_or_add_topic(const std::string& topic, Source source) {
   if (auto* found = find(topic)) return found;
   const auto name = model::parse_topic(topic);
   if (!is_supported(topic) || model::is_excluded_topic(*name) || !options_.filter.matches_topic(topic)) return nullptr;
@@ -75,7 +93,7 @@ TopicCacheEntry* TopicCache::find_or_add_topic(const std::string& topic, Source 
   return &entry;
 }
 
-bool TopicCache::resize(TopicCacheEntry& entry, const TopicSize& size, std::size_t subscriptions, Source source) {
+bool TopicCache::resize(TopicRecord& entry, const TopicSize& size, std::size_t subscriptions, Source source) {
   const std::size_t old_bytes = MemoryBudget::estimate_topic_bytes(entry.name, entry.size);
   const std::size_t new_bytes = MemoryBudget::estimate_topic_bytes(entry.name, size);
   const bool is_new_topic = entry.size.objects == 0 && source != Source::kSavedState;
@@ -92,7 +110,7 @@ bool TopicCache::resize(TopicCacheEntry& entry, const TopicSize& size, std::size
   return true;
 }
 
-bool TopicCache::reserve(TopicCacheEntry& entry, const pulsar::BrokerStatsTopic& response) {
+bool TopicCache::reserve(TopicRecord& entry, const pulsar::BrokerStatsTopic& response) {
   // A subscription without a consumer becomes idle or unused in time. Any other backlog is normal, unless the topic's
   // earlier stats showed an anomaly.
   const bool has_anomaly = entry.schedule.reason == InspectionReason::kAnomaly;
@@ -107,7 +125,7 @@ bool TopicCache::reserve(TopicCacheEntry& entry, const pulsar::BrokerStatsTopic&
   return resize(entry, size, response.subscriptions.size());
 }
 
-bool TopicCache::reserve(TopicCacheEntry& entry, const pulsar::TopicStats& response) {
+bool TopicCache::reserve(TopicRecord& entry, const pulsar::TopicStats& response) {
   const auto has_no_consumer = [](const auto& subscription) { return subscription.consumers.empty(); };
   TopicSize size = entry.size;
   size.objects = count_objects(entry, response.subscriptions, &pulsar::StatsSubscription::name);
@@ -115,7 +133,7 @@ bool TopicCache::reserve(TopicCacheEntry& entry, const pulsar::TopicStats& respo
   return resize(entry, size, response.subscriptions.size());
 }
 
-bool TopicCache::reserve(TopicCacheEntry& entry, const pulsar::InternalInfo& response, bool is_unloaded) {
+bool TopicCache::reserve(TopicRecord& entry, const pulsar::InternalInfo& response, bool is_unloaded) {
   // The metadata does not show consumers, so it cannot overrule the broker stats that were refused in this poll.
   if (entry.is_oversized() && entry.rare().seen_loaded_ms == now_) return false;
   const auto every_cursor = [](const auto& /*cursor*/) { return true; };
@@ -157,6 +175,7 @@ void TopicCache::mark_unreported_as_unloaded() {
   const auto max_gap = std::max<Duration>(std::chrono::hours{1}, 3 * options_.interval);
   for (auto* entry : entries_.sorted()) {
     if (entry->broker_stats.at_ms == now_ || entry->rare().seen_loaded_ms == now_) continue;
+    if (model::is_scalable(entry->name)) continue;
     if (!entry->missing_since_ms) entry->missing_since_ms = now_;
     auto& rare = entry->mutable_rare();
     // Read the metadata again after a long time without complete broker stats. The topic may have been loaded, consumed
@@ -168,7 +187,7 @@ void TopicCache::mark_unreported_as_unloaded() {
   }
 }
 
-bool TopicCache::should_evict(const TopicCacheEntry& entry, TimeMs metadata_read_ms) const {
+bool TopicCache::should_evict(const TopicRecord& entry, TimeMs metadata_read_ms) const {
   constexpr Duration kEvictUnreadableAfter = std::chrono::days{30};
   if (entry.broker_stats.at_ms == now_) return false;
   // Segments of scalable topics appear in no topic list. ScalableTopics::update() sets `listed_ms` in every poll on the
@@ -192,9 +211,10 @@ void TopicCache::evict(TimeMs metadata_read_ms) {
     if (!options_.replay && !topology_.is_namespace_listed(ns)) at = now_;
   }
   const bool checks_selection = std::exchange(may_hold_unselected_topics_, false);
-  entries_.erase_if([&](const TopicCacheEntry& entry) {
+  entries_.erase_if([&](const TopicRecord& entry) {
     const bool is_unselected = checks_selection && !options_.filter.matches_topic(entry.name);
     if (!is_unselected && !should_evict(entry, metadata_read_ms)) return false;
+    if (model::is_scalable(entry.name)) return false;
     used_bytes_ -= MemoryBudget::estimate_topic_bytes(entry.name, entry.size);
     initial_epoch_ = std::max(initial_epoch_, entry.epoch + 1);
     return true;
@@ -207,13 +227,13 @@ void TopicCache::evict(TimeMs metadata_read_ms) {
   });
 }
 
-std::span<TopicCacheEntry* const> TopicCache::entries_with_prefix(std::string_view prefix) {
+std::span<TopicRecord* const> TopicCache::entries_with_prefix(std::string_view prefix) {
   const auto start_of_name = [&](const auto* entry) { return std::string_view(entry->name).substr(0, prefix.size()); };
   return std::ranges::equal_range(entries_.sorted(), prefix, {}, start_of_name);
 }
 
-std::vector<TopicCacheEntry*> TopicCache::find_topic_and_partitions(const std::string& topic) {
-  std::vector<TopicCacheEntry*> found;
+std::vector<TopicRecord*> TopicCache::find_topic_and_partitions(const std::string& topic) {
+  std::vector<TopicRecord*> found;
   if (auto* exact = find(topic)) found.push_back(exact);
   for (auto* entry : entries_with_prefix(topic + "-partition-")) {
     if (model::parse_topic(entry->name)->parent == topic) found.push_back(entry);
@@ -236,7 +256,7 @@ std::int64_t TopicCache::rejected_topics_in(const std::string& ns) const {
 model::Untracked TopicCache::count_untracked() {
   model::Untracked untracked;
   for (const auto& [ns, counts] : rejected_) untracked.topics += rejected_topics_in(ns);
-  for (const TopicCacheEntry* entry : entries_.sorted()) untracked.subscriptions += entry->untracked_subscriptions;
+  for (const TopicRecord* entry : entries_.sorted()) untracked.subscriptions += entry->untracked_subscriptions;
   return untracked;
 }
 

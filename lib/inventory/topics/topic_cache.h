@@ -9,14 +9,14 @@
 #include <string_view>
 #include <vector>
 
+#include "history/record/topic_table.h"
 #include "inventory/options.h"
-#include "inventory/topics/topic_cache_entry.h"
-#include "inventory/topics/topic_table.h"
+#include "inventory/topics/record.h"
 #include "inventory/topology.h"
 
 namespace tidemark::inventory {
 
-// The table of monitored topics. Decides which topics are admitted and when they are evicted, and keeps the
+// Decides which topics are admitted to the topic table and when they are evicted, and keeps the
 // topics and subscriptions within Options::memory. It never evicts a topic to make room for another. Pointers to an
 // entry are valid until it is evicted.
 class TopicCache {
@@ -24,20 +24,21 @@ class TopicCache {
   // Where the name of a topic came from.
   enum class Source { kBrokerStats, kTopicList, kSavedState, kOther };
 
-  // Both arguments must outlive the cache.
-  TopicCache(const Options& options, Topology& topology) : options_(options), topology_(topology) {}
+  // The arguments must outlive the cache. `table` must have no records yet.
+  TopicCache(const Options& options, Topology& topology, history::TopicTable& table)
+      : options_(options), topology_(topology), entries_(table) {}
 
   void begin_poll(TimeMs now);
 
   // Whether the name is that of a classic persistent topic or of a segment, the two kinds that the cache stores.
   static bool is_supported(std::string_view topic);
   // Finds a topic in the cache or adds it. Returns nullptr if the topic is not monitored or the cache is full.
-  TopicCacheEntry* find_or_add_topic(const std::string& topic, Source source = Source::kOther);
+  TopicRecord* find_or_add_topic(const std::string& topic, Source source = Source::kOther);
   // Call reserve() before storing a response in `entry`. It charges the topic for the subscriptions in the response. If
   // they do not fit, it marks the topic as oversized and returns false, and the response must not be stored.
-  bool reserve(TopicCacheEntry& entry, const pulsar::BrokerStatsTopic& response);
-  bool reserve(TopicCacheEntry& entry, const pulsar::TopicStats& response);
-  bool reserve(TopicCacheEntry& entry, const pulsar::InternalInfo& response, bool is_unloaded);
+  bool reserve(TopicRecord& entry, const pulsar::BrokerStatsTopic& response);
+  bool reserve(TopicRecord& entry, const pulsar::TopicStats& response);
+  bool reserve(TopicRecord& entry, const pulsar::InternalInfo& response, bool is_unloaded);
   // Adds a topic from saved state. Its name is added even to a full cache, so that the topic does not count as deleted.
   void restore(RestoredTopic topic);
 
@@ -54,21 +55,24 @@ class TopicCache {
   void evict(TimeMs metadata_read_ms);
 
   // Returns nullptr if the topic is not in the cache.
-  TopicCacheEntry* find(std::string_view topic) const { return entries_.find(topic); }
+  TopicRecord* find(std::string_view topic) const;
   // entries() returns the "persistent://" topics and segments() the segments of scalable topics, in name order. They
   // are separate because the ordinary topic endpoints do not work for segments. A span is valid until a topic is added
   // or evicted.
-  std::span<TopicCacheEntry* const> entries() { return entries_with_prefix("persistent://"); }
-  std::span<TopicCacheEntry* const> segments() { return entries_with_prefix("segment://"); }
-  std::span<TopicCacheEntry* const> in_namespace(const std::string& ns) {
+  std::span<TopicRecord* const> entries() { return entries_with_prefix("persistent://"); }
+  std::span<TopicRecord* const> segments() { return entries_with_prefix("segment://"); }
+  std::span<TopicRecord* const> in_namespace(const std::string& ns) {
     return entries_with_prefix("persistent://" + ns + '/');
   }
+  // Makes `names`, which must be sorted, the scalable topics that have a record, and returns those records. They have
+  // no reported data, because that is in the records of their segments, and the other functions never return them.
+  std::span<TopicRecord* const> set_scalable_topics(std::span<const std::string_view> names);
   // Returns the cached state of a topic and of each of its partitions.
-  std::vector<TopicCacheEntry*> find_topic_and_partitions(const std::string& topic);
+  std::vector<TopicRecord*> find_topic_and_partitions(const std::string& topic);
   // When the namespace's topic list was last read completely.
   std::optional<TimeMs> listed_ms(const std::string& ns) const;
   // Whether the namespace's topic list was read after the topic disappeared from the broker stats.
-  bool has_list_since_unload(const TopicCacheEntry& entry) const {
+  bool has_list_since_unload(const TopicRecord& entry) const {
     return listed_ms(entry.ns) >= entry.missing_since_ms.value_or(0);
   }
   // The number of topics in a namespace that were rejected because the cache is full.
@@ -83,15 +87,15 @@ class TopicCache {
     std::int64_t in_current_list = 0;
   };
 
-  std::span<TopicCacheEntry* const> entries_with_prefix(std::string_view prefix);
+  std::span<TopicRecord* const> entries_with_prefix(std::string_view prefix);
   // Changes the topic's size to `size` if that fits. Otherwise counts its `subscriptions` as untracked.
-  bool resize(TopicCacheEntry& entry, const TopicSize& size, std::size_t subscriptions, Source source = Source::kOther);
-  bool should_evict(const TopicCacheEntry& entry, TimeMs metadata_read_ms) const;
+  bool resize(TopicRecord& entry, const TopicSize& size, std::size_t subscriptions, Source source = Source::kOther);
+  bool should_evict(const TopicRecord& entry, TimeMs metadata_read_ms) const;
 
   const Options& options_;
   Topology& topology_;
   TimeMs now_ = 0;
-  TopicTable entries_;
+  history::TopicTable& entries_;
   bool may_hold_unselected_topics_ = false;
   // Counts of the topics that did not fit in the cache, by namespace.
   std::map<std::string, RejectedTopicCounts> rejected_;

@@ -4,7 +4,7 @@
 #include <optional>
 #include <utility>
 
-#include "inventory/topics/name_lookup.h"
+#include "base/name_lookup.h"
 #include "model/names.h"
 
 namespace tidemark::inventory {
@@ -15,7 +15,7 @@ constexpr TimeMs kClockToleranceMs = 2000;
 
 // Returns when the topic was last loaded, on the broker's clock: the earliest time at which one of its cursors was
 // opened. Returns 0 if a cursor ledger rollover has overwritten an opening time.
-std::optional<TimeMs> last_load_ms(const TopicCacheEntry& entry) {
+std::optional<TimeMs> last_load_ms(const TopicRecord& entry) {
   if (!entry.broker_stats.response) return std::nullopt;
   std::optional<TimeMs> oldest;
   const TopicResponses responses(entry);
@@ -29,7 +29,7 @@ std::optional<TimeMs> last_load_ms(const TopicCacheEntry& entry) {
 
 // Estimates the time of the last topic load when broker stats are unavailable. Returns nullopt unless the topic has
 // opened a ledger since its internal-info was read.
-std::optional<TimeMs> last_load_ms_without_broker_stats(const TopicCacheEntry& entry) {
+std::optional<TimeMs> last_load_ms_without_broker_stats(const TopicRecord& entry) {
   if (!entry.info.response) return std::nullopt;
   const auto info = entry.info.response.unpack();
   const auto internal = entry.internal.response.unpack();
@@ -45,7 +45,7 @@ bool has_durable_consumer(const pulsar::TopicStats& stats) {
 
 // Schedules the next internal-info request after a failure. If a loaded topic's cached internal-info is known to be
 // outdated, the request is repeated until it succeeds.
-void schedule_after_failed_info(TopicCacheEntry& entry, TimeMs now, const RefreshIntervals& intervals, bool is_outage) {
+void schedule_after_failed_info(TopicRecord& entry, TimeMs now, const RefreshIntervals& intervals, bool is_outage) {
   const bool is_outdated = entry.info.response && entry.rare().info_schedule.forced && !entry.missing_since_ms;
   schedule_after_info(entry, now, intervals);
   auto& schedule = entry.mutable_rare().info_schedule;
@@ -55,7 +55,7 @@ void schedule_after_failed_info(TopicCacheEntry& entry, TimeMs now, const Refres
 }
 
 // Reserves memory for the part of a topic's decoded `response` that exceeds the usual size.
-Result<void> reserve_excess_memory(ClusterState& state, const TopicCacheEntry& entry, pulsar::Endpoint endpoint,
+Result<void> reserve_excess_memory(ClusterState& state, const TopicRecord& entry, pulsar::Endpoint endpoint,
                                    const auto& response) {
   constexpr std::size_t kUsualBytesPerObject = 512;
   model::ByteWriter packed;
@@ -93,12 +93,12 @@ void note_writes(ClusterState& state, const std::string& ns, const StorageSample
   latest_ms = std::max(latest_ms, before.measured_after_ms);
 }
 
-StorageSample storage_in_broker_stats(const TopicCacheEntry& entry, Duration stats_period) {
+StorageSample storage_in_broker_stats(const TopicRecord& entry, Duration stats_period) {
   if (!entry.broker_stats.response) return {};
   return {entry.broker_stats.at_ms - stats_period.count(), entry.epoch, entry.storage_bytes, entry.messages_in};
 }
 
-StorageSample storage_in_topic_stats(const TopicCacheEntry& entry) {
+StorageSample storage_in_topic_stats(const TopicRecord& entry) {
   if (!entry.stats.response) return {};
   const pulsar::TopicStats stats = entry.stats.response.unpack();
   return {entry.stats.at_ms, entry.epoch, stats.storage_bytes, stats.messages_in};
@@ -108,7 +108,7 @@ StorageSample storage_in_topic_stats(const TopicCacheEntry& entry) {
 
 void TopicIngester::update_refresh_intervals() {
   intervals_ = IntervalsByTopic(state_.options);
-  for (TopicCacheEntry* entry : state_.topics.entries()) {
+  for (TopicRecord* entry : state_.topics.entries()) {
     Schedule& schedule = entry->schedule;
     const RefreshIntervals& intervals = intervals_.for_topic(*entry);
     if (schedule.reason == InspectionReason::kNoConsumer)
@@ -142,13 +142,13 @@ void TopicIngester::count_if_unsupported(const std::string& topic) {
 
 // Whether an unhealthy topic has gone unmonitored for so long that its stats must be requested again. It may have been
 // consumed and reloaded in that time, without a visible change in its counters.
-bool TopicIngester::needs_stats_after_gap(const TopicCacheEntry& entry) const {
+bool TopicIngester::needs_stats_after_gap(const TopicRecord& entry) const {
   const auto max_gap = std::max<Duration>(std::chrono::minutes{15}, 3 * state_.options.interval);
   return entry.looks_unhealthy() && state_.now - entry.broker_stats.at_ms > max_gap.count();
 }
 
 std::size_t TopicIngester::ingest_unchanged(const std::string& broker, std::string_view topic, std::string_view text) {
-  TopicCacheEntry* entry = state_.topics.find(topic);
+  TopicRecord* entry = state_.topics.find(topic);
   if (entry == nullptr) return 0;
   if (!entry->fingerprint.matches_start_of(text) || entry->owner != broker) return 0;
   // Make the caller decode the unchanged JSON anyway in three cases: the topic did not fit in the cache, a newer
@@ -200,7 +200,7 @@ void TopicIngester::schedule_largest_topics() {
   }
 }
 
-void TopicIngester::store_broker_stats_topic(TopicCacheEntry& entry, const std::string& broker,
+void TopicIngester::store_broker_stats_topic(TopicRecord& entry, const std::string& broker,
                                              pulsar::BrokerStatsTopic&& topic, std::string_view json) {
   const auto now = state_.now;
   if (!state_.topics.reserve(entry, topic)) return entry.mark_loaded(broker, now);
@@ -249,7 +249,7 @@ Result<void> TopicIngester::ingest(const model::Exchange& exchange, const pulsar
   return is_info ? ingest_info(entry, exchange, route) : ingest_internal_stats(*entry, exchange);
 }
 
-Result<void> TopicIngester::ingest_stats(TopicCacheEntry& entry, const model::Exchange& exchange) {
+Result<void> TopicIngester::ingest_stats(TopicRecord& entry, const model::Exchange& exchange) {
   auto stats = pulsar::decode_topic_stats(exchange.body);
   if (!stats) ++entry.schedule.failures;
   // Update the schedule even in a replay, because the refresh interval determines how long a response counts as fresh.
@@ -277,7 +277,7 @@ Result<void> TopicIngester::ingest_stats(TopicCacheEntry& entry, const model::Ex
   return {};
 }
 
-Result<void> TopicIngester::ingest_internal_stats(TopicCacheEntry& entry, const model::Exchange& exchange) {
+Result<void> TopicIngester::ingest_internal_stats(TopicRecord& entry, const model::Exchange& exchange) {
   auto internal = pulsar::decode_internal_stats(exchange.body);
   entry.schedule.failures = internal ? 0 : entry.schedule.failures + 1;
   if (!internal) return internal.error();
@@ -299,7 +299,7 @@ Result<void> TopicIngester::ingest_internal_stats(TopicCacheEntry& entry, const 
   return {};
 }
 
-Result<void> TopicIngester::ingest_info(TopicCacheEntry* entry, const model::Exchange& exchange,
+Result<void> TopicIngester::ingest_info(TopicRecord* entry, const model::Exchange& exchange,
                                         const pulsar::Route& route) {
   auto info = pulsar::decode_internal_info(exchange.body);
   if (!info) {
@@ -321,7 +321,7 @@ Result<void> TopicIngester::ingest_info(TopicCacheEntry* entry, const model::Exc
   return {};
 }
 
-void TopicIngester::update_load_hint(TopicCacheEntry& entry, const pulsar::InternalInfo& info) {
+void TopicIngester::update_load_hint(TopicRecord& entry, const pulsar::InternalInfo& info) {
   using pulsar::LoadHint;
   // Measure how long it takes to read every topic once. Leave out system topics, because __change_events is read more
   // often than the others.
@@ -341,7 +341,7 @@ void TopicIngester::update_load_hint(TopicCacheEntry& entry, const pulsar::Inter
   entry.internal = {};
 }
 
-void TopicIngester::ingest_failure(TopicCacheEntry& entry, const model::Exchange& exchange, pulsar::Endpoint endpoint) {
+void TopicIngester::ingest_failure(TopicRecord& entry, const model::Exchange& exchange, pulsar::Endpoint endpoint) {
   using pulsar::Endpoint;
   // Without writable bookies, internal-info also returns HTTP 500 for a topic that exists.
   const bool may_be_deleted = endpoint == Endpoint::kInternalInfo &&

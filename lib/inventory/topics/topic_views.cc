@@ -5,46 +5,43 @@
 
 namespace tidemark::inventory {
 
-void TopicViews::reset(AssembleContext context, std::vector<std::string_view> scalable_names) {
-  scalable_names_ = std::move(scalable_names);
+void TopicViews::reset(AssembleContext context) {
   context_ = std::move(context);
-  entries_.clear();
-  changed_.clear();
+  records_.clear();
 }
 
-std::size_t TopicViews::add(TopicCacheEntry& entry) {
-  entries_.push_back(&entry);
-  const bool was_reported = entry.broker_stats.at_ms == context_.now;
-  changed_.push_back(entry.changed || !was_reported);
-  entry.changed = false;
-  return entries_.size() - 1;
+std::size_t TopicViews::add(TopicRecord& record) {
+  // Responses that no broker has confirmed in this poll grow older, which is a change too.
+  if (record.broker_stats.at_ms != context_.now) record.changed = true;
+  records_.push_back(&record);
+  return records_.size() - 1;
 }
 
 void TopicViews::take_view(std::size_t index, model::TopicView& view) {
   peek_view(index, view);
-  if (index < entries_.size()) {
-    entries_[index]->new_consumers.reset();
-  } else {
-    scalable_.drop_consumer_identities(name(index));
-  }
+  TopicRecord& record = *records_[index];
+  record.new_consumers.reset();
+  if (view.scalable) scalable_.drop_consumer_identities(record.name);
 }
 
 void TopicViews::peek_view(std::size_t index, model::TopicView& view) {
-  if (index >= entries_.size()) {
-    view = scalable_.view(name(index), context_);
+  const TopicRecord& record = *records_[index];
+  if (model::is_scalable(record.name)) {
+    view = scalable_.view(record.name, context_);
     return;
   }
-  responses_.unpack(*entries_[index]);
-  assemble_into(view, *entries_[index], responses_, context_);
+  responses_.unpack(record);
+  assemble_into(view, record, responses_, context_);
   view.segment_of = scalable_.scalable_topic_containing(view.name);
 }
 
 model::TopicViewList TopicViews::next_idle_topics(std::size_t count) {
-  std::vector<const TopicCacheEntry*> idle;
-  for (const auto* entry : entries_) {
+  std::vector<const TopicRecord*> idle;
+  for (const TopicRecord* entry : records_) {
+    if (model::is_scalable(entry->name)) continue;
     if (entry->looks_unhealthy() || entry->broker_stats.at_ms != context_.now) idle.push_back(entry);
   }
-  std::ranges::stable_sort(idle, std::greater{}, &TopicCacheEntry::backlog_bytes);
+  std::ranges::stable_sort(idle, std::greater{}, &TopicRecord::backlog_bytes);
   if (next_idle_topic_index_ >= idle.size() || idle.size() <= count) next_idle_topic_index_ = 0;
   model::TopicViewList views;
   while (next_idle_topic_index_ < idle.size() && views.size() < count)

@@ -28,8 +28,6 @@ class TopicRow {
   void unpack(TimeMs now, Topic& topic) const;
   model::TopicView unpack_view() const;
 
-  TimeMs keep_until_ms = 0;  // see detect::IdleTopics
-
  private:
   TopicFlags flags_;
   TimeMs evaluated_ms_ = 0;

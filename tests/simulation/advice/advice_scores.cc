@@ -90,9 +90,8 @@ class ClusterScorer {
       if (!is_scored(truth_, step) && random.between(1, 7) > 1) continue;
       now_ = step + kScanDelay;
       weeks::InventorySource source(cluster, clock, options);
-      history::History history;
       const auto snapshot = source.poll_with_bookies(now_, true);
-      score({snapshot, detect::evaluate(*snapshot, source.inventory().topics(), history, patterns, {}, {})});
+      score({snapshot, detect::evaluate(*snapshot, source.inventory().topics(), source.history(), patterns, {}, {})});
     }
   }
 

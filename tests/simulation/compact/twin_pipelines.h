@@ -21,7 +21,7 @@
 namespace tidemark::testing {
 
 struct Pipeline {
-  explicit Pipeline(const inventory::Options& options) : inventory(options) {}
+  explicit Pipeline(const inventory::Options& options) : inventory(options, history.table()) {}
 
   std::string metrics() { return report::render_cluster_metrics({{&snapshot, &evaluation, &limiter}}, {}); }
   std::string table() const {
@@ -40,8 +40,8 @@ struct Pipeline {
     return all;
   }
 
-  inventory::Inventory inventory;
   history::History history;
+  inventory::Inventory inventory;
   report::CardinalityLimiter limiter;
   model::Snapshot snapshot;
   results::Evaluation evaluation;
@@ -68,7 +68,7 @@ class TwinPipelines {
                                             patterns_, thresholds, {});
     auto snapshot = *compact.inventory.end_poll();
     compact.evaluation = detect::evaluate(snapshot, compact.inventory.topics(), compact.history, patterns_, thresholds,
-                                          {.previous_snapshot = &compact.snapshot, .previous = &compact.evaluation});
+                                          {.previous_snapshot = &compact.snapshot});
     compact.snapshot = std::move(snapshot);
     for (auto* pipeline : {&reference, &compact}) pipeline->history.evict_expired(compact.snapshot.at_ms);
   }

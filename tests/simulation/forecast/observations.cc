@@ -106,14 +106,14 @@ class Monitor {
     if (reads_topics) topics_read_ms_ = at;
     auto snapshot = source_->poll_with_bookies(at, reads_topics);
     const detect::EvaluateOptions options{.previous_snapshot = snapshot_.get(),
-                                          .previous = evaluation_.get(),
                                           .cluster_rule_prefix = traces_ ? "disk_" : "disk_full_forecast"};
-    evaluation_ = std::make_unique<const results::Evaluation>(
-        detect::evaluate(*snapshot, source_->inventory().topics(), *history_, patterns_, thresholds_, options));
+    history::History& history = source_->history();
+    const results::Evaluation evaluation =
+        detect::evaluate(*snapshot, source_->inventory().topics(), history, patterns_, thresholds_, options);
     snapshot_ = std::move(snapshot);
-    history_->evict_expired(evaluation_->at_ms);
-    auto opinion = opinion_of(*evaluation_);
-    if (traces_) opinion.sentences = sentences_of(*evaluation_);
+    history.evict_expired(evaluation.at_ms);
+    auto opinion = opinion_of(evaluation);
+    if (traces_) opinion.sentences = sentences_of(evaluation);
     return opinion;
   }
 
@@ -121,15 +121,16 @@ class Monitor {
   void restart(bool keeps_state) {
     testing::Poll last_poll{*snapshot_, {}, true};
     last_poll.topics = testing::take_views(source_->inventory().topics());
-    evaluation_.reset();
     snapshot_.reset();
-    auto& inventory = source_.emplace(cluster_, clock_, options_).inventory();
-    if (keeps_state) {
-      weeks::restart_from_state_file(last_poll, history_, inventory);
-    } else {
-      history_.emplace();
+    if (!keeps_state) {
+      source_.emplace(cluster_, clock_, options_);
+      return;
     }
-    for (const auto& bookie : detect::known_bookies(history_->series())) inventory.restore_bookie(bookie);
+    history::SavedHistory saved = weeks::write_and_read_state_file(source_->history(), last_poll);
+    source_.emplace(cluster_, clock_, options_);
+    source_->restore(std::move(saved));
+    for (const auto& bookie : detect::known_bookies(source_->history().series()))
+      source_->inventory().restore_bookie(bookie);
   }
 
  private:
@@ -140,10 +141,8 @@ class Monitor {
   detect::Thresholds thresholds_;
   detect::Patterns patterns_ = *detect::Patterns::compile({});
   std::optional<weeks::InventorySource> source_;
-  std::optional<history::History> history_{std::in_place};
   TimeMs topics_read_ms_ = 0;
   std::shared_ptr<const model::Snapshot> snapshot_;
-  std::unique_ptr<const results::Evaluation> evaluation_;
 };
 
 // A request that loads a topic opens a ledger, which changes the placement of all later ledgers.

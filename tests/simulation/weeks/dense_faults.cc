@@ -142,7 +142,7 @@ class Run {
   void restart(TimeMs now) {
     if (!watched_.empty()) fmt::print("{} restart\n", now);
     source_.emplace(cluster_, clock_, kInterval, kAbandonedAfter);
-    kept_.instance.restart_with_state(*snapshot_, source_->inventory());
+    kept_.instance.restart_with_state(*snapshot_, *source_);
     blank_.emplace("blank");
     restored_.emplace("restored");
     restored_->instance.restore(prometheus_, snapshot_->cluster, now);

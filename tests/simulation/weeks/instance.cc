@@ -30,8 +30,11 @@ std::string Instance::metrics(const testing::Poll& poll, const results::Evaluati
   return report::render_cluster_metrics({{&poll, &evaluation, &limiter_}}, {});
 }
 
-void Instance::restart_with_state(const testing::Poll& last_poll, inventory::Inventory& inventory) {
-  restart_from_state_file(last_poll, history_, inventory);
+void Instance::restart_with_state(const testing::Poll& last_poll, InventorySource& source) {
+  const history::SavedHistory saved = write_and_read_state_file(*history_, last_poll);
+  history_.emplace().restore(saved);
+  // Several instances evaluate the polls of one source, so the source has its own copy.
+  source.restore(saved);
   limiter_ = {};
 }
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "inventory/inventory.h"
+#include "inventory_source.h"
 #include "report/metrics/cardinality_limiter.h"
 #include "scraped_metrics.h"
 #include "support/evaluate.h"
@@ -20,9 +20,9 @@ class Instance {
   // Returns the cluster's metrics in the Prometheus text format.
   std::string metrics(const testing::Poll& poll, const results::Evaluation& evaluation);
 
-  // Writes the history to a state file and reads it back. Adds the topics of `last_poll` to the new `inventory`.
+  // Writes the history to a state file and reads it back. Also restores its topics in the new `source`.
   // Throws std::runtime_error on failure.
-  void restart_with_state(const testing::Poll& last_poll, inventory::Inventory& inventory);
+  void restart_with_state(const testing::Poll& last_poll, InventorySource& source);
   // Reads what another instance has exported. Call before the first poll. Throws std::runtime_error on failure.
   void restore(const ScrapedMetrics& prometheus, std::string_view cluster, TimeMs now);
 

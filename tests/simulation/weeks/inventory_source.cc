@@ -30,7 +30,12 @@ InventorySource::InventorySource(test::FaultyCluster& cluster, test::VirtualCloc
     : InventorySource(cluster, clock, options_of(interval, abandoned_after)) {}
 
 InventorySource::InventorySource(test::FaultyCluster& cluster, test::VirtualClock& clock, inventory::Options options)
-    : cluster_(cluster), clock_(clock), inventory_(with_service_address(std::move(options))) {}
+    : cluster_(cluster), clock_(clock), inventory_(with_service_address(std::move(options)), history_.table()) {}
+
+void InventorySource::restore(history::SavedHistory saved) {
+  history_.restore(std::move(saved));
+  inventory_.restore_topics();
+}
 
 std::shared_ptr<const testing::Poll> InventorySource::poll(TimeMs at, const InjectedFaults& injected,
                                                            FaultInjector& injector) {

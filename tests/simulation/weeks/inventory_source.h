@@ -5,6 +5,7 @@
 #include <memory>
 
 #include "fault_injector.h"
+#include "history/history.h"
 #include "inventory/inventory.h"
 #include "support/faulty_cluster.h"
 #include "support/poll.h"
@@ -25,7 +26,13 @@ class InventorySource {
   // Without `reads_topics`, the per-topic requests stay queued, as in a poll that runs out of time.
   std::shared_ptr<const model::Snapshot> poll_with_bookies(TimeMs at, bool reads_topics);
 
+  // Replaces history(), and monitors its topics, as a daemon with a state file does. Call before the first poll.
+  void restore(history::SavedHistory saved);
+
   inventory::Inventory& inventory() { return inventory_; }
+  // The history whose table the inventory uses. Evaluate inventory().topics() with it, and the result of poll() with
+  // another one.
+  history::History& history() { return history_; }
 
  private:
   void begin_poll(TimeMs at, const InjectedFaults& injected);
@@ -38,6 +45,7 @@ class InventorySource {
 
   test::FaultyCluster& cluster_;
   test::VirtualClock& clock_;
+  history::History history_;
   inventory::Inventory inventory_;
   TimeMs now_ = 0;  // Poll time on Tidemark's skewed clock.
   bool lost_ = false;

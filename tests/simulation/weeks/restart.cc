@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <stdexcept>
 #include <utility>
@@ -11,29 +12,21 @@
 
 namespace tidemark::weeks {
 
-void restart_from_state_file(const testing::Poll& last_poll, std::optional<history::History>& history,
-                             inventory::Inventory& inventory) {
+history::SavedHistory write_and_read_state_file(history::History& history, const testing::Poll& last_poll) {
   const auto path = std::filesystem::temp_directory_path() / fmt::format("tidemark-simulation-{}.state", gettid());
   state_file::StateFile file({.path = path, .max_bytes = 1 << 24});
-  if (const auto saved = file.write({history->save(), last_poll.at_ms}); !saved)
+  if (const auto saved = file.write({history.save(), last_poll.at_ms}); !saved)
     throw std::runtime_error(saved.error().text());
   state_file::LoadedState loaded = state_file::read_state_file(path);
   if (!loaded.snapshot) throw std::runtime_error(loaded.error);
-  history.emplace().restore(std::move(loaded.snapshot->history));
   std::filesystem::remove(path);
 
+  history::SavedHistory& restored = loaded.snapshot->history;
   for (const auto& view : last_poll.topics) {
-    const auto saved = history->unpack_topic(view->name);
-    if (!saved) throw std::runtime_error("the state file lacks the topic " + view->name);
-    inventory::RestoredTopic topic;
-    topic.name = view->name;
-    topic.seen_ms = last_poll.at_ms;
-    topic.epoch = saved->topic_level.epoch();
-    topic.messages_in = saved->topic_level.messages_in();
-    topic.last_ledger = saved->topic_level.last_ledger();
-    for (const auto& cursor : view->cursors) topic.cursors.push_back(cursor.name);
-    inventory.restore_topic(std::move(topic));
+    if (!std::ranges::binary_search(restored.topics, view->name, {}, &history::SavedTopic::name))
+      throw std::runtime_error("the state file lacks the topic " + view->name);
   }
+  return std::move(restored);
 }
 
 }  // namespace tidemark::weeks

@@ -188,7 +188,7 @@ class Run {
     count_rules(evaluation);
     for (; printed_ < oracle_.violations().size(); ++printed_) print(oracle_.violations()[printed_]);
     if (!options_.watch.empty()) watch(*snapshot, evaluation);
-    max_bytes_ = std::max(max_bytes_, history_->bytes());
+    max_bytes_ = std::max(max_bytes_, history_->size().bytes);
   }
 
   void count_rules(const results::Evaluation& evaluation) {
@@ -214,7 +214,8 @@ class Run {
 
   // Checks that deleted cursors are evicted and that history per cursor does not grow.
   void end_week(int week) {
-    const Memory memory{history_->bytes(), history_->cursors()};
+    const history::History::Size size = history_->size();
+    const Memory memory{size.bytes, size.cursors};
     const auto known = oracle_.cursors_seen_within(kKeepRemoved + 2 * kInterval);
     const auto others = cluster_.world().namespaces().size();  // One __compaction cursor per namespace has no client.
     if (memory.cursors > known + others)

@@ -4,6 +4,7 @@
 
 #include "base/log.h"
 #include "support/catch.h"
+#include "support/inventory.h"
 #include "unit/http/io_run.h"
 
 namespace poller_test {
@@ -27,7 +28,7 @@ TEMPLATE_TEST_CASE("an exception in a request task fails the poll", "", ThrowsIn
   collect::Fetcher fetcher(io.executor(), **client, {}, {/*tls_in=*/false, "127.0.0.1", 1}, {}, {});
   inventory::Options options;
   options.seed = "127.0.0.1:1";
-  inventory::Inventory inventory(options);
+  testing::Inventory inventory(options);
   TestType observer;
   collect::Poller poller(io.executor(), fetcher, inventory, observer, {});
   CHECK_THROWS_WITH(io.run(poller.poll(1735776000000)), "a bug");

@@ -1,3 +1,4 @@
+#include "support/topic_list.h"
 #include "unit/builders/cluster_builder.h"
 #include "unit/builders/selectors.h"
 

@@ -8,6 +8,7 @@
 #include "history/history.h"
 #include "support/catch.h"
 #include "support/poll.h"
+#include "support/topic_list.h"
 #include "unit/builders/cursor_builder.h"
 #include "unit/history/find_cursor.h"
 
@@ -39,6 +40,7 @@ void poll(history::History& history, TimeMs now, const std::vector<std::shared_p
           model::State state = model::State::kIdle) {
   testing::Poll snapshot;
   snapshot.at_ms = now;
+  snapshot.topics.assign(topics.begin(), topics.end());
   {
     auto walk = testing::start_walk(history, snapshot);
     for (const auto& topic : topics) {
@@ -75,11 +77,11 @@ TEST_CASE("constantly replaced cursors keep the history bounded and do not evict
     const auto now = kStart + i * kMinute;
     poll(history, now,
          {topic_of(std::string(kTopic), with_old_cursor(numbered_names("s" + std::to_string(i) + "-", 50)), now)});
-    CHECK(history.cursors() <= 500 + 3 * 50 + 1);  // the limit plus live and just-deleted cursors
-    if (i == 100) early_bytes = history.bytes();
+    CHECK(history.size().cursors <= 500 + 3 * 50 + 1);  // the limit plus live and just-deleted cursors
+    if (i == 100) early_bytes = history.size().bytes;
   }
-  CHECK(history.cursors() >= 500);
-  CHECK(history.bytes() < early_bytes + early_bytes / 5);
+  CHECK(history.size().cursors >= 500);
+  CHECK(history.size().bytes < early_bytes + early_bytes / 5);
   CHECK(testing::find_cursor(history, kTopic, "old")->position.first_read_ms == kStart);
   // The oldest deleted cursors were evicted first.
   CHECK_FALSE(testing::find_cursor(history, kTopic, "s100-7"));
@@ -93,10 +95,10 @@ TEST_CASE("constantly replaced topics keep the history bounded and do not evict 
     poll(history, now,
          {topic_of(std::string(kTopic), {"old"}, now),
           topic_of("persistent://acme/shop/t" + std::to_string(i), numbered_names("s", 2), now)});
-    CHECK(history.topics() <= 500);
-    CHECK(history.cursors() <= 1000);
+    CHECK(history.size().topics <= 500);
+    CHECK(history.size().cursors <= 1000);
   }
-  CHECK(history.bytes() < 500 * 600);
+  CHECK(history.size().bytes < 500 * 600);
   CHECK(testing::find_cursor(history, kTopic, "old")->position.first_read_ms == kStart);
   CHECK(testing::find_cursor(history, "persistent://acme/shop/t2990", "s1"));
 }
@@ -106,7 +108,7 @@ TEST_CASE("deleted topics without cursors are also evicted") {
   for (int i = 0; i < 1000; ++i) {
     const auto now = kStart + i * kMinute;
     poll(history, now, {topic_of("persistent://acme/shop/t" + std::to_string(i), {}, now)});
-    CHECK(history.topics() <= 103);
+    CHECK(history.size().topics <= 103);
   }
 }
 
@@ -116,6 +118,7 @@ TEST_CASE("deleted cursors that had a finding are evicted last") {
   auto view = topic_of(topic, {"leftover"}, kStart);
   testing::Poll snapshot;
   snapshot.at_ms = kStart;
+  snapshot.topics = {view};
   testing::start_walk(history, snapshot).observe(*view).cursors[0]->verdict.state = model::State::kAbandoned;
   for (int i = 1; i < 200; ++i) {
     const auto now = kStart + i * kMinute;
@@ -135,7 +138,7 @@ TEST_CASE("cursors deleted in the same poll are evicted down to the limit") {
   const std::string topic(kTopic);
   poll(history, kStart, {topic_of(topic, with_old_cursor(numbered_names("s", 1000)), kStart)});
   for (int i = 1; i < 4; ++i) poll(history, kStart + i * kMinute, {topic_of(topic, {"old"}, kStart + i * kMinute)});
-  CHECK(history.cursors() == 100 + 1);  // the limit and the live cursor
+  CHECK(history.size().cursors == 100 + 1);  // the limit and the live cursor
 }
 
 }  // namespace bounds_test

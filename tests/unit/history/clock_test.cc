@@ -4,6 +4,7 @@
 #include "history/history.h"
 #include "support/catch.h"
 #include "support/poll.h"
+#include "support/topic_list.h"
 #include "unit/builders/cursor_builder.h"
 #include "unit/history/random_topic.h"
 
@@ -84,7 +85,7 @@ TEST_CASE("all stored timestamps are shifted when the local clock jumps forward"
   });
   CHECK(topics == 1);
   CHECK(set.series().find("disk")->last_ms() == right.series().find("disk")->last_ms());
-  CHECK(set.cursors() == right.cursors());
+  CHECK(set.size().cursors == right.size().cursors);
 }
 
 }  // namespace clock_test

@@ -6,6 +6,7 @@
 #include "history/history.h"
 #include "support/catch.h"
 #include "support/poll.h"
+#include "support/topic_list.h"
 #include "unit/builders/cursor_builder.h"
 #include "unit/history/find_cursor.h"
 

@@ -2,6 +2,7 @@
 
 #include "support/catch.h"
 #include "support/poll.h"
+#include "support/topic_list.h"
 #include "unit/builders/cursor_builder.h"
 #include "unit/history/find_cursor.h"
 
@@ -19,19 +20,19 @@ TEST_CASE("each cursor has its own history; readers have none") {
   seen.cursor.name = "reader-1";
   seen.cursor.kind = model::CursorKind::kReader;
   testing::observe_poll(history, snapshot_of(seen, kStart + kMinute));
-  CHECK(history.cursors() == 1);
+  CHECK(history.size().cursors == 1);
 }
 
 TEST_CASE("a deleted topic is evicted after keep_removed") {
   history::History history;
   CursorBuilder seen;
   testing::observe_poll(history, snapshot_of(seen.at(kStart), kStart));
-  CHECK(history.bytes() > 0);
+  CHECK(history.size().bytes > 0);
   history.evict_expired(kStart + 30 * kDay);
-  CHECK(history.cursors() == 1);
+  CHECK(history.size().cursors == 1);
   history.evict_expired(kStart + 30 * kDay + 1);
-  CHECK(history.cursors() == 0);
-  CHECK(history.bytes() == 0);
+  CHECK(history.size().cursors == 0);
+  CHECK(history.size().bytes == 0);
 }
 
 TEST_CASE("a cursor keeps its history across a long monitoring gap") {
@@ -93,7 +94,7 @@ TEST_CASE("a deleted cursor is evicted while its topic still exists") {
   CHECK(testing::find_cursor(history, "persistent://acme/shop/orders", "sub")->lifetime.removed_ms == kStart + kDay);
   poll(kStart + 31 * kDay + 1);
   CHECK_FALSE(testing::find_cursor(history, "persistent://acme/shop/orders", "sub"));
-  CHECK(history.cursors() == 1);
+  CHECK(history.size().cursors == 1);
 }
 
 TEST_CASE("cursors are not marked deleted before the topic's first response") {
@@ -119,12 +120,51 @@ TEST_CASE("the history of an idle cursor does not grow over time") {
   testing::observe_poll(history, snapshot_of(seen.at(kStart), kStart));
   // After the first poll, all times are the time of that poll, which takes only one byte.
   testing::observe_poll(history, snapshot_of(seen.at(kStart + kMinute), kStart + kMinute));
-  const auto bytes = history.bytes();
+  const auto bytes = history.size().bytes;
   for (int poll = 2; poll <= 1000; ++poll) {
     const auto now = kStart + poll * kMinute;
     testing::observe_poll(history, snapshot_of(seen.at(now), now));
   }
-  CHECK(history.bytes() <= bytes);
+  CHECK(history.size().bytes <= bytes);
+}
+
+TEST_CASE("restore() replaces the histories of existing records, and keeps what the brokers reported") {
+  const auto observe = [](history::History& target, TimeMs now, const std::vector<std::string>& names) {
+    testing::Poll poll;
+    poll.at_ms = now;
+    for (const std::string& name : names) {
+      CursorBuilder seen;
+      seen.topic.name = name;
+      poll.topics.push_back(snapshot_of(seen.at(now), now).topics.at(0));
+    }
+    testing::observe_poll(target, poll);
+  };
+  const std::string in_both = "persistent://acme/shop/in-both";
+  const std::string only_deleted = "persistent://acme/shop/only-deleted";
+  const std::string only_monitored = "persistent://acme/shop/only-monitored";
+  const std::string only_saved = "persistent://acme/shop/only-saved";
+  history::History earlier;
+  observe(earlier, kStart, {in_both, only_saved});
+  history::History history;
+  observe(history, kStart + kHour, {in_both, only_deleted, only_monitored});
+  observe(history, kStart + kHour + kMinute, {in_both, only_monitored});
+  REQUIRE(history.unpack_topic(only_deleted).has_value());
+  history::TopicRecord* record = history.table().find(in_both);
+  record->backlog_bytes = 500;
+  record->changed = false;
+
+  history.restore(earlier.save());
+
+  REQUIRE(history.table().find(in_both) == record);
+  CHECK(record->history.seen_ms() == kStart);
+  CHECK(record->backlog_bytes == 500);
+  CHECK(record->changed);  // its verdicts rest on the replaced history
+  CHECK(history.table().find(only_monitored) != nullptr);
+  CHECK_FALSE(history.unpack_topic(only_monitored).has_value());
+  CHECK_FALSE(history.unpack_topic(only_deleted).has_value());
+  CHECK(history.table().find(only_saved) == nullptr);
+  CHECK(testing::find_cursor(history, only_saved, "sub").has_value());
+  CHECK(history.size().topics == 2);
 }
 
 }  // namespace history_test

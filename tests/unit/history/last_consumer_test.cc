@@ -2,6 +2,7 @@
 #include "model/consumer_identity.h"
 #include "support/catch.h"
 #include "support/poll.h"
+#include "support/topic_list.h"
 #include "unit/builders/cursor_builder.h"
 #include "unit/history/find_cursor.h"
 

@@ -8,6 +8,7 @@
 #include "history/state/packed_history.h"
 #include "support/catch.h"
 #include "support/poll.h"
+#include "support/topic_list.h"
 #include "unit/history/find_cursor.h"
 #include "unit/history/random_topic.h"
 
@@ -76,7 +77,7 @@ TEST_CASE("packing after every poll loses no history") {
           set_evaluation(plain.cursors.at(topic->cursors[i].name), now, poll);
         }
       }
-      REQUIRE(history.cursors() == plain.cursors.size());
+      REQUIRE(history.size().cursors == plain.cursors.size());
       REQUIRE(history.unpack_topic(topic->name).value().topic_level == plain.topic_level);
       for (const auto& [name, known] : plain.cursors) {
         INFO(name);

@@ -7,13 +7,13 @@ namespace assemble_test {
 
 using namespace tidemark;
 using namespace tidemark::testing;
-using inventory::TopicCacheEntry;
+using history::TopicRecord;
 using model::Loaded;
 
 namespace {
 
-TopicCacheEntry orders() {
-  TopicCacheEntry entry;
+TopicRecord orders() {
+  TopicRecord entry;
   entry.name = kOrders;
   entry.ns = "acme/shop";
   return entry;
@@ -41,7 +41,7 @@ inventory::AssembleContext at(TimeMs now) {
           .cursor_names = {}};
 }
 
-void ingest_all(TopicCacheEntry& entry, TimeMs now) {
+void ingest_all(TopicRecord& entry, TimeMs now) {
   entry.ingest_broker_stats(summary_of({{.name = "sub", .backlog = 80, .consumers = 0}}), "broker-0:8080", now);
   entry.ingest_internal_stats(pulsar::decode_internal_stats(internal_stats_json("7:19")).value(), now);
   entry.ingest_stats(pulsar::decode_topic_stats(stats_of({.name = "sub", .backlog = 130, .consumers = 0})).value(),

@@ -47,14 +47,14 @@ std::set<std::string> poll(inventory::Inventory& inventory, TimeMs at, const Lis
 
 TEST_CASE("a topic with an unconsumed backlog is inspected again after 20 minutes without polls, but not after 10") {
   const int minutes = GENERATE(10, 20);
-  inventory::Inventory inventory(options());
+  testing::Inventory inventory(options());
   const auto never = [](const std::string&) { return false; };
   CHECK(poll(inventory, kStart, abandoned(/*count=*/1), never).size() == 1);
   CHECK(poll(inventory, kStart + minutes * kMinute, abandoned(/*count=*/1), never).size() == (minutes == 20 ? 1 : 0));
 }
 
 TEST_CASE("a permanently broken topic is retried occasionally and does not block other topics") {
-  inventory::Inventory inventory(options());
+  testing::Inventory inventory(options());
   const auto topics = abandoned(/*count=*/4);
   const auto is_broken = [](const std::string& topic) { return topic.ends_with("t1"); };
   CHECK(poll(inventory, kStart, topics, is_broken).size() == 4);
@@ -75,7 +75,7 @@ TEST_CASE("a failed policy request is retried once, whatever the poll interval")
   auto configured = options();
   configured.topology_interval = Duration{10 * kMinute};
   configured.interval = Duration{GENERATE(1, 10, 30) * kMinute};
-  inventory::Inventory inventory(configured);
+  testing::Inventory inventory(configured);
   const auto path = pulsar::topic_path(kOrders, pulsar::Endpoint::kTopicRetention);
   int retries = 0;
   for (int i = 0; i < 5; ++i) {
@@ -97,7 +97,7 @@ TEST_CASE("a metadata request is queued as a health check if the metadata store 
   const int minutes = GENERATE(1, 2);
   auto configured = options();
   configured.healthy_sample_ratio = 0.02;
-  inventory::Inventory inventory(configured);
+  testing::Inventory inventory(configured);
   const Listed healthy{{kOrders, {{.name = "live", .backlog = 1, .consumers = 1}}}};
   inventory.begin_poll(kStart);
   CHECK(inventory.ingest(from_broker(kStart, pulsar::policies_path("acme/shop"), "{}")).has_value());
@@ -113,7 +113,7 @@ TEST_CASE("a metadata request is queued as a health check if the metadata store 
 }
 
 TEST_CASE("failing topics do not keep the other topics of their broker from being read") {
-  inventory::Inventory inventory(options());
+  testing::Inventory inventory(options());
   const auto is_broken = [](const std::string& topic) { return topic.back() < '5'; };
   CHECK(poll(inventory, kStart, abandoned(/*count=*/9), is_broken).size() == 9);
 }

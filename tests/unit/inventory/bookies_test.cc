@@ -209,7 +209,7 @@ TEST_CASE("the error page of a failed bookie list request is not reported as a m
 }
 
 TEST_CASE("a bookie that was down before Tidemark started is reported as unregistered") {
-  inventory::Inventory inventory(options());
+  testing::Inventory inventory(options());
   inventory.begin_poll(kStart);
   const std::string both = R"({"bookies":[{"bookieId":"b-0:3181"},{"bookieId":"b-1:3181"}]})";
   REQUIRE(inventory.ingest(from_broker(kStart, pulsar::fixed_path(pulsar::Endpoint::kBookies), both)).has_value());
@@ -234,7 +234,7 @@ TEST_CASE("a bookie that was down before Tidemark started is reported as unregis
 
 // Only one bookie per host can be discovered, so the operator needs a warning.
 TEST_CASE("a host with several bookies is reported by shared_bookie_host and polled as one bookie") {
-  inventory::Inventory inventory(options());
+  testing::Inventory inventory(options());
   inventory.begin_poll(kStart);
   const auto ingest = [&](const std::string& list) {
     REQUIRE(inventory

@@ -13,7 +13,7 @@ using namespace tidemark;
 using namespace tidemark::testing;
 
 TEST_CASE("the topology is discovered from one URL and refreshed once per topology interval") {
-  inventory::Inventory inventory(options());
+  testing::Inventory inventory(options());
   inventory.begin_poll(kStart);
   feed_topology(inventory, kStart, "[\"" + kOrders + "\"]");
   CHECK(inventory.state().topology.cluster() == "c1");
@@ -29,7 +29,7 @@ TEST_CASE("the broker list is requested with Pulsar's cluster name instead of th
   auto labelled = options();
   labelled.cluster = "blue";
   const auto requested_paths = [&](bool name_readable) {
-    inventory::Inventory inventory(labelled);
+    testing::Inventory inventory(labelled);
     inventory.begin_poll(kStart);
     std::vector<std::string> paths;
     for (auto requests = inventory.scheduler().topology_requests(); !requests.empty();
@@ -49,7 +49,7 @@ TEST_CASE("the broker list is requested with Pulsar's cluster name instead of th
 }
 
 TEST_CASE("topology discovery uses no endpoint with side effects") {
-  inventory::Inventory inventory(options());
+  testing::Inventory inventory(options());
   inventory.begin_poll(kStart);
   for (auto requests = inventory.scheduler().topology_requests(); !requests.empty();
        requests = inventory.scheduler().topology_requests()) {
@@ -68,7 +68,7 @@ TEST_CASE("topology discovery uses no endpoint with side effects") {
 }
 
 TEST_CASE("an inspection is queued for the broker that owns the topic") {
-  inventory::Inventory inventory(options());
+  testing::Inventory inventory(options());
   inventory.begin_poll(kStart);
   feed_topology(inventory, kStart);
   feed_broker_stats(inventory, kStart,
@@ -84,7 +84,7 @@ TEST_CASE("a topic is inspected again ten minutes after its stats request fails,
   const int status = GENERATE(403, 429, 500);
   auto chosen = options();
   chosen.healthy_sample_ratio = 0;
-  inventory::Inventory inventory(chosen);
+  testing::Inventory inventory(chosen);
   const auto poll_inspects_orders = [&](TimeMs at) {
     inventory.begin_poll(at);
     feed_topology(inventory, at);
@@ -103,7 +103,7 @@ TEST_CASE("a topic is inspected again ten minutes after its stats request fails,
 TEST_CASE("a healthy_sample_ratio of 0 disables inspections of healthy topics") {
   auto chosen = options();
   chosen.healthy_sample_ratio = 0;
-  inventory::Inventory inventory(chosen);
+  testing::Inventory inventory(chosen);
   inventory.begin_poll(kStart);
   feed_topology(inventory, kStart);
   feed_broker_stats(inventory, kStart,
@@ -114,7 +114,7 @@ TEST_CASE("a healthy_sample_ratio of 0 disables inspections of healthy topics") 
 }
 
 TEST_CASE("an unloaded topic gets only an internal-info request") {
-  inventory::Inventory inventory(options());
+  testing::Inventory inventory(options());
   inventory.begin_poll(kStart);
   feed_topology(inventory, kStart, "[\"" + kOrders + "\",\"" + kOther + "\"]");
   feed_broker_stats(inventory, kStart, broker_stats_of({{kOther, {{.name = "live", .backlog = 0, .consumers = 1}}}}));
@@ -128,7 +128,7 @@ TEST_CASE("an unloaded topic gets only an internal-info request") {
 }
 
 TEST_CASE("metadata requests alternate between loaded topics with an unconsumed backlog and unloaded topics") {
-  inventory::Inventory inventory(options());
+  testing::Inventory inventory(options());
   inventory.begin_poll(kStart);
   feed_topology(inventory, kStart, "[\"" + kOrders + "\"]");
   feed_broker_stats(inventory, kStart,
@@ -141,7 +141,7 @@ TEST_CASE("metadata requests alternate between loaded topics with an unconsumed 
 
 // The topic is loaded only in hour 30, and the poll of hour 35 is skipped.
 TEST_CASE("an unloaded topic is read daily, and again after a load or a gap in monitoring") {
-  inventory::Inventory inventory(options());
+  testing::Inventory inventory(options());
   std::vector<int> hours;
   for (int hour = 0; hour < 40; ++hour) {
     if (hour == 35) continue;
@@ -175,7 +175,7 @@ TEST_CASE("the default memory limit holds 600,000 topics, of which half are unlo
 
 // Without a second internal-info request, a new subscription would never get a creation time.
 TEST_CASE("internal-info is refreshed for a new subscription at most once an hour") {
-  inventory::Inventory inventory(options());
+  testing::Inventory inventory(options());
   const auto reads = [&](TimeMs at, const std::string& name) {
     inventory.begin_poll(at);
     disable_topic_policies(inventory, at);
@@ -212,7 +212,7 @@ TEST_CASE("internal-info is read at once for a subscription that may have been c
     expected_minutes.push_back(21);
   }
 
-  inventory::Inventory inventory(options());
+  testing::Inventory inventory(options());
   std::vector<int> minutes;
   for (int minute = 0; minute < 60; ++minute) {
     const auto at = kStart + minute * kMinute;
@@ -243,7 +243,7 @@ TEST_CASE("internal-info is read at once for a subscription that may have been c
 }
 
 TEST_CASE("a topic missing from both the topic list and the broker stats is evicted") {
-  inventory::Inventory inventory(options());
+  testing::Inventory inventory(options());
   inventory.begin_poll(kStart);
   feed_topology(inventory, kStart, "[\"" + kOrders + "\",\"" + kOther + "\"]");
   feed_broker_stats(inventory, kStart,
@@ -258,7 +258,7 @@ TEST_CASE("a topic missing from both the topic list and the broker stats is evic
 }
 
 TEST_CASE("only topic loads caused by Tidemark's requests are counted") {
-  inventory::Inventory inventory(options());
+  testing::Inventory inventory(options());
   inventory.begin_poll(kStart);
   feed_broker_stats(inventory, kStart, broker_stats_of({{kOrders, {{.name = "sub", .backlog = 40, .consumers = 0}}}}));
   inventory.reconcile();
@@ -314,7 +314,7 @@ TEST_CASE("only topic loads caused by Tidemark's requests are counted") {
 }
 
 TEST_CASE("an invalid response is retried in the next poll and then every ten minutes") {
-  inventory::Inventory inventory(options());
+  testing::Inventory inventory(options());
   const auto inspected_at = [&](TimeMs now) {
     inventory.begin_poll(now);
     feed_broker_stats(inventory, now, broker_stats_of({{kOrders, {{.name = "gone", .backlog = 40, .consumers = 0}}}}));
@@ -344,7 +344,7 @@ TEST_CASE("replay uses the same refresh interval as live polling") {
   const auto interval = [](bool replay) {
     auto result = options();
     result.replay = replay;
-    inventory::Inventory inventory(result);
+    testing::Inventory inventory(result);
     inventory.begin_poll(kStart);
     feed_broker_stats(inventory, kStart,
                       broker_stats_of({{kOrders, {{.name = "gone", .backlog = 40, .consumers = 0}}}}));
@@ -362,7 +362,7 @@ TEST_CASE("replay uses the same refresh interval as live polling") {
 }
 
 TEST_CASE("after a rewind the topic is inspected until the cursor advances") {
-  inventory::Inventory inventory(options());
+  testing::Inventory inventory(options());
   const auto poll = [&](TimeMs now, std::int64_t backlog, const std::string& mark_delete) {
     inventory.begin_poll(now);
     feed_broker_stats(inventory, now,
@@ -399,7 +399,7 @@ TEST_CASE("a filter matches its tenant, namespace or topic, including partitions
 }
 
 TEST_CASE("requests for ten thousand namespaces are spread over several polls") {
-  inventory::Inventory inventory(options());
+  testing::Inventory inventory(options());
   std::string namespaces = "[";
   for (int i = 0; i < 10000; ++i) namespaces += fmt::format(R"({}"acme/ns-{}")", i > 0 ? "," : "", i);
   namespaces += "]";
@@ -442,7 +442,7 @@ TEST_CASE("requests for ten thousand namespaces are spread over several polls") 
 }
 
 TEST_CASE("topic views are rebuilt when the broker's system cursor names change") {
-  inventory::Inventory inventory(options());
+  testing::Inventory inventory(options());
   inventory.begin_poll(kStart);
   feed_broker_stats(inventory, kStart,
                     broker_stats_of({{kOrders, {{.name = "auditor", .backlog = 40, .consumers = 0}}}}));
@@ -456,7 +456,7 @@ TEST_CASE("topic views are rebuilt when the broker's system cursor names change"
 }
 
 TEST_CASE("a topic reported by two brokers belongs to the newer owner") {
-  inventory::Inventory inventory(options());
+  testing::Inventory inventory(options());
   const std::string old_broker = "broker-0:8080";
   const std::string new_broker = "broker-1:8080";
   TimeMs now = kStart;
@@ -527,7 +527,7 @@ TEST_CASE("the backlog age is requested once a day if a TTL applies") {
   };
   for (const auto& row : kRows) {
     INFO(row.why);
-    inventory::Inventory inventory(options());
+    testing::Inventory inventory(options());
     const auto requested = [&](TimeMs at) {
       inventory.begin_poll(at);
       feed_topology(inventory, at, "[\"" + kOrders + "\"]");
@@ -553,7 +553,7 @@ TEST_CASE("the backlog age is requested once a day if a TTL applies") {
 }
 
 TEST_CASE("the backlog age is requested again for a new backlog of delayed messages") {
-  inventory::Inventory inventory(options());
+  testing::Inventory inventory(options());
   auto now = kStart;
   // Polls for two hours, and returns how often the backlog age was requested.
   const auto age_requests = [&](int delayed) {
@@ -586,7 +586,7 @@ TEST_CASE("the backlog age is requested again for a new backlog of delayed messa
 
 TEST_CASE("a deleted namespace is dropped once no broker reports its topics") {
   const std::string topic = "persistent://acme/ci/job";
-  inventory::Inventory inventory(options());
+  testing::Inventory inventory(options());
   const auto poll = [&](TimeMs at, bool deleted, bool loaded) {
     inventory.begin_poll(at);
     for (auto requests = inventory.scheduler().topology_requests(); !requests.empty();
@@ -624,7 +624,7 @@ TEST_CASE("a deleted namespace is dropped once no broker reports its topics") {
 }
 
 TEST_CASE("the backlog quota in topic stats applies until the namespace quota changes") {
-  inventory::Inventory inventory(options());
+  testing::Inventory inventory(options());
   const auto quota_at = [&](TimeMs at, int of_namespace, int of_topic) {
     inventory.begin_poll(at);
     const auto policies =

@@ -5,6 +5,7 @@
 #include "formats/text/base64.h"
 #include "inventory/inventory.h"
 #include "support/catch.h"
+#include "support/inventory.h"
 #include "support/poll.h"
 #include "unit/inventory/responses.h"
 
@@ -52,7 +53,7 @@ std::string compacted_ledger(std::int64_t id, const std::string& topic) {
 
 // A fake cluster with one broker and one bookie. It records requests and returns 404 for paths not in `responses`.
 struct Cluster {
-  inventory::Inventory inventory;
+  testing::Inventory inventory;
   std::map<std::string, std::pair<int, std::string>> responses;
   std::vector<std::string> requested;
 

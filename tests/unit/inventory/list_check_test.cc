@@ -7,7 +7,7 @@ namespace list_check_test {
 
 using namespace tidemark;
 using namespace tidemark::testing;
-using inventory::TopicCacheEntry;
+using history::TopicRecord;
 using model::ListFault;
 
 namespace {
@@ -33,8 +33,8 @@ auto faults(const std::vector<Topic>& topics, const std::map<std::string, int>& 
   for (const auto& [local, count] : counts) {
     if (count > 0) check.ingest_topic_partition_count(kNs, full(local), count, kStart);
   }
-  std::vector<TopicCacheEntry> entries(topics.size());
-  std::vector<TopicCacheEntry*> compared;
+  std::vector<TopicRecord> entries(topics.size());
+  std::vector<TopicRecord*> compared;
   for (const auto& topic : topics) {
     auto& entry = entries[compared.size()];
     entry.name = full(topic.local);
@@ -62,8 +62,8 @@ TEST_CASE("a late partition count triggers another list check only if it differs
   inventory::ListCheck check;
   check.ingest_topics(kNs, kStart);
   check.ingest_partitioned_topics(kNs, {full("p")}, kStart);
-  std::vector<TopicCacheEntry> partitions(2);
-  std::vector<TopicCacheEntry*> listed;
+  std::vector<TopicRecord> partitions(2);
+  std::vector<TopicRecord*> listed;
   for (auto& partition : partitions) {
     partition.name = full("p-partition-" + std::to_string(listed.size()));
     partition.ns = kNs;
@@ -173,8 +173,8 @@ TEST_CASE("a namespace's list check is due once both its topic list and its part
 
 TEST_CASE("a list check that finds an excess partition is repeated after a minute with a new partition count") {
   inventory::ListCheck check;
-  TopicCacheEntry first;
-  TopicCacheEntry second;
+  TopicRecord first;
+  TopicRecord second;
   first.name = full("p-partition-0");
   second.name = full("p-partition-1");
   first.ns = second.ns = kNs;

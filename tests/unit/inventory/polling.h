@@ -3,9 +3,13 @@
 
 #include <set>
 #include <string>
+#include <utility>
+#include <vector>
 
+#include "history/topic/topic.h"
 #include "inventory/inventory.h"
 #include "support/catch.h"
+#include "support/inventory.h"
 #include "support/poll.h"
 #include "unit/inventory/responses.h"
 
@@ -82,6 +86,30 @@ inline std::set<std::string> inspected_topics(inventory::Inventory& inventory) {
     topics.insert(pulsar::parse_path(requests[0].path).topic);
   }
   return topics;
+}
+
+// Puts the history of a topic into `table`, as loading a state file does. Inventory::restore_topics() turns it back
+// into `saved`, except for `has_size` and `has_delayed_messages`. The cursor names must be sorted.
+inline void add_saved_topic(history::TopicTable& table, const history::RestoredTopic& saved) {
+  model::TopicView view;
+  view.loaded = model::Loaded::kYes;
+  view.broker_stats_at_ms = view.internal_stats_at_ms = saved.seen_ms;
+  view.publishers = 0;
+  view.epoch = saved.epoch;
+  view.messages_in = saved.messages_in;
+  if (saved.last_ledger) view.ledgers = model::Ledgers(std::vector<model::Ledger>{*saved.last_ledger});
+
+  history::Topic topic;
+  topic.topic_level.observe(view, /*growth_window=*/Duration{kHour}, /*max_gap=*/Duration{2 * kMinute});
+  topic.topic_level.seen_ms = saved.seen_ms;
+  for (const std::string& name : saved.cursors) {
+    history::CursorHistory cursor;
+    cursor.lifetime.seen_ms = saved.seen_ms;
+    const bool has_finding = topic.cursors.size() < saved.cursors_with_finding;
+    if (has_finding) cursor.verdict.state = model::State::kAbandoned;
+    topic.cursors.emplace_back(name, std::move(cursor));
+  }
+  table.unmonitored().emplace(saved.name, history::PackedHistory(topic));
 }
 
 inline const model::TopicView* find(const Poll& snapshot, const std::string& name) {

@@ -2,6 +2,7 @@
 
 #include "inventory/inventory.h"
 #include "support/catch.h"
+#include "support/inventory.h"
 #include "unit/inventory/responses.h"
 
 namespace request_latency_test {
@@ -28,7 +29,7 @@ TEST_CASE("the 90th percentile latency covers the last five minutes") {
 
 TEST_CASE("a broker stats request is a latency sample only if the response has at most 1,000 topics") {
   const int topics = GENERATE(1000, 1001);
-  inventory::Inventory inventory(inventory::Options{});
+  testing::Inventory inventory(inventory::Options{});
   auto exchange = from_broker(kStart, pulsar::fixed_path(pulsar::Endpoint::kBrokerStats), "");
   exchange.took = Duration{10'000};
   inventory.begin_poll(kStart);
@@ -46,7 +47,7 @@ TEST_CASE("timeouts are counted per poll and are not latency samples") {
   inventory::Options options;
   options.seed = "broker-0:8080";
   options.replay = true;
-  inventory::Inventory inventory(options);
+  testing::Inventory inventory(options);
   const auto ingest = [&](const std::string& path, std::optional<Duration> took, bool timed_out = false) {
     auto exchange = from_broker(kStart, path,
                                 path == pulsar::fixed_path(pulsar::Endpoint::kBrokerStats) ? broker_stats_of({}) : "{}",

@@ -11,8 +11,9 @@ using namespace tidemark;
 using namespace tidemark::testing;
 
 TEST_CASE("a topic restored from saved state is kept until its namespace's topic list omits it") {
-  inventory::Inventory inventory(options());
-  inventory.restore_topic({.name = kOrders, .seen_ms = kStart - kMinute, .epoch = 3, .messages_in = 50});
+  testing::Inventory inventory(options());
+  add_saved_topic(inventory.table, {.name = kOrders, .seen_ms = kStart - kMinute, .epoch = 3, .messages_in = 50});
+  inventory.restore_topics();
   inventory.begin_poll(kStart);
   const auto before = testing::end_poll(inventory);  // a poll without any response
   REQUIRE(find(*before, kOrders) != nullptr);
@@ -23,10 +24,25 @@ TEST_CASE("a topic restored from saved state is kept until its namespace's topic
   CHECK(find(*testing::end_poll(inventory), kOrders) == nullptr);
 }
 
+TEST_CASE("a saved topic is restored only if it was seen within two poll intervals of the newest one") {
+  testing::Inventory inventory(options());
+  const TimeMs oldest_ms = kStart - 2 * inventory.options().interval.count();
+  const std::string deleted = "persistent://acme/shop/deleted";
+  add_saved_topic(inventory.table, {.name = kOrders, .seen_ms = kStart});
+  add_saved_topic(inventory.table, {.name = kOther, .seen_ms = oldest_ms});
+  add_saved_topic(inventory.table, {.name = deleted, .seen_ms = oldest_ms - 1});
+  inventory.restore_topics();
+  CHECK(inventory.table.find(kOrders) != nullptr);
+  CHECK(inventory.table.find(kOther) != nullptr);
+  CHECK(inventory.table.find(deleted) == nullptr);
+  CHECK(inventory.table.find_history(deleted) != nullptr);
+}
+
 TEST_CASE("a cursor restored from saved state is dropped once a newer response that should list it does not") {
-  inventory::Inventory inventory(options());
-  inventory.restore_topic(
-      {.name = kOrders, .seen_ms = kStart - kMinute / 4, .cursors = {"gone", "pulsar.dedup", "sub"}});
+  testing::Inventory inventory(options());
+  add_saved_topic(inventory.table,
+                  {.name = kOrders, .seen_ms = kStart - kMinute / 4, .cursors = {"gone", "pulsar.dedup", "sub"}});
+  inventory.restore_topics();
   const auto names = [&](TimeMs now, const std::string& body) {
     inventory.begin_poll(now);
     feed_topology(inventory, now, "[\"" + kOrders + "\"]");
@@ -59,8 +75,10 @@ TEST_CASE("a subscription deleted since the previous run triggers an inspection"
   auto once = options();
   once.single_scan = true;
   for (const auto& [cursor_name, requested] : {std::pair("gone", true), std::pair("pulsar.dedup", false)}) {
-    inventory::Inventory inventory(once);
-    inventory.restore_topic({.name = kOrders, .seen_ms = kStart - kMinute / 4, .cursors = {cursor_name, "sub"}});
+    testing::Inventory inventory(once);
+    add_saved_topic(inventory.table,
+                    {.name = kOrders, .seen_ms = kStart - kMinute / 4, .cursors = {cursor_name, "sub"}});
+    inventory.restore_topics();
     inventory.begin_poll(kStart);
     feed_topology(inventory, kStart, "[\"" + kOrders + "\"]");
     feed_broker_stats(inventory, kStart, broker_stats_of({{kOrders, {{.name = "sub", .backlog = 9, .consumers = 1}}}}));
@@ -70,11 +88,12 @@ TEST_CASE("a subscription deleted since the previous run triggers an inspection"
 }
 
 TEST_CASE("a restored unloaded topic keeps the size of its last ledger") {
-  inventory::Inventory inventory(options());
-  inventory.restore_topic({.name = kOrders,
-                           .seen_ms = kStart - kMinute,
-                           .cursors = {"sub"},
-                           .last_ledger = model::Ledger{.id = 8, .entries = 50, .bytes = 500}});
+  testing::Inventory inventory(options());
+  add_saved_topic(inventory.table, {.name = kOrders,
+                                    .seen_ms = kStart - kMinute,
+                                    .cursors = {"sub"},
+                                    .last_ledger = model::Ledger{.id = 8, .entries = 50, .bytes = 500}});
+  inventory.restore_topics();
   inventory.begin_poll(kStart);
   feed_topology(inventory, kStart, "[\"" + kOrders + "\"]");
   feed_broker_stats(inventory, kStart, broker_stats_of({{kOther, {{"sub"}}}}));
@@ -89,7 +108,7 @@ TEST_CASE("a restored unloaded topic keeps the size of its last ledger") {
 }
 
 TEST_CASE("without topic lists, an unloaded topic is evicted when its metadata disappears") {
-  inventory::Inventory inventory(options());
+  testing::Inventory inventory(options());
   inventory.begin_poll(kStart);
   const auto is_cached = [&](TimeMs now, bool loaded, int info_status) {
     inventory.begin_poll(now);

@@ -17,7 +17,7 @@ TEST_CASE("each shard monitors its own namespaces, and shard 0 also reads all po
   for (int index = 0; index < 3; ++index) {
     auto sharded = options();
     sharded.shard = {.index = index, .count = 3};
-    inventory::Inventory inventory(sharded);
+    testing::Inventory inventory(sharded);
     inventory.begin_poll(kStart);
     std::set<std::string> listed;
     std::set<std::string> policies;
@@ -59,7 +59,7 @@ TEST_CASE("the policies of a new namespace are requested in the poll that first 
   inventory::Options defaults = options();
   defaults.shard = GENERATE(model::Shard{}, model::Shard{.index = 1, .count = 2});
   REQUIRE(defaults.shard.owns(ns));
-  inventory::Inventory inventory(defaults);
+  testing::Inventory inventory(defaults);
   inventory.begin_poll(kStart);
   feed_topology(inventory, kStart);
   testing::end_poll(inventory);

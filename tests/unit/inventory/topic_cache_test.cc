@@ -9,7 +9,7 @@ using namespace tidemark;
 using namespace tidemark::testing;
 
 TEST_CASE("empty broker stats count as partial until they have stayed empty for two stats periods") {
-  inventory::Inventory inventory(options());
+  testing::Inventory inventory(options());
   inventory.begin_poll(kStart);
   feed_topology(inventory, kStart, "[\"" + kOrders + "\"]");
   feed_broker_stats(inventory, kStart, "{}");
@@ -27,7 +27,7 @@ TEST_CASE("empty broker stats count as partial until they have stayed empty for 
 }
 
 TEST_CASE("broker stats that lose most topics are treated as partial") {
-  inventory::Inventory inventory(options());
+  testing::Inventory inventory(options());
   std::vector<std::pair<std::string, std::vector<SubscriptionSpec>>> topics;
   for (int i = 0; i < 10; ++i)
     topics.push_back({kOrders + std::to_string(i), {{.name = "gone", .backlog = 40, .consumers = 0}}});
@@ -45,7 +45,7 @@ TEST_CASE("broker stats that lose most topics are treated as partial") {
 }
 
 TEST_CASE("an invalid topic in the broker stats does not prevent detecting unloaded topics") {
-  inventory::Inventory inventory(options());
+  testing::Inventory inventory(options());
   const auto poll = [&](TimeMs now, const std::string& unloaded, const std::string& damaged) {
     inventory.begin_poll(now);
     feed_topology(inventory, now, "[\"" + kOrders + "\",\"" + kOther + "\",\"" + kOther + "2\"]");
@@ -67,7 +67,7 @@ TEST_CASE("an invalid topic in the broker stats does not prevent detecting unloa
 }
 
 TEST_CASE("a broker is degraded from its first failure until it recovers") {
-  inventory::Inventory inventory(options());
+  testing::Inventory inventory(options());
   const auto degraded_since = [&](int minute, int status) {
     const auto now = kStart + minute * kMinute;
     inventory.begin_poll(now);
@@ -84,7 +84,7 @@ TEST_CASE("a broker is degraded from its first failure until it recovers") {
 
 TEST_CASE("a lowered threshold shortens the wait for the next inspection, and an unchanged one does not") {
   const bool is_lowered = GENERATE(false, true);
-  inventory::Inventory inventory(options());
+  testing::Inventory inventory(options());
   const auto poll = [&](TimeMs now) {
     inventory.begin_poll(now);
     feed_broker_stats(inventory, now, broker_stats_of({{kOrders, {{.name = "gone", .backlog = 40, .consumers = 0}}}}));
@@ -118,7 +118,7 @@ constexpr inventory::TopicSize kTopicWithLeak{.objects = 2, .possible_findings =
 TEST_CASE("a full cache keeps its topics and counts the rejected ones") {
   auto small = options();
   small.memory = budget_for(/*topics=*/2, kTopicWithLeak);
-  inventory::Inventory inventory(small);
+  testing::Inventory inventory(small);
   const auto poll = [&](TimeMs now, const std::vector<std::string>& listed, const std::vector<std::string>& loaded) {
     inventory.begin_poll(now);
     std::string list;
@@ -153,7 +153,7 @@ TEST_CASE("a topic keeps its previous state if its new subscriptions do not fit 
   auto small = options();
   // The budget holds three subscriptions without a consumer on one topic, and a healthy topic.
   small.memory = budget_for(/*topics=*/1, {.objects = 5, .possible_findings = 3});
-  inventory::Inventory inventory(small);
+  testing::Inventory inventory(small);
   const auto poll = [&](TimeMs now, int others) {
     std::vector<SubscriptionSpec> subs{{.name = "gone", .backlog = 40, .consumers = 0}};
     for (int i = 0; i < others; ++i)
@@ -186,7 +186,7 @@ TEST_CASE("a topic keeps its previous state if its new subscriptions do not fit 
 TEST_CASE("a topic whose subscriptions do not fit in the cache still uses capacity for itself") {
   auto small = options();
   small.memory = budget_for(/*topics=*/5, {});
-  inventory::Inventory inventory(small);
+  testing::Inventory inventory(small);
   std::vector<std::pair<std::string, std::vector<SubscriptionSpec>>> topics;
   for (int i = 0; i < 20; ++i)
     topics.push_back({kOrders + std::to_string(i), {{.name = "gone", .backlog = 40, .consumers = 0}}});
@@ -202,7 +202,7 @@ TEST_CASE("a full cache keeps room for a finding on a monitored topic, but not f
   constexpr int kTopics = 200;
   auto small = options();
   small.memory = budget_for(kTopics, {.objects = 2});
-  inventory::Inventory inventory(small);
+  testing::Inventory inventory(small);
   const auto poll = [&](TimeMs now, int without_consumer) {
     std::vector<std::pair<std::string, std::vector<SubscriptionSpec>>> topics;
     for (int i = 0; i < kTopics + 1; ++i) {
@@ -223,7 +223,7 @@ TEST_CASE("the names in a long topic list leave room for the subscriptions of th
   constexpr int kFitting = 100;
   auto small = options();
   small.memory = budget_for(kFitting, {.objects = 4});
-  inventory::Inventory inventory(small);
+  testing::Inventory inventory(small);
   std::string list;
   std::vector<std::pair<std::string, std::vector<SubscriptionSpec>>> topics;
   for (int i = 0; i < 10 * kFitting; ++i) {
@@ -244,7 +244,7 @@ TEST_CASE("a full cache keeps room for a new subscription on a monitored topic")
   constexpr int kTopics = 200;
   auto small = options();
   small.memory = budget_for(kTopics, {.objects = 2});
-  inventory::Inventory inventory(small);
+  testing::Inventory inventory(small);
   std::vector<std::pair<std::string, std::vector<SubscriptionSpec>>> topics;
   for (int i = 0; i < kTopics + 1; ++i)
     topics.push_back({kOrders + std::to_string(i), {{.name = "a", .consumers = 1}}});
@@ -261,7 +261,7 @@ TEST_CASE("a full cache keeps room for a new subscription on a monitored topic")
 TEST_CASE("a backlog that stops shrinking is charged for its finding until it is consumed") {
   auto small = options();
   small.memory = budget_for(/*topics=*/1, {.objects = 2});
-  inventory::Inventory inventory(small);
+  testing::Inventory inventory(small);
   const auto untracked_at = [&](int minute, std::int64_t backlog) {
     const TimeMs now = kStart + minute * kMinute;
     inventory.begin_poll(now);
@@ -276,7 +276,7 @@ TEST_CASE("a backlog that stops shrinking is charged for its finding until it is
 TEST_CASE("a year of changing topic and subscription names does not fill the cache") {
   auto small = options();
   small.memory = budget_for(/*topics=*/3, kTopicWithLeak);
-  inventory::Inventory inventory(small);
+  testing::Inventory inventory(small);
   for (int day = 0; day < 365; ++day) {
     const TimeMs now = kStart + day * 24 * 60 * kMinute;
     const std::string temporary = kOrders + std::to_string(day);
@@ -292,9 +292,11 @@ TEST_CASE("a year of changing topic and subscription names does not fill the cac
 TEST_CASE("a saved topic that does not fit in the cache is kept as untracked, so that it does not count as deleted") {
   auto small = options();
   small.memory = budget_for(/*topics=*/1, kTopicWithLeak);
-  inventory::Inventory inventory(small);
+  testing::Inventory inventory(small);
   for (const std::string& topic : {kOrders, kOther})
-    inventory.restore_topic({.name = topic, .seen_ms = kStart, .cursors = {"gone"}, .cursors_with_finding = 1});
+    add_saved_topic(inventory.table,
+                    {.name = topic, .seen_ms = kStart, .cursors = {"gone"}, .cursors_with_finding = 1});
+  inventory.restore_topics();
   inventory.begin_poll(kStart + kMinute);
   const auto poll = testing::end_poll(inventory);
   REQUIRE(poll->topics.size() == 2);
@@ -307,11 +309,14 @@ TEST_CASE("saved topics may use the room that is kept for monitored topics") {
   constexpr int kTopics = 100;
   auto small = options();
   small.memory = budget_for(kTopics, kTopicWithLeak);
-  inventory::Inventory inventory(small);
+  testing::Inventory inventory(small);
   for (int i = 0; i < kTopics + 1; ++i) {
-    inventory.restore_topic(
+    add_saved_topic(
+        inventory.table,
         {.name = kOrders + std::to_string(i), .seen_ms = kStart, .cursors = {"gone"}, .cursors_with_finding = 1});
   }
+  inventory.restore_topics();
+  REQUIRE(inventory.table.unmonitored().empty());
   inventory.begin_poll(kStart + kMinute);
   CHECK(testing::end_poll(inventory)->untracked.subscriptions == 0);
 }
@@ -319,7 +324,7 @@ TEST_CASE("saved topics may use the room that is kept for monitored topics") {
 TEST_CASE("a list of tenants is rejected if the memory limit cannot hold that many tenants") {
   auto small = options();
   small.memory = budget_for(/*topics=*/5, {});
-  inventory::Inventory inventory(small);
+  testing::Inventory inventory(small);
   inventory.begin_poll(kStart);
   const auto ingest = [&](int tenants) {
     std::string list = R"(["acme")";
@@ -333,7 +338,7 @@ TEST_CASE("a list of tenants is rejected if the memory limit cannot hold that ma
 }
 
 TEST_CASE("topics keep their state when a broker stats request fails") {
-  inventory::Inventory inventory(options());
+  testing::Inventory inventory(options());
   inventory.begin_poll(kStart);
   feed_broker_stats(inventory, kStart, broker_stats_of({{kOrders, {{.name = "gone", .backlog = 40, .consumers = 0}}}}));
   inventory.end_poll();
@@ -351,7 +356,7 @@ TEST_CASE("topics keep their state when a broker stats request fails") {
 TEST_CASE("a tenant admin keeps the stats of a loaded topic when only its metadata is read again") {
   auto tenant_admin = options();
   tenant_admin.filter.ns = "acme/shop";
-  inventory::Inventory inventory(tenant_admin);
+  testing::Inventory inventory(tenant_admin);
   const auto feed = [&](TimeMs now, const std::string& path, const std::string& body) {
     REQUIRE(inventory.ingest(from_broker(now, path, body)).has_value());
   };
@@ -373,7 +378,7 @@ TEST_CASE("a topic with a slash in its name gets the policies of its three-part 
   const std::string ns = "acme/shop/eu";
   auto filtered = options();
   filtered.filter.ns = GENERATE("", "acme/shop", "acme/shop/eu");
-  inventory::Inventory inventory(filtered);
+  testing::Inventory inventory(filtered);
   const auto feed = [&](const std::string& path, const std::string& body, int status = 200) {
     REQUIRE(inventory.ingest(from_broker(kStart, path, body, status)).has_value());
   };
@@ -401,6 +406,66 @@ TEST_CASE("a topic with a slash in its name gets the policies of its three-part 
   REQUIRE(view != nullptr);
   CHECK(view->ns == ns);
   CHECK(model::effective_ttl_seconds(*snapshot, *view).value == ttl);
+}
+
+namespace {
+
+const std::string kScalable = "topic://acme/shop/events";
+
+// A topic cache with a record for the scalable topic kScalable, and one for the classic topic kOrders.
+struct CacheWithScalableTopic {
+  inventory::Options configured = options();
+  inventory::Topology topology{configured};
+  history::TopicTable table;
+  inventory::TopicCache cache{configured, topology, table};
+  const std::vector<std::string_view> scalable_names{std::string_view(kScalable)};
+
+  CacheWithScalableTopic() {
+    cache.begin_poll(kStart);
+    REQUIRE(cache.find_or_add_topic(kOrders) != nullptr);
+    REQUIRE(cache.set_scalable_topics(scalable_names).size() == 1);
+  }
+};
+
+}  // namespace
+
+TEST_CASE("a scalable topic has a record that find() and evict() ignore") {
+  CacheWithScalableTopic fixture;
+  const history::TopicRecord* record = fixture.table.find(kScalable);
+  REQUIRE(record != nullptr);
+  CHECK(fixture.cache.find(kScalable) == nullptr);
+  CHECK(fixture.cache.find_or_add_topic(kScalable) == nullptr);
+  CHECK(fixture.cache.entries().size() == 1);
+
+  fixture.cache.mark_unreported_as_unloaded();
+  CHECK(fixture.cache.find(kOrders)->missing_since_ms.has_value());
+  CHECK_FALSE(record->missing_since_ms.has_value());
+
+  fixture.configured.filter.tenant = "another";
+  REQUIRE_FALSE(fixture.configured.filter.matches_topic(kScalable));
+  fixture.cache.on_selection_changed();
+  fixture.cache.evict(/*metadata_read_ms=*/kStart);
+  CHECK(fixture.table.find(kOrders) == nullptr);
+  CHECK(fixture.table.find(kScalable) == record);
+}
+
+TEST_CASE("a scalable topic keeps its history when it disappears and returns") {
+  CacheWithScalableTopic fixture;
+  history::Topic topic;
+  topic.topic_level.seen_ms = kStart;
+  topic.cursors.emplace_back("sub", history::CursorHistory{});
+  const history::PackedHistory packed(topic);
+  fixture.table.find(kScalable)->history = packed;
+
+  CHECK(fixture.cache.set_scalable_topics({}).empty());
+  CHECK(fixture.table.find(kScalable) == nullptr);
+  CHECK(fixture.table.find(kOrders) != nullptr);
+
+  const auto records = fixture.cache.set_scalable_topics(fixture.scalable_names);
+  REQUIRE(records.size() == 1);
+  CHECK(records[0]->name == kScalable);
+  CHECK(records[0]->history.seen_ms() == kStart);
+  CHECK(records[0]->history.has_same_content(packed));
 }
 
 }  // namespace topic_cache_test

@@ -30,10 +30,10 @@ results::Topic idle_topic(const std::string& name, TimeMs now) {
   return topic;
 }
 
-// Adds the result of idle_topic(), as an evaluation in the poll at `now` does.
-void add_idle_topic(results::Builder& builder, const std::string& name, TimeMs now) {
+// Adds the result of idle_topic(), as an evaluation in the poll at `now` does. Returns a copy of its row.
+results::TopicRow add_idle_topic(results::Builder& builder, const std::string& name, TimeMs now) {
   results::Topic topic = idle_topic(name, now);
-  builder.add(topic, model::TopicView{});
+  return builder.add(topic, model::TopicView{});
 }
 
 }  // namespace
@@ -42,23 +42,18 @@ void add_idle_topic(results::Builder& builder, const std::string& name, TimeMs n
 TEST_CASE("the ages of a kept idle topic advance, and it stays valid after the previous evaluation is freed") {
   auto previous = std::make_unique<results::Evaluation>();
   previous->at_ms = kNow;
-  results::Builder first(*previous, /*previous=*/nullptr, /*topics=*/3);
-  for (const char* name : {"a", "c", "d"}) {
-    CHECK(first.start(topic_name(name)) == nullptr);
-    add_idle_topic(first, name, kNow);
-  }
+  results::Builder first(*previous, /*topics=*/3);
+  add_idle_topic(first, "a", kNow);
+  results::TopicRow kept_row = add_idle_topic(first, "c", kNow);
+  add_idle_topic(first, "d", kNow);
   std::move(first).finish({});
 
   constexpr TimeMs kLater = kNow + 1000;
   results::Evaluation evaluation;
   evaluation.at_ms = kLater;
-  results::Builder second(evaluation, previous.get(), /*topics=*/3);
-  CHECK(second.start(topic_name("b")) == nullptr);
+  results::Builder second(evaluation, /*topics=*/3);
   add_idle_topic(second, "b", kLater);
-  const results::TopicRow* kept_row = second.start(topic_name("c"));
-  REQUIRE(kept_row != nullptr);
-  second.add(*kept_row);
-  CHECK(second.start(topic_name("d")) != nullptr);
+  second.add(std::move(kept_row));
   add_idle_topic(second, "d", kLater);
   model::Snapshot snapshot;
   snapshot.namespaces["t/n"].untracked_topics = 2;

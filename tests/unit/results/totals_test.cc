@@ -13,7 +13,7 @@ using namespace tidemark;
 TEST_CASE("the cluster totals are the exact sums of many similar topics") {
   constexpr std::int64_t kTopics = 75;  // Most of them are too small for the list of the largest topics.
   results::Evaluation evaluation;
-  results::Builder builder(evaluation, /*previous=*/nullptr, kTopics);
+  results::Builder builder(evaluation, kTopics);
   std::int64_t all_bytes = 0;
   for (std::int64_t i = 0; i < kTopics; ++i) {
     const auto name = fmt::format("persistent://t/n/topic{:02}", i);
@@ -27,7 +27,6 @@ TEST_CASE("the cluster totals are the exact sums of many similar topics") {
     totals.published_bytes_per_second = 10;
     totals.stored[results::StorageCause::kRetention] = bytes;
     totals.extra_copies_bytes = 2 * bytes;
-    builder.start(name);
     builder.add(topic, model::TopicView{});
     all_bytes += bytes;
   }

@@ -18,6 +18,7 @@
 #include "state_file/state_file.h"
 #include "support/catch.h"
 #include "support/poll.h"
+#include "support/topic_list.h"
 #include "unit/history/random_topic.h"
 
 namespace tidemark::testing {

@@ -9,6 +9,7 @@
 #include "state_file/state_folder.h"
 #include "support/catch.h"
 #include "support/poll.h"
+#include "support/topic_list.h"
 #include "unit/state_file/state_files.h"
 
 namespace state_test {

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "inventory/inventory.h"
+#include "support/inventory.h"
 #include "unit/builders/cluster_builder.h"
 
 namespace silent_bookies_test {
@@ -84,7 +85,7 @@ struct Cluster {
     return found[0].cause == "unconfirmed" ? 'u' : 'C';
   }
 
-  inventory::Inventory inventory_{options()};
+  testing::Inventory inventory_{options()};
   PolledCluster evaluator_;
   TimeMs now_ = kStart;
   std::int64_t published_ = 0;

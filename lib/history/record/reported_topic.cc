@@ -1,4 +1,4 @@
-#include "inventory/topics/topic_cache_entry.h"
+#include "history/record/reported_topic.h"
 
 #include <algorithm>
 #include <cassert>
@@ -6,11 +6,10 @@
 #include <iterator>
 #include <utility>
 
-#include "inventory/schedule/schedule.h"
-#include "inventory/topics/name_lookup.h"
+#include "base/name_lookup.h"
 #include "model/names.h"
 
-namespace tidemark::inventory {
+namespace tidemark::history {
 namespace {
 
 // For this long after a subscription is deleted, a drop in the topic's size triggers an internalStats request, to see
@@ -123,14 +122,14 @@ void fill_open_ledger_size(std::vector<model::Ledger>& ledgers, const pulsar::In
 
 }  // namespace
 
-void TopicCacheEntry::count_topic_load(TimeMs before, TimeMs at) {
+void ReportedTopic::count_topic_load(TimeMs before, TimeMs at) {
   if (rare().load_counted_ms > before) return;
   ++epoch;
   mutable_rare().load_counted_ms = at;
 }
 
-void TopicCacheEntry::update_backlog_floors(const pulsar::BrokerStatsTopic* before, const pulsar::BrokerStatsTopic& now,
-                                            TimeMs at) {
+void ReportedTopic::update_backlog_floors(const pulsar::BrokerStatsTopic* before, const pulsar::BrokerStatsTopic& now,
+                                          TimeMs at) {
   const auto previous = backlog_floors.unpack();
   std::vector<BacklogFloor> floors;
   backlog_since_ms = std::nullopt;
@@ -149,8 +148,8 @@ void TopicCacheEntry::update_backlog_floors(const pulsar::BrokerStatsTopic* befo
   backlog_floors = floors;
 }
 
-bool TopicCacheEntry::ingest_broker_stats(pulsar::BrokerStatsTopic response, const std::string& broker, TimeMs at,
-                                          Duration age, std::string_view json) {
+bool ReportedTopic::ingest_broker_stats(pulsar::BrokerStatsTopic response, const std::string& broker, TimeMs at,
+                                        Duration age, std::string_view json) {
   bool inspect = false;
   sort_by_name(response.subscriptions);
   const auto is_listed = [&](const auto& cursor) { return find_named(response.subscriptions, cursor) != nullptr; };
@@ -184,7 +183,7 @@ bool TopicCacheEntry::ingest_broker_stats(pulsar::BrokerStatsTopic response, con
     new_consumers = pulsar::decode_consumers(json);
   update_backlog_floors(before, response, at);
   broker_stats_reason = inspection_reason(response);
-  unacknowledged_span_seconds = static_cast<float>(inventory::unacknowledged_span_seconds(response));
+  unacknowledged_span_seconds = static_cast<float>(history::unacknowledged_span_seconds(response));
   backlog_bytes = std::max<std::int64_t>(0, response.backlog_bytes);
   storage_bytes = std::max<std::int64_t>(0, response.storage_bytes);
   messages_in = response.messages_in;
@@ -197,7 +196,7 @@ bool TopicCacheEntry::ingest_broker_stats(pulsar::BrokerStatsTopic response, con
   return inspect;
 }
 
-void TopicCacheEntry::confirm_broker_stats(const std::string& broker, TimeMs at) {
+void ReportedTopic::confirm_broker_stats(const std::string& broker, TimeMs at) {
   if (rare_) rare_->not_found_since_ms = rare_->not_found_ms = 0;
   missing_since_ms = std::nullopt;
   broker_stats.at_ms = at;
@@ -207,7 +206,7 @@ void TopicCacheEntry::confirm_broker_stats(const std::string& broker, TimeMs at)
   changed = true;
 }
 
-void TopicCacheEntry::schedule_info_for_new_subscriptions(Duration clock_offset) {
+void ReportedTopic::schedule_info_for_new_subscriptions(Duration clock_offset) {
   // A cursor that was opened after internal-info was read may belong to a re-created subscription, which must not
   // inherit the old subscription's age. Compare the two times with this margin, because `clock_offset` is inexact.
   constexpr Duration kClockMargin = std::chrono::minutes{2};
@@ -224,14 +223,14 @@ void TopicCacheEntry::schedule_info_for_new_subscriptions(Duration clock_offset)
   }
 }
 
-void TopicCacheEntry::mark_loaded(const std::string& broker, TimeMs at) {
+void ReportedTopic::mark_loaded(const std::string& broker, TimeMs at) {
   mutable_rare().seen_loaded_ms = at;
   if (owner != broker) owner = broker;
   changed = true;
   missing_since_ms = std::nullopt;
 }
 
-void TopicCacheEntry::ingest_stats(pulsar::TopicStats response, TimeMs at) {
+void ReportedTopic::ingest_stats(pulsar::TopicStats response, TimeMs at) {
   sort_by_name(response.subscriptions);
   const auto before = stats.response.unpack();
   if (stats.response && (response.bytes_in < before.bytes_in || response.messages_in < before.messages_in)) {
@@ -246,7 +245,7 @@ void TopicCacheEntry::ingest_stats(pulsar::TopicStats response, TimeMs at) {
   changed = true;
 }
 
-void TopicCacheEntry::ingest_internal_stats(pulsar::InternalStats response, TimeMs at) {
+void ReportedTopic::ingest_internal_stats(pulsar::InternalStats response, TimeMs at) {
   std::ranges::sort(response.ledgers, {}, &model::Ledger::id);
   sort_by_name(response.cursors);
   const auto before = internal.response.unpack();
@@ -270,7 +269,7 @@ void TopicCacheEntry::ingest_internal_stats(pulsar::InternalStats response, Time
   changed = true;
 }
 
-void TopicCacheEntry::ingest_info(pulsar::InternalInfo response, TimeMs at) {
+void ReportedTopic::ingest_info(pulsar::InternalInfo response, TimeMs at) {
   std::ranges::sort(response.ledgers, {}, &model::Ledger::id);
   sort_by_name(response.cursors);
   if (!response.shadow_source.empty() || has_replicated_cursor(response.cursors)) may_need_protection = true;
@@ -281,7 +280,7 @@ void TopicCacheEntry::ingest_info(pulsar::InternalInfo response, TimeMs at) {
   changed = true;
 }
 
-void TopicResponses::unpack(const TopicCacheEntry& entry) {
+void TopicResponses::unpack(const ReportedTopic& entry) {
   broker_stats = entry.broker_stats.response.unpack(broker_stats_);
   stats = entry.stats.response.unpack(stats_);
   internal = entry.internal.response.unpack(internal_);
@@ -289,7 +288,7 @@ void TopicResponses::unpack(const TopicCacheEntry& entry) {
   restored = entry.restored.unpack(restored_);
 }
 
-model::Ledgers known_ledgers(const TopicCacheEntry& entry, const TopicResponses& responses, model::Loaded loaded) {
+model::Ledgers known_ledgers(const ReportedTopic& entry, const TopicResponses& responses, model::Loaded loaded) {
   const auto* info = responses.info;
   const auto* internal = responses.internal;
   // For an unloaded topic, take the ledgers from internal-info, unless internalStats is newer and may list more
@@ -325,4 +324,4 @@ model::Ledgers known_ledgers(const TopicCacheEntry& entry, const TopicResponses&
   return model::Ledgers(std::move(ledgers));
 }
 
-}  // namespace tidemark::inventory
+}  // namespace tidemark::history

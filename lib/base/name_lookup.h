@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <string_view>
 
-namespace tidemark::inventory {
+namespace tidemark {
 
 template <class List>
 void sort_by_name(List& list) {
@@ -21,4 +21,4 @@ const typename List::value_type* find_named(const List& list, std::string_view n
   return at != list.end() && at->name == name ? &*at : nullptr;
 }
 
-}  // namespace tidemark::inventory
+}  // namespace tidemark

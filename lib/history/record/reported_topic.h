@@ -12,7 +12,8 @@
 #include <vector>
 
 #include "base/time.h"
-#include "inventory/memory_budget.h"
+#include "history/record/inspection_signs.h"
+#include "history/record/topic_size.h"
 #include "model/compact/optional_int64.h"
 #include "model/compact/packed.h"
 #include "model/snapshot.h"
@@ -22,7 +23,7 @@
 #include "pulsar/internal_stats.h"
 #include "pulsar/topic_stats.h"
 
-namespace tidemark::inventory {
+namespace tidemark::history {
 
 // An 8-byte handle to a string that many topics repeat, such as a namespace or broker name. Equal strings are stored
 // once per process. Reading takes no lock.
@@ -33,14 +34,6 @@ template <class T>
 struct Cached {
   model::Packed<T> response;
   TimeMs at_ms = 0;
-};
-
-// Why a topic's stats and internalStats should be requested, in increasing order of urgency.
-enum class InspectionReason : std::uint8_t {
-  kNone,               // the topic looks healthy
-  kNoConsumer,         // a subscription has no consumers and no backlog
-  kUnconsumedBacklog,  // a subscription has a backlog but no consumers
-  kAnomaly             // acknowledgement holes, a stuck or inconsistent backlog, replication lag or unexplained storage
 };
 
 // Tracks when to request a topic's stats and internalStats, or its internal-info.
@@ -94,8 +87,8 @@ struct RestoredTopic {
   std::uint32_t cursors_with_finding = 0;
 };
 
-// The fields of a cache entry that are allocated on demand to save memory. A healthy topic needs them only after it is
-// unloaded, reloaded or moved.
+// The fields of a ReportedTopic that are allocated on demand to save memory. A healthy topic needs them only after it
+// is unloaded, reloaded or moved.
 struct RareTopicState {
   Schedule info_schedule;
   InternedName previous_owner;
@@ -116,9 +109,10 @@ struct RareTopicState {
   model::OptionalInt64 triggered_load_ms;  // broker time of the last topic load that Tidemark caused
 };
 
-// Everything that is cached about one topic. There can be millions of entries, so names are shared and responses are
-// stored in a compact encoding. The members that every poll reads come first, for CPU cache locality.
-struct TopicCacheEntry {
+// What the brokers reported about one topic, and when to ask them again. There can be millions of topics, so names are
+// shared and responses are stored in a compact encoding. The members that every poll reads come first, for CPU cache
+// locality.
+struct ReportedTopic {
   std::string name;
   InternedName ns;
   TopicSize size;  // what the topic is charged for; changed only by TopicCache
@@ -132,7 +126,7 @@ struct TopicCacheEntry {
   bool rewound = false;
   // Whether the topic is loaded according to its latest per-topic response. Used if there are no broker stats.
   pulsar::LoadHint load_hint = pulsar::LoadHint::kUnknown;
-  bool changed = true;                // the topic has changed since the last snapshot
+  bool changed = true;                // the topic has changed since its last evaluation
   bool has_delayed_messages = false;  // some subscription had delayed messages in the latest stats
   bool among_largest_topics = false;  // the topic holds a large share of the cluster's acknowledged data
   bool may_need_protection = false;   // a response suggests that cleanup must skip the topic
@@ -140,7 +134,7 @@ struct TopicCacheEntry {
 
   // Values derived from the latest broker stats, so that scheduling need not unpack them.
   InspectionReason broker_stats_reason = InspectionReason::kUnconsumedBacklog;
-  float unacknowledged_span_seconds = 0;  // see the function of this name in schedule.h
+  float unacknowledged_span_seconds = 0;  // see the function of this name in inspection_signs.h
   // Hash of the topic's JSON in the latest broker stats, to skip decoding it while it is unchanged.
   pulsar::Fingerprint fingerprint;
   std::int64_t backlog_bytes = 0;  // never negative
@@ -226,16 +220,16 @@ struct TopicCacheEntry {
   std::unique_ptr<RareTopicState> rare_;
 };
 
-// The unpacked responses of one cache entry. A pointer is null if the entry has no such response.
+// The unpacked responses of one topic. A pointer is null if the entry has no such response.
 class TopicResponses {
  public:
   TopicResponses() = default;
-  explicit TopicResponses(const TopicCacheEntry& entry) { unpack(entry); }
+  explicit TopicResponses(const ReportedTopic& entry) { unpack(entry); }
   TopicResponses(const TopicResponses&) = delete;
   TopicResponses& operator=(const TopicResponses&) = delete;
 
   // Unpacks all responses of `entry`, reusing the memory of the previous ones.
-  void unpack(const TopicCacheEntry& entry);
+  void unpack(const ReportedTopic& entry);
 
   const pulsar::BrokerStatsTopic* broker_stats = nullptr;
   const pulsar::TopicStats* stats = nullptr;
@@ -252,6 +246,6 @@ class TopicResponses {
 };
 
 // Determines a topic's ledgers from its newest cached responses, including the size of the last ledger if known.
-model::Ledgers known_ledgers(const TopicCacheEntry& entry, const TopicResponses& responses, model::Loaded loaded);
+model::Ledgers known_ledgers(const ReportedTopic& entry, const TopicResponses& responses, model::Loaded loaded);
 
-}  // namespace tidemark::inventory
+}  // namespace tidemark::history

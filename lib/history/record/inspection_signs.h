@@ -1,0 +1,30 @@
+#pragma once
+// The signs in a topic's broker stats that it needs an inspection. The functions are thread-safe.
+
+#include <cstdint>
+
+#include "pulsar/broker_stats.h"
+
+namespace tidemark::history {
+
+// Why a topic's stats and internalStats should be requested, in increasing order of urgency.
+enum class InspectionReason : std::uint8_t {
+  kNone,               // the topic looks healthy
+  kNoConsumer,         // a subscription has no consumers and no backlog
+  kUnconsumedBacklog,  // a subscription has a backlog but no consumers
+  kAnomaly             // acknowledgement holes, a stuck or inconsistent backlog, replication lag or unexplained storage
+};
+
+// Returns why the topic's stats and internalStats should be requested, judging only by its current broker stats.
+InspectionReason inspection_reason(const pulsar::BrokerStatsTopic& topic);
+
+// Returns how many seconds of the current traffic lie between a missing acknowledgment and the present. It covers the
+// acknowledgment holes of subscriptions with consumers, and backlog bytes that no subscription counts. On a healthy,
+// busy topic, messages in flight cause both, but only for seconds. Returns 0 if the topic has neither, and infinity if
+// it has no traffic.
+double unacknowledged_span_seconds(const pulsar::BrokerStatsTopic& topic);
+
+// Estimates how many messages follow the topic's slowest cursor. Returns 0 if the message size is unknown.
+double messages_after_slowest_cursor(const pulsar::BrokerStatsTopic& topic);
+
+}  // namespace tidemark::history

@@ -1,0 +1,22 @@
+#pragma once
+
+#include <utility>
+
+#include "history/record/topic_table.h"
+#include "inventory/inventory.h"
+
+namespace tidemark::testing {
+
+// A base class, so that the table is constructed before the inventory and destroyed after it.
+struct TopicTableOwner {
+  history::TopicTable table;
+};
+
+// An inventory with its own topic table. Do not pass its topics() to detect::evaluate(), which needs records in the
+// table of a history::History.
+class Inventory : public TopicTableOwner, public inventory::Inventory {
+ public:
+  explicit Inventory(inventory::Options configured) : inventory::Inventory(std::move(configured), table) {}
+};
+
+}  // namespace tidemark::testing

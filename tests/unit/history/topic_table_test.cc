@@ -1,0 +1,89 @@
+#include "history/record/topic_table.h"
+
+#include <algorithm>
+#include <random>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "support/catch.h"
+
+namespace topic_table_test {
+
+using tidemark::TimeMs;
+using tidemark::history::PackedHistory;
+using tidemark::history::TopicRecord;
+using tidemark::history::TopicTable;
+
+namespace {
+
+// Returns a history with one cursor.
+PackedHistory history_seen_at(TimeMs seen_ms) {
+  tidemark::history::Topic topic;
+  topic.topic_level.seen_ms = seen_ms;
+  topic.cursors.emplace_back("sub", tidemark::history::CursorHistory{});
+  return PackedHistory(topic);
+}
+
+}  // namespace
+
+TEST_CASE("TopicTable finds its topics while they are added and erased in any order") {
+  std::mt19937 random(1);
+  std::vector<std::string> names;
+  for (int i = 0; i < 50; ++i) names.push_back("persistent://acme/shop/topic-" + std::to_string(i));
+  TopicTable table;
+  std::set<std::string> present;
+  for (int poll = 0; poll < 100; ++poll) {
+    if (poll % 10 == 0) std::ranges::shuffle(names, random);
+    for (const auto& name : names) {
+      const auto* entry = table.find(name);
+      REQUIRE((entry != nullptr) == present.contains(name));
+      if (entry != nullptr) REQUIRE(entry->name == name);
+      if (entry == nullptr && random() % 2 == 0) present.insert(table.add(name).name);
+    }
+    table.erase_if([&](const auto& entry) { return random() % 10 == 0 && present.erase(entry.name) == 1; });
+    REQUIRE(table.sorted().size() == present.size());
+  }
+}
+
+TEST_CASE("a record that is erased and added again gets its history back, and nothing else") {
+  const PackedHistory packed = history_seen_at(1000);
+  TopicTable table;
+  TopicRecord& first = table.add("orders");
+  first.history = packed;
+  first.changed = false;
+  first.due_ms = 2000;
+  table.add("without-history");
+
+  table.erase_if([](const TopicRecord& /*record*/) { return true; });
+  CHECK(table.find("orders") == nullptr);
+  CHECK(table.find_history("orders") != nullptr);
+  CHECK(table.unmonitored().size() == 1);
+
+  const TopicRecord& second = table.add("orders");
+  CHECK(second.history.seen_ms() == 1000);
+  CHECK(second.history.has_same_content(packed));
+  CHECK(second.changed);
+  CHECK(second.due_ms == 0);
+  CHECK(table.unmonitored().empty());
+}
+
+TEST_CASE("for_each_history visits monitored and unmonitored topics in name order") {
+  TopicTable table;
+  table.add("f").history = history_seen_at(6);
+  table.add("b").history = history_seen_at(2);
+  table.add("d");  // has no history, so it is not visited
+  table.unmonitored().emplace("a", history_seen_at(1));
+  table.unmonitored().emplace("c", history_seen_at(3));
+  table.unmonitored().emplace("e", history_seen_at(5));
+  table.unmonitored().emplace("g", history_seen_at(7));
+
+  std::string visited;
+  table.for_each_history([&](std::string_view topic, PackedHistory& packed) {
+    visited.append(topic).append(std::to_string(packed.seen_ms()));
+  });
+  CHECK(visited == "a1b2c3e5f6g7");
+}
+
+}  // namespace topic_table_test
