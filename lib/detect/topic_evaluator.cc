@@ -208,8 +208,7 @@ void TopicEvaluator::update_history(const model::TopicView& topic, const history
   if (protections_.is_shadow(*topic_) || !build_trim_view(snapshot_, *topic_, unpacked.topic.topic_level, trim_))
     return;
   slowest_ = retention::find_slowest_cursors(trim_.topic);
-  // Broker-wide stats contain no cursor positions. Skip recording the old positions again, which would modify the
-  // history in every poll without adding information.
+  // Broker-wide stats contain no cursor positions, and the old ones add no information.
   if (has_only_broker_stats(snapshot_, *topic_)) return;
   const Duration two_checks{2000 * retention_check_seconds(snapshot_)};
   unpacked.topic.topic_level.oldest_needed_ledger.add({snapshot_.at_ms, slowest_->bound}, two_checks);
@@ -400,7 +399,7 @@ void TopicEvaluator::fill_bytes_freed_by_removals() {
 
 void TopicEvaluator::project_topic_growth(const EvaluatedTopic& evaluated) {
   result_.projection.reset();
-  result_.is_projected = needs_own_projection(evaluated, store_, result_.totals.topics, thresholds_);
+  result_.is_projected = needs_own_projection(evaluated, result_.totals.topics, thresholds_);
   if (!result_.is_projected) return;
   result_.projection = project_topic(evaluated, cursors_, store_, result_.totals.topics, thresholds_);
   growth_.add(result_, topic_->ns);

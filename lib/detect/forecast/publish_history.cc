@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "base/rounded.h"
-#include "detect/cursor/cursor_context.h"
 #include "detect/forecast/rates.h"
 #include "detect/rules/rule_state.h"
 #include "detect/storage/topic_storage.h"
@@ -25,20 +24,13 @@ void observe_published(const model::Snapshot& snapshot, const model::TopicView& 
   if (min_bytes == 0 || topic.bytes_in < 0 || topic.broker_stats_at_ms < snapshot.at_ms) return;
   const auto* sum = store.find(kSummedBytesIn.name(topic.name));
   const bool is_busy = sum != nullptr && sum->last_value() - sum->first().value >= min_bytes;
-  // Do not start recording a topic that is known only from broker-wide stats. Polls may skip evaluating such a topic
-  // (see IdleTopics), and that optimization must not change the recorded history.
-  if (!is_busy && (topic.total_bytes < min_bytes || has_only_broker_stats(snapshot, topic))) return;
+  if (!is_busy && topic.total_bytes < min_bytes) return;
   const auto* counter = store.find(kBytesIn.name(topic.name));
   const auto bytes_in = std::min(*topic.bytes_in, kMaxTopicBytes);
   const auto bytes =
       sum != nullptr && counter != nullptr ? sum->last_value() + counter_increase(counter->last_value(), bytes_in) : 0;
   if (store.add(kBytesIn.name(topic.name), snapshot.at_ms, bytes_in, Duration{1}, kLow))
     store.add(kSummedBytesIn.name(topic.name), snapshot.at_ms, bytes, window, kLow);
-}
-
-bool has_current_publish_sample(const history::TimeSeriesStore& store, std::string_view topic, TimeMs now) {
-  const auto* sum = store.find(kSummedBytesIn.name(topic));
-  return sum != nullptr && sum->last_ms() == now;
 }
 
 std::vector<history::Point> publish_history(const history::TimeSeriesStore& store, std::string_view topic,

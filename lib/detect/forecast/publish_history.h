@@ -17,9 +17,6 @@ namespace tidemark::detect {
 void observe_published(const model::Snapshot& snapshot, const model::TopicView& topic, std::int64_t capacity_bytes,
                        Duration window, history::TimeSeriesStore& store);
 
-// True if observe_published() recorded the topic in the poll at `now`. Thread-safe.
-bool has_current_publish_sample(const history::TimeSeriesStore& store, std::string_view topic, TimeMs now);
-
 // Returns the topic's cumulative published bytes up to `until_ms`. Only differences between points are meaningful. The
 // result is empty if the recorded samples do not cover `until_ms`. Thread-safe.
 std::vector<history::Point> publish_history(const history::TimeSeriesStore& store, std::string_view topic,

@@ -407,16 +407,12 @@ bool is_within_schedule(const results::Topic& topic, const CursorVerdict& cursor
   return may_be_between_job_runs(cursor, in_days(Duration{cursor.longest_pause_ms.value_or(0)}), now);
 }
 
-bool needs_own_projection(const EvaluatedTopic& c, const history::TimeSeriesStore& store,
-                          const results::TopicTotals& totals, const Thresholds& thresholds) {
+bool needs_own_projection(const EvaluatedTopic& c, const results::TopicTotals& totals, const Thresholds& thresholds) {
   if (totals.stored.total() == 0) return false;
   if (std::ranges::any_of(c.verdicts, backlog_may_grow)) return true;
   if (has_only_broker_stats(c.snapshot, c.topic)) {
     const bool is_recent = Duration{c.snapshot.at_ms - c.topic.internal_stats_at_ms} < daily_cycle_length(thresholds);
     if (!is_recent || totals.stored[results::StorageCause::kRetention] == 0) return false;
-    // Polls may skip evaluating a topic whose publish history is not recorded (see IdleTopics). Always forecast such a
-    // topic with its namespace, so that skipping does not change the result.
-    if (!has_current_publish_sample(store, c.topic.name, c.snapshot.at_ms)) return false;
   }
   const auto is_dated = [](const model::Ledger& ledger) { return ledger.closed_ms > 0; };
   return totals.stored[results::StorageCause::kUnknown] > 0 ||

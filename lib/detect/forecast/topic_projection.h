@@ -31,10 +31,9 @@ double current_published_bytes_per_day(const results::TopicTotals& totals, const
 bool is_within_schedule(const results::Topic& topic, const model::CursorVerdict& cursor, TimeMs now);
 
 // True if the topic must be forecast individually, because it has a growing backlog, recently read ledger close times,
-// or data that could not be read. project_namespace() covers all other topics. For a busy topic with retained data,
+// or data that could not be read. project_namespace() covers all other topics. For a topic with retained data,
 // close times count as recent for a day.
-bool needs_own_projection(const EvaluatedTopic& c, const history::TimeSeriesStore& store,
-                          const results::TopicTotals& totals, const Thresholds& thresholds);
+bool needs_own_projection(const EvaluatedTopic& c, const results::TopicTotals& totals, const Thresholds& thresholds);
 
 // Builds the model of one topic's future size. Returns nullopt if the topic has no publish rate, was not read, or is
 // being offloaded. `cursors` is in the order of `c.verdicts`.

@@ -73,8 +73,8 @@ class Simulation {
       findings += evaluation.findings.size();
       const auto has_fill_date = [](const results::DiskForecast& disk) { return disk.full_ms.has_value(); };
       if (std::ranges::any_of(evaluation.disks, has_fill_date)) ++polls_with_fill_date;
-      if (detect::has_current_publish_sample(twins_.compact.history.series(), kLeakingTopic, evaluation.at_ms))
-        ++polls_with_publish_sample;
+      const auto published = detect::publish_history(twins_.compact.history.series(), kLeakingTopic, evaluation.at_ms);
+      if (!published.empty()) ++polls_with_publish_sample;
     }
     // The comparison proves nothing unless all paths were taken often.
     CHECK(idle > static_cast<std::size_t>(polls) / 2);
