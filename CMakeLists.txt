@@ -1,4 +1,5 @@
-# Each folder in lib/ is a static library. docs/development/architecture.md describes the modules and their dependencies.
+# Each folder in lib/ is a module of one or more static libraries.
+# docs/development/architecture.md describes the modules and their dependencies.
 cmake_minimum_required(VERSION 3.25)
 project(tidemark VERSION 1.0.0 LANGUAGES CXX)
 
@@ -6,11 +7,11 @@ if(NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE Release CACHE STRING "Debug, Release, RelWithDebInfo or MinSizeRel" FORCE)
 endif()
 option(BUILD_TESTING "Build the tests (needs Catch2)" OFF)
-option(CMAKE_UNITY_BUILD "Compile each module as one unit" ON)
+option(CMAKE_UNITY_BUILD "Compile each library as one unit" ON)
 option(TIDEMARK_WERROR "Warnings are errors (CI)" OFF)
 option(TIDEMARK_FUZZ "Build the fuzz targets (clang only)" OFF)
 set(TIDEMARK_SANITIZE "" CACHE STRING "Sanitizers, e.g. address,undefined")
-set(TIDEMARK_EDITING "" CACHE STRING "Regular expression for the source files to compile outside their module's unit")
+set(TIDEMARK_EDITING "" CACHE STRING "Regular expression for the source files to compile outside their library's unit")
 set(TIDEMARK_ARCH "" CACHE STRING "Architecture of a static build; see cmake/static/toolchain.cmake")
 
 set(CMAKE_CXX_STANDARD 20)

@@ -41,8 +41,9 @@ function(tidemark_precompiled_header name)
 endfunction()
 
 # Sets up a target from the arguments that the functions below share:
-#   SRCS  source files; by default every .cc file in and below the current folder
-#   DEPS  Tidemark modules whose headers the target includes
+#   SRCS  source files; by default every .cc file in and below the current folder, except in a subfolder that
+#         has its own CMakeLists.txt
+#   DEPS  Tidemark libraries whose headers the target includes
 #   LIBS  third-party targets
 #   PCH   precompiled header in cmake/pch; by default "common"
 # A unity build compiles each target as one unit, so file-local names must be unique within a target.
@@ -50,6 +51,11 @@ function(tidemark_configure_target target)
   cmake_parse_arguments(ARG "" "PCH" "SRCS;DEPS;LIBS" PCH common ${ARGN})
   if(NOT ARG_SRCS)
     file(GLOB_RECURSE ARG_SRCS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *.cc)
+    file(GLOB nested_lists RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS */CMakeLists.txt)
+    foreach(nested_list IN LISTS nested_lists)
+      cmake_path(GET nested_list PARENT_PATH subfolder)
+      list(FILTER ARG_SRCS EXCLUDE REGEX "^${subfolder}/")
+    endforeach()
   endif()
   target_sources(${target} PRIVATE ${ARG_SRCS})
   set_target_properties(${target} PROPERTIES UNITY_BUILD_BATCH_SIZE 0)
@@ -64,11 +70,11 @@ function(tidemark_configure_target target)
   endif()
 endfunction()
 
-# tidemark_library(NAME ...) declares a module: the static library tidemark_NAME, included as "NAME/file.h".
+# tidemark_library(NAME ...) declares the static library tidemark_NAME, where NAME is the name of the current folder.
+# The header lib/PATH.h is included as "PATH.h".
 function(tidemark_library name)
   add_library(tidemark_${name} STATIC)
-  cmake_path(GET CMAKE_CURRENT_SOURCE_DIR PARENT_PATH parent)
-  target_include_directories(tidemark_${name} PUBLIC ${parent})
+  target_include_directories(tidemark_${name} PUBLIC ${PROJECT_SOURCE_DIR}/lib)
   tidemark_configure_target(tidemark_${name} ${ARGN})
 endfunction()
 

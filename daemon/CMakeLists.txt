@@ -2,6 +2,7 @@
 file(GLOB_RECURSE sources RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *.cc)
 list(REMOVE_ITEM sources main.cc cleanup_tool/main.cc)
 tidemark_library(daemon PCH asio SRCS ${sources} DEPS advice cleanup collect detect recording report prometheus_reader settings sim state_file LIBS CLI11::CLI11)
+target_include_directories(tidemark_daemon PUBLIC ${PROJECT_SOURCE_DIR})
 target_compile_definitions(tidemark_daemon PUBLIC TIDEMARK_VERSION="${PROJECT_VERSION}")
 
 file(GLOB ui_files CONFIGURE_DEPENDS web/ui/[a-z]*[a-z])

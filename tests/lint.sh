@@ -5,8 +5,8 @@
 #   format      clang-format
 #   shell       shellcheck
 #   python      pyflakes
-#   coroutines  clang-tidy's coroutine checks on the modules that define a coroutine
-#   tidy        all clang-tidy checks on lib/ and daemon/, one module at a time
+#   coroutines  clang-tidy's coroutine checks on the libraries that define a coroutine
+#   tidy        all clang-tidy checks on lib/ and daemon/, one library at a time
 #   tidy-files  the same, one file at a time; also finds unused using-declarations and missing includes
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit 1
@@ -21,9 +21,9 @@ prepare_tidy() {
   cmake --preset tidy -B "$@" >/dev/null </dev/null && ninja --quiet -C "$1" tidemark_state_schema_sources </dev/null
 }
 
-# tidy_modules CHECKS: checks the modules of the source files read from standard input. It uses the unity build's files,
-# so that the headers are parsed once per module instead of once per source file.
-tidy_modules() {
+# tidy_libraries CHECKS: checks the libraries of the source files read from standard input. It uses the unity build's files,
+# so that the headers are parsed once per library instead of once per source file.
+tidy_libraries() {
   local file
   prepare_tidy build/lint -DCMAKE_UNITY_BUILD=ON || return
   while read -r file; do
@@ -40,8 +40,8 @@ for check in "$@"; do
     format) git ls-files '*.cc' '*.h' | in_batches 40 clang-format-19 --dry-run -Werror ;;
     shell) git ls-files '*.sh' .ci 'deploy/release/deb/p*' | in_batches 40 shellcheck --external-sources ;;
     python) git ls-files '*.py' | in_batches 40 pyflakes3 ;;
-    coroutines) git grep -lwE 'co_(await|return)' "${sources[@]}" | tidy_modules '-*,*coroutine*' ;;
-    tidy) git ls-files "${sources[@]}" | tidy_modules -bugprone-suspicious-include ;; # a unity file includes .cc files
+    coroutines) git grep -lwE 'co_(await|return)' "${sources[@]}" | tidy_libraries '-*,*coroutine*' ;;
+    tidy) git ls-files "${sources[@]}" | tidy_libraries -bugprone-suspicious-include ;; # a unity file includes .cc files
     tidy-files) prepare_tidy build/tidy && git ls-files "${sources[@]}" | clang_tidy -p build/tidy ;;
     *) echo "Unknown check '$check'. Use format, shell, python, coroutines, tidy or tidy-files." >&2 && exit 2 ;;
   esac || failed=1

@@ -1,4 +1,5 @@
 """Checks the dependency rules of docs/development/architecture.md against the includes and CMake files in lib/ and daemon/."""
+import collections
 import pathlib
 import re
 
@@ -6,7 +7,11 @@ import pytest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 
-# A module may depend only on modules in earlier layers.
+# Each folder in lib/ is a module. It is one library, and each of its subfolders with a CMakeLists.txt is another.
+LIBRARY_FOLDERS = [path.parent for path in sorted((ROOT / "lib").rglob("CMakeLists.txt")) if "tidemark_library(" in path.read_text()]
+FOLDER_OF = {folder.name: folder for folder in [*LIBRARY_FOLDERS, ROOT / "daemon"]}
+
+# A library may depend only on libraries in earlier layers.
 LAYERS = [
     {"base"},
     {"async", "formats"},
@@ -20,20 +25,20 @@ LAYERS = [
     {"report"},
     {"daemon"},
 ]
-LAYER_OF = {module: layer for layer, modules in enumerate(LAYERS) for module in modules}
+LAYER_OF = {library: layer for layer, libraries in enumerate(LAYERS) for library in libraries}
 ALL = set(LAYER_OF)
 
-# Only these modules and files may use Asio and coroutines.
+# Only these libraries and files may use Asio and coroutines.
 NETWORK = {"async", "http", "collect", "prometheus_reader", "daemon"}
 NETWORK_FILES = ("lib/sim/http_", "lib/cleanup/admin_api.")
-RESTRICTED_MODULES = {
+RESTRICTED_LIBRARIES = {
     "async": NETWORK | {"sim", "cleanup"},
     "http": NETWORK,
     "sim": {"daemon"},
     "detect": {"cleanup", "advice", "report", "daemon"},
 }
 
-# Header prefix -> the modules that may include it.
+# Header prefix -> the libraries that may include it.
 HEADERS = {
     "boost/system/": ALL,
     "fmt/": ALL,
@@ -73,8 +78,26 @@ INCLUDE = re.compile(r'^\s*#\s*include\s*([<"])([^>"]+)', re.M)
 COMMENT_OR_STRING = re.compile(r'//[^\n]*|/\*.*?\*/|R"\(.*?\)"|"(?:\\.|[^"\\\n])*"', re.S)
 
 
-def may_use(module, used):
-    return used in ALL and LAYER_OF[used] < LAYER_OF[module] and module in RESTRICTED_MODULES.get(used, ALL)
+def library_of(path):
+    """Returns the library that a file belongs to. `path` is written as in an #include."""
+    first, second, *_ = path.split("/")
+    return second if FOLDER_OF.get(second) == ROOT / "lib" / first / second else first
+
+
+def sources_by_library():
+    found = collections.defaultdict(dict)
+    for path in [*(ROOT / "lib").rglob("*"), *(ROOT / "daemon").rglob("*")]:
+        if path.suffix in (".h", ".cc"):
+            name = str(path.relative_to(ROOT))
+            found[library_of(name.removeprefix("lib/"))][name] = path.read_text()
+    return found
+
+
+SOURCES_OF = sources_by_library()
+
+
+def may_use(library, used):
+    return used in ALL and LAYER_OF[used] < LAYER_OF[library] and library in RESTRICTED_LIBRARIES.get(used, ALL)
 
 
 def declared_dependencies(cmake):
@@ -83,41 +106,39 @@ def declared_dependencies(cmake):
     return set(" ".join(re.findall(r"DEPS([a-z_\s]+)", cmake)).split()) | (set(linked) & ALL)
 
 
-def source_violations(module, declared, path, text):
-    uses_network = module in NETWORK or path.startswith(NETWORK_FILES)
+def source_violations(library, declared, path, text):
+    uses_network = library in NETWORK or path.startswith(NETWORK_FILES)
     for quote, header in INCLUDE.findall(text):
-        used = header.split("/")[0]
         if quote == "<":
             unlisted = set() if "/" in header else ALL  # standard headers have no folder
             users = next((users for prefix, users in HEADERS.items() if header.startswith(prefix)), unlisted)
-            if not (uses_network if users is NETWORK else module in users):
-                yield f"{path}: {module} may not include <{header}>"
-        elif "/" in header and used != module:
-            if not may_use(module, used):
-                yield f"{path}: {module} may not include {header}"
-            elif used not in declared and module != "daemon":
+            if not (uses_network if users is NETWORK else library in users):
+                yield f"{path}: {library} may not include <{header}>"
+        elif "/" in header and (used := library_of(header)) != library:
+            if not may_use(library, used):
+                yield f"{path}: {library} may not include {header}"
+            elif used not in declared and library != "daemon":
                 yield f"{path}: add {used} to DEPS"
     if not uses_network and re.search(r"\bco_(await|return|yield)\b", COMMENT_OR_STRING.sub("", text)):
-        yield f"{path}: {module} may not use coroutines"
+        yield f"{path}: {library} may not use coroutines"
 
 
-def violations(module, cmake, sources):
-    """Returns the rules that a module breaks. `sources` maps each path to its contents."""
-    if module not in ALL:
-        return [f"add {module} to LAYERS"]
+def violations(library, cmake, sources):
+    """Returns the rules that a library breaks. `sources` maps each path to its contents."""
+    if library not in ALL:
+        return [f"add {library} to LAYERS"]
     declared = declared_dependencies(cmake)
-    found = [f"{module} may not link {used}" for used in declared - {module} if not may_use(module, used)]
-    return found + [line for path, text in sources.items() for line in source_violations(module, declared, path, text)]
+    found = [f"{library} may not link {used}" for used in declared - {library} if not may_use(library, used)]
+    return found + [line for path, text in sources.items() for line in source_violations(library, declared, path, text)]
 
 
-@pytest.mark.parametrize("folder", [*sorted(p for p in (ROOT / "lib").iterdir() if p.is_dir()), ROOT / "daemon"], ids=lambda p: p.name)
-def test_module_follows_the_dependency_rules(folder):
-    sources = {str(path.relative_to(ROOT)): path.read_text() for path in folder.rglob("*") if path.suffix in (".h", ".cc")}
-    assert sources
-    assert violations(folder.name, (folder / "CMakeLists.txt").read_text(), sources) == []
+@pytest.mark.parametrize("library", sorted({*SOURCES_OF, *ALL}))
+def test_library_follows_the_dependency_rules(library):
+    assert library in SOURCES_OF
+    assert violations(library, (FOLDER_OF[library] / "CMakeLists.txt").read_text(), SOURCES_OF[library]) == []
 
 
-@pytest.mark.parametrize("module, cmake, source, expected", [
+@pytest.mark.parametrize("library, cmake, source, expected", [
     ("base", "", '#include "model/m.h"', "may not include model"),
     ("model", "", '#include "http/c.h"', "may not include http"),
     ("detect", "", '#include "sim/world.h"', "may not include sim"),
@@ -135,14 +156,14 @@ def test_module_follows_the_dependency_rules(folder):
     ("model", "tidemark_library(model)", '#include "base/a.h"', "add base to DEPS"),
     ("unlisted", "", "", "add unlisted to LAYERS"),
 ])
-def test_dependency_check_reports_a_module_that_breaks_a_rule(module, cmake, source, expected):
-    [violation] = violations(module, cmake, {"file.cc": source})
+def test_dependency_check_reports_a_library_that_breaks_a_rule(library, cmake, source, expected):
+    [violation] = violations(library, cmake, {"file.cc": source})
     assert expected in violation
 
 
 def test_no_output_uses_the_topic_row_type():
-    sources = [path for folder in ("lib", "daemon") for path in (ROOT / folder).rglob("*.[ch]*")]
-    assert {path.relative_to(ROOT).parts[1] for path in sources if "TopicRow" in path.read_text()} == {"results", "history"}
+    users = {library for library, sources in SOURCES_OF.items() if "TopicRow" in "".join(sources.values())}
+    assert users == {"results", "history"}
 
 
 def test_the_metrics_do_not_depend_on_other_outputs():
