@@ -6,9 +6,9 @@
 #include <chrono>
 #include <utility>
 
+#include "base/formats/text/escape.h"
 #include "base/units.h"
 #include "cleanup/compaction_guards.h"
-#include "formats/text/escape.h"
 
 namespace tidemark::daemon {
 namespace {

@@ -7,11 +7,11 @@
 #include <functional>
 #include <set>
 
+#include "base/formats/text/display_text.h"
+#include "base/formats/text/escape.h"
 #include "base/rounded.h"
 #include "base/units.h"
 #include "detect/rules/bookie/outage.h"
-#include "formats/text/display_text.h"
-#include "formats/text/escape.h"
 #include "inventory/topology.h"
 #include "pulsar/cluster_responses.h"
 

@@ -17,6 +17,8 @@
 #include <thread>
 #include <utility>
 
+#include "base/formats/text/display_text.h"
+#include "base/formats/text/escape.h"
 #include "base/units.h"
 #include "cleanup/apply/executor.h"
 #include "cleanup/risks.h"
@@ -29,8 +31,6 @@
 #include "daemon/cli/admin_session.h"
 #include "daemon/monitor/from_settings.h"
 #include "daemon/parser/command_line.h"
-#include "formats/text/display_text.h"
-#include "formats/text/escape.h"
 #include "state_file/state_folder.h"
 
 namespace tidemark::daemon {

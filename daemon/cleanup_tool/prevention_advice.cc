@@ -6,10 +6,10 @@
 #include <iostream>
 #include <map>
 
+#include "base/formats/text/escape.h"
 #include "cleanup/expiration_advice.h"
 #include "daemon/cli/single_scan.h"
 #include "daemon/monitor/from_settings.h"
-#include "formats/text/escape.h"
 
 namespace tidemark::daemon {
 namespace {

@@ -11,6 +11,7 @@
 #include <set>
 #include <sstream>
 
+#include "base/formats/text/escape.h"
 #include "base/text.h"
 #include "base/units.h"
 #include "cleanup/plan_groups.h"
@@ -19,7 +20,6 @@
 #include "daemon/cli/output.h"
 #include "detect/forecast/disks.h"
 #include "detect/naming/name_glob.h"
-#include "formats/text/escape.h"
 #include "report/text/table_layout.h"
 #include "settings/selector.h"
 

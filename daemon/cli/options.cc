@@ -5,11 +5,11 @@
 #include <iostream>
 #include <utility>
 
+#include "base/formats/text/escape.h"
 #include "base/log.h"
 #include "base/small_file.h"
 #include "base/url.h"
 #include "daemon/monitor/from_settings.h"
-#include "formats/text/escape.h"
 #include "model/names.h"
 #include "report/text/display_text.h"
 #include "settings/client_conf.h"

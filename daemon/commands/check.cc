@@ -11,6 +11,7 @@
 #include <optional>
 #include <vector>
 
+#include "base/formats/text/escape.h"
 #include "base/lookup.h"
 #include "base/units.h"
 #include "daemon/cli/options.h"
@@ -20,7 +21,6 @@
 #include "daemon/monitor/access_text.h"
 #include "daemon/monitor/cluster_monitor.h"
 #include "daemon/server/web_config_watcher.h"
-#include "formats/text/escape.h"
 #include "report/text/display_text.h"
 
 namespace tidemark::daemon {

@@ -7,10 +7,10 @@
 #include <utility>
 #include <vector>
 
+#include "base/formats/text/escape.h"
 #include "base/log.h"
 #include "base/units.h"
 #include "daemon/monitor/access_text.h"
-#include "formats/text/escape.h"
 
 namespace tidemark::daemon {
 

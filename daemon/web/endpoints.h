@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "advice/advice.h"
+#include "base/formats/json/json_writer.h"
 #include "daemon/monitor/cluster_monitor.h"
 #include "daemon/web/query.h"
-#include "formats/json/json_writer.h"
 #include "http/server/server.h"
 
 namespace tidemark::daemon {

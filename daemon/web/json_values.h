@@ -3,7 +3,7 @@
 
 #include <optional>
 
-#include "formats/json/json_writer.h"
+#include "base/formats/json/json_writer.h"
 #include "model/consumer_identity.h"
 #include "report/text/json.h"
 #include "results/groups.h"

@@ -7,10 +7,10 @@
 #include <string>
 #include <vector>
 
+#include "base/formats/text/gzip.h"
 #include "base/thread_checker.h"
 #include "base/time.h"
 #include "daemon/monitor/cluster_monitor.h"
-#include "formats/text/gzip.h"
 #include "report/metrics/cluster_metrics.h"
 
 namespace tidemark::daemon {

@@ -10,10 +10,10 @@
 #include <string>
 #include <utility>
 
+#include "base/formats/json/json_writer.h"
 #include "base/url.h"
 #include "daemon/web/endpoints.h"
 #include "daemon/web/ui_files.h"
-#include "formats/json/json_writer.h"
 
 namespace tidemark::daemon::web {
 namespace {

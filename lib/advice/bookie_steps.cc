@@ -7,10 +7,10 @@
 #include <ranges>
 
 #include "advice/disk_space.h"
+#include "base/formats/text/display_text.h"
+#include "base/formats/text/escape.h"
 #include "detect/compaction/compaction_safety.h"
 #include "detect/rules/bookie/garbage.h"
-#include "formats/text/display_text.h"
-#include "formats/text/escape.h"
 
 namespace tidemark::advice {
 namespace {

@@ -6,8 +6,8 @@
 #include <initializer_list>
 #include <ranges>
 
-#include "formats/text/display_text.h"
-#include "formats/text/escape.h"
+#include "base/formats/text/display_text.h"
+#include "base/formats/text/escape.h"
 #include "model/names.h"
 
 namespace tidemark::advice {

@@ -9,10 +9,10 @@
 #include <set>
 
 #include "advice/dispatch.h"
+#include "base/formats/text/display_text.h"
+#include "base/formats/text/escape.h"
 #include "base/units.h"
 #include "detect/naming/name_glob.h"
-#include "formats/text/display_text.h"
-#include "formats/text/escape.h"
 #include "model/consumer_identity.h"
 
 namespace tidemark::advice {

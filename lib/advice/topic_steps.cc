@@ -4,10 +4,10 @@
 
 #include <algorithm>
 
+#include "base/formats/text/display_text.h"
+#include "base/formats/text/escape.h"
 #include "base/units.h"
 #include "detect/forecast/topic_projection.h"
-#include "formats/text/display_text.h"
-#include "formats/text/escape.h"
 #include "model/policies.h"
 
 namespace tidemark::advice {

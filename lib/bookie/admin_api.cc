@@ -4,9 +4,9 @@
 #include <chrono>
 #include <utility>
 
+#include "base/formats/json/sax_reader.h"
+#include "base/formats/json/shape.h"
 #include "base/text.h"
-#include "formats/json/sax_reader.h"
-#include "formats/json/shape.h"
 
 namespace tidemark::bookie {
 namespace {

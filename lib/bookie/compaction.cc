@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "formats/json/shape.h"
+#include "base/formats/json/shape.h"
 
 namespace tidemark::bookie {
 namespace {

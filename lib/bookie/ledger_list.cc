@@ -5,11 +5,11 @@
 #include <string>
 #include <utility>
 
+#include "base/formats/json/member_splitter.h"
+#include "base/formats/json/shape.h"
+#include "base/formats/text/base64.h"
 #include "base/text.h"
 #include "base/url.h"
-#include "formats/json/member_splitter.h"
-#include "formats/json/shape.h"
-#include "formats/text/base64.h"
 #include "model/names.h"
 
 namespace tidemark::bookie {

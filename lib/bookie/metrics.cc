@@ -11,8 +11,8 @@
 #include <optional>
 #include <string>
 
+#include "base/formats/prometheus/metrics_reader.h"
 #include "base/rounded.h"
-#include "formats/prometheus/metrics_reader.h"
 
 namespace tidemark::bookie {
 namespace {

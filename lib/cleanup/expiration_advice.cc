@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "formats/text/display_text.h"
+#include "base/formats/text/display_text.h"
 #include "model/policies.h"
 
 namespace tidemark::cleanup {

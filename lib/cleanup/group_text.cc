@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/formats/text/display_text.h"
 #include "base/units.h"
-#include "formats/text/display_text.h"
 
 namespace tidemark::cleanup {
 

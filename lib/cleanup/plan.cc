@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/formats/text/display_text.h"
 #include "base/lookup.h"
 #include "base/units.h"
 #include "cleanup/plan_groups.h"
@@ -13,7 +14,6 @@
 #include "detect/forecast/disks.h"
 #include "detect/naming/name_glob.h"
 #include "detect/thresholds.h"
-#include "formats/text/display_text.h"
 #include "history/cursor/observation.h"
 #include "model/names.h"
 #include "model/policies.h"

@@ -8,14 +8,14 @@
 #include <span>
 #include <utility>
 
+#include "base/formats/text/escape.h"
+#include "base/formats/text/utf8.h"
 #include "base/text.h"
 #include "base/units.h"
 #include "cleanup/plan_formats.h"
 #include "cleanup/plan_groups.h"
 #include "cleanup/yaml_tree.h"
 #include "detect/naming/name_glob.h"
-#include "formats/text/escape.h"
-#include "formats/text/utf8.h"
 #include "model/names.h"
 #include "settings/string_checks.h"
 

@@ -6,13 +6,13 @@
 #include <string_view>
 #include <vector>
 
+#include "base/formats/json/json_writer.h"
+#include "base/formats/text/escape.h"
 #include "base/rounded.h"
 #include "base/units.h"
 #include "cleanup/plan_formats.h"
 #include "cleanup/plan_groups.h"
 #include "cleanup/risks.h"
-#include "formats/json/json_writer.h"
-#include "formats/text/escape.h"
 #include "model/names.h"
 #include "settings/value_types.h"
 

@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
+#include "base/formats/text/escape.h"
+#include "base/formats/text/utf8.h"
 #include "base/units.h"
-#include "formats/text/escape.h"
-#include "formats/text/utf8.h"
 #include "model/names.h"
 #include "model/policies.h"
 #include "model/snapshot.h"

@@ -9,9 +9,9 @@
 #include <tuple>
 #include <utility>
 
+#include "base/formats/json/json_writer.h"
+#include "base/formats/text/escape.h"
 #include "base/units.h"
-#include "formats/json/json_writer.h"
-#include "formats/text/escape.h"
 #include "model/policies.h"
 
 namespace tidemark::cleanup {

@@ -2,9 +2,9 @@
 
 #include <fmt/format.h>
 
+#include "base/formats/json/sax_reader.h"
 #include "base/syntax.h"
 #include "base/url.h"
-#include "formats/json/sax_reader.h"
 
 namespace tidemark::collect {
 namespace {

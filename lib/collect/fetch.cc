@@ -4,8 +4,8 @@
 #include <optional>
 #include <utility>
 
+#include "base/formats/text/escape.h"
 #include "collect/denial.h"
-#include "formats/text/escape.h"
 #include "pulsar/paths.h"
 
 namespace tidemark::collect {

@@ -12,9 +12,9 @@
 #include <utility>
 
 #include "async/spawn.h"
+#include "base/formats/text/escape.h"
 #include "base/lookup.h"
 #include "base/units.h"
-#include "formats/text/escape.h"
 #include "pulsar/broker_stats_reader.h"
 #include "pulsar/cluster_responses.h"
 #include "pulsar/internal_stats.h"

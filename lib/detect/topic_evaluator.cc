@@ -7,6 +7,7 @@
 #include <numeric>
 #include <utility>
 
+#include "base/formats/text/escape.h"
 #include "base/log.h"
 #include "base/rounded.h"
 #include "detect/cursor/verdict.h"
@@ -17,7 +18,6 @@
 #include "detect/rules/registry.h"
 #include "detect/storage/topic_storage.h"
 #include "detect/topic_totals.h"
-#include "formats/text/escape.h"
 #include "model/policies.h"
 #include "model/snapshot.h"
 #include "retention/reclaim.h"

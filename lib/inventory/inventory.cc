@@ -5,8 +5,8 @@
 #include <cassert>
 #include <functional>
 
+#include "base/formats/text/escape.h"
 #include "base/log.h"
-#include "formats/text/escape.h"
 #include "inventory/ledgers/ledger_audit.h"
 #include "inventory/snapshot_builder.h"
 #include "pulsar/broker_stats_reader.h"

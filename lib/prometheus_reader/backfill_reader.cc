@@ -8,8 +8,8 @@
 #include <span>
 #include <utility>
 
+#include "base/formats/text/escape.h"
 #include "base/units.h"
-#include "formats/text/escape.h"
 #include "prometheus_reader/trend_queries.h"
 
 namespace tidemark::prometheus_reader {

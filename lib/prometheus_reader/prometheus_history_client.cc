@@ -6,9 +6,9 @@
 #include <chrono>
 #include <utility>
 
+#include "base/formats/text/escape.h"
 #include "base/replace.h"
 #include "base/small_file.h"
-#include "formats/text/escape.h"
 #include "prometheus_reader/history_query.h"
 
 namespace tidemark::prometheus_reader {

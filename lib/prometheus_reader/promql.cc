@@ -8,11 +8,11 @@
 #include <ranges>
 #include <utility>
 
+#include "base/formats/json/sax_reader.h"
 #include "base/lookup.h"
 #include "base/replace.h"
 #include "base/rounded.h"
 #include "base/text.h"
-#include "formats/json/sax_reader.h"
 
 namespace tidemark::prometheus_reader {
 namespace {

@@ -9,11 +9,11 @@
 #include <string_view>
 #include <utility>
 
+#include "base/formats/text/escape.h"
 #include "base/lookup.h"
 #include "base/rounded.h"
 #include "base/units.h"
 #include "base/url.h"
-#include "formats/text/escape.h"
 
 namespace tidemark::prometheus_reader {
 namespace {

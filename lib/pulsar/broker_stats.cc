@@ -4,8 +4,8 @@
 #include <optional>
 #include <utility>
 
-#include "formats/json/sax_reader.h"
-#include "formats/json/shape.h"
+#include "base/formats/json/sax_reader.h"
+#include "base/formats/json/shape.h"
 #include "pulsar/fields.h"
 
 namespace tidemark::pulsar {

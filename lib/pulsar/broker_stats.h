@@ -9,9 +9,9 @@
 #include <string_view>
 #include <vector>
 
+#include "base/formats/json/member_splitter.h"
 #include "base/result.h"
 #include "base/time.h"
-#include "formats/json/member_splitter.h"
 #include "model/subscription_load.h"
 #include "pulsar/fingerprint.h"
 

@@ -10,8 +10,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/formats/json/member_splitter.h"
 #include "base/result.h"
-#include "formats/json/member_splitter.h"
 #include "pulsar/broker_stats.h"
 
 namespace tidemark::pulsar {

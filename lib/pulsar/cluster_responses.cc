@@ -4,11 +4,11 @@
 #include <optional>
 #include <string>
 
+#include "base/formats/json/sax_reader.h"
+#include "base/formats/json/shape.h"
 #include "base/syntax.h"
 #include "base/text.h"
 #include "base/tokens.h"
-#include "formats/json/sax_reader.h"
-#include "formats/json/shape.h"
 
 namespace tidemark::pulsar {
 namespace {

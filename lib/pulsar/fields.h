@@ -3,9 +3,9 @@
 
 #include <optional>
 
+#include "base/formats/json/shape.h"
 #include "base/time.h"
 #include "base/url.h"
-#include "formats/json/shape.h"
 #include "model/ledgers.h"
 #include "model/names.h"
 #include "model/position.h"

@@ -1,6 +1,6 @@
 // Streaming decoder for JSON arrays of names.
 
-#include "formats/json/sax_reader.h"
+#include "base/formats/json/sax_reader.h"
 #include "pulsar/cluster_responses.h"
 
 namespace tidemark::pulsar {

@@ -12,11 +12,11 @@
 #include <utility>
 #include <vector>
 
+#include "base/formats/json/json_writer.h"
+#include "base/formats/json/member_splitter.h"
+#include "base/formats/json/sax_reader.h"
+#include "base/formats/text/escape.h"
 #include "base/text.h"
-#include "formats/json/json_writer.h"
-#include "formats/json/member_splitter.h"
-#include "formats/json/sax_reader.h"
-#include "formats/text/escape.h"
 #include "pulsar/cluster_responses.h"
 #include "recording/scrub.h"
 

@@ -5,9 +5,9 @@
 #include <utility>
 #include <vector>
 
+#include "base/formats/json/json_writer.h"
+#include "base/formats/json/sax_reader.h"
 #include "bookie/admin_api.h"
-#include "formats/json/json_writer.h"
-#include "formats/json/sax_reader.h"
 #include "pulsar/cluster_responses.h"
 
 namespace tidemark::recording {

@@ -8,9 +8,9 @@
 #include <map>
 #include <sstream>
 
+#include "base/formats/json/sax_reader.h"
+#include "base/formats/text/base64.h"
 #include "base/url.h"
-#include "formats/json/sax_reader.h"
-#include "formats/text/base64.h"
 #include "settings/string_checks.h"
 
 namespace tidemark::settings {

@@ -6,9 +6,9 @@
 #include <cstdint>
 #include <vector>
 
+#include "base/formats/text/escape.h"
+#include "base/formats/text/utf8.h"
 #include "base/syntax.h"
-#include "formats/text/escape.h"
-#include "formats/text/utf8.h"
 #include "model/names.h"
 
 namespace tidemark::settings {

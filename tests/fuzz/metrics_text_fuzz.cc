@@ -1,8 +1,8 @@
 // Fuzzes the Prometheus text parser and the bookie metrics decoder.
 #include <algorithm>
 
+#include "base/formats/prometheus/metrics_reader.h"
 #include "bookie/metrics.h"
-#include "formats/prometheus/metrics_reader.h"
 #include "fuzz/fuzz.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

@@ -1,7 +1,7 @@
 // Checks that the JSON splitter's result does not depend on chunk boundaries. The first three input bytes select the
 // depth, resynchronization, item size limit and chunk sizes.
 #include "fuzz/fuzz.h"
-#include "unit/formats/split.h"
+#include "unit/base/formats/split.h"
 
 namespace formats = tidemark::formats;
 

@@ -3,7 +3,7 @@
 #include <string>
 #include <string_view>
 
-#include "formats/text/gzip.h"
+#include "base/formats/text/gzip.h"
 
 namespace tidemark::formats {
 

@@ -11,7 +11,7 @@
 #include <fstream>
 #include <system_error>
 
-#include "formats/json/shape.h"
+#include "base/formats/json/shape.h"
 
 namespace tidemark::cleanup {
 namespace {

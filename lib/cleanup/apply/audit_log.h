@@ -8,9 +8,9 @@
 #include <string>
 #include <string_view>
 
+#include "base/formats/json/json_writer.h"
 #include "base/result.h"
 #include "cleanup/plan.h"
-#include "formats/json/json_writer.h"
 
 namespace tidemark::cleanup {
 

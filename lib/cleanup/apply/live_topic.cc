@@ -7,8 +7,8 @@
 #include <thread>
 #include <utility>
 
+#include "base/formats/prometheus/metrics_reader.h"
 #include "base/rounded.h"
-#include "formats/prometheus/metrics_reader.h"
 #include "inventory/scalable/merge_segments.h"
 #include "inventory/topics/assemble.h"
 #include "model/names.h"

@@ -14,11 +14,11 @@
 #include <sstream>
 #include <utility>
 
+#include "base/formats/text/escape.h"
 #include "base/log.h"
 #include "base/syntax.h"
 #include "base/text.h"
 #include "base/units.h"
-#include "formats/text/escape.h"
 #include "http/client/connection.h"
 #include "http/client/connection_pool.h"
 #include "http/client/echo_guard.h"

@@ -5,9 +5,9 @@
 #include <system_error>
 #include <utility>
 
+#include "base/formats/text/base64.h"
 #include "base/small_file.h"
 #include "base/text.h"
-#include "formats/text/base64.h"
 #include "http/client/oauth2.h"
 
 namespace tidemark::http {

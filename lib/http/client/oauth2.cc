@@ -6,11 +6,11 @@
 #include <boost/asio/this_coro.hpp>
 #include <utility>
 
+#include "base/formats/json/sax_reader.h"
 #include "base/log.h"
 #include "base/lookup.h"
 #include "base/small_file.h"
 #include "base/text.h"
-#include "formats/json/sax_reader.h"
 #include "http/client/client.h"
 #include "http/client/jwt.h"
 

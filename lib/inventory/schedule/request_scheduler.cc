@@ -8,8 +8,8 @@
 #include <tuple>
 #include <utility>
 
+#include "base/formats/text/escape.h"
 #include "base/log.h"
-#include "formats/text/escape.h"
 #include "inventory/schedule/schedule.h"
 #include "model/names.h"
 #include "model/policies.h"

@@ -11,7 +11,7 @@
 #include <tuple>
 #include <utility>
 
-#include "formats/text/escape.h"
+#include "base/formats/text/escape.h"
 #include "report/metrics/metric_families.h"
 
 namespace tidemark::report {

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "formats/text/escape.h"
+#include "base/formats/text/escape.h"
 #include "report/metrics/metric_families.h"
 #include "report/metrics/process_stats.h"
 

@@ -4,8 +4,8 @@
 
 #include <optional>
 
+#include "base/formats/text/escape.h"
 #include "detect/cursor/verdict.h"
-#include "formats/text/escape.h"
 #include "model/consumer_identity.h"
 
 namespace tidemark::report {

@@ -5,7 +5,7 @@
 #include <variant>
 
 #include "advice/advice.h"
-#include "formats/json/json_writer.h"
+#include "base/formats/json/json_writer.h"
 #include "model/consumer_identity.h"
 
 namespace tidemark::report {

@@ -6,8 +6,8 @@
 #include <string_view>
 
 #include "advice/action.h"
-#include "formats/json/json_stream.h"
-#include "formats/json/json_writer.h"
+#include "base/formats/json/json_stream.h"
+#include "base/formats/json/json_writer.h"
 #include "results/evaluation.h"
 
 namespace tidemark::report {

@@ -1,1 +1,2 @@
 tidemark_unit_test(base DEPS base)
+add_subdirectory(formats)

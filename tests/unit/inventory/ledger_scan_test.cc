@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <map>
 
-#include "formats/text/base64.h"
+#include "base/formats/text/base64.h"
 #include "inventory/inventory.h"
 #include "support/catch.h"
 #include "support/inventory.h"

@@ -3,7 +3,7 @@
 #include <prometheus/collectable.h>
 #include <prometheus/text_serializer.h>
 
-#include "formats/text/escape.h"
+#include "base/formats/text/escape.h"
 #include "model/names.h"
 #include "report/metrics/metric_families.h"
 #include "support/catch.h"

@@ -1,4 +1,4 @@
-#include "formats/text/escape.h"
+#include "base/formats/text/escape.h"
 
 #include <fmt/format.h>
 
@@ -7,8 +7,8 @@
 #include <iterator>
 #include <optional>
 
+#include "base/formats/text/utf8.h"
 #include "base/text.h"
-#include "formats/text/utf8.h"
 
 namespace tidemark::formats {
 namespace {

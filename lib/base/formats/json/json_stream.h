@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "formats/json/json_writer.h"
+#include "base/formats/json/json_writer.h"
 
 namespace tidemark::formats {
 

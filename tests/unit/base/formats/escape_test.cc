@@ -1,4 +1,4 @@
-#include "formats/text/escape.h"
+#include "base/formats/text/escape.h"
 
 #include <set>
 

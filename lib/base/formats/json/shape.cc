@@ -1,4 +1,4 @@
-#include "formats/json/shape.h"
+#include "base/formats/json/shape.h"
 
 #include <simdjson.h>
 
@@ -7,7 +7,7 @@
 #include <cmath>
 #include <stdexcept>
 
-#include "formats/json/rapidjson_parse.h"
+#include "base/formats/json/rapidjson_parse.h"
 
 namespace tidemark::formats {
 

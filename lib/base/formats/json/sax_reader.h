@@ -1,5 +1,5 @@
 #pragma once
-// Event-based (SAX) JSON parsing. To decode JSON into a struct, use formats/json/shape.h instead.
+// Event-based (SAX) JSON parsing. To decode JSON into a struct, use base/formats/json/shape.h instead.
 
 #include <cstdint>
 #include <map>

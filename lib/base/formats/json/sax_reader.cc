@@ -1,8 +1,8 @@
-#include "formats/json/sax_reader.h"
+#include "base/formats/json/sax_reader.h"
 
 #include <utility>
 
-#include "formats/json/rapidjson_parse.h"
+#include "base/formats/json/rapidjson_parse.h"
 
 namespace tidemark::formats {
 namespace {

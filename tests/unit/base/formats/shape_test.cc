@@ -1,4 +1,4 @@
-#include "formats/json/shape.h"
+#include "base/formats/json/shape.h"
 
 #include "support/catch.h"
 

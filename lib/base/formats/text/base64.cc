@@ -1,4 +1,4 @@
-#include "formats/text/base64.h"
+#include "base/formats/text/base64.h"
 
 #include <openssl/evp.h>
 

@@ -1,4 +1,4 @@
-#include "formats/text/gzip.h"
+#include "base/formats/text/gzip.h"
 
 #include <zlib.h>
 

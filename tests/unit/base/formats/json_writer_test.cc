@@ -1,4 +1,4 @@
-#include "formats/json/json_writer.h"
+#include "base/formats/json/json_writer.h"
 
 #include <rapidjson/document.h>
 

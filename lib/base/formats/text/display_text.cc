@@ -1,12 +1,12 @@
-#include "formats/text/display_text.h"
+#include "base/formats/text/display_text.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <cctype>
 
-#include "formats/text/escape.h"
-#include "formats/text/utf8.h"
+#include "base/formats/text/escape.h"
+#include "base/formats/text/utf8.h"
 
 namespace tidemark::formats {
 namespace {

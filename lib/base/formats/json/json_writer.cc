@@ -1,4 +1,4 @@
-#include "formats/json/json_writer.h"
+#include "base/formats/json/json_writer.h"
 
 #include <rapidjson/writer.h>
 
@@ -6,8 +6,8 @@
 #include <cmath>
 #include <utility>
 
-#include "formats/text/escape.h"
-#include "formats/text/number_text.h"
+#include "base/formats/text/escape.h"
+#include "base/formats/text/number_text.h"
 
 namespace tidemark::formats {
 namespace {

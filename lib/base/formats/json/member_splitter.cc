@@ -1,4 +1,4 @@
-#include "formats/json/member_splitter.h"
+#include "base/formats/json/member_splitter.h"
 
 #include <algorithm>
 #include <array>

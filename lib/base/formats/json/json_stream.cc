@@ -1,4 +1,4 @@
-#include "formats/json/json_stream.h"
+#include "base/formats/json/json_stream.h"
 
 #include <cstdint>
 

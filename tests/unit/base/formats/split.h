@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "formats/json/member_splitter.h"
+#include "base/formats/json/member_splitter.h"
 
 namespace tidemark::formats::testing {
 

@@ -1,4 +1,4 @@
-#include "formats/prometheus/metrics_reader.h"
+#include "base/formats/prometheus/metrics_reader.h"
 
 #include "base/syntax.h"
 #include "base/text.h"

@@ -1,10 +1,10 @@
 // Tests MemberSplitter without error recovery. resync_test.cc covers recovery.
-#include "formats/json/member_splitter.h"
+#include "base/formats/json/member_splitter.h"
 
 #include <random>
 
 #include "support/catch.h"
-#include "unit/formats/split.h"
+#include "unit/base/formats/split.h"
 
 namespace member_splitter_test {
 

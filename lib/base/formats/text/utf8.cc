@@ -1,4 +1,4 @@
-#include "formats/text/utf8.h"
+#include "base/formats/text/utf8.h"
 
 #include <utf8proc.h>
 

@@ -1,7 +1,7 @@
 // A broker that fails to serialize one topic leaves brackets unclosed. The splitter must still deliver the other
 // topics.
 #include "support/catch.h"
-#include "unit/formats/split.h"
+#include "unit/base/formats/split.h"
 
 namespace resync_test {
 

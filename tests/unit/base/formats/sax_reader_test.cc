@@ -1,4 +1,4 @@
-#include "formats/json/sax_reader.h"
+#include "base/formats/json/sax_reader.h"
 
 #include "support/catch.h"
 

@@ -15,8 +15,8 @@
 #include <type_traits>
 #include <utility>
 
+#include "base/formats/json/sax_reader.h"
 #include "base/result.h"
-#include "formats/json/sax_reader.h"
 
 namespace tidemark::formats {
 
