@@ -1,6 +1,5 @@
 # Modules in dependency order: each one uses only modules that are listed before it.
 add_subdirectory(base)
-add_subdirectory(async)
 add_subdirectory(settings)
 add_subdirectory(http)
 add_subdirectory(model)

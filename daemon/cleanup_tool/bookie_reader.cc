@@ -4,9 +4,9 @@
 #include <boost/asio/this_coro.hpp>
 #include <set>
 
-#include "async/spawn.h"
 #include "bookie/admin_api.h"
 #include "detect/forecast/disks.h"
+#include "http/async/spawn.h"
 #include "inventory/bookies.h"
 
 namespace tidemark::daemon {

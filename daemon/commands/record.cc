@@ -3,7 +3,6 @@
 #include <boost/asio/thread_pool.hpp>
 #include <iostream>
 
-#include "async/spawn.h"
 #include "base/units.h"
 #include "daemon/cli/options.h"
 #include "daemon/cli/output_file.h"
@@ -12,6 +11,7 @@
 #include "daemon/cli/single_scan.h"
 #include "daemon/commands/commands.h"
 #include "daemon/monitor/cluster_monitor.h"
+#include "http/async/spawn.h"
 #include "recording/recording.h"
 
 namespace tidemark::daemon {

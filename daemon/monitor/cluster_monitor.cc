@@ -12,8 +12,8 @@
 #include <utility>
 #include <vector>
 
-#include "async/spawn.h"
 #include "detect/rules/bookie/bookie_status.h"
+#include "http/async/spawn.h"
 #include "prometheus_reader/trend_queries.h"
 
 namespace tidemark::daemon {

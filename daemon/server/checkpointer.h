@@ -5,11 +5,11 @@
 #include <optional>
 #include <string>
 
-#include "async/spawn.h"
 #include "base/thread_checker.h"
 #include "base/time.h"
 #include "daemon/monitor/cluster_monitor.h"
 #include "daemon/server/service_context.h"
+#include "http/async/spawn.h"
 #include "state_file/state_file.h"
 
 namespace tidemark::daemon {

@@ -5,11 +5,11 @@
 #include <memory>
 #include <string>
 
-#include "async/spawn.h"
 #include "daemon/monitor/cluster_monitor.h"
 #include "daemon/server/checkpointer.h"
 #include "daemon/server/poll_log.h"
 #include "daemon/server/service_context.h"
+#include "http/async/spawn.h"
 
 namespace tidemark::daemon {
 

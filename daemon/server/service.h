@@ -6,10 +6,10 @@
 #include <memory>
 #include <optional>
 
-#include "async/spawn.h"
 #include "daemon/server/cluster_set.h"
 #include "daemon/server/service_context.h"
 #include "daemon/server/web_config_watcher.h"
+#include "http/async/spawn.h"
 #include "http/server/server.h"
 
 namespace tidemark::daemon {

@@ -8,7 +8,7 @@
 #include <random>
 #include <utility>
 
-#include "async/spawn.h"
+#include "http/async/spawn.h"
 
 namespace tidemark::collect {
 namespace {

@@ -6,11 +6,11 @@
 #include <utility>
 #include <vector>
 
-#include "async/spawn.h"
 #include "base/result.h"
 #include "base/url.h"
 #include "collect/broker_directory.h"
 #include "collect/transport.h"
+#include "http/async/spawn.h"
 #include "http/client/client.h"
 #include "http/client/credentials.h"
 #include "inventory/schedule/request.h"

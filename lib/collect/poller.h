@@ -11,12 +11,12 @@
 #include <utility>
 #include <vector>
 
-#include "async/spawn.h"
 #include "base/result.h"
 #include "base/thread_checker.h"
 #include "collect/dispatcher.h"
 #include "collect/fetch.h"
 #include "collect/observer.h"
+#include "http/async/spawn.h"
 #include "inventory/inventory.h"
 #include "model/snapshot.h"
 

@@ -5,7 +5,7 @@
 #include <boost/beast/core/flat_buffer.hpp>
 #include <boost/beast/http/read.hpp>
 
-#include "async/spawn.h"
+#include "http/async/spawn.h"
 
 namespace tidemark::sim {
 

@@ -9,8 +9,8 @@
 #include <cstddef>
 #include <optional>
 
-#include "async/spawn.h"
 #include "base/time.h"
+#include "http/async/spawn.h"
 #include "http/server/server.h"
 #include "sim/http_server.h"
 

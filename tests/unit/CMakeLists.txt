@@ -1,4 +1,3 @@
-add_subdirectory(async)
 add_subdirectory(base)
 add_subdirectory(bookie)
 add_subdirectory(cleanup)

@@ -7,10 +7,10 @@
 #include <optional>
 #include <string>
 
-#include "async/spawn.h"
 #include "base/result.h"
 #include "base/time.h"
 #include "base/url.h"
+#include "http/async/spawn.h"
 
 namespace tidemark::http {
 

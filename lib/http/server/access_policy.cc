@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "async/spawn.h"
+#include "http/async/spawn.h"
 #include "http/server/server_tls.h"
 
 namespace tidemark::http {

@@ -22,11 +22,11 @@
 #include <sstream>
 #include <string_view>
 
-#include "async/spawn.h"
 #include "base/log.h"
 #include "base/lookup.h"
 #include "base/tokens.h"
 #include "base/url.h"
+#include "http/async/spawn.h"
 #include "http/beast_quirk.h"
 #include "http/http_date.h"
 #include "http/server/access_policy.h"

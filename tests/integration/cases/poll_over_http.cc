@@ -7,9 +7,9 @@
 #include <utility>
 #include <vector>
 
-#include "async/spawn.h"
 #include "base/log.h"
 #include "daemon/server/service.h"
+#include "http/async/spawn.h"
 #include "http/client/client.h"
 #include "http/server/server.h"
 #include "polling.h"

@@ -13,8 +13,8 @@
 #include <string>
 #include <vector>
 
-#include "async/spawn.h"
 #include "collect/dispatcher.h"
+#include "http/async/spawn.h"
 #include "support/catch.h"
 
 namespace tidemark::testing {

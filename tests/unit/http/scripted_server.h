@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "async/spawn.h"
 #include "base/url.h"
+#include "http/async/spawn.h"
 #include "unit/http/io_run.h"
 
 namespace tidemark::test {

@@ -10,8 +10,8 @@
 #include <boost/asio/write.hpp>
 #include <thread>
 
-#include "async/spawn.h"
 #include "base/log.h"
+#include "http/async/spawn.h"
 #include "http/client/client.h"
 #include "support/catch.h"
 #include "unit/http/io_run.h"

@@ -10,7 +10,7 @@
 #include <boost/asio/write.hpp>
 #include <cstdlib>
 
-#include "async/spawn.h"
+#include "http/async/spawn.h"
 #include "http/client/client.h"
 #include "support/catch.h"
 #include "unit/http/io_run.h"

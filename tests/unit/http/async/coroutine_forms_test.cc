@@ -15,11 +15,11 @@
 #include <type_traits>
 #include <vector>
 
-#include "async/spawn.h"
 #include "base/result.h"
+#include "http/async/spawn.h"
 #include "http/client/client.h"
 #include "support/catch.h"
-#include "unit/async/tracked.h"
+#include "unit/http/async/tracked.h"
 #include "unit/http/io_run.h"
 
 namespace coroutine_forms_test {

@@ -1,6 +1,6 @@
 // Tasks and Timers share their state with their coroutines, because a coroutine can outlive the object that started it.
 
-#include "async/spawn.h"
+#include "http/async/spawn.h"
 
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/redirect_error.hpp>

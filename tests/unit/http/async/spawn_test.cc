@@ -1,4 +1,4 @@
-#include "async/spawn.h"
+#include "http/async/spawn.h"
 
 #include <stdexcept>
 
