@@ -5,10 +5,10 @@
 #include <vector>
 
 #include "daemon/cli/options.h"
+#include "model/results/evaluation.h"
 #include "model/snapshot.h"
 #include "report/metrics/cluster_metrics.h"
 #include "report/text/tables.h"
-#include "results/evaluation.h"
 
 namespace tidemark::daemon {
 

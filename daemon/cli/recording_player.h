@@ -12,9 +12,9 @@
 #include "history/history.h"
 #include "inventory/inventory.h"
 #include "inventory/options.h"
+#include "model/results/evaluation.h"
 #include "model/snapshot.h"
 #include "recording/recording.h"
-#include "results/evaluation.h"
 #include "settings/settings.h"
 
 namespace tidemark::daemon {

@@ -3,8 +3,8 @@
 #include <string>
 #include <vector>
 
+#include "model/results/evaluation.h"
 #include "model/snapshot.h"
-#include "results/evaluation.h"
 #include "settings/settings.h"
 
 namespace tidemark::daemon {

@@ -18,10 +18,10 @@
 #include "detect/evaluate.h"
 #include "history/history.h"
 #include "inventory/inventory.h"
+#include "model/results/evaluation.h"
 #include "model/snapshot.h"
 #include "prometheus_reader/backfill_reader.h"
 #include "prometheus_reader/prometheus_history_client.h"
-#include "results/evaluation.h"
 
 namespace tidemark::daemon {
 

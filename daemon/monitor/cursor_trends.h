@@ -9,7 +9,7 @@
 #include "history/history.h"
 #include "model/compact/codecs.h"
 #include "model/compact/packed.h"
-#include "results/evaluation.h"
+#include "model/results/evaluation.h"
 
 namespace tidemark::daemon {
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "results/evaluation.h"
+#include "model/results/evaluation.h"
 
 namespace tidemark::daemon::web {
 

@@ -5,8 +5,8 @@
 
 #include "base/formats/json/json_writer.h"
 #include "model/consumer_identity.h"
+#include "model/results/groups.h"
 #include "report/text/json.h"
-#include "results/groups.h"
 
 namespace tidemark::daemon::web {
 

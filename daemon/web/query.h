@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "results/subscription.h"
+#include "model/results/subscription.h"
 
 namespace tidemark::daemon::web {
 

@@ -7,7 +7,7 @@
 
 #include "advice/action.h"
 #include "advice/situation.h"
-#include "results/groups.h"
+#include "model/results/groups.h"
 
 namespace tidemark::advice {
 

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "advice/disk_space.h"
-#include "results/groups.h"
+#include "model/results/groups.h"
 
 namespace tidemark::advice {
 

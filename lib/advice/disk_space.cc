@@ -8,7 +8,7 @@
 
 #include "base/rounded.h"
 #include "base/units.h"
-#include "results/trim_order.h"
+#include "model/results/trim_order.h"
 
 namespace tidemark::advice {
 

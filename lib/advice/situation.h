@@ -3,8 +3,8 @@
 #include <cstdint>
 
 #include "advice/command.h"
+#include "model/results/evaluation.h"
 #include "model/snapshot.h"
-#include "results/evaluation.h"
 
 namespace tidemark::advice {
 

@@ -7,8 +7,8 @@
 #include <string>
 
 #include "cleanup/topic_trim.h"
+#include "model/results/forecast.h"
 #include "model/snapshot.h"
-#include "results/forecast.h"
 
 namespace tidemark::cleanup {
 

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "results/groups.h"
+#include "model/results/groups.h"
 
 namespace tidemark::cleanup {
 

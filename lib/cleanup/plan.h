@@ -16,8 +16,8 @@
 #include "cleanup/topic_trim.h"
 #include "detect/compaction/compaction_safety.h"
 #include "model/consumer_identity.h"
+#include "model/results/evaluation.h"
 #include "model/snapshot.h"
-#include "results/evaluation.h"
 #include "settings/settings.h"
 
 namespace tidemark::cleanup {

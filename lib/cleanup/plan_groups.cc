@@ -11,7 +11,7 @@
 #include "base/units.h"
 #include "cleanup/group_text.h"
 #include "detect/naming/origin.h"
-#include "results/groups.h"
+#include "model/results/groups.h"
 
 namespace tidemark::cleanup {
 namespace {

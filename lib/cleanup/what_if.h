@@ -11,8 +11,8 @@
 #include "base/result.h"
 #include "base/time.h"
 #include "cleanup/topic_trim.h"
+#include "model/results/evaluation.h"
 #include "model/snapshot.h"
-#include "results/evaluation.h"
 
 namespace tidemark::cleanup {
 

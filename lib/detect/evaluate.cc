@@ -24,7 +24,7 @@
 #include "detect/topic_evaluator.h"
 #include "detect/topic_totals.h"
 #include "model/names.h"
-#include "results/builder.h"
+#include "model/results/builder.h"
 
 namespace tidemark::detect {
 namespace {

@@ -6,8 +6,8 @@
 #include "detect/thresholds.h"
 #include "history/history.h"
 #include "history/record/topic_source.h"
+#include "model/results/evaluation.h"
 #include "model/snapshot.h"
-#include "results/evaluation.h"
 
 namespace tidemark::detect {
 

@@ -6,8 +6,8 @@
 #include <string>
 
 #include "history/history.h"
+#include "model/results/topic.h"
 #include "model/snapshot.h"
-#include "results/topic.h"
 
 namespace tidemark::detect {
 

@@ -6,7 +6,7 @@
 #include "base/time.h"
 #include "history/tombstone_evictor.h"
 #include "history/topic/topic.h"
-#include "results/evaluation.h"
+#include "model/results/evaluation.h"
 
 namespace tidemark::detect {
 

@@ -2,7 +2,7 @@
 // Reduces a topic to the sizes and rates that cluster-wide rules and metrics need. The functions are thread-safe.
 
 #include "detect/storage/topic_storage.h"
-#include "results/totals.h"
+#include "model/results/totals.h"
 
 namespace tidemark::detect {
 

@@ -1,1 +1,2 @@
 tidemark_library(model DEPS base)
+add_subdirectory(results)

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "results/groups.h"
+#include "model/results/groups.h"
 
 namespace tidemark::report {
 

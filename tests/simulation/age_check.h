@@ -25,8 +25,8 @@
 
 #include "base/units.h"
 #include "model/finding.h"
+#include "model/results/evaluation.h"
 #include "model/snapshot.h"
-#include "results/evaluation.h"
 #include "sim/world.h"
 
 namespace tidemark::testing {

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "detect/topic_totals.h"
-#include "results/builder.h"
+#include "model/results/builder.h"
 #include "support/poll.h"
 
 namespace tidemark::testing {

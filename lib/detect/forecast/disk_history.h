@@ -11,7 +11,7 @@
 #include "detect/thresholds.h"
 #include "history/backfill.h"
 #include "history/series/time_series_store.h"
-#include "results/evaluation.h"
+#include "model/results/evaluation.h"
 
 namespace tidemark::detect {
 

@@ -9,8 +9,8 @@
 #include <utility>
 #include <vector>
 
+#include "model/results/evaluation.h"
 #include "model/snapshot.h"
-#include "results/evaluation.h"
 
 namespace tidemark::detect {
 

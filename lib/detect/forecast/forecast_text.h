@@ -3,8 +3,8 @@
 
 #include <string>
 
+#include "model/results/evaluation.h"
 #include "model/snapshot.h"
-#include "results/evaluation.h"
 
 namespace tidemark::detect {
 

@@ -9,8 +9,8 @@
 #include "detect/storage/topic_storage.h"
 #include "detect/thresholds.h"
 #include "history/series/time_series_store.h"
-#include "results/evaluation.h"
-#include "results/totals.h"
+#include "model/results/evaluation.h"
+#include "model/results/totals.h"
 
 namespace tidemark::detect {
 

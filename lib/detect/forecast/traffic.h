@@ -6,7 +6,7 @@
 
 #include "base/time.h"
 #include "history/series/series.h"
-#include "results/forecast.h"
+#include "model/results/forecast.h"
 
 namespace tidemark::detect {
 

@@ -14,7 +14,7 @@
 
 #include "detect/thresholds.h"
 #include "history/series/time_series_store.h"
-#include "results/forecast.h"
+#include "model/results/forecast.h"
 
 namespace tidemark::detect {
 

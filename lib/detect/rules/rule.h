@@ -17,8 +17,8 @@
 #include "detect/rules/rule_state.h"
 #include "detect/thresholds.h"
 #include "history/history.h"
+#include "model/results/evaluation.h"
 #include "model/snapshot.h"
-#include "results/evaluation.h"
 #include "retention/reclaim.h"
 
 namespace tidemark::detect {

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "history/series/time_series_store.h"
+#include "model/results/evaluation.h"
 #include "model/snapshot.h"
-#include "results/evaluation.h"
 
 namespace tidemark::detect {
 

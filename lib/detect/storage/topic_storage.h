@@ -5,8 +5,8 @@
 #include <span>
 
 #include "history/topic/topic_history.h"
+#include "model/results/totals.h"
 #include "model/snapshot.h"
-#include "results/totals.h"
 #include "retention/reclaim.h"
 
 namespace tidemark::detect {

@@ -2,7 +2,7 @@
 
 #include "history/record/reported_topic.h"
 #include "history/state/packed_history.h"
-#include "results/packed/topic_row.h"
+#include "model/results/packed/topic_row.h"
 
 namespace tidemark::history {
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "base/time.h"
-#include "results/evaluation.h"
+#include "model/results/evaluation.h"
 
 namespace tidemark::report {
 

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
+#include "model/results/evaluation.h"
 #include "model/snapshot.h"
 #include "report/metrics/cardinality_limiter.h"
-#include "results/evaluation.h"
 #include "settings/settings.h"
 
 namespace tidemark::report {

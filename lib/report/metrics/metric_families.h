@@ -17,9 +17,9 @@
 #include <vector>
 
 #include "base/time.h"
+#include "model/results/groups.h"
 #include "report/metrics/cluster_metrics.h"
 #include "report/metrics/owned_groups.h"
-#include "results/groups.h"
 
 namespace tidemark::report {
 

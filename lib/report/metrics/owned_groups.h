@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-#include "results/groups.h"
+#include "model/results/groups.h"
 
 namespace tidemark::report {
 

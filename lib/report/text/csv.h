@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "results/evaluation.h"
+#include "model/results/evaluation.h"
 
 namespace tidemark::report {
 

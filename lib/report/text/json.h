@@ -8,7 +8,7 @@
 #include "advice/action.h"
 #include "base/formats/json/json_stream.h"
 #include "base/formats/json/json_writer.h"
-#include "results/evaluation.h"
+#include "model/results/evaluation.h"
 
 namespace tidemark::report {
 

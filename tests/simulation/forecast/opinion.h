@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "results/evaluation.h"
+#include "model/results/evaluation.h"
 
 namespace tidemark::generated {
 

@@ -1,1 +1,2 @@
 tidemark_unit_test(model DEPS model)
+add_subdirectory(results)

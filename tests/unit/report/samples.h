@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "results/evaluation.h"
+#include "model/results/evaluation.h"
 #include "support/poll.h"
 
 namespace tidemark::report_samples {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "detect/rules/rule.h"
-#include "results/measured_disks.h"
+#include "model/results/measured_disks.h"
 
 namespace tidemark::detect {
 

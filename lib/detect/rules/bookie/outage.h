@@ -5,8 +5,8 @@
 #include <optional>
 #include <string>
 
+#include "model/results/evaluation.h"
 #include "model/snapshot.h"
-#include "results/evaluation.h"
 
 namespace tidemark::detect {
 

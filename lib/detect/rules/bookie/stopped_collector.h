@@ -4,8 +4,8 @@
 #include <map>
 #include <string>
 
+#include "model/results/evaluation.h"
 #include "model/snapshot.h"
-#include "results/evaluation.h"
 
 namespace tidemark::detect {
 

@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "base/time.h"
-#include "results/evaluation.h"
+#include "model/results/evaluation.h"
 
 namespace tidemark::detect {
 

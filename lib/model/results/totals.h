@@ -9,7 +9,7 @@
 
 #include "base/time.h"
 #include "model/finding.h"
-#include "results/storage.h"
+#include "model/results/storage.h"
 
 namespace tidemark::results {
 

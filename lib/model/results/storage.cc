@@ -1,4 +1,4 @@
-#include "results/storage.h"
+#include "model/results/storage.h"
 
 #include <algorithm>
 #include <numeric>

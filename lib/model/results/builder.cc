@@ -1,4 +1,4 @@
-#include "results/builder.h"
+#include "model/results/builder.h"
 
 #include <algorithm>
 #include <cassert>

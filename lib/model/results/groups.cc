@@ -1,4 +1,4 @@
-#include "results/groups.h"
+#include "model/results/groups.h"
 
 #include <algorithm>
 #include <memory>
@@ -6,7 +6,7 @@
 #include <span>
 #include <tuple>
 
-#include "results/trim_order.h"
+#include "model/results/trim_order.h"
 
 namespace tidemark::results {
 namespace {

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "base/time.h"
-#include "results/forecast.h"
+#include "model/results/forecast.h"
 
 namespace tidemark::results {
 

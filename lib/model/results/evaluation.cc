@@ -1,4 +1,4 @@
-#include "results/evaluation.h"
+#include "model/results/evaluation.h"
 
 #include <fmt/format.h>
 

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "results/evaluation.h"
+#include "model/results/evaluation.h"
 
 namespace tidemark::results {
 

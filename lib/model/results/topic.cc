@@ -1,4 +1,4 @@
-#include "results/topic.h"
+#include "model/results/topic.h"
 
 #include "base/sorted.h"
 

@@ -1,4 +1,4 @@
-#include "results/subscription.h"
+#include "model/results/subscription.h"
 
 #include <algorithm>
 #include <ranges>
@@ -7,7 +7,7 @@
 
 #include "base/ascii.h"
 #include "model/consumer_identity.h"
-#include "results/totals.h"
+#include "model/results/totals.h"
 
 namespace tidemark::results {
 namespace {

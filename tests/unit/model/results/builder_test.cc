@@ -1,9 +1,9 @@
-#include "results/builder.h"
+#include "model/results/builder.h"
 
 #include <memory>
 
-#include "results/packed/topic_row.h"
-#include "unit/results/verdicts.h"
+#include "model/results/packed/topic_row.h"
+#include "unit/model/results/verdicts.h"
 
 namespace builder_test {
 

@@ -1,4 +1,4 @@
-#include "results/trim_order.h"
+#include "model/results/trim_order.h"
 
 #include <algorithm>
 

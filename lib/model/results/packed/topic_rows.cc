@@ -1,4 +1,4 @@
-#include "results/packed/topic_rows.h"
+#include "model/results/packed/topic_rows.h"
 
 #include <algorithm>
 #include <memory>

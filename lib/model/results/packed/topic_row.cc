@@ -1,4 +1,4 @@
-#include "results/packed/topic_row.h"
+#include "model/results/packed/topic_row.h"
 
 #include <algorithm>
 #include <memory>

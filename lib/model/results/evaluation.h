@@ -17,12 +17,12 @@
 
 #include "base/result.h"
 #include "model/finding.h"
-#include "results/forecast.h"
-#include "results/measured_disks.h"
-#include "results/packed/topic_rows.h"
-#include "results/subscription.h"
-#include "results/topic.h"
-#include "results/totals.h"
+#include "model/results/forecast.h"
+#include "model/results/measured_disks.h"
+#include "model/results/packed/topic_rows.h"
+#include "model/results/subscription.h"
+#include "model/results/topic.h"
+#include "model/results/totals.h"
 
 namespace tidemark::results {
 

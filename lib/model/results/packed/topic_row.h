@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "model/compact/shared_bytes.h"
-#include "results/topic.h"
+#include "model/results/topic.h"
 
 namespace tidemark::results {
 

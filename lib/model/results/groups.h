@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "results/evaluation.h"
+#include "model/results/evaluation.h"
 
 namespace tidemark::results {
 

@@ -1,4 +1,4 @@
-#include "results/totals.h"
+#include "model/results/totals.h"
 
 #include <algorithm>
 #include <boost/pfr/core.hpp>

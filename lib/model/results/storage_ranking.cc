@@ -1,4 +1,4 @@
-#include "results/storage_ranking.h"
+#include "model/results/storage_ranking.h"
 
 #include <algorithm>
 #include <utility>

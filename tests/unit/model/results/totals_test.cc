@@ -2,8 +2,8 @@
 
 #include <cstdint>
 
+#include "model/results/builder.h"
 #include "model/snapshot.h"
-#include "results/builder.h"
 #include "support/catch.h"
 
 namespace totals_test {

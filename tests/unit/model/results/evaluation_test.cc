@@ -1,8 +1,8 @@
-#include "results/evaluation.h"
+#include "model/results/evaluation.h"
 
 #include "model/compact/codecs.h"
 #include "model/consumer_identity.h"
-#include "unit/results/verdicts.h"
+#include "unit/model/results/verdicts.h"
 
 namespace evaluation_test {
 

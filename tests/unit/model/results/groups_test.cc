@@ -1,6 +1,6 @@
-#include "results/groups.h"
+#include "model/results/groups.h"
 
-#include "unit/results/verdicts.h"
+#include "unit/model/results/verdicts.h"
 
 namespace groups_test {
 

@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "model/finding.h"
+#include "model/results/forecast.h"
+#include "model/results/totals.h"
 #include "model/snapshot.h"
-#include "results/forecast.h"
-#include "results/totals.h"
 
 namespace tidemark::results {
 

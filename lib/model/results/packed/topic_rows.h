@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "results/packed/topic_row.h"
+#include "model/results/packed/topic_row.h"
 
 namespace tidemark::results {
 

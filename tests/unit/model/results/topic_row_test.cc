@@ -1,4 +1,4 @@
-#include "results/packed/topic_row.h"
+#include "model/results/packed/topic_row.h"
 
 #include <algorithm>
 #include <memory>
@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "model/consumer_identity.h"
-#include "unit/results/verdicts.h"
+#include "unit/model/results/verdicts.h"
 
 namespace topic_row_test {
 

@@ -5,7 +5,7 @@
 #include <optional>
 #include <vector>
 
-#include "results/evaluation.h"
+#include "model/results/evaluation.h"
 
 namespace tidemark::results {
 

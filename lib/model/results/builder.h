@@ -4,8 +4,8 @@
 #include <span>
 #include <vector>
 
-#include "results/evaluation.h"
-#include "results/storage_ranking.h"
+#include "model/results/evaluation.h"
+#include "model/results/storage_ranking.h"
 
 namespace tidemark::results {
 

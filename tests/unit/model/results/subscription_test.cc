@@ -1,8 +1,8 @@
-#include "results/subscription.h"
+#include "model/results/subscription.h"
 
 #include <algorithm>
 
-#include "unit/results/verdicts.h"
+#include "unit/model/results/verdicts.h"
 
 namespace subscription_test {
 
