@@ -1,6 +1,6 @@
 # Modules in dependency order: each one uses only modules that are listed before it.
 add_subdirectory(base)
-add_subdirectory(settings)
+add_subdirectory(config)
 add_subdirectory(http)
 add_subdirectory(model)
 add_subdirectory(pulsar)

@@ -103,7 +103,7 @@ std::string shared_host_text(const std::string& host) {
 
 }  // namespace
 
-Result<BookieSet> BookieSet::find(const CompactionContext& context, const settings::Cluster& cluster,
+Result<BookieSet> BookieSet::find(const CompactionContext& context, const config::Cluster& cluster,
                                   cleanup::BookieRecords records) {
   BookieSet set(context);
   for (const std::string& name : set.discover(cluster))
@@ -113,7 +113,7 @@ Result<BookieSet> BookieSet::find(const CompactionContext& context, const settin
   return set;
 }
 
-std::vector<std::string> BookieSet::discover(const settings::Cluster& cluster) {
+std::vector<std::string> BookieSet::discover(const config::Cluster& cluster) {
   AdminSession& session = context_->session;
   if (!session.configured_bookies().empty()) return session.configured_bookies();
   const BookieList list = read_bookie_list(session);

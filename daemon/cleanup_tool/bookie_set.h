@@ -8,9 +8,9 @@
 
 #include "base/result.h"
 #include "cleanup/apply/audit_log.h"
+#include "config/settings.h"
 #include "daemon/cleanup_tool/bookie_compactor.h"
 #include "model/snapshot.h"
-#include "settings/settings.h"
 
 namespace tidemark::daemon {
 
@@ -21,7 +21,7 @@ class BookieSet {
  public:
   // Finds the bookies as a scan does, and reads them with GET requests. `context` must outlive
   // the result.
-  static Result<BookieSet> find(const CompactionContext& context, const settings::Cluster& cluster,
+  static Result<BookieSet> find(const CompactionContext& context, const config::Cluster& cluster,
                                 cleanup::BookieRecords records);
 
   // Why no bookie was found, or nullopt if one was.
@@ -70,7 +70,7 @@ class BookieSet {
 
  private:
   explicit BookieSet(const CompactionContext& context) : context_(&context) {}
-  std::vector<std::string> discover(const settings::Cluster& cluster);
+  std::vector<std::string> discover(const config::Cluster& cluster);
   std::string unlisted_bookies_note() const;
   bool do_all_registered_bookies_respond() const;
   // True if the bookie has not responded in this run, and is no longer registered.

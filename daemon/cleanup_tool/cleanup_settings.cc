@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "base/url.h"
+#include "config/load.h"
 #include "report/text/display_text.h"
-#include "settings/load.h"
 
 namespace tidemark::daemon {
 namespace {
@@ -20,17 +20,17 @@ bool is_same_server(const std::string& a, const std::string& b) {
 
 // Unless --config is given, makes `arguments` use the configuration file that the plan was created with. Returns that
 // file's settings for the plan's cluster, or empty settings if the file is not used or lists no clusters.
-Result<settings::Cluster> use_recorded_config(const cleanup::PlanSource& source, ConfigArguments& arguments) {
-  if (!arguments.config.empty() || source.config.empty()) return settings::Cluster{};
-  settings::ValidationErrors reported_later;
-  auto file = settings::load_file(source.config, reported_later);
+Result<config::Cluster> use_recorded_config(const cleanup::PlanSource& source, ConfigArguments& arguments) {
+  if (!arguments.config.empty() || source.config.empty()) return config::Cluster{};
+  config::ValidationErrors reported_later;
+  auto file = config::load_file(source.config, reported_later);
   if (!file) {
     return Error{
         Errc::kConfig,
         file.error().text() + ". The plan was written with this configuration. Pass --config FILE if it is elsewhere."};
   }
   arguments.config = source.config;
-  if (file->clusters.empty()) return settings::Cluster{};
+  if (file->clusters.empty()) return config::Cluster{};
   for (const auto& cluster : file->clusters) {
     const bool is_ambiguous = file->clusters.size() > 1 && arguments.cluster.empty();
     if (is_ambiguous && is_same_server(cluster.url, source.url)) arguments.cluster = cluster.url;
@@ -52,7 +52,7 @@ Result<CleanupSettings> CleanupSettings::load(const ConfigArguments& given, cons
   if (!names_cluster) arguments.url = source.url;
   if (arguments.url.empty() && arguments.config.empty() && !has_client_conf)
     return Error{Errc::kConfig, "no cluster is given, and no plan has a URL. Pass --url or --config."};
-  const bool has_credentials = recorded->auth != settings::Auth{} || !recorded->tls.key_file.empty();
+  const bool has_credentials = recorded->auth != config::Auth{} || !recorded->tls.key_file.empty();
   Error other_server{Errc::kConfig, source.config +
                                         ": the plan's configuration has credentials, which go only to its own "
                                         "URL. To use another server, pass --config FILE and --url URL."};
@@ -79,7 +79,7 @@ Result<CleanupSettings> CleanupSettings::load(const ConfigArguments& given, cons
   // Check again that the credentials go to their configured server, because --set may have changed the URL.
   if (has_credentials && !is_same_server(recorded->url, cluster->url)) return other_server;
   const bool has_own_bookies =
-      given.overrides_config_key(".bookies.") || (!given.config.empty() && cluster->bookies != settings::Bookies{});
+      given.overrides_config_key(".bookies.") || (!given.config.empty() && cluster->bookies != config::Bookies{});
   if (!has_own_bookies) cluster->bookies = source.bookies;
   return CleanupSettings{std::move(arguments), std::move(*all), std::move(*cluster), needs_history};
 }
@@ -92,7 +92,7 @@ std::string CleanupSettings::compact_command(const std::string& audit_log) const
   add("--url", arguments.url);
   add("--config", arguments.config);
   add("--cluster", arguments.cluster);
-  const auto configured = std::ranges::find(all.clusters, cluster.url, &settings::Cluster::url);
+  const auto configured = std::ranges::find(all.clusters, cluster.url, &config::Cluster::url);
   const auto key = fmt::format("clusters.{}.bookies", configured - all.clusters.begin());
   command += connection_options(arguments);
   const bool bookies_are_from_plan = cluster.bookies != configured->bookies;

@@ -4,8 +4,8 @@
 
 #include "base/result.h"
 #include "cleanup/plan.h"
+#include "config/settings.h"
 #include "daemon/cli/options.h"
-#include "settings/settings.h"
 
 namespace tidemark::daemon {
 
@@ -21,8 +21,8 @@ struct CleanupSettings {
 
   ConfigArguments arguments;  // the command line, completed with the plan's URL and paths
   // The whole configuration, and the cluster in it that is being cleaned up.
-  settings::Settings all;
-  settings::Cluster cluster;
+  config::Settings all;
+  config::Cluster cluster;
   bool needs_history = false;  // an option or the plan names a state directory, so a missing state file is an error
 };
 

@@ -16,12 +16,12 @@
 #include "base/units.h"
 #include "cleanup/plan_groups.h"
 #include "cleanup/risks.h"
+#include "config/selector.h"
 #include "daemon/cleanup_tool/member_table.h"
 #include "daemon/cli/output.h"
 #include "detect/forecast/disks.h"
 #include "detect/naming/name_glob.h"
 #include "report/text/table_layout.h"
-#include "settings/selector.h"
 
 namespace tidemark::daemon {
 namespace {
@@ -341,7 +341,7 @@ class Review {
     std::string entries;
     for (const PlannedRemoval* removal : plan_.removals()) {
       if (!removal->declined) continue;
-      const std::string selector = settings::selector_yaml(removal->topic, removal->subscription);
+      const std::string selector = config::selector_yaml(removal->topic, removal->subscription);
       entries += fmt::format("  - {{{}, reason: still needed}}\n", selector);
     }
     if (entries.empty()) return;

@@ -28,8 +28,8 @@ pulsar::Route parse_cleanup_path(const std::string& path) {
 
 }  // namespace
 
-Result<std::unique_ptr<AdminSession>> AdminSession::create(const settings::Settings& settings,
-                                                           const settings::Cluster& cluster) {
+Result<std::unique_ptr<AdminSession>> AdminSession::create(const config::Settings& settings,
+                                                           const config::Cluster& cluster) {
   auto connection = connection_from_settings(settings, cluster);
   if (!connection) return connection.error();
   auto session = std::make_unique<AdminSession>();

@@ -13,8 +13,8 @@
 #include "cleanup/guard.h"
 #include "collect/dispatcher.h"
 #include "collect/fetch.h"
+#include "config/settings.h"
 #include "http/client/client.h"
-#include "settings/settings.h"
 
 namespace tidemark::daemon {
 
@@ -23,8 +23,7 @@ namespace tidemark::daemon {
 class AdminSession final : public cleanup::AdminApi {
  public:
   // Returns kConfig if the URL or a TLS file is invalid. Sends no request.
-  static Result<std::unique_ptr<AdminSession>> create(const settings::Settings& settings,
-                                                      const settings::Cluster& cluster);
+  static Result<std::unique_ptr<AdminSession>> create(const config::Settings& settings, const config::Cluster& cluster);
 
   // Counts the requests that were delayed or must be repeated. When it rises, the cleanup repeats its safety checks.
   std::int64_t delayed_request_count() const override { return delayed_request_count_; }

@@ -9,36 +9,36 @@
 #include "base/log.h"
 #include "base/small_file.h"
 #include "base/url.h"
+#include "config/client_conf.h"
+#include "config/load.h"
+#include "config/string_checks.h"
+#include "config/validation_errors.h"
 #include "daemon/monitor/from_settings.h"
 #include "model/names.h"
 #include "report/text/display_text.h"
-#include "settings/client_conf.h"
-#include "settings/load.h"
-#include "settings/string_checks.h"
-#include "settings/validation_errors.h"
 
 namespace tidemark::daemon {
 namespace {
 
 // Reads the URL, credentials and TLS settings from the file given as --client-conf.
-Result<settings::Cluster> load_client_conf(const std::string& path) {
-  if (const auto valid = settings::check_file_path(path); !valid) return valid.error().at("--client-conf");
+Result<config::Cluster> load_client_conf(const std::string& path) {
+  if (const auto valid = config::check_file_path(path); !valid) return valid.error().at("--client-conf");
   const auto text = read_small_file(path, "Pulsar client configuration");
   if (!text) return text.error();
-  return settings::parse_client_conf(*text, path);
+  return config::parse_client_conf(*text, path);
 }
 
 // Applies the credential flags other than --client-conf, replacing configured values. Uses $PULSAR_TOKEN if the cluster
 // has no credentials after that. Returns kConfig if the flags conflict, or if a secret was passed instead of a file
 // name.
-Result<void> apply_credentials(const CredentialArguments& arguments, settings::Cluster& cluster) {
+Result<void> apply_credentials(const CredentialArguments& arguments, config::Cluster& cluster) {
   const auto& oauth2 = arguments.oauth2;
-  if (!arguments.token_file.empty() && oauth2 != settings::OAuth2{})
+  if (!arguments.token_file.empty() && oauth2 != config::OAuth2{})
     return Error{Errc::kConfig, "--token-file cannot be combined with the --oauth2 options; remove one"};
   for (const auto& [flag, file] : {std::pair{"--token-file", arguments.token_file},
                                    {"--ca-file", arguments.ca_file},
                                    {"--oauth2-key-file", oauth2.key_file}}) {
-    if (const auto valid = settings::check_file_path(file); !valid) return valid.error().at(flag);
+    if (const auto valid = config::check_file_path(file); !valid) return valid.error().at(flag);
   }
   auto& auth = cluster.auth;
   if (!arguments.token_file.empty()) {
@@ -47,7 +47,7 @@ Result<void> apply_credentials(const CredentialArguments& arguments, settings::C
   }
   // --oauth2-key-file replaces any other credentials, but keeps the configured OAuth2 issuer, audience and scope.
   if (!oauth2.key_file.empty()) auth.oauth2 = std::exchange(auth, {}).oauth2;
-  using settings::OAuth2;
+  using config::OAuth2;
   for (const auto field :
        {&OAuth2::key_file, &OAuth2::issuer_url, &OAuth2::audience, &OAuth2::scope, &OAuth2::ca_file}) {
     if (!(oauth2.*field).empty()) auth.oauth2.*field = oauth2.*field;
@@ -55,7 +55,7 @@ Result<void> apply_credentials(const CredentialArguments& arguments, settings::C
   if (!arguments.ca_file.empty()) cluster.tls.ca_file = arguments.ca_file;
 
   const char* variable = std::getenv("PULSAR_TOKEN");  // NOLINT(concurrency-mt-unsafe): nothing calls setenv
-  if (variable != nullptr && *variable != '\0' && auth == settings::Auth{}) {
+  if (variable != nullptr && *variable != '\0' && auth == config::Auth{}) {
     auth.inline_secrets.token = variable;
     auth.inline_secrets.source = "PULSAR_TOKEN";
   }
@@ -64,8 +64,8 @@ Result<void> apply_credentials(const CredentialArguments& arguments, settings::C
 
 // Replaces the configured URL with the one from the command line. Refuses a different server if the cluster has other
 // settings, because its credentials would be sent to that server.
-Result<void> override_url(settings::Cluster& cluster, const std::string& url) {
-  auto url_only = settings::Cluster{};
+Result<void> override_url(config::Cluster& cluster, const std::string& url) {
+  auto url_only = config::Cluster{};
   url_only.url = cluster.url;
   const auto configured = urls::parse_url(cluster.url);
   // An invalid URL is reported later, when the whole configuration is validated.
@@ -83,13 +83,13 @@ Error conflicting_flags_error(const std::string& flag, const std::string& value,
   return {Errc::kConfig, flag + ": '" + value + "' and " + other + " '" + name + "' contradict each other"};
 }
 
-bool matches_cluster_option(const settings::Cluster& cluster, const ConfigArguments& common) {
+bool matches_cluster_option(const config::Cluster& cluster, const ConfigArguments& common) {
   return common.cluster.empty() || cluster.name == common.cluster || cluster.url == common.cluster;
 }
 
 // Returns the cluster that receives the credentials from the command line and the environment. Returns nullptr if that
 // is ambiguous, because credentials for one cluster must not be sent to the others.
-settings::Cluster* credentials_target(settings::Settings& settings, const ConfigArguments& common) {
+config::Cluster* credentials_target(config::Settings& settings, const ConfigArguments& common) {
   if (settings.clusters.size() == 1) return &settings.clusters.front();
   for (auto& cluster : settings.clusters) {
     if (!common.cluster.empty() && matches_cluster_option(cluster, common)) return &cluster;
@@ -97,7 +97,7 @@ settings::Cluster* credentials_target(settings::Settings& settings, const Config
   return nullptr;
 }
 
-Result<void> apply_client_conf(settings::Settings& settings, const ConfigArguments& common) {
+Result<void> apply_client_conf(config::Settings& settings, const ConfigArguments& common) {
   const auto& path = common.credentials.client_conf;
   if (path.empty()) return {};
   const auto conf = load_client_conf(path);
@@ -110,12 +110,12 @@ Result<void> apply_client_conf(settings::Settings& settings, const ConfigArgumen
     return Error{Errc::kConfig, path + " is for " + conf->url + ", but " + common.config + " is for " +
                                     urls::redact(cluster->url) + "; pass only one of --client-conf and --config"};
   }
-  if (conf->auth != settings::Auth{}) cluster->auth = conf->auth;
-  if (conf->tls != settings::Tls{}) cluster->tls = conf->tls;
+  if (conf->auth != config::Auth{}) cluster->auth = conf->auth;
+  if (conf->tls != config::Tls{}) cluster->tls = conf->tls;
   return {};
 }
 
-Result<void> apply_credential_flags(settings::Settings& settings, const ConfigArguments& common) {
+Result<void> apply_credential_flags(config::Settings& settings, const ConfigArguments& common) {
   if (auto* cluster = credentials_target(settings, common)) return apply_credentials(common.credentials, *cluster);
   if (settings.clusters.empty() || common.credentials == CredentialArguments{}) return {};
   return Error{Errc::kConfig,
@@ -125,8 +125,8 @@ Result<void> apply_credential_flags(settings::Settings& settings, const ConfigAr
 
 // Checks that the shard index can be derived from the host name for clusters that do not configure one.
 template <class Add>
-void validate_shards(const settings::Settings& settings, const ConfigArguments& common,
-                     const settings::ValidationErrors& errors, const Add& add) {
+void validate_shards(const config::Settings& settings, const ConfigArguments& common,
+                     const config::ValidationErrors& errors, const Add& add) {
   for (std::size_t i = 0; i < settings.clusters.size(); ++i) {
     const auto& cluster = settings.clusters[i];
     const auto key = "clusters." + std::to_string(i);
@@ -143,11 +143,11 @@ bool ConfigArguments::overrides_config_key(std::string_view part) const {
                              [&](const auto& assignment) { return assignment.find(part) < assignment.find('='); });
 }
 
-Result<settings::Settings> load_settings(const ConfigArguments& common, bool need_cluster) {
-  settings::Settings settings;
-  settings::ValidationErrors errors;
+Result<config::Settings> load_settings(const ConfigArguments& common, bool need_cluster) {
+  config::Settings settings;
+  config::ValidationErrors errors;
   if (!common.config.empty()) {
-    auto loaded = settings::load_file(common.config, errors);
+    auto loaded = config::load_file(common.config, errors);
     if (!loaded) return loaded.error();
     settings = std::move(*loaded);
   }
@@ -158,7 +158,7 @@ Result<settings::Settings> load_settings(const ConfigArguments& common, bool nee
                    "and check)"};
     }
     // Validate the URL here, so that the error does not name a configuration key that the user never wrote.
-    if (auto valid = settings::check_broker_url(common.url); !valid) return valid.error();
+    if (auto valid = config::check_broker_url(common.url); !valid) return valid.error();
     settings.clusters.resize(1);
     if (auto overridden = override_url(settings.clusters.front(), common.url); !overridden) return overridden.error();
   }
@@ -168,7 +168,7 @@ Result<settings::Settings> load_settings(const ConfigArguments& common, bool nee
     settings.clusters.front().url = "http://recording";
   }
   for (const auto& assignment : common.sets) {
-    if (auto done = settings::apply_set(settings, assignment); !done) {
+    if (auto done = config::apply_set(settings, assignment); !done) {
       errors.add(done.error(), assignment.substr(0, assignment.find('=')));
     }
   }
@@ -181,7 +181,7 @@ Result<settings::Settings> load_settings(const ConfigArguments& common, bool nee
     if (auto applied = apply_credential_flags(settings, common); !applied) return applied.error();
   }
   if (!common.prometheus.empty()) {
-    if (auto valid = settings::check_prometheus_url(common.prometheus); !valid) return valid.error().at("--prometheus");
+    if (auto valid = config::check_prometheus_url(common.prometheus); !valid) return valid.error().at("--prometheus");
     settings.restore.prometheus_url = common.prometheus;
   }
   if (settings.clusters.empty() && !errors.has_error_related_to("clusters")) {
@@ -197,16 +197,16 @@ Result<settings::Settings> load_settings(const ConfigArguments& common, bool nee
     return Error{Errc::kConfig, path + ": webServiceUrl is not set; also pass a URL such as http://localhost:8080"};
   }
   const auto add = [&](const Error& error) {
-    errors.add(common.config.empty() ? error : settings::with_file_locations(error, common.config));
+    errors.add(common.config.empty() ? error : config::with_file_locations(error, common.config));
   };
-  if (auto done = settings::validate(settings, errors); !done) add(done.error());
+  if (auto done = config::validate(settings, errors); !done) add(done.error());
   if (need_cluster) validate_shards(settings, common, errors, add);
   if (!errors.empty()) return errors.all();
   log::set_level(settings.log.level);
   return settings;
 }
 
-Result<settings::Cluster> chosen_cluster(const settings::Settings& settings, const ConfigArguments& common) {
+Result<config::Cluster> chosen_cluster(const config::Settings& settings, const ConfigArguments& common) {
   if (common.cluster.empty() && settings.clusters.size() == 1) return settings.clusters.front();
   std::string names;
   for (const auto& cluster : settings.clusters) {

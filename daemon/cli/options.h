@@ -7,8 +7,8 @@
 
 #include "base/result.h"
 #include "base/time.h"
+#include "config/settings.h"
 #include "inventory/options.h"
-#include "settings/settings.h"
 
 namespace tidemark::daemon {
 
@@ -22,7 +22,7 @@ struct CredentialArguments {
   std::string client_conf;
   std::string token_file;
   std::string ca_file;
-  settings::OAuth2 oauth2;
+  config::OAuth2 oauth2;
 };
 
 // The command-line arguments that select and override the configuration.
@@ -66,10 +66,10 @@ struct Recording {
 // Loads the configuration file, applies the URL, --client-conf, each --set and the credential flags in this order, and
 // validates the result. Sets the log level. The error lists all invalid keys. Commands that read a recording pass false
 // for `need_cluster`.
-Result<settings::Settings> load_settings(const ConfigArguments& common, bool need_cluster = true);
+Result<config::Settings> load_settings(const ConfigArguments& common, bool need_cluster = true);
 
 // Returns the cluster selected by --cluster, which is optional if only one cluster is configured.
-Result<settings::Cluster> chosen_cluster(const settings::Settings& settings, const ConfigArguments& common);
+Result<config::Cluster> chosen_cluster(const config::Settings& settings, const ConfigArguments& common);
 
 // Returns kConfig if a name is malformed or if --tenant, --namespace and --topic contradict each other.
 Result<inventory::Filter> parse_filter(const FilterArguments& text);

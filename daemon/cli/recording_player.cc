@@ -19,7 +19,7 @@ namespace {
 // Groups recorded responses into polls by timestamp, and evaluates each poll.
 class Player {
  public:
-  Player(const Recording& recording, const settings::Settings& settings, inventory::Filter filter,
+  Player(const Recording& recording, const config::Settings& settings, inventory::Filter filter,
          detect::Patterns patterns, const std::function<void(const ReplayResult&)>& on_poll)
       : recording_(recording),
         clusters_(settings.clusters),
@@ -124,7 +124,7 @@ class Player {
   }
 
   const Recording& recording_;
-  const std::vector<settings::Cluster>& clusters_;
+  const std::vector<config::Cluster>& clusters_;
   const std::function<void(const ReplayResult&)>& on_poll_;
   detect::Thresholds thresholds_;
   detect::Patterns patterns_;
@@ -141,7 +141,7 @@ class Player {
 
 }  // namespace
 
-Result<ReplayResult> play_recording(const Recording& recording, const settings::Settings& settings,
+Result<ReplayResult> play_recording(const Recording& recording, const config::Settings& settings,
                                     const inventory::Filter& filter,
                                     const std::function<void(const ReplayResult&)>& on_poll) {
   auto patterns = detect::Patterns::compile(thresholds_from_settings(settings));

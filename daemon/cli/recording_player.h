@@ -6,6 +6,7 @@
 
 #include "base/result.h"
 #include "base/time.h"
+#include "config/settings.h"
 #include "daemon/cli/options.h"
 #include "detect/naming/patterns.h"
 #include "detect/thresholds.h"
@@ -15,7 +16,6 @@
 #include "model/results/evaluation.h"
 #include "model/snapshot.h"
 #include "recording/recording.h"
-#include "settings/settings.h"
 
 namespace tidemark::daemon {
 
@@ -31,7 +31,7 @@ struct ReplayResult {
 
 // Replays the recording and calls `on_poll` after every poll. Returns kIo, kMalformed or kTruncated for a bad file,
 // kConfig if no topic matches the filter, and kNetwork if no recorded request succeeded.
-Result<ReplayResult> play_recording(const Recording& recording, const settings::Settings& settings,
+Result<ReplayResult> play_recording(const Recording& recording, const config::Settings& settings,
                                     const inventory::Filter& filter,
                                     const std::function<void(const ReplayResult&)>& on_poll = {});
 

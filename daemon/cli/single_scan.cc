@@ -23,7 +23,7 @@ history::TopicFilter topic_predicate(const inventory::Filter& filter) {
   return [&filter](std::string_view topic) { return filter.matches_topic(std::string(topic)); };
 }
 
-void restore_history(const settings::Settings& settings, ClusterMonitor& monitor) {
+void restore_history(const config::Settings& settings, ClusterMonitor& monitor) {
   const auto state = load_saved_state(state_file::StateFolder::state_file_path_in(settings.state.path, monitor.name()),
                                       monitor.history(), topic_predicate(monitor.inventory().options().filter));
   if (state.loaded) return print_note(state.outcome);
@@ -100,7 +100,7 @@ void drop_bookie_problems(PollResult& result) {
   });
 }
 
-Result<PollResult> scan_once(const settings::Settings& settings, const settings::Cluster& cluster,
+Result<PollResult> scan_once(const config::Settings& settings, const config::Cluster& cluster,
                              const inventory::Filter& filter, OnInterrupt on_interrupt,
                              const advice::Invocation& invocation) {
   boost::asio::io_context io(1);

@@ -4,9 +4,9 @@
 #include <string_view>
 
 #include "base/result.h"
+#include "config/settings.h"
 #include "daemon/monitor/cluster_monitor.h"
 #include "inventory/options.h"
-#include "settings/settings.h"
 
 namespace tidemark::daemon {
 
@@ -20,12 +20,12 @@ enum class OnInterrupt { kFail, kReturnPartial };
 // stderr is a terminal. Returns kNetwork if the topics cannot be listed, kConfig if nothing matches `filter`, and
 // kCancelled if interrupted. With kReturnPartial, an interrupted scan fails only if it has not found any topics yet.
 // `invocation` supplies the arguments of the commands that findings suggest.
-Result<PollResult> scan_once(const settings::Settings& settings, const settings::Cluster& cluster,
+Result<PollResult> scan_once(const config::Settings& settings, const config::Cluster& cluster,
                              const inventory::Filter& filter, OnInterrupt on_interrupt = OnInterrupt::kFail,
                              const advice::Invocation& invocation = {});
 
 // Returns whether scan_once() can use history, from a state file or from Prometheus.
-inline bool has_history_source(const settings::Settings& settings) {
+inline bool has_history_source(const config::Settings& settings) {
   return !settings.state.path.empty() || !settings.restore.prometheus_url.empty();
 }
 

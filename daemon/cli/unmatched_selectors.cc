@@ -8,8 +8,7 @@
 namespace tidemark::daemon {
 namespace {
 
-bool selects_in_topic(const settings::Selector& selector, const results::Evaluation& evaluation,
-                      std::string_view name) {
+bool selects_in_topic(const config::Selector& selector, const results::Evaluation& evaluation, std::string_view name) {
   if (!selector.matches_topic(name)) return false;
   if (selector.subscription.empty()) return true;
   const results::TopicPtr topic = evaluation.find_topic(name);
@@ -19,7 +18,7 @@ bool selects_in_topic(const settings::Selector& selector, const results::Evaluat
 }
 
 // True if the selector matches nothing, although the poll has read a namespace that it could be meant for.
-bool is_unmatched(const settings::Selector& selector, const model::Snapshot& snapshot,
+bool is_unmatched(const config::Selector& selector, const model::Snapshot& snapshot,
                   const results::Evaluation& evaluation) {
   bool is_in_scope = snapshot.covers_all_topics();
   for (const std::string& ns : std::views::keys(evaluation.namespaces())) {
@@ -36,11 +35,10 @@ bool is_unmatched(const settings::Selector& selector, const model::Snapshot& sna
 
 }  // namespace
 
-std::vector<std::string> unmatched_selector_warnings(const settings::Settings& settings,
-                                                     const model::Snapshot& snapshot,
+std::vector<std::string> unmatched_selector_warnings(const config::Settings& settings, const model::Snapshot& snapshot,
                                                      const results::Evaluation& evaluation) {
   std::vector<std::string> warnings;
-  const auto check = [&](std::string_view key, std::size_t index, const settings::Selector& selector) {
+  const auto check = [&](std::string_view key, std::size_t index, const config::Selector& selector) {
     if (!is_unmatched(selector, snapshot, evaluation)) return;
     warnings.push_back(
         fmt::format("{}.{} matches nothing in the topics that were read: {}. Check that each regular expression "
@@ -48,7 +46,7 @@ std::vector<std::string> unmatched_selector_warnings(const settings::Settings& s
                     key, index, selector.text()));
   };
   for (std::size_t i = 0; i < settings.silences.size(); ++i) check("silences", i, settings.silences[i].selector);
-  const settings::Overrides& overrides = settings.detect.overrides;
+  const config::Overrides& overrides = settings.detect.overrides;
   for (std::size_t i = 0; i < overrides.size(); ++i) check("detect.overrides", i, overrides[i].selector);
   return warnings;
 }

@@ -3,17 +3,16 @@
 #include <string>
 #include <vector>
 
+#include "config/settings.h"
 #include "model/results/evaluation.h"
 #include "model/snapshot.h"
-#include "settings/settings.h"
 
 namespace tidemark::daemon {
 
 // Returns a warning for each silence and override that matches nothing in `evaluation`, because a misspelled one
 // protects nothing. If the poll covered only part of the cluster, omits those that name other namespaces. The warnings
 // are not escaped. Thread-safe.
-std::vector<std::string> unmatched_selector_warnings(const settings::Settings& settings,
-                                                     const model::Snapshot& snapshot,
+std::vector<std::string> unmatched_selector_warnings(const config::Settings& settings, const model::Snapshot& snapshot,
                                                      const results::Evaluation& evaluation);
 
 }  // namespace tidemark::daemon

@@ -175,7 +175,7 @@ void print_prometheus_check(const ClusterMonitor& monitor, const PollResult& res
   }
 }
 
-void print_bookies(const settings::Cluster& cluster, const PollResult& result, int& failures) {
+void print_bookies(const config::Cluster& cluster, const PollResult& result, int& failures) {
   for (const auto& bookie : result.snapshot->bookies) {
     const auto problem = report::escape_unprintable(bookie.problem);
     if (bookie.reachable) {
@@ -214,8 +214,8 @@ struct ClusterCheck {
 };
 
 // Creates the monitor that checks one cluster. Fails if a configured token file or TLS file cannot be used.
-Result<std::unique_ptr<ClusterCheck>> create_cluster_check(const settings::Settings& settings,
-                                                           const settings::Cluster& cluster) {
+Result<std::unique_ptr<ClusterCheck>> create_cluster_check(const config::Settings& settings,
+                                                           const config::Cluster& cluster) {
   auto check = std::make_unique<ClusterCheck>();
   MonitorOptions options;
   options.observer = &check->observer;
@@ -232,7 +232,7 @@ Result<std::unique_ptr<ClusterCheck>> create_cluster_check(const settings::Setti
 }
 
 // Prints the results for one cluster and returns its exit status, or kCancelled if the user interrupts the poll.
-Result<int> check_cluster(const settings::Settings& settings, const settings::Cluster& cluster, ClusterCheck& check) {
+Result<int> check_cluster(const config::Settings& settings, const config::Cluster& cluster, ClusterCheck& check) {
   auto* running = check.monitor.get();
   bool interrupted = false;
   const auto result = run_blocking(check.io, running->poll(SystemClock{}.now()), [&] {

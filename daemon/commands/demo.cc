@@ -17,12 +17,12 @@
 
 #include "base/units.h"
 #include "base/url.h"
+#include "config/string_checks.h"
 #include "daemon/cli/options.h"
 #include "daemon/cli/output.h"
 #include "daemon/commands/commands.h"
 #include "daemon/server/service.h"
 #include "report/text/display_text.h"
-#include "settings/string_checks.h"
 #include "sim/clock.h"
 #include "sim/http_front.h"
 #include "sim/scenarios/scenarios.h"
@@ -51,7 +51,7 @@ class CatchUpClock final : public Clock {
   std::atomic<TimeMs> lag_ms_{Duration{kFastForward}.count()};
 };
 
-Result<settings::Settings> demo_settings(const DemoArguments& arguments, const sim::ClusterHttpServers& front) {
+Result<config::Settings> demo_settings(const DemoArguments& arguments, const sim::ClusterHttpServers& front) {
   // Polls are hours apart in simulated time, so the detection windows must be longer than their defaults.
   std::vector<std::string> defaults{fmt::format("listen={}", DemoArguments::kDefaultListen), "detect.lag_window=1d",
                                     "detect.lag_floor=6h", "log.level=error"};
@@ -139,7 +139,7 @@ class Demo {
     options.invocation = demo_invocation(arguments_, front);
     options.on_poll = [this](const std::string&, const PollResult& result) { last_poll_ = result; };
     options.on_listening = [this,
-                            host = settings::parse_listen_address(settings->listen).value().host](std::uint16_t port) {
+                            host = config::parse_listen_address(settings->listen).value().host](std::uint16_t port) {
       url_ = urls::Origin(false, host == "0.0.0.0" ? "127.0.0.1" : host, port).url() + "/";
     };
     if (playback_clock_) {

@@ -63,7 +63,7 @@ bool has_failed_reads(const PollResult& result) {
   return has_unexplained_gap || std::ranges::any_of(result.problems, affects_plan);
 }
 
-Result<PlanInput> scan_cluster(const PlanArguments& command, const settings::Settings& settings,
+Result<PlanInput> scan_cluster(const PlanArguments& command, const config::Settings& settings,
                                const inventory::Filter& filter) {
   const auto cluster = chosen_cluster(settings, command.common);
   if (!cluster) return cluster.error();
@@ -76,7 +76,7 @@ Result<PlanInput> scan_cluster(const PlanArguments& command, const settings::Set
   return PlanInput{result->snapshot, result->evaluation, has_failed_reads(*result)};
 }
 
-Result<PlanInput> replay_recording(const PlanArguments& command, const settings::Settings& settings,
+Result<PlanInput> replay_recording(const PlanArguments& command, const config::Settings& settings,
                                    const inventory::Filter& filter) {
   auto played = play_recording(command.from, settings, filter);
   if (!played) return played.error();
@@ -101,7 +101,7 @@ Result<cleanup::PlanOptions> plan_options(const PlanArguments& command) {
 
 // Records the cluster's addresses and the state directory in `options`. Then requests what a scan does not read but the
 // plan's safety checks need, such as Pulsar Functions, dead-letter topics and shadow topics.
-Result<void> add_source_and_run_lookups(const PlanArguments& command, const settings::Settings& settings,
+Result<void> add_source_and_run_lookups(const PlanArguments& command, const config::Settings& settings,
                                         PlanInput& input, cleanup::PlanOptions& options) {
   const auto cluster = chosen_cluster(settings, command.common).value();
   const auto session = AdminSession::create(settings, cluster);

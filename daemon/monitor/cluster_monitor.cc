@@ -70,8 +70,8 @@ std::vector<std::string> PollResult::problem_lines() const {
 }
 
 Result<ClusterMonitor::Configuration> ClusterMonitor::Configuration::load(const asio::any_io_executor& io,
-                                                                          const settings::Settings& settings,
-                                                                          const settings::Cluster& cluster) {
+                                                                          const config::Settings& settings,
+                                                                          const config::Cluster& cluster) {
   auto connection = connection_from_settings(settings, cluster);
   if (!connection) return connection.error();
   auto client = http::Client::create(io, connection->tls, connection->proxy);
@@ -97,8 +97,8 @@ Result<void> ClusterMonitor::Configuration::check_credentials() {
 }
 
 Result<std::unique_ptr<ClusterMonitor>> ClusterMonitor::create(const asio::any_io_executor& io, asio::thread_pool& pool,
-                                                               const settings::Settings& settings,
-                                                               const settings::Cluster& cluster,
+                                                               const config::Settings& settings,
+                                                               const config::Cluster& cluster,
                                                                report::SelfMetrics& metrics,
                                                                const MonitorOptions& options) {
   auto configuration = Configuration::load(io, settings, cluster);
@@ -111,7 +111,7 @@ Result<std::unique_ptr<ClusterMonitor>> ClusterMonitor::create(const asio::any_i
 }
 
 ClusterMonitor::ClusterMonitor(const asio::any_io_executor& io, asio::thread_pool& pool,
-                               const settings::Settings& settings, const settings::Cluster& cluster,
+                               const config::Settings& settings, const config::Cluster& cluster,
                                report::SelfMetrics& metrics, const MonitorOptions& options, Configuration configuration)
     : pool_(pool),
       is_daemon_(options.serving),

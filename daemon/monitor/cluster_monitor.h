@@ -69,8 +69,8 @@ class ClusterMonitor {
   // The part of a monitor that a configuration reload replaces, with its files read and its patterns compiled.
   struct Configuration {
     // Returns kConfig for an invalid URL, pattern or TLS file.
-    static Result<Configuration> load(const boost::asio::any_io_executor& io, const settings::Settings& settings,
-                                      const settings::Cluster& cluster);
+    static Result<Configuration> load(const boost::asio::any_io_executor& io, const config::Settings& settings,
+                                      const config::Cluster& cluster);
     // Returns kConfig if a token, password or key for Pulsar or Prometheus cannot be read.
     Result<void> check_credentials();
 
@@ -88,8 +88,8 @@ class ClusterMonitor {
   // the monitor.
   static Result<std::unique_ptr<ClusterMonitor>> create(const boost::asio::any_io_executor& io,
                                                         boost::asio::thread_pool& pool,
-                                                        const settings::Settings& settings,
-                                                        const settings::Cluster& cluster, report::SelfMetrics& metrics,
+                                                        const config::Settings& settings,
+                                                        const config::Cluster& cluster, report::SelfMetrics& metrics,
                                                         const MonitorOptions& options);
 
   // Adds the topics and bookies known from the state file to the inventory (the monitor's cache of cluster data). Call
@@ -97,7 +97,7 @@ class ClusterMonitor {
   boost::asio::awaitable<void> restore_inventory_from_history();
 
   // Applies `configuration` and keeps everything that is known about the selected namespaces. Its settings must have
-  // passed settings::check_reloadable(). Call between polls, and not after stop().
+  // passed config::check_reloadable(). Call between polls, and not after stop().
   boost::asio::awaitable<void> reconfigure(std::shared_ptr<Configuration> configuration);
 
   // Runs one poll with the start time `at`. Failed requests are reported in PollResult::problems.
@@ -136,7 +136,7 @@ class ClusterMonitor {
 
  private:
   ClusterMonitor(const boost::asio::any_io_executor& io, boost::asio::thread_pool& pool,
-                 const settings::Settings& settings, const settings::Cluster& cluster, report::SelfMetrics& metrics,
+                 const config::Settings& settings, const config::Cluster& cluster, report::SelfMetrics& metrics,
                  const MonitorOptions& options, Configuration configuration);
 
   // The part of reconfigure() that visits all topics. Runs on the worker thread.

@@ -18,13 +18,13 @@
 namespace tidemark::daemon {
 namespace {
 
-// Parses a proxy URL that settings::validate() has accepted. Returns nullopt if `url` is empty.
+// Parses a proxy URL that config::validate() has accepted. Returns nullopt if `url` is empty.
 std::optional<urls::Proxy> parse_optional_proxy(const std::string& url) {
   if (url.empty()) return std::nullopt;
   return urls::parse_proxy_url(url).value();
 }
 
-http::Credentials make_http_credentials(const settings::Auth& auth, const settings::Tls& tls,
+http::Credentials make_http_credentials(const config::Auth& auth, const config::Tls& tls,
                                         const std::optional<urls::Proxy>& proxy) {
   const auto& secrets = auth.inline_secrets;
   if (auth.uses_oauth2()) {
@@ -45,7 +45,7 @@ http::Credentials make_http_credentials(const settings::Auth& auth, const settin
   return {};
 }
 
-http::TlsOptions make_tls_options(const settings::Tls& tls) {
+http::TlsOptions make_tls_options(const config::Tls& tls) {
   return {tls.ca_file, tls.verify, tls.cert_file, tls.key_file, tls.verify_hostname};
 }
 
@@ -60,15 +60,15 @@ std::optional<TimeMs> end_of_day(const std::string& date) {
   return start ? std::optional(*start + Duration{std::chrono::hours{24}}.count()) : std::nullopt;
 }
 
-inventory::MemoryBudget memory_budget_from_settings(const settings::Settings& settings) {
+inventory::MemoryBudget memory_budget_from_settings(const config::Settings& settings) {
   return {static_cast<std::size_t>(settings.memory.max_bytes), settings.clusters.size()};
 }
 
 }  // namespace
 
-detect::Thresholds thresholds_from_settings(const settings::Settings& settings) {
+detect::Thresholds thresholds_from_settings(const config::Settings& settings) {
   detect::Thresholds limits;
-  static_cast<settings::Detect&>(limits) = settings.detect;
+  static_cast<config::Detect&>(limits) = settings.detect;
   limits.owners = settings.owners;
   for (const auto& origin : settings.origins) {
     limits.origins.push_back({origin.pattern, model::parse_origin_name(origin.origin).value_or(model::Origin::kNamed)});
@@ -79,7 +79,7 @@ detect::Thresholds thresholds_from_settings(const settings::Settings& settings) 
   return limits;
 }
 
-history::HistoryOptions history_options_from_settings(const settings::Settings& settings) {
+history::HistoryOptions history_options_from_settings(const config::Settings& settings) {
   const auto budget = memory_budget_from_settings(settings);
   history::HistoryOptions options;
   options.rhythm_merge = settings.detect.rhythm_merge;
@@ -90,7 +90,7 @@ history::HistoryOptions history_options_from_settings(const settings::Settings& 
   return options;
 }
 
-report::MetricLimits metric_limits_from_settings(const settings::Settings& settings) {
+report::MetricLimits metric_limits_from_settings(const config::Settings& settings) {
   report::MetricLimits limits;
   limits.max_cursor_series = static_cast<std::size_t>(settings.metrics.max_cursor_series);
   limits.max_finding_series = static_cast<std::size_t>(settings.metrics.max_finding_series);
@@ -105,7 +105,7 @@ std::string host_name() {
   return gethostname(name.data(), name.size() - 1) == 0 ? name.data() : "";
 }
 
-Result<model::Shard> resolve_shard(const settings::Cluster& cluster, std::string_view host) {
+Result<model::Shard> resolve_shard(const config::Cluster& cluster, std::string_view host) {
   if (cluster.shards <= 1) return model::Shard{};
   const auto dash = host.rfind('-');
   const auto ordinal = dash == std::string_view::npos ? std::nullopt : parse_index(host.substr(dash + 1));
@@ -119,7 +119,7 @@ Result<model::Shard> resolve_shard(const settings::Cluster& cluster, std::string
                            cluster.shards - 1)};
 }
 
-Result<Connection> connection_from_settings(const settings::Settings& settings, const settings::Cluster& cluster) {
+Result<Connection> connection_from_settings(const config::Settings& settings, const config::Cluster& cluster) {
   Connection connection;
   auto url = urls::parse_url(cluster.url);
   if (!url) return url.error();
@@ -138,14 +138,14 @@ Result<Connection> connection_from_settings(const settings::Settings& settings, 
   connection.tls.ca_advice = "pass --ca-file ca.crt (tls.ca_file)";
   if (!cluster.tls.ca_file.empty()) {
     const auto index =
-        std::ranges::find(settings.clusters, cluster.url, &settings::Cluster::url) - settings.clusters.begin();
+        std::ranges::find(settings.clusters, cluster.url, &config::Cluster::url) - settings.clusters.begin();
     connection.tls.hostname_advice =
         fmt::format(", or for a port forward pass --set clusters.{}.tls.verify_hostname=false", index);
   }
   return connection;
 }
 
-std::string make_curl_command(const settings::Cluster& cluster) {
+std::string make_curl_command(const config::Cluster& cluster) {
   const auto proxy = parse_optional_proxy(cluster.proxy_url);
   if (!proxy) return "curl";
   return fmt::format("curl --proxy {}{}", formats::quote_for_shell(proxy->url()),
@@ -153,7 +153,7 @@ std::string make_curl_command(const settings::Cluster& cluster) {
 }
 
 Result<std::unique_ptr<prometheus_reader::PrometheusHistoryClient>> make_prometheus_history_client(
-    boost::asio::any_io_executor io, const settings::Restore& restore) {
+    boost::asio::any_io_executor io, const config::Restore& restore) {
   if (restore.prometheus_url.empty()) return std::unique_ptr<prometheus_reader::PrometheusHistoryClient>{};
   auto base = urls::parse_url(restore.prometheus_url);
   if (!base) return base.error().at("restore.prometheus_url");
@@ -168,10 +168,10 @@ Result<std::unique_ptr<prometheus_reader::PrometheusHistoryClient>> make_prometh
   return prometheus_reader::PrometheusHistoryClient::create(std::move(io), std::move(options));
 }
 
-inventory::Options inventory_options_from_settings(const settings::Settings& settings, const settings::Cluster& cluster,
+inventory::Options inventory_options_from_settings(const config::Settings& settings, const config::Cluster& cluster,
                                                    const Connection& connection) {
   inventory::Options options;
-  static_cast<settings::Poll&>(options) = settings.poll;
+  static_cast<config::Poll&>(options) = settings.poll;
   options.seed = connection.seed.authority();
   options.cluster = cluster.name;
   options.curl_command = make_curl_command(cluster);

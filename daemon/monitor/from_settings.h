@@ -2,6 +2,7 @@
 // Converts the configuration into the option structs of the library modules.
 
 #include "base/result.h"
+#include "config/settings.h"
 #include "detect/thresholds.h"
 #include "history/cursor/cursor_history.h"
 #include "http/client/client.h"
@@ -10,13 +11,12 @@
 #include "model/shard.h"
 #include "prometheus_reader/prometheus_history_client.h"
 #include "report/metrics/cluster_metrics.h"
-#include "settings/settings.h"
 
 namespace tidemark::daemon {
 
-detect::Thresholds thresholds_from_settings(const settings::Settings& settings);
-history::HistoryOptions history_options_from_settings(const settings::Settings& settings);
-report::MetricLimits metric_limits_from_settings(const settings::Settings& settings);
+detect::Thresholds thresholds_from_settings(const config::Settings& settings);
+history::HistoryOptions history_options_from_settings(const config::Settings& settings);
+report::MetricLimits metric_limits_from_settings(const config::Settings& settings);
 
 // The addresses and credentials for one cluster.
 struct Connection {
@@ -31,18 +31,18 @@ struct Connection {
 std::string host_name();
 // Returns which shard of the cluster this process monitors: the configured index, or else the ordinal of a StatefulSet
 // host name such as "tidemark-2". Returns kConfig if neither is a valid shard index.
-Result<model::Shard> resolve_shard(const settings::Cluster& cluster, std::string_view host);
-Result<Connection> connection_from_settings(const settings::Settings& settings, const settings::Cluster& cluster);
+Result<model::Shard> resolve_shard(const config::Cluster& cluster, std::string_view host);
+Result<Connection> connection_from_settings(const config::Settings& settings, const config::Cluster& cluster);
 
 // Returns "curl" with the cluster's proxy options, if any, for commands suggested to the user. Contains no secrets.
-std::string make_curl_command(const settings::Cluster& cluster);
+std::string make_curl_command(const config::Cluster& cluster);
 
 // Creates the client that restores cursor history from Prometheus. Returns nullptr if restore.prometheus_url is not
 // set.
 Result<std::unique_ptr<prometheus_reader::PrometheusHistoryClient>> make_prometheus_history_client(
-    boost::asio::any_io_executor io, const settings::Restore& restore);
+    boost::asio::any_io_executor io, const config::Restore& restore);
 
-inventory::Options inventory_options_from_settings(const settings::Settings& settings, const settings::Cluster& cluster,
+inventory::Options inventory_options_from_settings(const config::Settings& settings, const config::Cluster& cluster,
                                                    const Connection& connection);
 
 }  // namespace tidemark::daemon

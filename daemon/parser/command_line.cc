@@ -217,7 +217,7 @@ void add_options(CLI::App& command, ServeArguments& serve) {
   add_url_argument(command, serve.common);
   add_abandoned_after_option(command, serve.common);
   add_tenant_option(command, serve.common.tenant);
-  add_listen_option(command, serve.common, settings::Settings{}.listen);
+  add_listen_option(command, serve.common, config::Settings{}.listen);
   add_state_option(command, serve.common, "Directory in which history is saved across restarts");
   command.add_flag("--enable-reload", serve.enable_reload, "Allow reloads with POST /-/reload");
   add_nonempty_option(command, "--web.config.file", "FILE", serve.web_config_file,

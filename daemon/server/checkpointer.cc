@@ -58,7 +58,7 @@ void log_restore(const std::string& path, const state_file::LoadedState& loaded,
 
 }  // namespace
 
-Checkpointer::Checkpointer(ServiceContext& context, const settings::Settings& settings, const std::string& cluster,
+Checkpointer::Checkpointer(ServiceContext& context, const config::Settings& settings, const std::string& cluster,
                            bool named)
     : context_(context),
       file_({.path = context.state_folder->cluster_file_path(cluster), .max_bytes = settings.memory.max_bytes / 2}),

@@ -21,7 +21,7 @@ class Checkpointer : public std::enable_shared_from_this<Checkpointer> {
  public:
   // `context` must have a state folder and outlive this object. `named` is true if the cluster name is configured, and
   // false if it was derived from the URL.
-  Checkpointer(ServiceContext& context, const settings::Settings& settings, const std::string& cluster, bool named);
+  Checkpointer(ServiceContext& context, const config::Settings& settings, const std::string& cluster, bool named);
 
   // Loads the state file into the monitor's history. A read that times out continues in the background.
   boost::asio::awaitable<void> restore(ClusterMonitor* monitor);

@@ -10,14 +10,14 @@
 
 #include "base/log.h"
 #include "base/units.h"
-#include "settings/keys.h"
+#include "config/keys.h"
 
 namespace tidemark::daemon {
 
-ClusterSet::ClusterSet(ServiceContext& context, settings::Settings settings)
+ClusterSet::ClusterSet(ServiceContext& context, config::Settings settings)
     : context_(context), settings_(std::move(settings)), timers_(context.io), tasks_(context.io) {}
 
-Result<std::unique_ptr<ClusterSet>> ClusterSet::create(ServiceContext& context, settings::Settings settings) {
+Result<std::unique_ptr<ClusterSet>> ClusterSet::create(ServiceContext& context, config::Settings settings) {
   std::unique_ptr<ClusterSet> set(new ClusterSet(context, std::move(settings)));
   for (const auto& configured : set->settings_.clusters) {
     auto monitor = set->create_monitor(configured);
@@ -32,7 +32,7 @@ Result<std::unique_ptr<ClusterSet>> ClusterSet::create(ServiceContext& context, 
   return set;
 }
 
-Result<std::unique_ptr<ClusterMonitor>> ClusterSet::create_monitor(const settings::Cluster& configured) {
+Result<std::unique_ptr<ClusterMonitor>> ClusterSet::create_monitor(const config::Cluster& configured) {
   MonitorOptions options;
   options.time_scale = context_.options.time_scale;
   options.invocation = context_.options.invocation;
@@ -45,10 +45,10 @@ void ClusterSet::start() {
   for (auto& [url, cluster] : clusters_) tasks_.spawn("poll", context_.supervise(poll_loop(url, &cluster)));
 }
 
-Result<void> ClusterSet::reload(settings::Settings settings) {
-  if (auto reloadable = settings::check_reloadable(settings_, settings); !reloadable) return reloadable;
+Result<void> ClusterSet::reload(config::Settings settings) {
+  if (auto reloadable = config::check_reloadable(settings_, settings); !reloadable) return reloadable;
   std::map<std::string, std::shared_ptr<ClusterMonitor::Configuration>> by_url;
-  for (const settings::Cluster& configured : settings.clusters) {
+  for (const config::Cluster& configured : settings.clusters) {
     auto configuration = ClusterMonitor::Configuration::load(context_.io, settings, configured);
     if (!configuration) return configuration.error();
     if (auto readable = configuration->check_credentials(); !readable) return readable;
@@ -73,7 +73,7 @@ bool ClusterSet::has_large_history() const {
 }
 
 boost::asio::awaitable<void> ClusterSet::restart_monitor(std::string url, Cluster* cluster) {
-  const settings::Cluster& configured = *std::ranges::find(settings_.clusters, url, &settings::Cluster::url);
+  const config::Cluster& configured = *std::ranges::find(settings_.clusters, url, &config::Cluster::url);
   auto monitor = create_monitor(configured);
   if (!monitor) {
     log::error("serve", fmt::format("Cannot restart the poll loop; keeping the running one. cluster={} error=\"{}\"",

@@ -18,14 +18,14 @@ class ClusterSet {
  public:
   // Creates a monitor for each configured cluster, or returns the error from ClusterMonitor::create(). `context` must
   // outlive the set.
-  static Result<std::unique_ptr<ClusterSet>> create(ServiceContext& context, settings::Settings settings);
+  static Result<std::unique_ptr<ClusterSet>> create(ServiceContext& context, config::Settings settings);
 
   // Starts the poll loops.
   void start();
 
   // Makes each cluster use `settings` from its next poll on. Returns kConfig, and changes nothing, if a changed key
   // needs a restart or a file with credentials or certificates is unusable.
-  Result<void> reload(settings::Settings settings);
+  Result<void> reload(config::Settings settings);
 
   // Cancels running polls. Each loop writes its state file before it ends.
   void stop();
@@ -36,7 +36,7 @@ class ClusterSet {
   // True if a poll loop needs several seconds to end, because it has a large history to save.
   bool has_large_history() const;
 
-  const settings::Settings& settings() const { return settings_; }
+  const config::Settings& settings() const { return settings_; }
 
  private:
   struct Cluster {
@@ -50,8 +50,8 @@ class ClusterSet {
     Duration clock_offset{0};  // System clock minus steady clock. It changes when the system clock is set.
   };
 
-  ClusterSet(ServiceContext& context, settings::Settings settings);
-  Result<std::unique_ptr<ClusterMonitor>> create_monitor(const settings::Cluster& configured);
+  ClusterSet(ServiceContext& context, config::Settings settings);
+  Result<std::unique_ptr<ClusterMonitor>> create_monitor(const config::Cluster& configured);
   boost::asio::awaitable<void> poll_loop(std::string url, Cluster* cluster);
   // Replaces the cluster's monitor with one that has the same history, but no cached responses or request schedules.
   boost::asio::awaitable<void> restart_monitor(std::string url, Cluster* cluster);
@@ -66,7 +66,7 @@ class ClusterSet {
   boost::asio::awaitable<void> publish();
 
   ServiceContext& context_;
-  settings::Settings settings_;
+  config::Settings settings_;
   std::map<std::string, Cluster> clusters_;  // The monitored clusters, keyed by configured URL.
   async::Timers timers_;
   async::Tasks tasks_;

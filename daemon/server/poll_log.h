@@ -3,8 +3,8 @@
 #include <set>
 #include <string>
 
+#include "config/settings.h"
 #include "daemon/monitor/cluster_monitor.h"
-#include "settings/settings.h"
 
 namespace tidemark::daemon {
 

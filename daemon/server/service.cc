@@ -11,8 +11,8 @@
 
 #include "base/log.h"
 #include "base/url.h"
+#include "config/string_checks.h"
 #include "daemon/web/routes.h"
-#include "settings/string_checks.h"
 
 namespace tidemark::daemon {
 namespace {
@@ -34,7 +34,7 @@ http::ServerResponse respond_to_probe(const RouteContext& routes, const http::Se
 
 }  // namespace
 
-Service::Service(asio::io_context& io, const Clock& clock, settings::Settings settings, ServiceOptions options)
+Service::Service(asio::io_context& io, const Clock& clock, config::Settings settings, ServiceOptions options)
     : io_(io),
       initial_settings_(std::move(settings)),
       context_(io.get_executor(), clock, std::move(options)),
@@ -83,7 +83,7 @@ Result<void> Service::listen() {
     if (auto loaded = web_config_.emplace(web.config_file).load(); !loaded) return loaded;
   }
   // Both listen addresses have already been validated.
-  const auto [host, port] = settings::parse_listen_address(initial_settings_.listen).value();
+  const auto [host, port] = config::parse_listen_address(initial_settings_.listen).value();
   RouteContext routes{context_.cache, context_.metrics, {}};
   if (context_.options.enable_http_reload) routes.reload = [this] { return reload(); };
   routes.local_only = !web_config_ && (host.starts_with("127.") || host == "::1");
@@ -95,7 +95,7 @@ Result<void> Service::listen() {
   server_ = std::move(*server);
   if (web_config_) server_->set_policy(web_config_->policy());
   if (!web.probe_listen.empty()) {
-    const auto address = settings::parse_listen_address(web.probe_listen).value();
+    const auto address = config::parse_listen_address(web.probe_listen).value();
     // Allow only a few probe connections, so that the two HTTP servers leave file descriptors for polling. A process is
     // often limited to 1,024.
     auto probes = http::Server::listen(context_.io, address.host, address.port.value(),
@@ -113,7 +113,7 @@ Result<void> Service::listen() {
 
 Result<void> Service::reload() {
   if (!context_.options.reload) return Error{Errc::kConfig, "this command has no configuration to reload"};
-  Result<settings::Settings> loaded = context_.options.reload();
+  Result<config::Settings> loaded = context_.options.reload();
   Result<void> applied;
   if (loaded) {
     applied = clusters_->reload(std::move(*loaded));

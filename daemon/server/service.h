@@ -19,7 +19,7 @@ namespace tidemark::daemon {
 class Service {
  public:
   // `io` and `clock` must outlive the service.
-  Service(boost::asio::io_context& io, const Clock& clock, settings::Settings settings, ServiceOptions options);
+  Service(boost::asio::io_context& io, const Clock& clock, config::Settings settings, ServiceOptions options);
   ~Service();
 
   // Starts the service. Returns an error if the listen address (kNetwork), the state folder or a configured file is
@@ -44,7 +44,7 @@ class Service {
   boost::asio::awaitable<void> drain();
 
   boost::asio::io_context& io_;
-  settings::Settings initial_settings_;
+  config::Settings initial_settings_;
   ServiceContext context_;
   std::unique_ptr<ClusterSet> clusters_;  // Null until start().
   // The thread that builds large HTTP API responses, so that API clients cannot delay polling or rule evaluation.

@@ -11,9 +11,9 @@
 
 #include "advice/command.h"
 #include "base/time.h"
+#include "config/settings.h"
 #include "daemon/web/page_cache.h"
 #include "report/metrics/self_metrics.h"
-#include "settings/settings.h"
 #include "state_file/state_folder.h"
 
 namespace tidemark::daemon {
@@ -21,7 +21,7 @@ namespace tidemark::daemon {
 // Options for running the daemon. All callbacks are optional and run on the I/O thread.
 struct ServiceOptions {
   // Reads the configuration again. If unset, a reload fails.
-  std::function<Result<settings::Settings>()> reload;
+  std::function<Result<config::Settings>()> reload;
   // Enables POST /-/reload.
   bool enable_http_reload = false;
   // Called after a poll result has been published.

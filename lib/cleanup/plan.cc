@@ -389,7 +389,7 @@ Duration PlannedRemoval::backlog_age() const {
   return std::chrono::seconds{std::min<std::int64_t>(seconds, INT32_MAX)};
 }
 
-std::optional<Duration> PlannedRemoval::longest_override(const settings::Overrides& overrides) const {
+std::optional<Duration> PlannedRemoval::longest_override(const config::Overrides& overrides) const {
   std::optional<Duration> longest;
   for (const PlannedCursor& cursor : cursors)
     longest = std::max(longest, find_override(overrides, cursor.topic, subscription));

@@ -14,11 +14,11 @@
 #include "cleanup/disk_estimate.h"
 #include "cleanup/safeguards.h"
 #include "cleanup/topic_trim.h"
+#include "config/settings.h"
 #include "detect/compaction/compaction_safety.h"
 #include "model/consumer_identity.h"
 #include "model/results/evaluation.h"
 #include "model/snapshot.h"
-#include "settings/settings.h"
 
 namespace tidemark::cleanup {
 
@@ -93,7 +93,7 @@ struct PlannedRemoval {
   // Returns a lower bound on the age of the oldest unacknowledged message on any partition.
   Duration backlog_age() const;
   // Returns the longest inactivity threshold that `overrides` sets for the subscription on any partition.
-  std::optional<Duration> longest_override(const settings::Overrides& overrides) const;
+  std::optional<Duration> longest_override(const config::Overrides& overrides) const;
 };
 using Removals = std::vector<const PlannedRemoval*>;
 
@@ -144,7 +144,7 @@ struct PlanSource {
   std::string url;     // the cluster's web service URL; empty if the plan was made from a recording
   std::string config;  // absolute path of the configuration file; empty if there was none
   std::string state;   // absolute path of the daemon's state directory; empty if none was used
-  settings::Bookies bookies;
+  config::Bookies bookies;
   // The proxy URL if it was given with --set. A URL from the configuration file is omitted: it may hold a password.
   std::string proxy_url = {};
 };
@@ -193,8 +193,8 @@ struct PlanOptions {
   // True with --topic. Only then does an exact name in `globs` identify one subscription, and select it even if it may
   // be in use.
   bool is_for_one_topic = false;
-  Duration abandoned_after = settings::Detect{}.abandoned_after;
-  settings::Overrides overrides;
+  Duration abandoned_after = config::Detect{}.abandoned_after;
+  config::Overrides overrides;
   std::int64_t min_bytes = 0;  // groups that free fewer bytes are left out of the plan
   TopicLookups lookups;
   std::map<std::string, MessageSample, std::less<>> message_samples;  // by partition or non-partitioned topic

@@ -15,9 +15,9 @@
 #include "cleanup/plan_formats.h"
 #include "cleanup/plan_groups.h"
 #include "cleanup/yaml_tree.h"
+#include "config/string_checks.h"
 #include "detect/naming/name_glob.h"
 #include "model/names.h"
-#include "settings/string_checks.h"
 
 namespace tidemark::cleanup {
 namespace {
@@ -220,12 +220,12 @@ PlannedGroup read_group(const YamlValue& node, std::set<SubscriptionKey>& seen) 
   return group;
 }
 
-settings::Bookies read_bookies(YamlMapReader fields) {
-  settings::Bookies bookies;
+config::Bookies read_bookies(YamlMapReader fields) {
+  config::Bookies bookies;
   bookies.metrics_port =
       fields.required("metrics_port", [](const auto& text) { return parse_number<std::uint16_t>(text); });
   for (const auto& url : fields.list("urls")) {
-    if (const auto valid = settings::check_bookie_url(url.text); !valid) reject(url, valid.error().text());
+    if (const auto valid = config::check_bookie_url(url.text); !valid) reject(url, valid.error().text());
     bookies.urls.push_back(url.text);
   }
   fields.reject_unread_keys({});

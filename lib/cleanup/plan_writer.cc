@@ -13,8 +13,8 @@
 #include "cleanup/plan_formats.h"
 #include "cleanup/plan_groups.h"
 #include "cleanup/risks.h"
+#include "config/value_types.h"
 #include "model/names.h"
-#include "settings/value_types.h"
 
 namespace tidemark::cleanup {
 namespace {
@@ -59,7 +59,7 @@ std::string cursor_as_yaml(const PlannedRemoval& removal, const PlannedCursor& c
                                   "backlog_bytes: " + yaml_number(cursor.backlog_bytes),
                                   "backlog_entries: " + yaml_number(cursor.backlog_entries)};
   if (removal.abandoned_after)
-    fields.push_back("abandoned_after: " + yaml_string(settings::print_value(*removal.abandoned_after)));
+    fields.push_back("abandoned_after: " + yaml_string(config::print_value(*removal.abandoned_after)));
   if (removal.may_be_in_use) fields.emplace_back("may_be_in_use: true");
   if (const auto position = cursor.position_text()) fields.push_back("position: " + yaml_string(*position));
   fields.push_back("frees_bytes: " + yaml_number(known_bytes(cursor.frees)));

@@ -1,1 +1,1 @@
-tidemark_library(collect PCH asio DEPS async base formats http inventory model pulsar settings)
+tidemark_library(collect PCH asio DEPS async base config formats http inventory model pulsar)

@@ -58,7 +58,7 @@ std::string extract_error_reason(const http::Head& head) {
 }
 
 Fetcher::Fetcher(const asio::any_io_executor& executor, http::Client& client, http::Credentials credentials,
-                 urls::Origin seed, std::map<std::string, urls::Origin> bookies, settings::Poll options)
+                 urls::Origin seed, std::map<std::string, urls::Origin> bookies, config::Poll options)
     : client_(client),
       credentials_(std::move(credentials)),
       brokers_(std::move(seed)),
@@ -135,7 +135,7 @@ asio::awaitable<Result<http::GetOptions>> Fetcher::make_http_options(inventory::
     options.idle = options_.broker_stats_idle_timeout;
     options.total = options_.broker_stats_timeout;
     options.max_body = kMaxStreamedBytes;
-    options.accept_gzip = options_.compression == settings::Compression::kGzip;
+    options.accept_gzip = options_.compression == config::Compression::kGzip;
   }
   if (request.target == model::Target::kBroker) {
     auto authorization = co_await credentials_.authorization();

@@ -10,11 +10,11 @@
 #include "base/url.h"
 #include "collect/broker_directory.h"
 #include "collect/transport.h"
+#include "config/settings.h"
 #include "http/async/spawn.h"
 #include "http/client/client.h"
 #include "http/client/credentials.h"
 #include "inventory/schedule/request.h"
-#include "settings/settings.h"
 
 namespace tidemark::collect {
 
@@ -31,7 +31,7 @@ class Fetcher final : public Transport {
  public:
   // `client` must outlive the fetcher. `seed` is the configured URL. `bookies` maps "host:port" to configured URLs.
   Fetcher(const boost::asio::any_io_executor& executor, http::Client& client, http::Credentials credentials,
-          urls::Origin seed, std::map<std::string, urls::Origin> bookies, settings::Poll options);
+          urls::Origin seed, std::map<std::string, urls::Origin> bookies, config::Poll options);
 
   // Sets the broker IDs of the Pulsar cluster and discovers their TLS ports through `client`. Calls must not overlap.
   boost::asio::awaitable<void> update_brokers(AdminClient* client, std::string cluster,
@@ -81,7 +81,7 @@ class Fetcher final : public Transport {
   http::Credentials credentials_;
   BrokerDirectory brokers_;
   std::map<std::string, urls::Origin> bookies_;
-  settings::Poll options_;
+  config::Poll options_;
   bool uses_configured_url_ = false;
   // Whether redirects to unknown brokers may be followed, because the broker list is unavailable.
   bool allows_unlisted_brokers_ = false;

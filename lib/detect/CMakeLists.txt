@@ -1,1 +1,1 @@
-tidemark_library(detect DEPS base formats model history results retention settings LIBS fmt::fmt)
+tidemark_library(detect DEPS base config formats history model results retention LIBS fmt::fmt)

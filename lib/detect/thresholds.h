@@ -3,9 +3,9 @@
 #include <string>
 #include <vector>
 
+#include "config/settings.h"
 #include "model/finding.h"
 #include "model/states.h"
-#include "settings/settings.h"
 
 namespace tidemark::detect {
 
@@ -21,14 +21,14 @@ struct OriginPattern {
 
 // A configured silence, and the topics or subscriptions that it applies to.
 struct SilenceRule {
-  settings::Selector selector;
+  config::Selector selector;
   model::Silence silence;
 };
 
 // The detect.* configuration keys, and the patterns that classify subscriptions.
-struct Thresholds : settings::Detect {
+struct Thresholds : config::Detect {
   std::vector<OriginPattern> origins;
-  std::vector<settings::Owner> owners;
+  std::vector<config::Owner> owners;
   std::vector<SilenceRule> silences;
 };
 

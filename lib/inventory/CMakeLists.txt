@@ -1,1 +1,1 @@
-tidemark_library(inventory DEPS base formats history model pulsar bookie retention settings LIBS fmt::fmt)
+tidemark_library(inventory DEPS base bookie config formats history model pulsar retention LIBS fmt::fmt)

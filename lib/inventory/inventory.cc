@@ -270,7 +270,7 @@ void Inventory::restore_bookie(model::BookieView saved) {
   state_.bookies.restore(saved);
 }
 
-void Inventory::reconfigure(const settings::Detect& thresholds, const NamespaceSelection& namespaces) {
+void Inventory::reconfigure(const config::Detect& thresholds, const NamespaceSelection& namespaces) {
   Options& options = state_.options;
   options.abandoned_after = thresholds.abandoned_after;
   options.overrides = thresholds.overrides;

@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "base/time.h"
+#include "config/settings.h"
 #include "inventory/memory_budget.h"
 #include "model/shard.h"
-#include "settings/settings.h"
 
 namespace tidemark::inventory {
 
@@ -35,7 +35,7 @@ struct Filter {
 };
 
 // The settings for one cluster: the poll.* keys, and what the inventory needs from the other keys.
-struct Options : settings::Poll {
+struct Options : config::Poll {
   // Rate limits in requests per second. topic_rate() limits each broker's stats requests, and metadata_rate() the
   // cluster's metadata requests. With the setting "auto", the limit is a base rate plus `queued_reads`, up to 500. If
   // several Tidemark shards monitor the cluster, each gets an equal share.
@@ -49,9 +49,9 @@ struct Options : settings::Poll {
   std::string seed;     // "host:port" of the configured URL
   std::string cluster;  // configured cluster label; if empty, the name that Pulsar reports is used
   // abandoned_after and stuck_after determine how often a topic's stats and internalStats are requested.
-  Duration abandoned_after = settings::Detect{}.abandoned_after;
-  settings::Overrides overrides;
-  Duration stuck_after = settings::Detect{}.stuck_after;
+  Duration abandoned_after = config::Detect{}.abandoned_after;
+  config::Overrides overrides;
+  Duration stuck_after = config::Detect{}.stuck_after;
   MemoryBudget memory;
   bool skip_unchanged = true;        // does not decode a topic whose broker stats have the same hash as before
   model::Shard shard;                // decides which namespaces this instance monitors
@@ -60,7 +60,7 @@ struct Options : settings::Poll {
   bool replay = false;               // responses come from a recording, so no requests are scheduled
   bool filtered_recording = false;   // the replayed recording has only some of the cluster's topics
   std::vector<std::string> bookies;  // "host:port" of each bookie; if empty, bookies are discovered
-  int bookie_metrics_port = settings::Bookies{}.metrics_port;
+  int bookie_metrics_port = config::Bookies{}.metrics_port;
   Filter filter;
   std::string curl_command = "curl";                // prefix of the curl commands that are suggested to the operator
   std::optional<std::string> compact_command = {};  // see model::Snapshot::compact_command

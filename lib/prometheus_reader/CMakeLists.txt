@@ -1,1 +1,1 @@
-tidemark_library(prometheus_reader PCH asio DEPS base collect formats history http inventory model settings)
+tidemark_library(prometheus_reader PCH asio DEPS base collect config formats history http inventory model)

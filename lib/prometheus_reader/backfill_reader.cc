@@ -37,7 +37,7 @@ Duration lookback_for(Duration abandoned_after) { return std::max(kLookback, 2 *
 }  // namespace
 
 BackfillReader::BackfillReader(PrometheusHistoryClient& client, std::string selector, inventory::Filter filter,
-                               settings::Detect thresholds)
+                               config::Detect thresholds)
     : client_(client), selector_(std::move(selector)), filter_(std::move(filter)), thresholds_(std::move(thresholds)) {
   if (selector_.starts_with('{') && selector_.ends_with('}')) selector_ = selector_.substr(1, selector_.size() - 2);
 }

@@ -10,13 +10,13 @@
 #include <string>
 #include <unordered_map>
 
+#include "config/settings.h"
 #include "history/backfill.h"
 #include "inventory/options.h"
 #include "model/snapshot.h"
 #include "prometheus_reader/cluster_labels.h"
 #include "prometheus_reader/inactivity_search.h"
 #include "prometheus_reader/prometheus_history_client.h"
-#include "settings/settings.h"
 
 namespace tidemark::prometheus_reader {
 
@@ -25,7 +25,7 @@ class BackfillReader {
  public:
   // `client` must outlive the reader. `selector` is the setting clusters[].prometheus_selector.
   BackfillReader(PrometheusHistoryClient& client, std::string selector, inventory::Filter filter,
-                 settings::Detect thresholds);
+                 config::Detect thresholds);
 
   struct Response {
     history::Backfill backfill;
@@ -39,7 +39,7 @@ class BackfillReader {
                                         model::TopicViewList idle_topics, std::string cluster, Deadline deadline);
 
   // Replaces the thresholds for later queries. Data that has been fetched is not fetched again.
-  void set_thresholds(const settings::Detect& thresholds) { thresholds_ = thresholds; }
+  void set_thresholds(const config::Detect& thresholds) { thresholds_ = thresholds; }
 
   // Returns the labels of the cluster's metrics, or nullopt if none were found yet.
   const std::optional<ClusterLabels>& labels() const { return labels_; }
@@ -60,7 +60,7 @@ class BackfillReader {
   PrometheusHistoryClient& client_;
   std::string selector_;
   inventory::Filter filter_;
-  settings::Detect thresholds_;
+  config::Detect thresholds_;
   std::optional<ClusterLabels> labels_;
   // Limits the retries of failed trend queries, which are expensive because they read the series of all topics.
   int trend_attempts_left_ = 3;

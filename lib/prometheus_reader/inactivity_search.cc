@@ -65,7 +65,7 @@ std::optional<CurrentBacklog> measure_current_backlog(const model::Snapshot& sna
 }  // namespace
 
 std::vector<IdleSubscription> idle_subscriptions(const model::Snapshot& snapshot, const model::TopicViewList& topics,
-                                                 const settings::Detect& thresholds) {
+                                                 const config::Detect& thresholds) {
   std::vector<IdleSubscription> idle;
   for (const auto& topic : topics) {
     for (const auto& cursor : topic->cursors) {

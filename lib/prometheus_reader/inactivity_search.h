@@ -11,11 +11,11 @@
 #include <utility>
 #include <vector>
 
+#include "config/settings.h"
 #include "history/backfill.h"
 #include "model/snapshot.h"
 #include "prometheus_reader/cluster_labels.h"
 #include "prometheus_reader/inactivity_tracer.h"
-#include "settings/settings.h"
 
 namespace tidemark::prometheus_reader {
 
@@ -31,7 +31,7 @@ struct IdleSubscription {
 // Returns the subscriptions that may be abandoned: they have a known position and no consumer, and the broker reports
 // no consumer activity within their `abandoned_after`. Sorted by `abandoned_after`, then by descending backlog.
 std::vector<IdleSubscription> idle_subscriptions(const model::Snapshot& snapshot, const model::TopicViewList& topics,
-                                                 const settings::Detect& thresholds);
+                                                 const config::Detect& thresholds);
 
 // Builds the Prometheus queries that find how long a batch of subscriptions has been inactive.
 class InactivitySearch {

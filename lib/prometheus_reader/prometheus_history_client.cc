@@ -19,7 +19,7 @@ namespace asio = boost::asio;
 // Response size limit, enough for about 160,000 series.
 constexpr std::size_t kMaxResponseBytes = std::size_t{64} << 20;
 
-Result<http::Headers> read_headers(const settings::HttpHeaders& configured) {
+Result<http::Headers> read_headers(const config::HttpHeaders& configured) {
   constexpr const char* kWhitespace = " \t\r\n";
   http::Headers headers;
   for (const auto& [name, header] : configured) {

@@ -12,11 +12,11 @@
 #include "base/result.h"
 #include "base/time.h"
 #include "base/url.h"
+#include "config/settings.h"
 #include "history/cursor/exported.h"
 #include "http/client/client.h"
 #include "http/client/credentials.h"
 #include "prometheus_reader/promql.h"
-#include "settings/settings.h"
 
 namespace tidemark::prometheus_reader {
 
@@ -28,7 +28,7 @@ inline constexpr Duration kLookback = std::chrono::days{7};
 struct PrometheusClientOptions {
   urls::Url base;  // Prometheus base URL, without "/api/v1/query"
   http::Credentials credentials;
-  settings::HttpHeaders headers;
+  config::HttpHeaders headers;
   http::TlsOptions tls;
   std::optional<urls::Proxy> proxy;
   Duration timeout{0};  // total timeout for all queries of one restore attempt

@@ -161,7 +161,7 @@ TrendQuery exported_disk_query(const model::Snapshot& snapshot, Duration window)
 }
 
 std::vector<TrendQuery> trend_queries(const ClusterLabels& labels, const model::Snapshot& snapshot,
-                                      const inventory::Filter& filter, const settings::Detect& thresholds) {
+                                      const inventory::Filter& filter, const config::Detect& thresholds) {
   std::vector<TrendQuery> queries;
   if (reads_disk_history(snapshot, filter)) queries.push_back(disk_query(labels, snapshot, thresholds.disk_window));
   if (snapshot.covers_all_topics()) add_storage_queries(labels, snapshot, thresholds.disk_window, queries);

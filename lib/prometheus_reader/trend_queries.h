@@ -4,11 +4,11 @@
 #include <functional>
 #include <vector>
 
+#include "config/settings.h"
 #include "history/backfill.h"
 #include "inventory/options.h"
 #include "model/snapshot.h"
 #include "prometheus_reader/cluster_labels.h"
-#include "settings/settings.h"
 
 namespace tidemark::prometheus_reader {
 
@@ -28,7 +28,7 @@ TrendQuery exported_disk_query(const model::Snapshot& snapshot, Duration window)
 // Returns the queries for the part of the cluster that the snapshot's shard and `filter` select. Each returns at most
 // about 400 samples per disk or namespace. `labels` and `snapshot` must outlive the result.
 std::vector<TrendQuery> trend_queries(const ClusterLabels& labels, const model::Snapshot& snapshot,
-                                      const inventory::Filter& filter, const settings::Detect& thresholds);
+                                      const inventory::Filter& filter, const config::Detect& thresholds);
 
 // Returns a copy of `snapshot` in which bookies that Tidemark cannot reach have their latest disk usage from `trends`.
 // A scan can then forecast disk usage even if it reaches only the brokers, as through a proxy or port forward.

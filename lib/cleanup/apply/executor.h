@@ -56,7 +56,7 @@ struct ExecuteOptions {
   // Called with the outcome of each subscription.
   std::function<void(const PlannedRemoval&, const Outcome&)> report = {};
   NamespaceSelection namespaces = {};  // removals in other namespaces are skipped without a request
-  settings::Overrides overrides = {};
+  config::Overrides overrides = {};
   // If false, a dry run predicts a run with --yes, which skips the subscriptions whose messages cannot be inspected.
   bool predicts_confirmation = true;
 };

@@ -141,7 +141,7 @@ GuardResult unsafe_if_reason(std::string reason) {
   return GuardResult::unsafe(std::move(reason));
 }
 
-GuardResult check_overrides(const Plan& plan, const PlannedRemoval& removal, const settings::Overrides& overrides) {
+GuardResult check_overrides(const Plan& plan, const PlannedRemoval& removal, const config::Overrides& overrides) {
   const std::optional<Duration> allowed = removal.longest_override(overrides);
   if (!allowed || allowed <= removal.abandoned_after) return GuardResult::safe();
   const Duration inactive{plan.created_ms - removal.inactive_since_ms};
@@ -201,8 +201,7 @@ const std::vector<model::ProtectionSet>& RemovalTracker::protections(
 }
 
 Recheck recheck(const Plan& plan, const PlannedRemoval& removal, const LiveTopic& topic, RemovalTracker& removing,
-                const detect::Silences& silences, const settings::Overrides& overrides,
-                const history::History& history) {
+                const detect::Silences& silences, const config::Overrides& overrides, const history::History& history) {
   const auto snapshot = topic.snapshot();
   // Any activity after `inactive_ms` prevents the removal. Comparing with the plan's creation time alone would miss a
   // consumer that connected after the scan read the topic, but before the plan was written.

@@ -54,7 +54,6 @@ class RemovalTracker {
 // loading a topic resets the broker's timestamps. If detect.overrides now requires a longer inactivity, the age in the
 // plan must satisfy it. `history` is the daemon's, and may be empty. Sends no requests.
 Recheck recheck(const Plan& plan, const PlannedRemoval& removal, const LiveTopic& topic, RemovalTracker& removing,
-                const detect::Silences& silences, const settings::Overrides& overrides,
-                const history::History& history);
+                const detect::Silences& silences, const config::Overrides& overrides, const history::History& history);
 
 }  // namespace tidemark::cleanup

@@ -18,7 +18,7 @@ using Properties = std::map<std::string, std::string>;
 class OwnerMatcher {
  public:
   OwnerMatcher() = default;
-  explicit OwnerMatcher(std::vector<settings::Owner> rules) : rules_(std::move(rules)) {}
+  explicit OwnerMatcher(std::vector<config::Owner> rules) : rules_(std::move(rules)) {}
 
   // Returns the first non-empty `owner` property. Either argument may be null.
   static std::optional<std::string> find_owner_in_properties(const Properties* subscription, const Properties* ns);
@@ -29,7 +29,7 @@ class OwnerMatcher {
                                                    const model::ConsumerIdentity* consumer = nullptr) const;
 
  private:
-  std::vector<settings::Owner> rules_;
+  std::vector<config::Owner> rules_;
 };
 
 }  // namespace tidemark::detect

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 
+#include "config/settings.h"
 #include "history/cursor/evidence.h"
 #include "history/cursor/observation.h"
 #include "history/cursor/parts/backlog.h"
@@ -15,13 +16,12 @@
 #include "history/cursor/parts/position.h"
 #include "history/cursor/parts/results.h"
 #include "history/cursor/parts/rule_memory.h"
-#include "settings/settings.h"
 
 namespace tidemark::history {
 
 struct HistoryOptions {
-  Duration rhythm_merge = settings::Detect{}.rhythm_merge;  // pauses in activity up to this length are ignored
-  Duration lag_window = settings::Detect{}.lag_window;
+  Duration rhythm_merge = config::Detect{}.rhythm_merge;  // pauses in activity up to this length are ignored
+  Duration lag_window = config::Detect{}.lag_window;
   Duration keep_removed{30LL * 24 * 3600000};  // how long deleted cursors and topics are remembered
   bool remember_consumers = true;              // if false, the saved last consumers are erased
 

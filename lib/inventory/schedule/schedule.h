@@ -47,7 +47,7 @@ class IntervalsByTopic {
 
  private:
   RefreshIntervals default_intervals_;
-  std::vector<std::pair<settings::Selector, RefreshIntervals>>
+  std::vector<std::pair<config::Selector, RefreshIntervals>>
       override_intervals_;  // for lowered thresholds, shortest first
 };
 

@@ -6,19 +6,19 @@
 #include <string>
 #include <vector>
 
+#include "config/settings.h"
 #include "model/results/evaluation.h"
 #include "model/snapshot.h"
 #include "report/metrics/cardinality_limiter.h"
-#include "settings/settings.h"
 
 namespace tidemark::report {
 
 // Cardinality limits. They apply to each cluster separately.
 struct MetricLimits {
   // Limits the number of cursors that get their own series. The same limit applies to subscription groups.
-  std::size_t max_cursor_series = static_cast<std::size_t>(settings::Metrics{}.max_cursor_series);
+  std::size_t max_cursor_series = static_cast<std::size_t>(config::Metrics{}.max_cursor_series);
   // Limits the number of tidemark_finding series per rule.
-  std::size_t max_finding_series = static_cast<std::size_t>(settings::Metrics{}.max_finding_series);
+  std::size_t max_finding_series = static_cast<std::size_t>(config::Metrics{}.max_finding_series);
 };
 
 // One cluster's input to render_cluster_metrics(). The pointers must stay valid until that function returns.

@@ -3,15 +3,13 @@
 
 #include <string_view>
 
-#include "settings/selector.h"
+#include "config/selector.h"
 
 namespace tidemark::testing {
 
-inline settings::Selector by_topic(std::string_view pattern) {
-  return {.topic = NamePattern::compile(pattern).value()};
-}
+inline config::Selector by_topic(std::string_view pattern) { return {.topic = NamePattern::compile(pattern).value()}; }
 
-inline settings::Selector by_subscription(std::string_view pattern) {
+inline config::Selector by_subscription(std::string_view pattern) {
   return {.subscription = NamePattern::compile(pattern).value()};
 }
 

@@ -14,7 +14,7 @@ TEST_CASE("an exception in a poll loop stops the service and marks it as failed"
   const bool throws = GENERATE(true, false);
   boost::asio::io_context io(1);
   const SystemClock clock;
-  settings::Settings settings;
+  config::Settings settings;
   settings.listen = "127.0.0.1:0";
   settings.clusters.emplace_back().url = "http://127.0.0.1:1";
   std::optional<tidemark::daemon::Service> service;

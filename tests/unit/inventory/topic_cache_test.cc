@@ -99,7 +99,7 @@ TEST_CASE("a lowered threshold shortens the wait for the next inspection, and an
   REQUIRE(inventory.ingest(stats).has_value());
   inventory.end_poll();
 
-  settings::Detect thresholds;
+  config::Detect thresholds;
   if (is_lowered) thresholds.abandoned_after = std::chrono::hours{1};
   inventory.reconfigure(thresholds, /*namespaces=*/{});
   CHECK(poll(kStart + 5 * kMinute).contains(kOrders) == is_lowered);

@@ -1,0 +1,211 @@
+#include "config/client_conf.h"
+
+#include <fmt/format.h>
+#include <strings.h>
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <sstream>
+
+#include "base/formats/json/sax_reader.h"
+#include "base/formats/text/base64.h"
+#include "base/url.h"
+#include "config/string_checks.h"
+
+namespace tidemark::config {
+namespace {
+
+struct Property {
+  std::string value;
+  int line = 0;
+
+  bool equals_ignoring_case(const char* word) const { return strcasecmp(value.c_str(), word) == 0; }
+};
+
+std::string trim_property_whitespace(std::string_view text) {
+  text.remove_prefix(std::min(text.find_first_not_of(" \t\r\n\f"), text.size()));
+  return std::string(text.substr(0, text.find_last_not_of(" \t\r\n\f") + 1));
+}
+
+std::string unescape_property(std::string_view text) {
+  std::string value;
+  while (!text.empty()) {
+    const auto part = text.substr(0, text.starts_with("\\u") ? 6 : text.starts_with('\\') ? 2 : 1);
+    text.remove_prefix(part.size());
+    // Decode \t, \n, \r, \f and \uXXXX as in JSON. For any other escape, Java keeps the character after the backslash.
+    if (part.size() > 1 && std::string_view("tnrfu").find(part[1]) != std::string_view::npos) {
+      if (const auto decoded = formats::unescape_json(part)) value += *decoded;
+    } else {
+      value += part.back();
+    }
+  }
+  return value;
+}
+
+// Parses the format of java.util.Properties.load().
+std::map<std::string, Property> parse_properties(std::string_view text) {
+  std::map<std::string, Property> properties;
+  std::istringstream lines{std::string(text)};
+  int number = 0;
+  for (std::string line; std::getline(lines, line);) {
+    const int first = ++number;
+    line = trim_property_whitespace(line);
+    if (line.empty() || line.starts_with('#') || line.starts_with('!')) continue;
+    // An odd number of trailing backslashes continues the line.
+    for (std::string next; (line.size() - (line.find_last_not_of('\\') + 1)) % 2 == 1; ++number) {
+      line.pop_back();
+      if (std::getline(lines, next)) line += trim_property_whitespace(next);
+    }
+    const auto key = line.substr(0, line.find_first_of("=: \t"));
+    auto value = trim_property_whitespace(line.substr(key.size()));
+    if (value.starts_with('=') || value.starts_with(':')) value.erase(0, 1);
+    properties[key] = {trim_property_whitespace(unescape_property(value)), first};
+  }
+  return properties;
+}
+
+// Parses authParams, which is either a JSON object or "key1:value1,key2:value2".
+formats::FlatObject parse_auth_params(const std::string& text) {
+  if (auto json = formats::read_flat_object(text)) return *json;
+  formats::FlatObject params;
+  std::istringstream pairs(text);
+  for (std::string pair; std::getline(pairs, pair, ',');) {
+    const auto colon = pair.find(':');
+    if (colon != std::string::npos)
+      params[trim_property_whitespace(pair.substr(0, colon))] = trim_property_whitespace(pair.substr(colon + 1));
+  }
+  return params;
+}
+
+// Converts file:///path or file:/path to a path. Other text is unchanged.
+std::string file_url_to_path(const std::string& text) {
+  if (!text.starts_with("file:")) return text;
+  return urls::percent_decode(text.substr(text.starts_with("file://") ? 7 : 5));
+}
+
+Error auth_params_error(const std::string& form) { return {Errc::kConfig, "expected " + form}; }
+
+Result<void> read_oauth2_params(const std::string& text, Cluster& cluster) {
+  auto params = parse_auth_params(text);
+  auto& auth = cluster.auth;
+  auth.oauth2.issuer_url = params["issuerUrl"];
+  auth.oauth2.audience = params["audience"];
+  auth.oauth2.scope = params["scope"];
+  auth.oauth2.ca_file = params["trustCertsFilePath"];
+  const auto& key = params["privateKey"];
+  if (key.starts_with("data:")) {
+    const auto comma = key.find(',');
+    auto data = key.substr(comma + 1);
+    if (key.substr(0, comma).ends_with(";base64")) {
+      data.resize((data.size() + 3) / 4 * 4, '=');
+      data = formats::decode_base64(data).value_or("");
+    }
+    auth.inline_secrets.oauth2_key = data;
+  } else {
+    auth.oauth2.key_file = file_url_to_path(key);
+  }
+  if (auth.uses_oauth2()) return {};
+  return auth_params_error(R"({"privateKey":"file:///PATH","issuerUrl":"URL","audience":"AUDIENCE"})");
+}
+
+Result<void> read_token_params(const std::string& text, Cluster& cluster) {
+  auto params = parse_auth_params(text);
+  auto& auth = cluster.auth;
+  if (text.starts_with("file:")) {
+    auth.token_file = file_url_to_path(text);
+  } else {
+    auth.inline_secrets.token = text.starts_with('{') || text.starts_with("token:") ? params["token"] : text;
+  }
+  if (auth == Auth{}) return auth_params_error("token:TOKEN or file:///PATH");
+  return {};
+}
+
+Result<void> read_basic_params(const std::string& text, Cluster& cluster) {
+  auto params = parse_auth_params(text);
+  cluster.auth.basic.user = params["userId"];
+  cluster.auth.inline_secrets.password = params["password"];
+  if (!params["userId"].empty() && !params["password"].empty()) return {};
+  return auth_params_error(R"({"userId":"USER","password":"PASSWORD"})");
+}
+
+Result<void> read_tls_params(const std::string& text, Cluster& cluster) {
+  auto params = parse_auth_params(text);
+  if (!text.empty()) {
+    cluster.tls.cert_file = file_url_to_path(params["tlsCertFile"]);
+    cluster.tls.key_file = file_url_to_path(params["tlsKeyFile"]);
+  }
+  if (!cluster.tls.cert_file.empty() && !cluster.tls.key_file.empty()) return {};
+  return auth_params_error("tlsCertFile:PATH,tlsKeyFile:PATH");
+}
+
+struct AuthPlugin {
+  std::string_view name;
+  Result<void> (*read_params)(const std::string& text, Cluster& cluster);
+};
+constexpr auto kAuthPlugins = std::to_array<AuthPlugin>({
+    {"AuthenticationToken", read_token_params},
+    {"AuthenticationOAuth2", read_oauth2_params},
+    {"AuthenticationBasic", read_basic_params},
+    {"AuthenticationTls", read_tls_params},
+});
+
+}  // namespace
+
+Result<Cluster> parse_client_conf(std::string_view text, const std::string& path) {
+  auto properties = parse_properties(text);
+  const auto invalid = [&](const char* key, const std::string& problem) {
+    const int line = properties[key].line;
+    return Error{Errc::kConfig,
+                 fmt::format("{}{}: {}: {}", path, line > 0 ? fmt::format(":{}", line) : "", key, problem)};
+  };
+  Cluster cluster;
+  const auto* url_key = properties["webServiceUrl"].value.empty() ? "serviceUrl" : "webServiceUrl";
+  cluster.url = properties[url_key].value;
+  // Use only the first of several comma-separated hosts. Do not cut a URL with '@': the comma could be in a password,
+  // and validation needs the '@' to keep that password out of its error message.
+  if (cluster.url.find('@') == std::string::npos) cluster.url = cluster.url.substr(0, cluster.url.find(','));
+  if (const auto valid = check_broker_url(cluster.url); !valid && !cluster.url.empty())
+    return invalid(url_key, valid.error().text());
+
+  if (properties["useKeyStoreTls"].equals_ignoring_case("true")) {
+    return invalid("useKeyStoreTls",
+                   "Java key stores are not supported; export the CA with `keytool -list -rfc -keystore FILE > ca.crt` "
+                   "and use tlsTrustCertsFilePath=ca.crt instead");
+  }
+  cluster.tls.ca_file = properties["tlsTrustCertsFilePath"].value;
+  cluster.tls.cert_file = properties["tlsCertificateFilePath"].value;
+  cluster.tls.key_file = properties["tlsKeyFilePath"].value;
+  cluster.tls.verify = !properties["tlsAllowInsecureConnection"].equals_ignoring_case("true");
+  // Pulsar's default client.conf disables host name verification. Apply that setting only if a custom CA file is set.
+  // With the system's CAs and no host name check, any public website's certificate would be accepted.
+  cluster.tls.verify_hostname =
+      cluster.tls.ca_file.empty() || !properties["tlsEnableHostnameVerification"].equals_ignoring_case("false");
+
+  const auto& class_name = properties["authPlugin"].value;
+  const auto plugin = class_name.substr(class_name.rfind('.') + 1);
+  if (class_name.empty() && !properties["authParams"].value.empty()) {
+    return invalid("authParams",
+                   "has no effect without authPlugin; for a token, add "
+                   "authPlugin=org.apache.pulsar.client.impl.auth.AuthenticationToken");
+  }
+  if (class_name.empty() || plugin == "AuthenticationDisabled") {
+    if (cluster == Cluster{}) return invalid("webServiceUrl", "not set; pass the client.conf that pulsar-admin uses");
+    return cluster;
+  }
+  const auto* supported = std::ranges::find(kAuthPlugins, plugin, &AuthPlugin::name);
+  if (supported == kAuthPlugins.end()) {
+    return invalid("authPlugin",
+                   "unsupported plugin; use AuthenticationToken, AuthenticationOAuth2, AuthenticationTls or "
+                   "AuthenticationBasic");
+  }
+  if (auto read = supported->read_params(properties["authParams"].value, cluster); !read)
+    return invalid("authParams", read.error().text());
+  for (const auto& file : {cluster.auth.token_file, cluster.auth.oauth2.key_file}) {
+    if (const auto valid = check_file_path(file); !valid) return invalid("authParams", valid.error().text());
+  }
+  cluster.auth.inline_secrets.source = path;
+  return cluster;
+}
+
+}  // namespace tidemark::config

@@ -1,0 +1,39 @@
+#pragma once
+// How the configuration names subscriptions. Silences, overrides and owners all use it. Const functions are
+// thread-safe.
+
+#include <string>
+#include <string_view>
+
+#include "base/name_pattern.h"
+
+namespace tidemark::config {
+
+// Selects the subscriptions that match all three patterns. An omitted pattern matches every name.
+struct Selector {
+  // True if all patterns are omitted.
+  bool empty() const;
+
+  // True if `ns` and `topic` select the topic or partition with this full name. `topic` may match that name with or
+  // without its domain ("persistent://"), and with or without "-partition-N".
+  bool matches_topic(std::string_view topic_name) const;
+  // Pass an empty `subscription_name` to ask about the topic itself.
+  bool matches(std::string_view topic_name, std::string_view subscription_name) const;
+  // True if every topic and subscription of the namespace is selected.
+  bool matches_whole_namespace(std::string_view namespace_name) const;
+  // False if `ns` or `topic` rules out every topic of the namespace, including topics that do not exist yet.
+  bool may_match_in_namespace(std::string_view namespace_name) const;
+
+  // Returns the patterns for a message, such as "topic='shop/eu/orders' subscription='audit'". Not escaped.
+  std::string text() const;
+
+  NamePattern ns = {};
+  NamePattern topic = {};
+  NamePattern subscription = {};
+};
+
+// Returns the fields of a YAML flow mapping that select only this subscription, such as
+// "topic: 'shop/eu/orders', subscription: 'audit\.v2'". The names must be valid UTF-8. The result is safe to display.
+std::string selector_yaml(std::string_view topic_name, std::string_view subscription_name);
+
+}  // namespace tidemark::config

@@ -1,0 +1,260 @@
+#pragma once
+// The configuration and its defaults, structured like the YAML file. keys.cc documents and validates every member. An
+// empty string means "not set". Most configuration keys refer to secrets by file path; see Key::is_secret for the
+// others.
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/log.h"
+#include "base/name_pattern.h"
+#include "base/time.h"
+#include "config/selector.h"
+
+namespace tidemark::config {
+
+enum class Compression { kNone, kGzip };
+
+// HTTP basic authentication.
+struct Basic {
+  bool operator==(const Basic&) const = default;
+
+  std::string user;
+  std::string password_file;
+};
+
+// The OAuth2 client credentials flow.
+struct OAuth2 {
+  bool operator==(const OAuth2&) const = default;
+
+  std::string key_file;
+  std::string issuer_url;  // If empty, the URL in the key file is used.
+  std::string audience;
+  std::string scope;
+  std::string ca_file;  // If empty, Tls::ca_file is used.
+};
+
+// Secrets from $PULSAR_TOKEN or client.conf. They have no configuration key. Never log them.
+struct InlineSecrets {
+  bool operator==(const InlineSecrets&) const = default;
+
+  std::string source;  // The environment variable or file that held the secrets, for error messages.
+  std::string token;
+  std::string password;
+  std::string oauth2_key;
+};
+
+// HTTP credentials: at most one of a bearer token, basic authentication and OAuth2.
+struct Auth {
+  bool operator==(const Auth&) const = default;
+
+  std::string token_file;
+  Basic basic;
+  OAuth2 oauth2;
+  InlineSecrets inline_secrets;
+
+  bool uses_oauth2() const { return !oauth2.key_file.empty() || !inline_secrets.oauth2_key.empty(); }
+};
+
+struct Tls {
+  bool operator==(const Tls&) const = default;
+
+  std::string ca_file;  // PEM file of trusted CAs. If empty, the system trust store is used.
+  bool verify = true;
+  bool verify_hostname = true;
+  std::string cert_file;
+  std::string key_file;
+};
+
+struct Bookies {
+  bool operator==(const Bookies&) const = default;
+
+  std::vector<std::string> urls;  // If empty, bookies are discovered through the broker.
+  int metrics_port = 8000;
+};
+
+struct Cluster {
+  bool operator==(const Cluster&) const = default;
+
+  std::string name;  // If empty, the name is read from the cluster.
+  std::string url;
+  std::string tenant;  // If not empty, only this tenant is monitored.
+  NamespaceSelection namespaces;
+  // Number of Tidemark instances among which the cluster's namespaces are divided.
+  int shards = 1;
+  std::string shard;  // Zero-based shard index. If empty, the numeric suffix of the host name is used.
+  Auth auth;
+  Tls tls;
+  std::string proxy_url;  // Can contain a password. Never log it.
+  Bookies bookies;
+  // PromQL label matchers that select this cluster's brokers and bookies in Prometheus, such as env="prod".
+  std::string prometheus_selector;
+};
+
+struct Poll {
+  Duration interval = std::chrono::seconds{60};
+  // How often to list the brokers, namespaces, policies and topics.
+  Duration topology_interval = std::chrono::minutes{10};
+  std::optional<double> topic_requests_per_second;     // Rate limit per broker. Empty means "auto".
+  std::optional<double> metadata_requests_per_second;  // Rate limit per cluster. Empty means "auto".
+  int requests_in_flight = 2;                          // Concurrency limit per broker.
+  Duration request_timeout = std::chrono::seconds{30};
+  // Maximum time without receiving data during a broker stats request.
+  Duration broker_stats_idle_timeout = std::chrono::seconds{30};
+  Duration broker_stats_timeout = std::chrono::minutes{5};
+  std::int64_t max_response_bytes = 64LL << 20;
+  Compression compression = Compression::kNone;
+  // If true, unloaded topics are loaded to get exact stats, which resets their last-activity timestamps.
+  bool load_topics = false;
+  // If true, namespaces without a loaded topic are not read, because Pulsar 4 would load their __change_events topic.
+  bool skip_unloaded_namespaces = false;
+  bool remember_consumers = true;  // Keep the identity of each subscription's last consumer.
+  // Fraction of topic_requests_per_second that is used to inspect topics that look healthy.
+  double healthy_sample_ratio = 0.02;
+  Duration ledger_list_interval{0};  // How often to list all BookKeeper ledgers to find orphaned ones; 0 means never.
+};
+
+// Replaces Detect::abandoned_after for the selected subscriptions.
+struct Override {
+  Selector selector;
+  std::optional<Duration> abandoned_after;  // Mandatory: validate() rejects an override without it.
+};
+using Overrides = std::vector<Override>;
+
+// Returns the `abandoned_after` of the first override that matches the subscription, if any does. `topic` is the full
+// name of a topic or partition. Thread-safe.
+inline std::optional<Duration> find_override(const Overrides& overrides, std::string_view topic,
+                                             std::string_view subscription) {
+  for (const Override& entry : overrides) {
+    if (entry.selector.matches(topic, subscription)) return entry.abandoned_after;
+  }
+  return std::nullopt;
+}
+
+// Like find_override(), for the overrides that apply to the whole namespace `ns`.
+inline std::optional<Duration> find_namespace_override(const Overrides& overrides, std::string_view ns) {
+  for (const Override& entry : overrides) {
+    if (entry.selector.matches_whole_namespace(ns)) return entry.abandoned_after;
+  }
+  return std::nullopt;
+}
+
+// Thresholds and time windows of the detection rules.
+struct Detect {
+  // Returns `abandoned_after`, or the override that applies to the subscription.
+  Duration effective_abandoned_after(std::string_view topic, std::string_view subscription) const {
+    return find_override(overrides, topic, subscription).value_or(abandoned_after);
+  }
+
+  Duration abandoned_after = std::chrono::hours{8 * 24};
+  Overrides overrides;
+  // Time without progress after which a cursor with a backlog counts as stuck.
+  Duration stuck_after = std::chrono::minutes{30};
+  // Time without progress after which one of the broker's internal cursors counts as stalled, if it has a backlog.
+  Duration internal_stuck_after = std::chrono::hours{24};
+  // A subscription is lagging if its backlog does not shrink for this long.
+  Duration lag_window = std::chrono::minutes{30};
+  // A backlog counts as lag only if producers need at least this long to publish that many messages.
+  Duration lag_floor = std::chrono::minutes{10};
+  // Bursts of activity less than this far apart count as one run when Tidemark learns a periodic job's schedule.
+  Duration rhythm_merge = std::chrono::hours{1};
+  // The period over which a growing number of subscriptions is detected.
+  Duration growth_window = std::chrono::hours{7 * 24};
+  // How much disk usage history is kept.
+  Duration disk_window = std::chrono::hours{14 * 24};
+  // The period over which Tidemark measures the part of disk growth that cannot be attributed to any topic.
+  Duration disk_min_history = std::chrono::hours{3 * 24};
+  // Minimum size at which Tidemark reports storage that a topic keeps although no cursor needs it.
+  std::int64_t held_min_bytes = 1LL << 30;
+};
+
+// A rule that attributes subscriptions to a kind of client: names that match `pattern` get the `origin`, such as
+// "batch_job". These rules are tried in order, before the built-in patterns.
+struct Origin {
+  std::string pattern;
+  std::string origin;
+};
+
+// Assigns an owner, such as a team, to the selected subscriptions.
+struct Owner {
+  Selector selector;
+  NamePattern consumer;  // Must match the last consumer's name, or one of its fields such as "role=billing".
+  std::string owner;
+};
+
+// Keeps the selected subscriptions out of cleanup plans, and lowers the severity of their findings to `info`.
+struct Silence {
+  Selector selector;
+  std::string until;  // Last day of the silence as YYYY-MM-DD in UTC. Empty means no expiry.
+  std::string reason;
+};
+
+// Cardinality limits of the exported Prometheus metrics.
+struct Metrics {
+  int max_cursor_series = 5000;
+  int max_finding_series = 500;
+};
+
+// The values of one HTTP header sent to Prometheus, in the format of Prometheus' own `http_headers` setting. All three
+// lists are treated as secrets.
+struct HttpHeader {
+  std::vector<std::string> values;
+  std::vector<std::string> secrets;
+  std::vector<std::string> files;  // Paths of files that each contain one header value.
+};
+using HttpHeaders = std::map<std::string, HttpHeader>;  // Keyed by header name.
+
+// Restores idle times from metrics previously exported to Prometheus. Disabled if the URL is empty.
+struct Restore {
+  std::string prometheus_url;
+  Duration timeout = std::chrono::seconds{15};
+  Duration interval = std::chrono::minutes{5};
+  Auth auth;  // Credentials for Prometheus. The Pulsar cluster's credentials are never sent there.
+  Tls tls;
+  std::string proxy_url;  // Can contain a password. Never log it.
+  HttpHeaders http_headers;
+};
+
+struct Memory {
+  std::int64_t max_bytes = 4LL << 30;
+};
+
+// Saves history to disk across restarts. Disabled if the path is empty.
+struct State {
+  std::string path;
+};
+
+// TLS, authentication and health probe settings of Tidemark's own HTTP server.
+struct Web {
+  bool operator==(const Web&) const = default;
+
+  std::string config_file;
+  // An additional address that serves only /-/healthy and /-/ready, without TLS or authentication.
+  std::string probe_listen;
+};
+
+struct Log {
+  log::Level level = log::Level::kInfo;
+};
+
+struct Settings {
+  std::string listen = "0.0.0.0:10920";
+  Web web;
+  std::vector<Cluster> clusters;
+  Poll poll;
+  Detect detect;
+  std::vector<Origin> origins;
+  std::vector<Owner> owners;
+  std::vector<Silence> silences;
+  Metrics metrics;
+  Memory memory;
+  State state;
+  Restore restore;
+  Log log;
+};
+
+}  // namespace tidemark::config

@@ -1,1 +1,0 @@
-tidemark_library(settings DEPS base formats model LIBS yaml-cpp::yaml-cpp)

@@ -1,0 +1,118 @@
+#include "config/keys.h"
+
+#include <fmt/format.h>
+
+#include <set>
+
+#include "config/load.h"
+#include "support/catch.h"
+#include "support/generated_file.h"
+
+namespace keys_test {
+
+using namespace tidemark;
+using namespace tidemark::config;
+
+namespace {
+
+// Returns the table row for `key` in the configuration reference.
+std::string reference_row(const Key& key) {
+  const bool is_entry = key.path.back() == ']';
+  Settings settings;
+  std::string cell = !is_entry && !key.set(settings, {}, "") ? "required" : "none";
+  if (!key.get({}, {}).empty()) cell = "`" + key.get({}, {}) + "`";
+  return fmt::format("| `{}` | {} | {} | {} |", key.path, cell, key.kind, key.help);
+}
+
+// Returns a valid value for `key` that differs from its default.
+std::string other_value(const Key& key) {
+  for (const auto* text : {"17s", "3d", "17MiB", "170MiB", "17", "0.5", "true", "false", "gzip", "debug", "batch_job",
+                           "http://x:1", "[::1]:1", "/x", "2026-12-31"}) {
+    Settings settings;
+    if (text != key.get({}, {}) && key.set(settings, {}, text)) return text;
+  }
+  return {};
+}
+
+}  // namespace
+
+TEST_CASE("every key can be set, is read back and changes nothing else") {
+  for (const auto& key : keys()) {
+    INFO(key.path);
+    const auto value = other_value(key);
+    Settings changed;
+    REQUIRE(key.set(changed, {}, value).has_value());
+    CHECK(key.get(changed, {}) == value);
+    for (const auto& other : keys()) {
+      if (other.path != key.path) CHECK(other.get(changed, {}) == other.get({}, {}));
+    }
+  }
+}
+
+TEST_CASE("a reload is refused for every key except thresholds, owners, silences, namespace lists and credentials") {
+  Settings running;
+  running.clusters.resize(1);
+  CHECK(check_reloadable(running, running).has_value());
+  std::set<std::string> reloadable;
+  for (const auto& key : keys()) {
+    INFO(key.path);
+    Settings changed = running;
+    REQUIRE(key.set(changed, {}, other_value(key)).has_value());
+    const Result<void> checked = check_reloadable(running, changed);
+    CHECK(check_reloadable(changed, running).has_value() == checked.has_value());
+    if (checked) {
+      reloadable.insert(key.path);
+    } else if (!key.path.starts_with("origins[]")) {  // A new list entry is named by its first key.
+      CHECK(checked.error().text().starts_with(display_path(key.path, {}) + " has changed, which needs a restart"));
+    }
+  }
+  for (const auto* path : {"detect.abandoned_after", "detect.overrides[].topic", "owners[].owner", "silences[].until",
+                           "clusters[].namespaces.exclude[]", "clusters[].auth.token_file", "clusters[].tls.cert_file",
+                           "clusters[].tls.ca_file", "restore.auth.token_file"})
+    CHECK(reloadable.contains(path));
+  for (const auto* path : {"listen", "clusters[].url", "clusters[].bookies.urls[]", "clusters[].tls.verify",
+                           "poll.interval", "origins[].origin", "memory.max_bytes", "restore.prometheus_url"})
+    CHECK_FALSE(reloadable.contains(path));
+}
+
+TEST_CASE("every default is within its own range and can be written in a file") {
+  for (const auto& key : keys()) {
+    INFO(key.path);
+    Settings settings;
+    if (!key.get({}, {}).empty()) CHECK(key.set(settings, {}, key.get({}, {})).has_value());
+  }
+}
+
+TEST_CASE("configuration keys are unique, and no key has nested keys") {
+  std::set<std::string> seen;
+  for (const auto& key : keys()) {
+    CHECK(seen.insert(key.path).second);
+    CHECK(child_key_names(key.path).empty());
+  }
+  CHECK(child_key_names("origins[]") == std::vector<std::string>{"pattern", "origin"});
+  CHECK(child_key_names("clusters") == std::vector<std::string>{"[]"});
+  CHECK(child_key_names("clusters[].auth") == std::vector<std::string>{"token_file", "basic", "oauth2"});
+  CHECK(child_key_names("poll.inter").empty());
+}
+
+TEST_CASE("docs/reference/configuration.md matches the key table") {
+  std::string page = R"(# Configuration reference
+
+<!-- Generated from lib/config/keys.cc. Update with: tests/run.sh update -->
+
+See the [configuration guide](../configuration.md) for common setups.
+
+- `[]` marks a list. With `--set`, use an index instead: `--set clusters.0.name=prod`.
+- Durations need a unit: `500ms`, `90s`, `30m`, `6h`, `8d`, `2w`, or a combination such as `1d12h`.
+- Sizes are in bytes or powers of 1024: `512KiB`, `8MiB`, `1GiB`.
+)";
+  for (const auto& section : child_key_names("")) {
+    page += fmt::format("\n## {}\n\n| Key | Default | Type | Description |\n|---|---|---|---|\n", section);
+    for (const auto& key : keys()) {
+      if (key.path.substr(0, key.path.find_first_of(".[")) == section) page += reference_row(key) + "\n";
+    }
+  }
+  testing::check_generated_file("docs/reference/configuration.md", page);
+}
+
+}  // namespace keys_test

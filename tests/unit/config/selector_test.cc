@@ -1,0 +1,43 @@
+#include "config/selector.h"
+
+#include "support/catch.h"
+#include "unit/builders/selectors.h"
+
+namespace selector_test {
+
+using namespace tidemark;
+using namespace tidemark::testing;
+
+constexpr const char* kPartition = "persistent://acme/shop/orders-partition-3";
+
+TEST_CASE("a topic matches with or without its domain, and includes its partitions") {
+  CHECK(by_topic("acme/shop/orders").matches(kPartition, "audit"));
+  CHECK(by_topic("persistent://acme/shop/orders").matches(kPartition, "audit"));
+  CHECK(by_topic("acme/shop/orders-partition-3").matches(kPartition, "audit"));
+  CHECK(by_topic("acme/shop/orders").matches("topic://acme/shop/orders", "audit"));
+  CHECK_FALSE(by_topic("acme/shop/orders-partition-4").matches(kPartition, "audit"));
+}
+
+TEST_CASE("every given pattern of a selector must match a whole name") {
+  CHECK_FALSE(by_topic("acme/shop/order").matches(kPartition, "audit"));
+  config::Selector selector = by_subscription("audit");
+  selector.ns = NamePattern::compile("acme/shop").value();
+  CHECK(selector.matches(kPartition, "audit"));
+  CHECK_FALSE(selector.matches(kPartition, "audit-2"));
+  CHECK_FALSE(selector.matches("persistent://acme/shop-eu/orders", "audit"));
+}
+
+TEST_CASE("a selector for one topic or subscription does not cover the namespace") {
+  CHECK(config::Selector{.ns = NamePattern::compile("acme/.*").value()}.matches_whole_namespace("acme/shop"));
+  CHECK_FALSE(by_topic("acme/shop/orders").matches_whole_namespace("acme/shop"));
+  CHECK_FALSE(by_subscription("audit").matches_whole_namespace("acme/shop"));
+}
+
+TEST_CASE("only a literal namespace in a topic pattern rules out other namespaces") {
+  CHECK(by_topic("persistent://acme/shop/.*").may_match_in_namespace("acme/shop"));
+  CHECK_FALSE(by_topic("persistent://acme/shop/.*").may_match_in_namespace("acme/shop-eu"));
+  CHECK(by_topic("acme/shop/a|acme/mail/b").may_match_in_namespace("acme/mail"));
+  CHECK(by_topic(".*/orders").may_match_in_namespace("acme/mail"));
+}
+
+}  // namespace selector_test
