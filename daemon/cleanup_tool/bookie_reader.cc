@@ -4,10 +4,10 @@
 #include <boost/asio/this_coro.hpp>
 #include <set>
 
-#include "bookie/admin_api.h"
 #include "detect/forecast/disks.h"
 #include "http/async/spawn.h"
 #include "inventory/bookies.h"
+#include "pulsar/bookie/admin_api.h"
 
 namespace tidemark::daemon {
 namespace {

@@ -5,9 +5,9 @@
 #include <vector>
 
 #include "base/time.h"
-#include "bookie/compaction.h"
 #include "daemon/cli/admin_session.h"
 #include "model/snapshot.h"
+#include "pulsar/bookie/compaction.h"
 
 namespace tidemark::daemon {
 

@@ -9,8 +9,8 @@
 #include "daemon/web/json_values.h"
 #include "detect/cursor/cursor_context.h"
 #include "model/policies.h"
-#include "retention/pins.h"
-#include "retention/view.h"
+#include "pulsar/retention/pins.h"
+#include "pulsar/retention/view.h"
 
 namespace tidemark::daemon::web {
 namespace {

@@ -18,8 +18,8 @@
 #include "model/names.h"
 #include "model/policies.h"
 #include "model/snapshot.h"
-#include "retention/pins.h"
-#include "retention/protection.h"
+#include "pulsar/retention/pins.h"
+#include "pulsar/retention/protection.h"
 
 namespace tidemark::cleanup {
 namespace {

@@ -8,8 +8,8 @@
 #include "base/rounded.h"
 #include "base/units.h"
 #include "model/policies.h"
-#include "retention/segments.h"
-#include "retention/view.h"
+#include "pulsar/retention/segments.h"
+#include "pulsar/retention/view.h"
 
 namespace tidemark::cleanup {
 

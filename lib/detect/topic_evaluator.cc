@@ -20,9 +20,9 @@
 #include "detect/topic_totals.h"
 #include "model/policies.h"
 #include "model/snapshot.h"
-#include "retention/reclaim.h"
-#include "retention/segments.h"
-#include "retention/view.h"
+#include "pulsar/retention/reclaim.h"
+#include "pulsar/retention/segments.h"
+#include "pulsar/retention/view.h"
 
 namespace tidemark::detect {
 namespace {

@@ -7,7 +7,7 @@
 #include "detect/forecast/growth.h"
 #include "detect/rules/rule.h"
 #include "detect/storage/topic_storage.h"
-#include "retention/protection.h"
+#include "pulsar/retention/protection.h"
 
 namespace tidemark::detect {
 

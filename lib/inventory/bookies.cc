@@ -11,8 +11,8 @@
 #include <utility>
 
 #include "base/units.h"
-#include "bookie/compaction.h"
-#include "bookie/metrics.h"
+#include "pulsar/bookie/compaction.h"
+#include "pulsar/bookie/metrics.h"
 
 namespace tidemark::inventory {
 namespace {

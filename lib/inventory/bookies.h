@@ -13,11 +13,11 @@
 
 #include "base/result.h"
 #include "base/time.h"
-#include "bookie/admin_api.h"
 #include "inventory/registrations.h"
 #include "inventory/schedule/request.h"
 #include "model/exchange.h"
 #include "model/snapshot.h"
+#include "pulsar/bookie/admin_api.h"
 #include "pulsar/paths.h"
 
 namespace tidemark::inventory {

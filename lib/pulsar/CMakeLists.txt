@@ -1,1 +1,3 @@
 tidemark_library(pulsar DEPS base formats model LIBS ${XXHASH_LIBRARY})
+add_subdirectory(bookie)
+add_subdirectory(retention)

@@ -7,7 +7,7 @@
 
 #include "base/formats/json/json_writer.h"
 #include "base/formats/json/sax_reader.h"
-#include "bookie/admin_api.h"
+#include "pulsar/bookie/admin_api.h"
 #include "pulsar/cluster_responses.h"
 
 namespace tidemark::recording {

@@ -2,8 +2,8 @@
 #include <algorithm>
 
 #include "base/formats/prometheus/metrics_reader.h"
-#include "bookie/metrics.h"
 #include "fuzz/fuzz.h"
+#include "pulsar/bookie/metrics.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const auto text = tidemark::fuzz::text_of(data, size);

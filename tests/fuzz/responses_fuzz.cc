@@ -1,9 +1,9 @@
 // Passes the input to every decoder of a broker, bookie or Prometheus response that has no fuzz target of its own.
-#include "bookie/admin_api.h"
-#include "bookie/ledger_list.h"
 #include "fuzz/fuzz.h"
 #include "prometheus_reader/history_query.h"
 #include "prometheus_reader/promql.h"
+#include "pulsar/bookie/admin_api.h"
+#include "pulsar/bookie/ledger_list.h"
 #include "pulsar/cluster_responses.h"
 #include "pulsar/function_config.h"
 #include "pulsar/internal_info.h"

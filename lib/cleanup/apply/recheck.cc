@@ -7,7 +7,7 @@
 #include "base/units.h"
 #include "cleanup/safeguards.h"
 #include "history/cursor/source.h"
-#include "retention/protection.h"
+#include "pulsar/retention/protection.h"
 
 namespace tidemark::cleanup {
 namespace {

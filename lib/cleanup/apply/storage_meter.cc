@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "pulsar/retention/view.h"
 #include "pulsar/topic_stats.h"
-#include "retention/view.h"
 
 namespace tidemark::cleanup {
 namespace {

@@ -10,7 +10,7 @@
 #include "history/topic/topic_history.h"
 #include "model/finding.h"
 #include "model/snapshot.h"
-#include "retention/pins.h"
+#include "pulsar/retention/pins.h"
 
 namespace tidemark::detect {
 

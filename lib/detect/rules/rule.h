@@ -19,7 +19,7 @@
 #include "history/history.h"
 #include "model/results/evaluation.h"
 #include "model/snapshot.h"
-#include "retention/reclaim.h"
+#include "pulsar/retention/reclaim.h"
 
 namespace tidemark::detect {
 

@@ -7,7 +7,7 @@
 #include "history/topic/topic_history.h"
 #include "model/results/totals.h"
 #include "model/snapshot.h"
-#include "retention/reclaim.h"
+#include "pulsar/retention/reclaim.h"
 
 namespace tidemark::detect {
 

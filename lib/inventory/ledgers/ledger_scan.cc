@@ -4,8 +4,8 @@
 #include <limits>
 #include <utility>
 
-#include "bookie/ledger_list.h"
 #include "model/names.h"
+#include "pulsar/bookie/ledger_list.h"
 #include "pulsar/cluster_responses.h"
 #include "pulsar/paths.h"
 

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "base/rounded.h"
-#include "retention/pins.h"
+#include "pulsar/retention/pins.h"
 
 namespace tidemark::inventory {
 namespace {

@@ -1,6 +1,6 @@
 #include "cleanup/what_if.h"
 
-#include "retention/protection.h"
+#include "pulsar/retention/protection.h"
 #include "support/build_evaluation.h"
 #include "support/catch.h"
 #include "unit/report/samples.h"

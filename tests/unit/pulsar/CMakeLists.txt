@@ -1,1 +1,3 @@
 tidemark_unit_test(pulsar DEPS pulsar)
+add_subdirectory(bookie)
+add_subdirectory(retention)

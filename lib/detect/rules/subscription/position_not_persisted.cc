@@ -2,7 +2,7 @@
 
 #include "base/units.h"
 #include "detect/rules/rule.h"
-#include "retention/pins.h"
+#include "pulsar/retention/pins.h"
 
 namespace tidemark::detect::rules::position_not_persisted {
 namespace {

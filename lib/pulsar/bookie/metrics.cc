@@ -1,4 +1,4 @@
-#include "bookie/metrics.h"
+#include "pulsar/bookie/metrics.h"
 
 #include <fmt/format.h>
 

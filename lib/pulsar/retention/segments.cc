@@ -1,4 +1,4 @@
-#include "retention/segments.h"
+#include "pulsar/retention/segments.h"
 
 #include <map>
 #include <set>

@@ -5,7 +5,7 @@
 #include <optional>
 #include <vector>
 
-#include "retention/reclaim.h"
+#include "pulsar/retention/reclaim.h"
 
 namespace tidemark::testing {
 

@@ -1,4 +1,4 @@
-#include "retention/pins.h"
+#include "pulsar/retention/pins.h"
 
 #include <algorithm>
 

@@ -1,8 +1,8 @@
-#include "retention/reclaim.h"
+#include "pulsar/retention/reclaim.h"
 
-#include "retention/pins.h"
+#include "pulsar/retention/pins.h"
 #include "support/catch.h"
-#include "unit/retention/reclaimable.h"
+#include "unit/pulsar/retention/reclaimable.h"
 
 namespace reclaim_test {
 

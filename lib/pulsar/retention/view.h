@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "model/snapshot.h"
-#include "retention/reclaim.h"
+#include "pulsar/retention/reclaim.h"
 
 namespace tidemark::retention {
 

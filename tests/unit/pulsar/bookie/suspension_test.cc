@@ -1,4 +1,4 @@
-#include "bookie/admin_api.h"
+#include "pulsar/bookie/admin_api.h"
 #include "support/catch.h"
 
 namespace suspension_test {

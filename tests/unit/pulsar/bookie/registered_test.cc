@@ -1,7 +1,7 @@
 #include <fstream>
 #include <iterator>
 
-#include "bookie/admin_api.h"
+#include "pulsar/bookie/admin_api.h"
 #include "support/catch.h"
 
 namespace registered_test {

@@ -1,4 +1,4 @@
-#include "bookie/compaction.h"
+#include "pulsar/bookie/compaction.h"
 
 #include <string>
 

@@ -6,10 +6,10 @@
 #include <utility>
 #include <vector>
 
-#include "retention/pins.h"
-#include "retention/reclaim.h"
+#include "pulsar/retention/pins.h"
+#include "pulsar/retention/reclaim.h"
 #include "support/catch.h"
-#include "unit/retention/reclaimable.h"
+#include "unit/pulsar/retention/reclaimable.h"
 
 namespace slow_model_test {
 

@@ -1,4 +1,4 @@
-#include "retention/protection.h"
+#include "pulsar/retention/protection.h"
 
 #include <algorithm>
 
@@ -6,8 +6,8 @@
 #include "model/names.h"
 #include "model/policies.h"
 #include "model/version.h"
-#include "retention/pins.h"
-#include "retention/view.h"
+#include "pulsar/retention/pins.h"
+#include "pulsar/retention/view.h"
 
 namespace tidemark::retention {
 namespace {

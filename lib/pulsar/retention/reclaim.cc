@@ -1,4 +1,4 @@
-#include "retention/reclaim.h"
+#include "pulsar/retention/reclaim.h"
 
 #include <algorithm>
 #include <cassert>
@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "model/version.h"
-#include "retention/pins.h"
+#include "pulsar/retention/pins.h"
 
 namespace tidemark::retention {
 namespace {

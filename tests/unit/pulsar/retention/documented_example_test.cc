@@ -1,5 +1,5 @@
-#include "retention/pins.h"
-#include "retention/reclaim.h"
+#include "pulsar/retention/pins.h"
+#include "pulsar/retention/reclaim.h"
 #include "support/catch.h"
 
 namespace documented_example_test {

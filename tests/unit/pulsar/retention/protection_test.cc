@@ -1,4 +1,4 @@
-#include "retention/protection.h"
+#include "pulsar/retention/protection.h"
 
 #include <memory>
 #include <string>

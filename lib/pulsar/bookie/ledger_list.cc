@@ -1,4 +1,4 @@
-#include "bookie/ledger_list.h"
+#include "pulsar/bookie/ledger_list.h"
 
 #include <limits>
 #include <map>

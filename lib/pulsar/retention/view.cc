@@ -1,4 +1,4 @@
-#include "retention/view.h"
+#include "pulsar/retention/view.h"
 
 #include "model/policies.h"
 
