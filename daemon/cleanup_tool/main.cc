@@ -31,7 +31,7 @@
 #include "daemon/cli/admin_session.h"
 #include "daemon/monitor/from_settings.h"
 #include "daemon/parser/command_line.h"
-#include "state_file/state_folder.h"
+#include "history/state_file/state_folder.h"
 
 namespace tidemark::daemon {
 namespace {

@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "base/units.h"
-#include "state_file/state_file.h"
-#include "state_file/state_folder.h"
+#include "history/state_file/state_file.h"
+#include "history/state_file/state_folder.h"
 
 namespace tidemark::daemon {
 

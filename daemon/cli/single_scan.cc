@@ -11,7 +11,7 @@
 #include "daemon/cli/run_blocking.h"
 #include "daemon/cli/saved_state.h"
 #include "daemon/monitor/access_text.h"
-#include "state_file/state_folder.h"
+#include "history/state_file/state_folder.h"
 
 namespace tidemark::daemon {
 namespace {

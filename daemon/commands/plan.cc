@@ -27,8 +27,8 @@
 #include "daemon/commands/commands.h"
 #include "daemon/commands/disk_target.h"
 #include "detect/naming/name_glob.h"
+#include "history/state_file/state_folder.h"
 #include "report/text/display_text.h"
-#include "state_file/state_folder.h"
 
 namespace tidemark::daemon {
 namespace {

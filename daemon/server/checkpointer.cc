@@ -10,7 +10,7 @@
 
 #include "base/log.h"
 #include "base/units.h"
-#include "state_file/state_folder.h"
+#include "history/state_file/state_folder.h"
 
 namespace tidemark::daemon {
 namespace {

@@ -9,8 +9,8 @@
 #include "base/time.h"
 #include "daemon/monitor/cluster_monitor.h"
 #include "daemon/server/service_context.h"
+#include "history/state_file/state_file.h"
 #include "http/async/spawn.h"
-#include "state_file/state_file.h"
 
 namespace tidemark::daemon {
 

@@ -13,8 +13,8 @@
 #include "base/time.h"
 #include "config/settings.h"
 #include "daemon/web/page_cache.h"
+#include "history/state_file/state_folder.h"
 #include "report/metrics/self_metrics.h"
-#include "state_file/state_folder.h"
 
 namespace tidemark::daemon {
 

@@ -7,3 +7,5 @@ list(TRANSFORM sources REPLACE "(.+)\\.cc" "SOURCE(\\1)")
 list(JOIN sources " " sources)
 file(CONFIGURE OUTPUT evidence_sources.h CONTENT "#define TIDEMARK_EVIDENCE_SOURCES(SOURCE) ${sources}\n")
 target_include_directories(tidemark_history PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
+
+add_subdirectory(state_file)

@@ -12,7 +12,7 @@
 #include <string>
 #include <string_view>
 
-#include "state_file/state_file.h"
+#include "history/state_file/state_file.h"
 
 namespace {
 

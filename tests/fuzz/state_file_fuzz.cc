@@ -2,7 +2,7 @@
 // changes rarely pass the checksum, so the input is also used as the uncompressed content of a file.
 #include "fuzz/memory_file.h"
 #include "history/state/state_stream.h"
-#include "state_file/state_file.h"
+#include "history/state_file/state_file.h"
 
 namespace {
 

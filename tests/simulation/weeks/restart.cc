@@ -8,7 +8,7 @@
 #include <stdexcept>
 #include <utility>
 
-#include "state_file/state_file.h"
+#include "history/state_file/state_file.h"
 
 namespace tidemark::weeks {
 

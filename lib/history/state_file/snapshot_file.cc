@@ -1,4 +1,4 @@
-#include "state_file/snapshot_file.h"
+#include "history/state_file/snapshot_file.h"
 
 #include <fmt/format.h>
 #include <unistd.h>

@@ -1,4 +1,4 @@
-#include "state_file/state_file.h"
+#include "history/state_file/state_file.h"
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -11,8 +11,8 @@
 #include <system_error>
 #include <utility>
 
-#include "state_file/snapshot_file.h"
-#include "state_file/state_folder.h"
+#include "history/state_file/snapshot_file.h"
+#include "history/state_file/state_folder.h"
 
 namespace tidemark::state_file {
 namespace {

@@ -8,10 +8,10 @@
 #include "history/cursor/source.h"
 #include "history/state/converter.h"
 #include "history/state/state.pb.h"
-#include "state_file/state_file.h"
+#include "history/state_file/state_file.h"
 #include "support/catch.h"
-#include "unit/state_file/nightly_job.h"
-#include "unit/state_file/state_files.h"
+#include "unit/history/state_file/nightly_job.h"
+#include "unit/history/state_file/state_files.h"
 
 namespace compatibility_test {
 

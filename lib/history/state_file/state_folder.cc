@@ -1,4 +1,4 @@
-#include "state_file/state_folder.h"
+#include "history/state_file/state_folder.h"
 
 #include <fcntl.h>
 #include <fmt/format.h>

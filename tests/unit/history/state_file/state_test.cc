@@ -5,12 +5,12 @@
 #include <memory>
 #include <set>
 
-#include "state_file/state_file.h"
-#include "state_file/state_folder.h"
+#include "history/state_file/state_file.h"
+#include "history/state_file/state_folder.h"
 #include "support/catch.h"
 #include "support/poll.h"
 #include "support/topic_list.h"
-#include "unit/state_file/state_files.h"
+#include "unit/history/state_file/state_files.h"
 
 namespace state_test {
 

@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "history/history.h"
-#include "state_file/state_file.h"
+#include "history/state_file/state_file.h"
 #include "support/catch.h"
 #include "support/poll.h"
 #include "support/topic_list.h"

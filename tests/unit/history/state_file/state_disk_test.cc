@@ -13,10 +13,10 @@
 #include <string>
 #include <thread>
 
-#include "state_file/state_file.h"
-#include "state_file/state_folder.h"
+#include "history/state_file/state_file.h"
+#include "history/state_file/state_folder.h"
 #include "support/catch.h"
-#include "unit/state_file/state_files.h"
+#include "unit/history/state_file/state_files.h"
 
 namespace state_disk_test {
 
