@@ -6,7 +6,7 @@
 
 #include "detect/forecast/disks.h"
 #include "http/async/spawn.h"
-#include "inventory/bookies.h"
+#include "poller/inventory/bookies.h"
 #include "pulsar/bookie/admin_api.h"
 
 namespace tidemark::daemon {

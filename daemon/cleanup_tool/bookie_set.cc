@@ -12,7 +12,7 @@
 #include "base/rounded.h"
 #include "base/units.h"
 #include "detect/rules/bookie/outage.h"
-#include "inventory/topology.h"
+#include "poller/inventory/topology.h"
 #include "pulsar/cluster_responses.h"
 
 namespace tidemark::daemon {

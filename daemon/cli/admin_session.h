@@ -11,10 +11,10 @@
 #include "base/result.h"
 #include "cleanup/admin_api.h"
 #include "cleanup/guard.h"
-#include "collect/dispatcher.h"
-#include "collect/fetch.h"
 #include "config/settings.h"
 #include "http/client/client.h"
+#include "poller/collect/dispatcher.h"
+#include "poller/collect/fetch.h"
 
 namespace tidemark::daemon {
 

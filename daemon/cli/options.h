@@ -8,7 +8,7 @@
 #include "base/result.h"
 #include "base/time.h"
 #include "config/settings.h"
-#include "inventory/options.h"
+#include "poller/inventory/options.h"
 
 namespace tidemark::daemon {
 

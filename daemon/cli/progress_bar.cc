@@ -9,8 +9,8 @@
 
 #include "base/log.h"
 #include "base/units.h"
-#include "collect/limits.h"
 #include "daemon/cli/output.h"
+#include "poller/collect/limits.h"
 #include "report/text/display_text.h"
 
 namespace tidemark::daemon {

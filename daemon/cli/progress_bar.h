@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "collect/observer.h"
+#include "poller/collect/observer.h"
 
 namespace tidemark::daemon {
 

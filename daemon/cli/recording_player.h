@@ -11,11 +11,11 @@
 #include "detect/naming/patterns.h"
 #include "detect/thresholds.h"
 #include "history/history.h"
-#include "inventory/inventory.h"
-#include "inventory/options.h"
 #include "model/results/evaluation.h"
 #include "model/snapshot.h"
-#include "recording/recording.h"
+#include "poller/inventory/inventory.h"
+#include "poller/inventory/options.h"
+#include "poller/recording/recording.h"
 
 namespace tidemark::daemon {
 

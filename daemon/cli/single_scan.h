@@ -6,7 +6,7 @@
 #include "base/result.h"
 #include "config/settings.h"
 #include "daemon/monitor/cluster_monitor.h"
-#include "inventory/options.h"
+#include "poller/inventory/options.h"
 
 namespace tidemark::daemon {
 

@@ -12,7 +12,7 @@
 #include "daemon/commands/commands.h"
 #include "daemon/monitor/cluster_monitor.h"
 #include "http/async/spawn.h"
-#include "recording/recording.h"
+#include "poller/recording/recording.h"
 
 namespace tidemark::daemon {
 namespace {

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "inventory/cluster_state.h"
+#include "poller/inventory/cluster_state.h"
 
 namespace tidemark::daemon {
 

@@ -14,7 +14,7 @@
 
 #include "detect/rules/bookie/bookie_status.h"
 #include "http/async/spawn.h"
-#include "prometheus_reader/trend_queries.h"
+#include "poller/prometheus_reader/trend_queries.h"
 
 namespace tidemark::daemon {
 namespace {

@@ -11,17 +11,17 @@
 
 #include "base/result.h"
 #include "base/time.h"
-#include "collect/poller.h"
 #include "daemon/monitor/from_settings.h"
 #include "daemon/monitor/metrics_observer.h"
 #include "daemon/monitor/poll_details.h"
 #include "detect/evaluate.h"
 #include "history/history.h"
-#include "inventory/inventory.h"
 #include "model/results/evaluation.h"
 #include "model/snapshot.h"
-#include "prometheus_reader/backfill_reader.h"
-#include "prometheus_reader/prometheus_history_client.h"
+#include "poller/collect/poller.h"
+#include "poller/inventory/inventory.h"
+#include "poller/prometheus_reader/backfill_reader.h"
+#include "poller/prometheus_reader/prometheus_history_client.h"
 
 namespace tidemark::daemon {
 

@@ -7,9 +7,9 @@
 #include "history/cursor/cursor_history.h"
 #include "http/client/client.h"
 #include "http/client/credentials.h"
-#include "inventory/options.h"
 #include "model/shard.h"
-#include "prometheus_reader/prometheus_history_client.h"
+#include "poller/inventory/options.h"
+#include "poller/prometheus_reader/prometheus_history_client.h"
 #include "report/metrics/cluster_metrics.h"
 
 namespace tidemark::daemon {

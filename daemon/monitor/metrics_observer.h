@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "collect/observer.h"
+#include "poller/collect/observer.h"
 #include "report/metrics/self_metrics.h"
 
 namespace tidemark::daemon {

@@ -10,7 +10,7 @@
 #include "advice/command.h"
 #include "daemon/monitor/cursor_trends.h"
 #include "history/history.h"
-#include "inventory/cluster_state.h"
+#include "poller/inventory/cluster_state.h"
 
 namespace tidemark::daemon {
 

@@ -1,7 +1,7 @@
 // Passes the input to every decoder of a broker, bookie or Prometheus response that has no fuzz target of its own.
 #include "fuzz/fuzz.h"
-#include "prometheus_reader/history_query.h"
-#include "prometheus_reader/promql.h"
+#include "poller/prometheus_reader/history_query.h"
+#include "poller/prometheus_reader/promql.h"
 #include "pulsar/bookie/admin_api.h"
 #include "pulsar/bookie/ledger_list.h"
 #include "pulsar/cluster_responses.h"

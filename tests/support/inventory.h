@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "history/record/topic_table.h"
-#include "inventory/inventory.h"
+#include "poller/inventory/inventory.h"
 
 namespace tidemark::testing {
 

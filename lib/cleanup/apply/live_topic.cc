@@ -9,10 +9,10 @@
 
 #include "base/formats/prometheus/metrics_reader.h"
 #include "base/rounded.h"
-#include "inventory/scalable/merge_segments.h"
-#include "inventory/topics/assemble.h"
 #include "model/names.h"
 #include "model/snapshot.h"
+#include "poller/inventory/scalable/merge_segments.h"
+#include "poller/inventory/topics/assemble.h"
 #include "pulsar/cluster_responses.h"
 #include "pulsar/paths.h"
 

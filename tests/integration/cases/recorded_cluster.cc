@@ -8,9 +8,9 @@
 
 #include "derived_broker_stats.h"
 #include "model/names.h"
+#include "poller/recording/recording.h"
 #include "pulsar/broker_stats_reader.h"
 #include "pulsar/internal_info.h"
-#include "recording/recording.h"
 
 namespace tidemark::cases {
 namespace {

@@ -22,7 +22,7 @@ def used_series():
         used |= names_in(alert["expr"] + json.dumps(alert["annotations"]))
     for panel in PANELS.values():
         used |= names_in(" ".join(target["expr"] for target in panel["targets"]))
-    for source in (ROOT / "lib/prometheus_reader").glob("*.cc"):
+    for source in (ROOT / "lib/poller/prometheus_reader").glob("*.cc"):
         used |= set(re.findall(r'"(tidemark_\w+)', source.read_text()))
     for name, expr in reversed(RECORDED.items()):  # A rule reads only earlier rules.
         if name in used:

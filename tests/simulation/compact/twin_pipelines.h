@@ -9,7 +9,7 @@
 
 #include "cleanup/what_if.h"
 #include "detect/evaluate.h"
-#include "inventory/inventory.h"
+#include "poller/inventory/inventory.h"
 #include "report/metrics/cluster_metrics.h"
 #include "report/text/json.h"
 #include "report/text/tables.h"

@@ -2,7 +2,7 @@
 
 #include <stdexcept>
 
-#include "prometheus_reader/history_query.h"
+#include "poller/prometheus_reader/history_query.h"
 #include "report/metrics/cluster_metrics.h"
 #include "restart.h"
 

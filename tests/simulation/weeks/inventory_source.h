@@ -6,7 +6,7 @@
 
 #include "fault_injector.h"
 #include "history/history.h"
-#include "inventory/inventory.h"
+#include "poller/inventory/inventory.h"
 #include "support/faulty_cluster.h"
 #include "support/poll.h"
 #include "support/virtual_clock.h"

@@ -1,6 +1,6 @@
 """The pace of requests with default settings, and what is shown while topics wait to be read.
 
-tests/unit/collect/admin_client_test.cc tests backoff, retries and circuit breakers on a virtual clock. Add tests of timers there.
+tests/unit/poller/collect/admin_client_test.cc tests backoff, retries and circuit breakers on a virtual clock. Add tests of timers there.
 """
 import json
 import threading

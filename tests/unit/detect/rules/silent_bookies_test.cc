@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "inventory/inventory.h"
+#include "poller/inventory/inventory.h"
 #include "support/inventory.h"
 #include "unit/builders/cluster_builder.h"
 

@@ -1,0 +1,75 @@
+#pragma once
+
+#include <algorithm>
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/time.h"
+#include "config/settings.h"
+#include "model/shard.h"
+#include "poller/inventory/memory_budget.h"
+
+namespace tidemark::inventory {
+
+// Restricts monitoring to one tenant, namespace or topic. The most specific non-empty field applies.
+struct Filter {
+  std::string tenant;
+  std::string ns;     // in the form "tenant/namespace"
+  std::string topic;  // full topic name; also matches the topic's partitions
+  // If true, a one-time scan requests the stats of every loaded topic, and skips the bookies. This gives the current
+  // consumers, which broker stats show up to a minute late.
+  bool current_consumers = false;
+  NamespaceSelection namespaces = {};  // applies in addition to the other fields
+
+  // True if the filter can leave out topics.
+  bool is_set() const { return !tenant_name().empty() || namespaces.has_patterns(); }
+  // The only tenant that can match, or an empty string if there is no filter.
+  std::string tenant_name() const;
+  bool matches_tenant(const std::string& name) const;
+  bool matches_namespace(const std::string& name) const;
+  // Whether the filter selects the topic `name`. A `topic` filter also matches that topic's names before and after a
+  // migration to a scalable topic.
+  bool matches_topic(const std::string& name) const;
+};
+
+// The settings for one cluster: the poll.* keys, and what the inventory needs from the other keys.
+struct Options : config::Poll {
+  // Rate limits in requests per second. topic_rate() limits each broker's stats requests, and metadata_rate() the
+  // cluster's metadata requests. With the setting "auto", the limit is a base rate plus `queued_reads`, up to 500. If
+  // several Tidemark shards monitor the cluster, each gets an equal share.
+  double topic_rate(std::size_t queued_reads = 0) const {
+    return requests_per_second(topic_requests_per_second, 5, queued_reads);
+  }
+  double metadata_rate(std::size_t queued_reads = 0) const {
+    return requests_per_second(metadata_requests_per_second, 20, queued_reads);
+  }
+
+  std::string seed;     // "host:port" of the configured URL
+  std::string cluster;  // configured cluster label; if empty, the name that Pulsar reports is used
+  // abandoned_after and stuck_after determine how often a topic's stats and internalStats are requested.
+  Duration abandoned_after = config::Detect{}.abandoned_after;
+  config::Overrides overrides;
+  Duration stuck_after = config::Detect{}.stuck_after;
+  MemoryBudget memory;
+  bool skip_unchanged = true;        // does not decode a topic whose broker stats have the same hash as before
+  model::Shard shard;                // decides which namespaces this instance monitors
+  bool single_scan = false;          // one-time scan: all requests go into one poll, without a time limit
+  bool has_prometheus = false;       // restore.prometheus_url is set
+  bool replay = false;               // responses come from a recording, so no requests are scheduled
+  bool filtered_recording = false;   // the replayed recording has only some of the cluster's topics
+  std::vector<std::string> bookies;  // "host:port" of each bookie; if empty, bookies are discovered
+  int bookie_metrics_port = config::Bookies{}.metrics_port;
+  Filter filter;
+  std::string curl_command = "curl";                // prefix of the curl commands that are suggested to the operator
+  std::optional<std::string> compact_command = {};  // see model::Snapshot::compact_command
+
+ private:
+  double requests_per_second(std::optional<double> configured, double lowest, std::size_t queued_reads) const {
+    constexpr double kMaxAutoRate = 500;
+    return configured.value_or(std::min(lowest + static_cast<double>(queued_reads), kMaxAutoRate)) / shard.count;
+  }
+};
+
+}  // namespace tidemark::inventory

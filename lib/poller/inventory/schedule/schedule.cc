@@ -1,0 +1,139 @@
+#include "poller/inventory/schedule/schedule.h"
+
+#include <algorithm>
+#include <ranges>
+
+namespace tidemark::inventory {
+namespace {
+
+constexpr Duration kHour{3600000};
+Duration initial_interval(InspectionReason reason, const RefreshIntervals& intervals) {
+  switch (reason) {
+    case InspectionReason::kNoConsumer:
+      return intervals.no_consumer;
+    case InspectionReason::kUnconsumedBacklog:
+      return intervals.min_for_idle_backlog;
+    case InspectionReason::kAnomaly:
+      return intervals.anomaly;
+    case InspectionReason::kNone:
+      break;
+  }
+  return intervals.max_for_idle_backlog;
+}
+
+}  // namespace
+
+// Each interval is a fraction of `abandoned_after` or `stuck_after`, so that a topic is read several times before it is
+// reported. Thresholds above the defaults do not lengthen the intervals.
+RefreshIntervals::RefreshIntervals(Duration abandoned_after, Duration stuck_after)
+    : no_consumer(std::min(24 * kHour, abandoned_after / 8)),
+      min_for_idle_backlog(std::min(kHour, abandoned_after / 192)),
+      max_for_idle_backlog(std::min(6 * kHour, abandoned_after / 32)),
+      anomaly(std::min(kHour / 6, stuck_after / 3)),
+      max_in_flight(anomaly),
+      info(min_for_idle_backlog),
+      unloaded(no_consumer) {}
+
+namespace {
+
+// Whether the topic's acknowledgment holes, or its unexplained backlog bytes, are too old to be messages in flight.
+bool exceeds_messages_in_flight(const TopicRecord& entry, const RefreshIntervals& intervals) {
+  return entry.unacknowledged_span_seconds > std::chrono::duration<float>(intervals.max_in_flight).count();
+}
+
+// Whether a subscription with consumers has a backlog that has not shrunk for at least `intervals.anomaly`.
+bool backlog_is_not_shrinking(const TopicRecord& entry, TimeMs now, const RefreshIntervals& intervals) {
+  return entry.backlog_since_ms && now - *entry.backlog_since_ms >= intervals.anomaly.count();
+}
+
+// Whether a subscription's consumers would need longer than `intervals.anomaly` to receive its backlog. This finds
+// consumers that receive messages without acknowledging them, and needs only one poll.
+bool backlog_exceeds_dispatch(const TopicRecord& entry, const RefreshIntervals& intervals) {
+  if (!entry.backlog_since_ms) return false;
+  const auto topic = entry.broker_stats.response.unpack();
+  const auto largest =
+      std::ranges::max(topic.subscriptions | std::views::transform(&pulsar::BrokerStatsSubscription::backlog_entries));
+  // The backlog counts entries, which can be batches, but the dispatch rate counts messages. The broker reports a size
+  // in bytes only for the largest backlog, so only that backlog can be converted to messages.
+  const double largest_messages = history::messages_after_slowest_cursor(topic);
+  return std::ranges::any_of(topic.subscriptions, [&](const auto& item) {
+    const auto messages =
+        std::max(static_cast<double>(item.backlog_entries), item.backlog_entries == largest ? largest_messages : 0);
+    return item.consumers > 0 &&
+           messages > item.load.rate_out * std::chrono::duration<double>(intervals.anomaly).count();
+  });
+}
+
+// Whether a backlog may consist of delayed messages, which are counted in the topic's stats but not in broker stats.
+bool may_have_delayed_backlog(const TopicRecord& entry) { return entry.backlog_since_ms && entry.has_delayed_messages; }
+
+InspectionReason current_inspection_reason(const TopicRecord& entry, TimeMs now, const RefreshIntervals& intervals) {
+  if (!entry.broker_stats.response) return InspectionReason::kUnconsumedBacklog;
+  const bool needs_stats = backlog_is_not_shrinking(entry, now, intervals) || may_have_delayed_backlog(entry) ||
+                           backlog_exceeds_dispatch(entry, intervals) || exceeds_messages_in_flight(entry, intervals);
+  const bool only_large = entry.among_largest_topics && entry.broker_stats_reason == InspectionReason::kNone;
+  return needs_stats || only_large ? InspectionReason::kAnomaly : entry.broker_stats_reason;
+}
+
+}  // namespace
+
+IntervalsByTopic::IntervalsByTopic(const Options& options)
+    : default_intervals_(options.abandoned_after, options.stuck_after) {
+  for (const auto& entry : options.overrides) {
+    if (const auto threshold = entry.abandoned_after.value(); threshold < options.abandoned_after)
+      override_intervals_.emplace_back(entry.selector, RefreshIntervals(threshold, options.stuck_after));
+  }
+  std::ranges::sort(override_intervals_, {}, [](const auto& item) { return item.second.no_consumer; });
+  // The daemon can wait for a young acknowledgment hole to close or grow. A scan has only one poll, and a replay cannot
+  // choose its requests.
+  if (!options.single_scan && !options.replay) return;
+  default_intervals_.max_in_flight = Duration{0};
+  for (auto& [selector, intervals] : override_intervals_) intervals.max_in_flight = Duration{0};
+}
+
+void schedule_after_broker_stats(TopicRecord& entry, bool force, TimeMs now, const RefreshIntervals& intervals) {
+  const auto reason = current_inspection_reason(entry, now, intervals);
+  auto& schedule = entry.schedule;
+  // Request the topic's stats at once if its InspectionReason has become more urgent. If the stats were already read
+  // for a backlog without consumers, only shorten the interval: a consumer that keeps reconnecting would otherwise
+  // trigger a request each time.
+  const bool is_anomaly = reason == InspectionReason::kAnomaly;
+  // An anomaly that comes and goes, such as the backlog of a busy replicator, also waits for its interval.
+  const bool anomaly_returned = is_anomaly && schedule.interval <= intervals.anomaly;
+  const bool waits_for_interval =
+      schedule.requested_ms != 0 && (schedule.reason == InspectionReason::kUnconsumedBacklog || anomaly_returned);
+  const bool worse = reason > schedule.reason && !waits_for_interval;
+  if (is_anomaly) schedule.interval = std::min(schedule.interval, intervals.anomaly);
+  schedule.reason = reason;
+  // Remember `force` until the topic's stats have been requested, even if the topic looks healthy in the meantime.
+  schedule.forced = schedule.forced || force;
+  if (reason == InspectionReason::kNone && !schedule.forced) {
+    schedule.due_ms = 0;
+    return;
+  }
+  const bool expired = schedule.requested_ms != 0 && now - schedule.requested_ms >= schedule.interval.count();
+  if (schedule.due_ms == 0 && (schedule.forced || worse || expired)) schedule.due_ms = now;
+}
+
+void schedule_after_inspection(TopicRecord& entry, TimeMs now, const RefreshIntervals& intervals) {
+  auto& schedule = entry.schedule;
+  const auto reason = current_inspection_reason(entry, now, intervals);
+  schedule.requested_ms = now;
+  schedule.due_ms = 0;
+  schedule.forced = false;
+  // Retry in the next poll after a failed internalStats request or an invalid stats response. After repeated failures,
+  // wait `intervals.anomaly`.
+  if (schedule.failures > 0) {
+    schedule.interval = schedule.failures == 1 ? Duration{1} : intervals.anomaly;
+    return;
+  }
+  const bool grows = reason == InspectionReason::kUnconsumedBacklog && schedule.interval.count() > 0;
+  schedule.interval =
+      grows ? std::min(2 * schedule.interval, intervals.max_for_idle_backlog) : initial_interval(reason, intervals);
+}
+
+void schedule_after_info(TopicRecord& entry, TimeMs now, const RefreshIntervals& intervals) {
+  entry.mutable_rare().info_schedule = {.requested_ms = now, .interval = intervals.info};
+}
+
+}  // namespace tidemark::inventory

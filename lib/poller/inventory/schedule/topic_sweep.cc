@@ -1,0 +1,44 @@
+#include "poller/inventory/schedule/topic_sweep.h"
+
+#include <algorithm>
+
+namespace tidemark::inventory {
+
+void TopicSweep::rebuild() {
+  queue_.clear();
+  if (!state_.access.is_per_topic()) return;
+  for (auto* entry : state_.topics.entries()) {
+    // If a topic's metadata was not found, wait one topology interval before retrying. Each "not found" response makes
+    // Tidemark list all namespaces and topics again.
+    const bool waiting = entry->is_metadata_deleted(state_.metadata_read_ms) &&
+                         Duration{state_.now - entry->rare().not_found_ms} < state_.options.topology_interval;
+    if (waiting) continue;
+    queue_.push_back(entry);
+    entry->first_reads.on_queued(FirstReadTracker::kInfo);
+  }
+  std::rotate(queue_.begin(), std::ranges::upper_bound(queue_, last_topic_, {}, &TopicRecord::name), queue_.end());
+  const auto rotation = std::ranges::stable_partition(queue_, &FirstReadTracker::is_pending, &TopicRecord::first_reads);
+  std::ranges::stable_partition(queue_.begin(), rotation.begin(), &TopicRecord::lacks_saved_size);
+  // If there is no topic to read, refresh the topology, because no other request would show that the cluster still
+  // responds.
+  if (queue_.empty()) state_.topology.refresh_soon();
+}
+
+const TopicRecord& TopicSweep::next() {
+  auto& entry = *queue_.front();
+  queue_.pop_front();
+  if (!entry.first_reads.is_pending()) last_topic_ = entry.name;
+  entry.first_reads.on_dequeued(FirstReadTracker::kInfo);
+  return entry;
+}
+
+bool TopicSweep::should_request(const pulsar::Route& route) const {
+  const auto* found = state_.topics.find(route.topic);
+  if (found == nullptr) return false;
+  const auto& entry = *found;
+  if (route.endpoint == pulsar::Endpoint::kStats) return entry.internal.at_ms == state_.now;
+  if (state_.options.load_topics) return !entry.is_oversized();
+  return entry.info.at_ms == state_.now && entry.load_hint == pulsar::LoadHint::kLoaded;
+}
+
+}  // namespace tidemark::inventory

@@ -1,0 +1,43 @@
+#pragma once
+// Merges the cached responses of a topic into a model::TopicView. Per-topic responses take precedence over broker stats
+// from the same poll, because brokers refresh those stats only once per stats period.
+
+#include <memory>
+#include <optional>
+
+#include "base/time.h"
+#include "model/snapshot.h"
+#include "poller/inventory/clock_offset.h"
+#include "poller/inventory/topics/record.h"
+
+namespace tidemark::inventory {
+
+// The information about the poll and the cluster that assemble() needs to build a TopicView.
+struct AssembleContext {
+  TimeMs now = 0;
+  Duration stats_period{60000};         // maximum age of broker stats when they are read
+  const ClockOffset* clocks = nullptr;  // broker clock offsets; nullptr disables the correction
+  bool broker_stats_complete = false;   // every broker reported all its topics in this poll
+  // Whether broker stats are available. Without them, only per-topic responses show whether a topic is loaded.
+  bool has_broker_stats = false;
+  model::CursorNames cursor_names = {};
+  // How long a topic counts as loaded after a successful stats request. Set only in the per-topic access modes.
+  std::optional<Duration> per_topic_max_age = {};
+  // True if a broker's stats are empty, so that only a topic's stored metadata can show that it is unloaded.
+  bool infers_unloaded = false;
+};
+
+// Merges a topic's cached responses into an immutable TopicView, with all timestamps on the local clock.
+std::shared_ptr<const model::TopicView> assemble(const TopicRecord& entry, const AssembleContext& context);
+
+// Like assemble(), but overwrites `view` and reuses its allocations. `responses` must be those of `entry`.
+void assemble_into(model::TopicView& view, const TopicRecord& entry, const TopicResponses& responses,
+                   const AssembleContext& context);
+
+// Replaces `view.cursors` with the cursors from all cached responses of a topic, sorted by name. A cursor counts as
+// deleted if a newer response should list it but does not. For that comparison, broker stats count as one stats period
+// old, because brokers cache them. `view.loaded` must be set.
+void merge_cursors(const TopicRecord& topic, const TopicResponses& responses, const AssembleContext& context,
+                   model::TopicView& view);
+
+}  // namespace tidemark::inventory

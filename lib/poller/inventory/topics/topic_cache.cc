@@ -1,0 +1,263 @@
+#include "poller/inventory/topics/topic_cache.h"
+
+#include <algorithm>
+#include <functional>
+#include <utility>
+
+#include "model/names.h"
+
+namespace tidemark::inventory {
+namespace {
+
+std::uint32_t to_saturated_count(std::size_t count) {
+  return static_cast<std::uint32_t>(std::min<std::size_t>(count, UINT32_MAX));
+}
+
+// Returns TopicSize::objects for a topic with `subscriptions`, whose names `name_of` returns.
+std::uint32_t count_objects(const TopicRecord& entry, const auto& subscriptions, auto name_of) {
+  std::size_t objects = MemoryBudget::object_count_for_name(entry.name);
+  // Reserve extra capacity per subscription if the topic name is very long, because each finding copies that name.
+  const std::size_t repeats = entry.name.size() / 256;
+  for (const auto& item : subscriptions)
+    objects += MemoryBudget::object_count_for_name(std::invoke(name_of, item)) + repeats;
+  return to_saturated_count(objects);
+}
+
+// Counts the subscriptions among `cursors` for which `may_have_finding` returns true.
+std::uint32_t count_subscriptions_if(const TopicRecord& entry, const auto& cursors, auto may_have_finding) {
+  std::size_t count = 0;
+  for (const auto& cursor : cursors) {
+    if (!may_have_finding(cursor)) continue;
+    if (model::classify_cursor_name(cursor.name, entry.system, {}) == model::CursorKind::kSubscription) ++count;
+  }
+  return to_saturated_count(count);
+}
+
+}  // namespace
+
+void TopicCache::begin_poll(TimeMs now) {
+  now_ = now;
+  std::erase_if(rejected_, [&](const auto& item) { return !topology_.is_namespace_listed(item.first); });
+  for (auto& [ns, rejected] : rejected_) rejected.in_broker_stats = 0;
+}
+
+bool TopicCache::is_supported(std::string_view topic) {
+  const auto name = model::parse_topic(topic);
+  return name && (name->domain == model::Domain::kPersistent || model::parse_segment(topic));
+}
+
+TopicRecord* TopicCache::find(std::string_view topic) const {
+  if (model::is_scalable(topic)) return nullptr;
+  return entries_.find(topic);
+}
+
+std::span<TopicRecord* const> TopicCache::set_scalable_topics(std::span<const std::string_view> names) {
+  const std::span<TopicRecord* const> known = entries_with_prefix(model::kScalablePrefix);
+  if (std::ranges::equal(known, names, std::equal_to<>{}, &TopicRecord::name)) return known;
+  entries_.erase_if([&](const TopicRecord& record) {
+    const std::string_view name = record.name;
+    return model::is_scalable(name) && !std::ranges::binary_search(names, name);
+  });
+  for (const std::string_view name : names) {
+    if (entries_.find(name) == nullptr) entries_.add(std::string(name));
+  }
+  return entries_with_prefix(model::kScalablePrefix);
+}
+
+TopicRecord* TopicCache::find_or_add_topic(const std::string& topic, Source source) {
+  if (auto* found = find(topic)) return found;
+  const auto name = model::parse_topic(topic);
+  if (!is_supported(topic) || model::is_excluded_topic(*name) || !options_.filter.matches_topic(topic)) return nullptr;
+  if (!options_.shard.owns(name->ns)) return nullptr;
+  std::string ns{name->ns};
+  const bool is_saved = source == Source::kSavedState;
+  const bool ns_fits = topology_.add_active_namespace(ns) || is_saved;
+  if (!ns_fits) ns.resize(ns.rfind('/'));  // A topic with a slash in its name is counted in the enclosing namespace.
+  if (!ns_fits && !topology_.is_namespace_listed(ns)) ns.clear();
+  const std::size_t bytes = MemoryBudget::estimate_topic_bytes(topic, {});
+  const bool name_fits = used_bytes_ + bytes <= options_.memory.max_bytes_for_new_topics();
+  const bool list_fits = source != Source::kTopicList || entries_.size() < options_.memory.max_listed_topics();
+  const bool has_room = name_fits && list_fits;
+  if (!ns_fits || (!has_room && !is_saved)) {
+    if (source == Source::kBrokerStats) ++rejected_[ns].in_broker_stats;
+    if (source == Source::kTopicList) ++rejected_[ns].in_current_list;
+    return nullptr;
+  }
+  if (source == Source::kBrokerStats) topology_.on_namespace_loaded(ns);
+  used_bytes_ += bytes;
+  auto& entry = entries_.add(topic);
+  entry.epoch = initial_epoch_;
+  entry.ns = ns;
+  entry.system = model::is_system_topic(*name);
+  entry.is_partition = name->partition.has_value();
+  return &entry;
+}
+
+bool TopicCache::resize(TopicRecord& entry, const TopicSize& size, std::size_t subscriptions, Source source) {
+  const std::size_t old_bytes = MemoryBudget::estimate_topic_bytes(entry.name, entry.size);
+  const std::size_t new_bytes = MemoryBudget::estimate_topic_bytes(entry.name, size);
+  const bool is_new_topic = entry.size.objects == 0 && source != Source::kSavedState;
+  const std::size_t limit =
+      is_new_topic ? options_.memory.max_bytes_for_new_topics() : options_.memory.max_topic_bytes();
+  const std::size_t total_bytes = used_bytes_ - old_bytes + new_bytes;
+  if (new_bytes > old_bytes && total_bytes > limit) {
+    entry.untracked_subscriptions = to_saturated_count(std::max<std::size_t>(1, subscriptions));
+    return false;
+  }
+  used_bytes_ = total_bytes;
+  entry.size = size;
+  entry.untracked_subscriptions = 0;
+  return true;
+}
+
+bool TopicCache::reserve(TopicRecord& entry, const pulsar::BrokerStatsTopic& response) {
+  // A subscription without a consumer becomes idle or unused in time. Any other backlog is normal, unless the topic's
+  // earlier stats showed an anomaly.
+  const bool has_anomaly = entry.schedule.reason == InspectionReason::kAnomaly;
+  const auto may_be_stuck = [&](const auto& cursor) { return has_anomaly && cursor.backlog_entries > 0; };
+  const auto may_have_finding = [&](const auto& subscription) {
+    return subscription.consumers.value_or(0) == 0 || may_be_stuck(subscription);
+  };
+  TopicSize size = entry.size;
+  size.objects = count_objects(entry, response.subscriptions, &pulsar::BrokerStatsSubscription::name);
+  size.possible_findings = count_subscriptions_if(entry, response.subscriptions, may_have_finding);
+  size.possible_findings += static_cast<std::uint32_t>(std::ranges::count_if(response.replicators, may_be_stuck));
+  return resize(entry, size, response.subscriptions.size());
+}
+
+bool TopicCache::reserve(TopicRecord& entry, const pulsar::TopicStats& response) {
+  const auto has_no_consumer = [](const auto& subscription) { return subscription.consumers.empty(); };
+  TopicSize size = entry.size;
+  size.objects = count_objects(entry, response.subscriptions, &pulsar::StatsSubscription::name);
+  size.possible_findings = count_subscriptions_if(entry, response.subscriptions, has_no_consumer);
+  return resize(entry, size, response.subscriptions.size());
+}
+
+bool TopicCache::reserve(TopicRecord& entry, const pulsar::InternalInfo& response, bool is_unloaded) {
+  // The metadata does not show consumers, so it cannot overrule the broker stats that were refused in this poll.
+  if (entry.is_oversized() && entry.rare().seen_loaded_ms == now_) return false;
+  const auto every_cursor = [](const auto& /*cursor*/) { return true; };
+  TopicSize size = entry.size;
+  size.objects = count_objects(entry, response.cursors, &pulsar::InfoCursor::name);
+  size.ledgers = to_saturated_count(response.ledgers.size());
+  if (is_unloaded) size.possible_findings = count_subscriptions_if(entry, response.cursors, every_cursor);
+  return resize(entry, size, response.cursors.size());
+}
+
+void TopicCache::restore(RestoredTopic topic) {
+  auto* entry = find_or_add_topic(topic.name, Source::kSavedState);
+  if (entry == nullptr) return;
+  const TopicSize size{.objects = count_objects(*entry, topic.cursors, std::identity{}),
+                       .possible_findings = topic.cursors_with_finding};
+  if (!resize(*entry, size, topic.cursors.size(), Source::kSavedState)) return;
+  entry->epoch = topic.epoch;
+  entry->has_delayed_messages = topic.has_delayed_messages;
+  topic.name.clear();  // avoids keeping a second copy of the name
+  entry->restored = topic;
+}
+
+void TopicCache::on_selection_changed() {
+  may_hold_unselected_topics_ = true;
+  const auto is_unselected = [&](const auto& item) { return !options_.filter.namespaces.contains(item.first); };
+  std::erase_if(listed_ms_, is_unselected);
+  std::erase_if(rejected_, is_unselected);
+}
+
+void TopicCache::end_list(const std::string& ns, bool complete) {
+  if (const auto rejected = rejected_.find(ns); rejected != rejected_.end()) {
+    const auto count = std::exchange(rejected->second.in_current_list, 0);
+    if (complete) rejected->second.in_last_list = count;
+  }
+  if (complete) listed_ms_[ns] = now_;
+}
+
+void TopicCache::mark_unreported_as_unloaded() {
+  const auto max_gap = std::max<Duration>(std::chrono::hours{1}, 3 * options_.interval);
+  for (auto* entry : entries_.sorted()) {
+    if (entry->broker_stats.at_ms == now_ || entry->rare().seen_loaded_ms == now_) continue;
+    if (model::is_scalable(entry->name)) continue;
+    if (!entry->missing_since_ms) entry->missing_since_ms = now_;
+    auto& rare = entry->mutable_rare();
+    // Read the metadata again after a long time without complete broker stats. The topic may have been loaded, consumed
+    // and unloaded in that time.
+    if (Duration{now_ - std::max(rare.missing_ms, *entry->missing_since_ms)} > max_gap)
+      rare.info_schedule.forced = true;
+    rare.missing_ms = now_;
+    entry->changed = true;
+  }
+}
+
+bool TopicCache::should_evict(const TopicRecord& entry, TimeMs metadata_read_ms) const {
+  constexpr Duration kEvictUnreadableAfter = std::chrono::days{30};
+  if (entry.broker_stats.at_ms == now_) return false;
+  // Segments of scalable topics appear in no topic list. ScalableTopics::update() sets `listed_ms` in every poll on the
+  // segments to keep.
+  if (entry.name.starts_with("segment://")) return entry.listed_ms != now_;
+  const auto& missing_since = entry.missing_since_ms;
+  const auto seen_ms = std::max({entry.listed_ms, entry.broker_stats.at_ms, entry.stats.at_ms, entry.internal.at_ms,
+                                 entry.rare().seen_loaded_ms});
+  if (seen_ms < listed_ms(entry.ns)) return true;
+  if (!missing_since || options_.replay || has_list_since_unload(entry)) return false;
+  // No topic list has been read since the topic left the broker stats, so only internal-info can confirm a deletion. If
+  // that is unreadable too, evict the topic after kEvictUnreadableAfter.
+  if (entry.is_metadata_deleted(metadata_read_ms)) return true;
+  return entry.info.at_ms < *missing_since && now_ - *missing_since >= kEvictUnreadableAfter.count();
+}
+
+void TopicCache::evict(TimeMs metadata_read_ms) {
+  // Treat a deleted namespace as having an empty topic list, so that its topics are evicted. A replay skips this,
+  // because a recording may lack the tenants' namespace lists.
+  for (auto& [ns, at] : listed_ms_) {
+    if (!options_.replay && !topology_.is_namespace_listed(ns)) at = now_;
+  }
+  const bool checks_selection = std::exchange(may_hold_unselected_topics_, false);
+  entries_.erase_if([&](const TopicRecord& entry) {
+    const bool is_unselected = checks_selection && !options_.filter.matches_topic(entry.name);
+    if (!is_unselected && !should_evict(entry, metadata_read_ms)) return false;
+    if (model::is_scalable(entry.name)) return false;
+    used_bytes_ -= MemoryBudget::estimate_topic_bytes(entry.name, entry.size);
+    initial_epoch_ = std::max(initial_epoch_, entry.epoch + 1);
+    return true;
+  });
+  if (options_.replay) return;
+  const auto has_topics = [&](const std::string& ns) { return !in_namespace(ns).empty(); };
+  topology_.prune_namespaces(has_topics);
+  std::erase_if(listed_ms_, [&](const auto& item) {
+    return !topology_.is_namespace_listed(item.first) && !has_topics(item.first);
+  });
+}
+
+std::span<TopicRecord* const> TopicCache::entries_with_prefix(std::string_view prefix) {
+  const auto start_of_name = [&](const auto* entry) { return std::string_view(entry->name).substr(0, prefix.size()); };
+  return std::ranges::equal_range(entries_.sorted(), prefix, {}, start_of_name);
+}
+
+std::vector<TopicRecord*> TopicCache::find_topic_and_partitions(const std::string& topic) {
+  std::vector<TopicRecord*> found;
+  if (auto* exact = find(topic)) found.push_back(exact);
+  for (auto* entry : entries_with_prefix(topic + "-partition-")) {
+    if (model::parse_topic(entry->name)->parent == topic) found.push_back(entry);
+  }
+  return found;
+}
+
+std::optional<TimeMs> TopicCache::listed_ms(const std::string& ns) const {
+  const auto found = listed_ms_.find(ns);
+  return found == listed_ms_.end() ? std::nullopt : std::optional(found->second);
+}
+
+// Returns the larger of two counts, not their sum, because a rejected topic can be in both the broker stats and the
+// topic list.
+std::int64_t TopicCache::rejected_topics_in(const std::string& ns) const {
+  const auto found = rejected_.find(ns);
+  return found == rejected_.end() ? 0 : std::max(found->second.in_broker_stats, found->second.in_last_list);
+}
+
+model::Untracked TopicCache::count_untracked() {
+  model::Untracked untracked;
+  for (const auto& [ns, counts] : rejected_) untracked.topics += rejected_topics_in(ns);
+  for (const TopicRecord* entry : entries_.sorted()) untracked.subscriptions += entry->untracked_subscriptions;
+  return untracked;
+}
+
+}  // namespace tidemark::inventory

@@ -1,0 +1,110 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "history/record/topic_table.h"
+#include "poller/inventory/options.h"
+#include "poller/inventory/topics/record.h"
+#include "poller/inventory/topology.h"
+
+namespace tidemark::inventory {
+
+// Decides which topics are admitted to the topic table and when they are evicted, and keeps the
+// topics and subscriptions within Options::memory. It never evicts a topic to make room for another. Pointers to an
+// entry are valid until it is evicted.
+class TopicCache {
+ public:
+  // Where the name of a topic came from.
+  enum class Source { kBrokerStats, kTopicList, kSavedState, kOther };
+
+  // The arguments must outlive the cache. `table` must have no records yet.
+  TopicCache(const Options& options, Topology& topology, history::TopicTable& table)
+      : options_(options), topology_(topology), entries_(table) {}
+
+  void begin_poll(TimeMs now);
+
+  // Whether the name is that of a classic persistent topic or of a segment, the two kinds that the cache stores.
+  static bool is_supported(std::string_view topic);
+  // Finds a topic in the cache or adds it. Returns nullptr if the topic is not monitored or the cache is full.
+  TopicRecord* find_or_add_topic(const std::string& topic, Source source = Source::kOther);
+  // Call reserve() before storing a response in `entry`. It charges the topic for the subscriptions in the response. If
+  // they do not fit, it marks the topic as oversized and returns false, and the response must not be stored.
+  bool reserve(TopicRecord& entry, const pulsar::BrokerStatsTopic& response);
+  bool reserve(TopicRecord& entry, const pulsar::TopicStats& response);
+  bool reserve(TopicRecord& entry, const pulsar::InternalInfo& response, bool is_unloaded);
+  // Adds a topic from saved state. Its name is added even to a full cache, so that the topic does not count as deleted.
+  void restore(RestoredTopic topic);
+
+  // Call after Filter::namespaces has changed. The next evict() drops the topics that are no longer selected.
+  void on_selection_changed();
+
+  // Call after the last name of a namespace's topic list. If the list is `complete`, cached topics that it lacks count
+  // as deleted.
+  void end_list(const std::string& ns, bool complete);
+  // Marks every topic that no broker reported in this poll as not loaded. Call it only if all broker stats are
+  // complete.
+  void mark_unreported_as_unloaded();
+  // Evicts deleted topics. `metadata_read_ms` is the last poll in which the metadata store was readable.
+  void evict(TimeMs metadata_read_ms);
+
+  // Returns nullptr if the topic is not in the cache.
+  TopicRecord* find(std::string_view topic) const;
+  // entries() returns the "persistent://" topics and segments() the segments of scalable topics, in name order. They
+  // are separate because the ordinary topic endpoints do not work for segments. A span is valid until a topic is added
+  // or evicted.
+  std::span<TopicRecord* const> entries() { return entries_with_prefix("persistent://"); }
+  std::span<TopicRecord* const> segments() { return entries_with_prefix("segment://"); }
+  std::span<TopicRecord* const> in_namespace(const std::string& ns) {
+    return entries_with_prefix("persistent://" + ns + '/');
+  }
+  // Makes `names`, which must be sorted, the scalable topics that have a record, and returns those records. They have
+  // no reported data, because that is in the records of their segments, and the other functions never return them.
+  std::span<TopicRecord* const> set_scalable_topics(std::span<const std::string_view> names);
+  // Returns the cached state of a topic and of each of its partitions.
+  std::vector<TopicRecord*> find_topic_and_partitions(const std::string& topic);
+  // When the namespace's topic list was last read completely.
+  std::optional<TimeMs> listed_ms(const std::string& ns) const;
+  // Whether the namespace's topic list was read after the topic disappeared from the broker stats.
+  bool has_list_since_unload(const TopicRecord& entry) const {
+    return listed_ms(entry.ns) >= entry.missing_since_ms.value_or(0);
+  }
+  // The number of topics in a namespace that were rejected because the cache is full.
+  std::int64_t rejected_topics_in(const std::string& ns) const;
+  // What the cache has not taken on because it is full. Visits every topic.
+  model::Untracked count_untracked();
+
+ private:
+  struct RejectedTopicCounts {
+    std::int64_t in_broker_stats = 0;
+    std::int64_t in_last_list = 0;
+    std::int64_t in_current_list = 0;
+  };
+
+  std::span<TopicRecord* const> entries_with_prefix(std::string_view prefix);
+  // Changes the topic's size to `size` if that fits. Otherwise counts its `subscriptions` as untracked.
+  bool resize(TopicRecord& entry, const TopicSize& size, std::size_t subscriptions, Source source = Source::kOther);
+  bool should_evict(const TopicRecord& entry, TimeMs metadata_read_ms) const;
+
+  const Options& options_;
+  Topology& topology_;
+  TimeMs now_ = 0;
+  history::TopicTable& entries_;
+  bool may_hold_unselected_topics_ = false;
+  // Counts of the topics that did not fit in the cache, by namespace.
+  std::map<std::string, RejectedTopicCounts> rejected_;
+  // When each namespace's topic list was last read completely.
+  std::map<std::string, TimeMs> listed_ms_;
+  std::size_t used_bytes_ = 0;  // the sum of MemoryBudget::estimate_topic_bytes() over all entries
+  // The initial reload counter (`epoch`) of a newly cached topic. It exceeds that of every evicted topic, so a topic
+  // that is evicted and added again counts as reloaded.
+  std::uint64_t initial_epoch_ = 0;
+};
+
+}  // namespace tidemark::inventory

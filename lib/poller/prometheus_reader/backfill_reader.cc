@@ -1,0 +1,184 @@
+#include "poller/prometheus_reader/backfill_reader.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <span>
+#include <utility>
+
+#include "base/formats/text/escape.h"
+#include "base/units.h"
+#include "poller/prometheus_reader/trend_queries.h"
+
+namespace tidemark::prometheus_reader {
+namespace {
+
+Result<void> require_subscription_metrics(const ClusterLabels& labels) {
+  for (const auto* metric : {kBacklogMetric, kLastFlowTimeMetric, labels.consumer_metric()}) {
+    if (labels.metrics.contains(metric)) continue;
+    return Error{Errc::kConfig,
+                 fmt::format("Prometheus has no {} for cluster '{}', so idle times come from the brokers only; set "
+                             "exposeTopicLevelMetricsInPrometheus=true on the brokers and do not drop this metric",
+                             metric, labels.name)};
+  }
+  return {};
+}
+
+std::size_t hash_subscription_key(const SubscriptionKey& key) {
+  const auto& [topic, name] = key;
+  return std::hash<std::string>{}(topic + '\n' + name);
+}
+
+// Look back further than detect.abandoned_after. A shorter history cannot show that a subscription is abandoned.
+Duration lookback_for(Duration abandoned_after) { return std::max(kLookback, 2 * abandoned_after); }
+
+}  // namespace
+
+BackfillReader::BackfillReader(PrometheusHistoryClient& client, std::string selector, inventory::Filter filter,
+                               config::Detect thresholds)
+    : client_(client), selector_(std::move(selector)), filter_(std::move(filter)), thresholds_(std::move(thresholds)) {
+  if (selector_.starts_with('{') && selector_.ends_with('}')) selector_ = selector_.substr(1, selector_.size() - 2);
+}
+
+boost::asio::awaitable<BackfillReader::Response> BackfillReader::read(std::shared_ptr<const model::Snapshot> snapshot,
+                                                                      model::TopicViewList idle_topics,
+                                                                      std::string cluster, Deadline deadline) {
+  Response response;
+  const Result<void> restored = co_await read_exported_disks(snapshot.get(), deadline, &response.backfill);
+  if (!restored) {
+    response.problem = restored.error().at("disk history is incomplete");
+    co_return response;
+  }
+  if (!labels_) {
+    const auto found = co_await find_labels(cluster, snapshot->at_ms + snapshot->clock_offset.count(), deadline);
+    if (!found) {
+      response.problem = found.error();
+      co_return response;
+    }
+  }
+  if (!labels_) {
+    response.no_metrics = true;
+    response.problem.emplace(
+        Errc::kConfig, fmt::format("{} has no broker metrics for cluster '{}'; check that it scrapes the brokers, "
+                                   "or set clusters[].prometheus_selector to the cluster's labels",
+                                   client_.base_url(), cluster));
+    co_return response;
+  }
+  if (trend_attempts_left_ > 0) {
+    // The trend queries may use only half of the remaining time. The rest is for finding inactive subscriptions.
+    const auto halfway = deadline - (deadline - std::chrono::steady_clock::now()) / 2;
+    if (!response.backfill.trends) response.backfill.trends.emplace();
+    history::TrendBackfill* trends = &*response.backfill.trends;
+    const auto done = co_await read_trends(snapshot.get(), halfway, trends);
+    trend_attempts_left_ = done ? 0 : trend_attempts_left_ - 1;
+    if (!done) response.problem = done.error().at("growth and disk history is incomplete");
+  }
+  const auto done = co_await read_inactivity(snapshot.get(), &idle_topics, deadline, &response.backfill);
+  if (!done)
+    response.problem = response.problem ? done.error().at("growth and disk history is incomplete") : done.error();
+  co_return response;
+}
+
+// Restores the disks' history from Tidemark's own metrics, once for each bookie. Only an instance that monitors some of
+// the topics can use it. Any other instance compares the disks with the topics' sizes, which these metrics lack.
+boost::asio::awaitable<Result<void>> BackfillReader::read_exported_disks(const model::Snapshot* snapshot,
+                                                                         Deadline deadline,
+                                                                         history::Backfill* backfill) {
+  if (snapshot->covers_all_topics() || !reads_disk_history(*snapshot, filter_)) co_return Result<void>{};
+  std::vector<std::string> new_bookies;
+  for (const model::BookieView& bookie : snapshot->bookies) {
+    const bool has_usage = bookie.reachable && !bookie.dir_usage_ratio.empty();
+    if (has_usage && !restored_bookies_.contains(bookie.name)) new_bookies.push_back(bookie.name);
+  }
+  if (new_bookies.empty()) co_return Result<void>{};
+  const TrendQuery trend = exported_disk_query(*snapshot, thresholds_.disk_window);
+  const Result<QueryResult> result = co_await client_.query(trend.query, deadline);
+  if (!result) co_return result.error();
+  trend.ingest(*result, backfill->trends.emplace());
+  restored_bookies_.insert(new_bookies.begin(), new_bookies.end());
+  co_return Result<void>{};
+}
+
+boost::asio::awaitable<Result<void>> BackfillReader::find_labels(std::string cluster, TimeMs now, Deadline deadline) {
+  const auto candidates = candidate_labels(cluster, selector_);
+  // Search the last 15 minutes first, which is cheap. Search the whole lookback period only if that finds no
+  // subscription metrics, as happens when all topics are unloaded.
+  const std::array<Duration, 2> windows{std::chrono::minutes{15}, lookback_for(thresholds_.abandoned_after)};
+  for (const auto window : windows) {
+    for (const auto& candidate : candidates) {
+      const auto query = labels_query(candidate, window, now);
+      const auto result = co_await client_.query(query, deadline);
+      if (!result) co_return result.error();
+      if (result->empty()) continue;
+      auto labels = complete_labels(candidate, *result);
+      if (!labels)
+        co_return Error(Errc::kConfig, formats::escape_for_log(labels.error().text())).at(client_.base_url());
+      labels_ = std::move(*labels);
+      break;
+    }
+    if (labels_ && labels_->metrics.contains(kBacklogMetric)) break;
+  }
+  co_return Result<void>{};
+}
+
+boost::asio::awaitable<Result<void>> BackfillReader::read_trends(const model::Snapshot* snapshot, Deadline deadline,
+                                                                 history::TrendBackfill* trends) {
+  const auto queries = trend_queries(*labels_, *snapshot, filter_, thresholds_);
+  for (const auto& trend : queries) {
+    const auto result = co_await client_.query(trend.query, deadline);
+    if (!result) co_return result.error();
+    trend.ingest(*result, *trends);
+  }
+  co_return Result<void>{};
+}
+
+// Returns the idle subscriptions in `topics` whose history has not been fetched yet. `searched_subscriptions_` forgets
+// a subscription only after a day without seeing it idle, because on a large cluster each call gets only some topics.
+std::vector<IdleSubscription> BackfillReader::idle_subscriptions_to_backfill(const model::Snapshot& snapshot,
+                                                                             const model::TopicViewList& topics) {
+  auto idle = idle_subscriptions(snapshot, topics, thresholds_);
+  for (const auto& subscription : idle) {
+    if (const auto found = searched_subscriptions_.find(hash_subscription_key(subscription.key));
+        found != searched_subscriptions_.end())
+      found->second = snapshot.at_ms;
+  }
+  std::erase_if(searched_subscriptions_,
+                [&](const auto& item) { return Duration{snapshot.at_ms - item.second} > std::chrono::days{1}; });
+  std::erase_if(idle, [&](const auto& subscription) {
+    return searched_subscriptions_.contains(hash_subscription_key(subscription.key));
+  });
+  return idle;
+}
+
+boost::asio::awaitable<Result<void>> BackfillReader::read_inactivity(const model::Snapshot* snapshot,
+                                                                     const model::TopicViewList* topics,
+                                                                     Deadline deadline, history::Backfill* backfill) {
+  const auto idle = idle_subscriptions_to_backfill(*snapshot, *topics);
+  std::span<const IdleSubscription> remaining = idle;
+  if (auto usable = require_subscription_metrics(*labels_); !usable && !idle.empty()) co_return usable;
+  while (!remaining.empty()) {
+    // Query subscriptions with the same `abandoned_after` together, so that a long threshold for a few subscriptions
+    // does not lengthen the queried time range for all others.
+    const auto threshold = remaining.front().abandoned_after;
+    const std::span<const IdleSubscription> alike =
+        std::ranges::equal_range(remaining, threshold, {}, &IdleSubscription::abandoned_after);
+    InactivitySearch search(*labels_, alike, lookback_for(threshold), snapshot->at_ms + snapshot->clock_offset.count());
+    for (auto query = search.next_query(); query; query = search.next_query()) {
+      const auto result = co_await client_.query(*query, deadline);
+      if (!result) {
+        co_return result.error().at(fmt::format("Prometheus history is missing for {} of {}", remaining.size(),
+                                                counted(idle.size(), "idle subscription")));
+      }
+      search.ingest(*result);
+    }
+    search.add_results(*backfill, snapshot->clock_offset);
+    for (const auto& subscription : remaining.first(search.size()))
+      searched_subscriptions_[hash_subscription_key(subscription.key)] = snapshot->at_ms;
+    remaining = remaining.subspan(search.size());
+  }
+  co_return Result<void>{};
+}
+
+}  // namespace tidemark::prometheus_reader

@@ -1,0 +1,189 @@
+#include "poller/prometheus_reader/prometheus_history_client.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "base/formats/text/escape.h"
+#include "base/replace.h"
+#include "base/small_file.h"
+#include "poller/prometheus_reader/history_query.h"
+
+namespace tidemark::prometheus_reader {
+namespace {
+
+namespace asio = boost::asio;
+
+// Response size limit, enough for about 160,000 series.
+constexpr std::size_t kMaxResponseBytes = std::size_t{64} << 20;
+
+Result<http::Headers> read_headers(const config::HttpHeaders& configured) {
+  constexpr const char* kWhitespace = " \t\r\n";
+  http::Headers headers;
+  for (const auto& [name, header] : configured) {
+    for (const auto& value : header.values) headers.emplace_back(name, value);
+    for (const auto& value : header.secrets) headers.emplace_back(name, value);
+    for (const auto& file : header.files) {
+      auto value = read_small_file(file, "file for header " + name);
+      if (!value) return value.error();
+      value->erase(value->find_last_not_of(kWhitespace) + 1);
+      value->erase(0, value->find_first_not_of(kWhitespace));
+      headers.emplace_back(name, std::move(*value));
+    }
+  }
+  return headers;
+}
+
+Error with_settings_advice(const Error& error) {
+  if (error.code() == Errc::kTimeout) {
+    return {error.code(), error.text() + "; increase restore.timeout"};
+  }
+  if (error.code() != Errc::kTooLarge) return error;
+  return {error.code(), error.text() + "; reduce metrics.max_cursor_series"};
+}
+
+const char* query_api_path(const Query& request) {
+  return request.step.count() > 0 ? "/api/v1/query_range" : "/api/v1/query";
+}
+
+std::string encode_query_string(const Query& request) {
+  const auto text = "?query=" + urls::percent_encode(request.promql);
+  if (request.step.count() > 0) {
+    return fmt::format("{}&start={}&end={}&step={}", text, request.start / 1000, request.end / 1000,
+                       promql_duration(request.step));
+  }
+  return request.end != 0 ? fmt::format("{}&time={}", text, request.end / 1000) : text;
+}
+
+std::string_view advice_for_status(int status) {
+  switch (status) {
+    case 400:
+      return "check restore.prometheus_url, and that clusters[].prometheus_selector has the form label=\"value\"";
+    case 401:
+    case 403:
+      return "check the credentials in restore.auth.token_file or restore.auth.basic, and any tenant header in "
+             "restore.http_headers";
+    case 422:
+    case 503:
+      return "Prometheus is starting or the query exceeded its limits. Raise its query.max-samples and query.timeout";
+    default:
+      return "check that restore.prometheus_url is the Prometheus base URL";
+  }
+}
+
+// The response body is left out of the error because it may echo the request's credentials.
+Error status_error(const std::string& url, const http::Head& head) {
+  return {Errc::kHttpStatus, fmt::format("GET {}: status {}; {}", url, head.status, advice_for_status(head.status))};
+}
+
+}  // namespace
+
+Result<std::unique_ptr<PrometheusHistoryClient>> PrometheusHistoryClient::create(asio::any_io_executor io,
+                                                                                 PrometheusClientOptions options) {
+  auto client = http::Client::create(std::move(io), options.tls, options.proxy);
+  if (!client) return client.error().at("restore");
+  return std::unique_ptr<PrometheusHistoryClient>(new PrometheusHistoryClient(std::move(options), std::move(*client)));
+}
+
+PrometheusHistoryClient::PrometheusHistoryClient(PrometheusClientOptions options, std::unique_ptr<http::Client> client)
+    : options_(std::move(options)), base_path_(options_.base.path), client_(std::move(client)) {
+  if (base_path_.ends_with('/')) base_path_.pop_back();
+}
+
+std::string PrometheusHistoryClient::url(const Query& request) const { return base_url() + query_api_path(request); }
+
+Error PrometheusHistoryClient::sanitize_error(const Error& error) const {
+  auto text = error.text();
+  for (const auto& [name, value] : headers_) {
+    if (!value.empty()) text = replace_all(text, value, "<secret>");
+  }
+  return {error.code(), formats::escape_for_log(text)};
+}
+
+asio::awaitable<Result<QueryResult>> PrometheusHistoryClient::query(Query request, Deadline deadline) {
+  const auto body = co_await send_query(request, deadline);
+  if (!body) co_return body.error();
+  auto result = parse_query_result("GET " + url(request), *body);
+  if (!result) co_return sanitize_error(result.error());
+  co_return result;
+}
+
+asio::awaitable<Result<PrometheusHistoryClient::Response>> PrometheusHistoryClient::fetch(std::string cluster,
+                                                                                          TimeMs now,
+                                                                                          Deadline deadline) {
+  const FetchContext task{std::move(cluster), now, deadline};
+  auto result = co_await fetch_until(task, 0);
+  if (!result && first_failure_ms_ == 0) first_failure_ms_ = now;
+  if (!result || first_failure_ms_ == 0) co_return result;
+  // An earlier fetch() failed, so also query the metrics as of that failure. By now, this process has exported its own
+  // samples, which hide the previous process's samples that are to be restored.
+  auto missed = co_await fetch_until(task, first_failure_ms_);
+  if (missed) {
+    first_failure_ms_ = 0;
+    result->exported.add(std::move(missed->exported));
+  }
+  if (!result->problem) result->problem = missed ? missed->problem : missed.error();
+  co_return result;
+}
+
+asio::awaitable<Result<PrometheusHistoryClient::Response>> PrometheusHistoryClient::fetch_until(FetchContext task,
+                                                                                                TimeMs until) {
+  auto exported = co_await fetch_at(task, until);
+  if (!exported) co_return exported.error();
+  Response result{std::move(*exported), {}};
+  const auto earlier = co_await fetch_stopped_instances(task, until, &result.exported);
+  if (!earlier) result.problem = earlier.error();
+  co_return result;
+}
+
+asio::awaitable<Result<void>> PrometheusHistoryClient::fetch_stopped_instances(FetchContext task, TimeMs until,
+                                                                               history::ExportedCursors* exported) {
+  const Query request{.promql = exporters_query(task.cluster, kLookback), .end = until};
+  auto exporters = co_await send_query(request, task.end);
+  if (!exporters) co_return exporters.error();
+  const auto moments = parse_exporter_end_times("GET " + url(request), *exporters, until != 0 ? until : task.now);
+  if (!moments) co_return sanitize_error(moments.error());
+  for (const auto moment : *moments) {
+    auto earlier = co_await fetch_at(task, moment);
+    if (!earlier) co_return earlier.error();
+    exported->add(std::move(*earlier));
+  }
+  co_return Result<void>{};
+}
+
+asio::awaitable<Result<history::ExportedCursors>> PrometheusHistoryClient::fetch_at(FetchContext task, TimeMs moment) {
+  ExportResponses responses;
+  const auto queries = export_queries(task.cluster, kExportWindow);
+  for (std::size_t i = 0; i < queries.size(); ++i) {
+    const Query request{.promql = queries[i], .end = moment};
+    auto body = co_await send_query(request, task.end);
+    if (!body) co_return body.error();
+    const auto kind = static_cast<ExportQuery>(i);
+    if (auto ingested = responses.ingest(kind, "GET " + url(request), *body); !ingested)
+      co_return sanitize_error(ingested.error());
+  }
+  co_return responses.cursors(task.now);
+}
+
+asio::awaitable<Result<std::string>> PrometheusHistoryClient::send_query(Query request, Deadline deadline) {
+  auto authorization = co_await options_.credentials.authorization();
+  if (!authorization) co_return authorization.error();
+  auto headers = read_headers(options_.headers);
+  if (!headers) co_return headers.error();
+  http::GetOptions get;
+  get.headers = headers_ = std::move(*headers);
+  get.authorization = *authorization;
+  get.max_body = kMaxResponseBytes;
+  get.total = get.idle = std::chrono::duration_cast<Duration>(deadline - std::chrono::steady_clock::now());
+  get.connect = std::min(get.connect, get.total);
+  if (get.total.count() <= 0) co_return with_settings_advice({Errc::kTimeout, "GET " + url(request) + ": timed out"});
+  auto target = base_path_ + query_api_path(request) + encode_query_string(request);
+  auto response = co_await client_->get(options_.base.origin, std::move(target), get);
+  if (!response) co_return with_settings_advice(response.error());
+  if (response->head.status != 200) co_return status_error(url(request), response->head);
+  co_return std::move(response->body);
+}
+
+}  // namespace tidemark::prometheus_reader

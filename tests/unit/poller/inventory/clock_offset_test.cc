@@ -1,0 +1,90 @@
+#include "poller/inventory/clock_offset.h"
+
+#include "poller/inventory/topics/assemble.h"
+#include "support/catch.h"
+
+namespace clock_offset_test {
+
+using namespace tidemark;
+
+namespace {
+constexpr TimeMs kNow = 1735776000000;
+constexpr TimeMs kSecond = 1000;
+}  // namespace
+
+TEST_CASE("an offset within the precision of the Date header is ignored") {
+  inventory::ClockOffset clocks;
+  CHECK(clocks.median_offset() == Duration{0});
+  clocks.add_sample("a", kNow - kSecond, kNow, kNow + 40);
+  CHECK(clocks.median_offset() == Duration{0});
+  SECTION("a slow response widens the tolerance") {
+    clocks.add_sample("a", kNow + 5 * kSecond, kNow, kNow + 20 * kSecond);
+    CHECK(clocks.median_offset() == Duration{0});
+  }
+}
+
+// A Date header has whole seconds, so each measured offset includes 500 ms for the missing fraction.
+TEST_CASE("the cluster's clock offset is the median over its brokers") {
+  inventory::ClockOffset clocks;
+  clocks.add_sample("a", kNow + 3600 * kSecond, kNow, kNow);
+  CHECK(clocks.median_offset() == Duration{3600 * kSecond + 500});
+  SECTION("a change of one second is ignored") {
+    clocks.add_sample("a", kNow + 3601 * kSecond, kNow, kNow);
+    CHECK(clocks.median_offset() == Duration{3600 * kSecond + 500});
+  }
+  SECTION("the broker's clock is corrected") {
+    clocks.add_sample("a", kNow, kNow, kNow);
+    CHECK(clocks.median_offset() == Duration{0});
+  }
+  SECTION("two more brokers have no offset") {
+    clocks.add_sample("b", kNow, kNow, kNow);
+    clocks.add_sample("c", kNow, kNow, kNow);
+    CHECK(clocks.median_offset() == Duration{0});
+    SECTION("the two brokers leave the cluster") {
+      clocks.retain([](const std::string& broker) { return broker == "a"; });
+      CHECK(clocks.median_offset() == Duration{3600 * kSecond + 500});
+    }
+  }
+}
+
+TEST_CASE("offsets are tracked per broker and default to the median") {
+  inventory::ClockOffset clocks;
+  CHECK_FALSE(clocks.has_measured_offset());
+  CHECK_FALSE(clocks.take_changed_flag());
+  for (const auto* name : {"a", "b", "c"}) clocks.add_sample(name, kNow, kNow, kNow);
+  CHECK(clocks.has_measured_offset());
+  CHECK(clocks.take_changed_flag());
+  CHECK_FALSE(clocks.take_changed_flag());
+  clocks.add_sample("b", kNow - 3600 * kSecond, kNow, kNow);
+  CHECK(clocks.take_changed_flag());
+  CHECK(clocks.broker_offset("a") == Duration{0});
+  CHECK(clocks.broker_offset("b") == Duration{500 - 3600 * kSecond});
+  CHECK(clocks.broker_offset("d") == Duration{0});
+  clocks.retain([](const std::string& broker) { return broker != "b"; });
+  CHECK(clocks.take_changed_flag());
+  CHECK(clocks.broker_offset("b") == Duration{0});
+}
+
+TEST_CASE("broker timestamps are converted to local time and poll times are unchanged") {
+  model::TopicView view;
+  view.broker_stats_at_ms = kNow;
+  view.epoch_started_ms = kNow;
+  view.ledgers = model::Ledgers{{{.id = 7, .entries = 10, .bytes = 100, .closed_ms = kNow}, {.id = 8}}};
+  model::CursorView cursor;
+  cursor.position_at_ms = kNow;
+  cursor.flow_ms = cursor.mark_delete_advanced_ms = cursor.created_ms = cursor.connected_since_ms = kNow;
+  view.cursors = {cursor};
+  inventory::to_local_time(view, Duration{60 * kSecond});
+  CHECK(view.broker_stats_at_ms == kNow);
+  CHECK(view.epoch_started_ms == kNow - 60 * kSecond);
+  CHECK(view.ledgers.list().at(0).closed_ms == kNow - 60 * kSecond);
+  CHECK_FALSE(view.ledgers.list().at(1).closed_ms);
+  CHECK(view.cursors.at(0).position_at_ms == kNow);
+  CHECK(view.cursors.at(0).flow_ms == kNow - 60 * kSecond);
+  CHECK(view.cursors.at(0).mark_delete_advanced_ms == kNow - 60 * kSecond);
+  CHECK(view.cursors.at(0).created_ms == kNow - 60 * kSecond);
+  CHECK(view.cursors.at(0).connected_since_ms == kNow - 60 * kSecond);
+  CHECK_FALSE(view.cursors.at(0).expired_ms);
+}
+
+}  // namespace clock_offset_test
