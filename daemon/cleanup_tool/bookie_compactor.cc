@@ -14,7 +14,7 @@ namespace tidemark::daemon {
 namespace {
 
 using cleanup::GuardResult;
-using detect::CompactionVerdict;
+using detector::CompactionVerdict;
 
 constexpr const char* kRestartedDuringCompaction =
     "The bookie restarted during the compaction. Find the cause in its log before you compact any bookie again.";
@@ -84,18 +84,18 @@ Result<void> BookieCompactor::update(BookieReading reading) {
 
 bool BookieCompactor::needs_write_rate() const {
   if (!latest_.view.logs.written_bytes) return false;
-  const detect::CompactionCheck check = safety_check();
+  const detector::CompactionCheck check = safety_check();
   if (check.verdict == CompactionVerdict::kTooBusy || check.verdict == CompactionVerdict::kStaysReadOnly) return true;
   return check.max_bytes_per_second.has_value();
 }
 
 void BookieCompactor::predict_usage_after_removal(std::int64_t bytes) {
-  expected_usage_ = detect::usage_after_compaction(latest_.view, bytes, audit_record_.other_bytes);
+  expected_usage_ = detector::usage_after_compaction(latest_.view, bytes, audit_record_.other_bytes);
 }
 
 Result<void> BookieCompactor::record_bytes_outside_entry_logs() {
-  const auto bytes = detect::bytes_outside_entry_logs(latest_.view);
-  if (!bytes || audit_record_.other_bytes || !detect::has_low_water_mark(latest_.view)) return {};
+  const auto bytes = detector::bytes_outside_entry_logs(latest_.view);
+  if (!bytes || audit_record_.other_bytes || !detector::has_low_water_mark(latest_.view)) return {};
   audit_record_.other_bytes = bytes;
   if (context_->is_dry_run) return {};
   const Result<cleanup::AuditLog*> audit = context_->open_audit_log();
@@ -118,12 +118,12 @@ bool BookieCompactor::was_full_since_start() const {
                          : audit_record_.start_times_with_full_disk.contains(started_ms);
 }
 
-detect::CompactionCheck BookieCompactor::check_latest_view() const {
-  return detect::check_compaction(
+detector::CompactionCheck BookieCompactor::check_latest_view() const {
+  return detector::check_compaction(
       latest_.view, {was_full_since_start(), audit_record_.other_bytes, expected_usage_, written_bytes_per_second_});
 }
 
-detect::CompactionCheck BookieCompactor::safety_check() const {
+detector::CompactionCheck BookieCompactor::safety_check() const {
   if (latest_.error.empty()) return check_latest_view();
   std::string advice = "A request to the bookie failed. Check its log, and try again.";
   if (best_access_ != BookieAccess::kAdminApi) advice = check_latest_view().advice;
@@ -137,7 +137,7 @@ std::string BookieCompactor::refusal_reason() const {
 
 GuardResult BookieCompactor::guard_for_other_bookies() const {
   if (!failure_.empty()) return GuardResult::unsafe("the compaction of " + name_ + " did not succeed");
-  const detect::CompactionCheck check = safety_check();
+  const detector::CompactionCheck check = safety_check();
   if (check.verdict == CompactionVerdict::kUnreadable) return GuardResult::unknown(name_ + " could not be checked");
   if (!was_compaction_requested_ || has_pending_forced_gc()) return GuardResult::safe();
   if (check.needs_restart()) return GuardResult::unsafe("the disk of " + name_ + " is full");
@@ -198,14 +198,14 @@ Result<void> BookieCompactor::start_compaction_if_safe(WaitUntil goal, const All
 }
 
 GuardResult BookieCompactor::guard_for(CollectionKind pass) const {
-  const detect::CompactionCheck check = safety_check();
+  const detector::CompactionCheck check = safety_check();
   if (pass == CollectionKind::kDeleteOnly && check.may_delete_unused_logs()) return GuardResult::safe();
   if (check.is_safe() && pass == CollectionKind::kMajor) return write_rate_guard();
   return cleanup::compaction_guard(check);
 }
 
 GuardResult BookieCompactor::removal_guard() const {
-  const detect::CompactionCheck check = safety_check();
+  const detector::CompactionCheck check = safety_check();
   GuardResult guard = cleanup::removal_guard(check);
   if (guard.is_safe() && check.compacts_automatically) return write_rate_guard();
   return guard;
@@ -258,7 +258,7 @@ Result<void> BookieCompactor::wait_for_forced_gc(CollectionKind pass, WaitUntil 
       pass == CollectionKind::kMajor && !std::ranges::equal(before.collectors, latest_.collectors, has_compacted);
 
   // Wait for the bookie's next disk check, which updates its usage metrics and its read-only state.
-  const auto disk_check = std::min(detect::disk_check_interval_or_default(before.view), kMaxDiskCheckWait);
+  const auto disk_check = std::min(detector::disk_check_interval_or_default(before.view), kMaxDiskCheckWait);
   if (auto paused = context_->pause(disk_check + disk_check / 10); !paused) return paused;
   reading_before_forced_run_.reset();
   if (auto done = read(); !done) return done;

@@ -13,7 +13,7 @@
 #include "cleanup/guard.h"
 #include "daemon/cleanup_tool/bookie_reader.h"
 #include "daemon/cli/admin_session.h"
-#include "detect/compaction/compaction_safety.h"
+#include "detector/compaction/compaction_safety.h"
 
 namespace tidemark::daemon {
 
@@ -68,7 +68,7 @@ class BookieCompactor {
   const BookieReading& first_reading() const { return first_; }
   const BookieReading& latest() const { return latest_; }
   // Returns whether the bookie is safe to compact, according to the latest reading.
-  detect::CompactionCheck safety_check() const;
+  detector::CompactionCheck safety_check() const;
   // Returns why the bookie is not compacted and how to fix that, or an empty string. Escape it before printing.
   std::string refusal_reason() const;
 
@@ -113,7 +113,7 @@ class BookieCompactor {
   // Records once in the audit log how much of the disk holds files other than closed entry logs.
   Result<void> record_bytes_outside_entry_logs();
   // Checks the latest reading even if it is incomplete.
-  detect::CompactionCheck check_latest_view() const;
+  detector::CompactionCheck check_latest_view() const;
   // True if the bookie's disk has been recorded as full since the bookie last started.
   bool was_full_since_start() const;
   void print(const std::string& text) const;

@@ -4,7 +4,7 @@
 #include <boost/asio/this_coro.hpp>
 #include <set>
 
-#include "detect/forecast/disks.h"
+#include "detector/forecast/disks.h"
 #include "http/async/spawn.h"
 #include "poller/inventory/bookies.h"
 #include "pulsar/bookie/admin_api.h"
@@ -88,7 +88,7 @@ boost::asio::awaitable<void> read_concurrently(std::vector<BookieReader>* reader
 
 }  // namespace
 
-double BookieReading::disk_usage_ratio() const { return detect::fullest_ledger_dir_usage(view).value_or(0); }
+double BookieReading::disk_usage_ratio() const { return detector::fullest_ledger_dir_usage(view).value_or(0); }
 
 bool BookieReading::has_suspended_compaction() const {
   return view.compaction.major_suspended == true || view.compaction.minor_suspended == true;

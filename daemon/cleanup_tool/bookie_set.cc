@@ -11,7 +11,7 @@
 #include "base/formats/text/escape.h"
 #include "base/rounded.h"
 #include "base/units.h"
-#include "detect/rules/bookie/outage.h"
+#include "detector/rules/bookie/outage.h"
 #include "poller/inventory/topology.h"
 #include "pulsar/cluster_responses.h"
 
@@ -37,7 +37,7 @@ std::string compaction_threshold_advice(const BookieReading& bookie) {
   auto changed = bookie.view;
   changed.compaction.major_threshold = kAdvisedThreshold;
   if (bookie.disk_usage_ratio() < kMinUsageForAdvice || threshold >= kAdvisedThreshold ||
-      !detect::check_compaction(changed).is_safe())
+      !detector::check_compaction(changed).is_safe())
     return {};
   return fmt::format(
       "Compaction skips entry logs with at least {:.0f}% live data. If you expected more space, set "
@@ -61,7 +61,7 @@ std::string note_after_compaction(const BookieCompactor& bookie) {
   // Explain how to make the bookie writable if it became read-only during this run, or if it is still read-only after
   // its compaction.
   if (latest.is_read_only() && (bookie.is_compacted() || bookie.became_read_only()))
-    steps.push_back(detect::read_only_advice(latest.view));
+    steps.push_back(detector::read_only_advice(latest.view));
   if (latest.has_suspended_compaction() && !bookie.safety_check().is_safe())
     steps.push_back("Compaction stays suspended. " + bookie.refusal_reason());
   if (bookie.is_compacted()) steps.push_back(compaction_threshold_advice(latest));
@@ -214,26 +214,26 @@ std::string BookieSet::departed_bookies_note() const {
 }
 
 std::string BookieSet::format_notes(const std::function<std::string(const BookieCompactor&)>& note_of) const {
-  std::vector<detect::BookieNote> notes;
+  std::vector<detector::BookieNote> notes;
   for (const BookieCompactor& bookie : bookies_) {
     if (!has_left(bookie)) notes.push_back({bookie.name(), note_of(bookie)});
   }
   std::string text;
-  for (const std::string& line : detect::merge_bookie_notes(notes)) text += formats::escape_unprintable(line) + "\n";
+  for (const std::string& line : detector::merge_bookie_notes(notes)) text += formats::escape_unprintable(line) + "\n";
   return text;
 }
 
 bool BookieSet::depends_on_freed_bytes() const {
   return std::ranges::any_of(bookies_, [](const BookieCompactor& bookie) {
     const auto check = bookie.safety_check();
-    return check.verdict == detect::CompactionVerdict::kStaysReadOnly || check.compacts_automatically;
+    return check.verdict == detector::CompactionVerdict::kStaysReadOnly || check.compacts_automatically;
   });
 }
 
 void BookieSet::predict_usage_after_removal(std::int64_t freed_bytes) {
   const auto cluster = views();
   for (auto& bookie : bookies_)
-    bookie.predict_usage_after_removal(detect::bytes_freed_on_bookie(bookie.latest().view, cluster, freed_bytes));
+    bookie.predict_usage_after_removal(detector::bytes_freed_on_bookie(bookie.latest().view, cluster, freed_bytes));
 }
 
 std::string BookieSet::removal_warning() const {
@@ -383,7 +383,7 @@ std::string BookieSet::restart_advice() const {
 
 std::string BookieSet::newly_read_only_advice() const {
   return format_notes([](const BookieCompactor& bookie) {
-    return bookie.became_read_only() ? detect::read_only_advice(bookie.latest().view) : "";
+    return bookie.became_read_only() ? detector::read_only_advice(bookie.latest().view) : "";
   });
 }
 
@@ -409,7 +409,7 @@ bool BookieSet::may_lack_writable_bookies() const {
   const auto path = pulsar::fixed_path(pulsar::Endpoint::kRuntimeConfiguration);
   if (auto defaults = context_->session.read(path, pulsar::decode_runtime_configuration))
     snapshot.defaults = std::move(*defaults);
-  const auto spare = detect::WriteCapacity(snapshot).spare_count();
+  const auto spare = detector::WriteCapacity(snapshot).spare_count();
   return !spare || *spare < 0;
 }
 

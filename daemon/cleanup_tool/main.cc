@@ -332,7 +332,7 @@ class Cleanup {
 
   // Checks that the URL leads to the plan's cluster, and loads the configured silences and the daemon's history.
   Result<void> connect() {
-    options_.silences = detect::Silences(thresholds_from_settings(settings_.all).silences);
+    options_.silences = detector::Silences(thresholds_from_settings(settings_.all).silences);
     options_.overrides = settings_.all.detect.overrides;
     options_.namespaces = settings_.cluster.namespaces;
     if (auto connected = cluster_.connect(plan_, options_.namespaces); !connected) return connected;

@@ -26,7 +26,7 @@ std::string scan_for_expiration_advice(const std::string& ns, const CleanupSetti
   const bool is_complete =
       scan->problems.empty() && scan->snapshot->missing_data_notes.empty() && scan->evaluation->coverage.unknown == 0;
   if (!is_complete) return {};
-  const detect::Silences silences(thresholds_from_settings(settings).silences);
+  const detector::Silences silences(thresholds_from_settings(settings).silences);
   return cleanup::expiration_advice(ns, *scan->snapshot, *scan->evaluation, silences);
 }
 

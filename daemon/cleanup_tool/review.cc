@@ -19,8 +19,8 @@
 #include "config/selector.h"
 #include "daemon/cleanup_tool/member_table.h"
 #include "daemon/cli/output.h"
-#include "detect/forecast/disks.h"
-#include "detect/naming/name_glob.h"
+#include "detector/forecast/disks.h"
+#include "detector/naming/name_glob.h"
 #include "report/text/table_layout.h"
 
 namespace tidemark::daemon {
@@ -140,7 +140,7 @@ std::string enough_text(const cleanup::Plan& plan, const Preview::Effects& effec
   std::optional<double> max_usage = target.usage;
   if (main_subscriptions == target.main_subscriptions) max_usage = target.usage_without_main_causes;
   const auto freed_bytes = static_cast<double>(effects.removed.frees.disk_bytes);
-  const std::optional<double> usage = detect::usage_after_freeing(*plan.disk, freed_bytes);
+  const std::optional<double> usage = detector::usage_after_freeing(*plan.disk, freed_bytes);
   if (!usage || !max_usage || *usage > *max_usage) return {};
   return fmt::format("The approved groups are enough: after compaction, the fullest disk would be about {:.0f}% full.",
                      100 * *usage);
@@ -427,8 +427,8 @@ std::vector<PlannedRemoval*> removals_matching_glob(const std::string& glob, cle
   for (auto& group : plan.groups) {
     for (auto& member : group.members) {
       const bool is_match = is_group_name
-                                ? is_name_of_group(glob, group) || glob == detect::escape_as_glob(member.subscription)
-                                : detect::glob_matches(glob, member.subscription, member.group);
+                                ? is_name_of_group(glob, group) || glob == detector::escape_as_glob(member.subscription)
+                                : detector::glob_matches(glob, member.subscription, member.group);
       if (is_match) matches.push_back(&member);
     }
   }
@@ -438,7 +438,7 @@ std::vector<PlannedRemoval*> removals_matching_glob(const std::string& glob, cle
 // Returns why `--approve GLOB` must not approve `member` although its name matches, or an empty string if it may.
 std::string_view approval_objection(const std::string& glob, std::size_t match_count, const PlannedRemoval& member) {
   if (member.kept) return "not approved where the plan says `keep: true`";
-  const bool is_exact_name = glob == detect::escape_as_glob(member.subscription);
+  const bool is_exact_name = glob == detector::escape_as_glob(member.subscription);
   if (is_exact_name && match_count == 1) return {};
   if (member.has_delayed_messages) return "not approved where it has delayed messages";
   if (member.may_be_in_use && !is_exact_name) return "not approved: it may be in use, so pass its exact name";

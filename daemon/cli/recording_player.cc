@@ -10,7 +10,7 @@
 #include "daemon/monitor/access_text.h"
 #include "daemon/monitor/cluster_monitor.h"
 #include "daemon/monitor/from_settings.h"
-#include "detect/evaluate.h"
+#include "detector/evaluate.h"
 #include "report/text/display_text.h"
 
 namespace tidemark::daemon {
@@ -20,7 +20,7 @@ namespace {
 class Player {
  public:
   Player(const Recording& recording, const config::Settings& settings, inventory::Filter filter,
-         detect::Patterns patterns, const std::function<void(const ReplayResult&)>& on_poll)
+         detector::Patterns patterns, const std::function<void(const ReplayResult&)>& on_poll)
       : recording_(recording),
         clusters_(settings.clusters),
         on_poll_(on_poll),
@@ -96,7 +96,7 @@ class Player {
     const auto& snapshot = *result_.snapshot;
     has_cluster_data_ = has_cluster_data_ || snapshot.reached_ms != 0 || inventory_->topics().size() > 0 ||
                         !snapshot.bookies.empty() || !snapshot.namespaces.empty();
-    result_.evaluation = detect::evaluate(snapshot, inventory_->topics(), history_, patterns_, thresholds_, {});
+    result_.evaluation = detector::evaluate(snapshot, inventory_->topics(), history_, patterns_, thresholds_, {});
     ++result_.polls;
     if (on_poll_) on_poll_(result_);
   }
@@ -126,8 +126,8 @@ class Player {
   const Recording& recording_;
   const std::vector<config::Cluster>& clusters_;
   const std::function<void(const ReplayResult&)>& on_poll_;
-  detect::Thresholds thresholds_;
-  detect::Patterns patterns_;
+  detector::Thresholds thresholds_;
+  detector::Patterns patterns_;
   history::History history_;
   inventory::Options options_;
   std::unique_ptr<inventory::Inventory> inventory_;
@@ -144,7 +144,7 @@ class Player {
 Result<ReplayResult> play_recording(const Recording& recording, const config::Settings& settings,
                                     const inventory::Filter& filter,
                                     const std::function<void(const ReplayResult&)>& on_poll) {
-  auto patterns = detect::Patterns::compile(thresholds_from_settings(settings));
+  auto patterns = detector::Patterns::compile(thresholds_from_settings(settings));
   if (!patterns) return patterns.error();
   Player player(recording, settings, filter, std::move(*patterns), on_poll);
   auto done = recording::RecordingReader::read_file(

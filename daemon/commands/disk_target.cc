@@ -7,12 +7,12 @@
 #include <utility>
 
 #include "advice/risk.h"
-#include "detect/forecast/disks.h"
+#include "detector/forecast/disks.h"
 
 namespace tidemark::daemon {
 namespace {
 
-detect::AssumedCleanup assume_removal_of(std::span<const cleanup::PlannedGroup> groups) {
+detector::AssumedCleanup assume_removal_of(std::span<const cleanup::PlannedGroup> groups) {
   std::set<std::pair<std::string_view, std::string_view>> removed;
   std::int64_t freed_bytes = 0;
   for (const cleanup::PlannedGroup& group : groups) {
@@ -21,7 +21,7 @@ detect::AssumedCleanup assume_removal_of(std::span<const cleanup::PlannedGroup> 
       freed_bytes += member.frees().disk_bytes;
     }
   }
-  detect::AssumedCleanup assumed;
+  detector::AssumedCleanup assumed;
   assumed.freed_bytes = freed_bytes;
   assumed.is_removed = [names = std::move(removed)](const model::CursorVerdict& verdict) {
     return names.contains({model::without_partition(verdict.topic), verdict.cursor});
@@ -29,7 +29,7 @@ detect::AssumedCleanup assume_removal_of(std::span<const cleanup::PlannedGroup> 
   return assumed;
 }
 
-bool would_end_risk(const results::Evaluation& evaluation, const detect::AssumedCleanup& assumed) {
+bool would_end_risk(const results::Evaluation& evaluation, const detector::AssumedCleanup& assumed) {
   const std::optional<advice::Outcome> outcome = advice::predict_disk_outcome(evaluation, assumed);
   return outcome && outcome->ends_disk_risk;
 }
@@ -37,7 +37,7 @@ bool would_end_risk(const results::Evaluation& evaluation, const detect::Assumed
 // Returns the highest usage of `disk` that ends the risk if the growth changes as `assumed` says, or nullopt if even
 // all of `assumed.freed_bytes` is not enough.
 std::optional<double> highest_sufficient_usage(const results::Evaluation& evaluation, const results::Disk& disk,
-                                               detect::AssumedCleanup assumed) {
+                                               detector::AssumedCleanup assumed) {
   constexpr int kBisections = 10;
   if (!would_end_risk(evaluation, assumed)) return std::nullopt;
   std::int64_t too_little = 0;
@@ -51,7 +51,7 @@ std::optional<double> highest_sufficient_usage(const results::Evaluation& evalua
       too_little = middle;
     }
   }
-  return detect::usage_after_freeing(disk, static_cast<double>(enough));
+  return detector::usage_after_freeing(disk, static_cast<double>(enough));
 }
 
 // A bookie compacts only the entry logs whose share of live data is below its threshold. Topics share entry logs, so

@@ -11,7 +11,7 @@
 #include "daemon/cli/output.h"
 #include "daemon/cli/single_scan.h"
 #include "daemon/commands/commands.h"
-#include "detect/naming/name_glob.h"
+#include "detector/naming/name_glob.h"
 #include "report/explanation.h"
 #include "report/text/display_text.h"
 #include "report/text/table_layout.h"
@@ -51,9 +51,9 @@ Result<results::Subscription> find_by_real_or_printed_name(const results::Evalua
 std::vector<results::Group> matching_groups(const results::Evaluation& evaluation, const std::string& glob) {
   std::set<std::string> names;
   evaluation.for_each_subscription({.notable = true}, [&](const results::Subscription& one) {
-    if (detect::glob_matches(glob, one.cursor, one.group)) names.insert(one.group);
+    if (detector::glob_matches(glob, one.cursor, one.group)) names.insert(one.group);
   });
-  for (const auto& exact : {glob, detect::escape_as_glob(glob)}) {
+  for (const auto& exact : {glob, detector::escape_as_glob(glob)}) {
     if (names.contains(exact)) names = {exact};
   }
   auto groups = results::ranked_groups(evaluation, {.filter = {.notable = true}});
@@ -67,7 +67,7 @@ Result<inventory::Filter> scan_filter_for_explain(const ExplainArguments& argume
   if (std::ranges::count(arguments.topic, '/') == 1) return parse_filter({"", arguments.topic, ""});
   const auto topic = model::full_topic_name(arguments.topic);
   auto filter = parse_filter({"", "", std::string(model::without_partition(topic))});
-  const bool is_pattern = detect::escape_as_glob(arguments.subscription) != arguments.subscription;
+  const bool is_pattern = detector::escape_as_glob(arguments.subscription) != arguments.subscription;
   if (filter && is_pattern) return parse_filter({"", std::string(model::namespace_of(topic)), ""});
   return filter;
 }

@@ -26,7 +26,7 @@
 #include "daemon/cli/unmatched_selectors.h"
 #include "daemon/commands/commands.h"
 #include "daemon/commands/disk_target.h"
-#include "detect/naming/name_glob.h"
+#include "detector/naming/name_glob.h"
 #include "history/state_file/state_folder.h"
 #include "report/text/display_text.h"
 
@@ -142,7 +142,7 @@ Result<void> check_each_glob_matches(const std::vector<std::string>& globs, cons
   while (const auto* cursor = unmatched.empty() ? nullptr : cursors.next()) {
     if (cursor->kind != model::CursorKind::kSubscription) continue;
     std::erase_if(unmatched,
-                  [&](const auto& glob) { return detect::glob_matches(glob, cursor->cursor, cursor->group); });
+                  [&](const auto& glob) { return detector::glob_matches(glob, cursor->cursor, cursor->group); });
   }
   if (unmatched.empty()) return {};
   const auto& glob = *unmatched.begin();

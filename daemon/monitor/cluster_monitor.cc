@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "detect/rules/bookie/bookie_status.h"
+#include "detector/rules/bookie/bookie_status.h"
 #include "http/async/spawn.h"
 #include "poller/prometheus_reader/trend_queries.h"
 
@@ -78,8 +78,8 @@ Result<ClusterMonitor::Configuration> ClusterMonitor::Configuration::load(const 
   if (!client) return client.error();
   auto prometheus = make_prometheus_history_client(io, settings.restore);
   if (!prometheus) return prometheus.error();
-  detect::Thresholds thresholds = thresholds_from_settings(settings);
-  auto patterns = detect::Patterns::compile(thresholds);
+  detector::Thresholds thresholds = thresholds_from_settings(settings);
+  auto patterns = detector::Patterns::compile(thresholds);
   if (!patterns) return patterns.error();
   return Configuration{.connection = std::move(*connection),
                        .client = std::move(*client),
@@ -200,7 +200,7 @@ asio::awaitable<std::shared_ptr<const model::Snapshot>> ClusterMonitor::backfill
 asio::awaitable<void> ClusterMonitor::restore_inventory_from_history() {
   const std::function<void()> job = [this] { inventory_.restore_topics(); };
   co_await async::offload(pool_.get_executor(), job);
-  for (const auto& bookie : detect::known_bookies(history_.series())) {
+  for (const auto& bookie : detector::known_bookies(history_.series())) {
     inventory_.restore_bookie(bookie);
   }
 }
@@ -231,9 +231,9 @@ void ClusterMonitor::reconfigure_topics(const NamespaceSelection& namespaces) {
 
 void ClusterMonitor::evaluate(PollResult& result) {
   assert(polling_ && pool_.get_executor().running_in_this_thread());
-  const detect::EvaluateOptions options{.previous_snapshot = previous_snapshot_.get()};
+  const detector::EvaluateOptions options{.previous_snapshot = previous_snapshot_.get()};
   result.evaluation = std::make_shared<const results::Evaluation>(
-      detect::evaluate(*result.snapshot, inventory_.topics(), history_, patterns_, thresholds_, options));
+      detector::evaluate(*result.snapshot, inventory_.topics(), history_, patterns_, thresholds_, options));
   if (is_daemon_) {
     auto details = std::make_shared<PollDetails>(*details_, result, history_, inventory_.state());
     details->invocation = invocation_;

@@ -14,7 +14,7 @@
 #include "daemon/monitor/from_settings.h"
 #include "daemon/monitor/metrics_observer.h"
 #include "daemon/monitor/poll_details.h"
-#include "detect/evaluate.h"
+#include "detector/evaluate.h"
 #include "history/history.h"
 #include "model/results/evaluation.h"
 #include "model/snapshot.h"
@@ -78,8 +78,8 @@ class ClusterMonitor {
     std::unique_ptr<http::Client> client;
     // Reads cursor history back from Prometheus. Null if restore.prometheus_url is not configured.
     std::unique_ptr<prometheus_reader::PrometheusHistoryClient> prometheus;
-    detect::Thresholds thresholds;
-    detect::Patterns patterns;
+    detector::Thresholds thresholds;
+    detector::Patterns patterns;
     history::HistoryOptions history_options;
     NamespaceSelection namespaces;
   };
@@ -158,12 +158,12 @@ class ClusterMonitor {
   bool is_daemon_;
   std::string address_;
   advice::Invocation invocation_;
-  detect::Thresholds thresholds_;
+  detector::Thresholds thresholds_;
   history::HistoryOptions history_options_;
-  detect::Patterns patterns_;
+  detector::Patterns patterns_;
   history::History history_;
   bool polling_ = false;  // While true, the worker thread may be using the history and the inventory.
-  std::shared_ptr<const model::Snapshot> previous_snapshot_;  // see detect::EvaluateOptions
+  std::shared_ptr<const model::Snapshot> previous_snapshot_;  // see detector::EvaluateOptions
   std::shared_ptr<const PollDetails> details_ = std::make_shared<const PollDetails>();
   std::unique_ptr<http::Client> client_;
   std::unique_ptr<prometheus_reader::PrometheusHistoryClient> prometheus_;

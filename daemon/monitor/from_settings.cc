@@ -66,8 +66,8 @@ inventory::MemoryBudget memory_budget_from_settings(const config::Settings& sett
 
 }  // namespace
 
-detect::Thresholds thresholds_from_settings(const config::Settings& settings) {
-  detect::Thresholds limits;
+detector::Thresholds thresholds_from_settings(const config::Settings& settings) {
+  detector::Thresholds limits;
   static_cast<config::Detect&>(limits) = settings.detect;
   limits.owners = settings.owners;
   for (const auto& origin : settings.origins) {

@@ -3,7 +3,7 @@
 
 #include "base/result.h"
 #include "config/settings.h"
-#include "detect/thresholds.h"
+#include "detector/thresholds.h"
 #include "history/cursor/cursor_history.h"
 #include "http/client/client.h"
 #include "http/client/credentials.h"
@@ -14,7 +14,7 @@
 
 namespace tidemark::daemon {
 
-detect::Thresholds thresholds_from_settings(const config::Settings& settings);
+detector::Thresholds thresholds_from_settings(const config::Settings& settings);
 history::HistoryOptions history_options_from_settings(const config::Settings& settings);
 report::MetricLimits metric_limits_from_settings(const config::Settings& settings);
 

@@ -4,8 +4,8 @@
 
 #include "daemon/monitor/access_text.h"
 #include "daemon/monitor/cluster_monitor.h"
-#include "detect/forecast/disk_history.h"
-#include "detect/rules/rule_state.h"
+#include "detector/forecast/disk_history.h"
+#include "detector/rules/rule_state.h"
 
 namespace tidemark::daemon {
 namespace {
@@ -37,14 +37,14 @@ PollDetails::PollDetails(const PollDetails& previous, const PollResult& result, 
       errors(merge_recent_errors(result, previous.errors)),
       access_description(describe_access(state)),
       not_visible(list_unavailable_data(state)) {
-  series[detect::kPublishRateSeries] = detect::points_in(history.series(), detect::kPublishRateSeries);
+  series[detector::kPublishRateSeries] = detector::points_in(history.series(), detector::kPublishRateSeries);
   // Include the latest measurement, so that a disk usage chart ends where the forecast starts.
   const auto copy = [&](const std::string& name) {
     if (const auto* measured = history.series().find(name)) series[name] = measured->points_with_latest();
   };
-  copy(detect::kMeanDiskUsageSeries);
+  copy(detector::kMeanDiskUsageSeries);
   for (const results::BookieDisks& disks : result.evaluation->measured_disks.bookies) {
-    for (const results::Disk& disk : disks.directories) copy(detect::disk_series_name(disk.bookie, disk.dir));
+    for (const results::Disk& disk : disks.directories) copy(detector::disk_series_name(disk.bookie, disk.dir));
   }
 }
 

@@ -1,16 +1,16 @@
 // GET /api/v1/bookies, and the disk trends of the overview.
 
-#include "detect/forecast/disks.h"
+#include "detector/forecast/disks.h"
 
 #include <algorithm>
 
 #include "base/units.h"
 #include "daemon/web/endpoints.h"
 #include "daemon/web/json_values.h"
-#include "detect/forecast/disk_history.h"
-#include "detect/forecast/forecast.h"
-#include "detect/forecast/forecast_text.h"
-#include "detect/rules/constants.h"
+#include "detector/forecast/disk_history.h"
+#include "detector/forecast/forecast.h"
+#include "detector/forecast/forecast_text.h"
+#include "detector/rules/constants.h"
 
 namespace tidemark::daemon::web {
 namespace {
@@ -36,9 +36,9 @@ void write_forecast(JsonWriter& json, const PollResult& poll, std::string_view b
     json.member("ratio_per_day", disk->per_day);
     json.member("full_ms", disk->full_ms);
     json.member("severity", model::name_of(disk->severity));
-    json.member("condition", or_null(detect::condition_text(evaluation, disk->scenario)));
+    json.member("condition", or_null(detector::condition_text(evaluation, disk->scenario)));
     json.member("summary",
-                detect::outlook_text(*poll.snapshot, evaluation, *disk) + detect::caveats_text(evaluation, *disk));
+                detector::outlook_text(*poll.snapshot, evaluation, *disk) + detector::caveats_text(evaluation, *disk));
   });
 }
 
@@ -68,21 +68,21 @@ void write_bookie(JsonWriter& json, const PollResult& poll, const model::BookieV
   const results::BookieDisks& disks = poll.evaluation->measured_disks.of(bookie.name);
   json.member("limit_ratio", disks.limit);
   json.objects("disks", disks.directories, [&](const results::Disk& disk) {
-    const bool index = detect::is_index_disk(disk);
+    const bool index = detector::is_index_disk(disk);
     json.member("directory", std::string_view(disk.dir).substr(index ? model::kIndexDirPrefix.size() : 0));
     json.member("index", index);
     json.member("usage_ratio", disk.usage);
-    write_series(json, "history", poll.details->points(detect::disk_series_name(bookie.name, disk.dir)), kMillion);
+    write_series(json, "history", poll.details->points(detector::disk_series_name(bookie.name, disk.dir)), kMillion);
     write_forecast(json, poll, bookie.name, disk.dir);
   });
 }
 
 // Returns a read-only bookie, or else the one whose disk fills first, or nullptr.
 const model::BookieView* first_bookie_to_fill(const PollResult& poll) {
-  const auto* disk = detect::most_urgent_disk(*poll.evaluation);
+  const auto* disk = detector::most_urgent_disk(*poll.evaluation);
   const model::BookieView* first = nullptr;
   for (const auto& bookie : poll.snapshot->bookies) {
-    if (bookie.status == detect::kReadOnly) return &bookie;
+    if (bookie.status == detector::kReadOnly) return &bookie;
     if (disk != nullptr && disk->full_ms && disk->bookie == bookie.name) first = &bookie;
   }
   return first;
@@ -91,8 +91,8 @@ const model::BookieView* first_bookie_to_fill(const PollResult& poll) {
 }  // namespace
 
 void write_disk_trends(JsonWriter& json, const PollResult& poll) {
-  write_series(json, "disk_usage_ratio", poll.details->points(detect::kMeanDiskUsageSeries), kMillion);
-  write_series(json, "published_bytes_per_second", poll.details->points(detect::kPublishRateSeries), 1);
+  write_series(json, "disk_usage_ratio", poll.details->points(detector::kMeanDiskUsageSeries), kMillion);
+  write_series(json, "published_bytes_per_second", poll.details->points(detector::kPublishRateSeries), 1);
   const auto* bookie = first_bookie_to_fill(poll);
   json.object_or_null("first_full", bookie, [&] { write_bookie(json, poll, *bookie); });
 }

@@ -9,7 +9,7 @@
 #include "daemon/web/endpoints.h"
 #include "daemon/web/finding_groups.h"
 #include "daemon/web/json_values.h"
-#include "detect/rules/registry.h"
+#include "detector/rules/registry.h"
 #include "report/text/json.h"
 
 namespace tidemark::daemon::web {
@@ -66,7 +66,7 @@ http::ServerResponse search_findings(const PollResult& poll, Query& query) {
   const auto limit = query.count("limit", kDefaultLimit, kMaxLimit);
   const auto offset = query.count("offset", 0, std::numeric_limits<std::int32_t>::max());
   if (const auto error = query.error()) return error_response(400, *error);
-  if (!filter.rule.empty() && !model::parse_state_name(filter.rule) && detect::find_rule(filter.rule) == nullptr)
+  if (!filter.rule.empty() && !model::parse_state_name(filter.rule) && detector::find_rule(filter.rule) == nullptr)
     return error_response(404, "rule must be the name of a rule or cursor state; see docs/reference/rules.md");
   auto matches = finding_groups(*poll.evaluation, [&](const auto& finding) { return filter.matches(finding); });
   std::ranges::sort(matches, [](const FindingGroup& a, const FindingGroup& b) {

@@ -6,7 +6,7 @@
 #include "daemon/web/endpoints.h"
 #include "daemon/web/finding_groups.h"
 #include "daemon/web/json_values.h"
-#include "detect/forecast/disks.h"
+#include "detector/forecast/disks.h"
 #include "report/text/json.h"
 
 namespace tidemark::daemon::web {
@@ -79,7 +79,7 @@ void write_finding_counts(JsonWriter& json, const results::Evaluation& evaluatio
 void write_disk_usage_after_action(JsonWriter& json, const std::vector<advice::Action>& actions) {
   const auto step = std::ranges::find_if(actions, [](const advice::Action& action) {
     return action.is_essential && predicts_outcome(action) &&
-           !detect::is_index_disk(action.outcome.value().urgent_disk);
+           !detector::is_index_disk(action.outcome.value().urgent_disk);
   });
   if (step == actions.end()) return json.member("disk_after_step", nullptr);
   const auto& disk = step->outcome.value().urgent_disk;

@@ -7,7 +7,7 @@
 #include "cleanup/topic_trim.h"
 #include "daemon/web/endpoints.h"
 #include "daemon/web/json_values.h"
-#include "detect/cursor/cursor_context.h"
+#include "detector/cursor/cursor_context.h"
 #include "model/policies.h"
 #include "pulsar/retention/pins.h"
 #include "pulsar/retention/view.h"
@@ -120,7 +120,7 @@ void write_cursors(JsonWriter& json, const model::TopicView* view, Cursors curso
 // Returns the brokers' data about a partition, or null if its ledgers and positions were not read recently.
 std::shared_ptr<const model::TopicView> find_inspected_view(const PollResult& poll, std::string_view name) {
   std::shared_ptr<const model::TopicView> view = poll.evaluation->find_view(name);
-  if (!view->scalable && detect::has_only_broker_stats(*poll.snapshot, *view)) return nullptr;
+  if (!view->scalable && detector::has_only_broker_stats(*poll.snapshot, *view)) return nullptr;
   return view;
 }
 

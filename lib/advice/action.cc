@@ -7,10 +7,10 @@
 
 #include "advice/disk_space.h"
 #include "base/rounded.h"
-#include "detect/forecast/disks.h"
-#include "detect/forecast/forecast_text.h"
-#include "detect/forecast/rates.h"
-#include "detect/rules/constants.h"
+#include "detector/forecast/disks.h"
+#include "detector/forecast/forecast_text.h"
+#include "detector/forecast/rates.h"
+#include "detector/rules/constants.h"
 
 namespace tidemark::advice {
 namespace {
@@ -18,10 +18,10 @@ namespace {
 // Returns the end of a sentence that starts with "the disk would", such as "last over 30 days".
 std::string time_until_full_text(const Outcome& outcome) {
   if (outcome.days_left == 0) return "stay over its limit";
-  const auto is_near = [](double days) { return days <= detect::in_days(detect::kForecastHorizon); };
+  const auto is_near = [](double days) { return days <= detector::in_days(detector::kForecastHorizon); };
   const auto date = [&](double days) -> std::string {
     if (!is_near(days)) return "last over 30 days";
-    return "fill " + detect::time_left_text(Duration{rounded(days * detect::kDayMs)});
+    return "fill " + detector::time_left_text(Duration{rounded(days * detector::kDayMs)});
   };
   if (!is_near(outcome.days_left) || !outcome.is_conditional) return date(outcome.days_left);
   if (outcome.comparable_days_left)
@@ -48,7 +48,7 @@ std::string size_text(const Action& action) {
 // Returns whether an action keeps the disks from filling, as text such as "That alone is not enough".
 std::string_view sufficiency_text(const Outcome& outcome) {
   if (outcome.is_uncertain) return outcome.ends_disk_risk ? "That may be enough" : "That alone may not be enough";
-  if (outcome.ends_disk_risk && outcome.room <= detect::kNearLimitMargin)
+  if (outcome.ends_disk_risk && outcome.room <= detector::kNearLimitMargin)
     return "That buys time, but leaves little room";
   return outcome.ends_disk_risk ? "That is enough" : "That alone is not enough";
 }

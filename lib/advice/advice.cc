@@ -14,10 +14,10 @@
 #include "advice/holdings.h"
 #include "advice/policy_steps.h"
 #include "advice/topic_steps.h"
-#include "detect/compaction/compaction_safety.h"
-#include "detect/forecast/disks.h"
-#include "detect/forecast/rates.h"
-#include "detect/forecast/topic_projection.h"
+#include "detector/compaction/compaction_safety.h"
+#include "detector/forecast/disks.h"
+#include "detector/forecast/rates.h"
+#include "detector/forecast/topic_projection.h"
 
 namespace tidemark::advice {
 namespace {
@@ -277,24 +277,24 @@ class Advisor {
     }
   }
 
-  void add(Action action, const Holding& holding, const detect::AssumedCleanup& assumed_cleanup) {
+  void add(Action action, const Holding& holding, const detector::AssumedCleanup& assumed_cleanup) {
     actions_.push_back(with_outcome(std::move(action), holding, assumed_cleanup));
   }
 
   // True if a disk could fill sooner than `outcome` predicts, because Tidemark has not read a retention policy that may
   // keep new data.
-  bool depends_on_unread_retention(const Outcome& outcome, const detect::AssumedCleanup& assumed_cleanup) const {
+  bool depends_on_unread_retention(const Outcome& outcome, const detector::AssumedCleanup& assumed_cleanup) const {
     if (!assumed_cleanup.is_removed || !has_partly_read_topics_) return false;
     auto worst_case = assumed_cleanup;
     worst_case.is_removed = [&](const model::CursorVerdict& cursor) {
-      return assumed_cleanup.is_removed(cursor) && detect::has_known_retention(situation_.snapshot, cursor.topic);
+      return assumed_cleanup.is_removed(cursor) && detector::has_known_retention(situation_.snapshot, cursor.topic);
     };
     return predict_disk_outcome(evaluation_, worst_case).value().days_left <
-           std::min(outcome.days_left, detect::in_days(detect::kForecastHorizon));
+           std::min(outcome.days_left, detector::in_days(detector::kForecastHorizon));
   }
 
   // Returns `action` with the holding's size and growth, and with the disk forecast after `assumed_cleanup`.
-  Action with_outcome(Action action, const Holding& holding, const detect::AssumedCleanup& assumed_cleanup) const {
+  Action with_outcome(Action action, const Holding& holding, const detector::AssumedCleanup& assumed_cleanup) const {
     action.held_bytes = std::max(action.held_bytes, holding.bytes);
     action.bytes_per_day = holding.bytes_per_day;
     action.is_major = holding.is_major;
@@ -304,7 +304,7 @@ class Advisor {
     if (action.outcome && depends_on_unread_retention(*action.outcome, assumed_cleanup))
       action.outcome->is_uncertain = true;
     if (is_removal(action.step) && action.outcome && action.frees_bytes > 0) {
-      const detect::ClusterCompactionCheck compaction(situation_.snapshot.bookies, *action.frees_bytes);
+      const detector::ClusterCompactionCheck compaction(situation_.snapshot.bookies, *action.frees_bytes);
       if (compaction.has_admin_api && !compaction.refusals.empty()) action.summary += " Compaction is not safe yet.";
     }
     if (has_read_only_bookie_ && ends_disk_risk(action)) action.urgency = Urgency::kBlocksWrites;
@@ -330,7 +330,7 @@ class Advisor {
   // Adds general advice where the specific actions are not enough: add disk space, check access, or start monitoring.
   void add_fallback_steps() {
     const auto is_full_index = [&](const auto& disk) {
-      return detect::is_index_disk(disk) && is_at_risk(disk, evaluation_.at_ms);
+      return detector::is_index_disk(disk) && is_at_risk(disk, evaluation_.at_ms);
     };
     // Deleting retained data does not count as a solution here, so that more disk space is suggested as an alternative.
     const bool is_solved = ends_risk_with_loss_below(Loss::kRetainedData);
@@ -386,7 +386,7 @@ class Advisor {
   const DiskHeadroom disk_headroom_ = assess_disk_headroom(situation_);
   const bool has_read_only_bookie_ =
       std::ranges::count(situation_.snapshot.bookies, model::BookieState::kReadOnly, &model::BookieView::state) > 0;
-  const bool has_partly_read_topics_ = detect::partly_read_bytes(situation_.snapshot, evaluation_) > 0;
+  const bool has_partly_read_topics_ = detector::partly_read_bytes(situation_.snapshot, evaluation_) > 0;
   const Backlogs backlogs_ = find_backlogs(evaluation_);
   const std::vector<Holding> holdings_ = find_holdings(situation_, backlogs_);
   std::vector<const Holding*> backlog_holdings_;  // the backlog holdings that need a step

@@ -7,9 +7,9 @@
 #include <span>
 
 #include "advice/disk_space.h"
-#include "detect/forecast/topic_projection.h"
-#include "detect/storage/topic_storage.h"
-#include "detect/thresholds.h"
+#include "detector/forecast/topic_projection.h"
+#include "detector/storage/topic_storage.h"
+#include "detector/thresholds.h"
 
 namespace tidemark::advice {
 namespace {
@@ -33,10 +33,10 @@ BacklogCause cause_without_consumer(const results::Evaluation& evaluation, const
   if (one.connection == model::Connection::kConnected) return BacklogCause::kPartlyConsumed;
   if (one.partitions.states.contains(State::kUnknown)) return cause_if_unknown(evaluation, one);
   if (is_in_allowed_pause(one)) return BacklogCause::kKept;
-  if (detect::is_within_schedule(*evaluation.find_topic(one.topic), one, evaluation.at_ms))
+  if (detector::is_within_schedule(*evaluation.find_topic(one.topic), one, evaluation.at_ms))
     return BacklogCause::kScheduledJob;
   const Duration unused{evaluation.at_ms - one.inactivity.used_ms.value_or(0)};
-  return unused < detect::kMaxReconnectTime ? BacklogCause::kJustUsed : BacklogCause::kIdle;
+  return unused < detector::kMaxReconnectTime ? BacklogCause::kJustUsed : BacklogCause::kIdle;
 }
 
 BacklogCause diagnose_backlog(const results::Evaluation& evaluation, const Subscription& one, bool fills_quota) {
@@ -150,7 +150,7 @@ class BacklogFinder {
     }
     for (const auto& [index, bytes] : pinned) backlogs_.list[index].pinned_bytes += bytes;
 
-    const auto* slowest = detect::slowest_cursor(partition.cursors);
+    const auto* slowest = detector::slowest_cursor(partition.cursors);
     if (slowest == nullptr || !indices.contains(slowest->cursor) || !backlogs_.covered_partitions.insert(name).second)
       return;
     auto& owner = backlogs_.list[indices.at(slowest->cursor)];

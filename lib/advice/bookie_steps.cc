@@ -9,8 +9,8 @@
 #include "advice/disk_space.h"
 #include "base/formats/text/display_text.h"
 #include "base/formats/text/escape.h"
-#include "detect/compaction/compaction_safety.h"
-#include "detect/rules/bookie/garbage.h"
+#include "detector/compaction/compaction_safety.h"
+#include "detector/rules/bookie/garbage.h"
 
 namespace tidemark::advice {
 namespace {
@@ -44,7 +44,7 @@ model::BookieView bookie_named(const Situation& situation, const std::string& na
 // compact, the step says how to make one safe.
 Action compaction_step(const Situation& situation, const std::string& summary) {
   constexpr std::size_t kMaxRefusals = 2;  // how many reasons against compacting a bookie are shown
-  const detect::ClusterCompactionCheck compaction(situation.snapshot.bookies);
+  const detector::ClusterCompactionCheck compaction(situation.snapshot.bookies);
   std::string refusals;
   for (const auto& refusal : compaction.refusals | std::views::take(kMaxRefusals))
     refusals += (compaction.has_safe_bookie ? " It skips " : " ") + refusal;
@@ -103,7 +103,7 @@ Action restart_bookie_step(const Situation& situation, const Finding& finding) {
 }
 
 Action resume_compaction_step(const Situation& situation, const Finding& finding) {
-  auto command = formats::escape_unprintable(detect::resume_compaction_command(situation.snapshot, finding.subject));
+  auto command = formats::escape_unprintable(detector::resume_compaction_command(situation.snapshot, finding.subject));
   command.at(command.rfind(" 'http")) = '\n';  // a newline marks where Command may wrap the line
   return {.step = Step::kResumeCompaction,
           .object = finding.subject,
@@ -122,7 +122,7 @@ std::vector<Action> deleted_data_steps(const Situation& situation, const Holding
   // Do not suggest resuming compaction while a disk is nearly full, because the bookie would suspend it again.
   if (is_short_of_space(assess_disk_headroom(situation))) return steps;
   for (const auto* finding : findings_with_rule_prefix(situation, "reclaim_pending", {"compaction_suspended"})) {
-    if (detect::check_compaction(bookie_named(situation, finding->subject)).is_safe())
+    if (detector::check_compaction(bookie_named(situation, finding->subject)).is_safe())
       steps.push_back(resume_compaction_step(situation, *finding));
   }
   return steps;

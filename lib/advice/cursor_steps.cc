@@ -12,7 +12,7 @@
 #include "base/formats/text/display_text.h"
 #include "base/formats/text/escape.h"
 #include "base/units.h"
-#include "detect/naming/name_glob.h"
+#include "detector/naming/name_glob.h"
 #include "model/consumer_identity.h"
 
 namespace tidemark::advice {
@@ -26,7 +26,7 @@ constexpr std::string_view kDeadLetterCaveat = "The plan skips a topic if it fin
 // Returns a --subscription pattern that matches the backlog's subscriptions.
 std::string make_subscription_glob(const Backlog& backlog) {
   const auto& one = backlog.largest;
-  return backlog.has_several_names ? detect::group_name_to_glob(one.group) : detect::escape_as_glob(one.cursor);
+  return backlog.has_several_names ? detector::group_name_to_glob(one.group) : detector::escape_as_glob(one.cursor);
 }
 
 bool are_on_one_topic(std::span<const Backlog* const> backlogs) {
@@ -62,7 +62,7 @@ std::string plan_filter_options(const Situation& situation, std::span<const Back
   std::set<std::string> globs;
   for (const Backlog* backlog : backlogs) {
     if (selects_topic && !backlog->has_several_names) {
-      globs.insert(detect::inexact_glob_for(backlog->largest.cursor));
+      globs.insert(detector::inexact_glob_for(backlog->largest.cursor));
     } else {
       globs.insert(make_subscription_glob(*backlog));
     }

@@ -10,15 +10,15 @@
 #include "advice/disk_space.h"
 #include "advice/risk.h"
 #include "base/units.h"
-#include "detect/forecast/disks.h"
-#include "detect/forecast/forecast.h"
-#include "detect/forecast/forecast_text.h"
+#include "detector/forecast/disks.h"
+#include "detector/forecast/forecast.h"
+#include "detector/forecast/forecast_text.h"
 
 namespace tidemark::advice {
 namespace {
 
 std::string usage_text(const results::Disk& disk) {
-  return fmt::format("{} {:.0f}% full on {}", detect::is_index_disk(disk) ? "Index disk" : "Disk", 100 * disk.usage,
+  return fmt::format("{} {:.0f}% full on {}", detector::is_index_disk(disk) ? "Index disk" : "Disk", 100 * disk.usage,
                      disk.bookie);
 }
 
@@ -29,13 +29,13 @@ std::string disk_line(const model::Snapshot& snapshot, const results::Evaluation
     return bookie->state() == model::BookieState::kReadOnly;
   };
   const auto& fullest_disk = *std::ranges::max_element(evaluation.disks, {}, &results::Disk::usage);
-  const auto& first = *detect::most_urgent_disk(evaluation);
-  const bool has_date = detect::fills_within_horizon(first, evaluation.at_ms);
+  const auto& first = *detector::most_urgent_disk(evaluation);
+  const bool has_date = detector::fills_within_horizon(first, evaluation.at_ms);
   std::vector<std::string> sentences;
   if (is_read_only(fullest_disk)) sentences.push_back(usage_text(fullest_disk) + "; the bookie is read-only.");
   if (!is_read_only(fullest_disk) || (has_date && !is_read_only(first))) {
-    sentences.push_back(fmt::format("{}. {}{}", usage_text(first), detect::outlook_text(snapshot, evaluation, first),
-                                    detect::caveats_text(evaluation, first)));
+    sentences.push_back(fmt::format("{}. {}{}", usage_text(first), detector::outlook_text(snapshot, evaluation, first),
+                                    detector::caveats_text(evaluation, first)));
   }
   if (!is_read_only(fullest_disk) && is_near_limit(fullest_disk) && fullest_disk.usage >= first.usage + 0.01)
     sentences.push_back(usage_text(fullest_disk) + ".");
@@ -164,8 +164,8 @@ std::vector<std::string> build_headline(const Situation& situation, const Backlo
     if (!evaluation.outage) lines.emplace_back("The reclaimable space is unknown for most topics.");
   } else if (is_healthy && sees_whole_cluster && !situation.requests_failed &&
              !bookies_may_be_down(situation.snapshot)) {
-    const auto* first = detect::most_urgent_disk(evaluation);
-    const auto* nothing_urgent_text = first != nullptr && detect::fills_within_horizon(*first, evaluation.at_ms)
+    const auto* first = detector::most_urgent_disk(evaluation);
+    const auto* nothing_urgent_text = first != nullptr && detector::fills_within_horizon(*first, evaluation.at_ms)
                                           ? "Nothing is urgent yet."
                                           : "Nothing is urgent.";
     lines.emplace_back(has_complete_data(situation) ? nothing_urgent_text

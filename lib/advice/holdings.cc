@@ -9,7 +9,7 @@
 
 #include "advice/disk_space.h"
 #include "base/lookup.h"
-#include "detect/forecast/topic_projection.h"
+#include "detector/forecast/topic_projection.h"
 
 namespace tidemark::advice {
 namespace {
@@ -179,7 +179,7 @@ class HoldingFinder {
     evaluation_.for_each_topic(ns, [&](std::string_view name, const results::TopicTotals& totals) {
       view.name = name;
       const auto policy = model::effective_retention(snapshot_, view);
-      if (!policy.value || !detect::retains_acknowledged_data(*policy.value)) return;
+      if (!policy.value || !detector::retains_acknowledged_data(*policy.value)) return;
       auto& scope = scopes[policy.is_per_topic() ? model::without_partition(name) : ""];
       const auto bytes = disk_bytes(totals, totals.stored[StorageCause::kRetention]) +
                          value_or_default(backlogs_.retained_bytes, name);

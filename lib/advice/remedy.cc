@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "detect/naming/origin.h"
-#include "detect/rules/registry.h"
+#include "detector/naming/origin.h"
+#include "detector/rules/registry.h"
 
 namespace tidemark::advice {
 namespace {
@@ -53,7 +53,7 @@ std::vector<std::string> describe_remedy(const Action& action, const results::Gr
         fmt::format("A job that runs rarely, such as a monthly one, looks the same. To keep it, {}add a silence. To "
                     "give it more time, use detect.overrides.",
                     model::is_scalable(worst.topic) ? "" : "set its tidemark.keep property or "));
-    remedy.emplace_back(detect::prevention_advice_for(worst.origin));
+    remedy.emplace_back(detector::prevention_advice_for(worst.origin));
   } else if (!is_consumerless(worst.state)) {
     remedy.emplace_back(general_advice_for_state(worst.state));
   }
@@ -66,7 +66,7 @@ std::string describe_remedy(const model::Finding& finding) {
   if (finding.is_silenced) return "No action is needed, because the finding is silenced.";
   if (finding.is_protected) return "Keep the subscription while the reason for its protection applies.";
   if (const auto state = model::parse_state_name(finding.rule)) return std::string(general_advice_for_state(*state));
-  const auto* found = detect::find_rule(finding.rule);
+  const auto* found = detector::find_rule(finding.rule);
   return std::string(found != nullptr ? found->remedy : std::string_view());
 }
 

@@ -4,8 +4,8 @@
 #include <ranges>
 #include <span>
 
-#include "detect/forecast/disks.h"
-#include "detect/forecast/rates.h"
+#include "detector/forecast/disks.h"
+#include "detector/forecast/rates.h"
 
 namespace tidemark::advice {
 namespace {
@@ -13,7 +13,7 @@ namespace {
 using results::DiskForecast;
 
 auto ledger_disks(std::span<const DiskForecast> disks) {
-  return disks | std::views::filter([](const DiskForecast& disk) { return !detect::is_index_disk(disk); });
+  return disks | std::views::filter([](const DiskForecast& disk) { return !detector::is_index_disk(disk); });
 }
 
 double days_until_disk_full(const DiskForecast& disk, TimeMs now) {
@@ -22,7 +22,7 @@ double days_until_disk_full(const DiskForecast& disk, TimeMs now) {
   // only if the disk would fill soon enough for a warning.
   const bool is_far_fetched =
       disk.scenario == results::Scenario::kAllBacklogsGrow && disk.severity == model::Severity::kInfo;
-  return disk.full_ms && !is_far_fetched ? detect::in_days(Duration{*disk.full_ms - now}) : results::kUnlimited;
+  return disk.full_ms && !is_far_fetched ? detector::in_days(Duration{*disk.full_ms - now}) : results::kUnlimited;
 }
 
 // Returns the usage, free room and time left of the worst ledger disks. The caller sets the other members.
@@ -41,12 +41,12 @@ Outcome worst_disk_values(std::span<const DiskForecast> disks, TimeMs now) {
 
 }  // namespace
 
-bool is_near_limit(const results::Disk& disk) { return disk.usage >= disk.limit - detect::kNearLimitMargin; }
+bool is_near_limit(const results::Disk& disk) { return disk.usage >= disk.limit - detector::kNearLimitMargin; }
 
 bool is_at_risk(const DiskForecast& disk, TimeMs now) {
   const bool is_conditional = disk.scenario != results::Scenario::kJobsReturn;
   return is_near_limit(disk) || disk.severity > model::Severity::kInfo ||
-         (detect::fills_within_horizon(disk, now) && !is_conditional);
+         (detector::fills_within_horizon(disk, now) && !is_conditional);
 }
 
 bool has_disk_warning(const results::Evaluation& evaluation) {
@@ -56,7 +56,7 @@ bool has_disk_warning(const results::Evaluation& evaluation) {
 }
 
 bool expects_jobs_to_return(const results::Evaluation& evaluation) {
-  const auto* disk = detect::most_urgent_disk(evaluation);
+  const auto* disk = detector::most_urgent_disk(evaluation);
   return disk != nullptr && disk->scenario == results::Scenario::kJobsReturn && disk->pessimistic_full_ms;
 }
 
@@ -87,7 +87,7 @@ DiskHeadroom assess_disk_headroom(const Situation& situation) {
 }
 
 std::optional<Outcome> predict_disk_outcome(const results::Evaluation& evaluation,
-                                            const detect::AssumedCleanup& assumed_cleanup) {
+                                            const detector::AssumedCleanup& assumed_cleanup) {
   constexpr double kMinDaysLeft = 14;
   constexpr double kMaxDays = 365;
   constexpr double kMinGain = 0.05;  // the smallest gain that counts, as a share of the time left
@@ -95,21 +95,21 @@ std::optional<Outcome> predict_disk_outcome(const results::Evaluation& evaluatio
   if (ledger_disks(evaluation.disks).empty() || std::ranges::any_of(ledger_disks(evaluation.disks), lacks_size))
     return std::nullopt;
   const auto before = worst_disk_values(evaluation.disks, evaluation.at_ms);
-  const auto disks = detect::forecast_after_cleanup(evaluation, assumed_cleanup);
+  const auto disks = detector::forecast_after_cleanup(evaluation, assumed_cleanup);
   auto outcome = worst_disk_values(disks, evaluation.at_ms);
   outcome.urgent_disk =
-      disks.at(static_cast<std::size_t>(detect::most_urgent_disk(evaluation) - evaluation.disks.data()));
+      disks.at(static_cast<std::size_t>(detector::most_urgent_disk(evaluation) - evaluation.disks.data()));
   // Once the likely date is distant, the forecast shows a more pessimistic scenario, whose date can be earlier.
   if (outcome.is_conditional && outcome.days_left < before.days_left) {
     auto comparable = assumed_cleanup;
     comparable.keeps_scenario = true;
-    const auto comparable_disks = detect::forecast_after_cleanup(evaluation, comparable);
+    const auto comparable_disks = detector::forecast_after_cleanup(evaluation, comparable);
     const auto days = worst_disk_values(comparable_disks, evaluation.at_ms).days_left;
     if (days > outcome.days_left) outcome.comparable_days_left = days;
   }
   outcome.is_uncertain = !evaluation.growth.caveat.empty();
   const bool was_forecast_to_fill =
-      before.days_left > 0 && before.days_left <= detect::in_days(detect::kForecastHorizon);
+      before.days_left > 0 && before.days_left <= detector::in_days(detector::kForecastHorizon);
   const bool has_improved = was_forecast_to_fill ? outcome.days_left >= 2 * before.days_left
                                                  : std::ranges::none_of(ledger_disks(disks), is_near_limit);
   outcome.ends_disk_risk =

@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "advice/situation.h"
-#include "detect/forecast/forecast.h"
+#include "detector/forecast/forecast.h"
 
 namespace tidemark::advice {
 
@@ -23,7 +23,7 @@ inline bool is_short_of_space(DiskHeadroom space) {
   return space == DiskHeadroom::kTight || space == DiskHeadroom::kAtRisk;
 }
 
-// True if the disk's usage is within detect::kNearLimitMargin of its limit, or above the limit.
+// True if the disk's usage is within detector::kNearLimitMargin of its limit, or above the limit.
 bool is_near_limit(const results::Disk& disk);
 
 // True if the disk is near its limit or is forecast to fill within 30 days. If the forecast assumes that disconnected
@@ -63,6 +63,6 @@ struct Outcome {
 
 // Predicts the state of the disks after the given cleanup. Returns nullopt if the size of a ledger disk is unknown.
 std::optional<Outcome> predict_disk_outcome(const results::Evaluation& evaluation,
-                                            const detect::AssumedCleanup& assumed_cleanup);
+                                            const detector::AssumedCleanup& assumed_cleanup);
 
 }  // namespace tidemark::advice

@@ -7,7 +7,7 @@
 #include "base/formats/text/display_text.h"
 #include "base/formats/text/escape.h"
 #include "base/units.h"
-#include "detect/forecast/topic_projection.h"
+#include "detector/forecast/topic_projection.h"
 #include "model/policies.h"
 
 namespace tidemark::advice {
@@ -45,7 +45,7 @@ Action open_ledger_step(const Situation& situation, const std::string& topic) {
   view.name = topic;
   view.ns = model::namespace_of(topic);
   const auto retention = model::effective_retention(situation.snapshot, view).value;
-  const bool frees_space = retention && !detect::retains_acknowledged_data(*retention);
+  const bool frees_space = retention && !detector::retains_acknowledged_data(*retention);
   const bool is_needed =
       is_short_of_space(assess_disk_headroom(situation)) || has_finding(evaluation, topic, "rollover_overdue");
   // Without enough writable bookies, an unloaded topic cannot be loaded again.

@@ -4,15 +4,15 @@
 
 #include <algorithm>
 
-#include "detect/forecast/disks.h"
+#include "detector/forecast/disks.h"
 
 namespace tidemark::cleanup {
 
 std::optional<results::Disk> fullest_disk(std::span<const model::BookieView> bookies,
                                           std::optional<std::int64_t> topic_bytes) {
   std::optional<results::Disk> fullest_so_far;
-  for (auto& disk : detect::list_bookie_disks(bookies, /*now=*/0, topic_bytes)) {
-    if (detect::is_index_disk(disk) || !std::ranges::find(bookies, disk.bookie, &model::BookieView::name)->reachable)
+  for (auto& disk : detector::list_bookie_disks(bookies, /*now=*/0, topic_bytes)) {
+    if (detector::is_index_disk(disk) || !std::ranges::find(bookies, disk.bookie, &model::BookieView::name)->reachable)
       continue;
     if (!fullest_so_far || disk.usage > fullest_so_far->usage) fullest_so_far = std::move(disk);
   }
@@ -22,7 +22,7 @@ std::optional<results::Disk> fullest_disk(std::span<const model::BookieView> boo
 std::string disk_estimate_text(const std::optional<results::Disk>& disk, const FreedStorage& freed) {
   if (!disk) return "Disk usage cannot be estimated, because no bookie reported it.";
   const auto now = fmt::format("The fullest disk ({}) is {:.0f}% full", disk->bookie, 100 * disk->usage);
-  const auto after = detect::usage_after_freeing(*disk, static_cast<double>(freed.disk_bytes));
+  const auto after = detector::usage_after_freeing(*disk, static_cast<double>(freed.disk_bytes));
   if (!after) return now + ". An estimate needs the disk size (httpServerEnabled=true).";
   if (freed == kUnknownSize) return now + ".";
   return fmt::format("{}. Removal and compaction would leave it about {:.0f}% full{}.", now, 100 * *after,

@@ -13,7 +13,7 @@
 namespace tidemark::cleanup {
 
 // Returns the fullest ledger directory of the reachable bookies, or nullopt if none reports its usage. `topic_bytes`,
-// from detect::cluster_topic_bytes(), is used to estimate a disk size that the bookie does not report.
+// from detector::cluster_topic_bytes(), is used to estimate a disk size that the bookie does not report.
 std::optional<results::Disk> fullest_disk(std::span<const model::BookieView> bookies,
                                           std::optional<std::int64_t> topic_bytes = {});
 

@@ -8,7 +8,7 @@
 namespace tidemark::cleanup {
 
 std::string expiration_advice(const std::string& ns, const model::Snapshot& snapshot,
-                              const results::Evaluation& evaluation, const detect::Silences& silences) {
+                              const results::Evaluation& evaluation, const detector::Silences& silences) {
   const auto policies = snapshot.namespaces.find(ns);
   if (policies == snapshot.namespaces.end() ||
       model::effective_expiration_minutes(snapshot, policies->second).value != 0)

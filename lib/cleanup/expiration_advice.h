@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "detect/naming/silences.h"
+#include "detector/naming/silences.h"
 #include "model/results/evaluation.h"
 #include "model/snapshot.h"
 
@@ -13,6 +13,6 @@ namespace tidemark::cleanup {
 // expiration is known to be off. It is also empty if any subscription lacks a consumer, is silenced or is protected.
 // `evaluation` must cover the whole namespace. The text is escaped. Thread-safe.
 std::string expiration_advice(const std::string& ns, const model::Snapshot& snapshot,
-                              const results::Evaluation& evaluation, const detect::Silences& silences);
+                              const results::Evaluation& evaluation, const detector::Silences& silences);
 
 }  // namespace tidemark::cleanup

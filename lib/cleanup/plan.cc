@@ -10,10 +10,10 @@
 #include "base/units.h"
 #include "cleanup/plan_groups.h"
 #include "cleanup/risks.h"
-#include "detect/cursor/verdict.h"
-#include "detect/forecast/disks.h"
-#include "detect/naming/name_glob.h"
-#include "detect/thresholds.h"
+#include "detector/cursor/verdict.h"
+#include "detector/forecast/disks.h"
+#include "detector/naming/name_glob.h"
+#include "detector/thresholds.h"
 #include "history/cursor/observation.h"
 #include "model/names.h"
 #include "model/policies.h"
@@ -151,7 +151,7 @@ class Planner {
  private:
   bool is_selected(const results::Subscription& subscription) const {
     const auto matches = [&](const auto& glob) {
-      return detect::glob_matches(glob, subscription.cursor, subscription.group);
+      return detector::glob_matches(glob, subscription.cursor, subscription.group);
     };
     if (subscription.kind != model::CursorKind::kSubscription) return false;
     return options_.globs.empty() ? is_plan_candidate(subscription) : std::ranges::any_of(options_.globs, matches);
@@ -194,7 +194,7 @@ class Planner {
   // nothing, because consumers reconnect constantly while bookies are read-only.
   std::string describe_possible_use(const model::CursorVerdict& verdict, const model::TopicView& topic,
                                     Duration abandoned_after) const {
-    const auto window = std::min(detect::kMaxReconnectTime, abandoned_after);
+    const auto window = std::min(detector::kMaxReconnectTime, abandoned_after);
     if (last_known_state(verdict) == model::State::kOk) return "its state is ok";
     const model::CursorView* cursor = model::find_cursor(topic, verdict.cursor);
     if (cursor == nullptr) return {};  // add_cursor() has already excluded the subscription from the plan
@@ -229,7 +229,7 @@ class Planner {
     }
     if (is_in_allowed_pause(subscription)) sign = allowed_pause_text(abandoned_after);
     if (sign.empty()) return;
-    const auto name = detect::escape_as_glob(removal.subscription);
+    const auto name = detector::escape_as_glob(removal.subscription);
     if (options_.is_for_one_topic && std::ranges::count(options_.globs, name) > 0) {
       removal.may_be_in_use = true;
       removal.warnings.insert(in_use_warning(removal.subscription));
@@ -263,7 +263,7 @@ class Planner {
     planned.pinned_bytes = verdict.pinned_bytes;
     if (verdict.backlog_age_ms) planned.backlog_age_seconds = *verdict.backlog_age_ms / 1000;
     planned.moved_by_ttl = verdict.drain == model::Drain::kTtl;
-    planned.summary = is_finding(last_known_state(verdict)) ? detect::make_state_finding(verdict).summary
+    planned.summary = is_finding(last_known_state(verdict)) ? detector::make_state_finding(verdict).summary
                                                             : "No consumer is connected.";
     // Include a reason to keep the subscription that the daemon saw earlier, even if the current responses do not show
     // it.
@@ -452,10 +452,10 @@ Plan make_plan(const model::Snapshot& snapshot, const results::Evaluation& evalu
   plan.created_ms = evaluation.at_ms + snapshot.clock_offset.count();
   plan.cluster = snapshot.defaults.cluster;
   plan.source = options.source;
-  plan.disk = fullest_disk(snapshot.bookies, detect::cluster_topic_bytes(snapshot, evaluation));
+  plan.disk = fullest_disk(snapshot.bookies, detector::cluster_topic_bytes(snapshot, evaluation));
   plan.include = options.include;
   Planner(snapshot, evaluation, options).fill(plan);
-  plan.compaction = detect::ClusterCompactionCheck(snapshot.bookies, plan.frees().disk_bytes);
+  plan.compaction = detector::ClusterCompactionCheck(snapshot.bookies, plan.frees().disk_bytes);
   if (!snapshot.selection_note.empty()) plan.notes.push_back(snapshot.selection_note);
   for (const auto& finding : evaluation.findings) {
     if (finding.rule == "stale_topic_metadata")

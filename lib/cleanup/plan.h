@@ -15,7 +15,7 @@
 #include "cleanup/safeguards.h"
 #include "cleanup/topic_trim.h"
 #include "config/settings.h"
-#include "detect/compaction/compaction_safety.h"
+#include "detector/compaction/compaction_safety.h"
 #include "model/consumer_identity.h"
 #include "model/results/evaluation.h"
 #include "model/snapshot.h"
@@ -166,7 +166,7 @@ struct Plan {
   std::optional<results::Disk> disk;
   DiskTarget disk_target;
   // Whether the bookies can be compacted safely after all removals. parse_plan() restores only `has_admin_api`.
-  detect::ClusterCompactionCheck compaction;
+  detector::ClusterCompactionCheck compaction;
   model::ProtectionSet include;      // the protections that the user has waived
   std::vector<PlannedGroup> groups;  // largest first
   std::vector<SkippedSubscription> skipped;

@@ -10,7 +10,7 @@
 
 #include "base/units.h"
 #include "cleanup/group_text.h"
-#include "detect/naming/origin.h"
+#include "detector/naming/origin.h"
 #include "model/results/groups.h"
 
 namespace tidemark::cleanup {
@@ -76,7 +76,7 @@ PlannedGroup make_planned_group(const results::Group& found, std::vector<Planned
   group.frees = {found.frees_bytes.value_or(0), 0, found.frees_complete};
   if (found.overlap) group.overlap = overlap_text(*found.overlap);
   group.not_listed = found.unlisted_idle;
-  group.prevention = detect::prevention_advice_for(found.worst.origin);
+  group.prevention = detector::prevention_advice_for(found.worst.origin);
   std::set<std::string> owners;
   TimeMs seen_ms = 0;
   for (const auto& member : members) {
@@ -136,7 +136,7 @@ void collect_risks(PlannedGroup& group) {
 }
 
 std::string derive_name_pattern(std::string_view subscription) {
-  return detect::OriginPatterns().infer_origin(subscription).group;
+  return detector::OriginPatterns().infer_origin(subscription).group;
 }
 
 std::string describe_group_members(std::span<const PlannedRemoval> members) {

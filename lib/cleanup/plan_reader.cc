@@ -16,7 +16,7 @@
 #include "cleanup/plan_groups.h"
 #include "cleanup/yaml_tree.h"
 #include "config/string_checks.h"
-#include "detect/naming/name_glob.h"
+#include "detector/naming/name_glob.h"
 #include "model/names.h"
 
 namespace tidemark::cleanup {
@@ -198,7 +198,7 @@ PlannedGroup read_group(const YamlValue& node, std::set<SubscriptionKey>& seen) 
     const bool belongs =
         model::namespace_of(removal.topic) == group.ns &&
         (group.name == removal.subscription || group.name == derive_name_pattern(removal.subscription) ||
-         group.name == detect::escape_as_glob(removal.subscription));
+         group.name == detector::escape_as_glob(removal.subscription));
     if (!belongs)
       reject(line, fmt::format("the subscription is not a member of the group '{}' in {}", group.name, group.ns));
     const auto [found, is_new] = index.try_emplace({removal.topic, removal.subscription}, group.members.size());

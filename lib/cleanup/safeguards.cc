@@ -35,9 +35,9 @@ std::string protection_skip_reason(const model::ProtectionSet& found, const mode
   return waivable;
 }
 
-std::string silence_skip_reason(const detect::Silences& silences, const model::TopicView& topic,
+std::string silence_skip_reason(const detector::Silences& silences, const model::TopicView& topic,
                                 const model::CursorView& cursor, TimeMs now) {
-  const auto silence = silences.find(detect::Silences::keep_reason(cursor.properties), topic.name, cursor.name, now);
+  const auto silence = silences.find(detector::Silences::keep_reason(cursor.properties), topic.name, cursor.name, now);
   return silence ? "silenced: " + silence->reason : "";
 }
 

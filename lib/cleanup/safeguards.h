@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "detect/naming/silences.h"
+#include "detector/naming/silences.h"
 #include "model/protection.h"
 #include "model/snapshot.h"
 
@@ -22,7 +22,7 @@ std::string protection_skip_reason(const model::ProtectionSet& found, const mode
 
 // Returns "silenced: REASON" if a configured silence or the subscription property `tidemark.keep` forbids removing the
 // subscription, and otherwise an empty string.
-std::string silence_skip_reason(const detect::Silences& silences, const model::TopicView& topic,
+std::string silence_skip_reason(const detector::Silences& silences, const model::TopicView& topic,
                                 const model::CursorView& cursor, TimeMs now);
 
 // True if the names can be written to a plan, and cannot address another resource when they are part of a URL.

@@ -10,8 +10,8 @@
 #include "base/optional_time.h"
 #include "base/units.h"
 #include "cleanup/group_text.h"
-#include "detect/cursor/verdict.h"
-#include "detect/naming/name_glob.h"
+#include "detector/cursor/verdict.h"
+#include "detector/naming/name_glob.h"
 #include "model/consumer_identity.h"
 #include "report/overview.h"
 #include "report/text/display_text.h"
@@ -34,7 +34,7 @@ class Explainer {
       : evaluation_(evaluation), verdict_(verdict), state_(last_known_state(verdict)) {}
 
   Explanation explain(const advice::Situation& situation) && {
-    out_.summary = is_notable(verdict_) ? detect::make_state_finding(verdict_).summary
+    out_.summary = is_notable(verdict_) ? detector::make_state_finding(verdict_).summary
                                         : std::string(model::descriptor_of(verdict_.state).description);
     if (const auto& partitions = verdict_.partitions; partitions.count > 1) {
       add("The subscription is in this state on {} of {} partitions. Consumers, backlog and sizes are totals. "
@@ -127,7 +127,7 @@ class Explainer {
     if (verdict_.created_ms) add("The subscription was created {} ago.", time_since(*verdict_.created_ms));
     if (const auto seconds = detail_of<std::int64_t>("longest_pause_seconds"))
       add("Its longest recent pause before a consumer returned was {}.", format_duration(Duration{*seconds * 1000}));
-    if (!verdict_.group.empty() && detect::escape_as_glob(verdict_.cursor) != verdict_.group)
+    if (!verdict_.group.empty() && detector::escape_as_glob(verdict_.cursor) != verdict_.group)
       add("Its name looks generated and matches {}.", verdict_.group);
   }
 
@@ -205,7 +205,7 @@ Explanation explain(const advice::Situation& situation, const results::Group& gr
     out.details.push_back(
         fmt::format("Pins {} on {}.", bytes > 0 ? format_bytes(*bytes) : "no storage that could be measured", topic));
   out.details.emplace_back("Sizes count one copy.");
-  out.details.push_back(fmt::format("One member is {}. {}", worst.cursor, detect::make_state_finding(worst).summary));
+  out.details.push_back(fmt::format("One member is {}. {}", worst.cursor, detector::make_state_finding(worst).summary));
   if (group.frees_bytes) {
     const auto members =
         group.listed > 0 ? counted(group.listed, "member") + " in the default plan" : "members without a consumer";

@@ -14,7 +14,7 @@
 
 #include "advice/cursor_steps.h"
 #include "base/units.h"
-#include "detect/cursor/verdict.h"
+#include "detector/cursor/verdict.h"
 #include "model/consumer_identity.h"
 #include "report/text/display_text.h"
 
@@ -179,7 +179,7 @@ std::string coverage_text(const results::Evaluation& evaluation) {
 
 std::string reason_text(const results::Subscription& subscription, TimeMs now) {
   auto parts = subscription_notes(subscription, now);
-  auto summary = detect::make_state_finding(subscription).summary;
+  auto summary = detector::make_state_finding(subscription).summary;
   if (summary.ends_with('.')) summary.pop_back();
   parts.insert(parts.begin(), std::move(summary));
   return fmt::format("{}.", fmt::join(parts, "; "));

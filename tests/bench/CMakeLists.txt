@@ -6,8 +6,8 @@ function(bench_program name)
 endfunction()
 
 bench_program(broker_stats_bench DEPS pulsar)
-bench_program(evaluate_bench DEPS detect)
-bench_program(history_bench DEPS detect)
+bench_program(evaluate_bench DEPS detector)
+bench_program(history_bench DEPS detector)
 
 bench_program(state_bench DEPS state_file)
 

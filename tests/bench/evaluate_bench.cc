@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "bench/cluster.h"
-#include "detect/evaluate.h"
+#include "detector/evaluate.h"
 #include "history/history.h"
 #include "support/topic_list.h"
 
@@ -71,8 +71,8 @@ int main(int argc, char** argv) {
   const auto arguments = read(argc, argv);
   const auto topics = arguments.cursors / kCursorsPerTopic;
   history::History history;
-  const detect::Patterns patterns(detect::Patterns::compile({}).value());
-  const detect::Thresholds thresholds;
+  const detector::Patterns patterns(detector::Patterns::compile({}).value());
+  const detector::Thresholds thresholds;
   double evaluating = 0;
   double copying = 0;
   std::size_t evaluated = 0;
@@ -85,7 +85,7 @@ int main(int argc, char** argv) {
     const auto copied = seconds_since(start);
     testing::TopicList source(snapshot->topics, history.table());
     start = std::chrono::steady_clock::now();
-    const auto evaluation = detect::evaluate(*snapshot, source, history, patterns, thresholds, {});
+    const auto evaluation = detector::evaluate(*snapshot, source, history, patterns, thresholds, {});
     if (poll == 0) continue;  // The first poll creates the history and is not measured.
     evaluating += seconds_since(start);
     copying += copied;

@@ -13,7 +13,7 @@
 #include <unordered_map>
 
 #include "bench/cluster.h"
-#include "detect/evaluate.h"
+#include "detector/evaluate.h"
 #include "history/history.h"
 #include "support/topic_list.h"
 
@@ -33,10 +33,10 @@ double resident_bytes() {
 
 // Evaluates one snapshot. Only the topics' records, with their histories and verdicts, stay in memory afterwards.
 void poll_once(history::History& history, std::size_t topics, std::size_t poll) {
-  static const detect::Patterns patterns(detect::Patterns::compile({}).value());
+  static const detector::Patterns patterns(detector::Patterns::compile({}).value());
   const auto snapshot = bench::snapshot_of(topics, poll, 5);
   testing::TopicList source(snapshot->topics, history.table());
-  detect::evaluate(*snapshot, source, history, patterns, detect::Thresholds{}, {});
+  detector::evaluate(*snapshot, source, history, patterns, detector::Thresholds{}, {});
   history.evict_expired(snapshot->at_ms);
 }
 

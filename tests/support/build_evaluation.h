@@ -11,7 +11,7 @@
 #include <variant>
 #include <vector>
 
-#include "detect/topic_totals.h"
+#include "detector/topic_totals.h"
 #include "model/results/builder.h"
 #include "support/poll.h"
 
@@ -64,7 +64,7 @@ inline results::Evaluation build_evaluation(std::vector<model::CursorVerdict> cu
     topic.cursors = std::move(input.cursors);
     if (!std::ranges::is_sorted(topic.cursors, {}, &model::CursorVerdict::cursor))
       std::ranges::stable_sort(topic.cursors, {}, &model::CursorVerdict::cursor);
-    topic.totals.topics = detect::compute_topic_totals({poll, view, topic.cursors});
+    topic.totals.topics = detector::compute_topic_totals({poll, view, topic.cursors});
     builder.add(topic, view);
   }
   std::move(builder).finish(poll);

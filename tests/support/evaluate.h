@@ -2,7 +2,7 @@
 
 #include <vector>
 
-#include "detect/evaluate.h"
+#include "detector/evaluate.h"
 #include "support/poll.h"
 #include "support/topic_list.h"
 
@@ -13,12 +13,12 @@ struct Evaluated : results::Evaluation {
   std::vector<model::CursorVerdict> cursors;
 };
 
-// Calls detect::evaluate(). The topics and cursors of `poll` may be in any order.
-inline Evaluated evaluate(const Poll& poll, history::History& history, const detect::Patterns& patterns,
-                          const detect::Thresholds& thresholds) {
+// Calls detector::evaluate(). The topics and cursors of `poll` may be in any order.
+inline Evaluated evaluate(const Poll& poll, history::History& history, const detector::Patterns& patterns,
+                          const detector::Thresholds& thresholds) {
   const auto views = sorted(poll.topics);
   TopicList topics(views, history.table());
-  Evaluated result{detect::evaluate(poll.with_marks(), topics, history, patterns, thresholds, {}), {}};
+  Evaluated result{detector::evaluate(poll.with_marks(), topics, history, patterns, thresholds, {}), {}};
   for (const auto& view : poll.topics) {
     const auto topic = result.find_topic(view->name);
     for (const auto& cursor : view->cursors) result.cursors.push_back(*topic->find(cursor.name));

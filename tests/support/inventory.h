@@ -12,7 +12,7 @@ struct TopicTableOwner {
   history::TopicTable table;
 };
 
-// An inventory with its own topic table. Do not pass its topics() to detect::evaluate(), which needs records in the
+// An inventory with its own topic table. Do not pass its topics() to detector::evaluate(), which needs records in the
 // table of a history::History.
 class Inventory : public TopicTableOwner, public inventory::Inventory {
  public:

@@ -1,7 +1,7 @@
 add_subdirectory(base)
 add_subdirectory(cleanup)
 add_subdirectory(daemon)
-add_subdirectory(detect)
+add_subdirectory(detector)
 add_subdirectory(history)
 add_subdirectory(http)
 add_subdirectory(model)

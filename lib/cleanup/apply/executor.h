@@ -14,7 +14,7 @@
 #include "cleanup/apply/storage_meter.h"
 #include "cleanup/guard.h"
 #include "cleanup/plan.h"
-#include "detect/naming/silences.h"
+#include "detector/naming/silences.h"
 #include "history/history.h"
 
 namespace tidemark::cleanup {
@@ -47,7 +47,7 @@ struct Outcome {
 };
 
 struct ExecuteOptions {
-  detect::Silences silences;
+  detector::Silences silences;
   // Returns the subscription history that the daemon has recorded, which may be empty. The pointer must stay valid
   // until the next call. An error stops the cleanup.
   std::function<Result<const history::History*>()> history;

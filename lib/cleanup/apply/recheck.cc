@@ -201,7 +201,8 @@ const std::vector<model::ProtectionSet>& RemovalTracker::protections(
 }
 
 Recheck recheck(const Plan& plan, const PlannedRemoval& removal, const LiveTopic& topic, RemovalTracker& removing,
-                const detect::Silences& silences, const config::Overrides& overrides, const history::History& history) {
+                const detector::Silences& silences, const config::Overrides& overrides,
+                const history::History& history) {
   const auto snapshot = topic.snapshot();
   // Any activity after `inactive_ms` prevents the removal. Comparing with the plan's creation time alone would miss a
   // consumer that connected after the scan read the topic, but before the plan was written.

@@ -10,7 +10,7 @@
 #include "cleanup/apply/live_topic.h"
 #include "cleanup/guard.h"
 #include "cleanup/plan.h"
-#include "detect/naming/silences.h"
+#include "detector/naming/silences.h"
 #include "history/history.h"
 
 namespace tidemark::cleanup {
@@ -54,6 +54,7 @@ class RemovalTracker {
 // loading a topic resets the broker's timestamps. If detect.overrides now requires a longer inactivity, the age in the
 // plan must satisfy it. `history` is the daemon's, and may be empty. Sends no requests.
 Recheck recheck(const Plan& plan, const PlannedRemoval& removal, const LiveTopic& topic, RemovalTracker& removing,
-                const detect::Silences& silences, const config::Overrides& overrides, const history::History& history);
+                const detector::Silences& silences, const config::Overrides& overrides,
+                const history::History& history);
 
 }  // namespace tidemark::cleanup

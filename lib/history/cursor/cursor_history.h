@@ -43,7 +43,7 @@ struct CursorHistory {
   DispatchHistory dispatch;
   BacklogHistory backlog;
 
-  // The following members hold detection results. They are written by lib/detect, not by observe().
+  // The following members hold detection results. They are written by lib/detector, not by observe().
   LastVerdict verdict;
   PinnedStorage pinned;
   RuleMemory rules;

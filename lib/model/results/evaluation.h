@@ -32,7 +32,7 @@ struct Outage {
   std::string remedy;  // how to repair the failure; lowercase and without a final period
 };
 
-// The complete result of one poll. It is immutable once detect::evaluate() has returned it, so threads can share it.
+// The complete result of one poll. It is immutable once detector::evaluate() has returned it, so threads can share it.
 // Returned string_views stay valid as long as the Evaluation or a copy of it exists.
 class Evaluation : public model::Measurements {
  public:
@@ -84,7 +84,7 @@ class Evaluation : public model::Measurements {
   MeasuredDisks measured_disks;
   Growth growth;
   std::vector<DiskForecast> disks;  // the disks whose usage is known, sorted by bookie and directory
-  std::size_t idle_topics = 0;      // topics that were not evaluated again; see detect::IdleTopics
+  std::size_t idle_topics = 0;      // topics that were not evaluated again; see detector::IdleTopics
 
  private:
   friend class Builder;

@@ -1,6 +1,6 @@
 #pragma once
 // The expected growth of the topics and of the bookies' disks. docs/detection.md explains the model, and
-// lib/detect/forecast computes it. All types are plain values that may be read from several threads.
+// lib/detector/forecast computes it. All types are plain values that may be read from several threads.
 
 #include <array>
 #include <cstddef>
@@ -87,7 +87,7 @@ struct BacklogProjection {
   double days_until_run = 0;
 };
 
-// A topic's past and forecast publish volume; see detect::cumulative_published_bytes(). Sizes count one replica.
+// A topic's past and forecast publish volume; see detector::cumulative_published_bytes(). Sizes count one replica.
 struct Traffic {
   // A point in the publish history, relative to when the ledgers were read. For example, {-2, -500} means that 500
   // bytes were published in the two days before that read.
@@ -132,7 +132,7 @@ struct GrowthSource {
 
 // The expected growth of all monitored topics at their current publish rates. Sizes count all copies.
 struct Growth {
-  // gained_bytes[scenario][i] is the expected growth from now until day detect::forecast_days()[i].
+  // gained_bytes[scenario][i] is the expected growth from now until day detector::forecast_days()[i].
   std::array<std::vector<double>, kScenarios.size()> gained_bytes;
   std::vector<GrowthSource> sources;  // fastest first
   double projected_bytes = 0;         // the current size of the topic data that `gained_bytes` covers
@@ -170,7 +170,7 @@ struct DiskForecast : Disk {
   std::optional<double> unexplained_per_day;
   // The measured growth per day of all data. Set only if `has_unmonitored_topics`, and the history is long enough.
   std::optional<double> trend_per_day = {};
-  // How far the daily usage peak rises above the trend, for each day in detect::forecast_days(). May be empty.
+  // How far the daily usage peak rises above the trend, for each day in detector::forecast_days(). May be empty.
   std::vector<double> peaks = {};
   // When the disk is forecast to reach its usage limit. Empty if it is not forecast to fill. Also empty if the date is
   // unreliable, because it is far off and much of the growth is unknown.

@@ -1,6 +1,6 @@
 #pragma once
-// The bookies' disks as one poll found them; see detect::measure_disks(). Usage is a fraction of the disk size, from 0
-// to 1. All types are plain values that may be read from several threads.
+// The bookies' disks as one poll found them; see detector::measure_disks(). Usage is a fraction of the disk size, from
+// 0 to 1. All types are plain values that may be read from several threads.
 
 #include <algorithm>
 #include <cstdint>
@@ -58,7 +58,7 @@ struct MeasuredDisks {
   std::int64_t capacity_bytes = 0;   // of the ledger disks of all reachable bookies; 0 if any size is unknown
   // The mean usage of the reachable bookies, weighted by disk size if all sizes are known. Empty if none reports it.
   std::optional<double> mean_usage;
-  // The topic bytes per bookie that the bookies' live data does not include yet; see detect::uncounted_live_bytes().
+  // The topic bytes per bookie that the bookies' live data does not include yet; see detector::uncounted_live_bytes().
   std::optional<std::int64_t> uncounted_live_bytes;
 };
 

@@ -29,11 +29,11 @@ struct Topic {
   Totals totals;
   StorageOwners owners;
   std::vector<model::CursorVerdict> cursors;  // sorted by name, like model::TopicView::cursors
-  bool is_projected = false;                  // the topic is forecast individually; see detect::needs_own_projection()
+  bool is_projected = false;  // the topic is forecast individually; see detector::needs_own_projection()
   // The inputs for forecasting the topic's size. Set only if `is_projected` and there is enough data: the publish rate
   // must be known, and the topic must have ledger close times or a growing backlog.
   std::optional<TopicProjection> projection = {};
-  bool needed_by_rule = false;  // a cluster-wide rule reads the topic; see detect::Rule::needs_topic
+  bool needed_by_rule = false;  // a cluster-wide rule reads the topic; see detector::Rule::needs_topic
 };
 
 using TopicPtr = std::shared_ptr<const Topic>;

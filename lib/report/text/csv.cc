@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "base/formats/text/escape.h"
-#include "detect/cursor/verdict.h"
+#include "detector/cursor/verdict.h"
 #include "model/consumer_identity.h"
 
 namespace tidemark::report {
@@ -74,7 +74,7 @@ void write_row(std::string& out, TimeMs at, const model::CursorVerdict& cursor) 
   row.position(hole ? std::optional(hole->first) : std::nullopt);
   row.number(hole ? std::optional(hole->entries) : std::nullopt).text(name_of(cursor.holder).value_or(""));
   row.raw(cursor.stale ? "true" : "false")
-      .text(is_finding(last_known_state(cursor)) ? detect::make_state_finding(cursor).summary : "");
+      .text(is_finding(last_known_state(cursor)) ? detector::make_state_finding(cursor).summary : "");
   row.text(cursor.silence ? cursor.silence->reason : std::string_view{});
   row.number(cursor.silence ? cursor.silence->until_ms : std::nullopt);
   const auto offloaded = offloaded_or_zero(cursor);

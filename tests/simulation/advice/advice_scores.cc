@@ -11,7 +11,7 @@
 #include "advice/holdings.h"
 #include "base/text.h"
 #include "cleanup/plan.h"
-#include "detect/evaluate.h"
+#include "detector/evaluate.h"
 #include "simulation/commands.h"
 #include "simulation/forecast/generator.h"
 #include "simulation/forecast/scores.h"
@@ -84,14 +84,14 @@ class ClusterScorer {
     sim::Random random(plan_.seed);
     inventory::Options options;
     options.single_scan = true;
-    const auto patterns = *detect::Patterns::compile({});
+    const auto patterns = *detector::Patterns::compile({});
     const TimeMs end_ms = truth_.filled_ms().value_or(plan_.end_ms());
     for (TimeMs step = plan_.daemon_start_ms; step < end_ms; step += kStep * random.between(24, 72)) {
       if (!is_scored(truth_, step) && random.between(1, 7) > 1) continue;
       now_ = step + kScanDelay;
       weeks::InventorySource source(cluster, clock, options);
       const auto snapshot = source.poll_with_bookies(now_, true);
-      score({snapshot, detect::evaluate(*snapshot, source.inventory().topics(), source.history(), patterns, {}, {})});
+      score({snapshot, detector::evaluate(*snapshot, source.inventory().topics(), source.history(), patterns, {}, {})});
     }
   }
 

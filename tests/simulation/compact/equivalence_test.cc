@@ -1,11 +1,11 @@
-// The daemon skips idle topics; see detect::IdleTopics. Its output and its history must be the same as if it evaluated
-// everything, after every poll.
+// The daemon skips idle topics; see detector::IdleTopics. Its output and its history must be the same as if it
+// evaluated everything, after every poll.
 #include <algorithm>
 #include <array>
 #include <filesystem>
 #include <optional>
 
-#include "detect/forecast/publish_history.h"
+#include "detector/forecast/publish_history.h"
 #include "poller/recording/recording.h"
 #include "sim/random.h"
 #include "simulation/compact/twin_pipelines.h"
@@ -73,7 +73,8 @@ class Simulation {
       findings += evaluation.findings.size();
       const auto has_fill_date = [](const results::DiskForecast& disk) { return disk.full_ms.has_value(); };
       if (std::ranges::any_of(evaluation.disks, has_fill_date)) ++polls_with_fill_date;
-      const auto published = detect::publish_history(twins_.compact.history.series(), kLeakingTopic, evaluation.at_ms);
+      const auto published =
+          detector::publish_history(twins_.compact.history.series(), kLeakingTopic, evaluation.at_ms);
       if (!published.empty()) ++polls_with_publish_sample;
     }
     // The comparison proves nothing unless all paths were taken often.

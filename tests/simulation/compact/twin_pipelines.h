@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "cleanup/what_if.h"
-#include "detect/evaluate.h"
+#include "detector/evaluate.h"
 #include "poller/inventory/inventory.h"
 #include "report/metrics/cluster_metrics.h"
 #include "report/text/json.h"
@@ -64,11 +64,11 @@ class TwinPipelines {
 
   void end_poll() {
     reference.snapshot = *reference.inventory.end_poll();
-    reference.evaluation = detect::evaluate(reference.snapshot, reference.inventory.topics(), reference.history,
-                                            patterns_, thresholds, {});
+    reference.evaluation = detector::evaluate(reference.snapshot, reference.inventory.topics(), reference.history,
+                                              patterns_, thresholds, {});
     auto snapshot = *compact.inventory.end_poll();
-    compact.evaluation = detect::evaluate(snapshot, compact.inventory.topics(), compact.history, patterns_, thresholds,
-                                          {.previous_snapshot = &compact.snapshot});
+    compact.evaluation = detector::evaluate(snapshot, compact.inventory.topics(), compact.history, patterns_,
+                                            thresholds, {.previous_snapshot = &compact.snapshot});
     compact.snapshot = std::move(snapshot);
     for (auto* pipeline : {&reference, &compact}) pipeline->history.evict_expired(compact.snapshot.at_ms);
   }
@@ -123,7 +123,7 @@ class TwinPipelines {
 
   Pipeline reference;
   Pipeline compact;
-  detect::Thresholds thresholds;
+  detector::Thresholds thresholds;
   bool reads_bookies = false;  // whether poll() also sends the requests to the bookies
 
  private:
@@ -142,7 +142,7 @@ class TwinPipelines {
   }
 
   AgeCheck ages_;
-  detect::Patterns patterns_ = *detect::Patterns::compile({});
+  detector::Patterns patterns_ = *detector::Patterns::compile({});
 };
 
 }  // namespace tidemark::testing

@@ -9,8 +9,8 @@
 #include <utility>
 
 #include "base/units.h"
-#include "detect/evaluate.h"
-#include "detect/rules/bookie/bookie_status.h"
+#include "detector/evaluate.h"
+#include "detector/rules/bookie/bookie_status.h"
 #include "simulation/weeks/inventory_source.h"
 #include "simulation/weeks/restart.h"
 
@@ -105,11 +105,11 @@ class Monitor {
     const bool reads_topics = !snapshot_ || at - topics_read_ms_ >= kTopicReadInterval;
     if (reads_topics) topics_read_ms_ = at;
     auto snapshot = source_->poll_with_bookies(at, reads_topics);
-    const detect::EvaluateOptions options{.previous_snapshot = snapshot_.get(),
-                                          .cluster_rule_prefix = traces_ ? "disk_" : "disk_full_forecast"};
+    const detector::EvaluateOptions options{.previous_snapshot = snapshot_.get(),
+                                            .cluster_rule_prefix = traces_ ? "disk_" : "disk_full_forecast"};
     history::History& history = source_->history();
     const results::Evaluation evaluation =
-        detect::evaluate(*snapshot, source_->inventory().topics(), history, patterns_, thresholds_, options);
+        detector::evaluate(*snapshot, source_->inventory().topics(), history, patterns_, thresholds_, options);
     snapshot_ = std::move(snapshot);
     history.evict_expired(evaluation.at_ms);
     auto opinion = opinion_of(evaluation);
@@ -129,7 +129,7 @@ class Monitor {
     history::SavedHistory saved = weeks::write_and_read_state_file(source_->history(), last_poll);
     source_.emplace(cluster_, clock_, options_);
     source_->restore(std::move(saved));
-    for (const auto& bookie : detect::known_bookies(source_->history().series()))
+    for (const auto& bookie : detector::known_bookies(source_->history().series()))
       source_->inventory().restore_bookie(bookie);
   }
 
@@ -138,8 +138,8 @@ class Monitor {
   test::VirtualClock& clock_;
   bool traces_;
   inventory::Options options_;
-  detect::Thresholds thresholds_;
-  detect::Patterns patterns_ = *detect::Patterns::compile({});
+  detector::Thresholds thresholds_;
+  detector::Patterns patterns_ = *detector::Patterns::compile({});
   std::optional<weeks::InventorySource> source_;
   TimeMs topics_read_ms_ = 0;
   std::shared_ptr<const model::Snapshot> snapshot_;

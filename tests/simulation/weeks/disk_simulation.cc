@@ -20,7 +20,7 @@ DiskSimulation::DiskSimulation(std::uint64_t seed, Leak leak)
       leak_(leak),
       cluster_({world_options(seed, leak), sim::Scenarios::none()}, clock_),
       injector_(seed),
-      patterns_(*detect::Patterns::compile({})),
+      patterns_(*detector::Patterns::compile({})),
       caches_(world_.bookies().list().size(), model::ReadCache{0, 0, 0, 0}) {
   add_disk_scenario(world_, leak);
 }

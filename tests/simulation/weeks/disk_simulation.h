@@ -49,8 +49,8 @@ class DiskSimulation {
   sim::World& world_ = cluster_.world();
   FaultInjector injector_;
   history::History history_;
-  detect::Thresholds thresholds_;
-  detect::Patterns patterns_;
+  detector::Thresholds thresholds_;
+  detector::Patterns patterns_;
   InventorySource source_{cluster_, clock_, kPollInterval, thresholds_.abandoned_after};
   std::vector<model::ReadCache> caches_;  // One entry per bookie.
   testing::AgeCheck ages_;

@@ -16,7 +16,7 @@ void require(const Result<Value>& result) {
 
 }  // namespace
 
-Instance::Instance(Duration abandoned_after) : patterns_(*detect::Patterns::compile({})) {
+Instance::Instance(Duration abandoned_after) : patterns_(*detector::Patterns::compile({})) {
   thresholds_.abandoned_after = abandoned_after;
 }
 

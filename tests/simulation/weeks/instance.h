@@ -28,8 +28,8 @@ class Instance {
 
  private:
   std::optional<history::History> history_{std::in_place};
-  detect::Thresholds thresholds_;
-  detect::Patterns patterns_;
+  detector::Thresholds thresholds_;
+  detector::Patterns patterns_;
   report::CardinalityLimiter limiter_;
 };
 

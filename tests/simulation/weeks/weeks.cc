@@ -115,7 +115,7 @@ class Run {
         cluster_(cluster_options(options, seed), clock_),
         injector_(seed),
         oracle_(cluster_.world(), kInterval, thresholds_.abandoned_after),
-        patterns_(*detect::Patterns::compile({})) {
+        patterns_(*detector::Patterns::compile({})) {
     const auto late = options.late_start;
     const bool restarts = options.restart_every.count() > 0;
     if (late.count() > 0 || !restarts)
@@ -249,13 +249,13 @@ class Run {
 
   const Options& options_;
   std::uint64_t seed_;
-  detect::Thresholds thresholds_;
+  detector::Thresholds thresholds_;
   test::VirtualClock clock_;
   test::FaultyCluster cluster_;
   FaultInjector injector_;
   Oracle oracle_;
   std::optional<history::History> history_;
-  detect::Patterns patterns_;
+  detector::Patterns patterns_;
   std::optional<InventorySource> source_;
   std::map<std::string, std::set<std::string>> rules_;
   std::int64_t polls_ = 0;

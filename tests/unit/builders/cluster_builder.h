@@ -16,7 +16,7 @@ namespace tidemark::testing {
 // What the builders need to evaluate successive polls: a Pulsar 4.0.7 cluster whose namespace has no retention.
 struct PolledCluster {
   history::History history;
-  detect::Thresholds thresholds;
+  detector::Thresholds thresholds;
   Poll snapshot;
   model::NamespaceView ns;
 
@@ -31,7 +31,7 @@ struct PolledCluster {
   // Evaluates `snapshot` unchanged, like a poll in which every request failed.
   Evaluated poll_without_data(TimeMs now) {
     snapshot.at_ms = now;
-    const auto patterns = detect::Patterns::compile(thresholds);
+    const auto patterns = detector::Patterns::compile(thresholds);
     REQUIRE(patterns.has_value());
     Evaluated result = testing::evaluate(snapshot, history, *patterns, thresholds);
     // Many tests keep a verdict without its evaluation.

@@ -397,7 +397,7 @@ TEST_CASE("expiration_advice suggests an expiration time only if every subscript
   cluster.snapshot.defaults.expiration_minutes = 0;
   auto& live = cluster.verdicts[0];
   live.connection = model::Connection::kConnected;
-  detect::Silences silences;
+  detector::Silences silences;
   const auto advice = [&] {
     return expiration_advice("acme/orders", cluster.snapshot,
                              testing::build_evaluation(cluster.verdicts, cluster.snapshot), silences);
@@ -407,7 +407,7 @@ TEST_CASE("expiration_advice suggests an expiration time only if every subscript
   SECTION("consumers unknown") { live.connection = model::Connection::kUnknown; }
   SECTION("protected") { live.expiration_protection = Protection::kDeadLetter; }
   SECTION("silenced") {
-    silences = detect::Silences({{.selector = testing::by_subscription("live"), .silence = {.reason = "audit"}}});
+    silences = detector::Silences({{.selector = testing::by_subscription("live"), .silence = {.reason = "audit"}}});
   }
   SECTION("already set") { cluster.snapshot.defaults.expiration_minutes = 90 * 1440; }
   CHECK(advice().empty());

@@ -64,7 +64,7 @@ struct Cluster {
     verdicts.insert(verdicts.end(), other.verdicts.begin(), other.verdicts.end());
   }
 
-  // Completes the verdicts from the topics as detect::evaluate() does, and runs the simulation.
+  // Completes the verdicts from the topics as detector::evaluate() does, and runs the simulation.
   ExpirationPreview expire_after_days(std::int64_t days, std::size_t max_entries = SIZE_MAX) const {
     const auto marked = snapshot.with_marks();
     auto complete = verdicts;

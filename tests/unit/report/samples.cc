@@ -4,7 +4,7 @@
 #include <memory>
 #include <utility>
 
-#include "detect/storage/measure_disks.h"
+#include "detector/storage/measure_disks.h"
 #include "history/history.h"
 #include "report/metrics/self_metrics.h"
 #include "support/build_evaluation.h"
@@ -94,7 +94,7 @@ void add_edge_cases(std::vector<CursorVerdict>& out) {
   out.push_back(std::move(replicator));
 }
 
-// Adds a finding for each unhealthy cursor, as detect::evaluate() does, and one topic finding.
+// Adds a finding for each unhealthy cursor, as detector::evaluate() does, and one topic finding.
 void add_findings(const std::vector<CursorVerdict>& verdicts, results::Evaluation& out) {
   for (const auto& verdict : verdicts) {
     const auto state = verdict.state == State::kUnknown ? verdict.last_state.value_or(State::kOk) : verdict.state;
@@ -200,7 +200,7 @@ results::Evaluation evaluation(const std::vector<CursorVerdict>& verdicts) {
   auto out = testing::build_evaluation(verdicts, snapshot());
   add_findings(verdicts, out);
   const history::History history;
-  out.measured_disks = detect::measure_disks(snapshot(), history.series(), out);
+  out.measured_disks = detector::measure_disks(snapshot(), history.series(), out);
   for (const auto& disk : out.measured_disks.of("bookie-0:8000").directories)
     static_cast<results::Disk&>(out.disks.emplace_back()) = disk;
   auto& filling = *std::ranges::find(out.disks, "/data/b", &results::Disk::dir);

@@ -1,1 +1,1 @@
-tidemark_unit_test(state_file DEPS detect state_file)
+tidemark_unit_test(state_file DEPS detector state_file)

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "detect/rules/bookie/bookie_status.h"
+#include "detector/rules/bookie/bookie_status.h"
 #include "history/cursor/source.h"
 #include "history/state/converter.h"
 #include "history/state/state.pb.h"
@@ -38,7 +38,7 @@ history::StateSnapshot sample_snapshot() {
   bookie.name = "bookie-1:8000";
   bookie.status = 1;
   bookie.status_since_ms = kStart + kDay;
-  detect::observe_bookie_status(poll, saved.series);
+  detector::observe_bookie_status(poll, saved.series);
   return snapshot;
 }
 
@@ -144,7 +144,7 @@ TEST_CASE("the state file of version 1.0.0 is read") {
     CHECK(series->points_with_latest() == expected);
   }
   SECTION("rule state") {
-    const auto bookies = detect::known_bookies(saved.series);
+    const auto bookies = detector::known_bookies(saved.series);
     REQUIRE(bookies.size() == 1);
     CHECK(bookies[0].name == "bookie-1:8000");
     CHECK(bookies[0].status == 1);

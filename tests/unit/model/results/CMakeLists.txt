@@ -1,1 +1,1 @@
-tidemark_unit_test(results DEPS results detect)
+tidemark_unit_test(results DEPS detector results)

@@ -1,1 +1,0 @@
-tidemark_library(detect DEPS base config formats history model results retention LIBS fmt::fmt)

@@ -1,0 +1,152 @@
+// The `stalled` state: the broker should be advancing the cursor but is not. Covers replication, compaction,
+// deduplication snapshots, and dispatch to consumers that have available permits.
+#include <algorithm>
+
+#include "detector/cursor/states.h"
+#include "model/policies.h"
+
+namespace tidemark::detector::states {
+namespace {
+
+// A replicator is stalled after this long without progress, or after detect.stuck_after if that is shorter.
+constexpr Duration kReplicatorStallTime{15LL * 60000};
+constexpr std::int64_t kDefaultDedupInterval = 1000;  // default of brokerDeduplicationEntriesInterval
+// A compaction or deduplication snapshot is overdue once the backlog is this many times the size that triggers it.
+constexpr std::int64_t kOverdueFactor = 2;
+
+// True if the cursor has had a backlog for `length` and its position was read during that time.
+bool had_backlog_for(const CursorContext& c, Duration length) {
+  const auto start = c.history.backlog.samples.before(c.cursor.backlog_at_ms - length.count());
+  return start && c.cursor.position_at_ms >= start->at;
+}
+
+// True if a replicator was already disconnected at Tidemark's first poll and has replicated nothing for `length`. The
+// broker does not report when a replicator disconnected. A topic load disconnects replicators briefly, so only the time
+// since the load counts.
+bool was_stopped_before_first_poll(const CursorContext& c, Duration length) {
+  const auto waiting_ms = not_before(c.topic.epoch_started_ms, c.backlog_since_ms().or_else(c.now));
+  const bool has_waited = is_at_or_before(waiting_ms + length, c.cursor.position_at_ms);
+  return c.was_first_read_at_or_after(c.history.dispatch.disconnected_since_ms) &&
+         (has_waited || c.stationary_for(length));
+}
+
+bool replicator_stalled(const CursorContext& c) {
+  if (c.cursor.backlog_entries.value_or(0) <= 0 || !c.backlog_fresh) return false;
+  const auto length = std::min(kReplicatorStallTime, c.thresholds.stuck_after);
+  const bool stays_disconnected = is_at_or_before(c.history.dispatch.disconnected_since_ms + length, c.now);
+  const bool falls_behind = has_growing_backlog(c) && c.stationary_for(length) && had_backlog_for(c, length);
+  return stays_disconnected || falls_behind || was_stopped_before_first_poll(c, length);
+}
+
+// True if the cursor has a backlog and has not moved for detect.internal_stuck_after, unless it usually pauses so long.
+bool exceeds_internal_stuck_after(const CursorContext& c) {
+  return c.pins == true && c.stationary_for(c.thresholds.internal_stuck_after) && !c.within_usual_pause();
+}
+
+std::int64_t compaction_threshold(const CursorContext& c) {
+  return model::effective_compaction_threshold(c.snapshot, c.topic).value.value_or(0);
+}
+
+// True for a broker-internal cursor that is not expected to advance at any particular backlog size, such as the
+// compactor's when automatic compaction is off. It counts as stalled only after detect.internal_stuck_after.
+bool runs_on_demand(const CursorContext& c) {
+  if (c.cursor.kind == model::CursorKind::kCompaction) return compaction_threshold(c) <= 0;
+  return c.cursor.kind == model::CursorKind::kSystem;
+}
+
+// True if the backlog is large enough that the cursor should have advanced by now. On a quiet topic, compaction and
+// deduplication snapshots may not be due for months.
+bool has_work_due(const CursorContext& c) {
+  if (c.cursor.kind == model::CursorKind::kCompaction) return c.pin.bytes > kOverdueFactor * compaction_threshold(c);
+  if (c.cursor.kind == model::CursorKind::kDedup)
+    return c.pin.entries > kOverdueFactor * c.snapshot.defaults.dedup_interval_entries.value_or(kDefaultDedupInterval);
+  return c.pins == true;
+}
+
+bool has_permits(const model::Consumer& consumer) { return consumer.available_permits > 0; }
+
+bool has_undispatched_entries(const CursorContext& c) {
+  return history::has_unread_entries(c.topic, c.cursor) && c.cursor.backlog_entries.value_or(0) > c.delayed_entries();
+}
+
+// Returns since when a connected consumer has received nothing despite a backlog, according to the broker's timestamps.
+// The last dispatch time omits consumers that have disconnected, so a cursor advance also counts as a dispatch.
+OptionalTime undispatched_since(const CursorContext& c) {
+  const auto& cursor = c.cursor;
+  if (c.delayed_entries() > 0) return {};  // the age of the backlog does not tell when it became due
+  const auto ready_ms = later_of(cursor.connected_since_ms.value_or(c.now), c.backlog_since_ms().or_else(c.now));
+  return not_before(cursor.dispatched_ms, later_of(ready_ms, cursor.mark_delete_advanced_ms));
+}
+
+OptionalTime last_consumer_acknowledgment_ms(const model::CursorView& cursor) {
+  OptionalTime latest_ms;
+  for (const model::Consumer& consumer : cursor.consumer_list) latest_ms = later_of(latest_ms, consumer.acked_ms);
+  return latest_ms;
+}
+
+// True if the broker has dispatched nothing for `length`, although entries are waiting and a consumer has permits.
+// `since` is when polls first saw that.
+bool awaits_dispatch(const CursorContext& c, OptionalTime since, Duration length) {
+  if (!c.consumer_stats_fresh || !c.position_fresh || c.cursor.load.rate_out > 0) return false;
+  if (!has_undispatched_entries(c) || !has_available_permits(c.cursor)) return false;
+  // Until its consumers' last acknowledgment, the broker may have been waiting for them.
+  const OptionalTime stopped_ms = dispatch_stopped_ms(c, since);
+  const OptionalTime waiting_ms = not_before(stopped_ms, last_consumer_acknowledgment_ms(c.cursor));
+  return is_at_or_before(waiting_ms + length, c.history.dispatch.read_ms);
+}
+
+bool dispatch_stalled(const CursorContext& c) {
+  // With an open transaction, count only the time spent waiting for it. On a quiet topic, the last dispatch may be much
+  // older.
+  if (c.topic.open_transactions > 0 && c.history.verdict.state != model::State::kStalled)
+    return waits_for_transaction(c, c.thresholds.stuck_after);
+  return awaits_dispatch(c, c.history.dispatch.unchanged_since_ms, c.thresholds.stuck_after);
+}
+
+}  // namespace
+
+OptionalTime dispatch_stopped_ms(const CursorContext& c, OptionalTime observed_ms) {
+  return c.was_first_read_at_or_after(observed_ms) ? earlier_of(observed_ms, undispatched_since(c)) : observed_ms;
+}
+
+bool has_growing_backlog(const CursorContext& c) {
+  const auto& before = c.history.backlog.entries_at_last_move;
+  return before && c.cursor.backlog_entries.value_or(0) > *before;
+}
+
+bool is_shared(const model::CursorView& cursor) { return cursor.type == "Shared" || cursor.type == "Key_Shared"; }
+
+bool waits_for_transaction(const CursorContext& c, Duration length) {
+  return awaits_dispatch(c, c.history.dispatch.transaction_wait_since_ms, length);
+}
+
+bool has_available_permits(const model::CursorView& cursor) {
+  const auto& list = cursor.consumer_list;
+  if (list.empty()) return false;
+  if (is_shared(cursor)) return std::any_of(list.begin(), list.end(), has_permits);
+  const auto active = std::ranges::find(list, cursor.active_consumer, &model::Consumer::name);
+  if (active != list.end()) return has_permits(*active);
+  return std::all_of(list.begin(), list.end(), has_permits);
+}
+
+bool is_stalled(const CursorContext& c) {
+  if (c.is_subscription()) return dispatch_stalled(c);
+  if (c.is_replicator()) return replicator_stalled(c);
+  if (runs_on_demand(c)) return exceeds_internal_stuck_after(c);
+  return has_work_due(c) && c.stationary_for(c.thresholds.stuck_after);
+}
+
+bool needs_more_history(const CursorContext& c) {
+  const bool was_observed =
+      c.history.backlog.samples.before(c.cursor.backlog_at_ms - c.thresholds.lag_window.count()).has_value();
+  if (was_observed || !c.position_fresh || runs_on_demand(c) || !has_work_due(c)) return false;
+  // Delayed messages can make a healthy backlog look old. If the cursor has been polled for all of detect.lag_window
+  // but has no backlog sample that old, its consumers caught up in that time, so no more history is needed.
+  const bool is_mostly_delayed = c.delayed_entries() > c.cursor.backlog_entries.value_or(0) / 2;
+  if (is_mostly_delayed && !c.was_first_read_at_or_after(c.now - c.thresholds.lag_window.count())) return false;
+  // The known age of the backlog is only a lower bound, so also consider how long the position has not moved.
+  const auto since_ms = earlier_of(c.backlog_since_ms(), c.position_age.unchanged_since_ms);
+  return is_at_or_before(since_ms + c.thresholds.stuck_after, c.cursor.position_at_ms);
+}
+
+}  // namespace tidemark::detector::states

@@ -1,0 +1,187 @@
+#include "detector/evaluate.h"
+
+#include <algorithm>
+#include <boost/algorithm/apply_permutation.hpp>
+#include <iterator>
+#include <numeric>
+#include <utility>
+#include <vector>
+
+#include "base/lookup.h"
+#include "detector/forecast/disk_history.h"
+#include "detector/forecast/disks.h"
+#include "detector/forecast/forecast.h"
+#include "detector/forecast/growth.h"
+#include "detector/forecast/publish_history.h"
+#include "detector/idle_topics.h"
+#include "detector/removed.h"
+#include "detector/rules/bookie/bookie_status.h"
+#include "detector/rules/bookie/garbage.h"
+#include "detector/rules/bookie/outage.h"
+#include "detector/rules/registry.h"
+#include "detector/storage/cluster_storage.h"
+#include "detector/storage/measure_disks.h"
+#include "detector/topic_evaluator.h"
+#include "detector/topic_totals.h"
+#include "model/names.h"
+#include "model/results/builder.h"
+
+namespace tidemark::detector {
+namespace {
+
+void update_bookie_history(const model::Snapshot& snapshot, history::History& history) {
+  if (snapshot.clock_measured) history.adjust_to_clock({snapshot.at_ms, snapshot.clock_offset});
+  observe_bookie_status(snapshot, history.series());
+  observe_garbage(snapshot, history.series());
+}
+
+// Evaluates the topics of one poll in name order, and adds them to the evaluation.
+class AllTopicsEvaluator {
+ public:
+  AllTopicsEvaluator(const model::Snapshot& snapshot, history::TopicSource& topics, history::History& history,
+                     const Patterns& patterns, const Thresholds& thresholds, const EvaluateOptions& options,
+                     results::Evaluation& out)
+      : topics_(topics),
+        out_(out),
+        context_{snapshot, thresholds, history.series(), out},
+        updater_(history, snapshot, topics),
+        evaluator_(snapshot, history.series(), patterns, thresholds, growth_, out),
+        idle_(snapshot, options.previous_snapshot, history),
+        builder_(out, topics.size()) {}
+
+  results::Growth run() && {
+    for (std::size_t i = 0; i < topics_.size(); ++i) {
+      history::TopicRecord& record = topics_.record(i);
+      const bool is_unchanged = idle_.is_unchanged(record);
+      if (is_unchanged && idle_.try_keep(record)) {
+        builder_.add(record.result);
+        ++out_.idle_topics;
+        continue;
+      }
+      topics_.take_view(i, view_);
+      evaluate(record, is_unchanged);
+    }
+    std::move(builder_).finish(context_.snapshot);
+    return std::move(growth_).finish(context_.snapshot, context_.evaluation, context_.thresholds, context_.store);
+  }
+
+ private:
+  // Evaluates `view_`, and stores the history and the verdicts in `record`.
+  void evaluate(history::TopicRecord& record, bool is_unchanged) {
+    record.changed = false;
+    record.due_ms = 0;
+    const history::History::OpenTopic unpacked = updater_.observe(record, view_);
+    // The history now has the consumers' identities, so the result need not store them again.
+    for (model::CursorView& cursor : view_.cursors) cursor.consumer_identity.reset();
+    // A Pulsar 5 scalable topic consists of segment topics and is evaluated as a whole. So for a single segment, only
+    // update the history.
+    if (!view_.segment_of.empty()) {
+      updater_.store(record);
+      return;
+    }
+    const bool has_new_samples = update_time_series();
+    evaluator_.update_history(view_, unpacked);
+    evaluator_.run_rules(unpacked.topic);
+    std::vector<model::Finding> findings = evaluator_.commit(unpacked);
+    const bool has_findings = !findings.empty();
+    std::ranges::move(findings, std::back_inserter(out_.findings));
+    record.result = builder_.add(evaluator_.result(), view_);
+    const bool has_new_history = updater_.store(record);
+
+    const bool had_effect = has_new_samples || has_findings || has_new_history;
+    if (is_unchanged && !had_effect) record.due_ms = idle_.due_ms(view_, evaluator_.result(), unpacked.topic);
+  }
+
+  // Lets the rules and the forecast record samples of `view_`. Returns whether any of them did.
+  bool update_time_series() {
+    const std::uint64_t samples_before = context_.store.add_call_count();
+    for (const Rule* rule : all_rules()) {
+      if (rule->update_topic != nullptr && !view_.scalable) rule->update_topic(context_, view_);
+    }
+    observe_published(context_.snapshot, view_, capacity_bytes_, context_.thresholds.disk_window, context_.store);
+    return context_.store.add_call_count() != samples_before;
+  }
+
+  history::TopicSource& topics_;
+  results::Evaluation& out_;
+  UpdateContext context_;
+  const std::int64_t capacity_bytes_ = last_known_disk_capacity_bytes(context_.snapshot);
+  history::History::PollUpdater updater_;
+  GrowthSum growth_{context_.snapshot};
+  TopicEvaluator evaluator_;
+  IdleTopics idle_;
+  results::Builder builder_;
+  model::TopicView view_;  // of the current topic
+};
+
+void add_deleted_topics(const model::Snapshot& snapshot, history::History& history, results::Evaluation& evaluation) {
+  history.for_each_missing(snapshot.at_ms, [&](std::string_view topic, history::Topic& topic_history) {
+    const std::string_view ns = model::namespace_of(topic);
+    if (!snapshot.selection.contains(ns)) return;
+    if (snapshot.shard.owns(ns)) mark_all_cursors_removed(topic_history, snapshot.at_ms);
+    add_removed_cursors(topic, topic_history, snapshot.at_ms, evaluation);
+  });
+}
+
+void add_forecast(const model::Snapshot& snapshot, const Thresholds& thresholds, history::History& history,
+                  results::Evaluation& evaluation) {
+  auto& store = history.series();
+  observe_disks(snapshot, evaluation, thresholds, store);
+  if (const auto trends = history.take_backfill().trends)
+    backfill_disks(snapshot, evaluation.measured_disks, *trends, thresholds, store);
+  forecast_disks(snapshot, thresholds, store, evaluation);
+}
+
+// True if `shard` is the one shard that reports this finding of a cluster rule.
+bool is_reported_by(const model::Shard& shard, const model::Finding& finding) {
+  using model::Level;
+  if (equals_any(finding.level, {Level::kCluster, Level::kBookie, Level::kBroker})) return shard.reads_bookies();
+  return !finding.ns || shard.owns(*finding.ns);
+}
+
+void run_cluster_rules(std::string_view prefix, const model::Snapshot& snapshot, const Thresholds& thresholds,
+                       history::History& history, results::Evaluation& evaluation) {
+  std::vector<const Rule*> selected;
+  std::ranges::copy_if(all_rules(), std::back_inserter(selected),
+                       [&](const Rule* rule) { return rule->name.starts_with(prefix); });
+  for (const auto* rule : selected) {
+    if (rule->update != nullptr) rule->update({snapshot, thresholds, history.series(), evaluation});
+  }
+  std::vector<model::Finding> findings;
+  for (const auto* rule : selected) {
+    RuleOutput out{*rule, findings, evaluation};
+    if (rule->check_cluster != nullptr)
+      rule->check_cluster({snapshot, evaluation, history, history.series(), thresholds}, out);
+  }
+  std::erase_if(findings, [&](const model::Finding& finding) { return !is_reported_by(snapshot.shard, finding); });
+  std::ranges::move(findings, std::back_inserter(evaluation.findings));
+}
+
+// A stable sort that needs no second copy of the findings.
+void sort_by_severity(std::vector<model::Finding>& findings) {
+  std::vector<std::ptrdiff_t> order(findings.size());
+  std::iota(order.begin(), order.end(), 0);
+  std::ranges::stable_sort(order, std::greater{}, [&](auto i) { return findings.begin()[i].severity; });
+  boost::algorithm::apply_permutation(findings, order);
+}
+
+}  // namespace
+
+results::Evaluation evaluate(const model::Snapshot& snapshot, history::TopicSource& topics, history::History& history,
+                             const Patterns& patterns, const Thresholds& thresholds, const EvaluateOptions& options) {
+  results::Evaluation evaluation;
+  evaluation.at_ms = snapshot.at_ms;
+  update_bookie_history(snapshot, history);
+  evaluation.growth = AllTopicsEvaluator(snapshot, topics, history, patterns, thresholds, options, evaluation).run();
+  add_deleted_topics(snapshot, history, evaluation);
+  evaluation.outage = find_outage(snapshot, evaluation.storage);
+  track_first_pass(history.series(), evaluation);
+  evaluation.measured_disks = measure_disks(snapshot, history.series(), evaluation);
+  break_down_disk_usage(snapshot, evaluation);
+  add_forecast(snapshot, thresholds, history, evaluation);
+  run_cluster_rules(options.cluster_rule_prefix, snapshot, thresholds, history, evaluation);
+  sort_by_severity(evaluation.findings);
+  return evaluation;
+}
+
+}  // namespace tidemark::detector

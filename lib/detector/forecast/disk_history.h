@@ -1,0 +1,51 @@
+#pragma once
+// Records disk usage over time, and detects sudden rises. Functions that take a mutable store need exclusive access to
+// the store; the others are thread-safe.
+
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "detector/thresholds.h"
+#include "history/backfill.h"
+#include "history/series/time_series_store.h"
+#include "model/results/evaluation.h"
+
+namespace tidemark::detector {
+
+// Time series for charts: the mean usage of all ledger disks in millionths, and the publish rate in bytes per second.
+inline constexpr const char* kMeanDiskUsageSeries = "disks";
+inline constexpr const char* kPublishRateSeries = "published";
+
+// Returns the name of the time series that holds the usage of one directory, in millionths.
+std::string disk_series_name(std::string_view bookie, std::string_view dir);
+
+// Records the disk usage of every reachable bookie, and the total size of the topics whose growth is forecast.
+// `evaluation.measured_disks` and `evaluation.growth` must be set.
+void observe_disks(const model::Snapshot& snapshot, const results::Evaluation& evaluation, const Thresholds& thresholds,
+                   history::TimeSeriesStore& store);
+
+// Sets the usage of the bookie's directories, and `bookie.read_ms`, to the last reading that observe_disks() recorded
+// for `bookie.name`. Leaves them unchanged if there is none. Visits every time series.
+void restore_last_disk_usage(const history::TimeSeriesStore& store, model::BookieView& bookie);
+
+// Adds disk usage samples from Prometheus for the time before observe_disks() began recording.
+void backfill_disks(const model::Snapshot& snapshot, const results::MeasuredDisks& measured,
+                    const history::TrendBackfill& trends, const Thresholds& thresholds,
+                    history::TimeSeriesStore& store);
+
+// Returns the disk's used space over time, in millionths of its current capacity. Using the current capacity for old
+// samples keeps a disk enlargement from looking like freed data.
+std::vector<history::Point> usage_history(const results::Disk& disk, const history::TimeSeriesStore& store);
+
+// Returns the recorded total size of the topic data that the forecast covers (Growth::projected_bytes).
+std::vector<history::Point> projected_bytes_history(const history::TimeSeriesStore& store);
+
+// Detects a sudden rise that is about to fill the disk, and returns it as a fraction of the disk per day, or nullopt.
+// The disk must be within ten percentage points of its limit, have gained more in the last hours than it has left, and
+// be above its usual daily peak. Rises on emptier disks are ignored, because most are bulk imports that end.
+std::optional<double> fast_rise_per_day(const results::Disk& disk, const history::TimeSeriesStore& store);
+
+}  // namespace tidemark::detector

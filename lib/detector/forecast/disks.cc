@@ -1,0 +1,166 @@
+#include "detector/forecast/disks.h"
+
+#include <algorithm>
+#include <map>
+#include <numeric>
+#include <string>
+
+#include "detector/rules/constants.h"
+#include "model/reachable_bookies.h"
+
+namespace tidemark::detector {
+namespace {
+
+std::optional<double> highest_usage(const std::map<std::string, double>& dirs) {
+  std::optional<double> max;
+  for (const auto& [dir, ratio] : dirs) max = std::max(max.value_or(0), ratio);
+  return max;
+}
+
+// True if the bookie gets a share of new ledgers. An unregistered bookie still counts for an hour, so that a restart
+// does not change the forecasts of the other bookies.
+bool receives_writes(const model::BookieView& bookie, TimeMs now) {
+  constexpr Duration kRestartTime = std::chrono::hours{1};
+  if (bookie.status == kUnregistered) return Duration{now - bookie.status_since_ms} < kRestartTime;
+  return bookie.status != kReadOnly;
+}
+
+double bookie_live_bytes(const model::BookieView& bookie) { return static_cast<double>(bookie.live_bytes.value_or(0)); }
+
+double bookie_used_bytes(const model::BookieView& bookie) {
+  return mean_usage(bookie).value_or(0) * static_cast<double>(bookie.capacity_bytes.value_or(0));
+}
+
+// Returns the fraction of the cluster's topic data that is on this bookie. Compares live bytes if all bookies report
+// them, else used disk space, and otherwise assumes equal shares.
+double share_of_stored_data(const model::BookieView& bookie, std::span<const model::BookieView> bookies) {
+  for (const auto size_of : {bookie_live_bytes, bookie_used_bytes}) {
+    if (std::ranges::any_of(bookies, [&](const auto& one) { return size_of(one) <= 0; })) continue;
+    return size_of(bookie) / std::transform_reduce(bookies.begin(), bookies.end(), 0.0, std::plus{}, size_of);
+  }
+  return 1 / static_cast<double>(bookies.size());
+}
+
+// Returns a lower bound on the size of each of the bookie's ledger disks, given that the bookie stores `bytes` of topic
+// data. Returns 0 if `bytes` is too small for an estimate.
+double min_ledger_disk_bytes(const model::BookieView& bookie, double bytes) {
+  constexpr double kMinBytes = 200e6;  // An empty bookie already uses 140 MB for its indexes.
+  constexpr double kMinUsage = 0.01;
+  if (bytes < kMinBytes) return 0;
+  double emptiest = 1;
+  for (const auto& [dir, usage] : bookie.dir_usage_ratio) emptiest = std::min(emptiest, usage);
+  return bytes / static_cast<double>(bookie.dir_usage_ratio.size()) / std::max(kMinUsage, emptiest);
+}
+
+}  // namespace
+
+std::vector<std::pair<std::string_view, double>> all_directories(const model::BookieView& bookie) {
+  std::vector<std::pair<std::string_view, double>> dirs(bookie.dir_usage_ratio.begin(), bookie.dir_usage_ratio.end());
+  dirs.insert(dirs.end(), bookie.index_usage_ratio.begin(), bookie.index_usage_ratio.end());
+  return dirs;
+}
+
+double disk_usage_limit(const model::BookieView& bookie) {
+  constexpr double kDefaultLimit = 0.95;  // default of BookKeeper's diskUsageThreshold
+  return bookie.usage_threshold.value_or(kDefaultLimit);
+}
+
+std::optional<double> fullest_ledger_dir_usage(const model::BookieView& bookie) {
+  return highest_usage(bookie.dir_usage_ratio);
+}
+
+std::optional<double> fullest_index_dir_usage(const model::BookieView& bookie) {
+  return highest_usage(bookie.index_usage_ratio);
+}
+
+std::int64_t total_disk_capacity_bytes(const model::Snapshot& snapshot) {
+  std::int64_t sum = 0;
+  for (const auto& bookie : model::reachable_bookies(snapshot)) {
+    if (bookie.capacity_bytes.value_or(0) <= 0) return 0;
+    sum += *bookie.capacity_bytes;
+  }
+  return sum;
+}
+
+std::int64_t last_known_disk_capacity_bytes(const model::Snapshot& snapshot) {
+  if (std::ranges::any_of(snapshot.bookies, &model::BookieView::reachable)) return total_disk_capacity_bytes(snapshot);
+  std::int64_t sum = 0;
+  for (const auto& bookie : snapshot.bookies) sum += bookie.capacity_bytes.value_or(0);
+  return sum;
+}
+
+std::optional<double> mean_usage(const model::BookieView& bookie) {
+  if (!bookie.reachable || bookie.dir_usage_ratio.empty()) return std::nullopt;
+  double sum = 0;
+  for (const auto& [dir, ratio] : bookie.dir_usage_ratio) sum += ratio;
+  return sum / static_cast<double>(bookie.dir_usage_ratio.size());
+}
+
+std::optional<double> cluster_usage(const model::Snapshot& snapshot) {
+  const bool sized = total_disk_capacity_bytes(snapshot) > 0;
+  double used = 0;
+  double all = 0;
+  for (const auto& bookie : snapshot.bookies) {
+    const auto usage = mean_usage(bookie);
+    if (!usage) continue;
+    const auto size = sized ? static_cast<double>(*bookie.capacity_bytes) : 1;
+    used += *usage * size;
+    all += size;
+  }
+  return all > 0 ? std::optional(used / all) : std::nullopt;
+}
+
+// If the bookie does not report whether one full disk makes it read-only, assume its version's default. That is true
+// since BookKeeper 4.18, which is recognized by exporting the entry log size.
+bool stops_on_any_disk(const model::BookieView& bookie) {
+  return bookie.when_full.read_only_if_any_disk_full.value_or(bookie.logs.total_bytes.has_value());
+}
+
+bool stops_writes(const model::BookieView& bookie, const std::function<bool(std::string_view dir)>& fills) {
+  if (std::ranges::none_of(all_directories(bookie), [&](const auto& dir) { return fills(dir.first); })) return false;
+  const auto is_full = [&](const auto& dir) { return dir.second >= disk_usage_limit(bookie) || fills(dir.first); };
+  const auto all_full = [&](const auto& dirs) { return !dirs.empty() && std::ranges::all_of(dirs, is_full); };
+  return stops_on_any_disk(bookie) || all_full(bookie.dir_usage_ratio) || all_full(bookie.index_usage_ratio);
+}
+
+std::optional<std::int64_t> cluster_topic_bytes(const model::Snapshot& snapshot,
+                                                const results::Evaluation& evaluation) {
+  if (!snapshot.covers_all_topics()) return std::nullopt;
+  return evaluation.totals().topics.disk_bytes();
+}
+
+std::vector<results::Disk> list_bookie_disks(std::span<const model::BookieView> bookies, TimeMs now,
+                                             std::optional<std::int64_t> topic_bytes) {
+  const auto writable = std::ranges::count_if(bookies, [&](const auto& one) { return receives_writes(one, now); });
+  const bool reaches_some_bookie = std::ranges::any_of(bookies, &model::BookieView::reachable);
+  std::vector<results::Disk> disks;
+  for (const auto& bookie : bookies) {
+    // A firewall that rejects connections would reject those to the other bookies too.
+    const bool is_stopped = bookie.refuses_connection && reaches_some_bookie;
+    const bool may_fill_unseen = !bookie.reachable && !is_stopped && bookie.read_ms != 0;
+    const auto old_share = share_of_stored_data(bookie, bookies);
+    const auto new_share = receives_writes(bookie, now) ? 1 / static_cast<double>(writable) : 0;
+    const auto dirs = static_cast<double>(bookie.dir_usage_ratio.size());
+    for (const auto& [dir, usage] : all_directories(bookie)) {
+      auto& disk = disks.emplace_back(results::Disk{bookie.name, std::string(dir), usage, disk_usage_limit(bookie)});
+      if (may_fill_unseen) disk.usage_age = Duration{now - bookie.read_ms};
+      if (is_index_disk(disk)) continue;
+      const bool is_reported = bookie.capacity_bytes > 0;
+      disk.size_bytes = is_reported
+                            ? static_cast<double>(*bookie.capacity_bytes) / dirs
+                            : min_ledger_disk_bytes(bookie, old_share * static_cast<double>(topic_bytes.value_or(0)));
+      if (disk.size_bytes == 0) continue;
+      disk.size_estimated = !is_reported;
+      disk.usage_per_new_byte = new_share / dirs / disk.size_bytes;
+      disk.usage_per_old_byte = old_share / dirs / disk.size_bytes;
+    }
+  }
+  return disks;
+}
+
+std::optional<double> usage_after_freeing(const results::Disk& disk, double freed) {
+  if (disk.usage_per_old_byte <= 0) return std::nullopt;
+  return std::max(0.0, disk.usage - freed * disk.usage_per_old_byte);
+}
+
+}  // namespace tidemark::detector

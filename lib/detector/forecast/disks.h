@@ -1,0 +1,60 @@
+#pragma once
+// The bookies' disks as of one poll. Usage is a fraction of the disk size (0 to 1). All functions are pure.
+// Once the topics are evaluated, read Evaluation::measured_disks instead of measuring a BookieView again.
+
+#include <functional>
+#include <optional>
+#include <span>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "model/results/evaluation.h"
+#include "model/snapshot.h"
+
+namespace tidemark::detector {
+
+// A disk is near its usage limit when it is within this fraction of the disk size. With default settings, BookKeeper
+// suspends major compaction at the same point.
+inline constexpr double kNearLimitMargin = 0.05;
+
+// Returns the name and usage of each ledger directory, followed by the index directories. The names refer to `bookie`.
+std::vector<std::pair<std::string_view, double>> all_directories(const model::BookieView& bookie);
+// Returns the usage above which a directory counts as full, or BookKeeper's default if it is not reported.
+double disk_usage_limit(const model::BookieView& bookie);
+// Returns the usage of the bookie's fullest ledger directory, or nullopt if it is unknown.
+std::optional<double> fullest_ledger_dir_usage(const model::BookieView& bookie);
+// Returns the usage of the bookie's fullest index directory, or nullopt if it is unknown or there is none.
+std::optional<double> fullest_index_dir_usage(const model::BookieView& bookie);
+// Returns the mean usage of the bookie's ledger directories, or nullopt if it is unknown or the bookie is unreachable.
+std::optional<double> mean_usage(const model::BookieView& bookie);
+// Returns the mean usage of all reachable bookies, weighted by disk size if all sizes are known.
+std::optional<double> cluster_usage(const model::Snapshot& snapshot);
+// Returns the total disk size of all reachable bookies in bytes, or 0 if any size is unknown.
+std::int64_t total_disk_capacity_bytes(const model::Snapshot& snapshot);
+// Like total_disk_capacity_bytes(), but adds up the last known sizes while no bookie is reachable.
+std::int64_t last_known_disk_capacity_bytes(const model::Snapshot& snapshot);
+
+inline bool is_index_disk(const results::Disk& disk) { return disk.dir.starts_with(model::kIndexDirPrefix); }
+
+// Returns true if one full directory stops all of the bookie's writes.
+bool stops_on_any_disk(const model::BookieView& bookie);
+// True if the bookie would stop accepting writes if every directory for which `fills` returns true became full. As in
+// BookKeeper's LedgerDirsMonitor, all ledger directories or all index directories must be full, or just one directory
+// if stops_on_any_disk().
+bool stops_writes(const model::BookieView& bookie, const std::function<bool(std::string_view dir)>& fills);
+
+// Returns the total size of all topics, including replicas, or nullopt if the poll covers only some topics.
+std::optional<std::int64_t> cluster_topic_bytes(const model::Snapshot& snapshot, const results::Evaluation& evaluation);
+
+// Returns every directory whose usage is known, sorted like `bookies`. Assumes BookKeeper's default placement, which
+// spreads new ledgers evenly over the writable bookies and their directories, and that a bookie's disks have equal
+// sizes. `topic_bytes` is cluster_topic_bytes(), from which missing sizes are estimated.
+std::vector<results::Disk> list_bookie_disks(std::span<const model::BookieView> bookies, TimeMs now,
+                                             std::optional<std::int64_t> topic_bytes);
+
+// Returns the disk's usage after `freed` bytes of the cluster's topic data, counting all copies, are deleted and
+// compacted. Returns nullopt if the disk size is unknown.
+std::optional<double> usage_after_freeing(const results::Disk& disk, double freed);
+
+}  // namespace tidemark::detector

@@ -1,0 +1,54 @@
+#pragma once
+// Forecasts when each disk will be full, and assigns a severity. See "The disk forecast" in docs/detection.md.
+// Functions that take a mutable store need exclusive access to the store; the others are thread-safe.
+
+#include <functional>
+#include <optional>
+#include <vector>
+
+#include "detector/thresholds.h"
+#include "history/series/time_series_store.h"
+#include "model/results/evaluation.h"
+
+namespace tidemark::detector {
+
+// A disk that is forecast to fill later than this causes no finding. Such a distant date is also hidden if the growth
+// rate is unknown for much of the stored data.
+inline constexpr Duration kForecastHorizon = std::chrono::days{30};
+
+// Forecasts when each disk fills, and writes the results to `evaluation.disks` and `evaluation.growth.caveat`. The rest
+// of `evaluation.growth`, and `evaluation.measured_disks`, must be set. Saves the severities in `store`, so that they
+// do not flap between polls.
+void forecast_disks(const model::Snapshot& snapshot, const Thresholds& thresholds, history::TimeSeriesStore& store,
+                    results::Evaluation& evaluation);
+
+// Returns the earliest fill date among the disks whose last forecast was a warning or critical, or nullopt if none was.
+std::optional<TimeMs> earliest_warned_fill_ms(const history::TimeSeriesStore& store, const model::Snapshot& snapshot);
+
+// A hypothetical cleanup for forecast_after_cleanup(): the data that it frees and the growth that it stops.
+struct AssumedCleanup {
+  // Selects the cursors that are deleted or catch up.
+  std::function<bool(const model::CursorVerdict&)> is_removed = {};
+  // The bytes freed immediately, with all copies. If empty, they are computed from the selected cursors' backlogs.
+  std::optional<std::int64_t> freed_bytes = {};
+  const results::GrowthSource* stopped_retention = nullptr;  // retained data assumed to stop growing, or null
+  bool stops_unexplained = false;                            // assume that growth not caused by topics stops
+  // If true, each disk keeps its scenario and severity, so that its dates before and after the cleanup are comparable.
+  bool keeps_scenario = false;
+};
+
+// Returns the disk forecasts as they would be after the given cleanup and a bookie compaction.
+std::vector<results::DiskForecast> forecast_after_cleanup(const results::Evaluation& evaluation,
+                                                          const AssumedCleanup& assumed_cleanup);
+
+// Returns true if the disk is forecast to fill within kForecastHorizon.
+bool fills_within_horizon(const results::DiskForecast& disk, TimeMs now);
+
+// True if disk `a` needs attention before `b`. Compares the severity, then the fill date if it is within
+// kForecastHorizon, and then the free space.
+bool is_more_urgent(const results::DiskForecast& a, const results::DiskForecast& b, TimeMs now);
+
+// Returns the most urgent disk of the bookie, or of all bookies if `bookie` is empty. Returns nullptr if there is none.
+const results::DiskForecast* most_urgent_disk(const results::Evaluation& evaluation, std::string_view bookie = {});
+
+}  // namespace tidemark::detector

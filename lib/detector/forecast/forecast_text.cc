@@ -1,0 +1,150 @@
+#include "detector/forecast/forecast_text.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cmath>
+#include <cstdint>
+#include <vector>
+
+#include "base/rounded.h"
+#include "base/units.h"
+#include "detector/forecast/disks.h"
+#include "detector/forecast/forecast.h"
+#include "detector/forecast/rates.h"
+#include "detector/forecast/topic_projection.h"
+#include "detector/rules/constants.h"
+
+namespace tidemark::detector {
+namespace {
+
+using results::GrowthCause;
+using results::Permanence;
+
+// Returns the topics' growth without the recent backlogs that may still be consumed, in bytes per day with all copies.
+double lasting_bytes_per_day(const results::Growth& growth) {
+  double sum = 0;
+  for (const auto& source : growth.sources) sum += source.permanence == Permanence::kLasting ? source.bytes_per_day : 0;
+  return sum;
+}
+
+// Returns text such as "read-only in about 7 days". `disk.full_ms` must be set.
+std::string date_text(const model::Snapshot& snapshot, const results::DiskForecast& disk) {
+  const auto& bookie = *std::ranges::find(snapshot.bookies, disk.bookie, &model::BookieView::name);
+  const auto* effect = bookie.when_full.read_only.value_or(true) ? "read-only" : "shutdown";
+  if (!stops_writes(bookie, [&](std::string_view dir) { return dir == disk.dir; })) effect = "its limit is reached";
+  return fmt::format("{} {}", effect, time_left_text(Duration{disk.full_ms.value() - snapshot.at_ms}));
+}
+
+// Says what is missing to forecast a disk whose growth is unknown.
+std::string unknown_growth_text(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
+                                const results::DiskForecast& disk) {
+  constexpr const char* kNeedsHistory = "There is not enough history for a forecast.";
+  if (disk.lacks_trend()) return snapshot.is_scan ? "Scan the whole cluster for a forecast." : kNeedsHistory;
+
+  const std::int64_t bytes_per_day = rounded(lasting_bytes_per_day(evaluation.growth));
+  const bool lacks_size = !is_index_disk(disk) && disk.size_bytes <= 0;
+  if (!lacks_size || bytes_per_day <= 0) return kNeedsHistory;
+  return fmt::format("The topics grow by {} per day. A forecast needs the disk size (httpServerEnabled=true).",
+                     format_bytes(bytes_per_day));
+}
+
+bool knows_growth_of_all_topics(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
+  if (!snapshot.covers_all_topics() || evaluation.storage.may_omit_topics()) return false;
+  return evaluation.growth.unknown_bytes == 0 && partly_read_bytes(snapshot, evaluation) == 0;
+}
+
+std::string no_fill_date_text(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
+                              const results::DiskForecast& disk) {
+  if (!disk.is_known()) return unknown_growth_text(snapshot, evaluation, disk);
+
+  const bool omits_much_growth = !evaluation.growth.caveat.empty();
+  if (omits_much_growth) {
+    if (!knows_growth_of_all_topics(snapshot, evaluation)) return "There is no forecast.";
+    return fmt::format("At the current traffic, backlogs and retained data will not fill it within {:.0f} days.",
+                       in_days(kForecastHorizon));
+  }
+  const bool has_measured_growth = disk.unexplained_per_day || disk.trend_per_day;
+  if (has_measured_growth) return "At the current traffic, it is not forecast to fill.";
+  return "At the current traffic, topic data will not fill it. The growth of other data is not known yet.";
+}
+
+}  // namespace
+
+std::string time_left_text(Duration left) {
+  using namespace std::chrono;
+  if (left < minutes{1}) return "now";
+  if (left < hours{2}) return "in about " + counted(round<minutes>(left).count(), "minute");
+  if (left < days{2}) return "in about " + counted(round<hours>(left).count(), "hour");
+  if (left < days{5}) return fmt::format("in about {} days", std::round(2 * in_days(left)) / 2);
+  return "in about " + counted(round<days>(left).count(), "day");
+}
+
+std::string growth_rate_text(double per_day) {
+  const auto percent = per_day * kPercent;
+  if (percent > kPercent) return fmt::format("{:.0f}% per hour", percent / 24);
+  return fmt::format("{:.{}f}% per day", percent, percent < 1 ? 2 : 1);
+}
+
+std::string source_text(const results::GrowthSource& source) {
+  if (source.group.empty()) return "retained data in " + source.ns;
+  return fmt::format("the backlog of '{}' in {}", source.group, source.ns);
+}
+
+std::string condition_text(const results::Evaluation& evaluation, results::Scenario scenario) {
+  constexpr std::size_t kMaxNames = 2;
+  if (scenario == results::Scenario::kJobsReturn) return {};
+  const auto newest = scenario == results::Scenario::kAllBacklogsGrow ? Permanence::kSameDay : Permanence::kYoung;
+  const auto is_conditional = [&](const auto& one) {
+    return one.permanence != Permanence::kLasting && one.permanence <= newest;
+  };
+  std::vector<std::string> names;
+  std::size_t count = 0;
+  bool all_idle = true;
+  double fastest = 0;
+  for (const auto& source : evaluation.growth.sources) {
+    if (!is_conditional(source) || source.bytes_per_day < fastest / 20) continue;
+    fastest = std::max(fastest, source.bytes_per_day);
+    const auto name = "'" + source.group + "'";
+    if (std::ranges::count(names, name) == 0 && ++count <= kMaxNames) names.push_back(name);
+    all_idle = all_idle && source.cause == GrowthCause::kIdle;
+  }
+  if (count == 0) return "If the recent backlogs keep growing";
+  const auto subject = count > kMaxNames ? fmt::format("{} and {} more", fmt::join(names, ", "), count - kMaxNames)
+                                         : fmt::to_string(fmt::join(names, " and "));
+  return fmt::format("If {} {} not {}", subject, count == 1 ? "does" : "do", all_idle ? "return" : "catch up");
+}
+
+std::string outlook_text(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
+                         const results::DiskForecast& disk) {
+  if (!disk.full_ms) return no_fill_date_text(snapshot, evaluation, disk);
+  const auto time_left_until = [&](TimeMs at) { return time_left_text(Duration{at - snapshot.at_ms}); };
+  const bool condition_matters =
+      !disk.optimistic_full_ms || time_left_until(*disk.optimistic_full_ms) != time_left_until(*disk.full_ms);
+  std::string condition = condition_matters ? condition_text(evaluation, disk.scenario) : "";
+  if (condition.empty())
+    condition = disk.rises_fast ? "If it keeps rising as in the last hours" : "At the current traffic";
+  auto text = fmt::format("{}, {}.", condition, date_text(snapshot, disk));
+  if (disk.optimistic_full_ms && condition_matters)
+    text += fmt::format(" Otherwise, it still fills {}.", time_left_until(*disk.optimistic_full_ms));
+  if (disk.pessimistic_full_ms) {
+    text += fmt::format(" {}, it fills {}.", condition_text(evaluation, disk.pessimistic_scenario),
+                        time_left_until(*disk.pessimistic_full_ms));
+  }
+  return text;
+}
+
+std::string caveats_text(const results::Evaluation& evaluation, const results::DiskForecast& disk) {
+  std::string text;
+  if (!evaluation.growth.caveat.empty() && disk.is_known())
+    text +=
+        fmt::format(" {}, so a disk may {}.", evaluation.growth.caveat, disk.full_ms ? "fill sooner" : "still fill");
+  if (disk.size_estimated && disk.full_ms && !disk.unexplained_per_day)
+    text += " The disk size is unknown, so this assumes that the disk holds only topic data.";
+  if (disk.usage_age > Duration{0})
+    text += fmt::format(" The usage was last read {} ago.", format_duration(disk.usage_age));
+  return text;
+}
+
+}  // namespace tidemark::detector

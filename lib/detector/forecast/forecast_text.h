@@ -1,0 +1,31 @@
+#pragma once
+// Describes a forecast in the same words for every output. All functions are pure.
+
+#include <string>
+
+#include "model/results/evaluation.h"
+#include "model/snapshot.h"
+
+namespace tidemark::detector {
+
+// Formats the time left as, for example, "in about 3.5 days", "in about 30 hours" or "now".
+std::string time_left_text(Duration left);
+
+// Formats a rate as, for example, "2.5% per day" or "40% per hour". `per_day` is a fraction of the disk size.
+std::string growth_rate_text(double per_day);
+
+// Names a source of growth, as in "the backlog of 'crm-sync' in analytics/events" or "retained data in shop/events".
+std::string source_text(const results::GrowthSource& source);
+
+// Returns a clause such as "If 'weekly-report' does not return", or an empty string for Scenario::kJobsReturn.
+std::string condition_text(const results::Evaluation& evaluation, results::Scenario scenario);
+
+// Returns sentences that say when `disk` fills and under which assumption, or why it has no fill date.
+std::string outlook_text(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
+                         const results::DiskForecast& disk);
+
+// Returns warnings about the forecast's accuracy, such as an unknown disk size, or an empty string. Each sentence
+// starts with a space.
+std::string caveats_text(const results::Evaluation& evaluation, const results::DiskForecast& disk);
+
+}  // namespace tidemark::detector

@@ -1,0 +1,71 @@
+#include "detector/forecast/rates.h"
+
+#include <algorithm>
+
+namespace tidemark::detector {
+namespace {
+
+using Samples = std::span<const history::Point>;
+
+// Returns how much the series rose in the period of `length` that ends at `end`.
+double rise_before(Samples points, TimeMs end, Duration length) {
+  return value_at(points, end) - value_at(points, end - length.count());
+}
+
+// Returns the linearly interpolated value at time `at`. `next` is the index of the first point after `at`.
+double interpolate(Samples points, std::size_t next, TimeMs at) {
+  if (next == 0) return static_cast<double>(points.front().value);
+  const auto& last = points[next - 1];
+  const auto value = static_cast<double>(last.value);
+  if (next == points.size() || at == last.at) return value;
+  const auto share = static_cast<double>(at - last.at) / static_cast<double>(points[next].at - last.at);
+  return value + share * (static_cast<double>(points[next].value) - value);
+}
+
+}  // namespace
+
+double value_at(Samples points, TimeMs at) {
+  const auto next = std::ranges::upper_bound(points, at, {}, &history::Point::at);
+  return interpolate(points, static_cast<std::size_t>(next - points.begin()), at);
+}
+
+double Interpolator::at(TimeMs time) {
+  while (next_ < points_.size() && points_[next_].at <= time) ++next_;
+  while (next_ > 0 && points_[next_ - 1].at > time) --next_;
+  return interpolate(points_, next_, time);
+}
+
+std::optional<std::array<double, 3>> rates_by_third(Samples points, Duration length) {
+  const auto third = length / 3;
+  if (points.empty() || third.count() <= 0 || Duration{points.back().at - points.front().at} < length)
+    return std::nullopt;
+  const auto rate = [&](int thirds_ago) {
+    return rise_before(points, points.back().at - thirds_ago * third.count(), third) / in_days(third);
+  };
+  return std::array{rate(2), rate(1), rate(0)};
+}
+
+std::optional<double> median_rate(Samples points, Duration length) {
+  auto rates = rates_by_third(points, length);
+  if (!rates) return std::nullopt;
+  std::ranges::sort(*rates);
+  return (*rates)[1];
+}
+
+double growth_rate_above_noise(Samples points, Duration length) {
+  constexpr int kSamples = 12;
+  const auto rate = median_rate(points, length).value_or(0);
+  if (rate <= 0) return 0;
+  const auto start = points.back().at - length.count();
+  double first_mean = 0;
+  for (int i = 0; i < kSamples; ++i)
+    first_mean += value_at(points, start + length.count() / 3 * i / kSamples) / kSamples;
+  const auto lowest = std::ranges::min(last_points(points, length / 3), {}, &history::Point::value).value;
+  return std::clamp((static_cast<double>(lowest) - first_mean) / in_days(length / 3), 0.0, rate);
+}
+
+Samples last_points(Samples points, Duration length) {
+  return {std::ranges::lower_bound(points, points.back().at - length.count(), {}, &history::Point::at), points.end()};
+}
+
+}  // namespace tidemark::detector

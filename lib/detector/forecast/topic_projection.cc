@@ -1,0 +1,506 @@
+#include "detector/forecast/topic_projection.h"
+
+#include <algorithm>
+#include <cmath>
+#include <vector>
+
+#include "detector/cursor/cursor_context.h"
+#include "detector/forecast/publish_history.h"
+#include "detector/forecast/rates.h"
+#include "detector/forecast/traffic.h"
+#include "detector/rules/constants.h"
+#include "model/names.h"
+#include "model/policies.h"
+
+namespace tidemark::detector {
+namespace {
+
+using model::CursorVerdict;
+using results::BacklogProjection;
+using results::GrowthCause;
+using results::kUnlimited;
+using results::Permanence;
+
+// A job's schedule or a broker's limit counts as violated only when exceeded by this factor. Jobs start late, ledgers
+// are deleted whole, and brokers check their limits only periodically.
+constexpr double kTolerance = 1.1;
+
+// Returns the retention policy's time limit in days, or kUnlimited.
+double retention_days(const model::Retention& retention) {
+  return retention.minutes < 0 ? kUnlimited : static_cast<double>(retention.minutes) * 60 / kSecondsPerDay;
+}
+
+// Returns the retention policy's size limit in bytes, or kUnlimited.
+double retention_bytes(const model::Retention& retention) {
+  return retention.megabytes < 0 ? kUnlimited : static_cast<double>(retention.megabytes) * (1 << 20);
+}
+
+// Returns the bytes still stored `days` from now if ledgers are deleted `max_days` after they are closed.
+double unexpired_bytes(const results::Traffic& traffic, double max_days, double days) {
+  return max_days == kUnlimited
+             ? kUnlimited
+             : cumulative_published_bytes(traffic, days) - cumulative_closed_ledger_bytes(traffic, days - max_days);
+}
+
+bool is_not_advancing(const CursorVerdict& cursor) {
+  using enum model::State;
+  constexpr std::array kNotAdvancingStates{kAbandoned, kSuspect, kIdle, kAckHole, kUnackedBlocked, kStalled};
+  return std::ranges::count(kNotAdvancingStates, last_known_state(cursor)) > 0;
+}
+
+bool may_be_lagging(const CursorVerdict& cursor) {
+  return last_known_state(cursor) == model::State::kLagging || needs_more_history(cursor);
+}
+
+bool backlog_may_grow(const CursorVerdict& cursor) { return is_not_advancing(cursor) || may_be_lagging(cursor); }
+
+// Estimates when a stopped cursor's backlog began to build up, as the time of the cursor's last use. Returns nullopt if
+// that time is unknown, or if the cursor has been unused for more than twice the age of its backlog.
+std::optional<TimeMs> backlog_start(const CursorVerdict& cursor, TimeMs now) {
+  const auto used_ms = cursor.inactivity.used_ms.get();
+  if (!is_not_advancing(cursor) || !used_ms || now - *used_ms > 2 * cursor.backlog_age_ms.value_or(0))
+    return std::nullopt;
+  return used_ms;
+}
+
+// Returns how long a backlog has been growing.
+double days_of_backlog_growth(const CursorVerdict& cursor, const BacklogProjection& backlog, TimeMs now) {
+  const auto by_size = backlog.bytes / backlog.bytes_per_day;
+  // The oldest message's age tells how long the backlog has grown only if the cursor has stopped. A slow consumer began
+  // to fall behind before that message was published.
+  if (is_not_advancing(cursor) && cursor.backlog_age_ms > 0) return in_days(Duration{*cursor.backlog_age_ms});
+  if (!is_consumerless(last_known_state(cursor))) return by_size;
+  // `by_size` (backlog size / growth rate) overestimates the age after a burst, so cap it at the time since the
+  // cursor's last use. But traffic varies by less than this factor. A larger difference means that the backlog already
+  // existed when the last consumer left, and then no cap applies.
+  constexpr double kBusiestToQuietest = 5;
+  const auto by_use = in_days(Duration{now - cursor.inactivity.used_ms.value_or(now)});
+  return kBusiestToQuietest * by_use > by_size ? std::min(by_use, by_size) : by_size;
+}
+
+// Returns the longest recent inactivity after which a consumer returned, or 0.
+double longest_pause_days(const CursorContext& cursor) {
+  const auto& pauses = cursor.history.pauses.lengths();
+  return pauses.empty() ? 0 : in_days(std::ranges::max(pauses));
+}
+
+// Returns the days between the runs of a periodic consumer, or 0 if unknown. The history must show two pauses in
+// consumption, or one pause of about a week.
+double learned_period_days(const CursorContext& cursor, double week_days) {
+  const auto days = longest_pause_days(cursor);
+  return cursor.history.pauses.longest() || std::abs(days / week_days - 1) < kTolerance - 1 ? days : 0;
+}
+
+// True if the cursor was seen in use too often to belong to a job that runs only every `period_days`.
+bool was_used_more_often(const CursorContext& cursor, double period_days) {
+  const Duration watched{cursor.inactivity.used_ms.value_or(0) -
+                         cursor.history.coverage.first_position_check_ms.value_or(cursor.now)};
+  const bool is_known = cursor.history.pauses.longest() || in_days(watched) > kTolerance * period_days;
+  return is_known && 2 * longest_pause_days(cursor) < period_days;
+}
+
+// Returns the size of a backlog after `days` in which its consumer keeps its present speed.
+double backlog_bytes_after(const BacklogProjection& backlog, const results::Traffic& traffic, double days) {
+  const auto consumed = (traffic.bytes_per_day - backlog.bytes_per_day) * days;
+  return std::max(0.0, backlog.bytes + cumulative_published_bytes(traffic, days) -
+                           cumulative_published_bytes(traffic, 0) - consumed);
+}
+
+// Returns a periodic job's backlog size just before its last run within `days`, or at `days.until` if it does not run.
+double job_backlog_bytes(const BacklogProjection& job, const results::Traffic& traffic, DayRange days) {
+  const auto run = [&](double index) { return job.days_until_run + index * job.period_days; };
+  auto last = std::ceil((days.until - job.days_until_run) / job.period_days) - 1;
+  const auto end = last >= 0 && run(last) >= days.after ? run(last--) : days.until;
+  return last < 0 ? backlog_bytes_after(job, traffic, end)
+                  : cumulative_published_bytes(traffic, end) - cumulative_published_bytes(traffic, run(last));
+}
+
+// Returns the backlog's predicted size like backlog_bytes(), but as if no TTL or quota limited it.
+double uncapped_backlog_bytes(const BacklogProjection& backlog, const results::Traffic& traffic,
+                              results::Scenario scenario, DayRange days) {
+  using enum results::Scenario;
+  const auto after = [&](double growing_days) { return backlog_bytes_after(backlog, traffic, growing_days); };
+  const auto as_job = [&](double otherwise) {
+    return backlog.period_days > 0 ? job_backlog_bytes(backlog, traffic, days) : after(otherwise);
+  };
+  const bool is_lasting = backlog.permanence == Permanence::kLasting;
+  if (scenario == kNone) return is_lasting && backlog.period_days == 0 ? after(days.until) : backlog.bytes;
+  if (is_lasting) return as_job(days.until);
+  if (scenario == kAllBacklogsGrow) return after(days.until);
+  if (backlog.permanence == Permanence::kSameDay) return as_job(0);
+  if (scenario == kJobsReturn) return as_job(days.until);
+  return after(scenario == kYoungBacklogsLevelOff ? std::min(days.until, backlog.days_until_old) : days.until);
+}
+
+// Returns the topic's ledgers. Prefers those in `c.trim`, which also have the close times that Tidemark has observed.
+const model::Ledgers& ledgers_with_known_close_times(const EvaluatedTopic& c) {
+  return c.trim != nullptr ? *c.trim->ledgers : c.topic.ledgers;
+}
+
+bool may_be_between_job_runs(const CursorVerdict& cursor, double period_days, TimeMs now) {
+  const auto state = last_known_state(cursor);
+  const Duration idle{std::max<TimeMs>(0, now - cursor.inactivity.since_ms.value_or(now))};
+  return (state == model::State::kIdle || state == model::State::kSuspect) && in_days(idle) < kTolerance * period_days;
+}
+
+class TopicProjector {
+ public:
+  TopicProjector(const EvaluatedTopic& c, std::span<const CursorContext> cursors, const history::TimeSeriesStore& store,
+                 const results::TopicTotals& totals, const Thresholds& thresholds)
+      : c_(c), cursors_(cursors), store_(store), totals_(totals), thresholds_(thresholds) {}
+
+  std::optional<results::TopicProjection> project() const {
+    const auto retention = model::effective_retention(c_.snapshot, c_.topic).value;
+    const bool has_backlog = std::ranges::any_of(c_.verdicts, backlog_may_grow);
+    const bool needs_rate = has_backlog || (retention && retains_acknowledged_data(*retention));
+    if ((needs_rate && !traffic_) || is_offloading()) return std::nullopt;
+    if (!has_backlog && (!retention || most_bytes_have_unknown_cause())) return std::nullopt;
+    results::TopicProjection topic;
+    const auto stored = static_cast<double>(totals_.stored.total());
+    topic.copies = 1 + static_cast<double>(totals_.extra_copies_bytes) / std::max(1.0, stored);
+    if (traffic_) topic.traffic = *traffic_;
+    topic.has_own_retention = model::effective_retention(c_.snapshot, c_.topic).is_per_topic();
+    topic.offloaded_bytes = static_cast<double>(ledgers_.sums().offloaded_bytes);
+    if (retention) add_retention(*retention, stored + topic.offloaded_bytes, topic);
+    for (std::size_t i = 0; i < c_.verdicts.size(); ++i) {
+      const auto backlog = project_backlog(i);
+      if (backlog.bytes > 0 || backlog.bytes_per_day > 0) topic.backlogs.push_back(backlog);
+    }
+    add_past_traffic(topic);
+    topic.retained_bytes = retained_bytes(topic, 0);
+    return topic;
+  }
+
+ private:
+  // Returns the cumulative published bytes, with one point per ledger close time. Without close times, as on Pulsar
+  // 2.x, the start of the backlog serves as the first point.
+  std::vector<history::Point> published_over_time() const {
+    const bool is_loaded = c_.topic.loaded != model::Loaded::kNo;
+    // Find when the ledger sizes were read. Prefer the time of internalStats, because only that response includes the
+    // size of the open ledger.
+    const auto inspected_ms =
+        c_.topic.internal_stats_at_ms != 0 ? c_.topic.internal_stats_at_ms : c_.topic.internal_info_at_ms;
+    const auto read_ms = is_loaded ? inspected_ms : c_.snapshot.at_ms;
+    if (ledgers_.empty() || read_ms == 0) return {};
+    std::vector<history::Point> points;
+    const auto add = [&](TimeMs at, std::int64_t bytes) {
+      if (points.empty() || at > points.back().at) points.push_back({at, bytes});
+      points.back().value = std::max(points.back().value, bytes);
+    };
+    const auto start_ms = slowest_ != nullptr ? backlog_start(*slowest_, c_.snapshot.at_ms) : std::nullopt;
+    if (start_ms && !ledgers_.list().front().closed_ms && known_pinned_bytes(*slowest_) > 0)
+      add(*start_ms, ledgers_.sums().bytes - known_pinned_bytes(*slowest_));
+    const auto& list = ledgers_.list();
+    // Pulsar does not report when the first ledger was opened. Assume that it was open for as long as the second.
+    if (list.size() > 1 && list[0].closed_ms > 0 && list[1].closed_ms > list[0].closed_ms &&
+        list[1].closed_ms <= read_ms)
+      add(2 * *list[0].closed_ms - *list[1].closed_ms, 0);
+    std::int64_t bytes = 0;
+    for (const auto& ledger : list) {
+      bytes += ledger.bytes.value_or(0);
+      if (ledger.closed_ms > 0) add(std::min(*ledger.closed_ms, read_ms), bytes);
+    }
+    add(read_ms, bytes);
+    return points;
+  }
+
+  // Returns the recorded publish history if the ledgers cover less than eight days, and the history covers more time
+  // and more bytes. Otherwise returns no points.
+  std::vector<history::Point> publish_history_if_longer() const {
+    const auto first =
+        cumulative_published_.empty() ? history::Point{c_.snapshot.at_ms, 0} : cumulative_published_.front();
+    const auto last = cumulative_published_.empty() ? first : cumulative_published_.back();
+    if (Duration{last.at - first.at} >= 8 * daily_cycle_length(thresholds_)) return {};
+    auto points = publish_history(store_, c_.topic.name, std::min(last.at, c_.snapshot.at_ms));
+    const bool shows_more = !points.empty() && points.front().at < first.at &&
+                            points.back().value - points.front().value > last.value - first.value;
+    if (!shows_more) points.clear();
+    return points;
+  }
+
+  // Predicts the traffic from the publish history, else from the ledgers, else from the broker's current rate. A
+  // current rate of 0 counts as unknown, because a producer may still publish now and then.
+  std::optional<results::Traffic> estimate_traffic() const {
+    if (c_.topic.terminated) return results::Traffic{};
+    if (auto traffic = predict_traffic(publish_history_if_longer(), daily_cycle_length(thresholds_))) return traffic;
+    if (auto traffic = predict_traffic(cumulative_published_, daily_cycle_length(thresholds_))) return traffic;
+    const auto current = current_published_bytes_per_day(totals_, thresholds_);
+    if (current <= 0) return std::nullopt;
+    return results::Traffic{.bytes_per_day = current};
+  }
+
+  // Stores the past traffic in the projection if data expires by age, to predict how much expires on each day.
+  void add_past_traffic(results::TopicProjection& topic) const {
+    if (cumulative_published_.empty()) return;
+    const auto [read_ms, total] = cumulative_published_.back();
+    topic.traffic.age_days = std::max(0.0, in_days(Duration{c_.snapshot.at_ms - read_ms}));
+    const auto expires = [](const BacklogProjection& backlog) { return backlog.max_days != kUnlimited; };
+    if (topic.retention_days == kUnlimited && std::ranges::none_of(topic.backlogs, expires)) return;
+    topic.traffic.past.reserve(cumulative_published_.size());
+    for (const auto& [at, bytes] : cumulative_published_)
+      topic.traffic.past.push_back({in_days(Duration{at - read_ms}), static_cast<double>(bytes - total)});
+  }
+
+  // True if most of the topic is in tiered storage. This stands in for the offload policy, which
+  // Tidemark does not read.
+  bool is_offloading() const { return 2 * ledgers_.sums().offloaded_bytes > ledgers_.sums().bytes; }
+
+  bool most_bytes_have_unknown_cause() const {
+    return 2 * totals_.stored[results::StorageCause::kUnknown] > totals_.stored.total();
+  }
+
+  // True if data that is `age_days` old is within the time limit, allowing for late enforcement by the broker.
+  bool is_within_age_limit(double limit_days, double age_days) const {
+    return age_days <= kTolerance * limit_days + in_days(daily_cycle_length(thresholds_));
+  }
+
+  void add_retention(const model::Retention& retention, double size, results::TopicProjection& topic) const {
+    if (!retains_acknowledged_data(retention)) return;
+    const auto overdue = static_cast<double>(totals_.stored[results::StorageCause::kAwaitingTrim]);
+    // Decide whether the broker enforces retention. Even when it does, much data can briefly await deletion after a
+    // burst of messages expires. So retention also counts as enforced if the topic's size and age are within the
+    // limits.
+    const bool is_within_limits =
+        !cumulative_published_.empty() && size <= kTolerance * retention_bytes(retention) &&
+        is_within_age_limit(retention_days(retention),
+                            in_days(Duration{cumulative_published_.back().at - cumulative_published_.front().at}));
+    const bool is_enforced = is_within_limits || overdue <= std::max(published_bytes_per_day_, (kTolerance - 1) * size);
+    topic.retained_bytes = size;
+    topic.max_retained_bytes = is_enforced ? retention_bytes(retention) : kUnlimited;
+    topic.retention_days = is_enforced ? retention_days(retention) : kUnlimited;
+  }
+
+  // Returns the bytes that the cursor keeps stored. For a stopped cursor, this includes the acknowledged start of its
+  // current ledger, because brokers delete only whole ledgers.
+  double held_bytes(const CursorVerdict& cursor) const {
+    auto bytes = known_pinned_bytes(cursor);
+    if (cursor.mark_delete && is_not_advancing(cursor))
+      bytes = std::max(bytes, ledgers_.sums_from(cursor.mark_delete->ledger_id).bytes);
+    if ((!cursor.mark_delete || cursor.measured_ms) && &cursor == slowest_)
+      bytes = std::max(bytes, c_.topic.backlog_bytes.value_or(0));
+    return static_cast<double>(bytes);
+  }
+
+  // True if the cursor has moved since its position was read. One sign is that the topic's backlog size, which every
+  // poll reads, has fallen below the cursor's pinned bytes.
+  bool has_advanced(std::size_t index) const {
+    const auto& view = c_.topic.cursors[index];
+    const auto largest = static_cast<double>(c_.topic.backlog_bytes.value_or(INT64_MAX));
+    const bool has_shrunk = static_cast<double>(known_pinned_bytes(c_.verdicts[index])) > kTolerance * largest;
+    return view.position_outdated || (c_.topic.broker_stats_at_ms > view.position_at_ms && has_shrunk);
+  }
+
+  BacklogProjection project_backlog(std::size_t index) const {
+    const auto& cursor = c_.verdicts[index];
+    if (cursor.kind == model::CursorKind::kReader) return {};
+    BacklogProjection backlog{.cursor = index, .bytes = held_bytes(cursor)};
+    if (c_.topic.backlog_bytes && has_advanced(index))
+      backlog.bytes = std::min(backlog.bytes, static_cast<double>(*c_.topic.backlog_bytes));
+    if (!backlog_may_grow(cursor)) return backlog;
+    backlog.bytes_per_day =
+        published_bytes_per_day_ * (is_not_advancing(cursor) ? 1 : unread_share(c_.topic.cursors[index]));
+    if (backlog.bytes_per_day <= 0) return backlog;
+    set_ttl_and_quota_limits(cursor, backlog);
+    classify_permanence(cursor, backlog);
+    backlog.cause = classify_growth_cause(cursor, backlog);
+    return backlog;
+  }
+
+  // Returns the fraction of new messages that a slow consumer leaves unread. Takes the higher of two estimates:
+  // from the dispatch rate, which is current but noisy, and from the message counters, which average the time
+  // since the topic load.
+  double unread_share(const model::CursorView& cursor) const {
+    const auto messages_in = static_cast<double>(c_.topic.messages_in.value_or(0));
+    if (messages_in <= 0 || published_bytes_per_day_ <= 0) return 0;
+    const auto bytes_per_message = static_cast<double>(c_.topic.bytes_in.value_or(0)) / messages_in;
+    const auto by_rate = 1 - cursor.load.rate_out * kSecondsPerDay * bytes_per_message / published_bytes_per_day_;
+    const bool is_catching_up = cursor.load.rate_out > 2 * c_.topic.rate_in;
+    const auto by_counters =
+        cursor.messages_out && !is_catching_up ? 1 - static_cast<double>(*cursor.messages_out) / messages_in : 0;
+    return std::clamp(std::max(by_rate, by_counters), 0.0, 1.0);
+  }
+
+  // Sets the size and age at which a TTL or backlog quota stops the backlog's growth. Ignores a limit that the backlog
+  // already clearly exceeds, because the broker is not enforcing it.
+  void set_ttl_and_quota_limits(const CursorVerdict& cursor, BacklogProjection& backlog) const {
+    const auto age_days = in_days(Duration{cursor.backlog_age_ms.value_or(0)});
+    const auto by_age = [&](std::optional<std::int64_t> seconds) {
+      const auto days = static_cast<double>(seconds.value_or(0)) / kSecondsPerDay;
+      return days > 0 && is_within_age_limit(days, age_days) ? days : kUnlimited;
+    };
+    const auto quota = model::effective_quota(c_.snapshot, c_.topic).limits;
+    const auto quota_bytes = static_cast<double>(quota.bytes.value_or(0));
+    const bool holds_producers = !quota.evicts_by_size && c_.topic.rate_in == 0;
+    const bool is_enforced =
+        quota_bytes > 0 && (backlog.bytes <= kTolerance * quota_bytes + published_bytes_per_day_ || holds_producers);
+    if (is_enforced) backlog.max_bytes = std::max(backlog.bytes, quota_bytes);
+    backlog.max_days =
+        std::min(by_age(model::effective_ttl_seconds(c_.snapshot, c_.topic).value), by_age(quota.seconds));
+  }
+
+  // Decides whether the backlog is likely to keep growing, or may be consumed by a daily or weekly job. Sets
+  // `backlog.permanence` and, for a possible job, its period and next run.
+  void classify_permanence(const CursorVerdict& cursor, BacklogProjection& backlog) const {
+    const auto now = c_.snapshot.at_ms;
+    const auto& context = cursors_[backlog.cursor];
+    const auto day = in_days(daily_cycle_length(thresholds_));
+    const auto pause_days = learned_period_days(context, 7 * day);
+    const auto idle_days = in_days(Duration{now - cursor.inactivity.since_ms.value_or(now)});
+    const auto state = last_known_state(cursor);
+    const bool may_return = state == model::State::kIdle || state == model::State::kSuspect;
+    if (may_be_between_job_runs(cursor, pause_days, now)) {
+      backlog.period_days = pause_days;
+      backlog.days_until_run = std::max(0.0, pause_days - idle_days);
+      // A job that is hours late may or may not return, so treat its backlog like one without a known schedule.
+      if (idle_days > pause_days + (kTolerance - 1) * day) backlog.permanence = Permanence::kYoung;
+      return;
+    }
+    const auto age_days = days_of_backlog_growth(cursor, backlog, now);
+    backlog.days_until_old = std::max(0.0, in_days(context.abandoned_after) - age_days);
+    if (backlog.days_until_old == 0 || state == model::State::kAbandoned) return;
+    const bool is_same_day = age_days < kTolerance * day;
+    backlog.permanence = is_same_day ? Permanence::kSameDay : Permanence::kYoung;
+    if (!may_return) return;
+    const auto period_days = is_same_day ? day : 7 * day;
+    if (age_days >= period_days + (kTolerance - 1) * day) return;  // A weekly job would have run by now.
+    // Do not assume a periodic job if the TTL or quota would be reached between every two runs.
+    if (backlog.max_days <= period_days || backlog.max_bytes < period_days * published_bytes_per_day_) return;
+    if (!is_same_day && was_used_more_often(context, period_days)) return;
+    backlog.period_days = period_days;
+    backlog.days_until_run = std::max(0.0, period_days - age_days);
+  }
+
+  static GrowthCause classify_growth_cause(const CursorVerdict& cursor, const BacklogProjection& backlog) {
+    if (cursor.kind == model::CursorKind::kReplicator) return GrowthCause::kReplication;
+    if (is_not_advancing(cursor) && backlog.permanence == Permanence::kLasting && backlog.period_days == 0)
+      return GrowthCause::kPinned;
+    return is_consumerless(last_known_state(cursor)) ? GrowthCause::kIdle : GrowthCause::kLagging;
+  }
+
+  const EvaluatedTopic& c_;
+  const std::span<const CursorContext> cursors_;
+  const history::TimeSeriesStore& store_;
+  const results::TopicTotals& totals_;
+  const Thresholds& thresholds_;
+  const model::Ledgers& ledgers_ = ledgers_with_known_close_times(c_);
+  const CursorVerdict* const slowest_ = slowest_cursor(c_.verdicts);
+  const std::vector<history::Point> cumulative_published_ = published_over_time();
+  const std::optional<results::Traffic> traffic_ = estimate_traffic();
+  const double published_bytes_per_day_ = traffic_ ? traffic_->bytes_per_day : 0;  // excludes replicas
+};
+
+}  // namespace
+
+double current_published_bytes_per_day(const results::TopicTotals& totals, const Thresholds& thresholds) {
+  return std::min(totals.published_bytes_per_second * kSecondsPerDay,
+                  static_cast<double>(totals.stored.total()) / in_days(daily_cycle_length(thresholds)));
+}
+
+bool is_within_schedule(const results::Topic& topic, const CursorVerdict& cursor, TimeMs now) {
+  const auto is_its_schedule = [&](const BacklogProjection& backlog) {
+    return topic.cursors[backlog.cursor].cursor == cursor.cursor && backlog.permanence == Permanence::kLasting &&
+           backlog.period_days > 0;
+  };
+  if (topic.projection && std::ranges::any_of(topic.projection->backlogs, is_its_schedule)) return true;
+  // The projection knows a job's schedule only if its backlog is growing. Otherwise assume that the time between two
+  // runs equals the cursor's longest pause.
+  return may_be_between_job_runs(cursor, in_days(Duration{cursor.longest_pause_ms.value_or(0)}), now);
+}
+
+bool needs_own_projection(const EvaluatedTopic& c, const results::TopicTotals& totals, const Thresholds& thresholds) {
+  if (totals.stored.total() == 0) return false;
+  if (std::ranges::any_of(c.verdicts, backlog_may_grow)) return true;
+  if (has_only_broker_stats(c.snapshot, c.topic)) {
+    const bool is_recent = Duration{c.snapshot.at_ms - c.topic.internal_stats_at_ms} < daily_cycle_length(thresholds);
+    if (!is_recent || totals.stored[results::StorageCause::kRetention] == 0) return false;
+  }
+  const auto is_dated = [](const model::Ledger& ledger) { return ledger.closed_ms > 0; };
+  return totals.stored[results::StorageCause::kUnknown] > 0 ||
+         std::ranges::any_of(ledgers_with_known_close_times(c).list(), is_dated);
+}
+
+std::optional<results::TopicProjection> project_topic(const EvaluatedTopic& c, std::span<const CursorContext> cursors,
+                                                      const history::TimeSeriesStore& store,
+                                                      const results::TopicTotals& totals,
+                                                      const Thresholds& thresholds) {
+  return TopicProjector(c, cursors, store, totals, thresholds).project();
+}
+
+bool has_known_retention(const model::Snapshot& snapshot, std::string_view topic) {
+  model::TopicView view;
+  view.name = topic;
+  view.ns = model::namespace_of(topic);
+  return model::effective_retention(snapshot, view).value.has_value();
+}
+
+double partly_read_bytes(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
+  const auto lacks_position = [](const CursorVerdict& cursor) { return is_notable(cursor) && !cursor.mark_delete; };
+  double bytes = 0;
+  const auto may_be_partly_read = [](const results::TopicFlags& flags) {
+    return flags.notable || flags.has_projection;
+  };
+  evaluation.for_each_topic_where(may_be_partly_read, [&](const results::Topic& topic) {
+    const results::TopicTotals& totals = topic.totals.topics;
+    const bool is_unread = totals.evaluated == 0 && std::ranges::any_of(topic.cursors, lacks_position);
+    const bool lacks_retention = topic.projection && !has_known_retention(snapshot, topic.name);
+    if (is_unread || lacks_retention) bytes += static_cast<double>(totals.disk_bytes());
+  });
+  return bytes;
+}
+
+results::TopicProjection project_namespace(const RemainingTopics& topics, const model::Retention& retention) {
+  // The retention size limit applies per topic, but only the topics' total size is known. Assume that the busiest
+  // topics are ten times the mean size, so growth ends when the mean size reaches a tenth of the limit.
+  constexpr double kBusiestToMean = 10;
+  const auto max_bytes = retention_bytes(retention) * topics.count / kBusiestToMean;
+  const auto days = retention_days(retention);
+  const auto by_time = days == kUnlimited ? kUnlimited : topics.bytes * days / std::max(topics.stored_days, 1e-9);
+  results::TopicProjection topic;
+  topic.traffic.bytes_per_day = topics.bytes_per_day;
+  topic.retained_bytes = topics.bytes;
+  topic.max_retained_bytes = std::max(topics.bytes, std::min(max_bytes, by_time));
+  return topic;
+}
+
+double backlog_bytes(const BacklogProjection& backlog, const results::Traffic& traffic, results::Scenario scenario,
+                     DayRange days) {
+  if (backlog.bytes_per_day <= 0) return backlog.bytes;
+  const auto bytes = std::min(uncapped_backlog_bytes(backlog, traffic, scenario, days), backlog.max_bytes);
+  if (backlog.max_days == kUnlimited) return bytes;
+  const auto overdue = std::max(0.0, backlog.bytes - unexpired_bytes(traffic, backlog.max_days, 0));
+  return std::min(bytes, unexpired_bytes(traffic, backlog.max_days, days.until) + overdue);
+}
+
+bool differs_from_previous_scenario(const BacklogProjection& backlog, results::Scenario scenario) {
+  using enum results::Scenario;
+  switch (backlog.permanence) {
+    case Permanence::kLasting:
+      return scenario == kJobsReturn && backlog.period_days > 0;
+    case Permanence::kYoung:
+      return scenario != kAllBacklogsGrow;
+    case Permanence::kSameDay:
+      return scenario == kJobsReturn || scenario == kAllBacklogsGrow;
+  }
+  return true;
+}
+
+double retained_bytes(const results::TopicProjection& topic, double days) {
+  if (topic.max_retained_bytes == 0) return 0;
+  const auto& traffic = topic.traffic;
+  return std::min(
+      {topic.retained_bytes + cumulative_published_bytes(traffic, days) - cumulative_published_bytes(traffic, 0),
+       topic.max_retained_bytes, unexpired_bytes(traffic, topic.retention_days, days)});
+}
+
+double disk_bytes(const results::TopicProjection& topic, results::Scenario scenario, DayRange days) {
+  return disk_bytes(topic, scenario, days, retained_bytes(topic, days.until));
+}
+
+double disk_bytes(const results::TopicProjection& topic, results::Scenario scenario, DayRange days, double retained) {
+  auto bytes = retained;
+  for (const auto& backlog : topic.backlogs)
+    bytes = std::max(bytes, backlog_bytes(backlog, topic.traffic, scenario, days));
+  return topic.copies * std::max(0.0, bytes - topic.offloaded_bytes);
+}
+
+}  // namespace tidemark::detector

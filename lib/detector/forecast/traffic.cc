@@ -1,0 +1,266 @@
+#include "detector/forecast/traffic.h"
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <cmath>
+#include <numeric>
+#include <ranges>
+#include <utility>
+#include <vector>
+
+#include "detector/forecast/rates.h"
+
+namespace tidemark::detector {
+namespace {
+
+// The bytes published per two-hour slot, newest first. In this file, `age` is a slot index and `length` a slot count.
+using Slots = std::vector<double>;
+constexpr std::size_t kSlotsPerDay = 12;
+constexpr std::size_t kSlotsPerWeek = 7 * kSlotsPerDay;
+constexpr std::size_t kLullSlots = 3 * kSlotsPerDay;  // a "lull" is three quiet days, which is longer than a weekend
+
+// Converts cumulative published bytes into the bytes per time slot, newest first, for up to four weeks.
+Slots split_into_time_slots(std::span<const history::Point> published, Duration slot) {
+  auto [end_ms, last_bytes] = published.back();
+  Slots slots(std::min(4 * kSlotsPerWeek, static_cast<std::size_t>(Duration{end_ms - published.front().at} / slot)));
+  auto later = static_cast<double>(last_bytes);
+  Interpolator total(published);
+  for (auto& bytes : slots) {
+    end_ms -= slot.count();
+    const auto earlier = total.at(end_ms);
+    bytes = std::exchange(later, earlier) - earlier;
+  }
+  return slots;
+}
+
+// Returns the bytes published in up to `length` time slots, going back in time from index `age` (0 is the newest).
+double sum_of_slots(std::span<const double> slots, std::size_t age, std::size_t length) {
+  const auto part = slots.subspan(age, std::min(length, slots.size() - age));
+  return std::reduce(part.begin(), part.end());
+}
+
+double mean_slot_bytes_of_last_week(const Slots& slots) {
+  return sum_of_slots(slots, 0, kSlotsPerWeek) / static_cast<double>(std::min(slots.size(), kSlotsPerWeek));
+}
+
+// True if the points of the last day are at most half a day apart. Interpolating across a longer gap would make a
+// single batch look like steady traffic.
+bool last_day_has_no_long_gap(std::span<const history::Point> published, Duration day) {
+  const auto points = published.last(std::min(published.size(), last_points(published, day).size() + 1));
+  const TimeMs start_ms = published.back().at - day.count();
+  const auto is_gap = [&](const auto& a, const auto& b) { return Duration{b.at - std::max(a.at, start_ms)} > day / 2; };
+  return std::ranges::adjacent_find(points, is_gap) == points.end();
+}
+
+// True if every four-hour part of the last day had over twice the traffic of the same time a week ago. Requiring a
+// whole day excludes one-time bursts. A shorter history is compared with its first three days instead, at least one of
+// which is a working day.
+bool traffic_has_surged(const Slots& slots) {
+  constexpr std::size_t kPart = 2;  // By default, a broker closes a ledger after at most four hours.
+  const auto earlier_days = slots.size() / kSlotsPerDay - 1;
+  if (earlier_days < 3) return false;
+  // To count as a surge, every four-hour period must also reach a fifth of the day's mean rate. Otherwise one burst
+  // followed by a trickle would qualify on a quiet topic.
+  const auto trickle = sum_of_slots(slots, 0, kSlotsPerDay) * kPart / kSlotsPerDay / 5;
+  const auto exceeds = [&](std::size_t days_ago) {
+    for (std::size_t age = 0; age < kSlotsPerDay; age += kPart) {
+      if (sum_of_slots(slots, age, kPart) <=
+          std::max(trickle, 2 * sum_of_slots(slots, age + days_ago * kSlotsPerDay, kPart)))
+        return false;
+    }
+    return true;
+  };
+  if (earlier_days >= 7) return exceeds(7);
+  return exceeds(earlier_days) && exceeds(earlier_days - 1) && exceeds(earlier_days - 2);
+}
+
+// True if the last three days had almost no traffic, unless the topic has resumed after such a pause before.
+bool traffic_has_stopped(const Slots& slots) {
+  const auto trickle = mean_slot_bytes_of_last_week(slots) * kLullSlots / 10;
+  const auto is_lull = [&](std::size_t age) { return sum_of_slots(slots, age, kLullSlots) < trickle; };
+  if (!is_lull(0)) return false;
+  int changes = 0;  // switches between lull and traffic; three or more mean that an earlier pause ended
+  for (std::size_t age = 1; age < slots.size(); ++age) changes += is_lull(age) != is_lull(age - 1) ? 1 : 0;
+  return changes < 3;
+}
+
+// Removes a one-time burst, so that the forecast does not repeat it. Reduces the busiest `length` slots of the last
+// week if they have over twice the bytes of any equally long period in the last two weeks. A weekly batch is kept,
+// because it also appears in the week before.
+void remove_burst(Slots& all, std::size_t length) {
+  const auto slots = std::span(all).first(std::min(all.size(), 2 * kSlotsPerWeek));
+  if (slots.size() < 2 * length) return;
+  std::array<double, 2 * kSlotsPerWeek + 1> newer_bytes{};  // prefix sums: element i is the sum of the newest i slots
+  std::partial_sum(slots.begin(), slots.end(), newer_bytes.begin() + 1);
+  const auto bytes_at = [&](std::size_t age) {
+    return newer_bytes[std::min(age + length, slots.size())] - newer_bytes[age];
+  };
+  std::size_t busiest = 0;
+  auto most = bytes_at(0);
+  for (std::size_t age = 1; age < kSlotsPerWeek && age + length <= slots.size(); ++age) {
+    const auto bytes = bytes_at(age);
+    if (bytes <= most) continue;
+    most = bytes;
+    busiest = age;
+  }
+  const auto other_bytes = newer_bytes[slots.size()] - most;
+  auto other = other_bytes * static_cast<double>(length) / static_cast<double>(slots.size() - length);
+  if (most <= 2 * other) return;
+  double highest = 0;
+  for (std::size_t age = 0; age < slots.size(); ++age) {
+    const bool is_earlier = age >= busiest + length;
+    if (is_earlier || age < busiest) highest = std::max(highest, slots[age]);
+    if (is_earlier || age + length <= busiest) other = std::max(other, bytes_at(age));
+  }
+  if (most <= 2 * other) return;
+  // The burst is cut down to `highest`, the busiest time slot outside the burst. Allow twice as much if the other slots
+  // cover under three days, which may be just a quiet weekend.
+  if (slots.size() - length < kLullSlots) highest *= 2;
+  for (auto& bytes : slots.subspan(busiest, length)) bytes = std::min(bytes, highest);
+  const auto left = sum_of_slots(slots, busiest, length);
+  if (left <= 2 * other) return;
+  for (auto& bytes : slots.subspan(busiest, length)) bytes *= 2 * other / left;
+}
+
+// Returns the number of time slots after which the traffic repeats. This is a week, unless the last two weeks differ
+// greatly and a cycle of four to six days fits far better.
+std::size_t detect_cycle_length(const Slots& slots) {
+  if (slots.size() < 2 * kSlotsPerWeek) return kSlotsPerWeek;
+  const auto misfit = [&](std::size_t period) {
+    double sum = 0;
+    for (std::size_t age = 0; age + period < 2 * kSlotsPerWeek; age += kSlotsPerDay)
+      sum += std::abs(sum_of_slots(slots, age, kSlotsPerDay) - sum_of_slots(slots, age + period, kSlotsPerDay));
+    return sum;
+  };
+  const auto weekly = misfit(kSlotsPerWeek);
+  if (2 * weekly < sum_of_slots(slots, 0, kSlotsPerWeek)) return kSlotsPerWeek;
+  // Test for traffic cycles of four to six days. Traffic that repeats every two or three days also matches one of
+  // these.
+  const auto best = std::ranges::min({4 * kSlotsPerDay, 5 * kSlotsPerDay, 6 * kSlotsPerDay}, {}, misfit);
+  return 3 * misfit(best) < weekly ? best : kSlotsPerWeek;
+}
+
+// Fills in the missing time slots of a history that covers at least a day but less than a week. Each gets the mean
+// traffic at the same time of day, preferably from weekends for a weekend slot and from working days otherwise (UTC).
+void complete_week(Slots& slots, TimeMs end_ms, Duration slot) {
+  const auto is_weekend = [&](std::size_t age) {
+    using namespace std::chrono;
+    const sys_time<Duration> middle{Duration{end_ms} - slot * static_cast<int>(age) - slot / 2};
+    return weekday{floor<days>(middle)}.iso_encoding() > 5;
+  };
+  const auto known = slots.size();
+  for (auto missing = known; missing < kSlotsPerWeek; ++missing) {
+    double sum = 0;
+    double weights = 0;
+    for (auto age = missing % kSlotsPerDay; age < known; age += kSlotsPerDay) {
+      const auto weight = is_weekend(age) == is_weekend(missing) ? 1 : 1e-3;
+      sum += weight * slots[age];
+      weights += weight;
+    }
+    slots.push_back(sum / weights);
+  }
+}
+
+// Adjusts for growing traffic: if each of the last seven days was busier than the same day a week earlier, scales last
+// week's time slots up to today's traffic level. Older slots are scaled more.
+void apply_weekly_growth(Slots& slots) {
+  if (slots.size() < 2 * kSlotsPerWeek) return;
+  double factor = 2;
+  for (std::size_t age = 0; age < kSlotsPerWeek; age += kSlotsPerDay)
+    factor = std::min(
+        factor, sum_of_slots(slots, age, kSlotsPerDay) / (1 + sum_of_slots(slots, age + kSlotsPerWeek, kSlotsPerDay)));
+  if (factor <= 1) return;
+  for (std::size_t age = 0; age < kSlotsPerWeek; ++age)
+    slots[age] *= std::lerp(1, factor, static_cast<double>(age) / kSlotsPerWeek);
+}
+
+// Returns one cycle of traffic, which the forecast assumes to repeat.
+Slots build_traffic_cycle(Slots slots, TimeMs end_ms, Duration slot, bool last_day_has_no_gap) {
+  const bool surged = traffic_has_surged(slots);
+  // If ledger close times are far apart, interpolation spreads a single batch over the day, and it looks like a lasting
+  // surge. In that case, require the surge on two consecutive days.
+  const bool is_new_level =
+      surged && (last_day_has_no_gap || traffic_has_surged(Slots(slots.begin() + kSlotsPerDay, slots.end())));
+  if (const auto period = detect_cycle_length(slots); period < kSlotsPerWeek) {
+    slots.resize(period);
+  } else if (is_new_level &&
+             sum_of_slots(slots, 0, kSlotsPerDay) > mean_slot_bytes_of_last_week(slots) * kSlotsPerDay) {
+    slots.resize(last_day_has_no_gap ? kSlotsPerDay : 2 * kSlotsPerDay);
+  } else if (!surged && traffic_has_stopped(slots)) {
+    slots.resize(kLullSlots);
+  } else {
+    if (!surged) {
+      remove_burst(slots, kSlotsPerDay);
+      remove_burst(slots, kLullSlots);
+      apply_weekly_growth(slots);
+    }
+    complete_week(slots, end_ms, slot);
+    slots.resize(kSlotsPerWeek);
+  }
+  return slots;
+}
+
+// Returns the bytes published in the first `days` of the repeating cycle. Beyond kMaxCycles, uses only the mean rate.
+double repeated_bytes(const results::Traffic& traffic, double days) {
+  constexpr double kMaxCycles = 5;
+  if (traffic.cycle.empty() || std::abs(days) >= kMaxCycles * traffic.cycle_days) return traffic.bytes_per_day * days;
+  const auto cycles = days / traffic.cycle_days;
+  const auto position = (cycles - std::floor(cycles)) * static_cast<double>(traffic.cycle.size() - 1);
+  const auto index = std::min(static_cast<std::size_t>(position), traffic.cycle.size() - 2);
+  const double ahead = traffic.cycle[index];
+  const double next = traffic.cycle[index + 1];
+  return traffic.bytes_per_day * days + ahead + (next - ahead) * (position - static_cast<double>(index));
+}
+
+}  // namespace
+
+std::optional<results::Traffic> predict_traffic(std::span<const history::Point> published, Duration day) {
+  if (published.size() < 2) return std::nullopt;
+  const auto slot = std::max(Duration{1}, day / static_cast<int>(kSlotsPerDay));
+  auto slots = split_into_time_slots(published, slot);
+  if (slots.size() < kSlotsPerDay) {
+    const Duration length{published.back().at - published.front().at};
+    const auto rates = published.size() > 2 && length >= day / 24 ? rates_by_third(published, length) : std::nullopt;
+    if (!rates) return std::nullopt;
+    return results::Traffic{.bytes_per_day =
+                                std::min(std::reduce(rates->begin(), rates->end()) / 3, 3 * std::ranges::min(*rates))};
+  }
+  slots = build_traffic_cycle(std::move(slots), published.back().at, slot, last_day_has_no_long_gap(published, day));
+  const auto count = static_cast<double>(slots.size());
+  const auto mean = sum_of_slots(slots, 0, slots.size()) / count;
+  results::Traffic traffic{.bytes_per_day = mean / in_days(slot), .cycle_days = count * in_days(slot)};
+  if (mean == 0) return traffic;
+  traffic.cycle.resize(slots.size() + 1);
+  double ahead = 0;
+  for (std::size_t i = 1; i < slots.size(); ++i) {
+    ahead += slots[slots.size() - i] - mean;
+    traffic.cycle[i] = static_cast<float>(ahead);
+  }
+  return traffic;
+}
+
+double cumulative_published_bytes(const results::Traffic& traffic, double days) {
+  const auto day = days + traffic.age_days;
+  const auto next =
+      day < 0 ? std::ranges::upper_bound(traffic.past, day, {}, &results::Traffic::Point::day) : traffic.past.end();
+  if (next == traffic.past.end()) return repeated_bytes(traffic, day);
+  if (next == traffic.past.begin())
+    return next->bytes + repeated_bytes(traffic, day) - repeated_bytes(traffic, next->day);
+  const auto& last = *(next - 1);
+  return std::lerp(last.bytes, next->bytes, (day - last.day) / (next->day - last.day));
+}
+
+double cumulative_closed_ledger_bytes(const results::Traffic& traffic, double days) {
+  const auto& past = traffic.past;
+  if (past.empty()) return cumulative_published_bytes(traffic, days);
+  // The longest time that a ledger is assumed to stay open. A longer gap between points means missing close times.
+  constexpr double kMaxLedgerDays = 0.25;
+  const auto next = std::ranges::upper_bound(past, days + traffic.age_days, {}, &results::Traffic::Point::day);
+  if (next != past.begin() && next != past.end())
+    return std::max((next - 1)->bytes, cumulative_published_bytes(traffic, days - kMaxLedgerDays));
+  const auto ledger_days = std::min(kMaxLedgerDays, -past.front().day / static_cast<double>(past.size()));
+  return cumulative_published_bytes(traffic, days - ledger_days / 2);
+}
+
+}  // namespace tidemark::detector

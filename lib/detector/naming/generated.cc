@@ -1,0 +1,66 @@
+#include "detector/naming/generated.h"
+
+#include "detector/naming/generated_parts.h"
+#include "detector/naming/name_glob.h"
+
+namespace tidemark::detector {
+namespace {
+
+// Matches a machine-generated part of a subscription name, trying the most specific formats first.
+Part match_generated_part(const NameScanner& scanner, bool after_part) {
+  for (const auto find : {match_spring_anonymous_id, match_uuid, match_timestamp, match_network_address,
+                          match_machine_name, match_allocated_id}) {
+    if (const auto part = find(scanner); part.length > 0) return part;
+  }
+  if (const auto part = match_pod_suffix(scanner, after_part); part.length > 0) return part;
+  for (const auto find : {match_random_hash, match_generated_number}) {
+    if (const auto part = find(scanner); part.length > 0) return part;
+  }
+  return {};
+}
+
+bool has_allocated_id(std::string_view name) {
+  for (std::size_t at = 0; at < name.size();) {
+    const NameScanner scanner(name, at);
+    if (match_allocated_id(scanner).length > 0) return true;
+    at += scanner.token().size() + 1;
+  }
+  return false;
+}
+
+}  // namespace
+
+Generated find_generated(std::string_view name) {
+  Generated found;
+  // A name with a 64-bit ID was built by a program, so treat its short numbers as generated too.
+  const bool all_numbers = has_allocated_id(name);
+  bool after_part = false;
+  std::size_t star_end = 0;  // the length of the group up to its last wildcard
+  for (std::size_t at = 0; at < name.size();) {
+    if (!is_token_char(name[at])) {
+      found.group += escape_as_glob(name.substr(at++, 1));
+      continue;
+    }
+    const NameScanner scanner(name, at);
+    auto part = match_generated_part(scanner, after_part);
+    if (part.length == 0 && all_numbers) part = match_any_number(scanner);
+    // Adjacent wildcards are merged, so "etl-*-*" becomes "etl-*".
+    const bool extends_star = after_part && part.prefix_length == 0 && found.group.size() - star_end <= 2;
+    after_part = part.length > 0;
+    if (!after_part) {
+      found.group += scanner.token();
+      at += scanner.token().size();
+      continue;
+    }
+    if (extends_star) found.group.resize(star_end - 1);
+    found.group.append(name.substr(at, part.prefix_length)).append("*");
+    star_end = found.group.size();
+    at += part.length;
+    found.any = true;
+    found.run_id = found.run_id || part.kind != PartKind::kInstance;
+    found.dated = found.dated || part.kind == PartKind::kDate;
+  }
+  return found;
+}
+
+}  // namespace tidemark::detector

@@ -1,0 +1,23 @@
+#pragma once
+// Finds machine-generated parts of a subscription name: pod hashes, addresses, UUIDs, dates, ordinals and run numbers.
+// Versions (v2, 1.4), years, regions (eu-west-1) and product numbers (iphone-15-sync) do not count as generated.
+
+#include <string>
+#include <string_view>
+
+namespace tidemark::detector {
+
+// What find_generated() learned about the machine-generated parts of a subscription name.
+struct Generated {
+  std::string group;  // a glob: the name with each run of generated parts replaced by '*'
+  bool any = false;   // the name contains a generated part
+  // True if the name contains a possible job run ID, such as a UUID, a hash or a long number.
+  bool run_id = false;
+  // True if the name contains a date, a time or a Kubernetes CronJob timestamp.
+  bool dated = false;
+};
+
+// Finds the machine-generated parts of a subscription name. Runs in time linear in the length of `name`.
+Generated find_generated(std::string_view name);
+
+}  // namespace tidemark::detector

@@ -1,0 +1,28 @@
+#pragma once
+// Glob patterns with which a user selects subscriptions. The name of a group of similar subscriptions, such as "web-*",
+// is a valid glob. All functions are thread-safe.
+
+#include <string>
+#include <string_view>
+
+namespace tidemark::detector {
+
+// Stands for a generated part of a name, such as a pod suffix or a UUID, whereas '*' matches any text.
+inline constexpr std::string_view kGeneratedPart = "{id}";
+
+// True if `glob` matches the whole subscription name. The syntax is that of fnmatch(3), except that a glob with
+// kGeneratedPart matches exactly the members of one group. `group` is the subscription's NameOrigin::group.
+bool glob_matches(const std::string& glob, std::string_view name, std::string_view group);
+
+// Returns a glob that matches only this name.
+std::string escape_as_glob(std::string_view name);
+
+// Returns a glob for this name, such as "[a]udit". `tidemark plan` does not take it for an exact name, so it never
+// waives the check for recent use.
+std::string inexact_glob_for(std::string_view name);
+
+// Converts a group name such as "web-*" to the glob "web-{id}". That glob matches only generated names, whereas "web-*"
+// would also match "web-admin".
+std::string group_name_to_glob(std::string_view group);
+
+}  // namespace tidemark::detector

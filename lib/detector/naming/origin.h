@@ -1,0 +1,40 @@
+#pragma once
+// Infers from a subscription's name what created it, such as a pod, a batch job or a developer. Names that differ only
+// in generated parts share a group, so that reports can show them on one line.
+
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/pattern.h"
+#include "base/result.h"
+#include "detector/thresholds.h"
+#include "model/states.h"
+
+namespace tidemark::detector {
+
+// What a subscription's name reveals: the kind of client that created it, and the pattern of similar names.
+struct NameOrigin {
+  model::Origin origin = model::Origin::kNamed;
+  std::string group;  // the name with generated parts replaced by '*', as a valid glob; see name_glob.h
+};
+
+// Classifies subscription names by the kind of client that created them, such as a pod or a batch job.
+class OriginPatterns {
+ public:
+  // Compiles the patterns that identify what created a subscription. Returns a kConfig error if one is invalid.
+  static Result<OriginPatterns> compile(const std::vector<OriginPattern>& configured);
+
+  // Infers what created a cursor from its decoded name. Configured patterns override the built-in rules. Matching is
+  // expensive, so avoid calling this for healthy cursors.
+  NameOrigin infer_origin(std::string_view cursor) const;
+
+ private:
+  std::vector<std::pair<Pattern, model::Origin>> patterns_;
+};
+
+// Returns advice on preventing new abandoned subscriptions. `origin` is the kind of client, guessed from the name.
+std::string_view prevention_advice_for(model::Origin origin);
+
+}  // namespace tidemark::detector

@@ -1,0 +1,41 @@
+#include "detector/naming/owner.h"
+
+#include <algorithm>
+
+#include "model/consumer_identity.h"
+
+namespace tidemark::detector {
+namespace {
+
+constexpr std::size_t kMaxOwnerLength = 200;  // longer `owner` properties are truncated
+
+bool matches_consumer(const NamePattern& pattern, const model::ConsumerIdentity* consumer) {
+  if (pattern.empty()) return true;
+  if (consumer == nullptr) return false;
+  if (pattern.matches(consumer->name)) return true;
+  const std::vector<std::string> fields = format_consumer_fields(*consumer);
+  return std::ranges::any_of(fields, [&](const std::string& field) { return pattern.matches(field); });
+}
+
+}  // namespace
+
+std::optional<std::string> OwnerMatcher::find_owner_in_properties(const Properties* subscription,
+                                                                  const Properties* ns) {
+  for (const auto* properties : {subscription, ns}) {
+    if (properties == nullptr) continue;
+    const auto owner = properties->find("owner");
+    if (owner != properties->end() && !owner->second.empty()) return owner->second.substr(0, kMaxOwnerLength);
+  }
+  return std::nullopt;
+}
+
+std::optional<std::string> OwnerMatcher::find_owner_by_pattern(std::string_view topic, std::string_view cursor,
+                                                               const model::ConsumerIdentity* consumer) const {
+  for (const config::Owner& rule : rules_) {
+    if (rule.selector.matches(topic, cursor) && matches_consumer(rule.consumer, consumer)) return rule.owner;
+  }
+  auto owner = consumer != nullptr ? owner_in_metadata(*consumer) : "";
+  return owner.empty() ? std::nullopt : std::optional(std::move(owner));
+}
+
+}  // namespace tidemark::detector

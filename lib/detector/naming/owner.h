@@ -1,0 +1,35 @@
+#pragma once
+// Finds the owner of a cursor or topic from subscription properties, namespace properties, configured patterns or the
+// metadata of the last consumer, in that order.
+
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "detector/thresholds.h"
+
+namespace tidemark::detector {
+
+using Properties = std::map<std::string, std::string>;
+
+class OwnerMatcher {
+ public:
+  OwnerMatcher() = default;
+  explicit OwnerMatcher(std::vector<config::Owner> rules) : rules_(std::move(rules)) {}
+
+  // Returns the first non-empty `owner` property. Either argument may be null.
+  static std::optional<std::string> find_owner_in_properties(const Properties* subscription, const Properties* ns);
+
+  // Returns the owner assigned by the first matching rule, or else the owner in the consumer's metadata. `cursor` is
+  // empty for the topic itself, and `consumer` may be null. Matching is expensive, so avoid it for healthy cursors.
+  std::optional<std::string> find_owner_by_pattern(std::string_view topic, std::string_view cursor,
+                                                   const model::ConsumerIdentity* consumer = nullptr) const;
+
+ private:
+  std::vector<config::Owner> rules_;
+};
+
+}  // namespace tidemark::detector

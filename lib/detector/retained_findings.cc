@@ -1,0 +1,59 @@
+#include "detector/retained_findings.h"
+
+#include <algorithm>
+#include <vector>
+
+#include "detector/rules/registry.h"
+#include "model/snapshot.h"
+
+namespace tidemark::detector {
+
+void add_retained_findings(const TopicContext& c, std::vector<model::Finding>& findings,
+                           model::Measurements& measurements) {
+  // Drop the previous findings of an unloaded topic. Its cursors can stay unreadable indefinitely, so the alerts would
+  // never resolve.
+  if (c.topic.loaded == model::Loaded::kNo) return;
+  const auto current = findings.size();
+  const auto retain = [&](const std::vector<history::LastFinding>& previous, const model::CursorView* cursor) {
+    for (const auto& last : previous) {
+      const auto* rule = find_rule(last.rule);
+      if (rule == nullptr || (cursor == nullptr && !rule->reads_internal_stats)) continue;
+      const auto is_same = [&](const model::Finding& other) {
+        return other.rule == last.rule && (cursor != nullptr ? other.cursor == cursor->name : !other.cursor);
+      };
+      if (std::ranges::any_of(std::span(findings).first(current), is_same)) continue;
+      RuleOutput out{*rule, findings, measurements};
+      auto& finding = cursor != nullptr ? out.add_cursor(c.topic, *cursor) : out.add_topic(c.topic);
+      finding.severity = last.severity;
+      if (last.since_ms != 0) finding.since_ms = last.since_ms;
+      finding.summary = "Reported by an earlier poll; no recent topic statistics are available to confirm it.";
+      finding.details.emplace_back("stale", true);
+    }
+  };
+  std::size_t unknown = 0;
+  for (std::size_t i = 0; i < c.verdicts.size(); ++i) {
+    if (c.verdicts[i].state != model::State::kUnknown) continue;
+    ++unknown;
+    retain(c.cursors[i].history.verdict.findings, &c.topic.cursors[i]);
+  }
+  if (unknown > 0 && unknown == c.verdicts.size()) retain(c.history.topic_level.last_findings, nullptr);
+}
+
+void store_findings(const model::TopicView& topic, std::span<const model::Finding> findings,
+                    const history::History::OpenTopic& unpacked) {
+  unpacked.topic.topic_level.last_findings.clear();
+  for (auto* history : unpacked.cursors) {
+    if (history != nullptr) history->verdict.findings.clear();
+  }
+  for (const auto& finding : findings) {
+    const history::LastFinding last{finding.rule, finding.severity, finding.since_ms.value_or(0)};
+    if (finding.affected_cursor().empty()) {
+      unpacked.topic.topic_level.last_findings.push_back(last);
+    } else if (const auto* cursor = model::find_cursor(topic, *finding.cursor)) {
+      auto* history = unpacked.cursors[static_cast<std::size_t>(cursor - topic.cursors.data())];
+      if (history != nullptr) history->verdict.findings.push_back(last);
+    }
+  }
+}
+
+}  // namespace tidemark::detector

@@ -1,0 +1,56 @@
+#include "detector/rules/bookie/bookie_status.h"
+
+#include "base/rounded.h"
+#include "detector/forecast/disk_history.h"
+#include "detector/rules/constants.h"
+#include "detector/rules/rule_state.h"
+
+namespace tidemark::detector {
+namespace {
+
+struct SavedBookieStatus : RuleState {
+  std::int64_t status = 0;
+  Timestamp since;
+  std::optional<std::int64_t> capacity_bytes;
+  std::optional<std::int64_t> usage_threshold_millionths;
+
+  auto fields() { return std::tie(status, since, capacity_bytes, usage_threshold_millionths); }
+};
+constexpr StateTable<SavedBookieStatus> kStatus{"bookie_status"};
+
+}  // namespace
+
+void observe_bookie_status(const model::Snapshot& snapshot, history::TimeSeriesStore& store) {
+  for (const auto& bookie : snapshot.bookies) {
+    if (!bookie.status) continue;
+    SavedBookieStatus saved;
+    saved.status = *bookie.status;
+    saved.since.ms = bookie.status_since_ms;
+    saved.capacity_bytes = bookie.capacity_bytes;
+    if (bookie.usage_threshold) saved.usage_threshold_millionths = rounded(*bookie.usage_threshold * kMillion);
+    kStatus.save(store, bookie.name, snapshot.at_ms, saved);
+  }
+}
+
+std::vector<model::BookieView> known_bookies(const history::TimeSeriesStore& store) {
+  std::vector<model::BookieView> known;
+  TimeMs newest = 1;
+  for (const auto name : kStatus.keys(store)) {
+    const auto state = kStatus.load(store, name);
+    if (state.updated_ms < newest) continue;
+    if (state.updated_ms > newest) known.clear();
+    newest = state.updated_ms;
+
+    model::BookieView& bookie = known.emplace_back();
+    bookie.name = name;
+    bookie.status = static_cast<int>(state.status);
+    bookie.status_since_ms = state.since.ms;
+    bookie.capacity_bytes = state.capacity_bytes;
+    if (state.usage_threshold_millionths)
+      bookie.usage_threshold = static_cast<double>(*state.usage_threshold_millionths) / kMillion;
+    restore_last_disk_usage(store, bookie);
+  }
+  return known;
+}
+
+}  // namespace tidemark::detector

@@ -1,0 +1,348 @@
+#include "detector/rules/bookie/garbage.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "base/rounded.h"
+#include "base/units.h"
+#include "detector/forecast/disks.h"
+#include "detector/rules/constants.h"
+
+namespace tidemark::detector {
+namespace {
+
+using results::DeletedBytes;
+
+constexpr double kDefaultSuspendCompactionUsage = 0.90;  // default of BookKeeper's diskUsageWarnThreshold
+constexpr Duration kTwoGcRuns{30LL * 60000};  // Pulsar runs bookie garbage collection every 15 minutes by default
+constexpr Duration kMinorCompactionWait{90LL * 60000};  // default minor compaction interval plus garbage collection
+// Maximum time to wait for bookie garbage collection before reporting unreclaimed space.
+constexpr Duration kMaxWait{2LL * 3600000};
+
+bool is_nearly_full(const model::BookieView& bookie) {
+  return bookie.status == kReadOnly || fullest_ledger_dir_usage(bookie).value_or(0) >= suspension_usage_ratio(bookie);
+}
+
+// Returns the used space of the ledger disks as of the bookie's last response.
+std::optional<double> last_known_used_bytes(const model::BookieView& bookie) {
+  if (!bookie.capacity_bytes || bookie.dir_usage_ratio.empty()) return std::nullopt;
+  double sum = 0;
+  for (const auto& [dir, ratio] : bookie.dir_usage_ratio) sum += ratio;
+  return sum / static_cast<double>(bookie.dir_usage_ratio.size()) * static_cast<double>(*bookie.capacity_bytes);
+}
+
+bool is_most_of_used_space(const model::BookieView& bookie, double bytes) {
+  const auto used = last_known_used_bytes(bookie);
+  return used && 2 * bytes >= *used;
+}
+
+// Returns the size that the closed entry logs have if all of them are full.
+double max_logs_bytes(const model::BookieView& bookie) {
+  return static_cast<double>(bookie.logs.count.value_or(0)) * static_cast<double>(entry_log_size_limit(bookie));
+}
+
+// Estimates the size of the closed entry logs from one sample. The used disk space is only an upper bound, because it
+// includes indexes, other files and the data written since the last garbage collection.
+std::optional<std::int64_t> estimate_logs_bytes(const model::BookieView& bookie, std::int64_t live_bytes) {
+  const auto& logs = bookie.logs;
+  if (!logs.count || !logs.written_bytes || !logs.reclaimed_bytes) return std::nullopt;
+  const auto used = last_known_used_bytes(bookie);
+  const auto max = max_logs_bytes(bookie);
+  // The written and reclaimed byte counters reset when the bookie restarts, so use them only if their difference covers
+  // the live data. The 10% margin allows for entry headers, which the counters omit.
+  const auto kept = static_cast<double>(*logs.written_bytes - *logs.reclaimed_bytes);
+  if (kept >= 0.9 * static_cast<double>(live_bytes)) {
+    const auto closed = static_cast<double>(*logs.count);
+    const auto open = static_cast<double>(std::max<std::size_t>(1, bookie.dir_usage_ratio.size()));
+    return rounded(std::min({kept * closed / (closed + open), max, used.value_or(max)}));
+  }
+  // Without usable counters, assume that every closed entry log has the maximum size, if that agrees with the used
+  // space. Do not assume so for a nearly full bookie, which closes its logs early.
+  if (!is_nearly_full(bookie) && is_most_of_used_space(bookie, max) && max <= *used) return rounded(max);
+  return std::nullopt;
+}
+
+// The suggested way to force a compaction. Unlike a direct request to the bookie, it checks the free space first. On
+// BookKeeper 4.17.2, a compaction that ran out of space damaged an entry log.
+std::string force_compaction_command(const model::Snapshot& snapshot) {
+  return snapshot.compact_command.value_or("tidemark-cleanup --url BROKER_URL --apply --compact");
+}
+
+struct GarbageState : RuleState {
+  // Lower bound for the size of the entry logs. When the live data shrinks, this size stays until the bookie reports
+  // reclaimed space or its disk usage drops.
+  std::int64_t stored_bytes = 0;
+  // The bookie's reclaimed-bytes counter at the last poll.
+  std::optional<std::int64_t> reclaimed_bytes;
+  std::optional<std::int64_t> usage;  // mean usage of the ledger directories, in millionths
+  // Number of ledger directories included in the mean disk usage.
+  std::int64_t dirs = 0;
+  // Time since which the entry logs have been at least half garbage without significant space being reclaimed.
+  Timestamp since;
+  std::optional<std::int64_t> reclaimed_at_start;
+  std::optional<std::int64_t> collections_at_start;
+  std::int64_t predates_monitoring = 0;  // 1 if most of the used space was already garbage in the first poll
+
+  auto fields() {
+    return std::tie(stored_bytes, reclaimed_bytes, usage, dirs, since, reclaimed_at_start, collections_at_start,
+                    predates_monitoring);
+  }
+};
+constexpr StateTable<GarbageState> kGarbage{"garbage"};
+
+void update_stored_bytes(const model::BookieView& bookie, GarbageState& state) {
+  auto stored = state.stored_bytes - counter_increase(state.reclaimed_bytes, *bookie.logs.reclaimed_bytes);
+  if (const auto mean = mean_usage(bookie)) {
+    const auto usage = rounded(*mean * kMillion);
+    // Some BookKeeper releases undercount reclaimed bytes, so a drop in disk usage also lowers the estimated entry log
+    // size.
+    if (state.dirs == std::ssize(bookie.dir_usage_ratio) && usage < state.usage) {
+      const auto ratio = static_cast<double>(usage) / static_cast<double>(*state.usage);
+      stored = std::min<std::int64_t>(stored, rounded(static_cast<double>(state.stored_bytes) * ratio));
+    }
+    state.usage = usage;
+    state.dirs = std::ssize(bookie.dir_usage_ratio);
+  }
+  state.stored_bytes = std::max(bookie.live_bytes.value_or(0), bookie.logs.total_bytes.value_or(stored));
+  state.reclaimed_bytes = bookie.logs.reclaimed_bytes;
+}
+
+std::optional<DeletedBytes> deleted_bytes(const model::BookieView& bookie, const GarbageState& state,
+                                          std::optional<std::int64_t> uncounted = 0) {
+  if (!bookie.live_bytes) return std::nullopt;
+  const auto live = *bookie.live_bytes;
+  if (bookie.logs.total_bytes) return DeletedBytes{std::max(live, *bookie.logs.total_bytes) - live, false};
+  // If the size of the newly written data (`uncounted`) is unknown, the estimate would mistake that data for deleted
+  // data. Only a drop in the live data then counts.
+  std::optional<std::int64_t> estimate;
+  if (uncounted) estimate = estimate_logs_bytes(bookie, live);
+  if (!estimate && state.stored_bytes <= live) return std::nullopt;
+  const std::int64_t estimated_logs_bytes = estimate.value_or(0) - uncounted.value_or(0);
+  return DeletedBytes{std::max({live, estimated_logs_bytes, state.stored_bytes}) - live, true};
+}
+
+// Tracks how long a bookie's entry logs have been at least half garbage. The timer restarts when the bookie restarts or
+// reclaims 10% of the garbage. Less does not count, because a bookie reclaims a little even with compaction suspended.
+void update_garbage_timer(const model::BookieView& bookie, TimeMs now, GarbageState& state) {
+  constexpr std::int64_t kDefaultMinBytes = 1LL << 30;
+  const auto min_bytes = bookie.capacity_bytes ? *bookie.capacity_bytes / 20 : kDefaultMinBytes;
+  const auto garbage = deleted_bytes(bookie, state).value_or(DeletedBytes{}).bytes;
+  const bool restarted = bookie.logs.collections < state.collections_at_start;
+  const bool progressed = 10 * counter_increase(state.reclaimed_at_start, *bookie.logs.reclaimed_bytes) >= garbage;
+  if (!bookie.live_bytes || garbage < *bookie.live_bytes || garbage < min_bytes) {
+    state.since = {};
+  } else if (state.since.ms == 0 || restarted || progressed) {
+    state.since = {now};
+    state.reclaimed_at_start = bookie.logs.reclaimed_bytes;
+    state.collections_at_start = bookie.logs.collections;
+    state.predates_monitoring =
+        state.updated_ms == 0 && is_most_of_used_space(bookie, static_cast<double>(garbage)) ? 1 : 0;
+  }
+}
+
+// Returns whether entry log compaction is suspended, or nullopt if the bookie does not report it.
+std::optional<bool> is_suspended(const model::BookieView& bookie) {
+  const auto& compaction = bookie.compaction;
+  if (const auto either = std::max(compaction.major_suspended, compaction.minor_suspended)) return either;
+  return compaction.forced_when_full == true ? std::optional(false) : std::nullopt;
+}
+
+// True if at least half of the bookie's entry logs is deleted data. `state` alone can mistake newly written data for
+// garbage, so `garbage.deleted`, which excludes that data, must confirm it.
+bool is_half_garbage(const Garbage& garbage, const GarbageState& state) {
+  const auto& bookie = garbage.bookie;
+  if (state.since.ms == 0 || !garbage.deleted || !bookie.logs.reclaimed_bytes) return false;
+  const auto new_bytes = deleted_bytes(bookie, state)->bytes - garbage.deleted->bytes;
+  return new_bytes <= 0 || garbage.deleted->bytes >= *bookie.live_bytes + new_bytes;
+}
+
+// Returns true if garbage collection has run twice per directory. Uses elapsed time if the bookie has no run counter.
+bool had_two_gc_runs(const Garbage& garbage, Duration elapsed) {
+  const auto dirs = std::max<std::int64_t>(1, std::ssize(garbage.bookie.dir_usage_ratio));
+  return garbage.collections ? *garbage.collections >= 2 * dirs : elapsed >= kTwoGcRuns;
+}
+
+// True if a nearly full bookie has, or probably has, suspended compaction, and has had time to reclaim the space but
+// did not.
+bool is_reclaim_stuck(const Garbage& garbage, const GarbageState& state, Duration elapsed) {
+  const auto suspended = is_suspended(garbage.bookie);
+  if (!is_nearly_full(garbage.bookie) || suspended == false) return false;
+  if (state.predates_monitoring != 0 || elapsed >= kMaxWait) return true;
+  return had_two_gc_runs(garbage, elapsed) && (suspended || elapsed >= kMinorCompactionWait);
+}
+
+constexpr std::string_view kCompactionSuspendedCause = "compaction_suspended";
+
+// Returns the cause, and a sentence about it, for entry logs that have been at least half garbage for `elapsed`.
+std::pair<std::string_view, std::string_view> explain_garbage(const Garbage& garbage, const GarbageState& state,
+                                                              Duration elapsed) {
+  if (is_suspended(garbage.bookie) == true) return {kCompactionSuspendedCause, "Compaction is suspended."};
+  if (garbage.stuck) return {kCompactionSuspendedCause, "The full disk has probably suspended compaction."};
+  if (state.predates_monitoring != 0 || had_two_gc_runs(garbage, elapsed))
+    return {"garbage", "The space is waiting for compaction."};
+  return {"reclaiming", "Garbage collection is in progress."};
+}
+
+void describe_half_garbage(Garbage& garbage, const GarbageState& state, TimeMs now) {
+  const auto& bookie = garbage.bookie;
+  // Time during which the bookie is unreachable does not count, because it may be reclaiming space.
+  const Duration elapsed{state.updated_ms - state.since.ms};
+  garbage.since_ms = now - elapsed.count();
+  if (bookie.logs.collections && state.collections_at_start)
+    garbage.collections = *bookie.logs.collections - *state.collections_at_start;
+  garbage.stuck = is_reclaim_stuck(garbage, state, elapsed);
+  const auto [cause, explanation] = explain_garbage(garbage, state, elapsed);
+  const auto [bytes, estimated] = *garbage.deleted;
+  garbage.cause = cause;
+  garbage.summary = fmt::format("Deleted data takes up {}{} of {} in entry logs. {}", estimated ? "about " : "",
+                                format_bytes(bytes), format_bytes(*bookie.live_bytes + bytes), explanation);
+}
+
+void describe_suspension(Garbage& garbage) {
+  garbage.cause = kCompactionSuspendedCause;
+  garbage.summary =
+      fmt::format("{} compaction is suspended.", garbage.bookie.compaction.major_suspended == true ? "Major" : "Minor");
+}
+
+void add_compaction_command(const model::Snapshot& snapshot, Garbage& garbage) {
+  if (!garbage.bookie.has_admin_api()) return;
+  garbage.command = force_compaction_command(snapshot);
+  if (is_nearly_full(garbage.bookie)) {
+    garbage.summary += " To free deleted data, run: " + *garbage.command;
+  } else if (garbage.cause == kCompactionSuspendedCause) {
+    // BookKeeper resumes compaction automatically only after the disk was full (apache/bookkeeper#4018).
+    garbage.command = resume_compaction_command(snapshot, garbage.bookie.name);
+    garbage.summary += " Resume it: " + *garbage.command;
+  }
+}
+
+Garbage garbage_of_stopped_collector(const model::BookieView& bookie, const results::BookieDisks& disks, TimeMs now) {
+  const results::StoppedCollector& collector = disks.stopped_collector.value();
+  Garbage garbage{.bookie = bookie,
+                  .disks = disks,
+                  .deleted = {},
+                  .stuck = true,
+                  .cause = "collector_stopped",
+                  .since_ms = collector.since_ms};
+  if (collector.deleted_bytes) garbage.deleted = {*collector.deleted_bytes, true};
+  garbage.summary = fmt::format(
+      "No garbage collection has finished for about {}. The disk is {:.0f}% full, and those of the other bookies "
+      "{:.0f}%. Restart the bookie.",
+      format_duration(Duration{now - collector.since_ms}), disks.mean_usage.value_or(0) * kPercent,
+      collector.peer_usage * kPercent);
+  return garbage;
+}
+
+}  // namespace
+
+double suspension_usage_ratio(const model::BookieView& bookie) {
+  return std::min(bookie.compaction.suspension_usage_ratio.value_or(kDefaultSuspendCompactionUsage),
+                  disk_usage_limit(bookie));
+}
+
+std::int64_t entry_log_size_limit(const model::BookieView& bookie) {
+  constexpr std::int64_t kDefaultLogBytes = 1LL << 30;
+  return bookie.compaction.max_log_bytes.value_or(kDefaultLogBytes);
+}
+
+void observe_garbage(const model::Snapshot& snapshot, history::TimeSeriesStore& store) {
+  for (const auto& bookie : snapshot.bookies) {
+    if (!bookie.reachable || !bookie.logs.reclaimed_bytes) continue;
+    auto state = kGarbage.load(store, bookie.name);
+    update_stored_bytes(bookie, state);
+    update_garbage_timer(bookie, snapshot.at_ms, state);
+    kGarbage.save(store, bookie.name, snapshot.at_ms, state);
+  }
+}
+
+std::optional<std::int64_t> uncounted_live_bytes(const model::Snapshot& snapshot,
+                                                 const results::Evaluation& evaluation) {
+  if (!snapshot.covers_all_topics() || (evaluation.storage.may_omit_topics() && evaluation.is_mostly_unknown()))
+    return std::nullopt;
+  auto bytes = evaluation.totals().topics.disk_bytes();
+  for (const auto& bookie : snapshot.bookies) bytes -= std::min(bytes, bookie.live_bytes.value_or(0));
+  return bytes / std::max<std::int64_t>(1, std::ssize(snapshot.bookies));
+}
+
+std::optional<DeletedBytes> measure_deleted_bytes(const model::BookieView& bookie,
+                                                  const history::TimeSeriesStore& store,
+                                                  std::optional<std::int64_t> uncounted) {
+  return deleted_bytes(bookie, kGarbage.load(store, bookie.name), uncounted);
+}
+
+std::string compaction_hint(const model::BookieView& bookie, const ClusterContext& c) {
+  const auto used = last_known_used_bytes(bookie);
+  const results::BookieDisks& disks = c.evaluation.measured_disks.of(bookie.name);
+  if (!used || !bookie.live_bytes || disks.fullest_ledger_usage < suspension_usage_ratio(bookie)) return {};
+  const std::optional<std::int64_t> uncounted = c.evaluation.measured_disks.uncounted_live_bytes;
+  const std::optional<DeletedBytes>& deleted = disks.deleted;
+  if (deleted && is_most_of_used_space(bookie, static_cast<double>(deleted->bytes)))
+    return " Most of the used space is deleted data that awaits compaction.";
+  // The estimate `deleted` omits data written before the bookie's last restart, so also compute the most that could be
+  // deleted data.
+  const auto max_deleted =
+      std::min(max_logs_bytes(bookie), *used) - static_cast<double>(*bookie.live_bytes + uncounted.value_or(0));
+  if (bookie.logs.total_bytes || !is_most_of_used_space(bookie, max_deleted)) return {};
+  return fmt::format(
+      " Live data was only {} at the last garbage collection. If the rest is deleted data, force a compaction: {}",
+      format_bytes(*bookie.live_bytes), force_compaction_command(c.snapshot));
+}
+
+std::string resume_compaction_command(const model::Snapshot& snapshot, std::string_view bookie) {
+  auto url = fmt::format("http://{}/api/v1/bookie/gc/resume_compaction", bookie);
+  // The bookie name is untrusted, and must not be able to close the shell quotes.
+  std::erase(url, '\'');
+  return snapshot.curl_command + R"( --fail -X PUT -d '{"resumeMajor":true,"resumeMinor":true}' ')" + url + "'";
+}
+
+std::vector<Garbage> find_garbage(const ClusterContext& c) {
+  std::vector<Garbage> found;
+  for (const auto& bookie : c.snapshot.bookies) {
+    const results::BookieDisks& disks = c.evaluation.measured_disks.of(bookie.name);
+    if (disks.stopped_collector) {
+      found.push_back(garbage_of_stopped_collector(bookie, disks, c.snapshot.at_ms));
+      continue;
+    }
+    const auto state = kGarbage.load(c.store, bookie.name);
+    Garbage garbage{bookie, disks, disks.deleted};
+    if (is_half_garbage(garbage, state)) {
+      describe_half_garbage(garbage, state, c.snapshot.at_ms);
+    } else if (is_suspended(bookie) == true) {
+      describe_suspension(garbage);
+    } else {
+      continue;
+    }
+    add_compaction_command(c.snapshot, garbage);
+    found.push_back(std::move(garbage));
+  }
+  return found;
+}
+
+void add_garbage_finding(const Garbage& garbage, RuleOutput& out) {
+  const auto& bookie = garbage.bookie;
+  auto& finding = out.add(bookie.name);
+  finding.cause = garbage.cause;
+  finding.summary = garbage.summary;
+  finding.since_ms = garbage.since_ms;
+  if (const auto usage = garbage.disks.fullest_ledger_usage) finding.usage_percent = *usage * kPercent;
+  finding.details = {{"cause", finding.cause},
+                     {"usage_percent", value_or_null(finding.usage_percent)},
+                     {"live_bytes", value_or_null(bookie.live_bytes)},
+                     {"command", value_or_null(garbage.command)},
+                     {"garbage_collections", value_or_null(garbage.collections)},
+                     {"major_compaction_suspended", value_or_null(bookie.compaction.major_suspended)},
+                     {"minor_compaction_suspended", value_or_null(bookie.compaction.minor_suspended)},
+                     {"isForceGCAllowWhenNoSpace", value_or_null(bookie.compaction.forced_when_full)}};
+  if (!garbage.deleted) return;
+  finding.bytes = garbage.deleted->bytes;
+  finding.details.emplace_back("stored_bytes", bookie.live_bytes.value_or(0) + garbage.deleted->bytes);
+  finding.details.emplace_back("garbage_bytes", garbage.deleted->bytes);
+  finding.details.emplace_back("estimated", garbage.deleted->estimated);
+}
+
+}  // namespace tidemark::detector

@@ -1,0 +1,231 @@
+// A ledger is orphaned when its reference is removed but its deletion fails. Confirming an orphan takes two scans,
+// because every ledger is briefly unreferenced while it is being created or deleted.
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <iterator>
+#include <limits>
+#include <map>
+#include <ranges>
+#include <string>
+#include <vector>
+
+#include "base/lookup.h"
+#include "base/units.h"
+#include "detector/rules/rule.h"
+
+namespace tidemark::detector::rules::orphan_ledgers {
+namespace {
+
+using model::LedgerUse;
+using model::Unreferenced;
+using model::UnreferencedLedger;
+
+// Minimum time between the two scans that confirm an orphaned ledger. It lets a deletion in progress finish.
+constexpr Duration kMinScanGap{3600000};
+constexpr std::size_t kMaxListed = 100;  // maximum number of ledger IDs in a finding
+// Orphaned schema ledgers below this total size are reported only as `info`. Even a healthy cluster leaves small
+// duplicate schema ledgers behind, and deleting them is not worth the risk.
+constexpr std::int64_t kHarmlessSchemaBytes = 100'000'000;
+
+bool is_proven_orphan(const UnreferencedLedger& unreferenced, TimeMs at_ms) {
+  return unreferenced.why != Unreferenced::kUnproven && model::is_at_least_a_day_old(unreferenced.ledger, at_ms);
+}
+
+using Orphans = std::vector<const UnreferencedLedger*>;
+
+// Returns the old ledgers that one scan shows to be unreferenced, sorted by ID.
+Orphans find_orphans_in_scan(const model::LedgerScanResult& scan) {
+  Orphans orphans;
+  for (const auto& unreferenced : scan.unreferenced) {
+    if (is_proven_orphan(unreferenced, scan.at_ms)) orphans.push_back(&unreferenced);
+  }
+  return orphans;
+}
+
+Orphans orphans_in_both_scans(const Orphans& now, const Orphans& before) {
+  const auto id_of = [](const auto* orphan) { return orphan->ledger.id; };
+  Orphans both;
+  std::ranges::set_intersection(now, before, std::back_inserter(both), {}, id_of, id_of);
+  return both;
+}
+
+struct OrphanTotals {
+  std::int64_t bytes = 0;
+  std::int64_t physical_bytes = 0;
+  std::int64_t ledgers_without_size = 0;
+  std::map<Unreferenced, std::int64_t> by_reason;
+  std::map<LedgerUse, std::int64_t> by_use;
+  std::int64_t oldest_ms = std::numeric_limits<std::int64_t>::max();
+
+  std::int64_t count_ledgers_with(LedgerUse use) const { return value_or_default(by_use, use); }
+  std::int64_t count_ledgers_with(Unreferenced why) const { return value_or_default(by_reason, why); }
+};
+
+OrphanTotals sum_orphan_sizes(const Orphans& orphans) {
+  OrphanTotals sums;
+  for (const auto* orphan : orphans) {
+    const auto& ledger = orphan->ledger;
+    sums.bytes += ledger.bytes.value_or(0);
+    sums.physical_bytes += ledger.bytes.value_or(0) * ledger.copies;
+    sums.ledgers_without_size += ledger.bytes ? 0 : 1;
+    ++sums.by_reason[orphan->why];
+    ++sums.by_use[ledger.use];
+    sums.oldest_ms = std::min(sums.oldest_ms, *ledger.created_ms);
+  }
+  return sums;
+}
+
+std::string format_ids(const Orphans& orphans) {
+  std::vector<std::int64_t> ids;
+  std::ranges::transform(orphans | std::views::take(kMaxListed), std::back_inserter(ids),
+                         [](const auto* orphan) { return orphan->ledger.id; });
+  return fmt::to_string(fmt::join(ids, ", "));
+}
+
+std::string summarize_orphans(std::size_t count, const OrphanTotals& sums) {
+  const auto open = sums.ledgers_without_size > 0
+                        ? fmt::format(" The size of {} is unknown.", counted(sums.ledgers_without_size, "ledger"))
+                        : "";
+  return fmt::format("Found {} using {} including replicas.{}", counted(count, "orphan ledger"),
+                     format_bytes(sums.physical_bytes), open);
+}
+
+// The ledgers without a known reference that are not proven to be orphans.
+struct PossibleOrphans {
+  model::UnattributedLedgers unattributed;
+  std::int64_t physical_bytes = 0;  // all copies; includes unreferenced ledgers that are too new to count as orphans
+};
+
+PossibleOrphans possible_orphans(const model::LedgerScanResult& scan) {
+  PossibleOrphans doubtful;
+  auto& sums = doubtful.unattributed;
+  for (const auto& [ledger, why] : scan.unreferenced) {
+    const bool young = ledger.created_ms && !model::is_at_least_a_day_old(ledger, scan.at_ms);
+    const bool checked = why != Unreferenced::kUnproven;
+    if (checked && !young) continue;  // a proven orphan
+    if (!checked && young) continue;  // normal, because the scan does not read the topics of new ledgers
+    doubtful.physical_bytes += ledger.bytes.value_or(0) * ledger.copies;
+    if (young) continue;
+    ++sums.count;
+    sums.bytes += ledger.bytes.value_or(0);
+    if (ledger.created_ms) sums.oldest_ms = std::min(sums.oldest_ms.value_or(*ledger.created_ms), *ledger.created_ms);
+  }
+  return doubtful;
+}
+
+void report_orphans(const ClusterContext& c, Orphans orphans, RuleOutput& out) {
+  const auto& now = c.snapshot.ledgers;
+  const auto& before = c.snapshot.previous_ledger_scan;
+  const bool confirmed = before && now->at_ms - before->at_ms >= kMinScanGap.count();
+  if (confirmed) orphans = orphans_in_both_scans(orphans, find_orphans_in_scan(*before));
+  if (orphans.empty()) return;
+  std::ranges::stable_sort(orphans, std::greater{}, [](const auto* orphan) { return orphan->ledger.bytes; });
+  const auto sums = sum_orphan_sizes(orphans);
+  auto& finding = out.add(c.snapshot.cluster);
+  finding.summary = summarize_orphans(orphans.size(), sums);
+  finding.bytes = sums.physical_bytes;
+  const bool only_schemas = sums.count_ledgers_with(LedgerUse::kSchema) == std::ssize(orphans);
+  if (only_schemas && sums.physical_bytes < kHarmlessSchemaBytes) finding.severity = model::Severity::kInfo;
+  finding.details = {{"ledgers", static_cast<std::int64_t>(orphans.size())},
+                     {"bytes", sums.bytes},
+                     {"physical_bytes", sums.physical_bytes},
+                     {"ledgers_without_size", sums.ledgers_without_size},
+                     {"data", sums.count_ledgers_with(LedgerUse::kData)},
+                     {"cursor", sums.count_ledgers_with(LedgerUse::kCursor)},
+                     {"schema", sums.count_ledgers_with(LedgerUse::kSchema)},
+                     {"compacted", sums.count_ledgers_with(LedgerUse::kCompacted)},
+                     {"delayed_index", sums.count_ledgers_with(LedgerUse::kDelayedIndex)},
+                     {"topic_gone", sums.count_ledgers_with(Unreferenced::kTopicDeleted)},
+                     {"cursor_gone", sums.count_ledgers_with(Unreferenced::kCursorDeleted)},
+                     {"oldest_ms", sums.oldest_ms},
+                     {"ledger_ids", format_ids(orphans)},
+                     {"largest_ledger_topic", orphans.front()->ledger.topic},
+                     {"confirmed", confirmed},
+                     {"scanned_ms", now->at_ms}};
+  if (confirmed) {
+    finding.details.emplace_back("scanned_before_ms", before->at_ms);
+  } else {
+    finding.cause = "unconfirmed";
+    finding.details.emplace_back("cause", finding.cause);
+    finding.summary += " This is unconfirmed until a second ledger list, an hour later, agrees.";
+  }
+}
+
+// A possible reason why the bookies hold live data that belongs to no topic.
+struct Cause {
+  std::string_view name;
+  std::string_view text;
+};
+
+constexpr Cause kNotGarbageCollected{
+    "uncollected",
+    "It may be newly deleted data or orphan ledgers. Force a compaction, or scan with --set "
+    "poll.ledger_list_interval=1h."};
+constexpr Cause kLedgerListNotFetched{
+    "unlisted", "To tell orphan ledgers from newly deleted data, scan with --set poll.ledger_list_interval=1h."};
+constexpr Cause kNoMatchingOrphans{
+    "uncollected",
+    "The ledger list has no orphans of that size, so it is probably newly deleted data. Force a compaction."};
+constexpr Cause kUnattributed{"unattributed",
+                              "Its ledgers are less than a day old, or their owner is unknown. Do not delete them."};
+
+void report_unreferenced(const ClusterContext& c, const Cause& cause, std::int64_t bytes, RuleOutput& out) {
+  const auto& storage = c.evaluation.storage;
+  const auto disks = storage.known_disk_use();
+  if (bytes <= std::max(disks.used_bytes / 10, disks.capacity_bytes / 20)) return;
+  auto& finding = out.add(c.snapshot.cluster);
+  // The seemingly unreferenced bytes may be in the last ledgers of unloaded topics, whose sizes are unknown.
+  const bool all_measured = storage.unmeasured_last_ledgers == 0;
+  if (!all_measured || bytes < disks.used_bytes / 2) finding.severity = model::Severity::kInfo;
+  finding.cause = cause.name;
+  finding.bytes = bytes;
+  finding.summary = all_measured ? fmt::format("About {} is live on the bookies, but in no topic. {}",
+                                               format_bytes(bytes), cause.text)
+                                 : fmt::format(
+                                       "Up to {} is live on the bookies, but in no topic. It may instead be the last "
+                                       "ledger of {}, whose size is unknown. Do not delete it.",
+                                       format_bytes(bytes), counted(storage.unmeasured_last_ledgers, "unloaded topic"));
+  finding.details = {{"cause", finding.cause},
+                     {"physical_bytes", bytes},
+                     {"unmeasured_last_ledgers", storage.unmeasured_last_ledgers}};
+}
+
+// True if a bookie's admin API, which lists the ledgers, is available. A known disk capacity proves that, because no
+// other source reports it.
+bool can_list_ledgers(const model::Snapshot& snapshot) {
+  return std::ranges::any_of(snapshot.bookies, [](const auto& bookie) { return bookie.capacity_bytes.has_value(); });
+}
+
+void check(const ClusterContext& c, RuleOutput& out) {
+  const auto unreferenced = c.evaluation.storage.known_disk_use().unreferenced_bytes.value_or(0);
+  const auto& scan = c.snapshot.ledgers;
+  if (!scan)
+    return report_unreferenced(c, can_list_ledgers(c.snapshot) ? kLedgerListNotFetched : kNotGarbageCollected,
+                               unreferenced, out);
+
+  const auto orphans = find_orphans_in_scan(*scan);
+  const auto doubtful = possible_orphans(*scan);
+  const auto rest = unreferenced - sum_orphan_sizes(orphans).physical_bytes;
+  out.measurements.unattributed_ledgers = doubtful.unattributed;
+  report_orphans(c, orphans, out);
+  report_unreferenced(c, kUnattributed, std::min(rest, doubtful.physical_bytes), out);
+  report_unreferenced(c, kNoMatchingOrphans, rest - doubtful.physical_bytes, out);
+}
+
+}  // namespace
+
+extern constexpr Rule kRule{
+    .name = "orphan_ledgers",
+    .level = model::Level::kCluster,
+    .severity = model::Severity::kWarning,
+    .description = "BookKeeper holds ledgers that no topic, cursor or schema is known to refer to.",
+    .needs = "One poll. Two ledger lists, an hour apart, confirm the orphans.",
+    .remedy =
+        "Set `poll.ledger_list_interval` to list the ledgers. Verify that each listed ledger is unreferenced before "
+        "deleting it with the BookKeeper shell.",
+    .check_cluster = check,
+};
+
+}  // namespace tidemark::detector::rules::orphan_ledgers

@@ -1,0 +1,122 @@
+#include "detector/rules/bookie/outage.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <vector>
+
+#include "base/units.h"
+
+namespace tidemark::detector {
+namespace {
+
+// Returns since when so many bookies have been silent that writes would fail if they were down. Returns 0 if that is
+// not the case, or the time is unknown. `capacity` counts every silent bookie as down.
+TimeMs silent_shortage_since_ms(const model::Snapshot& snapshot, const WriteCapacity& capacity) {
+  std::vector<TimeMs> newest_first;
+  for (const auto& bookie : snapshot.bookies) {
+    if (bookie.state() == model::BookieState::kNotResponding) newest_first.push_back(bookie.down_since_ms);
+  }
+  std::ranges::sort(newest_first, std::greater{});
+  const std::int64_t missing = -capacity.spare_count().value_or(0);
+  if (missing <= 0 || missing > std::ssize(newest_first)) return 0;
+  return newest_first[static_cast<std::size_t>(missing - 1)];
+}
+
+bool is_too_early_to_see_writes(const model::Snapshot& snapshot, TimeMs since_ms) {
+  // Broker stats are up to one period old. Growth shows in the poll after that, or in the next one.
+  const std::chrono::seconds stats_period{snapshot.defaults.stats_period_seconds.value_or(60)};
+  const Duration time_to_see_writes = stats_period + 2 * snapshot.interval;
+  return !snapshot.is_scan && Duration{snapshot.at_ms - since_ms} < time_to_see_writes;
+}
+
+// Returns how many of the silent bookies that writes need may only have a blocked metrics port. `capacity` counts every
+// silent bookie as down.
+std::int64_t count_possibly_blocked(const model::Snapshot& snapshot, const WriteCapacity& capacity) {
+  const TimeMs since_ms = silent_shortage_since_ms(snapshot, capacity);
+  if (since_ms == 0) return 0;
+  if (is_too_early_to_see_writes(snapshot, since_ms)) return capacity.not_responding;
+
+  bool has_stored_since = false;
+  for (const auto& [ensemble, writes] : snapshot.writes_by_ensemble) {
+    const bool needs_silent_bookies = ensemble > capacity.writable();
+    if (!needs_silent_bookies) continue;
+    const bool is_failing = writes.failed_after_ms > writes.stored_after_ms;
+    if (is_failing) return 0;
+    if (writes.stored_after_ms >= since_ms) has_stored_since = true;
+  }
+  if (has_stored_since) return capacity.not_responding;
+  if (snapshot.is_scan) return 0;  // One poll cannot show that writes fail.
+
+  // No producer has tried to write. A firewall usually drops packets, whereas a stopped bookie causes an error at once.
+  return std::ranges::count_if(snapshot.bookies, [](const model::BookieView& bookie) {
+    return bookie.state() == model::BookieState::kNotResponding && bookie.times_out;
+  });
+}
+
+}  // namespace
+
+WriteCapacity::WriteCapacity(const model::Snapshot& snapshot)
+    : all(std::ssize(snapshot.bookies)),
+      has_all_bookies(snapshot.has_all_bookies),
+      ensemble(snapshot.defaults.ensemble) {
+  const auto count = [&](auto state) { return std::ranges::count(snapshot.bookies, state, &model::BookieView::state); };
+  read_only = count(model::BookieState::kReadOnly);
+  unregistered = count(model::BookieState::kUnregistered);
+  not_responding = count(model::BookieState::kNotResponding);
+  for (const auto& [name, ns] : snapshot.namespaces) {
+    if (ns.ensemble <= all) {
+      ensemble = std::max(ensemble, ns.ensemble);
+    } else if (too_large.empty()) {
+      too_large = name;
+    }
+  }
+  const std::int64_t possibly_blocked = count_possibly_blocked(snapshot, *this);
+  not_responding -= possibly_blocked;
+}
+
+std::optional<std::int64_t> WriteCapacity::spare_count() const {
+  // If fewer bookies are known than the ensemble size, the configured bookie list is probably incomplete, so the number
+  // of spare bookies is unknown.
+  if (!ensemble || (all < *ensemble && !has_all_bookies)) return std::nullopt;
+  return writable() - *ensemble;
+}
+
+std::string WriteCapacity::shortage_text() const {
+  if (is_unconfirmed()) {
+    return fmt::format("Only {} of {} are known to accept writes, but the ensemble size is {}. {} not responding.",
+                       writable(), counted(all, "bookie"), ensemble.value(),
+                       counted(not_responding, "bookie is", "bookies are"));
+  }
+  std::string text = "No bookie can accept writes.";
+  if (writable() > 0) {
+    text = fmt::format("Only {} of {} can accept writes, but the ensemble size is {}.", writable(),
+                       counted(all, "bookie"), ensemble.value());
+  }
+  if (not_responding > 0)
+    text += fmt::format(" {} not responding.", counted(not_responding, "bookie is", "bookies are"));
+  return text;
+}
+
+std::optional<results::Outage> find_outage(const model::Snapshot& snapshot, const results::Storage& storage) {
+  if (!snapshot.metadata_store_symptom.empty()) {
+    return results::Outage{"The metadata store appears to be down: " + snapshot.metadata_store_symptom + ".",
+                           "check the metadata store, such as ZooKeeper"};
+  }
+  const WriteCapacity bookies(snapshot);
+  if (!bookies.has_too_few_writable()) return std::nullopt;
+  if (bookies.is_unconfirmed()) {
+    return results::Outage{"Writes may be failing, because too few bookies respond.",
+                           "check that the bookies are running and that their metrics port is reachable"};
+  }
+  const bool needs_read_only_bookies = bookies.all - bookies.read_only < bookies.ensemble;
+  if (bookies.read_only == 0 || !needs_read_only_bookies) {
+    return results::Outage{"Brokers cannot write or load topics, because too few bookies are writable.",
+                           "start or replace the missing bookies"};
+  }
+  if (!storage.may_omit_topics()) return std::nullopt;
+  return results::Outage{"Brokers cannot read unloaded topics while too many bookies are read-only.",
+                         "make the bookies writable as in docs/disk-full.md#if-topics-cannot-be-read"};
+}
+
+}  // namespace tidemark::detector

@@ -1,0 +1,29 @@
+// Reports deleted data that still occupies bookie disks. Space is freed in three stages: brokers trim ledgers, bookie
+// garbage collection deletes the entry logs without live data, and compaction rewrites the partly live logs.
+#include "detector/rules/bookie/garbage.h"
+#include "detector/rules/rule.h"
+
+namespace tidemark::detector::rules::reclaim_pending {
+namespace {
+
+void check(const ClusterContext& c, RuleOutput& out) {
+  for (const auto& garbage : find_garbage(c)) {
+    if (!garbage.stuck) add_garbage_finding(garbage, out);
+  }
+}
+
+}  // namespace
+
+extern constexpr Rule kRule{
+    .name = "reclaim_pending",
+    .level = model::Level::kBookie,
+    .severity = model::Severity::kInfo,
+    .description = "The bookies have not reclaimed released storage yet, or a bookie has suspended compaction.",
+    .needs = "One poll.",
+    .remedy =
+        "Wait for ledger trimming, garbage collection and compaction. If `cause` is `compaction_suspended`, resume "
+        "compaction.",
+    .check_cluster = check,
+};
+
+}  // namespace tidemark::detector::rules::reclaim_pending

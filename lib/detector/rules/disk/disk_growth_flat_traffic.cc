@@ -1,0 +1,197 @@
+// Reports disks that keep filling although traffic is flat. The disk forecast already assumes constant traffic, so this
+// rule reports the forecast's lasting growth, by cause.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <string>
+
+#include "base/rounded.h"
+#include "base/units.h"
+#include "detector/forecast/disks.h"
+#include "detector/forecast/forecast_text.h"
+#include "detector/forecast/rates.h"
+#include "detector/forecast/unexplained.h"
+#include "detector/rules/constants.h"
+#include "detector/rules/rule.h"
+
+namespace tidemark::detector::rules::disk_growth_flat_traffic {
+namespace {
+
+using results::GrowthCause;
+
+// A cause of growth, such as retention, is reported once it fills this fraction of the disks per detect.disk_window.
+// The finding resolves when the growth falls below half of this value.
+constexpr double kMinRise = 0.02;
+
+// Remembers since when one cause of disk growth, such as retention, has had a finding.
+struct ReportedCauseState : RuleState {
+  Timestamp since;
+
+  auto fields() { return std::tie(since); }
+};
+// Since when each GrowthCause has been reported, keyed by the cause's name.
+constexpr StateTable<ReportedCauseState> kState{"disk_growth"};
+
+// The growth per day of each GrowthCause, as a fraction of the mean ledger disk.
+using GrowthRateByCause = std::array<double, results::kGrowthCauses.size()>;
+
+double& rate_for_cause(GrowthRateByCause& rates, GrowthCause cause) {
+  return rates.at(static_cast<std::size_t>(cause));
+}
+double rate_for_cause(const GrowthRateByCause& rates, GrowthCause cause) {
+  return rates.at(static_cast<std::size_t>(cause));
+}
+
+// Returns the key under which a finding's details list the growth rate of `cause`. It must be a string literal, because
+// a finding does not copy its keys.
+std::string_view rate_detail_name(GrowthCause cause, const model::Snapshot& snapshot) {
+  switch (cause) {
+    case GrowthCause::kPinned:
+      return "pinned_percent_per_day";
+    case GrowthCause::kIdle:
+      return "idle_percent_per_day";
+    case GrowthCause::kLagging:
+      return "lagging_percent_per_day";
+    case GrowthCause::kReplication:
+      return "replication_percent_per_day";
+    case GrowthCause::kRetention:
+      return "retention_percent_per_day";
+    case GrowthCause::kUnexplained:
+      break;
+  }
+  return snapshot.covers_all_topics() ? "unexplained_percent_per_day" : "unattributed_percent_per_day";
+}
+
+// Returns the mean of `value` over the ledger disks, or 0 if there are none.
+double mean_over_disks(const results::Evaluation& evaluation, const auto& value) {
+  double sum = 0;
+  double count = 0;
+  for (const auto& disk : evaluation.disks) {
+    if (is_index_disk(disk)) continue;
+    sum += value(disk);
+    ++count;
+  }
+  return sum / std::max(1.0, count);
+}
+
+double mean_usage_per_byte(const results::Evaluation& evaluation) {
+  return mean_over_disks(evaluation, [](const results::Disk& disk) { return disk.usage_per_new_byte; });
+}
+
+// Returns the part of the disks' daily growth `trend` that the monitored topics do not explain. Returns 0 if the
+// bookies' overhead for these topics can account for it.
+double rate_beyond_monitored_topics(double trend, const results::Evaluation& evaluation) {
+  double bytes_per_day = 0;
+  for (const results::GrowthSource& source : evaluation.growth.sources) {
+    if (source.permanence != results::Permanence::kSameDay) bytes_per_day += std::max(0.0, source.bytes_per_day);
+  }
+  const double monitored = bytes_per_day * mean_usage_per_byte(evaluation);
+  const double rest = trend - monitored;
+  return rest > kMaxBookieOverhead * monitored ? rest : 0;
+}
+
+// Returns the daily disk growth that no monitored topic explains. For a new finding, the growth must have lasted a
+// week.
+double unexplained_rate(const auto& c) {
+  double rate =
+      mean_over_disks(c.evaluation, [](const results::DiskForecast& disk) { return disk.measured_per_day(); });
+  const bool is_reported = kState.load(c.store, name_of(GrowthCause::kUnexplained)).since.ms != 0;
+  if (rate > 0 && !is_reported)
+    rate = std::min(rate, lasting_unexplained_rate(c.evaluation.disks, c.store, c.thresholds));
+  return c.snapshot.covers_all_topics() ? rate : rate_beyond_monitored_topics(rate, c.evaluation);
+}
+
+bool is_lasting_growth(const results::GrowthSource& source) {
+  return source.permanence == results::Permanence::kLasting && source.cause != GrowthCause::kIdle;
+}
+
+GrowthRateByCause lasting_growth_by_cause(const auto& context) {
+  const auto& evaluation = context.evaluation;
+  const double usage_per_byte = mean_usage_per_byte(evaluation);
+  GrowthRateByCause rates{};
+  for (const auto& source : evaluation.growth.sources) {
+    if (is_lasting_growth(source)) rate_for_cause(rates, source.cause) += source.bytes_per_day * usage_per_byte;
+  }
+  rate_for_cause(rates, GrowthCause::kUnexplained) = unexplained_rate(context);
+  return rates;
+}
+
+void update(const UpdateContext& c) {
+  const auto rates = lasting_growth_by_cause(c);
+  for (const auto cause : results::kGrowthCauses) {
+    auto state = kState.load(c.store, name_of(cause));
+    const bool was_growing = state.since.ms != 0;
+    const auto rise = rate_for_cause(rates, cause) * in_days(c.thresholds.disk_window);
+    state.since.track(rise >= (was_growing ? kMinRise / 2 : kMinRise), c.snapshot.at_ms);
+    if (was_growing || state.since.ms != 0) kState.save(c.store, name_of(cause), c.snapshot.at_ms, state);
+  }
+}
+
+// Returns text that names the fastest-growing backlog or retained data with this `cause`, for the finding's summary.
+std::string sources_text(const ClusterContext& c, GrowthCause cause) {
+  if (cause == GrowthCause::kUnexplained)
+    return "data that no topic explains, such as deleted ledgers, orphan ledgers or other files";
+  const auto& sources = c.evaluation.growth.sources;
+  const auto matches = [&](const auto& one) {
+    return one.cause == cause && is_lasting_growth(one) && one.bytes_per_day > 0;
+  };
+  const auto& fastest = *std::ranges::find_if(sources, matches);  // exists, because the cause has a positive rate
+  const auto others = std::ranges::count_if(sources, matches) - 1;
+  return fmt::format("{} ({} per day){}", source_text(fastest), format_bytes(rounded(fastest.bytes_per_day)),
+                     others > 0 ? " and " + counted(others, "smaller source") : "");
+}
+
+void check(const ClusterContext& c, RuleOutput& out) {
+  auto rates = lasting_growth_by_cause(c);
+  const auto since_ms = [&](GrowthCause cause) { return kState.load(c.store, name_of(cause)).since.ms; };
+  const auto is_leak = [](GrowthCause cause) {
+    return cause == GrowthCause::kPinned || cause == GrowthCause::kUnexplained;
+  };
+  const auto rank = [&](GrowthCause cause) { return std::pair(is_leak(cause), rate_for_cause(rates, cause)); };
+  std::optional<GrowthCause> main;
+  for (std::size_t i = 0; i < rates.size(); ++i) {
+    const auto cause = static_cast<GrowthCause>(i);
+    if (since_ms(cause) != 0 && rate_for_cause(rates, cause) > 0 && (!main || rank(cause) > rank(*main))) main = cause;
+  }
+  if (!main) return;
+  auto& finding = out.add(c.snapshot.cluster);
+  if (!is_leak(*main)) finding.severity = model::Severity::kInfo;
+  finding.since_ms = since_ms(*main);
+  finding.usage_percent = kPercent * mean_over_disks(c.evaluation, [](const auto& disk) { return disk.usage; });
+  const std::string rate_text = growth_rate_text(rate_for_cause(rates, *main));
+  if (*main == GrowthCause::kUnexplained && !c.snapshot.covers_all_topics()) {
+    finding.cause = "unattributed";
+    finding.summary = fmt::format(
+        "The disks grow steadily by {} for an unknown reason. This instance does not see all topics or their traffic, "
+        "so scan the whole cluster.",
+        rate_text);
+  } else {
+    finding.cause = name_of(*main);
+    finding.summary =
+        fmt::format("Even at constant traffic, the disks grow by {} because of {}.", rate_text, sources_text(c, *main));
+  }
+  finding.details = {{"cause", finding.cause}, {"usage_percent", *finding.usage_percent}};
+  for (const auto cause : results::kGrowthCauses) {
+    const auto rate = rate_for_cause(rates, cause);
+    if (rate != 0) finding.details.emplace_back(rate_detail_name(cause, c.snapshot), rate * kPercent);
+  }
+}
+
+}  // namespace
+
+extern constexpr Rule kRule{
+    .name = "disk_growth_flat_traffic",
+    .level = model::Level::kCluster,
+    .severity = model::Severity::kWarning,
+    .description =
+        "Bookie disk usage keeps growing even at constant traffic. With the cause `unattributed`, the traffic is "
+        "unknown.",
+    .needs = "One poll. Growth that no topic explains needs about a week.",
+    .remedy =
+        "Remove or repair what the finding names. If no topic explains the growth, check compaction and other files.",
+    .update = update,
+    .check_cluster = check,
+};
+
+}  // namespace tidemark::detector::rules::disk_growth_flat_traffic

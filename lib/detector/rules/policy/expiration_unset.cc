@@ -1,0 +1,43 @@
+#include <fmt/format.h>
+
+#include <string>
+
+#include "base/units.h"
+#include "detector/rules/policy/expiration.h"
+#include "detector/rules/rule.h"
+#include "model/policies.h"
+
+namespace tidemark::detector::rules::expiration_unset {
+namespace {
+
+void check(const ClusterContext& c, RuleOutput& out) {
+  for (const auto& [name, totals] : c.evaluation.namespaces()) {
+    const auto& counts = totals.subscriptions;
+    const std::int64_t count = counts.by_state[model::State::kAbandoned] - counts.muted[model::State::kAbandoned];
+    if (count == 0) continue;
+    const auto ns = c.snapshot.namespaces.find(name);
+    if (ns == c.snapshot.namespaces.end()) continue;
+    const auto expiration = model::effective_expiration_minutes(c.snapshot, ns->second);
+    if (expiration.value != 0 || expiration_is_unsafe(c.evaluation, name)) continue;
+    auto& finding = out.add_namespace(name);
+    finding.summary = fmt::format("Namespace has {}, and subscription expiration is disabled.",
+                                  counted(count, "abandoned subscription"));
+    finding.details = {{"abandoned", count}, {"source", std::string(model::name_of(expiration.source))}};
+  }
+}
+
+}  // namespace
+
+extern constexpr Rule kRule{
+    .name = "expiration_unset",
+    .level = model::Level::kNamespace,
+    .severity = model::Severity::kInfo,
+    .description = "A namespace has abandoned subscriptions, and subscription expiration is disabled.",
+    .needs = "One poll.",
+    .remedy =
+        "Fix the clients that leave subscriptions behind. Expiration also deletes needed ones, so preview it with "
+        "`tidemark plan --what-if expire=TIME`.",
+    .check_cluster = check,
+};
+
+}  // namespace tidemark::detector::rules::expiration_unset

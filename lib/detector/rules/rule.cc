@@ -1,0 +1,56 @@
+#include "detector/rules/rule.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace tidemark::detector {
+
+model::Finding& RuleOutput::add(std::string subject) {
+  auto& finding = findings.emplace_back();
+  finding.rule = rule.name;
+  finding.level = rule.level;
+  finding.severity = rule.severity;
+  finding.subject = std::move(subject);
+  return finding;
+}
+
+model::Finding& RuleOutput::add_namespace(const std::string& ns) {
+  auto& finding = add(ns);
+  finding.ns = ns;
+  return finding;
+}
+
+model::Finding& RuleOutput::add_topic(const model::TopicView& topic) {
+  auto& finding = add(topic.name);
+  finding.topic = topic.name;
+  finding.ns = topic.ns;
+  return finding;
+}
+
+model::Finding& RuleOutput::add_cursor(const model::TopicView& topic, const model::CursorView& cursor) {
+  auto& finding = add_topic(topic);
+  finding.cursor = cursor.name;
+  finding.subject += " [" + cursor.name + "]";
+  return finding;
+}
+
+model::Finding& RuleOutput::add_bookie_status(const model::BookieView& bookie) {
+  auto& finding = add(bookie.name);
+  if (bookie.status_since_ms != 0) finding.since_ms = bookie.status_since_ms;
+  return finding;
+}
+
+void for_each_needed_topic(const results::Evaluation& evaluation,
+                           const std::function<void(const model::TopicView&, const results::Topic&)>& visit) {
+  evaluation.for_each_topic_where(&results::TopicFlags::needed_by_rule, [&](const results::Topic& topic) {
+    const std::shared_ptr<const model::TopicView> view = evaluation.find_view(topic.name);
+    visit(*view, topic);
+  });
+}
+
+std::int64_t retention_check_seconds(const model::Snapshot& snapshot) {
+  constexpr std::int64_t kDefault = 120;
+  return std::clamp<std::int64_t>(snapshot.defaults.retention_check_seconds.value_or(kDefault), 1, 86400);
+}
+
+}  // namespace tidemark::detector

@@ -1,0 +1,99 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <optional>
+#include <string_view>
+
+#include "base/units.h"
+#include "detector/rules/rule.h"
+
+namespace tidemark::detector::rules::deletion_blocked {
+namespace {
+
+using model::CursorKind;
+
+// A time since which nothing was published to the topic, and the data that shows this.
+struct InactivityBound {
+  TimeMs at = 0;
+  std::string_view source;
+};
+
+bool has_no_producer(const TopicContext& c) {
+  const auto allowed = 2 * c.snapshot.interval.count();
+  if (c.topic.loaded == model::Loaded::kNo) return c.snapshot.at_ms - c.topic.confirmed_unloaded_ms <= allowed;
+  const auto updated_ms = std::max(c.topic.broker_stats_at_ms, c.topic.stats_at_ms);
+  return updated_ms != 0 && c.snapshot.at_ms - updated_ms <= allowed && c.topic.publishers == 0 && c.topic.rate_in <= 0;
+}
+
+// True if the topic's deletion is prevented only by abandoned or unused subscriptions, all of which `tidemark plan`
+// would propose for removal by default.
+bool is_kept_only_by_inactive_subscriptions(const TopicContext& c) {
+  bool kept = false;
+  for (std::size_t i = 0; i < c.cursors.size(); ++i) {
+    const auto& cursor = c.cursors[i].cursor;
+    if (cursor.consumers.value_or(0) > 0) return false;
+    if (cursor.kind == CursorKind::kReplicator || cursor.kind == CursorKind::kSystem) return false;
+    if (cursor.kind != CursorKind::kSubscription) continue;
+    const auto& verdict = c.verdicts[i];
+    if (!is_plannable(verdict) || !is_abandoned_or_unused(verdict.state)) return false;
+    kept = true;
+  }
+  return kept;
+}
+
+// Returns the time since which a subscription without backlog has not advanced, or nullopt if unknown. The topic cannot
+// have received a message since then.
+std::optional<TimeMs> caught_up_since(const CursorContext& context) {
+  if (context.cursor.kind != CursorKind::kSubscription || !context.position_fresh || context.pins != false)
+    return std::nullopt;
+  const auto stationary = context.position_age.unchanged_since_ms;
+  if (!context.inactivity.since_ms || !stationary) return std::nullopt;
+  return std::max(*context.inactivity.since_ms, *stationary);
+}
+
+// Returns the earliest time since which the topic is known to have received no message, or nullopt.
+std::optional<InactivityBound> inactive_since(const TopicContext& c) {
+  std::optional<InactivityBound> since;
+  const auto consider = [&](std::optional<TimeMs> at, std::string_view source) {
+    if (at && (!since || *at < since->at)) since = InactivityBound{*at, source};
+  };
+  consider(c.history.topic_level.no_producer_since(), history::kPollsSourceName);
+  for (const auto& context : c.cursors) consider(caught_up_since(context), "a caught-up subscription");
+  const bool loaded = c.topic.loaded != model::Loaded::kNo;
+  if (loaded && c.topic.messages_in == 0 && c.topic.publishers)
+    consider(c.topic.epoch_started_ms, "msgInCounter since the topic was loaded");
+  return since;
+}
+
+void check(const TopicContext& c, RuleOutput& out) {
+  if (c.topic.system || !has_no_producer(c) || !is_kept_only_by_inactive_subscriptions(c)) return;
+  const auto since = inactive_since(c);
+  const auto is_too_recent = [&](const auto& cursor) {
+    return cursor.is_subscription() && cursor.is_recent(since->at);
+  };
+  if (!since || std::ranges::any_of(c.cursors, is_too_recent)) return;
+  const std::int64_t cursors = std::ranges::count(c.topic.cursors, CursorKind::kSubscription, &model::CursorView::kind);
+  auto& finding = out.add_topic(c.topic);
+  finding.since_ms = since->at;
+  finding.summary = fmt::format(
+      "Topic has no clients and has been inactive for at least {}, but cannot be deleted because it has {}.",
+      format_duration(Duration{c.snapshot.at_ms - since->at}), counted(cursors, "inactive subscription"));
+  finding.details = {
+      {"subscriptions", cursors}, {"no_producer_since_ms", since->at}, {"source", std::string(since->source)}};
+  if (c.topic.total_bytes) finding.details.emplace_back("storage_bytes", *c.topic.total_bytes);
+}
+
+}  // namespace
+
+extern constexpr Rule kRule{
+    .name = "deletion_blocked",
+    .level = model::Level::kTopic,
+    .severity = model::Severity::kInfo,
+    .reads_internal_stats = true,
+    .description = "Only abandoned or unused subscriptions prevent the deletion of an inactive topic.",
+    .needs = "One poll if timestamps prove the inactivity, otherwise detect.abandoned_after.",
+    .remedy = "Delete the subscriptions if the topic is no longer needed.",
+    .check_topic = check,
+};
+
+}  // namespace tidemark::detector::rules::deletion_blocked

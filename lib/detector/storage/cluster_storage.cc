@@ -1,0 +1,178 @@
+#include "detector/storage/cluster_storage.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <numeric>
+#include <optional>
+#include <string>
+
+#include "base/rounded.h"
+#include "base/units.h"
+
+namespace tidemark::detector {
+namespace {
+
+// For use when brokers cannot report topic sizes: adds a note with the largest topics according to the bookies' ledger
+// list, or on how to enable that list. It is off by default, because listing can exhaust a small bookie's memory.
+void add_ledger_ranking(const model::Snapshot& snapshot, results::Evaluation& evaluation) {
+  auto& missing_data_notes = evaluation.storage.missing_data_notes;
+  std::vector<std::string> topics;
+  topics.reserve(snapshot.largest_topics_in_ledger_list.size());
+  for (const auto& [topic, bytes] : snapshot.largest_topics_in_ledger_list)
+    topics.push_back(topic + " " + format_bytes(bytes));
+  const auto can_list = [](const auto& bookie) {
+    return bookie.state() == model::BookieState::kReadOnly && bookie.capacity_bytes;
+  };
+  if (!topics.empty()) {
+    missing_data_notes.push_back(
+        fmt::format("Largest topics by their closed ledgers on the bookies: {}.", fmt::join(topics, ", ")));
+  } else if (std::ranges::any_of(snapshot.bookies, can_list)) {
+    missing_data_notes.emplace_back(
+        "To rank the topics by the bookies' ledger list, add --set poll.ledger_list_interval=1h.");
+  }
+}
+
+void add_notes_on_unmeasured_topics(const model::Snapshot& snapshot, results::Evaluation& evaluation) {
+  auto& storage = evaluation.storage;
+  auto& missing_data_notes = storage.missing_data_notes;
+  if (evaluation.outage) missing_data_notes.push_back(evaluation.outage->cause);
+  if (storage.has_unread_lists)
+    missing_data_notes.emplace_back("Topics may be missing, because some could not be listed.");
+  if (const auto brokers = std::ranges::count_if(snapshot.brokers, &model::BrokerView::partial)) {
+    missing_data_notes.push_back(
+        fmt::format("Topic sizes may be missing or outdated: the statistics of {} of {} are incomplete.", brokers,
+                    counted(snapshot.brokers.size(), "broker")));
+  }
+  const auto& topics = evaluation.totals().topics;
+  if (topics.pending > 0)
+    missing_data_notes.push_back(fmt::format("Not read yet: {}.", counted(topics.pending, "topic")));
+  if (const auto failed = storage.unmeasured_topics - topics.topics_awaiting_size)
+    missing_data_notes.push_back(fmt::format("The size of {} could not be read.", counted(failed, "topic")));
+  if (storage.may_omit_topics()) add_ledger_ranking(snapshot, evaluation);
+  missing_data_notes.insert(missing_data_notes.end(), snapshot.missing_data_notes.begin(),
+                            snapshot.missing_data_notes.end());
+  missing_data_notes.insert(missing_data_notes.end(), snapshot.scope_notes.begin(), snapshot.scope_notes.end());
+  if (storage.unmeasured_last_ledgers > 0) {
+    missing_data_notes.push_back(
+        fmt::format("The last ledger of {} is not counted: the stored metadata does not have its size.",
+                    counted(storage.unmeasured_last_ledgers, "topic")));
+    storage.remainder_notes.push_back(missing_data_notes.back());
+  }
+}
+
+// Returns why the disks cannot be compared with the topics, or nullopt if they can. Ignores the disk sizes.
+std::optional<std::string> why_not_comparable(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
+  if (snapshot.bookies.empty() && evaluation.outage) return "the list of bookies could not be read";
+  if (snapshot.bookies.empty()) return "no bookie was found; set clusters[].bookies.urls";
+  for (const auto& bookie : snapshot.bookies) {
+    if (!bookie.reachable) return fmt::format("the metrics of bookie {} could not be read", bookie.name);
+    if (!evaluation.measured_disks.of(bookie.name).mean_usage)
+      return fmt::format("bookie {} reports no disk usage", bookie.name);
+  }
+  for (const auto& share : evaluation.storage.namespaces) {
+    const auto ns = snapshot.namespaces.find(share.name);
+    const bool known = ns != snapshot.namespaces.end() && ns->second.policies_known &&
+                       (ns->second.write_quorum || snapshot.defaults.write_quorum);
+    if (!known) return fmt::format("the write quorum of namespace {} could not be read", share.name);
+  }
+  return std::nullopt;
+}
+
+// Returns the bookie's live data without the entry headers, which the size of a topic does not include.
+std::int64_t live_payload_bytes(const model::BookieView& bookie) {
+  constexpr double kHeaderBytes = 40;  // size, ledger ID, entry ID, last confirmed entry, ledger length and CRC32C
+  const auto headers = kHeaderBytes * static_cast<double>(bookie.logs.written_entries.value_or(0));
+  const auto written = std::max({1.0, headers, static_cast<double>(bookie.logs.written_bytes.value_or(0))});
+  return rounded(static_cast<double>(bookie.live_bytes.value_or(0)) * (1 - headers / written));
+}
+
+// Returns a DiskUse with only `capacity_bytes` and `used_bytes` set. If a disk size is unknown, both are estimated from
+// the bookies' live data.
+results::DiskUse disk_space(const model::Snapshot& snapshot, const results::MeasuredDisks& measured) {
+  constexpr double kMinUsage = 1e-6;
+  const auto usage = measured.mean_usage.value_or(0);
+  results::DiskUse disks;
+  disks.capacity_bytes = measured.capacity_bytes;
+  if (disks.capacity_bytes <= 0) {
+    const auto live =
+        std::transform_reduce(snapshot.bookies.begin(), snapshot.bookies.end(), 0.0, std::plus{},
+                              [](const auto& bookie) { return static_cast<double>(bookie.live_bytes.value_or(0)); });
+    disks.capacity_bytes = rounded(live / std::max(usage, kMinUsage));
+  }
+  disks.used_bytes = rounded(usage * static_cast<double>(disks.capacity_bytes));
+  return disks;
+}
+
+results::DiskUse disk_use(const model::Snapshot& snapshot, results::Evaluation& evaluation) {
+  auto& missing_data_notes = evaluation.storage.missing_data_notes;
+  const results::MeasuredDisks& measured = evaluation.measured_disks;
+  auto disks = disk_space(snapshot, measured);
+  disks.topic_bytes = evaluation.storage.measured(evaluation.totals().topics.disk_bytes());
+  std::size_t bookies_without_deleted_size = 0;
+  double live = 0;
+  for (const auto& bookie : snapshot.bookies) {
+    const results::BookieDisks& bookie_disks = measured.of(bookie.name);
+    std::optional<results::DeletedBytes> deleted = bookie_disks.deleted;
+    auto payload = live_payload_bytes(bookie);
+    if (const auto& collector = bookie_disks.stopped_collector) {
+      deleted = {collector->deleted_bytes.value_or(0), true};
+      payload = std::min(payload, collector->live_bytes);
+    }
+    live += static_cast<double>(payload);
+    bookies_without_deleted_size += deleted ? 0U : 1U;
+    if (deleted) disks.deleted_bytes = disks.deleted_bytes.value_or(0) + deleted->bytes;
+    disks.deleted_is_estimate = disks.deleted_is_estimate || !deleted || deleted->estimated;
+  }
+  const auto topic_bytes = disks.topic_bytes.at_least();
+  if (!topic_bytes || evaluation.storage.may_omit_topics()) return disks;
+  const bool shows_remainder = snapshot.covers_all_topics() && measured.capacity_bytes > 0;
+  if (shows_remainder && bookies_without_deleted_size > 0) {
+    missing_data_notes.push_back(fmt::format(
+        "The remainder includes any deleted data on {} of {}, because no garbage collection has measured it yet.",
+        bookies_without_deleted_size, counted(snapshot.bookies.size(), "bookie")));
+    evaluation.storage.remainder_notes.push_back(missing_data_notes.back());
+  }
+  const auto unexplained = disks.used_bytes - *topic_bytes - disks.deleted_bytes.value_or(0);
+  const auto unreferenced = std::max<std::int64_t>(0, std::min(rounded(live), disks.used_bytes) - *topic_bytes);
+  const bool all_measured =
+      std::ranges::all_of(snapshot.bookies, [](const auto& one) { return one.live_bytes.has_value(); });
+  // Do not report orphaned data if the topics' total size is 0, which more likely means that no broker was read.
+  if (snapshot.covers_all_topics() && *topic_bytes > 0)
+    disks.unreferenced_bytes = results::MeasuredBytes(unreferenced, all_measured).at_least();
+  disks.remainder_bytes = unexplained - disks.unreferenced_bytes.value_or(0);
+  return disks;
+}
+
+}  // namespace
+
+void track_first_pass(history::TimeSeriesStore& store, results::Evaluation& evaluation) {
+  constexpr std::string_view kEnded = "first pass ended";
+  auto& storage = evaluation.storage;
+  storage.is_first_pass = evaluation.totals().topics.topics_awaiting_size > 0 && store.find(kEnded) == nullptr;
+  if (!storage.is_first_pass && storage.stored.total() > 0) store.add(kEnded, evaluation.at_ms, 1, Duration{1});
+}
+
+void break_down_disk_usage(const model::Snapshot& snapshot, results::Evaluation& evaluation) {
+  auto& storage = evaluation.storage;
+  add_notes_on_unmeasured_topics(snapshot, evaluation);
+  auto reason = why_not_comparable(snapshot, evaluation);
+  const auto unsized = std::ranges::find_if(snapshot.bookies, [](const auto& one) { return one.capacity_bytes <= 0; });
+  if (!reason && unsized != snapshot.bookies.end()) {
+    reason = fmt::format("bookie {} reports no disk size; that needs httpServerEnabled=true", unsized->name);
+    if (snapshot.covers_all_topics()) storage.disks_of_unknown_size = disk_use(snapshot, evaluation);
+  }
+  if (!snapshot.covers_all_topics()) {
+    if (!reason) storage.shared_disks = disk_use(snapshot, evaluation);
+    reason = "these results cover only part of the cluster's topics";
+  }
+  if (reason) {
+    storage.why_no_disks = fmt::format("Used disk space is not broken down: {}.", *reason);
+    storage.missing_data_notes.push_back(storage.why_no_disks);
+  } else {
+    storage.disks = disk_use(snapshot, evaluation);
+  }
+}
+
+}  // namespace tidemark::detector

@@ -1,0 +1,35 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "config/settings.h"
+#include "model/finding.h"
+#include "model/states.h"
+
+namespace tidemark::detector {
+
+// A subscription that was used within this time may still be in use, because its consumer may only be reconnecting.
+inline constexpr Duration kMaxReconnectTime = std::chrono::hours{1};
+
+// Maps subscription names that match an RE2 pattern to an origin: the kind of client that created the subscription.
+// Takes precedence over the built-in patterns.
+struct OriginPattern {
+  std::string pattern;
+  model::Origin origin = model::Origin::kNamed;
+};
+
+// A configured silence, and the topics or subscriptions that it applies to.
+struct SilenceRule {
+  config::Selector selector;
+  model::Silence silence;
+};
+
+// The detect.* configuration keys, and the patterns that classify subscriptions.
+struct Thresholds : config::Detect {
+  std::vector<OriginPattern> origins;
+  std::vector<config::Owner> owners;
+  std::vector<SilenceRule> silences;
+};
+
+}  // namespace tidemark::detector

@@ -1,0 +1,496 @@
+#include "detector/topic_evaluator.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <numeric>
+#include <utility>
+
+#include "base/formats/text/escape.h"
+#include "base/log.h"
+#include "base/rounded.h"
+#include "detector/cursor/verdict.h"
+#include "detector/forecast/forecast.h"
+#include "detector/forecast/topic_projection.h"
+#include "detector/removed.h"
+#include "detector/retained_findings.h"
+#include "detector/rules/registry.h"
+#include "detector/storage/topic_storage.h"
+#include "detector/topic_totals.h"
+#include "model/policies.h"
+#include "model/snapshot.h"
+#include "pulsar/retention/reclaim.h"
+#include "pulsar/retention/segments.h"
+#include "pulsar/retention/view.h"
+
+namespace tidemark::detector {
+namespace {
+
+using model::State;
+
+// An empty history for Pulsar readers, whose cursors are not tracked between polls.
+const history::CursorHistory kNoHistory;
+
+bool build_trim_view(const model::Snapshot& snapshot, const model::TopicView& topic,
+                     const history::TopicHistory& topic_history, TrimView& view) {
+  if (!retention::fill_trim_inputs(snapshot, topic, view.topic, view.cursor_indices)) return false;
+  if (!topic_history.has_observed_close_times()) return true;
+  auto list = topic.ledgers.list();
+  for (auto& ledger : list) {
+    if (!ledger.closed_ms) ledger.closed_ms = topic_history.closed_ms(ledger.id);
+  }
+  view.ledgers_with_close_times = std::make_unique<model::Ledgers>(std::move(list));
+  view.topic.ledgers = view.ledgers_with_close_times.get();
+  return true;
+}
+
+// Records the difference between the broker's backlog counter and the backlog computed from positions.
+void record_backlog_counter(const CursorContext& c, history::CursorHistory& history) {
+  const auto& cursor = c.cursor;
+  const auto at = cursor.position_at_ms;
+  const bool same_poll = at != 0 && cursor.stats_at_ms == at && cursor.backlog_at_ms == at;
+  const bool all_ranges = cursor.acked_ranges <= static_cast<std::int64_t>(cursor.acked.size());
+  if (!same_poll || !all_ranges || !c.position_fresh) return;
+  if (!c.pin.entries || !cursor.backlog_entries) return;
+  const auto acked = c.hole ? c.hole->acked_entries_behind : 0;
+  constexpr double kSecondsBetweenRequests = 5;  // generous, because traffic comes in bursts
+  const auto in_flight = std::ceil(kSecondsBetweenRequests * std::max(c.topic.rate_in, cursor.load.rate_out));
+  history.backlog.check_backlog_counter({at, *cursor.backlog_entries - (*c.pin.entries - acked), *c.pin.entries, acked},
+                                        history.position.unchanged_since_ms, in_flight);
+}
+
+// Returns the list of cursors that are tied for slowest, or null if there are fewer than two. `tied` holds their
+// indices into `verdicts`.
+std::shared_ptr<const model::Tie> make_slowest_cursor_tie(const std::vector<std::size_t>& tied,
+                                                          std::span<const model::CursorVerdict> verdicts) {
+  if (tied.size() < 2) return nullptr;
+  auto tie = std::make_shared<model::Tie>();
+  tie->count = tied.size();
+  for (const auto i : tied) {
+    if (tie->cursors.size() < model::Tie::kMaxNames) tie->cursors.push_back(verdicts[i].cursor);
+  }
+  return tie;
+}
+
+// True if removing the slowest cursors frees no storage, but would free some without the retention policy.
+bool is_kept_by_retention(retention::Topic topic) {
+  if (topic.retention == model::Retention{} || retention::find_slowest_cursors(topic).bytes != 0) return false;
+  topic.retention = model::Retention{};
+  return retention::find_slowest_cursors(topic).bytes > 0;
+}
+
+// Adds to the verdicts of a topic how much of their reclaimable bytes is in tiered storage.
+void fill_offloaded(const TrimView& trim, const std::vector<std::size_t>& reclaimable,
+                    std::span<model::CursorVerdict> verdicts) {
+  if (std::ranges::none_of(trim.topic.ledgers->list(), &model::Ledger::offloaded)) return;
+  const auto part = retention::offloaded_part(trim.topic);
+  const auto by_slowest = retention::find_slowest_cursors(part).bytes.value_or(0);
+  const auto together = retention::bytes_freed_by_removing(part, reclaimable).value_or(0);
+  for (auto& verdict : verdicts) {
+    const bool frees = verdict.reclaimable_bytes.value_or(0) > 0;
+    verdict.offloaded = model::OffloadedBytes{offloaded_or_zero(verdict).pinned, frees ? by_slowest : 0, together};
+  }
+}
+
+// Fills `verdict` with the cursor's last known state and severity. Used when this poll could not determine the state.
+void retain_last_verdict(const CursorContext& c, model::CursorVerdict& verdict) {
+  const auto& history = c.history;
+  verdict.last_state = history.verdict.state;
+  verdict.severity = history.verdict.severity;
+  verdict.drain = history.verdict.drain;
+  verdict.state_since_ms = history.verdict.state_since_ms.get();
+  // A cursor that was used within detect.abandoned_after cannot still be abandoned, unused or suspect, so it is kept as
+  // idle. That activity can come from a poll, from the broker's timestamps or from another instance's metrics.
+  const bool used_recently = c.is_recent(c.inactivity.used_ms);
+  verdict.consumer_gone =
+      (history.verdict.consumer_gone || is_abandoned_or_unused(history.verdict.state)) && !used_recently;
+  if (is_abandoned_unused_or_suspect(history.verdict.state) && used_recently) {
+    verdict.last_state = State::kIdle;
+    verdict.severity = model::descriptor_of(State::kIdle).severity;
+  }
+  // After Tidemark restarts, report the saved mark-delete position until a new one is read. Omit it if the topic was
+  // unloaded after a position was read, because the cursor may have moved.
+  const bool may_have_moved = c.topic.loaded == model::Loaded::kNo && c.cursor.position_at_ms != 0;
+  if (verdict.mark_delete || !history.position.mark_delete || may_have_moved) return;
+  verdict.mark_delete = history.position.mark_delete;
+  verdict.pinned_bytes = history.pinned.bytes;
+  if (history.pinned.offloaded.pinned > 0)
+    verdict.offloaded = history.pinned.reclaimable ? history.pinned.offloaded
+                                                   : model::OffloadedBytes{.pinned = history.pinned.offloaded.pinned};
+  verdict.stale = true;
+  if (history.pinned.bytes) verdict.measured_ms = history.position.read_ms.get();
+  if (!history.pinned.reclaimable) return;
+  verdict.reclaimable_bytes = history.pinned.reclaimable->reclaimable_bytes;
+  verdict.topic_reclaimable_bytes = history.pinned.reclaimable->topic_reclaimable_bytes;
+}
+
+// Removes from a retained verdict the claim that the cursor can be removed to free storage. Used for a topic with
+// untracked cursors, any of which may hold the same data.
+void withdraw_removal(model::CursorVerdict& verdict) {
+  verdict.consumer_gone = false;
+  verdict.reclaimable_bytes = std::nullopt;
+  verdict.topic_reclaimable_bytes = std::nullopt;
+  if (verdict.offloaded) verdict.offloaded = model::OffloadedBytes{.pinned = offloaded_or_zero(verdict).pinned};
+}
+
+// Saves the sizes that retain_last_verdict() reports while the cursor cannot be read.
+void store_reclaimable(const CursorContext& c, const model::CursorVerdict& verdict, history::PinnedStorage& pinned) {
+  if (!is_abandoned_unused_or_suspect(last_known_state(verdict))) {
+    pinned.reclaimable.reset();
+  } else if (c.position_fresh) {
+    pinned.offloaded.reclaimable = offloaded_or_zero(verdict).reclaimable;
+    pinned.offloaded.topic_reclaimable = offloaded_or_zero(verdict).topic_reclaimable;
+    pinned.reclaimable = {verdict.reclaimable_bytes, verdict.topic_reclaimable_bytes};
+  }
+}
+
+void store_verdict(const CursorContext& c, const model::CursorVerdict& verdict, model::Severity severity,
+                   history::CursorHistory& history) {
+  if (c.pins_fresh && c.pin.bytes) {
+    history.pinned.bytes = c.pin.bytes;
+    history.pinned.offloaded.pinned = c.pin.offloaded_bytes;
+    history.pinned.samples.add({c.snapshot.at_ms, *c.pin.bytes}, c.abandoned_after);
+  }
+  if (verdict.state == State::kUnknown) return;
+  if (log::debug_enabled() && history.verdict.state != verdict.state) {
+    log::debug("detect",
+               formats::escape_unprintable(fmt::format(
+                   "Cursor state changed. topic=\"{}\" cursor=\"{}\" from={} to={}", c.topic.name, c.cursor.name,
+                   history.verdict.is_known() ? name_of(history.verdict.state) : "none", name_of(verdict.state))));
+  }
+  history.verdict.state = verdict.state;
+  history.verdict.state_since_ms = *verdict.state_since_ms;
+  history.verdict.severity = severity;
+  history.verdict.drain = verdict.drain;
+  history.verdict.consumer_gone = verdict.consumer_gone;
+}
+
+}  // namespace
+
+TopicEvaluator::TopicEvaluator(const model::Snapshot& snapshot, const history::TimeSeriesStore& store,
+                               const Patterns& patterns, const Thresholds& thresholds, GrowthSum& growth,
+                               results::Evaluation& out)
+    : snapshot_(snapshot),
+      store_(store),
+      patterns_(patterns),
+      thresholds_(thresholds),
+      growth_(growth),
+      out_(out),
+      protections_(snapshot) {
+  disk_full_ms_ = earliest_warned_fill_ms(store, snapshot);
+  trim_.topic.behavior = retention::trim_behavior_for_version(snapshot.version);
+}
+
+void TopicEvaluator::update_history(const model::TopicView& topic, const history::History::OpenTopic& unpacked) {
+  topic_ = &topic;
+  result_.name = topic_->name;
+  result_.loaded = topic_->loaded;
+  const auto ns = snapshot_.namespaces.find(topic_->ns);
+  ns_properties_ = ns != snapshot_.namespaces.end() ? &ns->second.properties : nullptr;
+  cursors_.clear();
+  for (std::size_t i = 0; i < topic_->cursors.size(); ++i) {
+    auto* history = unpacked.cursors[i];
+    cursors_.push_back(make_cursor_context(snapshot_, *topic_, topic_->cursors[i],
+                                           history != nullptr ? *history : kNoHistory, unpacked.topic.topic_level,
+                                           thresholds_));
+    if (history == nullptr) continue;
+    record_backlog_counter(cursors_.back(), *history);
+    for (const auto* rule : all_rules()) {
+      if (rule->update_cursor != nullptr) rule->update_cursor(cursors_.back(), history->rules);
+    }
+    const auto annotations = read_annotations(topic_->cursors[i], history);
+    history->verdict.annotations =
+        annotations == history::SubscriptionAnnotations{} ? std::nullopt : std::optional(annotations);
+  }
+  slowest_.reset();
+  if (topic_->has_untracked_cursors) return;
+  if (protections_.is_shadow(*topic_) || !build_trim_view(snapshot_, *topic_, unpacked.topic.topic_level, trim_))
+    return;
+  slowest_ = retention::find_slowest_cursors(trim_.topic);
+  // Broker-wide stats contain no cursor positions, and the old ones add no information.
+  if (has_only_broker_stats(snapshot_, *topic_)) return;
+  const Duration two_checks{2000 * retention_check_seconds(snapshot_)};
+  unpacked.topic.topic_level.oldest_needed_ledger.add({snapshot_.at_ms, slowest_->bound}, two_checks);
+}
+
+void TopicEvaluator::run_rules(const history::Topic& topic_history) {
+  result_.cursors.clear();
+  unmuted_severities_.clear();
+  findings_.clear();
+  for (const auto& cursor : cursors_) classify(cursor, result_.cursors.emplace_back());
+  fill_protections();
+  if (slowest_) fill_reclaimable();
+  if (topic_->scalable && !topic_->has_untracked_cursors) estimate_scalable_topic_reclaimable();
+  const bool shadow = !slowest_ && protections_.is_shadow(*topic_);
+  for (auto& verdict : result_.cursors) {
+    verdict.on_shadow_topic = shadow;
+    if (is_finding(last_known_state(verdict))) add_storage_details(verdict);
+  }
+  const auto* trim = slowest_ ? &trim_ : nullptr;
+  const TopicContext context{snapshot_, *topic_, thresholds_, cursors_, result_.cursors, trim, topic_history, store_};
+  // Skip the topic rules for a scalable topic. They assume a single managed ledger, but a scalable topic has several.
+  for (const auto* rule : topic_->scalable ? std::span<const Rule* const>() : all_rules()) {
+    RuleOutput output{*rule, findings_, out_};
+    if (rule->check_topic != nullptr) rule->check_topic(context, output);
+  }
+  add_retained_findings(context, findings_, out_);
+  const EvaluatedTopic evaluated{snapshot_,
+                                 *topic_,
+                                 result_.cursors,
+                                 slowest_ ? &trim_.topic : nullptr,
+                                 topic_history.topic_level.last_size,
+                                 topic_history.topic_level.growth.sampled_ms()};
+  result_.totals.topics = compute_topic_totals(evaluated);
+  const auto min_age =
+      find_namespace_override(thresholds_.overrides, evaluated.topic.ns).value_or(thresholds_.abandoned_after);
+  result_.totals.topics.long_empty = is_long_empty(evaluated, result_.totals.topics, min_age) ? 1 : 0;
+  project_topic_growth(evaluated);
+  assign_storage_to_teams();
+  const auto needs_topic = [&](const Rule* rule) { return rule->needs_topic != nullptr && rule->needs_topic(context); };
+  result_.needed_by_rule = std::ranges::any_of(all_rules(), needs_topic);
+}
+
+std::vector<model::Finding> TopicEvaluator::commit(const history::History::OpenTopic& unpacked) {
+  for (std::size_t i = 0; i < cursors_.size(); ++i) {
+    auto* history = unpacked.cursors[i];
+    if (history == nullptr) continue;
+    store_verdict(cursors_[i], result_.cursors[i], unmuted_severities_[i], *history);
+    if (slowest_) store_reclaimable(cursors_[i], result_.cursors[i], history->pinned);
+    const auto protection = result_.cursors[i].protection;
+    history->verdict.protection = descriptor_of(protection).mutes_finding ? protection : model::Protection::kNone;
+  }
+  remember_size(*topic_, result_.totals.topics, unpacked.topic.topic_level.last_size);
+  add_removed_cursors(topic_->name, unpacked.topic, snapshot_.at_ms, out_);
+  // Save the findings before applying silences. A saved finding is repeated while its topic cannot be read, and must
+  // regain its severity when the silence ends.
+  store_findings(*topic_, findings_, unpacked);
+  std::vector<model::Finding> findings;
+  for (const auto& verdict : result_.cursors) {
+    if (is_finding(last_known_state(verdict))) findings.push_back(make_state_finding(verdict));
+  }
+  for (auto& finding : findings_) {
+    annotate(unpacked.topic, finding);
+    findings.push_back(std::move(finding));
+  }
+  return findings;
+}
+
+// Returns the subscription's `tidemark.keep` and `owner` properties. After Tidemark restarts, the values saved in
+// `history` apply until the topic stats are fetched again.
+history::SubscriptionAnnotations TopicEvaluator::read_annotations(const model::CursorView& cursor,
+                                                                  const history::CursorHistory* history) const {
+  if (cursor.stats_at_ms == 0 && history != nullptr && history->verdict.annotations)
+    return *history->verdict.annotations;
+  return {Silences::keep_reason(cursor.properties),
+          OwnerMatcher::find_owner_in_properties(&cursor.properties, ns_properties_).value_or("")};
+}
+
+void TopicEvaluator::classify(const CursorContext& c, model::CursorVerdict& verdict) {
+  verdict.topic = topic_->name;
+  verdict.cursor = c.cursor.name;
+  fill_verdict(c, verdict);
+  const auto state = verdict.state;
+  escalate_replicator_stall(c, disk_full_ms_, verdict);
+  if (state == State::kUnknown) {
+    if (c.history.verdict.is_known()) retain_last_verdict(c, verdict);
+    if (topic_->has_untracked_cursors) withdraw_removal(verdict);
+  } else if (&c.history != &kNoHistory) {
+    verdict.state_since_ms =
+        c.last_state_was(state) ? c.history.verdict.state_since_ms.value_or(c.now) : snapshot_.at_ms;
+  }
+  // Most subscriptions are healthy and connected. A copy of their consumers in the results would cost too much memory.
+  if (last_known_state(verdict) != State::kOk || verdict.consumers == 0)
+    verdict.last_consumer = c.history.consumers.last();
+  unmuted_severities_.push_back(verdict.severity);
+  annotate(c.cursor, read_annotations(c.cursor, &c.history), verdict);
+}
+
+// Adds to `verdict` the subscription's owner, the kind of client that created it and any matching silence. Name
+// patterns are not matched for healthy cursors that have a consumer, to save time.
+void TopicEvaluator::annotate(const model::CursorView& cursor, const history::SubscriptionAnnotations& annotations,
+                              model::CursorVerdict& verdict) const {
+  if (!annotations.owner.empty()) verdict.owner = annotations.owner;
+  const bool has_no_consumer = verdict.kind == model::CursorKind::kSubscription && verdict.consumers == 0;
+  const bool matters_for_expiration = has_no_consumer || !annotations.keep_reason.empty();
+  if (verdict.state == State::kOk && !matters_for_expiration) return;
+  auto origin = patterns_.origins.infer_origin(cursor.name);
+  verdict.origin = origin.origin;
+  verdict.group = std::move(origin.group);
+  if (!is_notable(verdict) && !matters_for_expiration) return;
+  if (!verdict.owner)
+    verdict.owner = patterns_.owners.find_owner_by_pattern(topic_->name, cursor.name, verdict.last_consumer.get());
+  verdict.silence = patterns_.silences.find(annotations.keep_reason, topic_->name, cursor.name, snapshot_.at_ms);
+  if (verdict.silence) verdict.severity = model::Severity::kInfo;
+}
+
+// Adds to a rule's finding the responsible team, any reason to keep the subscription, and any matching silence.
+void TopicEvaluator::annotate(const history::Topic& topic_history, model::Finding& finding) const {
+  const auto name = finding.affected_cursor();
+  static const model::CursorView kNoCursor;
+  const auto* cursor = model::find_cursor(*topic_, name);
+  const auto* history = topic_history.find(name);
+  const auto annotations = read_annotations(cursor != nullptr ? *cursor : kNoCursor, history);
+  const auto consumer = history != nullptr ? history->consumers.last() : nullptr;
+  auto owner = annotations.owner.empty() ? patterns_.owners.find_owner_by_pattern(topic_->name, name, consumer.get())
+                                         : annotations.owner;
+  finding.owner = owner.value_or("");
+  finding.details.add_if_known("owner", owner);
+  const auto protection = cursor != nullptr
+                              ? result_.cursors[static_cast<std::size_t>(cursor - topic_->cursors.data())].protection
+                              : model::Protection::kNone;
+  if (descriptor_of(protection).mutes_finding) apply_protection(finding, protection);
+  if (const auto silence = patterns_.silences.find(annotations.keep_reason, topic_->name, name, snapshot_.at_ms)) {
+    apply_silence(finding, *silence);
+  }
+}
+
+void TopicEvaluator::fill_protections() {
+  const auto reasons_not_to_expire = protections_.reasons_not_to_expire(*topic_);
+  for (std::size_t i = 0; i < cursors_.size(); ++i) result_.cursors[i].expiration_protection = reasons_not_to_expire[i];
+  const auto is_inactive = [](const model::CursorVerdict& verdict) {
+    return is_consumerless(last_known_state(verdict));
+  };
+  if (std::ranges::none_of(result_.cursors, is_inactive)) return;
+  for (std::size_t i = 0; i < cursors_.size(); ++i) {
+    if (is_inactive(result_.cursors[i]) && cursors_[i].cursor.stats_at_ms == 0)
+      result_.cursors[i].protection = cursors_[i].history.verdict.protection;
+  }
+  const auto found = protections_.classify(*topic_, [&](std::size_t i) { return is_reclaimable(result_.cursors[i]); });
+  for (std::size_t i = 0; i < cursors_.size(); ++i) {
+    auto& verdict = result_.cursors[i];
+    if (!is_inactive(verdict)) continue;
+    if (!found[i].empty() && verdict.protection == model::Protection::kNone) verdict.protection = *found[i].begin();
+    if (is_muted(verdict)) verdict.severity = model::Severity::kInfo;
+  }
+}
+
+void TopicEvaluator::assign_storage_to_teams() {
+  const auto by_pattern = [&](std::string_view cursor) {
+    return patterns_.owners.find_owner_by_pattern(topic_->name, cursor);
+  };
+  const auto& stored = result_.totals.topics.stored;
+  auto& owners = result_.owners;
+  owners = {};
+  if (stored.total() == 0) return;
+  auto of_topic = OwnerMatcher::find_owner_in_properties(nullptr, ns_properties_);
+  if (!of_topic) of_topic = by_pattern({});
+  owners.acknowledged = of_topic.value_or("");
+  if (stored.total() == stored.acknowledged()) return;
+  const auto* slowest = slowest_cursor(result_.cursors);
+  if (slowest != nullptr) owners.backlog = slowest->owner ? *slowest->owner : by_pattern(slowest->cursor).value_or("");
+  if (owners.backlog.empty()) owners.backlog = owners.acknowledged;
+}
+
+// Sets `freed_without_slower_cursors_bytes` and `freed_without_any_cursor_bytes` of each verdict. results::TrimOrder
+// uses them to compute how many bytes are freed when any set of cursors is removed.
+void TopicEvaluator::fill_bytes_freed_by_removals() {
+  if (std::ranges::none_of(result_.cursors, model::is_notable)) return;
+  std::vector<std::size_t> all(trim_.cursor_indices.size());
+  std::iota(all.begin(), all.end(), 0);
+  const auto if_kept = retention::freed_by_removing_slower_cursors(trim_.topic, all);
+  const auto by_all = retention::bytes_freed_by_removing(trim_.topic, all);
+  for (const auto i : all) {
+    auto& verdict = result_.cursors[trim_.cursor_indices[i]];
+    verdict.freed_without_slower_cursors_bytes = if_kept[i];
+    verdict.freed_without_any_cursor_bytes = by_all;
+  }
+}
+
+void TopicEvaluator::project_topic_growth(const EvaluatedTopic& evaluated) {
+  result_.projection.reset();
+  result_.is_projected = needs_own_projection(evaluated, result_.totals.topics, thresholds_);
+  if (!result_.is_projected) return;
+  result_.projection = project_topic(evaluated, cursors_, store_, result_.totals.topics, thresholds_);
+  growth_.add(result_, topic_->ns);
+  if (!result_.projection) return;
+  const results::Traffic mean{.bytes_per_day = result_.projection->traffic.bytes_per_day};
+  for (const auto& backlog : result_.projection->backlogs) {
+    auto& verdict = result_.cursors[backlog.cursor];
+    if (!is_notable(verdict) || backlog.permanence == results::Permanence::kSameDay ||
+        (backlog.permanence == results::Permanence::kLasting && backlog.period_days > 0))
+      continue;
+    const auto bytes =
+        backlog_bytes(backlog, mean, results::Scenario::kYoungBacklogsGrow, {0, kOutlookDays}) - backlog.bytes;
+    verdict.growth_bytes_per_day = std::min(rounded(bytes / kOutlookDays), kMaxTopicBytes);
+  }
+}
+
+// Like fill_reclaimable(), for a scalable topic: estimates the reclaimable bytes from each segment's backlog sizes.
+void TopicEvaluator::estimate_scalable_topic_reclaimable() {
+  auto& verdicts = result_.cursors;
+  const auto select = [&](const auto& predicate) {
+    std::vector<std::size_t> selected;
+    for (std::size_t i = 0; i < verdicts.size(); ++i) {
+      if (verdicts[i].kind != model::CursorKind::kReader && predicate(verdicts[i])) selected.push_back(i);
+    }
+    return selected;
+  };
+  const auto freed_by = [&](const std::vector<std::size_t>& removed) -> std::optional<std::int64_t> {
+    std::int64_t sum = 0;
+    for (const auto& step : retention::freed_from_segments(snapshot_, *topic_, removed)) {
+      if (!step) return std::nullopt;
+      sum += *step;
+    }
+    return sum;
+  };
+  const auto sized = select([](const auto& verdict) { return verdict.pinned_bytes.has_value(); });
+  if (sized.empty()) return;
+  const auto most = *std::ranges::max(verdicts, {}, &model::CursorVerdict::pinned_bytes).pinned_bytes;
+  const auto slowest = select([&](const auto& verdict) { return verdict.pinned_bytes == most; });
+  const auto tie = make_slowest_cursor_tie(slowest, verdicts);
+  const auto by_slowest = freed_by(slowest);
+  const auto by_plan = freed_by(select(model::is_reclaimable));
+  for (auto& verdict : verdicts) verdict.topic_reclaimable_bytes = by_plan;
+  for (const auto i : sized) verdicts[i].reclaimable_bytes = 0;
+  for (const auto i : slowest) {
+    verdicts[i].reclaimable_bytes = by_slowest;
+    verdicts[i].tie = tie;
+  }
+  auto order = select([](const auto&) { return true; });
+  std::ranges::stable_sort(order, std::greater{}, [&](auto i) { return verdicts[i].pinned_bytes.value_or(0); });
+  const auto steps = retention::freed_from_segments(snapshot_, *topic_, order);
+  const auto by_all = freed_by(order);
+  std::int64_t by_slower = 0;
+  for (std::size_t i = 0; i < order.size(); ++i) {
+    verdicts[order[i]].freed_without_slower_cursors_bytes = by_slower;
+    verdicts[order[i]].freed_without_any_cursor_bytes = by_all;
+    if (!steps[i]) break;
+    by_slower += *steps[i];
+  }
+}
+
+void TopicEvaluator::fill_reclaimable() {
+  const auto verdict_at = [&](std::size_t i) -> model::CursorVerdict& {
+    return result_.cursors[trim_.cursor_indices[i]];
+  };
+  std::vector<std::size_t> reclaimable;
+  for (std::size_t i = 0; i < trim_.cursor_indices.size(); ++i) {
+    auto& verdict = verdict_at(i);
+    if (verdict.mark_delete) verdict.reclaimable_bytes = 0;
+    if (is_reclaimable(verdict)) reclaimable.push_back(i);
+  }
+  auto slowest = slowest_->cursors;
+  for (auto& i : slowest) i = trim_.cursor_indices[i];
+  const auto tie = make_slowest_cursor_tie(slowest, result_.cursors);
+  const auto is_inactive = [&](std::size_t i) { return is_consumerless(result_.cursors[i].state); };
+  const bool retained = std::ranges::any_of(slowest, is_inactive) && is_kept_by_retention(trim_.topic);
+  for (const auto i : slowest) {
+    auto& verdict = result_.cursors[i];
+    if (verdict.mark_delete) verdict.reclaimable_bytes = slowest_->bytes;
+    verdict.kept_by_retention = retained && is_inactive(i);
+    if (verdict.kept_by_retention) verdict.details.emplace_back("kept_by_retention", true);
+    verdict.tie = tie;
+  }
+  const auto together = retention::bytes_freed_by_removing(trim_.topic, reclaimable);
+  for (auto& verdict : result_.cursors) verdict.topic_reclaimable_bytes = together;
+  fill_offloaded(trim_, reclaimable, result_.cursors);
+  fill_bytes_freed_by_removals();
+  if (reclaimable.empty()) return;
+  const auto copies = model::effective_write_quorum(snapshot_, *topic_).value;
+  if (copies.value_or(0) < 1) return;
+  const auto physical = retention::bytes_freed_by_removing(trim_.topic, reclaimable, *copies);
+  for (const auto i : reclaimable) verdict_at(i).details.add_if_known("topic_reclaimable_physical_bytes", physical);
+}
+
+}  // namespace tidemark::detector

@@ -1,0 +1,75 @@
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <vector>
+
+#include "detector/forecast/growth.h"
+#include "detector/rules/rule.h"
+#include "detector/storage/topic_storage.h"
+#include "pulsar/retention/protection.h"
+
+namespace tidemark::detector {
+
+// Evaluates the topics of one poll. Adds their projections to `growth`, and measurements and deleted cursors to `out`.
+// For each topic, call update_history(), run_rules() and commit() in that order. The constructor arguments must outlive
+// the evaluator. Not thread-safe.
+class TopicEvaluator {
+ public:
+  TopicEvaluator(const model::Snapshot& snapshot, const history::TimeSeriesStore& store, const Patterns& patterns,
+                 const Thresholds& thresholds, GrowthSum& growth, results::Evaluation& out);
+
+  // Step 1: makes `topic` the current topic and updates its history with values derived from its stats. `topic` must
+  // outlive result().
+  void update_history(const model::TopicView& topic, const history::History::OpenTopic& unpacked);
+  // Step 2: determines each cursor's state, such as abandoned, and runs the per-topic rules. Does not change the
+  // history.
+  void run_rules(const history::Topic& topic_history);
+  // Step 3: saves the cursor states and findings in the topic's history. Returns the findings.
+  std::vector<model::Finding> commit(const history::History::OpenTopic& unpacked);
+
+  // The current topic with its verdicts and `totals.topics`. It is complete after commit().
+  results::Topic& result() { return result_; }
+
+ private:
+  history::SubscriptionAnnotations read_annotations(const model::CursorView& cursor,
+                                                    const history::CursorHistory* history) const;
+  // Fills `verdict` with the cursor's state, such as abandoned, and its measurements.
+  void classify(const CursorContext& c, model::CursorVerdict& verdict);
+  void annotate(const model::CursorView& cursor, const history::SubscriptionAnnotations& annotations,
+                model::CursorVerdict& verdict) const;
+  void annotate(const history::Topic& topic_history, model::Finding& finding) const;
+  // Records for each cursor why a cleanup should keep it, if there is a reason.
+  void fill_protections();
+  // Computes the bytes freed by removing the slowest cursors, and by removing all cleanup candidates.
+  void fill_reclaimable();
+  void fill_bytes_freed_by_removals();
+  void project_topic_growth(const EvaluatedTopic& evaluated);
+  void estimate_scalable_topic_reclaimable();
+  // Records which owner is responsible for the topic's backlog, and which for its acknowledged data.
+  void assign_storage_to_teams();
+
+  const model::Snapshot& snapshot_;
+  const history::TimeSeriesStore& store_;
+  const Patterns& patterns_;
+  const Thresholds& thresholds_;
+  GrowthSum& growth_;
+  results::Evaluation& out_;
+  retention::Protections protections_;
+  // The earliest fill date among the disks whose forecast was a warning or critical in the previous poll.
+  std::optional<TimeMs> disk_full_ms_;
+
+  // Data of the current topic. The buffers are reused to avoid allocations.
+  results::Topic result_;
+  const model::TopicView* topic_ = nullptr;
+  const Properties* ns_properties_ = nullptr;
+  std::vector<CursorContext> cursors_;
+  // Each cursor's severity before it is lowered by a silence or by a reason to keep the subscription.
+  std::vector<model::Severity> unmuted_severities_;
+  TrimView trim_;
+  // The topic's slowest cursors. If any cursor position is unknown, this is empty and `trim_` must not be used.
+  std::optional<retention::SlowestCursors> slowest_;
+  std::vector<model::Finding> findings_;  // the rules' findings; commit() adds the findings for cursor states
+};
+
+}  // namespace tidemark::detector

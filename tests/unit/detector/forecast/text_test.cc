@@ -1,0 +1,76 @@
+// The sentences and caveats of a forecast.
+#include "detector/forecast/forecast_text.h"
+#include "unit/detector/forecast/test_cluster.h"
+
+namespace forecast_test {
+
+TEST_CASE("if other files use most of a disk, the forecast covers only the topics and warns that it may still fill") {
+  TestCluster cluster;
+  cluster.topics = {{.stored_days = 1, .backlog_days = {}, .set_policies = retention({.days = 1})}};
+  const auto evaluation = cluster.scan();
+  CHECK(detector::outlook_text(cluster.snapshot, evaluation, evaluation.disks.at(0)).ends_with("within 30 days."));
+  CHECK(detector::caveats_text(evaluation, evaluation.disks.at(0)).ends_with("may still fill."));
+}
+
+TEST_CASE("if a topic's growth is unknown, a distant disk-full date is omitted and a near one gets a caveat") {
+  TestCluster cluster;
+  cluster.topics = {{.gb_per_day = 0.1}, {.name = "archive", .stored_days = 60, .backlog_days = 60}};
+  cluster.topics[1].edit_ledger = [](model::Ledger& ledger) { ledger.offloaded = ledger.id < 240; };
+  const auto distant = cluster.scan();
+  CHECK(days_left(distant) == kNever);
+  CHECK(distant.growth.caveat.find("is unknown") != std::string::npos);
+
+  cluster.topics[0].gb_per_day = 1;
+  const auto near = cluster.scan(0.001);
+  CHECK(is_about(days_left(near), 9));
+  CHECK(says(near, "disk_full_forecast", "may fill sooner"));
+}
+
+// In the default TestCluster, the unconsumed backlog of 'crm-sync' adds 3 GB per day to each 100 GB disk.
+TEST_CASE("disk_growth_flat_traffic names the responsible subscription at once, and resolves after its removal") {
+  TestCluster cluster;
+  const auto first = cluster.scan();
+  CHECK(severity_of(first, "disk_growth_flat_traffic") == Severity::kWarning);
+  CHECK(says(first, "disk_growth_flat_traffic", "3.0% per day because of the backlog of 'crm-sync' in acme/orders"));
+  CHECK(first.cursors.at(0).growth_bytes_per_day == 3 * kGb);
+
+  // Remove the subscription, and scan again 0.001 days later.
+  cluster.topics[0].backlog_days.reset();
+  const auto after = cluster.scan(0.001);
+  CHECK(findings_of(after, "disk_growth_flat_traffic").empty());
+  CHECK(findings_of(after, "disk_full_forecast").empty());
+}
+
+TEST_CASE("the forecast for a disk above its 95% limit says that the bookie is read-only now") {
+  TestCluster cluster;
+  cluster.usage = 0.96;
+  CHECK(says(cluster.scan(), "disk_full_forecast", "At the current traffic, read-only now."));
+}
+
+TEST_CASE("a forecast states its condition only if that changes the time left") {
+  TestCluster cluster;
+  cluster.topics = {{.stored_days = 6, .backlog_days = 6}};
+  const auto evaluation = cluster.scan();
+  results::DiskForecast disk = evaluation.disks.at(0);
+  disk.scenario = results::Scenario::kYoungBacklogsGrow;
+  disk.pessimistic_full_ms.reset();
+  disk.full_ms = kStart + 59 * kHour;
+  disk.optimistic_full_ms = kStart + 61 * kHour;
+  CHECK(detector::outlook_text(cluster.snapshot, evaluation, disk) ==
+        "At the current traffic, read-only in about 2.5 days.");
+  disk.optimistic_full_ms = kStart + 4 * kDay;
+  CHECK(detector::outlook_text(cluster.snapshot, evaluation, disk) ==
+        "If 'crm-sync' does not return, read-only in about 2.5 days. Otherwise, it still fills in about 4 days.");
+}
+
+TEST_CASE("time_left_text rounds to minutes, hours, half days or days") {
+  using namespace std::chrono_literals;
+  CHECK(detector::time_left_text(-1h) == "now");
+  CHECK(detector::time_left_text(45min) == "in about 45 minutes");
+  CHECK(detector::time_left_text(43h) == "in about 43 hours");
+  CHECK(detector::time_left_text(58h) == "in about 2.5 days");
+  CHECK(detector::time_left_text(95h) == "in about 4 days");
+  CHECK(detector::time_left_text(250h) == "in about 10 days");
+}
+
+}  // namespace forecast_test

@@ -1,0 +1,114 @@
+// Tests the forecast for measured disk growth and usage peaks that the sizes of the topics do not explain.
+#include "unit/detector/forecast/test_cluster.h"
+
+namespace forecast_test {
+
+// Usage ends at 75% and grows by 1% per day. It reaches the limit of 95% in 20 days, or in 5 days with a peak of 15%.
+TEST_CASE("a temporary peak in disk usage moves the disk-full date earlier only if the peak recurs") {
+  TestCluster cluster;
+  cluster.topics[0].gb_per_day = 1;
+  const auto days_left_if = [&](const auto& is_high) {
+    return days_left(cluster.watch(8, [&](double day) {
+      cluster.topics[0].backlog_days = cluster.topics[0].stored_days = 20 + day;
+      cluster.usage = 0.67 + 0.01 * day + (is_high(day) ? 0.15 : 0);
+    }));
+  };
+  SECTION("every third day") {
+    CHECK(is_about(days_left_if([](double day) { return std::fmod(day, 3) < 0.5; }), 5));
+  }
+  SECTION("one backfill") {
+    CHECK(is_about(days_left_if([](double day) { return day > 3.5 && day < 4.5; }), 20));
+  }
+  SECTION("a cleanup") {
+    CHECK(is_about(days_left_if([](double day) { return day < 5.5; }), 20));
+  }
+}
+
+// A nightly job consumes 40 GB, which compaction then frees over several hours. Usage never exceeds 80%.
+TEST_CASE("a job's consumed backlog is not counted twice while it awaits compaction") {
+  TestCluster cluster;
+  const auto evaluation = cluster.watch(5.5, [&](double day) {
+    const auto idle_days = std::fmod(day, 1);
+    cluster.topics = {{.gb_per_day = 40, .stored_days = 2 + day, .backlog_days = idle_days}};
+    if (idle_days == 0) cluster.topics[0].consumed_share = 1;
+    cluster.usage = 0.4 + 0.4 * std::max(idle_days, 1 - 3 * idle_days);
+  });
+  CHECK(days_left(evaluation) == kNever);
+}
+
+// Unless a section changes it, the only topic has a constant size. The disks are full at 95%.
+TEST_CASE("the forecast includes lasting disk growth that no topic explains") {
+  TestCluster cluster;
+  cluster.topics = {{.stored_days = 1, .backlog_days = {}, .set_policies = retention({.days = 1})}};
+  SECTION("steady growth gives a forecast after two days, and disk_growth_flat_traffic after a week") {
+    const auto grow = [&](double day) { cluster.usage = 0.5 + 0.03 * day; };
+    const auto days = GENERATE(2.25, 7.25);
+    const auto evaluation = cluster.watch(days, grow);
+    CHECK(is_about(days_left(evaluation), 15 - days));
+    CHECK(cause(findings_of(evaluation, "disk_growth_flat_traffic")) == (days > 7 ? "unexplained" : ""));
+  }
+  SECTION("an enlarged disk is not taken for a cleanup") {
+    const auto evaluation = cluster.watch(4, [&](double day) {
+      const auto gb = day < 2.5 ? 100 : 150;
+      for (auto& view : cluster.snapshot.bookies) view.capacity_bytes = gb * kGb;
+      cluster.usage = (50 + 10 * day) / gb;
+    });
+    CHECK(is_about(days_left(evaluation), (0.95 * 150 - 90) / 10));
+  }
+  SECTION("a single step is not growth") {
+    CHECK(days_left(cluster.watch(4, [&](double day) { cluster.usage = day < 3.5 ? 0.5 : 0.8; })) == kNever);
+  }
+  SECTION("deleted data between daily compactions is not growth") {
+    const auto days = GENERATE(2.25, 2.75, 3.5);
+    CHECK(days_left(cluster.watch(days, [&](double day) { cluster.usage = 0.7 + std::fmod(day, 1) / 10; })) > 30);
+  }
+  SECTION("growth that is slower than the daily fluctuation shows in a longer history") {
+    const auto grow = [&](double day) { cluster.usage = 0.7 + 0.01 * day + 0.03 * std::sin(day * 17); };
+    const auto evaluation = cluster.watch(12, grow);
+    CHECK(is_about(evaluation.disks[0].unexplained_per_day.value(), 0.01, 0.5));
+  }
+  SECTION("ledgers that the broker does not trim are not explained by their topic") {
+    const auto days = GENERATE(0, 1);
+    cluster.topics[0] = {
+        .backlog_days = {}, .set_policies = retention({.days = days, .gb = -days}), .has_only_broker_stats = days > 0};
+    const auto evaluation = cluster.watch(4, [&](double day) {
+      cluster.topics[0].stored_days = 15 + day;
+      cluster.usage = 0.5 + 0.03 * day;
+    });
+    CHECK(is_about(days_left(evaluation), 11));
+  }
+  SECTION("steep growth gives a forecast after one day") {
+    const auto grow = [&](double day) { cluster.usage = 0.4 + 0.3 * std::max(0.0, day - 3); };
+    CHECK(is_about(days_left(cluster.watch(4.1, grow)), 0.22 / 0.3));
+  }
+  SECTION("topics that shrink while the disk stays the same leave no growth to explain") {
+    cluster.usage = 0.7;
+    const auto evaluation = cluster.watch(4, [&](double day) {
+      cluster.topics[0] = {.stored_days = 16 - 3 * day, .backlog_days = {}, .set_policies = retention({.days = 16})};
+    });
+    CHECK(evaluation.disks[0].unexplained_per_day == 0);
+  }
+  SECTION("growth that has ended is not continued") {
+    CHECK(days_left(cluster.watch(12, [&](double day) { cluster.usage = 0.3 + 0.06 * std::min(day, 8.5); })) == kNever);
+  }
+  SECTION("a growing imbalance between two disks counts as growth only if it is large") {
+    cluster.usage = 0.5;
+    const auto per_day = GENERATE(0.03, 0.06);
+    const auto evaluation = cluster.watch(4, [&](double day) { cluster.imbalance = per_day * day; });
+    CHECK(is_about(days_left(evaluation), per_day > 0.05 ? 0.21 / 0.06 : kNever));
+  }
+  SECTION("a bookie's overhead on growing topics is not a finding of its own") {
+    cluster.topics[0] = {.backlog_days = {}, .set_policies = unlimited_retention()};
+    const auto evaluation = cluster.watch(7.25, [&](double day) {
+      cluster.topics[0].stored_days = 5 + day;
+      cluster.usage = 0.2 + 0.035 * day;
+    });
+    CHECK(cause(findings_of(evaluation, "disk_growth_flat_traffic")) == "retention");
+  }
+  SECTION("a new bookie that fills with its share of the topic data has no unexplained growth") {
+    cluster.topics[0] = {.backlog_days = {}, .set_policies = retention({.days = 20})};
+    CHECK(days_left(cluster.watch(3, [&](double day) { cluster.usage = 0.15 * day; })) == kNever);
+  }
+}
+
+}  // namespace forecast_test

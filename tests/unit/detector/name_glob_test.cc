@@ -1,0 +1,47 @@
+#include "detector/naming/name_glob.h"
+
+#include "detector/naming/origin.h"
+#include "support/catch.h"
+
+namespace name_glob_test {
+
+using namespace tidemark::detector;
+
+TEST_CASE("group_name_to_glob and escape_as_glob match only their own subscriptions, even with special characters") {
+  const std::vector<std::string> names{"web-6tqg7r5tvm-blgsd",
+                                       "web-7",
+                                       "web-admin",
+                                       "web-*",
+                                       "web-{id}",
+                                       "*",
+                                       "{id}",
+                                       "3f2b8c1e-9a4d-4c6b-8e2f-1a2b3c4d5e6f",
+                                       "10.0.13.7",
+                                       "a[1]",
+                                       "a1",
+                                       "a?",
+                                       "a\\b-12345678",
+                                       "a*-12345678",
+                                       "a/b/c",
+                                       ".x"};
+  const auto group_of = [](const std::string& name) { return OriginPatterns().infer_origin(name).group; };
+  for (const auto& name : names) {
+    const auto group = group_of(name);
+    CHECK(group != "*");
+    CHECK(glob_matches(group, name, group));
+    for (const auto& other : names) {
+      INFO(name << " and " << other);
+      CHECK(glob_matches(group_name_to_glob(group), other, group_of(other)) == (group_of(other) == group));
+      CHECK(glob_matches(escape_as_glob(name), other, group_of(other)) == (other == name));
+    }
+  }
+}
+
+TEST_CASE("a glob matches whole names") {
+  CHECK(glob_matches("web-*", "web-admin", "web-admin"));
+  CHECK(glob_matches("web-[34]", "web-3", "web-*"));
+  CHECK_FALSE(glob_matches("web", "web-3", "web-*"));
+  CHECK_FALSE(glob_matches("web-*", "old-web-3", "old-web-*"));
+}
+
+}  // namespace name_glob_test
