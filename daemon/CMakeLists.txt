@@ -1,7 +1,7 @@
 # Everything but main() is a library, so that tests can link it.
 file(GLOB_RECURSE sources RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *.cc)
 list(REMOVE_ITEM sources main.cc cleanup_tool/main.cc)
-tidemark_library(daemon PCH asio SRCS ${sources} DEPS advice cleanup collect config detector prometheus_reader recording report sim state_file LIBS CLI11::CLI11)
+tidemark_library(daemon PCH asio SRCS ${sources} DEPS advice cleanup collect config detector exporter prometheus_reader recording report sim state_file LIBS CLI11::CLI11)
 target_include_directories(tidemark_daemon PUBLIC ${PROJECT_SOURCE_DIR})
 target_compile_definitions(tidemark_daemon PUBLIC TIDEMARK_VERSION="${PROJECT_VERSION}")
 

@@ -196,7 +196,7 @@ part_benchmarks() {
 part_update() {
   export TIDEMARK_UPDATE_GOLDEN=1
   check part_golden
-  build default detector_test report_test config_test && run_ctest -R '^(detector|report|config)$'
+  build default detector_test exporter_test config_test && run_ctest -R '^(detector|exporter|config)$'
 }
 
 parts=()

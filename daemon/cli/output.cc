@@ -38,9 +38,9 @@ void print_findings(const PrintablePoll& printable, const OutputArguments& outpu
     if (!printable.continuation) std::cout << report::csv_header();
     report::write_csv_rows(std::cout, evaluation);
   } else if (output.format == "prometheus") {
-    report::CardinalityLimiter limiter;
-    std::cout << report::render_cluster_metrics({{&printable.situation.snapshot, &evaluation, &limiter}},
-                                                printable.limits);
+    exporter::CardinalityLimiter limiter;
+    std::cout << exporter::render_cluster_metrics({{&printable.situation.snapshot, &evaluation, &limiter}},
+                                                  printable.limits);
   } else {
     auto options = terminal_options();
     options.all = output.all;

@@ -5,9 +5,9 @@
 #include <vector>
 
 #include "daemon/cli/options.h"
+#include "exporter/cluster_metrics.h"
 #include "model/results/evaluation.h"
 #include "model/snapshot.h"
-#include "report/metrics/cluster_metrics.h"
 #include "report/text/tables.h"
 
 namespace tidemark::daemon {
@@ -19,7 +19,7 @@ struct PrintablePoll {
   std::vector<std::string> problems;  // One message per failed request.
   bool partial = false;               // Part of the cluster could not be evaluated.
   bool continuation = false;  // True if an earlier poll has already been printed. The CSV header is then omitted.
-  report::MetricLimits limits;
+  exporter::MetricLimits limits;
   bool interrupted = false;  // A signal ended the scan early.
 };
 

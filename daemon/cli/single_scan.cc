@@ -105,7 +105,7 @@ Result<PollResult> scan_once(const config::Settings& settings, const config::Clu
                              const advice::Invocation& invocation) {
   boost::asio::io_context io(1);
   boost::asio::thread_pool pool(1);
-  report::SelfMetrics metrics(TIDEMARK_VERSION);
+  exporter::SelfMetrics metrics(TIDEMARK_VERSION);
   ProgressLabels labels;
   if (!settings.restore.prometheus_url.empty()) labels.after = "Reading history from Prometheus";
   ProgressBar progress(io, std::move(labels));

@@ -208,7 +208,7 @@ void print_outage(const PollResult& result, int& failures) {
 struct ClusterCheck {
   asio::io_context io{1};
   asio::thread_pool pool{1};
-  report::SelfMetrics metrics{TIDEMARK_VERSION};
+  exporter::SelfMetrics metrics{TIDEMARK_VERSION};
   EndpointObserver observer;
   std::unique_ptr<ClusterMonitor> monitor;
 };

@@ -112,7 +112,7 @@ int run(const RecordArguments& arguments) {
 
   asio::io_context io(1);
   asio::thread_pool pool(1);
-  report::SelfMetrics metrics(TIDEMARK_VERSION);
+  exporter::SelfMetrics metrics(TIDEMARK_VERSION);
   auto probe = ClusterMonitor::create(io.get_executor(), pool, *settings, *cluster, metrics, MonitorOptions{});
   if (!probe) return fail(probe.error());
   bool interrupted = false;

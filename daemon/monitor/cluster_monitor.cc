@@ -99,7 +99,7 @@ Result<void> ClusterMonitor::Configuration::check_credentials() {
 Result<std::unique_ptr<ClusterMonitor>> ClusterMonitor::create(const asio::any_io_executor& io, asio::thread_pool& pool,
                                                                const config::Settings& settings,
                                                                const config::Cluster& cluster,
-                                                               report::SelfMetrics& metrics,
+                                                               exporter::SelfMetrics& metrics,
                                                                const MonitorOptions& options) {
   auto configuration = Configuration::load(io, settings, cluster);
   if (!configuration) return configuration.error();
@@ -112,7 +112,8 @@ Result<std::unique_ptr<ClusterMonitor>> ClusterMonitor::create(const asio::any_i
 
 ClusterMonitor::ClusterMonitor(const asio::any_io_executor& io, asio::thread_pool& pool,
                                const config::Settings& settings, const config::Cluster& cluster,
-                               report::SelfMetrics& metrics, const MonitorOptions& options, Configuration configuration)
+                               exporter::SelfMetrics& metrics, const MonitorOptions& options,
+                               Configuration configuration)
     : pool_(pool),
       is_daemon_(options.serving),
       address_(configuration.connection.seed.authority()),

@@ -89,7 +89,7 @@ class ClusterMonitor {
   static Result<std::unique_ptr<ClusterMonitor>> create(const boost::asio::any_io_executor& io,
                                                         boost::asio::thread_pool& pool,
                                                         const config::Settings& settings,
-                                                        const config::Cluster& cluster, report::SelfMetrics& metrics,
+                                                        const config::Cluster& cluster, exporter::SelfMetrics& metrics,
                                                         const MonitorOptions& options);
 
   // Adds the topics and bookies known from the state file to the inventory (the monitor's cache of cluster data). Call
@@ -136,7 +136,7 @@ class ClusterMonitor {
 
  private:
   ClusterMonitor(const boost::asio::any_io_executor& io, boost::asio::thread_pool& pool,
-                 const config::Settings& settings, const config::Cluster& cluster, report::SelfMetrics& metrics,
+                 const config::Settings& settings, const config::Cluster& cluster, exporter::SelfMetrics& metrics,
                  const MonitorOptions& options, Configuration configuration);
 
   // The part of reconfigure() that visits all topics. Runs on the worker thread.

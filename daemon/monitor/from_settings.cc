@@ -90,8 +90,8 @@ history::HistoryOptions history_options_from_settings(const config::Settings& se
   return options;
 }
 
-report::MetricLimits metric_limits_from_settings(const config::Settings& settings) {
-  report::MetricLimits limits;
+exporter::MetricLimits metric_limits_from_settings(const config::Settings& settings) {
+  exporter::MetricLimits limits;
   limits.max_cursor_series = static_cast<std::size_t>(settings.metrics.max_cursor_series);
   limits.max_finding_series = static_cast<std::size_t>(settings.metrics.max_finding_series);
   return limits;

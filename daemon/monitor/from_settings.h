@@ -4,19 +4,19 @@
 #include "base/result.h"
 #include "config/settings.h"
 #include "detector/thresholds.h"
+#include "exporter/cluster_metrics.h"
 #include "history/cursor/cursor_history.h"
 #include "http/client/client.h"
 #include "http/client/credentials.h"
 #include "model/shard.h"
 #include "poller/inventory/options.h"
 #include "poller/prometheus_reader/prometheus_history_client.h"
-#include "report/metrics/cluster_metrics.h"
 
 namespace tidemark::daemon {
 
 detector::Thresholds thresholds_from_settings(const config::Settings& settings);
 history::HistoryOptions history_options_from_settings(const config::Settings& settings);
-report::MetricLimits metric_limits_from_settings(const config::Settings& settings);
+exporter::MetricLimits metric_limits_from_settings(const config::Settings& settings);
 
 // The addresses and credentials for one cluster.
 struct Connection {

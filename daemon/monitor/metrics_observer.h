@@ -5,8 +5,8 @@
 #include <string>
 #include <utility>
 
+#include "exporter/self_metrics.h"
 #include "poller/collect/observer.h"
-#include "report/metrics/self_metrics.h"
 
 namespace tidemark::daemon {
 
@@ -14,7 +14,7 @@ namespace tidemark::daemon {
 class MetricsObserver final : public collect::Observer {
  public:
   // `metrics` must outlive the observer.
-  explicit MetricsObserver(report::SelfMetrics& metrics) : metrics_(metrics) {}
+  explicit MetricsObserver(exporter::SelfMetrics& metrics) : metrics_(metrics) {}
 
   // Sets the pulsar_cluster label of the request metrics. Updates to them are queued until the first call.
   void set_cluster(std::string cluster);
@@ -33,7 +33,7 @@ class MetricsObserver final : public collect::Observer {
 
   std::string cluster_;
   std::deque<std::function<void()>> pending_updates_;
-  report::SelfMetrics& metrics_;
+  exporter::SelfMetrics& metrics_;
 };
 
 }  // namespace tidemark::daemon

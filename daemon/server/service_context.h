@@ -13,8 +13,8 @@
 #include "base/time.h"
 #include "config/settings.h"
 #include "daemon/web/page_cache.h"
+#include "exporter/self_metrics.h"
 #include "history/state_file/state_folder.h"
-#include "report/metrics/self_metrics.h"
 
 namespace tidemark::daemon {
 
@@ -50,7 +50,7 @@ struct ServiceContext {
   boost::asio::thread_pool worker{1};
   // The thread that reads and writes state files, so that a hung disk blocks nothing else.
   boost::asio::thread_pool disk{1};
-  report::SelfMetrics metrics{TIDEMARK_VERSION};
+  exporter::SelfMetrics metrics{TIDEMARK_VERSION};
   PageCache cache{worker, clock};
   std::optional<state_file::StateFolder> state_folder;  // The folder for state files. Empty if state.path is not set.
 };

@@ -11,15 +11,15 @@ namespace {
 namespace asio = boost::asio;
 
 asio::awaitable<std::shared_ptr<const Pages>> render_pages(std::vector<PublishedCluster> clusters,
-                                                           report::MetricLimits limits,
+                                                           exporter::MetricLimits limits,
                                                            std::shared_ptr<const Pages> previous) {
   if (clusters.empty()) co_return nullptr;
-  std::vector<report::ClusterMetricsInput> parts;
+  std::vector<exporter::ClusterMetricsInput> parts;
   for (const auto& cluster : clusters)
     parts.push_back({cluster.result.snapshot.get(), cluster.result.evaluation.get(), cluster.limiter.get()});
   auto pages = std::make_shared<Pages>();
-  const report::RenderedMetrics none;
-  pages->metrics = report::update_cluster_metrics(parts, limits, previous ? previous->metrics : none);
+  const exporter::RenderedMetrics none;
+  pages->metrics = exporter::update_cluster_metrics(parts, limits, previous ? previous->metrics : none);
   pages->metrics_gzip = formats::GzipPrefix(pages->metrics.text);
   pages->clusters = std::move(clusters);
   co_return pages;
@@ -28,7 +28,7 @@ asio::awaitable<std::shared_ptr<const Pages>> render_pages(std::vector<Published
 }  // namespace
 
 asio::awaitable<void> PageCache::publish(std::vector<PublishedCluster> clusters, std::vector<std::string> pending,
-                                         report::MetricLimits limits) {
+                                         exporter::MetricLimits limits) {
   if (clusters.empty()) pending_ = pending;
   auto job = render_pages(std::move(clusters), limits, pages_);
   auto rendered = co_await asio::co_spawn(worker_, std::move(job), asio::use_awaitable);

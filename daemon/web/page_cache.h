@@ -11,7 +11,7 @@
 #include "base/thread_checker.h"
 #include "base/time.h"
 #include "daemon/monitor/cluster_monitor.h"
-#include "report/metrics/cluster_metrics.h"
+#include "exporter/cluster_metrics.h"
 
 namespace tidemark::daemon {
 
@@ -19,7 +19,7 @@ namespace tidemark::daemon {
 struct PublishedCluster {
   PollResult result;
   TimeMs poll_end_ms = 0;  // End of the poll, measured by Clock::steady().
-  std::shared_ptr<report::CardinalityLimiter> limiter = std::make_shared<report::CardinalityLimiter>();
+  std::shared_ptr<exporter::CardinalityLimiter> limiter = std::make_shared<exporter::CardinalityLimiter>();
   std::string state_file_error = {};     // Why the state file cannot be written. Empty if it can.
   TimeMs state_file_error_since_ms = 0;  // Start of the poll after which `state_file_error` appeared.
 };
@@ -28,7 +28,7 @@ struct PublishedCluster {
 struct Pages {
   // When this data was created, on the steady clock. Responses carry it as http::ServerResponse::data_version.
   TimeMs version = SystemClock().steady();
-  report::RenderedMetrics metrics;
+  exporter::RenderedMetrics metrics;
   formats::GzipPrefix metrics_gzip;
   std::vector<PublishedCluster> clusters;
 };
@@ -52,7 +52,7 @@ class PageCache {
 
   // Replaces the poll results that are served over HTTP. Completes once their metrics have been rendered.
   boost::asio::awaitable<void> publish(std::vector<PublishedCluster> clusters, std::vector<std::string> pending,
-                                       report::MetricLimits limits);
+                                       exporter::MetricLimits limits);
 
  private:
   boost::asio::thread_pool& worker_;

@@ -3,15 +3,15 @@
 #include <functional>
 
 #include "daemon/web/page_cache.h"
+#include "exporter/self_metrics.h"
 #include "http/server/server.h"
-#include "report/metrics/self_metrics.h"
 
 namespace tidemark::daemon {
 
 // The data and settings from which respond() answers HTTP requests.
 struct RouteContext {
   const PageCache& cache;
-  const report::SelfMetrics& metrics;
+  const exporter::SelfMetrics& metrics;
   std::function<Result<void>()> reload;  // Reloads the configuration. If unset, /-/reload responds with 403.
   // True if the server listens on a loopback address and web.config_file is not set. A request whose Host header is a
   // domain such as "example.com" then gets 403, to prevent DNS rebinding attacks.

@@ -1,2 +1,2 @@
-# Output formats: Prometheus metrics, JSON, CSV and terminal tables.
-tidemark_library(report DEPS advice base cleanup config detector formats model results retention LIBS prometheus-cpp::core fmt::fmt)
+# Output formats: JSON, CSV and terminal tables.
+tidemark_library(report DEPS advice base cleanup detector formats model results LIBS fmt::fmt)

@@ -20,7 +20,7 @@ LAYERS = [
     {"pulsar", "bookie", "results", "retention", "sim"},
     {"history"},
     {"inventory", "recording", "state_file", "detector"},
-    {"collect", "cleanup", "advice"},
+    {"collect", "cleanup", "advice", "exporter"},
     {"prometheus_reader"},
     {"report"},
     {"daemon"},
@@ -48,7 +48,7 @@ HEADERS = {
     "boost/beast": {"async", "http", "sim"},
     "boost/crc.hpp": {"sim", "state_file"},
     "boost/container/": {"detector", "formats", "history"},
-    "boost/container_hash/": {"report"},
+    "boost/container_hash/": {"exporter"},
     "boost/flyweight.hpp": {"history"},
     "boost/mp11/": {"model"},
     "boost/pending/disjoint_sets.hpp": {"advice"},
@@ -64,7 +64,7 @@ HEADERS = {
     "netinet/": {"http"},
     "rapidjson/": {"formats"},
     "utf8proc.h": {"formats"},
-    "prometheus/": {"report"},
+    "prometheus/": {"exporter"},
     "CLI/": {"daemon"},
     "openssl/": {"formats", "http"},
     "zlib.h": {"formats", "http"},
@@ -154,6 +154,9 @@ def test_library_follows_the_dependency_rules(library):
     ("model", "tidemark_library(model DEPS base http)", "", "may not link http"),
     ("model", "target_link_libraries(tidemark_model PRIVATE tidemark_sim)", "", "may not link sim"),
     ("model", "tidemark_library(model)", '#include "base/a.h"', "add base to DEPS"),
+    ("exporter", "", '#include "advice/a.h"', "may not include advice"),
+    ("exporter", "", '#include "cleanup/c.h"', "may not include cleanup"),
+    ("exporter", "", '#include "report/r.h"', "may not include report"),
     ("unlisted", "", "", "add unlisted to LAYERS"),
 ])
 def test_dependency_check_reports_a_library_that_breaks_a_rule(library, cmake, source, expected):
@@ -164,12 +167,6 @@ def test_dependency_check_reports_a_library_that_breaks_a_rule(library, cmake, s
 def test_no_output_uses_the_topic_row_type():
     users = {library for library, sources in SOURCES_OF.items() if "TopicRow" in "".join(sources.values())}
     assert users == {"results", "history"}
-
-
-def test_the_metrics_do_not_depend_on_other_outputs():
-    headers = {header for path in (ROOT / "lib/report/metrics").iterdir() for _, header in INCLUDE.findall(path.read_text())}
-    outputs = {header for header in headers if header.startswith(("report/", "advice/", "cleanup/"))}
-    assert {header.rpartition("/")[0] for header in outputs} == {"report/metrics"}
 
 
 def test_only_the_command_line_parser_includes_cli11():

@@ -9,8 +9,8 @@
 
 #include "cleanup/what_if.h"
 #include "detector/evaluate.h"
+#include "exporter/cluster_metrics.h"
 #include "poller/inventory/inventory.h"
-#include "report/metrics/cluster_metrics.h"
 #include "report/text/json.h"
 #include "report/text/tables.h"
 #include "simulation/age_check.h"
@@ -23,7 +23,7 @@ namespace tidemark::testing {
 struct Pipeline {
   explicit Pipeline(const inventory::Options& options) : inventory(options, history.table()) {}
 
-  std::string metrics() { return report::render_cluster_metrics({{&snapshot, &evaluation, &limiter}}, {}); }
+  std::string metrics() { return exporter::render_cluster_metrics({{&snapshot, &evaluation, &limiter}}, {}); }
   std::string table() const {
     return report::render_terminal_report({snapshot, evaluation}, {.all = true, .problems = {}});
   }
@@ -42,7 +42,7 @@ struct Pipeline {
 
   history::History history;
   inventory::Inventory inventory;
-  report::CardinalityLimiter limiter;
+  exporter::CardinalityLimiter limiter;
   model::Snapshot snapshot;
   results::Evaluation evaluation;
 };

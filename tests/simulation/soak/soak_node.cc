@@ -25,7 +25,7 @@
 #include "base/log.h"
 #include "daemon/cli/options.h"
 #include "daemon/server/service.h"
-#include "report/metrics/process_stats.h"
+#include "exporter/process_stats.h"
 #include "report/text/json.h"
 #include "sim/http_front.h"
 #include "simulation/commands.h"
@@ -171,7 +171,7 @@ struct PollOutput {
 
 // Prints one line of resource usage, followed by the findings JSON of the last poll.
 void print_poll(const PollOutput& output, std::int64_t cpu) {
-  const auto stats = report::read_process_stats();
+  const auto stats = exporter::read_process_stats();
   std::cout << fmt::format("{} {} {} {} {} {}\n", cpu, mallinfo2().uordblks, stats.resident_bytes.value_or(0),
                            stats.open_fds.value_or(0), output.pending_topics, output.findings.size())
             << output.findings << std::flush;

@@ -2,8 +2,8 @@
 
 #include <stdexcept>
 
+#include "exporter/cluster_metrics.h"
 #include "poller/prometheus_reader/history_query.h"
-#include "report/metrics/cluster_metrics.h"
 #include "restart.h"
 
 namespace tidemark::weeks {
@@ -27,7 +27,7 @@ testing::Evaluated Instance::evaluate(const testing::Poll& poll) {
 }
 
 std::string Instance::metrics(const testing::Poll& poll, const results::Evaluation& evaluation) {
-  return report::render_cluster_metrics({{&poll, &evaluation, &limiter_}}, {});
+  return exporter::render_cluster_metrics({{&poll, &evaluation, &limiter_}}, {});
 }
 
 void Instance::restart_with_state(const testing::Poll& last_poll, InventorySource& source) {

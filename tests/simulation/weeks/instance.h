@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
+#include "exporter/cardinality_limiter.h"
 #include "inventory_source.h"
-#include "report/metrics/cardinality_limiter.h"
 #include "scraped_metrics.h"
 #include "support/evaluate.h"
 
@@ -30,7 +30,7 @@ class Instance {
   std::optional<history::History> history_{std::in_place};
   detector::Thresholds thresholds_;
   detector::Patterns patterns_;
-  report::CardinalityLimiter limiter_;
+  exporter::CardinalityLimiter limiter_;
 };
 
 }  // namespace tidemark::weeks

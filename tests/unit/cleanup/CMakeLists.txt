@@ -1,2 +1,2 @@
-tidemark_unit_test(cleanup DEPS cleanup report)
+tidemark_unit_test(cleanup DEPS cleanup exporter report)
 target_sources(cleanup_test PRIVATE ../report/samples.cc)

@@ -4,7 +4,7 @@
 #include <sstream>
 #include <string>
 
-#include "report/metrics/cluster_metrics.h"
+#include "exporter/cluster_metrics.h"
 #include "report/text/csv.h"
 #include "report/text/json.h"
 #include "unit/report/samples.h"
@@ -26,13 +26,13 @@ std::string csv(const results::Evaluation& evaluation) {
 std::string render(const std::string& format) {
   const auto evaluation = report_samples::evaluation();
   const auto snapshot = report_samples::snapshot();
-  report::CardinalityLimiter limiter;
+  exporter::CardinalityLimiter limiter;
   if (format == "findings") return findings_json(evaluation);
   if (format == "cursors") return report::cursors_stream(evaluation, {}, 0, 1000).rest();
   if (format == "csv") return csv(evaluation);
   if (format == "empty") return findings_json({});
   if (format == "metrics")
-    return report::render_cluster_metrics({{&snapshot, &evaluation, &limiter}}, {}) + report_samples::self_metrics();
+    return exporter::render_cluster_metrics({{&snapshot, &evaluation, &limiter}}, {}) + report_samples::self_metrics();
   return {};
 }
 

@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "detector/storage/measure_disks.h"
+#include "exporter/self_metrics.h"
 #include "history/history.h"
-#include "report/metrics/self_metrics.h"
 #include "support/build_evaluation.h"
 
 namespace tidemark::report_samples {
@@ -277,7 +277,7 @@ testing::Poll snapshot() {
 
 std::string self_metrics() {
   const auto cluster = snapshot().cluster;
-  report::SelfMetrics metrics("0.1.0");
+  exporter::SelfMetrics metrics("0.1.0");
   metrics.add_cluster(cluster);
   metrics.record_completed_poll(cluster, Duration{1500}, /*reached=*/true);
   metrics.record_http_response(cluster, "stats", 200, Duration{30});

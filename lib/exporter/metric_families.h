@@ -17,11 +17,11 @@
 #include <vector>
 
 #include "base/time.h"
+#include "exporter/cluster_metrics.h"
+#include "exporter/owned_groups.h"
 #include "model/results/groups.h"
-#include "report/metrics/cluster_metrics.h"
-#include "report/metrics/owned_groups.h"
 
-namespace tidemark::report {
+namespace tidemark::exporter {
 
 // The labels of a Prometheus series. Immutable and cheap to copy: a set shares its labels with the set that it extends.
 class LabelSet {
@@ -105,4 +105,4 @@ inline std::optional<double> seconds(std::optional<TimeMs> ms) {
   return ms ? std::optional(seconds(*ms)) : std::nullopt;
 }
 
-}  // namespace tidemark::report
+}  // namespace tidemark::exporter

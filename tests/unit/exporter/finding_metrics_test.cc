@@ -1,6 +1,6 @@
-#include "report/metrics/cluster_metrics.h"
+#include "exporter/cluster_metrics.h"
 #include "support/catch.h"
-#include "unit/report/metrics_text.h"
+#include "unit/exporter/metrics_text.h"
 
 namespace finding_metrics_test {
 
@@ -18,12 +18,12 @@ model::Finding finding(Level level, std::string subject, std::string rule = "r",
   return result;
 }
 
-report_samples::MetricsText render(std::vector<model::Finding> findings, report::MetricLimits limits = {}) {
+report_samples::MetricsText render(std::vector<model::Finding> findings, exporter::MetricLimits limits = {}) {
   results::Evaluation evaluation;
   evaluation.findings = std::move(findings);
-  report::CardinalityLimiter limiter;
+  exporter::CardinalityLimiter limiter;
   const model::Snapshot snapshot{};
-  return report_samples::MetricsText(report::render_cluster_metrics({{&snapshot, &evaluation, &limiter}}, limits));
+  return report_samples::MetricsText(exporter::render_cluster_metrics({{&snapshot, &evaluation, &limiter}}, limits));
 }
 
 TEST_CASE("tidemark_finding has the labels of the affected object") {

@@ -12,7 +12,7 @@
 #include "base/time.h"
 #include "model/results/evaluation.h"
 
-namespace tidemark::report {
+namespace tidemark::exporter {
 
 class CardinalityLimiter {
  public:
@@ -34,4 +34,4 @@ class CardinalityLimiter {
   std::map<std::string, std::map<std::string, TimeMs, std::less<>>, std::less<>> last_chosen_;
 };
 
-}  // namespace tidemark::report
+}  // namespace tidemark::exporter

@@ -6,9 +6,9 @@
 #include <utility>
 #include <vector>
 
-#include "report/metrics/metric_families.h"
+#include "exporter/metric_families.h"
 
-namespace tidemark::report {
+namespace tidemark::exporter {
 namespace {
 
 template <auto field>
@@ -203,4 +203,4 @@ constexpr auto kCursorFamilies = std::to_array<FamilyDefinition>({
 
 std::span<const FamilyDefinition> cursor_families() { return kCursorFamilies; }
 
-}  // namespace tidemark::report
+}  // namespace tidemark::exporter

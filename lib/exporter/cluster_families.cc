@@ -4,9 +4,9 @@
 #include <map>
 #include <string>
 
-#include "report/metrics/metric_families.h"
+#include "exporter/metric_families.h"
 
-namespace tidemark::report {
+namespace tidemark::exporter {
 namespace {
 
 void export_bookie_up(Samples& out, const MetricSource& source) {
@@ -163,4 +163,4 @@ std::span<const FamilyDefinition> bookie_families() { return kBookieFamilies; }
 std::span<const FamilyDefinition> poll_families() { return kPollFamilies; }
 std::span<const FamilyDefinition> freshness_families() { return kFreshnessFamilies; }
 
-}  // namespace tidemark::report
+}  // namespace tidemark::exporter

@@ -1,19 +1,19 @@
-#include "report/metrics/cluster_metrics.h"
+#include "exporter/cluster_metrics.h"
 
 #include <prometheus/collectable.h>
 #include <prometheus/text_serializer.h>
 
 #include "base/formats/text/escape.h"
+#include "exporter/metric_families.h"
 #include "model/names.h"
-#include "report/metrics/metric_families.h"
 #include "support/catch.h"
-#include "unit/report/metrics_text.h"
+#include "unit/exporter/metrics_text.h"
 #include "unit/report/samples.h"
 
 namespace cluster_metrics_test {
 
 using namespace tidemark;
-using namespace tidemark::report;
+using namespace tidemark::exporter;
 using report_samples::kDay;
 using report_samples::kNow;
 using report_samples::MetricsText;

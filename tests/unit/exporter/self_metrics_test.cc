@@ -1,13 +1,13 @@
-#include "report/metrics/self_metrics.h"
+#include "exporter/self_metrics.h"
 
-#include "report/metrics/process_stats.h"
+#include "exporter/process_stats.h"
 #include "support/catch.h"
-#include "unit/report/metrics_text.h"
+#include "unit/exporter/metrics_text.h"
 
 namespace self_metrics_test {
 
 using namespace tidemark;
-using namespace tidemark::report;
+using namespace tidemark::exporter;
 using report_samples::MetricsText;
 
 TEST_CASE("a cluster has self metrics before its first poll") {

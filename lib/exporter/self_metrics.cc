@@ -1,4 +1,4 @@
-#include "report/metrics/self_metrics.h"
+#include "exporter/self_metrics.h"
 
 #include <prometheus/counter.h>
 #include <prometheus/gauge.h>
@@ -10,10 +10,10 @@
 #include <vector>
 
 #include "base/formats/text/escape.h"
-#include "report/metrics/metric_families.h"
-#include "report/metrics/process_stats.h"
+#include "exporter/metric_families.h"
+#include "exporter/process_stats.h"
 
-namespace tidemark::report {
+namespace tidemark::exporter {
 namespace {
 
 using prometheus::Counter;
@@ -201,4 +201,4 @@ std::string SelfMetrics::serialize() const {
   return prometheus::TextSerializer{}.Serialize(families);
 }
 
-}  // namespace tidemark::report
+}  // namespace tidemark::exporter

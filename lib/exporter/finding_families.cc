@@ -2,9 +2,9 @@
 #include <array>
 #include <string>
 
-#include "report/metrics/metric_families.h"
+#include "exporter/metric_families.h"
 
-namespace tidemark::report {
+namespace tidemark::exporter {
 namespace {
 
 LabelSet finding_subject_labels(const model::Finding& finding, const MetricSource& source) {
@@ -69,4 +69,4 @@ constexpr auto kFindingFamilies = std::to_array<FamilyDefinition>({
 
 std::span<const FamilyDefinition> finding_families() { return kFindingFamilies; }
 
-}  // namespace tidemark::report
+}  // namespace tidemark::exporter

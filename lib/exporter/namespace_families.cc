@@ -4,9 +4,9 @@
 #include <cstdint>
 #include <map>
 
-#include "report/metrics/metric_families.h"
+#include "exporter/metric_families.h"
 
-namespace tidemark::report {
+namespace tidemark::exporter {
 namespace {
 
 // Exports `counts` with a `state` label. Only the states that occur get a sample.
@@ -157,4 +157,4 @@ constexpr auto kNamespaceFamilies = std::to_array<FamilyDefinition>({
 
 std::span<const FamilyDefinition> namespace_families() { return kNamespaceFamilies; }
 
-}  // namespace tidemark::report
+}  // namespace tidemark::exporter

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string_view>
 
-namespace tidemark::report {
+namespace tidemark::exporter {
 
 struct ProcessStats {
   std::optional<double> cpu_seconds;
@@ -27,4 +27,4 @@ struct StatFields {
 };
 std::optional<StatFields> parse_stat(std::string_view text);
 
-}  // namespace tidemark::report
+}  // namespace tidemark::exporter

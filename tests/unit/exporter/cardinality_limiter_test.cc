@@ -1,4 +1,4 @@
-#include "report/metrics/cardinality_limiter.h"
+#include "exporter/cardinality_limiter.h"
 
 #include "support/catch.h"
 #include "unit/report/samples.h"
@@ -6,7 +6,7 @@
 namespace cardinality_limiter_test {
 
 using namespace tidemark;
-using namespace tidemark::report;
+using namespace tidemark::exporter;
 using model::State;
 using report_samples::evaluation_of;
 

@@ -1,4 +1,4 @@
-#include "report/metrics/process_stats.h"
+#include "exporter/process_stats.h"
 
 #include <sys/resource.h>
 #include <unistd.h>
@@ -12,7 +12,7 @@
 #include <system_error>
 #include <vector>
 
-namespace tidemark::report {
+namespace tidemark::exporter {
 namespace {
 
 std::string read_file(const char* path) {
@@ -74,4 +74,4 @@ ProcessStats read_process_stats() {
   return stats;
 }
 
-}  // namespace tidemark::report
+}  // namespace tidemark::exporter

@@ -1,11 +1,11 @@
-#include "report/metrics/cardinality_limiter.h"
+#include "exporter/cardinality_limiter.h"
 
 #include <algorithm>
 #include <chrono>
 #include <tuple>
 #include <utility>
 
-namespace tidemark::report {
+namespace tidemark::exporter {
 namespace {
 
 constexpr TimeMs kKeepSeriesForMs = Duration{std::chrono::hours{24}}.count();
@@ -91,4 +91,4 @@ CardinalityLimiter::Selection CardinalityLimiter::select(const results::Evaluati
   return selection;
 }
 
-}  // namespace tidemark::report
+}  // namespace tidemark::exporter

@@ -11,7 +11,7 @@
 
 #include "model/results/groups.h"
 
-namespace tidemark::report {
+namespace tidemark::exporter {
 
 // Identifies the subscriptions of one owner in one name group. The namespace points into the results::Evaluation.
 struct OwnedGroupKey {
@@ -37,4 +37,4 @@ using OwnedGroups = std::map<OwnedGroupKey, OwnedGroup>;
 OwnedGroups find_owned_groups(const results::Evaluation& evaluation,
                               const std::function<bool(const results::GroupKey&)>& has_series);
 
-}  // namespace tidemark::report
+}  // namespace tidemark::exporter

@@ -1,4 +1,4 @@
-#include "report/metrics/cluster_metrics.h"
+#include "exporter/cluster_metrics.h"
 
 #include <prometheus/metric_family.h>
 #include <prometheus/text_serializer.h>
@@ -12,9 +12,9 @@
 #include <utility>
 
 #include "base/formats/text/escape.h"
-#include "report/metrics/metric_families.h"
+#include "exporter/metric_families.h"
 
-namespace tidemark::report {
+namespace tidemark::exporter {
 namespace {
 
 // Selects the cursors that get their own series.
@@ -180,4 +180,4 @@ RenderedMetrics update_cluster_metrics(const std::vector<ClusterMetricsInput>& p
   return out;
 }
 
-}  // namespace tidemark::report
+}  // namespace tidemark::exporter

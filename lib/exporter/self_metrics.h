@@ -9,7 +9,7 @@
 #include "base/result.h"
 #include "base/time.h"
 
-namespace tidemark::report {
+namespace tidemark::exporter {
 
 // How a cluster stands with memory.max_bytes after a poll.
 struct MemoryUsage {
@@ -64,4 +64,4 @@ class SelfMetrics {
   std::unique_ptr<Impl> impl_;
 };
 
-}  // namespace tidemark::report
+}  // namespace tidemark::exporter

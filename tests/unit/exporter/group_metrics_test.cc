@@ -3,9 +3,9 @@
 #include <string>
 #include <vector>
 
-#include "report/metrics/cluster_metrics.h"
+#include "exporter/cluster_metrics.h"
 #include "support/catch.h"
-#include "unit/report/metrics_text.h"
+#include "unit/exporter/metrics_text.h"
 #include "unit/report/samples.h"
 
 namespace group_metrics_test {
@@ -24,11 +24,11 @@ model::CursorVerdict backlog(const std::string& topic, const std::string& name, 
 
 // Returns the samples of a metric by their `group` label, which is "" if it is missing.
 BytesByGroup exported(const std::string& metric, const std::vector<model::CursorVerdict>& cursors,
-                      report::MetricLimits limits = {}) {
+                      exporter::MetricLimits limits = {}) {
   const results::Evaluation evaluation = report_samples::evaluation_of(cursors);
   const model::Snapshot snapshot{};
-  report::CardinalityLimiter limiter;
-  const std::string text = report::render_cluster_metrics({{&snapshot, &evaluation, &limiter}}, limits);
+  exporter::CardinalityLimiter limiter;
+  const std::string text = exporter::render_cluster_metrics({{&snapshot, &evaluation, &limiter}}, limits);
   const std::string prefix = "group=\"";
   BytesByGroup found;
   for (const auto& [labels, bytes] : report_samples::MetricsText(text).series_of(metric)) {

@@ -7,11 +7,11 @@
 #include <vector>
 
 #include "config/settings.h"
+#include "exporter/cardinality_limiter.h"
 #include "model/results/evaluation.h"
 #include "model/snapshot.h"
-#include "report/metrics/cardinality_limiter.h"
 
-namespace tidemark::report {
+namespace tidemark::exporter {
 
 // Cardinality limits. They apply to each cluster separately.
 struct MetricLimits {
@@ -49,4 +49,4 @@ std::string render_cluster_metrics(const std::vector<ClusterMetricsInput>& parts
 RenderedMetrics update_cluster_metrics(const std::vector<ClusterMetricsInput>& parts, MetricLimits limits,
                                        const RenderedMetrics& previous);
 
-}  // namespace tidemark::report
+}  // namespace tidemark::exporter

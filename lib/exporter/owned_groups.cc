@@ -1,4 +1,4 @@
-#include "report/metrics/owned_groups.h"
+#include "exporter/owned_groups.h"
 
 #include <algorithm>
 #include <cstddef>
@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-namespace tidemark::report {
+namespace tidemark::exporter {
 namespace {
 
 // The bytes that a set of subscriptions pins. Subscriptions of one topic pin the same data, so the largest counts.
@@ -82,4 +82,4 @@ OwnedGroups find_owned_groups(const results::Evaluation& evaluation,
   return groups;
 }
 
-}  // namespace tidemark::report
+}  // namespace tidemark::exporter

@@ -1,0 +1,2 @@
+tidemark_unit_test(exporter DEPS detector exporter)
+target_sources(exporter_test PRIVATE ../report/samples.cc)
