@@ -1,4 +1,4 @@
-# Writes the C++ source that defines ui_files(). See daemon/web/ui_files.h.
+# Writes the C++ source that defines ui_files(). See daemon/tidemark/web/ui_files.h.
 # Usage: cmake -DFILES=a;b -DCHART_JS=FILE -DOUTPUT=FILE -P embed_ui.cmake
 set(type.html "text/html; charset=utf-8")
 set(type.css "text/css; charset=utf-8")
@@ -16,7 +16,7 @@ function(embed name path)
   file(APPEND ${OUTPUT} "{\"${name}\", \"${type${extension}}\", {\"${escaped}\", ${size}}},\n")
 endfunction()
 
-file(WRITE ${OUTPUT} "#include \"daemon/web/ui_files.h\"\nstatic constexpr tidemark::daemon::web::UiFile kFiles[] = {\n")
+file(WRITE ${OUTPUT} "#include \"daemon/tidemark/web/ui_files.h\"\nstatic constexpr tidemark::daemon::web::UiFile kFiles[] = {\n")
 embed(chart.js ${CHART_JS})
 foreach(path ${FILES})
   cmake_path(GET path FILENAME name)

@@ -1,11 +1,14 @@
+# The programs tidemark (in tidemark/) and tidemark-cleanup (in cleanup/), and the code that both use (in shared/).
+# Do not add tidemark/ with add_subdirectory(), because its build folder would have the path of the program.
+
 # Everything but main() is a library, so that tests can link it.
 file(GLOB_RECURSE sources RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *.cc)
-list(REMOVE_ITEM sources main.cc cleanup_tool/main.cc)
+list(REMOVE_ITEM sources tidemark/main.cc cleanup/main.cc)
 tidemark_library(daemon PCH asio SRCS ${sources} DEPS advice cleanup collect config detector exporter prometheus_reader recording report sim state_file LIBS CLI11::CLI11)
 target_include_directories(tidemark_daemon PUBLIC ${PROJECT_SOURCE_DIR})
 target_compile_definitions(tidemark_daemon PUBLIC TIDEMARK_VERSION="${PROJECT_VERSION}")
 
-file(GLOB ui_files CONFIGURE_DEPENDS web/ui/[a-z]*[a-z])
+file(GLOB ui_files CONFIGURE_DEPENDS tidemark/web/ui/[a-z]*[a-z])
 set(embed_ui ${PROJECT_SOURCE_DIR}/cmake/embed_ui.cmake)
 add_custom_command(
   OUTPUT ui_files.cc
@@ -23,8 +26,8 @@ add_library(tidemark_generated STATIC ${CMAKE_CURRENT_BINARY_DIR}/ui_files.cc ${
 target_include_directories(tidemark_generated PRIVATE ${PROJECT_SOURCE_DIR})
 target_link_libraries(tidemark_daemon PRIVATE tidemark_generated)
 
-add_executable(tidemark main.cc)
+add_executable(tidemark tidemark/main.cc)
 target_link_libraries(tidemark PRIVATE tidemark_daemon tidemark_flags)
 
 add_executable(tidemark-cleanup)
-tidemark_configure_target(tidemark-cleanup PCH asio SRCS cleanup_tool/main.cc DEPS daemon)
+tidemark_configure_target(tidemark-cleanup PCH asio SRCS cleanup/main.cc DEPS daemon)

@@ -61,7 +61,7 @@ def read_command(launcher, words):
         sections[match[1]] = [parse_entry(entry, usage) for entry in re.split(r"\n(?=  \S)", match[2])]
         blocks.pop(0)
     if "Options" not in sections:
-        sys.exit(f"manual.py: cannot parse the help text of {' '.join(words)}. See help_text() in daemon/parser/command_line.cc.")
+        sys.exit(f"manual.py: cannot parse the help text of {' '.join(words)}. See help_text() in daemon/shared/parser/command_line.cc.")
     subcommands = [read_command(launcher, words + entry.names) for entry in sections.get("Commands", [])]
     return Command(words, " ".join(summary.split()), usage, sections, "\n\n".join(blocks), subcommands)
 

@@ -172,3 +172,12 @@ def test_no_output_uses_the_topic_row_type():
 def test_only_the_command_line_parser_includes_cli11():
     users = [path.name for path in (ROOT / "daemon").rglob("*.*") if "<CLI/" in path.read_text()]
     assert users == ["command_line.cc"]
+
+
+def test_the_programs_share_code_only_through_the_shared_folder():
+    crossing = set()
+    for path, text in SOURCES_OF["daemon"].items():
+        allowed = ("daemon/shared/", f"daemon/{path.split('/')[1]}/")
+        crossing |= {(path, header) for _, header in INCLUDE.findall(text) if header.startswith("daemon/") and not header.startswith(allowed)}
+    # One file parses both command lines, and calls the selected command of tidemark.
+    assert crossing == {("daemon/shared/parser/command_line.cc", "daemon/tidemark/commands/commands.h")}

@@ -41,7 +41,7 @@ def test_api_schema_validation_rejects_an_invalid_object(value):
 
 
 def test_every_served_endpoint_is_specified():
-    sources = "".join(path.read_text() for path in (ROOT / "daemon").rglob("*.cc") if path.parent.name != "cleanup_tool")
+    sources = "".join(path.read_text() for path in (ROOT / "daemon").rglob("*.cc") if path.parent.name != "cleanup")
     assert set(re.findall(r'"/api/v1/([a-z/-]+)"', sources)) == set(ENDPOINTS)
 
 
@@ -125,7 +125,7 @@ def test_status_lists_the_errors_of_an_outage_as_inactive_after_recovery(broker,
 
 def test_ui_files_are_served_unchanged_with_a_strict_policy(daemon):
     types = {".html": "text/html", ".css": "text/css", ".js": "text/javascript", ".svg": "image/svg+xml"}
-    folder = ROOT / "daemon/web/ui"
+    folder = ROOT / "daemon/tidemark/web/ui"
     for url, file in {"/": folder / "index.html", **{"/ui/" + file.name: file for file in folder.iterdir()}}.items():
         status, headers, body = daemon.request(url)
         assert (status, headers["content-type"].split(";")[0], body) == (200, types[file.suffix], file.read_bytes()), url

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "base/log.h"
-#include "daemon/server/service.h"
+#include "daemon/tidemark/server/service.h"
 #include "http/async/spawn.h"
 #include "http/client/client.h"
 #include "http/server/server.h"

@@ -33,7 +33,7 @@ def test_dashboards_open_with_the_default_data_source():
 
 
 def test_dashboard_uses_the_same_colors_for_storage_causes_as_the_web_ui():
-    ui = "".join(path.read_text() for pattern in ("*.css", "storage.js") for path in (ROOT / "daemon/web/ui").glob(pattern))
+    ui = "".join(path.read_text() for pattern in ("*.css", "storage.js") for path in (ROOT / "daemon/tidemark/web/ui").glob(pattern))
     tones = dict(re.findall(r"--([\w-]+): light-dark\(#\w+, (#\w+)\)", ui))
     expected = {cause: tones[tone] for cause, tone in re.findall(r'^  \["(\w+)", ".*?", "([\w-]+)', ui, re.M)}
     overrides = PANELS["overview/Topic data by cause"]["fieldConfig"]["overrides"]

@@ -23,8 +23,8 @@
 #include <vector>
 
 #include "base/log.h"
-#include "daemon/cli/options.h"
-#include "daemon/server/service.h"
+#include "daemon/shared/cli/options.h"
+#include "daemon/tidemark/server/service.h"
 #include "exporter/process_stats.h"
 #include "report/text/json.h"
 #include "sim/http_front.h"

@@ -1,4 +1,4 @@
-#include "daemon/web/query.h"
+#include "daemon/tidemark/web/query.h"
 
 #include "support/catch.h"
 

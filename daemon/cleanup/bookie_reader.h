@@ -1,0 +1,50 @@
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "base/time.h"
+#include "daemon/shared/cli/admin_session.h"
+#include "model/snapshot.h"
+#include "pulsar/bookie/compaction.h"
+
+namespace tidemark::daemon {
+
+// How far requests to a bookie's HTTP port get.
+enum class BookieAccess : std::uint8_t {
+  kNoResponse,
+  kNoAdminApi,  // a server responds, but does not offer the admin API
+  kAdminApi,    // the admin API exists or may exist, although its requests can fail
+};
+
+// The state of a bookie at one time.
+struct BookieReading {
+  model::BookieView view;  // incomplete unless `error` is empty
+  BookieAccess access = BookieAccess::kNoResponse;
+  // The garbage collection status of each ledger directory.
+  std::vector<bookie::GarbageCollectorStatus> collectors;
+  TimeMs read_ms = 0;  // when the bookie was read, on this machine's clock
+  std::string error;   // the error of the first failed request, or empty; not escaped
+
+  // The usage ratio (0 to 1) of the fullest ledger directory, or 0 if it is unknown.
+  double disk_usage_ratio() const;
+  bool is_read_only() const { return view.state() == model::BookieState::kReadOnly; }
+  bool is_registered() const { return is_read_only() || view.state() == model::BookieState::kWritable; }
+  // True if the bookie has suspended major or minor compaction.
+  bool has_suspended_compaction() const;
+  // When the process started, in Unix milliseconds on the bookie's clock, or 0 if that is unknown.
+  TimeMs started_ms() const;
+  // True if this reading is known to come from another process than `earlier`.
+  bool has_restarted_since(const BookieReading& earlier) const;
+};
+
+// Reads the bookies `names` ("host:port") concurrently with GET requests, and blocks until all are read. The result has
+// the same order.
+std::vector<BookieReading> read_bookies(AdminSession& session, const std::vector<std::string>& names);
+
+// Asks the bookie `name` how many bookies are registered in the metadata store, as writable or read-only. While that
+// store is down, this request blocks the bookie's HTTP server.
+Result<std::size_t> count_registered_bookies(AdminSession& session, const std::string& name);
+
+}  // namespace tidemark::daemon

@@ -1,0 +1,108 @@
+#include "daemon/cleanup/cleanup_settings.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "base/url.h"
+#include "config/load.h"
+#include "report/text/display_text.h"
+
+namespace tidemark::daemon {
+namespace {
+
+bool is_same_server(const std::string& a, const std::string& b) {
+  const auto first = urls::parse_url(a);
+  const auto second = urls::parse_url(b);
+  return first && second && first->origin == second->origin;
+}
+
+// Unless --config is given, makes `arguments` use the configuration file that the plan was created with. Returns that
+// file's settings for the plan's cluster, or empty settings if the file is not used or lists no clusters.
+Result<config::Cluster> use_recorded_config(const cleanup::PlanSource& source, ConfigArguments& arguments) {
+  if (!arguments.config.empty() || source.config.empty()) return config::Cluster{};
+  config::ValidationErrors reported_later;
+  auto file = config::load_file(source.config, reported_later);
+  if (!file) {
+    return Error{
+        Errc::kConfig,
+        file.error().text() + ". The plan was written with this configuration. Pass --config FILE if it is elsewhere."};
+  }
+  arguments.config = source.config;
+  if (file->clusters.empty()) return config::Cluster{};
+  for (const auto& cluster : file->clusters) {
+    const bool is_ambiguous = file->clusters.size() > 1 && arguments.cluster.empty();
+    if (is_ambiguous && is_same_server(cluster.url, source.url)) arguments.cluster = cluster.url;
+  }
+  return chosen_cluster(*file, arguments);
+}
+
+}  // namespace
+
+Result<CleanupSettings> CleanupSettings::load(const ConfigArguments& given, const cleanup::PlanSource& source) {
+  auto arguments = given;
+  const auto recorded = use_recorded_config(source, arguments);
+  if (!recorded) return recorded.error();
+  // Use the URL from the plan only if no option selects a cluster. Otherwise the credentials of the selected cluster
+  // could be sent to a different server.
+  const bool has_client_conf = !given.credentials.client_conf.empty();
+  const bool names_cluster =
+      !given.url.empty() || !given.config.empty() || !arguments.cluster.empty() || has_client_conf;
+  if (!names_cluster) arguments.url = source.url;
+  if (arguments.url.empty() && arguments.config.empty() && !has_client_conf)
+    return Error{Errc::kConfig, "no cluster is given, and no plan has a URL. Pass --url or --config."};
+  const bool has_credentials = recorded->auth != config::Auth{} || !recorded->tls.key_file.empty();
+  Error other_server{Errc::kConfig, source.config +
+                                        ": the plan's configuration has credentials, which go only to its own "
+                                        "URL. To use another server, pass --config FILE and --url URL."};
+  if (has_credentials && !arguments.url.empty() && !is_same_server(recorded->url, arguments.url)) return other_server;
+  if (!source.proxy_url.empty() && arguments.url == source.url && !given.overrides_config_key("clusters.0.proxy_url") &&
+      given.config.empty()) {
+    // Do not send configured credentials through a proxy that only the plan names, because a plan can be edited.
+    if (has_credentials) {
+      return Error{Errc::kConfig,
+                   fmt::format("{}: the plan's configuration has credentials, but the proxy is only in the plan. To "
+                               "use it, pass --set {}",
+                               source.config, report::quote_for_shell("clusters.0.proxy_url=" + source.proxy_url))};
+    }
+    arguments.sets.push_back("clusters.0.proxy_url=" + source.proxy_url);
+  }
+  auto all = load_settings(arguments);
+  if (!all) return all.error();
+  const bool has_own_state =
+      given.overrides_config_key("state.path") || (!given.config.empty() && !all->state.path.empty());
+  if (!has_own_state && !source.state.empty()) all->state.path = source.state;
+  const bool needs_history = given.overrides_config_key("state.path") || !source.state.empty();
+  auto cluster = chosen_cluster(*all, arguments);
+  if (!cluster) return cluster.error();
+  // Check again that the credentials go to their configured server, because --set may have changed the URL.
+  if (has_credentials && !is_same_server(recorded->url, cluster->url)) return other_server;
+  const bool has_own_bookies =
+      given.overrides_config_key(".bookies.") || (!given.config.empty() && cluster->bookies != config::Bookies{});
+  if (!has_own_bookies) cluster->bookies = source.bookies;
+  return CleanupSettings{std::move(arguments), std::move(*all), std::move(*cluster), needs_history};
+}
+
+std::string CleanupSettings::compact_command(const std::string& audit_log) const {
+  std::string command = "tidemark-cleanup";
+  const auto add = [&](std::string_view option, const std::string& value) {
+    if (!value.empty()) command += fmt::format(" {} {}", option, report::quote_for_shell(value));
+  };
+  add("--url", arguments.url);
+  add("--config", arguments.config);
+  add("--cluster", arguments.cluster);
+  const auto configured = std::ranges::find(all.clusters, cluster.url, &config::Cluster::url);
+  const auto key = fmt::format("clusters.{}.bookies", configured - all.clusters.begin());
+  command += connection_options(arguments);
+  const bool bookies_are_from_plan = cluster.bookies != configured->bookies;
+  if (bookies_are_from_plan || arguments.overrides_config_key(".bookies.")) {
+    add("--set", fmt::format("{}.metrics_port={}", key, cluster.bookies.metrics_port));
+    for (std::size_t i = 0; i < cluster.bookies.urls.size(); ++i)
+      add("--set", fmt::format("{}.urls.{}={}", key, i, cluster.bookies.urls[i]));
+  }
+  add("--audit-log", audit_log);
+  return command + " --apply --compact";
+}
+
+}  // namespace tidemark::daemon

@@ -1,0 +1,53 @@
+#include "daemon/cleanup/daemon_history.h"
+
+#include <utility>
+
+#include "daemon/shared/cli/saved_state.h"
+
+namespace tidemark::daemon {
+
+DaemonHistory::DaemonHistory(std::string path, bool is_required, const cleanup::Plan& plan)
+    : path_(std::move(path)), is_required_(is_required), loaded_fingerprint_(file_fingerprint()) {
+  for (const auto* removal : plan.removals()) {
+    for (const auto& cursor : removal->cursors) topics_.insert(cursor.topic);
+  }
+}
+
+Result<std::string> DaemonHistory::load() {
+  if (path_.empty())
+    return std::string(
+        "The daemon's history is not checked. If you run `tidemark serve`, pass its --config or --state.");
+  const auto fingerprint_before_read = file_fingerprint();
+  history::History read;
+  const auto state = load_saved_state(path_, read, [&](std::string_view topic) { return topics_.contains(topic); });
+  if (state.folder_has_no_state_files && !is_required_)
+    return state.outcome + ", so the daemon's history is not checked.";
+  // Do not accept the previous snapshot, because only the damaged one may show that a consumer has returned.
+  if (!state.loaded || state.damaged) {
+    const auto problem = state.damaged ? path_ + ": the state file is damaged" : state.outcome + ". " + state.advice;
+    return Error{
+        Errc::kConfig,
+        problem +
+            ". Pass --state DIR if the daemon's history is elsewhere, or --set state.path= to continue without it."};
+  }
+  is_required_ = true;
+  loaded_fingerprint_ = fingerprint_before_read;
+  history_ = std::move(read);
+  return state.outcome + ".";
+}
+
+Result<const history::History*> DaemonHistory::current() {
+  if (file_fingerprint() != loaded_fingerprint_) {
+    if (const auto loaded = load(); !loaded) return loaded.error();
+  }
+  return &history_;
+}
+
+DaemonHistory::FileFingerprint DaemonHistory::file_fingerprint() const {
+  namespace fs = std::filesystem;
+  // Ignore file system errors. A missing file always yields the same fingerprint, which changes once the file exists.
+  std::error_code ignored;
+  return {fs::last_write_time(path_, ignored), fs::file_size(path_, ignored), fs::status(path_, ignored).permissions()};
+}
+
+}  // namespace tidemark::daemon

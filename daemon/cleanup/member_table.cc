@@ -1,0 +1,78 @@
+#include "daemon/cleanup/member_table.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <functional>
+#include <numeric>
+#include <optional>
+#include <utility>
+
+#include "base/units.h"
+#include "model/names.h"
+#include "report/text/table_layout.h"
+
+namespace tidemark::daemon {
+namespace {
+
+using cleanup::PlannedCursor;
+using cleanup::PlannedRemoval;
+
+// Sums the field `value` over the subscription's partitions. Returns nullopt if any partition's value is unknown, or if
+// the sum overflows, which an edited plan can cause.
+std::optional<std::int64_t> sum_over_partitions(const PlannedRemoval& member,
+                                                std::optional<std::int64_t> PlannedCursor::* value) {
+  std::int64_t total = 0;
+  for (const auto& cursor : member.cursors) {
+    const auto& own = cursor.*value;
+    if (!own || *own > INT64_MAX - total) return std::nullopt;
+    total += *own;
+  }
+  return total;
+}
+
+std::string age_cell(Duration age) { return age.count() > 0 ? format_duration(age) : "-"; }
+
+std::vector<std::string> state_and_backlog_cells(const PlannedRemoval& member, TimeMs now) {
+  const std::string about = std::ranges::any_of(member.cursors, &PlannedCursor::unloaded) ? "~" : "";
+  const auto bytes = sum_over_partitions(member, &PlannedCursor::backlog_bytes);
+  const auto entries = sum_over_partitions(member, &PlannedCursor::backlog_entries);
+  return {member.state, bytes ? about + format_bytes(*bytes) : "unknown",
+          entries ? about + std::to_string(*entries) : "unknown", age_cell(member.backlog_age()),
+          age_cell(Duration{now - member.inactive_since_ms})};
+}
+
+}  // namespace
+
+std::vector<std::size_t> member_indexes_by_backlog(const cleanup::PlannedGroup& group) {
+  std::vector<std::size_t> order(group.members.size());
+  std::iota(order.begin(), order.end(), std::size_t{0});
+  // A subscription whose backlog size is unknown comes first, because it may be the largest.
+  std::ranges::stable_sort(order, std::greater<>(), [&](std::size_t index) {
+    return sum_over_partitions(group.members[index], &PlannedCursor::backlog_bytes).value_or(INT64_MAX);
+  });
+  return order;
+}
+
+std::string member_table(const cleanup::PlannedGroup& group, TimeMs now, std::size_t max_rows, std::size_t width) {
+  const bool has_own_names =
+      std::ranges::any_of(group.members, [&](const auto& member) { return member.subscription != group.name; });
+  report::TableHeader header{
+      "  #", {"TOPIC"}, {"STATE", "SIZE", "UNREAD", "BACKLOG AGE", "INACTIVE"}, {"STATE", "BACKLOG AGE"}};
+  if (has_own_names) header.names.emplace_back("SUBSCRIPTION");
+  std::vector<report::TableRow> rows;
+  for (const auto index : member_indexes_by_backlog(group)) {
+    if (rows.size() == max_rows) break;
+    const auto& member = group.members[index];
+    report::TableRow row;
+    row.head = fmt::format("  {}{}", rows.size() + 1, member.kept ? " (kept)" : "");
+    row.names.emplace_back(model::without_domain(member.topic).substr(group.ns.size() + 1));
+    if (has_own_names) row.names.push_back(member.subscription);
+    row.values = state_and_backlog_cells(member, now);
+    rows.push_back(std::move(row));
+  }
+  return report::render_table(header, std::move(rows), width, false);
+}
+
+}  // namespace tidemark::daemon

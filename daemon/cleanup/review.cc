@@ -1,0 +1,499 @@
+#include "daemon/cleanup/review.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cctype>
+#include <iostream>
+#include <map>
+#include <ranges>
+#include <set>
+#include <sstream>
+
+#include "base/formats/text/escape.h"
+#include "base/text.h"
+#include "base/units.h"
+#include "cleanup/plan_groups.h"
+#include "cleanup/risks.h"
+#include "config/selector.h"
+#include "daemon/cleanup/member_table.h"
+#include "daemon/shared/cli/output.h"
+#include "detector/forecast/disks.h"
+#include "detector/naming/name_glob.h"
+#include "report/text/table_layout.h"
+
+namespace tidemark::daemon {
+namespace {
+
+using cleanup::Answer;
+using cleanup::Outcome;
+using cleanup::PlannedGroup;
+using cleanup::PlannedRemoval;
+
+void print_dialog_text(const std::string& text, std::size_t indent = 0) {
+  std::cerr << report::wrap(formats::escape_unprintable(text), terminal_options().width, indent);
+}
+
+// Prints one field of the approval dialog, such as "Owner: team-a". Prints nothing if `value` is empty.
+void print_labeled_field(std::string_view label, const std::string& value) {
+  constexpr std::size_t kIndent = 13;
+  if (value.empty()) return;
+  std::cerr << report::wrap(formats::escape_unprintable(value), terminal_options().width, kIndent)
+                   .replace(2, label.size(), label);
+}
+
+// Splits a line into words at spaces and commas.
+std::vector<std::string> split_answer_into_words(std::string line) {
+  std::ranges::replace(line, ',', ' ');
+  std::istringstream stream(line);
+  std::vector<std::string> words;
+  for (std::string word; stream >> word;) words.push_back(word);
+  return words;
+}
+
+// Prints `question` and reads the user's answer. Returns it in lower case with single spaces between its words, or
+// "quit" at the end of standard input.
+std::string ask(const std::string& question) {
+  std::cerr << question << std::flush;
+  std::string line;
+  if (!std::getline(std::cin, line)) {
+    std::cerr << "\n";
+    return "quit";
+  }
+  std::ranges::transform(line, line.begin(), [](unsigned char c) { return std::tolower(c); });
+  return fmt::to_string(fmt::join(split_answer_into_words(line), " "));
+}
+
+// True if `answer` is `word` or its first letter.
+bool matches_answer(std::string_view answer, std::string_view word) {
+  return answer == word || answer == word.substr(0, 1);
+}
+
+std::string abbreviated_name_list(const std::set<std::string_view>& names) {
+  constexpr std::size_t kShown = 3;
+  std::vector first(names.begin(), names.end());
+  first.resize(std::min(kShown, first.size()));
+  return fmt::format("{}{}", fmt::join(first, ", "),
+                     names.size() > kShown ? fmt::format(" and {} more", names.size() - kShown) : "");
+}
+
+// What a dry run predicts for the approved subscriptions of one group in the plan.
+struct GroupEffects {
+  GroupEffects(const PlannedGroup& group, const Preview::Effects& effects) {
+    for (const auto& member : group.members) {
+      if (member.kept)
+        kept_on_request.push_back(fmt::format("{} on {}", member.subscription, model::without_domain(member.topic)));
+      if (!effects.outcomes.contains(&member)) continue;
+      const auto& outcome = effects.outcomes.at(&member);
+      ++approved;
+      removed.frees += outcome.frees;
+      // Also count a subscription whose check ended in an error, because the real run repeats the check and may remove
+      // it.
+      if (outcome.passed_checks() || outcome.kind == Outcome::kFailed) ++removed.subscriptions;
+      if (outcome.kind == Outcome::kSkipped) kept[outcome.detail].insert(member.subscription);
+      if (outcome.kind == Outcome::kFailed) {
+        last_check_error = outcome.detail;
+        removed.frees.known = false;
+      }
+    }
+  }
+
+  void print_kept_and_unchecked() const {
+    constexpr std::size_t kMaxReasons = 3;
+    if (!kept_on_request.empty())
+      print_labeled_field("Kept:",
+                          abbreviated_name_list({kept_on_request.begin(), kept_on_request.end()}) + " (your choice)");
+    for (const auto& [reason, names] : kept | std::views::take(kMaxReasons))
+      print_labeled_field("Kept:", abbreviated_name_list(names) + ": " + reason);
+    if (!last_check_error.empty())
+      print_labeled_field("Error:", "Not every member could be checked: " + last_check_error);
+  }
+
+  std::size_t approved = 0;
+  cleanup::RemovalTotals removed;
+  std::vector<std::string> kept_on_request;
+  std::map<std::string, std::set<std::string_view>> kept;  // subscription names by reason
+  std::string last_check_error;                            // the error of the last check that failed
+};
+
+void print_warnings(const Preview::Effects& effects) {
+  std::map<std::string_view, std::set<std::string_view>> topics;
+  for (const auto& [removal, outcome] : effects.outcomes) {
+    for (const auto& warning : outcome.warnings) topics[warning].insert(model::without_domain(removal->topic));
+  }
+  for (const auto& [warning, names] : topics)
+    print_labeled_field("Warning:", fmt::format("{}: {}", abbreviated_name_list(names), warning));
+}
+
+// Returns a sentence if a disk is at risk and the approved removals end that risk, and otherwise an empty string.
+std::string enough_text(const cleanup::Plan& plan, const Preview::Effects& effects) {
+  if (!plan.disk || effects.removed.subscriptions == 0) return {};
+  std::size_t main_subscriptions = 0;
+  for (const PlannedGroup& group : plan.groups) {
+    if (!group.is_main_cause) continue;
+    for (const PlannedRemoval& member : group.members) {
+      if (member.approved && effects.outcomes.at(&member).passed_checks()) ++main_subscriptions;
+    }
+  }
+  const cleanup::DiskTarget& target = plan.disk_target;
+  std::optional<double> max_usage = target.usage;
+  if (main_subscriptions == target.main_subscriptions) max_usage = target.usage_without_main_causes;
+  const auto freed_bytes = static_cast<double>(effects.removed.frees.disk_bytes);
+  const std::optional<double> usage = detector::usage_after_freeing(*plan.disk, freed_bytes);
+  if (!usage || !max_usage || *usage > *max_usage) return {};
+  return fmt::format("The approved groups are enough: after compaction, the fullest disk would be about {:.0f}% full.",
+                     100 * *usage);
+}
+
+// Handles the user's answer "keep ...". "keep 2 5" protects the subscriptions in table rows 2 and 5 from removal, and
+// "keep none" clears that choice. `words` are the words after "keep". Returns false and changes nothing if one is
+// invalid.
+bool keep_members(PlannedGroup& group, const std::vector<std::string>& words) {
+  if (words == std::vector<std::string>{"none"}) {
+    for (auto& member : group.members) member.kept = false;
+    return true;
+  }
+  const auto order = member_indexes_by_backlog(group);
+  std::vector<std::size_t> indexes;
+  for (const auto& word : words) {
+    const auto number = parse_number<std::size_t>(word).value_or(0);
+    if (number < 1 || number > group.members.size()) return false;
+    indexes.push_back(order[number - 1]);
+  }
+  for (const auto index : indexes) group.members[index].kept = true;
+  return !indexes.empty();
+}
+
+// The interactive dialog that asks the user about each group of subscriptions, and then for a final confirmation.
+class Review {
+ public:
+  Review(PlanFile& file, Preview& preview, PromptMode questions)
+      : file_(file), plan_(file.plan), preview_(preview), asks_about_groups_(questions == PromptMode::kEachGroup) {}
+
+  Result<void> run(const BookieCheck& check_bookies) && {
+    const auto count = asks_about_groups_ ? plan_.groups.size() : 0;
+    std::size_t index = 0;
+    if (count > 0) {
+      print_dialog_text("Nothing is removed until you confirm at the end. Your answers apply to this run only.");
+      print_dialog_text(std::string(cleanup::kGeneralCaution));
+      index = next_unanswered(0);
+    }
+    while (true) {
+      const auto step = index < count ? ask_about(index) : confirm(check_bookies, count > 0);
+      if (!step) return step.error();
+      if (auto unchanged = file_.check_unchanged(); !unchanged) return unchanged;
+      if (*step == Step::kBack) {
+        index -= std::min<std::size_t>(index, 1);
+      } else if (index == count) {
+        return {};
+      } else {
+        index = *step == Step::kQuit ? count : next_unanswered(index + 1);
+      }
+    }
+  }
+
+ private:
+  // Where the approval dialog goes after an answer.
+  enum class Step { kNext, kBack, kQuit };
+
+  // Returns the index of the next group to ask about, starting at `index`. Prints the answer of each skipped
+  // group.
+  std::size_t next_unanswered(std::size_t index) {
+    for (; index < plan_.groups.size(); ++index) {
+      PlannedGroup& group = plan_.groups[index];
+      switch (group.answer) {
+        case Answer::kNone:
+          if (!is_gone(group)) return index;
+          print_dialog_text(fmt::format("Already gone: {} in {}", group.name, group.ns));
+          break;
+        case Answer::kApproved:
+          print_dialog_text(fmt::format("Already approved: {} in {}", group.name, group.ns));
+          break;
+        case Answer::kDeclined:
+          print_dialog_text(fmt::format("Already declined: {} in {}", group.name, group.ns));
+          break;
+      }
+    }
+    return index;
+  }
+
+  // True if none of the group's subscriptions exists anymore, as when an earlier run has removed them.
+  bool is_gone(PlannedGroup& group) {
+    const Result<Preview::Effects> effects = effects_assuming_approval(group, true);
+    if (!effects) return false;
+    return std::ranges::all_of(group.members, [&](const PlannedRemoval& member) {
+      return !member.kept && effects->outcomes.at(&member).kind == Outcome::kGone;
+    });
+  }
+
+  // Predicts the cleanup's effects on the group's topics, assuming that the group is approved or not, as `approved`
+  // says. Leaves the actual approvals unchanged.
+  Result<Preview::Effects> effects_assuming_approval(PlannedGroup& group, bool approved) {
+    std::set<std::string_view> topics;
+    std::vector<bool> before;
+    for (auto& member : group.members) {
+      topics.insert(member.topic);
+      before.push_back(std::exchange(member.approved, approved && !member.kept));
+    }
+    auto effects = preview_.predict_approved_removals(topics);
+    for (std::size_t i = 0; i < before.size(); ++i) group.members[i].approved = before[i];
+    return effects;
+  }
+
+  // Prints a subscription group's details. `without` is the dry run's result if the group is not approved, and `with`
+  // is the result if it is.
+  void print_group_details(const PlannedGroup& group, const Preview::Effects& without,
+                           const Preview::Effects& with) const {
+    const GroupEffects own(group, with);
+    print_labeled_field("Members:", cleanup::describe_group_members(group.members));
+    if (group.not_listed > 0)
+      print_labeled_field("Kept:", counted(group.not_listed, "other idle member") + ", which the plan does not list");
+    own.print_kept_and_unchecked();
+    const auto pattern = cleanup::derive_name_pattern(group.members.front().subscription);
+    const auto connected = std::ranges::count(with.connected, pattern, cleanup::derive_name_pattern);
+    const auto on_topics = fmt::format("{} of this group on these topics", counted(connected, "subscription"));
+    const auto elsewhere = fmt::format("; {} in the whole namespace when the plan was written", group.connected);
+    print_labeled_field("Connected:", (own.last_check_error.empty() ? on_topics : "unknown") +
+                                          (std::cmp_greater(group.connected, connected) ? elsewhere : ""));
+    print_labeled_field("Age:", cleanup::describe_group_ages(group.members, plan_.created_ms));
+    print_labeled_field("Owner:", group.owner.empty() && group.last_consumer.empty() ? "unknown" : group.owner);
+    print_labeled_field("Consumer:", group.last_consumer);
+    auto frees = with.removed.frees;
+    frees.bytes -= std::min(frees.bytes, without.removed.frees.bytes);
+    frees.offloaded_bytes -= std::min(frees.offloaded_bytes, without.removed.frees.offloaded_bytes);
+    print_labeled_field(
+        "Frees:", fmt::format("{}{}", to_text(frees), without.outcomes.empty() ? "" : ", given your other answers"));
+    print_labeled_field("Overlap:", group.overlap);
+    for (const auto& risk : group.risks) print_labeled_field("Risk:", risk);
+    print_warnings(with);
+  }
+
+  void list_members(const PlannedGroup& group, std::size_t max_rows) const {
+    std::cerr << member_table(group, plan_.created_ms, max_rows, terminal_options().width);
+    if (group.members.size() > max_rows)
+      print_dialog_text(fmt::format("Type 'list' to see {}.", counted(group.members.size() - max_rows, "more member")));
+    if (group.members.size() > 1)
+      print_dialog_text("To keep single members, type 'keep' and their numbers, such as 'keep 2'.");
+  }
+
+  Result<void> show_group(std::size_t index) {
+    constexpr std::size_t kShownMembers = 5;
+    auto& group = plan_.groups[index];
+    std::cerr << "\n";
+    print_dialog_text(fmt::format("[{}/{}] {} in {}", index + 1, plan_.groups.size(), group.name, group.ns));
+    const auto without = effects_assuming_approval(group, false);
+    if (!without) return without.error();
+    const auto with = effects_assuming_approval(group, true);
+    if (!with) return with.error();
+    print_group_details(group, *without, *with);
+    list_members(group, kShownMembers);
+    return offer_to_stop(group);
+  }
+
+  // Tells the user if the disk no longer needs the removal of `next` and the later groups.
+  Result<void> offer_to_stop(const PlannedGroup& next) {
+    if (next.answer == Answer::kApproved || !plan_.disk_target.usage_without_main_causes) return {};
+    const Result<Preview::Effects> effects = preview_.predict_approved_removals();
+    if (!effects) return effects.error();
+    const std::string enough = enough_text(plan_, *effects);
+    if (!enough.empty()) print_dialog_text(enough + " Type 'q' to stop here and skip the remaining questions.");
+    return {};
+  }
+
+  Result<Step> ask_about(std::size_t index) {
+    auto& group = plan_.groups[index];
+    if (const auto shown = show_group(index); !shown) return shown.error();
+    while (true) {
+      const auto answer = ask("Remove? [y]es, [n]o, [l]ist, [b]ack, [q]uit: ");
+      if (matches_answer(answer, "yes")) return record_group_answer(group, Answer::kApproved);
+      if (matches_answer(answer, "no")) return record_group_answer(group, Answer::kDeclined);
+      if (matches_answer(answer, "back")) return Step::kBack;
+      if (matches_answer(answer, "quit")) return Step::kQuit;
+      const auto words = split_answer_into_words(answer);
+      if (words.empty()) continue;
+      if (matches_answer(answer, "list")) {
+        list_members(group, group.members.size());
+        continue;
+      }
+      if (!matches_answer(words.front(), "keep")) {
+        print_dialog_text("Type one of the letters in brackets, or 'keep' and member numbers.");
+        continue;
+      }
+      if (!keep_members(group, {words.begin() + 1, words.end()})) {
+        print_dialog_text(fmt::format("No member was kept. Type 'keep' and numbers from 1 to {}, or 'keep none'.",
+                                      group.members.size()));
+        continue;
+      }
+      // "keep" has changed which subscriptions would be removed, so the user must approve the group again.
+      record_group_answer(group, group.answer == Answer::kDeclined ? Answer::kDeclined : Answer::kNone);
+      if (const auto shown = show_group(index); !shown) return shown.error();
+    }
+  }
+
+  static Step record_group_answer(PlannedGroup& group, Answer answer) {
+    group.set_answer(answer);
+    return Step::kNext;
+  }
+
+  // Prints one block of configuration for all declined subscriptions, because a file can have the key only once.
+  void print_silences_for_declined() const {
+    std::string entries;
+    for (const PlannedRemoval* removal : plan_.removals()) {
+      if (!removal->declined) continue;
+      const std::string selector = config::selector_yaml(removal->topic, removal->subscription);
+      entries += fmt::format("  - {{{}, reason: still needed}}\n", selector);
+    }
+    if (entries.empty()) return;
+    print_dialog_text(
+        "To leave the subscriptions that you kept out of later plans, add these silences to the file that you pass "
+        "with --config. If it already has a `silences` key, add only the entries:");
+    std::cerr << "\nsilences:\n" << entries << "\n";
+  }
+
+  // Records what the user has confirmed. The subscriptions that the dry run skipped were shown as kept, so they must
+  // stay even if they pass the checks later.
+  Step record_confirmation(const Preview::Effects& effects) {
+    for (auto& group : plan_.groups) {
+      for (auto& member : group.members) {
+        if (!member.approved) continue;
+        const Outcome& outcome = effects.outcomes.at(&member);
+        member.is_confirmed_without_inspection = outcome.is_uninspected;
+        member.declined = outcome.kind == Outcome::kSkipped;
+        member.approved = !member.declined;
+      }
+    }
+    return Step::kNext;
+  }
+
+  Result<Step> confirm(const BookieCheck& check_bookies, bool can_go_back) {
+    const auto effects = preview_.predict_approved_removals();
+    if (!effects) return effects.error();
+    std::cerr << "\n";
+    print_silences_for_declined();
+    std::size_t count = 0;
+    for (const auto& group : plan_.groups) {
+      const GroupEffects own(group, *effects);
+      if (own.approved == 0) continue;
+      count += own.removed.subscriptions;
+      print_dialog_text(fmt::format("To remove: {} in {}, {}, {}", group.name, group.ns,
+                                    counted(own.removed.subscriptions, "subscription"), to_text(own.removed.frees)));
+      own.print_kept_and_unchecked();
+    }
+    print_warnings(*effects);
+    const auto bookies = check_bookies({count, effects->removed.frees});
+    if (!bookies) return bookies.error();
+    std::cerr << *bookies;
+    if (!effects->outcomes.empty()) {
+      print_dialog_text(std::string(cleanup::kSamplingCaution));
+      print_dialog_text(cleanup::disk_estimate_text(plan_.disk, effects->removed.frees));
+      if (const std::string enough = enough_text(plan_, *effects); !enough.empty()) print_dialog_text(enough);
+      print_dialog_text(fmt::format("Remove {} and free {}? Unread messages cannot be recovered.",
+                                    counted(count, "subscription"), to_text(effects->removed.frees)));
+    } else if (bookies->empty()) {
+      return Step::kNext;  // There is nothing to confirm.
+    }
+    auto answer =
+        ask(fmt::format("{}Type 'yes' to continue: ", can_go_back ? "Type 'back' to change an answer. " : ""));
+    // A `y` may be a stray answer to the previous question, so it neither confirms nor cancels. Ask again.
+    while (answer == "y") answer = ask("Type 'yes' in full to continue, or press Enter to cancel: ");
+    if (answer == "yes") {
+      return record_confirmation(*effects);
+    }
+    if (can_go_back && matches_answer(answer, "back")) return Step::kBack;
+    return Error{Errc::kConfig, "not confirmed, so nothing was changed in the cluster."};
+  }
+
+  PlanFile& file_;
+  cleanup::Plan& plan_;
+  Preview& preview_;
+  bool asks_about_groups_;
+};
+
+bool is_name_of_group(const std::string& glob, const PlannedGroup& group) {
+  // A group with one member has two names: the plan shows the subscription's name, such as "web-1f3a9c", and a scan may
+  // show its pattern, "web-*". Accept both.
+  return glob == group.name || glob == group.members.front().group;
+}
+
+// Returns the subscriptions that an --approve glob selects. A glob that equals a group's name, such as "web-*", selects
+// only that group, and not an unrelated subscription such as "web-admin".
+std::vector<PlannedRemoval*> removals_matching_glob(const std::string& glob, cleanup::Plan& plan) {
+  const bool is_group_name =
+      std::ranges::any_of(plan.groups, [&](const auto& group) { return is_name_of_group(glob, group); }) ||
+      std::ranges::any_of(plan.skipped,
+                          [&](const auto& one) { return glob == cleanup::derive_name_pattern(one.subscription); });
+  std::vector<PlannedRemoval*> matches;
+  for (auto& group : plan.groups) {
+    for (auto& member : group.members) {
+      const bool is_match = is_group_name
+                                ? is_name_of_group(glob, group) || glob == detector::escape_as_glob(member.subscription)
+                                : detector::glob_matches(glob, member.subscription, member.group);
+      if (is_match) matches.push_back(&member);
+    }
+  }
+  return matches;
+}
+
+// Returns why `--approve GLOB` must not approve `member` although its name matches, or an empty string if it may.
+std::string_view approval_objection(const std::string& glob, std::size_t match_count, const PlannedRemoval& member) {
+  if (member.kept) return "not approved where the plan says `keep: true`";
+  const bool is_exact_name = glob == detector::escape_as_glob(member.subscription);
+  if (is_exact_name && match_count == 1) return {};
+  if (member.has_delayed_messages) return "not approved where it has delayed messages";
+  if (member.may_be_in_use && !is_exact_name) return "not approved: it may be in use, so pass its exact name";
+  return {};
+}
+
+}  // namespace
+
+Result<std::string> approve_matching(const std::vector<std::string>& globs, PlanFile& file) {
+  if (globs.empty()) return std::string();
+  std::set<const PlannedRemoval*> approved_in_plan;
+  for (auto& group : file.plan.groups) {
+    for (auto& member : group.members) {
+      if (member.approved) approved_in_plan.insert(&member);
+      member.approved = false;
+    }
+  }
+  std::string text;
+  for (const auto& glob : globs) {
+    const auto matches = removals_matching_glob(glob, file.plan);
+    if (matches.empty())
+      return Error{
+          Errc::kConfig,
+          fmt::format("--approve: '{}' matches no subscription that the plan lists. Nothing was changed.", glob)};
+    std::map<std::string_view, std::set<std::string>> by_namespace;
+    for (auto* member : matches) {
+      auto name = member->subscription;
+      if (const auto objection = approval_objection(glob, matches.size(), *member); objection.empty()) {
+        member->approved = true;
+        approved_in_plan.erase(member);
+      } else if (!member->approved) {
+        name += fmt::format(" ({})", objection);
+      }
+      by_namespace[model::namespace_of(member->topic)].insert(name);
+    }
+    for (const auto& [ns, names] : by_namespace)
+      text += formats::escape_unprintable(
+                  fmt::format("--approve '{}' matches in {}: {}", glob, ns, fmt::join(names, ", "))) +
+              "\n";
+  }
+  if (!approved_in_plan.empty()) {
+    text += fmt::format("Only the matches of --approve are removed. This run ignores the plan's approval of {}.\n",
+                        counted(approved_in_plan.size(), "other subscription"));
+  }
+  return text;
+}
+
+bool confirm_despite_warning(const std::string& topic, const std::string& warning) {
+  print_labeled_field("Warning:", fmt::format("{}: {}", model::without_domain(topic), warning));
+  return ask("Type 'yes' to remove the approved subscriptions of this topic anyway: ") == "yes";
+}
+
+Result<void> review_and_confirm(PlanFile& file, Preview& preview, PromptMode questions,
+                                const BookieCheck& check_bookies) {
+  return Review(file, preview, questions).run(check_bookies);
+}
+
+}  // namespace tidemark::daemon

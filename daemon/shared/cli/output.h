@@ -1,0 +1,42 @@
+#pragma once
+// Prints findings in the requested format and derives the exit code.
+
+#include <string>
+#include <vector>
+
+#include "daemon/shared/cli/options.h"
+#include "exporter/cluster_metrics.h"
+#include "model/results/evaluation.h"
+#include "model/snapshot.h"
+#include "report/text/tables.h"
+
+namespace tidemark::daemon {
+
+// The results of one poll, prepared for printing.
+struct PrintablePoll {
+  // The poll's data and findings, from which the recommended next steps are derived.
+  advice::Situation situation;
+  std::vector<std::string> problems;  // One message per failed request.
+  bool partial = false;               // Part of the cluster could not be evaluated.
+  bool continuation = false;  // True if an earlier poll has already been printed. The CSV header is then omitted.
+  exporter::MetricLimits limits;
+  bool interrupted = false;  // A signal ended the scan early.
+};
+
+// Returns the number of columns of the terminal at `descriptor`, or 80 if it does not report a size.
+std::size_t terminal_width(int descriptor);
+
+// Returns the table width and color setting that suit standard output.
+report::TableOptions terminal_options();
+
+void print_findings(const PrintablePoll& printable, const OutputArguments& output);
+
+// Returns the first exit code that applies: kUsage if writing to stdout failed, kUnreachable if interrupted, kFindings
+// if a finding reaches --fail-on, kPartial for a partial result with --strict, or kClean.
+int exit_status(const PrintablePoll& printable, const OutputArguments& output);
+
+// Prints an error from replaying a recording and returns the exit code. The code is kUnreachable if the recorded
+// cluster did not respond, otherwise kUsage.
+int report_replay_error(const Error& error);
+
+}  // namespace tidemark::daemon

@@ -1,0 +1,93 @@
+#include "daemon/shared/cli/progress_bar.h"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <chrono>
+#include <iostream>
+
+#include "base/log.h"
+#include "base/units.h"
+#include "daemon/shared/cli/output.h"
+#include "poller/collect/limits.h"
+#include "report/text/display_text.h"
+
+namespace tidemark::daemon {
+namespace {
+
+constexpr Duration kRedrawInterval{200};
+// If a request has been pending for this long, the progress line shows "waiting for SERVER" instead of the bar.
+constexpr Duration kStalledAfter{3000};
+
+Duration steady_time() { return collect::steady_now().time_since_epoch(); }
+
+}  // namespace
+
+void ProgressBar::show() {
+  if (isatty(STDERR_FILENO) == 0 || log::debug_enabled()) return;
+  visible_ = true;
+  // A line that reaches the last column would wrap, and could then not be overwritten.
+  const auto width = terminal_width(STDERR_FILENO) - 1;
+  std::cerr << "\r" + report::shorten(line(width), width) + "\x1b[K" << std::flush;
+  timer_.expires_after(kRedrawInterval);
+  timer_.async_wait([this](const boost::system::error_code& cancelled) {
+    if (!cancelled) show();
+  });
+}
+
+void ProgressBar::hide() {
+  timer_.cancel();
+  if (visible_) std::cerr << "\r\x1b[K" << std::flush;
+  visible_ = false;
+}
+
+void ProgressBar::on_request_start(pulsar::Endpoint endpoint, const std::string& name) {
+  pending_.push_back({endpoint, name, steady_time()});
+}
+
+void ProgressBar::on_request_end(pulsar::Endpoint endpoint, const std::string& name) {
+  pending_.erase(std::ranges::find_if(
+      pending_, [&](const auto& request) { return request.endpoint == endpoint && request.server == name; }));
+}
+
+void ProgressBar::on_waiting_for_stats(const std::string& broker, Duration limit) {
+  if (limit.count() <= 0) return;
+  std::cerr << fmt::format("{}tidemark: broker {} has not published its statistics yet; waiting up to {}\n",
+                           visible_ ? "\r\x1b[K" : "", report::escape_unprintable(broker),
+                           format_duration(std::chrono::ceil<std::chrono::seconds>(limit)));
+}
+
+void ProgressBar::on_progress(const std::string& queue, std::size_t completed, std::size_t remaining) {
+  QueueProgress& progress = queues_[queue];
+  progress.completed += completed;
+  progress.remaining = remaining;
+}
+
+std::optional<double> ProgressBar::completed_share() const {
+  std::optional<double> lowest;
+  for (const auto& [name, queue] : queues_) {
+    const std::size_t total = queue.completed + queue.remaining;
+    if (total == 0) continue;
+    const double share = static_cast<double>(queue.completed) / static_cast<double>(total);
+    lowest = std::min(lowest.value_or(1), share);
+  }
+  return lowest;
+}
+
+std::string ProgressBar::line(std::size_t width) const {
+  const auto now = steady_time();
+  const auto fraction = completed_share();
+  const auto percent = static_cast<std::size_t>(100 * fraction.value_or(0));
+  if (!pending_.empty() && (!fraction || now - pending_.front().sent >= kStalledAfter)) {
+    const auto& oldest = pending_.front();
+    return fmt::format("{}: waiting for {} ({})", fraction ? fmt::format("{}% done", percent) : labels_.before,
+                       report::escape_unprintable(oldest.server), pulsar::name_of(oldest.endpoint));
+  }
+  if (!fraction) return labels_.before;
+  if (percent == 100) return labels_.after;
+  const auto cells = std::min<std::size_t>(40, width / 3);
+  return fmt::format("{} [{:-<{}}] {:2}%", labels_.during, std::string(cells * percent / 100, '#'), cells, percent);
+}
+
+}  // namespace tidemark::daemon

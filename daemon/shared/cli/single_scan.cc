@@ -1,0 +1,143 @@
+#include "daemon/shared/cli/single_scan.h"
+
+#include <algorithm>
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/thread_pool.hpp>
+#include <optional>
+#include <string>
+
+#include "daemon/shared/cli/options.h"
+#include "daemon/shared/cli/progress_bar.h"
+#include "daemon/shared/cli/run_blocking.h"
+#include "daemon/shared/cli/saved_state.h"
+#include "daemon/shared/monitor/access_text.h"
+#include "history/state_file/state_folder.h"
+
+namespace tidemark::daemon {
+namespace {
+
+// Returns a predicate that loads only the topics matching `filter` from the state file. The scan polls only those
+// topics, so comparing it with the history of all topics would show a false drop in the totals.
+history::TopicFilter topic_predicate(const inventory::Filter& filter) {
+  if (!filter.is_set()) return {};
+  return [&filter](std::string_view topic) { return filter.matches_topic(std::string(topic)); };
+}
+
+void restore_history(const config::Settings& settings, ClusterMonitor& monitor) {
+  const auto state = load_saved_state(state_file::StateFolder::state_file_path_in(settings.state.path, monitor.name()),
+                                      monitor.history(), topic_predicate(monitor.inventory().options().filter));
+  if (state.loaded) return print_note(state.outcome);
+  print_note(state.outcome + "; using idle times from the brokers" +
+             (settings.restore.prometheus_url.empty() ? ", which a broker restart resets. " + state.advice
+                                                      : " and restore.prometheus_url"));
+}
+
+// Returns the error message of the first failed request that was needed to discover topics.
+std::optional<std::string> discovery_error(const PollResult& result) {
+  using pulsar::Endpoint;
+  for (const auto& [key, text] : result.problems) {
+    for (const auto list : {Endpoint::kTenants, Endpoint::kNamespaces, Endpoint::kTopics, Endpoint::kBrokerStats}) {
+      if (!key.endpoint || key.endpoint == list) return text;
+    }
+  }
+  return std::nullopt;
+}
+
+// Returns an error if the scan found no topics because listing them failed, or because the filter names something that
+// does not exist. A cluster that is really empty is not an error.
+std::optional<Error> empty_scan_error(const inventory::Filter& filter, const PollResult& result) {
+  const auto& snapshot = *result.snapshot;
+  // A topic that is known only from the state file does not count as existing.
+  const auto& topics = result.evaluation->totals().topics;
+  if (topics.listed > 0 || topics.loaded > 0) return std::nullopt;
+  if (const auto error = discovery_error(result)) return Error{Errc::kNetwork, "cannot list topics: " + *error};
+  const auto unknown = [](const std::string& flag, const std::string& name) {
+    return Error{Errc::kConfig, flag + ": '" + name + "' was not found in this cluster"};
+  };
+  // The cluster is not empty if it has topics of a kind that Tidemark lists but cannot analyze.
+  if (result.evaluation->coverage.listed > topics.topics) return std::nullopt;
+  if (snapshot.namespaces.empty() && !snapshot.selection_note.empty())
+    return Error{Errc::kConfig, "no namespace is selected. " + snapshot.selection_note};
+  if (!filter.topic.empty()) return unknown("--topic", filter.topic);
+  const auto has_namespace = [&](auto&& matches) {
+    return std::any_of(snapshot.namespaces.begin(), snapshot.namespaces.end(),
+                       [&](const auto& ns) { return matches(ns.first); });
+  };
+  if (!filter.ns.empty() && !has_namespace([&](const auto& name) { return name == filter.ns; }))
+    return unknown("--namespace", filter.ns);
+  const auto in_tenant = [&](const auto& name) { return name.starts_with(filter.tenant + "/"); };
+  if (!filter.tenant.empty() && !has_namespace(in_tenant)) return unknown("--tenant", filter.tenant);
+  return std::nullopt;
+}
+
+boost::asio::awaitable<PollResult> restore_inventory_and_poll(ClusterMonitor* monitor) {
+  co_await monitor->restore_inventory_from_history();
+  auto result = co_await monitor->poll(SystemClock{}.now());
+  co_return result;
+}
+
+}  // namespace
+
+std::string unreachable_cluster_reason(const PollResult& result) {
+  // Prefer an error from listing namespaces, which reveals a wrong tenant name. A tenant admin is always denied the
+  // broker stats, so that error would not help.
+  for (const auto& [key, text] : result.problems) {
+    if (key.endpoint == pulsar::Endpoint::kNamespaces) return text;
+  }
+  for (const auto& broker : result.snapshot->brokers) {
+    if (!broker.problem.empty()) return broker.problem;
+  }
+  return "no broker responded";
+}
+
+void drop_bookie_problems(PollResult& result) {
+  std::erase_if(result.problems, [&](const auto& problem) {
+    const auto& key = problem.first;
+    const auto is_host = [&](const auto& server) { return server.name == key.server; };
+    return key == kUnmonitoredBookiesProblem || key.endpoint == pulsar::Endpoint::kBookies ||
+           (std::ranges::any_of(result.snapshot->bookies, is_host) &&
+            std::ranges::none_of(result.snapshot->brokers, is_host));
+  });
+}
+
+Result<PollResult> scan_once(const config::Settings& settings, const config::Cluster& cluster,
+                             const inventory::Filter& filter, OnInterrupt on_interrupt,
+                             const advice::Invocation& invocation) {
+  boost::asio::io_context io(1);
+  boost::asio::thread_pool pool(1);
+  exporter::SelfMetrics metrics(TIDEMARK_VERSION);
+  ProgressLabels labels;
+  if (!settings.restore.prometheus_url.empty()) labels.after = "Reading history from Prometheus";
+  ProgressBar progress(io, std::move(labels));
+  MonitorOptions options;
+  options.single_scan = true;
+  options.filter = filter;
+  options.invocation = invocation;
+  options.observer = &progress;
+  auto monitor = ClusterMonitor::create(io.get_executor(), pool, settings, cluster, metrics, options);
+  if (!monitor) return monitor.error();
+  auto* running = monitor->get();
+  if (!settings.state.path.empty()) restore_history(settings, *running);
+  progress.show();
+  bool interrupted = false;
+  auto result = run_blocking(io, restore_inventory_and_poll(running), [running, &interrupted] {
+    interrupted = true;
+    running->stop();
+  });
+  progress.hide();
+  result.interrupted = interrupted;
+  if (interrupted && on_interrupt == OnInterrupt::kReturnPartial && result.any_broker_responded() &&
+      result.evaluation->coverage.listed > 0)
+    return result;
+  if (interrupted) return Error{Errc::kCancelled, "scan interrupted; no results"};
+  const auto& cluster_state = running->inventory().state();
+  const auto with_cause = [&outage = result.evaluation->outage](const Error& error) {
+    return outage ? Error{error.code(), error.text() + ". " + outage->cause} : error;
+  };
+  if (!result.any_broker_responded()) return with_cause({Errc::kNetwork, unreachable_cluster_reason(result)});
+  for (const auto& notice : access_notices(cluster_state)) print_note(notice);
+  if (auto error = empty_scan_error(cluster_state.options.filter, result)) return with_cause(*error);
+  return result;
+}
+
+}  // namespace tidemark::daemon

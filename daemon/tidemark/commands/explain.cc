@@ -1,0 +1,140 @@
+// `tidemark explain` scans one topic or namespace, and explains a subscription or the groups that match a pattern.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <iostream>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "daemon/shared/cli/options.h"
+#include "daemon/shared/cli/output.h"
+#include "daemon/shared/cli/single_scan.h"
+#include "daemon/tidemark/commands/commands.h"
+#include "detector/naming/name_glob.h"
+#include "report/explanation.h"
+#include "report/text/display_text.h"
+#include "report/text/table_layout.h"
+
+namespace tidemark::daemon {
+namespace {
+
+void print_explanation(model::State state, std::string_view scope, std::string_view name,
+                       const report::Explanation& explanation) {
+  const auto width = terminal_options().width;
+  const auto print_list = [&](const char* title, const std::vector<std::string>& sentences) {
+    if (!sentences.empty()) std::cout << "\n" << title << "\n";
+    for (const auto& sentence : sentences)
+      std::cout << report::wrap(report::escape_unprintable(sentence), width, 4).replace(2, 1, "-");
+  };
+  const auto heading = fmt::format("{}: {} [{}]", model::name_of(state), scope, name);
+  std::cout << report::escape_unprintable(heading) << "\n"
+            << report::wrap(report::escape_unprintable(explanation.summary), width);
+  print_list("Evidence:", explanation.details);
+  print_list("Remedy:", explanation.remedy);
+  for (const auto& command : explanation.commands) std::cout << "\nNext step:\n  " << command << "\n";
+}
+
+// Finds a subscription by its name, or else by the escaped form in which reports and suggested commands print it.
+Result<results::Subscription> find_by_real_or_printed_name(const results::Evaluation& evaluation,
+                                                           const std::string& topic, const std::string& name) {
+  auto found = evaluation.find_subscription(topic, name);
+  if (found) return found;
+  evaluation.for_each_subscription({.topic = topic}, [&](const results::Subscription& one) {
+    if (report::escape_unprintable(one.cursor) == name) found = one;
+  });
+  return found;
+}
+
+// Returns the subscription group whose name equals `glob`, such as "web-*". If there is none, returns the groups that
+// contain a subscription matching `glob`.
+std::vector<results::Group> matching_groups(const results::Evaluation& evaluation, const std::string& glob) {
+  std::set<std::string> names;
+  evaluation.for_each_subscription({.notable = true}, [&](const results::Subscription& one) {
+    if (detector::glob_matches(glob, one.cursor, one.group)) names.insert(one.group);
+  });
+  for (const auto& exact : {glob, detector::escape_as_glob(glob)}) {
+    if (names.contains(exact)) names = {exact};
+  }
+  auto groups = results::ranked_groups(evaluation, {.filter = {.notable = true}});
+  std::erase_if(groups, [&](const auto& group) { return !names.contains(group.worst.group); });
+  return groups;
+}
+
+// Returns the topic or namespace to scan. A subscription pattern such as "web-*" needs the whole namespace, because its
+// group can have members on any topic there.
+Result<inventory::Filter> scan_filter_for_explain(const ExplainArguments& arguments) {
+  if (std::ranges::count(arguments.topic, '/') == 1) return parse_filter({"", arguments.topic, ""});
+  const auto topic = model::full_topic_name(arguments.topic);
+  auto filter = parse_filter({"", "", std::string(model::without_partition(topic))});
+  const bool is_pattern = detector::escape_as_glob(arguments.subscription) != arguments.subscription;
+  if (filter && is_pattern) return parse_filter({"", std::string(model::namespace_of(topic)), ""});
+  return filter;
+}
+
+}  // namespace
+
+int run(const ExplainArguments& arguments) {
+  const auto is_url = [](std::string_view text) { return text.starts_with("http://") || text.starts_with("https://"); };
+  // Catch the mistake of passing the cluster URL as TOPIC or SUBSCRIPTION. A real subscription name can start with
+  // "http://", so accept such a name if the cluster is given separately.
+  const bool has_cluster = !arguments.common.url.empty() || !arguments.common.config.empty();
+  if (is_url(arguments.topic) || (is_url(arguments.subscription) && !has_cluster))
+    return fail(Error{Errc::kConfig,
+                      "the URL comes last: tidemark explain TOPIC SUBSCRIPTION URL, or tidemark explain "
+                      "TENANT/NAMESPACE PATTERN URL"});
+  const auto settings = load_settings(arguments.common);
+  if (!settings) return fail(settings.error());
+  const auto cluster = chosen_cluster(*settings, arguments.common);
+  if (!cluster) return fail(cluster.error());
+  const auto topic = model::full_topic_name(arguments.topic);
+  const auto filter = scan_filter_for_explain(arguments);
+  if (!filter)
+    return fail(Error{Errc::kConfig,
+                      "'" + arguments.topic +
+                          "' is not a persistent topic; use TENANT/NAMESPACE/TOPIC, or topic://... if it is scalable"});
+  auto result = scan_once(*settings, *cluster, *filter);
+  if (!result) {
+    // Strip a leading "--topic:" or "--namespace:" from the scan's error, because `explain` has no such options.
+    const auto text = result.error().text();
+    return fail(Error{result.error().code(), text.substr(text.starts_with("--") ? text.find(' ') + 1 : 0)});
+  }
+  drop_bookie_problems(*result);
+  for (const auto& line : result->problem_lines()) print_note(line);
+  auto found = find_by_real_or_printed_name(*result->evaluation, topic, arguments.subscription);
+  // If the topic has been migrated to a scalable topic, look for the subscription there.
+  if (const auto migrated = model::to_scalable_topic_name(topic); !found && result->evaluation->find_topic(migrated))
+    found = find_by_real_or_printed_name(*result->evaluation, migrated, arguments.subscription);
+  for (const auto& line : result->snapshot->missing_data_notes) print_note(line);
+  const auto groups =
+      found ? std::vector<results::Group>() : matching_groups(*result->evaluation, arguments.subscription);
+  if (!found && groups.empty()) {
+    const auto no_match = fmt::format(
+        "no idle, suspect, unused or abandoned subscription in {} matches '{}'; list them with `tidemark scan --all`",
+        filter->ns, arguments.subscription);
+    const auto error = filter->ns.empty() ? found.error()
+                                          : result->evaluation->not_found(
+                                                {}, fmt::format("a match for '{}'", arguments.subscription), no_match);
+    // If a broker request failed, exit with a network error instead of "not found": the subscription may be too new to
+    // appear in the broker stats. A failed Prometheus query does not count.
+    result->problems.erase(kPrometheusHistoryProblem);
+    return fail(Error{result->problem_lines().empty() ? error.code() : Errc::kNetwork, error.text()});
+  }
+  const advice::Situation situation{*result->snapshot, *result->evaluation, arguments.invocation};
+  if (found) {
+    print_explanation(found->state, found->partitions.count > 1 ? results::topic_of(*found) : found->topic,
+                      found->cursor, report::explain(situation, *found));
+  }
+  for (const auto& group : groups) {
+    print_explanation(group.worst.state, model::namespace_of(group.worst.topic), group.name(),
+                      report::explain(situation, group));
+    std::cout << "\n";
+  }
+  if (!std::cout.flush()) return fail(Error{Errc::kIo, "cannot write to standard output"});
+  const bool is_age_unproven = found && (found->state == model::State::kIdle || found->state == model::State::kSuspect);
+  if (is_age_unproven && !has_history_source(*settings))
+    std::cerr << "tidemark: a broker restart resets the idle time. " << kHistoryHint << "\n";
+  return kClean;
+}
+
+}  // namespace tidemark::daemon

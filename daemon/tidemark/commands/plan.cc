@@ -1,0 +1,341 @@
+// The `plan` command. It evaluates a cluster or a recording and prints a cleanup plan without running it.
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <filesystem>
+#include <iostream>
+#include <map>
+#include <memory>
+#include <optional>
+#include <ranges>
+#include <set>
+#include <string>
+#include <string_view>
+
+#include "advice/advice.h"
+#include "base/units.h"
+#include "cleanup/plan_formats.h"
+#include "cleanup/plan_groups.h"
+#include "cleanup/what_if.h"
+#include "daemon/shared/cli/admin_session.h"
+#include "daemon/shared/cli/options.h"
+#include "daemon/shared/cli/output.h"
+#include "daemon/shared/cli/single_scan.h"
+#include "daemon/tidemark/commands/commands.h"
+#include "daemon/tidemark/commands/disk_target.h"
+#include "daemon/tidemark/commands/output_file.h"
+#include "daemon/tidemark/commands/recording_player.h"
+#include "daemon/tidemark/commands/unmatched_selectors.h"
+#include "detector/naming/name_glob.h"
+#include "history/state_file/state_folder.h"
+#include "report/text/display_text.h"
+
+namespace tidemark::daemon {
+namespace {
+
+// The result of scanning a cluster or replaying a recording.
+struct PlanInput {
+  std::shared_ptr<const model::Snapshot> snapshot;
+  std::shared_ptr<const results::Evaluation> evaluation;
+  bool has_failed_reads = false;  // a selected topic could not be read from the cluster
+  // The errors of the safety checks that could not be completed, by topic or namespace.
+  std::map<std::string, Error> failed_checks = {};
+};
+
+bool has_topics_that_were_not_read(const results::Evaluation& evaluation) {
+  return evaluation.coverage.unknown > evaluation.totals().topics.inconclusive || evaluation.storage.may_omit_topics();
+}
+
+// True if the plan may lack subscriptions or policies because a request failed. An unevaluated topic alone does not
+// prove a failure, because a broker may simply have loaded that topic during the scan.
+bool has_failed_reads(const PollResult& result) {
+  const auto affects_plan = [&](const auto& problem) {
+    const auto& key = problem.first;
+    if (key == collect::kMissedTopicsProblem || (key.endpoint && inventory::reads_subscriptions(*key.endpoint)))
+      return true;
+    if (key.endpoint == pulsar::Endpoint::kPolicies) return true;  // the cleanup cannot check a topic without them
+    return key != kPrometheusHistoryProblem && has_topics_that_were_not_read(*result.evaluation);
+  };
+  // If a topic's size is missing and the snapshot gives no reason, assume that a request failed. `result.problems` is
+  // not enough: it omits an HTTP 500 with no error message, because brokers also respond that way for a deleted topic.
+  const bool has_unexplained_gap =
+      result.evaluation->storage.may_omit_topics() && result.snapshot->missing_data_notes.empty();
+  return has_unexplained_gap || std::ranges::any_of(result.problems, affects_plan);
+}
+
+Result<PlanInput> scan_cluster(const PlanArguments& command, const config::Settings& settings,
+                               const inventory::Filter& filter) {
+  const auto cluster = chosen_cluster(settings, command.common);
+  if (!cluster) return cluster.error();
+  if (cluster->shards > 1) std::cerr << "tidemark: The plan covers only the namespaces of this shard.\n";
+  auto result = scan_once(settings, *cluster, filter);
+  if (!result) return result.error();
+  drop_bookie_problems(*result);
+  for (const auto& line : result->problem_lines()) print_note(line);
+  for (const auto& line : result->snapshot->missing_data_notes) print_note(line);
+  return PlanInput{result->snapshot, result->evaluation, has_failed_reads(*result)};
+}
+
+Result<PlanInput> replay_recording(const PlanArguments& command, const config::Settings& settings,
+                                   const inventory::Filter& filter) {
+  auto played = play_recording(command.from, settings, filter);
+  if (!played) return played.error();
+  return PlanInput{played->snapshot, std::make_shared<const results::Evaluation>(std::move(played->evaluation))};
+}
+
+Result<cleanup::PlanOptions> plan_options(const PlanArguments& command) {
+  cleanup::PlanOptions options;
+  for (const auto& name : command.include) {
+    if (const auto added = cleanup::add_waived_protections(name, options.include); !added)
+      return added.error().at("--include");
+  }
+  options.globs = command.subscriptions;
+  options.is_for_one_topic = !command.filter.topic.empty();
+  const auto min_bytes = parse_displayed_size(command.min_bytes);
+  if (!min_bytes) return min_bytes.error().at("--min-bytes");
+  options.min_bytes = *min_bytes;
+  if (!command.common.config.empty()) options.source.config = std::filesystem::absolute(command.common.config);
+  options.require_metadata = command.from.file.empty();
+  return options;
+}
+
+// Records the cluster's addresses and the state directory in `options`. Then requests what a scan does not read but the
+// plan's safety checks need, such as Pulsar Functions, dead-letter topics and shadow topics.
+Result<void> add_source_and_run_lookups(const PlanArguments& command, const config::Settings& settings,
+                                        PlanInput& input, cleanup::PlanOptions& options) {
+  const auto cluster = chosen_cluster(settings, command.common).value();
+  const auto session = AdminSession::create(settings, cluster);
+  if (!session) return session.error();
+  options.source.url = (*session)->url();
+  options.source.bookies = cluster.bookies;
+  if (std::ranges::count(command.common.sets, "clusters.0.proxy_url=" + cluster.proxy_url) > 0)
+    options.source.proxy_url = cluster.proxy_url;
+  // Put the state directory in the plan only if it has state files or the command line names it. A configuration copied
+  // from the daemon's host can name a directory that is empty here, which would make tidemark-cleanup fail.
+  const auto& state = settings.state.path;
+  const bool uses_state =
+      command.common.overrides_config_key("state.path") ||
+      !state_file::StateFolder::find_other_state_file(state_file::StateFolder::state_file_path_in(state, "")).empty();
+  if (!state.empty() && uses_state) options.source.state = std::filesystem::absolute(state);
+  auto snapshot = std::make_shared<model::Snapshot>(*input.snapshot);
+  input.failed_checks = (*session)->run_lookups(cleanup::plan_lookups(*snapshot, *input.evaluation, options));
+  input.snapshot = std::move(snapshot);
+  return {};
+}
+
+std::string format_plan_as(const cleanup::Plan& plan, const std::string& format) {
+  if (format == "json") return cleanup::plan_json(plan) + "\n";
+  return cleanup::plan_yaml(plan);
+}
+
+Result<void> write_plan_output(const std::string& text, const std::string& file) {
+  OutputFile out;
+  if (auto opened = out.open(file, OutputFile::Mode::kAtomic); !opened) return opened;
+  out.stream() << text;
+  return out.finish();
+}
+
+// Returns an error if a --subscription matches no durable subscription.
+Result<void> check_each_glob_matches(const std::vector<std::string>& globs, const PlanInput& input) {
+  std::set unmatched(globs.begin(), globs.end());
+  results::CursorReader cursors(*input.evaluation);
+  while (const auto* cursor = unmatched.empty() ? nullptr : cursors.next()) {
+    if (cursor->kind != model::CursorKind::kSubscription) continue;
+    std::erase_if(unmatched,
+                  [&](const auto& glob) { return detector::glob_matches(glob, cursor->cursor, cursor->group); });
+  }
+  if (unmatched.empty()) return {};
+  const auto& glob = *unmatched.begin();
+  return input.evaluation
+      ->not_found({}, fmt::format("a match for '{}'", glob),
+                  fmt::format("'{}' matches no subscription. Check the name with `tidemark scan`.", glob))
+      .at("--subscription");
+}
+
+// Prints the plan's largest subscription groups, and the first few reasons why subscriptions were left out.
+void print_plan_overview(const cleanup::Plan& plan) {
+  constexpr std::size_t kMaxGroups = 10;
+  constexpr std::size_t kMaxSkipped = 3;
+  const auto print = [](const std::string& line) { std::cerr << report::escape_unprintable(line) << "\n"; };
+  std::ranges::for_each(cleanup::plan_summary(plan), print);
+  for (const auto& group : plan.groups | std::views::take(kMaxGroups)) {
+    print(fmt::format("  {:>9}  {}: {}{}{}", to_text(group.frees), group.name,
+                      cleanup::describe_group_members(group.members),
+                      group.members.front().has_delayed_messages ? ", with delayed messages" : "",
+                      group.overlap.empty() ? "" : ". " + group.overlap));
+  }
+  if (plan.groups.size() > kMaxGroups) print("  and " + counted(plan.groups.size() - kMaxGroups, "smaller group"));
+  std::map<std::string, std::string_view> skipped;  // counts all partitions of a subscription as one
+  for (const auto& entry : plan.skipped)
+    skipped[fmt::format("{} [{}]", model::without_partition(entry.topic), entry.subscription)] = entry.reason;
+  if (!skipped.empty()) print(fmt::format("Skipped: {}.", skipped.size()));
+  for (const auto& [name, reason] : skipped | std::views::take(kMaxSkipped))
+    print(fmt::format("  {}: {}", name, reason));
+}
+
+// If the plan frees fewer bytes than `tidemark scan` reports as reclaimable, prints both numbers and the reason.
+void print_reclaimable_shortfall(const cleanup::Plan& plan, const results::Evaluation& evaluation, bool has_min_bytes,
+                                 bool is_waiting) {
+  const auto total = evaluation.totals().pinned.reclaimable_bytes.value_or(0);
+  if (plan.frees().bytes >= total) return;
+  std::cerr << fmt::format(
+      "The plan frees {} of the reclaimable {}, because it skips subscriptions that {}fail its checks{}.\n",
+      format_bytes(plan.frees().bytes), format_bytes(total), is_waiting ? "it is waiting for or that " : "",
+      has_min_bytes ? " or are below --min-bytes" : "");
+  if (!is_waiting)
+    std::cerr << "A scan runs fewer checks, and suggests such a removal until you silence the subscription.\n";
+}
+
+// Prints how many suspect, idle and unknown subscriptions the default plan omits.
+void print_omitted_subscription_counts(const results::Evaluation& evaluation) {
+  results::StateCounts omitted;
+  auto unknown = evaluation.totals().subscriptions.by_state[model::State::kUnknown];
+  evaluation.for_each_subscription(results::with_findings(), [&](const results::Subscription& one) {
+    if (!results::could_be_removed(one) || is_plan_candidate(one)) return;
+    if (evaluation.find_topic(one.topic)->totals.topics.unread_positions > 0) {
+      ++unknown;
+    } else {
+      ++omitted[last_known_state(one)];
+    }
+  });
+  std::vector<std::string> counts;
+  for (const auto& state : model::kStates) {
+    if (omitted[state.state] > 0)
+      counts.push_back(counted(omitted[state.state], fmt::format("{} subscription", state.name)));
+  }
+  if (!counts.empty()) {
+    std::cerr << fmt::format(
+        "Not listed: {} that may have had a consumer recently. To select one, pass --subscription NAME.\n",
+        fmt::join(counts, " and "));
+  }
+  if (unknown > 0) std::cerr << counted(unknown, "subscription") << " could not be evaluated. See `tidemark scan`.\n";
+}
+
+// Describes what could not be read, so that an empty plan is not mistaken for a cluster without leaks, or an unchecked
+// subscription for a safe one. The lines are not escaped.
+std::vector<std::string> incomplete_plan_notes(const PlanInput& input) {
+  constexpr std::size_t kMaxChecks = 5;
+  std::vector<std::string> notes;
+  if (input.has_failed_reads) {
+    notes.emplace_back("The plan is incomplete, because some topics could not be read.");
+  } else if (has_topics_that_were_not_read(*input.evaluation)) {
+    notes.emplace_back(
+        "Some topics have no current statistics, so the plan may omit their subscriptions. If a topic was just "
+        "created, loaded or unloaded, plan again in a minute.");
+  }
+  const auto& checks = input.failed_checks;
+  if (checks.empty()) return notes;
+  notes.push_back(fmt::format(
+      "The plan is incomplete, because {} failed. tidemark-cleanup keeps any subscription that it cannot check.",
+      counted(checks.size(), "safety check")));
+  for (const auto& [subject, error] : checks | std::views::take(kMaxChecks))
+    notes.push_back(fmt::format("  {}: {}", subject, error.text()));
+  if (checks.size() > kMaxChecks) notes.push_back(fmt::format("  and {} more", checks.size() - kMaxChecks));
+  return notes;
+}
+
+// For a plan with nothing to remove, prints the top recommended action. Omits the advice to remove leaks,
+// because the plan found none. If the user selected subscriptions, omits all advice to remove any.
+void print_next_step_after_empty_plan(const advice::Situation& situation, bool has_selection) {
+  auto actions = advise(situation).actions;
+  std::erase_if(actions, [&](const auto& action) {
+    return action.step == advice::Step::kRemoveLeaks || (has_selection && is_removal(action.step));
+  });
+  if (!actions.empty())
+    std::cerr << "\nNext step:\n" << report::actions_text({actions.data(), 1}, terminal_options().width);
+}
+
+// Parses --what-if, such as "expire=7d". Returns an empty value if the option is not given.
+Result<std::optional<Duration>> parse_what_if_expiration(const PlanArguments& command) {
+  if (command.what_if.empty() && command.format == "text")
+    return Error{Errc::kConfig, "--format text needs --what-if; for a plan, use yaml or json"};
+  if (command.what_if.empty()) return std::optional<Duration>{};
+  constexpr std::string_view kExpire = "expire=";
+  if (!command.what_if.starts_with(kExpire)) {
+    return Error{Errc::kConfig, "--what-if: '" + command.what_if + "' is not expire=TIME, e.g. expire=7d"};
+  }
+  const auto length = cleanup::parse_expiration(std::string_view(command.what_if).substr(kExpire.size()));
+  if (!length) return length.error().at("--what-if");
+  return std::optional(*length);
+}
+
+}  // namespace
+
+int run(const PlanArguments& command) {
+  const bool recorded = !command.from.file.empty();
+  if (recorded && !command.common.url.empty()) {
+    return fail(Error{Errc::kConfig, "--from: pass either a recording or a cluster URL, not both"});
+  }
+  const auto expire = parse_what_if_expiration(command);
+  if (!expire) return fail(expire.error());
+  auto settings = load_settings(command.common, !recorded);
+  if (!settings) return fail(settings.error());
+  auto filter = parse_filter(command.filter);
+  if (!filter) return fail(filter.error());
+  filter->current_consumers = expire->has_value();
+  auto options = plan_options(command);
+  if (!options) return fail(options.error());
+  options->abandoned_after = settings->detect.abandoned_after;
+  options->overrides = settings->detect.overrides;
+  if (auto writable = OutputFile::check(command.out, {command.from.file, command.common.config}); !writable)
+    return fail(writable.error());
+  auto input = recorded ? replay_recording(command, *settings, *filter) : scan_cluster(command, *settings, *filter);
+  if (!input) return recorded ? report_replay_error(input.error()) : fail(input.error());
+
+  const auto status = [&]() -> int {
+    return input->has_failed_reads || !input->failed_checks.empty() ? kPartial : kClean;
+  };
+  if (const auto& note = input->snapshot->selection_note; !note.empty()) print_note(note);
+  // One topic does not show whether a silence matches elsewhere in its namespace.
+  if (command.filter.topic.empty()) {
+    for (const std::string& warning : unmatched_selector_warnings(*settings, *input->snapshot, *input->evaluation))
+      print_note("Warning: " + warning);
+  }
+  const bool json = command.format == "json";
+  if (*expire) {
+    const auto result = cleanup::what_if(*input->snapshot, *input->evaluation, **expire);
+    const auto written =
+        write_plan_output(json ? cleanup::what_if_json(result) + "\n" : cleanup::what_if_text(result), command.out);
+    return written ? status() : fail(written.error());
+  }
+  if (const auto matched = check_each_glob_matches(options->globs, *input); !matched) return fail(matched.error());
+  if (!recorded) {
+    if (const auto added = add_source_and_run_lookups(command, *settings, *input, *options); !added)
+      return fail(added.error());
+  }
+  auto plan = cleanup::make_plan(*input->snapshot, *input->evaluation, *options);
+  add_disk_target({*input->snapshot, *input->evaluation, command.invocation}, plan);
+  const auto missed = incomplete_plan_notes(*input);
+  plan.notes.insert(plan.notes.end(), missed.begin(), missed.end());
+  const std::string wait_note =
+      options->globs.empty() ? cleanup::reconnect_wait_note(*input->snapshot, *input->evaluation) : "";
+  if (!wait_note.empty()) plan.notes.push_back(wait_note);
+  if (const auto written = write_plan_output(format_plan_as(plan, command.format), command.out); !written)
+    return fail(written.error());
+  print_plan_overview(plan);
+  for (const auto& line : missed) print_note(line);
+  if (const auto& outage = input->evaluation->outage)
+    print_note(fmt::format("{} First, {}.", outage->cause, outage->remedy));
+  if (options->globs.empty()) {
+    if (!wait_note.empty()) std::cerr << wait_note << "\n";
+    print_reclaimable_shortfall(plan, *input->evaluation, options->min_bytes > 0, !wait_note.empty());
+    print_omitted_subscription_counts(*input->evaluation);
+  }
+  if (plan.groups.empty()) {
+    const advice::Invocation no_connection;
+    print_next_step_after_empty_plan(
+        {*input->snapshot, *input->evaluation, recorded ? no_connection : command.invocation}, !options->globs.empty());
+    const bool is_inconclusive = input->evaluation->outage && input->evaluation->is_mostly_unknown();
+    return is_inconclusive ? kPartial : status();
+  }
+  std::error_code ignored;
+  if (command.format == "yaml" && std::filesystem::is_regular_file(command.out, ignored)) {
+    std::cerr << "To leave a needed subscription out of future plans, see docs/configuration.md#owners-and-silences.\n"
+              << "\nNothing is approved yet. Next, decide on each group; nothing is removed until you confirm:\n"
+              << "  tidemark-cleanup " << report::quote_for_shell(command.out) << " --apply"
+              << (plan.compaction.has_admin_api ? " --compact" : "") << connection_options(command.common) << "\n";
+  }
+  return status();
+}
+
+}  // namespace tidemark::daemon

@@ -1,0 +1,50 @@
+// `tidemark scan` polls a cluster once and prints the findings.
+#include <iostream>
+
+#include "daemon/shared/cli/options.h"
+#include "daemon/shared/cli/output.h"
+#include "daemon/shared/cli/single_scan.h"
+#include "daemon/tidemark/commands/commands.h"
+
+namespace tidemark::daemon {
+
+int run(const ScanArguments& arguments) {
+  auto settings = load_settings(arguments.common);
+  if (!settings) return fail(settings.error());
+  auto cluster = chosen_cluster(*settings, arguments.common);
+  if (!cluster) return fail(cluster.error());
+  auto filter = parse_filter(arguments.filter);
+  if (!filter) return fail(filter.error());
+  // An interrupted scan must not print metrics, because Prometheus would treat the missing findings as resolved.
+  const bool needs_all = arguments.output.format == "prometheus";
+  const auto result = scan_once(*settings, *cluster, *filter,
+                                needs_all ? OnInterrupt::kFail : OnInterrupt::kReturnPartial, arguments.invocation);
+  if (!result) return fail(result.error());
+  const auto problems = result->problem_lines();
+  if (arguments.output.format != "table") {
+    for (const auto& line : problems) print_note(line);
+  }
+  const advice::Situation situation{*result->snapshot, *result->evaluation, arguments.invocation, !problems.empty(),
+                                    settings->state.path.empty()};
+  const PrintablePoll printable{situation,
+                                problems,
+                                result->partial() || !problems.empty(),
+                                false,
+                                metric_limits_from_settings(*settings),
+                                result->interrupted};
+  // Through a proxy or as a tenant admin, topics are read one by one, and a failed request can hide any number of
+  // subscriptions. Then behave as with --strict, so that the exit code is not 0. Failed Prometheus queries do not
+  // count.
+  const bool request_failed = problems.size() > result->problems.count(kPrometheusHistoryProblem);
+  auto output = arguments.output;
+  output.strict = output.strict || (result->access != inventory::AccessMode::kDirect && request_failed);
+  print_findings(printable, output);
+  if (result->interrupted && output.format != "table")
+    std::cerr << "tidemark: scan interrupted; the results are partial\n";
+  const int status = exit_status(printable, output);
+  const bool is_inconclusive =
+      result->evaluation->is_mostly_unknown() || !result->snapshot->metadata_store_symptom.empty();
+  return status == kClean && is_inconclusive ? kPartial : status;
+}
+
+}  // namespace tidemark::daemon

@@ -1,0 +1,78 @@
+// `tidemark serve` monitors clusters until it receives SIGTERM or SIGINT.
+#include <malloc.h>
+
+#include <boost/asio/io_context.hpp>
+#include <cstdio>
+#include <cstdlib>
+#include <filesystem>
+#include <ranges>
+
+#include "base/log.h"
+#include "base/syntax.h"
+#include "daemon/shared/cli/options.h"
+#include "daemon/tidemark/commands/commands.h"
+#include "daemon/tidemark/server/service.h"
+
+// Ends the process with an error if memory has leaked. Null unless the program is linked with LeakSanitizer.
+// NOLINTNEXTLINE(bugprone-reserved-identifier,readability-identifier-naming): defined by the sanitizer
+extern "C" [[gnu::weak]] void __lsan_do_leak_check();
+
+namespace tidemark::daemon {
+namespace {
+
+// Returns the arguments for the commands that the web UI suggests. Paths are made absolute, because the user may run
+// the commands in another directory.
+advice::Invocation invocation_for_ui(const ServeArguments& arguments) {
+  // Suggest "--config CONFIG_FILE" instead of the real path, which may exist only in the daemon's container. Suggesting
+  // a URL instead would not work, because the file may list several clusters.
+  if (!arguments.common.config.empty()) return {{}, {{"--config", "CONFIG_FILE"}}};
+  static const Syntax kTakesPath("--(state|client-conf|.*-file)");
+  auto invocation = arguments.invocation;
+  for (auto& [name, value] : invocation.by_command | std::views::values | std::views::join) {
+    if (kTakesPath.matches(name)) value = std::filesystem::absolute(value);
+  }
+  return invocation;
+}
+
+}  // namespace
+
+int run(const ServeArguments& arguments) {
+  auto common = arguments.common;
+  if (!arguments.web_config_file.empty()) common.sets.push_back("web.config_file=" + arguments.web_config_file);
+  auto settings = load_settings(common);
+  if (!settings) return fail(settings.error());
+#ifdef __GLIBC__
+  // Each poll frees and reallocates buffers of a few megabytes. Allocate buffers up to this size from the heap, which
+  // is faster than mmap(). A fixed limit also stops glibc from raising its mmap threshold, which would fragment the
+  // heap.
+  constexpr int kMaxHeapBufferBytes = 8 << 20;
+  mallopt(M_MMAP_THRESHOLD, kMaxHeapBufferBytes);      // NOLINT(concurrency-mt-unsafe)
+  mallopt(M_TRIM_THRESHOLD, 2 * kMaxHeapBufferBytes);  // NOLINT(concurrency-mt-unsafe)
+  // Turn off glibc's fastbins. They postpone merging freed blocks until those have left the CPU cache, which is slow
+  // after a poll has freed the previous poll's results.
+  mallopt(M_MXFAST, 0);  // NOLINT(concurrency-mt-unsafe)
+  // With one heap for all threads, the inventory can reuse the memory that the evaluation thread has freed. This must
+  // be set before the other threads start.
+  mallopt(M_ARENA_MAX, 1);  // NOLINT(concurrency-mt-unsafe)
+#endif
+  boost::asio::io_context io(1);
+  const SystemClock clock;
+  ServiceOptions options;
+  options.reload = [common] { return load_settings(common); };
+  options.enable_http_reload = arguments.enable_reload;
+  options.invocation = invocation_for_ui(arguments);
+  const bool keeps_state = !settings->state.path.empty();
+  Service service(io, clock, std::move(*settings), std::move(options));
+  if (auto started = service.start(); !started) return report_input_error(started.error());
+  if (!keeps_state)
+    log::warning("state", "History is not saved and will be lost on restart. Pass --state DIR or set state.path.");
+  io.run();
+  // Service shutdown has already waited for the state files to be written. Exit without running destructors, which
+  // could block on a running rule evaluation or a hung disk.
+  std::fflush(nullptr);
+  // std::_Exit() also skips the exit handler that checks for leaks.
+  if (__lsan_do_leak_check != nullptr) __lsan_do_leak_check();
+  std::_Exit(service.failed() ? kUnreachable : kClean);
+}
+
+}  // namespace tidemark::daemon

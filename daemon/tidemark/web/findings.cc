@@ -1,0 +1,93 @@
+// GET /api/v1/findings/search
+#include <algorithm>
+#include <limits>
+#include <span>
+#include <tuple>
+#include <vector>
+
+#include "advice/remedy.h"
+#include "daemon/tidemark/web/endpoints.h"
+#include "daemon/tidemark/web/finding_groups.h"
+#include "daemon/tidemark/web/json_values.h"
+#include "detector/rules/registry.h"
+#include "report/text/json.h"
+
+namespace tidemark::daemon::web {
+namespace {
+
+// Parses the query parameter `name`, as in severity=warning, into an enumeration whose values run from 0 to `last`.
+template <class Enum>
+std::optional<Enum> read_enum(Query& query, std::string_view name, Enum last) {
+  std::vector<std::string_view> names;
+  for (int i = 0; i <= static_cast<int>(last); ++i) names.emplace_back(model::name_of(static_cast<Enum>(i)));
+  const auto index = query.choice(name, names);
+  return index ? std::optional(static_cast<Enum>(*index)) : std::nullopt;
+}
+
+struct FindingFilter {
+  explicit FindingFilter(Query& query)
+      : severity(read_enum(query, "severity", model::Severity::kCritical)),
+        level(read_enum(query, "level", model::Level::kCluster)),
+        rule(query.text("rule")),
+        ns(query.ns()),
+        topic(query.topic()),
+        subscription(query.text("subscription")),
+        cursor_states(query.flag("cursor_states", true)) {}
+
+  bool matches(const model::Finding& finding) const {
+    return (!severity || finding.severity == severity) && (!level || finding.level == level) &&
+           (rule.empty() || finding.rule == rule) && (ns.empty() || finding.ns == ns) &&
+           (topic.empty() || finding.topic == topic ||
+            (finding.topic && model::without_partition(*finding.topic) == topic)) &&
+           (subscription.empty() || finding.cursor == subscription) && (cursor_states || !finding.is_state());
+  }
+
+  std::optional<model::Severity> severity;
+  std::optional<model::Level> level;
+  std::string rule;
+  std::string ns;
+  std::string topic;
+  std::string subscription;
+  // Whether to include the findings that report a cursor's state, such as "abandoned".
+  bool cursor_states;
+};
+
+// Returns the size by which findings of equal severity are sorted. Findings without a namespace, such as those of
+// bookies and brokers, get the maximum, so that they come first.
+std::int64_t size_for_sorting(const FindingGroup& group) {
+  if (!group.largest->ns) return std::numeric_limits<std::int64_t>::max();
+  return group.pinned_bytes;
+}
+
+}  // namespace
+
+http::ServerResponse search_findings(const PollResult& poll, Query& query) {
+  const FindingFilter filter(query);
+  const auto limit = query.count("limit", kDefaultLimit, kMaxLimit);
+  const auto offset = query.count("offset", 0, std::numeric_limits<std::int32_t>::max());
+  if (const auto error = query.error()) return error_response(400, *error);
+  if (!filter.rule.empty() && !model::parse_state_name(filter.rule) && detector::find_rule(filter.rule) == nullptr)
+    return error_response(404, "rule must be the name of a rule or cursor state; see docs/reference/rules.md");
+  auto matches = finding_groups(*poll.evaluation, [&](const auto& finding) { return filter.matches(finding); });
+  std::ranges::sort(matches, [](const FindingGroup& a, const FindingGroup& b) {
+    return std::tuple(b.largest->severity, size_for_sorting(b), a.largest) <
+           std::tuple(a.largest->severity, size_for_sorting(a), b.largest);
+  });
+  const auto rest = std::span(matches).subspan(std::min(offset, matches.size()));
+  const auto page = rest.first(std::min(limit, rest.size()));
+  return json_response(formats::json_object([&](JsonWriter& json) {
+    json.member("at_ms", poll.evaluation->at_ms);
+    json.member("total", static_cast<std::int64_t>(matches.size()));
+    json.member("offset", static_cast<std::int64_t>(offset));
+    json.member("limit", static_cast<std::int64_t>(limit));
+    json.objects("findings", page, [&](const FindingGroup& match) {
+      report::write_finding_members(json, *match.largest, "subscription");
+      json.member("remedy", advice::describe_remedy(*match.largest));
+      json.member("count", match.count);
+      json.member("min_pinned_bytes", match.pinned_bytes);
+      json.member("group", match.pattern);
+    });
+  }));
+}
+
+}  // namespace tidemark::daemon::web

@@ -1,0 +1,121 @@
+// GET /api/v1/overview
+#include <algorithm>
+#include <map>
+#include <vector>
+
+#include "daemon/tidemark/web/endpoints.h"
+#include "daemon/tidemark/web/finding_groups.h"
+#include "daemon/tidemark/web/json_values.h"
+#include "detector/forecast/disks.h"
+#include "report/text/json.h"
+
+namespace tidemark::daemon::web {
+namespace {
+
+// Maximum number of entries in each of the web UI's filter lists: namespaces and owning teams.
+constexpr std::size_t kMaxFilterValues = 1000;
+
+using results::StateCounts;
+
+void write_state_counts(JsonWriter& json, const StateCounts& counts) {
+  json.object("subscriptions", [&] {
+    for (const auto& state : model::kStates) {
+      if (counts[state.state] > 0) json.member(state.name, counts[state.state]);
+    }
+  });
+}
+
+void write_totals(JsonWriter& json, const results::Totals& totals) {
+  json.member("pinned_bytes", totals.pinned.pinned_bytes);
+  json.member("reclaimable_bytes", totals.pinned.reclaimable_bytes);
+  write_state_counts(json, totals.subscriptions.by_state);
+}
+
+void write_namespaces(JsonWriter& json, const results::Evaluation& evaluation) {
+  std::vector<const std::pair<const std::string, results::Totals>*> rows;
+  for (const auto& ns : evaluation.namespaces()) rows.push_back(&ns);
+  std::ranges::stable_sort(rows, std::greater{}, [](const auto* ns) {
+    return std::pair(ns->second.pinned.reclaimable_bytes.value_or(0), ns->second.pinned.pinned_bytes.value_or(0));
+  });
+  rows.resize(std::min(rows.size(), kMaxFilterValues));
+  json.objects("namespaces", rows, [&](const auto* ns) {
+    json.member("name", ns->first);
+    write_totals(json, ns->second);
+  });
+}
+
+void write_owners(JsonWriter& json, const results::Evaluation& evaluation) {
+  std::map<std::string, StateCounts> owners;
+  evaluation.for_each_subscription(results::with_findings(), [&](const results::Subscription& subscription) {
+    const auto& owner = subscription.owner;
+    if (owner && (owners.size() < kMaxFilterValues || owners.contains(*owner)))
+      ++owners[*owner][last_known_state(subscription)];
+  });
+  json.objects("owners", owners, [&](const auto& owner) {
+    json.member("name", owner.first);
+    write_state_counts(json, owner.second);
+  });
+}
+
+void write_finding_counts(JsonWriter& json, const results::Evaluation& evaluation) {
+  using model::Severity;
+  std::map<Severity, std::int64_t> by_severity{{Severity::kInfo, 0}, {Severity::kWarning, 0}, {Severity::kCritical, 0}};
+  std::map<std::pair<Severity, std::string_view>, std::int64_t, std::greater<>> by_rule;
+  for (const auto& group : finding_groups(evaluation, [](const auto&) { return true; }))
+    ++by_rule[{group.largest->severity, group.largest->rule}];
+  json.objects("findings_by_rule", by_rule, [&](const auto& entry) {
+    json.member("rule", entry.first.second);
+    json.member("severity", model::name_of(entry.first.first));
+    json.member("count", entry.second);
+    by_severity[entry.first.first] += entry.second;
+  });
+  json.object("findings_by_severity", [&] {
+    for (const auto& [severity, count] : by_severity) json.member(model::name_of(severity), count);
+  });
+}
+
+// Writes the predicted usage of the most urgent ledger disk after the operator takes a recommended action. Uses the
+// first action that is marked essential and has such a prediction, or writes null.
+void write_disk_usage_after_action(JsonWriter& json, const std::vector<advice::Action>& actions) {
+  const auto step = std::ranges::find_if(actions, [](const advice::Action& action) {
+    return action.is_essential && predicts_outcome(action) &&
+           !detector::is_index_disk(action.outcome.value().urgent_disk);
+  });
+  if (step == actions.end()) return json.member("disk_after_step", nullptr);
+  const auto& disk = step->outcome.value().urgent_disk;
+  json.object("disk_after_step", [&] {
+    json.member("step", static_cast<std::int64_t>(step - actions.begin() + 1));
+    json.member("bookie", disk.bookie);
+    json.member("directory", disk.dir);
+    json.member("usage_ratio", disk.usage);
+    json.member("ratio_per_day", disk.per_day);
+    json.member("conditional", disk.scenario != results::Scenario::kJobsReturn);
+  });
+}
+
+}  // namespace
+
+http::ServerResponse get_overview(const PollResult& poll, Query& query) {
+  if (const auto error = query.error()) return error_response(400, *error);
+  const auto& evaluation = *poll.evaluation;
+  auto situation = make_advice_input(poll);
+  situation.copies = advice::Copies::kOne;
+  const auto result = advise(situation);
+  return json_response(formats::json_object([&](JsonWriter& json) {
+    json.member("at_ms", evaluation.at_ms);
+    json.values("answer", result.headline);
+    report::write_actions(json, result.actions);
+    write_totals(json, evaluation.totals());
+    json.member("plan_command", poll.details->invocation.plan_without_output_file().text());
+    json.member("pinned_complete", evaluation.totals().pinned.pinned_complete);
+    json.member("reclaimable_offloaded_bytes", evaluation.totals().pinned.offloaded.reclaimable);
+    write_namespaces(json, evaluation);
+    write_owners(json, evaluation);
+    report::write_storage(json, evaluation);
+    write_finding_counts(json, evaluation);
+    write_disk_trends(json, poll);
+    write_disk_usage_after_action(json, result.actions);
+  }));
+}
+
+}  // namespace tidemark::daemon::web

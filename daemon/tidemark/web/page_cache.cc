@@ -1,0 +1,42 @@
+#include "daemon/tidemark/web/page_cache.h"
+
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/post.hpp>
+#include <boost/asio/use_awaitable.hpp>
+#include <utility>
+
+namespace tidemark::daemon {
+namespace {
+
+namespace asio = boost::asio;
+
+asio::awaitable<std::shared_ptr<const Pages>> render_pages(std::vector<PublishedCluster> clusters,
+                                                           exporter::MetricLimits limits,
+                                                           std::shared_ptr<const Pages> previous) {
+  if (clusters.empty()) co_return nullptr;
+  std::vector<exporter::ClusterMetricsInput> parts;
+  for (const auto& cluster : clusters)
+    parts.push_back({cluster.result.snapshot.get(), cluster.result.evaluation.get(), cluster.limiter.get()});
+  auto pages = std::make_shared<Pages>();
+  const exporter::RenderedMetrics none;
+  pages->metrics = exporter::update_cluster_metrics(parts, limits, previous ? previous->metrics : none);
+  pages->metrics_gzip = formats::GzipPrefix(pages->metrics.text);
+  pages->clusters = std::move(clusters);
+  co_return pages;
+}
+
+}  // namespace
+
+asio::awaitable<void> PageCache::publish(std::vector<PublishedCluster> clusters, std::vector<std::string> pending,
+                                         exporter::MetricLimits limits) {
+  if (clusters.empty()) pending_ = pending;
+  auto job = render_pages(std::move(clusters), limits, pages_);
+  auto rendered = co_await asio::co_spawn(worker_, std::move(job), asio::use_awaitable);
+  assert(io_thread_.is_owner());
+  pending_ = std::move(pending);
+  // Destroy the previous pages on the worker thread, because freeing a large cluster's results would stall the I/O
+  // thread.
+  asio::post(worker_, [previous = std::exchange(pages_, std::move(rendered))] {});
+}
+
+}  // namespace tidemark::daemon

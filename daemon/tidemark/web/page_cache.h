@@ -1,0 +1,65 @@
+#pragma once
+
+#include <boost/asio/awaitable.hpp>
+#include <boost/asio/thread_pool.hpp>
+#include <cassert>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "base/formats/text/gzip.h"
+#include "base/thread_checker.h"
+#include "base/time.h"
+#include "daemon/shared/monitor/cluster_monitor.h"
+#include "exporter/cluster_metrics.h"
+
+namespace tidemark::daemon {
+
+// The latest poll result of one cluster, and the state needed to export it.
+struct PublishedCluster {
+  PollResult result;
+  TimeMs poll_end_ms = 0;  // End of the poll, measured by Clock::steady().
+  std::shared_ptr<exporter::CardinalityLimiter> limiter = std::make_shared<exporter::CardinalityLimiter>();
+  std::string state_file_error = {};     // Why the state file cannot be written. Empty if it can.
+  TimeMs state_file_error_since_ms = 0;  // Start of the poll after which `state_file_error` appeared.
+};
+
+// The immutable data from which HTTP responses are built.
+struct Pages {
+  // When this data was created, on the steady clock. Responses carry it as http::ServerResponse::data_version.
+  TimeMs version = SystemClock().steady();
+  exporter::RenderedMetrics metrics;
+  formats::GzipPrefix metrics_gzip;
+  std::vector<PublishedCluster> clusters;
+};
+
+// Renders the cluster metrics once per poll, so that a scrape only sends text. A poll's metrics are served until
+// the next poll ends, however long it takes, so that a slow cluster resolves no alert. Use on the I/O thread only.
+class PageCache {
+ public:
+  // `worker` must have one thread, so that renders finish in order. Both arguments must outlive the cache.
+  PageCache(boost::asio::thread_pool& worker, const Clock& clock) : worker_(worker), clock_(clock) {}
+
+  // Returns the latest data for HTTP responses, or nullptr if no cluster has completed a poll.
+  std::shared_ptr<const Pages> pages() const {
+    assert(io_thread_.is_owner());
+    return pages_;
+  }
+
+  // The names of the configured clusters that pages() lacks, because their first poll has not ended.
+  const std::vector<std::string>& pending_clusters() const { return pending_; }
+  const Clock& clock() const { return clock_; }
+
+  // Replaces the poll results that are served over HTTP. Completes once their metrics have been rendered.
+  boost::asio::awaitable<void> publish(std::vector<PublishedCluster> clusters, std::vector<std::string> pending,
+                                       exporter::MetricLimits limits);
+
+ private:
+  boost::asio::thread_pool& worker_;
+  const Clock& clock_;
+  std::shared_ptr<const Pages> pages_;
+  std::vector<std::string> pending_;
+  ThreadChecker io_thread_;
+};
+
+}  // namespace tidemark::daemon

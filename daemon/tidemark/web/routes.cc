@@ -1,0 +1,193 @@
+#include "daemon/tidemark/web/routes.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "base/formats/json/json_writer.h"
+#include "base/url.h"
+#include "daemon/tidemark/web/endpoints.h"
+#include "daemon/tidemark/web/ui_files.h"
+
+namespace tidemark::daemon::web {
+namespace {
+
+struct Endpoint {
+  std::string_view path;
+  http::ServerResponse (*respond)(const PollResult&, Query&);
+};
+
+constexpr std::array<Endpoint, 9> kEndpoints{{{"/api/v1/overview", get_overview},
+                                              {"/api/v1/bookies", get_bookies},
+                                              {"/api/v1/subscriptions", get_subscriptions},
+                                              {"/api/v1/subscription", get_subscription},
+                                              {"/api/v1/topic", get_topic},
+                                              {"/api/v1/findings/search", search_findings},
+                                              {"/api/v1/findings", get_findings},
+                                              {"/api/v1/cursors", get_cursors},
+                                              {"/api/v1/what-if", get_what_if}}};
+
+constexpr const char* kContentSecurityPolicy =
+    "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; "
+    "form-action 'self'; frame-ancestors 'none'";
+
+http::ServerResponse with_security_headers(http::ServerResponse response) {
+  response.headers.emplace_back("Content-Security-Policy", kContentSecurityPolicy);
+  response.headers.emplace_back("X-Content-Type-Options", "nosniff");
+  response.headers.emplace_back("Referrer-Policy", "no-referrer");
+  response.headers.emplace_back("Cache-Control", "no-cache");
+  return response;
+}
+
+std::optional<http::ServerResponse> ui_file_response(std::string_view name) {
+  // Build the response for each web UI file once, so that requests share the file's content instead of copying it.
+  static const auto responses = [] {
+    std::map<std::string_view, http::ServerResponse> by_name;
+    for (const auto& file : ui_files()) {
+      by_name[file.name].content_type = file.content_type;
+      by_name[file.name].body = std::make_shared<const std::string>(file.content);
+    }
+    return by_name;
+  }();
+  const auto found = responses.find(name);
+  return found == responses.end() ? std::nullopt : std::optional(with_security_headers(found->second));
+}
+
+// The poll results and the names of the clusters not yet polled, captured so that the API thread can read them safely.
+struct Clusters {
+  std::shared_ptr<const Pages> pages;  // null before the first poll
+  std::vector<std::string> pending;
+
+  std::span<const PublishedCluster> polled() const {
+    return pages ? pages->clusters : std::span<const PublishedCluster>();
+  }
+};
+
+http::ServerResponse respond_for_cluster(const Endpoint& endpoint, const Clusters& clusters, Query& query) {
+  const auto wanted = query.text("cluster");
+  auto names = clusters.pending;
+  const bool is_pending = std::ranges::count(names, wanted) > 0;
+  const bool implied = wanted.empty() && names.size() + clusters.polled().size() == 1;
+  for (const auto& cluster : clusters.polled()) {
+    if (implied || cluster.result.snapshot->cluster == wanted) return endpoint.respond(cluster.result, query);
+    names.push_back(cluster.result.snapshot->cluster);
+  }
+  // Respond with 503 instead of 404 before the first poll, because a cluster may get its name only from that poll.
+  if (clusters.polled().empty() || is_pending) return error_response(503, "the first poll has not completed yet");
+  return error_response(wanted.empty() ? 400 : 404, fmt::format("cluster must be one of: {}", fmt::join(names, ", ")));
+}
+
+// Handles a GET request for a file of the web UI or for one of the endpoints in endpoints.h. Returns nullopt for any
+// other path. Expensive work is deferred to the API thread.
+std::optional<http::ServerResponse> route(const PageCache& cache, const http::ServerRequest& request) {
+  constexpr std::string_view kUiFolder = "/ui/";
+  const std::string_view path = request.path;
+  if (path == "/") return ui_file_response("index.html");
+  if (path.starts_with(kUiFolder)) return ui_file_response(path.substr(kUiFolder.size()));
+  const auto* endpoint = std::ranges::find(kEndpoints, path, &Endpoint::path);
+  const Clusters clusters{cache.pages(), cache.pending_clusters()};
+  // Answer status requests on the I/O thread: they are cheap, and must not wait behind slow requests on the API thread.
+  if (path == "/api/v1/status") {
+    const auto error = Query(request.query).error();
+    return with_security_headers(error ? error_response(400, *error)
+                                       : get_status(clusters.polled(), clusters.pending, cache.clock()));
+  }
+  if (endpoint == kEndpoints.end()) return std::nullopt;
+  http::ServerResponse response;
+  response.make_response = [endpoint, clusters, encoded = request.query] {
+    Query query(encoded);
+    auto made = respond_for_cluster(*endpoint, clusters, query);
+    if (made.next_piece) made.data_version = clusters.pages->version;
+    return with_security_headers(std::move(made));
+  };
+  return response;
+}
+
+}  // namespace
+
+http::ServerResponse json_response(std::string json) {
+  http::ServerResponse response;
+  response.content_type = "application/json";
+  response.body = std::make_shared<const std::string>(std::move(json));
+  return response;
+}
+
+http::ServerResponse error_response(int status, const std::string& message) {
+  auto response = json_response(formats::json_object([&](auto& json) { json.member("error", message); }));
+  response.status = status;
+  return response;
+}
+
+}  // namespace tidemark::daemon::web
+
+namespace tidemark::daemon {
+namespace {
+
+using http::text_response;
+
+http::ServerResponse method_not_allowed(const std::string& allowed) {
+  auto response = text_response(405, "Method not allowed. Use one of " + allowed + ".");
+  response.headers.emplace_back("Allow", allowed);
+  return response;
+}
+
+http::ServerResponse metrics_response(const RouteContext& context, const http::ServerRequest& request) {
+  auto pages = context.cache.pages();
+  if (!pages) pages = std::make_shared<const Pages>();
+  const auto self_metrics = context.metrics.serialize();
+  http::ServerResponse response;
+  response.content_type = "text/plain; version=0.0.4; charset=utf-8";
+  response.gzip_body = request.accepts_gzip;
+  response.body = {pages, response.gzip_body ? &pages->metrics_gzip.start() : &pages->metrics.text};
+  response.body_suffix = response.gzip_body ? pages->metrics_gzip.finish(self_metrics) : self_metrics;
+  response.data_version = pages->version;
+  return response;
+}
+
+// True if a Host header is a domain such as "example.com", and not an IP address, localhost or a name without a dot. An
+// attacker can point such a domain at Tidemark's address, and so give a web page access to Tidemark (DNS rebinding).
+bool is_public_host_name(const std::string& host) {
+  const auto parsed = urls::parse_host_port(host);
+  const auto name = parsed ? parsed->host : host;
+  return name.find('.') != std::string::npos && name.find_first_not_of("0123456789.") != std::string::npos &&
+         !name.ends_with(".localhost");
+}
+
+// True if another web site may have made a browser send the request. Browsers send Origin and Sec-Fetch-Site with POST
+// and PUT requests, while clients such as curl send neither.
+bool may_be_cross_site(const http::ServerRequest& request) {
+  if (request.fetch_site == "cross-site" || request.fetch_site == "same-site") return true;
+  if (request.origin.empty()) return false;
+  return is_public_host_name(request.host) || !request.origin.ends_with("://" + request.host);
+}
+
+}  // namespace
+
+http::ServerResponse respond(const RouteContext& context, const http::ServerRequest& request) {
+  if (request.path == "/-/reload") {
+    if (request.method != "POST" && request.method != "PUT") return method_not_allowed("POST, PUT");
+    if (!context.reload)
+      return text_response(403, "Reloading over HTTP is disabled. Send SIGHUP, or start with --enable-reload.");
+    if (may_be_cross_site(request)) return text_response(403, "Cross-site reloads are not allowed.");
+    const Result<void> reloaded = context.reload();
+    if (!reloaded) return text_response(500, "Reload failed: " + reloaded.error().text());
+    return text_response(200, "Configuration reloaded. It applies from the next poll.");
+  }
+  if (request.method != "GET" && request.method != "HEAD") return method_not_allowed("GET, HEAD");
+  if (request.path == "/-/ready" && !context.cache.pages())
+    return text_response(503, "the first poll has not completed yet");
+  if (request.path == "/-/healthy" || request.path == "/-/ready") return text_response(200, "ok");
+  if (context.local_only && is_public_host_name(request.host))
+    return text_response(403, "This port is local. Use localhost or an IP address in the Host header.");
+  if (request.path == "/metrics") return metrics_response(context, request);
+  if (auto response = web::route(context.cache, request)) return std::move(*response);
+  return text_response(404, "Not found. The web UI is at /.");
+}
+
+}  // namespace tidemark::daemon

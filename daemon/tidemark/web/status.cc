@@ -1,0 +1,89 @@
+// GET /api/v1/status
+#include <algorithm>
+#include <chrono>
+
+#include "daemon/tidemark/web/endpoints.h"
+#include "daemon/tidemark/web/json_values.h"
+#include "daemon/tidemark/web/page_cache.h"
+
+namespace tidemark::daemon::web {
+namespace {
+
+void write_problems(JsonWriter& json, const PublishedCluster& cluster) {
+  const auto& poll = cluster.result;
+  auto errors = poll.details->errors;
+  if (!cluster.state_file_error.empty())
+    errors.insert(errors.begin(), {cluster.state_file_error, cluster.state_file_error_since_ms, poll.snapshot->at_ms});
+  json.objects("brokers", poll.snapshot->brokers, [&](const model::BrokerView& broker) {
+    json.member("name", broker.name);
+    json.member("reachable", broker.reachable);
+    json.member("partial", broker.partial);
+    json.member("topics", broker.topics);
+    json.member("problem", or_null(broker.problem));
+  });
+  json.objects("errors", errors, [&](const RecentError& error) {
+    json.member("message", error.message);
+    json.member("first_ms", error.first_ms);
+    json.member("last_ms", error.last_ms);
+    json.member("active", error.last_ms == poll.snapshot->at_ms);
+  });
+}
+
+// True if the latest poll ended more than three poll intervals ago, or three times its duration if that is longer.
+bool is_next_poll_overdue(const PublishedCluster& cluster, const Clock& clock) {
+  constexpr int kPeriodsUntilOverdue = 3;
+  const Duration period = std::max(cluster.result.snapshot->interval, cluster.result.took);
+  return Duration{clock.steady() - cluster.poll_end_ms} > kPeriodsUntilOverdue * period;
+}
+
+void write_poll(JsonWriter& json, const PublishedCluster& cluster, const Clock& clock) {
+  using Seconds = std::chrono::duration<double>;
+  const auto& poll = cluster.result;
+  const auto& snapshot = *poll.snapshot;
+  json.member("at_ms", snapshot.at_ms);
+  json.member("duration_seconds", Seconds(poll.took).count());
+  json.member("interval_seconds", Seconds(snapshot.interval).count());
+  json.member("stale", is_next_poll_overdue(cluster, clock) || !poll.any_broker_responded());
+  json.member("reached_ms", snapshot.reached_ms != 0 ? std::optional(snapshot.reached_ms) : std::nullopt);
+  json.member("pulsar_version", or_null(snapshot.version));
+  json.object("shard", [&] {
+    json.member("index", snapshot.shard.index);
+    json.member("count", snapshot.shard.count);
+  });
+  json.values("not_monitored", snapshot.scope_notes);
+  json.object("access", [&] {
+    json.member("mode", name_of(poll.access));
+    json.member("description", poll.details->access_description);
+    json.values("not_visible", poll.details->not_visible);
+  });
+  json.object("coverage", [&] {
+    json.member("listed", poll.evaluation->coverage.listed);
+    json.member("evaluated", poll.evaluation->coverage.evaluated);
+    json.member("unknown", poll.evaluation->coverage.unknown);
+  });
+  json.member("inspection_queue_length", snapshot.inspection_queue_length);
+  json.member("pending_topics", poll.evaluation->totals().topics.pending);
+  json.member("pending_time_left_ms", snapshot.pending_time_left_ms);
+  json.member("untracked_topics", snapshot.untracked.topics);
+  json.member("untracked_subscriptions", snapshot.untracked.subscriptions);
+  write_problems(json, cluster);
+}
+
+}  // namespace
+
+http::ServerResponse get_status(std::span<const PublishedCluster> clusters, const std::vector<std::string>& pending,
+                                const Clock& clock) {
+  std::multimap<std::string_view, const PublishedCluster*> by_name;
+  for (const auto& cluster : clusters) by_name.emplace(cluster.result.snapshot->cluster, &cluster);
+  for (const auto& name : pending) by_name.emplace(name, nullptr);
+  return json_response(formats::json_object([&](JsonWriter& json) {
+    json.member("version", TIDEMARK_VERSION);
+    json.member("now_ms", clock.now());
+    json.objects("clusters", by_name, [&](const auto& entry) {
+      json.member("name", entry.first);
+      json.object_or_null("poll", entry.second, [&] { write_poll(json, *entry.second, clock); });
+    });
+  }));
+}
+
+}  // namespace tidemark::daemon::web

@@ -1,0 +1,248 @@
+// GET /api/v1/topic
+#include <algorithm>
+#include <set>
+#include <tuple>
+#include <vector>
+
+#include "cleanup/topic_trim.h"
+#include "daemon/tidemark/web/endpoints.h"
+#include "daemon/tidemark/web/json_values.h"
+#include "detector/cursor/cursor_context.h"
+#include "model/policies.h"
+#include "pulsar/retention/pins.h"
+#include "pulsar/retention/view.h"
+
+namespace tidemark::daemon::web {
+namespace {
+
+constexpr std::size_t kMaxCursorsPerTopicResponse = 1000;
+
+using Cursors = std::span<const model::CursorVerdict>;
+using Names = std::set<std::string_view>;
+
+// Predicts which ledgers of a topic the broker deletes. The constructor's arguments must outlive the predictor.
+class LedgerDeletionPredictor {
+ public:
+  LedgerDeletionPredictor(const model::Snapshot& snapshot, const model::TopicView& view) : view_(view) {
+    topic_.behavior = retention::trim_behavior_for_version(snapshot.version);
+    can_predict_ = retention::fill_trim_inputs(snapshot, view, topic_, view_cursor_indexes_);
+    if (!can_predict_) return;
+    unpinned_ = retention::classify_unpinned_bytes(topic_);
+    oldest_needed_ledger_id_ = retention::oldest_needed_ledger(topic_);
+  }
+
+  // Returns the sorted IDs of the ledgers that are deleted only if these cursors are removed.
+  std::vector<std::int64_t> ledgers_freed_by_removing(const Names& removed) const {
+    if (!can_predict_ || removed.empty()) return {};
+    auto after = topic_;
+    after.durable.clear();
+    for (std::size_t i = 0; i < view_cursor_indexes_.size(); ++i) {
+      if (!removed.contains(view_.cursors[view_cursor_indexes_[i]].name)) after.durable.push_back(topic_.durable[i]);
+    }
+    std::vector<std::int64_t> freed;
+    std::ranges::set_difference(retention::classify_unpinned_bytes(after).deletable_ids, unpinned_.deletable_ids,
+                                std::back_inserter(freed));
+    return freed;
+  }
+
+  // Returns why the broker would keep a ledger even without the reclaimable subscriptions: "pinned" if a cursor needs
+  // the ledger now, "retained" if no cursor does, or "unknown".
+  const char* reason_ledger_is_kept(const model::Ledger& ledger) const {
+    if (!can_predict_) return "unknown";
+    const bool acknowledged = unpinned_.last > 0 && ledger.id == view_.ledgers.list().back().id;
+    return ledger.id < oldest_needed_ledger_id_ || acknowledged ? "retained" : "pinned";
+  }
+
+ private:
+  const model::TopicView& view_;
+  retention::Topic topic_;
+  // For each cursor in `topic_.durable`, its index in `view_.cursors`.
+  std::vector<std::size_t> view_cursor_indexes_;
+  bool can_predict_ = false;
+  retention::UnpinnedBytes unpinned_;
+  std::int64_t oldest_needed_ledger_id_ = 0;
+};
+
+void write_ledgers(JsonWriter& json, const model::Snapshot& snapshot, const model::TopicView& view,
+                   const Names& removable, const Names& selected) {
+  const LedgerDeletionPredictor deletion_predictor(snapshot, view);
+  const auto reclaimable = deletion_predictor.ledgers_freed_by_removing(removable);
+  const auto freed = deletion_predictor.ledgers_freed_by_removing(selected);
+  json.objects("ledgers", view.ledgers.list(), [&](const model::Ledger& ledger) {
+    json.member("id", ledger.id);
+    json.member("entries", ledger.entries);
+    json.member("bytes", ledger.bytes);
+    json.member("offloaded", ledger.offloaded);
+    json.member("part", std::ranges::binary_search(reclaimable, ledger.id)
+                            ? "reclaimable"
+                            : deletion_predictor.reason_ledger_is_kept(ledger));
+    json.member("freed", std::ranges::binary_search(freed, ledger.id));
+  });
+}
+
+void write_retention(JsonWriter& json, const std::optional<model::Retention>& policy) {
+  json.object_or_null("retention", policy, [&] {
+    json.member("minutes", policy->minutes);
+    json.member("megabytes", policy->megabytes);
+  });
+}
+
+// Returns the bytes up to and including `position`. Ledgers of unknown size count as empty.
+std::int64_t bytes_up_to_position(const model::Ledgers& ledgers, const model::Position& position) {
+  const auto earlier = ledgers.sums().bytes - ledgers.sums_from(position.ledger_id).bytes;
+  const auto* own = ledgers.find(position.ledger_id);
+  if (own == nullptr || !own->bytes) return earlier;
+  return earlier + *own->bytes -
+         retention::measure_pinned(model::Ledgers({*own}), position).bytes.value_or(*own->bytes);
+}
+
+void write_cursors(JsonWriter& json, const model::TopicView* view, Cursors cursors, const Names& plannable) {
+  std::vector<const model::CursorVerdict*> listed;
+  for (const auto& cursor : cursors) listed.push_back(&cursor);
+  std::ranges::sort(listed, {}, [](const auto* cursor) {
+    return std::tuple(!cursor->mark_delete, cursor->mark_delete, cursor->cursor);
+  });
+  listed.resize(std::min(listed.size(), kMaxCursorsPerTopicResponse));
+  json.member("total_cursors", static_cast<std::int64_t>(cursors.size()));
+  json.objects("cursors", listed, [&](const model::CursorVerdict* cursor) {
+    const bool placed = view != nullptr && cursor->mark_delete;
+    write_identity(json, *cursor);
+    json.member("plannable", plannable.contains(cursor->cursor));
+    json.member("consumers", cursor->consumers);
+    json.member("mark_delete", position_text(cursor->mark_delete));
+    json.member("offset_bytes",
+                placed ? std::optional(bytes_up_to_position(view->ledgers, *cursor->mark_delete)) : std::nullopt);
+    json.member("backlog_entries", cursor->backlog_entries.get());
+    json.member("pinned_bytes", cursor->pinned_bytes.get());
+  });
+}
+
+// Returns the brokers' data about a partition, or null if its ledgers and positions were not read recently.
+std::shared_ptr<const model::TopicView> find_inspected_view(const PollResult& poll, std::string_view name) {
+  std::shared_ptr<const model::TopicView> view = poll.evaluation->find_view(name);
+  if (!view->scalable && detector::has_only_broker_stats(*poll.snapshot, *view)) return nullptr;
+  return view;
+}
+
+struct PartitionStorageSizes {
+  std::string_view name;
+  results::PinnedTotals pinned;
+  cleanup::FreedStorage freed;  // what removing the subscriptions in the `remove` parameter frees
+};
+
+// Returns the subscriptions of a topic or partition, each merged across all partitions.
+std::vector<results::Subscription> find_merged_subscriptions(const results::Evaluation& evaluation,
+                                                             std::string_view topic) {
+  const auto parent = model::without_partition(topic);
+  std::vector<results::Subscription> merged;
+  evaluation.subscriptions_by_topic({.topic = std::string(parent)}, [&](Cursors subscriptions) {
+    // A non-partitioned and a partitioned topic can share a name, so take only the kind that `topic` refers to.
+    if ((subscriptions.front().topic == parent) == (topic == parent))
+      merged.assign(subscriptions.begin(), subscriptions.end());
+  });
+  return merged;
+}
+
+// Returns the storage sizes of each partition of `topic` (one entry if it is not partitioned), including the bytes
+// freed if the `selected` subscriptions are removed. Erases from `missing` each selected subscription that exists.
+std::vector<PartitionStorageSizes> compute_partition_sizes(const PollResult& poll, std::string_view topic,
+                                                           const Names& selected, Names& missing) {
+  std::vector<PartitionStorageSizes> partitions;
+  std::vector<results::Subscription> subscriptions;
+  for (const auto name : poll.evaluation->partitions_of(topic)) {
+    const auto found = poll.evaluation->find_topic(name);
+    std::vector<std::string_view> removed;
+    for (const auto& cursor : found->cursors) {
+      if (cursor.kind == model::CursorKind::kReader || !selected.contains(cursor.cursor)) continue;
+      removed.push_back(cursor.cursor);
+      missing.erase(cursor.cursor);
+    }
+    if (partitions.empty()) subscriptions = find_merged_subscriptions(*poll.evaluation, name);
+    partitions.push_back({name, results::PinnedTotals::of_topic(found->cursors, subscriptions), {}});
+    if (removed.empty()) continue;
+    const std::shared_ptr<const model::TopicView> view = find_inspected_view(poll, name);
+    for (const auto& step : cleanup::freed_in_order(*poll.snapshot, view.get(), removed))
+      partitions.back().freed += step;
+  }
+  return partitions;
+}
+
+void write_bytes_freed_by_selection(JsonWriter& json, const PartitionStorageSizes& shown,
+                                    const std::vector<PartitionStorageSizes>& partitions) {
+  cleanup::FreedStorage all;
+  for (const auto& partition : partitions) all += partition.freed;
+  json.object("selection", [&] {
+    json.object("partition", [&] { cleanup::write_members(json, shown.freed); });
+    json.object("all_partitions", [&] { cleanup::write_members(json, all); });
+  });
+}
+
+void write_partition(JsonWriter& json, const PollResult& poll, const PartitionStorageSizes& shown,
+                     const Names& selected) {
+  const auto name = shown.name;
+  const auto topic = poll.evaluation->find_topic(name);
+  const auto& cursors = topic->cursors;
+  std::shared_ptr<const model::TopicView> view = find_inspected_view(poll, name);
+  if (view != nullptr && view->ledgers.empty()) view = nullptr;
+  json.member("topic", name);
+  json.member("parent", model::without_partition(name));
+  json.member("namespace", model::namespace_of(name));
+  json.member("loaded", topic->loaded != model::Loaded::kUnknown ? std::optional(topic->loaded == model::Loaded::kYes)
+                                                                 : std::nullopt);
+  const auto& stored = topic->totals.topics.stored;
+  json.member("stored_bytes", topic->totals.topics.unknown_size == 0 ? std::optional(stored.total()) : std::nullopt);
+  json.member("pinned_bytes", shown.pinned.pinned_bytes);
+  json.member("reclaimable_bytes", shown.pinned.reclaimable_bytes);
+  json.member("last_confirmed", position_text(cursors.empty() ? std::nullopt : cursors.front().last_confirmed));
+  write_retention(json, view != nullptr ? model::effective_retention(*poll.snapshot, *view).value : std::nullopt);
+  Names reclaimable;
+  Names plannable;
+  for (const auto& subscription : find_merged_subscriptions(*poll.evaluation, name)) {
+    if (is_reclaimable(subscription)) reclaimable.insert(subscription.cursor);
+    if (is_plannable(subscription)) plannable.insert(subscription.cursor);
+  }
+  if (view != nullptr) write_ledgers(json, *poll.snapshot, *view, reclaimable, selected);
+  if (view == nullptr) json.member("ledgers", nullptr);
+  write_cursors(json, view.get(), cursors, plannable);
+}
+
+}  // namespace
+
+http::ServerResponse get_topic(const PollResult& poll, Query& query) {
+  const auto topic = query.topic();
+  const auto removed = query.repeated("remove");
+  if (topic.empty()) query.reject("topic", "is required");
+  if (const auto error = query.error()) return error_response(400, *error);
+  const Names selected(removed.begin(), removed.end());
+  auto missing = selected;
+  const auto parent = model::without_partition(topic);
+  const auto partitions = compute_partition_sizes(poll, topic, selected, missing);
+  auto shown = std::ranges::find(partitions, topic, &PartitionStorageSizes::name);
+  if (shown == partitions.end() && topic == parent) {
+    shown = std::ranges::max_element(partitions, {}, [](const PartitionStorageSizes& partition) {
+      return std::tie(partition.pinned.reclaimable_bytes, partition.pinned.pinned_bytes);
+    });
+  }
+  if (shown == partitions.end())
+    return not_found_response(
+        poll.evaluation->not_found(topic, topic, "the last poll did not find the topic " + topic));
+  if (!missing.empty()) {
+    const auto object = "subscription '" + std::string(*missing.begin()) + "'";
+    return not_found_response(poll.evaluation->not_found(topic, object, "remove: the topic has no " + object));
+  }
+
+  return json_response(formats::json_object([&](JsonWriter& json) {
+    json.member("at_ms", poll.evaluation->at_ms);
+    write_partition(json, poll, *shown, selected);
+    const auto listed = std::span(partitions).first(shown->name == parent ? 0 : partitions.size());
+    json.objects("partitions", listed, [&](const PartitionStorageSizes& partition) {
+      json.member("topic", partition.name);
+      json.member("pinned_bytes", partition.pinned.pinned_bytes);
+      json.member("reclaimable_bytes", partition.pinned.reclaimable_bytes);
+    });
+    if (selected.empty()) json.member("selection", nullptr);
+    if (!selected.empty()) write_bytes_freed_by_selection(json, *shown, partitions);
+  }));
+}
+
+}  // namespace tidemark::daemon::web

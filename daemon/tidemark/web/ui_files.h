@@ -1,0 +1,18 @@
+#pragma once
+
+#include <span>
+#include <string_view>
+
+namespace tidemark::daemon::web {
+
+struct UiFile {
+  std::string_view name;
+  std::string_view content_type;
+  std::string_view content;
+};
+
+// Returns the files in daemon/tidemark/web/ui, and Chart.js as "chart.js". They have static lifetime.
+// cmake/embed_ui.cmake generates the definition.
+std::span<const UiFile> ui_files();
+
+}  // namespace tidemark::daemon::web
