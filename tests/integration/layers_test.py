@@ -10,8 +10,22 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 # Each folder in lib/ is a module. It is one library, and each of its subfolders with a CMakeLists.txt is another.
 LIBRARY_FOLDERS = [path.parent for path in sorted((ROOT / "lib").rglob("CMakeLists.txt")) if "tidemark_library(" in path.read_text()]
 FOLDER_OF = {folder.name: folder for folder in [*LIBRARY_FOLDERS, ROOT / "daemon"]}
+MODULE_OF = {library: folder.relative_to(ROOT).as_posix().removeprefix("lib/").split("/")[0] for library, folder in FOLDER_OF.items()}
 
-# A library may depend only on libraries in earlier layers.
+# A module may depend only on modules in earlier layers.
+MODULE_LAYERS = [
+    {"base"},
+    {"http", "model"},
+    {"config", "pulsar", "sim"},
+    {"history"},
+    {"poller", "detector"},
+    {"advice", "cleanup", "exporter"},
+    {"report"},
+    {"daemon"},
+]
+LAYER_OF_MODULE = {module: layer for layer, modules in enumerate(MODULE_LAYERS) for module in modules}
+
+# The same holds for libraries, both within a module and between modules.
 LAYERS = [
     {"base"},
     {"async", "formats"},
@@ -96,8 +110,14 @@ def sources_by_library():
 SOURCES_OF = sources_by_library()
 
 
+def modules_allow(module, used):
+    return used == module or LAYER_OF_MODULE[used] < LAYER_OF_MODULE[module]
+
+
 def may_use(library, used):
-    return used in ALL and LAYER_OF[used] < LAYER_OF[library] and library in RESTRICTED_LIBRARIES.get(used, ALL)
+    if used not in ALL or not modules_allow(MODULE_OF[library], MODULE_OF[used]):
+        return False
+    return LAYER_OF[used] < LAYER_OF[library] and library in RESTRICTED_LIBRARIES.get(used, ALL)
 
 
 def declared_dependencies(cmake):
@@ -157,6 +177,13 @@ def test_library_follows_the_dependency_rules(library):
     ("exporter", "", '#include "advice/a.h"', "may not include advice"),
     ("exporter", "", '#include "cleanup/c.h"', "may not include cleanup"),
     ("exporter", "", '#include "report/r.h"', "may not include report"),
+    ("collect", "", '#include "detector/d.h"', "may not include detector"),
+    ("detector", "", '#include "poller/inventory/i.h"', "may not include poller"),
+    ("advice", "", '#include "cleanup/c.h"', "may not include cleanup"),
+    ("pulsar", "", '#include "config/c.h"', "may not include config"),
+    ("inventory", "", '#include "poller/collect/c.h"', "may not include poller/collect"),
+    ("base", "", '#include "base/formats/f.h"', "may not include base/formats"),
+    ("model", "tidemark_library(model DEPS base)", '#include "base/formats/f.h"', "add formats to DEPS"),
     ("unlisted", "", "", "add unlisted to LAYERS"),
 ])
 def test_dependency_check_reports_a_library_that_breaks_a_rule(library, cmake, source, expected):
