@@ -18,8 +18,8 @@ namespace tidemark::inventory {
 // Turns the responses of one cluster into one snapshot per poll, by routing each response to the component that owns
 // its data. A poll is begin_poll(), responses in any order, and end_poll().
 //
-// This module does no I/O except debug logging and reads no clock, so live clusters, recordings and the simulator use
-// the same code. Times are Unix milliseconds on the local clock unless stated otherwise. No class in the module is
+// This library does no I/O except debug logging and reads no clock, so live clusters, recordings and the simulator use
+// the same code. Times are Unix milliseconds on the local clock unless stated otherwise. No class in the library is
 // thread-safe.
 class Inventory {
  public:

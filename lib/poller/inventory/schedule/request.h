@@ -9,7 +9,7 @@
 
 namespace tidemark::inventory {
 
-// An HTTP GET request. The collect module sends it and returns the result as a model::Exchange.
+// An HTTP GET request. The collect library sends it and returns the result as a model::Exchange.
 struct Request : pulsar::Route {
   model::Target target = model::Target::kBroker;
   std::string name;  // "host:port" of the broker or bookie

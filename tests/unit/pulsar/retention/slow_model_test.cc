@@ -1,4 +1,4 @@
-// Compares the retention module with an independent, naive broker model that enumerates entries, removes cursors and
+// Compares the retention library with an independent, naive broker model that enumerates entries, removes cursors and
 // deletes ledgers one at a time.
 #include <algorithm>
 #include <numeric>
