@@ -18,6 +18,8 @@ struct Advice {
   std::vector<Action> actions;        // in the order in which to take them
 };
 
+// Groups the cursors with find_backlogs(), divides the used space with find_holdings(), and gives each large holding an
+// Action. predict_disk_outcome() repeats the forecast as if the action were taken, and the actions are then ranked.
 Advice advise(const Situation& situation);
 
 // Returns the recommended action for one subscription or group, as in `tidemark explain`. Its byte counts are not set.
