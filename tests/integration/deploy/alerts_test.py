@@ -85,13 +85,14 @@ def set_read_only(bookie, read_only):
 
 
 def unsubscribe(stack, namespace, prefix=""):
-    """Deletes the demo's subscriptions that start with `prefix` and have no consumer. Returns their number."""
+    """Tries to delete the demo's subscriptions that start with `prefix` and have no consumer. Returns their number."""
     broker = re.search(r"simulated cluster at (http://\S+?),", stack.log("demo"))[1]
     cursors = json.loads(stack.get("demo", f"/api/v1/cursors?namespace={namespace}"))["cursors"]
     unused = [cursor for cursor in cursors if cursor["cursor"].startswith(prefix) and not cursor["consumers"]]
     for cursor in unused:
         name = urllib.parse.quote(urllib.parse.quote(cursor["cursor"], safe=""), safe="")  # Brokers decode the name twice.
-        with contextlib.suppress(urllib.error.HTTPError):  # The subscription may have been deleted since the last poll.
+        # The subscription may have been deleted since the last poll, and the demo restarts its brokers. Callers try again.
+        with contextlib.suppress(urllib.error.URLError, ConnectionError):
             request(f"{broker}/admin/v2/{cursor['topic'].replace('://', '/')}/subscription/{name}", "DELETE")
     return len(unused)
 
