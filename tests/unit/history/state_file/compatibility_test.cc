@@ -148,7 +148,7 @@ TEST_CASE("the state file of version 1.0.0 is read") {
     REQUIRE(bookies.size() == 1);
     CHECK(bookies[0].name == "bookie-1:8000");
     CHECK(bookies[0].status == 1);
-    CHECK(bookies[0].since_ms == kStart + kDay);
+    CHECK(bookies[0].status_since_ms == kStart + kDay);
   }
 }
 
