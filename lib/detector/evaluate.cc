@@ -85,11 +85,11 @@ class AllTopicsEvaluator {
     std::vector<model::Finding> findings = evaluator_.commit(unpacked);
     const bool has_findings = !findings.empty();
     std::ranges::move(findings, std::back_inserter(out_.findings));
-    record.result = builder_.add(evaluator_.result(), view_);
     const bool has_new_history = updater_.store(record);
 
     const bool had_effect = has_new_samples || has_findings || has_new_history;
     if (is_unchanged && !had_effect) record.due_ms = idle_.due_ms(view_, evaluator_.result(), unpacked.topic);
+    record.result = builder_.add(evaluator_.result(), std::move(view_));
   }
 
   // Lets the rules and the forecast record samples of `view_`. Returns whether any of them did.

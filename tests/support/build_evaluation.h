@@ -65,7 +65,7 @@ inline results::Evaluation build_evaluation(std::vector<model::CursorVerdict> cu
     if (!std::ranges::is_sorted(topic.cursors, {}, &model::CursorVerdict::cursor))
       std::ranges::stable_sort(topic.cursors, {}, &model::CursorVerdict::cursor);
     topic.totals.topics = detector::compute_topic_totals({poll, view, topic.cursors});
-    builder.add(topic, view);
+    builder.add(topic, model::TopicView(view));
   }
   std::move(builder).finish(poll);
   return evaluation;

@@ -39,10 +39,20 @@ void restore_tie(std::vector<CursorVerdict>& verdicts) {
   }
 }
 
+// The names in `topic` may point into `view`, and must not be read afterward.
+void erase_repeated_names(const Topic& topic, model::TopicView& view) {
+  view.name.clear();
+  const std::size_t count = std::min(topic.cursors.size(), view.cursors.size());
+  for (std::size_t i = 0; i < count; ++i) {
+    std::string& name = view.cursors[i].name;
+    if (name == topic.cursors[i].cursor) name.clear();
+  }
+}
+
 }  // namespace
 
 // The fields are ordered so that the cheaper reads can stop early.
-TopicRow::TopicRow(const Topic& topic, const model::TopicView& view, TimeMs evaluated_ms)
+TopicRow::TopicRow(const Topic& topic, model::TopicView&& view, TimeMs evaluated_ms)
     : flags_(TopicFlags::of(topic)), evaluated_ms_(evaluated_ms) {
   thread_local ByteWriter out;
   out.clear();
@@ -61,6 +71,7 @@ TopicRow::TopicRow(const Topic& topic, const model::TopicView& view, TimeMs eval
   out.write(topic.is_projected);
   if (topic.projection) out.write(*topic.projection);
   view_offset_ = out.bytes().size();
+  erase_repeated_names(topic, view);
   out.write(view);
   bytes_ = model::SharedBytes(out.bytes());
 }
@@ -99,7 +110,17 @@ void TopicRow::unpack(TimeMs now, Topic& topic) const {
 
 model::TopicView TopicRow::unpack_view() const {
   ByteReader in(bytes_.view().substr(view_offset_));
-  return in.read<model::TopicView>();
+  model::TopicView view = in.read<model::TopicView>();
+  view.name = name();
+  Totals totals;
+  StorageOwners owners;
+  std::vector<std::string_view> cursor_names;
+  read_totals(totals, owners, &cursor_names);
+  const std::size_t count = std::min(cursor_names.size(), view.cursors.size());
+  for (std::size_t i = 0; i < count; ++i) {
+    if (view.cursors[i].name.empty()) view.cursors[i].name = cursor_names[i];
+  }
+  return view;
 }
 
 std::vector<std::size_t> partition_indices(std::span<const TopicRow> rows, std::size_t index) {

@@ -17,8 +17,9 @@ namespace tidemark::results {
 class TopicRow {
  public:
   TopicRow() = default;  // of a topic that was not evaluated; it cannot be read
-  // Packs the result of the poll at `evaluated_ms`, and the view from which it was computed.
-  TopicRow(const Topic& topic, const model::TopicView& view, TimeMs evaluated_ms);
+  // Packs the result of the poll at `evaluated_ms`, and the view from which it was computed. Erases the names in
+  // `view`, because a row stores each name once.
+  TopicRow(const Topic& topic, model::TopicView&& view, TimeMs evaluated_ms);
 
   std::string_view name() const;
   const TopicFlags& flags() const { return flags_; }

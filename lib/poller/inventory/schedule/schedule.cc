@@ -50,7 +50,8 @@ bool backlog_is_not_shrinking(const TopicRecord& entry, TimeMs now, const Refres
 // consumers that receive messages without acknowledging them, and needs only one poll.
 bool backlog_exceeds_dispatch(const TopicRecord& entry, const RefreshIntervals& intervals) {
   if (!entry.backlog_since_ms) return false;
-  const auto topic = entry.broker_stats.response.unpack();
+  thread_local pulsar::BrokerStatsTopic topic;  // reused to avoid allocations
+  entry.broker_stats.response.unpack(topic);
   const auto largest =
       std::ranges::max(topic.subscriptions | std::views::transform(&pulsar::BrokerStatsSubscription::backlog_entries));
   // The backlog counts entries, which can be batches, but the dispatch rate counts messages. The broker reports a size

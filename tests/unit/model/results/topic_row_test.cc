@@ -119,7 +119,7 @@ TEST_CASE("a packed topic keeps its view") {
   results::Topic topic = topic_with({verdict("a", "s")});
   topic.projection.emplace();  // precedes the view in the row
 
-  const model::TopicView restored = results::TopicRow(topic, view, kNow).unpack_view();
+  const model::TopicView restored = results::TopicRow(topic, model::TopicView(view), kNow).unpack_view();
 
   CHECK((restored.name == view.name && restored.loaded == model::Loaded::kYes));
   REQUIRE(restored.ledgers.list().size() == 2);
