@@ -24,7 +24,7 @@ constexpr TimeMs kStart = 1'790'000'040'000;
 constexpr const char* kUndisturbedTopic = "persistent://busy/a/undisturbed";  // affected only by faults
 constexpr std::array kBusyTopics{"persistent://busy/a/always", "persistent://busy/a/bursts",
                                  "persistent://busy/a/markers"};
-constexpr const char* kLeakingTopic = "persistent://busy/a/leaking";
+constexpr const char* kLeakingTopic = "persistent://leak/a/leaking";  // no random policy limits its namespace
 constexpr const char* kRetiredTopic = "persistent://busy/a/retired";
 
 // With kFilling, Tidemark reads the bookies, a leak fills their disks, and all namespaces have a retention policy.
@@ -128,7 +128,7 @@ class Simulation {
   void set_up_filling_disks() {
     twins_.reads_bookies = true;
     twins_.thresholds.disk_window = 2h;
-    for (const char* name : {"idle/a", "idle/b", "busy/a"})
+    for (const char* name : {"idle/a", "idle/b", "busy/a", "leak/a"})
       world_.ns(name).retention = sim::RetentionPolicy{.minutes = 30, .megabytes = -1};
     create(kRetiredTopic);
     create(kLeakingTopic);
@@ -138,7 +138,7 @@ class Simulation {
   // The retired topic gets a publish history and then loses its traffic, so that the history expires while it is idle.
   void fill_disks(int poll) {
     const TimeMs now = world_.now();
-    world_.find(kLeakingTopic)->publish(/*entries=*/500, /*entry_bytes=*/1024, now, now);
+    world_.find(kLeakingTopic)->publish(/*entries=*/10000, /*entry_bytes=*/100, now, now);
     if (poll <= 50) world_.find(kRetiredTopic)->publish(/*entries=*/2000, /*entry_bytes=*/100, now, now);
   }
 
