@@ -48,7 +48,7 @@ TopicPtr Evaluation::find_topic(std::string_view name) const {
 std::shared_ptr<const model::TopicView> Evaluation::find_view(std::string_view name) const {
   const TopicRow* row = rows_ ? rows_->find(name) : nullptr;
   if (row == nullptr) return nullptr;
-  return std::make_shared<const model::TopicView>(row->unpack_view());
+  return rows_->unpack_view(*row);
 }
 
 void Evaluation::for_each_topic_where(const std::function<bool(const TopicFlags&)>& selects,

@@ -19,17 +19,28 @@ std::span<const TopicRow> TopicRows::starting_with(std::string_view prefix) cons
 
 const TopicRow* TopicRows::find(std::string_view name) const { return find_sorted(rows_, name, &TopicRow::name); }
 
-TopicPtr TopicRows::unpack(const TopicRow& row) const {
+TopicRows::UnpackedRow& TopicRows::find_recent(const TopicRow& row) const {
   const std::string_view topic = model::without_partition(row.name());
-  const std::lock_guard lock(mutex_);
   if (topic != recent_topic_) recent_partitions_.clear();
   recent_topic_ = topic;
-  TopicPtr& partition = recent_partitions_[&row];
-  if (partition) return partition;
-  const std::shared_ptr<Topic> unpacked = std::make_shared<Topic>();
-  row.unpack(at_ms_, *unpacked);
-  partition = unpacked;
-  return partition;
+  return recent_partitions_[&row];
+}
+
+TopicPtr TopicRows::unpack(const TopicRow& row) const {
+  const std::lock_guard lock(mutex_);
+  UnpackedRow& recent = find_recent(row);
+  if (recent.topic) return recent.topic;
+  const std::shared_ptr<Topic> topic = std::make_shared<Topic>();
+  row.unpack(at_ms_, *topic);
+  recent.topic = topic;
+  return recent.topic;
+}
+
+std::shared_ptr<const model::TopicView> TopicRows::unpack_view(const TopicRow& row) const {
+  const std::lock_guard lock(mutex_);
+  UnpackedRow& recent = find_recent(row);
+  if (!recent.view) recent.view = std::make_shared<const model::TopicView>(row.unpack_view());
+  return recent.view;
 }
 
 }  // namespace tidemark::results

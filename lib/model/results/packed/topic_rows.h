@@ -1,6 +1,7 @@
 #pragma once
 
 #include <map>
+#include <memory>
 #include <mutex>
 #include <span>
 #include <string_view>
@@ -20,16 +21,24 @@ class TopicRows {
   std::span<const TopicRow> starting_with(std::string_view prefix) const;
   // Returns nullptr if the topic has no row.
   const TopicRow* find(std::string_view name) const;
-  // Unpacks one of the rows. Many outputs look up a topic once for each of its subscriptions, so the partitions of the
-  // most recent topic stay unpacked.
+  // These two functions unpack one of the rows. Many outputs look up a topic once for each of its subscriptions, so the
+  // partitions of the most recent topic stay unpacked.
   TopicPtr unpack(const TopicRow& row) const;
+  std::shared_ptr<const model::TopicView> unpack_view(const TopicRow& row) const;
 
  private:
+  struct UnpackedRow {
+    TopicPtr topic;
+    std::shared_ptr<const model::TopicView> view;
+  };
+  // Returns what is already unpacked of `row`. The caller must hold `mutex_`.
+  UnpackedRow& find_recent(const TopicRow& row) const;
+
   const std::vector<TopicRow> rows_;
   const TimeMs at_ms_;
   mutable std::mutex mutex_;  // guards the next two members
   mutable std::string_view recent_topic_;
-  mutable std::map<const TopicRow*, TopicPtr> recent_partitions_;
+  mutable std::map<const TopicRow*, UnpackedRow> recent_partitions_;
 };
 
 }  // namespace tidemark::results

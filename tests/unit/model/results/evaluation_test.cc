@@ -174,8 +174,10 @@ TEST_CASE("many lookups on a topic with many subscriptions unpack it once") {
   const results::TopicPtr first = evaluation.find_topic(topic_name("a-partition-0"));
   const results::TopicPtr second = evaluation.find_topic(topic_name("a-partition-1"));
   REQUIRE(first->cursors.size() == 100);
+  const std::shared_ptr<const model::TopicView> view = evaluation.find_view(first->name);
   for (const CursorVerdict& cursor : first->cursors) {
     CHECK(evaluation.find_topic(first->name) == first);
+    CHECK(evaluation.find_view(first->name) == view);
     CHECK(evaluation.find_topic(second->name) == second);
     // Each unpacking allocates the consumer anew, whereas a copy of a verdict shares it.
     const results::Subscription merged = evaluation.find_subscription(topic_name("a"), cursor.cursor).value();
