@@ -12,7 +12,6 @@
 #include <utility>
 
 #include "history/state_file/snapshot_file.h"
-#include "history/state_file/state_folder.h"
 
 namespace tidemark::state_file {
 namespace {
@@ -98,10 +97,9 @@ const char* backup_reason_for(Problem problem) {
 }  // namespace
 
 LoadedState read_state_file(const std::string& path, const history::TopicFilter& wanted) {
-  // A running daemon has not lost the polls since its last snapshot.
-  const bool is_running = StateFolder::is_in_use(std::filesystem::path(path).parent_path());
+  // The snapshot of a running daemon lacks its latest polls, just as after a crash.
   const bool has_shut_down = ::access(clean_marker_path(path).c_str(), F_OK) == 0;
-  return read_with_fallback(path, wanted, /*has_crashed=*/!is_running && !has_shut_down);
+  return read_with_fallback(path, wanted, /*has_crashed=*/!has_shut_down);
 }
 
 // The size is used instead of a measured time, which would vary with the load on the machine.

@@ -54,14 +54,6 @@ Result<StateFolder> StateFolder::open(const std::string& path) {
   return StateFolder(path, lock, locked);
 }
 
-bool StateFolder::is_in_use(const std::string& folder) {
-  const int lock = ::open((folder + "/lock").c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC);
-  if (lock < 0) return false;
-  const bool is_locked = ::flock(lock, LOCK_SH | LOCK_NB) != 0 && errno == EWOULDBLOCK;
-  ::close(lock);
-  return is_locked;
-}
-
 StateFolder::~StateFolder() {
   if (lock_ >= 0) ::close(lock_);
 }

@@ -23,8 +23,6 @@ class StateFolder {
   static std::string state_file_path_in(const std::string& folder, std::string_view cluster);
   // Returns the path of any other state file in the directory of `file`. Empty if there is none, or on an I/O error.
   static std::string find_other_state_file(const std::string& file);
-  // True if a daemon has locked `folder`. Changes no file.
-  static bool is_in_use(const std::string& folder);
   // False if locking is unavailable, in which case a second daemon could use the directory.
   bool locked() const { return locked_; }
 

@@ -42,12 +42,19 @@ class StateIsUsed(SavedState):
         without_state = run("plan", self.broker.url, *options(FAST))
         self.assertIn("The plan lists no subscription", without_state.err)
         self.assertIn("Not listed: 1 idle subscription", without_state.err)
+        self.running.end()
         result = self.run_command("plan")
         self.assertEqual((result.code, result.err.count("tidemark: ")), (0, 1), result)
         self.assertRegex(result.err, rf"tidemark: {self.file}: using the history that the daemon saved \S+( \S+)? ago\n")
         self.assertIn("1 subscription in 1 group. Approving all would free 20.0 kB.", result.err)
         self.assertNotIn("age is an estimate", result.out)
         self.assertIn('{subscription: "gone", topic: "persistent://acme/shop/orders", keep: false, state: "abandoned",', result.out)
+
+    def test_plan_does_not_confirm_the_time_since_the_snapshot_of_a_running_daemon(self):
+        """The broker's timestamps would prove that time, but the topic reload has reset them."""
+        result = self.run_command("plan")
+        self.assertIn("1 subscription in 1 group.", result.err)
+        self.assertIn("age is an estimate", result.out)
 
     def test_scan_reports_the_same_ages_as_the_daemon(self):
         known = cursor(self.running.wait_states(gone="abandoned"))

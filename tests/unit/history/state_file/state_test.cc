@@ -192,12 +192,12 @@ TEST_CASE("only the start directly after a clean shutdown does not follow a cras
   }
 }
 
-TEST_CASE("a reader assumes a crash unless the daemon is running or has shut down") {
+TEST_CASE("a reader assumes that the snapshot lacks polls unless the daemon has shut down") {
   const Recorded recorded;
   {
     const auto running = state_file::StateFolder::open(recorded.folder / ".");
     REQUIRE(running.has_value());
-    CHECK_FALSE(state_file::read_state_file(recorded.path).follows_crash);
+    CHECK(state_file::read_state_file(recorded.path).follows_crash);
   }
   CHECK(state_file::read_state_file(recorded.path).follows_crash);
   StateFile(options(recorded.path)).mark_clean_shutdown();
