@@ -85,7 +85,8 @@ asio::awaitable<void> Checkpointer::read(Self self) {
   co_await async::offload(self->context_.disk.get_executor(), job);
   self->report_disk_response();
   log_restore(self->file_.path(), loaded, other_file, self->context_.clock.now());
-  if (is_damaged_or_unreadable(loaded)) self->damage_found_ms_ = self->context_.clock.steady();
+  if (loaded.snapshot) self->damage_found_ms_ = loaded.snapshot->damage_found_ms;
+  if (is_damaged_or_unreadable(loaded)) self->damage_found_ms_ = self->context_.clock.now();
   if (loaded.snapshot) self->pending_state_ = std::move(loaded);
 }
 
@@ -106,7 +107,8 @@ asio::awaitable<bool> Checkpointer::apply_restored_history(ClusterMonitor* monit
 asio::awaitable<void> Checkpointer::save(ClusterMonitor* monitor, TimeMs at) {
   has_polled_ = true;
   const TimeMs now = context_.clock.steady();
-  const bool has_recent_damage = damage_found_ms_ && now - *damage_found_ms_ < kReportDamageFor.count();
+  const Duration since_damage{context_.clock.now() - damage_found_ms_};
+  const bool has_recent_damage = damage_found_ms_ != 0 && since_damage < kReportDamageFor;
   context_.metrics.record_state_damage(monitor->name(), has_recent_damage);
 
   if (write_started_ms_ && now - *write_started_ms_ >= io_timeout_.count()) report_hung_disk();
@@ -145,6 +147,7 @@ asio::awaitable<void> Checkpointer::queue_write(ClusterMonitor* monitor, TimeMs 
   write.snapshot.poll_ms = at;
   write.snapshot.cluster = monitor->name();
   write.snapshot.version = TIDEMARK_VERSION;
+  write.snapshot.damage_found_ms = damage_found_ms_;
   if (!monitor->history_options().remember_consumers) write.consumers = state_file::StateFile::Consumers::kErased;
   std::size_t bytes = 0;
   const std::function<void()> job = [&] {

@@ -77,8 +77,8 @@ class Checkpointer : public std::enable_shared_from_this<Checkpointer> {
   Duration save_interval_{0};
   TimeMs saved_poll_ms_ = 0;  // Start time of the last poll in the last successful write.
 
+  TimeMs damage_found_ms_ = 0;  // See history::StateSnapshot.
   // These times are from Clock::steady().
-  std::optional<TimeMs> damage_found_ms_;
   std::optional<TimeMs> last_snapshot_ms_;  // When the history was last copied. Empty after a failed write.
   std::optional<TimeMs> write_started_ms_;  // Set while write_queued() runs.
 

@@ -37,6 +37,7 @@ std::string serialize_header(const StateSnapshot& snapshot) {
   header.set_poll_ms(snapshot.poll_ms);
   header.set_clock_read_ms(snapshot.history.clock.at_ms);
   header.set_broker_clock_ahead_ms(snapshot.history.clock.ahead.count());
+  if (snapshot.damage_found_ms != 0) header.set_damage_found_ms(snapshot.damage_found_ms);
   return header.SerializeAsString();
 }
 
@@ -78,6 +79,7 @@ class SnapshotBuilder {
     snapshot_.version = header.version();
     snapshot_.poll_ms = header.poll_ms();
     snapshot_.history.clock = {header.clock_read_ms(), Duration{header.broker_clock_ahead_ms()}};
+    snapshot_.damage_found_ms = header.damage_found_ms();
     has_header_ = true;
     return true;
   }

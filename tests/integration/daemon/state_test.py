@@ -203,6 +203,9 @@ class StorageErrors(State):
             self.assertEqual(len(lines), 1, lines)
             for word in (str(file), *words):
                 self.assertIn(word, lines[0])
+        with self.daemon() as daemon:  # A restart must not end the alert.
+            self.written(daemon)
+            self.assertEqual(daemon.values("tidemark_state_damaged"), [int(alerts)])
         aside = [self.path / name for name in self.files() if name != FILE]
         self.assertEqual([item.read_bytes() for item in aside], [bad])
         return aside[0].name
