@@ -886,7 +886,7 @@ components:
           type: array
           items: {type: object, properties: {topic: {type: string}, pinned_bytes: *integer, reclaimable_bytes: *integer}}
         ledgers:
-          description: Oldest first. Null unless Tidemark has inspected the topic recently, which it rarely does for a healthy one.
+          description: Oldest first. Null unless Tidemark has inspected the topic recently. Healthy topics are rarely inspected.
           type: [array, "null"]
           items:
             type: object
