@@ -27,7 +27,7 @@ data:
     web:
       probe_listen: 0.0.0.0:10921
     memory:
-      max_bytes: 400MiB
+      max_bytes: 800MiB
     state:
       path: /var/lib/tidemark
 ---
@@ -163,7 +163,7 @@ spec:
           imagePullPolicy: IfNotPresent
           resources:
             limits:
-              memory: 512Mi
+              memory: 1Gi
             requests:
               cpu: 50m
               memory: 256Mi

@@ -19,7 +19,7 @@ extraDeploy:
             # tls: {ca_file: /etc/tidemark/ca.crt}
             # auth: {token_file: /etc/tidemark/token}
         memory:
-          # Enough for about 40,000 topics with three subscriptions each. Keep it at 75% of the container's limit.
+          # Enough for about 20,000 topics with three subscriptions each. Keep it at 75% of the container's limit.
           max_bytes: 192MiB
         state:
           path: /var/lib/tidemark

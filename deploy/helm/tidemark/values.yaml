@@ -103,17 +103,17 @@ config:
   # restore:
   #   prometheus_url: http://vmsingle-pulsar-victoria-metrics-k8s-stack:8428
 
-  # Enough for about 120,000 topics with three subscriptions each. Keep memory.max_bytes at 80% of
+  # Enough for about 140,000 topics with three subscriptions each. Keep memory.max_bytes at 80% of
   # resources.limits.memory. See docs/scale.md.
   memory:
-    max_bytes: 400MiB
+    max_bytes: 800MiB
 
 resources:
   requests:
     cpu: 50m
     memory: 256Mi
   limits:
-    memory: 512Mi
+    memory: 1Gi
 
 # Each pod saves its history on a volume that survives `helm uninstall`. An upgrade cannot change these values.
 persistence:

@@ -24,18 +24,23 @@ class MemoryBudget {
       : bytes_((process_bytes - std::min(process_bytes, kBaseBytes)) / std::max<std::size_t>(1, clusters)) {}
 
   // Returns how many objects (topics or subscriptions) to charge to the budget for one with this name. A long name is
-  // charged as several, because it uses about four times its length in memory.
+  // charged as several, because the responses, the findings and every exported series repeat it.
   static std::size_t object_count_for_name(const std::string& name) {
-    return std::max<std::size_t>(1, name.size() / 64);
+    constexpr std::size_t kMaxUsualLength = 128;
+    constexpr std::size_t kCharactersPerObject = 24;
+    if (name.size() <= kMaxUsualLength) return 1;
+    return name.size() / kCharactersPerObject;
   }
 
   // Estimates the memory for a topic's responses, history and results.
   static std::size_t estimate_topic_bytes(const std::string& name, const TopicSize& size) {
     std::size_t bytes = object_count_for_name(name) * kBytesPerTopicName + size.objects * kBytesPerObject;
+    // One topic at a time is unpacked. kBaseBytes covers that unless the topic is large.
+    if (size.objects > kMaxObjectsOfSmallTopic)
+      bytes += (size.objects - kMaxObjectsOfSmallTopic) * kBytesPerUnpackedObject;
     if (size.possible_findings == 0) return bytes;
-    // A topic with a finding is inspected, so its result also has its ledgers and the details of its verdicts.
-    bytes += size.objects * kBytesPerUnpackedObject;
-    bytes += size.ledgers * kBytesPerUnpackedLedger;
+    // A topic with a finding is inspected, so its record also has its ledgers.
+    bytes += size.ledgers * kBytesPerLedger;
     bytes += size.possible_findings * kBytesPerFinding;
     return bytes;
   }
@@ -67,12 +72,13 @@ class MemoryBudget {
 
  private:
   static constexpr std::size_t kBaseBytes = std::size_t{40} << 20;  // code, buffers and time series
-  static constexpr std::size_t kBytesPerTopicName = 700;
-  static constexpr std::size_t kBytesPerObject = 425;  // includes the responses of an inspection
-  // The next three sizes count twice what one poll needs, because the results of two polls exist at the same time.
-  static constexpr std::size_t kBytesPerUnpackedObject = 2500;
-  static constexpr std::size_t kBytesPerUnpackedLedger = 200;
-  static constexpr std::size_t kBytesPerFinding = 4000;
+  // The next four sizes include the results of two polls, because those exist at the same time.
+  static constexpr std::size_t kBytesPerTopicName = 900;
+  static constexpr std::size_t kBytesPerObject = 1000;  // includes the responses of an inspection
+  static constexpr std::size_t kBytesPerLedger = 100;
+  static constexpr std::size_t kBytesPerFinding = 5000;
+  static constexpr std::size_t kMaxObjectsOfSmallTopic = 500;
+  static constexpr std::size_t kBytesPerUnpackedObject = 10000;
   // The most memory to set aside for the /metrics text, which stops growing at the limits on exported series.
   static constexpr std::size_t kMaxMetricsBytes = std::size_t{40} << 20;
   static constexpr std::size_t kMaxTopicBytesWithoutLimit = std::size_t{16} << 30;

@@ -152,7 +152,7 @@ TEST_CASE("a full cache keeps its topics and counts the rejected ones") {
 TEST_CASE("a topic keeps its previous state if its new subscriptions do not fit in the cache") {
   auto small = options();
   // The budget holds three subscriptions without a consumer on one topic, and a healthy topic.
-  small.memory = budget_for(/*topics=*/1, {.objects = 5, .possible_findings = 3});
+  small.memory = budget_for(/*topics=*/1, {.objects = 7, .possible_findings = 3});
   testing::Inventory inventory(small);
   const auto poll = [&](TimeMs now, int others) {
     std::vector<SubscriptionSpec> subs{{.name = "gone", .backlog = 40, .consumers = 0}};
@@ -215,7 +215,12 @@ TEST_CASE("a full cache keeps room for a finding on a monitored topic, but not f
   };
   CHECK(poll(kStart, /*without_consumer=*/0).topics == 1);
   CHECK(poll(kStart + kMinute, /*without_consumer=*/1).subscriptions == 0);
-  CHECK(poll(kStart + 2 * kMinute, /*without_consumer=*/kTopics).subscriptions == kTopics - 1);
+  const std::size_t reserve = small.memory.max_topic_bytes() - small.memory.max_bytes_for_new_topics();
+  const std::size_t healthy_bytes = inventory::MemoryBudget::estimate_topic_bytes(kOrders, {.objects = 2});
+  const std::size_t leaking_bytes =
+      inventory::MemoryBudget::estimate_topic_bytes(kOrders, {.objects = 2, .possible_findings = 1});
+  const auto fitting_findings = static_cast<std::int64_t>(reserve / (leaking_bytes - healthy_bytes));
+  CHECK(poll(kStart + 2 * kMinute, /*without_consumer=*/kTopics).subscriptions == kTopics - fitting_findings);
   CHECK(poll(kStart + 3 * kMinute, /*without_consumer=*/0).subscriptions == 0);
 }
 
