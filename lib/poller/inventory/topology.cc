@@ -63,6 +63,7 @@ void Topology::begin_poll(TimeMs now) {
   requests_left_ =
       options_.single_scan ? std::numeric_limits<std::size_t>::max() : std::max(kMinRequestsPerPoll, per_poll);
   is_retrying_failed_request_ = false;
+  if (has_broker_list_) requested_paths_.erase(pulsar::brokers_path(pulsar_cluster_name()));
   if (is_refreshing_) return;
   if (now >= next_refresh_ms_) {
     is_refreshing_ = true;
@@ -141,6 +142,7 @@ void Topology::add_partitioned_list_requests(std::vector<Request>& requests) {
 std::vector<Request> Topology::take_due_requests() {
   std::vector<Request> requests;
   if (is_refreshing_) requests = next_requests();
+  if (requests.empty()) requests = broker_list_requests();
   if (requests.empty()) requests = new_namespace_requests();
   // If this poll has reached its request limit, the topology refresh continues in the next poll.
   if (requests.empty() && requests_left_ > 0) {
@@ -178,6 +180,12 @@ std::vector<Request> Topology::next_requests() {
   return requests;
 }
 
+std::vector<Request> Topology::broker_list_requests() {
+  std::vector<Request> requests;
+  if (has_broker_list_) add_request(requests, {Endpoint::kBrokers}, pulsar::brokers_path(pulsar_cluster_name()));
+  return requests;
+}
+
 std::vector<Request> Topology::new_namespace_requests() {
   // Without any namespace list, every namespace looks new, and the requests for its policies would probably fail too.
   if (!has_namespace_list()) return {};
@@ -190,6 +198,8 @@ std::vector<Request> Topology::new_namespace_requests() {
 void Topology::ingest_brokers(std::vector<std::string> brokers) {
   if (brokers.empty()) return;
   std::sort(brokers.begin(), brokers.end());
+  const bool has_new_broker = !std::ranges::includes(brokers_, brokers);
+  if (has_broker_list_ && !is_refreshing_ && !has_new_broker) return;
   brokers_ = std::move(brokers);
   has_broker_list_ = true;
 }

@@ -3,6 +3,8 @@
 //
 // A refresh round starts every Options::topology_interval and requests each path once. Transient failures are retried
 // from the next poll on. Other failures, such as HTTP 403, wait for the next round.
+//
+// The broker list is requested in every poll, because the topics of an unknown broker would look unloaded.
 
 #include <functional>
 #include <map>
@@ -37,7 +39,6 @@ class Topology {
   void on_result(const model::Exchange& exchange, const pulsar::Route& route, bool valid);
 
   // Each ingest method stores the decoded response of one admin API endpoint, replacing the previous one.
-  void ingest_brokers(std::vector<std::string> brokers);
   void ingest_version(std::string version) { version_ = std::move(version); }
   void ingest_defaults(model::BrokerDefaults defaults);
   void ingest_clusters(const std::vector<std::string>& clusters);
@@ -45,6 +46,9 @@ class Topology {
   void ingest_namespaces(const std::string& tenant, std::vector<std::string> namespaces);
   void ingest_policies(const std::string& ns, model::NamespaceView policies);
   void ingest_bookies(std::vector<std::string> bookies);
+  // Between two refresh rounds, only a list with a new broker is stored. A broker that has lost its metadata session
+  // is missing from the list, but may still serve its topics.
+  void ingest_brokers(std::vector<std::string> brokers);
   // Adds a bookie from saved state. The next bookie list replaces it.
   void restore_bookie(const std::string& name);
   // Records that a namespace has topics.
@@ -105,6 +109,7 @@ class Topology {
  private:
   std::vector<Request> next_requests();
   std::vector<Request> new_namespace_requests();
+  std::vector<Request> broker_list_requests();
   void add_request(std::vector<Request>& requests, pulsar::Route route, std::string path = {});
   bool is_monitored(const std::string& ns) const;
   void add_namespace_requests(std::vector<Request>& requests, const std::string& ns);

@@ -1,9 +1,10 @@
 """Tokens are read from a file, reloaded when it changes, sent only to brokers and never printed or recorded."""
 import base64
 import json
+import re
 import unittest
 
-from support.fake_broker import BROKER_STATS, Broker
+from support.fake_broker import BROKER_STATS, TOPOLOGY, Broker
 from support.program import FAST, Daemon, Folder, options, run, scan, states
 from support.waiting import wait_until
 
@@ -62,7 +63,9 @@ class Secrets(unittest.TestCase):
             daemon.wait_polls(2)  # lets the initial per-topic requests finish
             self.broker.token = SECOND
             daemon.wait_states(gone="unknown", live="unknown")
-            self.assertEqual(len(daemon.log_lines(": 401")), 1)
+            daemon.wait_polls(2)
+            rejected_paths = re.findall(r"GET http://[^/]+(\S+): 401", daemon.log_text())
+            self.assertCountEqual(rejected_paths, [BROKER_STATS, TOPOLOGY["brokers"]])  # one line for each request of a poll
             self.folder.write("token", SECOND + "\n")
             daemon.wait_states(gone="abandoned", live="ok")
             self.assertEqual(self.broker.requests[-1][1], f"Bearer {SECOND}")

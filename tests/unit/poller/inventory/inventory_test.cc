@@ -20,9 +20,30 @@ TEST_CASE("the topology is discovered from one URL and refreshed once per topolo
   CHECK(inventory.state().topology.version() == "4.0.7");
   CHECK(inventory.scheduler().broker_stats_requests().size() == 1);
   inventory.begin_poll(kStart + kMinute);
+  const std::vector<inventory::Request> between_rounds = inventory.scheduler().topology_requests();
+  REQUIRE(between_rounds.size() == 1);
+  CHECK(between_rounds.front().endpoint == pulsar::Endpoint::kBrokers);
   CHECK(inventory.scheduler().topology_requests().empty());
   inventory.begin_poll(kStart + 10 * kMinute);
-  CHECK_FALSE(inventory.scheduler().topology_requests().empty());
+  CHECK(inventory.scheduler().topology_requests().size() > 1);
+}
+
+TEST_CASE("a new broker is read in the next poll, and a missing one until the next topology refresh") {
+  testing::Inventory inventory(options());
+  inventory.begin_poll(kStart);
+  feed_topology(inventory, kStart);
+  const auto brokers_read_at = [&](TimeMs now, const std::string& list) {
+    inventory.begin_poll(now);
+    for (const inventory::Request& request : inventory.scheduler().topology_requests()) {
+      if (request.endpoint == pulsar::Endpoint::kBrokers)
+        REQUIRE(inventory.ingest(from_broker(now, request.path, list)).has_value());
+    }
+    feed_topology(inventory, now);
+    return inventory.scheduler().broker_stats_requests().size();
+  };
+  CHECK(brokers_read_at(kStart + kMinute, R"(["broker-0:8080","broker-1:8080"])") == 2);
+  CHECK(brokers_read_at(kStart + 2 * kMinute, R"(["broker-1:8080"])") == 2);
+  CHECK(brokers_read_at(kStart + 10 * kMinute, R"(["broker-1:8080"])") == 1);
 }
 
 TEST_CASE("the broker list is requested with Pulsar's cluster name instead of the configured label") {
