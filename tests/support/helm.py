@@ -69,7 +69,9 @@ def container_command(container, command, root, pod_index=0):
     for name in IMAGE_COMMANDS:
         (programs / name).symlink_to(busybox)
 
-    limit_kib = int(container["resources"]["limits"]["memory"].removesuffix("Mi")) * 1024
+    limit = container["resources"]["limits"]["memory"]
+    kib_per_unit = {"Mi": 1 << 10, "Gi": 1 << 20}[limit[-2:]]
+    limit_kib = int(limit[:-2]) * kib_per_unit
     downward_api = [({"fieldRef": {"fieldPath": "metadata.labels['apps.kubernetes.io/pod-index']"}}, pod_index),
                     ({"resourceFieldRef": {"resource": "limits.memory", "divisor": "1Ki"}}, limit_kib)]
     environment = [f"PATH={programs}"]
