@@ -43,7 +43,10 @@ void CursorHistory::observe(const Observation& seen, const HistoryOptions& optio
     if (!is_before(use.latest, visit.previous_count_ms)) use.latest = later_of(use.latest, consumers.counted_ms);
   }
   const CursorChanges changes{use, move, coverage.observe(seen, move.read_ms, use), has_new_creation_date};
-  for (const auto& source : all_sources()) evidence.add(source.facts({seen, changes, *this}), source.id, seen.now);
+  for (const Source& source : all_sources()) {
+    const Facts facts = source.facts({seen, changes, *this});
+    if (!facts.empty()) evidence.add(facts, source.id, seen.now);
+  }
 }
 
 // Returns how long the cursor has been inactive. The time since its position was last read counts as inactive too,

@@ -44,6 +44,8 @@ struct Facts {
   OptionalTime possible_use_ms = {};
   // When a response last contradicted the broker's activity timestamps. Timestamps up to then are not trusted.
   OptionalTime timestamps_doubted_ms = {};
+
+  bool empty() const { return uses.empty() && quiet.empty() && !possible_use_ms && !timestamps_doubted_ms; }
 };
 
 // Identifies a source of evidence, such as the broker's timestamps; see source.h. The state file stores these IDs.

@@ -86,17 +86,22 @@ class ByteWriter {
   char* extend(std::size_t count) {
     size_ += count;
     if (size_ > buffer_.size()) [[unlikely]]
-      buffer_.resize(2 * size_);
+      grow();
     return buffer_.data() + size_ - count;
   }
+
+  // Inlining this rare step would make every write save and restore registers for it.
+  [[gnu::noinline]] void grow() { buffer_.resize(2 * size_); }
 
   void write_integer(std::int64_t value) {
     constexpr std::size_t kMaxBytes = 10;
     auto bits = (static_cast<std::uint64_t>(value) << 1U) ^ static_cast<std::uint64_t>(value >> 63);
-    auto* at = extend(kMaxBytes);
-    for (; bits >= 0x80; bits >>= 7U) *at++ = static_cast<char>(bits | 0x80U);
-    *at++ = static_cast<char>(bits);
-    size_ = static_cast<std::size_t>(at - buffer_.data());
+    const std::size_t start = size_;
+    char* const out = extend(kMaxBytes);
+    std::size_t length = 0;
+    for (; bits >= 0x80; bits >>= 7U) out[length++] = static_cast<char>(bits | 0x80U);
+    out[length++] = static_cast<char>(bits);
+    size_ = start + length;
   }
 
   template <class... Members>
