@@ -94,7 +94,7 @@ Result<urls::Url> Fetcher::redirect_target(const inventory::Request& request, co
   if (from.tls && !url->origin.tls) return reject("it would downgrade HTTPS to HTTP");
   if (!brokers_.contains(url->origin)) {
     const bool may_be_broker = allows_unlisted_brokers_ || brokers_.may_be_tls_port(url->origin);
-    if (!may_be_broker) return reject("not a broker of this cluster, or not one that this instance monitors");
+    if (!may_be_broker) return reject("not a broker of this cluster, according to the latest broker list");
     if (!redirect_keeps_path(request, *url))
       return reject("it changes the path, which a redirect to a topic's owner does not");
   }

@@ -54,7 +54,7 @@ class Redirects(unittest.TestCase):
                 self.broker.clear_overrides()
                 self.broker.override(path, status=307, body="", location=f"{self.other.url}{path}")
                 result = self.scan("--fail-on", "never")
-                self.assertIn(f"{path}: redirect to {self.other.url} not followed: not a broker of this cluster, or not one that this instance monitors\n", result.err)
+                self.assertIn(f"{path}: redirect to {self.other.url} not followed: not a broker of this cluster, according to the latest broker list\n", result.err)
                 self.assertEqual(self.other.requests, [])
 
     def test_broker_stats_redirect_is_not_followed(self):
