@@ -1,13 +1,20 @@
 #include "daemon/cleanup/daemon_history.h"
 
+#include <fmt/format.h>
+
 #include <utility>
 
+#include "base/units.h"
 #include "daemon/shared/cli/saved_state.h"
+#include "history/state_file/state_file.h"
 
 namespace tidemark::daemon {
 
-DaemonHistory::DaemonHistory(std::string path, bool is_required, const cleanup::Plan& plan)
-    : path_(std::move(path)), is_required_(is_required), loaded_fingerprint_(file_fingerprint()) {
+DaemonHistory::DaemonHistory(std::string path, bool is_required, Duration poll_interval, const cleanup::Plan& plan)
+    : path_(std::move(path)),
+      is_required_(is_required),
+      max_snapshot_age_(state_file::kMaxSaveInterval + 3 * poll_interval),
+      loaded_fingerprint_(file_fingerprint()) {
   for (const auto* removal : plan.removals()) {
     for (const auto& cursor : removal->cursors) topics_.insert(cursor.topic);
   }
@@ -33,6 +40,8 @@ Result<std::string> DaemonHistory::load() {
   is_required_ = true;
   loaded_fingerprint_ = fingerprint_before_read;
   history_ = std::move(read);
+  complete_until_ms_ = state.complete_until_ms;
+  if (const Result<void> recent = check_is_recent(); !recent) return recent.error();
   return state.outcome + ".";
 }
 
@@ -40,7 +49,20 @@ Result<const history::History*> DaemonHistory::current() {
   if (file_fingerprint() != loaded_fingerprint_) {
     if (const auto loaded = load(); !loaded) return loaded.error();
   }
+  if (const Result<void> recent = check_is_recent(); !recent) return recent.error();
   return &history_;
+}
+
+// A daemon that cannot write its file, for example on a full disk, may have seen a consumer return since the snapshot.
+Result<void> DaemonHistory::check_is_recent() const {
+  if (!complete_until_ms_) return {};
+  const Duration age{SystemClock{}.now() - *complete_until_ms_};
+  if (age <= max_snapshot_age_) return {};
+  return Error{Errc::kConfig,
+               fmt::format("{}: the daemon has not saved its history for {}, and may have seen a consumer since then. "
+                           "Check that it is running and can write the file, or pass --set state.path= to continue "
+                           "without the history.",
+                           path_, format_duration(age))};
 }
 
 DaemonHistory::FileFingerprint DaemonHistory::file_fingerprint() const {

@@ -2,12 +2,14 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
 #include <tuple>
 
 #include "base/result.h"
+#include "base/time.h"
 #include "cleanup/plan.h"
 #include "history/history.h"
 
@@ -18,23 +20,27 @@ namespace tidemark::daemon {
 class DaemonHistory {
  public:
   // `path` is the state file, or empty if there is none. Unless `is_required` is set, a missing file is accepted if its
-  // directory has no state files at all, as on a host without the daemon. `plan` must outlive this object.
-  DaemonHistory(std::string path, bool is_required, const cleanup::Plan& plan);
+  // directory has no state files at all, as on a host without the daemon. `poll_interval` is the daemon's. `plan` must
+  // outlive this object.
+  DaemonHistory(std::string path, bool is_required, Duration poll_interval, const cleanup::Plan& plan);
 
   // Reads the state file, and returns a message that tells the user whether its history is used. Returns kConfig if the
-  // file is unreadable or damaged.
+  // file is unreadable, damaged or outdated.
   Result<std::string> load();
 
   // Returns the daemon's history, after reloading the state file if it has changed. The pointer is valid until the next
-  // call.
+  // call. Fails like load().
   Result<const history::History*> current();
 
  private:
   using FileFingerprint = std::tuple<std::filesystem::file_time_type, std::uintmax_t, std::filesystem::perms>;
   FileFingerprint file_fingerprint() const;
+  Result<void> check_is_recent() const;
 
   std::string path_;
   bool is_required_;
+  Duration max_snapshot_age_;
+  std::optional<TimeMs> complete_until_ms_;  // see SavedState
   std::set<std::string_view> topics_;
   FileFingerprint loaded_fingerprint_;
   history::History history_;

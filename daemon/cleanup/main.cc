@@ -100,7 +100,7 @@ class Cleanup {
         plan_(file.plan),
         session_(session),
         cluster_(session),
-        history_(daemon_state_file_path(settings, session), settings.needs_history, plan_),
+        history_(daemon_state_file_path(settings, session), settings.needs_history, settings.all.poll.interval, plan_),
         options_{{}, std::bind_front(&DaemonHistory::current, &history_), sleep_for},
         context_{session,   !arguments.apply, std::bind_front(&Cleanup::open_audit_log, this),
                  sleep_for, std::cout,        make_curl_command(settings.cluster)} {}

@@ -20,8 +20,10 @@ SavedState load_saved_state(const std::string& path, history::History& history, 
     const Duration ago{std::max<TimeMs>(0, SystemClock{}.now() - read.snapshot->poll_ms)};
     state.loaded = true;
     state.damaged = has_problem;
-    state.outcome = has_problem ? read.error + "; " : path + ": ";
-    state.outcome += "using the history that the daemon saved " + format_duration(ago) + " ago";
+    if (read.follows_crash) state.complete_until_ms = read.snapshot->poll_ms;
+    state.outcome =
+        has_problem ? read.error + "; using the previous snapshot, which" : path + ": using the history that";
+    state.outcome += " the daemon saved " + format_duration(ago) + " ago";
     return state;
   }
 

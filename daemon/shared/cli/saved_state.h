@@ -1,7 +1,9 @@
 #pragma once
 
+#include <optional>
 #include <string>
 
+#include "base/time.h"
 #include "history/history.h"
 #include "history/state/state_stream.h"
 
@@ -12,6 +14,8 @@ struct SavedState {
   bool loaded = false;
   bool damaged = false;                    // the latest snapshot is lost; `loaded` refers to the previous one
   bool folder_has_no_state_files = false;  // no cluster has a state file in that directory
+  // The time of the loaded snapshot, if the daemon may have polled since then. Empty after a clean shutdown.
+  std::optional<TimeMs> complete_until_ms;
   // A message for the user, such as "PATH: using the history that the daemon saved 2m ago".
   std::string outcome;
   std::string advice;  // the next step if nothing was loaded

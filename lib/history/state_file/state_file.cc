@@ -107,10 +107,9 @@ Duration save_interval(std::size_t bytes) {
   constexpr std::size_t kMaxSmallHistoryBytes = 10'000'000;
   // A snapshot is written at roughly 100 MB per second, so this rate takes 1% of the time.
   constexpr std::size_t kBytesPerMillisecond = 1000;
-  constexpr Duration kMaxInterval = std::chrono::minutes{5};
   if (bytes <= kMaxSmallHistoryBytes) return Duration{0};
   const Duration interval{static_cast<std::int64_t>(bytes / kBytesPerMillisecond)};
-  return std::min(interval, kMaxInterval);
+  return std::min(interval, kMaxSaveInterval);
 }
 
 StateFile::~StateFile() { close(); }

@@ -37,8 +37,10 @@ struct LoadedState {
 // `wanted`. Thread-safe.
 LoadedState read_state_file(const std::string& path, const history::TopicFilter& wanted = {});
 
-// Returns how often a history that uses `bytes` of memory should be saved: zero, for after every poll, or up to five
-// minutes. Thread-safe.
+inline constexpr Duration kMaxSaveInterval = std::chrono::minutes{5};
+
+// Returns how often a history that uses `bytes` of memory should be saved: zero, for after every poll, or up to
+// kMaxSaveInterval. Thread-safe.
 Duration save_interval(std::size_t bytes);
 
 // The daemon's access to the state file of one cluster. Not thread-safe.

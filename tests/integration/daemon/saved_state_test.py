@@ -113,7 +113,7 @@ class StateIsNotModified(SavedState):
         self.check_corrupted(lambda: self.file.rename(other), "state file not found; " + NO_HISTORY, f"If {other} is for this cluster")
 
     def test_scan_uses_the_previous_snapshot_if_the_state_file_is_damaged(self):
-        self.check_corrupted(self.write(with_flipped_bit), "is damaged; using the history that the daemon saved", state="abandoned")
+        self.check_corrupted(self.write(with_flipped_bit), "is damaged; using the previous snapshot", state="abandoned")
 
     def test_scan_falls_back_to_broker_timestamps_if_both_snapshots_are_damaged(self):
         def damage_both():

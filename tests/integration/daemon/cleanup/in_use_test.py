@@ -6,7 +6,7 @@ import pytest
 
 from integration.daemon.cleanup.plan_file import CONFIRMATION, PODS, abandoned, after_removal, live, save_history
 from support.fake_broker import DAY, NAMESPACE, TOPOLOGY, Subscription, Topic, iso, topic_name
-from support.program import FAST, options, run, scan
+from support.program import FAST, ROOT, options, run, scan
 from support.state_file import OLDER_FORMAT, rewrite, with_flipped_bit
 
 FUNCTION = f"{NAMESPACE}/enrich"  # the default subscription name of a function or sink
@@ -156,6 +156,19 @@ def test_cursor_that_the_broker_may_have_moved_does_not_count_as_used_in_the_sav
     cleanup.edit("inactive_since: [^,]*", f'inactive_since: "{iso(time.time() - 45 * DAY)}"')
     save_history(broker, tmp_path / "state")
     cleanup.apply("--state", tmp_path / "state", removed=1)
+
+
+def test_outdated_snapshot_stops_the_cleanup_unless_the_daemon_has_shut_down(cleanup, broker, tmp_path):
+    """A daemon with a full disk keeps polling, and may have seen a consumer that its file lacks."""
+    cleanup.plan(Topic("orders", abandoned("gone"), live()))
+    save_history(broker, tmp_path / "state")
+    [file] = tmp_path.glob("state/*.state")
+    rewrite(file, lambda _: (ROOT / "tests/data/state/1.0.0.state").read_bytes())
+    clean_marker = file.with_suffix(".state.clean")
+    clean_marker.unlink()
+    cleanup.assert_refused("the daemon has not saved its history for .* Check that it is running", "--state", file.parent)
+    clean_marker.touch()
+    cleanup.apply("--state", file.parent, removed=1)
 
 
 def test_missing_history_stops_the_cleanup_unless_the_host_has_no_state_files(cleanup, broker, tmp_path):
