@@ -124,7 +124,7 @@ function(tidemark_unit_test name)
   target_link_libraries(${name}_test PRIVATE Catch2::Catch2WithMain tidemark_unit_test_flags)
   # Cases tagged [slow] take minutes under ASan.
   if(TIDEMARK_SANITIZE MATCHES address)
-    set(filter "~[slow]")
+    set(filter "~[slow]~[.]") # with any filter, Catch2 also runs the hidden tests
   endif()
   # Recent versions of Catch2 shuffle the cases by default, so a failure might not repeat.
   add_test(NAME ${name} COMMAND ${name}_test --order decl ${filter} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
