@@ -29,6 +29,7 @@ World::World(const WorldOptions& options)
       storage_(options.bookies.size(), options.settings.write_quorum),
       bookies_(options.bookies, options.bookie_settings, options.start_ms) {
   storage_.stripes_ledgers = options.stripes_ledgers;
+  storage_.entry_header_bytes = options.entry_header_bytes;
   for (int i = 0; i < options.brokers; ++i) {
     // Stagger the start times so that brokers refresh their stats at different moments.
     const auto phase = static_cast<TimeMs>(mix(options.seed + static_cast<std::uint64_t>(i)) % 50'000);

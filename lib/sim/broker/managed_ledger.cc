@@ -30,19 +30,21 @@ Storage::Placement Storage::choose_placement(std::int64_t ledger_id, std::option
 }
 
 void Storage::record_write(Placement placement, std::int64_t entries, std::int64_t bytes) {
+  const std::int64_t disk_bytes = bytes + entries * entry_header_bytes;
   for (std::size_t i = 0; i < bookie_totals.size(); ++i) {
     if ((placement.bookies >> i & 1U) == 0) continue;
-    bookie_totals[i].written += bytes * placement.copies / std::popcount(placement.bookies);
+    bookie_totals[i].written += disk_bytes * placement.copies / std::popcount(placement.bookies);
     bookie_totals[i].entries += entries * placement.copies / std::popcount(placement.bookies);
   }
 }
 
-void Storage::record_ledger_deletion(Placement placement, std::int64_t bytes) {
+void Storage::record_ledger_deletion(Placement placement, std::int64_t entries, std::int64_t bytes) {
+  const std::int64_t disk_bytes = bytes + entries * entry_header_bytes;
   deleted_bytes += bytes;
   ++ledgers_deleted;
   for (std::size_t i = 0; i < bookie_totals.size(); ++i) {
     if ((placement.bookies >> i & 1U) != 0)
-      bookie_totals[i].deleted += bytes * placement.copies / std::popcount(placement.bookies);
+      bookie_totals[i].deleted += disk_bytes * placement.copies / std::popcount(placement.bookies);
   }
 }
 
@@ -205,7 +207,7 @@ bool ManagedLedger::trim(std::int64_t slowest, const RetentionPolicy& retention,
     if (!by_size && !by_time) break;
     if (ledgers_.back().entries == 0 && !last_confirmed_override_) last_confirmed_override_ = last_confirmed();
     last_deleted_ = {oldest.id, oldest.entries - 1};
-    if (!oldest.offloaded) storage_.record_ledger_deletion(oldest.placement, oldest.bytes);
+    if (!oldest.offloaded) storage_.record_ledger_deletion(oldest.placement, oldest.entries, oldest.bytes);
     ledgers_.pop_front();
     deleted = true;
   }
@@ -217,7 +219,7 @@ bool ManagedLedger::trim(std::int64_t slowest, const RetentionPolicy& retention,
 void ManagedLedger::offload(TimeMs closed_until) {
   for (auto& ledger : ledgers_) {
     if (ledger.closed_ms == 0 || ledger.closed_ms > closed_until) break;
-    if (!ledger.offloaded) storage_.record_ledger_deletion(ledger.placement, ledger.bytes);
+    if (!ledger.offloaded) storage_.record_ledger_deletion(ledger.placement, ledger.entries, ledger.bytes);
     ledger.offloaded = true;
   }
 }
@@ -233,7 +235,7 @@ void ManagedLedger::load(TimeMs now) {
   ledgers_.back().closed_ms = now;
   if (before.entries == 0) {
     // Delete the last ledger because it is empty. The next ledger starts at the same entry index.
-    storage_.record_ledger_deletion(before.placement, 0);
+    storage_.record_ledger_deletion(before.placement, 0, 0);
     ledgers_.pop_back();
   }
   const bool nothing_left = ledgers_.empty();

@@ -39,10 +39,11 @@ class Storage {
   void set_writable(std::size_t bookie, bool writable) { writable_.at(bookie) = writable; }
   void record_write(Placement placement, std::int64_t entries, std::int64_t bytes);
   // Records that a ledger of `bytes` was deleted from the bookies in `placement`.
-  void record_ledger_deletion(Placement placement, std::int64_t bytes);
+  void record_ledger_deletion(Placement placement, std::int64_t entries, std::int64_t bytes);
 
-  bool stripes_ledgers = false;    // If true, the ensemble of each ledger is all writable bookies.
-  std::int64_t deleted_bytes = 0;  // Total size of the deleted ledgers, not counting replicas.
+  bool stripes_ledgers = false;         // If true, the ensemble of each ledger is all writable bookies.
+  std::int64_t entry_header_bytes = 0;  // What a bookie stores per entry in addition to its payload.
+  std::int64_t deleted_bytes = 0;       // Total size of the deleted ledgers, not counting replicas.
   std::int64_t ledgers_created = 0;
   std::int64_t ledgers_deleted = 0;
 

@@ -99,6 +99,9 @@ class Topic {
   // True while a transaction is open.
   bool has_open_transaction() const { return transaction_start_index_.has_value(); }
   void offload(TimeMs closed_until) { ledger_.offload(closed_until); }
+  // Records a failed offload. As in Pulsar, a topic load resets the time, which is 0 without a failure.
+  void fail_offload(TimeMs now) { offload_failure_ms_ = now; }
+  TimeMs offload_failure_ms() const { return offload_failure_ms_ >= loaded_ms_ ? offload_failure_ms_ : 0; }
 
   // Appends replicated-subscription markers, which use storage but are not counted as published messages.
   void write_markers(std::int64_t entries, std::int64_t entry_bytes, TimeMs from, TimeMs now);
@@ -167,6 +170,7 @@ class Topic {
   std::int64_t marker_bytes_ = 0;
   TimeMs loaded_ms_;
   TimeMs unloaded_ms_ = 0;
+  TimeMs offload_failure_ms_ = 0;
   std::int64_t messages_out_ = 0;
   std::int64_t bytes_out_ = 0;
   std::int64_t next_producer_id_ = 0;

@@ -190,7 +190,8 @@ std::string stats_response(const Topic& topic, const std::string& owner, TimeMs 
   write_oldest_backlog(json, topic, now);
   json.zero_members({"publishRateLimitedTimes", "earliestMsgPublishTimeInBacklogs"});
   json.member("offloadedStorageSize", topic.ledger().offloaded_bytes());
-  json.zero_members({"lastOffloadLedgerId", "lastOffloadSuccessTimeStamp", "lastOffloadFailureTimeStamp"});
+  json.zero_members({"lastOffloadLedgerId", "lastOffloadSuccessTimeStamp"});
+  json.member("lastOffloadFailureTimeStamp", topic.offload_failure_ms());
   json.member("ongoingTxnCount", topic.has_open_transaction() ? 1 : 0);
   json.zero_members({"abortedTxnCount", "committedTxnCount"});
   json.key("publishers").array(topic.publishers(), [&](const auto& one) { write_publisher(json, topic, one); });

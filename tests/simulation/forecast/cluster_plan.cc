@@ -17,17 +17,42 @@ constexpr double kMinutesPerDay = 1440;
 // Returns 0 for a Monday and 6 for a Sunday. The epoch began on a Thursday.
 std::size_t weekday_of(TimeMs at) { return static_cast<std::size_t>((at / kDay + 3) % 7); }
 
-double entries_per_minute(const TopicPlan& topic, double bytes_per_day) {
-  return bytes_per_day / static_cast<double>(topic.entry_bytes) / std::max(topic.partitions, 1) / kMinutesPerDay;
+// A partition, or a topic without partitions.
+struct Partition {
+  std::string name;
+  double traffic_share = 1;
+};
+
+std::vector<Partition> partitions_of(const TopicPlan& topic) {
+  std::vector<Partition> partitions;
+  for (int i = 0; i < topic.partitions; ++i)
+    partitions.push_back({fmt::format("{}-partition-{}", topic.name(), i), 1.0 / topic.partitions});
+  // The busiest small topic has eleven times the traffic of the quietest.
+  double weights = 0;
+  const auto weight_of = [&](int index) { return 1 / (index + 0.1 * topic.small_topics); };
+  for (int i = 0; i < topic.small_topics; ++i) weights += weight_of(i);
+  for (int i = 0; i < topic.small_topics; ++i)
+    partitions.push_back({fmt::format("{}-{}", topic.name(), i), weight_of(i) / weights});
+  if (partitions.empty()) partitions.push_back({topic.name()});
+  return partitions;
 }
 
-double usual_entries_per_minute(const TopicPlan& topic, TimeMs at) {
-  return entries_per_minute(topic, topic.bytes_per_day) * (weekday_of(at) >= 5 ? topic.weekend_share : 1);
+double entries_per_minute(const TopicPlan& topic, const Partition& partition, double bytes_per_day) {
+  return bytes_per_day / static_cast<double>(topic.entry_bytes) * partition.traffic_share / kMinutesPerDay;
 }
 
-sim::Client connected_producers(const TopicPlan& plan, const std::string& partition) {
-  return sim::make_topic_client({partition}, 0, [plan](const sim::ClientContext& c) {
-    const sim::PublishRate usual{usual_entries_per_minute(plan, c.now), plan.entry_bytes, plan.daily_swing};
+double usual_entries_per_minute(const TopicPlan& topic, const Partition& partition, TimeMs created_ms, TimeMs at) {
+  const double weekday_factor = weekday_of(at) >= 5 ? topic.weekend_share : 1;
+  const double growth_factor = 1 + topic.traffic_growth * static_cast<double>(at - created_ms) / kDay;
+  return entries_per_minute(topic, partition, topic.bytes_per_day) * weekday_factor * growth_factor;
+}
+
+sim::Client connected_producers(const TopicPlan& plan, const Partition& partition) {
+  return sim::make_topic_client({partition.name}, 0, [plan, partition](const sim::ClientContext& c) {
+    const double entries = usual_entries_per_minute(plan, partition, c.topic.ledger().created_ms(), c.now);
+    sim::PublishRate usual{entries, plan.entry_bytes, plan.daily_swing};
+    const DelayedDelivery delayed = plan.delayed.value_or(DelayedDelivery{});
+    if (c.now >= delayed.start_ms) usual.deliver_after = Duration{delayed.delay_ms};
     const auto backfill = plan.backfill.value_or(Backfill{});
     const TimeMs backfill_end = backfill.start_ms + backfill.length_ms;
     if (c.topic.publishers().empty() || c.now == backfill_end) {
@@ -37,11 +62,11 @@ sim::Client connected_producers(const TopicPlan& plan, const std::string& partit
     c.topic.set_rate(usual);
     if (c.now == backfill.start_ms) {
       const double per_day = backfill.bytes * kDay / static_cast<double>(backfill.length_ms);
-      c.topic.add_publisher("backfill", "/10.10.0.2:40000", {entries_per_minute(plan, per_day), plan.entry_bytes},
-                            c.at);
+      c.topic.add_publisher("backfill", "/10.10.0.2:40000",
+                            {entries_per_minute(plan, partition, per_day), plan.entry_bytes}, c.at);
     }
     TimeMs next = (c.now / kDay + 1) * kDay;
-    for (const TimeMs change : {backfill.start_ms, backfill_end}) {
+    for (const TimeMs change : {backfill.start_ms, backfill_end, delayed.start_ms}) {
       if (change > c.now) next = std::min(next, change);
     }
     return next;
@@ -49,11 +74,12 @@ sim::Client connected_producers(const TopicPlan& plan, const std::string& partit
 }
 
 // The producer is connected too briefly to appear in the broker's statistics.
-sim::Client cron_producer(const TopicPlan& plan, const std::string& partition, std::uint64_t seed) {
-  return sim::make_topic_client({partition}, seed, [plan](const sim::ClientContext& c) {
+sim::Client cron_producer(const TopicPlan& plan, const Partition& partition, std::uint64_t seed) {
+  return sim::make_topic_client({partition.name}, seed, [plan, partition](const sim::ClientContext& c) {
     constexpr TimeMs kMinute = 60'000;
     const double minutes = static_cast<double>(plan.batch_interval_ms) / kMinute;
-    const double entries = usual_entries_per_minute(plan, c.now) * minutes * (0.8 + 0.4 * c.random.fraction());
+    const double per_minute = usual_entries_per_minute(plan, partition, c.topic.ledger().created_ms(), c.now);
+    const double entries = per_minute * minutes * (0.8 + 0.4 * c.random.fraction());
     const TimeMs from = std::min(std::max(c.at - kMinute, c.topic.loaded_ms()), c.at);
     c.topic.publish(std::llround(entries), plan.entry_bytes, from, c.at);
     return c.now + plan.batch_interval_ms;
@@ -76,28 +102,41 @@ sim::Client consumer(const sim::SubscriptionSpec& spec, TimeMs fails_ms, std::in
   });
 }
 
-sim::Client client_of(const TopicPlan& topic, const std::string& partition, std::uint64_t seed) {
+sim::Client offloader(const Offloader& plan, const Partition& partition) {
+  return sim::make_topic_client({partition.name}, 0, [plan](const sim::ClientContext& c) {
+    if (c.now >= plan.fails_ms.value_or(sim::kNever)) {
+      c.topic.fail_offload(c.at);
+    } else {
+      c.topic.offload(c.now - plan.age_ms);
+    }
+    return c.now + kHour;
+  });
+}
+
+sim::Client client_of(const TopicPlan& topic, const Partition& partition, std::uint64_t seed) {
   const auto& plan = *topic.subscription;
-  const sim::SubscriptionSpec spec{partition, plan.name(), plan.name(), sim::SubscriptionType::kShared};
+  const sim::SubscriptionSpec spec{partition.name, plan.name(), plan.name(), sim::SubscriptionType::kShared};
   if (plan.period_ms > 0) {
     return sim::periodic_job(spec, Duration{plan.period_ms}, Duration{plan.offset_ms}, Duration{kStep}, plan.fails_ms,
                              seed);
   }
   return consumer(spec, plan.fails_ms.value_or(sim::kNever),
-                  std::llround(plan.speed * entries_per_minute(topic, topic.bytes_per_day)));
+                  std::llround(plan.speed * entries_per_minute(topic, partition, topic.bytes_per_day)));
 }
 
 void add_topic(sim::World& world, const TopicPlan& topic) {
   world.ns(topic.ns) = topic.policies;
   if (topic.partitions > 0) world.create_partitioned(topic.name(), topic.partitions);
   const auto seed = world.seed() ^ sim::hash_string(topic.ns);
-  for (const auto& partition : topic.partition_names()) {
-    world.create_topic(partition);
+  for (const Partition& partition : partitions_of(topic)) {
+    world.create_topic(partition.name);
     if (topic.has_healthy_consumer)
-      world.add_client(consumer({partition, "service", "service", sim::SubscriptionType::kShared}, sim::kNever, 0));
+      world.add_client(
+          consumer({partition.name, "service", "service", sim::SubscriptionType::kShared}, sim::kNever, 0));
     if (topic.subscription) world.add_client(client_of(topic, partition, seed));
     world.add_client(topic.batch_interval_ms > 0 ? cron_producer(topic, partition, seed)
                                                  : connected_producers(topic, partition));
+    if (topic.offloader) world.add_client(offloader(*topic.offloader, partition));
   }
 }
 
@@ -151,6 +190,9 @@ std::string describe_topic(const ClusterPlan& plan, const TopicPlan& topic) {
   auto text = fmt::format("  {:<12} {:>9}/day x{}", topic.ns, bytes_text(topic.bytes_per_day),
                           topic.policies.write_quorum.value_or(sim::BrokerSettings{}.write_quorum));
   if (topic.partitions > 0) text += fmt::format("; {} partitions", topic.partitions);
+  if (topic.small_topics > 0) text += fmt::format("; {} topics", topic.small_topics);
+  if (topic.entry_bytes < 1000) text += fmt::format("; entries of {} bytes", topic.entry_bytes);
+  if (topic.traffic_growth > 0) text += fmt::format("; traffic grows {:.1f}% per day", 100 * topic.traffic_growth);
   if (topic.batch_interval_ms > 0) text += "; batch every " + duration_text(topic.batch_interval_ms);
   if (topic.daily_swing > 0) text += fmt::format("; daily swing {:.0f}%", 100 * topic.daily_swing);
   if (topic.weekend_share < 1) text += fmt::format("; weekends {:.0f}%", 100 * topic.weekend_share);
@@ -158,6 +200,14 @@ std::string describe_topic(const ClusterPlan& plan, const TopicPlan& topic) {
   if (const auto& backfill = topic.backfill) {
     text += fmt::format("; backfill of {} on day {:.1f} for {}", bytes_text(backfill->bytes),
                         plan.day_of(backfill->start_ms), duration_text(backfill->length_ms));
+  }
+  if (const auto& delayed = topic.delayed) {
+    text += fmt::format("; delayed by {} from day {:.1f}", duration_text(delayed->delay_ms),
+                        plan.day_of(delayed->start_ms));
+  }
+  if (const auto& offloader = topic.offloader) {
+    text += "; offloaded after " + duration_text(offloader->age_ms);
+    if (offloader->fails_ms) text += fmt::format(" until day {:.1f}", plan.day_of(*offloader->fails_ms));
   }
   if (const auto& sub = topic.subscription) {
     text += fmt::format("; {}'{}'", topic.has_healthy_consumer ? "" : "only ", sub->name());
@@ -177,15 +227,16 @@ std::string describe_topic(const ClusterPlan& plan, const TopicPlan& topic) {
 }  // namespace
 
 std::string SubscriptionPlan::name() const {
+  if (period_ms > 7 * kDay) return "monthly-invoices";
   if (period_ms > 0) return period_ms > kDay ? "weekly-report" : "nightly-load";
   return speed > 0 ? "enricher" : "crm-sync";
 }
 
-std::vector<std::string> TopicPlan::partition_names() const {
-  if (partitions == 0) return {name()};
-  std::vector<std::string> names;
-  for (int i = 0; i < partitions; ++i) names.push_back(fmt::format("{}-partition-{}", name(), i));
-  return names;
+const Backfill* ClusterPlan::surge() const {
+  for (const TopicPlan& topic : topics) {
+    if (topic.backfill && topic.backfill->is_surge) return &*topic.backfill;
+  }
+  return nullptr;
 }
 
 std::int64_t ClusterPlan::capacity_at(std::size_t bookie, TimeMs at) const {
@@ -204,6 +255,7 @@ sim::WorldOptions world_options(const ClusterPlan& plan) {
   options.bookie_settings = plan.bookie_settings;
   options.bookie_settings.exports_summaries = false;
   options.stripes_ledgers = plan.stripes_ledgers;
+  options.entry_header_bytes = plan.entry_header_bytes;
   options.cache_broker_stats = false;  // The cluster does not change between a step and the poll after it.
   return options;
 }

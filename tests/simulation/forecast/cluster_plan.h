@@ -23,6 +23,19 @@ struct Backfill {
   TimeMs start_ms = 0;
   TimeMs length_ms = 0;
   double bytes = 0;
+  bool is_surge = false;  // If true, it goes on until a disk is full.
+};
+
+// Moves the ledgers that are older than `age_ms` to tiered storage, until it fails for good.
+struct Offloader {
+  TimeMs age_ms = 0;
+  std::optional<TimeMs> fails_ms;
+};
+
+// From `start_ms` on, the producer delays the delivery of every message.
+struct DelayedDelivery {
+  TimeMs start_ms = 0;
+  TimeMs delay_ms = 0;
 };
 
 // A subscription that can build up a backlog.
@@ -38,23 +51,25 @@ struct SubscriptionPlan {
   std::string name() const;
 };
 
-// One topic, which has a namespace of its own.
+// One topic, or many similar ones, in a namespace of their own.
 struct TopicPlan {
   std::string ns;
-  int partitions = 0;        // 0 for a topic that is not partitioned
-  double bytes_per_day = 0;  // on a weekday, in all partitions
+  int partitions = 0;         // 0 for a topic that is not partitioned
+  int small_topics = 0;       // If not 0, the traffic is divided unevenly among this many topics.
+  double bytes_per_day = 0;   // on a weekday, in all partitions or small topics
+  double traffic_growth = 0;  // the daily increase of the traffic, as a fraction of `bytes_per_day`
   std::int64_t entry_bytes = 0;
   double daily_swing = 0;        // see sim::PublishRate::daily_variation
   double weekend_share = 1;      // the traffic of a Saturday or Sunday relative to that of a weekday
   TimeMs batch_interval_ms = 0;  // If not 0, the producer connects at this interval and publishes one batch.
   std::optional<Backfill> backfill;
+  std::optional<Offloader> offloader;
+  std::optional<DelayedDelivery> delayed;
   bool has_healthy_consumer = true;
   std::optional<SubscriptionPlan> subscription;
   sim::NamespacePolicies policies;
 
   std::string name() const { return "persistent://" + ns + "/events"; }
-  // Returns the names of the partitions, or only name().
-  std::vector<std::string> partition_names() const;
 };
 
 // Data on every bookie that belongs to no topic.
@@ -85,6 +100,7 @@ struct ClusterPlan {
   sim::BookieSettings bookie_settings;
   // The simulated ledgers are few and large, to save time. Striping spreads them as evenly as many small ones would be.
   bool stripes_ledgers = true;
+  std::int64_t entry_header_bytes = 0;  // see sim::Storage::entry_header_bytes
   std::vector<TopicPlan> topics;
   std::optional<OutsideGrowth> outside;
   std::optional<Enlargement> enlargement;
@@ -95,6 +111,8 @@ struct ClusterPlan {
   TimeMs end_ms() const { return daemon_start_ms + kRunLength; }
   // Returns the days since the daemon's first start, which are negative before it.
   double day_of(TimeMs at) const { return static_cast<double>(at - daemon_start_ms) / kDay; }
+  // Returns the surge of the cluster, or null if there is none.
+  const Backfill* surge() const;
   // Returns the size of a bookie's disk at the time `at`.
   std::int64_t capacity_at(std::size_t bookie, TimeMs at) const;
 };

@@ -23,9 +23,9 @@ namespace tidemark::generated::forecast_scores {
 namespace {
 
 constexpr std::string_view kUsage = R"(Usage: simulate forecast_scores [OPTION...]
+  --irregular           Score the irregular family of clusters instead of the regular one.
   --seeds FIRST[-LAST]  The clusters to score. The default is 1-200.
   --jobs COUNT          The number of threads. The default is 1.
-  --whole-ledgers       Put each ledger on random bookies instead of striping it, so that the disks differ by chance.
   --poll-hours HOURS    Poll less often than every 30 minutes, for a quick estimate.
   --clusters            Print one line per cluster.
   --trace SEED          Describe one cluster, and print its scans and polls.
@@ -38,7 +38,7 @@ struct Arguments {
   std::uint64_t last_seed = 200;
   int jobs = 1;
   TimeMs poll_interval_ms = kStep;
-  bool stripes_ledgers = true;
+  Family family = Family::kRegular;
   bool lists_clusters = false;
   bool traces = false;
   TimeMs trace_interval_ms = 6 * kHour;
@@ -61,8 +61,8 @@ Arguments parse_arguments(std::span<char*> words) {
       arguments.traces = option == "--trace";
     } else if (option == "--jobs") {
       arguments.jobs = std::max(1, std::stoi(value()));
-    } else if (option == "--whole-ledgers") {
-      arguments.stripes_ledgers = false;
+    } else if (option == "--irregular") {
+      arguments.family = Family::kIrregular;
     } else if (option == "--poll-hours") {
       arguments.poll_interval_ms = std::max(kStep, std::stoi(value()) * kHour);
     } else if (option == "--every") {
@@ -96,6 +96,7 @@ std::string verdict_of(const Truth& truth, const Observation& observation) {
   if (truth.full_ms(at).value_or(sim::kNever) - at > kHorizon) return "";
   if (!is_scored(truth, at)) return "young";
   const auto scores = score(truth, {observation}, &Observation::tidemark);
+  if (scores.reassuring.count > 0) return "CALM";
   if (scores.late_polls.count + scores.late_scans.count > 0) return "LATE";
   if (observation.is_scan && scores.close_scans.total == 0) return "outside";
   return scores.close_polls.count + scores.close_scans.count > 0 ? "ok" : "MISS";
@@ -138,12 +139,15 @@ std::string cluster_line(const ClusterPlan& plan, const Truth& truth, const Scor
   const auto filled_ms = truth.filled_ms();
   const auto outcome = filled_ms ? fmt::format("full {:4.1f}d", plan.day_of(*filled_ms))
                                  : fmt::format("peak {:4.0f}%", 100 * truth.peak_usage());
-  const auto* pager = scores.paged_needlessly.count > 0                         ? "FALSE-PAGE"
-                      : scores.paged_in_time.count < scores.paged_in_time.total ? "NO-PAGE"
-                                                                                : "";
+  std::string faults;
+  if (scores.paged_needlessly.count > 0) faults += " FALSE-PAGE";
+  if (scores.warned_needlessly.count > 0) faults += fmt::format(" FALSE-WARNINGS={}", scores.false_warning_polls.count);
+  if (scores.paged_in_time.count < scores.paged_in_time.total) faults += " NO-PAGE";
+  if (scores.paged_surges.count < scores.paged_surges.total) faults += " MISSED-SURGE";
+  if (scores.reassuring.count > 0) faults += fmt::format(" CALM={}", scores.reassuring.count);
   auto text = fmt::format("seed {:<4} {} scans {:>5} polls {:>9} (line {:>4}) late {:>3}+{:<2} {:10}", plan.seed,
                           outcome, fraction(scores.close_scans), fraction(scores.close_polls), line.close_polls.count,
-                          scores.late_polls.count, scores.late_scans.count, pager);
+                          scores.late_polls.count, scores.late_scans.count, faults);
   for (const auto& cause : truth.causes()) {
     if (cause.start_ms < filled_ms.value_or(plan.end_ms()))
       text += fmt::format(" {}@{:.0f}", cause.kind, plan.day_of(cause.start_ms));
@@ -160,7 +164,7 @@ struct ClusterResult {
 };
 
 ClusterResult run_cluster(std::uint64_t seed, const Arguments& arguments) {
-  const auto plan = generate(seed, arguments.stripes_ledgers);
+  const auto plan = generate(seed, arguments.family);
   const Truth truth(plan);
   const auto observations = observe(plan, truth, arguments.poll_interval_ms, arguments.traces);
   ClusterResult result{score(truth, observations, &Observation::tidemark),
@@ -172,13 +176,13 @@ ClusterResult run_cluster(std::uint64_t seed, const Arguments& arguments) {
 }
 
 // Returns true if every required score is reached.
-bool print_table(const Scores& tidemark, const Scores& line) {
+bool print_table(const Scores& tidemark, const Scores& line, Family family) {
   const auto cell = [](const Share& share) {
     return share.total == 0 ? "no cases" : fmt::format("{:5.1f}% ({}/{})", share.percent(), share.count, share.total);
   };
   constexpr std::string_view kFormat = "{:<57} {:<22} {:<22} {}{}\n";
   fmt::print(kFormat, "", "Tidemark", "14-day line", "Required", "");
-  const auto rows = score_rows(tidemark, line);
+  const auto rows = score_rows(tidemark, line, family);
   for (const auto& row : rows)
     fmt::print(kFormat, row.name, cell(row.tidemark), cell(row.line), row.required, row.passes ? "" : ": MISSED");
   return std::ranges::all_of(rows, &ScoreRow::passes);
@@ -220,7 +224,7 @@ int run(const Arguments& arguments) {
   }
   fmt::print("Seeds {} to {}: a disk fills in {} of {}.\n", arguments.first_seed, arguments.last_seed, filled,
              counted(results.size(), "cluster"));
-  const bool passes = print_table(tidemark, line);
+  const bool passes = print_table(tidemark, line, arguments.family);
   return failed || (arguments.enforces && !passes) ? 1 : 0;
 }
 

@@ -17,9 +17,11 @@ constexpr double kGigabyte = 1e9;
 
 class Generator {
  public:
-  Generator(std::uint64_t seed, bool stripes_ledgers) : random_(sim::mix(seed)) {
+  Generator(std::uint64_t seed, Family family)
+      : is_irregular_(family == Family::kIrregular), random_(sim::mix(is_irregular_ ? ~seed : seed)) {
     plan_.seed = seed;
-    plan_.stripes_ledgers = stripes_ledgers;
+    plan_.stripes_ledgers = !is_irregular_;
+    plan_.entry_header_bytes = is_irregular_ ? 40 : 0;
   }
 
   ClusterPlan run() {
@@ -36,8 +38,10 @@ class Generator {
       const double per_bookie = highest_rate * log_uniform(0.2, 2) / static_cast<double>(plan_.disk_bytes.size());
       plan_.outside = OutsideGrowth{start, per_bookie, chance(0.5)};
     }
+    if (is_irregular_) add_irregular_workloads(highest_rate);
     add_restarts();
     size_disks();
+    if (is_irregular_ && chance(0.3)) add_surge();
     return plan_;
   }
 
@@ -57,16 +61,112 @@ class Generator {
                        : time_between(plan_.daemon_start_ms, plan_.daemon_start_ms + 45 * kDay);
   }
 
-  void add_topic(double bytes_per_day) {
+  TopicPlan& new_topic(double bytes_per_day) {
     TopicPlan topic;
     const auto* tenant = one_of({"shop", "data", "iot"});
     topic.ns = fmt::format("{}/app-{}", tenant, plan_.topics.size());
     topic.bytes_per_day = bytes_per_day;
+    return plan_.topics.emplace_back(topic);
+  }
+
+  void add_topic(double bytes_per_day) {
+    TopicPlan& topic = new_topic(bytes_per_day);
     if (chance(0.25)) topic.partitions = one_of({2, 2, 3, 4});
     choose_traffic(topic);
     choose_subscription(topic);
     choose_policies(topic);
-    plan_.topics.push_back(topic);
+  }
+
+  // Adds a topic with a connected producer and a healthy consumer.
+  TopicPlan& add_plain_topic(double bytes_per_day) {
+    TopicPlan& topic = new_topic(bytes_per_day);
+    topic.entry_bytes = std::llround(bytes_per_day / log_uniform(5e4, 5e5));
+    if (chance(0.4)) topic.weekend_share = uniform(0.2, 0.7);
+    if (chance(0.7)) topic.daily_swing = uniform(0.2, 0.8);
+    return topic;
+  }
+
+  void add_irregular_workloads(double highest_rate) {
+    const auto major_rate = [&] { return highest_rate * log_uniform(0.3, 1.5); };
+    if (chance(0.3)) add_small_topics(2 * major_rate());
+    if (chance(0.25)) add_delayed_messages(major_rate());
+    if (chance(0.25)) add_offloaded_topic(major_rate());
+    if (chance(0.25)) add_small_entries(major_rate());
+    if (chance(0.25)) add_monthly_job(major_rate() / 2);
+    if (!chance(0.3)) return;
+    const double growth = uniform(0.01, 0.05);
+    for (TopicPlan& topic : plan_.topics) topic.traffic_growth = growth;
+  }
+
+  void add_small_topics(double bytes_per_day) {
+    TopicPlan& topic = add_plain_topic(bytes_per_day);
+    topic.small_topics = static_cast<int>(random_.between(200, 300));
+    topic.entry_bytes = 10'000;
+    sim::RetentionPolicy& retention = topic.policies.retention.emplace(sim::RetentionPolicy{-1, -1});
+    const std::int64_t days = one_of({3, 7, 14, 30, 60, 90});
+    if (chance(0.6)) {
+      retention.minutes = days * kDay / 60'000;
+    } else {
+      const std::int64_t mean_bytes_per_day = std::llround(bytes_per_day / topic.small_topics);
+      retention.megabytes = (days * mean_bytes_per_day >> 20) + 1;
+    }
+  }
+
+  void add_delayed_messages(double bytes_per_day) {
+    TopicPlan& topic = add_plain_topic(bytes_per_day);
+    const TimeMs start_ms = has_faults_ ? fault_time() : plan_.created_ms;
+    topic.delayed = DelayedDelivery{start_ms, one_of({1, 7, 30, 30, 90}) * kDay};
+  }
+
+  void add_offloaded_topic(double bytes_per_day) {
+    TopicPlan& topic = add_plain_topic(bytes_per_day);
+    topic.policies.retention = sim::RetentionPolicy{-1, -1};
+    topic.offloader = Offloader{one_of({4, 24, 72}) * kHour, {}};
+    if (has_faults_ && chance(0.8)) topic.offloader->fails_ms = fault_time();
+  }
+
+  void add_small_entries(double bytes_per_day) {
+    TopicPlan& topic = add_plain_topic(bytes_per_day);
+    topic.entry_bytes = 50;
+    topic.policies.retention = sim::RetentionPolicy{one_of({7, 7, 30, 60}) * kDay / 60'000, -1};
+  }
+
+  void add_monthly_job(double bytes_per_day) {
+    TopicPlan& topic = add_plain_topic(bytes_per_day);
+    SubscriptionPlan& job = topic.subscription.emplace();
+    job.period_ms = 30 * kDay;
+    job.offset_ms = time_between(0, job.period_ms - kStep);
+  }
+
+  // A producer's retry loop publishes to a topic with a week of retention. Half of the operators enlarge the disks.
+  void add_surge() {
+    const DiskData data = measure_data(plan_);
+    const double base = plan_.bookie_settings.overhead_disk_share;
+    // Returns the bytes that the fullest disk can still take before it reaches `usage`.
+    const auto room_at = [&](TimeMs at, double usage) {
+      double room = HUGE_VAL;
+      for (std::size_t i = 0; i < plan_.disk_bytes.size(); ++i)
+        room = std::min(room, (usage - base) * static_cast<double>(plan_.disk_bytes[i]) - data.at(i, at));
+      return room;
+    };
+    // The surge must be what fills the disk, so it starts before the disk has ever reached 80%.
+    TimeMs last_start_ms = plan_.daemon_start_ms;
+    while (last_start_ms < plan_.end_ms() - 10 * kDay && room_at(last_start_ms + kStep, 0.8) > 0)
+      last_start_ms += kStep;
+    if (last_start_ms < plan_.daemon_start_ms + kDay) return;
+    const TimeMs start_ms = time_between(plan_.daemon_start_ms, last_start_ms);
+    const TimeMs fill_ms = time_between(12 * kHour, 48 * kHour);
+    const double room = room_at(start_ms, kDiskLimit) * static_cast<double>(plan_.disk_bytes.size());
+    const double bytes_per_ms = room / sim::BrokerSettings{}.write_quorum / static_cast<double>(fill_ms);
+
+    TopicPlan& topic = add_plain_topic(bytes_per_ms * kDay / 100);
+    topic.policies.retention = sim::RetentionPolicy{7 * kDay / 60'000, -1};
+    const TimeMs length_ms = 7 * kDay;
+    topic.backfill = Backfill{start_ms, length_ms, bytes_per_ms * static_cast<double>(length_ms), true};
+    plan_.enlargement.reset();
+    if (!chance(0.5)) return;
+    const TimeMs full_ms = Truth(plan_).full_ms(start_ms).value();
+    plan_.enlargement = Enlargement{full_ms - time_between(kStep, 2 * kHour), one_of({1.25, 1.5})};
   }
 
   void choose_traffic(TopicPlan& topic) {
@@ -178,6 +278,7 @@ class Generator {
     }
   }
 
+  const bool is_irregular_;
   sim::Random random_;
   ClusterPlan plan_;
   bool has_faults_ = false;  // If false, there is no leak, slow consumer, unlimited retention or outside growth.
@@ -185,6 +286,6 @@ class Generator {
 
 }  // namespace
 
-ClusterPlan generate(std::uint64_t seed, bool stripes_ledgers) { return Generator(seed, stripes_ledgers).run(); }
+ClusterPlan generate(std::uint64_t seed, Family family) { return Generator(seed, family).run(); }
 
 }  // namespace tidemark::generated

@@ -48,7 +48,10 @@ class StraightLine {
       const TimeMs full_ms = last.at_ms + std::llround(free / slope);
       opinion.full_ms = std::min(full_ms, opinion.full_ms.value_or(full_ms));
     }
-    opinion.pages = opinion.full_ms && *opinion.full_ms - last.at_ms <= 3 * kDay;
+    const TimeMs left_ms = opinion.full_ms.value_or(sim::kNever) - last.at_ms;
+    opinion.warns = left_ms <= 10 * kDay;
+    opinion.pages = left_ms <= 3 * kDay;
+    opinion.reassures = !opinion.warns;
     return opinion;
   }
 
@@ -101,7 +104,7 @@ class Monitor {
     source_.emplace(cluster_, clock_, options_);
   }
 
-  Opinion poll(TimeMs at) {
+  Opinion poll(TimeMs at, bool fills_soon) {
     const bool reads_topics = !snapshot_ || at - topics_read_ms_ >= kTopicReadInterval;
     if (reads_topics) topics_read_ms_ = at;
     auto snapshot = source_->poll_with_bookies(at, reads_topics);
@@ -112,7 +115,7 @@ class Monitor {
         detector::evaluate(*snapshot, source_->inventory().topics(), history, patterns_, thresholds_, options);
     snapshot_ = std::move(snapshot);
     history.evict_expired(evaluation.at_ms);
-    auto opinion = opinion_of(evaluation);
+    auto opinion = opinion_of(*snapshot_, evaluation, fills_soon);
     if (traces_) opinion.sentences = sentences_of(evaluation);
     return opinion;
   }
@@ -177,15 +180,17 @@ std::vector<Observation> observe(const ClusterPlan& plan, const Truth& truth, Ti
       daemon.restart(restart++->keeps_state);
     }
     const TimeMs at = step + kPollDelay;
-    auto opinion = daemon.poll(at);
+    const TimeMs left_ms = truth.full_ms(at).value_or(sim::kNever) - at;
+    const bool fills_soon = left_ms < kSoon;
+    auto opinion = daemon.poll(at, fills_soon);
     check_usage(plan, truth, cluster.world());
     line.add(at, bookies);
     observations.push_back({at, false, std::move(opinion), line.opinion(bookies)});
     if (step < next_scan_ms) continue;
     next_scan_ms = step + random.between(12 * kHour, 36 * kHour);
-    if (const auto full_ms = truth.full_ms(at); !full_ms || *full_ms - at > kHorizon) continue;
+    if (left_ms > kHorizon) continue;
     Monitor scan(cluster, clock, std::nullopt, traces);
-    observations.push_back({step + kScanDelay, true, scan.poll(step + kScanDelay), line.opinion(bookies)});
+    observations.push_back({step + kScanDelay, true, scan.poll(step + kScanDelay, fills_soon), line.opinion(bookies)});
   }
   return observations;
 }

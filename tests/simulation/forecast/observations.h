@@ -9,13 +9,16 @@
 
 namespace tidemark::generated {
 
+// With less time than this left, a report must not reassure.
+inline constexpr TimeMs kSoon = 3 * kDay;
+
 // One poll of the daemon, or one first scan.
 struct Observation {
   TimeMs at_ms = 0;
   bool is_scan = false;
   Opinion tidemark;
   // A least-squares line through the used bytes of each disk in the last 14 days, continued from the current usage. It
-  // needs one day of samples, and pages if a disk fills within three days. It has the daemon's samples even at a scan,
+  // needs one day of samples, warns at ten days left, and pages at three. It has the daemon's samples even at a scan,
   // and loses none in a restart.
   Opinion line;
 };

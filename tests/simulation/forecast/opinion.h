@@ -9,6 +9,9 @@
 #include <string>
 #include <vector>
 
+#include "advice/advice.h"
+#include "detector/forecast/forecast.h"
+#include "detector/forecast/forecast_text.h"
 #include "model/results/evaluation.h"
 
 namespace tidemark::generated {
@@ -16,14 +19,18 @@ namespace tidemark::generated {
 // What a forecast says about a cluster at one time.
 struct Opinion {
   std::optional<TimeMs> full_ms;  // when the first disk reaches its limit
+  bool warns = false;             // a disk has a warning or a page
   bool pages = false;
-  bool has_caveat = false;  // it says that the forecast is incomplete
+  bool has_caveat = false;     // the text about the most urgent disk says that the forecast is incomplete
+  bool lacks_history = false;  // no disk has enough history to measure its growth
+  // Without a warning, the text has no caveat or says that nothing is urgent. Set only if the disk fills soon.
+  bool reassures = false;
   // For the trace only.
   std::string severity;
   std::vector<std::string> sentences;  // the first finding of each disk rule, and the caveats
 };
 
-inline Opinion opinion_of(const results::Evaluation& evaluation) {
+inline Opinion opinion_of(const model::Snapshot& snapshot, const results::Evaluation& evaluation, bool fills_soon) {
   Opinion opinion;
   for (const auto& disk : evaluation.disks) {
     if (disk.full_ms) opinion.full_ms = std::min(*disk.full_ms, opinion.full_ms.value_or(*disk.full_ms));
@@ -31,11 +38,18 @@ inline Opinion opinion_of(const results::Evaluation& evaluation) {
   for (const auto& finding : evaluation.findings) {
     if (finding.rule != "disk_full_forecast") continue;
     if (opinion.severity.empty()) opinion.severity = model::name_of(finding.severity);
+    opinion.warns = opinion.warns || finding.severity != model::Severity::kInfo;
     opinion.pages = opinion.pages || finding.severity == model::Severity::kCritical;
   }
-  // Without measured growth, the first line of a report says that the growth of other data is not known yet.
   const auto is_measured = [](const results::DiskForecast& disk) { return disk.unexplained_per_day.has_value(); };
-  opinion.has_caveat = !evaluation.growth.caveat.empty() || std::ranges::none_of(evaluation.disks, is_measured);
+  opinion.lacks_history = std::ranges::none_of(evaluation.disks, is_measured);
+  const results::DiskForecast& disk = *detector::most_urgent_disk(evaluation);
+  opinion.has_caveat = !disk.is_known() || !detector::caveats_text(evaluation, disk).empty();
+  if (fills_soon && !opinion.warns) {
+    const std::vector<std::string> headline = advice::advise({snapshot, evaluation}).headline;
+    const auto is_all_clear = [](const std::string& line) { return line.starts_with("Nothing is urgent"); };
+    opinion.reassures = !opinion.has_caveat || std::ranges::any_of(headline, is_all_clear);
+  }
   return opinion;
 }
 

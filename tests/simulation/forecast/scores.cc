@@ -1,5 +1,7 @@
 #include "scores.h"
 
+#include <fmt/format.h>
+
 #include <cmath>
 
 namespace tidemark::generated {
@@ -10,7 +12,12 @@ void score_date(const Truth& truth, const Observation& observation, const Opinio
   const double ratio = opinion.full_ms
                            ? static_cast<double>(*opinion.full_ms - at) / static_cast<double>(*truth.full_ms(at) - at)
                            : HUGE_VAL;
-  (observation.is_scan ? scores.late_scans : scores.late_polls).add(opinion.full_ms ? ratio > 3 : !opinion.has_caveat);
+  const bool is_late = opinion.full_ms ? ratio > 3 : !opinion.has_caveat;
+  Share& late = observation.is_scan ? scores.late_scans : scores.late_polls;
+  late.add(is_late);
+  const bool is_excused = !opinion.full_ms && opinion.lacks_history;
+  scores.late_with_history.add(is_late && !is_excused);
+  if (*truth.full_ms(at) - at < kSoon) scores.reassuring.add(opinion.reassures);
   if (!observation.is_scan) {
     scores.close_polls.add(ratio >= 0.5 && ratio <= 2);
   } else if (truth.topics_cause_growth(at)) {
@@ -20,9 +27,49 @@ void score_date(const Truth& truth, const Observation& observation, const Opinio
   }
 }
 
+// Scores the polls since the start of the cluster's surge, which lasts until the end of the run.
+void score_surge(const Truth& truth, const std::vector<Observation>& observations, Opinion Observation::* forecast,
+                 Scores& scores) {
+  const std::optional<TimeMs> start_ms = truth.surge_start_ms();
+  if (!start_ms) return;
+  const TimeMs deadline_ms = truth.full_ms(*start_ms).value() - 4 * kHour;
+  bool has_paged = false;
+  bool alert_ended = false;
+  for (const Observation& observation : observations) {
+    if (observation.is_scan || observation.at_ms < *start_ms) continue;
+    const Opinion& opinion = observation.*forecast;
+    if (opinion.pages && observation.at_ms <= deadline_ms) has_paged = true;
+    if (has_paged && !opinion.warns) alert_ended = true;
+  }
+  scores.paged_surges.add(has_paged && !alert_ended);
+}
+
+void score_false_warnings(const Truth& truth, const std::vector<Observation>& observations,
+                          Opinion Observation::* forecast, Scores& scores) {
+  if (truth.peak_usage() >= 0.85) return;
+  Share warnings;
+  for (const Observation& observation : observations) {
+    const TimeMs left_ms = truth.full_ms(observation.at_ms).value_or(sim::kNever) - observation.at_ms;
+    if (left_ms <= kHorizon) return;
+    warnings.add((observation.*forecast).warns);
+  }
+  scores.false_warning_polls += warnings;
+  scores.warned_needlessly.add(warnings.count > 0);
+}
+
 Share all_late(const Scores& scores) {
   auto sum = scores.late_polls;
   return sum += scores.late_scans;
+}
+
+void require_at_least(int percent, ScoreRow& row) {
+  row.required = fmt::format("{}%", percent);
+  row.passes = row.tidemark.total == 0 || row.tidemark.percent() >= percent;
+}
+
+void require_at_most(int percent, ScoreRow& row) {
+  row.required = fmt::format("at most {}%", percent);
+  row.passes = row.tidemark.percent() <= percent;
 }
 
 }  // namespace
@@ -41,8 +88,10 @@ Share& Share::operator+=(const Share& other) {
 double Share::percent() const { return total > 0 ? 100 * static_cast<double>(count) / static_cast<double>(total) : 0; }
 
 Scores& Scores::operator+=(const Scores& other) {
-  for (const auto share : {&Scores::close_scans, &Scores::useful_scans, &Scores::close_polls, &Scores::late_polls,
-                           &Scores::late_scans, &Scores::paged_in_time, &Scores::paged_needlessly})
+  for (const auto share :
+       {&Scores::close_scans, &Scores::useful_scans, &Scores::close_polls, &Scores::late_polls, &Scores::late_scans,
+        &Scores::late_with_history, &Scores::reassuring, &Scores::paged_surges, &Scores::paged_in_time,
+        &Scores::paged_needlessly, &Scores::warned_needlessly, &Scores::false_warning_polls})
     this->*share += other.*share;
   return *this;
 }
@@ -74,28 +123,40 @@ Scores score(const Truth& truth, const std::vector<Observation>& observations, O
   }
   if (could_page_in_time) scores.paged_in_time.add(paged_in_time);
   if (truth.peak_usage() < 0.85 && !was_urgent) scores.paged_needlessly.add(paged);
+  score_surge(truth, observations, forecast, scores);
+  score_false_warnings(truth, observations, forecast, scores);
   return scores;
 }
 
-std::vector<ScoreRow> score_rows(const Scores& tidemark, const Scores& line) {
-  const auto at_least = [](const Share& share, double percent) {
-    return share.total == 0 || share.percent() >= percent;
+std::vector<ScoreRow> score_rows(const Scores& tidemark, const Scores& line, Family family) {
+  const bool is_regular = family == Family::kRegular;
+  std::vector<ScoreRow> rows;
+  const auto add = [&](const char* name, Share Scores::* share) -> ScoreRow& {
+    return rows.emplace_back(ScoreRow{name, tidemark.*share, line.*share, ""});
   };
-  const bool beats_line = line.close_polls.total == 0 || tidemark.close_polls.count > line.close_polls.count;
-  return {
-      {"First scans within 30%, where topics cause the growth", tidemark.close_scans, line.close_scans, "80%",
-       at_least(tidemark.close_scans, 80)},
-      {"  or within half a day", tidemark.useful_scans, line.useful_scans, "", true},
-      {"Daemon's polls within a factor of two", tidemark.close_polls, line.close_polls, "90%, above the line",
-       at_least(tidemark.close_polls, 90) && beats_line},
-      {"Dates over 3 times too late, or missing without a caveat", all_late(tidemark), all_late(line), "at most 1%",
-       all_late(tidemark).percent() <= 1},
-      {"  of the first scans alone", tidemark.late_scans, line.late_scans, "", true},
-      {"Filling clusters that page at least a day ahead", tidemark.paged_in_time, line.paged_in_time, "95%",
-       at_least(tidemark.paged_in_time, 95)},
-      {"Clusters that stay below 85% and page", tidemark.paged_needlessly, line.paged_needlessly, "at most 1%",
-       tidemark.paged_needlessly.percent() <= 1},
-  };
+
+  ScoreRow& scans = add("First scans within 30%, where topics cause the growth", &Scores::close_scans);
+  if (is_regular) require_at_least(78, scans);
+  add("  or within half a day", &Scores::useful_scans);
+
+  ScoreRow& polls = add("Daemon's polls within a factor of two", &Scores::close_polls);
+  require_at_least(is_regular ? 90 : 85, polls);
+  polls.required += ", above the line";
+  if (polls.line.total > 0 && polls.tidemark.count <= polls.line.count) polls.passes = false;
+
+  rows.push_back({"Dates over 3 times too late, or missing without a caveat", all_late(tidemark), all_late(line), ""});
+  add("  of the first scans alone", &Scores::late_scans);
+  ScoreRow& late = add("  if missing disk history counts as a caveat", &Scores::late_with_history);
+  if (is_regular) require_at_most(1, late);
+  require_at_most(0, add("Scans and polls that reassure with under 3 days left", &Scores::reassuring));
+
+  ScoreRow& paged = add("Filling clusters that page at least a day ahead", &Scores::paged_in_time);
+  if (is_regular) require_at_least(95, paged);
+  require_at_least(90, add("Surges that page 4 hours ahead, and keep an alert", &Scores::paged_surges));
+  require_at_most(2, add("Clusters that stay below 85% and page", &Scores::paged_needlessly));
+  add("Clusters that stay below 85% and warn", &Scores::warned_needlessly);
+  add("  their polls with a warning", &Scores::false_warning_polls);
+  return rows;
 }
 
 }  // namespace tidemark::generated

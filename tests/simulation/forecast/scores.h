@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "generator.h"
 #include "observations.h"
 
 namespace tidemark::generated {
@@ -30,12 +31,22 @@ struct Scores {
   // Polls and scans whose date is more than three times too late, or is missing without a caveat.
   Share late_polls;
   Share late_scans;
+  // The same for both, but missing disk history also excuses a missing date.
+  Share late_with_history;
+  // Polls and scans for which Opinion::reassures holds, of those with less than kSoon left.
+  Share reassuring;
+  // Surges with a page at least four hours before the disk is full, and with an alert in every later poll.
+  Share paged_surges;
   // Clusters that page between one and six days before a disk is full, of those that fill during the run and have a
   // scored poll in that time. An earlier page is a false alarm, because a page announces at most three days.
   Share paged_in_time;
   // Clusters that page, of those that stay below 85%. A cluster is left out if it ever has at most three days left,
   // which can happen before an enlargement or at the end of the run.
   Share paged_needlessly;
+  // Clusters that warn, of those that stay below 85% and never have at most kHorizon left.
+  Share warned_needlessly;
+  // Polls that warn, in the same clusters.
+  Share false_warning_polls;
 
   Scores& operator+=(const Scores& other);
 };
@@ -54,6 +65,6 @@ struct ScoreRow {
   bool passes = true;    // A row without cases passes.
 };
 
-std::vector<ScoreRow> score_rows(const Scores& tidemark, const Scores& line);
+std::vector<ScoreRow> score_rows(const Scores& tidemark, const Scores& line, Family family);
 
 }  // namespace tidemark::generated

@@ -67,9 +67,16 @@ void Truth::add_causes(const TopicPlan& topic) {
     const auto* kind = sub->period_ms > 0 ? "stopped-job" : sub->speed > 0 ? "slow" : "leak";
     add(kind, *sub->fails_ms, [](TopicPlan& plan) { plan.subscription->fails_ms.reset(); });
   }
-  if (const auto& retention = topic.policies.retention; retention && retention->minutes < 0 && retention->megabytes < 0)
+  if (topic.delayed) add("delayed", topic.delayed->start_ms, [](TopicPlan& plan) { plan.delayed.reset(); });
+  if (topic.offloader && topic.offloader->fails_ms)
+    add("offloader", *topic.offloader->fails_ms, [](TopicPlan& plan) { plan.offloader->fails_ms.reset(); });
+  const std::optional<sim::RetentionPolicy>& retention = topic.policies.retention;
+  const bool retains_forever = retention && retention->minutes < 0 && retention->megabytes < 0;
+  if (retains_forever && !topic.offloader)
     add("unlimited", plan_.created_ms, [](TopicPlan& plan) { plan.policies.retention.reset(); });
-  if (topic.backfill) add("backfill", topic.backfill->start_ms, [](TopicPlan& plan) { plan.backfill.reset(); });
+  if (!topic.backfill) return;
+  const char* kind = topic.backfill->is_surge ? "surge" : "backfill";
+  add(kind, topic.backfill->start_ms, [](TopicPlan& plan) { plan.backfill.reset(); });
 }
 
 double Truth::usage(std::size_t bookie, TimeMs at, TimeMs sized_at) const {
@@ -96,6 +103,12 @@ std::optional<TimeMs> Truth::full_ms(TimeMs now) const {
 
 std::optional<TimeMs> Truth::filled_ms() const {
   return full_at_last_size_ms_ > plan_.end_ms() ? std::nullopt : full_at_last_size_ms_;
+}
+
+std::optional<TimeMs> Truth::surge_start_ms() const {
+  const Backfill* surge = plan_.surge();
+  if (surge == nullptr) return std::nullopt;
+  return surge->start_ms;
 }
 
 double Truth::peak_usage() const {

@@ -29,8 +29,9 @@ DiskData measure_data(ClusterPlan plan);
 
 // A fault or event that adds data. Its effect is the difference between simulations with and without it.
 struct Cause {
-  std::string kind;  // "leak", "stopped-job", "slow", "unlimited", "backfill" or "outside"
-  std::string ns;    // empty for growth outside the topics
+  std::string
+      kind;  // "leak", "stopped-job", "slow", "unlimited", "delayed", "offloader", "backfill", "surge" or "outside"
+  std::string ns;  // empty for growth outside the topics
   TimeMs start_ms = 0;
   DiskData with;
   DiskData without;
@@ -54,6 +55,9 @@ class Truth {
   std::optional<TimeMs> filled_ms() const;
   // Returns the highest usage of any disk during the run, which ends when a disk is full.
   double peak_usage() const;
+
+  // Returns when the surge starts, if the cluster has one.
+  std::optional<TimeMs> surge_start_ms() const;
 
   const std::vector<Cause>& causes() const { return causes_; }
 
