@@ -115,7 +115,7 @@ detect:
   lag_floor: 10m
   # Activity separated by less than this counts as one run of a periodic job.
   rhythm_merge: 1h
-  # Subscriptions without a consumer must accumulate for half of this period to be reported.
+  # Subscriptions without a consumer must accumulate for half of this period to be reported, unless there are fifty.
   growth_window: 7d
   # Disk forecasts use two weeks of history so that weekly cycles are not mistaken for growth.
   disk_window: 14d

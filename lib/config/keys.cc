@@ -165,7 +165,7 @@ std::vector<Key> other_section_keys() {
       row("detect.lag_window", at(&Settings::detect, &Detect::lag_window), kDetectionPeriodRange, "Period over which a backlog must fail to shrink before the subscription is lagging."),
       row("detect.lag_floor", at(&Settings::detect, &Detect::lag_floor), kDetectionPeriodRange, "Minimum backlog that counts as lag, measured as the time producers take to publish it."),
       row("detect.rhythm_merge", at(&Settings::detect, &Detect::rhythm_merge), DurationRange{0s, 24h * 365}, "Activity separated by less than this counts as one run when learning a periodic job's schedule."),
-      row("detect.growth_window", at(&Settings::detect, &Detect::growth_window), kDetectionPeriodRange, "Subscriptions must accumulate for half of this period to raise `subscription_count_growth`, which ends after three periods without another."),
+      row("detect.growth_window", at(&Settings::detect, &Detect::growth_window), kDetectionPeriodRange, "Subscriptions must accumulate for half of this period, or number fifty, to raise `subscription_count_growth`, which ends after three periods without another."),
       row("detect.disk_window", at(&Settings::detect, &Detect::disk_window), kDetectionPeriodRange, "Period of the stored disk usage history. Publish rates are the mean of half of it, and of at most a week."),
       row("detect.disk_min_history", at(&Settings::detect, &Detect::disk_min_history), kDetectionPeriodRange, "Period over which the disk growth that no topic explains is measured; at least 1/20 of `detect.disk_window`."),
       row("detect.held_min_bytes", at(&Settings::detect, &Detect::held_min_bytes), SizeRange{0, 1LL << 60}, "Minimum size at which to report topic storage that no cursor pins."),

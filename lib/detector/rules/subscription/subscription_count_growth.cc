@@ -25,14 +25,16 @@ namespace {
 constexpr std::size_t kMinSubscriptions = 5;
 // A finding needs a chain of this many subscriptions that replaced one another, as in successive deployments.
 constexpr std::size_t kMinGenerations = 3;
-// Leaked subscriptions must normally accumulate for half of detect.growth_window before they are reported. From this
-// count on, as after a crash loop, they are reported without that wait.
-constexpr std::size_t kManySubscriptions = 50;
+// This many leaked subscriptions, as after a crash loop, need no such chain and are reported however quickly they came.
+constexpr std::int64_t kManySubscriptions = 50;
+// A finding ends when no subscription was left behind for this many times detect.growth_window.
+constexpr int kWindowsUntilResolved = 3;
 
 // A subscription without a consumer.
 struct LeftoverSubscription {
   TimeMs created_ms = 0;
   TimeMs used_ms = 0;  // the last known use
+  std::string name;
   std::string owner;
 };
 using LeftoverSubscriptions = std::vector<LeftoverSubscription>;
@@ -52,16 +54,18 @@ std::map<std::string, LeftoversByNamePattern> leftovers_by_namespace(const Clust
     const auto used_ms = *later_of(one.inactivity.used_ms, *one.created_ms);
     if (is_expected_to_return(one, Duration{c.snapshot.at_ms - used_ms})) return;
     namespaces[std::string(model::namespace_of(one.topic))][one.group].push_back(
-        {*one.created_ms, used_ms, one.owner.value_or("")});
+        {*one.created_ms, used_ms, std::string(one.cursor), one.owner.value_or("")});
   });
   return namespaces;
 }
 
+// The time that one rollout may take, during which old and new pods overlap. Six hours by default.
+TimeMs max_rollout_ms(Duration window) { return window.count() / 28; }
+
 // Returns a chain of subscriptions that replaced one another, oldest first. Each was created at about or after the last
 // use of its predecessor.
 LeftoverSubscriptions find_replacement_chain(LeftoverSubscriptions members, Duration window) {
-  // The time that one rollout may take, during which old and new pods overlap. Six hours by default.
-  const auto rollout_ms = window.count() / 28;
+  const TimeMs rollout_ms = max_rollout_ms(window);
   std::ranges::sort(members, {}, &LeftoverSubscription::used_ms);
   LeftoverSubscriptions generations;
   for (const auto& member : members) {
@@ -70,6 +74,52 @@ LeftoverSubscriptions find_replacement_chain(LeftoverSubscriptions members, Dura
       generations.push_back(member);
   }
   return generations;
+}
+
+// True if the subscriptions have kept replacing one another for half of detect.growth_window, and still do.
+bool is_steady_leak(const LeftoverSubscriptions& members, Duration window, TimeMs now) {
+  const LeftoverSubscriptions generations = find_replacement_chain(members, window);
+  if (members.size() < kMinSubscriptions || generations.size() < kMinGenerations) return false;
+  const Duration accumulated_for{generations.back().used_ms - generations.front().used_ms};
+  const Duration newest{now - generations.back().used_ms};
+  return accumulated_for >= window / 2 && newest <= kWindowsUntilResolved * window;
+}
+
+// Returns the largest number of subscriptions that were in use side by side for longer than a rollout takes, like the
+// pods of one deployment or a set of periodic jobs.
+std::int64_t count_used_side_by_side(const LeftoverSubscriptions& members, Duration window) {
+  std::map<TimeMs, std::int64_t> changes_by_time;
+  for (const LeftoverSubscription& member : members) {
+    const TimeMs rolled_out_ms = member.created_ms + max_rollout_ms(window);
+    if (member.used_ms <= rolled_out_ms) continue;
+    ++changes_by_time[rolled_out_ms];
+    --changes_by_time[member.used_ms];
+  }
+  std::int64_t in_use = 0;
+  std::int64_t most_in_use = 0;
+  for (const auto& [at_ms, change] : changes_by_time) {
+    in_use += change;
+    most_in_use = std::max(most_in_use, in_use);
+  }
+  return most_in_use;
+}
+
+// True if the subscriptions may belong to one consumer of many topics: they have one name, and none replaced another.
+bool may_be_one_consumer(const LeftoverSubscriptions& members, Duration window) {
+  std::set<std::string_view> names;
+  for (const LeftoverSubscription& member : members) names.insert(member.name);
+  return names.size() == 1 && find_replacement_chain(members, window).size() == 1;
+}
+
+// True if many more subscriptions were recently left behind than the client uses side by side.
+bool is_large_leak(const LeftoverSubscriptions& members, Duration window, TimeMs now) {
+  LeftoverSubscriptions recent;
+  for (const LeftoverSubscription& member : members) {
+    const Duration unused_for{now - member.used_ms};
+    if (unused_for <= kWindowsUntilResolved * window) recent.push_back(member);
+  }
+  const std::int64_t leaked = std::ssize(recent) - count_used_side_by_side(recent, window);
+  return leaked >= kManySubscriptions && !may_be_one_consumer(recent, window);
 }
 
 // True if subscription expiration probably keeps the count from growing further. An `oldest` age of half the expiration
@@ -94,12 +144,11 @@ std::string common_owner(const LeftoverSubscriptions& members) {
 void check_accumulating_subscriptions(const ClusterContext& c, const std::string& ns, const std::string& pattern,
                                       const LeftoverSubscriptions& members, RuleOutput& out) {
   const auto window = c.thresholds.growth_window;
+  const TimeMs now = c.snapshot.at_ms;
+  if (!is_steady_leak(members, window, now) && !is_large_leak(members, window, now)) return;
   const auto generations = find_replacement_chain(members, window);
-  if (members.size() < kMinSubscriptions || generations.size() < kMinGenerations) return;
-  const Duration oldest{c.snapshot.at_ms - generations.front().used_ms};
-  const Duration newest{c.snapshot.at_ms - generations.back().used_ms};
-  const bool is_brief = oldest - newest < window / 2 && members.size() < kManySubscriptions;
-  if (is_brief || newest > 3 * window || is_limited_by_expiration(c.snapshot, ns, oldest)) return;
+  const Duration oldest{now - generations.front().used_ms};
+  if (is_limited_by_expiration(c.snapshot, ns, oldest)) return;
   auto& finding = out.add_namespace(ns);
   finding.group = pattern;
   finding.owner = common_owner(members);

@@ -30,6 +30,15 @@ struct LeakingClients : ClusterBuilder {
     }
   }
 
+  // Adds the subscriptions of a pod that started `starts` times within `days`, and used each for a few seconds.
+  void crash_repeatedly(int starts, double days, double ended_days_ago = 0.001) {
+    constexpr double kLifetimeDays = 0.0001;
+    for (int start = 0; start < starts; ++start) {
+      const double used = ended_days_ago + days * start / starts;
+      add_inactive_subscription("worker-" + std::to_string(topic.cursors.size()), used + kLifetimeDays, used);
+    }
+  }
+
   // Adds five subscriptions whose names share no pattern. They were created `days_apart` days apart.
   void add_unrelated(double days_apart, double last_used_days_ago) {
     double used = last_used_days_ago;
@@ -96,6 +105,61 @@ TEST_CASE("subscription_count_growth distinguishes leaks from normal changes in 
     for (const auto& finding : cluster.findings()) groups.push_back(finding.group);
     CHECK(groups == row.groups);
   }
+}
+
+TEST_CASE("subscription_count_growth reports hundreds of new subscriptions however quickly they came") {
+  const double days = GENERATE(2.0, 0.4, 0.01, 0.0);
+  CAPTURE(days);
+  LeakingClients cluster;
+  cluster.crash_repeatedly(/*starts=*/200, days);
+  const auto found = cluster.findings();
+  REQUIRE(found.size() == 1);
+  CHECK(found[0].group == "worker-*");
+  CHECK(found[0].severity == model::Severity::kWarning);
+  CHECK(detail_of<std::int64_t>(found[0], "count") == 200);
+}
+
+TEST_CASE("subscription_count_growth does not count the subscriptions that a large deployment used side by side") {
+  LeakingClients cluster;
+  cluster.roll_out_days_ago({2, 1}, /*pods=*/300);
+  CHECK(cluster.findings().empty());
+
+  SECTION("a second rollout") { cluster.roll_out_days_ago({1, 0.1}, /*pods=*/300); }
+  SECTION("a crash loop") { cluster.crash_repeatedly(/*starts=*/100, /*days=*/0.01); }
+  CHECK(cluster.findings(kStart + kMinute).size() == 1);
+}
+
+TEST_CASE("subscription_count_growth does not count new subscriptions while they have consumers") {
+  LeakingClients cluster;
+  cluster.crash_repeatedly(/*starts=*/200, /*days=*/0.01);
+  for (auto& cursor : cluster.topic.cursors) cursor.consumers = 1;
+  CHECK(cluster.findings().empty());
+  for (auto& cursor : cluster.topic.cursors) cursor.consumers = 0;
+  CHECK(cluster.findings(kStart + kMinute).size() == 1);
+}
+
+TEST_CASE("subscription_count_growth does not take one consumer of many topics for a leak") {
+  const bool names_differ = GENERATE(false, true);
+  LeakingClients cluster;
+  cluster.crash_repeatedly(/*starts=*/1, /*days=*/0);
+  const auto make_separate_topic = [&](int index, model::TopicView& view) {
+    view.name = cluster.topic.name + std::to_string(index);
+    if (names_differ) view.cursors[0].name = "worker-" + std::to_string(index);
+  };
+  const auto evaluation = cluster.poll_partitions(kStart, /*count=*/200, make_separate_topic);
+  CHECK(findings_of(evaluation, "subscription_count_growth").empty() == !names_differ);
+}
+
+TEST_CASE("subscription_count_growth fires at the fiftieth start of a crash loop, and resolves three weeks later") {
+  LeakingClients cluster;
+  for (int minute = 1; minute <= 50; ++minute) {
+    CAPTURE(minute);
+    const double days_after_start = (minute - 0.5) / 1440;
+    cluster.crash_repeatedly(/*starts=*/1, /*days=*/0, /*ended_days_ago=*/-days_after_start);
+    CHECK(cluster.findings(kStart + minute * kMinute).empty() == (minute < 50));
+  }
+  CHECK(cluster.findings(kStart + 20 * kDay).size() == 1);
+  CHECK(cluster.findings(kStart + 22 * kDay).empty());
 }
 
 TEST_CASE("subscription_count_growth names the namespace, the pattern and the owner, and counts partitions once") {
