@@ -7,9 +7,9 @@ import pytest
 
 from support.daily_topic import DailyTopic
 from support.fake_bookie import Bookie
-from support.fake_broker import BROKER_STATS, DAY, TOPOLOGY, Broker, Subscription, Topic
+from support.fake_broker import BROKER_STATS, DAY, NAMESPACE, TOPOLOGY, Broker, Subscription, Topic
 from support.headline import days_in, headline_of
-from support.program import run, scan
+from support.program import run, scan, states
 from support.waiting import wait_until
 
 GB = 10**9
@@ -27,22 +27,39 @@ def leaking_topic(days=20, offloaded=0, **policies):
     return topic
 
 
-def leaking_broker(topic, **namespace_policies):
-    broker = Broker([topic])
+def leaking_broker(*topics, **namespace_policies):
+    broker = Broker(list(topics))
     broker.configuration = ONE_COPY
     broker.override(TOPOLOGY["policies"], body=json.dumps({"retention_policies": retention(0, 0)} | namespace_policies))
     return broker
 
 
+def retaining_topic(number, gb_per_day, policy):
+    """Returns a topic without a backlog whose retention `policy` has kept all 20 days of its traffic."""
+    topic = DailyTopic(f"tenant-{number}", gb=gb_per_day, first_ledger=100 * (number + 1))
+    topic.policies = {"retention": policy}
+    stored, messages = topic.sizes["storageSize"], topic.days * DAY
+    topic.sizes |= {"bytesInCount": stored, "bytesInCounter": stored, "msgInCount": messages, "msgInCounter": messages,
+                    "averageMsgSize": stored / messages, "msgThroughputIn": stored / messages}
+    return topic
+
+
 def record(folder, hours, usages, topic_bytes, retention_days):
-    """Writes hourly polls. `usages` maps the hour to the percentages of 1 TB disks, and `topic_bytes` to the only topic's size."""
-    topic = Topic("orders", Subscription("live", consumers=1))
+    """Writes hourly polls of one topic, whose size at each hour is `topic_bytes(hour)`."""
+    def stats(hour):
+        return {"storageSize": int(topic_bytes(hour)), "bytesInCount": hour * GB}
+    return record_topics(folder, range(hours + 1), usages, ["orders"], stats, retention(retention_days * 1440))
+
+
+def record_topics(folder, hours, usages, names, stats, policy):
+    """Writes a poll at each of the `hours`. `usages` maps the hour to the percentages of 1 TB disks, and `stats` to fields of every topic."""
+    topics = [Topic(name, Subscription("live", consumers=1)) for name in names]
     lines = [{"tidemark_recording": 1, "pulsar_cluster": "fake", "pulsar_version": "4.0.7"}]
-    for hour in range(hours + 1):
-        stats = topic.broker_stats() | {"storageSize": int(topic_bytes(hour)), "bytesInCount": hour * GB}
+    for hour in hours:
+        loaded = {topic.name: topic.broker_stats() | stats(hour) for topic in topics}
         responses = [("broker", TOPOLOGY["runtime_configuration"], ONE_COPY),
-                     ("broker", TOPOLOGY["policies"], {"retention_policies": retention(retention_days * 1440)}),
-                     ("broker", BROKER_STATS, {topic.ns: {"0x0_0xf": {"persistent": {topic.name: stats}}}})]
+                     ("broker", TOPOLOGY["policies"], {"retention_policies": policy}),
+                     ("broker", BROKER_STATS, {NAMESPACE: {"0x0_0xf": {"persistent": loaded}}})]
         for number, usage in enumerate(usages(hour), 1):
             responses += [(f"bookie-{number}", "/metrics", f"bookie_SERVER_STATUS 1\nbookie_ledger_dir_data_usage {usage}\n"),
                           (f"bookie-{number}", "/api/v1/bookie/info", {"totalSpace": 1000 * GB, "freeSpace": int((100 - usage) * 10 * GB)})]
@@ -86,6 +103,39 @@ def test_disk_is_forecast_to_fill_despite_a_policy_that_does_not_limit_the_backl
     """The disk is 88% full and gains 4 percentage points a day, so it reaches the limit of 95% in 7/4 days."""
     with leaking_broker(leaking_topic(**topic), **namespace_policies) as broker, Bookie(88) as bookie:
         assert_warns(scan(broker.url, "--set", f"clusters.0.bookies.urls.0={bookie.url}").json(), days=7 / 4)
+
+
+@pytest.mark.parametrize("megabytes", [-1, 2000], ids=["no size limit", "size limit far away"])
+def test_disk_that_rose_steadily_for_two_weeks_is_forecast_to_fill_although_every_topic_is_small(tmp_path, megabytes):
+    """2,000 topics gain 20 MB a day each, and end at 400 MB. The disk rises from 32% to 88%, so it reaches the limit of 95% in 7/4 days."""
+    bytes_per_day = 20 * 10**6
+
+    def stats(hour):
+        stored = bytes_per_day * hour // 24
+        return {"storageSize": stored, "bytesInCount": stored, "msgInCount": 3600 * hour, "msgRateIn": 1.0, "averageMsgSize": bytes_per_day / DAY}
+    names = [f"tenant-{number}" for number in range(2000)]
+    hours = range(6 * 24, 20 * 24 + 1, 6)
+    recording = record_topics(tmp_path, hours, lambda hour: [8 + hour / 6], names, stats, retention(-1, megabytes))
+    assert_warns(run("replay", recording, "--format", "json").json(), days=7 / 4)
+
+
+@pytest.mark.parametrize("count", [40, 60])
+@pytest.mark.parametrize("limit", ["size", "time"])
+def test_retained_data_fills_the_disk_at_the_same_time_however_many_topics_hold_it(limit, count):
+    """The topics hold 40 GB of the 200 GB or 30 days that they may keep. The disk is 88% full and gains 4 percentage points a day."""
+    policy = retention(-1, 200_000 // count) if limit == "size" else retention(30 * 1440)
+    topics = [retaining_topic(number, gb_per_day=2 / count, policy=policy) for number in range(count)]
+    with leaking_broker(*topics, retention_policies=policy) as broker, Bookie(88) as bookie:
+        assert_warns(scan(broker.url, "--set", f"clusters.0.bookies.urls.0={bookie.url}").json(), days=7 / 4)
+
+
+def test_backlog_of_delayed_messages_is_forecast_to_fill_the_disk():
+    """No message of the last 20 days is due yet. The disk is 88% full and gains 4 percentage points a day."""
+    sender = Subscription("sender", consumers=1, backlog=1990, extra_stats={"type": "Shared", "msgDelayed": 1990})
+    with leaking_broker(DailyTopic("reminders", sender)) as broker, Bookie(88) as bookie:
+        report = scan(broker.url, "--set", f"clusters.0.bookies.urls.0={bookie.url}").json()
+    assert states(report)["reminders", "sender"] == "delayed"
+    assert_warns(report, days=7 / 4)
 
 
 @pytest.mark.parametrize("days, condition", [(5, "If 'gone' does not return"), (20, "At the current traffic")])
