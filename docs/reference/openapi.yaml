@@ -712,7 +712,7 @@ components:
           properties:
             capacity_bytes: {type: integer}
             used_bytes: {type: integer, description: "The sum of `topic_bytes`, `deleted_bytes`, `unreferenced_bytes` and `remainder_bytes`."}
-            topic_bytes: {type: [integer, "null"], description: Each topic's data times its write quorum.}
+            topic_bytes: {type: [integer, "null"], description: "Each topic's data and known entry headers, times its write quorum."}
             deleted_bytes: {type: [integer, "null"], description: "Deleted data that awaits compaction. If null, it is part of the remainder."}
             deleted_is_estimate: {type: boolean}
             unreferenced_bytes: {type: [integer, "null"], description: "Live on the bookies, but in no topic. If null, it is part of the remainder."}

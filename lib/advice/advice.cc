@@ -350,7 +350,7 @@ class Advisor {
     if (situation_.requests_failed && std::ranges::none_of(actions_, is_about_access)) {
       actions_.push_back(
           {Step::kCheckAccess, "the cluster", "Find out why the data is incomplete.", invocation_.check()});
-      actions_.back().held_bytes = disk_bytes(evaluation_, results::StorageCause::kUnknown);
+      actions_.back().held_bytes = evaluation_.totals().topics.disk_bytes(results::StorageCause::kUnknown);
     }
     if (actions_.empty() && situation_.is_unmonitored) {
       actions_.push_back({Step::kMonitor, "the cluster", "Monitor the cluster, to get an alert for the next leak.",

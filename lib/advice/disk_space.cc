@@ -11,23 +11,22 @@
 #include "model/results/trim_order.h"
 
 namespace tidemark::advice {
+namespace {
+
+results::TopicTotals sum_of_partitions(const results::Evaluation& evaluation, std::string_view topic) {
+  results::TopicTotals totals;
+  for (const auto name : evaluation.partitions_of(topic)) totals += evaluation.find_topic(name)->totals.topics;
+  return totals;
+}
+
+}  // namespace
 
 std::int64_t disk_bytes(const results::TopicTotals& topics, std::int64_t bytes) {
-  const auto one_copy = static_cast<double>(std::max<std::int64_t>(1, topics.stored.total()));
-  const auto copies = 1 + static_cast<double>(topics.extra_copies_bytes) / one_copy;
-  return rounded(copies * std::max(0.0, static_cast<double>(bytes)));
+  return rounded(topics.disk_bytes_per_stored_byte() * std::max(0.0, static_cast<double>(bytes)));
 }
 
 std::int64_t disk_bytes(const results::Evaluation& evaluation, std::string_view topic, std::int64_t bytes) {
-  results::TopicTotals totals;
-  for (const auto name : evaluation.partitions_of(topic)) totals += evaluation.find_topic(name)->totals.topics;
-  return disk_bytes(totals, bytes);
-}
-
-std::int64_t disk_bytes(const results::Evaluation& evaluation, results::StorageCause cause) {
-  std::int64_t bytes = 0;
-  for (const auto& [name, ns] : evaluation.namespaces()) bytes += disk_bytes(ns.topics, ns.topics.stored[cause]);
-  return bytes;
+  return disk_bytes(sum_of_partitions(evaluation, topic), bytes);
 }
 
 std::vector<DiskShare> disk_shares(const results::Evaluation& evaluation) {
@@ -47,8 +46,8 @@ std::vector<DiskShare> disk_shares(const results::Evaluation& evaluation) {
                                 : unless_unmeasured("indexes, deleted data, orphan ledgers or other files"),
        disks.remainder_bytes.value_or(0)}};
   for (const auto& [cause, name, description] : results::kStorageCauses)
-    shares.push_back(
-        {name, description, disk_bytes(evaluation, cause), std::ranges::count(results::kBacklogCauses, cause) > 0});
+    shares.push_back({name, description, evaluation.totals().topics.disk_bytes(cause),
+                      std::ranges::count(results::kBacklogCauses, cause) > 0});
   if (!disks.remainder_bytes)
     shares.push_back(
         {"unexplained", "unexplained, because some topics were not read", disks.used_bytes - sum_share_bytes(shares)});
@@ -78,7 +77,7 @@ std::string SizeFormat::size_and_growth(std::int64_t bytes, double bytes_per_day
 
 SizeFormat size_format_for(const Situation& situation, std::string_view topic) {
   if (situation.copies == Copies::kAll) return {};
-  return {"one copy", static_cast<double>(disk_bytes(situation.evaluation, topic, 1))};
+  return {"one copy", sum_of_partitions(situation.evaluation, topic).disk_bytes_per_stored_byte()};
 }
 
 SizeFormat size_format_for(const Situation& situation, const CursorSet& cursors) {

@@ -14,12 +14,11 @@
 
 namespace tidemark::advice {
 
-// Returns the disk space that `bytes` of messages take: `bytes` times the mean write quorum of `topics`, at least 0.
+// Returns the disk space that `bytes` of messages take, with the mean copies and entry headers of `topics`. The result
+// is at least 0.
 std::int64_t disk_bytes(const results::TopicTotals& topics, std::int64_t bytes);
-// Returns `bytes` times the write quorum of `topic`, which may be partitioned.
+// Returns the disk space of `bytes` of messages in `topic`, which may be partitioned.
 std::int64_t disk_bytes(const results::Evaluation& evaluation, std::string_view topic, std::int64_t bytes);
-// Returns the disk space, with all copies, that the cluster's topics use for one cause, such as retention.
-std::int64_t disk_bytes(const results::Evaluation& evaluation, results::StorageCause cause);
 
 // True if `bytes` is at most 1% of `total`. The short report omits such sizes.
 inline bool is_minor(std::int64_t bytes, std::int64_t total) { return bytes <= total / 100; }
@@ -65,7 +64,7 @@ struct SizeFormat {
   std::string size_and_growth(std::int64_t bytes, double bytes_per_day) const;
 
   std::string_view unit = "all copies";
-  double divisor = 1;  // sizes are divided by this: the write quorum to show one copy, or 1 to show all
+  double divisor = 1;  // sizes are divided by this: the disk space per byte to show one copy, or 1 to show all
 };
 
 // Returns the format for the data of a topic, or of the topics that the cursors pin.

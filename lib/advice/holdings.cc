@@ -158,7 +158,7 @@ class HoldingFinder {
   std::set<std::string> namespaces_with_large_retention() const {
     std::map<std::string_view, std::int64_t> bytes;
     for (const auto& [name, ns] : evaluation_.namespaces())
-      bytes[name] = disk_bytes(ns.topics, ns.topics.stored[StorageCause::kRetention]);
+      bytes[name] = ns.topics.disk_bytes(StorageCause::kRetention);
     for (const auto& [partition, held] : backlogs_.retained_bytes) bytes[model::namespace_of(partition)] += held;
     std::set<std::string> names;
     for (const auto& [name, held] : bytes) {
@@ -181,8 +181,7 @@ class HoldingFinder {
       const auto policy = model::effective_retention(snapshot_, view);
       if (!policy.value || !detector::retains_acknowledged_data(*policy.value)) return;
       auto& scope = scopes[policy.is_per_topic() ? model::without_partition(name) : ""];
-      const auto bytes = disk_bytes(totals, totals.stored[StorageCause::kRetention]) +
-                         value_or_default(backlogs_.retained_bytes, name);
+      const auto bytes = totals.disk_bytes(StorageCause::kRetention) + value_or_default(backlogs_.retained_bytes, name);
       scope.bytes += bytes;
       auto& retained = scope.retained;
       retained.policy = policy;
@@ -209,11 +208,11 @@ class HoldingFinder {
     for (const auto name : evaluation_.partitions_of(topic)) {
       const auto totals = evaluation_.find_topic(name)->totals.topics;
       const auto& stored = totals.stored;
-      bytes[Cause::kOpenLedger] += disk_bytes(totals, stored[StorageCause::kOpenLedger]);
-      bytes[Cause::kAwaitingTrim] += disk_bytes(totals, stored[StorageCause::kAwaitingTrim]);
-      bytes[Cause::kCompacted] += disk_bytes(totals, stored[StorageCause::kCompacted]);
+      bytes[Cause::kOpenLedger] += totals.disk_bytes(StorageCause::kOpenLedger);
+      bytes[Cause::kAwaitingTrim] += totals.disk_bytes(StorageCause::kAwaitingTrim);
+      bytes[Cause::kCompacted] += totals.disk_bytes(StorageCause::kCompacted);
       if (backlogs_.covered_partitions.contains(name)) continue;
-      bytes[Cause::kUnknownUse] += disk_bytes(totals, stored[StorageCause::kUnknown]);
+      bytes[Cause::kUnknownUse] += totals.disk_bytes(StorageCause::kUnknown);
       bytes[Cause::kActiveBacklog] += disk_bytes(totals, backlog_bytes(stored) - stored[StorageCause::kUnknown]);
     }
     for (const auto& [cause, held] : bytes) {

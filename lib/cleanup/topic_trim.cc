@@ -5,9 +5,8 @@
 #include <map>
 #include <numeric>
 
-#include "base/rounded.h"
 #include "base/units.h"
-#include "model/policies.h"
+#include "model/disk_size.h"
 #include "pulsar/retention/segments.h"
 #include "pulsar/retention/view.h"
 
@@ -60,12 +59,10 @@ std::vector<FreedStorage> freed_in_order(const model::Snapshot& snapshot, const 
                                     : retention::freed_in_order(trimmed, order);
   const auto offloaded = view->scalable ? decltype(total)(order.size())
                                         : retention::freed_in_order(retention::offloaded_part(trimmed), order);
-  const auto copies =
-      static_cast<double>(std::max<std::int64_t>(1, model::effective_write_quorum(snapshot, *view).value.value_or(1)));
   for (std::size_t i = 0; i < order.size(); ++i) {
     if (!total[i]) continue;
-    const auto on_bookies = static_cast<double>(*total[i] - offloaded[i].value_or(0));
-    freed[i] = {*total[i], offloaded[i].value_or(0), true, rounded(on_bookies * copies)};
+    const std::int64_t on_bookies = *total[i] - offloaded[i].value_or(0);
+    freed[i] = {*total[i], offloaded[i].value_or(0), true, model::size_on_disk(snapshot, *view, on_bookies)};
   }
   return freed;
 }

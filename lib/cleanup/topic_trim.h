@@ -17,7 +17,7 @@ struct FreedStorage {
   std::int64_t bytes = 0;
   std::int64_t offloaded_bytes = 0;  // the part of `bytes` that is in tiered storage; the rest is on bookies
   bool known = true;                 // if false, the sizes are lower bounds
-  std::int64_t disk_bytes = 0;       // the part on bookies, with all copies; an unknown write quorum counts as 1
+  std::int64_t disk_bytes = 0;       // the part on bookies, as model::size_on_disk() counts it
 
   FreedStorage& operator+=(const FreedStorage& other);
   bool operator==(const FreedStorage&) const = default;

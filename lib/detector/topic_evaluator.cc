@@ -18,6 +18,7 @@
 #include "detector/rules/registry.h"
 #include "detector/storage/topic_storage.h"
 #include "detector/topic_totals.h"
+#include "model/disk_size.h"
 #include "model/policies.h"
 #include "model/snapshot.h"
 #include "pulsar/retention/reclaim.h"
@@ -486,11 +487,13 @@ void TopicEvaluator::fill_reclaimable() {
   for (auto& verdict : result_.cursors) verdict.topic_reclaimable_bytes = together;
   fill_offloaded(trim_, reclaimable, result_.cursors);
   fill_bytes_freed_by_removals();
-  if (reclaimable.empty()) return;
+  if (reclaimable.empty() || !together) return;
   const auto copies = model::effective_write_quorum(snapshot_, *topic_).value;
   if (copies.value_or(0) < 1) return;
-  const auto physical = retention::bytes_freed_by_removing(trim_.topic, reclaimable, *copies);
-  for (const auto i : reclaimable) verdict_at(i).details.add_if_known("topic_reclaimable_physical_bytes", physical);
+  // Tiered storage holds one copy.
+  const std::int64_t offloaded = offloaded_or_zero(verdict_at(reclaimable.front())).topic_reclaimable;
+  const std::int64_t physical = offloaded + model::size_on_disk(snapshot_, *topic_, *together - offloaded);
+  for (const auto i : reclaimable) verdict_at(i).details.emplace_back("topic_reclaimable_physical_bytes", physical);
 }
 
 }  // namespace tidemark::detector

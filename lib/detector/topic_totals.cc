@@ -8,12 +8,6 @@
 namespace tidemark::detector {
 namespace {
 
-// Returns the mean message size since the topic was loaded, or nullopt if nothing was published.
-std::optional<double> bytes_per_message(const model::TopicView& topic) {
-  if (topic.messages_in.value_or(0) <= 0 || topic.bytes_in.value_or(0) <= 0) return std::nullopt;
-  return static_cast<double>(*topic.bytes_in) / static_cast<double>(*topic.messages_in);
-}
-
 // Converts messages per second to bytes per second. Returns 0 for negative or implausibly large rates.
 double to_bytes_per_second(double rate, double message_size) {
   constexpr double kMaxRate = 1e15;
@@ -45,7 +39,7 @@ bool has_exact_stored_positions(const model::TopicView& topic, const model::Snap
 }
 
 void add_traffic(const model::TopicView& topic, results::TopicTotals& totals) {
-  const auto message_size = bytes_per_message(topic).value_or(0);
+  const auto message_size = topic.bytes_per_message().value_or(0);
   totals.published_bytes_per_second = to_bytes_per_second(topic.rate_in, message_size);
   for (const auto& cursor : topic.cursors) {
     totals.dispatched_bytes_per_second += to_bytes_per_second(cursor.load.rate_out, message_size);

@@ -201,6 +201,7 @@ struct TopicView {
   std::optional<std::int64_t> total_bytes;    // storageSize, counting one replica
   std::optional<std::int64_t> backlog_bytes;  // backlogSize of the slowest durable cursor
   std::int64_t compacted_bytes = 0;  // one replica of the compacted ledger, which `total_bytes` and `ledgers` omit
+  std::int64_t compacted_entries = 0;
   std::optional<std::int64_t> messages_in;  // messages published since the topic was loaded
   std::optional<std::int64_t> bytes_in;
   // Average number of entries per message. It is below 1 if producers batch messages.
@@ -261,6 +262,11 @@ struct TopicView {
   // True if the topic's size is known from its stats or its metadata. A topic that was never loaded has metadata (so
   // `modified_ms` is set) but no ledgers, and is known to be empty.
   bool has_size() const { return total_bytes || !ledgers.empty() || modified_ms; }
+  // Returns the mean message size since the topic was loaded, or nullopt if nothing was published.
+  std::optional<double> bytes_per_message() const {
+    if (messages_in.value_or(0) <= 0 || bytes_in.value_or(0) <= 0) return std::nullopt;
+    return static_cast<double>(*bytes_in) / static_cast<double>(*messages_in);
+  }
 };
 
 // Returns a topic's cursor, or nullptr. Tries binary search first, then linear search in case the cursors are unsorted.
@@ -358,7 +364,6 @@ struct EntryLogs {
   std::optional<std::int64_t> collections;      // garbage collection runs since the bookie started
   std::optional<std::int64_t> count;            // number of entry logs
   std::optional<std::int64_t> written_bytes;    // bytes added since the bookie started, also to open entry logs
-  std::optional<std::int64_t> written_entries;  // the number of entries in `written_bytes`
   std::optional<std::int64_t> collecting_ms;    // total duration of the runs in `collections`
 };
 

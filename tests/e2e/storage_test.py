@@ -142,7 +142,7 @@ def test_files_on_the_bookies_explain_the_remainder(scanned):
     disks, used = scanned.storage["disks"], sum(scanned.files.values())
     assert disks["used_bytes"] == pytest.approx(used, rel=0.01)
     assert disks["used_bytes"] == disks["topic_bytes"] + disks["deleted_bytes"] + disks["unreferenced_bytes"] + disks["remainder_bytes"]
-    assert disks["topic_bytes"] == pytest.approx(COPIES * scanned.storage["topic_bytes"], rel=0.001)
+    assert disks["topic_bytes"] == pytest.approx(COPIES * scanned.storage["topic_bytes"] * (1 + 40 / len(BODY)), rel=0.001)
     assert disks["deleted_is_estimate"] == scanned.estimates
     # An estimate does not know how full each bookie's open entry log is.
     tolerance = 0.01 * used + (COPIES * BOOKIE["logSizeLimit"] if scanned.estimates else 0)

@@ -12,6 +12,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 NAMESPACE = "acme/shop"
 CLUSTER = "fake"
 DAY = 86400
+HEADER_BYTES = 40  # what a bookie stores with each entry, and a broker does not count
 BROKER_STATS = "/admin/v2/broker-stats/topics"
 LOADED_TOPICS = "/admin/v2/broker-stats/bookieops"
 INHERITED = {"retention": {"retentionTimeInMinutes": 0, "retentionSizeInMB": 0}, "messageTTL": 0, "inactiveTopicPolicies": None}

@@ -80,14 +80,6 @@ std::optional<std::string> why_not_comparable(const model::Snapshot& snapshot, c
   return std::nullopt;
 }
 
-// Returns the bookie's live data without the entry headers, which the size of a topic does not include.
-std::int64_t live_payload_bytes(const model::BookieView& bookie) {
-  constexpr double kHeaderBytes = 40;  // size, ledger ID, entry ID, last confirmed entry, ledger length and CRC32C
-  const auto headers = kHeaderBytes * static_cast<double>(bookie.logs.written_entries.value_or(0));
-  const auto written = std::max({1.0, headers, static_cast<double>(bookie.logs.written_bytes.value_or(0))});
-  return rounded(static_cast<double>(bookie.live_bytes.value_or(0)) * (1 - headers / written));
-}
-
 // Returns a DiskUse with only `capacity_bytes` and `used_bytes` set. If a disk size is unknown, both are estimated from
 // the bookies' live data.
 results::DiskUse disk_space(const model::Snapshot& snapshot, const results::MeasuredDisks& measured) {
@@ -115,12 +107,12 @@ results::DiskUse disk_use(const model::Snapshot& snapshot, results::Evaluation& 
   for (const auto& bookie : snapshot.bookies) {
     const results::BookieDisks& bookie_disks = measured.of(bookie.name);
     std::optional<results::DeletedBytes> deleted = bookie_disks.deleted;
-    auto payload = live_payload_bytes(bookie);
+    std::int64_t live_bytes = bookie.live_bytes.value_or(0);
     if (const auto& collector = bookie_disks.stopped_collector) {
       deleted = {collector->deleted_bytes.value_or(0), true};
-      payload = std::min(payload, collector->live_bytes);
+      live_bytes = std::min(live_bytes, collector->live_bytes);
     }
-    live += static_cast<double>(payload);
+    live += static_cast<double>(live_bytes);
     bookies_without_deleted_size += deleted ? 0U : 1U;
     if (deleted) disks.deleted_bytes = disks.deleted_bytes.value_or(0) + deleted->bytes;
     disks.deleted_is_estimate = disks.deleted_is_estimate || !deleted || deleted->estimated;
@@ -135,7 +127,17 @@ results::DiskUse disk_use(const model::Snapshot& snapshot, results::Evaluation& 
     evaluation.storage.remainder_notes.push_back(missing_data_notes.back());
   }
   const auto unexplained = disks.used_bytes - *topic_bytes - disks.deleted_bytes.value_or(0);
-  const auto unreferenced = std::max<std::int64_t>(0, std::min(rounded(live), disks.used_bytes) - *topic_bytes);
+  const std::int64_t live_on_disks = std::min(rounded(live), disks.used_bytes);
+  const std::int64_t excess_live = std::max<std::int64_t>(0, live_on_disks - *topic_bytes);
+  // Live data that may be the topics' entry headers is no evidence of orphan ledgers, so it stays in the remainder.
+  const std::int64_t possible_headers = std::min(excess_live, evaluation.totals().topics.max_uncounted_header_bytes);
+  const std::int64_t unreferenced = excess_live - possible_headers;
+  if (shows_remainder && possible_headers > disks.used_bytes / 20) {
+    missing_data_notes.push_back(
+        fmt::format("The remainder includes up to {} of entry headers in topics whose ledgers were not read.",
+                    format_bytes(possible_headers)));
+    evaluation.storage.remainder_notes.push_back(missing_data_notes.back());
+  }
   const bool all_measured =
       std::ranges::all_of(snapshot.bookies, [](const auto& one) { return one.live_bytes.has_value(); });
   // Do not report orphaned data if the topics' total size is 0, which more likely means that no broker was read.

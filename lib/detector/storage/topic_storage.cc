@@ -5,7 +5,9 @@
 #include <utility>
 
 #include "base/optional_time.h"
+#include "base/rounded.h"
 #include "detector/cursor/cursor_context.h"
+#include "model/disk_size.h"
 #include "model/policies.h"
 
 namespace tidemark::detector {
@@ -154,6 +156,40 @@ results::StoredBytes split_bytes_by_cause(const EvaluatedTopic& c, std::int64_t 
   return bytes.stored;
 }
 
+// Returns the most disk space that the headers of `bytes` of the topic's data can take.
+std::int64_t max_header_bytes(const model::TopicView& topic, std::int64_t bytes, std::int64_t write_quorum) {
+  const std::int64_t without_headers = model::size_on_disk(bytes, /*entries=*/0, write_quorum);
+  return model::max_size_on_disk(topic, bytes, write_quorum) - without_headers;
+}
+
+// Sets the disk space that the topic takes in addition to `totals.stored`.
+void add_copies_and_headers(const EvaluatedTopic& c, results::TopicTotals& totals) {
+  const model::TopicView& topic = c.topic;
+  const std::int64_t write_quorum = model::effective_write_quorum(c.snapshot, topic).value.value_or(1);
+  // The compactor ignores persistence policies and uses the broker's default write quorum.
+  const std::int64_t compacted_quorum = c.snapshot.defaults.write_quorum.value_or(write_quorum);
+  const std::int64_t compacted_bytes = totals.stored[StorageCause::kCompacted];
+  const std::int64_t ledger_bytes = totals.stored.total() - compacted_bytes;
+
+  const std::int64_t ledgers_on_disk = model::size_on_disk(c.snapshot, topic, ledger_bytes);
+  const std::int64_t compacted_on_disk =
+      model::size_on_disk(compacted_bytes, static_cast<double>(topic.compacted_entries), compacted_quorum);
+  totals.extra_copies_bytes = ledgers_on_disk + compacted_on_disk - totals.stored.total();
+
+  const double disk_bytes_per_byte =
+      static_cast<double>(ledgers_on_disk) / static_cast<double>(std::max<std::int64_t>(1, ledger_bytes));
+  for (const results::StorageCauseDescriptor& descriptor : results::kStorageCauses) {
+    const std::int64_t bytes = totals.stored[descriptor.cause];
+    totals.extra_bytes_by_cause[descriptor.cause] = rounded(disk_bytes_per_byte * static_cast<double>(bytes)) - bytes;
+  }
+  totals.extra_bytes_by_cause[StorageCause::kCompacted] = compacted_on_disk - compacted_bytes;
+
+  const std::int64_t unlisted_bytes = std::max<std::int64_t>(0, ledger_bytes - topic.ledgers.sums().bytes);
+  totals.max_uncounted_header_bytes = max_header_bytes(topic, unlisted_bytes, write_quorum);
+  if (topic.compacted_entries == 0)
+    totals.max_uncounted_header_bytes += max_header_bytes(topic, compacted_bytes, compacted_quorum);
+}
+
 }  // namespace
 
 StorageCause backlog_cause(const CursorVerdict& verdict) {
@@ -188,7 +224,6 @@ const CursorVerdict* slowest_cursor(std::span<const CursorVerdict> cursors) {
 }
 
 void add_storage(const EvaluatedTopic& c, results::TopicTotals& totals) {
-  constexpr std::int64_t kMaxCopies = 16;
   const auto& topic = c.topic;
   // Skip a shadow topic: it reports the ledgers of its source topic, which would be counted twice.
   if (!topic.shadow_source.empty() || (!c.verdicts.empty() && c.verdicts.front().on_shadow_topic)) return;
@@ -212,13 +247,8 @@ void add_storage(const EvaluatedTopic& c, results::TopicTotals& totals) {
   const auto size = std::max<std::int64_t>(0, by_metadata ? listed.bytes : *total_bytes);
   const auto total = std::clamp<std::int64_t>(size - listed.offloaded_bytes, 0, kMaxTopicBytes);
   totals.stored = split_bytes_by_cause(c, total, backlog_bytes);
-  const auto compacted = std::min(compacted_size(c), kMaxTopicBytes);
-  totals.stored[StorageCause::kCompacted] = compacted;
-  const auto extra = [&](std::int64_t quorum) { return std::clamp<std::int64_t>(quorum, 1, kMaxCopies) - 1; };
-  const auto copies = model::effective_write_quorum(c.snapshot, topic).value.value_or(1);
-  // The compactor ignores persistence policies and uses the broker's default write quorum.
-  totals.extra_copies_bytes =
-      total * extra(copies) + compacted * extra(c.snapshot.defaults.write_quorum.value_or(copies));
+  totals.stored[StorageCause::kCompacted] = std::min(compacted_size(c), kMaxTopicBytes);
+  add_copies_and_headers(c, totals);
 }
 
 void remember_size(const model::TopicView& topic, const results::TopicTotals& totals, history::StoredSize& size) {

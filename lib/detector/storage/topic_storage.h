@@ -30,7 +30,7 @@ inline constexpr std::int64_t kMaxTopicBytes = std::int64_t{1} << 50;
 const model::CursorVerdict* slowest_cursor(std::span<const model::CursorVerdict> cursors);
 
 // Computes the topic's size on the bookies, split by why the data is kept, such as backlog or retention. Sets `stored`,
-// `extra_copies_bytes`, `unknown_size` and `unknown_last_ledger` in `totals`.
+// the disk space of its copies and entry headers, `unknown_size` and `unknown_last_ledger` in `totals`.
 void add_storage(const EvaluatedTopic& c, results::TopicTotals& totals);
 
 // Saves the topic's size from `totals` in `size`, for later polls in which the broker does not report it.

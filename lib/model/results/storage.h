@@ -96,7 +96,7 @@ class MeasuredBytes {
 struct DiskUse {
   std::int64_t capacity_bytes = 0;
   std::int64_t used_bytes = 0;
-  MeasuredBytes topic_bytes;  // each topic's data times its write quorum
+  MeasuredBytes topic_bytes;  // each topic's data and known entry headers, times its write quorum
   // Bytes of deleted ledgers that remain in entry logs until compaction. Empty if the bookies do not report the
   // necessary statistics.
   std::optional<std::int64_t> deleted_bytes;

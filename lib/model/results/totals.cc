@@ -32,6 +32,11 @@ bool could_be_removed(const CursorVerdict& subscription) {
   return lacks_consumer(subscription) && !is_silenced_or_protected(subscription);
 }
 
+double TopicTotals::disk_bytes_per_stored_byte() const {
+  const double one_copy = static_cast<double>(std::max<std::int64_t>(1, stored.total()));
+  return 1 + static_cast<double>(extra_copies_bytes) / one_copy;
+}
+
 TopicTotals& TopicTotals::operator+=(const TopicTotals& other) { return add_members(*this, other); }
 
 void PinnedTotals::include_pinned(const CursorVerdict& cursor) {

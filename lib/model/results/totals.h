@@ -29,8 +29,12 @@ bool could_be_removed(const model::CursorVerdict& subscription);
 
 // Sizes and rates of one topic, or their sums over several topics.
 struct TopicTotals {
-  // Returns the topics' size on the bookies' disks, counting all replicas.
+  // Returns the topics' size on the bookies' disks, counting all replicas and their entry headers.
   std::int64_t disk_bytes() const { return stored.total() + extra_copies_bytes; }
+  // Returns the part of disk_bytes() that is kept for `cause`.
+  std::int64_t disk_bytes(StorageCause cause) const { return stored[cause] + extra_bytes_by_cause[cause]; }
+  // Returns the mean disk space for one byte of `stored`, or 1 if nothing is stored.
+  double disk_bytes_per_stored_byte() const;
 
   // The number of topics in this total.
   std::int64_t topics = 0;
@@ -48,7 +52,11 @@ struct TopicTotals {
   std::int64_t unknown_last_ledger = 0;   // topics whose last ledger is missing from `stored`
   std::int64_t topics_unsafe_for_expiration = 0;  // topics with a subscription that expiration must not delete
   StoredBytes stored;
-  std::int64_t extra_copies_bytes = 0;  // the size of `stored` times (write quorum - 1)
+  // The disk space beyond `stored`: the other copies, and the entry headers of all copies.
+  std::int64_t extra_copies_bytes = 0;
+  StoredBytes extra_bytes_by_cause;  // adds up to `extra_copies_bytes`, apart from rounding
+  // The most disk space that headers can take in data whose number of entries is unknown. disk_bytes() omits it.
+  std::int64_t max_uncounted_header_bytes = 0;
 
   // Consumers and byte rates cover only loaded topics. The rates are estimated from the average message size.
   std::int64_t consumers = 0;

@@ -22,6 +22,7 @@ using CustomMetadata = std::map<std::string, std::string>;
 
 struct Metadata {
   std::int64_t length = 0;
+  std::int64_t last_entry_id = -1;
   std::string state;
   std::int64_t write_quorum = 1;
   std::int64_t created_ms = 0;
@@ -87,6 +88,7 @@ StoredLedger decode_ledger_metadata(std::int64_t id, std::string_view item) {
   using M = Metadata;
   static const auto shape = Shape<M>()
                                 .value<&M::length>("length")
+                                .value<&M::last_entry_id>("lastEntryId")
                                 .value<&M::state>("state")
                                 .value<&M::write_quorum>("writeQuorumSize")
                                 .value<&M::created_ms>("ctime")
@@ -97,6 +99,7 @@ StoredLedger decode_ledger_metadata(std::int64_t id, std::string_view item) {
   if (!formats::read_shape("ledger metadata", item, shape, metadata)) return ledger;
   // The metadata of an open ledger reports length 0, so its size is unknown.
   if (metadata.state == "CLOSED" && metadata.length >= 0) ledger.bytes = metadata.length;
+  if (metadata.last_entry_id >= 0) ledger.entries = metadata.last_entry_id + 1;
   ledger.copies = metadata.write_quorum > 0 ? metadata.write_quorum : 1;
   if (metadata.created_ms > 0) ledger.created_ms = metadata.created_ms;
   set_ledger_use_and_topic(metadata.tags, ledger);

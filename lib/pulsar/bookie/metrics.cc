@@ -34,7 +34,6 @@ struct Sums {
   Sum live_entry_log_bytes;
   bool gc_ran_in_all_dirs = true;  // garbage collection has run at least once in every directory
   Sum bytes_written_total;
-  Sum entries_added_total;
   Sum all_entry_log_bytes;
   Sum logs;
   Sum gc_reclaimed_bytes;
@@ -57,7 +56,6 @@ struct SummedMetric {
 constexpr std::array kSummedMetrics{
     SummedMetric{"bookie_ACTIVE_ENTRY_LOG_SPACE_BYTES", false, &Sums::live_entry_log_bytes},
     SummedMetric{"bookie_WRITE_BYTES", false, &Sums::bytes_written_total},
-    SummedMetric{"bookie_BOOKIE_ADD_ENTRY_count", true, &Sums::entries_added_total},
     SummedMetric{"bookie_ENTRY_LOG_SPACE_BYTES", false, &Sums::all_entry_log_bytes},
     SummedMetric{"bookie_ACTIVE_ENTRY_LOG_TOTAL", false, &Sums::logs},
     SummedMetric{"bookie_ACTIVE_ENTRY_LOG_COUNT", false, &Sums::logs},  // metric name before BookKeeper 4.16
@@ -119,8 +117,7 @@ class MetricsDecoder {
     view.dir_write_cache_bytes = sums_.write_cache.known();
     view.logs = {sums_.all_entry_log_bytes.known(), sums_.gc_reclaimed_bytes.known(),
                  sums_.gc_run_count.known(),        sums_.logs.known(),
-                 sums_.bytes_written_total.known(), sums_.entries_added_total.known(),
-                 sums_.gc_runtime_ms.known()};
+                 sums_.bytes_written_total.known(), sums_.gc_runtime_ms.known()};
     view.read_cache = {sums_.read_cache_hit_count.known(), sums_.read_cache_miss_count.known(),
                        sums_.readahead_batch_total.known(), sums_.readahead_entry_total.known()};
     view.reachable = true;

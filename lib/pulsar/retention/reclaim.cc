@@ -91,10 +91,9 @@ void for_each_closed_ledger(const Topic& topic, std::int64_t bound, Visitor visi
 }
 
 // Predicts the bytes that the broker deletes when the slowest cursor position moves. Walks the ledgers at most once.
-// Ledger sizes are multiplied by the replica count `copies`, except for offloaded ledgers.
 class TrimForecast {
  public:
-  explicit TrimForecast(const Topic& topic, std::int64_t copies = 1) : topic_(topic), copies_(copies) {}
+  explicit TrimForecast(const Topic& topic) : topic_(topic) {}
 
   // Returns the bytes freed when the slowest cursor position moves from ledger `from` to ledger `to`. If it passes no
   // closed ledger, the result is 0 even when the retention policy is unknown.
@@ -112,17 +111,15 @@ class TrimForecast {
   void compute_deletable_sums() {
     deletable_sums_.reserve(topic_.ledgers->list().size() + 1);
     deletable_sums_.push_back(0);
-    if (!topic_.retention || total_bytes(topic_) > kNoCursor / copies_) return;
+    if (!topic_.retention) return;
     for_each_closed_ledger(topic_, kNoCursor, [this](const model::Ledger& ledger, std::optional<bool> deletable) {
       if (!deletable) return;
       const bool counts = *deletable && (ledger.offloaded || !topic_.offloaded_only);
-      deletable_sums_.push_back(deletable_sums_.back() +
-                                (counts ? *ledger.bytes * (ledger.offloaded ? 1 : copies_) : 0));
+      deletable_sums_.push_back(deletable_sums_.back() + (counts ? *ledger.bytes : 0));
     });
   }
 
   const Topic& topic_;
-  std::int64_t copies_;
   // deletable_sums_[i] is the deletable size of the oldest i ledgers. Stops at the first ledger for which that is
   // unknown.
   std::vector<std::int64_t> deletable_sums_;
@@ -200,10 +197,9 @@ std::int64_t first_needed_ledger_without(const Topic& topic, const std::vector<s
   return remaining;
 }
 
-std::optional<std::int64_t> bytes_freed_by_removing(const Topic& topic, const std::vector<std::size_t>& removed,
-                                                    std::int64_t copies) {
+std::optional<std::int64_t> bytes_freed_by_removing(const Topic& topic, const std::vector<std::size_t>& removed) {
   if (removed.empty() && !topic.ledgers->empty()) return 0;
-  return TrimForecast(topic, copies).freed(oldest_needed_ledger(topic), first_needed_ledger_without(topic, removed));
+  return TrimForecast(topic).freed(oldest_needed_ledger(topic), first_needed_ledger_without(topic, removed));
 }
 
 std::vector<std::optional<std::int64_t>> freed_in_order(const Topic& topic, const std::vector<std::size_t>& order) {

@@ -62,10 +62,8 @@ struct SlowestCursors {
 // Finds the topic's slowest cursors and the bytes freed by removing them all.
 SlowestCursors find_slowest_cursors(const Topic& topic);
 
-// Returns the bytes freed by removing all cursors in `removed`, which must be sorted. Pass the write quorum as `copies`
-// to get physical bytes; offloaded ledgers always count once.
-std::optional<std::int64_t> bytes_freed_by_removing(const Topic& topic, const std::vector<std::size_t>& removed,
-                                                    std::int64_t copies = 1);
+// Returns the bytes freed by removing all cursors in `removed`, which must be sorted.
+std::optional<std::int64_t> bytes_freed_by_removing(const Topic& topic, const std::vector<std::size_t>& removed);
 
 // Returns the bytes freed at each step if the cursors in `order` are removed one by one. No cursor may appear twice.
 std::vector<std::optional<std::int64_t>> freed_in_order(const Topic& topic, const std::vector<std::size_t>& order);

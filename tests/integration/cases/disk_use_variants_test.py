@@ -163,18 +163,33 @@ def test_unreferenced_bytes_are_unknown_before_a_garbage_collection(tmp_path):
     assert storage["disks"]["unreferenced_bytes"] is None
 
 
-def test_entry_headers_are_not_mistaken_for_orphan_ledgers(tmp_path):
-    """The edit gives the bookies more live data than the topics have. With entries of only 100 bytes, headers explain the excess."""
-    case = Case("29a").metric(LIVE, 430 * MB).metric(USAGE, 42).metric("bookie_WRITE_BYTES", 100 * MB)
-    assert case.replay(tmp_path, "orphan_ledgers")[1]
-    assert not case.metric('bookie_BOOKIE_ADD_ENTRY_count{success="true"', 10**6).replay(tmp_path, "orphan_ledgers")[1]
+def test_entry_headers_count_as_topic_data(tmp_path):
+    """In recording 57a, the bookies report 42.7 MB of live data for two copies of 11.8 MB in entries of 49 bytes."""
+    storage, _ = Case("57a").replay(tmp_path, "orphan_ledgers")
+    assert storage["topic_bytes"] == pytest.approx(11.76 * MB, rel=0.001)
+    assert storage["disks"]["topic_bytes"] == pytest.approx(42.75 * MB, rel=0.001)
+
+
+def test_entry_headers_of_uninspected_topics_are_not_mistaken_for_orphan_ledgers(tmp_path):
+    """Without the ledger lists of recording 57a, the number of entries is unknown."""
+    storage, orphans = Case("57a").drop("/internal").drop("/stats").replay(tmp_path, "orphan_ledgers")
+    assert not orphans
+    assert any("19.2 MB of entry headers" in note for note in storage["not_seen"])
+
+
+def test_reclaimable_disk_space_counts_copies_and_headers_only_for_ledgers_on_the_bookies(tmp_path):
+    """In recording 06a, a removal frees 103,200 bytes in tiered storage, and 20,640 bytes in 20 entries on the bookies."""
+    case = Case("06a").update("configuration/runtime", managedLedgerDefaultWriteQuorum="3")
+    findings = case.run(tmp_path, "--format", "json", "--set", "detect.abandoned_after=10m").json()["findings"]
+    [found] = [finding for finding in findings if finding["rule"] == "abandoned"]
+    assert found["evidence"]["topic_reclaimable_physical_bytes"] == 103_200 + 3 * (20_640 + 20 * 40)
 
 
 def test_compacted_ledger_counts_as_topic_data_and_not_as_an_orphan(tmp_path):
-    """In recording 25a, a topic of 200 kB has a compacted ledger of 600 MB, stored in two copies."""
+    """In recording 25a, a topic with one entry of 200 kB has a compacted ledger of 600 MB in 3,001 entries, stored in two copies."""
     storage, orphans = Case("25a").replay(tmp_path, "orphan_ledgers")
     assert storage["largest_topics"][0]["by_cause"]["compacted"] == storage["by_cause"]["compacted"] == 600384824
-    assert storage["disks"]["topic_bytes"] == 2 * storage["topic_bytes"]
+    assert storage["disks"]["topic_bytes"] == 2 * (storage["topic_bytes"] + 3002 * 40)
     assert not orphans
 
 

@@ -9,7 +9,7 @@ import pytest
 from support.aged_topic import BYTES_PER_DAY, DAYS, AgedTopic
 from support.daily_topic import DailyTopic
 from support.fake_bookie import Bookie
-from support.fake_broker import INHERITED, TOPOLOGY, Broker, Subscription, Topic, iso, refusing_url, topic_path
+from support.fake_broker import HEADER_BYTES, INHERITED, TOPOLOGY, Broker, Subscription, Topic, iso, refusing_url, topic_path
 from support.headline import headline_of
 from support.program import FAST, Daemon, options, run
 
@@ -66,7 +66,7 @@ def test_step_for_retained_data_suggests_reading_the_policy_and_says_where_it_is
         first = actions_of(*target)[0]
     assert first["command"] == f"pulsar-admin topicPolicies get-retention --applied {archive.name}"
     assert f"(unlimited time, unlimited size, set on the {level}). Affected data: 80.0 GB (all copies, growing by 4.0 GB per day). If that growth stopped" in first["summary"]
-    assert (first["held_bytes"], first["frees_bytes"]) == (2 * ARCHIVE_BYTES, None)
+    assert (first["held_bytes"], first["frees_bytes"]) == (2 * (ARCHIVE_BYTES + DAYS * Topic.SIZE * HEADER_BYTES), None)
 
 
 def test_step_for_retained_data_names_no_level_if_the_namespace_policies_are_unreadable():
@@ -81,7 +81,7 @@ def test_step_for_retained_data_reports_offloaded_bytes_separately():
     with cluster([OffloadedArchive("archive")], 88, retention_policies=FOREVER) as (_, target):
         [action] = [action for action in actions_of(*target) if action["cause"] == "retention"]
     assert "get-retention" in action["command"] and "also covers 36.0 GB in tiered storage" in action["summary"]
-    assert action["held_bytes"] == 2 * 2 * BYTES_PER_DAY
+    assert action["held_bytes"] == 2 * 2 * (BYTES_PER_DAY + Topic.SIZE * HEADER_BYTES)
 
 
 @pytest.mark.parametrize("percent, causes", [pytest.param(20, ["no_consumer", "retention"], id="full in 75 days"),
@@ -148,7 +148,7 @@ def test_groups_that_share_ledgers_have_one_action_with_their_joint_size():
     topic = Topic("orders", leak("export", 190), leak("debug", 180), Subscription("live", consumers=1, backlog=3))
     with cluster([topic], 40) as (broker, target):
         first = actions_of(*target)[0]
-        assert first["frees_bytes"] == 2 * 20_000
+        assert first["frees_bytes"] == 2 * (20_000 + Topic.SIZE * HEADER_BYTES)
         assert first["object"] == "'export' on acme/shop/orders and 'debug' on acme/shop/orders"
         assert first["command"] == f"tidemark plan {' '.join(target)} --out plan.yaml"
 
@@ -288,7 +288,8 @@ def test_scan_counts_all_copies_of_the_reclaimable_bytes_and_the_api_counts_one(
         overview = json.loads(daemon.request("/api/v1/overview")[-1])
     size = overview["reclaimable_bytes"] / 1000
     assert re.search(rf"Frees about {size} kB [^;]*?\(one copy", overview["actions"][0]["summary"])
-    assert f"Frees about {2 * size} kB" in screen and f"{2 * size} kB" in screen.partition("RECLAIMABLE")[2].partition("Next steps")[0]
+    on_disk = 2 * (size + Topic.SIZE * HEADER_BYTES / 1000)
+    assert f"Frees about {on_disk} kB" in screen and f"{on_disk} kB" in screen.partition("RECLAIMABLE")[2].partition("Next steps")[0]
 
 
 def test_command_that_raises_a_topic_level_quota_keeps_its_policy():

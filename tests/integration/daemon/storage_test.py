@@ -7,7 +7,7 @@ import subprocess
 import termios
 
 from support.fake_bookie import Bookie
-from support.fake_broker import BROKER_STATS, LOADED_TOPICS, TOPOLOGY, Broker, Subscription, Topic, topic_path
+from support.fake_broker import BROKER_STATS, HEADER_BYTES, LOADED_TOPICS, TOPOLOGY, Broker, Subscription, Topic, topic_path
 from support.program import BINARY, FAST, options, run, scan, states
 
 MIB = 1 << 20
@@ -72,7 +72,7 @@ def test_an_unloaded_leak_is_ranked_by_its_closed_ledgers():
     with Broker(topics) as broker:
         broker.loaded = ["small"]
         text = run("scan", broker.url, "--abandoned-after", "90d").out
-        assert re.search(r"RECLAIMABLE\n.* export .* >= 38.0 kB", text), text
+        assert re.search(r"RECLAIMABLE\n.* export .* >= 45.6 kB", text), text
         assert "1. Ask the owner whether the consumer of 'export'" in text
 
 
@@ -106,7 +106,8 @@ def test_disk_usage_of_a_large_topic_uses_its_own_write_quorum_instead_of_the_na
         for copies in (1, 3):
             broker.override(topic_path("large", "persistence"), body=json.dumps({"bookkeeperEnsemble": 3, "bookkeeperWriteQuorum": copies}))
             storage = scan(broker.url, clusters__0__bookies__urls__0=bookie.url).json()["storage"]
-            assert storage["disks"]["topic_bytes"] == copies * storage["topic_bytes"] == copies * 500 * MIB
+            assert storage["topic_bytes"] == 500 * MIB
+            assert storage["disks"]["topic_bytes"] == copies * (500 * MIB + 2 * Topic.SIZE * HEADER_BYTES)
 
 
 def test_merged_disk_findings_show_the_fullest_bookie():
@@ -146,8 +147,8 @@ def test_the_table_fits_on_one_screen():
         text = on_terminal(*arguments, NO_COLOR="1")
         lines = text.splitlines()
         assert len(lines) <= 30 and max(map(len, lines)) <= 80, text
-        assert "without a consumer hold about 1.2 MB" in text, text
-        assert re.search(rf"RECLAIMABLE\nidle .* {names[-1]} .* 40.0 kB\n", text), text
+        assert "without a consumer hold about 1.4 MB" in text, text
+        assert re.search(rf"RECLAIMABLE\nidle .* {names[-1]} .* 48.0 kB\n", text), text
         assert f"1. Ask the owner whether the consumer of '{names[-1]}'" in text
         assert "\x1b" not in text and "\x1b[1m" in on_terminal(*arguments)
         everything = run(*arguments, "--all").out

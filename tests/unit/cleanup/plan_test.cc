@@ -138,7 +138,8 @@ TEST_CASE("a subscription with delayed messages is split from its group into a s
   }
 }
 
-// The plan frees two copies of 300 bytes. The fuller bookie holds two thirds of the data, so it loses 400 bytes.
+// The plan frees two copies of 300 bytes and as many bytes of entry headers. The fuller bookie holds two thirds of the
+// data, so it loses 800 bytes.
 TEST_CASE("the plan estimates disk usage after a removal by dividing the freed bytes among the bookies") {
   Cluster cluster;
   add_abandoned_subscriptions(cluster, kPods);
@@ -150,7 +151,7 @@ TEST_CASE("the plan estimates disk usage after a removal by dividing the freed b
     bookie.name = usage > 0.5 ? "fuller" : "emptier";
     bookie.reachable = true;
     bookie.dir_usage_ratio["data"] = usage;
-    bookie.capacity_bytes = 1000;
+    bookie.capacity_bytes = 2000;
   }
   CHECK(estimate() ==
         "The fullest disk (fuller) is 80% full. Removal and compaction would leave it about 40% full, or less if it "

@@ -1,5 +1,5 @@
 // The storage totals of an evaluation. The default topic has the ledgers 101 and 102 with 100 entries and the open
-// ledger 103 with 50. Every entry has 10 bytes.
+// ledger 103 with 50. Every entry has 10 bytes, so its header counts with the maximum: the size of the entry itself.
 #include <map>
 #include <string_view>
 
@@ -26,6 +26,17 @@ Causes causes_of(const results::Evaluation& evaluation) { return causes_of(evalu
 ClusterBuilder storing_2500_bytes() {
   ClusterBuilder cluster;
   cluster.topic.total_bytes = 2500;
+  return cluster;
+}
+
+// Two copies of 1,000 entries of 50 bytes. With their headers, they take 180,000 bytes.
+ClusterBuilder storing_small_entries() {
+  ClusterBuilder cluster;
+  cluster.ns.write_quorum = 2;
+  cluster.topic.ledgers = model::Ledgers{{{.id = 101, .entries = 1000, .bytes = 50'000}}};
+  cluster.topic.total_bytes = 50'000;
+  cluster.topic.bytes_in = 50'000;
+  cluster.topic.messages_in = 1000;
   return cluster;
 }
 
@@ -147,7 +158,7 @@ TEST_CASE("largest_topics lists the 20 largest topics, largest first") {
   CHECK((topics.front().stored.total() == 1029 && topics.back().stored.total() == 1010));
 }
 
-TEST_CASE("used disk space is topic data times the write quorum, deleted data and a remainder") {
+TEST_CASE("used disk space is all copies of the topic data and its entry headers, deleted data and a remainder") {
   auto cluster = storing_2500_bytes();
   cluster.ns.write_quorum = 2;
   for (const double usage : {0.1, 0.2}) {
@@ -159,14 +170,65 @@ TEST_CASE("used disk space is topic data times the write quorum, deleted data an
     const auto storage = cluster.poll(kStart).storage;
     const auto disks = storage.disks.value();
     CHECK((disks.capacity_bytes == 200'000 && disks.used_bytes == 30'000));
-    CHECK((disks.topic_bytes.at_least() == 5000 && disks.deleted_bytes == 8000 && disks.remainder_bytes == 17'000));
+    CHECK((disks.topic_bytes.at_least() == 10'000 && disks.deleted_bytes == 8000 && disks.remainder_bytes == 12'000));
     CHECK((!disks.deleted_is_estimate && storage.missing_data_notes.empty()));
   }
   SECTION("a bookie does not report deleted data") {
     cluster.add_bookie({.usage = 0.1, .capacity_bytes = 100'000});
     const auto storage = cluster.poll(kStart).storage;
-    CHECK((storage.disks.value().remainder_bytes == 27'000 && storage.disks.value().deleted_is_estimate));
+    CHECK((storage.disks.value().remainder_bytes == 22'000 && storage.disks.value().deleted_is_estimate));
     CHECK(mentions(storage, "1 of 3 bookies"));
+  }
+}
+
+TEST_CASE("entry headers count toward a topic's disk space, but not toward its size") {
+  ClusterBuilder cluster = storing_small_entries();
+  // A batch has one header.
+  const std::int64_t messages_per_entry = GENERATE(1, 5);
+  cluster.topic.messages_in = 1000 * messages_per_entry;
+  cluster.add_bookie({.usage = 0.5, .capacity_bytes = 400'000}).live_bytes = 180'000;
+  const results::Storage storage = cluster.poll(kStart).storage;
+  const results::DiskUse disks = storage.disks.value();
+  CHECK(storage.stored.total() == 50'000);
+  CHECK(disks.topic_bytes.at_least() == 180'000);
+  CHECK(disks.unreferenced_bytes == 0);
+  CHECK(disks.remainder_bytes == 20'000);
+}
+
+TEST_CASE("a topic's entry headers count only toward the causes of its own data") {
+  ClusterBuilder cluster = storing_small_entries();
+  const Evaluated evaluation = cluster.poll_partitions(kStart, 2, [](int i, model::TopicView& view) {
+    if (i == 0) return;
+    view.compacted_bytes = 1'000'000;
+    view.compacted_entries = 10;
+  });
+  const results::TopicTotals& totals = evaluation.totals().topics;
+  CHECK(totals.disk_bytes(results::StorageCause::kOpenLedger) == 2 * 180'000);
+  CHECK(totals.disk_bytes(results::StorageCause::kCompacted) == 2 * (1'000'000 + 10 * 40));
+}
+
+TEST_CASE("the possible entry headers of an uninspected topic are not taken for orphan ledgers or deleted data") {
+  ClusterBuilder cluster = storing_small_entries();
+  cluster.broker_stats_only = true;
+  cluster.topic.ledgers = {};
+  model::BookieView& bookie = cluster.add_bookie({.usage = 0.75, .capacity_bytes = 400'000});
+  SECTION("the headers explain the live data") {
+    bookie.live_bytes = 180'000;
+    const results::Storage storage = cluster.poll(kStart).storage;
+    CHECK(storage.disks.value().topic_bytes.at_least() == 100'000);
+    CHECK(storage.disks.value().unreferenced_bytes == 0);
+    CHECK(mentions(storage, "up to 80.0 kB of entry headers"));
+  }
+  SECTION("the live data exceeds one header per message") {
+    bookie.live_bytes = 280'000;
+    CHECK(cluster.poll(kStart).storage.disks.value().unreferenced_bytes == 100'000);
+  }
+  SECTION("the data was written after the last garbage collection") {
+    bookie.live_bytes = 2000;
+    bookie.logs.count = 9;
+    bookie.logs.written_bytes = 180'000;
+    bookie.logs.reclaimed_bytes = 0;
+    CHECK(cluster.poll(kStart).storage.disks.value().deleted_bytes == 0);
   }
 }
 
@@ -228,8 +290,8 @@ TEST_CASE("the data of unmonitored topics counts as remainder, not as deleted da
   bookie.logs.reclaimed_bytes = 0;
   SECTION("with a disk size") {
     const results::DiskUse disks = cluster.poll(kStart).storage.shared_disks.value();
-    CHECK(disks.topic_bytes.at_least() == 5000);
-    CHECK(disks.remainder_bytes == 75'000);
+    CHECK(disks.topic_bytes.at_least() == 10'000);
+    CHECK(disks.remainder_bytes == 70'000);
     CHECK_FALSE(disks.deleted_bytes);
     CHECK_FALSE(disks.unreferenced_bytes);
   }

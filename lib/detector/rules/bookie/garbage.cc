@@ -264,7 +264,8 @@ std::optional<std::int64_t> uncounted_live_bytes(const model::Snapshot& snapshot
                                                  const results::Evaluation& evaluation) {
   if (!snapshot.covers_all_topics() || (evaluation.storage.may_omit_topics() && evaluation.is_mostly_unknown()))
     return std::nullopt;
-  auto bytes = evaluation.totals().topics.disk_bytes();
+  const results::TopicTotals& topics = evaluation.totals().topics;
+  std::int64_t bytes = topics.disk_bytes() + topics.max_uncounted_header_bytes;
   for (const auto& bookie : snapshot.bookies) bytes -= std::min(bytes, bookie.live_bytes.value_or(0));
   return bytes / std::max<std::int64_t>(1, std::ssize(snapshot.bookies));
 }

@@ -14,6 +14,7 @@
 #include "base/lookup.h"
 #include "base/units.h"
 #include "detector/rules/rule.h"
+#include "model/disk_size.h"
 
 namespace tidemark::detector::rules::orphan_ledgers {
 namespace {
@@ -68,7 +69,7 @@ OrphanTotals sum_orphan_sizes(const Orphans& orphans) {
   for (const auto* orphan : orphans) {
     const auto& ledger = orphan->ledger;
     sums.bytes += ledger.bytes.value_or(0);
-    sums.physical_bytes += ledger.bytes.value_or(0) * ledger.copies;
+    sums.physical_bytes += model::size_on_disk(ledger);
     sums.ledgers_without_size += ledger.bytes ? 0 : 1;
     ++sums.by_reason[orphan->why];
     ++sums.by_use[ledger.use];
@@ -106,7 +107,7 @@ PossibleOrphans possible_orphans(const model::LedgerScanResult& scan) {
     const bool checked = why != Unreferenced::kUnproven;
     if (checked && !young) continue;  // a proven orphan
     if (!checked && young) continue;  // normal, because the scan does not read the topics of new ledgers
-    doubtful.physical_bytes += ledger.bytes.value_or(0) * ledger.copies;
+    doubtful.physical_bytes += model::size_on_disk(ledger);
     if (young) continue;
     ++sums.count;
     sums.bytes += ledger.bytes.value_or(0);

@@ -189,8 +189,9 @@ void assemble_into(TopicView& view, const TopicRecord& entry, const TopicRespons
   if (const auto* internal = responses.internal) {
     view.terminated = view.terminated || internal->state == "Terminated";
     view.shadow_topics = pulsar::shadow_topics(*internal, context.cursor_names.replicator_prefix);
-    view.compacted_bytes =
-        std::max<std::int64_t>(0, internal->compacted_ledger.value_or(model::Ledger{}).bytes.value_or(0));
+    const model::Ledger compacted = internal->compacted_ledger.value_or(model::Ledger{});
+    view.compacted_bytes = std::max<std::int64_t>(0, compacted.bytes.value_or(0));
+    view.compacted_entries = std::max<std::int64_t>(0, compacted.entries.value_or(0));
   }
   view.ledgers = history::known_ledgers(entry, responses, view.loaded);
   fill_counters(entry, responses, view);

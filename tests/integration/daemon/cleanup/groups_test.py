@@ -60,7 +60,7 @@ def test_large_leak_on_an_unloaded_topic_is_the_first_row(broker):
 @pytest.mark.parametrize("names", [["audit", "billing"], ["audit", "billing", "export"]], ids=len)
 def test_groups_that_pin_the_same_ledgers_show_their_joint_size(cleanup, broker, names):
     plan = cleanup.plan(LongTopic("orders", *[abandoned(name, 1950) for name in names], live()), Topic("other", abandoned("small"), live()), approve=False)
-    assert scan_rows(broker) == [(name, "0 B") for name in names] + [("small", "20.0 kB")]
+    assert scan_rows(broker) == [(name, "0 B") for name in names] + [("small", "24.0 kB")]
     assert sizes(plan) == [(name, 0) for name in names] + [("small", 20000)]
     for text in (output(broker, "scan"), output(broker, "explain", NAMESPACE, "audit"), plan["remove"][0]["overlap"], cleanup.review("q")):
         assert re.search(f"Shares ledgers with {'(,| and) '.join(names[1:])}. Removing them together frees 19.0 GB", unwrapped(text)), text

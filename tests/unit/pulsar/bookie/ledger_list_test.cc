@@ -44,6 +44,7 @@ TEST_CASE("ledgers of a real cluster are classified by their metadata") {
   CHECK(data.use == LedgerUse::kData);
   CHECK(data.topic == "persistent://t1/small/comp");
   CHECK(data.bytes == 39472);
+  CHECK(data.entries == 300);
   CHECK(data.copies == 2);
   CHECK(data.created_ms == 1795989408376);
   CHECK(find(9).use == LedgerUse::kCursor);

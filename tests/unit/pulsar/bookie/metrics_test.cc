@@ -65,12 +65,12 @@ TEST_CASE("a bookie's live bytes are summed over its directories, and unknown if
       decode_metrics(
           "bookie_ACTIVE_ENTRY_LOG_SPACE_BYTES{ledgerDir=\"/a/current\"} 1.0E3\nbookie_WRITE_BYTES 4000\n"
           "bookie_ACTIVE_ENTRY_LOG_SPACE_BYTES{ledgerDir=\"/b/current\"} 500\n"
-          "bookie_BOOKIE_ADD_ENTRY_count{success=\"false\"} 900\nbookie_BOOKIE_ADD_ENTRY_count{success=\"true\"} 30\n")
+          "bookie_THREAD_RUNTIME_count{success=\"false\"} 900\nbookie_THREAD_RUNTIME_count{success=\"true\"} 30\n")
           .value()
           .view;
   CHECK(copies.live_bytes == 1500);
   CHECK(copies.dir_live_bytes == std::map<std::string, std::int64_t>{{"_a", 1000}, {"_b", 500}});
-  CHECK(copies.logs.written_entries == 30);
+  CHECK(copies.logs.collections == 30);
   const auto partly = decode_metrics(
                           "bookie_ACTIVE_ENTRY_LOG_SPACE_BYTES{ledgerDir=\"/a/current\"} 0\n"
                           "bookie_ACTIVE_ENTRY_LOG_SPACE_BYTES{ledgerDir=\"/b/current\"} 500\n")
@@ -107,7 +107,6 @@ bookie_read_cache_misses 7
 bookie_readahead_batch_count_count{success="true"} 4
 bookie_readahead_batch_count_sum{success="true"} 400.0
 bookie_WRITE_BYTES 4000
-bookie_BOOKIE_ADD_ENTRY_count{success="true"} 30
 bookie_BOOKIE_RECOVERY_ADD_ENTRY_count{success="true"} 10
 )";
   struct Row {
@@ -129,7 +128,6 @@ bookie_BOOKIE_RECOVERY_ADD_ENTRY_count{success="true"} 10
       {"bookie_readahead_batch_count_count", [](const View& view) { return view.read_cache.fills.has_value(); }},
       {"bookie_readahead_batch_count_sum", [](const View& view) { return view.read_cache.entries.has_value(); }},
       {"bookie_WRITE_BYTES", [](const View& view) { return view.logs.written_bytes.has_value(); }},
-      {"bookie_BOOKIE_ADD_ENTRY_count", [](const View& view) { return view.logs.written_entries.has_value(); }},
   };
   CHECK(decode_metrics(good).value().invalid_values == 0);
   for (const auto& row : rows) {

@@ -24,7 +24,6 @@ TEST_CASE("pinned and reclaimable bytes match the example in docs/detection.md")
   CHECK(retention::bytes_freed_by_removing(topic, /*removed=*/{1}) == 0);
   CHECK(retention::bytes_freed_by_removing(topic, /*removed=*/{2}) == 0);
   CHECK(retention::bytes_freed_by_removing(topic, /*removed=*/{0, 1}) == 300 * kMiB);
-  CHECK(retention::bytes_freed_by_removing(topic, /*removed=*/{0, 1}, /*copies=*/2) == 600 * kMiB);
 
   topic.retention = model::Retention{.minutes = -1, .megabytes = 200};
   CHECK(retention::bytes_freed_by_removing(topic, /*removed=*/{0, 1}) == 100 * kMiB);

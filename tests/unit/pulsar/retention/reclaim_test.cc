@@ -111,18 +111,6 @@ TEST_CASE("reclaimable_together frees ledgers only if the removed cursors includ
   CHECK(retention::bytes_freed_by_removing(topic, /*removed=*/{}) == 0);
 }
 
-TEST_CASE("physical bytes count every replica, but offloaded ledgers only once") {
-  const Ledgers mixed{{{.id = 1, .entries = 10, .bytes = kMb, .closed_ms = 1000, .offloaded = true},
-                       {.id = 2, .entries = 10, .bytes = kMb, .closed_ms = 2000},
-                       {.id = 3, .entries = 1, .bytes = 10}}};
-  const Topic topic{.ledgers = &mixed,
-                    .durable = {Position{1, 3}},
-                    .retention = Retention{.minutes = 0, .megabytes = 0},
-                    .now = kNow};
-  CHECK(retention::bytes_freed_by_removing(topic, /*removed=*/{0}) == 2 * kMb);
-  CHECK(retention::bytes_freed_by_removing(topic, /*removed=*/{0}, /*copies=*/3) == 4 * kMb);
-}
-
 TEST_CASE("an unknown last ledger size makes the result unknown under size-based retention") {
   const Ledgers unloaded{{{.id = 1, .entries = 10, .bytes = 2 * kMb, .closed_ms = 1000},
                           {.id = 2, .entries = 10, .bytes = 2 * kMb, .closed_ms = 2000},
