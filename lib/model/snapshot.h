@@ -215,6 +215,9 @@ struct TopicView {
   // The last successful compaction, or 0 if there was none since the topic was loaded. Pulsar 2.8 does not report it.
   std::optional<TimeMs> compacted_ms;
   bool last_compaction_failed = false;
+  // True if the latest topic stats show a failed offload to tiered storage, and no success after it. The broker forgets
+  // both when it reloads the topic.
+  bool last_offload_failed = false;
   std::optional<TimeMs> last_ledger_created_ms;
   bool last_ledger_failed = false;  // true if the broker failed to create a ledger and the topic has no open ledger
 

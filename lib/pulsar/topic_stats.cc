@@ -79,6 +79,8 @@ Result<TopicStats> decode_topic_stats(std::string_view body) {
           .value<&T::aborted_transactions>("abortedTxnCount")
           .value<&T::quota_bytes>("backlogQuotaLimitSize")
           .value<&T::quota_seconds>("backlogQuotaLimitTime")
+          .set<set_epoch_ms<&T::offloaded_ms, T>>("lastOffloadSuccessTimeStamp")
+          .set<set_epoch_ms<&T::offload_failed_ms, T>>("lastOffloadFailureTimeStamp")
           .flattened_object("compaction", compaction)
           .map_as_list<&T::subscriptions, &StatsSubscription::name>("subscriptions", subscription_shape())
           .required()

@@ -56,6 +56,9 @@ struct TopicStats {
   std::optional<std::int64_t> quota_seconds;
   std::optional<TimeMs> compacted_ms;  // when topic compaction last succeeded; 0 if the broker reports no run
   std::optional<TimeMs> compaction_failed_ms;
+  // When an offload to tiered storage last succeeded and failed. Pulsar 2.8 does not report these times.
+  std::optional<TimeMs> offloaded_ms;
+  std::optional<TimeMs> offload_failed_ms;
   std::vector<StatsSubscription> subscriptions;
   std::vector<Replicator> replicators;
   std::string shadow_source;          // source topic if a shadow replicator publishes to this topic

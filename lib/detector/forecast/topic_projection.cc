@@ -243,7 +243,9 @@ class TopicProjector {
 
   // True if most of the topic is in tiered storage. This stands in for the offload policy, which
   // Tidemark does not read.
-  bool is_offloading() const { return 2 * ledgers_.sums().offloaded_bytes > ledgers_.sums().bytes; }
+  bool is_offloading() const {
+    return !c_.topic.last_offload_failed && 2 * ledgers_.sums().offloaded_bytes > ledgers_.sums().bytes;
+  }
 
   bool most_bytes_have_unknown_cause() const {
     return 2 * totals_.stored[results::StorageCause::kUnknown] > totals_.stored.total();

@@ -255,6 +255,20 @@ TEST_CASE("stats: numeric fields of a wrong type keep their defaults, and huge v
   CHECK(huge.subscriptions[0].expired_ms == std::int64_t{1} << 53);
 }
 
+TEST_CASE("stats: the times of the last successful and failed offload are decoded, and 0 means never") {
+  const TopicStats stopped = decode_topic_stats(R"({"subscriptions":{},"lastOffloadSuccessTimeStamp":1798298029853,)"
+                                                R"("lastOffloadFailureTimeStamp":1798773887769})")
+                                 .value();
+  CHECK(stopped.offloaded_ms == 1798298029853);
+  CHECK(stopped.offload_failed_ms == 1798773887769);
+
+  const TopicStats unused =
+      decode_topic_stats(R"({"subscriptions":{},"lastOffloadSuccessTimeStamp":0,"lastOffloadFailureTimeStamp":0})")
+          .value();
+  CHECK_FALSE(unused.offloaded_ms);
+  CHECK_FALSE(unused.offload_failed_ms);
+}
+
 // Accepting such a response would make every subscription look deleted.
 TEST_CASE("stats: the subscriptions field is required") {
   for (const auto* text : {"{}", R"({"subscriptions":null})", R"({"msgRateIn":0})", R"({"reason":"not found"})"}) {

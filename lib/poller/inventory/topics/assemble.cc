@@ -49,6 +49,7 @@ void fill_counters(const TopicRecord& entry, const TopicResponses& responses, To
   if (entry.stats.at_ms >= entry.broker_stats.at_ms) copy_counters(*stats, view);
   view.compacted_ms = stats->compacted_ms;
   view.last_compaction_failed = is_after(stats->compaction_failed_ms, stats->compacted_ms);
+  view.last_offload_failed = stats->offload_failed_ms.value_or(0) > stats->offloaded_ms.value_or(0);
   view.open_transactions = stats->open_transactions;
   view.ended_transactions = stats->committed_transactions + stats->aborted_transactions;
   view.quota_bytes = stats->quota_bytes;

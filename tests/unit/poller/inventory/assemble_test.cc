@@ -51,6 +51,24 @@ void ingest_all(TopicRecord& entry, TimeMs now) {
 
 }  // namespace
 
+TEST_CASE("an offload counts as failed until a later one succeeds, also in polls that read only broker stats") {
+  const auto has_failed = [](std::optional<TimeMs> offloaded_ms, std::optional<TimeMs> failed_ms) {
+    pulsar::TopicStats stats;
+    stats.offloaded_ms = offloaded_ms;
+    stats.offload_failed_ms = failed_ms;
+    TopicRecord entry = orders();
+    entry.ingest_stats(stats, kStart);
+    entry.ingest_broker_stats(summary_of({}), "broker-0:8080", kStart + kMinute);
+    return inventory::assemble(entry, at(kStart + kMinute))->last_offload_failed;
+  };
+  const TimeMs earlier = kStart - 2 * kMinute;
+  const TimeMs later = kStart - kMinute;
+  CHECK(has_failed(/*offloaded_ms=*/earlier, /*failed_ms=*/later));
+  CHECK(has_failed(/*offloaded_ms=*/std::nullopt, /*failed_ms=*/later));
+  CHECK_FALSE(has_failed(/*offloaded_ms=*/later, /*failed_ms=*/earlier));
+  CHECK_FALSE(has_failed(/*offloaded_ms=*/std::nullopt, /*failed_ms=*/std::nullopt));
+}
+
 TEST_CASE("per-topic responses take precedence over broker stats from the same poll") {
   auto entry = orders();
   ingest_all(entry, kStart);
