@@ -213,7 +213,8 @@ class Clients:
         """`batch` is the number of messages per entry; 0 disables batching."""
         if batch:
             return self.client.create_producer(topic, batching_enabled=True, batching_max_messages=batch, batching_max_publish_delay_ms=2000)
-        return self.client.create_producer(topic, batching_enabled=False)
+        # If a bookie's small write cache fills during a flush, writes can fail until the next periodic flush, a minute later.
+        return self.client.create_producer(topic, batching_enabled=False, send_timeout_millis=150_000)
 
     def publish(self, topic, count, batch=0, size=100):
         """Publishes messages of varying size, so that a calculation based on the average size gives a wrong result."""
