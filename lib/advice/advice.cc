@@ -329,9 +329,7 @@ class Advisor {
 
   // Adds general advice where the specific actions are not enough: add disk space, check access, or start monitoring.
   void add_fallback_steps() {
-    const auto is_full_index = [&](const auto& disk) {
-      return detector::is_index_disk(disk) && is_at_risk(disk, evaluation_.at_ms);
-    };
+    const auto is_full_index = [&](const auto& disk) { return detector::is_index_disk(disk) && is_at_risk(disk); };
     // Deleting retained data does not count as a solution here, so that more disk space is suggested as an alternative.
     const bool is_solved = ends_risk_with_loss_below(Loss::kRetainedData);
     const bool is_full = disk_headroom_ == DiskHeadroom::kAtRisk || has_read_only_bookie_;

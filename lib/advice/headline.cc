@@ -30,7 +30,7 @@ std::string disk_line(const model::Snapshot& snapshot, const results::Evaluation
   };
   const auto& fullest_disk = *std::ranges::max_element(evaluation.disks, {}, &results::Disk::usage);
   const auto& first = *detector::most_urgent_disk(evaluation);
-  const bool has_date = detector::fills_within_horizon(first, evaluation.at_ms);
+  const bool has_date = first.full_ms.has_value();
   std::vector<std::string> sentences;
   if (is_read_only(fullest_disk)) sentences.push_back(usage_text(fullest_disk) + "; the bookie is read-only.");
   if (!is_read_only(fullest_disk) || (has_date && !is_read_only(first))) {
@@ -137,13 +137,22 @@ void add_cause_lines(const Situation& situation, const Backlogs& backlogs, bool 
                               removal_effect_text(evaluation, consumerless)));
 }
 
-// True if all topics and bookies were read, and the disk forecast has no caveat.
+// True if all topics and bookies were read.
 bool has_complete_data(const Situation& situation) {
   const auto& evaluation = situation.evaluation;
-  const bool has_forecast =
-      std::ranges::any_of(evaluation.disks, &results::DiskForecast::is_known) && evaluation.growth.caveat.empty();
-  return has_forecast && evaluation.coverage.unknown == 0 && !evaluation.storage.may_omit_topics() &&
+  return evaluation.coverage.unknown == 0 && !evaluation.storage.may_omit_topics() &&
          std::ranges::all_of(situation.snapshot.bookies, &model::BookieView::reachable);
+}
+
+// Returns the last line about a cluster without warnings, or an empty string if its disks may be in danger.
+std::string all_clear_line(const Situation& situation) {
+  const results::Evaluation& evaluation = situation.evaluation;
+  if (evaluation.disks.empty()) return "The topics and subscriptions that were read have no warning.";
+  if (!detector::disks_are_safe_for_now(evaluation)) return {};
+  if (!has_complete_data(situation) || !evaluation.growth.caveat.empty())
+    return "Nothing is urgent in the data that was read.";
+  const bool has_date = detector::most_urgent_disk(evaluation)->full_ms.has_value();
+  return has_date ? "Nothing is urgent yet." : "Nothing is urgent.";
 }
 
 }  // namespace
@@ -164,12 +173,8 @@ std::vector<std::string> build_headline(const Situation& situation, const Backlo
     if (!evaluation.outage) lines.emplace_back("The reclaimable space is unknown for most topics.");
   } else if (is_healthy && sees_whole_cluster && !situation.requests_failed &&
              !bookies_may_be_down(situation.snapshot)) {
-    const auto* first = detector::most_urgent_disk(evaluation);
-    const auto* nothing_urgent_text = first != nullptr && detector::fills_within_horizon(*first, evaluation.at_ms)
-                                          ? "Nothing is urgent yet."
-                                          : "Nothing is urgent.";
-    lines.emplace_back(has_complete_data(situation) ? nothing_urgent_text
-                                                    : "Nothing is urgent in the data that was read.");
+    std::string line = all_clear_line(situation);
+    if (!line.empty()) lines.push_back(std::move(line));
   }
   if (evaluation.disks.empty()) lines.push_back(missing_disks_line(situation.snapshot));
   lines.insert(lines.end(), situation.snapshot.scope_notes.begin(), situation.snapshot.scope_notes.end());

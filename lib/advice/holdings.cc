@@ -47,7 +47,7 @@ std::map<std::size_t, std::vector<const Backlog*>> sets_to_remove_together(const
 // Returns the daily growth of all disks that no topic accounts for.
 double unexplained_bytes_per_day(const results::Evaluation& evaluation) {
   double sum = 0;
-  for (const auto& disk : evaluation.disks) sum += disk.unexplained_per_day.value_or(0) * disk.size_bytes;
+  for (const auto& disk : evaluation.disks) sum += disk.unexplained_per_day().value_or(0) * disk.size_bytes;
   return std::max(0.0, sum);
 }
 

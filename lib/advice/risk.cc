@@ -43,10 +43,9 @@ Outcome worst_disk_values(std::span<const DiskForecast> disks, TimeMs now) {
 
 bool is_near_limit(const results::Disk& disk) { return disk.usage >= disk.limit - detector::kNearLimitMargin; }
 
-bool is_at_risk(const DiskForecast& disk, TimeMs now) {
+bool is_at_risk(const DiskForecast& disk) {
   const bool is_conditional = disk.scenario != results::Scenario::kJobsReturn;
-  return is_near_limit(disk) || disk.severity > model::Severity::kInfo ||
-         (detector::fills_within_horizon(disk, now) && !is_conditional);
+  return is_near_limit(disk) || disk.severity > model::Severity::kInfo || (disk.full_ms && !is_conditional);
 }
 
 bool has_disk_warning(const results::Evaluation& evaluation) {
@@ -78,8 +77,7 @@ DiskHeadroom assess_disk_headroom(const Situation& situation) {
   constexpr double kTightHeadroom = 0.15;
   const auto& evaluation = situation.evaluation;
   auto disks = ledger_disks(evaluation.disks);
-  if (std::ranges::any_of(disks, [&](const auto& disk) { return is_at_risk(disk, evaluation.at_ms); }))
-    return DiskHeadroom::kAtRisk;
+  if (std::ranges::any_of(disks, is_at_risk)) return DiskHeadroom::kAtRisk;
   const auto state = worst_disk_values(evaluation.disks, evaluation.at_ms);
   if (state.room <= kTightHeadroom) return DiskHeadroom::kTight;
   const bool may_fill = !evaluation.growth.caveat.empty() && state.usage > state.room;

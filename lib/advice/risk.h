@@ -28,7 +28,7 @@ bool is_near_limit(const results::Disk& disk);
 
 // True if the disk is near its limit or is forecast to fill within 30 days. If the forecast assumes that disconnected
 // consumers never return, the disk must fill soon enough for a warning.
-bool is_at_risk(const results::DiskForecast& disk, TimeMs now);
+bool is_at_risk(const results::DiskForecast& disk);
 
 // True if a ledger disk is near its limit, or is forecast to fill soon enough for a warning.
 bool has_disk_warning(const results::Evaluation& evaluation);

@@ -92,12 +92,9 @@ class AllTopicsEvaluator {
     record.result = builder_.add(evaluator_.result(), std::move(view_));
   }
 
-  // Lets the rules and the forecast record samples of `view_`. Returns whether any of them did.
+  // Lets the forecast record samples of `view_`. Returns whether it did.
   bool update_time_series() {
     const std::uint64_t samples_before = context_.store.add_call_count();
-    for (const Rule* rule : all_rules()) {
-      if (rule->update_topic != nullptr && !view_.scalable) rule->update_topic(context_, view_);
-    }
     observe_published(context_.snapshot, view_, capacity_bytes_, context_.thresholds.disk_window, context_.store);
     return context_.store.add_call_count() != samples_before;
   }

@@ -228,14 +228,6 @@ void TopicEvaluator::run_rules(const history::Topic& topic_history) {
     verdict.on_shadow_topic = shadow;
     if (is_finding(last_known_state(verdict))) add_storage_details(verdict);
   }
-  const auto* trim = slowest_ ? &trim_ : nullptr;
-  const TopicContext context{snapshot_, *topic_, thresholds_, cursors_, result_.cursors, trim, topic_history, store_};
-  // Skip the topic rules for a scalable topic. They assume a single managed ledger, but a scalable topic has several.
-  for (const auto* rule : topic_->scalable ? std::span<const Rule* const>() : all_rules()) {
-    RuleOutput output{*rule, findings_, out_};
-    if (rule->check_topic != nullptr) rule->check_topic(context, output);
-  }
-  add_retained_findings(context, findings_, out_);
   const EvaluatedTopic evaluated{snapshot_,
                                  *topic_,
                                  result_.cursors,
@@ -247,6 +239,16 @@ void TopicEvaluator::run_rules(const history::Topic& topic_history) {
       find_namespace_override(thresholds_.overrides, evaluated.topic.ns).value_or(thresholds_.abandoned_after);
   result_.totals.topics.long_empty = is_long_empty(evaluated, result_.totals.topics, min_age) ? 1 : 0;
   project_topic_growth(evaluated);
+  const auto* trim = slowest_ ? &trim_ : nullptr;
+  const results::TopicProjection* projection = result_.projection ? &*result_.projection : nullptr;
+  const TopicContext context{snapshot_, *topic_,    thresholds_,   cursors_, result_.cursors,
+                             trim,      projection, topic_history, store_};
+  // Skip the topic rules for a scalable topic. They assume a single managed ledger, but a scalable topic has several.
+  for (const auto* rule : topic_->scalable ? std::span<const Rule* const>() : all_rules()) {
+    RuleOutput output{*rule, findings_, out_};
+    if (rule->check_topic != nullptr) rule->check_topic(context, output);
+  }
+  add_retained_findings(context, findings_, out_);
   assign_storage_to_teams();
   const auto needs_topic = [&](const Rule* rule) { return rule->needs_topic != nullptr && rule->needs_topic(context); };
   result_.needed_by_rule = std::ranges::any_of(all_rules(), needs_topic);
@@ -401,7 +403,10 @@ void TopicEvaluator::fill_bytes_freed_by_removals() {
 void TopicEvaluator::project_topic_growth(const EvaluatedTopic& evaluated) {
   result_.projection.reset();
   result_.is_projected = needs_own_projection(evaluated, result_.totals.topics, thresholds_);
-  if (!result_.is_projected) return;
+  if (!result_.is_projected) {
+    result_.is_projected = growth_.add_to_pool(snapshot_, *topic_, result_.totals.topics);
+    return;
+  }
   result_.projection = project_topic(evaluated, cursors_, store_, result_.totals.topics, thresholds_);
   growth_.add(result_, topic_->ns);
   if (!result_.projection) return;

@@ -77,8 +77,8 @@ void export_growth_by_cause(Samples& out, const MetricSource& source) {
   for (const auto& one : evaluation.growth.sources)
     per_day[name_of(one.cause)] += is_expected_to_continue(one) ? one.bytes_per_day : 0;
   for (const auto& disk : evaluation.disks) {
-    if (disk.unexplained_per_day && disk.size_bytes > 0)
-      per_day[name_of(GrowthCause::kUnexplained)] += *disk.unexplained_per_day * disk.size_bytes;
+    if (disk.unexplained_per_day() && disk.size_bytes > 0)
+      per_day[name_of(GrowthCause::kUnexplained)] += *disk.unexplained_per_day() * disk.size_bytes;
   }
   for (const auto& [cause, bytes] : per_day) out.add(source.cluster.with("cause", cause), bytes / kSecondsPerDay);
 }

@@ -30,8 +30,8 @@ struct WorldOptions {
   int brokers = 2;
   std::vector<BookieOptions> bookies{3};
   BookieSettings bookie_settings;
-  bool stripes_ledgers = false;         // If true, each ledger is spread over all writable bookies.
-  std::int64_t entry_header_bytes = 0;  // see Storage::entry_header_bytes
+  bool stripes_ledgers = false;          // If true, each ledger is spread over all writable bookies.
+  std::int64_t entry_header_bytes = 40;  // see Storage::entry_header_bytes
   // Caches broker stats for one stats period, like a real broker. Turn it off to speed up runs that send no requests.
   bool cache_broker_stats = true;
 };

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "detector/cursor/hole.h"
+#include "detector/cursor/job_schedule.h"
 #include "detector/cursor/message_age.h"
 
 namespace tidemark::detector {
@@ -116,7 +117,9 @@ bool CursorContext::stationary_for(Duration length) const {
 
 bool CursorContext::within_usual_pause() const {
   const auto pause = history.pauses.longest();
-  return pause && is_at_or_before(now, inactivity.since_ms + *pause * 3 / 2);
+  if (!pause || !inactivity.since_ms) return false;
+  const Duration inactive{now - *inactivity.since_ms};
+  return job_status(inactive, *pause) != JobStatus::kGone;
 }
 
 std::optional<bool> CursorContext::has_backlog() const {

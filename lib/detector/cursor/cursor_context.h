@@ -74,8 +74,7 @@ struct CursorContext {
   bool inactive_for(Duration length) const { return is_at_or_before(inactivity.since_ms + length, now); }
   // True if the cursor is known to have had no activity for detect.abandoned_after.
   bool inactivity_is_confirmed() const;
-  // True if the consumer may just be between two runs, like a weekly job: it has been inactive for at most 1.5 times
-  // its longest recent pause.
+  // True if the consumer may just be between two runs, like a weekly job; see job_status().
   bool within_usual_pause() const;
   // True if the mark-delete position had been unchanged for `length` when it was last read. The time since that read
   // counts only if the topic is unloaded. False if the position is outdated.

@@ -96,13 +96,25 @@ Duration backlog_age(const CursorContext& c, model::State state) {
   return Duration{std::max<TimeMs>(0, until - c.oldest->published_ms)};
 }
 
-Duration expiry_grace(const CursorContext& c, std::chrono::seconds ttl, TimeMs until) {
+Duration max_unexpired_age(const CursorContext& c, std::chrono::seconds ttl, TimeMs until) {
   constexpr std::int64_t kSmallBacklogEntries = 1000;
   const auto left_ms = not_before(c.history.consumers.connected_ms, c.history.coverage.use_end_ms);
   const bool in_use =
       !c.is_known_to_have_no_consumer() || is_after(left_ms + model::expiry_check_interval(c.snapshot.defaults), until);
   const bool deferred = in_use && c.cursor.backlog_entries.value_or(0) < kSmallBacklogEntries;
-  return deferred ? Duration{ttl} / 2 : Duration{0};
+  const Duration grace = deferred ? Duration{ttl} / 2 : Duration{0};
+  return ttl + grace + model::expiry_check_interval(c.snapshot.defaults);
+}
+
+std::optional<Duration> enforced_ttl(const CursorContext& c) {
+  const std::chrono::seconds ttl{model::effective_ttl_seconds(c.snapshot, c.topic).value.value_or(0)};
+  if (ttl.count() <= 0) return std::nullopt;
+  if (!c.oldest) return ttl;
+  const Duration age{c.oldest->seen_ms - c.oldest->published_ms};
+  const Duration max_age = max_unexpired_age(c, ttl, c.oldest->seen_ms);
+  // One slow expiry check must not make the backlog look unlimited.
+  if (age > max_age + max_age / 10) return std::nullopt;
+  return ttl;
 }
 
 }  // namespace tidemark::detector

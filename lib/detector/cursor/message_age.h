@@ -27,9 +27,13 @@ std::optional<model::MessageAge> latest_possible_close_time(const model::TopicVi
                                                             const history::TopicHistory& topic_history,
                                                             const model::Ledger& ledger);
 
-// Returns how long past the TTL the broker may keep messages, as of `until`. Pulsar waits for 1.5 times the TTL if a
-// subscription has consumers and fewer than 1000 backlog entries. A consumer that disconnected within the last expiry
-// check interval counts as connected.
-Duration expiry_grace(const CursorContext& c, std::chrono::seconds ttl, TimeMs until);
+// Returns the age by which a broker that enforces the TTL has expired a message of the cursor, as of `until`. Brokers
+// check the TTL periodically, and wait for 1.5 times the TTL if a subscription has consumers and fewer than 1000
+// backlog entries. A consumer that disconnected within the last check interval counts as connected.
+Duration max_unexpired_age(const CursorContext& c, std::chrono::seconds ttl, TimeMs until);
+
+// Returns the topic's TTL. Returns nullopt if it has none, or if the cursor has a message that is clearly older than
+// max_unexpired_age().
+std::optional<Duration> enforced_ttl(const CursorContext& c);
 
 }  // namespace tidemark::detector

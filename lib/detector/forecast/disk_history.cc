@@ -5,6 +5,7 @@
 #include <map>
 
 #include "base/rounded.h"
+#include "detector/forecast/constants.h"
 #include "detector/forecast/disks.h"
 #include "detector/forecast/rates.h"
 #include "detector/rules/constants.h"
@@ -14,16 +15,15 @@
 namespace tidemark::detector {
 namespace {
 
-// Time series per disk, keyed by disk_series_name(). kUsedBytes is recorded only if the bookie reports its disk size.
-// kLatestUsage holds the usage of the last hours, with one point per poll.
+// Time series per disk, keyed by disk_series_name(). The two with bytes are recorded only if the bookie reports its
+// disk size. The two "latest" ones cover the last hours, with about one point per poll.
 constexpr SeriesTable kUsedBytes{"used"};
+constexpr SeriesTable kLatestUsedBytes{"latest used"};
 constexpr SeriesTable kLatestUsage{"latest"};
-// Name of the time series with the total size of the topics whose growth is forecast. Disk growth beyond this series,
-// such as ledgers that a broker fails to delete, is reported as unexplained.
-constexpr const char* kProjectedBytes = "projected topics";
-
-constexpr Duration kFastRiseWindow = std::chrono::hours{6};
-constexpr double kMinFastRise = 0.02;  // fraction of the disk size; a smaller rise can be a single entry log
+// Name of the time series with results::Growth::limited_bytes.
+constexpr const char* kLimitedBytes = "limited topics";
+// Name of the time series with results::Growth::explained_bytes.
+constexpr const char* kExplainedBytes = "explained topics";
 
 bool has_reported_size(const results::Disk& disk) { return disk.size_bytes > 0 && !disk.size_estimated; }
 
@@ -35,19 +35,6 @@ std::vector<history::Point> samples_including_latest(const history::TimeSeriesSt
 std::vector<history::Point> scaled(std::vector<history::Point> points, double factor) {
   for (auto& point : points) point.value = rounded(static_cast<double>(point.value) * factor);
   return points;
-}
-
-// True if the disk was about as full around this time on each of the last two days, so that the rise is routine.
-bool is_daily_peak(const results::Disk& disk, const history::TimeSeriesStore& store) {
-  constexpr Duration kDay = std::chrono::days{1};
-  const auto usage = usage_history(disk, store);
-  const auto was_as_full = [&](int days_ago) {
-    return std::ranges::any_of(usage, [&](const history::Point& point) {
-      const auto distance = std::chrono::abs(Duration{usage.back().at - point.at} - days_ago * kDay);
-      return distance <= kFastRiseWindow && static_cast<double>(point.value) >= (disk.usage - kMinFastRise) * kMillion;
-    });
-  };
-  return was_as_full(1) && was_as_full(2);
 }
 
 std::vector<history::Point> to_points(const std::map<TimeMs, double>& values) {
@@ -84,7 +71,7 @@ void backfill_cluster_usage(const model::Snapshot& snapshot, const results::Meas
 // samples are shifted to meet the first recorded sample. The gap would otherwise look like growth.
 void backfill_topics(const model::Snapshot& snapshot, const history::TrendBackfill& trends, Duration window,
                      history::TimeSeriesStore& store) {
-  const auto* recorded = store.find(kProjectedBytes);
+  const auto* recorded = store.find(kLimitedBytes);
   if (recorded == nullptr) return;
   std::map<TimeMs, double> bytes;
   for (const auto& [name, samples] : trends.stored) {
@@ -98,7 +85,7 @@ void backfill_topics(const model::Snapshot& snapshot, const history::TrendBackfi
   if (bytes.empty()) return;
   const auto offset = static_cast<double>(recorded->first().value) - bytes.rbegin()->second;
   for (auto& [at, value] : bytes) value += offset;
-  store.prepend(kProjectedBytes, to_points(bytes), window);
+  store.prepend(kLimitedBytes, to_points(bytes), window);
 }
 
 }  // namespace
@@ -112,20 +99,27 @@ void observe_disks(const model::Snapshot& snapshot, const results::Evaluation& e
   const auto add = [&](std::string_view name, double value) {
     store.add(name, snapshot.at_ms, rounded(value), thresholds.disk_window);
   };
-  const auto latest_window = std::min(kFastRiseWindow, 2 * snapshot.interval * history::Series::kSlots);
+  const auto latest_window =
+      std::min(kRecentTrendWindow + kRecentTrendWindow / 4, 2 * snapshot.interval * history::Series::kSlots);
   for (const auto& bookie : model::reachable_bookies(snapshot)) {
     for (const auto& disk : evaluation.measured_disks.of(bookie.name).directories) {
       const auto name = disk_series_name(disk.bookie, disk.dir);
       add(name, disk.usage * kMillion);
-      if (has_reported_size(disk)) add(kUsedBytes.name(name), disk.usage * disk.size_bytes);
-      store.add(kLatestUsage.name(name), snapshot.at_ms, rounded(disk.usage * kMillion), latest_window);
+      if (has_reported_size(disk)) {
+        const double used_bytes = disk.usage * disk.size_bytes;
+        add(kUsedBytes.name(name), used_bytes);
+        store.add(kLatestUsedBytes.name(name), snapshot.at_ms, rounded(used_bytes), latest_window);
+      } else {
+        store.add(kLatestUsage.name(name), snapshot.at_ms, rounded(disk.usage * kMillion), latest_window);
+      }
     }
   }
   const auto usage = evaluation.measured_disks.mean_usage;
   if (!usage) return;
   add(kMeanDiskUsageSeries, *usage * kMillion);
   const auto& topics = evaluation.totals().topics;
-  add(kProjectedBytes, evaluation.growth.projected_bytes);
+  add(kLimitedBytes, evaluation.growth.limited_bytes);
+  add(kExplainedBytes, evaluation.growth.explained_bytes);
   if (snapshot.covers_all_topics() && topics.loaded > 0) add(kPublishRateSeries, topics.published_bytes_per_second);
 }
 
@@ -173,23 +167,18 @@ std::vector<history::Point> usage_history(const results::Disk& disk, const histo
   return scaled(samples_including_latest(store, kUsedBytes.name(name)), kMillion / disk.size_bytes);
 }
 
-std::vector<history::Point> projected_bytes_history(const history::TimeSeriesStore& store) {
-  return samples_including_latest(store, kProjectedBytes);
+std::vector<history::Point> recent_usage_history(const results::Disk& disk, const history::TimeSeriesStore& store) {
+  const std::string name = disk_series_name(disk.bookie, disk.dir);
+  if (!has_reported_size(disk)) return samples_including_latest(store, kLatestUsage.name(name));
+  return scaled(samples_including_latest(store, kLatestUsedBytes.name(name)), kMillion / disk.size_bytes);
 }
 
-std::optional<double> fast_rise_per_day(const results::Disk& disk, const history::TimeSeriesStore& store) {
-  const auto room = disk.limit - disk.usage;
-  if (room > 2 * kNearLimitMargin || is_daily_peak(disk, store)) return std::nullopt;
-  const auto usage = samples_including_latest(store, kLatestUsage.name(disk_series_name(disk.bookie, disk.dir)));
-  const auto start_value = rounded((disk.usage - std::max(room, kMinFastRise)) * kMillion);
-  const auto start =
-      std::find_if(usage.rbegin(), usage.rend(), [&](const auto& point) { return point.value <= start_value; });
-  // Require at least three samples after the start, so that a single jump between two polls does not count as a rise.
-  if (start == usage.rend() || start - usage.rbegin() < 3) return std::nullopt;
-  const auto rates = rates_by_third(usage, Duration{usage.back().at - start->at});
-  if (!rates || std::ranges::min(*rates) <= 0) return std::nullopt;
-  const auto rate = *median_rate(usage, Duration{usage.back().at - start->at}) / kMillion;
-  return room / rate <= 2 * in_days(kFastRiseWindow) ? std::optional(rate) : std::nullopt;
+std::vector<history::Point> limited_bytes_history(const history::TimeSeriesStore& store) {
+  return samples_including_latest(store, kLimitedBytes);
+}
+
+std::vector<history::Point> explained_bytes_history(const history::TimeSeriesStore& store) {
+  return samples_including_latest(store, kExplainedBytes);
 }
 
 }  // namespace tidemark::detector

@@ -1,5 +1,5 @@
 #pragma once
-// Records disk usage over time, and detects sudden rises. Functions that take a mutable store need exclusive access to
+// Records disk usage over time. Functions that take a mutable store need exclusive access to
 // the store; the others are thread-safe.
 
 #include <optional>
@@ -22,7 +22,7 @@ inline constexpr const char* kPublishRateSeries = "published";
 // Returns the name of the time series that holds the usage of one directory, in millionths.
 std::string disk_series_name(std::string_view bookie, std::string_view dir);
 
-// Records the disk usage of every reachable bookie, and the total size of the topics whose growth is forecast.
+// Records the disk usage of every reachable bookie, and the topic sizes that it is compared with.
 // `evaluation.measured_disks` and `evaluation.growth` must be set.
 void observe_disks(const model::Snapshot& snapshot, const results::Evaluation& evaluation, const Thresholds& thresholds,
                    history::TimeSeriesStore& store);
@@ -40,12 +40,11 @@ void backfill_disks(const model::Snapshot& snapshot, const results::MeasuredDisk
 // samples keeps a disk enlargement from looking like freed data.
 std::vector<history::Point> usage_history(const results::Disk& disk, const history::TimeSeriesStore& store);
 
-// Returns the recorded total size of the topic data that the forecast covers (Growth::projected_bytes).
-std::vector<history::Point> projected_bytes_history(const history::TimeSeriesStore& store);
+// Like usage_history(), for a little more than kRecentTrendWindow and in more detail.
+std::vector<history::Point> recent_usage_history(const results::Disk& disk, const history::TimeSeriesStore& store);
 
-// Detects a sudden rise that is about to fill the disk, and returns it as a fraction of the disk per day, or nullopt.
-// The disk must be within ten percentage points of its limit, have gained more in the last hours than it has left, and
-// be above its usual daily peak. Rises on emptier disks are ignored, because most are bulk imports that end.
-std::optional<double> fast_rise_per_day(const results::Disk& disk, const history::TimeSeriesStore& store);
+// These return results::Growth::limited_bytes and results::Growth::explained_bytes over time.
+std::vector<history::Point> limited_bytes_history(const history::TimeSeriesStore& store);
+std::vector<history::Point> explained_bytes_history(const history::TimeSeriesStore& store);
 
 }  // namespace tidemark::detector

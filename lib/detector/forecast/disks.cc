@@ -20,8 +20,7 @@ std::optional<double> highest_usage(const std::map<std::string, double>& dirs) {
 // True if the bookie gets a share of new ledgers. An unregistered bookie still counts for an hour, so that a restart
 // does not change the forecasts of the other bookies.
 bool receives_writes(const model::BookieView& bookie, TimeMs now) {
-  constexpr Duration kRestartTime = std::chrono::hours{1};
-  if (bookie.status == kUnregistered) return Duration{now - bookie.status_since_ms} < kRestartTime;
+  if (bookie.status == kUnregistered) return Duration{now - bookie.status_since_ms} < kBookieRestartTime;
   return bookie.status != kReadOnly;
 }
 
@@ -44,12 +43,10 @@ double share_of_stored_data(const model::BookieView& bookie, std::span<const mod
 // Returns a lower bound on the size of each of the bookie's ledger disks, given that the bookie stores `bytes` of topic
 // data. Returns 0 if `bytes` is too small for an estimate.
 double min_ledger_disk_bytes(const model::BookieView& bookie, double bytes) {
-  constexpr double kMinBytes = 200e6;  // An empty bookie already uses 140 MB for its indexes.
-  constexpr double kMinUsage = 0.01;
-  if (bytes < kMinBytes) return 0;
+  if (bytes < kMinBytesForSizeEstimate) return 0;
   double emptiest = 1;
   for (const auto& [dir, usage] : bookie.dir_usage_ratio) emptiest = std::min(emptiest, usage);
-  return bytes / static_cast<double>(bookie.dir_usage_ratio.size()) / std::max(kMinUsage, emptiest);
+  return bytes / static_cast<double>(bookie.dir_usage_ratio.size()) / std::max(kMinUsageForSizeEstimate, emptiest);
 }
 
 }  // namespace

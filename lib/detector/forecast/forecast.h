@@ -6,15 +6,12 @@
 #include <optional>
 #include <vector>
 
+#include "detector/forecast/constants.h"
 #include "detector/thresholds.h"
 #include "history/series/time_series_store.h"
 #include "model/results/evaluation.h"
 
 namespace tidemark::detector {
-
-// A disk that is forecast to fill later than this causes no finding. Such a distant date is also hidden if the growth
-// rate is unknown for much of the stored data.
-inline constexpr Duration kForecastHorizon = std::chrono::days{30};
 
 // Forecasts when each disk fills, and writes the results to `evaluation.disks` and `evaluation.growth.caveat`. The rest
 // of `evaluation.growth`, and `evaluation.measured_disks`, must be set. Saves the severities in `store`, so that they
@@ -41,12 +38,9 @@ struct AssumedCleanup {
 std::vector<results::DiskForecast> forecast_after_cleanup(const results::Evaluation& evaluation,
                                                           const AssumedCleanup& assumed_cleanup);
 
-// Returns true if the disk is forecast to fill within kForecastHorizon.
-bool fills_within_horizon(const results::DiskForecast& disk, TimeMs now);
-
-// True if disk `a` needs attention before `b`. Compares the severity, then the fill date if it is within
-// kForecastHorizon, and then the free space.
-bool is_more_urgent(const results::DiskForecast& a, const results::DiskForecast& b, TimeMs now);
+// True if a report may say that nothing is urgent. No disk may have a date within kSafeDays, and each must be less
+// than half full or have a forecast for nearly all of its data.
+bool disks_are_safe_for_now(const results::Evaluation& evaluation);
 
 // Returns the most urgent disk of the bookie, or of all bookies if `bookie` is empty. Returns nullptr if there is none.
 const results::DiskForecast* most_urgent_disk(const results::Evaluation& evaluation, std::string_view bookie = {});

@@ -65,9 +65,14 @@ std::string no_fill_date_text(const model::Snapshot& snapshot, const results::Ev
     return fmt::format("At the current traffic, backlogs and retained data will not fill it within {:.0f} days.",
                        in_days(kForecastHorizon));
   }
-  const bool has_measured_growth = disk.unexplained_per_day || disk.trend_per_day;
-  if (has_measured_growth) return "At the current traffic, it is not forecast to fill.";
-  return "At the current traffic, topic data will not fill it. The growth of other data is not known yet.";
+  const bool has_measured_growth = disk.extra_per_day.has_value();
+  const double horizon_days = in_days(kForecastHorizon);
+  if (has_measured_growth)
+    return fmt::format("At the current traffic, it is not forecast to fill within {:.0f} days.", horizon_days);
+  return fmt::format(
+      "At the current traffic, topic data will not fill it within {:.0f} days. The growth of other data is not known "
+      "yet.",
+      horizon_days);
 }
 
 }  // namespace
@@ -140,8 +145,12 @@ std::string caveats_text(const results::Evaluation& evaluation, const results::D
   if (!evaluation.growth.caveat.empty() && disk.is_known())
     text +=
         fmt::format(" {}, so a disk may {}.", evaluation.growth.caveat, disk.full_ms ? "fill sooner" : "still fill");
-  if (disk.size_estimated && disk.full_ms && !disk.unexplained_per_day)
+  if (disk.size_estimated && disk.full_ms && !disk.extra_per_day)
     text += " The disk size is unknown, so this assumes that the disk holds only topic data.";
+  if (disk.near_limit_ms) {
+    const std::string time_left = time_left_text(Duration{*disk.near_limit_ms - evaluation.at_ms});
+    text += fmt::format(" It comes close to its limit {}.", time_left);
+  }
   if (disk.usage_age > Duration{0})
     text += fmt::format(" The usage was last read {} ago.", format_duration(disk.usage_age));
   return text;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/rounded.h"
+#include "detector/forecast/constants.h"
 #include "detector/forecast/rates.h"
 #include "detector/rules/rule_state.h"
 #include "detector/storage/topic_storage.h"
@@ -20,7 +21,7 @@ constexpr SeriesTable kSummedBytesIn{"summed bytes in"};
 void observe_published(const model::Snapshot& snapshot, const model::TopicView& topic, std::int64_t capacity_bytes,
                        Duration window, history::TimeSeriesStore& store) {
   constexpr auto kLow = history::TimeSeriesStore::Priority::kLow;
-  const auto min_bytes = capacity_bytes / 1000;
+  const auto min_bytes = rounded(kMinRecordedTopicShare * static_cast<double>(capacity_bytes));
   if (min_bytes == 0 || topic.bytes_in < 0 || topic.broker_stats_at_ms < snapshot.at_ms) return;
   const auto* sum = store.find(kSummedBytesIn.name(topic.name));
   const bool is_busy = sum != nullptr && sum->last_value() - sum->first().value >= min_bytes;

@@ -45,25 +45,6 @@ std::optional<std::array<double, 3>> rates_by_third(Samples points, Duration len
   return std::array{rate(2), rate(1), rate(0)};
 }
 
-std::optional<double> median_rate(Samples points, Duration length) {
-  auto rates = rates_by_third(points, length);
-  if (!rates) return std::nullopt;
-  std::ranges::sort(*rates);
-  return (*rates)[1];
-}
-
-double growth_rate_above_noise(Samples points, Duration length) {
-  constexpr int kSamples = 12;
-  const auto rate = median_rate(points, length).value_or(0);
-  if (rate <= 0) return 0;
-  const auto start = points.back().at - length.count();
-  double first_mean = 0;
-  for (int i = 0; i < kSamples; ++i)
-    first_mean += value_at(points, start + length.count() / 3 * i / kSamples) / kSamples;
-  const auto lowest = std::ranges::min(last_points(points, length / 3), {}, &history::Point::value).value;
-  return std::clamp((static_cast<double>(lowest) - first_mean) / in_days(length / 3), 0.0, rate);
-}
-
 Samples last_points(Samples points, Duration length) {
   return {std::ranges::lower_bound(points, points.back().at - length.count(), {}, &history::Point::at), points.end()};
 }

@@ -35,14 +35,6 @@ class Interpolator {
 // oldest first. Returns nullopt if the points cover less than `length`.
 std::optional<std::array<double, 3>> rates_by_third(std::span<const history::Point> points, Duration length);
 
-// Returns the change per day over the last `length`, as the median of three equal periods. A one-time jump affects only
-// one period, so it does not count as growth.
-std::optional<double> median_rate(std::span<const history::Point> points, Duration length);
-
-// Returns the growth per day over the last `length`, or 0 if the series only fluctuates. Growth counts only as far as
-// the lowest value in the last third of that time exceeds the mean of the first third. At most median_rate().
-double growth_rate_above_noise(std::span<const history::Point> points, Duration length);
-
 // Returns the points that are at most `length` older than the last point. `points` must not be empty.
 std::span<const history::Point> last_points(std::span<const history::Point> points, Duration length);
 

@@ -4,7 +4,11 @@
 #include <cmath>
 #include <vector>
 
+#include "base/rounded.h"
 #include "detector/cursor/cursor_context.h"
+#include "detector/cursor/job_schedule.h"
+#include "detector/cursor/message_age.h"
+#include "detector/forecast/constants.h"
 #include "detector/forecast/publish_history.h"
 #include "detector/forecast/rates.h"
 #include "detector/forecast/traffic.h"
@@ -21,20 +25,6 @@ using results::GrowthCause;
 using results::kUnlimited;
 using results::Permanence;
 
-// A job's schedule or a broker's limit counts as violated only when exceeded by this factor. Jobs start late, ledgers
-// are deleted whole, and brokers check their limits only periodically.
-constexpr double kTolerance = 1.1;
-
-// Returns the retention policy's time limit in days, or kUnlimited.
-double retention_days(const model::Retention& retention) {
-  return retention.minutes < 0 ? kUnlimited : static_cast<double>(retention.minutes) * 60 / kSecondsPerDay;
-}
-
-// Returns the retention policy's size limit in bytes, or kUnlimited.
-double retention_bytes(const model::Retention& retention) {
-  return retention.megabytes < 0 ? kUnlimited : static_cast<double>(retention.megabytes) * (1 << 20);
-}
-
 // Returns the bytes still stored `days` from now if ledgers are deleted `max_days` after they are closed.
 double unexpired_bytes(const results::Traffic& traffic, double max_days, double days) {
   return max_days == kUnlimited
@@ -42,40 +32,51 @@ double unexpired_bytes(const results::Traffic& traffic, double max_days, double 
              : cumulative_published_bytes(traffic, days) - cumulative_closed_ledger_bytes(traffic, days - max_days);
 }
 
-bool is_not_advancing(const CursorVerdict& cursor) {
-  using enum model::State;
-  constexpr std::array kNotAdvancingStates{kAbandoned, kSuspect, kIdle, kAckHole, kUnackedBlocked, kStalled};
-  return std::ranges::count(kNotAdvancingStates, last_known_state(cursor)) > 0;
-}
-
 bool may_be_lagging(const CursorVerdict& cursor) {
   return last_known_state(cursor) == model::State::kLagging || needs_more_history(cursor);
 }
 
-bool backlog_may_grow(const CursorVerdict& cursor) { return is_not_advancing(cursor) || may_be_lagging(cursor); }
+// True if the cursor has a backlog that is not known to be harmless.
+bool has_notable_backlog(const CursorVerdict& cursor) {
+  const model::State state = last_known_state(cursor);
+  const bool pins_nothing = state == model::State::kUnused;
+  return (is_finding(state) && !pins_nothing) || needs_more_history(cursor);
+}
+
+// True if the cursor's position stands still, so that its backlog gains everything that is published.
+bool has_stopped(const CursorVerdict& cursor, const CursorContext& context) {
+  if (!has_notable_backlog(cursor) || may_be_lagging(cursor)) return false;
+  // These two states say why a backlog is old, but not whether its oldest messages are being consumed.
+  const model::State state = last_known_state(cursor);
+  if (state != model::State::kDelayed && state != model::State::kRewound) return true;
+  if (!cursor.backlog_age_ms) return false;
+  const TimeMs half_age_ago = context.now - *cursor.backlog_age_ms / 2;
+  const bool has_moved = is_after(context.position_age.moved_ms, half_age_ago);
+  const bool has_received_messages = context.cursor.messages_out > 0;
+  return !has_moved || !has_received_messages;
+}
 
 // Estimates when a stopped cursor's backlog began to build up, as the time of the cursor's last use. Returns nullopt if
 // that time is unknown, or if the cursor has been unused for more than twice the age of its backlog.
 std::optional<TimeMs> backlog_start(const CursorVerdict& cursor, TimeMs now) {
   const auto used_ms = cursor.inactivity.used_ms.get();
-  if (!is_not_advancing(cursor) || !used_ms || now - *used_ms > 2 * cursor.backlog_age_ms.value_or(0))
-    return std::nullopt;
+  if (!used_ms || now - *used_ms > 2 * cursor.backlog_age_ms.value_or(0)) return std::nullopt;
   return used_ms;
 }
 
 // Returns how long a backlog has been growing.
-double days_of_backlog_growth(const CursorVerdict& cursor, const BacklogProjection& backlog, TimeMs now) {
+double days_of_backlog_growth(const CursorVerdict& cursor, const CursorContext& context,
+                              const BacklogProjection& backlog) {
+  const TimeMs now = context.now;
   const auto by_size = backlog.bytes / backlog.bytes_per_day;
   // The oldest message's age tells how long the backlog has grown only if the cursor has stopped. A slow consumer began
   // to fall behind before that message was published.
-  if (is_not_advancing(cursor) && cursor.backlog_age_ms > 0) return in_days(Duration{*cursor.backlog_age_ms});
-  if (!is_consumerless(last_known_state(cursor))) return by_size;
+  if (has_stopped(cursor, context) && cursor.backlog_age_ms > 0) return in_days(Duration{*cursor.backlog_age_ms});
+  if (!is_consumerless(last_known_state(cursor)) || !cursor.inactivity.used_ms) return by_size;
   // `by_size` (backlog size / growth rate) overestimates the age after a burst, so cap it at the time since the
-  // cursor's last use. But traffic varies by less than this factor. A larger difference means that the backlog already
-  // existed when the last consumer left, and then no cap applies.
-  constexpr double kBusiestToQuietest = 5;
-  const auto by_use = in_days(Duration{now - cursor.inactivity.used_ms.value_or(now)});
-  return kBusiestToQuietest * by_use > by_size ? std::min(by_use, by_size) : by_size;
+  // cursor's last use.
+  const double by_use = in_days(Duration{now - *cursor.inactivity.used_ms});
+  return std::min(by_use, by_size);
 }
 
 // Returns the longest recent inactivity after which a consumer returned, or 0.
@@ -89,14 +90,6 @@ double longest_pause_days(const CursorContext& cursor) {
 double learned_period_days(const CursorContext& cursor, double week_days) {
   const auto days = longest_pause_days(cursor);
   return cursor.history.pauses.longest() || std::abs(days / week_days - 1) < kTolerance - 1 ? days : 0;
-}
-
-// True if the cursor was seen in use too often to belong to a job that runs only every `period_days`.
-bool was_used_more_often(const CursorContext& cursor, double period_days) {
-  const Duration watched{cursor.inactivity.used_ms.value_or(0) -
-                         cursor.history.coverage.first_position_check_ms.value_or(cursor.now)};
-  const bool is_known = cursor.history.pauses.longest() || in_days(watched) > kTolerance * period_days;
-  return is_known && 2 * longest_pause_days(cursor) < period_days;
 }
 
 // Returns the size of a backlog after `days` in which its consumer keeps its present speed.
@@ -129,7 +122,7 @@ double uncapped_backlog_bytes(const BacklogProjection& backlog, const results::T
   if (scenario == kAllBacklogsGrow) return after(days.until);
   if (backlog.permanence == Permanence::kSameDay) return as_job(0);
   if (scenario == kJobsReturn) return as_job(days.until);
-  return after(scenario == kYoungBacklogsLevelOff ? std::min(days.until, backlog.days_until_old) : days.until);
+  return after(days.until);
 }
 
 // Returns the topic's ledgers. Prefers those in `c.trim`, which also have the close times that Tidemark has observed.
@@ -137,10 +130,22 @@ const model::Ledgers& ledgers_with_known_close_times(const EvaluatedTopic& c) {
   return c.trim != nullptr ? *c.trim->ledgers : c.topic.ledgers;
 }
 
-bool may_be_between_job_runs(const CursorVerdict& cursor, double period_days, TimeMs now) {
-  const auto state = last_known_state(cursor);
-  const Duration idle{std::max<TimeMs>(0, now - cursor.inactivity.since_ms.value_or(now))};
-  return (state == model::State::kIdle || state == model::State::kSuspect) && in_days(idle) < kTolerance * period_days;
+// True if a job that runs every `period_days` is on time after `inactive_days`.
+bool is_on_time(double inactive_days, double period_days) {
+  const Duration inactive{rounded(inactive_days * kDayMs)};
+  const Duration period{rounded(period_days * kDayMs)};
+  return period_days > 0 && job_status(inactive, period) == JobStatus::kOnTime;
+}
+
+// True if the cursor has no consumer, but is not known to be abandoned.
+bool may_return(const CursorVerdict& cursor) {
+  const model::State state = last_known_state(cursor);
+  return state == model::State::kIdle || state == model::State::kSuspect;
+}
+
+double inactive_days(const CursorVerdict& cursor, TimeMs now) {
+  const TimeMs since_ms = cursor.inactivity.since_ms.value_or(now);
+  return std::max(0.0, in_days(Duration{now - since_ms}));
 }
 
 class TopicProjector {
@@ -151,7 +156,7 @@ class TopicProjector {
 
   std::optional<results::TopicProjection> project() const {
     const auto retention = model::effective_retention(c_.snapshot, c_.topic).value;
-    const bool has_backlog = std::ranges::any_of(c_.verdicts, backlog_may_grow);
+    const bool has_backlog = std::ranges::any_of(c_.verdicts, has_notable_backlog);
     const bool needs_rate = has_backlog || (retention && retains_acknowledged_data(*retention));
     if ((needs_rate && !traffic_) || is_offloading()) return std::nullopt;
     if (!has_backlog && (!retention || most_bytes_have_unknown_cause())) return std::nullopt;
@@ -172,6 +177,12 @@ class TopicProjector {
   }
 
  private:
+  // Returns has_stopped() for an element of `c_.verdicts`.
+  bool is_stopped(const CursorVerdict& cursor) const {
+    const auto index = static_cast<std::size_t>(&cursor - c_.verdicts.data());
+    return has_stopped(cursor, cursors_[index]);
+  }
+
   // Returns the cumulative published bytes, with one point per ledger close time. Without close times, as on Pulsar
   // 2.x, the start of the backlog serves as the first point.
   std::vector<history::Point> published_over_time() const {
@@ -187,7 +198,8 @@ class TopicProjector {
       if (points.empty() || at > points.back().at) points.push_back({at, bytes});
       points.back().value = std::max(points.back().value, bytes);
     };
-    const auto start_ms = slowest_ != nullptr ? backlog_start(*slowest_, c_.snapshot.at_ms) : std::nullopt;
+    const bool slowest_has_stopped = slowest_ != nullptr && is_stopped(*slowest_);
+    const auto start_ms = slowest_has_stopped ? backlog_start(*slowest_, c_.snapshot.at_ms) : std::nullopt;
     if (start_ms && !ledgers_.list().front().closed_ms && known_pinned_bytes(*slowest_) > 0)
       add(*start_ms, ledgers_.sums().bytes - known_pinned_bytes(*slowest_));
     const auto& list = ledgers_.list();
@@ -276,7 +288,7 @@ class TopicProjector {
   // current ledger, because brokers delete only whole ledgers.
   double held_bytes(const CursorVerdict& cursor) const {
     auto bytes = known_pinned_bytes(cursor);
-    if (cursor.mark_delete && is_not_advancing(cursor))
+    if (cursor.mark_delete && is_stopped(cursor))
       bytes = std::max(bytes, ledgers_.sums_from(cursor.mark_delete->ledger_id).bytes);
     if ((!cursor.mark_delete || cursor.measured_ms) && &cursor == slowest_)
       bytes = std::max(bytes, c_.topic.backlog_bytes.value_or(0));
@@ -298,9 +310,11 @@ class TopicProjector {
     BacklogProjection backlog{.cursor = index, .bytes = held_bytes(cursor)};
     if (c_.topic.backlog_bytes && has_advanced(index))
       backlog.bytes = std::min(backlog.bytes, static_cast<double>(*c_.topic.backlog_bytes));
-    if (!backlog_may_grow(cursor)) return backlog;
-    backlog.bytes_per_day =
-        published_bytes_per_day_ * (is_not_advancing(cursor) ? 1 : unread_share(c_.topic.cursors[index]));
+    if (is_stopped(cursor)) {
+      backlog.bytes_per_day = published_bytes_per_day_;
+    } else if (may_be_lagging(cursor)) {
+      backlog.bytes_per_day = published_bytes_per_day_ * unread_share(c_.topic.cursors[index]);
+    }
     if (backlog.bytes_per_day <= 0) return backlog;
     set_ttl_and_quota_limits(cursor, backlog);
     classify_permanence(cursor, backlog);
@@ -316,7 +330,7 @@ class TopicProjector {
     if (messages_in <= 0 || published_bytes_per_day_ <= 0) return 0;
     const auto bytes_per_message = static_cast<double>(c_.topic.bytes_in.value_or(0)) / messages_in;
     const auto by_rate = 1 - cursor.load.rate_out * kSecondsPerDay * bytes_per_message / published_bytes_per_day_;
-    const bool is_catching_up = cursor.load.rate_out > 2 * c_.topic.rate_in;
+    const bool is_catching_up = cursor.load.rate_out > kMaxRateError * c_.topic.rate_in;
     const auto by_counters =
         cursor.messages_out && !is_catching_up ? 1 - static_cast<double>(*cursor.messages_out) / messages_in : 0;
     return std::clamp(std::max(by_rate, by_counters), 0.0, 1.0);
@@ -325,19 +339,18 @@ class TopicProjector {
   // Sets the size and age at which a TTL or backlog quota stops the backlog's growth. Ignores a limit that the backlog
   // already clearly exceeds, because the broker is not enforcing it.
   void set_ttl_and_quota_limits(const CursorVerdict& cursor, BacklogProjection& backlog) const {
-    const auto age_days = in_days(Duration{cursor.backlog_age_ms.value_or(0)});
-    const auto by_age = [&](std::optional<std::int64_t> seconds) {
-      const auto days = static_cast<double>(seconds.value_or(0)) / kSecondsPerDay;
-      return days > 0 && is_within_age_limit(days, age_days) ? days : kUnlimited;
-    };
     const auto quota = model::effective_quota(c_.snapshot, c_.topic).limits;
     const auto quota_bytes = static_cast<double>(quota.bytes.value_or(0));
     const bool holds_producers = !quota.evicts_by_size && c_.topic.rate_in == 0;
     const bool is_enforced =
         quota_bytes > 0 && (backlog.bytes <= kTolerance * quota_bytes + published_bytes_per_day_ || holds_producers);
     if (is_enforced) backlog.max_bytes = std::max(backlog.bytes, quota_bytes);
-    backlog.max_days =
-        std::min(by_age(model::effective_ttl_seconds(c_.snapshot, c_.topic).value), by_age(quota.seconds));
+
+    const double quota_days = static_cast<double>(quota.seconds.value_or(0)) / kSecondsPerDay;
+    const double age_days = in_days(Duration{cursor.backlog_age_ms.value_or(0)});
+    if (quota_days > 0 && is_within_age_limit(quota_days, age_days)) backlog.max_days = quota_days;
+    if (const std::optional<Duration> ttl = enforced_ttl(cursors_[backlog.cursor]))
+      backlog.max_days = std::min(backlog.max_days, in_days(*ttl));
   }
 
   // Decides whether the backlog is likely to keep growing, or may be consumed by a daily or weekly job. Sets
@@ -347,35 +360,29 @@ class TopicProjector {
     const auto& context = cursors_[backlog.cursor];
     const auto day = in_days(daily_cycle_length(thresholds_));
     const auto pause_days = learned_period_days(context, 7 * day);
-    const auto idle_days = in_days(Duration{now - cursor.inactivity.since_ms.value_or(now)});
-    const auto state = last_known_state(cursor);
-    const bool may_return = state == model::State::kIdle || state == model::State::kSuspect;
-    if (may_be_between_job_runs(cursor, pause_days, now)) {
+    const double idle_days = inactive_days(cursor, now);
+    if (may_return(cursor) && is_on_time(idle_days, pause_days)) {
       backlog.period_days = pause_days;
       backlog.days_until_run = std::max(0.0, pause_days - idle_days);
-      // A job that is hours late may or may not return, so treat its backlog like one without a known schedule.
-      if (idle_days > pause_days + (kTolerance - 1) * day) backlog.permanence = Permanence::kYoung;
       return;
     }
-    const auto age_days = days_of_backlog_growth(cursor, backlog, now);
-    backlog.days_until_old = std::max(0.0, in_days(context.abandoned_after) - age_days);
-    if (backlog.days_until_old == 0 || state == model::State::kAbandoned) return;
-    const bool is_same_day = age_days < kTolerance * day;
+    const auto age_days = days_of_backlog_growth(cursor, context, backlog);
+    if (age_days >= in_days(context.abandoned_after) || last_known_state(cursor) == model::State::kAbandoned) return;
+    const bool is_same_day = is_on_time(age_days, day);
     backlog.permanence = is_same_day ? Permanence::kSameDay : Permanence::kYoung;
-    if (!may_return) return;
+    if (!may_return(cursor)) return;
     const auto period_days = is_same_day ? day : 7 * day;
-    if (age_days >= period_days + (kTolerance - 1) * day) return;  // A weekly job would have run by now.
+    if (!is_on_time(age_days, period_days)) return;  // A weekly job would have run by now.
     // Do not assume a periodic job if the TTL or quota would be reached between every two runs.
     if (backlog.max_days <= period_days || backlog.max_bytes < period_days * published_bytes_per_day_) return;
-    if (!is_same_day && was_used_more_often(context, period_days)) return;
     backlog.period_days = period_days;
     backlog.days_until_run = std::max(0.0, period_days - age_days);
   }
 
-  static GrowthCause classify_growth_cause(const CursorVerdict& cursor, const BacklogProjection& backlog) {
+  GrowthCause classify_growth_cause(const CursorVerdict& cursor, const BacklogProjection& backlog) const {
     if (cursor.kind == model::CursorKind::kReplicator) return GrowthCause::kReplication;
-    if (is_not_advancing(cursor) && backlog.permanence == Permanence::kLasting && backlog.period_days == 0)
-      return GrowthCause::kPinned;
+    const bool is_stuck = backlog_cause(cursor) != results::StorageCause::kLagging && is_stopped(cursor);
+    if (is_stuck && backlog.permanence == Permanence::kLasting && backlog.period_days == 0) return GrowthCause::kPinned;
     return is_consumerless(last_known_state(cursor)) ? GrowthCause::kIdle : GrowthCause::kLagging;
   }
 
@@ -393,6 +400,14 @@ class TopicProjector {
 
 }  // namespace
 
+double retention_days(const model::Retention& retention) {
+  return retention.minutes < 0 ? kUnlimited : static_cast<double>(retention.minutes) * 60 / kSecondsPerDay;
+}
+
+double retention_bytes(const model::Retention& retention) {
+  return retention.megabytes < 0 ? kUnlimited : static_cast<double>(retention.megabytes) * (1 << 20);
+}
+
 double current_published_bytes_per_day(const results::TopicTotals& totals, const Thresholds& thresholds) {
   return std::min(totals.published_bytes_per_second * kSecondsPerDay,
                   static_cast<double>(totals.stored.total()) / in_days(daily_cycle_length(thresholds)));
@@ -406,12 +421,13 @@ bool is_within_schedule(const results::Topic& topic, const CursorVerdict& cursor
   if (topic.projection && std::ranges::any_of(topic.projection->backlogs, is_its_schedule)) return true;
   // The projection knows a job's schedule only if its backlog is growing. Otherwise assume that the time between two
   // runs equals the cursor's longest pause.
-  return may_be_between_job_runs(cursor, in_days(Duration{cursor.longest_pause_ms.value_or(0)}), now);
+  const double pause_days = in_days(Duration{cursor.longest_pause_ms.value_or(0)});
+  return may_return(cursor) && is_on_time(inactive_days(cursor, now), pause_days);
 }
 
 bool needs_own_projection(const EvaluatedTopic& c, const results::TopicTotals& totals, const Thresholds& thresholds) {
   if (totals.stored.total() == 0) return false;
-  if (std::ranges::any_of(c.verdicts, backlog_may_grow)) return true;
+  if (std::ranges::any_of(c.verdicts, has_notable_backlog)) return true;
   if (has_only_broker_stats(c.snapshot, c.topic)) {
     const bool is_recent = Duration{c.snapshot.at_ms - c.topic.internal_stats_at_ms} < daily_cycle_length(thresholds);
     if (!is_recent || totals.stored[results::StorageCause::kRetention] == 0) return false;
@@ -450,20 +466,6 @@ double partly_read_bytes(const model::Snapshot& snapshot, const results::Evaluat
   return bytes;
 }
 
-results::TopicProjection project_namespace(const RemainingTopics& topics, const model::Retention& retention) {
-  // The retention size limit applies per topic, but only the topics' total size is known. Assume that the busiest
-  // topics are ten times the mean size, so growth ends when the mean size reaches a tenth of the limit.
-  constexpr double kBusiestToMean = 10;
-  const auto max_bytes = retention_bytes(retention) * topics.count / kBusiestToMean;
-  const auto days = retention_days(retention);
-  const auto by_time = days == kUnlimited ? kUnlimited : topics.bytes * days / std::max(topics.stored_days, 1e-9);
-  results::TopicProjection topic;
-  topic.traffic.bytes_per_day = topics.bytes_per_day;
-  topic.retained_bytes = topics.bytes;
-  topic.max_retained_bytes = std::max(topics.bytes, std::min(max_bytes, by_time));
-  return topic;
-}
-
 double backlog_bytes(const BacklogProjection& backlog, const results::Traffic& traffic, results::Scenario scenario,
                      DayRange days) {
   if (backlog.bytes_per_day <= 0) return backlog.bytes;
@@ -492,6 +494,33 @@ double retained_bytes(const results::TopicProjection& topic, double days) {
   return std::min(
       {topic.retained_bytes + cumulative_published_bytes(traffic, days) - cumulative_published_bytes(traffic, 0),
        topic.max_retained_bytes, unexpired_bytes(traffic, topic.retention_days, days)});
+}
+
+bool growth_ends_within(const results::TopicProjection& topic, double days) {
+  const double published = topic.traffic.bytes_per_day * days;
+  bool has_named_end = false;
+  if (topic.max_retained_bytes > 0) {
+    const bool reaches_size_limit = topic.retained_bytes + published >= topic.max_retained_bytes;
+    const bool reaches_time_limit =
+        topic.retained_bytes + published > topic.traffic.bytes_per_day * topic.retention_days;
+    if (!reaches_size_limit && !reaches_time_limit) return false;
+    has_named_end = true;
+  }
+  for (const BacklogProjection& backlog : topic.backlogs) {
+    if (backlog.bytes_per_day <= 0) continue;
+    const double bytes = backlog.bytes + backlog.bytes_per_day * days;
+    const bool reaches_limit = bytes >= backlog.max_bytes || bytes > topic.traffic.bytes_per_day * backlog.max_days;
+    const bool may_be_consumed = backlog.period_days > 0 || backlog.permanence != Permanence::kLasting;
+    if (!reaches_limit && !may_be_consumed) return false;
+    has_named_end = true;
+  }
+  return has_named_end;
+}
+
+double final_disk_bytes(results::TopicProjection topic, double days) {
+  const auto is_recent = [](const BacklogProjection& backlog) { return backlog.permanence != Permanence::kLasting; };
+  std::erase_if(topic.backlogs, is_recent);
+  return disk_bytes(topic, results::Scenario::kJobsReturn, {0, days});
 }
 
 double disk_bytes(const results::TopicProjection& topic, results::Scenario scenario, DayRange days) {

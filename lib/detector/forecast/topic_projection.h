@@ -23,6 +23,11 @@ inline bool retains_acknowledged_data(const model::Retention& retention) {
   return retention.minutes != 0 && retention.megabytes != 0;
 }
 
+// Returns the retention policy's time limit in days, or results::kUnlimited.
+double retention_days(const model::Retention& retention);
+// Returns the retention policy's size limit in bytes, or results::kUnlimited.
+double retention_bytes(const model::Retention& retention);
+
 // Returns the publish rate that the brokers currently report, in bytes per day. The sample may fall within a burst, so
 // a day's traffic is capped at the stored size.
 double current_published_bytes_per_day(const results::TopicTotals& totals, const Thresholds& thresholds);
@@ -31,7 +36,7 @@ double current_published_bytes_per_day(const results::TopicTotals& totals, const
 bool is_within_schedule(const results::Topic& topic, const model::CursorVerdict& cursor, TimeMs now);
 
 // True if the topic must be forecast individually, because it has a growing backlog, recently read ledger close times,
-// or data that could not be read. project_namespace() covers all other topics. For a topic with retained data,
+// or data that could not be read. TopicPools covers all other topics. For a topic with retained data,
 // close times count as recent for a day.
 bool needs_own_projection(const EvaluatedTopic& c, const results::TopicTotals& totals, const Thresholds& thresholds);
 
@@ -48,17 +53,6 @@ bool has_known_retention(const model::Snapshot& snapshot, std::string_view topic
 // Their projections may be far too low.
 double partly_read_bytes(const model::Snapshot& snapshot, const results::Evaluation& evaluation);
 
-// Totals of a namespace's topics that are forecast together instead of individually. Sizes exclude replicas.
-struct RemainingTopics {
-  double count = 0;
-  double bytes = 0;
-  double bytes_per_day = 0;
-  double stored_days = 0;  // the size of the whole namespace divided by its publish rate
-};
-
-// Predicts the data that retention keeps for `topics`, treating them as a single topic. Sizes count one copy.
-results::TopicProjection project_namespace(const RemainingTopics& topics, const model::Retention& retention);
-
 // A future time interval. Both ends are in days from now.
 struct DayRange {
   double after = 0;
@@ -74,6 +68,12 @@ double backlog_bytes(const results::BacklogProjection& backlog, const results::T
 bool differs_from_previous_scenario(const results::BacklogProjection& backlog, results::Scenario scenario);
 // Returns the bytes that the retention policy will keep `days` from now, regardless of any backlog.
 double retained_bytes(const results::TopicProjection& topic, double days);
+// True if the projection names what ends the topic's growth within `days`: an enforced limit, or a consumer that may
+// return. False for a topic that merely is not expected to grow.
+bool growth_ends_within(const results::TopicProjection& topic, double days);
+// Returns the disk space at which the topic's growth ends within `days`. A job with a known schedule counts with its
+// largest backlog, and a recent backlog is assumed to be consumed.
+double final_disk_bytes(results::TopicProjection topic, double days);
 // Returns the topic's size on the bookies, with all copies: the larger of its retained data and its largest
 // backlog_bytes(), minus the offloaded data.
 double disk_bytes(const results::TopicProjection& topic, results::Scenario scenario, DayRange days);

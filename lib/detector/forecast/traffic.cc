@@ -2,13 +2,12 @@
 
 #include <algorithm>
 #include <array>
-#include <chrono>
 #include <cmath>
 #include <numeric>
-#include <ranges>
 #include <utility>
 #include <vector>
 
+#include "detector/forecast/constants.h"
 #include "detector/forecast/rates.h"
 
 namespace tidemark::detector {
@@ -60,13 +59,13 @@ bool traffic_has_surged(const Slots& slots) {
   constexpr std::size_t kPart = 2;  // By default, a broker closes a ledger after at most four hours.
   const auto earlier_days = slots.size() / kSlotsPerDay - 1;
   if (earlier_days < 3) return false;
-  // To count as a surge, every four-hour period must also reach a fifth of the day's mean rate. Otherwise one burst
+  // To count as a surge, every four-hour period must also reach a part of the day's mean rate. Otherwise one burst
   // followed by a trickle would qualify on a quiet topic.
-  const auto trickle = sum_of_slots(slots, 0, kSlotsPerDay) * kPart / kSlotsPerDay / 5;
+  const auto trickle = sum_of_slots(slots, 0, kSlotsPerDay) * kPart / kSlotsPerDay * kMinSurgeShare;
   const auto exceeds = [&](std::size_t days_ago) {
     for (std::size_t age = 0; age < kSlotsPerDay; age += kPart) {
       if (sum_of_slots(slots, age, kPart) <=
-          std::max(trickle, 2 * sum_of_slots(slots, age + days_ago * kSlotsPerDay, kPart)))
+          std::max(trickle, kUnusualTrafficFactor * sum_of_slots(slots, age + days_ago * kSlotsPerDay, kPart)))
         return false;
     }
     return true;
@@ -77,7 +76,7 @@ bool traffic_has_surged(const Slots& slots) {
 
 // True if the last three days had almost no traffic, unless the topic has resumed after such a pause before.
 bool traffic_has_stopped(const Slots& slots) {
-  const auto trickle = mean_slot_bytes_of_last_week(slots) * kLullSlots / 10;
+  const auto trickle = mean_slot_bytes_of_last_week(slots) * kLullSlots * kStoppedTrafficShare;
   const auto is_lull = [&](std::size_t age) { return sum_of_slots(slots, age, kLullSlots) < trickle; };
   if (!is_lull(0)) return false;
   int changes = 0;  // switches between lull and traffic; three or more mean that an earlier pause ended
@@ -106,105 +105,70 @@ void remove_burst(Slots& all, std::size_t length) {
   }
   const auto other_bytes = newer_bytes[slots.size()] - most;
   auto other = other_bytes * static_cast<double>(length) / static_cast<double>(slots.size() - length);
-  if (most <= 2 * other) return;
+  if (most <= kUnusualTrafficFactor * other) return;
   double highest = 0;
   for (std::size_t age = 0; age < slots.size(); ++age) {
     const bool is_earlier = age >= busiest + length;
     if (is_earlier || age < busiest) highest = std::max(highest, slots[age]);
     if (is_earlier || age + length <= busiest) other = std::max(other, bytes_at(age));
   }
-  if (most <= 2 * other) return;
+  if (most <= kUnusualTrafficFactor * other) return;
   // The burst is cut down to `highest`, the busiest time slot outside the burst. Allow twice as much if the other slots
   // cover under three days, which may be just a quiet weekend.
-  if (slots.size() - length < kLullSlots) highest *= 2;
+  if (slots.size() - length < kLullSlots) highest *= kUnusualTrafficFactor;
   for (auto& bytes : slots.subspan(busiest, length)) bytes = std::min(bytes, highest);
   const auto left = sum_of_slots(slots, busiest, length);
-  if (left <= 2 * other) return;
-  for (auto& bytes : slots.subspan(busiest, length)) bytes *= 2 * other / left;
-}
-
-// Returns the number of time slots after which the traffic repeats. This is a week, unless the last two weeks differ
-// greatly and a cycle of four to six days fits far better.
-std::size_t detect_cycle_length(const Slots& slots) {
-  if (slots.size() < 2 * kSlotsPerWeek) return kSlotsPerWeek;
-  const auto misfit = [&](std::size_t period) {
-    double sum = 0;
-    for (std::size_t age = 0; age + period < 2 * kSlotsPerWeek; age += kSlotsPerDay)
-      sum += std::abs(sum_of_slots(slots, age, kSlotsPerDay) - sum_of_slots(slots, age + period, kSlotsPerDay));
-    return sum;
-  };
-  const auto weekly = misfit(kSlotsPerWeek);
-  if (2 * weekly < sum_of_slots(slots, 0, kSlotsPerWeek)) return kSlotsPerWeek;
-  // Test for traffic cycles of four to six days. Traffic that repeats every two or three days also matches one of
-  // these.
-  const auto best = std::ranges::min({4 * kSlotsPerDay, 5 * kSlotsPerDay, 6 * kSlotsPerDay}, {}, misfit);
-  return 3 * misfit(best) < weekly ? best : kSlotsPerWeek;
+  if (left <= kUnusualTrafficFactor * other) return;
+  for (auto& bytes : slots.subspan(busiest, length)) bytes *= kUnusualTrafficFactor * other / left;
 }
 
 // Fills in the missing time slots of a history that covers at least a day but less than a week. Each gets the mean
-// traffic at the same time of day, preferably from weekends for a weekend slot and from working days otherwise (UTC).
-void complete_week(Slots& slots, TimeMs end_ms, Duration slot) {
-  const auto is_weekend = [&](std::size_t age) {
-    using namespace std::chrono;
-    const sys_time<Duration> middle{Duration{end_ms} - slot * static_cast<int>(age) - slot / 2};
-    return weekday{floor<days>(middle)}.iso_encoding() > 5;
-  };
-  const auto known = slots.size();
-  for (auto missing = known; missing < kSlotsPerWeek; ++missing) {
+// traffic at the same time of day.
+void complete_week(Slots& slots) {
+  const std::size_t known = slots.size();
+  for (std::size_t missing = known; missing < kSlotsPerWeek; ++missing) {
     double sum = 0;
-    double weights = 0;
-    for (auto age = missing % kSlotsPerDay; age < known; age += kSlotsPerDay) {
-      const auto weight = is_weekend(age) == is_weekend(missing) ? 1 : 1e-3;
-      sum += weight * slots[age];
-      weights += weight;
+    double count = 0;
+    for (std::size_t age = missing % kSlotsPerDay; age < known; age += kSlotsPerDay) {
+      sum += slots[age];
+      ++count;
     }
-    slots.push_back(sum / weights);
+    slots.push_back(sum / count);
   }
-}
-
-// Adjusts for growing traffic: if each of the last seven days was busier than the same day a week earlier, scales last
-// week's time slots up to today's traffic level. Older slots are scaled more.
-void apply_weekly_growth(Slots& slots) {
-  if (slots.size() < 2 * kSlotsPerWeek) return;
-  double factor = 2;
-  for (std::size_t age = 0; age < kSlotsPerWeek; age += kSlotsPerDay)
-    factor = std::min(
-        factor, sum_of_slots(slots, age, kSlotsPerDay) / (1 + sum_of_slots(slots, age + kSlotsPerWeek, kSlotsPerDay)));
-  if (factor <= 1) return;
-  for (std::size_t age = 0; age < kSlotsPerWeek; ++age)
-    slots[age] *= std::lerp(1, factor, static_cast<double>(age) / kSlotsPerWeek);
 }
 
 // Returns one cycle of traffic, which the forecast assumes to repeat.
-Slots build_traffic_cycle(Slots slots, TimeMs end_ms, Duration slot, bool last_day_has_no_gap) {
+Slots build_traffic_cycle(Slots slots, bool last_day_has_no_gap) {
   const bool surged = traffic_has_surged(slots);
   // If ledger close times are far apart, interpolation spreads a single batch over the day, and it looks like a lasting
   // surge. In that case, require the surge on two consecutive days.
-  const bool is_new_level =
-      surged && (last_day_has_no_gap || traffic_has_surged(Slots(slots.begin() + kSlotsPerDay, slots.end())));
-  if (const auto period = detect_cycle_length(slots); period < kSlotsPerWeek) {
-    slots.resize(period);
-  } else if (is_new_level &&
-             sum_of_slots(slots, 0, kSlotsPerDay) > mean_slot_bytes_of_last_week(slots) * kSlotsPerDay) {
-    slots.resize(last_day_has_no_gap ? kSlotsPerDay : 2 * kSlotsPerDay);
-  } else if (!surged && traffic_has_stopped(slots)) {
-    slots.resize(kLullSlots);
-  } else {
-    if (!surged) {
-      remove_burst(slots, kSlotsPerDay);
-      remove_burst(slots, kLullSlots);
-      apply_weekly_growth(slots);
-    }
-    complete_week(slots, end_ms, slot);
-    slots.resize(kSlotsPerWeek);
+  bool is_new_level = surged;
+  if (surged && !last_day_has_no_gap) {
+    const Slots until_yesterday(slots.begin() + kSlotsPerDay, slots.end());
+    is_new_level = traffic_has_surged(until_yesterday);
   }
+  const double last_day_bytes = sum_of_slots(slots, 0, kSlotsPerDay);
+  const double mean_day_bytes = mean_slot_bytes_of_last_week(slots) * kSlotsPerDay;
+  if (is_new_level && last_day_bytes > mean_day_bytes) {
+    slots.resize(last_day_has_no_gap ? kSlotsPerDay : 2 * kSlotsPerDay);
+    return slots;
+  }
+  if (!surged && traffic_has_stopped(slots)) {
+    slots.resize(kLullSlots);
+    return slots;
+  }
+  if (!surged) {
+    remove_burst(slots, kSlotsPerDay);
+    remove_burst(slots, kLullSlots);
+  }
+  complete_week(slots);
+  slots.resize(kSlotsPerWeek);
   return slots;
 }
 
-// Returns the bytes published in the first `days` of the repeating cycle. Beyond kMaxCycles, uses only the mean rate.
+// Returns the bytes published in the first `days` of the repeating cycle.
 double repeated_bytes(const results::Traffic& traffic, double days) {
-  constexpr double kMaxCycles = 5;
-  if (traffic.cycle.empty() || std::abs(days) >= kMaxCycles * traffic.cycle_days) return traffic.bytes_per_day * days;
+  if (traffic.cycle.empty()) return traffic.bytes_per_day * days;
   const auto cycles = days / traffic.cycle_days;
   const auto position = (cycles - std::floor(cycles)) * static_cast<double>(traffic.cycle.size() - 1);
   const auto index = std::min(static_cast<std::size_t>(position), traffic.cycle.size() - 2);
@@ -226,7 +190,7 @@ std::optional<results::Traffic> predict_traffic(std::span<const history::Point> 
     return results::Traffic{.bytes_per_day =
                                 std::min(std::reduce(rates->begin(), rates->end()) / 3, 3 * std::ranges::min(*rates))};
   }
-  slots = build_traffic_cycle(std::move(slots), published.back().at, slot, last_day_has_no_long_gap(published, day));
+  slots = build_traffic_cycle(std::move(slots), last_day_has_no_long_gap(published, day));
   const auto count = static_cast<double>(slots.size());
   const auto mean = sum_of_slots(slots, 0, slots.size()) / count;
   results::Traffic traffic{.bytes_per_day = mean / in_days(slot), .cycle_days = count * in_days(slot)};
@@ -254,8 +218,6 @@ double cumulative_published_bytes(const results::Traffic& traffic, double days) 
 double cumulative_closed_ledger_bytes(const results::Traffic& traffic, double days) {
   const auto& past = traffic.past;
   if (past.empty()) return cumulative_published_bytes(traffic, days);
-  // The longest time that a ledger is assumed to stay open. A longer gap between points means missing close times.
-  constexpr double kMaxLedgerDays = 0.25;
   const auto next = std::ranges::upper_bound(past, days + traffic.age_days, {}, &results::Traffic::Point::day);
   if (next != past.begin() && next != past.end())
     return std::max((next - 1)->bytes, cumulative_published_bytes(traffic, days - kMaxLedgerDays));

@@ -33,8 +33,7 @@ struct TrimView {
   std::vector<std::size_t> cursor_indices;
 };
 
-// Input of the callbacks that change a rule's state. Rule::update_topic must not read `evaluation`, which is
-// incomplete.
+// Input of the callbacks that change a rule's state.
 struct UpdateContext {
   const model::Snapshot& snapshot;
   const Thresholds& thresholds;
@@ -52,6 +51,8 @@ struct TopicContext {
   std::span<const model::CursorVerdict> verdicts;
   // The topic's ledgers and cursor positions. Null if the position of any durable cursor is unknown.
   const TrimView* trim;
+  // How the topic's backlogs grow. Null if none grows, or the traffic is unknown.
+  const results::TopicProjection* projection;
   const history::Topic& history;
   const history::TimeSeriesStore& store;
 };
@@ -81,8 +82,6 @@ struct Rule {
   std::string_view remedy;       // what the operator should do
   // Optional callback that records the data the rule needs across polls. Called once per poll, before check_cluster.
   void (*update)(const UpdateContext&) = nullptr;
-  // Optional callback that records data about one topic. Called before check_topic.
-  void (*update_topic)(const UpdateContext&, const model::TopicView&) = nullptr;
   // Optional callback that saves what the rule must remember about a durable cursor between polls. Each rule writes
   // only its own member of RuleMemory. Called before check_topic.
   void (*update_cursor)(const CursorContext&, history::RuleMemory&) = nullptr;

@@ -61,14 +61,13 @@ enum class Permanence : std::uint8_t {
 // What a forecast assumes about recent backlogs (Permanence::kYoung and kSameDay), whose consumers may still return.
 // Ordered from the slowest to the fastest disk growth.
 enum class Scenario : std::uint8_t {
-  kNone,                   // recent backlogs, and those of jobs with a known schedule, keep their size
-  kJobsReturn,             // weekly and nightly jobs return and consume the recent backlogs
-  kYoungBacklogsLevelOff,  // kYoung backlogs grow until they are as old as detect.abandoned_after
-  kYoungBacklogsGrow,      // kYoung backlogs keep growing
-  kAllBacklogsGrow,        // kYoung and kSameDay backlogs keep growing
+  kNone,               // recent backlogs, and those of jobs with a known schedule, keep their size
+  kJobsReturn,         // weekly and nightly jobs return and consume the recent backlogs
+  kYoungBacklogsGrow,  // kYoung backlogs keep growing
+  kAllBacklogsGrow,    // kYoung and kSameDay backlogs keep growing
 };
-inline constexpr std::array kScenarios{Scenario::kNone, Scenario::kJobsReturn, Scenario::kYoungBacklogsLevelOff,
-                                       Scenario::kYoungBacklogsGrow, Scenario::kAllBacklogsGrow};
+inline constexpr std::array kScenarios{Scenario::kNone, Scenario::kJobsReturn, Scenario::kYoungBacklogsGrow,
+                                       Scenario::kAllBacklogsGrow};
 
 // The backlog of one durable cursor. Sizes are logical (one replica).
 struct BacklogProjection {
@@ -79,7 +78,6 @@ struct BacklogProjection {
   double bytes_per_day = 0;
   double max_bytes = kUnlimited;  // the size at which a backlog quota stops the growth
   double max_days = kUnlimited;   // the age at which a TTL or backlog quota drops its messages
-  double days_until_old = 0;      // days until the backlog is as old as detect.abandoned_after
   // If a periodic job may consume the backlog: the days between its runs, and until its next run. Otherwise 0. For
   // Permanence::kLasting, the schedule is learned from history. For a recent backlog, a nightly or weekly schedule is
   // assumed, depending on the backlog's age.
@@ -136,11 +134,22 @@ struct Growth {
   std::array<std::vector<double>, kScenarios.size()> gained_bytes;
   std::vector<GrowthSource> sources;  // fastest first
   double projected_bytes = 0;         // the current size of the topic data that `gained_bytes` covers
-  double unknown_bytes = 0;           // the current size of the topic data whose growth is unknown
+  // The part of `projected_bytes` whose growth has a known end: a limit that is reached within 30 days, or a consumer
+  // that is expected to return.
+  double limited_bytes = 0;
+  double unlimited_bytes_per_day = 0;  // the mean growth of the rest of `projected_bytes`
+  // `projected_bytes` minus the size at which the growth of `limited_bytes` will end; can be negative. It follows the
+  // topics' data, except where the size that a limit allows has changed.
+  double explained_bytes = 0;
+  double unknown_bytes = 0;  // the current size of the topic data whose growth is unknown
   // Estimated bytes by which storage can rise temporarily on the topics that do not grow in the long term.
   double fluctuation_bytes = 0;
   // A warning for the user that the forecast omits some growth. Empty if it omits little.
   std::string caveat;
+
+  const std::vector<double>& gained_in(Scenario scenario) const {
+    return gained_bytes.at(static_cast<std::size_t>(scenario));
+  }
 };
 
 // How topic data affects one ledger or index directory. Usage is a fraction of the disk size, from 0 to 1.
@@ -163,17 +172,16 @@ struct Disk {
 // When a bookie's disk is expected to be full.
 struct DiskForecast : Disk {
   // True if the disk also stores topics that this instance does not monitor. The monitored topics then give only a
-  // lower bound for its growth, and the forecast needs `trend_per_day`.
+  // lower bound for its growth.
   bool has_unmonitored_topics = false;
-  // The measured growth per day that no topic explains. Empty while the history is too short, and if
-  // `has_unmonitored_topics`.
-  std::optional<double> unexplained_per_day;
-  // The measured growth per day of all data. Set only if `has_unmonitored_topics`, and the history is long enough.
-  std::optional<double> trend_per_day = {};
+  // By how much the disk's trend over days exceeds the projection from the topics, per day. Empty while the history is
+  // too short for a trend.
+  std::optional<double> extra_per_day;
+  // The part of `extra_per_day` that has lasted for half of detect.disk_window.
+  double lasting_extra_per_day = 0;
   // How far the daily usage peak rises above the trend, for each day in detector::forecast_days(). May be empty.
   std::vector<double> peaks = {};
-  // When the disk is forecast to reach its usage limit. Empty if it is not forecast to fill. Also empty if the date is
-  // unreliable, because it is far off and much of the growth is unknown.
+  // When the disk is forecast to reach its usage limit. Empty if that is not within detector::kForecastHorizon.
   std::optional<TimeMs> full_ms = {};
   Scenario scenario = Scenario::kJobsReturn;  // what `full_ms` assumes about the growth of recent backlogs
   // When the disk fills in the more pessimistic `pessimistic_scenario`. Set only if noticeably earlier than `full_ms`.
@@ -182,21 +190,23 @@ struct DiskForecast : Disk {
   // The best-case time at which the disk fills, assuming that recent backlogs stop growing. Set only if this time is
   // within 30 days and `full_ms` assumes that those backlogs keep growing.
   std::optional<TimeMs> optimistic_full_ms = {};
+  // When the disk comes within detector::kNearLimitMargin of its limit. Set only if that is soon, but there is no
+  // warning.
+  std::optional<TimeMs> near_limit_ms = {};
   // True if usage has risen so fast in the last hours that `full_ms` is based on that rise, not on the topics' growth.
   bool rises_fast = false;
   double per_day = 0;  // mean daily usage growth until `full_ms`, or over ten days if that is empty
   model::Severity severity = model::Severity::kInfo;  // how urgent `full_ms` is; all outputs and alerts use it
 
-  // Returns `trend_per_day` or `unexplained_per_day`, whichever is set, or 0.
-  double measured_per_day() const { return trend_per_day.value_or(unexplained_per_day.value_or(0)); }
+  // Returns the growth per day that no topic explains. Empty if unmonitored topics may explain it.
+  std::optional<double> unexplained_per_day() const { return has_unmonitored_topics ? std::nullopt : extra_per_day; }
   // True if the growth of the unmonitored topics is unknown, because the disk's usage history is too short.
-  bool lacks_trend() const { return has_unmonitored_topics && !trend_per_day; }
+  bool lacks_trend() const { return has_unmonitored_topics && !extra_per_day; }
   // True if the disk's growth can be forecast, from either the topics' growth or the disk's usage history.
   bool is_known() const {
     if (lacks_trend()) return full_ms.has_value();
     const bool can_project_topics = usage_per_new_byte > 0;
-    const bool has_measured_growth = unexplained_per_day || trend_per_day;
-    return can_project_topics || has_measured_growth || rises_fast;
+    return can_project_topics || extra_per_day || rises_fast;
   }
 };
 

@@ -29,7 +29,7 @@ struct Topic {
   Totals totals;
   StorageOwners owners;
   std::vector<model::CursorVerdict> cursors;  // sorted by name, like model::TopicView::cursors
-  bool is_projected = false;  // the topic is forecast individually; see detector::needs_own_projection()
+  bool is_projected = false;                  // the forecast counts the topic, individually or in a pool
   // The inputs for forecasting the topic's size. Set only if `is_projected` and there is enough data: the publish rate
   // must be known, and the topic must have ledger close times or a growing backlog.
   std::optional<TopicProjection> projection = {};

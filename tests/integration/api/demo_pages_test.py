@@ -57,7 +57,8 @@ def test_disks_have_history_and_a_forecast(api):
     [growth] = api.get("findings/search", rule="disk_growth_flat_traffic")["findings"]
     assert growth["evidence"]["cause"] == "pinned"
     first = overview["first_full"]
-    assert first["disks"][0]["forecast"]["full_ms"] == min(bookie["disks"][0]["forecast"]["full_ms"] for bookie in bookies) > overview["at_ms"]
+    dates = [bookie["disks"][0]["forecast"]["full_ms"] for bookie in bookies]  # None if over 30 days away
+    assert first["disks"][0]["forecast"]["full_ms"] == min(filter(None, dates)) > overview["at_ms"]
     assert overview["disk_usage_ratio"][-1][0] == overview["at_ms"]
     for disk in (bookie["disks"][0] for bookie in [first, *bookies]):
         time_ms, usage = disk["history"][-1]

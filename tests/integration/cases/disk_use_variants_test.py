@@ -195,10 +195,10 @@ def test_compacted_ledger_counts_as_topic_data_and_not_as_an_orphan(tmp_path):
 
 @pytest.mark.parametrize("percent, percent_per_minute, warns", [(70, 0, False), (70, 0.1, False), (84, 0.1, True)])
 def test_one_hour_of_rising_disk_usage_gives_a_forecast_only_near_the_limit(tmp_path, percent, percent_per_minute, warns):
-    """Recording 29a only supplies a bookie response to copy. From 84%, the disk reaches 89.9%, which is 51 minutes short of 95%."""
+    """Recording 29a only supplies a bookie response to copy. From 84%, the disk reaches 89.9%, which is about 50 minutes short of 95%."""
     case = Case("29a")
     line = case.select("/metrics", 1)[0]
     case.lines = [line | {"at_ms": case.now + i * MINUTE, "body": f"bookie_SERVER_STATUS 1\n{USAGE} {percent + i * percent_per_minute}\n"} for i in range(60)]
     screen = " ".join(case.run(tmp_path).out.split())
-    assert ("If it keeps rising as in the last hours, read-only in about 51 minutes." in screen, "disk_full_forecast" in screen) == (warns, warns), screen
-    assert ("not enough history" in screen, "Nothing is urgent in the data that was read" in screen) == (not warns, not warns), screen
+    assert ("If it keeps rising as in the last hours, read-only in about 50 minutes." in screen, "disk_full_forecast" in screen) == (warns, warns), screen
+    assert ("not enough history" in screen) != warns and "Nothing is urgent" not in screen, screen

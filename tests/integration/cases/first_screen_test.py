@@ -39,7 +39,6 @@ FIRST_CAUSES = {
     "34a": "unacknowledged",
     "35a": "lagging",
     "36a": "unacknowledged",
-    "57a": "retention",
 }
 
 

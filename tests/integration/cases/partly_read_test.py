@@ -8,6 +8,7 @@ restarted  The broker has restarted, and has not loaded the topics.
 """
 import lzma
 import pathlib
+import re
 
 import pytest
 
@@ -32,7 +33,7 @@ def test_complete_scan_has_no_caveat(screen):
 @pytest.mark.parametrize("name", ["ledgers", "one-topic", "retention"])
 def test_partly_read_topics_add_a_caveat_and_steps_promise_no_date(screen, name):
     top, _, steps = screen(name, "--all").partition("Next steps")
-    assert "only partly read, so a disk may fill sooner" in top.partition("CAUSE")[0]
+    assert re.search(r"is unknown for \d+% of the stored data, so a disk may fill sooner", top.partition("CAUSE")[0])
     assert "its growth is partly unknown" in steps
     assert not any(claim in steps for claim in ("That is enough", "fill in about", "last over")), steps
 

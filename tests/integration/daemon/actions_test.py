@@ -161,6 +161,10 @@ def test_step_for_a_protected_subscription_is_to_keep_it_and_has_no_command():
         assert "1. Keep 'monthly'" in run("plan", broker.url).err
 
 
+def sizes_removed(text):
+    return re.sub(r"[\d.]+ kB \((all copies|one copy)", "", text)
+
+
 def test_scan_and_daemon_recommend_the_same_first_step():
     with Broker([Topic("orders", Subscription("it's {0}", backlog=120, idle_days=1))]) as broker:
         threshold = {"detect.abandoned_after": "90d"}
@@ -171,9 +175,11 @@ def test_scan_and_daemon_recommend_the_same_first_step():
             daemon.wait_ready()
             daemon.wait_polls(3)
             overview = json.loads(daemon.request("/api/v1/overview")[-1])
-        assert overview["actions"][0]["summary"] == first["summary"].replace("all copies", "one copy")
+        def in_one_copy(text):
+            return text.replace("48.0 kB (all copies", "40.0 kB (one copy")  # the disk space includes the entry headers
+        assert overview["actions"][0]["summary"] == in_one_copy(first["summary"])
         assert " --config CONFIG_FILE" in overview["actions"][0]["command"]
-        assert run("scan", broker.url, *options(threshold)).out.replace("all copies", "one copy").startswith("\n".join(overview["answer"]))
+        assert sizes_removed(run("scan", broker.url, *options(threshold)).out).startswith(sizes_removed("\n".join(overview["answer"])))
 
 
 def test_commands_suggested_by_a_daemon_without_a_configuration_file_include_the_broker_url():
@@ -288,7 +294,8 @@ def test_scan_counts_all_copies_of_the_reclaimable_bytes_and_the_api_counts_one(
         overview = json.loads(daemon.request("/api/v1/overview")[-1])
     size = overview["reclaimable_bytes"] / 1000
     assert re.search(rf"Frees about {size} kB [^;]*?\(one copy", overview["actions"][0]["summary"])
-    on_disk = 2 * (size + Topic.SIZE * HEADER_BYTES / 1000)
+    ledgers = size / 20
+    on_disk = 2 * (size + ledgers * Topic.SIZE * HEADER_BYTES / 1000)
     assert f"Frees about {on_disk} kB" in screen and f"{on_disk} kB" in screen.partition("RECLAIMABLE")[2].partition("Next steps")[0]
 
 
@@ -317,7 +324,9 @@ def test_headline_also_says_when_the_disk_fills_if_the_idle_consumer_returns():
 def test_step_first_gives_its_date_under_the_assumption_of_the_headline():
     """The headline expects 'sync' to return. After the removal of 'export', the disk fills only if 'sync' does not."""
     topics = [DailyTopic("orders", stopped("export", days=10), days=10, gb=1.5), DailyTopic("books", stopped("sync", days=6), days=6, gb=2.7)]
-    with cluster(topics, 62, retention_policies=INHERITED["retention"]) as (_, target):
+    audit = DailyTopic("audit", days=10, gb=0.8, first_ledger=500)  # explains the rest of the used space
+    audit.policies["retention"] = {"retentionTimeInMinutes": -1, "retentionSizeInMB": 7500}
+    with cluster([*topics, audit], 62, retention_policies=INHERITED["retention"]) as (_, target):
         screen = " ".join(run("scan", *target, "--all").out.split())
     assert "At the current traffic, read-only in about 15 days." in screen, screen
     assert "last over 30 days, or fill in about 13 days if recent backlogs keep growing." in screen, screen

@@ -204,7 +204,8 @@ results::Evaluation evaluation(const std::vector<CursorVerdict>& verdicts) {
   for (const auto& disk : out.measured_disks.of("bookie-0:8000").directories)
     static_cast<results::Disk&>(out.disks.emplace_back()) = disk;
   auto& filling = *std::ranges::find(out.disks, "/data/b", &results::Disk::dir);
-  filling.per_day = *(filling.unexplained_per_day = 0.025);
+  filling.extra_per_day = 0.025;
+  filling.per_day = 0.025;
   filling.full_ms = kNow + 5 * kDay;
   filling.severity = model::Severity::kWarning;
   out.storage.disks = results::DiskUse{.capacity_bytes = 20000,

@@ -158,10 +158,11 @@ TEST_CASE("color adds only escape sequences to the text") {
   CHECK(colored == plain);
 }
 
-TEST_CASE("the table for an empty cluster says that nothing is urgent") {
+TEST_CASE("the table for a cluster without known disks does not say that nothing is urgent") {
   const auto text = table_of({}, {});
   CHECK(contains(text, "Subscriptions: none seen."));
-  CHECK(contains(text, "Nothing is urgent in the data that was read."));
+  CHECK(contains(text, "The topics and subscriptions that were read have no warning."));
+  CHECK_FALSE(contains(text, "urgent"));
   CHECK(contains(table_of({}), "Evaluated 0 of 0 topics and partitions; 0 unknown."));
 }
 

@@ -165,7 +165,8 @@ TEST_CASE_METHOD(EmptyWorld, "a namespace's write quorum sets the number of copi
   world.ns("acme/ns").write_quorum = 3;
   const auto& topic = add_busy_topic("persistent://acme/ns/orders");
   world.advance_to(kStart + 10 * kMinute);
-  for (const auto& bookie : world.bookies().list()) CHECK(bookie.live_bytes() == topic.ledger().total_bytes());
+  for (const auto& bookie : world.bookies().list())
+    CHECK(bookie.live_bytes() == topic.ledger().total_bytes() + 40 * topic.ledger().total_entries());
   const auto policies = broker_reply(world, /*broker=*/0, {"/admin/v2/namespaces/acme/ns"}).body;
   CHECK(policies.find(R"("bookkeeperWriteQuorum":3)") != std::string::npos);
 }

@@ -55,8 +55,8 @@ void fill_disk_finding(const ClusterContext& c, const model::BookieView& bookie,
                      {"full_ms", value_or_null(disk.full_ms)},
                      {"reachable", bookie.reachable}};
   if (disk.is_known()) finding.details.emplace_back("percent_per_day", disk.per_day * kPercent);
-  if (disk.unexplained_per_day)
-    finding.details.emplace_back("unexplained_percent_per_day", *disk.unexplained_per_day * kPercent);
+  if (disk.unexplained_per_day())
+    finding.details.emplace_back("unexplained_percent_per_day", *disk.unexplained_per_day() * kPercent);
   if (auto condition = condition_text(c.evaluation, disk.scenario); !condition.empty())
     finding.details.emplace_back("condition", std::move(condition));
 }
@@ -82,7 +82,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
     const auto since_ms = kState.load(c.store, bookie.name).near_limit_since.ms;
     // Check the usage directly too, because the rule's state is not saved while the history is at its memory limit.
     const bool is_near_limit = since_ms != 0 || fullest.usage >= fullest.limit - kNearLimitMargin;
-    if (!is_near_limit && !fills_within_horizon(*urgent, c.snapshot.at_ms)) continue;
+    if (!is_near_limit && !urgent->full_ms) continue;
     auto& finding = out.add(bookie.name);
     // If the growth of the unmonitored topics is unknown, the remaining space may last only hours.
     const model::Severity near_limit_severity =

@@ -8,10 +8,10 @@
 
 #include "base/rounded.h"
 #include "base/units.h"
+#include "detector/forecast/constants.h"
 #include "detector/forecast/disks.h"
 #include "detector/forecast/forecast_text.h"
 #include "detector/forecast/rates.h"
-#include "detector/forecast/unexplained.h"
 #include "detector/rules/constants.h"
 #include "detector/rules/rule.h"
 
@@ -79,27 +79,19 @@ double mean_usage_per_byte(const results::Evaluation& evaluation) {
   return mean_over_disks(evaluation, [](const results::Disk& disk) { return disk.usage_per_new_byte; });
 }
 
-// Returns the part of the disks' daily growth `trend` that the monitored topics do not explain. Returns 0 if the
-// bookies' overhead for these topics can account for it.
-double rate_beyond_monitored_topics(double trend, const results::Evaluation& evaluation) {
-  double bytes_per_day = 0;
-  for (const results::GrowthSource& source : evaluation.growth.sources) {
-    if (source.permanence != results::Permanence::kSameDay) bytes_per_day += std::max(0.0, source.bytes_per_day);
-  }
-  const double monitored = bytes_per_day * mean_usage_per_byte(evaluation);
-  const double rest = trend - monitored;
-  return rest > kMaxBookieOverhead * monitored ? rest : 0;
-}
-
-// Returns the daily disk growth that no monitored topic explains. For a new finding, the growth must have lasted a
-// week.
+// Returns the daily disk growth that no monitored topic explains. Returns 0 if the bookies' overhead for these topics
+// can account for it. For a new finding, the growth must have lasted a week.
 double unexplained_rate(const auto& c) {
-  double rate =
-      mean_over_disks(c.evaluation, [](const results::DiskForecast& disk) { return disk.measured_per_day(); });
   const bool is_reported = kState.load(c.store, name_of(GrowthCause::kUnexplained)).since.ms != 0;
-  if (rate > 0 && !is_reported)
-    rate = std::min(rate, lasting_unexplained_rate(c.evaluation.disks, c.store, c.thresholds));
-  return c.snapshot.covers_all_topics() ? rate : rate_beyond_monitored_topics(rate, c.evaluation);
+  const double rate = mean_over_disks(c.evaluation, [&](const results::DiskForecast& disk) {
+    return is_reported ? disk.extra_per_day.value_or(0) : disk.lasting_extra_per_day;
+  });
+  double topic_bytes_per_day = 0;
+  for (const results::GrowthSource& source : c.evaluation.growth.sources) {
+    if (source.permanence != results::Permanence::kSameDay) topic_bytes_per_day += std::max(0.0, source.bytes_per_day);
+  }
+  const double overhead = kMaxBookieOverhead * topic_bytes_per_day * mean_usage_per_byte(c.evaluation);
+  return rate > overhead ? rate : 0;
 }
 
 bool is_lasting_growth(const results::GrowthSource& source) {

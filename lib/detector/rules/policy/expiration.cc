@@ -1,13 +1,13 @@
 #include "detector/rules/policy/expiration.h"
 
-namespace tidemark::detector {
+#include "detector/cursor/job_schedule.h"
 
-Duration max_expected_absence(Duration longest) { return longest * 3 / 2; }
+namespace tidemark::detector {
 
 bool may_expire_before_return(const ConsumerAbsence& absence, Duration limit) {
   if (!absence.present || !absence.longest) return false;
-  const auto latest = max_expected_absence(*absence.longest);
-  return *absence.present <= latest && latest > limit;
+  const bool may_return = job_status(*absence.present, *absence.longest) != JobStatus::kGone;
+  return may_return && max_expected_absence(*absence.longest) > limit;
 }
 
 bool expiration_is_unsafe(const results::Evaluation& evaluation, std::string_view ns) {

@@ -17,9 +17,6 @@ struct ConsumerAbsence {
   std::optional<Duration> longest;  // longest recent inactive period after which a consumer returned
 };
 
-// Returns how long a periodic consumer may stay away: 1.5 times its longest previous pause.
-Duration max_expected_absence(Duration longest);
-
 // Returns true if the consumer is still expected to return, but possibly after the subscription has expired.
 bool may_expire_before_return(const ConsumerAbsence& absence, Duration limit);
 

@@ -35,7 +35,7 @@ void check_cursor(const CursorContext& c, const history::TopicHistory& topic_his
   const auto oldest = oldest_unacknowledged(c, topic_history);
   if (!oldest) return;
   const auto until = std::min(*own.nothing_expired_ms, oldest->seen_ms);
-  const Duration allowed = ttl + expiry_grace(c, ttl, until) + model::expiry_check_interval(c.snapshot.defaults);
+  const Duration allowed = max_unexpired_age(c, ttl, until);
   if (until - oldest->published_ms <= allowed.count()) return;
   auto& finding = out.add_cursor(c.topic, c.cursor);
   finding.since_ms = oldest->published_ms + allowed.count();

@@ -40,7 +40,7 @@ Lifetime allowed_data_lifetime(const model::Snapshot& snapshot, const model::Top
   const auto ttl = lifetime.ttl = std::chrono::seconds{model::effective_ttl_seconds(snapshot, topic).value.value_or(0)};
   // Unacknowledged data may be as old as the TTL. The retention time is added if it is longer than the TTL.
   const auto max_age = ttl < *retention ? ttl + *retention : Duration{ttl};
-  if (ttl.count() > 0) lifetime.unacknowledged = max_age + rollover + model::expiry_check_interval(snapshot.defaults);
+  if (ttl.count() > 0) lifetime.unacknowledged = max_age + rollover;
   return lifetime;
 }
 
@@ -65,7 +65,8 @@ std::optional<OverdueData> find_overdue_backlog(const auto& c, const model::Topi
         make_cursor_context(c.snapshot, topic, cursor, *known, topic_history.topic_level, c.thresholds);
     const auto oldest = oldest_unacknowledged(context, topic_history.topic_level);
     if (!oldest) continue;
-    const auto allowed = *lifetime.unacknowledged + expiry_grace(context, lifetime.ttl, oldest->seen_ms);
+    const Duration expiry_delay = max_unexpired_age(context, lifetime.ttl, oldest->seen_ms) - lifetime.ttl;
+    const Duration allowed = *lifetime.unacknowledged + expiry_delay;
     if (oldest->seen_ms - oldest->published_ms <= allowed.count() ||
         (worst && worst->written_ms <= oldest->published_ms))
       continue;

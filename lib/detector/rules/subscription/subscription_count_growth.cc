@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "base/units.h"
+#include "detector/cursor/job_schedule.h"
 #include "detector/rules/policy/expiration.h"
 #include "detector/rules/rule.h"
 #include "model/policies.h"
@@ -41,7 +42,8 @@ using LeftoverSubscriptions = std::vector<LeftoverSubscription>;
 using LeftoversByNamePattern = std::map<std::string, LeftoverSubscriptions>;
 
 bool is_expected_to_return(const results::Subscription& subscription, Duration unused_for) {
-  return subscription.longest_pause_ms && unused_for <= max_expected_absence(Duration{*subscription.longest_pause_ms});
+  if (!subscription.longest_pause_ms) return false;
+  return job_status(unused_for, Duration{*subscription.longest_pause_ms}) != JobStatus::kGone;
 }
 
 std::map<std::string, LeftoversByNamePattern> leftovers_by_namespace(const ClusterContext& c) {

@@ -11,6 +11,7 @@
 #include "detector/forecast/rates.h"
 #include "detector/rules/constants.h"
 #include "detector/rules/rule.h"
+#include "detector/storage/topic_storage.h"
 #include "model/consumer_identity.h"
 #include "model/policies.h"
 
@@ -18,24 +19,8 @@ namespace tidemark::detector::rules::quota_forecast {
 namespace {
 
 constexpr const char* kBlocksProducers = "blocks_producers";
-constexpr SeriesTable kQuotaUsageSeries{"quota"};  // backlog size per topic, in millionths of the quota
 
 bool size_quota_blocks_producers(const model::BacklogQuota& quota) { return quota.bytes > 0 && !quota.evicts_by_size; }
-
-// Records how much of its size quota the topic's backlog uses. Recording starts once the usage reaches 5%.
-void update(const UpdateContext& c, const model::TopicView& topic) {
-  constexpr double kMinUsage = 0.05 * kMillion;
-  // Record only backlog sizes read in this poll. Repeating the last size while a broker is unreachable would make
-  // steady growth look like a single jump.
-  const bool is_new = std::max(topic.broker_stats_at_ms, topic.stats_at_ms) == c.snapshot.at_ms;
-  if (topic.loaded != model::Loaded::kYes || !is_new || topic.backlog_bytes.value_or(-1) < 0) return;
-  const auto quota = model::effective_quota(c.snapshot, topic).limits;
-  if (!size_quota_blocks_producers(quota)) return;
-  const auto used = kMillion * static_cast<double>(*topic.backlog_bytes) / static_cast<double>(*quota.bytes);
-  const auto name = kQuotaUsageSeries.name(topic.name);
-  if (used < kMinUsage && c.store.find(name) == nullptr) return;
-  c.store.add(name, c.snapshot.at_ms, rounded(std::min(used, 1e12)), c.thresholds.disk_window);
-}
 
 // The cursor with the topic's oldest unacknowledged message.
 struct OldestBacklog {
@@ -53,49 +38,35 @@ OldestBacklog find_oldest_backlog(const TopicContext& c) {
   return holder;
 }
 
-// Returns the TTL, or nullopt if none is set or it is not being enforced. Brokers may take 1.5 times the TTL to expire
-// a message.
-std::optional<Duration> enforced_ttl(const TopicContext& c, const model::MessageAge& oldest) {
-  const Duration ttl = std::chrono::seconds{model::effective_ttl_seconds(c.snapshot, c.topic).value.value_or(0)};
-  if (ttl <= Duration{0} || c.snapshot.at_ms - oldest.published_ms > (3 * ttl / 2).count()) return std::nullopt;
-  return ttl;
-}
-
-// Returns true if the TTL keeps the backlog below the quota at the current publish rate.
-bool ttl_keeps_below_quota(const TopicContext& c, double used) {
-  const auto [holder, oldest] = find_oldest_backlog(c);
-  if (holder == nullptr) return false;
-  const auto ttl = enforced_ttl(c, oldest);
-  const auto age = static_cast<double>(c.snapshot.at_ms - oldest.published_ms);
-  return ttl && used * static_cast<double>(ttl->count()) < kMillion * age;
-}
-
-// True if the quota usage `used` is near 100%, or clearly above every sample up to `until_ms`. This excludes a periodic
-// job, whose backlog grows to the same harmless peak before each run.
-bool exceeds_earlier_peak(std::span<const history::Point> points, TimeMs until_ms, double used) {
-  return used >= 0.95 * kMillion || std::ranges::none_of(points, [&](const history::Point& point) {
-           return point.at <= until_ms && static_cast<double>(point.value) > used - 0.02 * kMillion;
-         });
-}
-
-// A backlog's growth rate, and the length of the period over which it was measured.
-struct Growth {
-  Duration observed;
-  double per_day = 0;  // in millionths of the quota
+// A backlog that will reach the size quota.
+struct GrowingBacklog {
+  Duration age;
+  double bytes_per_day = 0;
+  double days_left = 0;
 };
 
-// Returns the backlog's growth rate if it will reach the quota, or nullopt. Tries the whole history first, then ever
-// shorter recent periods. Growth that was observed for N days is extrapolated for at most N days.
-std::optional<Growth> growth_reaching_quota(std::span<const history::Point> points, double used, Duration min_history) {
-  const Duration covered{points.empty() ? 0 : points.back().at - points.front().at};
-  if (covered < min_history) return std::nullopt;
-  for (auto length = covered; length > min_history / 3; length /= 2) {
-    const auto per_day = median_rate(points, length).value_or(0);
-    const bool reaches = used + per_day * static_cast<double>(length.count()) / kDayMs >= kMillion;
-    if (reaches && exceeds_earlier_peak(points, points.back().at - length.count() / 3, used))
-      return Growth{length, per_day};
+// Returns the backlog that reaches `limit_bytes` first, or nullopt if none will. A backlog must have been watched for
+// detect.disk_min_history. One that is N days old is extrapolated for at most N days.
+std::optional<GrowingBacklog> find_backlog_reaching_quota(const TopicContext& c, double limit_bytes) {
+  if (c.projection == nullptr) return std::nullopt;
+  std::optional<GrowingBacklog> first;
+  for (const results::BacklogProjection& backlog : c.projection->backlogs) {
+    if (backlog.bytes_per_day <= 0 || backlog.permanence == results::Permanence::kSameDay) continue;
+    const CursorContext& cursor = c.cursors[backlog.cursor];
+    const OptionalTime watched_since_ms = cursor.history.coverage.first_position_check_ms;
+    if (!is_at_or_before(watched_since_ms + c.thresholds.disk_min_history, cursor.now)) continue;
+
+    // The broker's figure is newer than the last inspection, but it belongs to the slowest cursor.
+    const bool is_slowest = &c.verdicts[backlog.cursor] == slowest_cursor(c.verdicts);
+    const double bytes = is_slowest ? static_cast<double>(*c.topic.backlog_bytes) : backlog.bytes;
+    const double days_left = (limit_bytes - bytes) / backlog.bytes_per_day;
+    const Duration age{c.verdicts[backlog.cursor].backlog_age_ms.value_or(0)};
+    const bool expires_first = backlog.max_days * c.projection->traffic.bytes_per_day < limit_bytes;
+    const bool job_runs_first = backlog.period_days > 0 && backlog.days_until_run < days_left;
+    if (days_left > in_days(age) || expires_first || job_runs_first) continue;
+    if (!first || days_left < first->days_left) first = {age, backlog.bytes_per_day, std::max(0.0, days_left)};
   }
-  return std::nullopt;
+  return first;
 }
 
 void mark_quota_reached(model::Finding& finding) {
@@ -131,24 +102,23 @@ void add_largest_backlog(const TopicContext& c, model::Finding& finding) {
 void check_size_quota(const TopicContext& c, RuleOutput& out) {
   const auto now = c.snapshot.at_ms;
   if (c.topic.backlog_bytes.value_or(0) <= 0) return;
-  const auto* series = c.store.find(kQuotaUsageSeries.name(c.topic.name));
-  if (series == nullptr) return;
-  // If it is unknown whether the topic is loaded, the forecast keeps using older backlog samples.
+  // If it is unknown whether the topic is loaded, the forecast keeps using the last backlog size.
   const bool loaded = c.topic.loaded == model::Loaded::kYes;
-  if (loaded && now - series->last_ms() > 2 * c.snapshot.interval.count()) return;
+  const Duration stats_age{now - std::max(c.topic.broker_stats_at_ms, c.topic.stats_at_ms)};
+  if (loaded && stats_age > 2 * c.snapshot.interval) return;
   const auto quota = model::effective_quota(c.snapshot, c.topic);
   if (!size_quota_blocks_producers(quota.limits)) return;
-  const auto limit = *quota.limits.bytes;
-  const auto used = static_cast<double>(series->last_value());
-  const bool reached = used >= kMillion;
-  const auto growth = growth_reaching_quota(series->points(), used, c.thresholds.disk_min_history);
-  if (!reached && (!growth || ttl_keeps_below_quota(c, used))) return;
+  const std::int64_t limit = *quota.limits.bytes;
+  const double used_percent = kPercent * static_cast<double>(*c.topic.backlog_bytes) / static_cast<double>(limit);
+  const bool reached = *c.topic.backlog_bytes >= limit;
+  const std::optional<GrowingBacklog> growth = find_backlog_reaching_quota(c, static_cast<double>(limit));
+  if (!reached && !growth) return;
   auto& finding = out.add_topic(c.topic);
   finding.details = {{"quota", std::string_view("size")},
                      {"limit_bytes", limit},
                      {"limit_source", std::string(model::name_of(quota.size_source))},
                      {"backlog_bytes", c.topic.backlog_bytes.value_or(0)},
-                     {"used_percent", used / kMillion * 100},
+                     {"used_percent", used_percent},
                      {"reached", reached}};
   finding.bytes = c.topic.backlog_bytes;
   finding.details.add_if_known("bytes", finding.bytes);
@@ -158,14 +128,14 @@ void check_size_quota(const TopicContext& c, RuleOutput& out) {
         fmt::format("Backlog has reached the quota of {}. Producers are blocked or rejected.", format_bytes(limit));
     return add_largest_backlog(c, finding);
   }
-  const auto at = now + rounded((kMillion - used) / growth->per_day * kDayMs);
-  finding.since_ms = now - growth->observed.count();
-  finding.details.emplace_back("bytes_per_day", rounded(growth->per_day / kMillion * static_cast<double>(limit)));
+  const TimeMs at = now + rounded(growth->days_left * kDayMs);
+  finding.since_ms = now - growth->age.count();
+  finding.details.emplace_back("bytes_per_day", rounded(growth->bytes_per_day));
   finding.details.emplace_back("reached_ms", at);
-  finding.details.emplace_back("observed_duration_ms", growth->observed.count());
+  finding.details.emplace_back("observed_duration_ms", growth->age.count());
   finding.summary =
       fmt::format("Backlog is at {:.0f}% of the {} quota. Producers will be blocked or rejected in about {}.",
-                  used / kMillion * 100, format_bytes(limit), format_duration(Duration{at - now}));
+                  used_percent, format_bytes(limit), format_duration(Duration{at - now}));
   add_largest_backlog(c, finding);
 }
 
@@ -182,7 +152,7 @@ void check_age_quota(const TopicContext& c, RuleOutput& out) {
   const auto since = holder->history.position.unchanged_since_ms;
   const bool stationary =
       is_at_or_before(since + Duration{remaining}, c.snapshot.at_ms) && !holder->within_usual_pause();
-  const auto ttl = enforced_ttl(c, oldest);
+  const auto ttl = enforced_ttl(*holder);
   if (remaining > 0 && (!stationary || (ttl && *ttl <= max_age))) return;
   auto& finding = out.add_topic(c.topic);
   finding.since_ms = since.get();
@@ -226,7 +196,6 @@ extern constexpr Rule kRule{
     .remedy =
         "Consume or remove the oldest backlog, or raise the quota. If pulsar.dedup holds it, set a deduplication "
         "snapshot interval.",
-    .update_topic = update,
     .check_topic = check,
 };
 

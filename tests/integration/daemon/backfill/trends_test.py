@@ -125,7 +125,7 @@ def assert_growth(found, cause, unexplained):
     growth, forecast = found["disk_growth_flat_traffic", "cluster"], found["disk_full_forecast", "bookie"]
     assert (growth["cause"], growth[f"{cause}_percent_per_day"]) == (cause, pytest.approx(4, rel=0.05))
     assert forecast["full_ms"] / 1000 == pytest.approx(time.time() + (95 - 82) / 4 * DAY, abs=DAY / 4)
-    assert forecast.get("unexplained_percent_per_day") == (None if unexplained is None else pytest.approx(unexplained, abs=0.2))
+    assert forecast.get("unexplained_percent_per_day") == pytest.approx(unexplained, abs=0.2)
 
 
 def assert_leak(found):
@@ -158,7 +158,7 @@ def test_disk_growth_from_rising_traffic_is_attributed_to_retention(prometheus):
 
 
 def test_leak_is_not_counted_twice_without_size_metrics(prometheus):
-    assert_growth(scan_trends(prometheus, "no-sizes"), "pinned", unexplained=None)
+    assert_growth(scan_trends(prometheus, "no-sizes"), "pinned", unexplained=0)
 
 
 def test_disk_growth_is_unexplained_if_the_topics_are_too_small_to_cause_it(prometheus):

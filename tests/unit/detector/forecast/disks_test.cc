@@ -75,17 +75,17 @@ TEST_CASE("without a disk size, the forecast assumes that the disk holds only to
 TEST_CASE("forecast_after_cleanup divides the freed storage among the disks in proportion to their live data") {
   TestCluster cluster;
   cluster.topics.push_back(
-      {.name = "audit", .gb_per_day = 1, .backlog_days = {}, .set_policies = unlimited_retention()});
+      {.name = "audit", .gb_per_day = 3, .backlog_days = {}, .set_policies = unlimited_retention()});
   cluster.snapshot.bookies[0].live_bytes = 100 * kGb;
   cluster.snapshot.bookies[1].live_bytes = 60 * kGb;
   const auto evaluation = cluster.scan();
   const auto disks =
       detector::forecast_after_cleanup(evaluation, {[](const auto& one) { return one.cursor == "crm-sync"; }});
-  // Two copies of 60 GB are freed, which is 1.2 times the size of a disk. "audit" still grows by 1 GB per day.
+  // Two copies of 60 GB are freed, which is 1.2 times the size of a disk. "audit" still grows by 3 GB per day.
   CHECK(is_about(disks.at(0).usage, 0.86 - 1.2 * 100 / 160, 0.01));
   CHECK(is_about(disks.at(1).usage, 0.86 - 1.2 * 60 / 160, 0.01));
-  CHECK(is_about(days_left(disks.at(0), kStart), 84));
-  CHECK(is_about(days_left(disks.at(1), kStart), 54));
+  CHECK(is_about(days_left(disks.at(0), kStart), 84.0 / 3));
+  CHECK(is_about(days_left(disks.at(1), kStart), 54.0 / 3));
   CHECK(disks.at(0).severity == Severity::kInfo);
 }
 

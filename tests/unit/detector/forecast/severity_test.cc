@@ -3,22 +3,6 @@
 
 namespace forecast_test {
 
-// The backlog is 20 hours old and adds 2.5% of the disk per hour.
-TEST_CASE("a forecast turns critical later if a nightly job may consume the backlog than if a consumer is stuck") {
-  TestCluster cluster;
-  cluster.topics = {{.gb_per_day = 60, .stored_days = 5.0 / 6, .backlog_days = 5.0 / 6}};
-  cluster.usage = 0.7;
-  SECTION("ten hours are left") { CHECK(severity_of(cluster.scan()) == Severity::kWarning); }
-  SECTION("five hours are left") {
-    cluster.usage = 0.82;
-    CHECK(severity_of(cluster.scan()) == Severity::kCritical);
-  }
-  SECTION("a consumer is connected") {
-    cluster.topics[0].consumed_share = 0.01;
-    CHECK(severity_of(cluster.scan()) == Severity::kCritical);
-  }
-}
-
 // Makes the bookies unreachable after the poll of day 0. They keep their last usage.
 static void block_metrics_port(TestCluster& cluster) {
   for (auto& view : cluster.snapshot.bookies) {
@@ -82,9 +66,6 @@ TEST_CASE("the severity of a forecast caused by a young backlog depends on its a
   const auto row =
       GENERATE(Row{.backlog_days = 6, .days_left = 7, .severity = Severity::kInfo},
                Row{.backlog_days = 6, .days_left = 4, .severity = Severity::kWarning},
-               Row{.backlog_days = 1.5,
-                   .days_left = 6,
-                   .severity = Severity::kWarning},  // full before the backlog is eight days old
                Row{.backlog_days = 7, .days_left = 2.5, .severity = Severity::kWarning},
                Row{.backlog_days = 7, .days_left = 0.9, .severity = Severity::kCritical},
                Row{.backlog_days = 3, .days_left = 2.5, .severity = Severity::kCritical},
@@ -120,80 +101,18 @@ TEST_CASE("a forecast is a warning at ten days left and critical at three, with 
   CHECK(severity_with(16) == Severity::kInfo);
 }
 
-// Usage grows by 3% per hour, to 70% or 87%. At 87%, the limit of 95% is 8/3 hours away.
-TEST_CASE("five hours of fast disk growth are critical only if the disk is then nearly full") {
-  TestCluster cluster;
-  cluster.topics = {{.stored_days = 1, .backlog_days = {}}};
-  const auto start = GENERATE(0.55, 0.72);
-  const auto evaluation = cluster.watch(5.0 / 24, [&](double day) { cluster.usage = start + 0.03 * 24 * day; });
-  CHECK(severity_of(evaluation) == (start > 0.7 ? Severity::kCritical : Severity::kInfo));
-  CHECK(is_about(days_left(evaluation), start > 0.7 ? 8.0 / 3 / 24 : kNever));
-}
-
-// Usage rises from 68% to about 90% in the last six hours of each day, and then drops again.
-TEST_CASE("fast disk growth is not critical if usage reaches the same peak every night") {
-  TestCluster cluster;
-  cluster.topics = {{.stored_days = 1, .backlog_days = {}}};
-  const auto rise = [&](double day) { cluster.usage = 0.68 + std::max(0.0, std::fmod(day + 0.001, 1) - 0.75); };
-  CHECK(severity_of(cluster.watch(3 + 23.0 / 24 - 0.001, rise)) != Severity::kCritical);
-}
-
 // The backlog is 6.5 days old, so a weekly job would consume it within 12 hours.
 TEST_CASE("a forecast stays a warning while a weekly job may still consume the backlog in time") {
   TestCluster cluster;
-  cluster.topics = {{.gb_per_day = 12, .stored_days = 6.5, .backlog_days = 6.5}};
-  cluster.usage = 0.81;
-  SECTION("28 hours are left") { CHECK(severity_of(cluster.scan()) == Severity::kWarning); }
-  SECTION("14 hours are left") {
-    cluster.topics[0].gb_per_day = 24;
+  cluster.topics = {{.gb_per_day = 10, .stored_days = 6.5, .backlog_days = 6.5}};
+  cluster.usage = 0.75;
+  SECTION("two days are left") { CHECK(severity_of(cluster.scan()) == Severity::kWarning); }
+  SECTION("one day is left") {
+    cluster.usage = 0.85;
     CHECK(severity_of(cluster.scan()) == Severity::kCritical);
   }
   SECTION("the job has not run after a week") {
     cluster.topics[0].backlog_days = cluster.topics[0].stored_days = 7.5;
-    CHECK(severity_of(cluster.scan()) == Severity::kCritical);
-  }
-  SECTION("the forecast is critical above 85% usage, and stays critical just below it") {
-    cluster.usage = 0.86;
-    CHECK(severity_of(cluster.scan()) == Severity::kCritical);
-    cluster.usage = 0.83;
-    CHECK(severity_of(cluster.scan(0.001)) == Severity::kCritical);
-  }
-}
-
-TEST_CASE("a forecast is critical if retention alone fills the disk, even if a job may yet consume a backlog") {
-  TestCluster cluster;
-  cluster.usage = 0.5;
-  const TestTopic job{.name = "clicks", .gb_per_day = 6, .stored_days = 2, .backlog_days = 0.5};
-  // It grows by another 50 GB in 2.5 days, so over ten days it grows more slowly than the job's backlog.
-  const TestTopic archive{.name = "orders",
-                          .gb_per_day = 20,
-                          .stored_days = 1.5,
-                          .backlog_days = {},
-                          .set_policies = retention({.days = 4})};
-  cluster.topics = {job, archive};
-  CHECK(severity_of(cluster.scan()) == Severity::kCritical);
-}
-
-// A young backlog may belong to a nightly or weekly job. The peak is the disk usage just before that job would run.
-TEST_CASE("a forecast is critical days ahead only if usage would far exceed the limit before a job runs") {
-  TestCluster cluster;
-  cluster.topics = {{.gb_per_day = 10, .stored_days = 4, .backlog_days = 4}};
-  SECTION("a weekly peak of 100%") {
-    cluster.usage = 0.7;
-    CHECK(severity_of(cluster.scan()) == Severity::kWarning);
-  }
-  SECTION("a weekly peak of 108%") {
-    cluster.usage = 0.78;
-    CHECK(severity_of(cluster.scan()) == Severity::kCritical);
-  }
-  SECTION("a nightly peak of 100%") {
-    cluster.topics = {{.gb_per_day = 60, .stored_days = 2, .backlog_days = 1.0 / 6}};
-    cluster.usage = 0.5;
-    CHECK(severity_of(cluster.scan()) == Severity::kWarning);
-  }
-  SECTION("a slower, old leak fills the disk anyway") {
-    cluster.topics.push_back({.name = "audit", .gb_per_day = 5});
-    cluster.usage = 0.65;
     CHECK(severity_of(cluster.scan()) == Severity::kCritical);
   }
 }

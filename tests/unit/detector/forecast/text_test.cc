@@ -63,6 +63,38 @@ TEST_CASE("a forecast states its condition only if that changes the time left") 
         "If 'crm-sync' does not return, read-only in about 2.5 days. Otherwise, it still fills in about 4 days.");
 }
 
+TEST_CASE("a disk is called safe only if nearly all growth is known, or it is less than half full") {
+  TestCluster cluster;
+  // The topic keeps 60 GB on each disk of 100 GB.
+  cluster.topics = {{.backlog_days = {}, .set_policies = retention({.days = 20})}};
+  const auto is_safe_at = [&](double usage) {
+    cluster.usage = usage;
+    const Evaluated evaluation = cluster.scan();
+    const bool is_safe = detector::disks_are_safe_for_now(evaluation);
+    if (!is_safe) CHECK_FALSE(detector::caveats_text(evaluation, evaluation.disks.at(0)).empty());
+    return is_safe;
+  };
+  SECTION("5% is other data") { CHECK(is_safe_at(0.63)); }
+  SECTION("20% is other data") { CHECK_FALSE(is_safe_at(0.75)); }
+  SECTION("most is other data, on an empty disk") {
+    cluster.topics[0].gb_per_day = 0.1;
+    CHECK(is_safe_at(0.45));
+  }
+  SECTION("8% is other data, which is as much as the free space") {
+    cluster.topics[0].gb_per_day = 4;
+    CHECK_FALSE(is_safe_at(0.87));
+  }
+  SECTION("retention stops the growth three points below the limit") {
+    cluster.topics[0] = {.gb_per_day = 4, .backlog_days = {}, .set_policies = retention({.gb = 90})};
+    CHECK_FALSE(is_safe_at(0.81));
+  }
+}
+
+TEST_CASE("no date beyond the horizon is given") {
+  CHECK(is_about(days_left_with({.gb_per_day = 0.36}), 25));
+  CHECK(days_left_with({.gb_per_day = 0.25}) == kNever);
+}
+
 TEST_CASE("time_left_text rounds to minutes, hours, half days or days") {
   using namespace std::chrono_literals;
   CHECK(detector::time_left_text(-1h) == "now");

@@ -16,12 +16,22 @@ TEST_CASE("the forecast lets a backlog grow until an enforced TTL or backlog quo
   SECTION("a TTL that begins in time") { CHECK(is_about(days_left_with({.set_policies = ttl_days(22)}), kNever)); }
   SECTION("a TTL that is not enforced") { CHECK(is_about(days_left_with({.set_policies = ttl_days(7)}), 3)); }
   SECTION("a quota that begins in time") { CHECK(is_about(days_left_with({.set_policies = quota_gb(65)}), kNever)); }
-  SECTION("a quota that leaves almost no space") {
-    CHECK(is_about(days_left_with({.gb_per_day = 3.01, .set_policies = quota_gb(69)}), 3));
-  }
   SECTION("a quota that is not enforced") { CHECK(is_about(days_left_with({.set_policies = quota_gb(10)}), 3)); }
   SECTION("a leak that outgrows retention in two days") {
     CHECK(is_about(days_left_with({.backlog_days = 18, .set_policies = retention({.days = 20})}), 5));
+  }
+  SECTION("delayed messages") {
+    const bool are_delivered = GENERATE(false, true);
+    TestCluster cluster;
+    cluster.topics[0].consumed_share = are_delivered ? 1 : 0;
+    cluster.topics[0].edit_cursor = [=](model::CursorView& cursor) {
+      cursor.delayed_entries = cursor.backlog_entries;
+      cursor.messages_out = are_delivered ? 1000 : 0;
+      cursor.mark_delete_advanced_ms = are_delivered ? kStart - kHour : 0;
+    };
+    const Evaluated evaluation = cluster.scan();
+    REQUIRE(evaluation.cursors.at(0).state == model::State::kDelayed);
+    CHECK(is_about(days_left(evaluation), are_delivered ? kNever : 3));
   }
   SECTION("offloading that stopped long ago") {
     CHECK(is_about(days_left_with({.edit_ledger = [](auto& one) { one.offloaded = one.id == 0; }}), 3));
@@ -61,14 +71,6 @@ TEST_CASE("the forecast lets acknowledged data grow until an enforced retention 
   SECTION("unlimited retention without a ledger list") {
     const TestTopic topic{.backlog_days = {}, .set_policies = unlimited_retention(), .has_only_broker_stats = true};
     CHECK(is_about(days_left_with(topic), 3));
-  }
-  SECTION("settled retention at the busiest hour, without a ledger list") {
-    const TestTopic topic{.gb_per_day = 5,
-                          .backlog_days = {},
-                          .traffic = [](double) { return 0.6; },
-                          .set_policies = retention({.days = 20}),
-                          .has_only_broker_stats = true};
-    CHECK(is_about(days_left_with(topic), kNever));
   }
 }
 

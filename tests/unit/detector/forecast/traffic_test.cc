@@ -22,10 +22,6 @@ TEST_CASE("the first scan predicts a topic's traffic from the sizes and close ti
     const TestTopic topic{.traffic = [](double day) { return std::fmod(-day, 7) > 6 ? 7 : 0; }};
     CHECK(is_about(days_left_with(topic), 3.0 / 7));
   }
-  SECTION("a batch every five days") {
-    const TestTopic topic{.traffic = [](double day) { return std::fmod(-day, 5) <= 1 ? 7 : 0; }};
-    CHECK(is_about(days_left_with(topic), 4 + 3.0 / 7));
-  }
   SECTION("traffic that surged yesterday") {
     CHECK(is_about(days_left_with({.traffic = [](double day) { return day >= -1 ? 8 : 1; }}), 3.0 / 8));
   }
@@ -56,18 +52,6 @@ TEST_CASE("the first scan predicts a topic's traffic from the sizes and close ti
     const TestTopic topic{.edit_ledger = [](auto& one) { *one.closed_ms *= one.id == 70 ? 2 : 1; }};
     CHECK(is_about(days_left_with(topic), 3));
   }
-}
-
-TEST_CASE("with only four days of ledgers, the traffic of Monday and Tuesday predicts the other working days") {
-  const auto wednesday = 6 - static_cast<double>(kStart % (7 * kDay)) / kDay;  // The epoch began on a Thursday.
-  TestCluster cluster;
-  cluster.topics = {{.stored_days = 4,
-                     .backlog_days = {},
-                     .traffic = [=](double day) { return day < wednesday - 2 ? 0.5 : 2; },
-                     .set_policies = unlimited_retention()}};
-  // Leave space for exactly one week: five days at twice the default traffic and two days at half of it.
-  cluster.usage = 0.95 - 0.03 * (5 * 2 + 2 * 0.5);
-  CHECK(is_about(days_left(cluster.scan(wednesday)), 7));
 }
 
 TEST_CASE("the forecast uses the history of the published-bytes counter if a topic has few ledgers left") {

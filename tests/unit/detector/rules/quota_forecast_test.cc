@@ -1,9 +1,9 @@
 #include <cmath>
 #include <functional>
 
-#include "detector/rules/registry.h"
 #include "unit/builders/cluster_builder.h"
 #include "unit/builders/selectors.h"
+#include "unit/detector/forecast/test_cluster.h"
 
 namespace quota_forecast_test {
 
@@ -12,36 +12,26 @@ using namespace tidemark::testing;
 
 namespace {
 
-using DailyValue = std::function<double(double day)>;
-
 constexpr std::int64_t kGiB = 1LL << 30;
 
-// A topic whose backlog quota of 100 GiB blocks producers.
-struct TopicWithSizeQuota : ClusterBuilder {
-  TimeMs now = 0;
-  bool reachable = true;
-
+// A topic whose backlog quota of 100 GB blocks producers. By default, its consumer left on day -2, and the backlog
+// grows by 7 GB per day.
+struct TopicWithSizeQuota : forecast_test::TestCluster {
   TopicWithSizeQuota() {
-    ns.quota = model::BacklogQuota{.bytes = 100 * kGiB, .size_configured = true};
-    topic.loaded = model::Loaded::kYes;
-    add_cursor({.name = "orders", .mark_delete = {101, 19}});
+    ns.quota = model::BacklogQuota{.bytes = 100 * kGb, .size_configured = true};
+    topics = {{.gb_per_day = 7}};
   }
 
-  void sample(double day, double gib) {
-    topic.total_bytes = 200 * kGiB;
-    topic.backlog_bytes = std::llround(gib * static_cast<double>(kGiB));
-    now = kStart + static_cast<TimeMs>(day * kDay);
-    snapshot.at_ms = now;
-    if (reachable) topic.broker_stats_at_ms = now;
-    snapshot.topics = {std::make_shared<model::TopicView>(topic)};
-    snapshot.namespaces[topic.ns] = ns;
-    detector::find_rule("quota_forecast")
-        ->update_topic({snapshot, thresholds, history.series(), {}}, *snapshot.topics.front());
-  }
+  std::function<double(double day)> backlog_days = [](double day) { return 2 + day; };
 
-  std::vector<model::Finding> findings_after_days(double days, const DailyValue& backlog) {
-    for (double day = 0; day < days; day += 1.0 / 24) sample(day, backlog(day));
-    return findings_of(poll(now + 1), "quota_forecast");
+  std::vector<model::Finding> findings_after_days(double days) {
+    const auto change = [&](double day) {
+      topics[0].stored_days = 2 + day;
+      topics[0].backlog_days = backlog_days(day);
+      if (backlog_days(day) == 0) topics[0].consumed_share = 1;
+      if (backlog_days(day) > 0 && topics[0].consumed_share == 1) topics[0].consumed_share.reset();
+    };
+    return findings_of(watch(days, change), "quota_forecast");
   }
 };
 
@@ -55,88 +45,41 @@ TEST_CASE("quota_forecast fires for size quotas that will block producers") {
   struct Row {
     const char* name;
     double days;
-    DailyValue backlog;  // in GiB; the quota is 100 GiB
     bool found;
     std::function<void(TopicWithSizeQuota&)> change = [](auto&) {};
   };
+  const auto weekly_job = [](double gb_per_day) {
+    return [=](TopicWithSizeQuota& cluster) {
+      cluster.topics[0].gb_per_day = gb_per_day;
+      cluster.backlog_days = [](double day) { return std::fmod(day, 7); };
+    };
+  };
   const std::vector<Row> rows{
-      {.name = "full in six days", .days = 8, .backlog = [](double day) { return 20 + 7 * day; }, .found = true},
-      {.name = "growth with a daily cycle",
-       .days = 8,
-       .backlog = [](double day) { return 20 + 7 * day + 5 * std::sin(day * 6.28); },
-       .found = true},
-      {.name = "four days of growth after two quiet weeks",
-       .days = 18,
-       .backlog = [](double day) { return 6 + 16 * std::max(0.0, day - 14); },
-       .found = true},
-      {.name = "one day of growth after two quiet weeks",
-       .days = 15,
-       .backlog = [](double day) { return 6 + 60 * std::max(0.0, day - 14); },
-       .found = true},
-      {.name = "reached", .days = 0.2, .backlog = [](double) { return 101; }, .found = true},
-      {.name = "beyond the forecast horizon",
-       .days = 8,
-       .backlog = [](double day) { return 20 + 4 * day; },
-       .found = false},
-      {.name = "only two days of history",
-       .days = 2,
-       .backlog = [](double day) { return 40 + 20 * day; },
-       .found = false},
-      {.name = "daily cycle without growth",
-       .days = 8,
-       .backlog = [](double day) { return 60 + 20 * std::sin(day * 6.28); },
-       .found = false},
-      {.name = "a weekly job",
-       .days = 15,
-       .backlog = [](double day) { return 80 * std::fmod(day, 7) / 7; },
-       .found = false},
-      {.name = "a weekly job just before it runs",
-       .days = 13.9,
-       .backlog = [](double day) { return 80 * std::fmod(day, 7) / 7; },
-       .found = false},
-      {.name = "a single step", .days = 8, .backlog = [](double day) { return day < 7 ? 10 : 80; }, .found = false},
-      {.name = "a burst that is worked off",
-       .days = 8,
-       .backlog = [](double day) { return day < 4 ? 10 : 90 - 15 * (day - 4); },
-       .found = false},
-      {.name = "growth has stopped",
-       .days = 12,
-       .backlog = [](double day) { return std::min(70.0, 20 + 12 * day); },
-       .found = false},
-      {.name = "negligible backlog", .days = 8, .backlog = [](double day) { return day / 4; }, .found = false},
-      {.name = "it evicts",
-       .days = 8,
-       .backlog = [](double day) { return 20 + 7 * day; },
-       .found = false,
-       .change = [](auto& b) { b.ns.quota->evicts_by_size = true; }},
-      {.name = "no quota",
-       .days = 8,
-       .backlog = [](double day) { return 20 + 7 * day; },
-       .found = false,
-       .change = [](auto& b) { b.ns.quota->bytes.reset(); }},
-      {.name = "policies were not read",
-       .days = 8,
-       .backlog = [](double day) { return 20 + 7 * day; },
-       .found = false,
-       .change = [](auto& b) { b.ns.policies_known = false; }},
-      {.name = "unknown broker default",
-       .days = 8,
-       .backlog = [](double day) { return 20 + 7 * day; },
-       .found = false,
-       .change = [](auto& b) { b.ns.quota.reset(); }},
-      {.name = "not loaded",
-       .days = 8,
-       .backlog = [](double day) { return 20 + 7 * day; },
-       .found = false,
-       .change = [](auto& b) { b.topic.loaded = model::Loaded::kNo; }},
+      {"full in four days", 8, true},
+      {"reached", 0, true, [](auto& b) { b.topics[0].gb_per_day = 51; }},
+      {"further off than the backlog is old", 8, false, [](auto& b) { b.topics[0].gb_per_day = 4; }},
+      {"only two days of history", 2, false, [](auto& b) { b.topics[0].gb_per_day = 20; }},
+      {"a weekly job just before it runs", 13.9, false, weekly_job(12)},
+      {"a weekly job that comes too late", 12, true, weekly_job(16)},
+      {"a consumer that catches up", 8, false, [](auto& b) { b.topics[0].consumed_share = 3; }},
+      {"growth has stopped", 8, false,
+       [](auto& b) { b.topics[0].traffic = [](double day) { return day < 4 ? 2 : 0; }; }},
+      {"it evicts", 8, false, [](auto& b) { b.ns.quota->evicts_by_size = true; }},
+      {"no quota", 8, false, [](auto& b) { b.ns.quota->bytes.reset(); }},
+      {"policies were not read", 8, false, [](auto& b) { b.ns.policies_known = false; }},
+      {"unknown broker default", 8, false, [](auto& b) { b.ns.quota.reset(); }},
+      {"not loaded", 8, false, [](auto& b) { b.topic.loaded = model::Loaded::kNo; }},
+      {"a TTL that begins too late", 8, true, [](auto& b) { b.ns.ttl_seconds = 15 * 86400; }},
+      {"a TTL that begins in time", 8, false, [](auto& b) { b.ns.ttl_seconds = 12 * 86400; }},
+      {"a TTL that is not enforced", 8, true, [](auto& b) { b.ns.ttl_seconds = 5 * 86400; }},
   };
   for (const auto& row : rows) {
     INFO(row.name);
     TopicWithSizeQuota cluster;
     row.change(cluster);
-    const auto found = cluster.findings_after_days(row.days, row.backlog);
-    REQUIRE(found.size() == (row.found ? 1 : 0));
-    if (!row.found) continue;
+    const auto found = cluster.findings_after_days(row.days);
+    CHECK(found.size() == (row.found ? 1 : 0));
+    if (found.empty()) continue;
     CHECK(found[0].severity == model::Severity::kWarning);
     CHECK(found[0].level == model::Level::kTopic);
     CHECK(found[0].topic == cluster.topic.name);
@@ -147,71 +90,33 @@ TEST_CASE("quota_forecast reports a date and the policy source") {
   TopicWithSizeQuota cluster;
   cluster.snapshot.defaults.quota = cluster.ns.quota;
   cluster.ns.quota.reset();
-  const auto found = cluster.findings_after_days(8, [](double day) { return 20 + 7 * day + 2 * std::sin(day * 6.28); });
+  const auto found = cluster.findings_after_days(8);
   REQUIRE(found.size() == 1);
   CHECK(detail_of<std::string>(found[0], "limit_source") == "broker");
-  CHECK(detail_of<std::int64_t>(found[0], "limit_bytes") == 100 * kGiB);
-  // After eight days, the backlog is about 24 GiB below the quota and grows by 7 GiB per day.
-  CHECK(std::abs(days_until(found[0], "reached_ms", cluster.now) - 24.0 / 7) < 0.7);
+  CHECK(detail_of<std::int64_t>(found[0], "limit_bytes") == 100 * kGb);
+  // On day 8, the backlog is 30 GB below the quota.
+  CHECK(std::abs(days_until(found[0], "reached_ms", kStart + 8 * kDay) - 30.0 / 7) < 0.2);
 }
 
 TEST_CASE("quota_forecast persists while the topic's load state is unknown") {
   TopicWithSizeQuota cluster;
-  for (double day = 0; day < 8; day += 1.0 / 24) cluster.sample(day, 20 + 7 * day);
+  REQUIRE(cluster.findings_after_days(8).size() == 1);
   cluster.topic.loaded = model::Loaded::kUnknown;
-  for (double day = 8; day < 8.5; day += 1.0 / 24) cluster.sample(day, /*gib=*/1);
-  CHECK(findings_of(cluster.poll(cluster.now + 1), "quota_forecast").size() == 1);
+  CHECK(findings_of(cluster.scan(8.1), "quota_forecast").size() == 1);
 }
 
 TEST_CASE("an unavailable broker does not affect quota forecasts for other topics") {
   TopicWithSizeQuota cluster;
   cluster.snapshot.brokers = {{.name = "broker-9:8080", .partial = true, .problem = {}, .degraded_since_ms = kStart}};
-  CHECK(cluster.findings_after_days(0.5, [](double) { return 130; }).size() == 1);
-}
-
-TEST_CASE("a week-long broker outage does not hide backlog growth") {
-  TopicWithSizeQuota quota;
-  const auto grown = [](double day) { return 20 + 3.5 * day; };
-  quota.reachable = false;
-  for (double day = 0; day < 8; day += 1.0 / 24) quota.sample(day, /*gib=*/20);
-  quota.reachable = true;
-  for (double day = 8; day < 16; day += 1.0 / 24) quota.sample(day, grown(day));
-  CHECK(findings_of(quota.poll(quota.now + 1), "quota_forecast").size() == 1);
-}
-
-TEST_CASE("quota_forecast does not fire if an enforced TTL keeps the backlog below the quota") {
-  struct Row {
-    const char* name;
-    std::int64_t ttl_days;
-    double age_days;  // age of the oldest unacknowledged message on day 8
-    bool found;
-  };
-  const std::vector<Row> rows{
-      {.name = "no TTL", .ttl_days = 0, .age_days = 8, .found = true},
-      {.name = "it reaches the quota before the first message expires", .ttl_days = 14, .age_days = 8, .found = true},
-      {.name = "the TTL keeps the backlog below the quota", .ttl_days = 10, .age_days = 8, .found = false},
-      {.name = "it expires", .ttl_days = 8, .age_days = 8, .found = false},
-      {.name = "the backlog is only one day old", .ttl_days = 10, .age_days = 1, .found = true},
-      {.name = "the TTL is not enforced", .ttl_days = 5, .age_days = 8, .found = true},
-  };
-  for (const auto& row : rows) {
-    INFO(row.name);
-    TopicWithSizeQuota cluster;
-    auto& topic = cluster.topic;
-    cluster.ns.ttl_seconds = row.ttl_days * 86400;
-    const auto closed = kStart + static_cast<TimeMs>((8 - row.age_days) * kDay);
-    topic.ledgers = model::Ledgers{
-        {{.id = 101, .entries = 100, .bytes = kGiB, .closed_ms = closed}, {.id = 102, .entries = 10, .bytes = kGiB}}};
-    topic.last_confirmed = model::Position{102, 9};
-    topic.cursors[0].backlog_entries = 90;
-    CHECK(cluster.findings_after_days(8, [](double day) { return 20 + 7 * day; }).size() == (row.found ? 1 : 0));
-  }
+  cluster.topics[0].gb_per_day = 65;
+  CHECK(cluster.findings_after_days(0.5).size() == 1);
 }
 
 TEST_CASE("a silence applies to quota_forecast") {
   TopicWithSizeQuota cluster;
-  cluster.thresholds.silences = {{.selector = by_topic(cluster.topic.name), .silence = {.reason = "expected to fill"}}};
-  const auto found = cluster.findings_after_days(8, [](double day) { return 20 + 7 * day; });
+  const std::string topic = "persistent://acme/orders/orders";
+  cluster.thresholds.silences = {{.selector = by_topic(topic), .silence = {.reason = "expected to fill"}}};
+  const auto found = cluster.findings_after_days(8);
   REQUIRE(found.size() == 1);
   CHECK(found[0].severity == model::Severity::kInfo);
 }

@@ -1,10 +1,10 @@
-// Tests the forecast for measured disk growth and usage peaks that the sizes of the topics do not explain.
+// Tests the check of the projection against the disk's trend over days, and the daily peaks.
 #include "unit/detector/forecast/test_cluster.h"
 
 namespace forecast_test {
 
 // Usage ends at 75% and grows by 1% per day. It reaches the limit of 95% in 20 days, or in 5 days with a peak of 15%.
-TEST_CASE("a temporary peak in disk usage moves the disk-full date earlier only if the peak recurs") {
+TEST_CASE("a temporary peak in disk usage moves the disk-full date earlier only if it comes every day") {
   TestCluster cluster;
   cluster.topics[0].gb_per_day = 1;
   const auto days_left_if = [&](const auto& is_high) {
@@ -13,8 +13,9 @@ TEST_CASE("a temporary peak in disk usage moves the disk-full date earlier only 
       cluster.usage = 0.67 + 0.01 * day + (is_high(day) ? 0.15 : 0);
     }));
   };
-  SECTION("every third day") {
-    CHECK(is_about(days_left_if([](double day) { return std::fmod(day, 3) < 0.5; }), 5));
+  SECTION("every day") {
+    CHECK(
+        is_about(days_left_if([](double day) { return std::fmod(day, 1) > 0.3 && std::fmod(day, 1) < 0.7; }), 5, 0.2));
   }
   SECTION("one backfill") {
     CHECK(is_about(days_left_if([](double day) { return day > 3.5 && day < 4.5; }), 20));
@@ -65,7 +66,7 @@ TEST_CASE("the forecast includes lasting disk growth that no topic explains") {
   SECTION("growth that is slower than the daily fluctuation shows in a longer history") {
     const auto grow = [&](double day) { cluster.usage = 0.7 + 0.01 * day + 0.03 * std::sin(day * 17); };
     const auto evaluation = cluster.watch(12, grow);
-    CHECK(is_about(evaluation.disks[0].unexplained_per_day.value(), 0.01, 0.5));
+    CHECK(is_about(evaluation.disks[0].extra_per_day.value(), 0.01, 0.5));
   }
   SECTION("ledgers that the broker does not trim are not explained by their topic") {
     const auto days = GENERATE(0, 1);
@@ -81,21 +82,28 @@ TEST_CASE("the forecast includes lasting disk growth that no topic explains") {
     const auto grow = [&](double day) { cluster.usage = 0.4 + 0.3 * std::max(0.0, day - 3); };
     CHECK(is_about(days_left(cluster.watch(4.1, grow)), 0.22 / 0.3));
   }
+  SECTION("growth that continues after a cleanup") {
+    const auto grow = [&](double day) { cluster.usage = 0.7 + 0.04 * day - (day > 5.25 ? 0.14 : 0); };
+    CHECK(is_about(days_left(cluster.watch(8, grow)), 0.07 / 0.04));
+  }
+  SECTION("growth on working days, seen on a weekend") {
+    const auto grow = [&](double day) { cluster.usage = 0.4 + 0.08 * std::min(day, 6.5); };
+    CHECK(days_left(cluster.watch(8, grow)) < 3);
+  }
   SECTION("topics that shrink while the disk stays the same leave no growth to explain") {
     cluster.usage = 0.7;
     const auto evaluation = cluster.watch(4, [&](double day) {
       cluster.topics[0] = {.stored_days = 16 - 3 * day, .backlog_days = {}, .set_policies = retention({.days = 16})};
     });
-    CHECK(evaluation.disks[0].unexplained_per_day == 0);
+    CHECK(evaluation.disks[0].extra_per_day == 0);
   }
   SECTION("growth that has ended is not continued") {
     CHECK(days_left(cluster.watch(12, [&](double day) { cluster.usage = 0.3 + 0.06 * std::min(day, 8.5); })) == kNever);
   }
-  SECTION("a growing imbalance between two disks counts as growth only if it is large") {
+  SECTION("one disk can fill while the mean of all disks is flat") {
     cluster.usage = 0.5;
-    const auto per_day = GENERATE(0.03, 0.06);
-    const auto evaluation = cluster.watch(4, [&](double day) { cluster.imbalance = per_day * day; });
-    CHECK(is_about(days_left(evaluation), per_day > 0.05 ? 0.21 / 0.06 : kNever));
+    const auto evaluation = cluster.watch(4, [&](double day) { cluster.imbalance = 0.03 * day; });
+    CHECK(is_about(days_left(evaluation), 0.33 / 0.03));
   }
   SECTION("a bookie's overhead on growing topics is not a finding of its own") {
     cluster.topics[0] = {.backlog_days = {}, .set_policies = unlimited_retention()};
@@ -109,6 +117,57 @@ TEST_CASE("the forecast includes lasting disk growth that no topic explains") {
     cluster.topics[0] = {.backlog_days = {}, .set_policies = retention({.days = 20})};
     CHECK(days_left(cluster.watch(3, [&](double day) { cluster.usage = 0.15 * day; })) == kNever);
   }
+}
+
+// The topic's ledgers show 1 GB per day, but the disks gain 4 GB per day.
+TEST_CASE("the disk's trend corrects a projection that is too slow") {
+  TestCluster cluster;
+  cluster.topics[0].gb_per_day = 1;
+  const auto evaluation = cluster.watch(3, [&](double day) {
+    cluster.topics[0].backlog_days = cluster.topics[0].stored_days = 20 + 4 * day;
+    cluster.usage = 0.6 + 0.04 * day;
+  });
+  CHECK(is_about(days_left(evaluation), 0.23 / 0.04));
+}
+
+// The disks gain 3% per day, and are 86% full on day 11.
+TEST_CASE("the projection overrules the trend only if it names what ends the growth in time") {
+  TestCluster cluster;
+  const auto days_left_with_retention = [&](std::int64_t days) {
+    cluster.topics = {{.backlog_days = {}, .set_policies = retention({.days = days})}};
+    return days_left(cluster.watch(11, [&](double day) {
+      cluster.topics[0].stored_days = 9 + day;
+      cluster.usage = 0.53 + 0.03 * day;
+    }));
+  };
+  SECTION("a limit that comes in time") { CHECK(days_left_with_retention(21) == kNever); }
+  SECTION("a limit that comes too late") { CHECK(is_about(days_left_with_retention(25), 3)); }
+}
+
+// Retention keeps a week of traffic, which grows by 2% per day of its first level.
+TEST_CASE("a retention time does not end the growth of a disk while the traffic grows") {
+  TestCluster cluster;
+  const auto traffic = [](double day) { return 1 + 0.02 * day; };
+  cluster.topics = {{.gb_per_day = 8,
+                     .stored_days = 7,
+                     .backlog_days = {},
+                     .traffic = traffic,
+                     .set_policies = retention({.days = 7})}};
+  const auto evaluation = cluster.watch(12, [&](double day) { cluster.usage = 0.7 + 0.56 * 0.02 * day; });
+  CHECK(is_about(days_left(evaluation), (0.95 - cluster.usage) / (0.56 * 0.02), 0.5));
+}
+
+TEST_CASE("the trend of a leak ends with its cleanup") {
+  TestCluster cluster;
+  const double days_after_cleanup = GENERATE(0.25, 2.0, 6.0);
+  const auto evaluation = cluster.watch(11 + days_after_cleanup, [&](double day) {
+    cluster.topics[0].backlog_days = cluster.topics[0].stored_days = 9 + day;
+    cluster.usage = 0.53 + 0.03 * day;
+    if (day < 11) return;
+    cluster.topics = {{.stored_days = 1, .backlog_days = {}}};
+    cluster.usage = 0.8 + std::fmod(day, 1) / 50;
+  });
+  CHECK(days_left(evaluation) == kNever);
 }
 
 }  // namespace forecast_test

@@ -1,0 +1,108 @@
+#pragma once
+// The constants of the disk forecast. Disk usage is a fraction of the disk size.
+
+#include <chrono>
+
+#include "base/time.h"
+
+namespace tidemark::detector {
+
+// Dates and severities
+
+// No date beyond this is given, because traffic does not repeat for that long.
+inline constexpr Duration kForecastHorizon = std::chrono::days{30};
+// How many days ahead the predicted growth is averaged. It leaves a working week and two weekends to act.
+inline constexpr double kOutlookDays = 10;
+
+// A report says that nothing is urgent only if no scenario that it names brings a disk to its limit in this many days.
+inline constexpr double kSafeDays = 5;
+
+// The days left below which a forecast is a warning, and below which it is critical.
+struct SeverityThresholds {
+  double warning;
+  double critical;
+};
+// Three days outlast a weekend. Less likely scenarios have shorter thresholds, to avoid false alarms.
+inline constexpr SeverityThresholds kLikelyThresholds{kOutlookDays, 3};
+// A backlog under a week old may belong to a weekly job. 30 hours still leave a day to act.
+inline constexpr SeverityThresholds kYoungBacklogThresholds{5, 1.25};
+// A backlog under a day old nearly always belongs to a nightly job.
+inline constexpr SeverityThresholds kSameDayBacklogThresholds{2, 0.5};
+// To avoid flapping, a severity is lowered only when the days left exceed its threshold by this factor.
+inline constexpr double kHysteresis = 1.5;
+
+// One forecast is noticeably earlier than another if it leaves less than this fraction of the other's time.
+inline constexpr double kNoticeablyEarlierRatio = 0.8;
+// A date names recent backlogs as its condition only if they cause more than this share of the growth.
+inline constexpr double kMinConditionalShare = 0.1;
+// If two plausible forecasts differ by more than this factor, such as 4 days and 15 days, the earlier one is shown.
+inline constexpr double kFarLaterFactor = 3;
+
+// The disks
+
+// A disk is near its usage limit when it is within this fraction of the disk size. With default settings, BookKeeper
+// suspends major compaction at the same point.
+inline constexpr double kNearLimitMargin = 0.05;
+// An unregistered bookie keeps its share of the writes for this long, so that a restart does not change the forecasts.
+inline constexpr Duration kBookieRestartTime = std::chrono::hours{1};
+// A disk's size is estimated only from this much topic data, because an empty bookie already uses 140 MB for indexes.
+inline constexpr double kMinBytesForSizeEstimate = 200e6;
+// A lower usage would make that estimate arbitrarily large.
+inline constexpr double kMinUsageForSizeEstimate = 0.01;
+
+// Unknown growth
+
+// A disk below this usage would have to double its data, so a report may call it safe without knowing its growth.
+inline constexpr double kSafeUsage = 0.5;
+// The share of the used space whose growth may be unknown without a caveat. Indexes and open entry logs take less.
+inline constexpr double kMaxUnknownShare = 0.1;
+// Once a disk has a warning, data outside the topics needs a caveat only above this share, because it rarely grows.
+inline constexpr double kMaxOtherShare = 1.0 / 3;
+// Data of unknown growth also needs a caveat if it fills a disk by growing this many times its size. Data that is two
+// days old does so within the three days of a page.
+inline constexpr double kMaxUnknownGrowth = 1.5;
+
+// The disk's trend
+
+// The longest period of the trend over hours. It outlasts most imports, and leaves six hours to act on a surge that
+// fills a disk in twelve.
+inline constexpr Duration kRecentTrendWindow = std::chrono::hours{6};
+// A smaller rise can be a single entry log.
+inline constexpr double kMinRecentRise = 0.02;
+// In a steady rise, each third has this share of the mean rate. The hours after an import have far less.
+inline constexpr double kMinSteadyShare = 0.2;
+// Growth counts after one day instead of two from this rate per day. Deleted data and the placement of ledgers rarely
+// add as much in every third of a day.
+inline constexpr double kMinSteepGrowth = 0.15;
+// The history holds the means of about two hours, which cut up to this share off a rise of six hours.
+inline constexpr double kAveragedPeakShare = 0.25;
+// The share by which the disks can grow faster than the topics' data: indexes, and deleted data that is not worth
+// compacting.
+inline constexpr double kMaxBookieOverhead = 0.25;
+// Without disk history, open ledgers are assumed to add at most this share of the growth to a peak.
+inline constexpr double kMaxPeakShareOfGrowth = 0.1;
+
+// The projection from the topics
+
+// A broker's limit counts as violated only when exceeded by this factor. Ledgers are deleted whole, and brokers check
+// their limits only periodically.
+inline constexpr double kTolerance = 1.1;
+// The factor by which a measured rate can plausibly differ from the true mean.
+inline constexpr double kMaxRateError = 2;
+// By how much a topic's counter of published bytes and its size differ if nothing was deleted. They are read at
+// slightly different times.
+inline constexpr double kCounterTolerance = 0.02;
+
+// Traffic that is this many times the usual amount is a surge or a burst. Ordinary days differ by less.
+inline constexpr double kUnusualTrafficFactor = 2;
+// In a surge, every four hours have this share of the day's mean rate. A burst followed by a trickle does not.
+inline constexpr double kMinSurgeShare = 0.2;
+// Traffic below this share of the usual amount has stopped. A retired producer often leaves heartbeats behind.
+inline constexpr double kStoppedTrafficShare = 0.1;
+// The longest time that a ledger is assumed to stay open; brokers close it after four hours by default. A longer gap
+// means missing close times.
+inline constexpr double kMaxLedgerDays = 0.25;
+// The published bytes are recorded for topics with this share of all disks, which bounds the number of time series.
+inline constexpr double kMinRecordedTopicShare = 0.001;
+
+}  // namespace tidemark::detector

@@ -1,0 +1,77 @@
+#include "detector/forecast/extra_growth.h"
+
+#include <algorithm>
+#include <vector>
+
+#include "base/rounded.h"
+#include "detector/forecast/constants.h"
+#include "detector/forecast/disk_history.h"
+#include "detector/forecast/rates.h"
+#include "detector/rules/constants.h"
+
+namespace tidemark::detector {
+namespace {
+
+// Returns the growth of the last `length`, as far as it is not that of topics with a known end.
+double unlimited_growth_per_day(const UsageSeries& usage, const UsageSeries& unlimited, Duration length) {
+  // `unlimited` also rises when a topic shrinks, although the disk gains nothing.
+  return std::min(steady_growth_per_day(usage, length), steady_growth_per_day(unlimited, length));
+}
+
+// Returns the growth that the bookie's overhead can add to that of `topic_bytes` in the last `length`.
+double overhead_per_day(std::span<const history::Point> topic_bytes, const results::Disk& disk, Duration length) {
+  if (topic_bytes.empty()) return 0;
+  const double gained_bytes = largest_rise(last_points(topic_bytes, length)) * kMillion;
+  return kMaxBookieOverhead * gained_bytes * disk.usage_per_new_byte / in_days(length);
+}
+
+}  // namespace
+
+UsageSeries without_topics(UsageSeries usage, const results::Disk& disk, std::span<const history::Point> topic_bytes) {
+  if (topic_bytes.empty()) return usage;
+  Interpolator bytes(topic_bytes);
+  for (history::Point& point : usage) point.value -= rounded(bytes.at(point.at) * disk.usage_per_new_byte * kMillion);
+  return usage;
+}
+
+void add_extra_growth(const results::Growth& growth, const history::TimeSeriesStore& store,
+                      const Thresholds& thresholds, results::DiskForecast& disk) {
+  UsageSeries usage = usage_history(disk, store);
+  // In a shorter history, the deleted data that builds up between two daily compactions would look like growth.
+  if (time_covered_by(usage) < thresholds.disk_min_history * 2 / 3) return;
+
+  // A new bookie fills up to its share of the limited topics, and no further. Count it as if it had that share already.
+  const std::vector<history::Point> limited = limited_bytes_history(store);
+  UsageSeries unlimited = without_topics(usage, disk, limited);
+  for (std::size_t i = 0; i < usage.size(); ++i) {
+    const std::int64_t missing = std::max<std::int64_t>(0, -unlimited[i].value);
+    usage[i].value += missing;
+    unlimited[i].value += missing;
+  }
+
+  const double projected = growth.unlimited_bytes_per_day * disk.usage_per_new_byte;
+  const Duration day = thresholds.disk_min_history / 3;
+  double rate = std::min(daily_growth(usage, day), daily_growth(unlimited, day));
+  const double last_day_rate = unlimited_growth_per_day(usage, unlimited, day);
+  if (last_day_rate * in_days(day) >= kMinSteepGrowth) rate = std::max(rate, last_day_rate);
+  double extra = rate - projected;
+
+  // Limits do not end the growth if the size that they allow keeps rising, as it does with growing traffic. A shorter
+  // history than this could not tell that from the weekly cycle.
+  const std::vector<history::Point> explained = explained_bytes_history(store);
+  const Duration week = thresholds.disk_window / 2;
+  if (time_covered_by(explained) >= week) {
+    const Duration recent = thresholds.disk_min_history;
+    const UsageSeries unexplained = without_topics(usage, disk, explained);
+    const double beyond_projection = long_term_growth_per_day(usage, recent) - projected;
+    const double beyond_limits = long_term_growth_per_day(unexplained, recent);
+    extra = std::max(extra, std::min(beyond_projection, beyond_limits));
+  }
+  disk.extra_per_day = std::max(0.0, extra);
+
+  const double lasting = unlimited_growth_per_day(usage, unlimited, week) - projected;
+  if (lasting <= overhead_per_day(limited, disk, week)) return;
+  disk.lasting_extra_per_day = std::min(lasting, *disk.extra_per_day);
+}
+
+}  // namespace tidemark::detector

@@ -1,0 +1,21 @@
+#pragma once
+// Predicts the daily fluctuation of a disk from its history. All functions only read the store.
+
+#include <vector>
+
+#include "history/series/time_series_store.h"
+#include "model/results/forecast.h"
+
+namespace tidemark::detector {
+
+// Returns, for each of forecast_days(), how much the daily fluctuation from open ledgers and compactions adds to the
+// disk's usage. Uses the median daily pattern of the last week. The result is empty with less than two days of history.
+// Call add_extra_growth() first.
+std::vector<double> daily_peaks(const results::DiskForecast& disk, const results::Growth& growth,
+                                const history::TimeSeriesStore& store, Duration day);
+
+// True if the disk also rose to about its present usage around this time on each of the last two days, by at least
+// half of `rise`. That rise is then routine.
+bool is_daily_peak(const results::Disk& disk, double rise, const history::TimeSeriesStore& store);
+
+}  // namespace tidemark::detector

@@ -1,0 +1,75 @@
+// Tests the disk's trend over hours. No topic explains the growth, and the disks are full at 95%.
+#include "detector/forecast/forecast_text.h"
+#include "unit/detector/forecast/test_cluster.h"
+
+namespace forecast_test {
+namespace {
+
+TestCluster cluster_without_growth() {
+  TestCluster cluster;
+  cluster.topics = {{.stored_days = 1, .backlog_days = {}}};
+  return cluster;
+}
+
+}  // namespace
+
+// After a quiet day, usage grows by 3% per hour for seven hours.
+TEST_CASE("a surge gives a date with twelve hours left, and pages with six") {
+  struct Row {
+    double hours_left;
+    bool has_date;
+    Severity severity;
+  };
+  const Row row =
+      GENERATE(Row{13, false, Severity::kInfo}, Row{11, true, Severity::kInfo}, Row{5.5, true, Severity::kCritical});
+  TestCluster cluster = cluster_without_growth();
+  const double start = 0.95 - 0.03 * (row.hours_left + 7);
+  const auto evaluation =
+      cluster.watch(30.5 / 24, [&](double day) { cluster.usage = start + 0.03 * 24 * std::max(0.0, day - 1); });
+  CHECK(severity_of(evaluation) == row.severity);
+  CHECK(is_about(days_left(evaluation), row.has_date ? row.hours_left / 24 : kNever));
+}
+
+// Each disk gains 3 GB per hour. At 89 GB, it is enlarged from 100 GB to 150 GB.
+TEST_CASE("the page for a surge outlasts an enlargement, and ends with the surge") {
+  TestCluster cluster = cluster_without_growth();
+  const auto severity_after = [&](int hours, int surge_hours) {
+    return severity_of(cluster.watch((hours - 0.5) / 24, [&](double day) {
+      const double hour = 24 * day;
+      const std::int64_t size_gb = hour < 13.5 ? 100 : 150;
+      for (model::BookieView& view : cluster.snapshot.bookies) view.capacity_bytes = size_gb * kGb;
+      cluster.usage = (50 + 3 * std::min<double>(hour, surge_hours)) / static_cast<double>(size_gb);
+    }));
+  };
+  SECTION("it goes on") { CHECK(severity_after(17, 17) == Severity::kCritical); }
+  SECTION("it ended three hours ago") { CHECK(severity_after(18, 15) == Severity::kWarning); }
+  SECTION("it ended seven hours ago") { CHECK(severity_after(22, 15) == Severity::kInfo); }
+}
+
+TEST_CASE("a single jump in usage is not a surge") {
+  TestCluster cluster = cluster_without_growth();
+  const double jump_day = GENERATE(0.8, 0.9, 0.99);
+  const auto evaluation =
+      cluster.watch(1, [&](double day) { cluster.usage = day / 100 + (day < jump_day ? 0.6 : 0.86); });
+  CHECK(days_left(evaluation) == kNever);
+}
+
+TEST_CASE("a surge after a cleanup pages, although the disk was as full on the last days") {
+  TestCluster cluster = cluster_without_growth();
+  const Evaluated evaluation = cluster.watch(83.5 / 24, [&](double day) {
+    const double surge_hours = std::max(0.0, 24 * day - 78);
+    cluster.usage = day < 3 ? 0.88 : 0.4 + 0.08 * surge_hours;
+  });
+  CHECK(severity_of(evaluation) == Severity::kCritical);
+}
+
+// Usage rises from 68% to about 90% in the last six hours of each day, and then drops again.
+TEST_CASE("fast disk growth is not critical if usage reaches the same peak every night") {
+  TestCluster cluster = cluster_without_growth();
+  const auto rise = [&](double day) { cluster.usage = 0.68 + std::max(0.0, std::fmod(day + 0.001, 1) - 0.75); };
+  const Evaluated evaluation = cluster.watch(3 + 23.0 / 24 - 0.001, rise);
+  INFO(detector::outlook_text(cluster.snapshot, evaluation, evaluation.disks.at(0)));
+  CHECK(severity_of(evaluation) != Severity::kCritical);
+}
+
+}  // namespace forecast_test
