@@ -51,7 +51,10 @@ void add_extra_growth(const results::Growth& growth, const history::TimeSeriesSt
 
   const double projected = growth.unlimited_bytes_per_day * disk.usage_per_new_byte;
   const Duration day = thresholds.disk_min_history / 3;
-  double rate = std::min(daily_growth(usage, day), daily_growth(unlimited, day));
+  // `unlimited` also rises when a topic shrinks, so the disk itself must have risen as much. It may have fallen as
+  // well, as when a weekly job ran.
+  const double disk_rise = largest_rise(last_points(usage, 2 * day));
+  double rate = std::min(daily_growth(unlimited, day), disk_rise / in_days(2 * day));
   const double last_day_rate = unlimited_growth_per_day(usage, unlimited, day);
   if (last_day_rate * in_days(day) >= kMinSteepGrowth) rate = std::max(rate, last_day_rate);
   double extra = rate - projected;

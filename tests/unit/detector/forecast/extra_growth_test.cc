@@ -90,6 +90,14 @@ TEST_CASE("the forecast includes lasting disk growth that no topic explains") {
     const auto grow = [&](double day) { cluster.usage = 0.4 + 0.08 * std::min(day, 6.5); };
     CHECK(days_left(cluster.watch(8, grow)) < 3);
   }
+  SECTION("growth that continues while a job consumes its backlog") {
+    const auto evaluation = cluster.watch(4.5, [&](double day) {
+      const double idle_days = day < 4 ? day : day - 4;
+      cluster.topics = {{.gb_per_day = 2, .stored_days = 1 + day, .backlog_days = idle_days}};
+      cluster.usage = 0.6 + 0.03 * day + 0.02 * idle_days;
+    });
+    CHECK(is_about(evaluation.disks[0].extra_per_day.value(), 0.03, 0.2));
+  }
   SECTION("topics that shrink while the disk stays the same leave no growth to explain") {
     cluster.usage = 0.7;
     const auto evaluation = cluster.watch(4, [&](double day) {
