@@ -53,7 +53,8 @@ void add_extra_growth(const results::Growth& growth, const history::TimeSeriesSt
   const Duration day = thresholds.disk_min_history / 3;
   // `unlimited` also rises when a topic shrinks, so the disk itself must have risen as much. It may have fallen as
   // well, as when a weekly job ran.
-  const double disk_rise = largest_rise(last_points(usage, 2 * day));
+  // The third day is a margin, because the history has no point exactly two days ago.
+  const double disk_rise = largest_rise(last_points(usage, 3 * day));
   double rate = std::min(daily_growth(unlimited, day), disk_rise / in_days(2 * day));
   const double last_day_rate = unlimited_growth_per_day(usage, unlimited, day);
   if (last_day_rate * in_days(day) >= kMinSteepGrowth) rate = std::max(rate, last_day_rate);
