@@ -73,10 +73,17 @@ Cursors cursors_to_remove(const Scan& scan, const advice::Action& action) {
   return cursors;
 }
 
+// The advice promises disk space, so the bookies must store entry headers, which the regular family omits.
+ClusterPlan generate_with_headers(std::uint64_t seed, Family family) {
+  ClusterPlan plan = generate(seed, family);
+  plan.entry_header_bytes = sim::WorldOptions{}.entry_header_bytes;
+  return plan;
+}
+
 class ClusterScorer {
  public:
   ClusterScorer(std::uint64_t seed, Family family, AdviceScores& scores)
-      : plan_(generate(seed, family)), scores_(scores) {}
+      : plan_(generate_with_headers(seed, family)), scores_(scores) {}
 
   // Scans about once a day while a disk fills, and otherwise about once a week.
   void run() {
@@ -189,6 +196,10 @@ class ClusterScorer {
            carry_out(scan, action, safe_until).ends_disk_risk;
   }
 
+  std::int64_t bytes_with_headers(const sim::Topic& topic) const {
+    return topic.ledger().total_bytes() + plan_.entry_header_bytes * topic.ledger().total_entries();
+  }
+
   // Repeats the simulation with the removal. The risk has ended if no disk fills before `until`. A disk is not enlarged
   // later, and no further fault or burst begins.
   Removal carry_out(const Scan& scan, const advice::Action& action, TimeMs until) const {
@@ -207,12 +218,12 @@ class ClusterScorer {
     Removal removal{.ends_disk_risk = true};
     for (const auto& [partition, name] : cursors_to_remove(scan, action)) {
       auto& topic = *world.find(partition);
-      const auto before = topic.ledger().total_bytes();
+      const std::int64_t before = bytes_with_headers(topic);
       topic.unsubscribe(name, now_);
       topic.trim(world.effective_topic_policies(topic), now_);
       const auto copies =
           world.ns(std::string(model::namespace_of(partition))).write_quorum.value_or(world.settings().write_quorum);
-      removal.freed_bytes += static_cast<double>(copies * (before - topic.ledger().total_bytes()));
+      removal.freed_bytes += static_cast<double>(copies * (before - bytes_with_headers(topic)));
     }
     const auto is_full = [](const sim::SimBookie& bookie) { return bookie.usage_percent() >= 100 * kDiskLimit; };
     for (TimeMs at = now_ + kStep; at < until && removal.ends_disk_risk; at += kStep) {
