@@ -25,18 +25,9 @@ double overhead_per_day(std::span<const history::Point> topic_bytes, const resul
   return kMaxBookieOverhead * gained_bytes * disk.usage_per_new_byte / in_days(length);
 }
 
-}  // namespace
-
-UsageSeries without_topics(UsageSeries usage, const results::Disk& disk, std::span<const history::Point> topic_bytes) {
-  if (topic_bytes.empty()) return usage;
-  Interpolator bytes(topic_bytes);
-  for (history::Point& point : usage) point.value -= rounded(bytes.at(point.at) * disk.usage_per_new_byte * kMillion);
-  return usage;
-}
-
-void add_extra_growth(const results::Growth& growth, const history::TimeSeriesStore& store,
-                      const Thresholds& thresholds, results::DiskForecast& disk) {
-  UsageSeries usage = usage_history(disk, store);
+// Like add_extra_growth(), for one disk by itself.
+void compare_with_trend(UsageSeries usage, const results::Growth& growth, const history::TimeSeriesStore& store,
+                        const Thresholds& thresholds, results::DiskForecast& disk) {
   // In a shorter history, the deleted data that builds up between two daily compactions would look like growth.
   if (time_covered_by(usage) < thresholds.disk_min_history * 2 / 3) return;
 
@@ -64,7 +55,7 @@ void add_extra_growth(const results::Growth& growth, const history::TimeSeriesSt
   // history than this could not tell that from the weekly cycle.
   const std::vector<history::Point> explained = explained_bytes_history(store);
   const Duration week = thresholds.disk_window / 2;
-  if (time_covered_by(explained) >= week) {
+  if (time_covered_by(explained) >= thresholds.disk_window * 5 / 6) {
     const Duration recent = thresholds.disk_min_history;
     const UsageSeries unexplained = without_topics(usage, disk, explained);
     const double beyond_projection = long_term_growth_per_day(usage, recent) - projected;
@@ -76,6 +67,60 @@ void add_extra_growth(const results::Growth& growth, const history::TimeSeriesSt
   const double lasting = unlimited_growth_per_day(usage, unlimited, week) - projected;
   if (lasting <= overhead_per_day(limited, disk, week)) return;
   disk.lasting_extra_per_day = std::min(lasting, *disk.extra_per_day);
+}
+
+// Returns the usage of all `disks` together, whose total size is `total_bytes`. Before a disk's history begins, its
+// first sample is used.
+UsageSeries total_usage(std::span<const results::DiskForecast> disks, std::span<const UsageSeries> histories,
+                        double total_bytes) {
+  UsageSeries total;
+  for (const UsageSeries& usage : histories) {
+    if (time_covered_by(usage) > time_covered_by(total)) total = usage;
+  }
+  for (history::Point& point : total) point.value = 0;
+  for (std::size_t i = 0; i < disks.size(); ++i) {
+    if (histories[i].empty()) continue;
+    const double weight = disks[i].size_bytes / total_bytes;
+    Interpolator usage(histories[i]);
+    for (history::Point& point : total) point.value += rounded(weight * usage.at(point.at));
+  }
+  return total;
+}
+
+}  // namespace
+
+UsageSeries without_topics(UsageSeries usage, const results::Disk& disk, std::span<const history::Point> topic_bytes) {
+  if (topic_bytes.empty()) return usage;
+  Interpolator bytes(topic_bytes);
+  for (history::Point& point : usage) point.value -= rounded(bytes.at(point.at) * disk.usage_per_new_byte * kMillion);
+  return usage;
+}
+
+void add_extra_growth(const results::Growth& growth, const history::TimeSeriesStore& store,
+                      const Thresholds& thresholds, std::span<results::DiskForecast> disks) {
+  std::vector<UsageSeries> histories;
+  results::DiskForecast all;
+  for (results::DiskForecast& disk : disks) {
+    histories.push_back(usage_history(disk, store));
+    compare_with_trend(histories.back(), growth, store, thresholds, disk);
+    all.size_bytes += disk.size_bytes;
+  }
+  if (all.size_bytes == 0) return;
+
+  // Each ledger lands on random bookies, so one disk can gain what the others lose. Such chance does not continue, so
+  // the extra growth of the disks is scaled down to what their sum shows.
+  all.usage_per_new_byte = 1 / all.size_bytes;
+  compare_with_trend(total_usage(disks, histories, all.size_bytes), growth, store, thresholds, all);
+  const double total_bytes_per_day = all.extra_per_day.value_or(0) * all.size_bytes;
+  double sum_bytes_per_day = 0;
+  for (const results::DiskForecast& disk : disks) sum_bytes_per_day += disk.extra_per_day.value_or(0) * disk.size_bytes;
+  if (sum_bytes_per_day <= total_bytes_per_day) return;
+  const double confirmed_share = total_bytes_per_day / sum_bytes_per_day;
+  for (results::DiskForecast& disk : disks) {
+    if (!disk.extra_per_day || disk.size_bytes == 0) continue;
+    *disk.extra_per_day *= confirmed_share;
+    disk.lasting_extra_per_day = std::min(disk.lasting_extra_per_day, *disk.extra_per_day);
+  }
 }
 
 }  // namespace tidemark::detector

@@ -2,6 +2,8 @@
 // Checks the projection from the topics against the trend of a disk over days. The faster of the two counts. The
 // projection overrules the trend only for data whose growth it knows to end; see growth_ends_within().
 
+#include <span>
+
 #include "detector/forecast/trend.h"
 #include "detector/thresholds.h"
 #include "history/series/time_series_store.h"
@@ -9,10 +11,10 @@
 
 namespace tidemark::detector {
 
-// Sets `disk.extra_per_day` and `disk.lasting_extra_per_day`, unless the disk's history is shorter than two thirds of
+// Sets each disk's `extra_per_day` and `lasting_extra_per_day`, unless its history is shorter than two thirds of
 // detect.disk_min_history. Only reads the store.
 void add_extra_growth(const results::Growth& growth, const history::TimeSeriesStore& store,
-                      const Thresholds& thresholds, results::DiskForecast& disk);
+                      const Thresholds& thresholds, std::span<results::DiskForecast> disks);
 
 // Subtracts the disk's share of `topic_bytes` from its `usage`. Before the first point of `topic_bytes`, that point
 // applies.

@@ -274,7 +274,7 @@ void forecast_disks(const model::Snapshot& snapshot, const Thresholds& threshold
       forecast.has_unmonitored_topics = !snapshot.covers_all_topics();
     }
   }
-  for (DiskForecast& disk : evaluation.disks) add_extra_growth(evaluation.growth, store, thresholds, disk);
+  add_extra_growth(evaluation.growth, store, thresholds, evaluation.disks);
   for (auto& disk : evaluation.disks) {
     const auto key = disk_series_name(disk.bookie, disk.dir);
     auto last = kLastForecast.load(store, key);

@@ -60,7 +60,9 @@ std::optional<GrowingBacklog> find_backlog_reaching_quota(const TopicContext& c,
     const bool is_slowest = &c.verdicts[backlog.cursor] == slowest_cursor(c.verdicts);
     const double bytes = is_slowest ? static_cast<double>(*c.topic.backlog_bytes) : backlog.bytes;
     const double days_left = (limit_bytes - bytes) / backlog.bytes_per_day;
-    const Duration age{c.verdicts[backlog.cursor].backlog_age_ms.value_or(0)};
+    // The age of the oldest message is only a lower bound.
+    const TimeMs age_by_size_ms = rounded(bytes / backlog.bytes_per_day * kDayMs);
+    const Duration age{std::max(age_by_size_ms, c.verdicts[backlog.cursor].backlog_age_ms.value_or(0))};
     const bool expires_first = backlog.max_days * c.projection->traffic.bytes_per_day < limit_bytes;
     const bool job_runs_first = backlog.period_days > 0 && backlog.days_until_run < days_left;
     if (days_left > in_days(age) || expires_first || job_runs_first) continue;

@@ -87,8 +87,11 @@ TEST_CASE("the forecast includes lasting disk growth that no topic explains") {
     CHECK(is_about(days_left(cluster.watch(8, grow)), 0.07 / 0.04));
   }
   SECTION("growth on working days, seen on a weekend") {
-    const auto grow = [&](double day) { cluster.usage = 0.4 + 0.08 * std::min(day, 6.5); };
-    CHECK(days_left(cluster.watch(8, grow)) < 3);
+    const auto grow = [&](double day) {
+      const double working_days = 5 * std::floor(day / 7) + std::min(5.0, std::fmod(day, 7));
+      cluster.usage = 0.4 + 0.05 * working_days;
+    };
+    CHECK(days_left(cluster.watch(13.5, grow)) < 3);
   }
   SECTION("growth that continues while a job consumes its backlog") {
     const auto evaluation = cluster.watch(4.5, [&](double day) {
@@ -108,9 +111,15 @@ TEST_CASE("the forecast includes lasting disk growth that no topic explains") {
   SECTION("growth that has ended is not continued") {
     CHECK(days_left(cluster.watch(12, [&](double day) { cluster.usage = 0.3 + 0.06 * std::min(day, 8.5); })) == kNever);
   }
-  SECTION("one disk can fill while the mean of all disks is flat") {
+  SECTION("one disk that gains what the other loses does not keep growing") {
     cluster.usage = 0.5;
-    const auto evaluation = cluster.watch(4, [&](double day) { cluster.imbalance = 0.03 * day; });
+    CHECK(days_left(cluster.watch(4, [&](double day) { cluster.imbalance = 0.03 * day; })) == kNever);
+  }
+  SECTION("one disk grows, and the other does not") {
+    const auto evaluation = cluster.watch(4, [&](double day) {
+      cluster.imbalance = 0.015 * day;
+      cluster.usage = 0.5 + cluster.imbalance;
+    });
     CHECK(is_about(days_left(evaluation), 0.33 / 0.03));
   }
   SECTION("a bookie's overhead on growing topics is not a finding of its own") {
