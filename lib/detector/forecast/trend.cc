@@ -50,8 +50,10 @@ double long_term_growth_per_day(std::span<const history::Point> usage, Duration 
   if (!rates || rates->back() < 0) return 0;
   std::ranges::sort(*rates);
   const double median = (*rates)[1] / kMillion;
+  // With a weekly cycle, two thirds can rise and the other one fall as far.
+  const double mean = ((*rates)[0] + (*rates)[1] + (*rates)[2]) / 3 / kMillion;
   const double recent_rise = largest_rise(last_points(usage, recent));
-  return std::min(median, recent_rise / in_days(recent));
+  return std::min({median, mean, recent_rise / in_days(recent)});
 }
 
 double largest_rise(std::span<const history::Point> usage) {

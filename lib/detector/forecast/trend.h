@@ -23,9 +23,9 @@ double steady_growth_per_day(std::span<const history::Point> usage, Duration len
 // daily cycle of traffic and compaction.
 double daily_growth(std::span<const history::Point> usage, Duration day);
 
-// Divides the whole history into thirds, and returns the median of their growth rates. This finds growth that is slower
-// than the daily fluctuation. Returns 0 if the usage fell in the last third, and at most the largest rise of the last
-// `recent`.
+// Divides the whole history into thirds, and returns the lower of the median and the mean of their growth rates. This
+// finds growth that is slower than the daily fluctuation. Returns 0 if the usage fell in the last third, and at most
+// the largest rise of the last `recent`.
 double long_term_growth_per_day(std::span<const history::Point> usage, Duration recent);
 
 // Returns the largest rise from one point to a later one, as a fraction of the disk size.
