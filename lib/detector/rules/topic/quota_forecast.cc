@@ -46,7 +46,7 @@ struct GrowingBacklog {
 };
 
 // Returns the backlog that reaches `limit_bytes` first, or nullopt if none will. A backlog must have been watched for
-// detect.disk_min_history. One that is N days old is extrapolated for at most 2N days.
+// detect.disk_min_history. One that is N days old is extrapolated for at most N days.
 std::optional<GrowingBacklog> find_backlog_reaching_quota(const TopicContext& c, double limit_bytes) {
   if (c.projection == nullptr) return std::nullopt;
   std::optional<GrowingBacklog> first;
@@ -64,8 +64,9 @@ std::optional<GrowingBacklog> find_backlog_reaching_quota(const TopicContext& c,
     const TimeMs age_by_size_ms = rounded(bytes / backlog.bytes_per_day * kDayMs);
     const Duration age{std::max(age_by_size_ms, c.verdicts[backlog.cursor].backlog_age_ms.value_or(0))};
     const bool expires_first = backlog.max_days * c.projection->traffic.bytes_per_day < limit_bytes;
-    const bool job_runs_first = backlog.period_days > 0 && backlog.days_until_run < days_left;
-    if (days_left > 2 * in_days(age) || expires_first || job_runs_first) continue;
+    const bool has_schedule = backlog.permanence == results::Permanence::kLasting && backlog.period_days > 0;
+    const bool job_runs_first = has_schedule && backlog.days_until_run < days_left;
+    if (days_left > in_days(age) || expires_first || job_runs_first) continue;
     if (!first || days_left < first->days_left) first = {age, backlog.bytes_per_day, std::max(0.0, days_left)};
   }
   return first;
