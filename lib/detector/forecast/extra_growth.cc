@@ -64,6 +64,9 @@ void compare_with_trend(UsageSeries usage, const results::Growth& growth, const 
   }
   disk.extra_per_day = std::max(0.0, extra);
 
+  // The past growth of a read-only bookie cannot be compared with the topics, which no longer write to it.
+  const bool is_read_only = disk.size_bytes > 0 && disk.usage_per_new_byte == 0;
+  if (is_read_only) return;
   const double lasting = unlimited_growth_per_day(usage, unlimited, week) - projected;
   if (lasting <= overhead_per_day(limited, disk, week)) return;
   disk.lasting_extra_per_day = std::min(lasting, *disk.extra_per_day);
