@@ -42,7 +42,11 @@ double daily_growth(std::span<const history::Point> usage, Duration day) {
   const double two_days_ago = mean_before(usage, now - 2 * day.count(), averaged);
   const double last_day = today - yesterday;
   const double day_before = yesterday - two_days_ago;
-  return std::min(last_day, day_before) / kMillion / in_days(day);
+  // The means lag behind a cleanup by hours.
+  const std::span<const history::Point> period = last_points(usage, 3 * day);
+  const std::int64_t lowest = std::ranges::min(period, {}, &history::Point::value).value;
+  const double net_rise = static_cast<double>(usage.back().value - lowest);
+  return std::min({last_day, day_before, net_rise / 2}) / kMillion / in_days(day);
 }
 
 double long_term_growth_per_day(std::span<const history::Point> usage, Duration recent) {

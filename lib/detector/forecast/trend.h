@@ -20,7 +20,7 @@ Duration time_covered_by(std::span<const history::Point> usage);
 double steady_growth_per_day(std::span<const history::Point> usage, Duration length);
 
 // Returns the growth on the slower of the last two days, or 0 if `usage` does not cover them. Whole days cancel out the
-// daily cycle of traffic and compaction.
+// daily cycle of traffic and compaction. Growth that has been deleted again does not count.
 double daily_growth(std::span<const history::Point> usage, Duration day);
 
 // Divides the whole history into thirds, and returns the lower of the median and the mean of their growth rates. This

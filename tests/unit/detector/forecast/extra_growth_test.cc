@@ -187,4 +187,17 @@ TEST_CASE("the trend of a leak ends with its cleanup") {
   CHECK(days_left(evaluation) == kNever);
 }
 
+// The mean usage of the last six hours is still higher than that of the day before.
+TEST_CASE("the trend over days ends in the poll in which the disk falls") {
+  TestCluster cluster;
+  const auto evaluation = cluster.watch(11, [&](double day) {
+    cluster.topics[0].backlog_days = cluster.topics[0].stored_days = 9 + day;
+    cluster.usage = 0.53 + 0.03 * day;
+    if (day < 11) return;
+    cluster.topics = {{.stored_days = 1, .backlog_days = {}}};
+    cluster.usage = 0.7;
+  });
+  CHECK(evaluation.disks.at(0).extra_per_day == 0);
+}
+
 }  // namespace forecast_test
