@@ -15,6 +15,7 @@
 #include "detector/forecast/extra_growth.h"
 #include "detector/forecast/growth.h"
 #include "detector/forecast/peaks.h"
+#include "detector/forecast/projected_size.h"
 #include "detector/forecast/rates.h"
 #include "detector/forecast/topic_projection.h"
 #include "detector/forecast/trend.h"
@@ -180,6 +181,16 @@ void add_near_limit_date(DiskForecast& disk, const results::Growth& growth, Time
   if (days <= kSafeDays) disk.near_limit_ms = now + rounded(days * kDayMs);
 }
 
+// Sets `disk.large_swing`. Batches, compactions and the placement of ledgers do not repeat exactly, so the forecast
+// cannot rule out that such a disk fills.
+void add_large_swing(DiskForecast& disk, const history::TimeSeriesStore& store, Duration week) {
+  const UsageSeries usage = usage_history(disk, store);
+  if (disk.severity != Severity::kInfo || usage.empty()) return;
+  const double swing = largest_rise(last_points(usage, week));
+  const double room = disk.limit - kNearLimitMargin - disk.usage;
+  if (swing > std::max(room, kNearLimitMargin)) disk.large_swing = swing;
+}
+
 // Uses the date at which the disk fills if it keeps rising by `per_day`, unless it has an earlier date.
 void use_recent_rise(DiskForecast& disk, double per_day, double days, TimeMs now) {
   if (disk.full_ms && *disk.full_ms <= now + rounded(days * kDayMs)) return;
@@ -282,6 +293,7 @@ void forecast_disks(const model::Snapshot& snapshot, const Thresholds& threshold
     forecast_fill_date(disk, evaluation.growth, now, static_cast<Severity>(last.severity));
     const bool alerts = add_recent_trend(disk, store, now, last.alerts_for_recent_trend != 0);
     add_near_limit_date(disk, evaluation.growth, now);
+    add_large_swing(disk, store, thresholds.disk_window / 2);
     last.alerts_for_recent_trend = alerts ? 1 : 0;
     last.severity = static_cast<std::int64_t>(disk.severity);
     last.full = {disk.full_ms.value_or(0)};
@@ -352,7 +364,7 @@ bool disks_are_safe_for_now(const results::Evaluation& evaluation) {
   for (const DiskForecast& disk : evaluation.disks) {
     const TimeMs full_ms = disk.pessimistic_full_ms.value_or(disk.full_ms.value_or(INT64_MAX));
     if (in_days(Duration{full_ms - evaluation.at_ms}) <= kSafeDays) return false;
-    if (disk.near_limit_ms) return false;
+    if (disk.near_limit_ms || disk.large_swing) return false;
     if (disk.usage < kSafeUsage) continue;
     const bool assumes_size = disk.size_estimated && !disk.extra_per_day;
     if (!disk.is_known() || assumes_size || !evaluation.growth.caveat.empty()) return false;

@@ -150,6 +150,9 @@ std::string caveats_text(const results::Evaluation& evaluation, const results::D
   if (disk.near_limit_ms) {
     const std::string time_left = time_left_text(Duration{*disk.near_limit_ms - evaluation.at_ms});
     text += fmt::format(" It comes close to its limit {}.", time_left);
+  } else if (disk.large_swing) {
+    text += fmt::format(" It rose by {:.0f}% of its size in the last week, and another such rise could fill it.",
+                        kPercent * *disk.large_swing);
   }
   if (disk.usage_age > Duration{0})
     text += fmt::format(" The usage was last read {} ago.", format_duration(disk.usage_age));

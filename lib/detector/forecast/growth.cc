@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "base/lookup.h"
+#include "detector/forecast/projected_size.h"
 #include "detector/forecast/rates.h"
 #include "detector/forecast/topic_projection.h"
 #include "detector/rules/constants.h"

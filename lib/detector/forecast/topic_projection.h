@@ -1,6 +1,6 @@
 #pragma once
-// Projects the size of a topic from its publish rate, its cursors and its policies. On any later day, a topic holds
-// the larger of what retention keeps and its largest backlog. All functions are pure.
+// Builds the model of a topic's future size from its publish rate, its cursors and its policies. projected_size.h
+// evaluates the model. All functions are pure.
 
 #include <optional>
 #include <span>
@@ -52,32 +52,5 @@ bool has_known_retention(const model::Snapshot& snapshot, std::string_view topic
 // Returns the size, with all copies, of the topics with a backlog whose position or retention policy was not read.
 // Their projections may be far too low.
 double partly_read_bytes(const model::Snapshot& snapshot, const results::Evaluation& evaluation);
-
-// A future time interval. Both ends are in days from now.
-struct DayRange {
-  double after = 0;
-  double until = 0;
-};
-
-// Returns the predicted size of a backlog at `days.until`. If a periodic job consumes the backlog during `days`,
-// returns the size just before that run.
-double backlog_bytes(const results::BacklogProjection& backlog, const results::Traffic& traffic,
-                     results::Scenario scenario, DayRange days);
-// True if backlog_bytes() may differ between `scenario` and its predecessor in results::kScenarios. Lets callers skip
-// recomputing it.
-bool differs_from_previous_scenario(const results::BacklogProjection& backlog, results::Scenario scenario);
-// Returns the bytes that the retention policy will keep `days` from now, regardless of any backlog.
-double retained_bytes(const results::TopicProjection& topic, double days);
-// True if the projection names what ends the topic's growth within `days`: an enforced limit, or a consumer that may
-// return. False for a topic that merely is not expected to grow.
-bool growth_ends_within(const results::TopicProjection& topic, double days);
-// Returns the disk space at which the topic's growth ends within `days`. A job with a known schedule counts with its
-// largest backlog, and a recent backlog is assumed to be consumed.
-double final_disk_bytes(results::TopicProjection topic, double days);
-// Returns the topic's size on the bookies, with all copies: the larger of its retained data and its largest
-// backlog_bytes(), minus the offloaded data.
-double disk_bytes(const results::TopicProjection& topic, results::Scenario scenario, DayRange days);
-// An overload for a caller that has already computed `retained` as retained_bytes(topic, days.until).
-double disk_bytes(const results::TopicProjection& topic, results::Scenario scenario, DayRange days, double retained);
 
 }  // namespace tidemark::detector

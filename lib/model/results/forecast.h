@@ -193,6 +193,9 @@ struct DiskForecast : Disk {
   // When the disk comes within detector::kNearLimitMargin of its limit. Set only if that is soon, but there is no
   // warning.
   std::optional<TimeMs> near_limit_ms = {};
+  // The largest rise of the usage in the last week. Set only if another such rise would bring the disk close to its
+  // limit, but there is no warning.
+  std::optional<double> large_swing = {};
   // True if usage has risen so fast in the last hours that `full_ms` is based on that rise, not on the topics' growth.
   bool rises_fast = false;
   double per_day = 0;  // mean daily usage growth until `full_ms`, or over ten days if that is empty

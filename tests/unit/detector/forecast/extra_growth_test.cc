@@ -200,4 +200,19 @@ TEST_CASE("the trend over days ends in the poll in which the disk falls") {
   CHECK(evaluation.disks.at(0).extra_per_day == 0);
 }
 
+TEST_CASE("a disk is not called safe if a rise of the last week would fill it") {
+  TestCluster cluster;
+  cluster.topics = {{.gb_per_day = 3, .stored_days = 20, .backlog_days = {}, .set_policies = retention({.days = 20})}};
+  const auto is_safe_after_a_peak_of = [&](double peak) {
+    const auto evaluation = cluster.watch(6, [&](double day) {
+      const bool is_peak = day >= 2 && day < 2.5;
+      cluster.usage = is_peak ? 0.65 + peak : 0.65;
+    });
+    REQUIRE(severity_of(evaluation) == Severity::kInfo);
+    return detector::disks_are_safe_for_now(evaluation);
+  };
+  SECTION("a small rise") { CHECK(is_safe_after_a_peak_of(0.15)); }
+  SECTION("a large rise") { CHECK_FALSE(is_safe_after_a_peak_of(0.27)); }
+}
+
 }  // namespace forecast_test
