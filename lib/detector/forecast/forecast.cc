@@ -252,16 +252,22 @@ std::string omitted_data_warning(const model::Snapshot& snapshot, const results:
   }
   const double unknown_topic_bytes = evaluation.growth.unknown_bytes + partly_read_bytes(snapshot, evaluation);
   const double unknown_bytes = std::min(used_bytes, unknown_topic_bytes + bytes_outside_topics(used_bytes, evaluation));
+  const bool has_warning = most_urgent_disk(evaluation)->severity != Severity::kInfo;
   bool needs_caveat = false;
-  if (most_urgent_disk(evaluation)->severity == Severity::kInfo) {
+  if (!has_warning) {
     needs_caveat = unknown_bytes > kMaxUnknownShare * used_bytes || unknown_bytes * kMaxUnknownGrowth > room_bytes;
   } else {
     const double possible_topic_bytes = evaluation.storage.may_omit_topics() ? unknown_bytes : unknown_topic_bytes;
     needs_caveat = possible_topic_bytes > kMaxUnknownShare * used_bytes || unknown_bytes > kMaxOtherShare * used_bytes;
   }
-  if (!needs_caveat || used_bytes == 0) return {};
-  const double percent = std::ceil(kPercent * unknown_bytes / used_bytes);
-  return fmt::format("The growth rate is unknown for {:.0f}% of the stored data", percent);
+  if (used_bytes == 0) return {};
+  const auto percent_of_used = [&](double bytes) { return std::ceil(kPercent * std::min(1.0, bytes / used_bytes)); };
+  if (needs_caveat)
+    return fmt::format("The growth rate is unknown for {:.0f}% of the stored data", percent_of_used(unknown_bytes));
+  const double short_history_bytes = evaluation.growth.short_history_bytes;
+  if (has_warning || short_history_bytes * kMaxUnknownGrowth <= room_bytes) return {};
+  return fmt::format("Less than a week of traffic is known for {:.0f}% of the stored data",
+                     percent_of_used(short_history_bytes));
 }
 
 // True if disk `a` needs attention before `b`.

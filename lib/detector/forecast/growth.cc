@@ -88,6 +88,9 @@ void GrowthSum::add_projection(results::TopicProjection topic, const std::string
   if (has_bookies_) add_projected_growth(topic, 1, growth_);
   auto before = disk_bytes(topic, Scenario::kNone, {});
   growth_.projected_bytes += before;
+  constexpr double kWeekDays = 7;
+  if (topic.retention_days < kWeekDays && topic.traffic.cycle_days < kWeekDays)
+    growth_.short_history_bytes += std::min(before, topic.copies * topic.retained_bytes);
   topic.traffic.cycle.clear();  // The rate of a source must not depend on the day of the week.
   if (growth_ends_within(topic, in_days(kForecastHorizon))) {
     growth_.limited_bytes += before;

@@ -142,6 +142,9 @@ struct Growth {
   // topics' data, except where the size that a limit allows has changed.
   double explained_bytes = 0;
   double unknown_bytes = 0;  // the current size of the topic data whose growth is unknown
+  // The part of `projected_bytes` that is retained for under a week, and whose traffic is known for under a week. If
+  // that time was a weekend, the data can be far larger on working days.
+  double short_history_bytes = 0;
   // Estimated bytes by which storage can rise temporarily on the topics that do not grow in the long term.
   double fluctuation_bytes = 0;
   // A warning for the user that the forecast omits some growth. Empty if it omits little.

@@ -215,4 +215,20 @@ TEST_CASE("a disk is not called safe if a rise of the last week would fill it") 
   SECTION("a large rise") { CHECK_FALSE(is_safe_after_a_peak_of(0.27)); }
 }
 
+// The topic's three days of data take 60% of the disks. They could be those of a quiet weekend.
+TEST_CASE("a first scan does not call a disk safe if it has seen only a few days of the traffic that fills it") {
+  TestCluster cluster;
+  cluster.usage = 0.6;
+  const auto is_safe_with_retention = [&](std::int64_t days) {
+    const auto stored_days = static_cast<double>(days);
+    cluster.topics = {{.gb_per_day = 60 / stored_days,
+                       .stored_days = stored_days,
+                       .backlog_days = {},
+                       .set_policies = retention({.days = days})}};
+    return detector::disks_are_safe_for_now(cluster.scan());
+  };
+  SECTION("three days") { CHECK_FALSE(is_safe_with_retention(3)); }
+  SECTION("ten days") { CHECK(is_safe_with_retention(10)); }
+}
+
 }  // namespace forecast_test
