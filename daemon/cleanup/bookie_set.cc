@@ -32,17 +32,13 @@ std::string note_before_compaction(const BookieCompactor& bookie) {
 
 std::string compaction_threshold_advice(const BookieReading& bookie) {
   constexpr double kMinUsageForAdvice = 0.8;
-  constexpr double kAdvisedThreshold = 0.8;
-  const auto threshold = bookie.view.compaction.major_threshold.value_or(kAdvisedThreshold);
-  auto changed = bookie.view;
-  changed.compaction.major_threshold = kAdvisedThreshold;
-  if (bookie.disk_usage_ratio() < kMinUsageForAdvice || threshold >= kAdvisedThreshold ||
-      !detector::check_compaction(changed).is_safe())
-    return {};
+  const double threshold = bookie.view.compaction.major_threshold.value_or(detector::kAdvisedCompactionThreshold);
+  if (bookie.disk_usage_ratio() < kMinUsageForAdvice || threshold >= detector::kAdvisedCompactionThreshold) return {};
+  if (!detector::can_raise_compaction_threshold(bookie.view)) return {};
   return fmt::format(
       "Compaction skips entry logs with at least {:.0f}% live data. If you expected more space, set "
       "majorCompactionThreshold={} in bookkeeper.conf, restart one bookie at a time, and compact again.",
-      100 * threshold, kAdvisedThreshold);
+      100 * threshold, detector::kAdvisedCompactionThreshold);
 }
 
 // Returns what the operator must still know or do about this bookie, or an empty string.

@@ -69,7 +69,11 @@ paths:
               schema: {$ref: "#/components/schemas/Overview"}
               example:
                 at_ms: 1767225600000
-                answer: ["Disk 56% full on bookie-0:8000. At the current traffic, read-only in about 10 days."]
+                answer: ["Disk 56% full on bookie-0:8000, and read-only in about 10 days."]
+                usage:
+                  covers_disks: true
+                  bars: [{label: No consumer, description: held by subscriptions without a consumer, needs_attention: true, ratio: 0.8}]
+                warnings: []
                 actions: []
                 pinned_bytes: 912000000000
                 pinned_complete: true
@@ -632,7 +636,7 @@ components:
         properties:
           cause: {type: string}
           object: {type: string}
-          summary: {type: string, description: "What to do, what that frees and loses, and how it changes the date."}
+          summary: {type: string, description: "At most three sentences: what to do, why, and what it loses."}
           blocks_writes: {type: boolean, description: The cause makes producers fail now.}
           held_bytes: {type: integer, description: "The disk space that the cause is known to take, counting all copies."}
           frees_bytes: {type: [integer, "null"], description: The disk space that the action frees after a compaction. Null if unknown.}
@@ -644,7 +648,23 @@ components:
       type: object
       properties:
         at_ms: {type: integer}
-        answer: {type: array, items: {type: string}, description: "The opening lines of `tidemark scan`, with sizes of one copy."}
+        answer: {type: array, items: {type: string}, description: "The opening lines of `tidemark scan`."}
+        usage:
+          description: The bars of `tidemark scan`.
+          type: object
+          properties:
+            covers_disks: {type: boolean, description: False if the bars divide only the known data instead of the used space.}
+            bars:
+              type: array
+              items:
+                type: object
+                properties: {label: {type: string}, description: {type: string}, needs_attention: {type: boolean}, ratio: {type: number}}
+        warnings:
+          description: The warnings of rules that `answer` and the essential `actions` do not describe. Highest severity first.
+          type: array
+          items:
+            type: object
+            properties: {rule: {type: string}, severity: {$ref: "#/components/schemas/Severity"}, subject: {type: string}, summary: {type: string}}
         actions: {$ref: "#/components/schemas/Actions"}
         pinned_bytes: *integer
         plan_command: {type: string, description: The shell command that prints the default cleanup plan.}
@@ -666,8 +686,8 @@ components:
         published_bytes_per_second: {$ref: "#/components/schemas/Series"}
         disk_after_step:
           description: >-
-            The most urgent disk after one step and a compaction. That step is the first essential one with a predicted effect on the disks.
-            Null if there is none, if no disk is at risk, or if the most urgent disk holds only indexes.
+            The most urgent disk after one step and a compaction. That step is the first essential removal or promised compaction.
+            Null if there is none, if the disks have room, or if the most urgent disk holds only indexes.
           type: [object, "null"]
           properties:
             step: {type: integer, description: "The position in `actions`, starting at 1."}

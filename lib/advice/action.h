@@ -7,116 +7,67 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
+#include "advice/cause.h"
 #include "advice/command.h"
-#include "advice/disk_space.h"
-#include "advice/risk.h"
+#include "model/results/forecast.h"
 
 namespace tidemark::advice {
 
-// The kinds of action that Tidemark can recommend to an operator.
-enum class Step : std::uint8_t {
-  // Recommendations about subscriptions and other cursors.
-  kRemoveLeaks,    // plan the removal of abandoned, unused and suspect subscriptions
-  kStartOrRemove,  // start the consumers of idle subscriptions, or remove the subscriptions
-  kAskAboutConsumer,
-  kAskAboutKeptBacklog,  // ask the owner about a subscription that is kept on purpose
-  kSubscribeToAllPartitions,
-  kReachBrokers,  // scan again from a host that can reach all brokers
-  kLoadTopic,
-  kFixAcknowledgments,
-  kEndStall,  // end the open transaction that blocks a subscription
-  kInspectStall,
-  kCatchUp,  // speed up the consumers, or raise the dispatch rate limit
-  kWatchBacklog,
-  kAwaitDelayed,
-  kRestoreReplication,
-  kFixTopicCompaction,
-  kSnapshotDeduplication,
-  // Recommendations about backlog quotas, TTLs and retention.
-  kRaiseQuota,
-  kRaiseTtl,
-  kReviewRetention,
-  kLimitRetention,
-  // Recommendations about other topic data, such as open or untrimmed ledgers.
-  kCloseLedger,
-  kAwaitRollover,
-  kTrim,  // load the topic, so that the broker deletes its acknowledged ledgers
-  kReviewCompactedKeys,
-  kListTopics,
-  // Recommendations about the bookies and their disks.
-  kCompact,
-  kPrepareCompaction,
-  kRestartBookie,
-  kResumeCompaction,
-  kListLedgers,
-  kInspectOrphans,
-  kFindOtherFiles,  // look for files on the ledger disks that belong to no topic
-  kAddSpace,
-  // Recommendations about the whole cluster.
-  kEndOutage,
-  kCheckBookies,
-  kCheckAccess,
-  kMonitor,  // run `tidemark serve`; suggested if there is nothing else to do
-};
-
-// What the operator loses by taking a step, from the least to the most.
-enum class Loss : std::uint8_t { kNothing, kAbandonedBacklog, kIdleBacklog, kRetainedData };
-
-// What a step does to the disk space of the data that it addresses.
+// What following a remedy does to the disk space of its data. Only the first two have an outcome that is promised.
 enum class Effect : std::uint8_t {
-  kFrees,        // frees the data and ends its growth
+  kRemoves,      // a cleanup plan removes subscriptions
+  kCompacts,     // a compaction that the bookies' threshold allows
+  kReleases,     // the data is freed once somebody has repaired its cause
   kStopsGrowth,  // ends the growth, but frees nothing
-  kUnknown,      // only investigates, so the effect is unknown
+  kUnknown,      // only investigates
 };
 
-// The properties that all actions with the same Step share.
-struct StepTraits {
-  std::string_view cause;  // the problem that the step addresses, as named in JSON output
+// What to do about one cause. The sentences contain untrusted names, so escape them for display.
+struct Remedy {
+  std::string instruction = {};  // one sentence
+  Command command = {};          // may be empty
   Effect effect = Effect::kUnknown;
-  Loss loss = Loss::kNothing;
-  std::string_view loses = {};  // a sentence that warns about data loss; empty if the step loses nothing
+  std::string_view loses = {};  // one sentence; empty if no data is lost
+  std::string reason = {};      // one sentence that says why; if it is empty, advise() says how much space is held
 };
-
-StepTraits look_up_step_traits(Step step);
-
-// True if the step recommends removing subscriptions with a cleanup plan.
-inline bool is_removal(Step step) { return step == Step::kRemoveLeaks || step == Step::kStartOrRemove; }
 
 // How urgent an action is, in ascending order.
 enum class Urgency : std::uint8_t { kNone, kLosesMessages, kBlocksWrites, kOutage };
 
-// A recommendation to the operator, such as removing a subscription, with its expected effect. `object` and `summary`
-// contain untrusted names, so escape them for display. Sizes count all copies on the bookies.
+// How much an action helps, in ascending order.
+enum class Benefit : std::uint8_t {
+  kSmall,
+  kAddsSpace,  // the last resort, unless the other actions are small
+  kLarge,      // its data is at least half as large as that of the largest action
+  kEndsRisk,   // see ends_disk_risk()
+};
+
+// A remedy for some rows of disk usage, or for a problem of the whole cluster.
 struct Action {
-  Step step = Step::kMonitor;
-  std::string object;    // what the action applies to, such as "the bookies" or a topic name
-  std::string summary;   // what to do, and why
-  Command command = {};  // may be empty
+  std::string_view cause;  // the problem that the action addresses, as named in JSON output
+  std::string object;      // what the action applies to, such as "the bookies" or a topic name
+  Remedy remedy = {};
   Urgency urgency = Urgency::kNone;
-  std::int64_t held_bytes = 0;                   // the disk space of the affected data
-  double bytes_per_day = 0;                      // the growth of the affected data
-  std::optional<std::int64_t> frees_bytes = {};  // bytes freed once the bookies have compacted; empty if unknown
-  // The predicted state of the disks after this action. Set only while a disk is at risk. For Effect::kUnknown, it
-  // assumes that all the data is freed, and is used only for ranking.
-  std::optional<Outcome> outcome = {};
-  // Whether this action's sizes are displayed for one copy or for all copies.
-  SizeFormat format = {};
-  bool is_major = false;      // concerns a large share of the used space or growth; see Holding::is_major
+  Benefit benefit = Benefit::kSmall;
+  Loss loss = Loss::kNothing;
+  std::optional<Category> category = {};  // empty if the action is not about a row of disk usage
+  // The disk space of the affected data, and its expected size in two weeks, with all copies.
+  std::int64_t held_bytes = 0;
+  double held_bytes_in_two_weeks = 0;
+  std::optional<std::int64_t> frees_bytes = {};  // disk space freed once the bookies have compacted; empty if unknown
+  // The forecast for the most urgent disk after this action. Set only while space is short, and only for an effect
+  // that is promised.
+  std::optional<results::DiskForecast> disk_after = {};
   bool is_essential = false;  // shown even when the list of actions is shortened
 };
 
-// True if this action alone is predicted to keep the disks from filling soon; see Outcome::ends_disk_risk.
-inline bool ends_disk_risk(const Action& action) {
-  return action.outcome && action.outcome->ends_disk_risk &&
-         look_up_step_traits(action.step).effect != Effect::kUnknown;
-}
+inline constexpr std::string_view kRemovalLoses = "A removal deletes unread messages for good.";
 
-// True if `action.outcome` should be shown to the user. False if it is empty or is only used for ranking.
-bool predicts_outcome(const Action& action);
-
-// Returns the action's summary, followed by the space that it frees, its effect on the disk forecast,
-// and any data loss.
-std::string describe_action(const Action& action);
+// Returns at most three sentences: what to do, why, and what is lost.
+std::vector<std::string> sentences_of(const Remedy& remedy);
+// Returns those sentences as one paragraph.
+std::string describe(const Remedy& remedy);
 
 }  // namespace tidemark::advice

@@ -2,27 +2,38 @@
 // Decides what an operator should do about a poll's results. All output formats show this same advice. The section
 // "Next steps" in docs/reference/commands.md gives the rules. The functions do no I/O and are thread-safe.
 
+#include <cstddef>
 #include <string>
 #include <vector>
 
 #include "advice/action.h"
 #include "advice/situation.h"
-#include "model/results/groups.h"
+#include "advice/usage.h"
 
 namespace tidemark::advice {
 
-// The summary and recommended actions for one poll. The text contains untrusted names, so escape it for display.
+// Findings with the same rule, severity and cause.
+struct Warning {
+  // Returns what the findings are about, such as "shop/orders/paid and 2 more".
+  std::string subject() const;
+
+  const model::Finding* largest = nullptr;  // the one with the most bytes or the fullest disk
+  std::size_t others = 0;
+};
+
+// The summary and recommended actions for one poll. It points into the Situation. The text contains untrusted names,
+// so escape it for display.
 struct Advice {
-  bool is_healthy = false;            // there is no warning, and the default plan is empty
+  DiskUsage usage;
   std::vector<std::string> headline;  // the summary at the top of the report; at least one line
+  std::vector<Warning> warnings;      // those that no opening line or essential action describes, most severe first
   std::vector<Action> actions;        // in the order in which to take them
 };
 
-// Groups the cursors with find_backlogs(), divides the used space with find_holdings(), and gives each large holding an
-// Action. predict_disk_outcome() repeats the forecast as if the action were taken, and the actions are then ranked.
+// Divides the used space with list_disk_usage(), gives each row that matters its remedy, and ranks those actions.
 Advice advise(const Situation& situation);
 
-// Returns the recommended action for one subscription or group, as in `tidemark explain`. Its byte counts are not set.
-Action action_for(const Situation& situation, const results::Group& group);
+// True if the report lists finding `a` before `b`.
+bool is_listed_before(const model::Finding& a, const model::Finding& b);
 
 }  // namespace tidemark::advice

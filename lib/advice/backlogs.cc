@@ -10,6 +10,7 @@
 #include "detector/forecast/topic_projection.h"
 #include "detector/storage/topic_storage.h"
 #include "detector/thresholds.h"
+#include "model/results/trim_order.h"
 
 namespace tidemark::advice {
 namespace {
@@ -18,33 +19,33 @@ using model::State;
 using results::Subscription;
 
 // Returns why a subscription's state is unknown: a broker could not be read, or else the topic is unloaded.
-BacklogCause cause_if_unknown(const results::Evaluation& evaluation, const Subscription& one) {
+Cause cause_if_unknown(const results::Evaluation& evaluation, const Subscription& one) {
   for (const auto name : evaluation.partitions_of(one.topic)) {
     const auto partition = evaluation.find_topic(name);
     const auto* cursor = partition->find(one.cursor);
     if (cursor != nullptr && cursor->state == State::kUnknown && cursor->symptom != model::Symptom::kTopicUnloaded)
-      return BacklogCause::kUnread;
+      return Cause::kBrokerUnread;
   }
-  return BacklogCause::kUnloaded;
+  return Cause::kUnloaded;
 }
 
-BacklogCause cause_without_consumer(const results::Evaluation& evaluation, const Subscription& one) {
-  if (is_plannable(one)) return BacklogCause::kLeak;
-  if (one.connection == model::Connection::kConnected) return BacklogCause::kPartlyConsumed;
+Cause cause_without_consumer(const results::Evaluation& evaluation, const Subscription& one) {
+  if (is_plannable(one)) return Cause::kLeak;
+  if (one.connection == model::Connection::kConnected) return Cause::kPartlyConsumed;
   if (one.partitions.states.contains(State::kUnknown)) return cause_if_unknown(evaluation, one);
-  if (is_in_allowed_pause(one)) return BacklogCause::kKept;
+  if (is_in_allowed_pause(one)) return Cause::kKept;
   if (detector::is_within_schedule(*evaluation.find_topic(one.topic), one, evaluation.at_ms))
-    return BacklogCause::kScheduledJob;
+    return Cause::kScheduledJob;
   const Duration unused{evaluation.at_ms - one.inactivity.used_ms.value_or(0)};
-  return unused < detector::kMaxReconnectTime ? BacklogCause::kJustUsed : BacklogCause::kIdle;
+  return unused < detector::kMaxReconnectTime ? Cause::kJustUsed : Cause::kIdle;
 }
 
-BacklogCause diagnose_backlog(const results::Evaluation& evaluation, const Subscription& one, bool fills_quota) {
-  if (is_silenced_or_protected(one)) return BacklogCause::kKept;
+Cause diagnose_backlog(const results::Evaluation& evaluation, const Subscription& one, bool fills_quota) {
+  if (is_silenced_or_protected(one)) return Cause::kKept;
   if (one.state != State::kUnknown) {
-    if (one.kind == model::CursorKind::kReplicator) return BacklogCause::kReplication;
-    if (one.kind == model::CursorKind::kCompaction) return BacklogCause::kTopicCompaction;
-    if (one.kind == model::CursorKind::kDedup) return BacklogCause::kDeduplication;
+    if (one.kind == model::CursorKind::kReplicator) return Cause::kReplication;
+    if (one.kind == model::CursorKind::kCompaction) return Cause::kTopicCompaction;
+    if (one.kind == model::CursorKind::kDedup) return Cause::kDeduplication;
   }
   switch (one.state) {
     case State::kUnknown:
@@ -56,19 +57,19 @@ BacklogCause diagnose_backlog(const results::Evaluation& evaluation, const Subsc
       return cause_without_consumer(evaluation, one);
     case State::kAckHole:
     case State::kUnackedBlocked:
-      return BacklogCause::kUnacknowledged;
+      return Cause::kUnacknowledged;
     case State::kStalled:
-      return BacklogCause::kStalled;
+      return Cause::kStalled;
     case State::kDelayed:
-      return BacklogCause::kDelayed;
+      return Cause::kDelayed;
     case State::kRewound:
     case State::kLagging:
     case State::kOk:
       break;
   }
-  if (one.connection == model::Connection::kIdle) return BacklogCause::kJustUsed;
+  if (one.connection == model::Connection::kIdle) return Cause::kJustUsed;
   // A consumer that does not acknowledge can fill a quota long before detect.stuck_after marks the cursor as stuck.
-  return fills_quota && one.holder ? BacklogCause::kUnacknowledged : BacklogCause::kLagging;
+  return fills_quota && one.holder ? Cause::kUnacknowledged : Cause::kLagging;
 }
 
 // Returns the bytes that the cursor pins on the bookies (one copy). Falls back to an upper bound, which is all that is
@@ -91,9 +92,23 @@ Quotas reached_quotas(const results::Evaluation& evaluation) {
   return quotas;
 }
 
+// Returns the display name, such as "'audit' on shop/orders/created" or "'cache-*' in shop/catalog".
+std::string label_of(const Cursors& cursors) {
+  const Subscription& largest = cursors.largest;
+  const std::string_view name = cursors.has_several_names ? name_pattern_or_name(largest) : largest.cursor;
+  if (cursors.has_several_topics) return fmt::format("'{}' in {}", name, model::namespace_of(largest.topic));
+  return fmt::format("'{}' on {}", name, model::short_topic_name(results::topic_of(largest)));
+}
+
+void set_names(Usage& row) {
+  row.object = label_of(*row.cursors);
+  row.topic = results::topic_of(row.cursors->largest);
+}
+
 class BacklogFinder {
  public:
-  explicit BacklogFinder(const results::Evaluation& evaluation) : evaluation_(evaluation) {}
+  BacklogFinder(const model::Snapshot& snapshot, const results::Evaluation& evaluation)
+      : snapshot_(snapshot), evaluation_(evaluation) {}
 
   Backlogs find() && {
     evaluation_.subscriptions_by_topic({.notable = true}, [&](auto subscriptions) { add_topic(subscriptions); });
@@ -108,6 +123,7 @@ class BacklogFinder {
       if (holder && !is_notable(*holder)) add_topic({&*holder, 1});
     }
     for (const auto& source : evaluation_.growth.sources) add_growth(source);
+    for (Usage& row : backlogs_.rows) set_names(row);
     return std::move(backlogs_);
   }
 
@@ -121,95 +137,142 @@ class BacklogFinder {
       add_sizes(name, *evaluation_.find_topic(name), indices);
   }
 
-  // Adds the subscription to the Backlog for its name pattern and cause. Returns that Backlog's index.
+  // Adds the subscription to the row for its name pattern and cause. Returns that row's index.
   std::size_t add_member(const Subscription& one) {
     const std::pair member(results::topic_of(one), one.cursor);
-    const auto* quota = quotas_.contains(member) ? quotas_.at(member) : nullptr;
-    const auto cause = diagnose_backlog(evaluation_, one, quota != nullptr);
+    const model::Finding* quota = quotas_.contains(member) ? quotas_.at(member) : nullptr;
+    const Cause cause = diagnose_backlog(evaluation_, one, quota != nullptr);
     auto& by_cause = index_[{model::namespace_of(one.topic), std::string(name_pattern_or_name(one))}];
-    const auto [entry, is_new] = by_cause.try_emplace(cause, backlogs_.list.size());
-    if (is_new) backlogs_.list.emplace_back().largest = one;
-    auto& backlog = backlogs_.list[entry->second];
-    backlog.cause = cause;
-    backlog.members.insert(member);
-    if (member.first != results::topic_of(backlog.largest)) backlog.has_several_topics = true;
-    if (member.second != backlog.largest.cursor) backlog.has_several_names = true;
-    if (pinned_bookie_bytes(one) > pinned_bookie_bytes(backlog.largest)) backlog.largest = one;
-    backlog.severity = std::max(backlog.severity, one.severity);
-    if (quota != nullptr && (backlog.quota == nullptr || blocks_producers(*quota))) backlog.quota = quota;
+    const auto [entry, is_new] = by_cause.try_emplace(cause, backlogs_.rows.size());
+    if (is_new) {
+      Usage& row = backlogs_.rows.emplace_back();
+      row.cause = cause;
+      row.cursors.emplace().largest = one;
+    }
+    Cursors& cursors = *backlogs_.rows[entry->second].cursors;
+    cursors.members.insert(member);
+    if (member.first != results::topic_of(cursors.largest)) cursors.has_several_topics = true;
+    if (member.second != cursors.largest.cursor) cursors.has_several_names = true;
+    if (pinned_bookie_bytes(one) > pinned_bookie_bytes(cursors.largest)) cursors.largest = one;
+    cursors.severity = std::max(cursors.severity, one.severity);
+    if (quota != nullptr && (cursors.quota == nullptr || blocks_producers(*quota))) cursors.quota = quota;
     return entry->second;
   }
 
-  void add_sizes(std::string_view name, const results::Topic& partition, const IndexByName& indices) {
-    const auto& totals = partition.totals.topics;
-    std::map<std::size_t, std::int64_t> pinned;
-    for (const auto& [cursor_name, index] : indices) {
-      const auto* cursor = partition.find(cursor_name);
-      if (cursor != nullptr && !cursor->on_shadow_topic)
-        pinned[index] = std::max(pinned[index], disk_bytes(totals, pinned_bookie_bytes(*cursor)));
-    }
-    for (const auto& [index, bytes] : pinned) backlogs_.list[index].pinned_bytes += bytes;
-
-    const auto* slowest = detector::slowest_cursor(partition.cursors);
-    if (slowest == nullptr || !indices.contains(slowest->cursor) || !backlogs_.covered_partitions.insert(name).second)
-      return;
-    auto& owner = backlogs_.list[indices.at(slowest->cursor)];
-    const auto held = disk_bytes(totals, backlog_bytes(totals.stored));
-    if (slowest->kept_by_retention) {
-      backlogs_.retained_bytes[name] = held;
-      owner.retained_bytes += held;
-    } else {
-      owner.bytes_as_slowest_cursor += held;
-    }
-    pinned.erase(indices.at(slowest->cursor));
-    for (const auto& [index, bytes] : pinned) owner.shared_bytes[index] += bytes;
+  bool lacks_consumer(std::size_t row) const {
+    return descriptor_of(backlogs_.rows[row].cause).category == Category::kNoConsumer;
   }
 
-  // Adds the forecast growth of a subscription group, such as "web-*", to one of the group's Backlogs (it has one per
-  // cause). Growth from idle subscriptions prefers an idle Backlog, and other growth prefers a non-idle one. Ties go to
-  // the Backlog that pins the most bytes.
+  void add_sizes(std::string_view name, const results::Topic& partition, const IndexByName& indices) {
+    const results::TopicTotals& totals = partition.totals.topics;
+    std::map<std::size_t, std::int64_t> pinned;  // by row
+    for (const auto& [cursor_name, row] : indices) {
+      const model::CursorVerdict* cursor = partition.find(cursor_name);
+      if (cursor != nullptr && !cursor->on_shadow_topic)
+        pinned[row] = std::max(pinned[row], pinned_bookie_bytes(*cursor));
+    }
+    for (const auto& [row, bytes] : pinned) backlogs_.rows[row].cursors->pinned += size_of(totals, bytes);
+
+    const model::CursorVerdict* slowest = detector::slowest_cursor(partition.cursors);
+    if (slowest == nullptr || !indices.contains(slowest->cursor) || backlogs_.partitions.contains(name)) return;
+    const std::size_t owner = indices.at(slowest->cursor);
+    pinned.erase(owner);
+    for (const auto& [row, bytes] : pinned)
+      backlogs_.rows[owner].cursors->shared_bytes[row] += size_of(totals, bytes).disk_bytes;
+
+    CoveredPartition& covered = backlogs_.partitions[name];
+    covered.backlog = backlog_size(totals);
+    covered.unread = size_of(totals, results::StorageCause::kUnknown);
+    Size held = covered.backlog;
+    held += covered.unread;
+    // Data that would stay after the removal of the subscriptions without a consumer has another cause.
+    if (lacks_consumer(owner)) {
+      const Size staying = size_after_removal(partition, indices, held);
+      if (assign_staying_data(name, staying, pinned)) held -= staying;
+    }
+    backlogs_.rows[owner].size += held;
+  }
+
+  // Returns the part of `held` that stays if all subscriptions without a consumer are removed.
+  Size size_after_removal(const results::Topic& partition, const IndexByName& indices, const Size& held) const {
+    const auto is_removed = [&](const model::CursorVerdict& cursor) {
+      const auto row = indices.find(cursor.cursor);
+      return row != indices.end() && lacks_consumer(row->second);
+    };
+    const std::optional<std::int64_t> freed = results::TrimOrder(partition).freed_by(is_removed);
+    if (!freed) return {};
+    const std::int64_t freed_on_bookies = std::max<std::int64_t>(0, *freed - partition.totals.pinned.offloaded.pinned);
+    return size_of(partition.totals.topics, held.topic_bytes - freed_on_bookies);
+  }
+
+  // Gives the data to the other row that pins the most if that is most of the data, or else to the retention policy.
+  // Returns false if there is neither, as for an open ledger.
+  bool assign_staying_data(std::string_view name, const Size& staying,
+                           const std::map<std::size_t, std::int64_t>& pinned) {
+    std::optional<std::size_t> next;
+    std::int64_t most_bytes = staying.topic_bytes / 2;
+    for (const auto& [row, bytes] : pinned) {
+      if (lacks_consumer(row) || bytes <= most_bytes) continue;
+      next = row;
+      most_bytes = bytes;
+    }
+    if (next) {
+      backlogs_.rows[*next].size += staying;
+      return true;
+    }
+    const std::optional<model::Retention> retention = retention_of(snapshot_, name).value;
+    if (!retention || !detector::retains_acknowledged_data(*retention)) return false;
+    backlogs_.partitions.at(name).retained = staying;
+    return true;
+  }
+
+  // Adds the forecast growth of a subscription group, such as "web-*", to one of the group's rows (it has one per
+  // cause). Growth from idle subscriptions prefers an idle row, and other growth prefers a non-idle one. Ties go to
+  // the row that pins the most bytes.
   void add_growth(const results::GrowthSource& source) {
     const auto by_cause = index_.find({source.ns, source.group});
     if (by_cause == index_.end() || !is_expected_growth(source)) return;
-    const auto match_score = [&](std::size_t index) {
-      const auto& backlog = backlogs_.list[index];
-      const bool is_idle = backlog.largest.state == State::kIdle;
-      return std::pair(is_idle == (source.cause == results::GrowthCause::kIdle), backlog.pinned_bytes);
+    const auto match_score = [&](std::size_t row) {
+      const Cursors& cursors = *backlogs_.rows[row].cursors;
+      const bool is_idle = cursors.largest.state == State::kIdle;
+      const bool matches = is_idle == (source.cause == results::GrowthCause::kIdle);
+      return std::pair(matches, cursors.pinned.disk_bytes);
     };
-    backlogs_.list[std::ranges::max(std::views::values(by_cause->second), {}, match_score)].bytes_per_day +=
-        source.bytes_per_day;
+    const std::size_t best = std::ranges::max(std::views::values(by_cause->second), {}, match_score);
+    backlogs_.rows[best].disk_bytes_per_day += source.bytes_per_day;
   }
 
+  const model::Snapshot& snapshot_;
   const results::Evaluation& evaluation_;
   const Quotas quotas_ = reached_quotas(evaluation_);
-  std::map<results::GroupKey, std::map<BacklogCause, std::size_t>> index_;  // indices into `backlogs_.list`
+  std::map<results::GroupKey, std::map<Cause, std::size_t>> index_;  // indices into `backlogs_.rows`
   Backlogs backlogs_;
 };
 
 }  // namespace
 
-std::string Backlog::display_label() const {
-  const auto name = has_several_names ? name_pattern_or_name(largest) : largest.cursor;
-  if (has_several_topics) return fmt::format("'{}' in {}", name, model::namespace_of(largest.topic));
-  return fmt::format("'{}' on {}", name, model::short_topic_name(results::topic_of(largest)));
+Backlogs find_backlogs(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
+  return BacklogFinder(snapshot, evaluation).find();
 }
 
-Backlogs find_backlogs(const results::Evaluation& evaluation) { return BacklogFinder(evaluation).find(); }
-
-Backlog make_unsized_backlog(const results::Evaluation& evaluation, const results::Group& group) {
-  const auto& worst = group.worst;
-  Backlog backlog;
-  backlog.cause = diagnose_backlog(evaluation, worst,
-                                   reached_quotas(evaluation).contains({results::topic_of(worst), worst.cursor}));
-  backlog.largest = worst;
-  backlog.has_several_names = group.members.total() > 1;
-  backlog.has_several_topics = group.topics > 1;
-  return backlog;
+Usage make_unsized_row(const results::Evaluation& evaluation, const results::Group& group) {
+  const Subscription& worst = group.worst;
+  const bool fills_quota = reached_quotas(evaluation).contains({results::topic_of(worst), worst.cursor});
+  Usage row;
+  row.cause = diagnose_backlog(evaluation, worst, fills_quota);
+  Cursors& cursors = row.cursors.emplace();
+  cursors.largest = worst;
+  cursors.has_several_names = group.members.total() > 1;
+  cursors.has_several_topics = group.topics > 1;
+  set_names(row);
+  return row;
 }
 
-std::int64_t backlog_bytes(const results::StoredBytes& stored) {
-  using enum results::StorageCause;
-  return stored.total() - stored.acknowledged() + stored[kPartialLedger] + stored[kUnknown];
+model::Policy<model::Retention> retention_of(const model::Snapshot& snapshot, std::string_view topic) {
+  model::TopicView view;
+  view.name = topic;
+  view.ns = model::namespace_of(topic);
+  return model::effective_retention(snapshot, view);
 }
 
 }  // namespace tidemark::advice

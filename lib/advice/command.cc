@@ -115,10 +115,11 @@ Command Invocation::serve() const {
 }
 
 // Reuses the connection options of `tidemark explain`, except that tidemark-cleanup needs --url before the URL.
-Command Invocation::compact() const {
-  return Command(
-      fmt::format("tidemark-cleanup{}\n--apply --compact",
-                  arguments(*this, "explain", {"--prometheus", "--abandoned-after", kListLedgersOption}, "--url")));
+Command Invocation::compact(DryRun dry_run) const {
+  const std::string connection =
+      arguments(*this, "explain", {"--prometheus", "--abandoned-after", kListLedgersOption}, "--url");
+  const std::string_view apply = dry_run == DryRun::kYes ? "" : "--apply ";
+  return Command(fmt::format("tidemark-cleanup{}\n{}--compact", connection, apply));
 }
 
 }  // namespace tidemark::advice

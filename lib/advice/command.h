@@ -36,6 +36,8 @@ struct GivenArgument {
   std::string value;
 };
 
+enum class DryRun : bool { kNo, kYes };
+
 // Builds the `tidemark` commands that the advice suggests. They repeat the connection options of the running command,
 // and contain no secrets.
 struct Invocation {
@@ -55,8 +57,8 @@ struct Invocation {
   Command check() const;
   // Returns the `tidemark serve` command.
   Command serve() const;
-  // Returns the `tidemark-cleanup --apply --compact` command, which compacts the bookies.
-  Command compact() const;
+  // Returns the `tidemark-cleanup --compact` command, which compacts the bookies.
+  Command compact(DryRun dry_run) const;
 
   // The user's arguments to repeat in each suggested subcommand, keyed by its name, such as "plan".
   std::map<std::string, std::vector<GivenArgument>> by_command;

@@ -41,7 +41,7 @@ bool Dispatch::is_throttled() const { return has_permits && rate_out > 0 && (was
 
 std::string Dispatch::text() const {
   if (!consumers) return {};
-  auto text = fmt::format(" Current message rates{}: in {:.1f}/s, out {:.1f}/s",
+  auto text = fmt::format("Current message rates{}: in {:.1f}/s, out {:.1f}/s",
                           partition.empty() ? "" : " on " + partition, rate_in, rate_out);
   if (!reached_limit.empty()) text += ", dispatch limit " + reached_limit;
   if (unacked_messages > 0) text += fmt::format("; {} unacknowledged", unacked_messages);
@@ -62,6 +62,7 @@ Dispatch collect_dispatch_stats(const Situation& situation, const results::Subsc
   dispatch.unacked_messages = cursor->load.unacked_messages;
   const auto is_waiting = [](const model::Consumer& one) { return one.available_permits > 0 && !one.blocked; };
   dispatch.has_permits = !cursor->consumer_list.empty() && std::ranges::all_of(cursor->consumer_list, is_waiting);
+  dispatch.is_key_shared = cursor->type == "Key_Shared";
   dispatch.was_throttled = cursor->was_throttled;
 
   const auto* ns = find_value(situation.snapshot.namespaces, topic->ns);

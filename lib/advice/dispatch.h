@@ -13,7 +13,7 @@ namespace tidemark::advice {
 struct Dispatch {
   // True if a dispatch rate limit, and not the consumers, keeps the subscription from catching up.
   bool is_throttled() const;
-  // Returns text such as " Current message rates: in 1.9/s, out 1.0/s, dispatch limit 1/s; 1 consumer.", or an empty
+  // Returns text such as "Current message rates: in 1.9/s, out 1.0/s, dispatch limit 1/s; 1 consumer.", or an empty
   // string if the statistics are missing.
   std::string text() const;
 
@@ -23,6 +23,7 @@ struct Dispatch {
   double rate_in = 0;
   double rate_out = 0;
   std::int64_t unacked_messages = 0;
+  bool is_key_shared = false;
   bool has_permits = false;    // every consumer is waiting for messages
   bool was_throttled = false;  // a dispatch rate limit has applied since the topic was loaded
   std::string reached_limit;   // the namespace's dispatch rate limit if it is reached, such as "1/s" or "2.0 MB/s"

@@ -7,7 +7,7 @@
 #include <ranges>
 #include <set>
 
-#include "advice/disk_space.h"
+#include "advice/backlogs.h"
 #include "advice/risk.h"
 #include "base/units.h"
 #include "detector/forecast/disks.h"
@@ -17,29 +17,33 @@
 namespace tidemark::advice {
 namespace {
 
-std::string usage_text(const results::Disk& disk) {
-  return fmt::format("{} {:.0f}% full on {}", detector::is_index_disk(disk) ? "Index disk" : "Disk", 100 * disk.usage,
-                     disk.bookie);
+bool is_on_read_only_bookie(const model::Snapshot& snapshot, const results::Disk& disk) {
+  const auto bookie = std::ranges::find(snapshot.bookies, disk.bookie, &model::BookieView::name);
+  return bookie->state() == model::BookieState::kReadOnly;
+}
+
+const results::Disk& fullest_disk_of(const results::Evaluation& evaluation) {
+  return *std::ranges::max_element(evaluation.disks, {}, &results::Disk::usage);
 }
 
 // Describes the most urgent disk. Also names the fullest disk if it is read-only or near its limit.
 std::string disk_line(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
-  const auto is_read_only = [&](const results::Disk& disk) {
-    const auto bookie = std::ranges::find(snapshot.bookies, disk.bookie, &model::BookieView::name);
-    return bookie->state() == model::BookieState::kReadOnly;
-  };
-  const auto& fullest_disk = *std::ranges::max_element(evaluation.disks, {}, &results::Disk::usage);
-  const auto& first = *detector::most_urgent_disk(evaluation);
-  const bool has_date = first.full_ms.has_value();
+  const results::Disk& fullest = fullest_disk_of(evaluation);
+  const results::DiskForecast& first = *detector::most_urgent_disk(evaluation);
+  const bool fullest_is_read_only = is_on_read_only_bookie(snapshot, fullest);
   std::vector<std::string> sentences;
-  if (is_read_only(fullest_disk)) sentences.push_back(usage_text(fullest_disk) + "; the bookie is read-only.");
-  if (!is_read_only(fullest_disk) || (has_date && !is_read_only(first))) {
-    sentences.push_back(fmt::format("{}. {}{}", usage_text(first), detector::outlook_text(snapshot, evaluation, first),
-                                    detector::caveats_text(evaluation, first)));
+  if (fullest_is_read_only) sentences.push_back(detector::usage_text(fullest) + "; the bookie is read-only.");
+  if (!fullest_is_read_only || (first.full_ms && !is_on_read_only_bookie(snapshot, first))) {
+    const std::string outlook = detector::usage_and_outlook_text(snapshot, evaluation, first);
+    sentences.push_back(outlook + detector::caveats_text(evaluation, first));
   }
-  if (!is_read_only(fullest_disk) && is_near_limit(fullest_disk) && fullest_disk.usage >= first.usage + 0.01)
-    sentences.push_back(usage_text(fullest_disk) + ".");
+  if (!fullest_is_read_only && is_near_limit(fullest) && fullest.usage >= first.usage + 0.01)
+    sentences.push_back(detector::usage_text(fullest) + ".");
   return fmt::to_string(fmt::join(sentences, " "));
+}
+
+bool reports_failing_writes(const model::Finding& finding) {
+  return finding.rule == "writable_bookies_low" && finding.severity == model::Severity::kCritical;
 }
 
 // Returns a report line that says why no bookie has reported its disk usage, and what the operator can try.
@@ -69,72 +73,27 @@ std::string missing_disks_line(const model::Snapshot& snapshot) {
       first.problem);
 }
 
-// The totals of the subscriptions without a consumer that a plan could remove.
-struct ConsumerlessTotals {
-  std::int64_t freed_bytes = 0;
-  // The size of these subscriptions' backlogs. If a removal frees at least 75% of that size, this equals `freed_bytes`,
-  // so that the headline needs only one figure.
-  std::int64_t held_bytes = 0;
-  double bytes_per_day = 0;
-  SizeFormat format;
-};
-
-ConsumerlessTotals consumerless_totals(const Situation& situation, const Backlogs& backlogs) {
-  ConsumerlessTotals sum;
-  CursorSet cursors;
-  for (const auto& backlog : backlogs.list) {
-    const bool stays = backlog.cause == BacklogCause::kScheduledJob || backlog.cause == BacklogCause::kKept;
-    if (stays || !results::could_be_removed(backlog.largest)) continue;
-    cursors.insert(backlog.members.begin(), backlog.members.end());
-    if (backlog.cause != BacklogCause::kUnread)
-      sum.held_bytes += backlog.bytes_as_slowest_cursor + backlog.retained_bytes;
-    sum.bytes_per_day += backlog.bytes_per_day;
-  }
-  sum.freed_bytes = bytes_freed_without_cursors(situation.evaluation, cursors).value_or(0);
-  sum.format = size_format_for(situation, cursors);
-  if (sum.freed_bytes >= sum.held_bytes / 4 * 3) sum.held_bytes = sum.freed_bytes;
-  return sum;
-}
-
-// Returns what the removal would do, such as "leave the disk about 16% full". If a disk size is unknown or estimated,
-// gives the freed size instead.
-std::string removal_effect_text(const results::Evaluation& evaluation, const ConsumerlessTotals& removed) {
-  const auto outcome = predict_disk_outcome(evaluation, {.freed_bytes = removed.freed_bytes});
-  if (!outcome || std::ranges::any_of(evaluation.disks, &results::Disk::size_estimated))
-    return "free about " + removed.format.size_and_growth(removed.freed_bytes, 0);
-  return fmt::format("leave the disk about {:.0f}% full", 100 * outcome->usage);
-}
-
-// Adds the lines that say what uses most of the space, and what removing subscriptions without a consumer would free.
-void add_cause_lines(const Situation& situation, const Backlogs& backlogs, bool is_healthy,
+// Adds the lines that say what uses the space, and what removing the subscriptions without a consumer would free.
+void add_cause_lines(const Situation& situation, const DiskUsage& usage, std::optional<Category> main, bool is_healthy,
                      std::vector<std::string>& lines) {
-  const auto& evaluation = situation.evaluation;
-  const auto shares = disk_shares(evaluation);
-  if (shares.empty()) return;
-  const auto consumerless = consumerless_totals(situation, backlogs);
-  const auto& largest = shares.front();
-  // Subscriptions without a consumer are the main cause if their removal frees at least as many bytes as the largest
-  // category of disk usage holds. If that category is a backlog, freeing 80% is enough, because the category may
-  // consist mostly of these same subscriptions.
-  const bool consumerless_is_main_cause =
-      consumerless.freed_bytes >= largest.bytes - (largest.is_backlog ? largest.bytes / 5 : 0);
-  const auto share_line = [&](std::int64_t bytes, std::string_view description) {
-    return fmt::format("{} of the {} is {}.", share_text(bytes, sum_share_bytes(shares)),
-                       evaluation.storage.disks ? "used space" : "known data", description);
-  };
-  if (evaluation.disks.empty() && consumerless.held_bytes > 0) {
-    lines.push_back(
-        fmt::format("Subscriptions without a consumer hold about {}.",
-
-                    consumerless.format.size_and_growth(consumerless.held_bytes, consumerless.bytes_per_day)));
-    if (consumerless_is_main_cause) return;
-  }
-  if (!consumerless_is_main_cause) return lines.push_back(share_line(largest.bytes, largest.description));
+  const std::vector<UsageBar> categories = sum_by_category(usage);
+  if (categories.empty()) return;
+  const std::vector<UsageBar> bars = main_usage_bars(usage);
+  auto bar = std::ranges::find(bars, main, &UsageBar::category);
+  if (bar == bars.end()) bar = std::ranges::find(bars, categories.front().category, &UsageBar::category);
+  if (bar == bars.end()) return;
+  const std::string share = share_text(bar->disk_bytes, usage.total_disk_bytes);
   lines.push_back(
-      share_line(consumerless.freed_bytes, "held by subscriptions without a consumer, and by nothing else"));
-  if (is_healthy) return;
-  lines.push_back(fmt::format("Removing them all would {}. Some may still be needed.",
-                              removal_effect_text(evaluation, consumerless)));
+      fmt::format("{} of the {} is {}.", share, usage.total_name(), descriptor_of(bar->category).description));
+  if (bar->category != Category::kNoConsumer || is_healthy) return;
+
+  CursorSet cursors;
+  for (const Usage& row : usage.rows) {
+    if (descriptor_of(row.cause).category != Category::kNoConsumer) continue;
+    cursors.insert(row.cursors->members.begin(), row.cursors->members.end());
+  }
+  const std::optional<Size> freed = freed_without_cursors(situation.evaluation, cursors);
+  if (freed && freed->topic_bytes > 0) lines.push_back("Removing them " + removal_outcome_text(situation, *freed));
 }
 
 // True if all topics and bookies were read.
@@ -157,17 +116,41 @@ std::string all_clear_line(const Situation& situation) {
 
 }  // namespace
 
-std::vector<std::string> build_headline(const Situation& situation, const Backlogs& backlogs, bool is_healthy) {
-  const auto& evaluation = situation.evaluation;
+std::string removal_outcome_text(const Situation& situation, const Size& freed) {
+  const std::optional<double> usage = fullest_usage_after_freeing(situation.evaluation, freed.disk_bytes);
+  if (!usage || assess_disk_headroom(situation) == DiskHeadroom::kAmple)
+    return fmt::format("would free {}.", format_bytes(freed.topic_bytes));
+  return fmt::format("would leave the disk about {:.0f}% full.", 100 * *usage);
+}
+
+bool is_in_headline(const Situation& situation, const model::Finding& finding) {
+  const results::Evaluation& evaluation = situation.evaluation;
+  if (blocks_producers(finding) || reports_failing_writes(finding)) return true;
+  if (evaluation.outage && finding.summary.starts_with(evaluation.outage->cause)) return true;
+  if (evaluation.disks.empty()) return false;
+  if (finding.rule == "disk_full_forecast") return true;
+  if (finding.rule == "disk_growth_flat_traffic") return detector::most_urgent_disk(evaluation)->full_ms.has_value();
+  return finding.rule == "bookie_read_only" && is_on_read_only_bookie(situation.snapshot, fullest_disk_of(evaluation));
+}
+
+std::vector<std::string> build_headline(const Situation& situation, const DiskUsage& usage,
+                                        std::optional<Category> main, bool is_healthy) {
+  const results::Evaluation& evaluation = situation.evaluation;
   std::vector<std::string> lines;
-  if (evaluation.outage) lines.push_back(evaluation.outage->cause);
+  // The finding about failing writes ends with the cause of an outage.
+  const auto failing_writes = std::ranges::find_if(evaluation.findings, reports_failing_writes);
+  if (failing_writes != evaluation.findings.end()) {
+    lines.push_back(failing_writes->summary);
+  } else if (evaluation.outage) {
+    lines.push_back(evaluation.outage->cause);
+  }
   std::set<std::string_view> blocked;
   for (const auto& finding : evaluation.findings | std::views::filter(blocks_producers))
     blocked.insert(model::without_partition(finding.topic.value()));
   if (!blocked.empty())
     lines.push_back(fmt::format("A backlog quota blocks the producers of {}.", counted(blocked.size(), "topic")));
   if (!evaluation.disks.empty()) lines.push_back(disk_line(situation.snapshot, evaluation));
-  add_cause_lines(situation, backlogs, is_healthy, lines);
+  add_cause_lines(situation, usage, main, is_healthy, lines);
   const bool sees_whole_cluster = situation.snapshot.covers_all_topics();
   if (evaluation.is_mostly_unknown()) {
     if (!evaluation.outage) lines.emplace_back("The reclaimable space is unknown for most topics.");

@@ -1,15 +1,27 @@
 #pragma once
+// The opening lines of a report. The functions are thread-safe.
 
+#include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
-#include "advice/backlogs.h"
 #include "advice/situation.h"
+#include "advice/usage.h"
 
 namespace tidemark::advice {
 
 // Returns the report's opening lines: when the first disk fills, what takes the space, and what a cleanup would change.
-// If disk usage is unknown, the lines describe the topic data and then say why it is unknown. Thread-safe.
-std::vector<std::string> build_headline(const Situation& situation, const Backlogs& backlogs, bool is_healthy);
+// They describe the `main` category of `usage`, or the largest one. If disk usage is unknown, the lines describe the
+// topic data and then say why it is unknown.
+std::vector<std::string> build_headline(const Situation& situation, const DiskUsage& usage,
+                                        std::optional<Category> main, bool is_healthy);
+
+// True if the opening lines already say what a rule's finding says.
+bool is_in_headline(const Situation& situation, const model::Finding& finding);
+
+// Returns the end of a sentence about a removal, such as "would leave the disk about 16% full." If the disks have room,
+// or their size is unknown, it gives the freed size instead.
+std::string removal_outcome_text(const Situation& situation, const Size& freed);
 
 }  // namespace tidemark::advice

@@ -2,72 +2,76 @@
 
 #include <fmt/format.h>
 
+#include <array>
+
+#include "advice/backlogs.h"
+#include "advice/bookie_remedies.h"
+#include "advice/cursor_remedies.h"
+#include "advice/dispatch.h"
+#include "advice/topic_remedies.h"
+#include "advice/usage.h"
 #include "detector/naming/origin.h"
 #include "detector/rules/registry.h"
 
 namespace tidemark::advice {
-namespace {
 
-std::string_view general_advice_for_state(model::State state) {
-  using enum model::State;
-  switch (state) {
-    case kAbandoned:
-    case kUnused:
-    case kSuspect:
-      return "Remove the subscription if it is no longer needed, or add a silence to keep it.";
-    case kIdle:
-      return "Check whether the consumer is meant to be running.";
-    case kUnackedBlocked:
-      return "Make the client acknowledge the messages that it receives. A Flink job does that only at a checkpoint, "
-             "so enable checkpointing.";
-    case kAckHole:
-      return "Make the client acknowledge or negatively acknowledge every message.";
-    case kStalled:
-      return "For a replicator, restore the connection to the remote cluster, unless that cluster was removed from "
-             "replication. For a subscription, check the bookies, open transactions and dispatch rate limits.";
-    case kLagging:
-      return "Add consumers or speed up message processing. If the consumers have available permits, check the "
-             "dispatch rate limits.";
-    case kRewound:
-      return "No action is needed if the seek or reset was intended.";
-    case kDelayed:
-      return "If the topic has a message TTL, check that it is longer than the delay.";
-    case kUnknown:
-      return "If the state stays unknown, run `tidemark check`.";
-    case kOk:
-      break;
-  }
-  return "Compare the backlog with that of a later scan.";
+Remedy remedy_for(const Situation& situation, const Usage& row) {
+  if (row.cursors) return cursor_remedy(situation, std::array{&row});
+  if (!row.topic.empty()) return topic_remedy(situation, row);
+  if (row.size.topic_bytes == 0) return bookie_remedy(situation, row);
+  const std::string_view data = descriptor_of(descriptor_of(row.cause).category).description;
+  return {fmt::format("Compare the namespaces and owners, because much data in smaller topics is {}.", data),
+          situation.invocation.scan_all()};
 }
 
-}  // namespace
-
-std::vector<std::string> describe_remedy(const Action& action, const results::Group& group) {
-  const auto& worst = group.worst;
-  std::vector remedy{describe_action(action)};
-  if (worst.owner && group.has_one_owner) remedy.push_back(fmt::format("Contact the owner, {}.", *worst.owner));
-  if (worst.silence) {
-    remedy.push_back(fmt::format("Its finding is silenced with the reason \"{}\".", worst.silence->reason));
-  } else if (is_removal(action.step)) {
-    remedy.push_back(
-        fmt::format("A job that runs rarely, such as a monthly one, looks the same. To keep it, {}add a silence. To "
-                    "give it more time, use detect.overrides.",
-                    model::is_scalable(worst.topic) ? "" : "set its tidemark.keep property or "));
-    remedy.emplace_back(detector::prevention_advice_for(worst.origin));
-  } else if (!is_consumerless(worst.state)) {
-    remedy.emplace_back(general_advice_for_state(worst.state));
-  }
-  if (worst.consumers > 0)
-    remedy.emplace_back("Do not remove the subscription: it is in use, and its messages would be lost.");
+Remedy remedy_for(const Situation& situation, const results::Group& group) {
+  const Usage row = make_unsized_row(situation.evaluation, group);
+  if (descriptor_of(row.cause).category != Category::kNoConsumer) return remedy_for(situation, row);
+  Remedy remedy = removal_remedy(situation, std::array{&row});
+  // Only `tidemark plan` reads messages, so only it can recognize a dead-letter topic that has a custom name.
+  if (row.cause == Cause::kLeak) remedy.reason = "The plan skips a topic if it finds dead letters.";
+  if (row.cause == Cause::kJustUsed)
+    remedy.reason =
+        "It was used recently, so its consumer may only be reconnecting, and a plan skips it for up to an hour.";
   return remedy;
 }
 
-std::string describe_remedy(const model::Finding& finding) {
+std::vector<std::string> explain_remedy(const Situation& situation, const Remedy& remedy, const results::Group& group) {
+  const results::Subscription& worst = group.worst;
+  std::vector<std::string> paragraphs{describe(remedy)};
+  if (worst.consumers > 0) {
+    const std::string rates = collect_dispatch_stats(situation, worst).text();
+    if (!rates.empty()) paragraphs.front() += " " + rates;
+  }
+  if (worst.owner && group.has_one_owner) paragraphs.push_back(fmt::format("Contact the owner, {}.", *worst.owner));
+  if (worst.silence) {
+    paragraphs.push_back(fmt::format("Its finding is silenced with the reason \"{}\".", worst.silence->reason));
+  } else if (remedy.effect == Effect::kRemoves) {
+    paragraphs.push_back(
+        fmt::format("A job that runs rarely, such as a monthly one, looks the same. To keep it, {}add a silence. To "
+                    "give it more time, use detect.overrides.",
+                    model::is_scalable(worst.topic) ? "" : "set its tidemark.keep property or "));
+    paragraphs.emplace_back(detector::prevention_advice_for(worst.origin));
+  }
+  if (worst.consumers > 0)
+    paragraphs.emplace_back("Do not remove the subscription: it is in use, and its messages would be lost.");
+  return paragraphs;
+}
+
+std::string describe_remedy(const Situation& situation, const model::Finding& finding) {
+  const results::Evaluation& evaluation = situation.evaluation;
   if (finding.is_silenced) return "No action is needed, because the finding is silenced.";
   if (finding.is_protected) return "Keep the subscription while the reason for its protection applies.";
-  if (const auto state = model::parse_state_name(finding.rule)) return std::string(general_advice_for_state(*state));
-  const auto* found = detector::find_rule(finding.rule);
-  return std::string(found != nullptr ? found->remedy : std::string_view());
+  if (finding.is_state()) {
+    const std::string_view topic = model::without_partition(finding.topic.value());
+    const Result<results::Subscription> subscription = evaluation.find_subscription(topic, finding.cursor.value());
+    if (!subscription) return "If the subscription stays unreadable, run `tidemark check`.";
+    const results::Group group = results::make_single_member_group(*subscription, evaluation.at_ms);
+    return describe(remedy_for(situation, make_unsized_row(evaluation, group)));
+  }
+  if (const std::optional<Usage> row = usage_of_finding(finding)) return describe(remedy_for(situation, *row));
+  const detector::Rule* rule = detector::find_rule(finding.rule);
+  return rule != nullptr ? std::string(rule->remedy) : std::string();
 }
 
 }  // namespace tidemark::advice

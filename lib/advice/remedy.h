@@ -1,18 +1,25 @@
 #pragma once
-// Builds the text that tells an operator how to fix one subscription, subscription group or finding. The text contains
-// untrusted names, so escape it for display. The functions are thread-safe.
+// Gives each cause its one remedy, for the next steps, `tidemark explain` and the findings. The text contains untrusted
+// names, so escape it for display. The functions are thread-safe.
 
 #include <string>
 #include <vector>
 
-#include "advice/advice.h"
+#include "advice/action.h"
+#include "advice/situation.h"
+#include "advice/usage_row.h"
 
 namespace tidemark::advice {
 
-// Returns the description of `action`, followed by general advice for the group. `action` comes from action_for().
-std::vector<std::string> describe_remedy(const Action& action, const results::Group& group);
+Remedy remedy_for(const Situation& situation, const Usage& row);
+
+// Returns the remedy for one subscription or group. Without a consumer, that is a plan for only these subscriptions.
+Remedy remedy_for(const Situation& situation, const results::Group& group);
+
+// Returns `remedy`, which must be that of `group`, followed by the advice that is too long for a step.
+std::vector<std::string> explain_remedy(const Situation& situation, const Remedy& remedy, const results::Group& group);
 
 // Returns what an operator should do about a finding.
-std::string describe_remedy(const model::Finding& finding);
+std::string describe_remedy(const Situation& situation, const model::Finding& finding);
 
 }  // namespace tidemark::advice

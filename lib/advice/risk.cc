@@ -12,6 +12,8 @@ namespace {
 
 using results::DiskForecast;
 
+constexpr double kTightHeadroom = 0.15;
+
 auto ledger_disks(std::span<const DiskForecast> disks) {
   return disks | std::views::filter([](const DiskForecast& disk) { return !detector::is_index_disk(disk); });
 }
@@ -25,18 +27,21 @@ double days_until_disk_full(const DiskForecast& disk, TimeMs now) {
   return disk.full_ms && !is_far_fetched ? detector::in_days(Duration{*disk.full_ms - now}) : results::kUnlimited;
 }
 
-// Returns the usage, free room and time left of the worst ledger disks. The caller sets the other members.
-Outcome worst_disk_values(std::span<const DiskForecast> disks, TimeMs now) {
-  Outcome state;
-  for (const auto& disk : ledger_disks(disks)) {
-    state.usage = std::max(state.usage, disk.usage);
-    state.room = std::min(state.room, disk.limit - disk.usage);
-    if (const auto days = days_until_disk_full(disk, now); days < state.days_left) {
-      state.days_left = days;
-      state.is_conditional = days > 0 && disk.scenario != results::Scenario::kJobsReturn;
-    }
+// The worst values among the ledger disks.
+struct WorstDisk {
+  double usage = 0;
+  double room = 1;  // the usage limit minus the usage
+  double days_left = results::kUnlimited;
+};
+
+WorstDisk worst_disk_values(std::span<const DiskForecast> disks, TimeMs now) {
+  WorstDisk worst;
+  for (const DiskForecast& disk : ledger_disks(disks)) {
+    worst.usage = std::max(worst.usage, disk.usage);
+    worst.room = std::min(worst.room, disk.limit - disk.usage);
+    worst.days_left = std::min(worst.days_left, days_until_disk_full(disk, now));
   }
-  return state;
+  return worst;
 }
 
 }  // namespace
@@ -44,8 +49,9 @@ Outcome worst_disk_values(std::span<const DiskForecast> disks, TimeMs now) {
 bool is_near_limit(const results::Disk& disk) { return disk.usage >= disk.limit - detector::kNearLimitMargin; }
 
 bool is_at_risk(const DiskForecast& disk) {
+  if (is_near_limit(disk) || disk.severity > model::Severity::kInfo) return true;
   const bool is_conditional = disk.scenario != results::Scenario::kJobsReturn;
-  return is_near_limit(disk) || disk.severity > model::Severity::kInfo || (disk.full_ms && !is_conditional);
+  return disk.full_ms && !is_conditional;
 }
 
 bool has_disk_warning(const results::Evaluation& evaluation) {
@@ -74,7 +80,6 @@ bool bookies_may_be_down(const model::Snapshot& snapshot) {
 }
 
 DiskHeadroom assess_disk_headroom(const Situation& situation) {
-  constexpr double kTightHeadroom = 0.15;
   const auto& evaluation = situation.evaluation;
   auto disks = ledger_disks(evaluation.disks);
   if (std::ranges::any_of(disks, is_at_risk)) return DiskHeadroom::kAtRisk;
@@ -84,37 +89,39 @@ DiskHeadroom assess_disk_headroom(const Situation& situation) {
   return disks.empty() || may_fill ? DiskHeadroom::kUnknown : DiskHeadroom::kAmple;
 }
 
-std::optional<Outcome> predict_disk_outcome(const results::Evaluation& evaluation,
-                                            const detector::AssumedCleanup& assumed_cleanup) {
+bool writes_fail(const results::Evaluation& evaluation) {
+  return std::ranges::any_of(evaluation.findings, [](const model::Finding& finding) {
+    return finding.rule == "writable_bookies_low" && finding.severity == model::Severity::kCritical;
+  });
+}
+
+bool has_read_only_bookie(const model::Snapshot& snapshot) {
+  return std::ranges::count(snapshot.bookies, model::BookieState::kReadOnly, &model::BookieView::state) > 0;
+}
+
+std::optional<double> fullest_usage_after_freeing(const results::Evaluation& evaluation, std::int64_t freed_bytes) {
+  std::optional<double> fullest;
+  for (const DiskForecast& disk : ledger_disks(evaluation.disks)) {
+    const std::optional<double> usage = detector::usage_after_freeing(disk, static_cast<double>(freed_bytes));
+    if (!usage || disk.size_estimated) return std::nullopt;
+    fullest = std::max(fullest, usage);
+  }
+  return fullest;
+}
+
+bool ends_disk_risk(const results::Evaluation& evaluation, std::span<const DiskForecast> disks_after) {
   constexpr double kMinDaysLeft = 14;
-  constexpr double kMaxDays = 365;
-  constexpr double kMinGain = 0.05;  // the smallest gain that counts, as a share of the time left
   const auto lacks_size = [](const DiskForecast& disk) { return disk.usage_per_old_byte <= 0; };
   if (ledger_disks(evaluation.disks).empty() || std::ranges::any_of(ledger_disks(evaluation.disks), lacks_size))
-    return std::nullopt;
-  const auto before = worst_disk_values(evaluation.disks, evaluation.at_ms);
-  const auto disks = detector::forecast_after_cleanup(evaluation, assumed_cleanup);
-  auto outcome = worst_disk_values(disks, evaluation.at_ms);
-  outcome.urgent_disk =
-      disks.at(static_cast<std::size_t>(detector::most_urgent_disk(evaluation) - evaluation.disks.data()));
-  // Once the likely date is distant, the forecast shows a more pessimistic scenario, whose date can be earlier.
-  if (outcome.is_conditional && outcome.days_left < before.days_left) {
-    auto comparable = assumed_cleanup;
-    comparable.keeps_scenario = true;
-    const auto comparable_disks = detector::forecast_after_cleanup(evaluation, comparable);
-    const auto days = worst_disk_values(comparable_disks, evaluation.at_ms).days_left;
-    if (days > outcome.days_left) outcome.comparable_days_left = days;
-  }
-  outcome.is_uncertain = !evaluation.growth.caveat.empty();
-  const bool was_forecast_to_fill =
-      before.days_left > 0 && before.days_left <= detector::in_days(detector::kForecastHorizon);
-  const bool has_improved = was_forecast_to_fill ? outcome.days_left >= 2 * before.days_left
-                                                 : std::ranges::none_of(ledger_disks(disks), is_near_limit);
-  outcome.ends_disk_risk =
-      has_improved && outcome.days_left >= kMinDaysLeft && (!outcome.is_uncertain || outcome.room >= 2 * before.room);
-  const auto gained = std::min(outcome.days_left, kMaxDays) - before.days_left;
-  if (gained > kMinGain * before.days_left) outcome.days_gained = gained;
-  return outcome;
+    return false;
+  const WorstDisk before = worst_disk_values(evaluation.disks, evaluation.at_ms);
+  const WorstDisk after = worst_disk_values(disks_after, evaluation.at_ms);
+  if (after.days_left < kMinDaysLeft) return false;
+  const bool growth_is_uncertain = !evaluation.growth.caveat.empty();
+  if (growth_is_uncertain && after.room < 2 * before.room) return false;
+  const bool was_forecast_to_fill = before.days_left > 0 && before.days_left != results::kUnlimited;
+  if (was_forecast_to_fill) return after.days_left >= 2 * before.days_left;
+  return after.room > kTightHeadroom;
 }
 
 }  // namespace tidemark::advice

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 
 #include "advice/situation.h"
 #include "detector/forecast/forecast.h"
@@ -43,26 +44,19 @@ bool may_be_standalone(const model::Snapshot& snapshot);
 // HTTP port.
 bool bookies_may_be_down(const model::Snapshot& snapshot);
 
-// The predicted state of the ledger disks after an action and a bookie compaction.
-struct Outcome {
-  double usage = 0;                        // usage of the fullest disk, from 0 to 1
-  double room = 1;                         // the usage limit minus the usage, on the disk where that is smallest
-  double days_left = results::kUnlimited;  // days until the first disk is full
-  bool is_conditional = false;             // `days_left` assumes that the remaining recent backlogs keep growing
-  bool is_uncertain = false;               // much of the growth is unknown
-  double days_gained = 0;                  // how much later the first disk fills; 0 if negligible
-  // The days left in the headline's scenario. Set only if `days_left` is earlier than the headline's date because it
-  // assumes that more backlogs keep growing.
-  std::optional<double> comparable_days_left = {};
-  // True if the action keeps the disks from filling soon: at least 14 days must be left afterwards. If a disk was
-  // forecast to fill within 30 days, the time left must also double. Otherwise every disk must end up well below its
-  // limit. If the growth is uncertain, `room` must double too.
-  bool ends_disk_risk = false;
-  results::DiskForecast urgent_disk = {};  // the new forecast for the disk that is currently the most urgent
-};
+// True if the bookies cannot store new ledgers. Brokers then cannot save cursor positions, and delete no ledgers.
+bool writes_fail(const results::Evaluation& evaluation);
 
-// Predicts the state of the disks after the given cleanup. Returns nullopt if the size of a ledger disk is unknown.
-std::optional<Outcome> predict_disk_outcome(const results::Evaluation& evaluation,
-                                            const detector::AssumedCleanup& assumed_cleanup);
+bool has_read_only_bookie(const model::Snapshot& snapshot);
+
+// Returns the usage of the fullest ledger disk after `freed_bytes`, with all copies, are deleted and compacted. Returns
+// nullopt unless the bookies report the sizes of all ledger disks.
+std::optional<double> fullest_usage_after_freeing(const results::Evaluation& evaluation, std::int64_t freed_bytes);
+
+// True if `disks_after`, a result of detector::forecast_after_cleanup(), keeps the disks from filling soon: at least 14
+// days must be left. If a disk was forecast to fill, the time left must also double. Otherwise every disk must end up
+// over 15 points below its limit. If much of the growth is unknown, the room below the limit must double too. False if
+// the size of a ledger disk is unknown.
+bool ends_disk_risk(const results::Evaluation& evaluation, std::span<const results::DiskForecast> disks_after);
 
 }  // namespace tidemark::advice

@@ -1,15 +1,10 @@
 #pragma once
 
-#include <cstdint>
-
 #include "advice/command.h"
 #include "model/results/evaluation.h"
 #include "model/snapshot.h"
 
 namespace tidemark::advice {
-
-// Whether a size counts all copies that the write quorum makes, or only one.
-enum class Copies : std::uint8_t { kAll, kOne };
 
 // The input of advise(): one poll's data and results. `snapshot` and `evaluation` must outlive this object.
 struct Situation {
@@ -17,8 +12,7 @@ struct Situation {
   const results::Evaluation& evaluation;
   Invocation invocation = {};  // builds the suggested commands from the user's command line
   bool requests_failed = false;
-  bool is_unmonitored = false;   // the results come from one scan, without a daemon's history
-  Copies copies = Copies::kAll;  // how the sizes in the advice text are counted
+  bool is_unmonitored = false;  // the results come from one scan, without a daemon's history
 };
 
 }  // namespace tidemark::advice

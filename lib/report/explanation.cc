@@ -22,9 +22,9 @@ namespace {
 using model::State;
 
 void add_remedy(const advice::Situation& situation, const results::Group& group, Explanation& out) {
-  const auto action = action_for(situation, group);
-  out.remedy = describe_remedy(action, group);
-  if (!action.command.empty()) out.commands = {action.command.text()};
+  const advice::Remedy remedy = remedy_for(situation, group);
+  out.remedy = explain_remedy(situation, remedy, group);
+  if (!remedy.command.empty()) out.commands = {remedy.command.text()};
 }
 
 // Builds the Explanation of one subscription, sentence by sentence. The constructor's arguments must outlive it.
@@ -51,7 +51,7 @@ class Explainer {
     explain_position_and_backlog();
     explain_inactivity();
     explain_pinned_storage();
-    explain_rule_findings();
+    explain_rule_findings(situation);
     if (verdict_.state != State::kOk || needs_more_history(verdict_) || !other_remedies_.empty())
       add_remedy(situation, results::make_single_member_group(verdict_, evaluation_.at_ms), out_);
     for (const auto& remedy : other_remedies_) out_.remedy.emplace_back(remedy);
@@ -134,7 +134,7 @@ class Explainer {
   void explain_pinned_storage() {
     const auto offloaded = offloaded_or_zero(verdict_);
     if (verdict_.pinned_bytes.value_or(0) > 0)
-      add("It keeps {}{} from being deleted. Sizes count one copy.", lower_bound_prefix(),
+      add("It keeps {}{} from being deleted.", lower_bound_prefix(),
           bytes_text(verdict_.pinned_bytes, offloaded.pinned));
     if (has_estimated_sizes(verdict_))
       add("Its sizes are estimates, because the segments of a scalable topic report no ledgers or positions.");
@@ -168,14 +168,14 @@ class Explainer {
     }
   }
 
-  void explain_rule_findings() {
+  void explain_rule_findings(const advice::Situation& situation) {
     // The rules already mentioned. If a rule has a finding on several partitions, only the first is shown.
     std::set<std::string_view> rules;
     for (const auto& finding : evaluation_.findings) {
       if (finding.is_state() || !is_finding_for_subscription(finding, verdict_) || !rules.insert(finding.rule).second)
         continue;
       add("{} (rule {})", finding.summary, finding.rule);
-      if (!verdict_.silence && !finding.is_silenced) other_remedies_.push_back(advice::describe_remedy(finding));
+      if (!verdict_.silence && !finding.is_silenced) other_remedies_.push_back(describe_remedy(situation, finding));
     }
   }
 
@@ -204,7 +204,6 @@ Explanation explain(const advice::Situation& situation, const results::Group& gr
   for (const auto& [bytes, topic] : group.largest_topics)
     out.details.push_back(
         fmt::format("Pins {} on {}.", bytes > 0 ? format_bytes(*bytes) : "no storage that could be measured", topic));
-  out.details.emplace_back("Sizes count one copy.");
   out.details.push_back(fmt::format("One member is {}. {}", worst.cursor, detector::make_state_finding(worst).summary));
   if (group.frees_bytes) {
     const auto members =

@@ -28,7 +28,7 @@ bool failed_without_cancellation(const std::optional<Error>& problem) {
 
 inventory::Options apply_monitor_options(inventory::Options options, const MonitorOptions& overrides) {
   options.single_scan = overrides.single_scan;
-  options.compact_command = overrides.invocation.compact().text();
+  options.compact_command = overrides.invocation.compact(advice::DryRun::kNo).text();
   if (!overrides.filter.tenant_name().empty()) {
     options.filter.tenant = overrides.filter.tenant;
     options.filter.ns = overrides.filter.ns;

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "advice/risk.h"
+#include "detector/compaction/compaction_safety.h"
 #include "detector/forecast/disks.h"
 
 namespace tidemark::daemon {
@@ -30,8 +31,7 @@ detector::AssumedCleanup assume_removal_of(std::span<const cleanup::PlannedGroup
 }
 
 bool would_end_risk(const results::Evaluation& evaluation, const detector::AssumedCleanup& assumed) {
-  const std::optional<advice::Outcome> outcome = advice::predict_disk_outcome(evaluation, assumed);
-  return outcome && outcome->ends_disk_risk;
+  return advice::ends_disk_risk(evaluation, detector::forecast_after_cleanup(evaluation, assumed));
 }
 
 // Returns the highest usage of `disk` that ends the risk if the growth changes as `assumed` says, or nullopt if even
@@ -57,9 +57,8 @@ std::optional<double> highest_sufficient_usage(const results::Evaluation& evalua
 // A bookie compacts only the entry logs whose share of live data is below its threshold. Topics share entry logs, so
 // a removal that leaves a higher share on the whole disk may free nothing. Returns the usage at that threshold.
 double highest_compactable_usage(const model::Snapshot& snapshot, const results::Disk& disk) {
-  constexpr double kPulsarThreshold = 0.5;  // majorCompactionThreshold in Pulsar's bookkeeper.conf
   const auto bookie = std::ranges::find(snapshot.bookies, disk.bookie, &model::BookieView::name);
-  return disk.usage * bookie->compaction.major_threshold.value_or(kPulsarThreshold);
+  return disk.usage * detector::major_compaction_threshold(*bookie);
 }
 
 }  // namespace

@@ -237,12 +237,14 @@ std::vector<std::string> incomplete_plan_notes(const PlanInput& input) {
 // For a plan with nothing to remove, prints the top recommended action. Omits the advice to remove leaks,
 // because the plan found none. If the user selected subscriptions, omits all advice to remove any.
 void print_next_step_after_empty_plan(const advice::Situation& situation, bool has_selection) {
-  auto actions = advise(situation).actions;
-  std::erase_if(actions, [&](const auto& action) {
-    return action.step == advice::Step::kRemoveLeaks || (has_selection && is_removal(action.step));
+  std::vector<advice::Action> actions = advise(situation).actions;
+  std::erase_if(actions, [&](const advice::Action& action) {
+    const bool is_removal = action.remedy.effect == advice::Effect::kRemoves;
+    return is_removal && (has_selection || action.loss == advice::Loss::kAbandonedBacklog);
   });
-  if (!actions.empty())
-    std::cerr << "\nNext step:\n" << report::actions_text({actions.data(), 1}, terminal_options().width);
+  report::TableOptions options;
+  options.width = terminal_options().width;
+  if (!actions.empty()) std::cerr << report::next_steps_text({actions.data(), 1}, options);
 }
 
 // Parses --what-if, such as "expire=7d". Returns an empty value if the option is not given.

@@ -74,6 +74,7 @@ http::ServerResponse search_findings(const PollResult& poll, Query& query) {
            std::tuple(a.largest->severity, size_for_sorting(a), b.largest);
   });
   const auto rest = std::span(matches).subspan(std::min(offset, matches.size()));
+  const advice::Situation situation = make_advice_input(poll);
   const auto page = rest.first(std::min(limit, rest.size()));
   return json_response(formats::json_object([&](JsonWriter& json) {
     json.member("at_ms", poll.evaluation->at_ms);
@@ -82,7 +83,7 @@ http::ServerResponse search_findings(const PollResult& poll, Query& query) {
     json.member("limit", static_cast<std::int64_t>(limit));
     json.objects("findings", page, [&](const FindingGroup& match) {
       report::write_finding_members(json, *match.largest, "subscription");
-      json.member("remedy", advice::describe_remedy(*match.largest));
+      json.member("remedy", describe_remedy(situation, *match.largest));
       json.member("count", match.count);
       json.member("min_pinned_bytes", match.pinned_bytes);
       json.member("group", match.pattern);

@@ -78,11 +78,10 @@ void write_finding_counts(JsonWriter& json, const results::Evaluation& evaluatio
 // first action that is marked essential and has such a prediction, or writes null.
 void write_disk_usage_after_action(JsonWriter& json, const std::vector<advice::Action>& actions) {
   const auto step = std::ranges::find_if(actions, [](const advice::Action& action) {
-    return action.is_essential && predicts_outcome(action) &&
-           !detector::is_index_disk(action.outcome.value().urgent_disk);
+    return action.is_essential && action.disk_after && !detector::is_index_disk(*action.disk_after);
   });
   if (step == actions.end()) return json.member("disk_after_step", nullptr);
-  const auto& disk = step->outcome.value().urgent_disk;
+  const results::DiskForecast& disk = *step->disk_after;
   json.object("disk_after_step", [&] {
     json.member("step", static_cast<std::int64_t>(step - actions.begin() + 1));
     json.member("bookie", disk.bookie);
@@ -93,17 +92,39 @@ void write_disk_usage_after_action(JsonWriter& json, const std::vector<advice::A
   });
 }
 
+void write_usage(JsonWriter& json, const advice::DiskUsage& usage) {
+  json.object("usage", [&] {
+    json.member("covers_disks", usage.covers_disks);
+    json.objects("bars", main_usage_bars(usage), [&](const advice::UsageBar& bar) {
+      const advice::CategoryDescriptor category = descriptor_of(bar.category);
+      json.member("label", category.label);
+      json.member("description", category.description);
+      json.member("needs_attention", needs_attention(bar.category));
+      json.member("ratio", static_cast<double>(bar.disk_bytes) / static_cast<double>(usage.total_disk_bytes));
+    });
+  });
+}
+
+void write_warnings(JsonWriter& json, const std::vector<advice::Warning>& warnings) {
+  json.objects("warnings", warnings, [&](const advice::Warning& warning) {
+    json.member("rule", warning.largest->rule);
+    json.member("severity", model::name_of(warning.largest->severity));
+    json.member("subject", warning.subject());
+    json.member("summary", warning.largest->summary);
+  });
+}
+
 }  // namespace
 
 http::ServerResponse get_overview(const PollResult& poll, Query& query) {
   if (const auto error = query.error()) return error_response(400, *error);
   const auto& evaluation = *poll.evaluation;
-  auto situation = make_advice_input(poll);
-  situation.copies = advice::Copies::kOne;
-  const auto result = advise(situation);
+  const advice::Advice result = advise(make_advice_input(poll));
   return json_response(formats::json_object([&](JsonWriter& json) {
     json.member("at_ms", evaluation.at_ms);
     json.values("answer", result.headline);
+    write_usage(json, result.usage);
+    write_warnings(json, result.warnings);
     report::write_actions(json, result.actions);
     write_totals(json, evaluation.totals());
     json.member("plan_command", poll.details->invocation.plan_without_output_file().text());

@@ -339,6 +339,16 @@ std::optional<double> usage_after_compaction(const model::BookieView& bookie, st
   return (other + remaining / DiskLimits(bookie).max_live_share) / static_cast<double>(*bookie.capacity_bytes);
 }
 
+double major_compaction_threshold(const model::BookieView& bookie) {
+  constexpr double kPulsarThreshold = 0.5;
+  return bookie.compaction.major_threshold.value_or(kPulsarThreshold);
+}
+
+bool can_raise_compaction_threshold(model::BookieView bookie) {
+  bookie.compaction.major_threshold = kAdvisedCompactionThreshold;
+  return check_compaction(bookie).is_safe();
+}
+
 bool has_low_water_mark(const model::BookieView& bookie) {
   const DiskLimits limits(bookie);
   return limits.writable_below < limits.read_only_above;

@@ -355,10 +355,6 @@ std::vector<DiskForecast> forecast_after_cleanup(const results::Evaluation& eval
       // The topics' projections do not explain the fast rise, so assume that it continues after the cleanup.
       const double days = std::max(0.0, disk.limit - disk.usage) / disk.per_day;
       set_fill_date(disk, days, evaluation.at_ms);
-    } else if (assumed_cleanup.keeps_scenario) {
-      const auto days = days_left(disk, growth, disk.scenario);
-      disk.full_ms.reset();
-      if (days != results::kUnlimited) set_fill_date(disk, days, evaluation.at_ms);
     } else {
       forecast_fill_date(disk, growth, evaluation.at_ms, Severity::kInfo);
     }

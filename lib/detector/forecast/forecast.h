@@ -30,8 +30,6 @@ struct AssumedCleanup {
   std::optional<std::int64_t> freed_bytes = {};
   const results::GrowthSource* stopped_retention = nullptr;  // retained data assumed to stop growing, or null
   bool stops_unexplained = false;                            // assume that growth not caused by topics stops
-  // If true, each disk keeps its scenario and severity, so that its dates before and after the cleanup are comparable.
-  bool keeps_scenario = false;
 };
 
 // Returns the disk forecasts as they would be after the given cleanup and a bookie compaction.

@@ -29,6 +29,37 @@ double lasting_bytes_per_day(const results::Growth& growth) {
   return sum;
 }
 
+// True if one of two dates leaves over a third more time than the other. A missing date is later than any other.
+bool differ_notably(TimeMs now, TimeMs earlier, std::optional<TimeMs> later) {
+  return !later || 3 * (*later - now) > 4 * (earlier - now);
+}
+
+bool condition_matters(const model::Snapshot& snapshot, const results::DiskForecast& disk) {
+  if (disk.scenario == results::Scenario::kJobsReturn) return false;
+  return differ_notably(snapshot.at_ms, disk.full_ms.value(), disk.optimistic_full_ms);
+}
+
+// Returns a clause such as "If 'weekly-report' does not return", or an empty string if the date needs no condition.
+std::string stated_condition(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
+                             const results::DiskForecast& disk) {
+  if (disk.rises_fast) return "If it keeps rising as in the last hours";
+  return condition_matters(snapshot, disk) ? condition_text(evaluation, disk.scenario) : "";
+}
+
+// Returns the sentences with the dates under other assumptions. Each starts with a space.
+std::string other_dates_text(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
+                             const results::DiskForecast& disk) {
+  const auto time_left_until = [&](TimeMs at) { return time_left_text(Duration{at - snapshot.at_ms}); };
+  std::string text;
+  if (disk.optimistic_full_ms && condition_matters(snapshot, disk))
+    text += fmt::format(" Otherwise, it still fills {}.", time_left_until(*disk.optimistic_full_ms));
+  if (disk.pessimistic_full_ms && differ_notably(snapshot.at_ms, *disk.pessimistic_full_ms, disk.full_ms)) {
+    const std::string condition = condition_text(evaluation, disk.pessimistic_scenario);
+    text += fmt::format(" {}, it fills {}.", condition, time_left_until(*disk.pessimistic_full_ms));
+  }
+  return text;
+}
+
 // Returns text such as "read-only in about 7 days". `disk.full_ms` must be set.
 std::string date_text(const model::Snapshot& snapshot, const results::DiskForecast& disk) {
   const auto& bookie = *std::ranges::find(snapshot.bookies, disk.bookie, &model::BookieView::name);
@@ -124,20 +155,23 @@ std::string condition_text(const results::Evaluation& evaluation, results::Scena
 std::string outlook_text(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
                          const results::DiskForecast& disk) {
   if (!disk.full_ms) return no_fill_date_text(snapshot, evaluation, disk);
-  const auto time_left_until = [&](TimeMs at) { return time_left_text(Duration{at - snapshot.at_ms}); };
-  const bool condition_matters =
-      !disk.optimistic_full_ms || time_left_until(*disk.optimistic_full_ms) != time_left_until(*disk.full_ms);
-  std::string condition = condition_matters ? condition_text(evaluation, disk.scenario) : "";
-  if (condition.empty())
-    condition = disk.rises_fast ? "If it keeps rising as in the last hours" : "At the current traffic";
-  auto text = fmt::format("{}, {}.", condition, date_text(snapshot, disk));
-  if (disk.optimistic_full_ms && condition_matters)
-    text += fmt::format(" Otherwise, it still fills {}.", time_left_until(*disk.optimistic_full_ms));
-  if (disk.pessimistic_full_ms) {
-    text += fmt::format(" {}, it fills {}.", condition_text(evaluation, disk.pessimistic_scenario),
-                        time_left_until(*disk.pessimistic_full_ms));
-  }
-  return text;
+  std::string condition = stated_condition(snapshot, evaluation, disk);
+  if (condition.empty()) condition = "At the current traffic";
+  return fmt::format("{}, {}.{}", condition, date_text(snapshot, disk), other_dates_text(snapshot, evaluation, disk));
+}
+
+std::string usage_and_outlook_text(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
+                                   const results::DiskForecast& disk) {
+  if (!disk.full_ms) return fmt::format("{}. {}", usage_text(disk), no_fill_date_text(snapshot, evaluation, disk));
+  std::string condition = stated_condition(snapshot, evaluation, disk);
+  if (!condition.empty()) condition.replace(0, 1, " i");
+  return fmt::format("{}, and {}{}.{}", usage_text(disk), date_text(snapshot, disk), condition,
+                     other_dates_text(snapshot, evaluation, disk));
+}
+
+std::string usage_text(const results::Disk& disk) {
+  const std::string_view kind = is_index_disk(disk) ? "Index disk" : "Disk";
+  return fmt::format("{} {:.0f}% full on {}", kind, kPercent * disk.usage, disk.bookie);
 }
 
 std::string caveats_text(const results::Evaluation& evaluation, const results::DiskForecast& disk) {

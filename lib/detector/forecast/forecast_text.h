@@ -20,9 +20,18 @@ std::string source_text(const results::GrowthSource& source);
 // Returns a clause such as "If 'weekly-report' does not return", or an empty string for Scenario::kJobsReturn.
 std::string condition_text(const results::Evaluation& evaluation, results::Scenario scenario);
 
-// Returns sentences that say when `disk` fills and under which assumption, or why it has no fill date.
+// Returns sentences that say when `disk` fills and under which assumption, or why it has no fill date. An
+// assumption is stated only if it changes the time left by more than a third.
 std::string outlook_text(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
                          const results::DiskForecast& disk);
+
+// Returns text such as "Disk 75% full on bookie-2:8000".
+std::string usage_text(const results::Disk& disk);
+
+// Joins usage_text() and the content of outlook_text(), as in "Disk 75% full on bookie-2:8000, and read-only in about
+// 7 days."
+std::string usage_and_outlook_text(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
+                                   const results::DiskForecast& disk);
 
 // Returns warnings about the forecast's accuracy, such as an unknown disk size, or an empty string. Each sentence
 // starts with a space.

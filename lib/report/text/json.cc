@@ -250,15 +250,15 @@ void write_finding_members(JsonWriter& json, const model::Finding& finding, std:
 
 void write_actions(JsonWriter& json, const std::vector<advice::Action>& actions) {
   json.objects("actions", actions, [&](const advice::Action& action) {
-    json.member("cause", look_up_step_traits(action.step).cause);
+    json.member("cause", action.cause);
     json.member("object", action.object);
-    json.member("summary", describe_action(action));
+    json.member("summary", describe(action.remedy));
     json.member("blocks_writes", action.urgency >= advice::Urgency::kBlocksWrites);
     json.member("held_bytes", action.held_bytes);
     json.member("frees_bytes", action.frees_bytes);
-    json.member("loses", look_up_step_traits(action.step).loses);
+    json.member("loses", action.remedy.loses);
     json.member("essential", action.is_essential);
-    json.member("command", action.command.text());
+    json.member("command", action.remedy.command.text());
   });
 }
 

@@ -1,42 +1,23 @@
+#include "report/text/subscriptions_section.h"
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <chrono>
 #include <set>
 #include <utility>
 
-#include "advice/cursor_steps.h"
-#include "advice/disk_space.h"
+#include "advice/backlogs.h"
+#include "advice/cursor_remedies.h"
 #include "base/units.h"
 #include "cleanup/group_text.h"
 #include "report/overview.h"
 #include "report/text/display_text.h"
-#include "report/text/section.h"
 #include "report/text/table_layout.h"
 
 namespace tidemark::report {
 namespace {
-
-// Multiplies a subscription group's sizes by the number of replicas on the bookies, so that they show disk space, like
-// the rest of the report. Data in tiered storage still counts once.
-results::Group with_replicated_sizes(results::Group group, const results::Evaluation& evaluation) {
-  const auto convert = [&](auto& bytes, std::int64_t offloaded) {
-    if (bytes > offloaded) bytes = offloaded + advice::disk_bytes(evaluation, group.worst.topic, *bytes - offloaded);
-  };
-  auto& worst = group.worst;
-  const auto offloaded = std::max(group.pinned.offloaded.pinned, offloaded_or_zero(worst).pinned);
-  convert(group.growth_bytes_per_day, 0);
-  for (auto* bytes : {&group.frees_bytes, &group.pinned.pinned_bytes, &group.pinned.reclaimable_bytes})
-    convert(*bytes, offloaded);
-  for (auto* bytes : {&worst.pinned_bytes, &worst.min_pinned_bytes, &worst.reclaimable_bytes})
-    convert(*bytes, offloaded_or_zero(worst).pinned);
-  if (group.overlap) {
-    std::optional joint = group.overlap->joint_bytes;
-    convert(joint, offloaded);
-    group.overlap->joint_bytes = *joint;
-  }
-  return group;
-}
 
 // Formats a size of a subscription group, with ">= " before a lower bound and "~ " before an estimate.
 std::string size_cell(const results::Group& group, std::optional<std::int64_t> bytes, bool is_complete) {
@@ -75,7 +56,7 @@ TableRow full_row(const results::Group& group, TimeMs now) {
     if (group.topics > topics.size()) row.names[0] += fmt::format(" and {} more", group.topics - topics.size());
     row.notes = {members_text(group)};
   }
-  row.names.emplace_back(group.name());
+  row.names.emplace(row.names.begin(), group.name());
   if (group.overlap) row.notes.push_back(cleanup::overlap_text(*group.overlap));
   return row;
 }
@@ -85,70 +66,88 @@ bool frees_half_of_pinned_bytes(const results::Group& group) {
   return group.frees_bytes >= group.pinned.pinned_bytes.value_or(0) / 2;
 }
 
-// Returns the compact row that is shown without --all. It has notes only if the sizes alone would mislead, or to name
+// Formats a backlog's age in one rounded unit, such as "9 days".
+std::string rounded_age_text(const results::Group& group) {
+  using namespace std::chrono;
+  const Duration age{group.backlog_age_ms.value_or(0)};
+  if (age < minutes{1}) return "-";
+  // If the broker could not be read, the backlog age is only an estimate, because the stored position can be hours old.
+  const std::string prefix = is_unverified(group.worst) ? "~ " : "";
+  if (age < hours{2}) return prefix + counted(round<minutes>(age).count(), "minute");
+  if (age < days{2}) return prefix + counted(round<hours>(age).count(), "hour");
+  return prefix + counted(round<days>(age).count(), "day");
+}
+
+// Returns the compact row that is shown without --all. It has notes only if the size alone would mislead, or to name
 // the consumer that blocks the cursor.
-TableRow short_row(const results::Group& group, TimeMs now) {
-  const auto& worst = group.worst;
-  TableRow row{state_text(worst), group.severity, {}, value_cells(group, now), {}};
-  if (is_unverified(worst)) row.head = "unverified";
-  row.names = {short_topic_name(results::topic_of(worst)), std::string(group.name())};
-  if (group.topics > 1) row.names[0] = fmt::format("{} ({} topics)", model::namespace_of(worst.topic), group.topics);
-  if (std::cmp_greater(group.members.total(), std::max<std::size_t>(1, group.topics)))
-    row.names[1] += fmt::format(" ({})", group.members.total());
+TableRow short_row(const results::Group& group) {
+  const results::Subscription& worst = group.worst;
+  TableRow row;
+  row.head = is_unverified(worst) ? "unverified" : state_text(worst);
+  row.severity = group.severity;
+  std::string name(group.name());
+  const bool has_several_per_topic = std::cmp_greater(group.members.total(), std::max<std::size_t>(1, group.topics));
+  if (has_several_per_topic) name += fmt::format(" ({})", group.members.total());
+  std::string topic = short_topic_name(results::topic_of(worst));
+  if (group.topics > 1) topic = fmt::format("{} ({} topics)", model::namespace_of(worst.topic), group.topics);
+  row.names = {name, topic};
+  const std::string owner = group.has_one_owner ? worst.owner.value_or("") : "";
+  row.values = {owner, rounded_age_text(group),
+                size_cell(group, group.pinned.pinned_bytes, group.pinned.pinned_complete)};
+
   if (is_held_by_consumer(worst)) row.notes.push_back("held by " + advice::consumer_identity_text(*worst.holder));
   if (worst.kept_by_retention) row.notes.emplace_back(kKeptByRetentionNote);
-  if (const auto offloaded = std::max(group.pinned.offloaded.pinned, offloaded_or_zero(worst).pinned))
-    row.notes.push_back("pins " + bytes_text(group.pinned.pinned_bytes, offloaded));
+  const std::int64_t offloaded = std::max(group.pinned.offloaded.pinned, offloaded_or_zero(worst).pinned);
+  if (offloaded > 0) row.notes.push_back("pins " + bytes_text(group.pinned.pinned_bytes, offloaded));
   if (group.overlap && !frees_half_of_pinned_bytes(group)) row.notes.push_back(cleanup::overlap_text(*group.overlap));
   return row;
 }
 
-// Decides which subscription groups stay in the table when the report is shortened. It keeps the first few groups, the
-// group that pins the most bytes, and one group for each cursor state and kind that has a warning. Small groups with
-// severity `info` are an exception: they are dropped first.
-std::vector<Priority> assign_row_priorities(const std::vector<results::Group>& groups, std::int64_t stored_bytes) {
-  constexpr std::size_t kAlwaysShownCleanupCandidates = 8;
-  const auto pins_most = std::ranges::max_element(groups, {}, [](const auto& one) { return one.pinned.pinned_bytes; });
-  std::set<std::pair<model::State, model::CursorKind>> kinds;
-  std::vector<Priority> priorities;
-  for (const auto& group : groups) {
-    const bool is_new_warning = group.severity > model::Severity::kInfo &&
-                                kinds.emplace(last_known_state(group.worst), group.worst.kind).second;
-    const bool may_be_leak =
-        group.listed > 0 || group.members[model::State::kSuspect] > 0 || is_unverified(group.worst);
-    const bool is_among_largest = priorities.size() < (may_be_leak ? kAlwaysShownCleanupCandidates : 3);
-    const bool is_essential = is_new_warning || is_among_largest || &group == &*pins_most;
-    priorities.push_back(is_essential ? Priority::kAlways : Priority::kNormal);
-    const bool is_small = advice::is_minor(group.pinned.pinned_bytes.value_or(stored_bytes), stored_bytes);
-    if (is_small && group.severity == model::Severity::kInfo) priorities.back() = Priority::kLow;
+// Returns the rows of a shortened table, largest first: the largest groups, one for each kind of warning, and one for
+// each name that `other_text` quotes.
+std::vector<TableRow> main_rows(std::vector<results::Group> groups, std::string_view other_text) {
+  constexpr std::size_t kLargestShown = 5;
+  const auto size_of = [](const results::Group& group) { return group.pinned.pinned_bytes.value_or(group.rank_bytes); };
+  std::ranges::stable_sort(groups, std::greater{}, size_of);
+  std::set<std::pair<model::State, model::CursorKind>> warnings;
+  std::set<std::string_view> names;
+  std::vector<TableRow> rows;
+  for (const results::Group& group : groups) {
+    const results::Subscription& worst = group.worst;
+    const bool has_warning = group.severity > model::Severity::kInfo;
+    const bool is_new_warning = has_warning && warnings.emplace(last_known_state(worst), worst.kind).second;
+    const std::string_view pattern = advice::name_pattern_or_name(worst);
+    const auto is_quoted = [&](std::string_view name) {
+      return other_text.find(fmt::format("'{}'", name)) != std::string_view::npos;
+    };
+    const bool is_new_name = (is_quoted(pattern) || is_quoted(worst.cursor)) && names.insert(pattern).second;
+    if (rows.size() < kLargestShown || is_new_warning || is_new_name) rows.push_back(short_row(group));
   }
-  return priorities;
+  return rows;
 }
 
 }  // namespace
 
-Section subscriptions_section(const results::Evaluation& evaluation, const TableOptions& options) {
-  auto ranked = groups_in_display_order(evaluation);
-  Section section{assign_row_priorities(ranked, evaluation.storage.stored.total()), {}};
-  section.text = [&, groups = std::move(ranked), counts = subscription_counts_text(evaluation)](const auto& shown) {
-    const auto hidden = groups.size() - shown.size();
-    const auto more = hidden > 0 ? fmt::format(" Use --all for {}.", counted(hidden, "more row")) : "";
-    if (shown.empty()) return format_section_heading(counts + more, options);
-    TableHeader header{"STATE",
-                       {"TOPIC", "SUBSCRIPTION"},
-                       {"OWNER", "AGE", "BACKLOG", "BACKLOG AGE", "PER DAY", "PINNED", "RECLAIMABLE"},
-                       {"BACKLOG", "AGE", "PER DAY", "OWNER", "RECLAIMABLE"}};
-    if (std::ranges::all_of(shown, [&](auto index) { return frees_half_of_pinned_bytes(groups[index]); }))
-      header.optional = {"BACKLOG", "PINNED", "AGE", "PER DAY", "OWNER"};
-    std::vector<TableRow> rows;
-    rows.reserve(shown.size());
-    for (const auto index : shown)
-      rows.push_back(
-          (options.all ? full_row : short_row)(with_replicated_sizes(groups[index], evaluation), evaluation.at_ms));
-    return format_section_heading(counts + " Sizes count all copies." + more, options) +
-           render_table(header, std::move(rows), options.width, options.color);
-  };
-  return section;
+std::string subscriptions_section(const results::Evaluation& evaluation, std::string_view other_text,
+                                  const TableOptions& options) {
+  std::vector<results::Group> groups = groups_in_display_order(evaluation);
+  const std::size_t group_count = groups.size();
+  std::string text = format_heading(subscription_counts_text(evaluation), options);
+  if (groups.empty()) return text;
+
+  TableHeader header{"STATE", {"SUBSCRIPTION", "TOPIC"}, {"OWNER", "BACKLOG AGE", "PINNED"}, {"OWNER"}};
+  std::vector<TableRow> rows;
+  if (options.all) {
+    header.values = {"OWNER", "AGE", "BACKLOG", "BACKLOG AGE", "PER DAY", "PINNED", "RECLAIMABLE"};
+    header.optional = {"BACKLOG", "AGE", "PER DAY", "OWNER"};
+    for (const results::Group& group : groups) rows.push_back(full_row(group, evaluation.at_ms));
+  } else {
+    rows = main_rows(std::move(groups), other_text);
+  }
+  const std::size_t hidden = group_count - rows.size();
+  text += render_table(header, std::move(rows), options.width, options.color);
+  if (hidden > 0) text += format_paragraph(fmt::format("Use --all for {}.", counted(hidden, "more row")), options);
+  return text;
 }
 
 }  // namespace tidemark::report

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "report/text/display_text.h"
+#include "report/text/style.h"
 
 namespace tidemark::report {
 namespace {
@@ -11,18 +12,6 @@ namespace {
 constexpr std::string_view kColumnGap = "  ";
 // If a name column would be narrower than this many characters, each table row is split over two lines.
 constexpr std::size_t kMinNameWidth = 16;
-
-std::string_view ansi_color_for_severity(model::Severity severity) {
-  switch (severity) {
-    case model::Severity::kCritical:
-      return "\x1b[1;31m";  // bold red
-    case model::Severity::kWarning:
-      return "\x1b[33m";  // yellow
-    case model::Severity::kInfo:
-      break;
-  }
-  return "\x1b[36m";  // cyan
-}
 
 // Width of the widest cell of each table column, in terminal columns.
 struct Widths {
@@ -94,8 +83,8 @@ void escape_row_cells(TableRow& row) {
 
 std::string color_first_cell(std::string line, std::size_t head_bytes, model::Severity severity) {
   const auto end = std::min(line.size() - 1, head_bytes);
-  line.insert(end, "\x1b[0m");
-  return line.insert(0, ansi_color_for_severity(severity));
+  line.insert(end, kResetStyle);
+  return line.insert(0, color_of(severity));
 }
 
 // Removes columns whose titles are in `optional`: first the empty ones, then others until the table fits in `width`.
@@ -172,6 +161,14 @@ std::string wrap(std::string_view escaped_text, std::size_t width, std::size_t i
     line += word;
   }
   if (!line.empty()) end_line();
+  return text;
+}
+
+std::string wrap_with_hanging_indent(std::string_view escaped_text, std::size_t width, std::string_view prefix,
+                                     std::size_t indent) {
+  std::string text = wrap(escaped_text, width, indent);
+  const bool has_indent = text.starts_with(std::string(indent, ' '));
+  if (has_indent) text.replace(0, indent, prefix);
   return text;
 }
 

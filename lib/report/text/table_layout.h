@@ -36,4 +36,8 @@ std::string render_table(const TableHeader& header, std::vector<TableRow> rows, 
 // Word-wraps escaped text at `width` columns and indents every line by `indent` spaces.
 std::string wrap(std::string_view escaped_text, std::size_t width, std::size_t indent = 0);
 
+// Like wrap(), but the first line starts with `prefix`, which must not be longer than `indent`.
+std::string wrap_with_hanging_indent(std::string_view escaped_text, std::size_t width, std::string_view prefix,
+                                     std::size_t indent);
+
 }  // namespace tidemark::report

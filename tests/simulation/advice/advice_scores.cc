@@ -8,7 +8,7 @@
 #include <string>
 
 #include "advice/advice.h"
-#include "advice/holdings.h"
+#include "advice/risk.h"
 #include "base/text.h"
 #include "cleanup/plan.h"
 #include "detector/evaluate.h"
@@ -26,10 +26,10 @@ struct AdviceScores {
   Share first_step;     // counts those urgent steps as misses
   Share largest_topic;  // the baseline: the largest topic is that of the main cause
   Share kept_promise;
-  Share enough;             // steps that promise to be enough and are, of those that the simulation can carry out
-  Share testable_promises;  // of all steps that promise to be enough
+  Share promised_usage;  // steps after which the fullest disk is at most ten points above the promised usage
+  Share enough;          // removals that hide the other steps, and after which no disk fills
   Share harmless;
-  Share holdings_add_up;
+  Share rows_add_up;
 };
 
 struct Scan {
@@ -58,10 +58,16 @@ void add_planned(const Scan& scan, std::istream& words, Cursors& cursors) {
   }
 }
 
+bool is_removal(const advice::Action& action) { return action.remedy.effect == advice::Effect::kRemoves; }
+
+bool catches_up(const advice::Action& action) {
+  return action.cause == "lagging" && action.remedy.effect == advice::Effect::kReleases;
+}
+
 // For the disks, a consumer that catches up is the same as a removal.
 Cursors cursors_to_remove(const Scan& scan, const advice::Action& action) {
   Cursors cursors;
-  if (action.step == advice::Step::kCatchUp) {
+  if (catches_up(action)) {
     results::CursorReader reader(scan.evaluation);
     while (const auto* one = reader.next()) {
       if (action.object == fmt::format("'{}' on {}", one->cursor, model::short_topic_name(results::topic_of(*one))))
@@ -69,7 +75,7 @@ Cursors cursors_to_remove(const Scan& scan, const advice::Action& action) {
     }
     return cursors;
   }
-  for (std::istringstream words(action.command.text()); words;) add_planned(scan, words, cursors);
+  for (std::istringstream words(action.remedy.command.text()); words;) add_planned(scan, words, cursors);
   return cursors;
 }
 
@@ -109,6 +115,7 @@ class ClusterScorer {
   struct Removal {
     double freed_bytes = 0;
     bool ends_disk_risk = false;
+    double usage = 0;  // of the fullest disk, after a compaction
   };
 
   void score(const Scan& scan) {
@@ -119,23 +126,26 @@ class ClusterScorer {
       share.add(passes);
       if (passes) return;
       fmt::print("Seed {}, day {:.1f}: {}.\n    {}\n", plan_.seed, plan_.day_of(now_), fault, result.headline.front());
-      if (!actions.empty()) fmt::print("    {}\n", describe_action(actions.front()));
+      if (!actions.empty()) fmt::print("    {}\n", describe(actions.front().remedy));
     };
-    count(scores_.holdings_add_up, holdings_add_up(situation), "the holdings do not add up");
+    const std::int64_t used_bytes = scan.evaluation.storage.disks.value().used_bytes;
+    const std::int64_t difference = std::abs(result.usage.total_disk_bytes - used_bytes);
+    count(scores_.rows_add_up, difference < used_bytes / 100, "the rows of disk usage do not add up");
     for (const advice::Action& action : actions) {
-      if (describe_action(action).find("That is enough") == std::string::npos) continue;
-      const bool is_testable =
-          is_removal(action.step) || action.step == advice::Step::kCatchUp || action.step == advice::Step::kCompact;
-      scores_.testable_promises.add(is_testable);
-      if (!is_testable) continue;
-      const bool is_enough = carry_out(scan, action, now_ + kHorizon).ends_disk_risk;
-      count(scores_.enough, is_enough, "the step for " + action.object + " is not enough");
+      if (!action.is_essential || !action.disk_after) continue;
+      const bool hides_others = action.benefit == advice::Benefit::kEndsRisk;
+      const Removal removal = carry_out(scan, action, now_ + (hides_others ? kHorizon : 2 * kStep));
+      const double promised = advice::fullest_usage_after_freeing(scan.evaluation, *action.frees_bytes).value();
+      count(scores_.promised_usage, removal.usage <= promised + 0.1,
+            fmt::format("the step for {} leaves {:.2f} instead of {:.2f}", action.object, removal.usage, promised));
+      if (hides_others)
+        count(scores_.enough, removal.ends_disk_risk, "the step for " + action.object + " is not enough");
     }
     if (is_healthy()) {
-      const auto loses_data = [](const auto& action) { return !look_up_step_traits(action.step).loses.empty(); };
+      const auto loses_data = [](const auto& action) { return action.is_essential && !action.remedy.loses.empty(); };
       count(scores_.harmless, std::ranges::none_of(actions, loses_data), "a step on a healthy cluster loses data");
     }
-    if (!actions.empty() && is_removal(actions.front().step)) {
+    if (!actions.empty() && is_removal(actions.front())) {
       const auto promised = static_cast<double>(actions.front().frees_bytes.value_or(0));
       const auto freed = carry_out(scan, actions.front(), now_).freed_bytes;
       count(scores_.kept_promise, std::abs(freed - promised) <= 0.1 * promised,
@@ -164,14 +174,6 @@ class ClusterScorer {
     return left_ms > kHorizon && std::ranges::none_of(truth_.causes(), is_present_fault);
   }
 
-  static bool holdings_add_up(const advice::Situation& situation) {
-    const auto backlogs = advice::find_backlogs(situation.evaluation);
-    std::int64_t sum = 0;
-    for (const auto& holding : find_holdings(situation, backlogs)) sum += std::abs(holding.bytes);
-    const auto used = situation.evaluation.storage.disks.value().used_bytes;
-    return std::abs(sum - used) < used / 100;
-  }
-
   // Returns the cause of at least two thirds of a filling disk's growth, or nullptr.
   const Cause* main_cause() const {
     if (!is_scored(truth_, now_) || truth_.causes().empty()) return nullptr;
@@ -187,13 +189,11 @@ class ClusterScorer {
 
   // The simulation can only remove subscriptions and speed up consumers, so any other step must name the cause.
   bool addresses(const Scan& scan, const advice::Action& action, const Cause& cause) const {
-    const bool is_outside_topics =
-        action.step == advice::Step::kFindOtherFiles || action.step == advice::Step::kListLedgers;
+    const bool is_outside_topics = action.cause == "remainder" || action.cause == "unreferenced";
     if (cause.ns.empty() ? is_outside_topics : (action.object + "/").find(cause.ns + "/") != std::string::npos)
       return true;
     const TimeMs safe_until = now_ + std::max(14 * kDay, 2 * (*truth_.full_ms(now_) - now_));
-    return (is_removal(action.step) || action.step == advice::Step::kCatchUp) &&
-           carry_out(scan, action, safe_until).ends_disk_risk;
+    return (is_removal(action) || catches_up(action)) && carry_out(scan, action, safe_until).ends_disk_risk;
   }
 
   std::int64_t bytes_with_headers(const sim::Topic& topic) const {
@@ -228,7 +228,12 @@ class ClusterScorer {
     const auto is_full = [](const sim::SimBookie& bookie) { return bookie.usage_percent() >= 100 * kDiskLimit; };
     for (TimeMs at = now_ + kStep; at < until && removal.ends_disk_risk; at += kStep) {
       world.advance_to(at);
-      if (at == now_ + kStep) std::ranges::for_each(world.bookies().list(), &sim::SimBookie::force_compaction);
+      if (at == now_ + kStep) {
+        for (sim::SimBookie& bookie : world.bookies().list()) {
+          bookie.force_compaction();
+          removal.usage = std::max(removal.usage, bookie.usage_percent() / 100);
+        }
+      }
       removal.ends_disk_risk = std::ranges::none_of(world.bookies().list(), is_full);
     }
     return removal;
@@ -245,20 +250,20 @@ class ClusterScorer {
 bool print_scores(const AdviceScores& scores, Family family) {
   bool passes = true;
   const auto print = [&](std::string_view name, const Share& share, int required) {
-    if (family != Family::kRegular) required = 0;
     const bool is_reached = share.percent() >= required;
     fmt::print("{:<62} {:5.1f}% ({}/{}){}{}\n", name, share.percent(), share.count, share.total,
                required > 0 ? fmt::format(", required {}%", required) : "", is_reached ? "" : ": MISSED");
     passes = passes && is_reached;
   };
-  print("Step 1 for the disk names the main cause or ends the risk", scores.first_disk_step, 95);
+  print("Step 1 for the disk names the main cause or ends the risk", scores.first_disk_step,
+        family == Family::kRegular ? 95 : 90);
   print("  if an earlier step for a reached quota counts as a miss", scores.first_step, 0);
   print("  baseline: the largest topic has the main cause", scores.largest_topic, 0);
   print("Removals that free the promised bytes, within 10%", scores.kept_promise, 95);
-  print("Steps that promise to be enough, and prevent a full disk", scores.enough, 0);
-  print("  promises that the simulation can test", scores.testable_promises, 0);
+  print("Steps that leave the promised usage, within 10 points", scores.promised_usage, 95);
+  print("Promised steps that hide the others, and prevent a full disk", scores.enough, 0);
   print("Healthy scans without a step that loses data", scores.harmless, 0);
-  print("Scans whose holdings add up to the used space", scores.holdings_add_up, 100);
+  print("Scans whose rows of disk usage add up to the used space", scores.rows_add_up, 100);
   return passes;
 }
 

@@ -2,26 +2,29 @@
 #include "advice/action.h"
 #include "advice/remedy.h"
 #include "support/catch.h"
+#include "unit/report/samples.h"
 
 namespace advice_text_test {
 
 using namespace tidemark;
 
-TEST_CASE("a step that leaves the disk near its limit is not called enough") {
-  const auto is_called_enough = [](const advice::Outcome& outcome) {
-    const advice::Action action{.step = advice::Step::kRemoveLeaks, .frees_bytes = 1000, .outcome = outcome};
-    return advice::describe_action(action).find("is enough") != std::string::npos;
+TEST_CASE("a step says that no message is lost only if it frees space without deleting any") {
+  const auto last_sentence = [](advice::Effect effect, std::string_view loses) {
+    return sentences_of(advice::Remedy{"Do it.", {}, effect, loses}).back();
   };
-  CHECK(is_called_enough({.usage = 0.5, .room = 0.45, .ends_disk_risk = true}));
-  CHECK_FALSE(is_called_enough({.usage = 0.92, .room = 0.03, .ends_disk_risk = true}));
+  CHECK(last_sentence(advice::Effect::kReleases, "") == "This step loses no message.");
+  CHECK(last_sentence(advice::Effect::kUnknown, "") == "Do it.");
+  CHECK(last_sentence(advice::Effect::kRemoves, advice::kRemovalLoses) == advice::kRemovalLoses);
 }
 
 TEST_CASE("the remedy for a protected subscription is to keep it") {
-  model::Finding finding;
-  finding.rule = "abandoned";
-  CHECK_FALSE(advice::describe_remedy(finding).starts_with("Keep"));
+  const model::Snapshot snapshot = report_samples::snapshot();
+  const results::Evaluation evaluation = report_samples::evaluation();
+  const advice::Situation situation{snapshot, evaluation};
+  model::Finding finding = *std::ranges::find(evaluation.findings, "abandoned", &model::Finding::rule);
+  CHECK_FALSE(advice::describe_remedy(situation, finding).starts_with("Keep"));
   finding.is_protected = true;
-  CHECK(advice::describe_remedy(finding).starts_with("Keep"));
+  CHECK(advice::describe_remedy(situation, finding).starts_with("Keep"));
 }
 
 TEST_CASE("no explain command is suggested for a name that would be parsed as an option") {

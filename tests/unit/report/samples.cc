@@ -4,6 +4,7 @@
 #include <memory>
 #include <utility>
 
+#include "detector/forecast/growth.h"
 #include "detector/storage/measure_disks.h"
 #include "exporter/self_metrics.h"
 #include "history/history.h"
@@ -203,6 +204,7 @@ results::Evaluation evaluation(const std::vector<CursorVerdict>& verdicts) {
   out.measured_disks = detector::measure_disks(snapshot(), history.series(), out);
   for (const auto& disk : out.measured_disks.of("bookie-0:8000").directories)
     static_cast<results::Disk&>(out.disks.emplace_back()) = disk;
+  for (std::vector<double>& gained : out.growth.gained_bytes) gained.resize(detector::forecast_days().size());
   auto& filling = *std::ranges::find(out.disks, "/data/b", &results::Disk::dir);
   filling.extra_per_day = 0.025;
   filling.per_day = 0.025;

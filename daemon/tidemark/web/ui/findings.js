@@ -23,7 +23,7 @@ import { href, hrefWith } from "./route.js";
 
 const SEVERITIES = ["critical", "warning", "info"];
 
-export function subjectOf({ level, subject, namespace, topic, subscription, group, count }) {
+function subjectOf({ level, subject, namespace, topic, subscription, group, count }) {
   if (group && count > 1)
     return [link(href("subscriptions", { namespace, group }), name(group)), muted(" in "), namespaceLink(namespace)];
   if (topic && subscription) return [subscriptionLink(topic, subscription), muted(" on "), topicLink(topic)];
@@ -52,7 +52,7 @@ const totalOf = ({ count, min_pinned_bytes: bytes }) =>
   count > 1 && bytes > 0 && el("p", `Together, ${format.count(count, "cursor")} pin at least ${format.bytes(bytes)}.`);
 
 /** True for a disk's forecast, and for the cluster's finding that only says the same about all disks. */
-export function isAboutFillingDisks({ rule }) {
+function isAboutFillingDisks({ rule }) {
   return rule === "disk_full_forecast" || rule === "disk_growth_flat_traffic";
 }
 

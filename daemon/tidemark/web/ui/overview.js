@@ -1,5 +1,5 @@
 // The overview: how full the disks are, where the space went, and where to start.
-import { answerCard, loadOtherFindings, splitSteps, stepsCard } from "./answer.js";
+import { answerCard, stepsCard } from "./answer.js";
 import { byUrgency, diskToWatch } from "./bookies.js";
 import { afterStepSeries, forecastSeries, limitSeries, timeChart, USAGE_AXIS } from "./charts.js";
 import { card, empty, link, name } from "./components.js";
@@ -7,7 +7,7 @@ import { el } from "./dom.js";
 import * as format from "./format.js";
 import { leakCard, loadLeaks } from "./leaks.js";
 import { href } from "./route.js";
-import { causeCard, notMeasuredCard, shareCards } from "./storage.js";
+import { notMeasuredCard, shareCards, usageCard } from "./storage.js";
 
 const TABLE_ROWS = 6;
 
@@ -71,17 +71,13 @@ function diskCard(overview, bookies) {
 
 export async function overviewPage({ api }) {
   const [overview, { bookies }, leaks] = await Promise.all([api.get("overview"), api.get("bookies"), loadLeaks(api)]);
-  const findings = await loadOtherFindings(api, overview);
-  const steps = splitSteps(overview);
   const tone = ["critical", "warning"].find((severity) => overview.findings_by_severity[severity] > 0) ?? "";
   const { storage } = overview;
   return [
     el("h1.visually-hidden", "Overview"),
-    answerCard(overview.answer, tone, findings, steps.first),
-    el("div.outlook", diskCard(overview, bookies), stepsCard("What to do first", steps.first, findings.critical)),
+    answerCard(overview, tone),
+    el("div.outlook", diskCard(overview, bookies), el("div.stack", stepsCard(overview), usageCard(overview.usage))),
     leakCard(api, leaks, overview),
-    stepsCard("Further steps", steps.later),
-    causeCard(storage),
     notMeasuredCard(storage),
     storage.topic_bytes > 0 && el("div.columns.three", shareCards(storage, TABLE_ROWS)),
   ];

@@ -1,13 +1,12 @@
 // The cards that account for the used disk space. They show the `storage` object of the API.
-import { card, empty, link, muted, name, namespaceLink, prose, swatch, topicLink } from "./components.js";
+import { card, empty, muted, name, namespaceLink, prose, topicLink } from "./components.js";
 import { el } from "./dom.js";
 import * as format from "./format.js";
-import { href } from "./route.js";
 
-// [field of by_cause, label, tone, states of the cursors that cause it]
+// [field of by_cause, label, tone]
 const CAUSES = [
-  ["pinned", "Abandoned or stuck cursors", "warning", "abandoned,ack_hole,unacked_blocked,stalled"],
-  ["idle", "Idle and suspect subscriptions", "idle", "suspect,idle"],
+  ["pinned", "Abandoned or stuck cursors", "warning"],
+  ["idle", "Idle and suspect subscriptions", "idle"],
   ["lagging", "Backlog of consumers or internal cursors", "info"],
   ["replication", "Geo-replication backlog", "offloaded"],
   ["retention", "Kept by a retention policy", "retained"],
@@ -20,7 +19,7 @@ const CAUSES = [
 
 /** Returns the causes that hold data, largest first. */
 const causesOf = ({ by_cause: sizes }) =>
-  CAUSES.map(([key, label, tone, state]) => ({ label, tone, state, bytes: sizes[key] }))
+  CAUSES.map(([key, label, tone]) => ({ label, tone, bytes: sizes[key] }))
     .filter(({ bytes }) => bytes > 0)
     .sort((a, b) => b.bytes - a.bytes);
 
@@ -74,21 +73,20 @@ export function notMeasuredCard({ not_seen: notSeen }) {
   return sentences.length > 0 && card("Not measured", null, el("ul.sentences", sentences));
 }
 
-export function causeCard(storage) {
-  const total = storage.topic_bytes;
-  const isComplete = !storage.unmeasured_topics && !storage.unmeasured_last_ledgers;
-  const row = (cause) => {
-    const { label, tone, state, bytes } = cause;
-    const title = state ? link(href("subscriptions", { state, sort: "pinned" }), label) : label;
-    return sizeRow([swatch(tone), title], bytes, total, [cause]);
-  };
-  return card(
-    "Topic data by cause",
-    total > 0 && [isComplete ? "" : "At least ", format.bytes(total), " in one copy", estimateNote(storage)],
-    total > 0
-      ? el("ul.sizes", causesOf(storage).map(row))
-      : empty("No topic data measured", isComplete ? "" : "The size of some topics is unknown."),
-  );
+/** Shows the `usage` of the overview API, which has the same bars as `tidemark scan`. */
+export function usageCard({ bars, covers_disks: coversDisks }) {
+  function row({ label, description, ratio, needs_attention: needsAttention }) {
+    const bar = el(`span.${needsAttention ? "warning" : "info"}`, { style: { width: format.percent(ratio) } });
+    return el(
+      "li",
+      { title: `Space that is ${description}` },
+      el("span", label),
+      el("strong", format.percent(ratio, 0)),
+      el("span.meter", bar),
+    );
+  }
+  const content = bars.length > 0 ? el("ul.sizes", bars.map(row)) : empty("No topic data measured");
+  return card(coversDisks ? "Used space" : "Known data", null, content);
 }
 
 /** Returns one card each for the largest namespaces, owners and topics. */

@@ -1,0 +1,142 @@
+#include "advice/bookie_remedies.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "advice/risk.h"
+#include "base/formats/text/escape.h"
+#include "detector/compaction/compaction_safety.h"
+#include "detector/rules/bookie/garbage.h"
+
+namespace tidemark::advice {
+namespace {
+
+// Returns the bookie with this name, or an unreachable placeholder if the snapshot lacks it.
+model::BookieView bookie_named(const Situation& situation, const std::string& name) {
+  const auto& bookies = situation.snapshot.bookies;
+  const auto found = std::ranges::find(bookies, name, &model::BookieView::name);
+  return found == bookies.end() ? model::BookieView{} : *found;
+}
+
+// The mean contents of the entry logs on the bookies that have deleted data.
+struct EntryLogs {
+  double live_share = 1;
+  double threshold = 1;  // the lowest majorCompactionThreshold
+  // The share of the deleted data that the last garbage collection has seen, and could not free without a compaction.
+  double measured_share = 0;
+};
+
+EntryLogs measure_entry_logs(const Situation& situation, double deleted_bytes) {
+  EntryLogs logs;
+  double measured_bytes = 0;
+  double all_bytes = 0;
+  for (const model::BookieView& bookie : situation.snapshot.bookies) {
+    const results::BookieDisks& disks = situation.evaluation.measured_disks.of(bookie.name);
+    if (disks.stopped_collector) continue;
+    const double deleted = disks.deleted ? static_cast<double>(disks.deleted->bytes) : 0;
+    measured_bytes += deleted;
+    all_bytes += deleted + static_cast<double>(bookie.live_bytes.value_or(0));
+    logs.threshold = std::min(logs.threshold, detector::major_compaction_threshold(bookie));
+  }
+  if (all_bytes <= 0 || deleted_bytes <= 0) return logs;
+  logs.live_share = 1 - deleted_bytes / all_bytes;
+  logs.measured_share = measured_bytes / deleted_bytes;
+  return logs;
+}
+
+Remedy raise_compaction_threshold(const Situation& situation, const EntryLogs& logs) {
+  const bool is_safe = std::ranges::all_of(situation.snapshot.bookies, detector::can_raise_compaction_threshold);
+  const std::string_view start = is_safe ? "Set" : "Add disk space, then set";
+  return {
+      .instruction = fmt::format("{} majorCompactionThreshold={} in bookkeeper.conf, and restart one bookie at a time.",
+                                 start, detector::kAdvisedCompactionThreshold),
+      .effect = Effect::kReleases,
+      .reason =
+          fmt::format("Compaction skips entry logs with at least {:.0f}% live data, and these have about {:.0f}%.",
+                      100 * logs.threshold, 100 * logs.live_share)};
+}
+
+// Compacts with tidemark-cleanup, which checks the free space first.
+Remedy compact(const Situation& situation, const Usage& row) {
+  const EntryLogs logs = measure_entry_logs(situation, static_cast<double>(row.size.disk_bytes));
+  const bool is_measured = row.cause == Cause::kDeleted;
+  const bool threshold_allows = is_measured && logs.live_share < logs.threshold;
+  const bool was_skipped = is_measured && !threshold_allows && logs.measured_share > 0.5;
+  if (was_skipped && logs.live_share < detector::kAdvisedCompactionThreshold)
+    return raise_compaction_threshold(situation, logs);
+
+  const detector::ClusterCompactionCheck check(situation.snapshot.bookies);
+  if (!check.has_admin_api) {
+    return {
+        "Set httpServerEnabled=true in bookkeeper.conf and restart one bookie at a time, so that a compaction can be "
+        "forced.",
+        situation.invocation.compact(DryRun::kYes)};
+  }
+  if (!check.has_safe_bookie) {
+    return {"Prepare the bookies for a compaction, which is not safe yet; this dry run says what each one needs.",
+            situation.invocation.compact(DryRun::kYes)};
+  }
+  const Command command = situation.invocation.compact(DryRun::kNo);
+  if (was_skipped) return {"Compact the bookies, although that may skip most of their deleted data.", command};
+  const bool is_promised = threshold_allows && check.refusals.empty();
+  return {"Compact the bookies to free deleted data.", command, is_promised ? Effect::kCompacts : Effect::kReleases};
+}
+
+Remedy restart_bookie(const Situation& situation, const Usage& row) {
+  const bool can_compact = bookie_named(situation, row.object).has_admin_api();
+  return {fmt::format("Restart bookie {}, whose garbage collector has stopped, and then {}; writes fail meanwhile if "
+                      "too few other bookies are writable.",
+                      row.object, can_compact ? "compact" : "scan again"),
+          can_compact ? situation.invocation.compact(DryRun::kNo) : situation.invocation.scan(), Effect::kReleases};
+}
+
+Remedy resume_compaction(const Situation& situation, const Usage& row) {
+  // While a disk is nearly full, the bookie would suspend compaction again.
+  const bool can_resume = !is_short_of_space(assess_disk_headroom(situation)) &&
+                          detector::check_compaction(bookie_named(situation, row.object)).is_safe();
+  if (!can_resume) return {fmt::format("Free space on bookie {}, which has suspended compaction.", row.object)};
+  std::string command =
+      formats::escape_unprintable(detector::resume_compaction_command(situation.snapshot, row.object));
+  command.at(command.rfind(" 'http")) = '\n';  // a newline marks where Command may wrap the line
+  return {fmt::format("Resume the suspended compaction on bookie {}.", row.object), Command(command),
+          Effect::kReleases};
+}
+
+Remedy list_ledgers(const Situation& situation) {
+  const std::string_view purpose = situation.evaluation.storage.unmeasured_last_ledgers > 0
+                                       ? "to check whether the uncounted data belongs to unloaded topics"
+                                       : "to tell orphans from newly deleted data";
+  return {fmt::format("List the ledgers on the bookies, {}.", purpose), situation.invocation.scan_with_ledger_list()};
+}
+
+}  // namespace
+
+Remedy bookie_remedy(const Situation& situation, const Usage& row) {
+  switch (row.cause) {
+    case Cause::kDeleted:
+    case Cause::kMaybeDeleted:
+      return compact(situation, row);
+    case Cause::kCollectorStopped:
+      return restart_bookie(situation, row);
+    case Cause::kCompactionSuspended:
+      return resume_compaction(situation, row);
+    case Cause::kUnreferenced:
+      return list_ledgers(situation);
+    case Cause::kOrphans:
+      return {"List the orphan ledgers, and check them as in docs/runbooks/storage.md#orphan_ledgers.",
+              situation.invocation.scan_with_ledger_list(
+                  "\n--format json\n| jq '.findings[] | select(.rule == \"orphan_ledgers\")'")};
+    case Cause::kUnread:
+      return {"Find out what else is on the disks; it may be the topics that were not read.",
+              situation.invocation.check()};
+    default:
+      return {
+          "Run du on the bookies' ledger disks to find the data that is in no topic, but do not delete "
+          "BookKeeper's own files.",
+          {},
+          Effect::kStopsGrowth};
+  }
+}
+
+}  // namespace tidemark::advice

@@ -1,0 +1,170 @@
+#include "advice/cluster_steps.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <ranges>
+#include <set>
+
+#include "advice/backlogs.h"
+#include "advice/risk.h"
+#include "advice/usage.h"
+#include "base/lookup.h"
+#include "base/units.h"
+
+namespace tidemark::advice {
+namespace {
+
+// A backlog quota that blocks producers. For an age quota, the numbers are seconds. For a size quota, they are bytes
+// per partition, counting one copy.
+struct BlockingQuota {
+  bool is_age_quota = false;
+  bool is_topic_level = false;
+  std::string topic;
+  std::string_view policy;  // empty if unknown
+  std::int64_t limit = 0;
+  std::int64_t used = 0;
+  std::int64_t retention = 0;  // The retention limit. If it is positive, brokers accept only a smaller quota.
+};
+
+BlockingQuota blocking_quota(const model::Snapshot& snapshot, const model::TopicView& topic,
+                             const model::Finding& finding) {
+  const auto quota = model::effective_quota(snapshot, topic);
+  const auto oldest_ms = finding.details.get<std::int64_t>("oldest_ms");
+  const bool is_age_quota = oldest_ms.has_value();
+  BlockingQuota found;
+  found.is_age_quota = is_age_quota;
+  found.is_topic_level = (is_age_quota ? quota.age_source : quota.size_source) == model::PolicySource::kTopic;
+  found.topic = model::without_partition(topic.name);
+  found.limit = (is_age_quota ? quota.limits.seconds : quota.limits.bytes).value_or(1);
+  found.used = std::max(found.limit, is_age_quota ? (snapshot.at_ms - *oldest_ms) / 1000 : finding.bytes.value_or(0));
+
+  // Topic stats show a topic-level quota's limit, but not whether it holds or rejects producers. Leave `policy` empty
+  // unless the topic's policies were read.
+  const auto own = value_or_default(snapshot.topic_policies, found.topic).quota.value_or(model::BacklogQuota{});
+  if (!found.is_topic_level || (is_age_quota ? own.age_configured : own.size_configured)) {
+    const bool rejects = is_age_quota ? quota.limits.rejects_by_age : quota.limits.rejects_by_size;
+    found.policy = rejects ? "producer_exception" : "producer_request_hold";
+  }
+  const auto policy = found.is_topic_level ? model::effective_retention(snapshot, topic)
+                                           : model::effective_retention(value_or_default(snapshot.namespaces, topic.ns),
+                                                                        snapshot.defaults);
+  const auto retention = policy.value.value_or(model::Retention{});
+  const auto amount = std::clamp<std::int64_t>(is_age_quota ? retention.minutes : retention.megabytes, 0, INT32_MAX);
+  found.retention = amount * (is_age_quota ? 60 : 1 << 20);
+  return found;
+}
+
+Action raise_quota_step(std::string_view scope, const BlockingQuota& quota) {
+  std::int64_t raised = 2 * quota.used;
+  std::string prerequisite;
+  if (quota.retention > quota.used + quota.used / 10) {
+    raised = std::min(raised, quota.retention - 1);
+  } else if (quota.retention > 0 && quota.is_age_quota) {
+    prerequisite = fmt::format("the retention time to at least {} minutes, and then ", raised / 60 + 1);
+  } else if (quota.retention > 0) {
+    prerequisite = fmt::format("the retention size to at least {} MiB, and then ", (raised >> 20) + 1);
+  }
+
+  Remedy remedy;
+  remedy.instruction = fmt::format("Raise {}the backlog quota that blocks the producers of {}.", prerequisite,
+                                   model::short_topic_name(quota.topic));
+  if (quota.policy.empty()) {
+    remedy.reason = "Replace POLICY with the one that `pulsar-admin topicPolicies get-backlog-quota TOPIC` shows.";
+  } else {
+    const double percent = 100 * static_cast<double>(quota.used) / static_cast<double>(quota.limit);
+    remedy.reason = fmt::format("The backlog is at {:.0f}% of the {} limit, and the command keeps the quota's policy.",
+                                percent, quota.is_age_quota ? "age" : "size");
+  }
+  const std::string_view level = quota.is_topic_level ? "topicPolicies" : "namespaces";
+  const std::string_view limit_option = quota.is_age_quota ? "--type message_age --limitTime" : "--limit";
+  const std::string_view policy = quota.policy.empty() ? "POLICY" : quota.policy;
+  const std::string subcommand =
+      fmt::format("{} set-backlog-quota\n{} {}\n--policy {}", level, limit_option, raised, policy);
+  remedy.command = pulsar_admin(subcommand, scope);
+  // It unblocks the producers at once, so it comes before any remedy for the backlog.
+  return {"quota", model::short_topic_name(scope), remedy, Urgency::kBlocksWrites, Benefit::kEndsRisk};
+}
+
+}  // namespace
+
+std::optional<Action> outage_step(const Situation& situation) {
+  if (const std::optional<results::Outage>& outage = situation.evaluation.outage) {
+    const Remedy remedy{fmt::format("First, {}, and then scan again.", outage->remedy), situation.invocation.scan()};
+    return Action{"outage", "the cluster", remedy, Urgency::kOutage};
+  }
+  if (!bookies_may_be_down(situation.snapshot)) return std::nullopt;
+  Remedy remedy;
+  remedy.instruction =
+      fmt::format("Check that the bookies are running, starting with {}.", situation.snapshot.bookies.front().name);
+  remedy.reason = "If they use another HTTP port, scan with --set clusters.0.bookies.metrics_port=PORT.";
+  remedy.command = situation.invocation.check();
+  // Unreachable bookies count as an outage only if other requests failed too. Otherwise the bookies probably just use
+  // another HTTP port.
+  const Urgency urgency = situation.requests_failed ? Urgency::kOutage : Urgency::kNone;
+  return Action{"incomplete", kTheBookies, remedy, urgency};
+}
+
+std::vector<Action> quota_steps(const Situation& situation) {
+  std::map<std::pair<std::string, bool>, BlockingQuota> worst_quotas;  // by topic or namespace, and `is_age_quota`
+  for (const auto& finding : situation.evaluation.findings | std::views::filter(blocks_producers)) {
+    const std::shared_ptr<const model::TopicView> topic = situation.evaluation.find_view(finding.topic.value());
+    if (topic == nullptr) continue;
+    const auto quota = blocking_quota(situation.snapshot, *topic, finding);
+    auto& known = worst_quotas[{quota.is_topic_level ? quota.topic : topic->ns, quota.is_age_quota}];
+    if (quota.used > known.used) known = quota;
+  }
+  std::vector<Action> steps;
+  steps.reserve(worst_quotas.size());
+  for (const auto& [key, quota] : worst_quotas) steps.push_back(raise_quota_step(key.first, quota));
+  return steps;
+}
+
+std::vector<Action> ttl_steps(const Situation& situation) {
+  std::vector<Action> steps;
+  std::set<std::string_view> topics;
+  for (const auto& finding : situation.evaluation.findings) {
+    if (finding.rule != "delayed_outlives_ttl" || finding.severity != model::Severity::kCritical) continue;
+    const auto topic = model::without_partition(finding.topic.value());
+    if (!topics.insert(topic).second) continue;
+    const auto object = model::short_topic_name(topic);
+    const std::chrono::seconds ttl{finding.details.get<std::int64_t>("ttl_seconds").value_or(0)};
+    const Remedy remedy{fmt::format("Raise the message TTL of {}, which is {}, above the longest delivery delay.",
+                                    object, format_duration(ttl))};
+    steps.push_back({"ttl", object, remedy, Urgency::kLosesMessages});
+  }
+  return steps;
+}
+
+Action add_space_step(const Situation& situation) {
+  Action action{.cause = "capacity", .object = kTheBookies, .benefit = Benefit::kAddsSpace};
+  action.remedy.instruction = "Add disk space or bookies, which deletes nothing.";
+  action.remedy.reason = "Restart a bookie after you enlarge its full disk.";
+  if (has_read_only_bookie(situation.snapshot)) {
+    action.remedy.instruction = "Add disk space or bookies to restore writes, which deletes nothing.";
+    action.urgency = Urgency::kBlocksWrites;
+  }
+  return action;
+}
+
+// The step has a command only if no setting leaves out topics, because the command repeats the user's settings.
+Action scan_whole_cluster_step(const Situation& situation) {
+  std::string_view setting;
+  if (situation.snapshot.shard.count > 1) {
+    setting = "clusters[].shards";
+  } else if (situation.snapshot.selection.has_patterns()) {
+    setting = "clusters[].namespaces";
+  }
+  Action action{.cause = "capacity", .object = kTheBookies, .benefit = Benefit::kAddsSpace};
+  if (setting.empty()) {
+    action.remedy = {"Scan the whole cluster to see what fills the disks, or add disk space.",
+                     situation.invocation.scan_cluster()};
+  } else {
+    action.remedy = {
+        fmt::format("Scan the whole cluster without {} to see what fills the disks, or add disk space.", setting)};
+  }
+  return action;
+}
+
+}  // namespace tidemark::advice

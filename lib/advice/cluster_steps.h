@@ -1,0 +1,27 @@
+#pragma once
+// The actions that are not about a row of disk usage: outages, quotas, TTLs and more disk space. Thread-safe.
+
+#include <optional>
+#include <vector>
+
+#include "advice/action.h"
+#include "advice/situation.h"
+
+namespace tidemark::advice {
+
+// Returns the action for an outage, or for bookies that may all be down.
+std::optional<Action> outage_step(const Situation& situation);
+
+// Returns an action for each backlog quota that blocks producers. It raises the limit, and leaves the quota's policy
+// (such as producer_request_hold) unchanged.
+std::vector<Action> quota_steps(const Situation& situation);
+
+// Returns an action for each topic whose TTL has expired delayed messages before their delivery.
+std::vector<Action> ttl_steps(const Situation& situation);
+
+Action add_space_step(const Situation& situation);
+
+// Returns the action for a filling disk if the results leave out some topics.
+Action scan_whole_cluster_step(const Situation& situation);
+
+}  // namespace tidemark::advice

@@ -1,0 +1,301 @@
+#include "advice/cursor_remedies.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "advice/backlogs.h"
+#include "advice/dispatch.h"
+#include "base/formats/text/display_text.h"
+#include "base/formats/text/escape.h"
+#include "base/units.h"
+#include "detector/naming/name_glob.h"
+#include "model/consumer_identity.h"
+
+namespace tidemark::advice {
+namespace {
+
+using formats::quote_for_shell;
+
+// Returns a --subscription pattern that matches the subscriptions.
+std::string make_subscription_glob(const Cursors& cursors) {
+  const results::Subscription& one = cursors.largest;
+  return cursors.has_several_names ? detector::group_name_to_glob(one.group) : detector::escape_as_glob(one.cursor);
+}
+
+bool are_on_one_topic(CursorRows rows) {
+  const std::string& topic = rows.front()->topic;
+  return std::ranges::all_of(
+      rows, [&](const Usage* row) { return !row->cursors->has_several_topics && row->topic == topic; });
+}
+
+// Returns the option that limits a plan to the row's topic, or else to its namespace.
+std::string scope_option(const Usage& row, bool selects_topic) {
+  if (selects_topic) return "\n--topic " + quote_for_shell(row.topic);
+  return "\n--namespace " + quote_for_shell(model::namespace_of(row.topic));
+}
+
+// True if the namespace and one name select the subscription, and are known to select no other.
+bool has_unique_name(const Situation& situation, const Cursors& cursors) {
+  if (situation.snapshot.filtered || cursors.has_several_names) return false;
+  results::Filter same_name;
+  same_name.ns = model::namespace_of(cursors.largest.topic);
+  same_name.name = cursors.largest.cursor;
+  int count = 0;
+  situation.evaluation.for_each_subscription(same_name, [&](const results::Subscription&) { ++count; });
+  return count == 1;
+}
+
+// Returns the options that make `tidemark plan` select these rows. They never combine --topic with an exact name.
+// That would waive the check for recent use, and a consumer can return before the operator runs the command.
+std::string plan_filter_options(const Situation& situation, CursorRows rows) {
+  const auto is_unique = [&](const Usage* row) { return has_unique_name(situation, *row->cursors); };
+  const bool selects_topic = are_on_one_topic(rows) && !std::ranges::all_of(rows, is_unique);
+  std::set<std::string> globs;
+  for (const Usage* row : rows) {
+    if (selects_topic && !row->cursors->has_several_names) {
+      globs.insert(detector::inexact_glob_for(row->cursors->largest.cursor));
+    } else {
+      globs.insert(make_subscription_glob(*row->cursors));
+    }
+  }
+  std::string options = scope_option(*rows.front(), selects_topic);
+  for (const std::string& glob : globs) options += "\n--subscription " + quote_for_shell(glob);
+  return options;
+}
+
+// Returns the instruction to review subscriptions that the default plan lists.
+std::string review_instruction(CursorRows rows) {
+  std::size_t count = 0;
+  for (const Usage* row : rows) count += row->cursors->members.size();
+  const Usage& first = *rows.front();
+  if (count > 1)
+    return fmt::format("Review {} subscriptions, such as {}; some may still be needed.", count, first.object);
+  return fmt::format("Review {}, which may still be needed.", first.object);
+}
+
+// Builds the remedy for rows with one cause. Its text describes the largest subscription.
+class CursorRemedies {
+ public:
+  CursorRemedies(const Situation& situation, CursorRows rows) : situation_(situation), rows_(rows) {}
+
+  Remedy choose() const {
+    switch (rows_.front()->cause) {
+      case Cause::kLeak:
+        return {review_instruction(rows_), situation_.invocation.default_plan(), Effect::kRemoves, kRemovalLoses};
+      case Cause::kIdle:
+      case Cause::kJustUsed:
+        return ask_about_consumer();
+      case Cause::kScheduledJob:
+        return {fmt::format("Wait for the next run of {}, which is within its usual pause.", label_)};
+      case Cause::kKept:
+        return ask_about_kept_backlog();
+      case Cause::kPartlyConsumed:
+        return subscribe_to_all_partitions();
+      case Cause::kBrokerUnread:
+        return is_in_namespace_over_memory_limit() ? raise_memory_limit() : reach_brokers();
+      case Cause::kUnloaded:
+        return {fmt::format("Load the topic of {} to read its backlog; that resets its activity timestamps.", label_),
+                situation_.invocation.scan_and_load(topic_)};
+      case Cause::kUnacknowledged:
+        return fix_acknowledgments();
+      case Cause::kStalled:
+        return end_stall();
+      case Cause::kDelayed:
+        return {
+            fmt::format("Give the delayed messages of {} a topic of their own, because they hold all later "
+                        "messages until they are due.",
+                        label_)};
+      case Cause::kReplication:
+        return restore_replication();
+      case Cause::kTopicCompaction:
+        return inspect_topic_compaction();
+      case Cause::kDeduplication:
+        return {fmt::format("Take regular deduplication snapshots to advance {}.", label_),
+                pulsar_admin("topicPolicies set-deduplication-snapshot-interval\n--interval 60", topic_),
+                Effect::kReleases};
+      default:
+        return catch_up();
+    }
+  }
+
+ private:
+  Remedy ask_about_consumer() const {
+    const Cursors& first = *rows_.front()->cursors;
+    const bool is_group = first.has_several_names || first.has_several_topics;
+    const std::string_view scope = is_group ? model::namespace_of(topic_) : topic_;
+    const std::string name = is_group ? make_subscription_glob(first) : std::string(cursor_.cursor);
+    const std::string owner = cursor_.owner.value_or("the owner");
+    return {fmt::format("Ask {} whether the consumer of {} will return.", owner, label_),
+            situation_.invocation.explain(scope, name)};
+  }
+
+  Remedy ask_about_kept_backlog() const {
+    std::string reason = cursor_.silence ? "silenced" : "allowed to be idle this long (detect.overrides)";
+    if (cursor_.protection != model::Protection::kNone)
+      reason = fmt::format("protected: {}", descriptor_of(cursor_.protection).reason);
+    return {fmt::format("Keep {}, and ask its owner about the backlog; it is {}.", label_, reason)};
+  }
+
+  Remedy subscribe_to_all_partitions() const {
+    const std::string instruction =
+        fmt::format("Make the consumers of {} subscribe to every partition; it is {} on {} of {}.", label_,
+                    model::name_of(cursor_.state), cursor_.partitions.count_in_worst_state, cursor_.partitions.count);
+    return {instruction, {}, Effect::kReleases};
+  }
+
+  bool is_in_namespace_over_memory_limit() const {
+    const auto& namespaces = situation_.snapshot.namespaces;
+    const auto found = namespaces.find(std::string(model::namespace_of(cursor_.topic)));
+    return found != namespaces.end() && found->second.oversized_topics > 0;
+  }
+
+  Remedy raise_memory_limit() const {
+    return {.instruction = "Raise memory.max_bytes and restart Tidemark.",
+            .reason = fmt::format("The state of {} is unknown, and its namespace has subscriptions that are not "
+                                  "monitored.",
+                                  rows_.front()->object)};
+  }
+
+  Remedy reach_brokers() const {
+    const std::string_view known =
+        is_consumerless(cursor_.state)
+            ? "has no consumer on the partitions that were read, but a plan needs all of them"
+            : "may have a backlog, but its broker could not be read";
+    return {.instruction = "Scan again through the Pulsar proxy, or from a host that reaches all brokers.",
+            .command = situation_.invocation.check(),
+            .reason = fmt::format("{} {}.", rows_.front()->object, known)};
+  }
+
+  // True if the acknowledgment hole already existed when the consumer connected. The margin excludes the first consumer
+  // of a new subscription, which connects moments after the cursor is created.
+  bool ack_hole_predates_connection(std::optional<TimeMs> connected_ms) const {
+    constexpr TimeMs kMarginMs = 60'000;
+    if (cursor_.state != model::State::kAckHole || !cursor_.age.since_ms) return false;
+    const auto published_ms = cursor_.backlog_age_ms > 0 ? situation_.evaluation.at_ms - *cursor_.backlog_age_ms : 0;
+    return connected_ms > std::max(*cursor_.age.since_ms, published_ms) + kMarginMs;
+  }
+
+  Remedy fix_acknowledgments() const {
+    const Dispatch dispatch = collect_dispatch_stats(situation_, cursor_);
+    const std::string consumer = cursor_.holder ? consumer_identity_text(*cursor_.holder) : "the consumer";
+    Remedy remedy{.effect = Effect::kReleases};
+    if (dispatch.is_key_shared && dispatch.unacked_messages == 0 && !cursor_.holder) {
+      remedy.instruction = fmt::format(
+          "Check that the Key_Shared consumers of {} cover all hash ranges, because some keys may have no consumer.",
+          label_);
+    } else if (ack_hole_predates_connection(dispatch.connected_since_ms)) {
+      remedy.instruction = fmt::format(
+          "Look at the oldest message of {}, and make {} handle it; a restart has not helped.", label_, consumer);
+      const std::string peek =
+          fmt::format("topics peek-messages\n--subscription {}\n--count 1", quote_for_shell(cursor_.cursor));
+      remedy.command = pulsar_admin(peek, cursor_.topic);
+    } else if (cursor_.symptom == model::Symptom::kNoAcknowledgment) {
+      remedy.instruction = fmt::format(
+          "Check that {} acknowledges the messages of {}; a job that commits only at checkpoints, or by seek, looks "
+          "the same until it commits.",
+          consumer, label_);
+    } else if (cursor_.holder) {
+      remedy.instruction =
+          fmt::format("Restart or fix {}, which holds unacknowledged messages of {}.", consumer, label_);
+    } else {
+      remedy.instruction =
+          fmt::format("Find the consumer of {} that does not acknowledge, and fix or restart it.", label_);
+    }
+    return remedy;
+  }
+
+  Remedy end_stall() const {
+    const std::vector<model::BookieView>& bookies = situation_.snapshot.bookies;
+    const auto down = std::ranges::find_if(bookies, &model::BookieView::down);
+    if (cursor_.symptom == model::Symptom::kOpenTransaction)
+      return {fmt::format("Make the producer end the open transaction that blocks {}.", label_), {}, Effect::kReleases};
+    if (cursor_.symptom == model::Symptom::kBookiesDown && down != bookies.end())
+      return {fmt::format("Start bookie {}, which may store the backlog of {}.", down->name, label_)};
+    return {fmt::format("Search the broker log for why {} does not advance.", label_)};
+  }
+
+  Remedy catch_up() const {
+    const Dispatch dispatch = collect_dispatch_stats(situation_, cursor_);
+    if (dispatch.is_throttled()) {
+      const std::string limit = dispatch.reached_limit.empty() ? "" : " of " + dispatch.reached_limit;
+      const std::string command = fmt::format(
+          "pulsar-admin topicPolicies get-dispatch-rate --applied\n{0}\n&& pulsar-admin "
+          "topicPolicies get-subscription-dispatch-rate --applied\n--subscription {1}\n{0}",
+          quote_for_shell(topic_), quote_for_shell(cursor_.cursor));
+      return {fmt::format("Raise the dispatch rate limit{} that throttles {}; more consumers would not help.", limit,
+                          label_),
+              Command(command), Effect::kReleases};
+    }
+    const bool falls_behind = cursor_.state == model::State::kLagging || cursor_.growth_bytes_per_day > 0;
+    if (!falls_behind && dispatch.rate_out >= dispatch.rate_in)
+      return {fmt::format("Scan again later, to see whether {} catches up.", label_)};
+    return {fmt::format("Speed up the consumers of {} until they have caught up.", label_), {}, Effect::kReleases};
+  }
+
+  Remedy restore_replication() const {
+    const bool is_disconnected = cursor_.symptom == model::Symptom::kDisconnected;
+    const std::string_view state = is_disconnected ? "; the replicator is not connected" : "";
+    return {fmt::format("Make sure that the remote cluster receives the backlog of {}{}.", label_, state),
+            {},
+            Effect::kReleases};
+  }
+
+  Remedy inspect_topic_compaction() const {
+    const bool has_failed = cursor_.symptom == model::Symptom::kCompactionFails;
+    const std::string_view state = has_failed ? "; its last run failed" : "";
+    return {fmt::format("Find out why topic compaction does not advance {}{}.", label_, state),
+            pulsar_admin("topics compaction-status", cursor_.topic)};
+  }
+
+  const Situation& situation_;
+  const CursorRows rows_;
+  const results::Subscription& cursor_ = rows_.front()->cursors->largest;
+  const std::string_view topic_ = rows_.front()->topic;
+  const std::string label_ = label_of(rows_);
+};
+
+}  // namespace
+
+Remedy cursor_remedy(const Situation& situation, CursorRows rows) { return CursorRemedies(situation, rows).choose(); }
+
+Remedy removal_remedy(const Situation& situation, CursorRows rows) {
+  constexpr std::size_t kMaxPlans = 4;
+  constexpr std::size_t kMaxGlobs = 12;
+  // Use one plan per namespace, because a subscription of the same name may be in use in another namespace.
+  std::map<std::string_view, std::vector<const Usage*>> by_namespace;
+  for (const Usage* row : rows) by_namespace[model::namespace_of(row->topic)].push_back(row);
+  std::string instruction =
+      fmt::format("Start the consumers of {}, or plan the removal if they are gone.", label_of(rows));
+  if (rows.front()->cause == Cause::kLeak) instruction = review_instruction(rows);
+  std::vector<std::string> selections;
+  if (rows.size() > kMaxGlobs || by_namespace.size() > kMaxPlans) {
+    instruction = fmt::format(
+        "Start the consumers of {}, or plan their removal; approve only those that you know, because the plan lists "
+        "all without a consumer.",
+        label_of(rows));
+    std::string scope;
+    if (by_namespace.size() == 1) scope = scope_option(*rows.front(), are_on_one_topic(rows));
+    selections = {scope + "\n--subscription '*'"};
+  } else {
+    for (const auto& [ns, its_rows] : by_namespace) selections.push_back(plan_filter_options(situation, its_rows));
+  }
+  return {instruction, situation.invocation.plans(selections), Effect::kRemoves, kRemovalLoses};
+}
+
+std::string label_of(CursorRows rows) {
+  std::set<std::pair<std::string_view, std::string_view>> groups;
+  for (const Usage* row : rows)
+    groups.emplace(model::namespace_of(row->topic), name_pattern_or_name(row->cursors->largest));
+  if (groups.size() == 1) return rows[0]->object;
+  if (rows.size() == 2) return rows[0]->object + " and " + rows[1]->object;
+  return fmt::format("{} and {} more", rows[0]->object, groups.size() - 1);
+}
+
+std::string consumer_identity_text(const model::ConsumerIdentity& consumer) {
+  return "consumer " + consumer.name + (consumer.address.empty() ? "" : " at " + consumer.address);
+}
+
+}  // namespace tidemark::advice

@@ -1,0 +1,342 @@
+#include "advice/usage.h"
+
+#include <algorithm>
+#include <map>
+#include <ranges>
+#include <set>
+#include <utility>
+
+#include "advice/backlogs.h"
+#include "base/lookup.h"
+#include "detector/forecast/topic_projection.h"
+
+namespace tidemark::advice {
+namespace {
+
+using results::StorageCause;
+
+constexpr double kMajorShare = 0.05;
+
+// Returns the daily growth of all disks that no topic accounts for.
+double unexplained_bytes_per_day(const results::Evaluation& evaluation) {
+  double sum = 0;
+  for (const results::DiskForecast& disk : evaluation.disks)
+    sum += disk.unexplained_per_day().value_or(0) * disk.size_bytes;
+  return std::max(0.0, sum);
+}
+
+// Returns the data of `topics` by the cause that it has if no cursor needs attention.
+std::map<Cause, Size> sizes_by_cause(const results::TopicTotals& topics) {
+  return {{Cause::kActiveBacklog, backlog_size(topics)},
+          {Cause::kRetention, size_of(topics, StorageCause::kRetention)},
+          {Cause::kOpenLedger, size_of(topics, StorageCause::kOpenLedger)},
+          {Cause::kAwaitingTrim, size_of(topics, StorageCause::kAwaitingTrim)},
+          {Cause::kCompacted, size_of(topics, StorageCause::kCompacted)},
+          {Cause::kUnread, size_of(topics, StorageCause::kUnknown)}};
+}
+
+// Returns the rows for data that a rule has found outside the topics, one per bookie or for the whole cluster.
+std::vector<Usage> reported_bookie_rows(const results::Evaluation& evaluation) {
+  std::vector<Usage> rows;
+  for (const model::Finding& finding : evaluation.findings) {
+    std::optional<Usage> row = usage_of_finding(finding);
+    if (row && finding.level != model::Level::kTopic) rows.push_back(std::move(*row));
+  }
+  return rows;
+}
+
+class UsageLister {
+ public:
+  explicit UsageLister(const Situation& situation) : snapshot_(situation.snapshot), evaluation_(situation.evaluation) {}
+
+  DiskUsage list() && {
+    add_backlogs();
+    for (const std::string& ns : namespaces_with_large_retention()) add_retention(ns);
+    for (const results::StorageShare& topic : evaluation_.storage.largest_topics) add_topic(topic.name);
+    for (const auto& [cause, size] : unassigned_) {
+      if (size.disk_bytes > 0) rows_.push_back({.cause = cause, .object = "the smaller topics", .size = size});
+    }
+    add_data_outside_topics();
+
+    DiskUsage usage;
+    usage.rows = std::move(rows_);
+    usage.covers_disks = evaluation_.storage.disks.has_value();
+    for (const Usage& row : usage.rows) usage.total_disk_bytes += row.size.disk_bytes;
+    usage.total_disk_bytes_per_day = growth_per_day_;
+    mark_major_rows(usage);
+    return usage;
+  }
+
+ private:
+  void add_backlogs() {
+    rows_ = std::move(backlogs_.rows);
+    for (const CoveredPartition& partition : std::views::values(backlogs_.partitions)) {
+      unassigned_[Cause::kActiveBacklog] -= partition.backlog;
+      unassigned_[Cause::kUnread] -= partition.unread;
+      unassigned_[Cause::kRetention] += partition.retained;
+    }
+  }
+
+  // Returns the namespaces whose retained data is over 1% of the topics' data, or over 5% of the growth.
+  std::set<std::string> namespaces_with_large_retention() const {
+    std::map<std::string_view, std::int64_t> bytes;
+    for (const auto& [name, ns] : evaluation_.namespaces())
+      bytes[name] = ns.topics.disk_bytes(StorageCause::kRetention);
+    for (const auto& [name, partition] : backlogs_.partitions)
+      bytes[model::namespace_of(name)] += partition.retained.disk_bytes;
+    std::set<std::string> names;
+    for (const auto& [name, held] : bytes) {
+      if (!is_minor(held, evaluation_.totals().topics.disk_bytes())) names.emplace(name);
+    }
+    for (const results::GrowthSource& source : evaluation_.growth.sources) {
+      const bool is_major = source.bytes_per_day > kMajorShare * growth_per_day_;
+      if (source.cause == results::GrowthCause::kRetention && is_major) names.insert(source.ns);
+    }
+    return names;
+  }
+
+  // Adds the namespace's retained data: one row per topic with its own retention policy, and one for the others.
+  void add_retention(const std::string& ns) {
+    std::map<std::string_view, Usage> scopes;  // by topic name; "" for the topics without their own policy
+    std::map<std::string_view, std::int64_t> largest_partition_bytes;
+    evaluation_.for_each_topic(ns, [&](std::string_view name, const results::TopicTotals& totals) {
+      const model::Policy<model::Retention> policy = retention_of(snapshot_, name);
+      if (!policy.value || !detector::retains_acknowledged_data(*policy.value)) return;
+      const std::string_view scope = policy.is_per_topic() ? model::without_partition(name) : "";
+      Usage& row = scopes[scope];
+      Size size = size_of(totals, StorageCause::kRetention);
+      size += value_or_default(backlogs_.partitions, name).retained;
+      row.size += size;
+      if (!row.retained) row.retained = Retained{policy};
+      row.retained->offloaded_bytes += value_or_default(offloaded_, name);
+      if (row.topic.empty() || size.disk_bytes > largest_partition_bytes[scope]) {
+        largest_partition_bytes[scope] = size.disk_bytes;
+        row.topic = name;
+      }
+    });
+    for (const results::GrowthSource& source : evaluation_.growth.sources) {
+      const bool is_retained_here = source.cause == results::GrowthCause::kRetention && source.ns == ns;
+      if (!is_retained_here || !is_expected_growth(source) || !scopes.contains(source.topic)) continue;
+      Usage& row = scopes.at(source.topic);
+      row.disk_bytes_per_day = source.bytes_per_day;
+      row.retained->growth = &source;
+    }
+    for (auto& [scope, row] : scopes) {
+      const std::shared_ptr<const model::TopicView> largest = evaluation_.find_view(row.topic);
+      const bool offload_fails = largest != nullptr && largest->last_offload_failed;
+      row.cause = offload_fails ? Cause::kOffloadFails : Cause::kRetention;
+      row.object = scope.empty() ? ns : model::short_topic_name(scope);
+      row.topic = std::string(model::without_partition(row.topic));
+      unassigned_[Cause::kRetention] -= row.size;
+      rows_.push_back(std::move(row));
+    }
+  }
+
+  void add_topic(const std::string& topic) {
+    std::map<Cause, Size> sizes;
+    for (const std::string_view name : evaluation_.partitions_of(topic)) {
+      const results::TopicTotals totals = evaluation_.find_topic(name)->totals.topics;
+      for (const auto& [cause, size] : sizes_by_cause(totals)) sizes[cause] += size;
+      const CoveredPartition covered = value_or_default(backlogs_.partitions, name);
+      sizes[Cause::kActiveBacklog] -= covered.backlog;
+      sizes[Cause::kUnread] -= covered.unread;
+    }
+    sizes.erase(Cause::kRetention);
+    for (const auto& [cause, size] : sizes) {
+      if (size.disk_bytes <= 0) continue;
+      Usage& row = rows_.emplace_back(cause, model::short_topic_name(topic), topic, size);
+      row.is_reported = reported_topics_.contains({cause, topic});
+      unassigned_[cause] -= size;
+    }
+  }
+
+  // Moves up to `bytes` from `available` into a copy of `row`, and adds that.
+  void add_from(std::int64_t& available, Usage row, std::int64_t bytes) {
+    row.size.disk_bytes = std::clamp<std::int64_t>(bytes, 0, available);
+    available -= row.size.disk_bytes;
+    if (row.size.disk_bytes > 0 || row.is_reported) rows_.push_back(std::move(row));
+  }
+
+  void add_data_outside_topics() {
+    const results::DiskUse disks = evaluation_.storage.known_disk_use();
+    std::int64_t deleted = disks.deleted_bytes.value_or(0);
+    std::int64_t unreferenced = disks.unreferenced_bytes.value_or(0);
+    const std::int64_t topic_bytes = evaluation_.totals().topics.disk_bytes();
+    std::int64_t other = std::max<std::int64_t>(0, disks.used_bytes - topic_bytes - deleted - unreferenced);
+
+    Usage compactable{.cause = Cause::kDeleted, .object = kTheBookies};
+    std::int64_t reported_deleted = 0;
+    std::int64_t just_deleted = 0;
+    for (const Usage& row : reported_bookie_rows(evaluation_)) {
+      const std::int64_t bytes = row.size.disk_bytes;
+      if (row.cause == Cause::kCollectorStopped) {
+        deleted = std::max(deleted, bytes);
+        add_from(deleted, row, bytes);
+      } else if (descriptor_of(row.cause).category != Category::kDeleted) {
+        unreferenced = std::max(unreferenced, disks.unreferenced_bytes ? 0 : bytes);
+        add_from(unreferenced, row, bytes);
+      } else {
+        compactable.is_reported = true;
+        // Until the next garbage collection, newly deleted ledgers look like orphans.
+        if (row.object == kTheBookies) {
+          just_deleted += bytes;
+        } else {
+          reported_deleted += bytes;
+        }
+        // One compaction frees the deleted data of all bookies, so a suspension has no bytes of its own.
+        if (row.cause == Cause::kCompactionSuspended) add_from(deleted, row, 0);
+      }
+    }
+    just_deleted = std::min(just_deleted, unreferenced);
+    unreferenced -= just_deleted;
+    deleted = std::max(deleted, reported_deleted) + just_deleted;
+    // Deleted data that no garbage collection has measured yet is part of the other data.
+    const bool all_topics_were_read = disks.remainder_bytes.has_value();
+    if (compactable.is_reported && all_topics_were_read && has_unmeasured_garbage() && other > deleted) {
+      compactable.cause = Cause::kMaybeDeleted;
+      deleted += std::exchange(other, 0);
+    }
+    add_from(deleted, compactable, deleted);
+    add_from(unreferenced, {.cause = Cause::kUnreferenced, .object = kTheBookies}, unreferenced);
+
+    Usage rest{.cause = Cause::kOtherFiles, .object = kTheBookies};
+    if (!all_topics_were_read) rest.cause = Cause::kUnread;
+    rest.disk_bytes_per_day = unexplained_bytes_per_day(evaluation_);
+    rest.size.disk_bytes = other;
+    if (other > 0 || rest.disk_bytes_per_day > 0) rows_.push_back(std::move(rest));
+  }
+
+  bool has_unmeasured_garbage() const {
+    const auto lacks_size = [](const results::BookieDisks& bookie) { return !bookie.deleted; };
+    return std::ranges::any_of(evaluation_.measured_disks.bookies, lacks_size);
+  }
+
+  static void mark_major_rows(DiskUsage& usage) {
+    std::map<Cause, Usage> sums;
+    std::map<Cause, Usage*> largest;
+    for (Usage& row : usage.rows) {
+      const std::int64_t pinned = row.cursors ? row.cursors->pinned.disk_bytes : 0;
+      row.is_major = usage.is_major(std::max(row.size.disk_bytes, pinned), row.disk_bytes_per_day);
+      sums[row.cause].size += row.size;
+      sums[row.cause].disk_bytes_per_day += row.disk_bytes_per_day;
+      Usage*& known = largest[row.cause];
+      if (known == nullptr || row.disk_bytes_in_two_weeks() > known->disk_bytes_in_two_weeks()) known = &row;
+    }
+    for (const auto& [cause, sum] : sums) {
+      if (usage.is_major(sum.size.disk_bytes, sum.disk_bytes_per_day)) largest.at(cause)->is_major = true;
+    }
+  }
+
+  double expected_growth_per_day() const {
+    double sum = unexplained_bytes_per_day(evaluation_);
+    for (const results::GrowthSource& source : evaluation_.growth.sources) {
+      if (is_expected_growth(source)) sum += source.bytes_per_day;
+    }
+    return sum;
+  }
+
+  // Returns the bytes that retention keeps in tiered storage. Omits partitions with less than detect.held_min_bytes.
+  std::map<std::string_view, std::int64_t> offloaded_by_partition() const {
+    std::map<std::string_view, std::int64_t> bytes;
+    for (const model::Finding& finding : evaluation_.findings) {
+      if (finding.rule == "held_without_cursor" && finding.cause == "retention")
+        bytes[finding.subject] = finding.details.get<std::int64_t>("offloaded_bytes").value_or(0);
+    }
+    return bytes;
+  }
+
+  std::set<std::pair<Cause, std::string>> find_reported_topics() const {
+    std::set<std::pair<Cause, std::string>> topics;
+    for (const model::Finding& finding : evaluation_.findings) {
+      if (finding.level != model::Level::kTopic) continue;
+      if (const std::optional<Usage> row = usage_of_finding(finding)) topics.emplace(row->cause, row->topic);
+    }
+    return topics;
+  }
+
+  const model::Snapshot& snapshot_;
+  const results::Evaluation& evaluation_;
+  const std::map<std::string_view, std::int64_t> offloaded_ = offloaded_by_partition();
+  const std::set<std::pair<Cause, std::string>> reported_topics_ = find_reported_topics();
+  const double growth_per_day_ = expected_growth_per_day();
+  Backlogs backlogs_ = find_backlogs(snapshot_, evaluation_);
+  // The topic data that is in none of `rows_` yet.
+  std::map<Cause, Size> unassigned_ = sizes_by_cause(evaluation_.totals().topics);
+  std::vector<Usage> rows_;
+};
+
+// Returns the cause of the data that a rule reports, if that data has a remedy.
+std::optional<Cause> cause_of_finding(const model::Finding& finding) {
+  const std::string& cause = finding.cause;
+  if (finding.rule == "held_without_cursor") {
+    if (cause == "open_ledger" || cause == "rollover_overdue") return Cause::kOpenLedger;
+    if (cause == "unloaded") return Cause::kAwaitingTrim;
+    if (cause == "compacted") return Cause::kCompacted;
+  } else if (finding.rule == "orphan_ledgers") {
+    if (cause == "uncollected") return Cause::kDeleted;
+    if (cause == "offloaded") return Cause::kMarkedOffloaded;
+    if (cause == "unlisted") return Cause::kUnreferenced;
+    if (cause == "unconfirmed" || cause == "unattributed" || cause.empty()) return Cause::kOrphans;
+  } else if (finding.rule.starts_with("reclaim_") && finding.level == model::Level::kBookie) {
+    if (cause == "collector_stopped") return Cause::kCollectorStopped;
+    if (cause == "compaction_suspended" && finding.rule == "reclaim_pending") return Cause::kCompactionSuspended;
+    return Cause::kDeleted;
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+bool DiskUsage::is_major(std::int64_t disk_bytes, double disk_bytes_per_day) const {
+  const bool is_large = static_cast<double>(disk_bytes) > kMajorShare * static_cast<double>(total_disk_bytes);
+  return is_large || disk_bytes_per_day > kMajorShare * total_disk_bytes_per_day;
+}
+
+DiskUsage list_disk_usage(const Situation& situation) { return UsageLister(situation).list(); }
+
+std::optional<Usage> usage_of_finding(const model::Finding& finding) {
+  const std::optional<Cause> cause = cause_of_finding(finding);
+  if (!cause) return std::nullopt;
+  Usage row{.cause = *cause, .object = kTheBookies, .is_reported = true};
+  if (finding.level == model::Level::kTopic) {
+    row.topic = model::without_partition(finding.subject);
+    row.object = model::short_topic_name(row.topic);
+    row.size.topic_bytes = finding.bytes.value_or(0);
+    return row;
+  }
+  if (finding.level == model::Level::kBookie) row.object = finding.subject;
+  if (*cause == Cause::kMarkedOffloaded) {
+    row.topic = model::without_partition(finding.details.get<std::string>("largest_offloaded_topic").value_or(""));
+    row.object = model::short_topic_name(row.topic);
+  }
+  row.size.disk_bytes = finding.bytes.value_or(0);
+  return row;
+}
+
+std::vector<UsageBar> sum_by_category(const DiskUsage& usage) {
+  std::map<Category, std::int64_t> sums;
+  for (const Usage& row : usage.rows) sums[descriptor_of(row.cause).category] += row.size.disk_bytes;
+  std::vector<UsageBar> bars;
+  for (const auto& [category, bytes] : sums) {
+    if (bytes > 0) bars.push_back({category, bytes});
+  }
+  std::ranges::stable_sort(bars, std::greater{}, &UsageBar::disk_bytes);
+  return bars;
+}
+
+std::vector<UsageBar> main_usage_bars(const DiskUsage& usage) {
+  const double min_bytes = kMajorShare * static_cast<double>(usage.total_disk_bytes);
+  std::vector<UsageBar> bars;
+  UsageBar other;
+  for (const UsageBar& bar : sum_by_category(usage)) {
+    if (bar.category == Category::kOther || static_cast<double>(bar.disk_bytes) < min_bytes) {
+      other.disk_bytes += bar.disk_bytes;
+    } else {
+      bars.push_back(bar);
+    }
+  }
+  if (!is_minor(other.disk_bytes, usage.total_disk_bytes)) bars.push_back(other);
+  return bars;
+}
+
+}  // namespace tidemark::advice

@@ -1,0 +1,335 @@
+#include "advice/usage_steps.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <boost/pending/disjoint_sets.hpp>
+#include <iterator>
+#include <map>
+#include <ranges>
+
+#include "advice/backlogs.h"
+#include "advice/cursor_remedies.h"
+#include "advice/headline.h"
+#include "advice/remedy.h"
+#include "advice/risk.h"
+#include "base/units.h"
+#include "detector/compaction/compaction_safety.h"
+#include "detector/forecast/disks.h"
+
+namespace tidemark::advice {
+namespace {
+
+using Rows = std::vector<const Usage*>;
+
+Urgency quota_urgency(const Usage& row) {
+  if (!row.cursors || row.cursors->quota == nullptr) return Urgency::kNone;
+  if (blocks_producers(*row.cursors->quota)) return Urgency::kBlocksWrites;
+  // Eviction from a leaked subscription is not urgent, because no consumer is waiting for those messages.
+  return row.cause == Cause::kLeak ? Urgency::kNone : Urgency::kLosesMessages;
+}
+
+bool matters_more(const Usage* a, const Usage* b) {
+  // A removal of idle subscriptions can include leaks, but its remedy is that of the idle ones.
+  if (a->cause != b->cause && (a->cause == Cause::kLeak || b->cause == Cause::kLeak)) return b->cause == Cause::kLeak;
+  if (a->is_major != b->is_major) return a->is_major;
+  if (quota_urgency(*a) != quota_urgency(*b)) return quota_urgency(*a) > quota_urgency(*b);
+  if (a->disk_bytes_in_two_weeks() != b->disk_bytes_in_two_weeks())
+    return a->disk_bytes_in_two_weeks() > b->disk_bytes_in_two_weeks();
+  return a->cursors->pinned.disk_bytes > b->cursors->pinned.disk_bytes;
+}
+
+bool has_warning(const Usage* row) { return row->cause != Cause::kLeak && row->cursors->has_warning(); }
+
+bool is_leak_or_idle(const Usage& row) { return row.cause == Cause::kLeak || row.cause == Cause::kIdle; }
+
+bool are_idle_rows_major(const DiskUsage& usage, const Rows& rows) {
+  std::int64_t bytes = 0;
+  std::int64_t most_pinned_bytes = 0;
+  double bytes_per_day = 0;
+  for (const Usage* row : rows) {
+    if (row->cause != Cause::kIdle) continue;
+    bytes += row->size.disk_bytes;
+    most_pinned_bytes = std::max(most_pinned_bytes, row->cursors->pinned.disk_bytes);
+    bytes_per_day += row->disk_bytes_per_day;
+  }
+  return usage.is_major(std::max(bytes, most_pinned_bytes), bytes_per_day);
+}
+
+// Divides the idle subscriptions into sets that must be removed together, which can include leaks. Two rows are in one
+// set if they pin mostly the same ledgers, or if they have the same namespace and name pattern.
+std::vector<Rows> idle_sets(const DiskUsage& usage) {
+  const std::vector<Usage>& rows = usage.rows;
+  boost::disjoint_sets_with_storage<> sets(rows.size());
+  std::map<std::pair<std::string_view, std::string_view>, std::size_t> by_pattern;
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    if (!is_leak_or_idle(rows[i])) continue;
+    const Cursors& cursors = *rows[i].cursors;
+    const std::pair pattern(model::namespace_of(rows[i].topic), name_pattern_or_name(cursors.largest));
+    const std::size_t namesake = by_pattern.try_emplace(pattern, i).first->second;
+    sets.union_set(i, namesake);
+    for (const auto& [other, bytes] : cursors.shared_bytes) {
+      if (is_leak_or_idle(rows[other]) && 2 * bytes >= cursors.pinned.disk_bytes) sets.union_set(i, other);
+    }
+  }
+  std::map<std::size_t, Rows> members;
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    if (is_leak_or_idle(rows[i])) members[sets.find_set(i)].push_back(&rows[i]);
+  }
+
+  // Small sets share one step, because together they can fill a disk.
+  std::vector<Rows> result;
+  Rows small;
+  for (Rows& set : std::views::values(members)) {
+    std::ranges::stable_sort(set, matters_more);
+    if (set.front()->cause != Cause::kIdle) continue;
+    if (are_idle_rows_major(usage, set) || std::ranges::any_of(set, has_warning)) {
+      result.push_back(std::move(set));
+    } else {
+      std::ranges::copy_if(set, std::back_inserter(small), [](const Usage* row) { return row->cause == Cause::kIdle; });
+    }
+  }
+  std::ranges::stable_sort(result, matters_more, [](const Rows& set) { return set.front(); });
+  result.resize(std::min(result.size(), kMaxActionsPerKind));
+  std::ranges::stable_sort(small, matters_more);
+  if (are_idle_rows_major(usage, small)) result.push_back(std::move(small));
+  return result;
+}
+
+class StepBuilder {
+ public:
+  StepBuilder(const Situation& situation, const DiskUsage& usage) : situation_(situation), usage_(usage) {}
+
+  std::vector<Action> build() && {
+    std::map<Cause, Rows> joined;
+    Rows single_backlogs;
+    for (const Usage& row : usage_.rows) {
+      if (row.cause == Cause::kIdle || !needs_step(row)) continue;
+      // One plan removes all leaks, and one scan reads all brokers.
+      if (row.cause == Cause::kLeak || row.cause == Cause::kBrokerUnread) {
+        joined[row.cause].push_back(&row);
+      } else if (row.cursors) {
+        single_backlogs.push_back(&row);
+      } else {
+        actions_.push_back(data_step(row));
+      }
+    }
+    for (Rows& rows : std::views::values(joined)) {
+      std::ranges::stable_sort(rows, matters_more);
+      Action step = backlog_step(rows, cursor_remedy(situation_, rows));
+      if (!is_useless_removal(step)) actions_.push_back(std::move(step));
+    }
+    std::ranges::stable_sort(single_backlogs, matters_more);
+    for (const Usage* row : single_backlogs | std::views::take(kMaxActionsPerKind))
+      actions_.push_back(backlog_step({row}, remedy_for(situation_, *row)));
+    add_idle_steps();
+    mark_large_steps();
+    return std::move(actions_);
+  }
+
+ private:
+  bool needs_step(const Usage& row) const {
+    // If only some topics are monitored, a large share of their data may be a small share of the disks.
+    const bool is_needed = row.is_major && is_short_of_space(headroom_) && situation_.snapshot.covers_all_topics();
+    const bool may_be_needed = row.is_major && headroom_ != DiskHeadroom::kAmple;
+    if (row.cursors) {
+      if (row.cause == Cause::kLeak || row.cursors->quota != nullptr) return true;
+      if (row.cause == Cause::kScheduledJob) return false;
+      return row.cursors->has_warning() || (row.cause == Cause::kKept ? may_be_needed : row.is_major);
+    }
+    const bool is_sum_of_small_topics = row.topic.empty() && row.size.topic_bytes > 0;
+    if (is_sum_of_small_topics) return is_needed;
+    switch (row.cause) {
+      case Cause::kRetention:
+        return may_be_needed || (row.is_major && row.retained->policy.value == model::Retention{-1, -1});
+      case Cause::kOffloadFails:
+        return row.is_major;
+      case Cause::kCompacted:
+      case Cause::kOtherFiles:
+        return may_be_needed;
+      case Cause::kOpenLedger:
+      case Cause::kAwaitingTrim:
+        return is_needed || (row.is_major && row.is_reported);
+      case Cause::kDeleted:
+        return is_needed || (row.is_reported && (row.is_major || is_short_of_space(headroom_)));
+      case Cause::kCompactionSuspended:
+        return !is_short_of_space(headroom_);
+      case Cause::kUnreferenced:
+        return !situation_.snapshot.ledgers && (may_be_needed || row.is_reported);
+      default:
+        return is_needed || row.is_reported;
+    }
+  }
+
+  // True for a removal that frees nothing, unless it ends another problem.
+  bool is_useless_removal(const Action& step) const {
+    if (step.remedy.effect != Effect::kRemoves || step.urgency != Urgency::kNone) return false;
+    if (!step.remedy.reason.empty()) return false;
+    return std::ranges::count(evaluation_.findings, "subscription_count_growth", &model::Finding::rule) == 0;
+  }
+
+  // Adds the actions for idle subscriptions, which may belong to periodic jobs. Their removal is suggested in only two
+  // cases: the backlog has a warning, or a disk has a warning that no less destructive action resolves.
+  void add_idle_steps() {
+    const bool needs_space = has_disk_warning(evaluation_) && !ends_risk_with_loss_below(actions_, Loss::kIdleBacklog);
+    const std::vector<Rows> sets = idle_sets(usage_);
+    std::vector<Action> steps;
+    Rows all;
+    for (const Rows& rows : sets) {
+      Action removal = backlog_step(rows, removal_remedy(situation_, rows));
+      const bool would_help = removal.benefit == Benefit::kEndsRisk || !expects_jobs_to_return(evaluation_);
+      const bool is_offered = (needs_space && would_help) || std::ranges::any_of(rows, has_warning);
+      if (is_offered && !is_useless_removal(removal)) {
+        steps.push_back(std::move(removal));
+      } else {
+        steps.push_back(backlog_step(rows, cursor_remedy(situation_, rows)));
+      }
+      std::ranges::copy(rows, std::back_inserter(all));
+    }
+    if (needs_space && sets.size() > 1 && !ends_risk_with_loss_below(steps, Loss::kKeptData)) {
+      Action joint = backlog_step(all, removal_remedy(situation_, all));
+      if (joint.benefit == Benefit::kEndsRisk) steps = {std::move(joint)};
+    }
+    std::ranges::move(steps, std::back_inserter(actions_));
+  }
+
+  static Action start_step(const Usage& row, Remedy remedy) {
+    const CauseDescriptor cause = descriptor_of(row.cause);
+    Action step{.cause = cause.name, .object = row.object, .remedy = std::move(remedy)};
+    step.category = cause.category;
+    step.loss = cause.loss;
+    return step;
+  }
+
+  Action backlog_step(const Rows& rows, Remedy remedy) const {
+    Action step = start_step(*rows.front(), std::move(remedy));
+    step.object = label_of(rows);
+    CursorSet cursors;
+    Size pinned = rows.front()->cursors->pinned;
+    Size held;
+    const Usage* at_quota = rows.front();
+    for (const Usage* row : rows) {
+      cursors.insert(row->cursors->members.begin(), row->cursors->members.end());
+      held += row->size;
+      step.held_bytes_in_two_weeks += row->disk_bytes_in_two_weeks();
+      if (quota_urgency(*row) > quota_urgency(*at_quota)) at_quota = row;
+    }
+    if (rows.size() > 1 && held.disk_bytes > pinned.disk_bytes) pinned = held;
+    step.held_bytes = std::max(held.disk_bytes, pinned.disk_bytes);
+    step.urgency = quota_urgency(*at_quota);
+
+    const std::optional<Size> freed = freed_without_cursors(evaluation_, cursors);
+    detector::AssumedCleanup cleanup;
+    cleanup.is_removed = [&](const model::CursorVerdict& cursor) { return contains(cursors, cursor); };
+    if (freed) cleanup.freed_bytes = freed->disk_bytes;
+    predict_benefit(cleanup, step);
+
+    if (step.urgency != Urgency::kNone && at_quota->cursors->quota != nullptr) {
+      step.remedy.reason = quota_reason(*at_quota);
+    } else if (step.remedy.effect == Effect::kRemoves && freed) {
+      step.remedy.reason = removal_reason(*freed);
+    } else if (step.remedy.reason.empty() && pinned.topic_bytes > 0) {
+      step.remedy.reason =
+          fmt::format("{} {}.", rows.size() > 1 ? "They pin" : "It pins", format_bytes(pinned.topic_bytes));
+    }
+    return step;
+  }
+
+  static std::string quota_reason(const Usage& row) {
+    const Cursors& cursors = *row.cursors;
+    const std::string_view name =
+        cursors.has_several_names ? name_pattern_or_name(cursors.largest) : cursors.largest.cursor;
+    if (blocks_producers(*cursors.quota)) return fmt::format("The backlog of '{}' blocks producers.", name);
+    return fmt::format("A backlog quota drops unread messages of '{}'.", name);
+  }
+
+  // Returns an empty string if the removal frees nothing.
+  std::string removal_reason(const Size& freed) const {
+    if (freed.topic_bytes == 0) return {};
+    const detector::ClusterCompactionCheck compaction(situation_.snapshot.bookies, freed.disk_bytes);
+    if (headroom_ == DiskHeadroom::kAtRisk && compaction.has_admin_api && !compaction.refusals.empty())
+      return "The space is freed only by a compaction, which is not safe yet; the plan says why.";
+    return "This removal " + removal_outcome_text(situation_, freed);
+  }
+
+  Action data_step(const Usage& row) const {
+    Action step = start_step(row, remedy_for(situation_, row));
+    step.held_bytes = row.size.disk_bytes;
+    // Retained data is kept on purpose, so its size counts toward the ranking only while space is short.
+    if (row.cause != Cause::kRetention || is_short_of_space(headroom_))
+      step.held_bytes_in_two_weeks = row.disk_bytes_in_two_weeks();
+
+    detector::AssumedCleanup cleanup;
+    if (step.remedy.effect != Effect::kStopsGrowth) cleanup.freed_bytes = row.size.disk_bytes;
+    if (row.retained) cleanup.stopped_retention = row.retained->growth;
+    cleanup.stops_unexplained = row.cause == Cause::kOtherFiles;
+    predict_benefit(cleanup, step);
+    // How much a compaction frees is unknown unless it is promised.
+    const bool is_deleted_data = step.category == Category::kDeleted || row.cause == Cause::kMaybeDeleted;
+    if (is_deleted_data && step.remedy.effect != Effect::kCompacts) step.frees_bytes.reset();
+    if (is_deleted_data && row.is_reported && row.is_major && has_read_only_bookie_)
+      step.urgency = Urgency::kBlocksWrites;
+    if (step.remedy.reason.empty()) step.remedy.reason = data_reason(row, step.remedy.effect);
+    return step;
+  }
+
+  std::string data_reason(const Usage& row, Effect effect) const {
+    const std::int64_t bytes = row.size.disk_bytes;
+    if (bytes == 0) return {};
+    const std::optional<double> usage_after = fullest_usage_after_freeing(evaluation_, bytes);
+    if (effect == Effect::kCompacts && usage_after)
+      return fmt::format("That would leave the disk about {:.0f}% full.", 100 * *usage_after);
+    const std::string share = share_text(bytes, usage_.total_disk_bytes);
+    if (row.size.topic_bytes == 0) return fmt::format("That data takes {} of the {}.", share, usage_.total_name());
+    return fmt::format("That data is {}, or {} of the {}.", format_bytes(row.size.topic_bytes), share,
+                       usage_.total_name());
+  }
+
+  // Sets what the step frees, and whether it ends the risk, if `cleanup` is its result.
+  void predict_benefit(const detector::AssumedCleanup& cleanup, Action& step) const {
+    const Effect effect = step.remedy.effect;
+    const bool is_promised = effect == Effect::kRemoves || effect == Effect::kCompacts;
+    const bool needs_broker_to_write = effect == Effect::kReleases && step.category != Category::kDeleted;
+    if (effect == Effect::kUnknown || (needs_broker_to_write && writes_fail_)) return;
+    step.frees_bytes = cleanup.freed_bytes;
+    if (!is_short_of_space(headroom_)) return;
+
+    const std::vector<results::DiskForecast> disks = detector::forecast_after_cleanup(evaluation_, cleanup);
+    const auto urgent = static_cast<std::size_t>(detector::most_urgent_disk(evaluation_) - evaluation_.disks.data());
+    if (is_promised && step.frees_bytes && disks[urgent].usage_per_old_byte > 0) step.disk_after = disks[urgent];
+    if (!ends_disk_risk(evaluation_, disks)) return;
+    step.benefit = Benefit::kEndsRisk;
+    if (has_read_only_bookie_) step.urgency = Urgency::kBlocksWrites;
+  }
+
+  void mark_large_steps() {
+    double largest = 0;
+    for (const Action& step : actions_) largest = std::max(largest, step.held_bytes_in_two_weeks);
+    for (Action& step : actions_) {
+      const bool is_large = step.held_bytes_in_two_weeks >= largest / 2;
+      if (is_large) step.benefit = std::max(step.benefit, Benefit::kLarge);
+    }
+  }
+
+  const Situation& situation_;
+  const DiskUsage& usage_;
+  const results::Evaluation& evaluation_ = situation_.evaluation;
+  const DiskHeadroom headroom_ = assess_disk_headroom(situation_);
+  const bool has_read_only_bookie_ = has_read_only_bookie(situation_.snapshot);
+  const bool writes_fail_ = writes_fail(evaluation_);
+  std::vector<Action> actions_;
+};
+
+}  // namespace
+
+std::vector<Action> usage_steps(const Situation& situation, const DiskUsage& usage) {
+  return StepBuilder(situation, usage).build();
+}
+
+bool ends_risk_with_loss_below(std::span<const Action> actions, Loss loss) {
+  return std::ranges::any_of(actions, [&](const Action& action) {
+    return action.category && action.benefit == Benefit::kEndsRisk && action.loss < loss;
+  });
+}
+
+}  // namespace tidemark::advice
