@@ -59,8 +59,6 @@ struct OutputArguments {
 struct Recording {
   std::string file;
   std::optional<TimeMs> until;  // The replay ignores polls recorded after this time.
-  // If true, storage that no cursor pins (finding held_without_cursor) is reported regardless of its size.
-  bool report_unpinned_storage_of_any_size = false;
 };
 
 // Loads the configuration file, applies the URL, --client-conf, each --set and the credential flags in this order, and

@@ -300,9 +300,6 @@ void add_options(CLI::App& command, ReplayArguments& replay) {
   add_filter_options(command, replay.filter);
   add_abandoned_after_option(command, replay.common);
   add_output_options(command, replay.output);
-  command.footer(
-      "By default, replay reports held_without_cursor of any size. With --config or\n"
-      "--set detect.held_min_bytes=SIZE, it uses the same thresholds as serve.");
 }
 
 void add_options(CLI::App& command, DemoArguments& demo) {

@@ -32,7 +32,6 @@ class Player {
     options_.interval = settings.poll.interval;
     options_.remember_consumers = settings.poll.remember_consumers;
     options_.filter = std::move(filter);
-    if (recording.report_unpinned_storage_of_any_size) thresholds_.held_min_bytes = 0;
   }
 
   Result<void> head(const recording::RecordingHead& head) {

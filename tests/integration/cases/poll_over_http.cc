@@ -155,7 +155,7 @@ void raise_rate_limits(PollOptions& polling) {
   sets.insert(sets.begin(),
               {"poll.topic_requests_per_second=10000", "poll.metadata_requests_per_second=10000",
                polling.sample_healthy ? "poll.healthy_sample_ratio=0.00001" : "poll.healthy_sample_ratio=0",
-               "poll.topology_interval=100ms", "detect.held_min_bytes=0"});
+               "poll.topology_interval=100ms"});
 }
 
 }  // namespace

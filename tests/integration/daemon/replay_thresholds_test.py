@@ -1,4 +1,4 @@
-"""`tidemark replay` honors a configured detect.held_min_bytes, and says when it applies no threshold."""
+"""`tidemark replay` applies detect.held_min_bytes as `scan` does."""
 import pathlib
 
 from support.program import run
@@ -11,17 +11,15 @@ def count_held(*arguments):
     return sum(finding["rule"] == "held_without_cursor" for finding in findings)
 
 
-def test_held_min_bytes_on_the_command_line_hides_smaller_findings():
-    assert count_held("--set", "detect.held_min_bytes=1") > 0
-    assert count_held("--set", "detect.held_min_bytes=100TiB") == 0
+def test_replay_uses_the_default_of_held_min_bytes():
+    assert count_held() == 0
 
 
-def test_held_min_bytes_in_a_configuration_file_hides_smaller_findings(tmp_path):
+def test_held_min_bytes_on_the_command_line_shows_smaller_findings():
+    assert count_held("--set", "detect.held_min_bytes=0") > 0
+
+
+def test_held_min_bytes_in_a_configuration_file_shows_smaller_findings(tmp_path):
     config = tmp_path / "tidemark.yml"
-    config.write_text("detect: {held_min_bytes: 100TiB}")
-    assert count_held("--config", str(config)) == 0
-
-
-def test_replay_says_that_it_shows_findings_of_any_size_unless_held_min_bytes_is_set():
-    assert "findings of any size" in run("replay", RECORDING).err
-    assert run("replay", RECORDING, "--set", "detect.held_min_bytes=1").err == ""
+    config.write_text("detect: {held_min_bytes: 0}")
+    assert count_held("--config", str(config)) > 0
