@@ -127,6 +127,11 @@ Policy<std::int64_t> effective_write_quorum(const Snapshot& snapshot, const Topi
 }
 
 Policy<InactiveTopicPolicy> effective_inactive_topic_policy(const Snapshot& snapshot, const TopicView& topic) {
+  // With brokerDeleteInactiveTopicsEnabled=false, a broker never starts the task that applies the other policies
+  // (BrokerService.startInactivityMonitor).
+  const std::optional<InactiveTopicPolicy>& broker = snapshot.defaults.inactive_topics;
+  if (broker && !broker->deletes) return {broker, PolicySource::kBroker};
+
   const auto retention = effective_retention(snapshot, topic);
   const bool has_data = topic.total_bytes != 0;
   if (retention.value && retention.value->minutes < 0 && has_data) return {InactiveTopicPolicy{}, retention.source};

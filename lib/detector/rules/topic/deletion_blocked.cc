@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <optional>
+#include <string>
 #include <string_view>
 
 #include "base/units.h"
 #include "detector/rules/rule.h"
+#include "model/policies.h"
 
 namespace tidemark::detector::rules::deletion_blocked {
 namespace {
@@ -65,6 +67,21 @@ std::optional<InactivityBound> inactive_since(const TopicContext& c) {
   return since;
 }
 
+// Returns a sentence that says why the broker has not deleted the topic.
+std::string obstacle_text(const TopicContext& c, std::int64_t subscription_count) {
+  const std::string subscriptions = counted(subscription_count, "inactive subscription");
+  const std::optional<model::InactiveTopicPolicy> policy =
+      model::effective_inactive_topic_policy(c.snapshot, c.topic).value;
+  if (!policy || policy->deletes) return fmt::format("It cannot be deleted because it has {}.", subscriptions);
+
+  const std::optional<model::InactiveTopicPolicy>& broker = c.snapshot.defaults.inactive_topics;
+  const bool is_off_on_broker = broker && !broker->deletes;
+  const std::string_view reason =
+      is_off_on_broker ? "The broker never deletes inactive topics (brokerDeleteInactiveTopicsEnabled=false)"
+                       : "Its retention or inactive topic policy keeps it";
+  return fmt::format("{}, so removing its {} will not delete it.", reason, subscriptions);
+}
+
 void check(const TopicContext& c, RuleOutput& out) {
   if (c.topic.system || !has_no_producer(c) || !is_kept_only_by_inactive_subscriptions(c)) return;
   const auto since = inactive_since(c);
@@ -75,9 +92,8 @@ void check(const TopicContext& c, RuleOutput& out) {
   const std::int64_t cursors = std::ranges::count(c.topic.cursors, CursorKind::kSubscription, &model::CursorView::kind);
   auto& finding = out.add_topic(c.topic);
   finding.since_ms = since->at;
-  finding.summary = fmt::format(
-      "Topic has no clients and has been inactive for at least {}, but cannot be deleted because it has {}.",
-      format_duration(Duration{c.snapshot.at_ms - since->at}), counted(cursors, "inactive subscription"));
+  finding.summary = fmt::format("Topic has no clients and has been inactive for at least {}. {}",
+                                format_duration(Duration{c.snapshot.at_ms - since->at}), obstacle_text(c, cursors));
   finding.details = {
       {"subscriptions", cursors}, {"no_producer_since_ms", since->at}, {"source", std::string(since->source)}};
   if (c.topic.total_bytes) finding.details.emplace_back("storage_bytes", *c.topic.total_bytes);
@@ -90,9 +106,9 @@ extern constexpr Rule kRule{
     .level = model::Level::kTopic,
     .severity = model::Severity::kInfo,
     .reads_internal_stats = true,
-    .description = "Only abandoned or unused subscriptions prevent the deletion of an inactive topic.",
+    .description = "An inactive topic has only abandoned or unused subscriptions.",
     .needs = "One poll if timestamps prove the inactivity, otherwise detect.abandoned_after.",
-    .remedy = "Delete the subscriptions if the topic is no longer needed.",
+    .remedy = "If the topic is no longer needed, delete the subscriptions, and then the topic if the broker keeps it.",
     .check_topic = check,
 };
 

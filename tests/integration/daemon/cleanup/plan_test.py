@@ -85,6 +85,13 @@ class Contents(Case):
         self.assertEqual({entry["subscription"]: (entry["last_subscription"], entry["topic_deleted"]) for entry in json.loads(self.plan(broker, "--json"))["remove"]},
                          {"inherits": (True, True), "overrides": (True, False)})
 
+    def test_broker_that_never_deletes_inactive_topics_overrides_the_namespace_policy(self):
+        broker = self.broker(Topic("a", abandoned("gone")))
+        broker.configuration["brokerDeleteInactiveTopicsEnabled"] = "false"
+        broker.override(f"/admin/v2/namespaces/{NAMESPACE}", body='{"inactive_topic_policies":{"deleteWhileInactive":true}}')
+        [entry] = json.loads(self.plan(broker, "--json"))["remove"]
+        self.assertEqual((entry["last_subscription"], entry["topic_deleted"]), (True, False))
+
 
 class Command(Case):
     def test_plan_from_a_recording_has_the_same_cursors_and_sizes_as_its_replay(self):

@@ -66,6 +66,27 @@ TEST_CASE("deletion_blocked fires if an inactive topic has only unused subscript
   }
 }
 
+TEST_CASE("deletion_blocked blames the subscriptions only if the broker would delete the topic without them") {
+  auto cluster = inactive_topic();
+  cluster.snapshot.defaults.inactive_topics = {.deletes = true, .when_caught_up = false};
+  cluster.ns.inactive_topics = {.deletes = true, .when_caught_up = false};
+  std::string reason;
+  SECTION("deletion is on") { reason = "because it has 1 inactive subscription"; }
+  SECTION("deletion is off on the broker, which overrides the namespace") {
+    cluster.snapshot.defaults.inactive_topics->deletes = false;
+    reason = "The broker never deletes inactive topics";
+  }
+  SECTION("deletion is off in the namespace") {
+    cluster.ns.inactive_topics->deletes = false;
+    reason = "inactive topic policy keeps it";
+  }
+  cluster.poll(kStart);
+  const auto found = findings_of(cluster.poll(kStart + 8 * kDay), "deletion_blocked");
+  REQUIRE(found.size() == 1);
+  INFO(found[0].summary);
+  CHECK(found[0].summary.find(reason) != std::string::npos);
+}
+
 // The cursor has no backlog, so nothing can have been published since it last advanced.
 TEST_CASE("deletion_blocked fires in the first poll if a caught-up cursor last advanced nine days ago") {
   auto cluster = inactive_topic();
