@@ -338,8 +338,8 @@ class Cleanup {
     if (auto connected = cluster_.connect(plan_, options_.namespaces); !connected) return connected;
     const auto history = history_.load();
     if (!history) return history.error();
-    print(fmt::format("Plan for {}: {} in {}. Topic sizes count one copy.", session_.url(),
-                      counted(plan_.removals().size(), "subscription"), counted(plan_.groups.size(), "group")));
+    print(fmt::format("Plan for {}: {} in {}.", session_.url(), counted(plan_.removals().size(), "subscription"),
+                      counted(plan_.groups.size(), "group")));
     for (const auto protection : plan_.include)
       print(fmt::format("The plan waives the protection {}.", descriptor_of(protection).name));
     const auto& config = settings_.arguments.config;

@@ -86,12 +86,12 @@ VARIABLES = [variable("cluster", "tidemark_snapshot_timestamp_seconds", "pulsar_
 
 
 def reclaimable_storage():
-    return stat_panel("Reclaimable storage", "Storage freed by removing the inactive subscriptions, counting one copy. Includes tiered storage.",
+    return stat_panel("Reclaimable storage", "Storage freed by removing the inactive subscriptions. Includes tiered storage.",
                       total("namespace_reclaimable_bytes"), "decbytes")
 
 
 def topic_data_by_cause():
-    return graph_panel("Topic data by cause", "Why data is still on the bookies, counting one copy. A topic's whole backlog belongs to its "
+    return graph_panel("Topic data by cause", "Why data is still on the bookies. A topic's whole backlog belongs to its "
                        "slowest cursor. For topics that were not inspected, the cause is estimated from broker statistics and policies.",
                        Query("{{cause}}", total("namespace_storage_bytes", "cause"), "decbytes"), stacked=True, colors=STORAGE_CAUSES)
 
@@ -187,9 +187,9 @@ def overview():
         [findings_table()],
         "Where the disk space went",
         [topic_data_by_cause()],
-        [storage_table("Topic data by namespace", "One copy of each namespace's data on the bookies, by cause.", BY_NAMESPACE, "Namespace",
+        [storage_table("Topic data by namespace", "Each namespace's data on the bookies, by cause.", BY_NAMESPACE, "Namespace",
                        lambda *matchers: selected("namespace_storage_bytes", *matchers))],
-        [storage_table("Topic data by owner", "One copy of each owner's data on the bookies, by cause. The row without an owner has the unknown owners "
+        [storage_table("Topic data by owner", "Each owner's data on the bookies, by cause. The row without an owner has the unknown owners "
                        "and those beyond the 100 largest. This panel always shows the whole cluster.", "subscription_owner", "Owner",
                        lambda *matchers: cluster("owner_storage_bytes", *matchers))],
         "Signs of a subscription leak",
@@ -198,14 +198,14 @@ def overview():
                      Query("{{pulsar_namespace}}", f"topk(10, {cursor_age})", "s")),
          subscriptions_and_consumers().data_links(to_namespace), disk_and_traffic().data_links(to_bookies)],
         "Namespaces",
-        [table_panel("Worst namespaces", "Namespaces sorted by reclaimable storage, counting one copy. Click a namespace to see its subscriptions.",
+        [table_panel("Worst namespaces", "Namespaces sorted by reclaimable storage. Click a namespace to see its subscriptions.",
                      {"pulsar_namespace": "Namespace"},
                      Query("Reclaimable", total("namespace_reclaimable_bytes", BY_NAMESPACE), "decbytes"),
                      Query("On bookies", total("namespace_reclaimable_bookie_bytes", BY_NAMESPACE), "decbytes"),
                      Query("Offloaded", total("namespace_reclaimable_offloaded_bytes", BY_NAMESPACE), "decbytes"),
                      Query("Abandoned", ABANDONED), Query("Suspect", SUSPECT), Query("Oldest cursor", cursor_age, "s"),
                      Query("Oldest backlog", backlog_age, "s"))],
-        [graph_panel("Reclaimable storage by namespace", "The ten namespaces in which a cleanup would free the most storage, counting one copy.",
+        [graph_panel("Reclaimable storage by namespace", "The ten namespaces in which a cleanup would free the most storage.",
                      Query("{{pulsar_namespace}}", f"topk(10, {total('namespace_reclaimable_bytes', BY_NAMESPACE)} > 0)", "decbytes"))])
 
 
@@ -221,7 +221,7 @@ def namespace():
                     f"time() - min({selected('oldest_abandoned_timestamp_seconds')})", "dtdurations")],
         [topic_data_by_cause()],
         "Subscriptions",
-        [table_panel("Subscriptions by size", f"{cursor_rows} Sizes count one copy. Do not add up the rows: cursors on one topic can pin the same bytes.",
+        [table_panel("Subscriptions by size", f"{cursor_rows} Do not add up the rows: cursors on one topic can pin the same bytes.",
                      {"topic": "Topic", "subscription": "Subscription"},
                      Query("Pinned", per_cursor("pinned_bytes"), "decbytes"),
                      Query("Reclaimable", per_cursor("reclaimable_bytes"), "decbytes"),
@@ -237,7 +237,7 @@ def namespace():
                      Query("{{state}}", total("subscription_cursors", "state")), stacked=True),
          subscriptions_and_consumers()],
         "Groups and owners",
-        [table_panel("Groups", "Abandoned, suspect and unused subscriptions, grouped by name with the generated part replaced by *. Sizes count one copy. "
+        [table_panel("Groups", "Abandoned, suspect and unused subscriptions, grouped by name with the generated part replaced by *. "
                      "Subscriptions that raise no alert because they are silenced or protected are not counted.", {"pulsar_namespace": "Namespace", "group": "Group"},
                      Query("Reclaimable at least", total("group_reclaimable_bytes", BY_GROUP), "decbytes"),
                      Query("Of which offloaded", total("group_reclaimable_offloaded_bytes", BY_GROUP) + " or 0 * "
@@ -248,7 +248,7 @@ def namespace():
                      {"subscription_owner": "Owner", "pulsar_namespace": "Namespace", "group": "Group"},
                      Query("Subscriptions", leftover_count(f"subscription_owner, {BY_GROUP}")))],
         "Cleanup",
-        [graph_panel("Pinned and reclaimable storage", "Sizes count one copy. They fall after a cleanup. If they rise again, a client is still leaking subscriptions.",
+        [graph_panel("Pinned and reclaimable storage", "Both fall after a cleanup. If they rise again, a client is still leaking subscriptions.",
                      Query("Pinned on bookies", total("namespace_pinned_bookie_bytes"), "decbytes"),
                      Query("Pinned in tiered storage", total("namespace_pinned_offloaded_bytes"), "decbytes"),
                      Query("Reclaimable on bookies", total("namespace_reclaimable_bookie_bytes"), "decbytes"),
@@ -261,7 +261,7 @@ def bookies():
     state, reachable = highest("bookie_state", "bookie"), highest("bookie_up", "bookie")
     namespace_growth = total("namespace_disk_growth_bytes_per_second", BY_NAMESPACE)
     cause_growth = aggregate("sum", cluster("disk_growth_bytes_per_second"), "cause")
-    growth_note = "The mean expected in the next ten days at constant traffic, counting all copies."
+    growth_note = "The mean expected in the next ten days at constant traffic."
     return build_dashboard(
         "Bookies", "Bookie disk usage, its forecast and the causes of its growth.", VARIABLES,
         [fullest_disk(), time_until_first_full_disk(),
@@ -270,7 +270,7 @@ def bookies():
                     color="green", steps={1: "red"}),
          stat_panel("Bookies not responding", "Bookies whose metrics could not be read. Other panels show their last known values.",
                     f"sum(1 - {reachable})", color="green", steps={1: "orange"})],
-        [graph_panel("Used disk space", "All ledger disks of the cluster, counting all copies: topic data times its write quorum, deleted data that awaits "
+        [graph_panel("Used disk space", "The space on all ledger disks that is taken by topics, deleted data that awaits "
                      "compaction, unreferenced data that is live but in no topic, and the remainder. Deleted data may be an estimate. "
                      "An unknown part is left out, and the web UI gives the reason.",
                      Query("{{part}}", used_disk_space(), "decbytes"), stacked=True)],

@@ -210,9 +210,8 @@ groups:
             If the growth continues, bookies become read-only.
             {{- with printf `tidemark_finding{rule="disk_growth_flat_traffic",cause!="",pulsar_cluster=%q}` $labels.pulsar_cluster | query }}
             Cause: {{ . | first | label "cause" }}.{{ end }}
-            {{- with printf `topk(1, 86400 * tidemark_namespace_disk_growth_bytes_per_second{pulsar_cluster=%q} > 0)` $labels.pulsar_cluster | query }}
-            The fastest-growing namespace is {{ . | first | label "pulsar_namespace" }}, at
-            {{ . | first | value | printf "%.3g" | humanize | reReplaceAll "[0-9.]+" "$0 " }}B per day.{{ end }}
+            {{- with printf `topk(1, tidemark_namespace_disk_growth_bytes_per_second{pulsar_cluster=%q} > 0)` $labels.pulsar_cluster | query }}
+            The fastest-growing namespace is {{ . | first | label "pulsar_namespace" }}.{{ end }}
           largest_disk_use: &largest_disk_use >-
             {{ with printf `topk(1, tidemark_namespace_storage_bytes{pulsar_cluster=%q})` $labels.pulsar_cluster | query -}}
             Most topic data: {{ . | first | value | printf "%.3g" | humanize | reReplaceAll "[0-9.]+" "$0 " }}B

@@ -184,7 +184,7 @@ void write_json_entry(formats::JsonWriter& json, const PlannedRemoval& removal, 
 std::vector<std::string> plan_summary(const Plan& plan) {
   if (plan.groups.empty()) return {"The plan lists no subscription to remove."};
   const auto frees = plan.frees();
-  std::vector lines{fmt::format("The plan lists {} in {}. Approving all would free {}. Sizes count one copy.",
+  std::vector lines{fmt::format("The plan lists {} in {}. Approving all would free {}.",
                                 counted(plan.removals().size(), "subscription"), counted(plan.groups.size(), "group"),
                                 to_text(frees)),
                     disk_estimate_text(plan.disk, frees)};

@@ -198,7 +198,7 @@ std::string what_if_text(const ExpirationPreview& result) {
   if (result.expiring > 0)
     text += fmt::format("It puts {} of {} at risk.\n", result.expiring, counted(result.subscriptions, "subscription"));
   if (result.frees.bytes > 0)
-    text += fmt::format("Those that can expire at once would free {}. Sizes count one copy.\n", to_text(result.frees));
+    text += fmt::format("Those that can expire at once would free {}.\n", to_text(result.frees));
   for (const auto& reason : result.not_evaluated) text += "Incomplete: " + formats::escape_unprintable(reason) + "\n";
   for (const auto& section : kPreviewSections) {
     const auto& list = result.subscriptions_by_expiry.at(section.expiry);

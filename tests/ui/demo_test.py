@@ -116,7 +116,10 @@ def test_overview_accounts_for_the_used_disk_space(browser, demo):
     assert "Abandoned or stuck cursors" in browser.wait_text(".sizes li", "team-clicks")
     browser.open(demo + fragment("bookies"))
     browser.wait_text("h2", "Used disk space")
-    assert sizes("Used disk space") == close_to([storage["disks"][part] for part in ("topic_bytes", "deleted_bytes", "unreferenced_bytes", "remainder_bytes")])
+    disks = storage["disks"]
+    shown = [float(text.removesuffix("%")) for text in browser.texts(".sizes li strong")]
+    parts = ("topic_bytes", "deleted_bytes", "unreferenced_bytes", "remainder_bytes")
+    assert shown == pytest.approx([100 * disks[part] / disks["used_bytes"] for part in parts], abs=1)
 
 
 def test_search_and_filters_are_in_the_url(browser, demo):

@@ -184,7 +184,7 @@ def test_first_day_shows_the_fullest_disk_and_the_idle_subscriptions(browser, br
         daemon = show(broker.url, url_settings=f"    bookies: {{urls: ['{bookie.url}']}}")
         storage = json.loads(daemon.get("/api/v1/overview")[1])["storage"]
         browser.wait_text(".answer:is(.warning, .critical) h2", f"Disk 94% full on {bookie.authority}")
-        assert browser.texts(".totals") == ["Reclaimable: 40.0 kB. Sizes count one copy."]  # the suspect counts at once
+        assert browser.texts(".totals") == ["Reclaimable: 40.0 kB."]  # the suspect counts at once
         assert storage["not_seen"] and browser.texts(".sentences li") == [text.replace("`", "") for text in storage["not_seen"]]
         rows = browser.texts("[aria-label='Largest subscription groups'] tbody tr")
         assert [row.partition(" acme/")[0] for row in rows] == ["nightly suspect", "hourly idle"]

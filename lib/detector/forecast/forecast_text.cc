@@ -74,10 +74,12 @@ std::string unknown_growth_text(const model::Snapshot& snapshot, const results::
   constexpr const char* kNeedsHistory = "There is not enough history for a forecast.";
   if (disk.lacks_trend()) return snapshot.is_scan ? "Scan the whole cluster for a forecast." : kNeedsHistory;
 
-  const std::int64_t bytes_per_day = rounded(lasting_bytes_per_day(evaluation.growth));
+  const double disk_bytes_per_day = lasting_bytes_per_day(evaluation.growth);
+  const std::int64_t bytes_per_day =
+      rounded(disk_bytes_per_day / evaluation.totals().topics.disk_bytes_per_stored_byte());
   const bool lacks_size = !is_index_disk(disk) && disk.size_bytes <= 0;
   if (!lacks_size || bytes_per_day <= 0) return kNeedsHistory;
-  return fmt::format("The topics grow by {} per day. A forecast needs the disk size (httpServerEnabled=true).",
+  return fmt::format("The topics grow by about {} per day. A forecast needs the disk size (httpServerEnabled=true).",
                      format_bytes(bytes_per_day));
 }
 

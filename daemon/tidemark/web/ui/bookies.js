@@ -139,7 +139,7 @@ export async function bookiesPage({ api, params }) {
   return [
     heading(
       "Bookies",
-      `${writableText(bookies)}. Sizes count all copies.`,
+      `${writableText(bookies)}.`,
       el("a.button", { href: href("subscriptions", { sort: "pinned" }) }, "Show what pins the most storage"),
     ),
     ...shortage,

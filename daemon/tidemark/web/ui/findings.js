@@ -121,7 +121,7 @@ export async function findingsPage({ api, params }) {
   return [
     heading(
       "Findings",
-      `${format.number(page.total)} found, the most severe first. Pinned and reclaimable sizes count one copy.`,
+      `${format.number(page.total)} found, the most severe first.`,
     ),
     el(
       "div.toolbar",

@@ -41,7 +41,7 @@ function totalsText({ storage, reclaimable_offloaded_bytes: offloaded, subscript
     "Reclaimable: ",
     el("strong", bytes == null ? "an unknown amount" : format.bytes(bytes)),
     offloaded > 0 && `, of which ${format.bytes(offloaded)} is offloaded`,
-    ". Sizes count one copy.",
+    ".",
     subscriptions.unknown > 0 && ` ${format.count(subscriptions.unknown, "subscription")} could not be evaluated.`,
   );
 }

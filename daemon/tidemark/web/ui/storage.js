@@ -42,23 +42,31 @@ function sizeRow(title, bytes, total, parts, note) {
 const estimateNote = ({ estimated_bytes: bytes }) => bytes > 0 && `; the cause of ${format.bytes(bytes)} is estimated`;
 
 function diskParts({ used_bytes: used, topic_bytes: topics, deleted_bytes: deleted, ...disks }) {
-  const row = (label, bytes, note) => sizeRow(label, bytes, used, [{ label, tone: "neutral", bytes }], note);
+  function row(label, bytes, note) {
+    const share = bytes == null || used <= 0 ? null : bytes / used;
+    return el(
+      "li",
+      el("span", label),
+      el("span", el("strong", format.percent(share, 0))),
+      el("span.meter", el("span.neutral", { style: { width: format.percent(Math.max(share ?? 0, 0)) } })),
+      el("small", note),
+    );
+  }
   const deletedLabel = disks.deleted_is_estimate ? "Deleted data (estimated)" : "Deleted data";
-  const topicsNote =
-    disks.remainder_bytes == null ? "Some topics are not counted" : "Each topic's data times its write quorum";
+  const topicsNote = disks.remainder_bytes == null ? "Some topics are not counted" : "Backlogs and acknowledged data";
   const remainderNote =
     disks.remainder_bytes < 0
       ? "Negative, for example while writes are not yet flushed"
       : "Everything else, such as indexes, journals and other files";
   return [
-    row("Topic data, all copies", topics, topicsNote),
+    row("Topic data", topics, topicsNote),
     row(deletedLabel, deleted, deleted == null ? "Unknown, so it is part of the remainder" : "Awaits compaction"),
-    row("Not attributed to a topic", disks.unreferenced_bytes, "Newly deleted, orphaned or in unloaded topics"),
+    row("Not attributed to a topic", disks.unreferenced_bytes, "Newly deleted, orphaned, offloaded or in unloaded topics"),
     row("Remainder", disks.remainder_bytes, remainderNote),
   ];
 }
 
-/** Shows sizes with all copies. Returns null if the disks cannot be compared with the topics. */
+/** Shows each part's share of the used space. Returns null if the disks cannot be compared with the topics. */
 export const diskUseCard = ({ disks }) =>
   disks &&
   card(

@@ -112,7 +112,7 @@ export async function subscriptionPage({ api, params }) {
             ", in the name group ",
             link(href("subscriptions", { namespace: row.namespace, group: row.group }), name(row.group)),
           ],
-        ". Sizes count one copy.",
+        ".",
       ],
       el("a.button", { href: ledgers }, "Show ledgers"),
       plannable && planButton(api, { topic: row.topic }),

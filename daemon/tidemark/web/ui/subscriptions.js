@@ -205,7 +205,7 @@ export async function subscriptionsPage({ api, params, rerender }) {
   return [
     heading(
       "Subscriptions",
-      `${format.number(page.total_subscriptions)} found, not counting internal cursors. Sizes count one copy. Subscriptions of one topic can pin the same bytes.`,
+      `${format.number(page.total_subscriptions)} found, not counting internal cursors. Subscriptions of one topic can pin the same bytes.`,
       planButton(api, { topic, namespace }),
     ),
     el(

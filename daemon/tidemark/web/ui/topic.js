@@ -273,7 +273,7 @@ export async function topicPage({ api, params, query }) {
         topic.loaded === false ? "Unloaded topic in " : "Topic in ",
         namespaceLink(topic.namespace),
         owners.length > 0 && [". Subscription owners: ", owners.map((owner, i) => [i > 0 && ", ", ownerLink(owner)])],
-        ". Sizes count one copy.",
+        ".",
       ],
       topic.partitions.length > 1 && partitionSelect(topic, remove),
     ),

@@ -89,8 +89,7 @@ std::string summarize_orphans(std::size_t count, const OrphanTotals& sums) {
   const auto open = sums.ledgers_without_size > 0
                         ? fmt::format(" The size of {} is unknown.", counted(sums.ledgers_without_size, "ledger"))
                         : "";
-  return fmt::format("Found {} using {} including replicas.{}", counted(count, "orphan ledger"),
-                     format_bytes(sums.physical_bytes), open);
+  return fmt::format("Found {} with {} of data.{}", counted(count, "orphan ledger"), format_bytes(sums.bytes), open);
 }
 
 // The ledgers without a known reference that are not proven to be orphans.

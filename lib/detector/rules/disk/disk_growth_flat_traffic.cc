@@ -6,7 +6,6 @@
 #include <array>
 #include <string>
 
-#include "base/rounded.h"
 #include "base/units.h"
 #include "detector/forecast/constants.h"
 #include "detector/forecast/disks.h"
@@ -130,8 +129,8 @@ std::string sources_text(const ClusterContext& c, GrowthCause cause) {
   };
   const auto& fastest = *std::ranges::find_if(sources, matches);  // exists, because the cause has a positive rate
   const auto others = std::ranges::count_if(sources, matches) - 1;
-  return fmt::format("{} ({} per day){}", source_text(fastest), format_bytes(rounded(fastest.bytes_per_day)),
-                     others > 0 ? " and " + counted(others, "smaller source") : "");
+  if (others == 0) return source_text(fastest);
+  return fmt::format("{} and {}", source_text(fastest), counted(others, "smaller source"));
 }
 
 void check(const ClusterContext& c, RuleOutput& out) {

@@ -31,7 +31,7 @@ TEST_CASE("disk_growth_flat_traffic names the responsible subscription at once, 
   TestCluster cluster;
   const auto first = cluster.scan();
   CHECK(severity_of(first, "disk_growth_flat_traffic") == Severity::kWarning);
-  CHECK(says(first, "disk_growth_flat_traffic", "3.0% per day because of the backlog of 'crm-sync' in acme/orders"));
+  CHECK(says(first, "disk_growth_flat_traffic", "3.0% per day because of the backlog of 'crm-sync' in acme/orders."));
   CHECK(first.cursors.at(0).growth_bytes_per_day == 3 * kGb);
 
   // Remove the subscription, and scan again 0.001 days later.

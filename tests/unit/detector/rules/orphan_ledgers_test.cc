@@ -124,7 +124,7 @@ TEST_CASE("orphan ledgers are reported in one finding, largest first") {
   CHECK(finding.level == model::Level::kCluster);
   CHECK(finding.severity == model::Severity::kWarning);
   CHECK(finding.subject == "west");
-  CHECK(finding.summary == "Found 3 orphan ledgers using 11.7 kB including replicas. The size of 1 ledger is unknown.");
+  CHECK(finding.summary == "Found 3 orphan ledgers with 5.9 kB of data. The size of 1 ledger is unknown.");
   CHECK(detail_of<std::int64_t>(finding, "ledgers") == 3);
   CHECK(detail_of<std::int64_t>(finding, "bytes") == 5856);
   CHECK(detail_of<std::int64_t>(finding, "physical_bytes") == 11712);
