@@ -7,11 +7,13 @@
 #include <iterator>
 #include <limits>
 #include <map>
+#include <memory>
 #include <ranges>
 #include <string>
 #include <vector>
 
 #include "base/lookup.h"
+#include "base/rounded.h"
 #include "base/units.h"
 #include "detector/rules/rule.h"
 #include "model/disk_size.h"
@@ -171,25 +173,90 @@ constexpr Cause kNoMatchingOrphans{
 constexpr Cause kUnattributed{"unattributed",
                               "Its ledgers are less than a day old, or their owner is unknown. Do not delete them."};
 
-void report_unreferenced(const ClusterContext& c, const Cause& cause, std::int64_t bytes, RuleOutput& out) {
-  const auto& storage = c.evaluation.storage;
-  const auto disks = storage.known_disk_use();
-  if (bytes <= std::max(disks.used_bytes / 10, disks.capacity_bytes / 20)) return;
-  auto& finding = out.add(c.snapshot.cluster);
+// True if `bytes` of disk space are enough for a finding.
+bool is_worth_reporting(const ClusterContext& c, std::int64_t bytes) {
+  const results::DiskUse disks = c.evaluation.storage.known_disk_use();
+  return bytes > std::max(disks.used_bytes / 10, disks.capacity_bytes / 20);
+}
+
+// Returns text such as "40% of the bookies' data" for `bytes` of disk space.
+std::string share_of_data_text(const ClusterContext& c, std::int64_t bytes) {
+  const std::int64_t used_bytes = std::max(bytes, c.evaluation.storage.known_disk_use().used_bytes);
+  const double share = static_cast<double>(bytes) / static_cast<double>(used_bytes);
+  return fmt::format("{:.0f}% of the bookies' data", 100 * share);
+}
+
+// Adds a finding, without a summary, for `bytes` of disk space that no topic's size includes.
+model::Finding& add_unreferenced(const ClusterContext& c, std::string_view cause, std::int64_t bytes, RuleOutput& out) {
+  const results::Storage& storage = c.evaluation.storage;
+  model::Finding& finding = out.add(c.snapshot.cluster);
   // The seemingly unreferenced bytes may be in the last ledgers of unloaded topics, whose sizes are unknown.
   const bool all_measured = storage.unmeasured_last_ledgers == 0;
-  if (!all_measured || bytes < disks.used_bytes / 2) finding.severity = model::Severity::kInfo;
-  finding.cause = cause.name;
+  if (!all_measured || bytes < storage.known_disk_use().used_bytes / 2) finding.severity = model::Severity::kInfo;
+  finding.cause = cause;
   finding.bytes = bytes;
-  finding.summary = all_measured ? fmt::format("About {} is live on the bookies, but in no topic. {}",
-                                               format_bytes(bytes), cause.text)
-                                 : fmt::format(
-                                       "Up to {} is live on the bookies, but in no topic. It may instead be the last "
-                                       "ledger of {}, whose size is unknown. Do not delete it.",
-                                       format_bytes(bytes), counted(storage.unmeasured_last_ledgers, "unloaded topic"));
   finding.details = {{"cause", finding.cause},
                      {"physical_bytes", bytes},
                      {"unmeasured_last_ledgers", storage.unmeasured_last_ledgers}};
+  return finding;
+}
+
+void report_unreferenced(const ClusterContext& c, const Cause& cause, std::int64_t bytes, RuleOutput& out) {
+  if (!is_worth_reporting(c, bytes)) return;
+  model::Finding& finding = add_unreferenced(c, cause.name, bytes, out);
+  const std::string share = share_of_data_text(c, bytes);
+  const std::int64_t unmeasured = c.evaluation.storage.unmeasured_last_ledgers;
+  if (unmeasured == 0) {
+    finding.summary = fmt::format("About {} is live, but in no topic. {}", share, cause.text);
+  } else {
+    finding.summary = fmt::format(
+        "Up to {} is live, but in no topic. It may instead be the last ledger of {}, whose size is unknown. Do not "
+        "delete it.",
+        share, counted(unmeasured, "unloaded topic"));
+  }
+}
+
+// The ledgers that are marked as offloaded. No topic's size on the bookies includes them, but they may still be there:
+// Pulsar deletes them only after a delay, and the metadata of an unloaded topic has the mark after a failed offload
+// too.
+struct OffloadedLedgers {
+  std::int64_t physical_bytes = 0;  // their disk space if the bookies hold all of them
+  std::string largest_topic;
+};
+
+// Unpacks every topic, so call it only for a finding. With Rule::needs_topic, no offloaded topic could ever be idle.
+OffloadedLedgers sum_offloaded_ledgers(const ClusterContext& c) {
+  OffloadedLedgers offloaded;
+  std::int64_t largest_bytes = 0;
+  double physical_bytes = 0;
+  const auto every_topic = [](const results::TopicFlags& /*flags*/) { return true; };
+  c.evaluation.for_each_topic_where(every_topic, [&](const results::Topic& topic) {
+    const std::shared_ptr<const model::TopicView> view = c.evaluation.find_view(topic.name);
+    const std::int64_t bytes = view->ledgers.sums().offloaded_bytes;
+    physical_bytes += static_cast<double>(model::size_on_disk(c.snapshot, *view, bytes));
+    if (bytes <= largest_bytes) return;
+    largest_bytes = bytes;
+    offloaded.largest_topic = topic.name;
+  });
+  offloaded.physical_bytes = rounded(physical_bytes);
+  return offloaded;
+}
+
+// Reports `bytes` of disk space for which no ledger list has an explanation. Only the part that cannot be offloaded
+// ledgers gets `cause`.
+void report_unexplained(const ClusterContext& c, const Cause& cause, std::int64_t bytes, RuleOutput& out) {
+  if (!is_worth_reporting(c, bytes)) return;
+  const OffloadedLedgers offloaded = sum_offloaded_ledgers(c);
+  const std::int64_t maybe_offloaded = std::min(bytes, offloaded.physical_bytes);
+  report_unreferenced(c, cause, bytes - maybe_offloaded, out);
+  if (!is_worth_reporting(c, maybe_offloaded)) return;
+
+  model::Finding& finding = add_unreferenced(c, "offloaded", maybe_offloaded, out);
+  finding.summary = fmt::format(
+      "Up to {} may be ledgers that are marked as offloaded, but are still on the bookies. {} has the most. Check that "
+      "offloading works, and do not delete them.",
+      share_of_data_text(c, maybe_offloaded), offloaded.largest_topic);
+  finding.details.emplace_back("largest_offloaded_topic", offloaded.largest_topic);
 }
 
 // True if a bookie's admin API, which lists the ledgers, is available. A known disk capacity proves that, because no
@@ -202,8 +269,8 @@ void check(const ClusterContext& c, RuleOutput& out) {
   const auto unreferenced = c.evaluation.storage.known_disk_use().unreferenced_bytes.value_or(0);
   const auto& scan = c.snapshot.ledgers;
   if (!scan)
-    return report_unreferenced(c, can_list_ledgers(c.snapshot) ? kLedgerListNotFetched : kNotGarbageCollected,
-                               unreferenced, out);
+    return report_unexplained(c, can_list_ledgers(c.snapshot) ? kLedgerListNotFetched : kNotGarbageCollected,
+                              unreferenced, out);
 
   const auto orphans = find_orphans_in_scan(*scan);
   const auto doubtful = possible_orphans(*scan);
@@ -211,7 +278,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
   out.measurements.unattributed_ledgers = doubtful.unattributed;
   report_orphans(c, orphans, out);
   report_unreferenced(c, kUnattributed, std::min(rest, doubtful.physical_bytes), out);
-  report_unreferenced(c, kNoMatchingOrphans, rest - doubtful.physical_bytes, out);
+  report_unexplained(c, kNoMatchingOrphans, rest - doubtful.physical_bytes, out);
 }
 
 }  // namespace

@@ -1,3 +1,5 @@
+#include <map>
+
 #include "unit/builders/cluster_builder.h"
 
 namespace orphan_ledgers_test {
@@ -158,6 +160,40 @@ TEST_CASE("ledgers that may still be referenced are counted as unattributed, not
   const auto evaluation = evaluated(nullptr, ledger_scan(kSecond, all));
   CHECK(detail_of<std::string>(findings_of(evaluation, "orphan_ledgers").at(0), "ledger_ids") == "7");
   CHECK(evaluation.unattributed_ledgers == model::UnattributedLedgers{.count = 2, .bytes = 300, .oldest_ms = old});
+}
+
+// The topic has 40,000 bytes in a ledger that is marked as offloaded, and 1,000 in the open one. With the headers and a
+// write quorum of 2, they take 80,800 and 2,080 bytes on the bookies.
+TEST_CASE("live data that may be offloaded ledgers is not taken for deleted data or orphans") {
+  ClusterBuilder cluster;
+  cluster.ns.write_quorum = 2;
+  cluster.topic.ledgers = model::Ledgers{
+      {{.id = 101, .entries = 10, .bytes = 40'000, .offloaded = true}, {.id = 103, .entries = 1, .bytes = 1000}}};
+  cluster.topic.total_bytes = 41'000;
+  const bool is_listed = GENERATE(false, true);
+  if (is_listed) cluster.snapshot.ledgers = ledger_scan(kStart, {});
+  model::BookieView& bookie = cluster.add_bookie({.usage = 0.5, .capacity_bytes = 400'000});
+
+  SECTION("the ledger is still on the bookies") {
+    bookie.live_bytes = 82'880;
+    const auto found = findings_of(cluster.poll(kStart), "orphan_ledgers");
+    REQUIRE(found.size() == 1);
+    CHECK(found[0].cause == "offloaded");
+    CHECK(found[0].summary.starts_with("Up to 40% of the bookies' data may be ledgers that are marked as offloaded"));
+    CHECK(detail_of<std::string>(found[0], "largest_offloaded_topic") == cluster.topic.name);
+  }
+  SECTION("the bookies hold more than the ledger can explain") {
+    bookie.live_bytes = 182'880;
+    std::map<std::string, std::int64_t> bytes_by_cause;
+    for (const model::Finding& finding : findings_of(cluster.poll(kStart), "orphan_ledgers"))
+      bytes_by_cause[finding.cause] = detail_of<std::int64_t>(finding, "physical_bytes").value();
+    CHECK(bytes_by_cause["offloaded"] == 80'859);  // with the mean header share of both ledgers
+    CHECK(bytes_by_cause[is_listed ? "uncollected" : "unlisted"] == 100'000);
+  }
+  SECTION("the ledger is only in tiered storage") {
+    bookie.live_bytes = 2080;
+    CHECK(findings_of(cluster.poll(kStart), "orphan_ledgers").empty());
+  }
 }
 
 }  // namespace orphan_ledgers_test
