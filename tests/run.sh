@@ -85,7 +85,7 @@ run_part() {
 
 # run_instrumented PRESET SANITIZERS [PYTEST_OPTION...]
 run_instrumented() {
-  build "$1" programs unit_tests simulate || return
+  build "$1" programs unit_tests simulate incident_demo || return
   check run_ctest -L 'unit|short_simulation'
   TIDEMARK_SANITIZE=$2 run_pytest tests/integration/{api,cases,daemon,golden} -m "not slow" -n $((2 * jobs)) "${@:3}"
 }
@@ -118,7 +118,7 @@ part_slow() {
   for tool in helm kubectl etcd kube-apiserver kube-controller-manager; do deploy/helm/tools.sh "$tool" >/dev/null || return; done
 }
 
-part_ui() { install_node && deploy/install.sh browser && build default programs && run_pytest tests/ui; }
+part_ui() { install_node && deploy/install.sh browser && build default programs incident_demo && run_pytest tests/ui; }
 part_standalone() { install_node && run_e2e standalone; }
 
 # part_cluster [VERSION...]
@@ -164,7 +164,7 @@ part_operations() { deploy/install.sh aged busybox network && run_e2e operations
 # Runs the tests that are too slow for part_sanitizers.
 run_slow_under_asan() {
   local program
-  build asan programs unit_tests poll_recording || return
+  build asan programs unit_tests poll_recording incident_demo || return
   for program in build/asan/bin/*_test; do check "$program"; done
   TIDEMARK_SANITIZE=address,undefined run_pytest tests/integration/{cases,daemon} -k "$slow_under_asan" -n "$jobs"
 }

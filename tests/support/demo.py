@@ -7,10 +7,10 @@ from support.waiting import wait_until
 
 
 @contextlib.contextmanager
-def running_demo(folder):
-    """Yields the URL of `tidemark demo` once it has simulated its history."""
+def running_demo(folder, program=BINARY):
+    """Yields the URL of `tidemark demo` once it has simulated its history. With INCIDENT_DEMO, the cluster has all incidents."""
     address, log = f"127.0.0.1:{free_ports(1)[0]}", folder / "demo.log"
-    demo = start_process([BINARY, "demo", "--serve", "--listen", address], folder, log)
+    demo = start_process([program, "demo", "--serve", "--listen", address], folder, log)
 
     def is_serving():
         assert demo.poll() is None, log.read_text()

@@ -18,6 +18,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 BUILD_DIR = pathlib.Path(os.environ.get("TIDEMARK_BUILD_DIR") or ROOT / "build" / "default").resolve()
 BINARY = str(BUILD_DIR / "daemon" / "tidemark")
 CLEANUP_BINARY = f"{BINARY}-cleanup"
+INCIDENT_DEMO = str(BUILD_DIR / "bin" / "incident_demo")  # tidemark, but its demo simulates all incidents
 SET_CLOCK = str(BUILD_DIR / "bin" / "libset_clock.so")
 FULL_REPORT = "/api/v1/findings?include=healthy"
 SANITIZED = bool(os.environ.get("TIDEMARK_SANITIZE"))
@@ -64,9 +65,9 @@ class Result:
         return f"exit {self.code}\n--- stdout\n{self.out[:3000]}\n--- stderr\n{self.err[:3000]}"
 
 
-def run(*arguments, timeout=120):
+def run(*arguments, timeout=120, program=BINARY):
     began = time.time()
-    return Result(subprocess.run([BINARY, *arguments], stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=timeout), began)
+    return Result(subprocess.run([program, *arguments], stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=timeout), began)
 
 
 def run_cleanup(*arguments, answer="", skip_sleeps=False):

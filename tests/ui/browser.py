@@ -12,8 +12,8 @@ from selenium.webdriver.common.by import By
 
 from support.waiting import wait_until
 
-LEAK = {"topic": "persistent://shop/clicks/raw-0", "subscription": "dashboard-trial"}  # the demo's largest leak
-GROUP_TOPIC = "persistent://analytics/reports/sales-0"  # a demo topic with many generated subscriptions
+LEAK = {"topic": "persistent://shop/clicks/raw-0", "subscription": "dashboard-trial"}  # incident_demo's largest leak
+GROUP_TOPIC = "persistent://analytics/reports/sales-0"  # a topic of incident_demo with many generated subscriptions
 
 
 def fragment(page, **parameters):

@@ -4,6 +4,7 @@ import subprocess
 import pytest
 
 from support.demo import running_demo
+from support.program import INCIDENT_DEMO
 from ui.browser import Browser
 
 AXE_PACKAGE = "axe-core@4.14.1"
@@ -11,8 +12,8 @@ AXE_PACKAGE = "axe-core@4.14.1"
 
 @pytest.fixture(scope="session")
 def demo(tmp_path_factory):
-    """The URL of a running demo."""
-    with running_demo(tmp_path_factory.mktemp("demo")) as url:
+    """The URL of a running demo with all incidents."""
+    with running_demo(tmp_path_factory.mktemp("demo"), INCIDENT_DEMO) as url:
         yield url
 
 

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Takes screenshots of the web UI on the demo. Needs a build and `deploy/install.sh browser`."""
+"""Takes screenshots of the web UI on the demo. Run `tests/run.sh ui` first, which builds and installs what this needs."""
 import argparse
 import io
 import pathlib
@@ -10,9 +10,9 @@ from PIL import Image
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 
-from support.program import ROOT  # noqa: E402
+from support.program import BINARY, INCIDENT_DEMO, ROOT  # noqa: E402
 from support.demo import running_demo  # noqa: E402
-from ui.browser import DEMO_PAGES, LEAK, Browser, fragment  # noqa: E402
+from ui.browser import DEMO_PAGES, Browser, fragment  # noqa: E402
 
 IMAGES = ROOT / "docs/images"
 WIDTH = 1280
@@ -37,7 +37,7 @@ def show(browser, url, theme="light", height=None):
 def save_readme_images(browser, url):
     show(browser, url, height=HEIGHT)
     save(browser.driver.get_screenshot_as_png(), IMAGES / "overview.png")
-    show(browser, url + fragment("topic", topic=LEAK["topic"], remove=LEAK["subscription"]))
+    show(browser, url + fragment("topic", topic="persistent://shop/orders/placed", remove="legacy-billing"))
     save(browser.all(".card:has(.ledger-bar)")[0].screenshot_as_png, IMAGES / "ledgers.png")
 
 
@@ -55,7 +55,8 @@ def main():
     choice.add_argument("--readme", action="store_true", help="save the README's images")
     choice.add_argument("--all", type=pathlib.Path, metavar="FOLDER", help="save every page in both themes")
     arguments = parser.parse_args()
-    with tempfile.TemporaryDirectory() as work, running_demo(pathlib.Path(work)) as url, Browser() as browser:
+    program = BINARY if arguments.readme else INCIDENT_DEMO
+    with tempfile.TemporaryDirectory() as work, running_demo(pathlib.Path(work), program) as url, Browser() as browser:
         if arguments.readme:
             save_readme_images(browser, url)
         else:

@@ -402,8 +402,8 @@ While the demo serves, the commands that it prints work in a second terminal.)")
 
 // Registers a subcommand. If it is selected, parsing runs it and stores its exit code in `status`.
 template <class Arguments>
-void add_command(CLI::App& app, int& status, const char* name, const char* help) {
-  auto arguments = std::make_shared<Arguments>();
+void add_command(CLI::App& app, int& status, const char* name, const char* help, const Arguments& defaults = {}) {
+  auto arguments = std::make_shared<Arguments>(defaults);
   auto& command = *app.add_subcommand(name, help);
   add_config_options(command, arguments->common);
   add_options(command, *arguments);
@@ -462,7 +462,9 @@ std::string parse_error_message(const CLI::ParseError& error) {
 
 }  // namespace
 
-int run_command_line(int argc, const char* const* argv) {
+int run_command_line(int argc, const char* const* argv) { return run_command_line(argc, argv, DemoArguments{}); }
+
+int run_command_line(int argc, const char* const* argv, const DemoArguments& demo_defaults) {
   const auto words = expand_help_and_version(argc, argv);
   if (words.size() > 1 && std::string_view(words[1]) == "cleanup") {
     return fail(Error{Errc::kConfig,
@@ -481,7 +483,7 @@ int run_command_line(int argc, const char* const* argv) {
   add_command<CheckArguments>(app, status, "check", "Test the configuration, connectivity and permissions");
   add_command<RecordArguments>(app, status, "record", "Save a cluster's API responses for replay");
   add_command<ReplayArguments>(app, status, "replay", "Analyze a recording offline");
-  add_command<DemoArguments>(app, status, "demo", "Try Tidemark on a simulated cluster");
+  add_command<DemoArguments>(app, status, "demo", "Try Tidemark on a simulated cluster", demo_defaults);
   add_footers(app);
   try {
     parse_without_echoing_secrets(app, words);

@@ -3,12 +3,14 @@
 // help texts in daemon/shared/parser/command_line.cc describe the arguments.
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "advice/command.h"
 #include "daemon/shared/cli/options.h"
+#include "sim/scenarios/demo_scenario.h"
 
 namespace tidemark::daemon {
 
@@ -80,6 +82,8 @@ struct DemoArguments {
   std::string duration;
   std::optional<double> days_per_second;
   std::uint64_t seed = 1;
+  // Returns the cluster to simulate. Only tests replace it.
+  std::function<sim::ClusterOptions(TimeMs start, std::uint64_t seed)> make_cluster = sim::demo_cluster_options;
   advice::Invocation invocation;  // the user's arguments, repeated in suggested commands
 };
 int run(const DemoArguments& arguments);

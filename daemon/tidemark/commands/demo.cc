@@ -105,9 +105,7 @@ class Demo {
   }
 
   int run() {
-    auto scenario = sim::demo_cluster_options(clock().now(), arguments_.seed);
-    // Do not simulate a hung broker when fast-forwarding, because its request timeouts take real time.
-    scenario.scenarios.hung_broker = playback_clock_.has_value();
+    sim::ClusterOptions scenario = arguments_.make_cluster(clock().now(), arguments_.seed);
     if (!playback_clock_) {
       scenario.world.step = std::chrono::minutes{10};  // Longer simulation steps use less CPU.
       // Refresh the simulated broker stats often, so that the next poll shows the effect of a cleanup.

@@ -13,10 +13,6 @@
 
 namespace tidemark::sim {
 
-// Adds disk, bookie, broker and policy incidents. Requires two brokers and three bookies. The last bookie must have the
-// smallest disk.
-void add_incident_scenarios(World& world, bool hung_broker);
-
 class ScenarioBuilder {
  protected:
   ScenarioBuilder(World& world, std::uint64_t seed) : world_(world), random_(seed) {}

@@ -16,42 +16,6 @@ namespace {
 using std::chrono::hours;
 using std::chrono::minutes;
 
-// Simulates two clients that leave subscriptions behind: a load test that creates many at once, and a daily job that
-// creates one per run. For comparison, each is also simulated in a variant that unsubscribes correctly.
-class LeakScenarios : private ScenarioBuilder {
- public:
-  explicit LeakScenarios(World& world) : ScenarioBuilder(world, mix(world.seed() + 2)) {}
-
-  void build() {
-    for (const bool clean : {false, true}) {
-      add_load_test(clean);
-      add_job_with_subscription_per_run(clean);
-    }
-  }
-
- private:
-  void add_load_test(bool clean) {
-    constexpr int kClients = 8;
-    const auto name = create_topic_with_traffic("shop/loadtest", local_name("checkout", clean), random_rate(5, 20));
-    const std::string run = "load-test-" + random_.letters(10, kPodLetters) + '-';
-    const OneShotSchedule plan{.at = random_time_on_day(12), .unsubscribes = clean};
-    for (int client = 0; client < kClients; ++client) {
-      add(one_shot_consumer({name, run + random_.letters(5, kPodLetters), scenario_name("burst", clean)}, plan,
-                            random_.next()));
-    }
-  }
-
-  void add_job_with_subscription_per_run(bool clean) {
-    const auto name = create_topic_with_traffic("analytics/reports", local_name("sales", clean), random_rate(2, 10));
-    const OneShotSchedule plan{.at = random_time_on_day(1),
-                               .duration = minutes{20},
-                               .entries_per_minute = 0,
-                               .unsubscribes = clean,
-                               .repeat_every = hours{24}};
-    add(one_shot_consumer({name, "report", scenario_name("per_run", clean)}, plan, random_.next()));
-  }
-};
-
 class CommonScenarios : private ScenarioBuilder {
  public:
   CommonScenarios(World& world, const Scenarios& scenarios)
@@ -73,8 +37,6 @@ class CommonScenarios : private ScenarioBuilder {
     add_workload_instances(scenarios_.unused, &CommonScenarios::add_unused_subscription);
     add_workload_instances(scenarios_.ci_jobs, &CommonScenarios::add_ci_job);
     if (scenarios_.add_more) scenarios_.add_more(world_);
-    if (scenarios_.subscription_leaks) LeakScenarios(world_).build();
-    if (scenarios_.incidents) add_incident_scenarios(world_, scenarios_.hung_broker);
     set_retention_and_owners();
     add_system_topics();
     if (scenarios_.restart_every.count() > 0 || scenarios_.unload_every.count() > 0) {
@@ -222,22 +184,11 @@ class CommonScenarios : private ScenarioBuilder {
 }  // namespace
 
 void add_scenarios(World& world, const Scenarios& scenarios) {
-  if (scenarios.enabled) CommonScenarios(world, scenarios).build();
-}
-
-ClusterOptions demo_cluster_options(TimeMs start, std::uint64_t seed) {
-  ClusterOptions options;
-  options.world.seed = seed;
-  options.world.start_ms = start;
-  options.world.settings.cluster = "demo";
-  options.scenarios.subscription_leaks = true;
-  options.scenarios.incidents = true;
-  // Delay the first bundle unload until day 12, when the demo's broker with the hanging admin API has recovered.
-  options.scenarios.unload_every = hours{24 * 12};
-  const BookieOptions large{.capacity_bytes = std::int64_t{200} << 30};
-  const BookieOptions small{.capacity_bytes = std::int64_t{36} << 30, .all_entry_logs_have_live_data = true};
-  options.world.bookies = {large, large, small};
-  return options;
+  if (scenarios.enabled) {
+    CommonScenarios(world, scenarios).build();
+  } else if (scenarios.add_more) {
+    scenarios.add_more(world);
+  }
 }
 
 }  // namespace tidemark::sim

@@ -28,14 +28,11 @@ struct Scenarios {
   int unused = 2;         // Abandoned subscriptions without a backlog.
   int ci_jobs = 2;        // Jobs that create and delete a subscription every day.
 
-  bool enabled = true;              // If false, the cluster has no topics or clients.
-  bool subscription_leaks = false;  // Adds load tests and jobs that leak subscriptions.
-  bool incidents = false;           // Adds disk, bookie, broker and policy incidents.
-  bool hung_broker = true;          // Whether the incidents include a broker whose admin API hangs.
+  bool enabled = true;  // If false, the cluster has only the topics and clients of `add_more`.
 
   Duration restart_every{std::chrono::hours{24 * 30}};  // Rolling broker restart interval; 0 disables it.
   Duration unload_every{std::chrono::hours{24 * 9}};    // Bundle unload interval; 0 disables it.
-  std::function<void(World&)> add_more = {};            // Adds further workloads, for tests.
+  std::function<void(World&)> add_more = {};            // Adds further workloads.
 
   static Scenarios none() { return {.enabled = false}; }
 };
@@ -47,8 +44,5 @@ struct ClusterOptions {
 
 // Creates the topics and clients. Call once on an empty world.
 void add_scenarios(World& world, const Scenarios& scenarios);
-
-// Returns the cluster of `tidemark demo`, in which abandoned subscriptions gradually fill the disks.
-ClusterOptions demo_cluster_options(TimeMs start, std::uint64_t seed = 1);
 
 }  // namespace tidemark::sim

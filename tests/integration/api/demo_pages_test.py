@@ -1,4 +1,4 @@
-"""`tidemark demo` has data for every page, and its responses agree with /api/v1/cursors and /metrics."""
+"""The demo with all incidents has data for every page, and its responses agree with /api/v1/cursors and /metrics."""
 import collections
 import re
 import subprocess
@@ -7,7 +7,7 @@ import urllib.request
 import pytest
 
 from support.openapi import Api
-from support.program import parse_metrics
+from support.program import INCIDENT_DEMO, parse_metrics
 from support.waiting import wait_until
 
 DAY_MS = 86400000
@@ -16,9 +16,9 @@ pytestmark = pytest.mark.xdist_group("demo")
 
 
 @pytest.fixture(scope="module")
-def api(tidemark, tmp_path_factory):
+def api(tmp_path_factory):
     output = tmp_path_factory.mktemp("demo") / "stdout"
-    with output.open("w") as stream, subprocess.Popen([tidemark, "demo", "--serve", "--set", "listen=127.0.0.1:0"], stdout=stream) as process:
+    with output.open("w") as stream, subprocess.Popen([INCIDENT_DEMO, "demo", "--serve", "--set", "listen=127.0.0.1:0"], stdout=stream) as process:
         try:
             yield Api(wait_until(lambda: re.search(r"Serving .* (http://\S+) ", output.read_text()), "the demo prints its URL", 300)[1])
         finally:

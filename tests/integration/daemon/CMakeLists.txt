@@ -1,3 +1,7 @@
+# The demo with all simulated incidents, for the tests of the API, the web UI, the alerts and the dashboards.
+tidemark_test_program(incident_demo PCH asio DEPS daemon SRCS incident_demo.cc)
+add_dependencies(integration_helpers incident_demo)
+
 # LD_PRELOAD libraries for clock_test.py, disk_test.py, reused_address_test.py and the cleanup's tests.
 # They cannot be combined with a sanitizer, whose runtime must load first.
 if(NOT TIDEMARK_SANITIZE)

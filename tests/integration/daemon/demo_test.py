@@ -12,18 +12,41 @@ import urllib.request
 import pytest
 from support.demo import running_demo
 from support.openapi import Api
-from support.program import run
+from support.program import INCIDENT_DEMO, run
 from support.waiting import wait_until
 
 DEADLINE = 300
+DAY_MS = 86400000
 
 
 def test_demo_prints_a_scan_and_exits_if_it_has_no_terminal():
-    result = run("demo", timeout=DEADLINE)
+    result = run("demo", timeout=DEADLINE, program=INCIDENT_DEMO)
     assert (result.code, result.err) == (0, "")
     for line in (r"Disk \d+% full", "CAUSE ", r"abandoned .* dashboard-trial", "Next steps", r"Run with --serve .* http://127.0.0.1:\d+/"):
         assert re.search(f"^{line}", result.out, re.M), result.out
     assert "above the longest delivery delay. The TTL is now 3d." in " ".join(result.out.split())
+
+
+def test_demo_shows_a_filling_disk_that_the_default_plan_saves(tmp_path):
+    with running_demo(tmp_path) as url:
+        api = Api(url)
+        overview, findings = api.get("overview"), api.get("findings/search", limit=1000)["findings"]
+        abandoned = api.get("subscriptions", state="abandoned", limit=1000)["subscriptions"]
+
+    warnings = [finding for finding in findings if finding["severity"] != "info"]
+    assert {finding["rule"] for finding in warnings} == {
+        "abandoned", "subscription_count_growth", "disk_growth_flat_traffic", "disk_full_forecast", "stalled"}
+    assert [finding["subscription"] for finding in warnings if finding["rule"] == "stalled"] == ["mailer"]
+    assert {re.sub(r"^cart-.*", "cart-*", row["subscription"]) for row in abandoned} == {"legacy-billing", "cart-*"}
+
+    forecast = overview["first_full"]["disks"][0]["forecast"]
+    assert forecast["condition"] is None
+    assert 6 * DAY_MS < forecast["full_ms"] - overview["at_ms"] < 8 * DAY_MS
+
+    assert shlex.split(overview["actions"][0]["command"]) == [*shlex.split(overview["plan_command"]), "--out", "plan.yaml"]
+    after_cleanup = overview["disk_after_step"]
+    assert after_cleanup["step"] == 1
+    assert after_cleanup["usage_ratio"] + 30 * after_cleanup["ratio_per_day"] < 0.5
 
 
 def test_pasted_commands_free_the_disk_as_the_overview_predicts(tmp_path):
@@ -55,10 +78,10 @@ def test_pasted_commands_free_the_disk_as_the_overview_predicts(tmp_path):
         wait_until(lambda: api.get("overview")["reclaimable_bytes"] < before["reclaimable_bytes"] / 100, "the leaks are gone")
 
 
-def test_demo_on_a_terminal_serves_current_findings_until_interrupted(tidemark):
+def test_demo_on_a_terminal_serves_current_findings_until_interrupted():
     reader, writer = pty.openpty()
     os.set_blocking(reader, False)
-    process = subprocess.Popen([tidemark, "demo", "--listen", ":0"], stdout=writer)
+    process = subprocess.Popen([INCIDENT_DEMO, "demo", "--listen", ":0"], stdout=writer)
     output = bytearray()
     try:
         with open(reader, "rb", buffering=0) as stream:

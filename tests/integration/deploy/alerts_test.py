@@ -15,7 +15,7 @@ import pytest
 from alert_rules import ALERTS
 from alerts_stack import Stack, request
 from faulty_cluster import FaultyCluster, crowded_topic
-from support.program import options, parse_metrics
+from support.program import INCIDENT_DEMO, options, parse_metrics
 
 pytestmark = pytest.mark.slow
 
@@ -70,7 +70,8 @@ def stack(tidemark, clusters, tmp_path_factory):
         running.start_prometheus()
         running.wait_firing("platform", "TidemarkDown")
         for name, arguments in daemons.items():
-            running.start(name, [tidemark, *arguments, f"--set=listen={running.addresses[name]}"])
+            program = INCIDENT_DEMO if name == "demo" else tidemark
+            running.start(name, [program, *arguments, f"--set=listen={running.addresses[name]}"])
         yield running
 
 

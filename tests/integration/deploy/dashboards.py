@@ -8,7 +8,7 @@ import urllib.parse
 import urllib.request
 
 from support.demo import running_demo
-from support.program import ROOT
+from support.program import INCIDENT_DEMO, ROOT
 from support.prometheus import Prometheus
 from support.waiting import TIMEOUT, wait_until
 
@@ -85,7 +85,7 @@ def eventually(check):
 
 @contextlib.contextmanager
 def scraped_demo(folder):
-    """Yields a Prometheus that scrapes the demo, and the URL of the demo's JSON report."""
-    with running_demo(folder) as url, Prometheus(folder, [urllib.parse.urlsplit(url).netloc], JOB) as prometheus:
+    """Yields a Prometheus that scrapes the demo with all incidents, and the URL of the demo's JSON report."""
+    with running_demo(folder, INCIDENT_DEMO) as url, Prometheus(folder, [urllib.parse.urlsplit(url).netloc], JOB) as prometheus:
         prometheus.wait_for("time() - tidemark_snapshot_timestamp_seconds < 300")
         yield prometheus, f"{url}api/v1/findings"

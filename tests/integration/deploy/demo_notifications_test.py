@@ -11,7 +11,7 @@ import pytest
 from alerts_stack import Stack
 from support.demo import running_demo
 from support.fake_broker import Broker, Subscription, Topic
-from support.program import Daemon
+from support.program import INCIDENT_DEMO, Daemon
 
 pytestmark = pytest.mark.slow
 
@@ -46,7 +46,7 @@ def notifications_of(folder, address, **rule_options):
 
 @pytest.fixture(scope="module")
 def demo(tmp_path_factory):
-    with running_demo(tmp_path_factory.mktemp("demo")) as url:
+    with running_demo(tmp_path_factory.mktemp("demo"), INCIDENT_DEMO) as url:
         yield urllib.parse.urlsplit(url).netloc
 
 

@@ -6,6 +6,7 @@
 #include "sim/clock.h"
 #include "support/catch.h"
 #include "support/faulty_cluster.h"
+#include "support/incident_scenarios.h"
 #include "support/virtual_clock.h"
 #include "unit/http/io_run.h"
 
@@ -20,9 +21,9 @@ constexpr TimeMs kStart = 1'767'225'600'000;
 
 struct DemoOverHttp {
   static ClusterOptions options() {
-    ClusterOptions result = demo_cluster_options(kStart, /*seed=*/5);
+    ClusterOptions result = incident_cluster_options(kStart, /*seed=*/5);
     result.world.step = std::chrono::minutes{5};
-    result.scenarios.incidents = false;
+    result.scenarios.add_more = [](World& world) { LeakScenarios(world).build(); };  // no incidents
     return result;
   }
   DemoOverHttp() : cluster(options(), clock) {

@@ -8,6 +8,7 @@
 
 #include "sim/clock.h"
 #include "support/catch.h"
+#include "support/incident_scenarios.h"
 #include "support/rare_scenarios.h"
 #include "support/test_cluster.h"
 #include "support/virtual_clock.h"
@@ -24,7 +25,7 @@ constexpr TimeMs kHour = 3'600'000;
 constexpr TimeMs kDay = 24 * kHour;
 
 ClusterOptions coarse() {
-  auto options = demo_cluster_options(kStart, /*seed=*/7);
+  auto options = incident_cluster_options(kStart, /*seed=*/7);
   options.world.step = std::chrono::minutes{5};
   return options;
 }
@@ -43,7 +44,7 @@ SubscriptionState state_of(const test::TestCluster& cluster, const GroundTruth& 
 
 }  // namespace
 
-TEST_CASE("for 100 simulated days, each demo subscription connects and advances as its scenario declares", "[slow]") {
+TEST_CASE("for 100 simulated days, each subscription connects and advances as its scenario declares", "[slow]") {
   test::VirtualClock clock(kStart);
   test::TestCluster cluster(coarse(), clock);
   std::map<std::string, SubscriptionState> abandoned;
@@ -86,7 +87,7 @@ TEST_CASE("for 100 simulated days, each demo subscription connects and advances 
   CHECK(cluster.world().loads_by_get() == 0);
 }
 
-TEST_CASE("each demo scenario produces its characteristic subscription state", "[slow]") {
+TEST_CASE("each scenario produces its characteristic subscription state", "[slow]") {
   test::VirtualClock clock(kStart);
   test::TestCluster cluster(coarse(), clock);
   cluster.advance_to(kStart + 60 * kDay);
@@ -125,7 +126,7 @@ TEST_CASE("each demo scenario produces its characteristic subscription state", "
 TEST_CASE("responses depend on the seed but not on how often the simulation is advanced", "[slow]") {
   const auto responses = [](std::uint64_t seed, int advances) {
     test::VirtualClock clock(kStart);
-    auto options = demo_cluster_options(kStart, seed);
+    auto options = incident_cluster_options(kStart, seed);
     options.world.step = std::chrono::minutes{5};
     test::TestCluster cluster(options, clock);
     const TimeMs end = kStart + 12 * kDay + 17 * 60'000;
@@ -159,7 +160,7 @@ TEST_CASE("responses depend on the seed but not on how often the simulation is a
 
 TEST_CASE("an abandoned subscription fills the smallest disk until compaction is forced", "[slow]") {
   test::VirtualClock clock(kStart);
-  auto options = demo_cluster_options(kStart);
+  auto options = incident_cluster_options(kStart);
   options.world.step = std::chrono::minutes{15};
   options.world.cache_broker_stats = false;
   test::TestCluster cluster(options, clock);

@@ -1,6 +1,9 @@
-// Temporary incidents that make the demo show findings about disks, bookies, brokers and policies. Most are also
-// simulated without the fault (`clean`), and that variant must not produce a finding.
+#pragma once
+// Temporary incidents that cause findings about disks, bookies, brokers and policies. Most are also simulated without
+// the fault (`clean`), and that variant must not produce a finding.
 
+#include <chrono>
+#include <cstdint>
 #include <functional>
 #include <string>
 #include <utility>
@@ -9,15 +12,44 @@
 #include "sim/scenarios/scenario_builder.h"
 
 namespace tidemark::sim {
-namespace {
 
-using std::chrono::hours;
+// Simulates two clients that leave subscriptions behind: a load test that creates many at once, and a daily job that
+// creates one per run. For comparison, each is also simulated in a variant that unsubscribes correctly.
+class LeakScenarios : private ScenarioBuilder {
+ public:
+  explicit LeakScenarios(World& world) : ScenarioBuilder(world, mix(world.seed() + 2)) {}
 
-// Indexes into the simulated cluster's list of brokers or bookies.
-constexpr std::size_t kFirstNode = 0;
-constexpr std::size_t kSecondNode = 1;
-constexpr std::size_t kSmallestBookie = 2;  // Index of the bookie with the smallest disk.
+  void build() {
+    for (const bool clean : {false, true}) {
+      add_load_test(clean);
+      add_job_with_subscription_per_run(clean);
+    }
+  }
 
+ private:
+  void add_load_test(bool clean) {
+    constexpr int kClients = 8;
+    const auto name = create_topic_with_traffic("shop/loadtest", local_name("checkout", clean), random_rate(5, 20));
+    const std::string run = "load-test-" + random_.letters(10, kPodLetters) + '-';
+    const OneShotSchedule plan{.at = random_time_on_day(12), .unsubscribes = clean};
+    for (int client = 0; client < kClients; ++client) {
+      add(one_shot_consumer({name, run + random_.letters(5, kPodLetters), scenario_name("burst", clean)}, plan,
+                            random_.next()));
+    }
+  }
+
+  void add_job_with_subscription_per_run(bool clean) {
+    const auto name = create_topic_with_traffic("analytics/reports", local_name("sales", clean), random_rate(2, 10));
+    const OneShotSchedule plan{.at = random_time_on_day(1),
+                               .duration = std::chrono::minutes{20},
+                               .entries_per_minute = 0,
+                               .unsubscribes = clean,
+                               .repeat_every = std::chrono::hours{24}};
+    add(one_shot_consumer({name, "report", scenario_name("per_run", clean)}, plan, random_.next()));
+  }
+};
+
+// Requires two brokers and three bookies. The last bookie must have the smallest disk.
 class IncidentScenarios : private ScenarioBuilder {
  public:
   explicit IncidentScenarios(World& world) : ScenarioBuilder(world, mix(world.seed() + 3)) {}
@@ -37,6 +69,11 @@ class IncidentScenarios : private ScenarioBuilder {
   }
 
  private:
+  // Indexes into the simulated cluster's list of brokers or bookies.
+  static constexpr std::size_t kFirstNode = 0;
+  static constexpr std::size_t kSecondNode = 1;
+  static constexpr std::size_t kSmallestBookie = 2;  // Index of the bookie with the smallest disk.
+
   TimeMs day_to_time(double day) const { return world_.now() + static_cast<TimeMs>(day * static_cast<double>(kDay)); }
   void run_on_day(double day, const std::function<void(World&)>& action) { add(run_once(day_to_time(day), action)); }
 
@@ -119,7 +156,7 @@ class IncidentScenarios : private ScenarioBuilder {
     world_.ns("shop/invitations").ttl_seconds = 3 * 86'400;
     for (const bool clean : {false, true}) {
       auto late = rate(2, 1024);
-      late.deliver_after = clean ? hours{12} : hours{24 * 5};
+      late.deliver_after = clean ? std::chrono::hours{12} : std::chrono::hours{24 * 5};
       const auto topic = create_topic_with_traffic("shop/invitations", local_name("sent", clean), late, false);
       add_steady_service({topic, "sender", "invitations", SubscriptionType::kShared}, 1);
       add(stop_publishers(topic, day_to_time(12), std::nullopt));
@@ -160,13 +197,13 @@ class IncidentScenarios : private ScenarioBuilder {
     });
     add(pausing_service({create_topic_with_traffic("shop/events", "letters-0", rate(5, 1024)), "printer", "paused",
                          SubscriptionType::kShared},
-                        1, hours{24 * 3}, hours{24 * 4}, random_.next()));
+                        1, std::chrono::hours{24 * 3}, std::chrono::hours{24 * 4}, random_.next()));
     add(slow_key_service({create_topic_with_traffic("shop/events", "parcels-0", rate(10, 1024)), "by-customer",
                           "key_shared_slow", SubscriptionType::kKeyShared},
-                         3, hours{24 * 10}, random_.next()));
+                         3, std::chrono::hours{24 * 10}, random_.next()));
   }
 
-  // Deletes an abandoned subscription on simulated day 14.5, so that `tidemark demo` can show freed storage.
+  // Deletes an abandoned subscription on simulated day 14.5, so that `incident_demo` can show freed storage.
   void add_subscription_cleanup() {
     const auto topic = create_topic_with_traffic("shop/events", "returns-0", rate(20, 1024));
     add_one_time_consumer(topic, "migration", "cleanup", false);
@@ -187,7 +224,7 @@ class IncidentScenarios : private ScenarioBuilder {
     world_.ns("shop/geo").remote_clusters = {"east", "west"};
     for (const char* remote : {"east", "west"}) {
       const auto topic = create_topic_with_traffic("shop/geo", std::string("orders-") + remote + "-0", rate(10, 1024));
-      add(geo_replicator(topic, remote, hours{24 * 1000}, hours{1}, random_.next()));
+      add(geo_replicator(topic, remote, std::chrono::hours{24 * 1000}, std::chrono::hours{1}, random_.next()));
       if (std::string_view{remote} != "west") continue;
       const auto cursor = std::string(SimSubscription::kReplicatorPrefix) + remote;
       run_on_day(8, [=](World& world) {
@@ -199,8 +236,22 @@ class IncidentScenarios : private ScenarioBuilder {
   }
 };
 
-}  // namespace
-
-void add_incident_scenarios(World& world, bool hung_broker) { IncidentScenarios(world).build(hung_broker); }
+// Returns a cluster with the common workloads, the leaks and all incidents. `hung_broker` selects whether the incidents
+// include a broker whose admin API hangs.
+inline ClusterOptions incident_cluster_options(TimeMs start, std::uint64_t seed = 1, bool hung_broker = true) {
+  ClusterOptions options;
+  options.world.seed = seed;
+  options.world.start_ms = start;
+  options.scenarios.add_more = [hung_broker](World& world) {
+    LeakScenarios(world).build();
+    IncidentScenarios(world).build(hung_broker);
+  };
+  // Delay the first bundle unload until day 12, when the broker with the hanging admin API has recovered.
+  options.scenarios.unload_every = std::chrono::hours{24 * 12};
+  const BookieOptions large{.capacity_bytes = std::int64_t{200} << 30};
+  const BookieOptions small{.capacity_bytes = std::int64_t{36} << 30, .all_entry_logs_have_live_data = true};
+  options.world.bookies = {large, large, small};
+  return options;
+}
 
 }  // namespace tidemark::sim
