@@ -82,7 +82,7 @@ std::vector<Key> auth_tls_and_proxy_keys(const std::string& path, In in) {
       row(name(".tls.verify_hostname"), in(&Peer::tls, &Tls::verify_hostname), Flag{}, "Verify that the certificate names the host; `false` is meant for a port forward with a private CA."),
       row(name(".tls.cert_file"), in(&Peer::tls, &Tls::cert_file), kFilePathType, "PEM client certificate for mutual TLS."),
       row(name(".tls.key_file"), in(&Peer::tls, &Tls::key_file), kFilePathType, "PEM private key of the client certificate."),
-      mark_url_credentials_secret(row(name(".proxy_url"), in(&Peer::proxy_url), Text{check_proxy_url}, "HTTP or SOCKS5 [proxy](reach-and-select.md#proxies) for all connections of this section, such as `socks5://localhost:1080` for `ssh -D 1080`.")),
+      mark_url_credentials_secret(row(name(".proxy_url"), in(&Peer::proxy_url), Text{check_proxy_url}, "HTTP or SOCKS5 [proxy](../connecting.md#proxies) for all connections of this section, such as `socks5://localhost:1080` for `ssh -D 1080`.")),
   };
 }
 
@@ -96,7 +96,7 @@ std::vector<Key> cluster_section_keys() {
       row("clusters[].url", in(&Cluster::url), Text{check_broker_url, true}, "Admin URL of a broker or of a service in front of the brokers."),
       row("clusters[].name", in(&Cluster::name), kOptionalText, "Value of the `pulsar_cluster` label; required for multiple clusters, otherwise read from the cluster."),
       row("clusters[].tenant", in(&Cluster::tenant), kOptionalText, "Monitor only this tenant; required with a tenant admin's credentials."),
-      row("clusters[].namespaces.include[]", in(&Cluster::namespaces, &NamespaceSelection::include), WholeNamePattern{true}, "RE2 patterns for the whole `tenant/namespace`; if any is given, only the [matching namespaces](reach-and-select.md#namespaces) are monitored."),
+      row("clusters[].namespaces.include[]", in(&Cluster::namespaces, &NamespaceSelection::include), WholeNamePattern{true}, "RE2 patterns for the whole `tenant/namespace`; if any is given, only the [matching namespaces](../configuration.md#namespaces) are monitored."),
       row("clusters[].namespaces.exclude[]", in(&Cluster::namespaces, &NamespaceSelection::exclude), WholeNamePattern{true}, "RE2 patterns for the whole `tenant/namespace`; matching namespaces are neither monitored nor cleaned up, even if they are included."),
       row("clusters[].shards", in(&Cluster::shards), IntegerRange{1, 1000}, "Number of Tidemark instances that divide the cluster's namespaces between them."),
       row("clusters[].shard", in(&Cluster::shard), Text{check_shard_index}, "Zero-based shard index of this instance; defaults to the number at the end of the host name, as in a StatefulSet."),
@@ -123,7 +123,7 @@ std::vector<Key> restore_section_keys() {
       row("restore.prometheus_url", in(&Restore::prometheus_url), Text{check_prometheus_url}, "Base URL, without `/api/v1/query`, of a Prometheus-compatible server from which to read idle times and trends; same as `--prometheus`."),
       row("restore.timeout", in(&Restore::timeout), kTimeoutRange, "Timeout for all queries of one restore attempt, after which the poll continues without them."),
       row("restore.interval", in(&Restore::interval), kIntervalRange, "Minimum time between restore attempts."),
-      http_header_key("values", &HttpHeader::values, Text{check_no_control_characters, true}, "Values of a [request header](reach-and-select.md#headers-for-prometheus), such as Mimir's `X-Scope-OrgID`; they are secrets, so `--set` refuses them."),
+      http_header_key("values", &HttpHeader::values, Text{check_no_control_characters, true}, "Values of a [request header](../prometheus-history.md#headers-for-prometheus), such as Mimir's `X-Scope-OrgID`; they are secrets, so `--set` refuses them."),
       http_header_key("secrets", &HttpHeader::secrets, Text{check_no_control_characters, true}, "Same as `values`, for a section that is copied from a Prometheus configuration."),
       http_header_key("files", &HttpHeader::files, Text{check_file_path, true}, "Files that each contain one value of the header, read before each request."),
   };
