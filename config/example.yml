@@ -5,7 +5,7 @@
 # Address for metrics, the API and the web page. Without web.config_file, keep the port on a trusted network.
 listen: 0.0.0.0:10920
 web:
-  # TLS, client certificates and passwords in the Prometheus web configuration format. See docs/https.md.
+  # TLS, client certificates and passwords in the Prometheus web configuration format. See docs/configuration.md#https-and-authentication.
   config_file: /etc/tidemark/web.yml
   # Serves only /-/healthy and /-/ready, without TLS or authentication.
   probe_listen: 0.0.0.0:10921

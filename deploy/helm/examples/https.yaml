@@ -1,4 +1,4 @@
-# Protects Tidemark's port with TLS and a password, and configures the scrape. docs/https.md shows how to create the Secrets.
+# Protects Tidemark's port with TLS and a password, and configures the scrape. docs/kubernetes.md#https-and-authentication shows how to create the Secrets.
 web:
   configSecret:
     name: tidemark-web

@@ -46,7 +46,7 @@ pulsar:
     # HTTP URLs of the bookies. If empty, they are discovered through the brokers.
     urls: []
 
-# TLS and authentication for Tidemark's own port; see docs/https.md. Changes to these Secrets need no restart.
+# TLS and authentication for Tidemark's own port; see docs/kubernetes.md#https-and-authentication. Changes to these Secrets need no restart.
 web:
   # URL at which people open the web UI. Alerts and dashboards link to it.
   # With mode: single, it defaults to the first Ingress host. Without a URL, alerts have no ui_url.

@@ -62,10 +62,10 @@
   {{- fail "pulsar.oauth2 requires pulsar.oauth2.keySecret.name" -}}
 {{- end -}}
 {{- if and (or .Values.web.tlsSecret.name .Values.web.clientCaSecret.name) (not .Values.web.configSecret.name) -}}
-  {{- fail "web.tlsSecret and web.clientCaSecret have no effect without web.configSecret. See docs/https.md." -}}
+  {{- fail "web.tlsSecret and web.clientCaSecret have no effect without web.configSecret. See docs/kubernetes.md#https-and-authentication." -}}
 {{- end -}}
 {{- if and .Values.web.tlsSecret.name (not .Values.monitoring.tlsConfig) (ne (include "tidemark.operator" .) "none") -}}
-  {{- fail "web.tlsSecret is set, so scrapes need monitoring.tlsConfig. See docs/https.md." -}}
+  {{- fail "web.tlsSecret is set, so scrapes need monitoring.tlsConfig. See docs/kubernetes.md#https-and-authentication." -}}
 {{- end -}}
 
 {{- $service := .Values.service -}}
