@@ -49,7 +49,7 @@ void log_restore(const std::string& path, const state_file::LoadedState& loaded,
                                    describe_snapshot(path, *loaded.snapshot, now), !loaded.follows_crash));
   } else if (!other_file.empty()) {
     log::warning("state", fmt::format("No state file for this URL; starting without history. If the cluster's URL has "
-                                      "changed, see docs/state.md#names. path={} other_file={}",
+                                      "changed, see docs/upgrade.md#names. path={} other_file={}",
                                       path, other_file));
   } else {
     log::info("state", "No state file yet; the first poll will create it. path=" + path);
