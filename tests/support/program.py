@@ -53,7 +53,8 @@ class Result:
 
     def next_command(self):
         """Returns the command of the table's first step, on one line."""
-        return re.search(r"(?m)^ {6}(\S.*)", re.sub(r"\\\n +", "", self.out.partition("\nNext steps\n")[2]))[1]
+        steps = re.split(r"\nNext steps?\n", self.out)[1]
+        return re.search(r"(?m)^(?: {4}| {7})(\S.*)", re.sub(r"\\\n +", "", steps))[1]
 
     def json(self):
         try:

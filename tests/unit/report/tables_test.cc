@@ -69,8 +69,8 @@ TEST_CASE("the table shows groups, subscriptions, other findings and coverage") 
   CHECK(contains(line_with(text, {"nightly"}), "abandoned (last known)"));
   CHECK(contains(line_with(text, {"pulsar.repl.eu"}), ">= 9d"));
   std::size_t previous = 0;
-  for (const auto* part :
-       {"CAUSE", "Topic data", "billing", "worker-*", "spark-7", "Other findings", "Evaluated", "Next steps"}) {
+  for (const auto* part : {"Used space", "CAUSE", "Topic data", "billing", "worker-*", "spark-7", "Other findings",
+                           "Evaluated", "Next steps"}) {
     INFO(part);
     CHECK(std::exchange(previous, text.find(part)) < text.find(part));
   }
@@ -110,7 +110,7 @@ TEST_CASE("no line is wider than the terminal") {
   for (std::size_t width = 10; width <= 200; width += width < 40 ? 3 : 10) {
     options.width = width;
     for (const auto& line : lines_of(table_of(report_samples::evaluation(), options))) {
-      if (line.starts_with("Next steps") && width < 80) break;  // The words of a command are never shortened.
+      if (line.starts_with("Next step") && width < 80) break;  // The words of a command are never shortened.
       INFO(width << ": " << line);
       CHECK(columns(line) <= width);
       CHECK(escape_unprintable(line) == line);
@@ -127,7 +127,7 @@ TEST_CASE("at 80 columns a row keeps its size, its topic and its backlog age") {
   TableOptions options;
   options.width = 80;
   const auto text = table_of(report_samples::evaluation_of({cursor}), options);
-  line_with(text, {"suspect", "billing", ">= 30d", "1.0 kB"});
+  line_with(text, {"suspect", "billing", "30 days", "1.0 kB"});
   CHECK(contains(text, "TOPIC: " + topic));
 }
 
@@ -138,8 +138,7 @@ TEST_CASE("the headline names the disk that fills first, or the fullest disk if 
   auto& fullest = evaluation.disks.emplace_back(evaluation.disks.front());
   fullest.dir = "index:/data/c";
   fullest.usage = 0.88;
-  CHECK(contains(disk_line(),
-                 "81% full on bookie-0:8000. At the current traffic, its limit is reached in about 5 days."));
+  CHECK(contains(disk_line(), "81% full on bookie-0:8000, and its limit is reached in about 5 days."));
   for (auto& disk : evaluation.disks) disk = {static_cast<const results::Disk&>(disk), {}, {}};
   CHECK(contains(disk_line(), "not enough history"));
   CHECK(contains(disk_line(), "Index disk 88% full on bookie-0:8000"));
@@ -181,33 +180,34 @@ TEST_CASE("a truncated section keeps the largest rows and each kind of warning")
   const auto evaluation = report_samples::evaluation_of(cursors);
   const auto text = table_of(evaluation, {});
   CHECK(contains(text, " s1 "));  // the only warning
-  CHECK(contains(text, " s2 "));  // frees little, but pins the most
+  CHECK(contains(text, " s2 "));  // pins the most
   CHECK((contains(text, "Use --all for") && lines_of(text).size() <= 30));
   CHECK(contains(text, " s29 "));
   CHECK_FALSE(contains(text, " s7 "));
   CHECK(contains(table_of(evaluation), " s0 "));
 }
 
-TEST_CASE("the short table merges findings with the same cause, and drops info findings before warnings") {
+TEST_CASE("the short report describes each other warning once, and leaves out the findings that are not warnings") {
   results::Evaluation evaluation;
-  const auto add = [&](const std::string& rule, const std::string& cause, std::int64_t bytes) -> model::Finding& {
-    auto& finding = evaluation.findings.emplace_back();
-    finding.rule = rule;
+  const auto add = [&](const std::string& cause, std::int64_t bytes, model::Severity severity) {
+    model::Finding& finding = evaluation.findings.emplace_back();
+    finding.rule = "some_rule";
     finding.subject = "topic-" + std::to_string(bytes);
+    finding.summary = "It has the cause " + cause + ".";
     finding.cause = cause;
     finding.bytes = bytes;
-    return finding;
+    finding.severity = severity;
   };
-  for (const auto bytes : {1, 9, 2}) add("held_without_cursor", "retention", bytes);
-  add("held_without_cursor", "open_ledger", /*bytes=*/5);
-  for (int i = 0; i < 3; ++i) add("urgent_" + std::to_string(i), "", /*bytes=*/0).severity = model::Severity::kWarning;
-  auto text = table_of(evaluation, {});
-  CHECK(text.find("topic-9 (and 2 more)") < text.find("topic-5 "));
-  CHECK((contains(text, "topic-5 ") && !contains(text, "topic-1 ") && contains(table_of(evaluation), "topic-1 ")));
-  evaluation.storage.has_unread_lists = true;
-  evaluation.storage.missing_data_notes.assign(40, "This line leaves no room.");
-  text = table_of(evaluation, {});
-  CHECK((contains(text, "urgent_2") && !contains(text, "held_without_cursor")));
+  for (const auto bytes : {1, 9, 2}) add("common", bytes, model::Severity::kWarning);
+  add("rare", 5, model::Severity::kCritical);
+  add("harmless", 7, model::Severity::kInfo);
+  const std::string text = table_of(evaluation, {});
+  CHECK(contains(
+      text, "Other warnings\n  topic-5: It has the cause rare.\n  topic-9 and 2 more: It has the cause common.\n"));
+  CHECK_FALSE(contains(text, "some_rule"));
+  CHECK_FALSE(contains(text, "harmless"));
+  CHECK(contains(table_of(evaluation), "topic-1 "));
+  CHECK(contains(table_of(evaluation), "harmless"));
 }
 
 TEST_CASE("the table lists polling errors") {

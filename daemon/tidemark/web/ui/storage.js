@@ -108,7 +108,7 @@ export function shareCards(storage, rows) {
         estimateNote(share),
       ]);
     };
-    return card(title, "One copy", el("ul.sizes", shares.slice(0, rows).map(row)));
+    return card(title, null, el("ul.sizes", shares.slice(0, rows).map(row)));
   }
   return [
     shareCard("Largest namespaces", storage.namespaces, namespaceLink),
