@@ -11,17 +11,19 @@
 
 #include "advice/cause.h"
 #include "advice/command.h"
+#include "advice/disk_space.h"
 #include "model/results/forecast.h"
 
 namespace tidemark::advice {
 
 // What following a remedy does to the disk space of its data. Only the first two have an outcome that is promised.
 enum class Effect : std::uint8_t {
-  kRemoves,      // a cleanup plan removes subscriptions
-  kCompacts,     // a compaction that the bookies' threshold allows
-  kReleases,     // the data is freed once somebody has repaired its cause
-  kStopsGrowth,  // ends the growth, but frees nothing
-  kUnknown,      // only investigates
+  kRemoves,       // a cleanup plan removes subscriptions
+  kCompacts,      // a compaction that the bookies' threshold allows
+  kReleases,      // the data is freed once somebody has repaired its cause
+  kStopsGrowth,   // ends the growth, but frees nothing
+  kInvestigates,  // finds out how the data can be freed
+  kUnknown,       // waits, or asks whether anything is wrong
 };
 
 // What to do about one cause. The sentences contain untrusted names, so escape them for display.
@@ -29,8 +31,9 @@ struct Remedy {
   std::string instruction = {};  // one sentence
   Command command = {};          // may be empty
   Effect effect = Effect::kUnknown;
-  std::string_view loses = {};  // one sentence; empty if no data is lost
-  std::string reason = {};      // one sentence that says why; if it is empty, advise() says how much space is held
+  std::string_view loses = {};    // one sentence; empty if no data is lost
+  std::string reason = {};        // one sentence that says why; if it is empty, advise() says how much space is held
+  std::string_view details = {};  // further sentences, which a step leaves out
 };
 
 // How urgent an action is, in ascending order.
@@ -60,7 +63,8 @@ struct Action {
   // The forecast for the most urgent disk after this action. Set only while space is short, and only for an effect
   // that is promised.
   std::optional<results::DiskForecast> disk_after = {};
-  bool is_essential = false;  // shown even when the list of actions is shortened
+  std::optional<Size> promised_removal = {};  // set if `remedy.reason` promises the outcome of freeing this
+  bool is_essential = false;                  // shown even when the list of actions is shortened
 };
 
 inline constexpr std::string_view kRemovalLoses = "A removal deletes unread messages for good.";

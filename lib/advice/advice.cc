@@ -29,9 +29,11 @@ bool needs_more_space(const Situation& situation, const std::vector<Action>& act
   for (const results::DiskForecast& disk : situation.evaluation.disks) {
     if (detector::is_index_disk(disk) && is_at_risk(disk)) return true;
   }
-  // Deleting data that is kept on purpose does not count as a solution, so that more space is offered instead.
-  return assess_disk_headroom(situation) == DiskHeadroom::kAtRisk &&
-         !ends_risk_with_loss_below(actions, Loss::kKeptData);
+  if (assess_disk_headroom(situation) != DiskHeadroom::kAtRisk) return false;
+  // Neither an investigation nor deleting data that is kept on purpose is sure to help, so more space is offered too.
+  return std::ranges::none_of(actions, [](const Action& action) {
+    return ends_risk_with_loss_below(action, Loss::kKeptData) && action.remedy.effect != Effect::kInvestigates;
+  });
 }
 
 // Adds general advice where the specific actions are not enough: add disk space, check access, or start monitoring.
@@ -92,22 +94,44 @@ void mark_essential_actions(const Situation& situation, std::vector<Action>& act
   }
 }
 
-// Returns the category that the headline describes instead of the largest one: that of the first step for a filling
-// disk. A leak can be what fills a disk, although retention holds more.
-std::optional<Category> main_category(const Situation& situation, const std::vector<Action>& actions) {
-  if (assess_disk_headroom(situation) != DiskHeadroom::kAtRisk) return std::nullopt;
-  for (const Action& action : actions) {
-    if (action.category && action.benefit >= Benefit::kLarge) return action.category;
+// Returns the bar that the headline describes: that of the first step for a filling disk, or else the largest. A leak
+// can be what fills a disk, although retention holds more.
+std::optional<UsageBar> main_bar(const Situation& situation, const Advice& advice) {
+  std::vector<Category> candidates;
+  if (assess_disk_headroom(situation) == DiskHeadroom::kAtRisk) {
+    for (const Action& action : advice.actions) {
+      if (action.category && action.benefit >= Benefit::kLarge) candidates.push_back(*action.category);
+    }
+  }
+  for (const UsageBar& bar : sum_by_category(advice.usage)) candidates.push_back(bar.category);
+  const std::vector<UsageBar> bars = main_usage_bars(advice.usage);
+  for (const Category category : candidates) {
+    const auto bar = std::ranges::find(bars, category, &UsageBar::category);
+    if (bar != bars.end()) return *bar;
   }
   return std::nullopt;
 }
 
-// True if the headline already promises the outcome of this removal.
-bool headline_has_outcome(const std::vector<std::string>& headline, const Remedy& remedy) {
-  const std::size_t start = remedy.reason.find(" would ");
-  if (remedy.effect != Effect::kRemoves || start == std::string::npos) return false;
-  const std::string outcome = remedy.reason.substr(start);
-  return std::ranges::any_of(headline, [&](const std::string& line) { return line.ends_with(outcome); });
+// Returns what removing the subscriptions without a consumer frees. If one step frees nearly all of that, the headline
+// takes over its promise, so that the report does not have two similar figures.
+std::optional<Size> take_removal_outcome(const Situation& situation, Advice& advice) {
+  constexpr double kNearlyAll = 0.9;
+  CursorSet cursors;
+  for (const Usage& row : advice.usage.rows) {
+    if (descriptor_of(row.cause).category != Category::kNoConsumer) continue;
+    cursors.insert(row.cursors->members.begin(), row.cursors->members.end());
+  }
+  const std::optional<Size> all = freed_without_cursors(situation.evaluation, cursors);
+  if (!all || all->topic_bytes == 0) return std::nullopt;
+  for (Action& action : advice.actions) {
+    if (!action.is_essential || !action.promised_removal) continue;
+    const double share =
+        static_cast<double>(action.promised_removal->topic_bytes) / static_cast<double>(all->topic_bytes);
+    if (share < kNearlyAll) continue;
+    action.remedy.reason.clear();
+    return action.promised_removal;
+  }
+  return all;
 }
 
 bool has_essential_step(const model::Finding& finding, const std::vector<Action>& actions) {
@@ -176,11 +200,12 @@ Advice advise(const Situation& situation) {
   // A step has the same number in the short list and in the full one.
   std::ranges::stable_partition(actions, &Action::is_essential);
 
-  const std::optional<Category> main = main_category(situation, actions);
-  advice.headline = build_headline(situation, advice.usage, main, is_healthy(situation.evaluation, advice.usage));
-  for (Action& action : actions) {
-    if (headline_has_outcome(advice.headline, action.remedy)) action.remedy.reason.clear();
-  }
+  const bool healthy = is_healthy(situation.evaluation, advice.usage);
+  std::optional<MainCause> main;
+  if (const std::optional<UsageBar> bar = main_bar(situation, advice)) main = MainCause{*bar};
+  if (main && main->bar.category == Category::kNoConsumer && !healthy)
+    main->removal_frees = take_removal_outcome(situation, advice);
+  advice.headline = build_headline(situation, advice.usage, main, healthy);
   advice.warnings = other_warnings(situation, actions);
   return advice;
 }

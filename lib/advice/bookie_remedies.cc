@@ -71,14 +71,16 @@ Remedy compact(const Situation& situation, const Usage& row) {
     return {
         "Set httpServerEnabled=true in bookkeeper.conf and restart one bookie at a time, so that a compaction can be "
         "forced.",
-        situation.invocation.compact(DryRun::kYes)};
+        situation.invocation.compact(DryRun::kYes), Effect::kInvestigates};
   }
   if (!check.has_safe_bookie) {
     return {"Prepare the bookies for a compaction, which is not safe yet; this dry run says what each one needs.",
-            situation.invocation.compact(DryRun::kYes)};
+            situation.invocation.compact(DryRun::kYes), Effect::kInvestigates};
   }
   const Command command = situation.invocation.compact(DryRun::kNo);
   if (was_skipped) return {"Compact the bookies, although that may skip most of their deleted data.", command};
+  if (!is_measured)
+    return {"Compact the bookies, because much of their data may have been deleted.", command, Effect::kReleases};
   const bool is_promised = threshold_allows && check.refusals.empty();
   return {"Compact the bookies to free deleted data.", command, is_promised ? Effect::kCompacts : Effect::kReleases};
 }
@@ -107,7 +109,8 @@ Remedy list_ledgers(const Situation& situation) {
   const std::string_view purpose = situation.evaluation.storage.unmeasured_last_ledgers > 0
                                        ? "to check whether the uncounted data belongs to unloaded topics"
                                        : "to tell orphans from newly deleted data";
-  return {fmt::format("List the ledgers on the bookies, {}.", purpose), situation.invocation.scan_with_ledger_list()};
+  return {fmt::format("List the ledgers on the bookies, {}.", purpose), situation.invocation.scan_with_ledger_list(),
+          Effect::kInvestigates};
 }
 
 }  // namespace

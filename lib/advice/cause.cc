@@ -58,7 +58,7 @@ CauseDescriptor descriptor_of(Cause cause) {
     case Cause::kMarkedOffloaded:
       return {"offload", Category::kFailedOffload, Loss::kNothing};
     case Cause::kUnreferenced:
-      return {"unreferenced", Category::kNoTopic, Loss::kUnknown};
+      return {"unreferenced", Category::kNoTopic, Loss::kNothing};
     case Cause::kOrphans:
       return {"orphan_ledgers", Category::kNoTopic, Loss::kUnknown};
     case Cause::kOtherFiles:

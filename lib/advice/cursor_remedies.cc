@@ -104,10 +104,7 @@ class CursorRemedies {
       case Cause::kStalled:
         return end_stall();
       case Cause::kDelayed:
-        return {
-            fmt::format("Give the delayed messages of {} a topic of their own, because they hold all later "
-                        "messages until they are due.",
-                        label_)};
+        return separate_delayed_messages();
       case Cause::kReplication:
         return restore_replication();
       case Cause::kTopicCompaction:
@@ -197,6 +194,7 @@ class CursorRemedies {
           "Check that {} acknowledges the messages of {}; a job that commits only at checkpoints, or by seek, looks "
           "the same until it commits.",
           consumer, label_);
+      remedy.details = "A Flink job acknowledges only at a checkpoint, so enable checkpointing.";
     } else if (cursor_.holder) {
       remedy.instruction =
           fmt::format("Restart or fix {}, which holds unacknowledged messages of {}.", consumer, label_);
@@ -213,8 +211,10 @@ class CursorRemedies {
     if (cursor_.symptom == model::Symptom::kOpenTransaction)
       return {fmt::format("Make the producer end the open transaction that blocks {}.", label_), {}, Effect::kReleases};
     if (cursor_.symptom == model::Symptom::kBookiesDown && down != bookies.end())
-      return {fmt::format("Start bookie {}, which may store the backlog of {}.", down->name, label_)};
-    return {fmt::format("Search the broker log for why {} does not advance.", label_)};
+      return {fmt::format("Start bookie {}, which may store the backlog of {}.", down->name, label_),
+              {},
+              Effect::kInvestigates};
+    return {fmt::format("Search the broker log for why {} does not advance.", label_), {}, Effect::kInvestigates};
   }
 
   Remedy catch_up() const {
@@ -235,6 +235,16 @@ class CursorRemedies {
     return {fmt::format("Speed up the consumers of {} until they have caught up.", label_), {}, Effect::kReleases};
   }
 
+  Remedy separate_delayed_messages() const {
+    Remedy remedy;
+    remedy.instruction = fmt::format(
+        "Give the delayed messages of {} a topic of their own, because they hold all later messages until they are "
+        "due.",
+        label_);
+    remedy.details = "If the topic has a message TTL, check that it is longer than the delay.";
+    return remedy;
+  }
+
   Remedy restore_replication() const {
     const bool is_disconnected = cursor_.symptom == model::Symptom::kDisconnected;
     const std::string_view state = is_disconnected ? "; the replicator is not connected" : "";
@@ -247,7 +257,7 @@ class CursorRemedies {
     const bool has_failed = cursor_.symptom == model::Symptom::kCompactionFails;
     const std::string_view state = has_failed ? "; its last run failed" : "";
     return {fmt::format("Find out why topic compaction does not advance {}{}.", label_, state),
-            pulsar_admin("topics compaction-status", cursor_.topic)};
+            pulsar_admin("topics compaction-status", cursor_.topic), Effect::kInvestigates};
   }
 
   const Situation& situation_;

@@ -73,27 +73,13 @@ std::string missing_disks_line(const model::Snapshot& snapshot) {
       first.problem);
 }
 
-// Adds the lines that say what uses the space, and what removing the subscriptions without a consumer would free.
-void add_cause_lines(const Situation& situation, const DiskUsage& usage, std::optional<Category> main, bool is_healthy,
+// Adds the lines that say what uses the space, and what a removal would change.
+void add_cause_lines(const Situation& situation, const DiskUsage& usage, const MainCause& main,
                      std::vector<std::string>& lines) {
-  const std::vector<UsageBar> categories = sum_by_category(usage);
-  if (categories.empty()) return;
-  const std::vector<UsageBar> bars = main_usage_bars(usage);
-  auto bar = std::ranges::find(bars, main, &UsageBar::category);
-  if (bar == bars.end()) bar = std::ranges::find(bars, categories.front().category, &UsageBar::category);
-  if (bar == bars.end()) return;
-  const std::string share = share_text(bar->disk_bytes, usage.total_disk_bytes);
-  lines.push_back(
-      fmt::format("{} of the {} is {}.", share, usage.total_name(), descriptor_of(bar->category).description));
-  if (bar->category != Category::kNoConsumer || is_healthy) return;
-
-  CursorSet cursors;
-  for (const Usage& row : usage.rows) {
-    if (descriptor_of(row.cause).category != Category::kNoConsumer) continue;
-    cursors.insert(row.cursors->members.begin(), row.cursors->members.end());
-  }
-  const std::optional<Size> freed = freed_without_cursors(situation.evaluation, cursors);
-  if (freed && freed->topic_bytes > 0) lines.push_back("Removing them " + removal_outcome_text(situation, *freed));
+  const std::string share = share_text(main.bar.disk_bytes, usage.total_disk_bytes);
+  const std::string_view description = descriptor_of(main.bar.category).description;
+  lines.push_back(fmt::format("{} of the {} is {}.", share, usage.total_name(), description));
+  if (main.removal_frees) lines.push_back("Removing them " + removal_outcome_text(situation, *main.removal_frees));
 }
 
 // True if all topics and bookies were read.
@@ -134,7 +120,7 @@ bool is_in_headline(const Situation& situation, const model::Finding& finding) {
 }
 
 std::vector<std::string> build_headline(const Situation& situation, const DiskUsage& usage,
-                                        std::optional<Category> main, bool is_healthy) {
+                                        const std::optional<MainCause>& main, bool is_healthy) {
   const results::Evaluation& evaluation = situation.evaluation;
   std::vector<std::string> lines;
   // The finding about failing writes ends with the cause of an outage.
@@ -150,7 +136,7 @@ std::vector<std::string> build_headline(const Situation& situation, const DiskUs
   if (!blocked.empty())
     lines.push_back(fmt::format("A backlog quota blocks the producers of {}.", counted(blocked.size(), "topic")));
   if (!evaluation.disks.empty()) lines.push_back(disk_line(situation.snapshot, evaluation));
-  add_cause_lines(situation, usage, main, is_healthy, lines);
+  if (main) add_cause_lines(situation, usage, *main, lines);
   const bool sees_whole_cluster = situation.snapshot.covers_all_topics();
   if (evaluation.is_mostly_unknown()) {
     if (!evaluation.outage) lines.emplace_back("The reclaimable space is unknown for most topics.");

@@ -11,11 +11,16 @@
 
 namespace tidemark::advice {
 
+// What the opening lines say about the used space.
+struct MainCause {
+  UsageBar bar;
+  std::optional<Size> removal_frees = {};  // set to promise the outcome of removing the bar's subscriptions
+};
+
 // Returns the report's opening lines: when the first disk fills, what takes the space, and what a cleanup would change.
-// They describe the `main` category of `usage`, or the largest one. If disk usage is unknown, the lines describe the
-// topic data and then say why it is unknown.
+// If disk usage is unknown, the lines describe the topic data and then say why it is unknown.
 std::vector<std::string> build_headline(const Situation& situation, const DiskUsage& usage,
-                                        std::optional<Category> main, bool is_healthy);
+                                        const std::optional<MainCause>& main, bool is_healthy);
 
 // True if the opening lines already say what a rule's finding says.
 bool is_in_headline(const Situation& situation, const model::Finding& finding);

@@ -14,6 +14,14 @@
 #include "detector/rules/registry.h"
 
 namespace tidemark::advice {
+namespace {
+
+std::string describe_with_details(const Remedy& remedy) {
+  if (remedy.details.empty()) return describe(remedy);
+  return fmt::format("{} {}", describe(remedy), remedy.details);
+}
+
+}  // namespace
 
 Remedy remedy_for(const Situation& situation, const Usage& row) {
   if (row.cursors) return cursor_remedy(situation, std::array{&row});
@@ -38,7 +46,7 @@ Remedy remedy_for(const Situation& situation, const results::Group& group) {
 
 std::vector<std::string> explain_remedy(const Situation& situation, const Remedy& remedy, const results::Group& group) {
   const results::Subscription& worst = group.worst;
-  std::vector<std::string> paragraphs{describe(remedy)};
+  std::vector<std::string> paragraphs{describe_with_details(remedy)};
   if (worst.consumers > 0) {
     const std::string rates = collect_dispatch_stats(situation, worst).text();
     if (!rates.empty()) paragraphs.front() += " " + rates;
@@ -67,9 +75,10 @@ std::string describe_remedy(const Situation& situation, const model::Finding& fi
     const Result<results::Subscription> subscription = evaluation.find_subscription(topic, finding.cursor.value());
     if (!subscription) return "If the subscription stays unreadable, run `tidemark check`.";
     const results::Group group = results::make_single_member_group(*subscription, evaluation.at_ms);
-    return describe(remedy_for(situation, make_unsized_row(evaluation, group)));
+    return describe_with_details(remedy_for(situation, make_unsized_row(evaluation, group)));
   }
-  if (const std::optional<Usage> row = usage_of_finding(finding)) return describe(remedy_for(situation, *row));
+  if (const std::optional<Usage> row = usage_of_finding(finding))
+    return describe_with_details(remedy_for(situation, *row));
   const detector::Rule* rule = detector::find_rule(finding.rule);
   return rule != nullptr ? std::string(rule->remedy) : std::string();
 }

@@ -135,7 +135,7 @@ Remedy topic_remedy(const Situation& situation, const Usage& row) {
       return {fmt::format("Load {} and scan again, because its ledgers can be on the bookies although they are marked "
                           "as offloaded.",
                           row.object),
-              pulsar_admin(subcommand_that_loads(situation.evaluation, row.topic), row.topic)};
+              pulsar_admin(subcommand_that_loads(situation.evaluation, row.topic), row.topic), Effect::kInvestigates};
     case Cause::kOpenLedger:
       return close_open_ledger(situation, row);
     case Cause::kAwaitingTrim:

@@ -190,9 +190,9 @@ class UsageLister {
     just_deleted = std::min(just_deleted, unreferenced);
     unreferenced -= just_deleted;
     deleted = std::max(deleted, reported_deleted) + just_deleted;
-    // Deleted data that no garbage collection has measured yet is part of the other data.
+    // Deleted data that the bookies have not measured is part of the other data.
     const bool all_topics_were_read = disks.remainder_bytes.has_value();
-    if (compactable.is_reported && all_topics_were_read && has_unmeasured_garbage() && other > deleted) {
+    if (compactable.is_reported && all_topics_were_read && disks.deleted_is_estimate && other > deleted) {
       compactable.cause = Cause::kMaybeDeleted;
       deleted += std::exchange(other, 0);
     }
@@ -204,11 +204,6 @@ class UsageLister {
     rest.disk_bytes_per_day = unexplained_bytes_per_day(evaluation_);
     rest.size.disk_bytes = other;
     if (other > 0 || rest.disk_bytes_per_day > 0) rows_.push_back(std::move(rest));
-  }
-
-  bool has_unmeasured_garbage() const {
-    const auto lacks_size = [](const results::BookieDisks& bookie) { return !bookie.deleted; };
-    return std::ranges::any_of(evaluation_.measured_disks.bookies, lacks_size);
   }
 
   static void mark_major_rows(DiskUsage& usage) {

@@ -96,6 +96,11 @@ std::vector<Rows> idle_sets(const DiskUsage& usage) {
   return result;
 }
 
+bool any_ends_risk(const std::vector<Action>& actions, Loss loss_limit) {
+  return std::ranges::any_of(actions,
+                             [&](const Action& action) { return ends_risk_with_loss_below(action, loss_limit); });
+}
+
 class StepBuilder {
  public:
   StepBuilder(const Situation& situation, const DiskUsage& usage) : situation_(situation), usage_(usage) {}
@@ -152,6 +157,8 @@ class StepBuilder {
         return is_needed || (row.is_major && row.is_reported);
       case Cause::kDeleted:
         return is_needed || (row.is_reported && (row.is_major || is_short_of_space(headroom_)));
+      case Cause::kMaybeDeleted:
+        return is_needed;
       case Cause::kCompactionSuspended:
         return !is_short_of_space(headroom_);
       case Cause::kUnreferenced:
@@ -171,7 +178,7 @@ class StepBuilder {
   // Adds the actions for idle subscriptions, which may belong to periodic jobs. Their removal is suggested in only two
   // cases: the backlog has a warning, or a disk has a warning that no less destructive action resolves.
   void add_idle_steps() {
-    const bool needs_space = has_disk_warning(evaluation_) && !ends_risk_with_loss_below(actions_, Loss::kIdleBacklog);
+    const bool needs_space = has_disk_warning(evaluation_) && !any_ends_risk(actions_, Loss::kIdleBacklog);
     const std::vector<Rows> sets = idle_sets(usage_);
     std::vector<Action> steps;
     Rows all;
@@ -186,7 +193,7 @@ class StepBuilder {
       }
       std::ranges::copy(rows, std::back_inserter(all));
     }
-    if (needs_space && sets.size() > 1 && !ends_risk_with_loss_below(steps, Loss::kKeptData)) {
+    if (needs_space && sets.size() > 1 && !any_ends_risk(steps, Loss::kKeptData)) {
       Action joint = backlog_step(all, removal_remedy(situation_, all));
       if (joint.benefit == Benefit::kEndsRisk) steps = {std::move(joint)};
     }
@@ -227,7 +234,7 @@ class StepBuilder {
     if (step.urgency != Urgency::kNone && at_quota->cursors->quota != nullptr) {
       step.remedy.reason = quota_reason(*at_quota);
     } else if (step.remedy.effect == Effect::kRemoves && freed) {
-      step.remedy.reason = removal_reason(*freed);
+      describe_removal(*freed, step);
     } else if (step.remedy.reason.empty() && pinned.topic_bytes > 0) {
       step.remedy.reason =
           fmt::format("{} {}.", rows.size() > 1 ? "They pin" : "It pins", format_bytes(pinned.topic_bytes));
@@ -243,13 +250,16 @@ class StepBuilder {
     return fmt::format("A backlog quota drops unread messages of '{}'.", name);
   }
 
-  // Returns an empty string if the removal frees nothing.
-  std::string removal_reason(const Size& freed) const {
-    if (freed.topic_bytes == 0) return {};
+  // Leaves the step without a reason if the removal frees nothing.
+  void describe_removal(const Size& freed, Action& step) const {
+    if (freed.topic_bytes == 0) return;
     const detector::ClusterCompactionCheck compaction(situation_.snapshot.bookies, freed.disk_bytes);
-    if (headroom_ == DiskHeadroom::kAtRisk && compaction.has_admin_api && !compaction.refusals.empty())
-      return "The space is freed only by a compaction, which is not safe yet; the plan says why.";
-    return "This removal " + removal_outcome_text(situation_, freed);
+    if (headroom_ == DiskHeadroom::kAtRisk && compaction.has_admin_api && !compaction.refusals.empty()) {
+      step.remedy.reason = "The space is freed only by a compaction, which is not safe yet; the plan says why.";
+      return;
+    }
+    step.remedy.reason = "This removal " + removal_outcome_text(situation_, freed);
+    step.promised_removal = freed;
   }
 
   Action data_step(const Usage& row) const {
@@ -291,7 +301,7 @@ class StepBuilder {
     const bool is_promised = effect == Effect::kRemoves || effect == Effect::kCompacts;
     const bool needs_broker_to_write = effect == Effect::kReleases && step.category != Category::kDeleted;
     if (effect == Effect::kUnknown || (needs_broker_to_write && writes_fail_)) return;
-    step.frees_bytes = cleanup.freed_bytes;
+    if (effect != Effect::kInvestigates) step.frees_bytes = cleanup.freed_bytes;
     if (!is_short_of_space(headroom_)) return;
 
     const std::vector<results::DiskForecast> disks = detector::forecast_after_cleanup(evaluation_, cleanup);
@@ -326,10 +336,8 @@ std::vector<Action> usage_steps(const Situation& situation, const DiskUsage& usa
   return StepBuilder(situation, usage).build();
 }
 
-bool ends_risk_with_loss_below(std::span<const Action> actions, Loss loss) {
-  return std::ranges::any_of(actions, [&](const Action& action) {
-    return action.category && action.benefit == Benefit::kEndsRisk && action.loss < loss;
-  });
+bool ends_risk_with_loss_below(const Action& action, Loss loss) {
+  return action.category && action.benefit == Benefit::kEndsRisk && action.loss < loss;
 }
 
 }  // namespace tidemark::advice

@@ -2,7 +2,6 @@
 // Decides which rows of disk usage need a step, and how much each step helps. The functions are thread-safe.
 
 #include <cstddef>
-#include <span>
 #include <vector>
 
 #include "advice/action.h"
@@ -18,7 +17,7 @@ inline constexpr std::size_t kMaxActionsPerKind = 40;
 // Returns the actions for the rows of `usage`, in no particular order.
 std::vector<Action> usage_steps(const Situation& situation, const DiskUsage& usage);
 
-// True if one of the actions keeps the disks from filling, and loses less than `loss`.
-bool ends_risk_with_loss_below(std::span<const Action> actions, Loss loss);
+// True if the action's data is large enough to end the risk, and freeing it loses less than `loss`.
+bool ends_risk_with_loss_below(const Action& action, Loss loss);
 
 }  // namespace tidemark::advice

@@ -67,8 +67,8 @@ def test_three_commands_recover_the_disks(version, tmp_path):
         assert scan.code < 2, scan
         lines = scan.out.splitlines()
         assert len(lines) <= 30 and max(map(len, lines)) <= 100
-        assert "read-only in about" in headline_of(scan.out) and "1. Plan the removal" in scan.out
-        assert sum(line.startswith("suspect") for line in lines) == run("scan", *target, "--all").out.count("\nsuspect ")
+        assert "read-only in about" in headline_of(scan.out) and scan.next_command().startswith("tidemark plan ")
+        assert sum(line.startswith("suspect") for line in lines) == min(5, run("scan", *target, "--all").out.count("\nsuspect "))
 
         findings = {finding["rule"]: finding for finding in run("scan", *target, "--format", "json").json()["findings"]}
         assert {"disk_full_forecast", "disk_growth_flat_traffic", "subscription_count_growth"} <= findings.keys()

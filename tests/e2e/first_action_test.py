@@ -9,8 +9,8 @@ from e2e.infra.client import receive
 
 pytestmark = [pytest.mark.cluster, pytest.mark.single_version]
 
-# The megabytes of each cause, largest first. Each has a topic of the same name.
-CAUSES = {"deleted": 110, "no_consumer": 85, "unacknowledged": 65, "open_ledger": 30}
+# The megabytes of each cause, in the expected order: those that lose nothing come first. Each has a topic of the same name.
+CAUSES = {"deleted": 110, "unacknowledged": 65, "open_ledger": 30, "no_consumer": 85}
 NEEDED_MB = 4
 FULL, AT_RISK = 0.88, 0.8
 MAX_SCANS_PER_CAUSE = 3  # the cause, the ledger list and a compaction
@@ -75,7 +75,7 @@ class Operator:
         return followed
 
 
-def test_first_actions_free_the_largest_causes_first(version, tmp_path):
+def test_first_actions_free_the_causes_that_lose_nothing_first(version, tmp_path):
     with quick_site(version, tmp_path) as site:
         operator = Operator(site, fill(site))
         for cause in CAUSES:

@@ -45,7 +45,7 @@ def test_guide_ends_the_outage_without_more_disk_space(version, tmp_path):
         broker.restart()
 
         blind = run("scan", *target, "--set", "poll.ledger_list_interval=1h", timeout=90)
-        assert blind.code == 1 and "#if-topics-cannot-be-read" in blind.out and "some topics were not read" in blind.out, blind
+        assert blind.code == 1 and "#if-topics-cannot-be-read" in blind.out and "in topics that could not be fully read" in blind.out, blind
         assert f"closed ledgers on the bookies: {TOPIC} " in " ".join(blind.out.split())
 
         bookie.restart_with(**settings_in_guide())

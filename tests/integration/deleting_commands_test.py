@@ -56,10 +56,10 @@ def test_a_deleting_command_is_reported(text):
 
 def test_no_guide_or_source_file_has_a_deleting_command():
     files = [path for pattern in SOURCES for path in ROOT.glob(pattern) if path.is_file()]
-    assert ROOT / "lib/advice/cursor_steps.cc" in files and ROOT / "docs/disk-full.md" in files
+    assert ROOT / "lib/advice/cursor_remedies.cc" in files and ROOT / "docs/disk-full.md" in files
     found = {str(path.relative_to(ROOT)): deleting_commands(path.read_text(errors="replace")) for path in files}
     # This command only gets quota policies that block producers and delete nothing. The next test checks that in real output.
-    assert found.pop("lib/advice/policy_steps.cc") == ["set-backlog-quota {} {} --policy {}"]
+    assert found.pop("lib/advice/cluster_steps.cc") == ["set-backlog-quota {} {} --policy {}"]
     assert {path: commands for path, commands in found.items() if commands} == {}
 
 

@@ -70,9 +70,9 @@ def test_first_screen_has_the_critical_findings_both_forecasts_and_the_step(brow
     browser.open(demo)
     step = api(demo, "overview")["disk_after_step"]["step"]
     screen = " ".join(browser.texts(".answer, .outlook"))
-    for text in ("read-only in", "delayed messages expired", "Replicator has a backlog", f"Forecast without step {step}", f"With step {step}", "tidemark plan"):
+    for text in ("read-only in", "delayed messages expired", f"Forecast without step {step}", f"With step {step}", "tidemark plan"):
         assert screen.count(text) == 1, text
-    assert browser.run("return document.querySelector('.outlook').getBoundingClientRect().bottom") <= 800
+    assert browser.run("return document.querySelector('.steps').getBoundingClientRect().bottom") <= 800
 
 
 def test_subscription_page_shows_the_consumer_that_names_the_owner(browser, demo):
@@ -88,7 +88,7 @@ def test_overview_leads_to_a_plan_for_the_largest_leak(browser, demo):
     assert size_in(browser.wait_text(".totals", "Reclaimable:")) == pytest.approx(overview["reclaimable_bytes"], rel=0.02)
     assert {"This disk", "All ledger disks", "Publish rate (right axis)"} <= set(browser.texts(".legend > span"))
     assert browser.texts(".answer h2") == overview["answer"][:1]
-    assert "Plan the removal of 'dashboard-trial'" in browser.wait_text(".steps li", "tidemark plan")
+    assert "such as 'dashboard-trial'" in browser.wait_text(".steps li", "tidemark plan")
 
     browser.click("a", "dashboard-trial")
     assert "team-clicks" in browser.wait_text(".card", "What to do")
@@ -110,7 +110,10 @@ def test_overview_accounts_for_the_used_disk_space(browser, demo):
     storage = api(demo, "overview")["storage"]
     fullest = max(api(demo, "bookies")["bookies"], key=lambda bookie: max(disk["usage_ratio"] for disk in bookie["disks"]))
     assert f"Disk usage of {fullest['name']}" in browser.texts("h2")
-    assert sizes("Topic data by cause") == close_to(sorted(filter(None, storage["by_cause"].values()), reverse=True))
+    bars = api(demo, "overview")["usage"]["bars"]
+    assert browser.texts(".stack .sizes li > span:first-child") == [bar["label"] for bar in bars]
+    percentages = [float(text.removesuffix("%")) for text in browser.texts(".stack .sizes strong")]
+    assert percentages == pytest.approx([100 * bar["ratio"] for bar in bars], abs=1)
     for title, key in {"Largest namespaces": "namespaces", "Largest owners": "owners", "Largest topics": "largest_topics"}.items():
         assert sizes(title) == close_to([share["topic_bytes"] for share in storage[key][:6]])
     assert "Abandoned or stuck cursors" in browser.wait_text(".sizes li", "team-clicks")
@@ -184,7 +187,7 @@ def test_group_shows_how_many_members_are_in_its_state(browser, demo):
 
 
 def test_labels_say_what_is_measured(browser, demo):
-    for page, selector, text in [(DEMO_PAGES["overview"], ".card", "B in one copy"),
+    for page, selector, text in [(DEMO_PAGES["overview"], ".card", "Used space"),
                                  (DEMO_PAGES["bookies"], "th", "Reaches usage limit"),
                                  (DEMO_PAGES["topic"], ".legend", "Pinned, not reclaimable")]:
         browser.open(demo + page)

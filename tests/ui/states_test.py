@@ -167,7 +167,7 @@ def test_dead_bookie_is_not_writable(browser, broker, show, axe_violations):
     with Bookie(50) as first, Bookie(50) as second:
         daemon = show(broker.url, url_settings=f"    bookies: {{urls: ['{first.url}', '{second.url}']}}")
         second.override(".*", raw=b"")
-        browser.wait_text(".answer li", "Only 1 of 2 bookies are known to accept writes")
+        browser.wait_text(".answer", "Only 1 of 2 bookies are known to accept writes")
         browser.open(f"http://{daemon.address}/#/bookies")
         browser.wait_text(".page-heading", "1 of 2 are writable")
         assert "writable" not in browser.wait_text("tbody tr:first-child", f"{second.authority} not responding")
@@ -211,7 +211,7 @@ def test_pages_show_the_groups_of_the_scan(browser, broker, show, axe_violations
     scanned = re.findall(r"^\w.*? (worker-\*|retired|debug|export|hourly) ", run("scan", broker.url, "--all", *options(FAST)).out, re.M)
     assert len(scanned) == 5
     daemon = show(broker.url)
-    browser.wait_text(".steps", "Plan the removal of 'worker-*' in acme/shop and ")
+    browser.wait_text(".steps", "such as 'worker-*' in acme/shop")
     for page in "", fragment("subscriptions"):
         browser.open(f"http://{daemon.address}/{page}")
         browser.wait(lambda: [row.split()[0] for row in browser.texts("tbody tr") if not row.startswith("live")][:5] == scanned, f"the rows are {scanned}")
@@ -243,7 +243,7 @@ def test_waits_for_the_first_poll(browser, broker, show, axe_violations):
     browser.wait_text("h1", "Waiting for the first poll")
     assert axe_violations() == []
     released.set()
-    browser.wait_text(".steps", "removal of 'gone'")
+    browser.wait_text(".steps", "Review 'gone'")
 
 
 def test_healthy_cluster_shows_empty_states(browser, broker, show, axe_violations):
@@ -278,10 +278,10 @@ def test_broker_outage_marks_the_data_as_stale(browser, broker, show, axe_violat
 
 def test_stopped_daemon_keeps_the_last_data_on_screen(browser, broker, show):
     daemon = show(broker.url)
-    browser.wait_text(".steps", "Plan the removal")
+    browser.wait_text(".steps", "tidemark plan")
     daemon.end()
     browser.wait_text("#banner", "Tidemark is not responding. This page shows data from")
-    browser.wait_text(".steps", "Plan the removal")
+    browser.wait_text(".steps", "tidemark plan")
     browser.click("nav a", "Bookies")
     browser.wait_text("h1", "Cannot load this page")
     assert_only_failed_requests(browser, "net::ERR_")
@@ -302,9 +302,9 @@ def test_bad_links_are_explained(browser, broker, show):
 def test_links_stay_in_the_selected_cluster(browser, broker, show):
     with Broker([Topic("parcels", Subscription("west-leak", backlog=120, idle_days=30))], cluster="west") as west:
         show(broker.url, url_settings=f"    name: east\n  - url: {west.url}\n    name: west")
-        browser.wait_text(".steps", "removal of 'gone'")
+        browser.wait_text(".steps", "Review 'gone'")
         browser.click("#cluster option", "west")
-        browser.wait_text(".steps", "removal of 'west-leak'")
+        browser.wait_text(".steps", "Review 'west-leak'")
         browser.click("nav a", "Subscriptions")
         browser.wait_text("h1", "Subscriptions")
         browser.click("td a", "west-leak")

@@ -216,7 +216,7 @@ def test_subscription_endpoint_gives_a_summary_evidence_and_a_remedy(api):
     details = api.get("subscription", topic=topic_name("web"), subscription=WEB[0])
     explanation = details["explanation"]
     assert explanation["summary"].startswith("Inactive for at least ")
-    assert {"No consumer is connected.", "The backlog has 180 entries.", "It keeps 36.0 kB from being deleted. Sizes count one copy.",
+    assert {"No consumer is connected.", "The backlog has 180 entries.", "It keeps 36.0 kB from being deleted.",
             "Removing it frees nothing while 1 other cursor needs the same ledger. Removing all of them frees 20.0 kB.",
             "On this topic, up to 40.0 kB is reclaimable."} <= set(explanation["evidence"])
     assert explanation["remedy"][1] == "Contact the owner, team-web."
@@ -228,7 +228,7 @@ def test_subscription_endpoint_gives_a_summary_evidence_and_a_remedy(api):
 
 
 @pytest.mark.parametrize("topic, name, reason", [
-    (topic_name("parts-partition-0-DLQ"), "hold", "It is protected: the subscription keeps the failed messages of a dead-letter or retry topic."),
+    (topic_name("parts-partition-0-DLQ"), "hold", "it is protected: the subscription keeps the failed messages of a dead-letter or retry topic."),
     (topic_name("audit", "acme/books"), "yearly", 'Its finding is silenced with the reason "read once a year".'),
 ])
 def test_remedy_says_why_a_subscription_is_kept(api, topic, name, reason):

@@ -170,7 +170,7 @@ def test_every_format_separates_offloaded_bytes(replay):
     for name, value in expected.items():
         assert fields[name] == int(row[name]) == metrics[f"tidemark_namespace_{name}"] == value
     assert {metrics[f"tidemark_{level}_reclaimable_offloaded_bytes"] for level in ("cursor", "group")} == {103200}
-    assert "(26.8 kB on bookies, 103.2 kB offloaded)" in replay("06a-off", output="table")  # with the entry headers
+    assert "(25.8 kB on bookies, 103.2 kB offloaded)" in replay("06a-off", output="table")
 
 
 def test_offloaded_bytes_are_calculated_from_the_position_of_each_cursor(replay):

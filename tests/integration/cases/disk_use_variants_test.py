@@ -200,5 +200,6 @@ def test_one_hour_of_rising_disk_usage_gives_a_forecast_only_near_the_limit(tmp_
     line = case.select("/metrics", 1)[0]
     case.lines = [line | {"at_ms": case.now + i * MINUTE, "body": f"bookie_SERVER_STATUS 1\n{USAGE} {percent + i * percent_per_minute}\n"} for i in range(60)]
     screen = " ".join(case.run(tmp_path).out.split())
-    assert ("If it keeps rising as in the last hours, read-only in about 50 minutes." in screen, "disk_full_forecast" in screen) == (warns, warns), screen
+    assert ("read-only in about 50 minutes if it keeps rising as in the last hours." in screen) == warns, screen
+    assert any(finding["rule"] == "disk_full_forecast" for finding in case.run(tmp_path, "--format", "json").json()["findings"]) == warns
     assert ("not enough history" in screen) != warns and "Nothing is urgent" not in screen, screen

@@ -39,6 +39,13 @@ FIRST_CAUSES = {
     "34a": "unacknowledged",
     "35a": "lagging",
     "36a": "unacknowledged",
+    "50a": "capacity",
+    "51a": "offload",
+    "52a": "offload",
+    "53a": "offload",
+    "54a": "unacknowledged",
+    "55a": "deleted",
+    "57a": "retention",
 }
 
 
@@ -56,7 +63,7 @@ def test_first_suggested_action_matches_the_known_cause_of_each_recorded_inciden
     assert not any(option in action["command"] for action in actions for option in ("--yes", "--approve"))
 
     screen = replay(name).out
-    assert f"Next steps 1. {first}" in " ".join(screen.replace("\\\n", "").split())
+    assert re.search(rf"Next (step|steps 1\.) {re.escape(first)}", " ".join(screen.replace("\\\n", "").split())), screen
     assert len(screen.splitlines()) <= 30 and max(map(len, screen.splitlines())) <= 100, screen
 
 
@@ -80,7 +87,34 @@ def test_predicted_bytes_of_two_groups_that_share_ledgers_match_their_real_remov
     """
     first = replay("30a", "--format", "json").json()["actions"][0]
     assert first["frees_bytes"] == pytest.approx(704811760 * (1 + 3000 * 40 / 96078890), abs=4)
-    assert "That is enough: once compacted, the disk would be 8% full" in first["summary"]
+    assert "Removing them would leave the disk about 8% full." in replay("30a").out
+
+
+@pytest.mark.parametrize("name, words", [("54a", "some keys may have no consumer"), ("55a", "majorCompactionThreshold=0.8"), ("53a", "audit/trail")])
+def test_first_step_has_the_deciding_fact(name, words):
+    assert words in replay(name, "--format", "json").json()["actions"][0]["summary"]
+
+
+@pytest.mark.parametrize("name", ["50a", "55a"])
+def test_no_step_promises_space_that_the_real_cluster_did_not_free(name):
+    """In 50a, read-only bookies kept the broker from trimming. In 55a, the compaction skipped every entry log."""
+    for action in replay(name, "--format", "json").json()["actions"]:
+        assert not action["frees_bytes"] and "would" not in action["summary"], action
+
+
+@pytest.mark.parametrize("name", ["10a", "16a", "16b", "20a", "30a", "50a"])
+def test_screen_includes_adding_space_while_a_bookie_is_read_only(name):
+    assert "Add disk space" in replay(name).out
+
+
+def test_consumer_that_has_just_left_quiet_topics_gets_no_removal():
+    assert "tidemark plan" not in replay("56a", "--all").out
+
+
+@pytest.mark.parametrize("name", FIRST_CAUSES)
+def test_every_step_has_at_most_three_short_sentences(name):
+    for action in replay(name, "--format", "json").json()["actions"]:
+        assert len(re.split(r"(?<=\.) (?=[A-Z0-9'])", action["summary"])) <= 3 and len(action["summary"].split()) <= 60, action
 
 
 def first_step_of_variant(folder, name, edits):

@@ -27,15 +27,14 @@ def screen(tmp_path):
 
 def test_complete_scan_has_no_caveat(screen):
     text = screen("complete")
-    assert "so a disk may" not in text and "That is enough" in text and "whole cluster" not in text
+    assert "so a disk may" not in text and "would leave the disk about" in text and "whole cluster" not in text
 
 
 @pytest.mark.parametrize("name", ["ledgers", "one-topic", "retention"])
 def test_partly_read_topics_add_a_caveat_and_steps_promise_no_date(screen, name):
-    top, _, steps = screen(name, "--all").partition("Next steps")
-    assert re.search(r"is unknown for \d+% of the stored data, so a disk may fill sooner", top.partition("CAUSE")[0])
-    assert "its growth is partly unknown" in steps
-    assert not any(claim in steps for claim in ("That is enough", "fill in about", "last over")), steps
+    top, _, steps = screen(name, "--all").partition("Next step")
+    assert re.search(r"is unknown for \d+% of the stored data, so a disk may fill sooner", top.partition("Used space")[0])
+    assert not any(claim in steps for claim in ("enough", "in about", "last over")), steps
 
 
 def test_last_ledgers_of_unloaded_topics_are_not_called_orphans(screen):

@@ -22,7 +22,7 @@ from support.program import run
 SHAPES = pathlib.Path(__file__).parent / "shapes"
 TRUTH = json.loads((SHAPES / "truth.json").read_text())
 # One scan cannot tell a periodic job from a new leak, so a forecast may say "If JOB does not return".
-JOB_CONDITION = r"\bIf [^.]*(weekly-report|warehouse-load)"
+JOB_CONDITION = r"\b[Ii]f [^.]*(weekly-report|warehouse-load)"
 PERCENTAGES = {"leak_share": r"(\d+)% of the used space is held by subscriptions without", "usage_after": r"leave the disk about (\d+)% full"}
 
 

@@ -65,7 +65,7 @@ def test_step_for_retained_data_suggests_reading_the_policy_and_says_where_it_is
             broker.configuration = {"defaultRetentionTimeInMinutes": "-1", "defaultRetentionSizeInMB": "-1"}
         first = actions_of(*target)[0]
     assert first["command"] == f"pulsar-admin topicPolicies get-retention --applied {archive.name}"
-    assert f"(unlimited time, unlimited size, set on the {level}). Affected data: 80.0 GB (all copies, growing by 4.0 GB per day). If that growth stopped" in first["summary"]
+    assert f"(unlimited time, unlimited size, set on the {level}). That data is 40.0 GB, or 100% of" in first["summary"]
     assert (first["held_bytes"], first["frees_bytes"]) == (2 * (ARCHIVE_BYTES + DAYS * Topic.SIZE * HEADER_BYTES), None)
 
 
@@ -80,7 +80,7 @@ def test_step_for_retained_data_reports_offloaded_bytes_separately():
     """Two daily ledgers are still on the bookie, in two copies each."""
     with cluster([OffloadedArchive("archive")], 88, retention_policies=FOREVER) as (_, target):
         [action] = [action for action in actions_of(*target) if action["cause"] == "retention"]
-    assert "get-retention" in action["command"] and "also covers 36.0 GB in tiered storage" in action["summary"]
+    assert "get-retention" in action["command"] and "4.0 GB on the bookies and 36.0 GB in tiered storage" in action["summary"]
     assert action["held_bytes"] == 2 * 2 * (BYTES_PER_DAY + Topic.SIZE * HEADER_BYTES)
 
 
@@ -92,14 +92,17 @@ def test_removing_a_small_leak_is_suggested_before_reducing_retention_while_the_
     assert [action["cause"] for action in actions] == causes
 
 
-@pytest.mark.parametrize("archives", [1, 4, 25])
-def test_plan_command_stays_in_the_next_steps_even_if_retention_holds_more_data(archives):
-    topics = [Archive(f"archive-{i}") for i in range(archives)]
-    for topic in topics:
-        topic.policies["retention"] = FOREVER
-    with cluster([*topics, Topic("orders", leak("gone"))], 91) as (_, target):
-        steps = run("scan", *target).out.partition("Next steps")[2]
-    assert "get-retention" in steps and "tidemark plan" in steps
+def test_screen_hides_a_removal_that_would_not_help_a_filling_disk():
+    with cluster([Archive("archive"), Topic("orders", leak("gone"), ns="acme/other")], 91, retention_policies=FOREVER) as (_, target):
+        screen, everything = run("scan", *target).out, run("scan", *target, "--all").out
+    assert "get-retention" in screen and "Add disk space" in screen
+    assert "tidemark plan" not in screen and "tidemark plan" in everything
+
+
+def test_no_removal_is_offered_if_it_frees_nothing():
+    with Broker([Topic("orders", leak("gone", backlog=0), Subscription("live", consumers=1))]) as broker:
+        assert "gone" in run("scan", broker.url).out
+        assert not any("tidemark plan" in action["command"] for action in actions_of(broker.url))
 
 
 @pytest.mark.parametrize("is_listed", [True, False])
@@ -119,12 +122,12 @@ def test_unload_is_suggested_for_a_large_open_ledger_only_if_the_namespace_lists
             assert any("topics unload" in action["command"] for action in actions_of(*target, *selection)) == is_listed
 
 
-def test_a_quota_action_names_the_other_subscription_that_blocks_producers():
+def test_the_step_after_a_higher_quota_covers_all_subscriptions_that_block_producers():
     quota = {"message_age": {"limitSize": -1, "limitTime": 3600, "policy": "producer_request_hold"}}
     with cluster([Topic("orders", leak("audit", 190), leak("billing", 180))], 40, backlog_quota_map=quota) as (_, target):
         first, second = actions_of(*target)[:2]
     assert re.fullmatch(r"pulsar-admin namespaces set-backlog-quota --type message_age --limitTime \d+ --policy producer_request_hold acme/shop", first["command"])
-    assert second["blocks_writes"] and "'audit' blocks producers. So does that of 'billing'" in second["summary"]
+    assert second["blocks_writes"] and "'audit' blocks producers" in second["summary"] and "'billing'" in second["object"]
 
 
 def test_raising_the_backlog_quota_is_not_suggested_while_a_disk_is_nearly_full():
@@ -158,11 +161,7 @@ def test_step_for_a_protected_subscription_is_to_keep_it_and_has_no_command():
         first = actions_of(broker.url)[0]
         assert (first["cause"], first["frees_bytes"]) == ("protected", None)
         assert first["command"] == ""
-        assert "1. Keep 'monthly'" in run("plan", broker.url).err
-
-
-def sizes_removed(text):
-    return re.sub(r"[\d.]+ kB \((all copies|one copy)", "", text)
+        assert "Next step\n  Keep 'monthly'" in run("plan", broker.url).err
 
 
 def test_scan_and_daemon_recommend_the_same_first_step():
@@ -175,11 +174,9 @@ def test_scan_and_daemon_recommend_the_same_first_step():
             daemon.wait_ready()
             daemon.wait_polls(3)
             overview = json.loads(daemon.request("/api/v1/overview")[-1])
-        def in_one_copy(text):
-            return text.replace("48.0 kB (all copies", "40.0 kB (one copy")  # the disk space includes the entry headers
-        assert overview["actions"][0]["summary"] == in_one_copy(first["summary"])
+        assert overview["actions"][0]["summary"] == first["summary"]
         assert " --config CONFIG_FILE" in overview["actions"][0]["command"]
-        assert sizes_removed(run("scan", broker.url, *options(threshold)).out).startswith(sizes_removed("\n".join(overview["answer"])))
+        assert run("scan", broker.url, *options(threshold)).out.startswith("\n".join(overview["answer"]))
 
 
 def test_commands_suggested_by_a_daemon_without_a_configuration_file_include_the_broker_url():
@@ -224,7 +221,6 @@ def test_silenced_subscription_gets_its_own_suggested_action_only_if_the_disk_is
     with cluster([AgedTopic("books", monthly), Topic("orders", leak("gone"))], percent) as (_, target):
         summaries = {action["cause"]: action["summary"] for action in actions_of(*target)}
     assert ("protected" not in summaries) == has_room
-    assert ("tidemark.keep" in summaries["no_consumer"]) == has_room
 
 
 def test_replay_of_one_topic_does_not_take_the_other_topics_for_unexplained_data(tmp_path):
@@ -255,7 +251,8 @@ def test_removal_that_frees_enough_space_is_recommended_before_larger_retained_d
     archive = DailyTopic("archive", gb=1.1)
     archive.policies["retention"] = FOREVER
     first, second = steps_at(88, archive, DailyTopic("orders", stopped("export", days=20), gb=0.9))
-    assert (first["cause"], second["cause"]) == ("no_consumer", "retention") and "That is enough" in first["summary"]
+    assert (first["cause"], second["cause"]) == ("no_consumer", "retention")
+    assert first["essential"] and not second["essential"]
 
 
 def test_large_idle_backlog_is_the_first_step_despite_a_small_abandoned_one_of_the_same_name():
@@ -270,33 +267,33 @@ def test_idle_subscription_is_not_offered_for_removal_if_abandoned_ones_free_eno
 
 def test_idle_backlogs_that_free_enough_only_together_share_one_step_with_a_plan_per_namespace():
     [step] = steps_at(88, *(DailyTopic("events", stopped("sync", days=5), days=5, gb=4, ns=ns) for ns in ("acme/shop", "acme/other")))
-    assert "That is enough" in step["summary"] and sorted(re.findall(r"--namespace (\S+)", step["command"])) == ["acme/other", "acme/shop"]
+    assert sorted(re.findall(r"--namespace (\S+)", step["command"])) == ["acme/other", "acme/shop"]
 
 
 def test_scan_suggests_one_action_for_many_small_groups_of_idle_subscriptions():
     names = [first + second for first in ("red", "blue", "green", "gray", "pink") for second in ("wood", "stone", "field", "lake", "hill")]
     first = steps_at(88, *(DailyTopic(name, stopped(name, days=5), days=5, gb=0.32) for name in names))[0]
-    assert "and 24 more groups" in first["object"] and "--subscription '*'" in first["command"]
+    assert "and 24 more" in first["object"] and "--subscription '*'" in first["command"]
 
 
 @pytest.mark.parametrize("url, words", [(refusing_url, "every bookie refused the connection"), (lambda: "http://bookie.invalid:8000", "cannot resolve host")])
 def test_headline_reports_the_backlog_and_then_the_error_if_no_bookie_is_reachable(url, words):
     with Broker([DailyTopic("orders", stopped("export", days=20))]) as broker:
         headline = headline_of(run("scan", broker.url, *options({"clusters.0.bookies.urls.0": url()})).out)
-    assert re.match(r"Subscriptions without a consumer hold about \d+.0 GB \(all copies, growing by 2.0 GB per day", headline)
+    assert re.match(r"100% of the known data is held by subscriptions without a consumer. Removing them would free 40.0 GB", headline), headline
     assert words in headline and "may be down" in headline
 
 
-def test_scan_counts_all_copies_of_the_reclaimable_bytes_and_the_api_counts_one():
+def test_scan_and_overview_give_the_size_of_a_removal_as_pulsar_counts_it():
     with cluster([Topic("orders", leak("gone"), Subscription("live", consumers=1))], 40) as (broker, target), Daemon(broker.url) as daemon:
         screen = " ".join(run("scan", *target).out.split())
         daemon.wait_states(gone="abandoned")
         overview = json.loads(daemon.request("/api/v1/overview")[-1])
     size = overview["reclaimable_bytes"] / 1000
-    assert re.search(rf"Frees about {size} kB [^;]*?\(one copy", overview["actions"][0]["summary"])
+    assert f"would free {size} kB" in screen
+    assert f"would free {size} kB" in " ".join([*overview["answer"], overview["actions"][0]["summary"]])
     ledgers = size / 20
-    on_disk = 2 * (size + ledgers * Topic.SIZE * HEADER_BYTES / 1000)
-    assert f"Frees about {on_disk} kB" in screen and f"{on_disk} kB" in screen.partition("RECLAIMABLE")[2].partition("Next steps")[0]
+    assert overview["actions"][0]["frees_bytes"] == 2 * (1000 * size + ledgers * Topic.SIZE * HEADER_BYTES)
 
 
 def test_command_that_raises_a_topic_level_quota_keeps_its_policy():
@@ -312,34 +309,23 @@ def test_command_that_raises_a_topic_level_quota_keeps_its_policy():
 def test_first_step_is_to_check_the_bookies_if_all_refuse_the_connection():
     with Broker([Topic("orders", Subscription("live", consumers=1))]) as broker:
         screen = run("scan", broker.url, *options({"clusters.0.bookies.urls.0": refusing_url()})).out
-    assert "1. Check that the bookies are running" in screen and "Nothing is urgent" not in screen
+    assert "Next step\n  Check that the bookies are running" in screen and "Nothing is urgent" not in screen
 
 
 def test_headline_also_says_when_the_disk_fills_if_the_idle_consumer_returns():
     topics = [DailyTopic("orders", stopped("export", days=20), gb=1.5), DailyTopic("books", stopped("sync", days=3), days=3, gb=3)]
     with cluster(topics, 85, retention_policies=INHERITED["retention"]) as (_, target):
-        assert re.search(r"If 'sync' does not return, .* Otherwise, it still fills in about 3 days", headline_of(run("scan", *target).out))
+        assert re.search(r"if 'sync' does not return. Otherwise, it still fills in about 3 days", headline_of(run("scan", *target).out))
 
 
-def test_step_first_gives_its_date_under_the_assumption_of_the_headline():
-    """The headline expects 'sync' to return. After the removal of 'export', the disk fills only if 'sync' does not."""
-    topics = [DailyTopic("orders", stopped("export", days=10), days=10, gb=1.5), DailyTopic("books", stopped("sync", days=6), days=6, gb=2.7)]
-    audit = DailyTopic("audit", days=10, gb=0.8, first_ledger=500)  # explains the rest of the used space
-    audit.policies["retention"] = {"retentionTimeInMinutes": -1, "retentionSizeInMB": 7500}
-    with cluster([*topics, audit], 62, retention_policies=INHERITED["retention"]) as (_, target):
-        screen = " ".join(run("scan", *target, "--all").out.split())
-    assert "At the current traffic, read-only in about 15 days." in screen, screen
-    assert "last over 30 days, or fill in about 13 days if recent backlogs keep growing." in screen, screen
-
-
-@pytest.mark.parametrize("gb_per_day, is_shown", [pytest.param(0.1, False, id="0.7%"), pytest.param(0.2, True, id="1.4%")])
-def test_first_screen_hides_a_storage_cause_below_one_percent(gb_per_day, is_shown):
-    topics = [DailyTopic("orders", stopped("export", days=20), gb=1.9), DailyTopic("books", stopped("sync", days=3), days=3, gb=gb_per_day)]
-    with cluster(topics, 80, retention_policies=INHERITED["retention"]) as (_, target):
+@pytest.mark.parametrize("gb_per_day, is_shown", [pytest.param(0.3, False, id="2%"), pytest.param(1, True, id="7%")])
+def test_first_screen_counts_a_cause_below_five_percent_as_other(gb_per_day, is_shown):
+    archive = DailyTopic("archive", days=3, gb=gb_per_day, first_ledger=500)
+    archive.policies["retention"] = FOREVER
+    with cluster([DailyTopic("orders", stopped("export", days=20), gb=1.85), archive], 80, retention_policies=INHERITED["retention"]) as (_, target):
         screen, everything = run("scan", *target).out, run("scan", *target, "--all").out
-    idle_cause = re.compile(r"^idle +backlog of subscriptions", re.M)
-    assert bool(idle_cause.search(screen)) == is_shown, screen
-    assert idle_cause.search(everything)
+    assert ("\n  Retention " in screen) == is_shown, screen
+    assert "\n  Retention " in everything
 
 
 def test_only_explain_offers_to_remove_a_subscription_that_was_just_used():
@@ -357,4 +343,4 @@ def test_removal_step_warns_if_the_compaction_after_it_would_be_refused(entry_lo
         bookie.configuration["logSizeLimit"] = str(int(entry_log_gb * 10**9))
         actions = actions_of(broker.url, "--set", f"clusters.0.bookies.urls.0={bookie.url}")
     [removal] = [action for action in actions if action["command"].startswith("tidemark plan")]
-    assert ("Compaction is not safe yet" in removal["summary"]) == is_refused
+    assert ("compaction, which is not safe yet" in removal["summary"]) == is_refused

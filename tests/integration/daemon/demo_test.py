@@ -22,9 +22,9 @@ DAY_MS = 86400000
 def test_demo_prints_a_scan_and_exits_if_it_has_no_terminal():
     result = run("demo", timeout=DEADLINE, program=INCIDENT_DEMO)
     assert (result.code, result.err) == (0, "")
-    for line in (r"Disk \d+% full", "CAUSE ", r"abandoned .* dashboard-trial", "Next steps", r"Run with --serve .* http://127.0.0.1:\d+/"):
+    for line in (r"Disk \d+% full", "Used space", r"abandoned +dashboard-trial", "Next steps", r"Run with --serve .* http://127.0.0.1:\d+/"):
         assert re.search(f"^{line}", result.out, re.M), result.out
-    assert "above the longest delivery delay. The TTL is now 3d." in " ".join(result.out.split())
+    assert "which is 3d, above the longest delivery delay." in " ".join(result.out.split())
 
 
 def test_demo_shows_a_filling_disk_that_the_default_plan_saves(tmp_path):

@@ -138,18 +138,18 @@ def test_backlog_of_delayed_messages_is_forecast_to_fill_the_disk():
     assert_warns(report, days=7 / 4)
 
 
-@pytest.mark.parametrize("days, condition", [(5, "If 'gone' does not return"), (20, "At the current traffic")])
+@pytest.mark.parametrize("days, condition", [(5, " if 'gone' does not return"), (20, "")])
 def test_forecast_for_a_recently_stopped_consumer_says_that_it_assumes_no_return(days, condition):
     """The disk is 79% full and gains 4 percentage points a day, so it reaches the limit of 95% in 4 days."""
     with leaking_broker(leaking_topic(days)) as broker, Bookie(79) as bookie:
         screen = run("scan", broker.url, "--set", f"clusters.0.bookies.urls.0={bookie.url}").out
-    assert f"{condition}, read-only in about 4 days." in headline_of(screen)
+    assert f"and read-only in about 4 days{condition}." in headline_of(screen)
 
 
 def test_the_headline_names_the_disk_that_fills_first(tmp_path):
     """bookie-1 stays at 82%. bookie-2 is at 81% and gains 8 points a day."""
     headline = headline_of(run("replay", record(tmp_path, 168, lambda hour: [82, 25 + hour / 3], lambda hour: GB, 1)).out)
-    assert headline.startswith("Disk 81% full on bookie-2:8080. At the current traffic, read-only in about 42 hours.")
+    assert headline.startswith("Disk 81% full on bookie-2:8080, and read-only in about 42 hours.")
 
 
 def test_the_headline_the_finding_the_metric_and_the_api_show_the_same_date(serve):
@@ -174,5 +174,5 @@ def test_the_headline_the_finding_the_metric_and_the_api_show_the_same_date(serv
     assert overview["first_full"]["name"] == fuller.authority and overview["first_full"] in bookies
     forecast = overview["first_full"]["disks"][0]["forecast"]
     assert (forecast["full_ms"], forecast["severity"]) == (full_ms, "warning")
-    assert headline_of(screen).startswith(f"Disk 87% full on {fuller.authority}.")
+    assert headline_of(screen).startswith(f"Disk 87% full on {fuller.authority},")
     assert [days_in(text) for text in (headline_of(screen), overview["answer"][0], finding["summary"], forecast["summary"])] == [4] * 4

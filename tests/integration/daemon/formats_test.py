@@ -124,7 +124,7 @@ class Replay(unittest.TestCase):
         result = run("replay", RECORDING, "--each", *SHORT)
         heads = re.findall(r"(?m)^Poll of \d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$", result.out)
         self.assertEqual(len(heads), len(self.times), result)
-        self.assertRegex(result.out, f"\n\n{heads[1]}\nSubscriptions without a consumer")
+        self.assertRegex(result.out, f"\n\n{heads[1]}\n[0-9]+% of the known data is held by subscriptions without a consumer")
 
     def test_each_option_is_rejected_for_the_prometheus_format(self):
         self.assert_rejected(run("replay", RECORDING, "--each", "--format", "prometheus"), "--each", "prometheus", "--until")

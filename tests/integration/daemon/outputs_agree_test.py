@@ -12,7 +12,7 @@ from collections import Counter, namedtuple
 import pytest
 import yaml
 
-from support.fake_broker import HEADER_BYTES, Broker, Subscription, Topic
+from support.fake_broker import Broker, Subscription, Topic
 from support.program import Daemon, parse_metrics, run
 from support.waiting import wait_until
 
@@ -157,10 +157,6 @@ def size(count):
     return f"{count / 1000:.1f} kB" if count else "0 B"
 
 
-def disk_size(count):
-    return size(count * (ENTRY_BYTES + HEADER_BYTES) / ENTRY_BYTES)
-
-
 def pins(text):
     return re.findall(r"Pins ([\d.]+ k?B)", text)
 
@@ -177,29 +173,28 @@ def api_row(item):
 def test_table_has_the_expected_counts_sizes_and_row_order(cluster, command):
     text = cluster.run(command, "--all").out
     states = counts(CURSORS)
-    assert f"for your approval. Frees about {disk_size(reclaimable(CURSORS))} " in text
+    assert f"This removal would free {size(reclaimable(CURSORS))}." in text
     old = sum("live" in subscriptions for subscriptions in CLUSTER.values())  # Their backlogs are in old ledgers.
     assert f"{states['abandoned']} abandoned, {states['idle']} idle, {states['ok'] - old} ok, {old} with a backlog to check." in text
     storage, _, subscriptions = text.partition("\nSubscriptions")
-    causes = cluster.run(command, "--format", "json").json()["storage"]["by_cause"]
-    # Only the healthy topics have open_ledger bytes. They are not inspected, so their entry headers are unknown.
-    shown = {cause: disk_size(count) for cause, count in causes.items() if count} | {"open_ledger": size(causes["open_ledger"])}
-    assert dict(re.findall(r"^(\w+)  .*  ([\d.]+ k?B) +\S+%$", storage, re.M)) == shown
+    topic_bytes = cluster.run(command, "--format", "json").json()["storage"]["topic_bytes"]
+    shown_kilobytes = re.findall(r"^\w+  .*  ([\d.]+) kB +\S+%$", storage, re.M)
+    assert sum(map(float, shown_kilobytes)) == pytest.approx(topic_bytes / 1000)
     lines = subscriptions.splitlines()
     rows = [(re.split(r"\s{2,}", line), below) for line, below in zip(lines, lines[1:]) if re.match("abandoned|idle", line)]
     # A row ranks by what it frees together with the groups that share its ledgers, or by what it pins if it must stay.
     ranks = {name: row.pinned if name in KEPT else row.reclaimable for (_, name), row in FINDINGS.items()} | {GROUP: reclaimable(MEMBERS)}
-    sizes = [(ranks[cells[2]], float(cells[-2].split()[0])) for cells, _ in rows]
+    sizes = [(ranks[cells[1]], float(cells[-2].split()[0])) for cells, _ in rows]
     assert sizes == sorted(sizes, reverse=True)
-    [(group, below)] = [row for row in rows if row[0][2] == GROUP]
+    [(group, below)] = [row for row in rows if row[0][1] == GROUP]
     rows.remove((group, below))
-    assert pick(group, -2, -1) == (disk_size(pinned(MEMBERS)), disk_size(reclaimable(MEMBERS)))
+    assert pick(group, -2, -1) == (size(pinned(MEMBERS)), size(reclaimable(MEMBERS)))
     assert f"{len(WEB)} abandoned on 2 topics" in below
     suffix = {SILENCED: " (silenced)", PROTECTED: " (protected)"}
-    assert sorted(pick(cells, 1, 2, 0, -4, -2, -1) for cells, _ in rows) == sorted(
-        (topic, name, row.state + suffix.get(name, ""), str(row.backlog), disk_size(row.pinned), "-" if name in KEPT else disk_size(row.reclaimable))
+    assert sorted(pick(cells, 2, 1, 0, -4, -2, -1) for cells, _ in rows) == sorted(
+        (topic, name, row.state + suffix.get(name, ""), str(row.backlog), size(row.pinned), "-" if name in KEPT else size(row.reclaimable))
         for (topic, name), row in UNGROUPED.items())
-    assert {pick(cells, 1, 2): pins(below) for cells, below in rows} == {key: [disk_size(row.pinned)] for key, row in UNGROUPED.items()}
+    assert {pick(cells, 2, 1): pins(below) for cells, below in rows} == {key: [size(row.pinned)] for key, row in UNGROUPED.items()}
 
 
 @pytest.mark.parametrize("source", ["scan", "replay", "serve"])

@@ -66,7 +66,7 @@ def test_printed_curl_command_reaches_a_discovered_bookie(proxy, broker):
         bookie.suspended = True
         broker.override(TOPOLOGY["bookies"], body=json.dumps({"bookies": [{"bookieId": f"{HOST}:3181"}]}))
         result = run("scan", "--all", *config(url=broker.url, proxy_url=proxy, bookies={"metrics_port": bookie.port}))
-        paste(re.search(r"(?m)^ +curl .*", result.out.partition("Next steps")[2].replace("\\\n", ""))[0])
+        paste(re.search(r"(?m)^ +curl .*", result.out.partition("Next step")[2].replace("\\\n", ""))[0])
         assert [path for path, _ in bookie.puts] == [RESUME]
 
 

@@ -50,7 +50,7 @@ def test_empty_topics_newer_than_the_abandoned_after_of_their_namespace_are_not_
 
 def test_table_names_empty_topics_and_no_command_that_deletes():
     with broker_with(99, 1, NO_LEDGERS) as broker:
-        table = run("scan", broker.url).out
+        table = run("scan", broker.url, "--all").out
     assert topic_name("old-00") in table and "topics delete" not in table, table
 
 
@@ -72,7 +72,7 @@ def test_scan_reports_a_partition_beyond_the_partition_count_as_unconfirmed():
     """The topic "beyond" has three partitions, but its metadata declares two."""
     with Broker(partitions("beyond") + partitions("clean")) as broker:
         broker.override(topic_path("beyond", "partitions"), body='{"partitions": 2}')
-        result = run("scan", broker.url)
+        result = run("scan", broker.url, "--all")
     table = " ".join(result.out.split())
     assert result.code == 0 and "1 partition is beyond" in table and "beyond-partition-2. This is unconfirmed" in table, result
 

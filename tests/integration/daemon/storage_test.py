@@ -72,7 +72,7 @@ def test_an_unloaded_leak_is_ranked_by_its_closed_ledgers():
     with Broker(topics) as broker:
         broker.loaded = ["small"]
         text = run("scan", broker.url, "--abandoned-after", "90d").out
-        assert re.search(r"RECLAIMABLE\n.* export .* >= 45.6 kB", text), text
+        assert re.search(r"PINNED\n.* export .* >= 38.0 kB", text), text
         assert "1. Ask the owner whether the consumer of 'export'" in text
 
 
@@ -110,13 +110,13 @@ def test_disk_usage_of_a_large_topic_uses_its_own_write_quorum_instead_of_the_na
             assert storage["disks"]["topic_bytes"] == copies * (500 * MIB + 2 * Topic.SIZE * HEADER_BYTES)
 
 
-def test_merged_disk_findings_show_the_fullest_bookie():
+def test_headline_names_the_fullest_bookie():
     with Broker([Topic("orders", Subscription("live", consumers=1))]) as broker, Broker([]) as first, Broker([]) as second:
         for fullest, other in ((first, second), (second, first)):
             fill(fullest, 93)
             fill(other, 92)
             text = run("scan", broker.url, *options({"clusters.0.bookies.urls.0": first.url, "clusters.0.bookies.urls.1": second.url})).out
-            assert re.search(rf"disk_full_forecast +{fullest.authority} ", text), text
+            assert text.startswith(f"Disk 93% full on {fullest.authority}"), text
 
 
 def test_only_cleanly_unloaded_topics_are_evaluated_if_empty_broker_stats_cannot_be_verified(tmp_path):
@@ -147,9 +147,9 @@ def test_the_table_fits_on_one_screen():
         text = on_terminal(*arguments, NO_COLOR="1")
         lines = text.splitlines()
         assert len(lines) <= 30 and max(map(len, lines)) <= 80, text
-        assert "without a consumer hold about 1.4 MB" in text, text
-        assert re.search(rf"RECLAIMABLE\nidle .* {names[-1]} .* 48.0 kB\n", text), text
-        assert f"1. Ask the owner whether the consumer of '{names[-1]}'" in text
+        assert text.startswith("100% of the known data is held by subscriptions without a consumer."), text
+        assert re.search(rf"PINNED\nidle +{names[-1]} .* 27.8 kB\n", text), text
+        assert re.search(r"Ask the owner whether the consumer of 'export-.* and 29 more", " ".join(text.split())), text
         assert "\x1b" not in text and "\x1b[1m" in on_terminal(*arguments)
         everything = run(*arguments, "--all").out
         assert all(f" {name} " in everything for name in names)

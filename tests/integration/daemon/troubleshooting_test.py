@@ -168,5 +168,5 @@ def test_each_message_in_the_troubleshooting_guide_is_printed_when_its_cause_occ
 
 
 def test_command_suggested_after_an_empty_plan_has_exactly_one_out_option(broker, tmp_path):
-    step = recent_broker_restart(broker, tmp_path).err.partition("Next step:")[2]
+    step = recent_broker_restart(broker, tmp_path).err.partition("Next step")[2]
     assert "tidemark plan" in step and step.count("--out") == 1, step

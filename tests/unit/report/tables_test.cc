@@ -50,7 +50,7 @@ TEST_CASE("the table shows groups, subscriptions, other findings and coverage") 
       text,
       "Incomplete: 2 of 7 topics not evaluated; no complete statistics from 1 broker; no disk usage from 1 bookie.\n"));
   CHECK(contains(text, "Subscriptions: 6 abandoned, 1 idle, 1 unused, 1 unknown; internal cursors: 1 rewound."));
-  const auto group = line_with(text, {"worker-*", "acme/orders"});
+  const auto group = line_with(text, {"worker-*", "persistent://acme/orders"});
   for (const auto* cell : {"abandoned", " 9d ", "3.0 kB", "900 B"}) {
     INFO(group);
     CHECK(contains(group, cell));
@@ -69,8 +69,8 @@ TEST_CASE("the table shows groups, subscriptions, other findings and coverage") 
   CHECK(contains(line_with(text, {"nightly"}), "abandoned (last known)"));
   CHECK(contains(line_with(text, {"pulsar.repl.eu"}), ">= 9d"));
   std::size_t previous = 0;
-  for (const auto* part : {"Used space", "CAUSE", "Topic data", "billing", "worker-*", "spark-7", "Other findings",
-                           "Evaluated", "Next steps"}) {
+  for (const auto* part : {"Used space", "CAUSE", "Topic data", " billing ", " worker-* ", " spark-7 ",
+                           "Other findings", "Evaluated", "Next steps"}) {
     INFO(part);
     CHECK(std::exchange(previous, text.find(part)) < text.find(part));
   }

@@ -25,9 +25,9 @@ def output(broker, *command):
 
 def scan_rows(broker):
     """Returns the name and the freed size in each row of the table."""
-    lines = output(broker, "scan").partition("\nSubscriptions")[2].splitlines()
-    rows = [re.split(r"\s{2,}", line) for line in lines if re.match("abandoned|unused|idle", line)]
-    return [(cells[2], cells[-1]) for cells in rows]
+    lines = output(broker, "scan", "--all").partition("\nSubscriptions")[2].splitlines()
+    rows = [re.split(r"\s{2,}", line) for line in lines if re.match("(abandoned|unused|idle) ", line)]
+    return [(cells[1], cells[-1]) for cells in rows]
 
 
 def sizes(plan):
@@ -42,7 +42,7 @@ def test_every_output_has_the_size_of_the_whole_group(cleanup, broker, unloaded,
     topic = LongTopic("orders", *staggered_pods(), abandoned("debug", other_backlog), parked=unloaded)
     plan = cleanup.plan(topic, Topic("busy", live()), approve=False)
     size = f"{gigabytes}.0 GB"
-    assert scan_rows(broker) == [("web-* (3)", size), ("debug", "0 B")]
+    assert scan_rows(broker) == [("web-*", size), ("debug", "0 B")]
     assert sizes(plan) == [("web-*", gigabytes * GB), ("debug", 0)]
     assert f"3 members in the default plan frees {size}" in unwrapped(output(broker, "explain", NAMESPACE, "web-*"))
     assert [value for name, labels, value in parse_metrics(output(broker, "scan", "--format", "prometheus"))
@@ -54,13 +54,13 @@ def test_large_leak_on_an_unloaded_topic_is_the_first_row(broker):
     broker.topics = [LongTopic(name, abandoned(name, 250), live()) for name in "abcdefghijklmnopqrstuvwxyz"]
     broker.loaded = {topic.local for topic in broker.topics}
     broker.topics.append(LongTopic("parked", *staggered_pods(), abandoned("debug", 5), parked=True))
-    assert scan_rows(broker)[0] == ("web-* (3)", "19.0 GB")
+    assert scan_rows(broker)[0] == ("web-*", "19.0 GB")
 
 
 @pytest.mark.parametrize("names", [["audit", "billing"], ["audit", "billing", "export"]], ids=len)
 def test_groups_that_pin_the_same_ledgers_show_their_joint_size(cleanup, broker, names):
     plan = cleanup.plan(LongTopic("orders", *[abandoned(name, 1950) for name in names], live()), Topic("other", abandoned("small"), live()), approve=False)
-    assert scan_rows(broker) == [(name, "0 B") for name in names] + [("small", "24.0 kB")]
+    assert scan_rows(broker) == [(name, "0 B") for name in names] + [("small", "20.0 kB")]
     assert sizes(plan) == [(name, 0) for name in names] + [("small", 20000)]
     for text in (output(broker, "scan"), output(broker, "explain", NAMESPACE, "audit"), plan["remove"][0]["overlap"], cleanup.review("q")):
         assert re.search(f"Shares ledgers with {'(,| and) '.join(names[1:])}. Removing them together frees 19.0 GB", unwrapped(text)), text
@@ -80,7 +80,7 @@ def test_printed_pattern_and_command_select_the_group(cleanup, broker, monkeypat
     similar = ["web-admin", "reports", *[pod.replace("web", "web-api") for pod in PODS]]
     broker.topics = [Topic("orders", *map(abandoned, members), *[abandoned(name, 50) for name in similar], live()),
                      Topic("books", *map(abandoned, members), live(), ns="acme/books")]
-    assert [name.removesuffix(" (3)") for name, _ in scan_rows(broker)[:2]] == [pattern] * 2
+    assert [name for name, _ in scan_rows(broker)[:2]] == [pattern] * 2
     assert set(listed(cleanup.plan(arguments=["--subscription", pattern]))) >= set(members)
     for scope in (NAMESPACE, f"{NAMESPACE}/orders"):
         [command] = re.findall(r"(?m)^  tidemark (plan .*)", output(broker, "explain", scope, pattern))
@@ -134,7 +134,7 @@ def test_suspect_subscription_is_not_removed_if_its_caught_up_partition_may_have
 def test_recently_used_group_member_is_mentioned_in_the_plan_but_not_removed(cleanup, broker):
     young = Subscription("web-6tqg7r5tvm-zq9fd", backlog=550, idle_days=1)
     plan = cleanup.plan(LongTopic("orders", *staggered_pods(), young, live()), approve=False)
-    assert scan_rows(broker) == [("web-* (4)", "14.0 GB")]
+    assert scan_rows(broker) == [("web-*", "14.0 GB")]
     assert (sizes(plan), plan["remove"][0]["idle_not_listed"]) == ([("web-*", 14 * GB)], 1)
     assert "Kept: 1 other idle member" in cleanup.review("y", "yes")
     assert sorted(name for _, name in broker.removed) == sorted(PODS)

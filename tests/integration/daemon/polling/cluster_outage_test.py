@@ -145,7 +145,7 @@ def test_unreadable_topic_is_reported_as_not_read_rather_than_empty_or_missing(b
     set_status(bookies, 0)
     cluster = [broker.url, *options(urls_of(bookies))]
     table = run("scan", *cluster).out
-    assert "some topics were not read" in table and "remainder" not in table and "#if-topics-cannot-be-read" in table
+    assert "in topics that could not be fully read" in table and "remainder" not in table and "#if-topics-cannot-be-read" in table
     assert (f"500, {NO_BOOKIES}\n" in run("scan", *cluster, "--all").out) == ("body" in fault)
     for result in run("explain", "acme/shop/orders", "gone", *cluster), run("plan", *cluster, "--subscription", "gone"):
         assert result.code == 3 and "bookies are read-only" in result.err and "no subscription" not in result.err, result

@@ -178,7 +178,7 @@ def test_suggested_command_works_when_pasted(tmp_path):
 
 def test_abandoned_after_option_overrides_the_setting_and_changes_the_suggested_command(broker):
     result = run("scan", broker.url, "--abandoned-after", "90d", "--set", "detect.abandoned_after=1d")
-    assert "1. Ask the owner" in result.out and "explain acme/shop/orders gone" in result.next_command(), result
+    assert "Next step\n  Ask the owner" in result.out and "explain acme/shop/orders gone" in result.next_command(), result
     healthy = run("scan", broker.url, "--topic", "acme/shop/payments")
     assert healthy.next_command() == f"tidemark serve {broker.url} --state state", healthy
     invalid = run("scan", broker.url, "--abandoned-after", "soon")
