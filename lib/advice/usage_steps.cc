@@ -237,7 +237,7 @@ class StepBuilder {
       describe_removal(*freed, step);
     } else if (step.remedy.reason.empty() && pinned.topic_bytes > 0) {
       step.remedy.reason =
-          fmt::format("{} {}.", rows.size() > 1 ? "They pin" : "It pins", format_bytes(pinned.topic_bytes));
+          fmt::format("{} {}.", rows.size() > 1 ? "They hold about" : "It pins", format_bytes(pinned.topic_bytes));
     }
     return step;
   }
