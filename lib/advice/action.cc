@@ -11,7 +11,7 @@ std::vector<std::string> sentences_of(const Remedy& remedy) {
   if (!remedy.loses.empty()) {
     sentences.emplace_back(remedy.loses);
   } else if (remedy.effect == Effect::kCompacts || remedy.effect == Effect::kReleases) {
-    sentences.emplace_back("No message is lost.");
+    sentences.emplace_back("This step loses no message.");
   }
   return sentences;
 }

@@ -26,6 +26,8 @@ enum class Effect : std::uint8_t {
   kUnknown,       // waits, or asks whether anything is wrong
 };
 
+inline bool is_promised(Effect effect) { return effect == Effect::kRemoves || effect == Effect::kCompacts; }
+
 // What to do about one cause. The sentences contain untrusted names, so escape them for display.
 struct Remedy {
   std::string instruction = {};  // one sentence
@@ -67,7 +69,8 @@ struct Action {
   bool is_essential = false;                  // shown even when the list of actions is shortened
 };
 
-inline constexpr std::string_view kRemovalLoses = "A removal deletes unread messages for good.";
+inline constexpr std::string_view kRemovalLoses =
+    "The command only writes a plan; a removal deletes unread messages for good.";
 
 // Returns at most three sentences: what to do, why, and what is lost.
 std::vector<std::string> sentences_of(const Remedy& remedy);

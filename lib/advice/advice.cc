@@ -30,9 +30,10 @@ bool needs_more_space(const Situation& situation, const std::vector<Action>& act
     if (detector::is_index_disk(disk) && is_at_risk(disk)) return true;
   }
   if (assess_disk_headroom(situation) != DiskHeadroom::kAtRisk) return false;
-  // Neither an investigation nor deleting data that is kept on purpose is sure to help, so more space is offered too.
-  return std::ranges::none_of(actions, [](const Action& action) {
-    return ends_risk_with_loss_below(action, Loss::kKeptData) && action.remedy.effect != Effect::kInvestigates;
+  // A repair takes time and can fail, so it is enough only while no disk has a warning.
+  const bool has_time = !has_disk_warning(situation.evaluation);
+  return std::ranges::none_of(actions, [&](const Action& action) {
+    return ends_risk_with_loss_below(action, Loss::kKeptData) && (has_time || is_promised(action.remedy.effect));
   });
 }
 
@@ -70,6 +71,7 @@ void mark_essential_actions(const Situation& situation, std::vector<Action>& act
   const bool has_outage = situation.evaluation.outage.has_value();
   std::size_t urgent_count = 0;
   std::size_t other_count = 0;
+  Benefit min_benefit = is_at_risk ? Benefit::kLarge : Benefit::kSmall;
   bool risk_has_ended = false;
   for (Action& action : actions) {
     const bool is_first = &action == &actions.front();
@@ -79,7 +81,7 @@ void mark_essential_actions(const Situation& situation, std::vector<Action>& act
       action.is_essential = false;
     } else if (action.urgency != Urgency::kNone) {
       action.is_essential = urgent_count < kMaxEssential;
-    } else if (risk_has_ended || (is_at_risk && action.benefit == Benefit::kSmall)) {
+    } else if (risk_has_ended || action.benefit < min_benefit) {
       action.is_essential = false;
     } else {
       action.is_essential = other_count < kMaxEssential;
@@ -90,7 +92,10 @@ void mark_essential_actions(const Situation& situation, std::vector<Action>& act
     } else {
       ++urgent_count;
     }
-    if (action.category && action.benefit == Benefit::kEndsRisk) risk_has_ended = true;
+    if (!action.category || action.benefit != Benefit::kEndsRisk) continue;
+    // If this step has no promised outcome, the operator may need another one that is large enough.
+    min_benefit = Benefit::kEndsRisk;
+    risk_has_ended = risk_has_ended || is_promised(action.remedy.effect);
   }
 }
 
@@ -98,7 +103,7 @@ void mark_essential_actions(const Situation& situation, std::vector<Action>& act
 // can be what fills a disk, although retention holds more.
 std::optional<UsageBar> main_bar(const Situation& situation, const Advice& advice) {
   std::vector<Category> candidates;
-  if (assess_disk_headroom(situation) == DiskHeadroom::kAtRisk) {
+  if (is_short_of_space(assess_disk_headroom(situation))) {
     for (const Action& action : advice.actions) {
       if (action.category && action.benefit >= Benefit::kLarge) candidates.push_back(*action.category);
     }
@@ -172,7 +177,7 @@ bool is_healthy(const results::Evaluation& evaluation, const DiskUsage& usage) {
 std::string Warning::subject() const {
   std::string name = largest->ns.value_or(largest->subject);
   if (largest->topic) name = model::short_topic_name(*largest->topic);
-  return others > 0 ? fmt::format("{} and {} more", name, others) : name;
+  return others > 0 ? fmt::format("{} (and {} similar)", name, others) : name;
 }
 
 bool is_listed_before(const model::Finding& a, const model::Finding& b) {
@@ -191,7 +196,7 @@ Advice advise(const Situation& situation) {
   std::vector<Action>& actions = advice.actions;
   if (std::optional<Action> outage = outage_step(situation)) actions.push_back(std::move(*outage));
   // A higher quota would fill the disks sooner.
-  if (assess_disk_headroom(situation) != DiskHeadroom::kAtRisk) append_first(quota_steps(situation), actions);
+  if (!has_disk_warning(situation.evaluation)) append_first(quota_steps(situation), actions);
   append_first(ttl_steps(situation), actions);
   std::ranges::move(usage_steps(situation, advice.usage), std::back_inserter(actions));
   add_fallback_steps(situation, actions);

@@ -14,7 +14,7 @@ namespace tidemark::advice {
 
 // Findings with the same rule, severity and cause.
 struct Warning {
-  // Returns what the findings are about, such as "shop/orders/paid and 2 more".
+  // Returns what the findings are about, such as "shop/orders/paid (and 2 similar)".
   std::string subject() const;
 
   const model::Finding* largest = nullptr;  // the one with the most bytes or the fullest disk

@@ -80,9 +80,10 @@ Remedy compact(const Situation& situation, const Usage& row) {
   const Command command = situation.invocation.compact(DryRun::kNo);
   if (was_skipped) return {"Compact the bookies, although that may skip most of their deleted data.", command};
   if (!is_measured)
-    return {"Compact the bookies, because much of their data may have been deleted.", command, Effect::kReleases};
-  const bool is_promised = threshold_allows && check.refusals.empty();
-  return {"Compact the bookies to free deleted data.", command, is_promised ? Effect::kCompacts : Effect::kReleases};
+    return {"Compact the bookies, because much of their space may hold ledgers that Pulsar has deleted.", command,
+            Effect::kReleases};
+  const bool frees_all = threshold_allows && check.refusals.empty();
+  return {"Compact the bookies to free deleted data.", command, frees_all ? Effect::kCompacts : Effect::kReleases};
 }
 
 Remedy restart_bookie(const Situation& situation, const Usage& row) {

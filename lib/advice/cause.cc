@@ -7,8 +7,9 @@ CauseDescriptor descriptor_of(Cause cause) {
     case Cause::kLeak:
       return {"no_consumer", Category::kNoConsumer, Loss::kAbandonedBacklog};
     case Cause::kIdle:
-    case Cause::kJustUsed:
       return {"idle", Category::kNoConsumer, Loss::kIdleBacklog};
+    case Cause::kJustUsed:
+      return {"idle", Category::kBacklog, Loss::kIdleBacklog};
     case Cause::kScheduledJob:
       return {"lagging", Category::kBacklog, Loss::kIdleBacklog};
     case Cause::kKept:

@@ -72,8 +72,9 @@ std::string review_instruction(CursorRows rows) {
   for (const Usage* row : rows) count += row->cursors->members.size();
   const Usage& first = *rows.front();
   if (count > 1)
-    return fmt::format("Review {} subscriptions, such as {}; some may still be needed.", count, first.object);
-  return fmt::format("Review {}, which may still be needed.", first.object);
+    return fmt::format("Review {} subscriptions for removal, such as {}; some may still be needed.", count,
+                       first.object);
+  return fmt::format("Review {} for removal; it may still be needed.", first.object);
 }
 
 // Builds the remedy for rows with one cause. Its text describes the largest subscription.
@@ -283,8 +284,8 @@ Remedy removal_remedy(const Situation& situation, CursorRows rows) {
   std::vector<std::string> selections;
   if (rows.size() > kMaxGlobs || by_namespace.size() > kMaxPlans) {
     instruction = fmt::format(
-        "Start the consumers of {}, or plan their removal; approve only those that you know, because the plan lists "
-        "all without a consumer.",
+        "Start the consumers of {}, or plan their removal; the plan also lists every other subscription without a "
+        "consumer.",
         label_of(rows));
     std::string scope;
     if (by_namespace.size() == 1) scope = scope_option(*rows.front(), are_on_one_topic(rows));

@@ -34,7 +34,8 @@ Remedy remedy_for(const Situation& situation, const Usage& row) {
 
 Remedy remedy_for(const Situation& situation, const results::Group& group) {
   const Usage row = make_unsized_row(situation.evaluation, group);
-  if (descriptor_of(row.cause).category != Category::kNoConsumer) return remedy_for(situation, row);
+  const bool lacks_consumer = row.cause == Cause::kLeak || row.cause == Cause::kIdle || row.cause == Cause::kJustUsed;
+  if (!lacks_consumer) return remedy_for(situation, row);
   Remedy remedy = removal_remedy(situation, std::array{&row});
   // Only `tidemark plan` reads messages, so only it can recognize a dead-letter topic that has a custom name.
   if (row.cause == Cause::kLeak) remedy.reason = "The plan skips a topic if it finds dead letters.";

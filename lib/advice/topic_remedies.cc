@@ -128,12 +128,11 @@ Remedy topic_remedy(const Situation& situation, const Usage& row) {
       return review_retention(situation, row);
     case Cause::kOffloadFails:
       return {fmt::format("Repair the offloading of {}, whose last attempt failed; the broker log has the error.",
-                          row.object),
+                          model::short_topic_name(row.topic)),
               {},
               Effect::kReleases};
     case Cause::kMarkedOffloaded:
-      return {fmt::format("Load {} and scan again, because its ledgers can be on the bookies although they are marked "
-                          "as offloaded.",
+      return {fmt::format("Load {} and scan again, to see whether its offloaded ledgers are still on the bookies.",
                           row.object),
               pulsar_admin(subcommand_that_loads(situation.evaluation, row.topic), row.topic), Effect::kInvestigates};
     case Cause::kOpenLedger:

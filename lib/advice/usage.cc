@@ -4,6 +4,7 @@
 #include <map>
 #include <ranges>
 #include <set>
+#include <span>
 #include <utility>
 
 #include "advice/backlogs.h"
@@ -43,6 +44,28 @@ std::vector<Usage> reported_bookie_rows(const results::Evaluation& evaluation) {
     if (row && finding.level != model::Level::kTopic) rows.push_back(std::move(*row));
   }
   return rows;
+}
+
+struct RetainedPartition {
+  std::string_view name;
+  Size size;
+  bool offload_fails = false;
+};
+
+// Unpacking a topic is slow, so only the largest are read. The others count as failing if all of those fail.
+void mark_failed_offloads(const results::Evaluation& evaluation, std::span<RetainedPartition> largest_first) {
+  constexpr std::size_t kMaxUnpacked = 100;
+  bool all_fail = true;
+  std::size_t unpacked = 0;
+  for (RetainedPartition& partition : largest_first) {
+    if (++unpacked > kMaxUnpacked) {
+      partition.offload_fails = all_fail;
+      continue;
+    }
+    const std::shared_ptr<const model::TopicView> view = evaluation.find_view(partition.name);
+    partition.offload_fails = view != nullptr && view->last_offload_failed;
+    all_fail = all_fail && partition.offload_fails;
+  }
 }
 
 class UsageLister {
@@ -95,41 +118,56 @@ class UsageLister {
     return names;
   }
 
-  // Adds the namespace's retained data: one row per topic with its own retention policy, and one for the others.
+  // Adds the namespace's retained data: one scope per topic with its own retention policy, and one for the others.
   void add_retention(const std::string& ns) {
-    std::map<std::string_view, Usage> scopes;  // by topic name; "" for the topics without their own policy
-    std::map<std::string_view, std::int64_t> largest_partition_bytes;
+    std::map<std::string_view, std::vector<RetainedPartition>> scopes;  // by topic name, or ""
     evaluation_.for_each_topic(ns, [&](std::string_view name, const results::TopicTotals& totals) {
       const model::Policy<model::Retention> policy = retention_of(snapshot_, name);
       if (!policy.value || !detector::retains_acknowledged_data(*policy.value)) return;
-      const std::string_view scope = policy.is_per_topic() ? model::without_partition(name) : "";
-      Usage& row = scopes[scope];
       Size size = size_of(totals, StorageCause::kRetention);
       size += value_or_default(backlogs_.partitions, name).retained;
-      row.size += size;
-      if (!row.retained) row.retained = Retained{policy};
-      row.retained->offloaded_bytes += value_or_default(offloaded_, name);
-      if (row.topic.empty() || size.disk_bytes > largest_partition_bytes[scope]) {
-        largest_partition_bytes[scope] = size.disk_bytes;
-        row.topic = name;
-      }
+      const std::string_view scope = policy.is_per_topic() ? model::without_partition(name) : "";
+      scopes[scope].push_back({name, size});
     });
-    for (const results::GrowthSource& source : evaluation_.growth.sources) {
-      const bool is_retained_here = source.cause == results::GrowthCause::kRetention && source.ns == ns;
-      if (!is_retained_here || !is_expected_growth(source) || !scopes.contains(source.topic)) continue;
-      Usage& row = scopes.at(source.topic);
-      row.disk_bytes_per_day = source.bytes_per_day;
-      row.retained->growth = &source;
+    for (auto& [scope, partitions] : scopes) {
+      std::ranges::stable_sort(partitions, std::greater{}, [](const auto& one) { return one.size.disk_bytes; });
+      mark_failed_offloads(evaluation_, partitions);
+      const std::string object = scope.empty() ? ns : model::short_topic_name(scope);
+      add_retention_scope(object, partitions, find_retention_growth(ns, scope));
     }
-    for (auto& [scope, row] : scopes) {
-      const std::shared_ptr<const model::TopicView> largest = evaluation_.find_view(row.topic);
-      const bool offload_fails = largest != nullptr && largest->last_offload_failed;
-      row.cause = offload_fails ? Cause::kOffloadFails : Cause::kRetention;
-      row.object = scope.empty() ? ns : model::short_topic_name(scope);
-      row.topic = std::string(model::without_partition(row.topic));
+  }
+
+  // Adds a row for the partitions whose offloading fails, and one for the others. The larger row gets the growth.
+  void add_retention_scope(const std::string& object, std::span<const RetainedPartition> largest_first,
+                           const results::GrowthSource* growth) {
+    std::map<Cause, Usage> rows;
+    for (const RetainedPartition& partition : largest_first) {
+      const Cause cause = partition.offload_fails ? Cause::kOffloadFails : Cause::kRetention;
+      const std::string topic(model::without_partition(partition.name));
+      const auto [entry, is_new] = rows.try_emplace(cause, cause, object, topic);
+      Usage& row = entry->second;
+      if (is_new) row.retained = Retained{retention_of(snapshot_, partition.name)};
+      row.size += partition.size;
+      row.retained->offloaded_bytes += value_or_default(offloaded_, partition.name);
+    }
+    const auto disk_bytes_of = [](const auto& entry) { return entry.second.size.disk_bytes; };
+    Usage& larger = std::ranges::max_element(rows, {}, disk_bytes_of)->second;
+    if (growth != nullptr) {
+      larger.disk_bytes_per_day = growth->bytes_per_day;
+      larger.retained->growth = growth;
+    }
+    for (Usage& row : std::views::values(rows)) {
       unassigned_[Cause::kRetention] -= row.size;
       rows_.push_back(std::move(row));
     }
+  }
+
+  const results::GrowthSource* find_retention_growth(std::string_view ns, std::string_view topic) const {
+    for (const results::GrowthSource& source : evaluation_.growth.sources) {
+      const bool is_retained_here = source.cause == results::GrowthCause::kRetention && source.ns == ns;
+      if (is_retained_here && source.topic == topic && is_expected_growth(source)) return &source;
+    }
+    return nullptr;
   }
 
   void add_topic(const std::string& topic) {

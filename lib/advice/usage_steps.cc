@@ -255,7 +255,7 @@ class StepBuilder {
     if (freed.topic_bytes == 0) return;
     const detector::ClusterCompactionCheck compaction(situation_.snapshot.bookies, freed.disk_bytes);
     if (headroom_ == DiskHeadroom::kAtRisk && compaction.has_admin_api && !compaction.refusals.empty()) {
-      step.remedy.reason = "The space is freed only by a compaction, which is not safe yet; the plan says why.";
+      step.remedy.reason = "The space is then freed by a compaction, which is not safe yet; the plan says what to do.";
       return;
     }
     step.remedy.reason = "This removal " + removal_outcome_text(situation_, freed);
@@ -298,7 +298,6 @@ class StepBuilder {
   // Sets what the step frees, and whether it ends the risk, if `cleanup` is its result.
   void predict_benefit(const detector::AssumedCleanup& cleanup, Action& step) const {
     const Effect effect = step.remedy.effect;
-    const bool is_promised = effect == Effect::kRemoves || effect == Effect::kCompacts;
     const bool needs_broker_to_write = effect == Effect::kReleases && step.category != Category::kDeleted;
     if (effect == Effect::kUnknown || (needs_broker_to_write && writes_fail_)) return;
     if (effect != Effect::kInvestigates) step.frees_bytes = cleanup.freed_bytes;
@@ -306,7 +305,8 @@ class StepBuilder {
 
     const std::vector<results::DiskForecast> disks = detector::forecast_after_cleanup(evaluation_, cleanup);
     const auto urgent = static_cast<std::size_t>(detector::most_urgent_disk(evaluation_) - evaluation_.disks.data());
-    if (is_promised && step.frees_bytes && disks[urgent].usage_per_old_byte > 0) step.disk_after = disks[urgent];
+    if (is_promised(effect) && step.frees_bytes && disks[urgent].usage_per_old_byte > 0)
+      step.disk_after = disks[urgent];
     if (!ends_disk_risk(evaluation_, disks)) return;
     step.benefit = Benefit::kEndsRisk;
     if (has_read_only_bookie_) step.urgency = Urgency::kBlocksWrites;

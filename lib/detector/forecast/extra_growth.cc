@@ -92,6 +92,13 @@ UsageSeries total_usage(std::span<const results::DiskForecast> disks, std::span<
 
 }  // namespace
 
+double last_day_growth_per_day(const results::Disk& disk, const history::TimeSeriesStore& store,
+                               const Thresholds& thresholds) {
+  const UsageSeries usage = usage_history(disk, store);
+  const UsageSeries unlimited = without_topics(usage, disk, limited_bytes_history(store));
+  return unlimited_growth_per_day(usage, unlimited, thresholds.disk_min_history / 3);
+}
+
 UsageSeries without_topics(UsageSeries usage, const results::Disk& disk, std::span<const history::Point> topic_bytes) {
   if (topic_bytes.empty()) return usage;
   Interpolator bytes(topic_bytes);

@@ -16,6 +16,11 @@ namespace tidemark::detector {
 void add_extra_growth(const results::Growth& growth, const history::TimeSeriesStore& store,
                       const Thresholds& thresholds, std::span<results::DiskForecast> disks);
 
+// Returns the disk's growth per day in the slowest third of its last day, as far as it is not that of topics with a
+// known end. Unlike `extra_per_day`, it depends neither on the day before nor on the other disks.
+double last_day_growth_per_day(const results::Disk& disk, const history::TimeSeriesStore& store,
+                               const Thresholds& thresholds);
+
 // Subtracts the disk's share of `topic_bytes` from its `usage`. Before the first point of `topic_bytes`, that point
 // applies.
 UsageSeries without_topics(UsageSeries usage, const results::Disk& disk, std::span<const history::Point> topic_bytes);

@@ -214,7 +214,9 @@ bool add_recent_trend(DiskForecast& disk, const history::TimeSeriesStore& store,
     const double days = std::max(0.0, days_after_last_read - unobserved_days(disk, Scenario::kJobsReturn));
     const bool counts = rise.is_steady && days <= 2 * in_days(rise.length);
     const Duration alert_within = std::min(rise.length * 3 / 2, kRecentTrendWindow);
-    const bool starts_alert = rise.is_steady && days <= in_days(alert_within);
+    // A batch rises steeply too, but for less than the whole window, and rarely to a new height.
+    const bool may_be_batch = rise.length < kRecentTrendWindow && was_as_full_last_week(disk, store);
+    const bool starts_alert = rise.is_steady && !may_be_batch && days <= in_days(alert_within);
     const bool keeps_alert = was_alerting && days <= kLikelyThresholds.critical;
     if (counts || (keeps_alert && !alerts)) use_recent_rise(disk, rise.per_day, days, now);
     if (!starts_alert && !keeps_alert) continue;
@@ -223,6 +225,17 @@ bool add_recent_trend(DiskForecast& disk, const history::TimeSeriesStore& store,
     disk.severity = std::max(disk.severity, severity);
   }
   return alerts;
+}
+
+// Warns if repeating the last day's steady growth fills the disk within three days. That is too little evidence for a
+// page, because the placement of ledgers can do the same by chance.
+void add_last_day_trend(DiskForecast& disk, double per_day, TimeMs now, Severity before) {
+  if (disk.severity != Severity::kInfo || per_day < kMinRecentRise) return;
+  const double days = std::max(0.0, disk.limit - disk.usage) / per_day;
+  const double max_days = kLikelyThresholds.critical * (before >= Severity::kWarning ? kHysteresis : 1);
+  if (days > max_days) return;
+  use_recent_rise(disk, per_day, days, now);
+  disk.severity = Severity::kWarning;
 }
 
 // Returns the used bytes that are neither in a known topic nor deleted.
@@ -296,7 +309,9 @@ void forecast_disks(const model::Snapshot& snapshot, const Thresholds& threshold
     const auto key = disk_series_name(disk.bookie, disk.dir);
     auto last = kLastForecast.load(store, key);
     disk.peaks = daily_peaks(disk, evaluation.growth, store, daily_cycle_length(thresholds));
-    forecast_fill_date(disk, evaluation.growth, now, static_cast<Severity>(last.severity));
+    const auto before = static_cast<Severity>(last.severity);
+    forecast_fill_date(disk, evaluation.growth, now, before);
+    add_last_day_trend(disk, last_day_growth_per_day(disk, store, thresholds), now, before);
     const bool alerts = add_recent_trend(disk, store, now, last.alerts_for_recent_trend != 0);
     add_near_limit_date(disk, evaluation.growth, now);
     add_large_swing(disk, store, thresholds.disk_window / 2);

@@ -89,7 +89,7 @@ void GrowthSum::add_projection(results::TopicProjection topic, const std::string
   auto before = disk_bytes(topic, Scenario::kNone, {});
   growth_.projected_bytes += before;
   constexpr double kWeekDays = 7;
-  if (topic.retention_days < kWeekDays && topic.traffic.cycle_days < kWeekDays)
+  if (topic.retention_days < kWeekDays)
     growth_.short_history_bytes += std::min(before, topic.copies * topic.retained_bytes);
   topic.traffic.cycle.clear();  // The rate of a source must not depend on the day of the week.
   if (growth_ends_within(topic, in_days(kForecastHorizon))) {

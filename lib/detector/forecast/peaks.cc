@@ -145,6 +145,16 @@ std::vector<double> daily_peaks(const results::DiskForecast& disk, const results
   return peaks;
 }
 
+bool was_as_full_last_week(const results::Disk& disk, const history::TimeSeriesStore& store) {
+  const UsageSeries usage = usage_history(disk, store);
+  UsageSeries earlier;
+  for (const history::Point& point : usage) {
+    const Duration age{usage.back().at - point.at};
+    if (age > kRecentTrendWindow && age <= std::chrono::days{7}) earlier.push_back(point);
+  }
+  return !earlier.empty() && highest_usage_ratio(earlier) >= disk.usage;
+}
+
 bool is_daily_peak(const results::Disk& disk, double rise, const history::TimeSeriesStore& store) {
   const UsageSeries usage = usage_history(disk, store);
   const auto was_as_full = [&](Duration time_ago) {

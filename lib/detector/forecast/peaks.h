@@ -14,6 +14,9 @@ namespace tidemark::detector {
 std::vector<double> daily_peaks(const results::DiskForecast& disk, const results::Growth& growth,
                                 const history::TimeSeriesStore& store, Duration day);
 
+// True if the disk was at least as full as now in the last week, apart from the last kRecentTrendWindow.
+bool was_as_full_last_week(const results::Disk& disk, const history::TimeSeriesStore& store);
+
 // True if the disk also rose to about its present usage around this time on each of the last two days, by at least
 // half of `rise`. That rise is then routine.
 bool is_daily_peak(const results::Disk& disk, double rise, const history::TimeSeriesStore& store);

@@ -87,7 +87,12 @@ TableRow short_row(const results::Group& group) {
   row.severity = group.severity;
   std::string name(group.name());
   const bool has_several_per_topic = std::cmp_greater(group.members.total(), std::max<std::size_t>(1, group.topics));
-  if (has_several_per_topic) name += fmt::format(" ({})", group.members.total());
+  const std::int64_t in_worst_state = group.members[last_known_state(worst)];
+  if (in_worst_state > 0 && in_worst_state < group.members.total()) {
+    name += fmt::format(" ({} of {})", in_worst_state, group.members.total());
+  } else if (has_several_per_topic) {
+    name += fmt::format(" ({})", group.members.total());
+  }
   std::string topic = short_topic_name(results::topic_of(worst));
   if (group.topics > 1) topic = fmt::format("{} ({} topics)", model::namespace_of(worst.topic), group.topics);
   row.names = {name, topic};

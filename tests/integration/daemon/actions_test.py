@@ -328,6 +328,42 @@ def test_first_screen_counts_a_cause_below_five_percent_as_other(gb_per_day, is_
     assert "\n  Retention " in everything
 
 
+class FailingArchive(DailyTopic):
+    def stats(self):
+        return super().stats() | {"lastOffloadFailureTimeStamp": int(time.time() * 1000), "lastOffloadSuccessTimeStamp": 0}
+
+
+def test_failing_offloader_is_found_beside_a_larger_topic_of_the_same_retention_policy():
+    topics = [FailingArchive("failing", gb=0.95), DailyTopic("larger", gb=1.05, first_ledger=100)]
+    for topic in topics:
+        topic.policies["retention"] = FOREVER
+    with cluster(topics, 88, retention_policies=FOREVER) as (_, target):
+        [repair] = [action for action in actions_of(*target) if action["cause"] == "offload"]
+    assert "acme/shop/failing" in repair["summary"] and repair["held_bytes"] == pytest.approx(2 * 19e9, rel=0.06)
+
+
+def test_disk_warning_offers_more_space_if_only_a_repair_could_end_the_risk():
+    archive = FailingArchive("failing", gb=2)
+    archive.policies["retention"] = FOREVER
+    with cluster([archive], 88, retention_policies=FOREVER) as (_, target):
+        assert [action["cause"] for action in actions_of(*target) if action["essential"]] == ["offload", "capacity"]
+
+
+def test_quota_is_raised_if_the_disk_fills_only_in_weeks():
+    quota = {"message_age": {"limitSize": -1, "limitTime": 3600, "policy": "producer_request_hold"}}
+    archive = DailyTopic("archive", gb=2, ns="acme/other", first_ledger=100)
+    archive.policies["retention"] = FOREVER
+    with cluster([archive, Topic("orders", leak("audit"))], 45, backlog_quota_map=quota) as (_, target):
+        screen = run("scan", *target).out
+    assert "read-only in about 2" in screen and "set-backlog-quota" in screen, screen
+
+
+def test_headline_promises_nothing_for_a_subscription_that_was_just_used():
+    just_used = Subscription("export", backlog=1990, idle_days=0.001)
+    with cluster([DailyTopic("orders", just_used), Topic("old", leak("gone"), first_ledger=100)], 88) as (_, target):
+        assert "Removing" not in run("scan", *target).out
+
+
 def test_only_explain_offers_to_remove_a_subscription_that_was_just_used():
     with cluster([AgedTopic("orders", Subscription("export", backlog=120, idle_days=0.001))], 93) as (_, target):
         screen, explanation = run("scan", *target).out, run("explain", "acme/shop/orders", "export", *target).out

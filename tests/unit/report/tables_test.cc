@@ -203,7 +203,8 @@ TEST_CASE("the short report describes each other warning once, and leaves out th
   add("harmless", 7, model::Severity::kInfo);
   const std::string text = table_of(evaluation, {});
   CHECK(contains(
-      text, "Other warnings\n  topic-5: It has the cause rare.\n  topic-9 and 2 more: It has the cause common.\n"));
+      text,
+      "Other warnings\n  topic-5: It has the cause rare.\n  topic-9 (and 2 similar): It has the cause common.\n"));
   CHECK_FALSE(contains(text, "some_rule"));
   CHECK_FALSE(contains(text, "harmless"));
   CHECK(contains(table_of(evaluation), "topic-1 "));

@@ -231,4 +231,35 @@ TEST_CASE("a first scan does not call a disk safe if it has seen only a few days
   SECTION("ten days") { CHECK(is_safe_with_retention(10)); }
 }
 
+TEST_CASE("a day of steady growth that fills a disk within three days is a warning") {
+  TestCluster cluster;
+  cluster.topics = {{.stored_days = 1, .backlog_days = {}}};
+  const auto watch = [&](const std::function<void(double)>& change) { return cluster.watch(3, change); };
+  SECTION("although the other disk loses as much") {
+    cluster.usage = 0.5;
+    const auto evaluation = watch([&](double day) { cluster.imbalance = 0.1 * day; });
+    CHECK(severity_of(evaluation) == Severity::kWarning);
+    CHECK(is_about(days_left(evaluation), 1.5));
+  }
+  SECTION("although the disk fell on the day before") {
+    const auto evaluation = watch([&](double day) { cluster.usage = 0.62 + 0.1 * day - (day > 1.7 ? 0.12 : 0); });
+    CHECK(severity_of(evaluation) == Severity::kWarning);
+    CHECK(is_about(days_left(evaluation), 1.5));
+  }
+}
+
+TEST_CASE("a steep rise of three hours pages only above the highest usage of the last week") {
+  TestCluster cluster;
+  cluster.topics = {{.stored_days = 1, .backlog_days = {}}};
+  const auto severity_after_a_peak_of = [&](double peak) {
+    return severity_of(cluster.watch(4, [&](double day) {
+      const double hours_of_rise = std::max(0.0, 24 * (day - 3.875));
+      const bool is_peak = day >= 0.25 && day < 0.6;
+      cluster.usage = is_peak ? peak : 0.3 + 0.11 * hours_of_rise;
+    }));
+  };
+  SECTION("a lower peak") { CHECK(severity_after_a_peak_of(0.5) == Severity::kCritical); }
+  SECTION("a higher peak") { CHECK(severity_after_a_peak_of(0.7) == Severity::kInfo); }
+}
+
 }  // namespace forecast_test
