@@ -70,7 +70,7 @@ struct Action {
 };
 
 inline constexpr std::string_view kRemovalLoses =
-    "The command only writes a plan; a removal deletes unread messages for good.";
+    "A plan deletes nothing, but a removal deletes unread messages for good.";
 
 // Returns at most three sentences: what to do, why, and what is lost.
 std::vector<std::string> sentences_of(const Remedy& remedy);

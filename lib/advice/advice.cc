@@ -152,7 +152,9 @@ bool has_essential_step(const model::Finding& finding, const std::vector<Action>
 std::vector<Warning> other_warnings(const Situation& situation, const std::vector<Action>& actions) {
   std::map<std::tuple<std::string_view, model::Severity, std::string_view>, Warning> similar;
   for (const model::Finding& finding : situation.evaluation.findings) {
-    if (finding.severity == model::Severity::kInfo || finding.is_state()) continue;
+    if (finding.severity == model::Severity::kInfo) continue;
+    // The table of subscriptions shows the states, but does not say that one is critical.
+    if (finding.is_state() && finding.severity != model::Severity::kCritical) continue;
     if (is_in_headline(situation, finding) || has_essential_step(finding, actions)) continue;
     Warning& warning = similar[{finding.rule, finding.severity, finding.cause}];
     if (warning.largest != nullptr) ++warning.others;

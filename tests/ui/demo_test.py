@@ -70,7 +70,7 @@ def test_first_screen_has_the_critical_findings_both_forecasts_and_the_step(brow
     browser.open(demo)
     step = api(demo, "overview")["disk_after_step"]["step"]
     screen = " ".join(browser.texts(".answer, .outlook"))
-    for text in ("read-only in", "delayed messages expired", f"Forecast without step {step}", f"With step {step}", "tidemark plan"):
+    for text in ("read-only in", "delayed messages expired", "Replicator has a backlog", f"Forecast without step {step}", f"With step {step}", "tidemark plan"):
         assert screen.count(text) == 1, text
     assert browser.run("return document.querySelector('.steps').getBoundingClientRect().bottom") <= 800
 

@@ -351,9 +351,8 @@ def test_disk_warning_offers_more_space_if_only_a_repair_could_end_the_risk():
 
 def test_quota_is_raised_if_the_disk_fills_only_in_weeks():
     quota = {"message_age": {"limitSize": -1, "limitTime": 3600, "policy": "producer_request_hold"}}
-    archive = DailyTopic("archive", gb=2, ns="acme/other", first_ledger=100)
-    archive.policies["retention"] = FOREVER
-    with cluster([archive, Topic("orders", leak("audit"))], 45, backlog_quota_map=quota) as (_, target):
+    archive = DailyTopic("archive", gb=2, first_ledger=100)
+    with cluster([archive, Topic("orders", leak("audit"))], 45, backlog_quota_map=quota, retention_policies=FOREVER) as (_, target):
         screen = run("scan", *target).out
     assert "read-only in about 2" in screen and "set-backlog-quota" in screen, screen
 
