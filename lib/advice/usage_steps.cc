@@ -204,7 +204,8 @@ class StepBuilder {
     const CauseDescriptor cause = descriptor_of(row.cause);
     Action step{.cause = cause.name, .object = row.object, .remedy = std::move(remedy)};
     step.category = cause.category;
-    step.loss = cause.loss;
+    // A step that only waits or asks does not say how the data can be freed.
+    step.loss = step.remedy.effect == Effect::kUnknown ? Loss::kUnknown : cause.loss;
     return step;
   }
 
