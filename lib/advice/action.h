@@ -51,6 +51,8 @@ enum class Benefit : std::uint8_t {
 
 // A remedy for some rows of disk usage, or for a problem of the whole cluster.
 struct Action {
+  bool has_promised_outcome() const { return is_promised(remedy.effect) && frees_bytes.has_value(); }
+
   std::string_view cause;  // the problem that the action addresses, as named in JSON output
   std::string object;      // what the action applies to, such as "the bookies" or a topic name
   Remedy remedy = {};

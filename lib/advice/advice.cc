@@ -33,7 +33,7 @@ bool needs_more_space(const Situation& situation, const std::vector<Action>& act
   // A repair takes time and can fail, so it is enough only while no disk has a warning.
   const bool has_time = !has_disk_warning(situation.evaluation);
   return std::ranges::none_of(actions, [&](const Action& action) {
-    return ends_risk_with_loss_below(action, Loss::kKeptData) && (has_time || is_promised(action.remedy.effect));
+    return ends_risk_with_loss_below(action, Loss::kKeptData) && (has_time || action.has_promised_outcome());
   });
 }
 
@@ -95,7 +95,7 @@ void mark_essential_actions(const Situation& situation, std::vector<Action>& act
     if (!action.category || action.benefit != Benefit::kEndsRisk) continue;
     // If this step has no promised outcome, the operator may need another one that is large enough.
     min_benefit = Benefit::kEndsRisk;
-    risk_has_ended = risk_has_ended || is_promised(action.remedy.effect);
+    risk_has_ended = risk_has_ended || action.has_promised_outcome();
   }
 }
 

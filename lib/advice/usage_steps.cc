@@ -122,7 +122,7 @@ class StepBuilder {
     for (Rows& rows : std::views::values(joined)) {
       std::ranges::stable_sort(rows, matters_more);
       Action step = backlog_step(rows, cursor_remedy(situation_, rows));
-      if (!is_useless_removal(step)) actions_.push_back(std::move(step));
+      if (!is_useless_removal(step, rows)) actions_.push_back(std::move(step));
     }
     std::ranges::stable_sort(single_backlogs, matters_more);
     for (const Usage* row : single_backlogs | std::views::take(kMaxActionsPerKind))
@@ -168,10 +168,13 @@ class StepBuilder {
     }
   }
 
-  // True for a removal that frees nothing, unless it ends another problem.
-  bool is_useless_removal(const Action& step) const {
-    if (step.remedy.effect != Effect::kRemoves || step.urgency != Urgency::kNone) return false;
-    if (!step.remedy.reason.empty()) return false;
+  // True for a removal that is known to free nothing, unless it ends another problem.
+  bool is_useless_removal(const Action& step, const Rows& rows) const {
+    if (step.remedy.effect != Effect::kRemoves || step.promised_removal) return false;
+    if (step.urgency != Urgency::kNone || step.benefit == Benefit::kEndsRisk) return false;
+    const auto has_no_backlog = [](const Usage* row) { return row->cursors->largest.state == model::State::kUnused; };
+    const bool frees_nothing = step.frees_bytes ? *step.frees_bytes == 0 : std::ranges::all_of(rows, has_no_backlog);
+    if (!frees_nothing) return false;
     return std::ranges::count(evaluation_.findings, "subscription_count_growth", &model::Finding::rule) == 0;
   }
 
@@ -186,7 +189,7 @@ class StepBuilder {
       Action removal = backlog_step(rows, removal_remedy(situation_, rows));
       const bool would_help = removal.benefit == Benefit::kEndsRisk || !expects_jobs_to_return(evaluation_);
       const bool is_offered = (needs_space && would_help) || std::ranges::any_of(rows, has_warning);
-      if (is_offered && !is_useless_removal(removal)) {
+      if (is_offered && !is_useless_removal(removal, rows)) {
         steps.push_back(std::move(removal));
       } else {
         steps.push_back(backlog_step(rows, cursor_remedy(situation_, rows)));
@@ -251,9 +254,13 @@ class StepBuilder {
     return fmt::format("A backlog quota drops unread messages of '{}'.", name);
   }
 
-  // Leaves the step without a reason if the removal frees nothing.
   void describe_removal(const Size& freed, Action& step) const {
-    if (freed.topic_bytes == 0) return;
+    if (freed.topic_bytes == 0) {
+      const bool stops_growth = step.benefit == Benefit::kEndsRisk;
+      step.remedy.reason =
+          fmt::format("This removal frees no space yet{}.", stops_growth ? ", but stops the growth" : "");
+      return;
+    }
     const detector::ClusterCompactionCheck compaction(situation_.snapshot.bookies, freed.disk_bytes);
     if (headroom_ == DiskHeadroom::kAtRisk && compaction.has_admin_api && !compaction.refusals.empty()) {
       step.remedy.reason = "The space is then freed by a compaction, which is not safe yet; the plan says what to do.";
@@ -306,8 +313,7 @@ class StepBuilder {
 
     const std::vector<results::DiskForecast> disks = detector::forecast_after_cleanup(evaluation_, cleanup);
     const auto urgent = static_cast<std::size_t>(detector::most_urgent_disk(evaluation_) - evaluation_.disks.data());
-    if (is_promised(effect) && step.frees_bytes && disks[urgent].usage_per_old_byte > 0)
-      step.disk_after = disks[urgent];
+    if (step.has_promised_outcome() && disks[urgent].usage_per_old_byte > 0) step.disk_after = disks[urgent];
     if (!ends_disk_risk(evaluation_, disks)) return;
     step.benefit = Benefit::kEndsRisk;
     if (has_read_only_bookie_) step.urgency = Urgency::kBlocksWrites;

@@ -328,6 +328,15 @@ def test_first_screen_counts_a_cause_below_five_percent_as_other(gb_per_day, is_
     assert "\n  Retention " in everything
 
 
+def test_removal_that_frees_nothing_yet_is_offered_if_its_backlog_will_fill_the_disk():
+    """The retention keeps 21 days, and the backlog outgrows it tomorrow."""
+    topic = DailyTopic("orders", stopped("export", days=20))
+    topic.policies["retention"] = retention = {"retentionTimeInMinutes": 21 * 1440, "retentionSizeInMB": -1}
+    with cluster([topic], 78, retention_policies=retention) as (_, target):
+        first = actions_of(*target)[0]
+    assert (first["cause"], first["frees_bytes"]) == ("no_consumer", 0) and "frees no space yet" in first["summary"], first
+
+
 class FailingArchive(DailyTopic):
     def stats(self):
         return super().stats() | {"lastOffloadFailureTimeStamp": int(time.time() * 1000), "lastOffloadSuccessTimeStamp": 0}
