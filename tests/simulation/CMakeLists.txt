@@ -36,6 +36,7 @@ add_simulation(simulation weeks_restarts weeks --size ages --start-day 45 --rest
 # tests/run.sh long. Before a release, also run `simulate weeks --seeds 10 --weeks 25` and `simulate year --days 365`.
 add_simulation(long compact_long compact [long])
 add_simulation(long irregular_forecast_scores forecast_scores --irregular --seeds 1-100)
+add_simulation(long irregular_advice_scores advice_scores 1 100 --irregular)
 add_simulation(long year year --days 63)
 # With this seed, the leak is reported at the weekly peak and then hidden for more than four days.
 add_simulation(long year_early_warning year --seed 7351 --days 0 --leak unexplained)
