@@ -46,6 +46,12 @@ std::vector<Usage> reported_bookie_rows(const results::Evaluation& evaluation) {
   return rows;
 }
 
+// True if the policy will keep a topic's open ledger for at least a day, so that a rollover frees nothing.
+bool keeps_open_ledger(const model::Retention& retention, const results::TopicTotals& topic) {
+  const bool fits = static_cast<double>(topic.stored.total()) <= detector::retention_bytes(retention);
+  return fits && detector::retention_days(retention) >= 1;
+}
+
 struct RetainedPartition {
   std::string_view name;
   Size size;
@@ -104,7 +110,7 @@ class UsageLister {
   std::set<std::string> namespaces_with_large_retention() const {
     std::map<std::string_view, std::int64_t> bytes;
     for (const auto& [name, ns] : evaluation_.namespaces())
-      bytes[name] = ns.topics.disk_bytes(StorageCause::kRetention);
+      bytes[name] = ns.topics.disk_bytes(StorageCause::kRetention) + ns.topics.disk_bytes(StorageCause::kOpenLedger);
     for (const auto& [name, partition] : backlogs_.partitions)
       bytes[model::namespace_of(name)] += partition.retained.disk_bytes;
     std::set<std::string> names;
@@ -125,6 +131,13 @@ class UsageLister {
       const model::Policy<model::Retention> policy = retention_of(snapshot_, name);
       if (!policy.value || !detector::retains_acknowledged_data(*policy.value)) return;
       Size size = size_of(totals, StorageCause::kRetention);
+      if (keeps_open_ledger(*policy.value, totals)) {
+        const Size open_ledger = size_of(totals, StorageCause::kOpenLedger);
+        size += open_ledger;
+        unassigned_[Cause::kOpenLedger] -= open_ledger;
+        unassigned_[Cause::kRetention] += open_ledger;
+        retaining_partitions_.insert(name);
+      }
       size += value_or_default(backlogs_.partitions, name).retained;
       const std::string_view scope = policy.is_per_topic() ? model::without_partition(name) : "";
       scopes[scope].push_back({name, size});
@@ -175,6 +188,7 @@ class UsageLister {
     for (const std::string_view name : evaluation_.partitions_of(topic)) {
       const results::TopicTotals totals = evaluation_.find_topic(name)->totals.topics;
       for (const auto& [cause, size] : sizes_by_cause(totals)) sizes[cause] += size;
+      if (retaining_partitions_.contains(name)) sizes[Cause::kOpenLedger] -= size_of(totals, StorageCause::kOpenLedger);
       const CoveredPartition covered = value_or_default(backlogs_.partitions, name);
       sizes[Cause::kActiveBacklog] -= covered.backlog;
       sizes[Cause::kUnread] -= covered.unread;
@@ -295,6 +309,7 @@ class UsageLister {
   Backlogs backlogs_ = find_backlogs(snapshot_, evaluation_);
   // The topic data that is in none of `rows_` yet.
   std::map<Cause, Size> unassigned_ = sizes_by_cause(evaluation_.totals().topics);
+  std::set<std::string_view> retaining_partitions_;  // those whose open ledger counts as retained data
   std::vector<Usage> rows_;
 };
 

@@ -105,16 +105,23 @@ def test_no_removal_is_offered_if_it_frees_nothing():
         assert not any("tidemark plan" in action["command"] for action in actions_of(broker.url))
 
 
+class OpenLedger(Archive):
+    def ledgers(self):
+        return {"ledgers": [{"ledgerId": self.first + DAYS - 1, "entries": 0, "size": 0}]}
+
+    def internal_stats(self):
+        return super().internal_stats() | {"currentLedgerEntries": self.SIZE, "currentLedgerSize": ARCHIVE_BYTES}
+
+
+def test_open_ledger_counts_as_retained_if_a_rollover_would_free_nothing():
+    with cluster([OpenLedger("archive")], 91, retention_policies=FOREVER) as (_, target):
+        causes = [action["cause"] for action in actions_of(*target)]
+    assert "retention" in causes and "open_ledger" not in causes
+
+
 @pytest.mark.parametrize("is_listed", [True, False])
 def test_unload_is_suggested_for_a_large_open_ledger_only_if_the_namespace_lists_the_topic(is_listed):
     """A topic that is missing from the list would be lost by an unload."""
-    class OpenLedger(Archive):
-        def ledgers(self):
-            return {"ledgers": [{"ledgerId": self.first + DAYS - 1, "entries": 0, "size": 0}]}
-
-        def internal_stats(self):
-            return super().internal_stats() | {"currentLedgerEntries": self.SIZE, "currentLedgerSize": ARCHIVE_BYTES}
-
     with cluster([OpenLedger("events")], 91, retention_policies=INHERITED["retention"]) as (broker, target):
         if not is_listed:
             broker.override(TOPOLOGY["topics"], body="[]")

@@ -25,7 +25,7 @@ def test_scan_names_a_slow_broker():
         seed.brokers, seed.loaded, slow.loaded = [seed.authority, slow.authority], ["near"], ["far"]
         slow.override(".*", delay=5.1)
         result = run("scan", seed.url)
-        assert f"admin_api_stall {slow.authority} warning Admin API median latency is 5s." in " ".join(result.out.split()), result
+        assert f"{slow.authority}: Admin API median latency is 5s." in " ".join(result.out.split()), result
 
 
 def test_daemon_has_a_finding_for_as_long_as_the_metadata_store_is_down(healthy, serve):
