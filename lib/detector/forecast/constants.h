@@ -74,6 +74,9 @@ inline constexpr double kMinSteadyShare = 0.2;
 // Growth counts after one day instead of two from this rate per day. Deleted data and the placement of ledgers rarely
 // add as much in every third of a day.
 inline constexpr double kMinSteepGrowth = 0.15;
+// One day of steady growth is a warning if it fills the disk within this many days. With three days left, a healthy
+// cluster's busiest day would warn.
+inline constexpr double kLastDayWarningDays = 1.5;
 // The history holds the means of about two hours, which cut up to this share off a rise of six hours.
 inline constexpr double kAveragedPeakShare = 0.25;
 // The share by which the disks can grow faster than the topics' data: indexes, and deleted data that is not worth

@@ -178,7 +178,9 @@ void add_near_limit_date(DiskForecast& disk, const results::Growth& growth, Time
   const double level = disk.limit - kNearLimitMargin;
   if (disk.severity != Severity::kInfo || disk.usage >= level) return;
   const double days = days_until(level, disk, growth, disk.scenario);
-  if (days <= kSafeDays) disk.near_limit_ms = now + rounded(days * kDayMs);
+  if (days > kSafeDays) return;
+  const TimeMs near_limit_ms = now + rounded(days * kDayMs);
+  disk.near_limit_ms = std::min(near_limit_ms, disk.near_limit_ms.value_or(near_limit_ms));
 }
 
 // Sets `disk.large_swing`. Batches, compactions and the placement of ledgers do not repeat exactly, so the forecast
@@ -227,15 +229,19 @@ bool add_recent_trend(DiskForecast& disk, const history::TimeSeriesStore& store,
   return alerts;
 }
 
-// Warns if repeating the last day's steady growth fills the disk within three days. That is too little evidence for a
-// page, because the placement of ledgers can do the same by chance.
+// Applies the last day's steady growth. It never pages, because the placement of ledgers can cause it by chance.
 void add_last_day_trend(DiskForecast& disk, double per_day, TimeMs now, Severity before) {
   if (disk.severity != Severity::kInfo || per_day < kMinRecentRise) return;
-  const double days = std::max(0.0, disk.limit - disk.usage) / per_day;
-  const double max_days = kLikelyThresholds.critical * (before >= Severity::kWarning ? kHysteresis : 1);
-  if (days > max_days) return;
-  use_recent_rise(disk, per_day, days, now);
-  disk.severity = Severity::kWarning;
+  const double room = std::max(0.0, disk.limit - disk.usage);
+  const double days = room / per_day;
+  const double warning_days = kLastDayWarningDays * (before >= Severity::kWarning ? kHysteresis : 1);
+  if (days <= warning_days) {
+    use_recent_rise(disk, per_day, days, now);
+    disk.severity = Severity::kWarning;
+  } else if (days <= kLikelyThresholds.critical) {
+    const double days_until_near_limit = std::max(0.0, room - kNearLimitMargin) / per_day;
+    disk.near_limit_ms = now + rounded(days_until_near_limit * kDayMs);
+  }
 }
 
 // Returns the used bytes that are neither in a known topic nor deleted.

@@ -231,20 +231,26 @@ TEST_CASE("a first scan does not call a disk safe if it has seen only a few days
   SECTION("ten days") { CHECK(is_safe_with_retention(10)); }
 }
 
-TEST_CASE("a day of steady growth that fills a disk within three days is a warning") {
+TEST_CASE("a day of steady growth that fills a disk in another day is a warning") {
   TestCluster cluster;
   cluster.topics = {{.stored_days = 1, .backlog_days = {}}};
   const auto watch = [&](const std::function<void(double)>& change) { return cluster.watch(3, change); };
   SECTION("although the other disk loses as much") {
-    cluster.usage = 0.5;
+    cluster.usage = 0.55;
     const auto evaluation = watch([&](double day) { cluster.imbalance = 0.1 * day; });
     CHECK(severity_of(evaluation) == Severity::kWarning);
-    CHECK(is_about(days_left(evaluation), 1.5));
+    CHECK(is_about(days_left(evaluation), 1));
+  }
+  SECTION("with more time left, the disk only is not called safe") {
+    cluster.usage = 0.4;
+    const auto evaluation = watch([&](double day) { cluster.imbalance = 0.1 * day; });
+    CHECK(severity_of(evaluation) == Severity::kInfo);
+    CHECK(evaluation.disks.front().near_limit_ms);
   }
   SECTION("although the disk fell on the day before") {
-    const auto evaluation = watch([&](double day) { cluster.usage = 0.62 + 0.1 * day - (day > 1.7 ? 0.12 : 0); });
+    const auto evaluation = watch([&](double day) { cluster.usage = 0.67 + 0.1 * day - (day > 1.7 ? 0.12 : 0); });
     CHECK(severity_of(evaluation) == Severity::kWarning);
-    CHECK(is_about(days_left(evaluation), 1.5));
+    CHECK(is_about(days_left(evaluation), 1));
   }
 }
 
