@@ -64,8 +64,8 @@ def test_ledger_list_finds_orphans(site):
     site.admin.unload_and_wait(topic_of("orphans"))
     site.cluster.delete_metadata("/managed-ledgers/acme/orphans/persistent/events")
     listed = json.loads(site.terminal.paste(wait_action(site, "unreferenced")["command"] + " --format json"))
-    assert listed["actions"][0]["cause"] == "orphan_ledgers"
-    evidence = json.loads(site.terminal.paste(listed["actions"][0]["command"]))["evidence"]
+    [action] = [action for action in listed["actions"] if action["cause"] == "orphan_ledgers"]
+    evidence = json.loads(site.terminal.paste(action["command"]))["evidence"]
     assert evidence["cause"] == "unconfirmed" and ledgers <= set(map(int, evidence["ledger_ids"].split(",")))
     assert evidence["physical_bytes"] == pytest.approx(COPIES * ORPHAN_MB * MB, rel=0.02)
 
@@ -175,7 +175,7 @@ def test_restart_frees_the_data_of_a_stopped_collector(site):
     bookie.kill()
     start_all([bookie])
     site.terminal.paste(action["command"])
-    assert before - site.used_bytes() == pytest.approx(action["frees_bytes"], rel=0.15)
+    assert before - site.used_bytes() == pytest.approx(action["held_bytes"], rel=0.15)
 
 
 def test_check_names_the_bookie_that_a_scan_could_not_read(site):
