@@ -220,7 +220,7 @@ class BacklogFinder {
       backlogs_.rows[*next].size += staying;
       return true;
     }
-    const std::optional<model::Retention> retention = retention_of(snapshot_, name).value;
+    const std::optional<model::Retention> retention = model::effective_retention(snapshot_, name).value;
     if (!retention || !detector::retains_acknowledged_data(*retention)) return false;
     backlogs_.partitions.at(name).retained = staying;
     return true;
@@ -266,13 +266,6 @@ Usage make_unsized_row(const results::Evaluation& evaluation, const results::Gro
   cursors.has_several_topics = group.topics > 1;
   set_names(row);
   return row;
-}
-
-model::Policy<model::Retention> retention_of(const model::Snapshot& snapshot, std::string_view topic) {
-  model::TopicView view;
-  view.name = topic;
-  view.ns = model::namespace_of(topic);
-  return model::effective_retention(snapshot, view);
 }
 
 }  // namespace tidemark::advice

@@ -29,9 +29,6 @@ Backlogs find_backlogs(const model::Snapshot& snapshot, const results::Evaluatio
 // Returns a row for one subscription or one group of similarly named subscriptions. Leaves its members and sizes unset.
 Usage make_unsized_row(const results::Evaluation& evaluation, const results::Group& group);
 
-// Returns the retention policy of a topic or partition.
-model::Policy<model::Retention> retention_of(const model::Snapshot& snapshot, std::string_view topic);
-
 // Returns the cursor's name pattern, such as "web-*", or its name if it has no pattern. results::GrowthSource::group
 // holds the same value.
 inline std::string_view name_pattern_or_name(const model::CursorVerdict& cursor) {

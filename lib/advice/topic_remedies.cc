@@ -59,7 +59,7 @@ bool has_unloaded_partition(const results::Evaluation& evaluation, std::string_v
 // Closes the topic's open ledger by reloading the topic. If that is unnecessary or unsafe, the remedy is to wait.
 Remedy close_open_ledger(const Situation& situation, const Usage& row) {
   const results::Evaluation& evaluation = situation.evaluation;
-  const std::optional<model::Retention> retention = retention_of(situation.snapshot, row.topic).value;
+  const std::optional<model::Retention> retention = model::effective_retention(situation.snapshot, row.topic).value;
   const bool frees_space = retention && !detector::retains_acknowledged_data(*retention);
   const bool is_needed =
       is_short_of_space(assess_disk_headroom(situation)) || has_overdue_rollover(evaluation, row.topic);

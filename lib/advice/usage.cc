@@ -128,7 +128,7 @@ class UsageLister {
   void add_retention(const std::string& ns) {
     std::map<std::string_view, std::vector<RetainedPartition>> scopes;  // by topic name, or ""
     evaluation_.for_each_topic(ns, [&](std::string_view name, const results::TopicTotals& totals) {
-      const model::Policy<model::Retention> policy = retention_of(snapshot_, name);
+      const model::Policy<model::Retention> policy = model::effective_retention(snapshot_, name);
       if (!policy.value || !detector::retains_acknowledged_data(*policy.value)) return;
       Size size = size_of(totals, StorageCause::kRetention);
       if (keeps_open_ledger(*policy.value, totals)) {
@@ -159,7 +159,7 @@ class UsageLister {
       const std::string topic(model::without_partition(partition.name));
       const auto [entry, is_new] = rows.try_emplace(cause, cause, object, topic);
       Usage& row = entry->second;
-      if (is_new) row.retained = Retained{retention_of(snapshot_, partition.name)};
+      if (is_new) row.retained = Retained{model::effective_retention(snapshot_, partition.name)};
       row.size += partition.size;
       row.retained->offloaded_bytes += value_or_default(offloaded_, partition.name);
     }

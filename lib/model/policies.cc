@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "model/names.h"
 #include "model/version.h"
 
 namespace tidemark::model {
@@ -101,6 +102,13 @@ Policy<Retention> effective_retention(const Snapshot& snapshot, const TopicView&
   if (own.retention_unknown) return {};
   if (own.retention_may_be_inherited) return {own.retention, PolicySource::kUnknown};
   return resolve_policy(own.retention, ns, ns.retention, snapshot.defaults.retention);
+}
+
+Policy<Retention> effective_retention(const Snapshot& snapshot, std::string_view topic_name) {
+  TopicView topic;
+  topic.name = topic_name;
+  topic.ns = model::namespace_of(topic_name);
+  return effective_retention(snapshot, topic);
 }
 
 Policy<std::int64_t> effective_ttl_seconds(const Snapshot& snapshot, const TopicView& topic) {

@@ -24,6 +24,8 @@ struct Policy {
 };
 
 Policy<Retention> effective_retention(const Snapshot& snapshot, const TopicView& topic);
+// `topic_name` is the full name of a topic or partition.
+Policy<Retention> effective_retention(const Snapshot& snapshot, std::string_view topic_name);
 // Returns the topic's effective message TTL in seconds. 0 means that there is no TTL.
 Policy<std::int64_t> effective_ttl_seconds(const Snapshot& snapshot, const TopicView& topic);
 // Returns the interval between the broker's message expiry checks.

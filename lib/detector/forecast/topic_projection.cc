@@ -405,13 +405,6 @@ std::optional<results::TopicProjection> project_topic(const EvaluatedTopic& c, s
   return TopicProjector(c, cursors, store, totals, thresholds).project();
 }
 
-bool has_known_retention(const model::Snapshot& snapshot, std::string_view topic) {
-  model::TopicView view;
-  view.name = topic;
-  view.ns = model::namespace_of(topic);
-  return model::effective_retention(snapshot, view).value.has_value();
-}
-
 double partly_read_bytes(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
   const auto lacks_position = [](const CursorVerdict& cursor) { return is_notable(cursor) && !cursor.mark_delete; };
   double bytes = 0;
@@ -421,7 +414,8 @@ double partly_read_bytes(const model::Snapshot& snapshot, const results::Evaluat
   evaluation.for_each_topic_where(may_be_partly_read, [&](const results::Topic& topic) {
     const results::TopicTotals& totals = topic.totals.topics;
     const bool is_unread = totals.evaluated == 0 && std::ranges::any_of(topic.cursors, lacks_position);
-    const bool lacks_retention = topic.projection && !has_known_retention(snapshot, topic.name);
+    // Without the retention policy, a projection assumes that there is none.
+    const bool lacks_retention = topic.projection && !model::effective_retention(snapshot, topic.name).value;
     if (is_unread || lacks_retention) bytes += static_cast<double>(totals.disk_bytes());
   });
   return bytes;

@@ -46,9 +46,6 @@ std::optional<results::TopicProjection> project_topic(const EvaluatedTopic& c, s
                                                       const history::TimeSeriesStore& store,
                                                       const results::TopicTotals& totals, const Thresholds& thresholds);
 
-// True if the retention policy of the topic or partition was read. Otherwise its projection assumes no retention.
-bool has_known_retention(const model::Snapshot& snapshot, std::string_view topic);
-
 // Returns the size, with all copies, of the topics with a backlog whose position or retention policy was not read.
 // Their projections may be far too low.
 double partly_read_bytes(const model::Snapshot& snapshot, const results::Evaluation& evaluation);
