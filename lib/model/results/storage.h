@@ -31,21 +31,20 @@ inline constexpr std::array kBacklogCauses{StorageCause::kPinned, StorageCause::
 
 struct StorageCauseDescriptor {
   StorageCause cause;
-  std::string_view name;         // used in JSON and metric labels
-  std::string_view description;  // a phrase without a capital letter or a period
+  std::string_view name;  // used in JSON and metric labels
 };
 
 inline constexpr std::array<StorageCauseDescriptor, 10> kStorageCauses{{
-    {StorageCause::kPinned, "pinned", "backlog of abandoned or stuck cursors"},
-    {StorageCause::kIdle, "idle", "backlog of subscriptions without a consumer"},
-    {StorageCause::kLagging, "lagging", "backlog of consumers or internal cursors"},
-    {StorageCause::kReplication, "replication", "backlog of geo-replication"},
-    {StorageCause::kRetention, "retention", "acknowledged data that a retention policy keeps"},
-    {StorageCause::kOpenLedger, "open_ledger", "acknowledged data that waits for a ledger rollover"},
-    {StorageCause::kPartialLedger, "partial_ledger", "acknowledged data that shares a ledger with a backlog"},
-    {StorageCause::kAwaitingTrim, "awaiting_trim", "acknowledged data that the broker has not yet deleted"},
-    {StorageCause::kCompacted, "compacted", "the latest message per key of compacted topics"},
-    {StorageCause::kUnknown, "unknown", "topic data whose cursors or policy could not be read"},
+    {StorageCause::kPinned, "pinned"},
+    {StorageCause::kIdle, "idle"},
+    {StorageCause::kLagging, "lagging"},
+    {StorageCause::kReplication, "replication"},
+    {StorageCause::kRetention, "retention"},
+    {StorageCause::kOpenLedger, "open_ledger"},
+    {StorageCause::kPartialLedger, "partial_ledger"},
+    {StorageCause::kAwaitingTrim, "awaiting_trim"},
+    {StorageCause::kCompacted, "compacted"},
+    {StorageCause::kUnknown, "unknown"},
 }};
 
 inline const StorageCauseDescriptor& descriptor_of(StorageCause cause) {
