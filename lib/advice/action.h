@@ -9,9 +9,9 @@
 #include <string_view>
 #include <vector>
 
-#include "advice/cause.h"
 #include "advice/command.h"
-#include "advice/disk_space.h"
+#include "advice/usage/cause.h"
+#include "advice/usage/disk_space.h"
 #include "model/results/forecast.h"
 
 namespace tidemark::advice {

@@ -194,7 +194,7 @@ bool is_listed_before(const model::Finding& a, const model::Finding& b) {
 
 Advice advise(const Situation& situation) {
   Advice advice;
-  advice.usage = list_disk_usage(situation);
+  advice.usage = list_disk_usage(situation.snapshot, situation.evaluation);
   std::vector<Action>& actions = advice.actions;
   if (std::optional<Action> outage = outage_step(situation)) actions.push_back(std::move(*outage));
   // A higher quota would fill the disks sooner.

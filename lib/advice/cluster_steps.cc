@@ -7,9 +7,9 @@
 #include <ranges>
 #include <set>
 
-#include "advice/backlogs.h"
 #include "advice/risk.h"
-#include "advice/usage.h"
+#include "advice/usage/backlogs.h"
+#include "advice/usage/usage.h"
 #include "base/lookup.h"
 #include "base/units.h"
 

@@ -6,8 +6,8 @@
 #include <map>
 #include <set>
 
-#include "advice/backlogs.h"
 #include "advice/dispatch.h"
+#include "advice/usage/backlogs.h"
 #include "base/formats/text/display_text.h"
 #include "base/formats/text/escape.h"
 #include "base/units.h"

@@ -7,8 +7,8 @@
 #include <ranges>
 #include <set>
 
-#include "advice/backlogs.h"
 #include "advice/risk.h"
+#include "advice/usage/backlogs.h"
 #include "base/units.h"
 #include "detector/forecast/disks.h"
 #include "detector/forecast/forecast.h"

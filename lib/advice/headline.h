@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "advice/situation.h"
-#include "advice/usage.h"
+#include "advice/usage/usage.h"
 
 namespace tidemark::advice {
 

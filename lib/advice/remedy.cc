@@ -4,12 +4,12 @@
 
 #include <array>
 
-#include "advice/backlogs.h"
 #include "advice/bookie_remedies.h"
 #include "advice/cursor_remedies.h"
 #include "advice/dispatch.h"
 #include "advice/topic_remedies.h"
-#include "advice/usage.h"
+#include "advice/usage/backlogs.h"
+#include "advice/usage/usage.h"
 #include "detector/naming/origin.h"
 #include "detector/rules/registry.h"
 

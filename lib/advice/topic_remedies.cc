@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "advice/backlogs.h"
 #include "advice/risk.h"
+#include "advice/usage/backlogs.h"
 #include "base/formats/text/display_text.h"
 #include "base/formats/text/escape.h"
 #include "base/units.h"

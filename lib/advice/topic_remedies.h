@@ -3,7 +3,7 @@
 
 #include "advice/action.h"
 #include "advice/situation.h"
-#include "advice/usage_row.h"
+#include "advice/usage/usage_row.h"
 
 namespace tidemark::advice {
 

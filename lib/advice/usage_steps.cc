@@ -8,11 +8,11 @@
 #include <map>
 #include <ranges>
 
-#include "advice/backlogs.h"
 #include "advice/cursor_remedies.h"
 #include "advice/headline.h"
 #include "advice/remedy.h"
 #include "advice/risk.h"
+#include "advice/usage/backlogs.h"
 #include "base/units.h"
 #include "detector/compaction/compaction_safety.h"
 #include "detector/forecast/disks.h"

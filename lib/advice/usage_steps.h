@@ -6,7 +6,7 @@
 
 #include "advice/action.h"
 #include "advice/situation.h"
-#include "advice/usage.h"
+#include "advice/usage/usage.h"
 
 namespace tidemark::advice {
 

@@ -12,8 +12,8 @@
 #include <utility>
 #include <vector>
 
-#include "advice/backlogs.h"
 #include "advice/cursor_remedies.h"
+#include "advice/usage/backlogs.h"
 #include "base/units.h"
 #include "detector/cursor/verdict.h"
 #include "model/consumer_identity.h"

@@ -8,8 +8,8 @@
 #include <set>
 #include <utility>
 
-#include "advice/backlogs.h"
 #include "advice/cursor_remedies.h"
+#include "advice/usage/backlogs.h"
 #include "base/units.h"
 #include "cleanup/group_text.h"
 #include "report/overview.h"

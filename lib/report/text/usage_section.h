@@ -3,7 +3,7 @@
 #include <string>
 
 #include "advice/situation.h"
-#include "advice/usage.h"
+#include "advice/usage/usage.h"
 #include "report/text/style.h"
 
 namespace tidemark::report {

@@ -1,4 +1,4 @@
-#include "advice/usage.h"
+#include "advice/usage/usage.h"
 
 #include <algorithm>
 #include <map>
@@ -7,7 +7,7 @@
 #include <span>
 #include <utility>
 
-#include "advice/backlogs.h"
+#include "advice/usage/backlogs.h"
 #include "base/lookup.h"
 #include "detector/forecast/topic_projection.h"
 
@@ -76,7 +76,8 @@ void mark_failed_offloads(const results::Evaluation& evaluation, std::span<Retai
 
 class UsageLister {
  public:
-  explicit UsageLister(const Situation& situation) : snapshot_(situation.snapshot), evaluation_(situation.evaluation) {}
+  UsageLister(const model::Snapshot& snapshot, const results::Evaluation& evaluation)
+      : snapshot_(snapshot), evaluation_(evaluation) {}
 
   DiskUsage list() && {
     add_backlogs();
@@ -340,7 +341,9 @@ bool DiskUsage::is_major(std::int64_t disk_bytes, double disk_bytes_per_day) con
   return is_large || disk_bytes_per_day > kMajorShare * total_disk_bytes_per_day;
 }
 
-DiskUsage list_disk_usage(const Situation& situation) { return UsageLister(situation).list(); }
+DiskUsage list_disk_usage(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
+  return UsageLister(snapshot, evaluation).list();
+}
 
 std::optional<Usage> usage_of_finding(const model::Finding& finding) {
   const std::optional<Cause> cause = cause_of_finding(finding);

@@ -8,8 +8,8 @@
 #include <string>
 #include <string_view>
 
-#include "advice/cause.h"
-#include "advice/disk_space.h"
+#include "advice/usage/cause.h"
+#include "advice/usage/disk_space.h"
 #include "model/policies.h"
 #include "model/results/groups.h"
 

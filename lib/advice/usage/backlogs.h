@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "advice/usage_row.h"
+#include "advice/usage/usage_row.h"
 #include "model/snapshot.h"
 
 namespace tidemark::advice {

@@ -1,4 +1,4 @@
-#include "advice/disk_space.h"
+#include "advice/usage/disk_space.h"
 
 #include <fmt/format.h>
 

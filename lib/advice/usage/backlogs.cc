@@ -1,4 +1,4 @@
-#include "advice/backlogs.h"
+#include "advice/usage/backlogs.h"
 
 #include <fmt/format.h>
 
@@ -6,7 +6,7 @@
 #include <ranges>
 #include <span>
 
-#include "advice/disk_space.h"
+#include "advice/usage/disk_space.h"
 #include "detector/forecast/topic_projection.h"
 #include "detector/storage/topic_storage.h"
 #include "detector/thresholds.h"

@@ -1,4 +1,4 @@
-#include "advice/cause.h"
+#include "advice/usage/cause.h"
 
 namespace tidemark::advice {
 

@@ -1,14 +1,15 @@
 #pragma once
 // Divides the used disk space by cause and object. The bars, the next steps and the web UI's overview all read this
-// list. The functions are thread-safe, and their results point into the Situation.
+// list. The functions are thread-safe, and their results point into the Evaluation.
 
 #include <cstdint>
 #include <optional>
 #include <string_view>
 #include <vector>
 
-#include "advice/situation.h"
-#include "advice/usage_row.h"
+#include "advice/usage/usage_row.h"
+#include "model/results/evaluation.h"
+#include "model/snapshot.h"
 
 namespace tidemark::advice {
 
@@ -27,7 +28,7 @@ struct DiskUsage {
   bool covers_disks = false;
 };
 
-DiskUsage list_disk_usage(const Situation& situation);
+DiskUsage list_disk_usage(const model::Snapshot& snapshot, const results::Evaluation& evaluation);
 
 // Returns a row for the data that a rule's finding reports, or nullopt if the finding is about something else.
 std::optional<Usage> usage_of_finding(const model::Finding& finding);
