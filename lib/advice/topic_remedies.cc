@@ -56,23 +56,29 @@ bool has_unloaded_partition(const results::Evaluation& evaluation, std::string_v
   return std::ranges::any_of(evaluation.partitions_of(topic), is_unloaded);
 }
 
+// True if closing the topic's open ledger frees space that is needed, or that no rollover is going to free.
+bool is_reload_useful(const Situation& situation, std::string_view topic) {
+  const std::optional<model::Retention> retention = model::effective_retention(situation.snapshot, topic).value;
+  if (!retention || detector::retains_acknowledged_data(*retention)) return false;
+  if (has_overdue_rollover(situation.evaluation, topic)) return true;
+  return is_short_of_space(assess_disk_headroom(situation));
+}
+
+bool is_reload_safe(const Situation& situation, std::string_view topic) {
+  // Without enough writable bookies, an unloaded topic cannot be loaded again.
+  for (const model::BookieView& bookie : situation.snapshot.bookies) {
+    if (bookie.state() != model::BookieState::kWritable) return false;
+  }
+  return !may_be_unlisted(situation.evaluation, topic);
+}
+
 // Closes the topic's open ledger by reloading the topic. If that is unnecessary or unsafe, the remedy is to wait.
 Remedy close_open_ledger(const Situation& situation, const Usage& row) {
-  const results::Evaluation& evaluation = situation.evaluation;
-  const std::optional<model::Retention> retention = model::effective_retention(situation.snapshot, row.topic).value;
-  const bool frees_space = retention && !detector::retains_acknowledged_data(*retention);
-  const bool is_needed =
-      is_short_of_space(assess_disk_headroom(situation)) || has_overdue_rollover(evaluation, row.topic);
-  // Without enough writable bookies, an unloaded topic cannot be loaded again.
-  const auto is_writable = [](const model::BookieView& bookie) {
-    return bookie.state() == model::BookieState::kWritable;
-  };
-  const bool can_reload = std::ranges::all_of(situation.snapshot.bookies, is_writable);
-  if (!frees_space || !is_needed || !can_reload || may_be_unlisted(evaluation, row.topic))
+  if (!is_reload_useful(situation, row.topic) || !is_reload_safe(situation, row.topic))
     return {fmt::format("Wait until the open ledger of {} rolls over, by default within four hours.", row.object)};
   const std::string command =
       fmt::format("pulsar-admin topics unload\n{0}\n&& pulsar-admin {1}\n{0}", formats::quote_for_shell(row.topic),
-                  subcommand_that_loads(evaluation, row.topic));
+                  subcommand_that_loads(situation.evaluation, row.topic));
   return {
       fmt::format("Reload {} to close its open ledger; its clients reconnect, and its activity timestamps are reset.",
                   row.object),

@@ -133,38 +133,61 @@ class StepBuilder {
   }
 
  private:
-  bool needs_step(const Usage& row) const {
+  // True if the row is large, and the disks are known to be short of space.
+  bool is_space_needed(const Usage& row) const {
     // If only some topics are monitored, a large share of their data may be a small share of the disks.
-    const bool is_needed = row.is_major && is_short_of_space(headroom_) && situation_.snapshot.covers_all_topics();
-    const bool may_be_needed = row.is_major && headroom_ != DiskHeadroom::kAmple;
-    if (row.cursors) {
-      if (row.cause == Cause::kLeak || row.cursors->quota != nullptr) return true;
-      if (row.cause == Cause::kScheduledJob) return false;
-      return row.cursors->has_warning() || (row.cause == Cause::kKept ? may_be_needed : row.is_major);
-    }
+    if (!situation_.snapshot.covers_all_topics()) return false;
+    return row.is_major && is_short_of_space(headroom_);
+  }
+
+  // True if the row is large, and the disks are not known to have ample room.
+  bool may_space_be_needed(const Usage& row) const { return row.is_major && headroom_ != DiskHeadroom::kAmple; }
+
+  bool needs_step(const Usage& row) const {
+    if (row.cursors) return backlog_needs_step(row);
     const bool is_sum_of_small_topics = row.topic.empty() && row.size.topic_bytes > 0;
-    if (is_sum_of_small_topics) return is_needed;
+    if (is_sum_of_small_topics) return is_space_needed(row);
+    return data_needs_step(row);
+  }
+
+  bool backlog_needs_step(const Usage& row) const {
+    const bool has_reached_quota = row.cursors->quota != nullptr;
+    if (row.cause == Cause::kLeak || has_reached_quota) return true;
+    if (row.cause == Cause::kScheduledJob) return false;
+    if (row.cursors->has_warning()) return true;
+    if (row.cause == Cause::kKept) return may_space_be_needed(row);
+    return row.is_major;
+  }
+
+  bool data_needs_step(const Usage& row) const {
     switch (row.cause) {
-      case Cause::kRetention:
-        return may_be_needed || (row.is_major && row.retained->policy.value == model::Retention{-1, -1});
+      case Cause::kRetention: {
+        const bool is_unlimited = row.retained->policy.value == model::Retention{-1, -1};
+        if (is_unlimited) return row.is_major;
+        return may_space_be_needed(row);
+      }
       case Cause::kOffloadFails:
         return row.is_major;
       case Cause::kCompacted:
       case Cause::kOtherFiles:
-        return may_be_needed;
+        return may_space_be_needed(row);
       case Cause::kOpenLedger:
       case Cause::kAwaitingTrim:
-        return is_needed || (row.is_major && row.is_reported);
+        if (row.is_reported) return row.is_major;
+        return is_space_needed(row);
       case Cause::kDeleted:
-        return is_needed || (row.is_reported && (row.is_major || is_short_of_space(headroom_)));
+        if (row.is_reported) return row.is_major || is_short_of_space(headroom_);
+        return is_space_needed(row);
       case Cause::kMaybeDeleted:
-        return is_needed;
+        return is_space_needed(row);
       case Cause::kCompactionSuspended:
         return !is_short_of_space(headroom_);
       case Cause::kUnreferenced:
-        return !situation_.snapshot.ledgers && (may_be_needed || row.is_reported);
+        // The step lists the ledgers.
+        if (situation_.snapshot.ledgers) return false;
+        return row.is_reported || may_space_be_needed(row);
       default:
-        return is_needed || row.is_reported;
+        return row.is_reported || is_space_needed(row);
     }
   }
 
@@ -274,19 +297,21 @@ class StepBuilder {
     Action step = start_step(row, remedy_for(situation_, row));
     step.held_bytes = row.size.disk_bytes;
     // Retained data is kept on purpose, so its size counts toward the ranking only while space is short.
-    if (row.cause != Cause::kRetention || is_short_of_space(headroom_))
-      step.held_bytes_in_two_weeks = row.disk_bytes_in_two_weeks();
+    const bool size_counts = row.cause != Cause::kRetention || is_short_of_space(headroom_);
+    if (size_counts) step.held_bytes_in_two_weeks = row.disk_bytes_in_two_weeks();
 
     detector::AssumedCleanup cleanup;
     if (step.remedy.effect != Effect::kStopsGrowth) cleanup.freed_bytes = row.size.disk_bytes;
     if (row.retained) cleanup.stopped_retention = row.retained->growth;
     cleanup.stops_unexplained = row.cause == Cause::kOtherFiles;
     predict_benefit(cleanup, step);
-    // How much a compaction frees is unknown unless it is promised.
     const bool is_deleted_data = step.category == Category::kDeleted || row.cause == Cause::kMaybeDeleted;
-    if (is_deleted_data && step.remedy.effect != Effect::kCompacts) step.frees_bytes.reset();
-    if (is_deleted_data && row.is_reported && row.is_major && has_read_only_bookie_)
-      step.urgency = Urgency::kBlocksWrites;
+    if (is_deleted_data) {
+      // How much a compaction frees is unknown unless it is promised.
+      if (step.remedy.effect != Effect::kCompacts) step.frees_bytes.reset();
+      const bool is_large_and_reported = row.is_major && row.is_reported;
+      if (is_large_and_reported && has_read_only_bookie_) step.urgency = Urgency::kBlocksWrites;
+    }
     if (step.remedy.reason.empty()) step.remedy.reason = data_reason(row, step.remedy.effect);
     return step;
   }
@@ -312,8 +337,11 @@ class StepBuilder {
     if (!is_short_of_space(headroom_)) return;
 
     const std::vector<results::DiskForecast> disks = detector::forecast_after_cleanup(evaluation_, cleanup);
-    const auto urgent = static_cast<std::size_t>(detector::most_urgent_disk(evaluation_) - evaluation_.disks.data());
-    if (step.has_promised_outcome() && disks[urgent].usage_per_old_byte > 0) step.disk_after = disks[urgent];
+    const results::DiskForecast* urgent_before = detector::most_urgent_disk(evaluation_);
+    const auto urgent_index = static_cast<std::size_t>(urgent_before - evaluation_.disks.data());
+    const results::DiskForecast& urgent_after = disks[urgent_index];
+    const bool has_known_size = urgent_after.usage_per_old_byte > 0;
+    if (step.has_promised_outcome() && has_known_size) step.disk_after = urgent_after;
     if (!ends_disk_risk(evaluation_, disks)) return;
     step.benefit = Benefit::kEndsRisk;
     if (has_read_only_bookie_) step.urgency = Urgency::kBlocksWrites;

@@ -74,6 +74,19 @@ void mark_failed_offloads(const results::Evaluation& evaluation, std::span<Retai
   }
 }
 
+// The disk bytes that are in no topic, and in no row yet.
+struct OutsideTopics {
+  std::int64_t deleted = 0;
+  std::int64_t unreferenced = 0;
+  std::int64_t other = 0;
+  // What the findings say about deleted data. These bytes overlap the ones above.
+  bool has_deleted_finding = false;
+  std::int64_t reported_deleted = 0;
+  std::int64_t reported_just_deleted = 0;  // counted as unreferenced until the next garbage collection
+};
+
+bool were_all_topics_read(const results::DiskUse& disks) { return disks.remainder_bytes.has_value(); }
+
 class UsageLister {
  public:
   UsageLister(const model::Snapshot& snapshot, const results::Evaluation& evaluation)
@@ -212,51 +225,63 @@ class UsageLister {
 
   void add_data_outside_topics() {
     const results::DiskUse disks = evaluation_.storage.known_disk_use();
-    std::int64_t deleted = disks.deleted_bytes.value_or(0);
-    std::int64_t unreferenced = disks.unreferenced_bytes.value_or(0);
+    OutsideTopics outside;
+    outside.deleted = disks.deleted_bytes.value_or(0);
+    outside.unreferenced = disks.unreferenced_bytes.value_or(0);
     const std::int64_t topic_bytes = evaluation_.totals().topics.disk_bytes();
-    std::int64_t other = std::max<std::int64_t>(0, disks.used_bytes - topic_bytes - deleted - unreferenced);
+    const std::int64_t explained_bytes = topic_bytes + outside.deleted + outside.unreferenced;
+    outside.other = std::max<std::int64_t>(0, disks.used_bytes - explained_bytes);
 
-    Usage compactable{.cause = Cause::kDeleted, .object = kTheBookies};
-    std::int64_t reported_deleted = 0;
-    std::int64_t just_deleted = 0;
-    for (const Usage& row : reported_bookie_rows(evaluation_)) {
-      const std::int64_t bytes = row.size.disk_bytes;
-      if (row.cause == Cause::kCollectorStopped) {
-        deleted = std::max(deleted, bytes);
-        add_from(deleted, row, bytes);
-      } else if (descriptor_of(row.cause).category != Category::kDeleted) {
-        unreferenced = std::max(unreferenced, disks.unreferenced_bytes ? 0 : bytes);
-        add_from(unreferenced, row, bytes);
-      } else {
-        compactable.is_reported = true;
-        // Until the next garbage collection, newly deleted ledgers look like orphans.
-        if (row.object == kTheBookies) {
-          just_deleted += bytes;
-        } else {
-          reported_deleted += bytes;
-        }
-        // One compaction frees the deleted data of all bookies, so a suspension has no bytes of its own.
-        if (row.cause == Cause::kCompactionSuspended) add_from(deleted, row, 0);
-      }
-    }
-    just_deleted = std::min(just_deleted, unreferenced);
-    unreferenced -= just_deleted;
-    deleted = std::max(deleted, reported_deleted) + just_deleted;
-    // Deleted data that the bookies have not measured is part of the other data.
-    const bool all_topics_were_read = disks.remainder_bytes.has_value();
-    if (compactable.is_reported && all_topics_were_read && disks.deleted_is_estimate && other > deleted) {
-      compactable.cause = Cause::kMaybeDeleted;
-      deleted += std::exchange(other, 0);
-    }
-    add_from(deleted, compactable, deleted);
-    add_from(unreferenced, {.cause = Cause::kUnreferenced, .object = kTheBookies}, unreferenced);
+    for (const Usage& row : reported_bookie_rows(evaluation_)) add_reported_row(row, disks, outside);
+    add_deleted_data(disks, outside);
+    const Usage unreferenced{.cause = Cause::kUnreferenced, .object = kTheBookies};
+    add_from(outside.unreferenced, unreferenced, outside.unreferenced);
 
     Usage rest{.cause = Cause::kOtherFiles, .object = kTheBookies};
-    if (!all_topics_were_read) rest.cause = Cause::kUnread;
+    if (!were_all_topics_read(disks)) rest.cause = Cause::kUnread;
     rest.disk_bytes_per_day = unexplained_bytes_per_day(evaluation_);
-    rest.size.disk_bytes = other;
-    if (other > 0 || rest.disk_bytes_per_day > 0) rows_.push_back(std::move(rest));
+    rest.size.disk_bytes = outside.other;
+    if (outside.other > 0 || rest.disk_bytes_per_day > 0) rows_.push_back(std::move(rest));
+  }
+
+  void add_reported_row(const Usage& row, const results::DiskUse& disks, OutsideTopics& outside) {
+    const std::int64_t bytes = row.size.disk_bytes;
+    if (row.cause == Cause::kCollectorStopped) {
+      outside.deleted = std::max(outside.deleted, bytes);
+      add_from(outside.deleted, row, bytes);
+      return;
+    }
+    const bool is_deleted_data = descriptor_of(row.cause).category == Category::kDeleted;
+    if (!is_deleted_data) {
+      if (!disks.unreferenced_bytes) outside.unreferenced = std::max(outside.unreferenced, bytes);
+      add_from(outside.unreferenced, row, bytes);
+      return;
+    }
+    // One compaction frees the deleted data of all bookies, so it gets one row, and a suspension has no bytes.
+    outside.has_deleted_finding = true;
+    if (row.object == kTheBookies) {
+      outside.reported_just_deleted += bytes;
+    } else {
+      outside.reported_deleted += bytes;
+    }
+    if (row.cause == Cause::kCompactionSuspended)
+      rows_.push_back({.cause = row.cause, .object = row.object, .is_reported = true});
+  }
+
+  void add_deleted_data(const results::DiskUse& disks, OutsideTopics& outside) {
+    const std::int64_t just_deleted = std::min(outside.reported_just_deleted, outside.unreferenced);
+    outside.unreferenced -= just_deleted;
+    outside.deleted = std::max(outside.deleted, outside.reported_deleted) + just_deleted;
+
+    Usage row{.cause = Cause::kDeleted, .object = kTheBookies, .is_reported = outside.has_deleted_finding};
+    // Deleted data that the bookies have not measured is part of the other data.
+    const bool may_be_unmeasured = outside.has_deleted_finding && disks.deleted_is_estimate;
+    if (may_be_unmeasured && were_all_topics_read(disks) && outside.other > outside.deleted) {
+      row.cause = Cause::kMaybeDeleted;
+      outside.deleted += outside.other;
+      outside.other = 0;
+    }
+    add_from(outside.deleted, row, outside.deleted);
   }
 
   static void mark_major_rows(DiskUsage& usage) {
@@ -326,7 +351,7 @@ std::optional<Cause> cause_of_finding(const model::Finding& finding) {
     if (cause == "offloaded") return Cause::kMarkedOffloaded;
     if (cause == "unlisted") return Cause::kUnreferenced;
     if (cause == "unconfirmed" || cause == "unattributed" || cause.empty()) return Cause::kOrphans;
-  } else if (finding.rule.starts_with("reclaim_") && finding.level == model::Level::kBookie) {
+  } else if (finding.rule.starts_with("reclaim_")) {
     if (cause == "collector_stopped") return Cause::kCollectorStopped;
     if (cause == "compaction_suspended" && finding.rule == "reclaim_pending") return Cause::kCompactionSuspended;
     return Cause::kDeleted;
