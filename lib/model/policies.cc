@@ -139,7 +139,10 @@ Policy<InactiveTopicPolicy> effective_inactive_topic_policy(const Snapshot& snap
   // (BrokerService.startInactivityMonitor).
   const std::optional<InactiveTopicPolicy>& broker = snapshot.defaults.inactive_topics;
   if (broker && !broker->deletes) return {broker, PolicySource::kBroker};
+  return configured_inactive_topic_policy(snapshot, topic);
+}
 
+Policy<InactiveTopicPolicy> configured_inactive_topic_policy(const Snapshot& snapshot, const TopicView& topic) {
   const auto retention = effective_retention(snapshot, topic);
   const bool has_data = topic.total_bytes != 0;
   if (retention.value && retention.value->minutes < 0 && has_data) return {InactiveTopicPolicy{}, retention.source};

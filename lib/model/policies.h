@@ -35,6 +35,9 @@ Policy<std::int64_t> effective_write_quorum(const Snapshot& snapshot, const Topi
 // Returns whether and when the broker deletes the topic once it is inactive. As in Pulsar's PersistentTopic.checkGC, a
 // topic that has data and an unlimited retention time is never deleted.
 Policy<InactiveTopicPolicy> effective_inactive_topic_policy(const Snapshot& snapshot, const TopicView& topic);
+// Like effective_inactive_topic_policy(), but lets a namespace or topic policy override a broker that has deletion
+// turned off. A broker behaves like this if brokerDeleteInactiveTopicsEnabled was still true at its start.
+Policy<InactiveTopicPolicy> configured_inactive_topic_policy(const Snapshot& snapshot, const TopicView& topic);
 
 // The effective backlog quota. The size limit and the age limit are inherited independently.
 struct Quota {

@@ -19,7 +19,7 @@ enum class Protection : std::uint8_t {
   kDeadLetter,
   kFunction,       // the subscription belongs to a registered function or sink
   kReader,         // a connected reader needs the ledgers that a removal would free
-  kTopicDeletion,  // a removal would make the broker delete the whole topic
+  kTopicDeletion,  // a removal can make the broker delete the whole topic
   kMaybeReplicated,
 };
 using ProtectionSet = std::set<Protection>;  // never contains kNone
@@ -46,7 +46,7 @@ inline constexpr std::array<ProtectionDescriptor, 10> kProtections{{
     {"function", false, "", "the subscription belongs to a function or sink that is still registered"},
     {"reader", false, "", "a connected reader still needs the ledgers that a removal would free"},
     {"topic_deletion", false, "",
-     "removing it would make the broker delete the topic and its other subscriptions "
+     "removing it can make the broker delete the topic and its other subscriptions "
      "(delete_when_subscriptions_caught_up)"},
     {"maybe_replicated", false, "replicated",
      "the subscription may be replicated, because the topic is geo-replicated and an unload can lose the flag"},

@@ -92,7 +92,10 @@ void protect_against_topic_deletion(const model::Snapshot& snapshot, const model
                                     const std::vector<bool>& to_be_removed,
                                     std::vector<model::ProtectionSet>& protections) {
   if (topic.loaded != model::Loaded::kNo && topic.publishers > 0) return;
-  if (model::effective_inactive_topic_policy(snapshot, topic).value != model::InactiveTopicPolicy{true, true}) return;
+  // The broker's switch is ignored, because a change at runtime does not stop the deletion.
+  const std::optional<model::InactiveTopicPolicy> policy =
+      model::configured_inactive_topic_policy(snapshot, topic).value;
+  if (policy != model::InactiveTopicPolicy{.deletes = true, .when_caught_up = true}) return;
   std::vector<std::size_t> last_backlogs;
   bool has_others = false;
   for (std::size_t i = 0; i < topic.cursors.size(); ++i) {

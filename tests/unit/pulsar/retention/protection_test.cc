@@ -78,6 +78,10 @@ TEST_CASE("a subscription is protected if removing its backlog would let the bro
   SECTION("broker") { topic.snapshot.defaults.inactive_topics = caught_up; }
   SECTION("namespace") { topic.snapshot.namespaces["acme/shop"].inactive_topics = caught_up; }
   SECTION("topic") { topic.snapshot.topic_policies[topic.view->name].inactive_topics = caught_up; }
+  SECTION("namespace, on a broker that may have turned deletion off since its start") {
+    topic.snapshot.defaults.inactive_topics = {.deletes = false, .when_caught_up = false};
+    topic.snapshot.namespaces["acme/shop"].inactive_topics = caught_up;
+  }
   SECTION("the other backlogs are to be removed or are being consumed") {
     topic.snapshot.defaults.inactive_topics = caught_up;
     topic.add("old-2", model::Position{2, 0});
