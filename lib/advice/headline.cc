@@ -92,10 +92,10 @@ bool has_complete_data(const Situation& situation) {
 // Returns the last line about a cluster without warnings, or an empty string if its disks may be in danger.
 std::string all_clear_line(const Situation& situation) {
   const results::Evaluation& evaluation = situation.evaluation;
-  if (evaluation.disks.empty()) return "The topics and subscriptions that were read have no warning.";
   if (!detector::disks_are_safe_for_now(evaluation)) return {};
-  if (!has_complete_data(situation) || !evaluation.growth.caveat.empty())
-    return "Nothing is urgent in the data that was read.";
+  const bool has_reliable_forecast = !evaluation.disks.empty() && evaluation.growth.caveat.empty();
+  if (!has_reliable_forecast) return "The topics and subscriptions that were read have no warning.";
+  if (!has_complete_data(situation)) return "Nothing is urgent in the data that was read.";
   const bool has_date = detector::most_urgent_disk(evaluation)->full_ms.has_value();
   return has_date ? "Nothing is urgent yet." : "Nothing is urgent.";
 }

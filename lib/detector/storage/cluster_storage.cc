@@ -121,9 +121,9 @@ results::DiskUse disk_use(const model::Snapshot& snapshot, results::Evaluation& 
   if (!topic_bytes || evaluation.storage.may_omit_topics()) return disks;
   const bool shows_remainder = snapshot.covers_all_topics() && measured.capacity_bytes > 0;
   if (shows_remainder && bookies_without_deleted_size > 0) {
-    missing_data_notes.push_back(fmt::format(
-        "The remainder includes any deleted data on {} of {}, because no garbage collection has measured it yet.",
-        bookies_without_deleted_size, counted(snapshot.bookies.size(), "bookie")));
+    missing_data_notes.push_back(
+        fmt::format("Deleted data on {} of {} counts as other data, because no garbage collection has measured it yet.",
+                    bookies_without_deleted_size, counted(snapshot.bookies.size(), "bookie")));
     evaluation.storage.remainder_notes.push_back(missing_data_notes.back());
   }
   const auto unexplained = disks.used_bytes - *topic_bytes - disks.deleted_bytes.value_or(0);
@@ -133,9 +133,10 @@ results::DiskUse disk_use(const model::Snapshot& snapshot, results::Evaluation& 
   const std::int64_t possible_headers = std::min(excess_live, evaluation.totals().topics.max_uncounted_header_bytes);
   const std::int64_t unreferenced = excess_live - possible_headers;
   if (shows_remainder && possible_headers > disks.used_bytes / 20) {
-    missing_data_notes.push_back(
-        fmt::format("The remainder includes up to {} of entry headers in topics whose ledgers were not read.",
-                    format_bytes(possible_headers)));
+    const double percent = 100 * static_cast<double>(possible_headers) / static_cast<double>(disks.used_bytes);
+    missing_data_notes.push_back(fmt::format(
+        "Up to {:.0f}% of the used space may be entry headers of uninspected topics, and counts as other data.",
+        percent));
     evaluation.storage.remainder_notes.push_back(missing_data_notes.back());
   }
   const bool all_measured =

@@ -174,7 +174,8 @@ def test_entry_headers_of_uninspected_topics_are_not_mistaken_for_orphan_ledgers
     """Without the ledger lists of recording 57a, the number of entries is unknown."""
     storage, orphans = Case("57a").drop("/internal").drop("/stats").replay(tmp_path, "orphan_ledgers")
     assert not orphans
-    assert any("19.2 MB of entry headers" in note for note in storage["not_seen"])
+    share = 19.2 * MB / storage["disks"]["used_bytes"]
+    assert any(f"Up to {share:.0%} of the used space may be entry headers" in note for note in storage["not_seen"])
 
 
 def test_reclaimable_disk_space_counts_copies_and_headers_only_for_ledgers_on_the_bookies(tmp_path):

@@ -217,7 +217,7 @@ TEST_CASE("the possible entry headers of an uninspected topic are not taken for 
     const results::Storage storage = cluster.poll(kStart).storage;
     CHECK(storage.disks.value().topic_bytes.at_least() == 100'000);
     CHECK(storage.disks.value().unreferenced_bytes == 0);
-    CHECK(mentions(storage, "up to 80.0 kB of entry headers"));
+    CHECK(mentions(storage, "Up to 27% of the used space may be entry headers"));
   }
   SECTION("the live data exceeds one header per message") {
     bookie.live_bytes = 280'000;
