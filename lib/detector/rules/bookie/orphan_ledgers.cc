@@ -289,9 +289,7 @@ extern constexpr Rule kRule{
     .severity = model::Severity::kWarning,
     .description = "BookKeeper holds ledgers that no topic, cursor or schema is known to refer to.",
     .needs = "One poll. Two ledger lists, an hour apart, confirm the orphans.",
-    .remedy =
-        "Set `poll.ledger_list_interval` to list the ledgers. Verify that each listed ledger is unreferenced before "
-        "deleting it with the BookKeeper shell.",
+    .remedy = kRemedyByCause,
     .check_cluster = check,
 };
 

@@ -20,9 +20,7 @@ extern constexpr Rule kRule{
     .severity = model::Severity::kInfo,
     .description = "The bookies have not reclaimed released storage yet, or a bookie has suspended compaction.",
     .needs = "One poll.",
-    .remedy =
-        "Wait for ledger trimming, garbage collection and compaction. If `cause` is `compaction_suspended`, resume "
-        "compaction.",
+    .remedy = kRemedyByCause,
     .check_cluster = check,
 };
 

@@ -19,9 +19,7 @@ extern constexpr Rule kRule{
     .description =
         "A bookie's disk is full of deleted data that is not being compacted, or its garbage collector has stopped.",
     .needs = "One poll. Data that is deleted while Tidemark runs is first given time for two garbage collections.",
-    .remedy =
-        "Force a compaction as in docs/disk-full.md#compact-the-bookies. If `cause` is "
-        "`collector_stopped`, restart the bookie first.",
+    .remedy = kRemedyByCause,
     .check_cluster = check,
 };
 

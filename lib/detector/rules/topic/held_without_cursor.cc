@@ -252,8 +252,7 @@ extern constexpr Rule kRule{
     .description = "A topic stores data that no durable cursor pins.",
     .needs = "One poll.",
     .remedy =
-        "Check `cause` in the evidence. Unload the topic if its rollover is overdue, load it if it is unloaded, or "
-        "close the slow reader.",
+        "Close the slow reader if `cause` is `reader`. For the other causes, see docs/disk-full.md#storage-by-cause.",
     .check_topic = check,
     .check_cluster = check_partitioned_topics,
 };
