@@ -209,13 +209,13 @@ groups:
           description: >-
             If the growth continues, bookies become read-only.
             {{- with printf `tidemark_finding{rule="disk_growth_flat_traffic",cause!="",pulsar_cluster=%q}` $labels.pulsar_cluster | query }}
-            Cause: {{ . | first | label "cause" }}.{{ end }}
+            Cause: {{ . | first | label "cause" | reReplaceAll "pinned" "abandoned or stuck cursors" }}.{{ end }}
             {{- with printf `topk(1, tidemark_namespace_disk_growth_bytes_per_second{pulsar_cluster=%q} > 0)` $labels.pulsar_cluster | query }}
             The fastest-growing namespace is {{ . | first | label "pulsar_namespace" }}.{{ end }}
           largest_disk_use: &largest_disk_use >-
             {{ with printf `topk(1, tidemark_namespace_storage_bytes{pulsar_cluster=%q})` $labels.pulsar_cluster | query -}}
             Most topic data: {{ . | first | value | printf "%.3g" | humanize | reReplaceAll "[0-9.]+" "$0 " }}B
-            in {{ . | first | label "pulsar_namespace" }} (cause: {{ . | first | label "cause" }}).
+            in {{ . | first | label "pulsar_namespace" }} (cause: {{ . | first | label "cause" | reReplaceAll "pinned" "abandoned or stuck cursors" }}).
             {{- else }}The size of the topic data is unknown.{{ end }}
             {{- with printf `topk(1, tidemark_largest_backlog_bytes{pulsar_cluster=%q})` $labels.pulsar_cluster | query }}
             Largest backlog: {{ . | first | label "group" }} in {{ . | first | label "pulsar_namespace" }}

@@ -356,7 +356,7 @@ def test_summary_names_the_setting_the_target_or_the_count(tmp_path, alert, scen
 
 
 @pytest.mark.parametrize("cause, rate, expected", [
-    ("pinned", 10000, "Cause: pinned. The fastest-growing namespace is shop/eu."), ("unexplained", 0, "Cause: unexplained.")])
+    ("pinned", 10000, "Cause: abandoned or stuck cursors. The fastest-growing namespace is shop/eu."), ("unexplained", 0, "Cause: unexplained.")])
 def test_alert_for_disk_growth_with_flat_traffic_describes_the_source_of_the_growth(tmp_path, cause, rate, expected):
     growth = "tidemark_namespace_disk_growth_bytes_per_second"
     check(tmp_path, [constant("tidemark_finding", 1, severity="warning", cause=cause, **GROWTH), constant(growth, 1.5 * rate, pulsar_namespace="shop/us"),
