@@ -188,14 +188,15 @@ function cursorCard(api, topic, findings, remove) {
           total > 0 && { title: el("span.visually-hidden", "Select"), kind: "checkbox", cell: checkbox },
           {
             title: "Cursor",
+            kind: "cursor",
             cell: (cursor) => [
               subscriptionLink(topic.topic, cursor.subscription),
               cursor.kind !== "subscription" && muted(` ${cursor.kind}`),
             ],
           },
-          { title: "State", cell: stateBadges },
+          { title: "State", kind: total > 0 ? "wide-only" : "", cell: stateBadges },
           total === 0 && { title: "Consumers", kind: "number", cell: (cursor) => format.number(cursor.consumers) },
-          { title: "Backlog", kind: "number", cell: (cursor) => format.shortNumber(cursor.backlog_entries) },
+          { title: "Backlog", kind: "number.wide-only", cell: (cursor) => format.shortNumber(cursor.backlog_entries) },
           { title: "Pinned", kind: "number", cell: (cursor) => format.bytes(cursor.pinned_bytes) },
           total > 0
             ? { title: ledgerBar(ledgers, cursors, share), kind: "ledgers", cell: (cursor) => lane(cursor, share) }
