@@ -1,6 +1,6 @@
 #pragma once
 // Starts and tracks coroutines. Use this instead of co_spawn with `detached`, which discards exceptions. Call from the
-// I/O thread unless noted otherwise. See docs/coroutines.md.
+// I/O thread unless noted otherwise. See docs/development/coroutines.md.
 
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>

@@ -52,7 +52,7 @@ using Headers = std::vector<std::pair<std::string, std::string>>;  // names and 
 // The options of one HTTP request. Despite the name, `method` can also select PUT or DELETE.
 struct GetOptions {
   // Makes this struct a non-aggregate, because g++ 12 destroys a temporary aggregate twice in a co_await expression.
-  // See docs/coroutines.md.
+  // See docs/development/coroutines.md.
   GetOptions() = default;
 
   Duration connect{10'000};                      // Timeout for DNS lookup, TCP connect and TLS handshake.

@@ -1,5 +1,5 @@
 // Checks that the compiler handles the co_await forms used in this project. g++ 12 miscompiles several similar forms;
-// see docs/coroutines.md.
+// see docs/development/coroutines.md.
 
 #include <boost/asio/awaitable.hpp>
 #include <boost/asio/co_spawn.hpp>
