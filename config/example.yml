@@ -69,7 +69,7 @@ clusters:
 poll:
   # Brokers refresh their stats once per minute by default, so faster polling returns the same data.
   interval: 1m
-  # How often to list brokers, namespaces, policies and topics.
+  # How often to list bookies, namespaces, policies and topics.
   topology_interval: 10m
   # Rate limit per broker for detailed stats of individual topics. auto starts at 5 and rises to 500 as requests queue up.
   topic_requests_per_second: auto
@@ -140,7 +140,7 @@ silences:
     topic: '.*/entries'
     subscription: 'ledger-.*'
     # Last day of the silence, in UTC. Omit for a permanent silence.
-    until: 2026-12-31
+    until: 2027-12-31
     # The reason is required and is shown with each silenced finding.
     reason: read once a year by the auditors
 
@@ -151,7 +151,7 @@ metrics:
   max_finding_series: 500
 
 memory:
-  # Approximate limit for the whole daemon. At the limit, it keeps the largest leaks and reports what it leaves out.
+  # Approximate limit for the whole daemon. At the limit, it takes on no further topics or subscriptions.
   max_bytes: 4GiB
 
 # Saves history across restarts. Disabled unless path is set.
