@@ -41,6 +41,9 @@ class Permit;
 // Holds a Permit, or else the result of the guard that forbids the change.
 using Decision = boost::system::result<Permit, GuardResult>;
 
+// Throws std::logic_error. Boost calls this function when the Permit of a refusal is requested.
+[[noreturn]] void throw_exception_from_error(const GuardResult& refusal, const boost::source_location& where);
+
 // Permits a change if there are guards, and each one is safe or has a blind spot in `accepted`. A refusal names a blind
 // spot only if no other guard objects, because accepting it would otherwise not help. Thread-safe.
 Decision decide(const GuardResults& guards, const std::set<BlindSpot>& accepted = {});
