@@ -12,6 +12,7 @@
 #include "base/rounded.h"
 #include "detector/cursor/verdict.h"
 #include "detector/forecast/forecast.h"
+#include "detector/forecast/projected_size.h"
 #include "detector/forecast/topic_projection.h"
 #include "detector/removed.h"
 #include "detector/retained_findings.h"
