@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "fuzz/fuzz.h"
+#include "model/names.h"
 #include "pulsar/broker_stats_reader.h"
 
 namespace {
@@ -55,6 +56,16 @@ std::optional<BrokerStatsTopic> decode_with_both(std::string_view name, std::str
   return fast;
 }
 
+// Returns what the reader must make of one member of a response. A topic of an unknown kind gets only its name.
+std::optional<BrokerStatsTopic> expected_topic(std::string_view name, std::string_view object) {
+  const std::optional<BrokerStatsTopic> decoded = decode_with_both(name, object);
+  const bool is_unknown_kind = name.find("://") != std::string_view::npos && !model::parse_topic(name);
+  if (!is_unknown_kind || try_decode_broker_stats_topic_fast(name, object)) return decoded;
+  const Result<BrokerStatsTopic> named = decode_broker_stats_name(name);
+  if (!named) return std::nullopt;
+  return *named;
+}
+
 void check_response(std::string_view text) {
   std::vector<BrokerStatsTopic> expected;
   std::int64_t items = 0;
@@ -62,7 +73,7 @@ void check_response(std::string_view text) {
   auto splitter = split_broker_stats(kMaxTopicBytes, [&](auto path, std::string_view item) -> Result<void> {
     ++items;
     if (path.back().starts_with("non-persistent://")) return {};
-    if (const auto topic = decode_with_both(path.back(), item)) {
+    if (const auto topic = expected_topic(path.back(), item)) {
       expected.push_back(*topic);
     } else {
       ++malformed;

@@ -14,7 +14,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     tidemark::fuzz::require(again.topic == route.topic && again.ns == route.ns,
                             "topic name changed in a round trip through the stats path");
   }
-  if (tidemark::model::parse_topic(text)) {
+  // Scalable topics and their segments have no internal-info.
+  const std::optional<tidemark::model::TopicName> name = tidemark::model::parse_topic(text);
+  if (name && name->domain < tidemark::model::Domain::kScalable) {
     const auto parsed = pulsar::parse_path(pulsar::internal_info_path(text));
     tidemark::fuzz::require(parsed.topic == text, "topic name changed in a round trip through the internal-info path");
     tidemark::fuzz::require(parsed.endpoint == pulsar::Endpoint::kInternalInfo,
