@@ -1,5 +1,6 @@
 """An instance that sees only some topics says so, and never says that nothing is urgent."""
 import json
+import re
 
 import pytest
 
@@ -14,6 +15,7 @@ SCOPES = {  # the settings of the cluster, and what the instance says that it le
     "namespace list": ({"namespaces.exclude.0": "acme/billing"}, "Left out by clusters[].namespaces: acme/billing."),
     "tenant": ({"tenant": "acme"}, "Topics outside the tenant acme are left out."),
 }
+ALL_CLEAR = re.compile("urgent|have no warning")
 
 
 @pytest.fixture
@@ -41,13 +43,13 @@ def screen(*command):
 def test_scan_and_daemon_say_what_they_leave_out(healthy, scope):
     url, bookies = healthy
     settings, note = SCOPES[scope]
-    assert "Nothing is urgent" in screen("scan", url, *arguments(bookies))
+    assert ALL_CLEAR.search(screen("scan", url, *arguments(bookies)))
     text = screen("scan", url, *arguments(bookies | settings))
-    assert "urgent" not in text and text.count(note) == 1, text
+    assert not ALL_CLEAR.search(text) and text.count(note) == 1, text
     with Daemon(url, overrides=overrides(bookies | settings)) as daemon:
         daemon.wait_ready()
         answer = json.loads(daemon.get("/api/v1/overview")[1])["answer"]
-        assert note in answer and not any("urgent" in line for line in answer), answer
+        assert note in answer and not any(ALL_CLEAR.search(line) for line in answer), answer
         assert note in json.loads(daemon.get("/api/v1/status")[1])["clusters"][0]["poll"]["not_monitored"]
         assert note in daemon.findings()["storage"]["not_seen"]
 
@@ -60,7 +62,7 @@ def test_replay_says_what_it_leaves_out(healthy, tmp_path, recorded, replayed, n
     url, bookies = healthy
     run("record", url, *arguments(bookies | recorded), "--out", tmp_path / "recording")
     text = screen("replay", tmp_path / "recording", *replayed)
-    assert "urgent" not in text and note in text, text
+    assert not ALL_CLEAR.search(text) and note in text, text
 
 
 @pytest.mark.parametrize("excluded, severity", [("acme/absent", "warning"), ("acme/billing", "critical")])
