@@ -252,7 +252,8 @@ extern constexpr Rule kRule{
     .description = "A topic stores data that no durable cursor pins.",
     .needs = "One poll.",
     .remedy =
-        "Close the slow reader if `cause` is `reader`. For the other causes, see docs/disk-full.md#storage-by-cause.",
+        "Close the slow reader if `cause` is `reader`. The causes `boundary` and `pending_trim` need no action. For "
+        "the others, see docs/disk-full.md#storage-by-cause.",
     .check_topic = check,
     .check_cluster = check_partitioned_topics,
 };
