@@ -24,6 +24,9 @@ inline constexpr std::string_view kSelectedOnlyByNameRisk =
     "It is listed only because of --subscription. Its consumer may be restarting or paused.";
 inline constexpr std::string_view kUnconfirmedAgeRisk =
     "The age is an estimate. A consumer or a cursor reset may have gone unnoticed.";
+inline constexpr std::string_view kUnloadedSincePlanRisk =
+    "The topic may have been unloaded since the plan was written. That hides a consumer that returned but acknowledged "
+    "nothing.";
 inline constexpr std::string_view kNoBacklogRisk =
     "It has no known backlog, so its application may only be scaled to zero.";
 inline constexpr std::string_view kNeverAcknowledgedRisk =

@@ -2,6 +2,7 @@
 import contextlib
 import datetime
 import os
+import re
 import signal
 import subprocess
 import time
@@ -394,7 +395,7 @@ def test_topic_deletion_is_announced_even_if_the_plan_did_not_expect_it(namespac
 def test_consumer_that_returns_after_the_plan_keeps_its_subscription(namespace, admin, clients):
     """An unload resets the broker's timestamps, so only the acknowledgments show the visit."""
     returned = ["connected", "visited", "acknowledged", "acknowledged-unloaded", "hole-unloaded"]
-    topics = {local: namespace.leak(local, ["billing"], acknowledged=0) for local in [*returned, "control-unloaded"]}
+    topics = {local: namespace.leak(local, ["billing"], acknowledged=0) for local in [*returned, "control", "control-unloaded"]}
     namespace.wait_for_plan({(local, "billing") for local in topics}).approve_all()
 
     with contextlib.closing(clients.subscribe(topics["connected"], "billing")):
@@ -408,6 +409,7 @@ def test_consumer_that_returns_after_the_plan_keeps_its_subscription(namespace, 
         out = namespace.apply()
     assert [local for local in topics if namespace.subscriptions(local)] == returned
     assert "acknowledged ranges changed" in out
+    assert re.findall(r"/([\w-]+) \[billing\].*\n +Warning: The topic may have been unloaded", out) == ["control-unloaded"], out
 
 
 def test_reset_to_the_planned_position_keeps_a_subscription(namespace, admin):

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/units.h"
+#include "cleanup/risks.h"
 #include "cleanup/safeguards.h"
 #include "history/cursor/source.h"
 #include "pulsar/retention/protection.h"
@@ -171,6 +172,13 @@ GuardResult check_positions_for_readers(const model::TopicView& topic) {
   return GuardResult::safe();
 }
 
+// True if the broker may have lost the activity timestamps on which the plan relied.
+bool may_have_been_unloaded(const Plan& plan, const PlannedCursor& planned, const LiveTopic::Partition& partition) {
+  if (planned.unloaded) return false;
+  if (!partition.sample) return pulsar::infer_load_state(partition.stored) == pulsar::LoadHint::kUnloaded;
+  return is_after(partition.view->epoch_started_ms, plan.created_ms);
+}
+
 bool has_delayed_backlog(const LiveTopic::Partition& partition, const model::CursorView& cursor) {
   if (cursor.delayed_entries > 0) return true;
   return partition.sample && partition.sample->newest_delayed > cursor.mark_delete;
@@ -229,6 +237,7 @@ Recheck recheck(const Plan& plan, const PlannedRemoval& removal, const LiveTopic
     if (!unused.is_safe() && name != removal.topic)
       unused.reason += fmt::format(" ({})", name.substr(removal.topic.size() + 1));
     guards.push_back(std::move(unused));
+    if (may_have_been_unloaded(plan, *planned, partition)) result.warnings.emplace(kUnloadedSincePlanRisk);
     guards.push_back(unsafe_if_reason(silence_skip_reason(silences, view, *cursor, snapshot.at_ms)));
 
     const auto cursor_index = static_cast<std::size_t>(cursor - view.cursors.data());

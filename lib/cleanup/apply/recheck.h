@@ -18,7 +18,7 @@ namespace tidemark::cleanup {
 // The result of repeating the safety checks just before a removal.
 struct Recheck {
   GuardResults guards;
-  std::set<std::string> warnings;  // side effects of the removal, given the topic's current state
+  std::set<std::string> warnings;  // risks and side effects of the removal, given the topic's current state
 };
 
 // Tracks which subscriptions of one topic a cleanup removes. The subscription names must outlive the tracker. Not

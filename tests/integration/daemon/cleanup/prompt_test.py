@@ -1,10 +1,11 @@
 """tidemark-cleanup asks about each group on a terminal."""
 import re
+import time
 
 import pytest
 
 from integration.daemon.cleanup.plan_file import CONFIRMATION, HOSTILE, PODS, QUESTION, abandoned, listed, live, partitions, rolling_deployment
-from support.fake_broker import TOPOLOGY, Subscription, Topic
+from support.fake_broker import TOPOLOGY, Subscription, Topic, iso
 
 
 @pytest.fixture
@@ -211,3 +212,18 @@ def test_silence_for_a_kept_member_is_printed_even_if_the_run_is_canceled(export
 def test_second_run_does_not_ask_about_groups_that_are_gone(three_groups):
     three_groups.review("y", "q", "yes")
     assert asked(three_groups.review("n", "n")) == "bc"
+
+
+@pytest.mark.parametrize("change", ["none", "unloaded", "loaded again"])
+def test_confirmation_warns_if_the_topic_was_unloaded_after_the_plan(cleanup, broker, change):
+    """The broker then no longer knows whether a consumer was connected in between."""
+    topic = Topic("orders", abandoned("old"), live())
+    cleanup.plan(topic, approve=False)
+    if change == "unloaded":
+        topic.parked = True
+    elif change == "loaded again":
+        for subscription in topic.subscriptions:
+            subscription.extra_cursor = {"lastLedgerSwitchTimestamp": iso(time.time() + 1)}
+    confirmation = cleanup.review("y", "no", code=2).rpartition(QUESTION)[2]
+    assert "To remove: old in acme/shop, 1 subscription" in confirmation
+    assert ("may have been unloaded" in " ".join(confirmation.split())) == (change != "none"), confirmation
