@@ -25,8 +25,12 @@ std::string disk_estimate_text(const std::optional<results::Disk>& disk, const F
   const auto after = detector::usage_after_freeing(*disk, static_cast<double>(freed.disk_bytes));
   if (!after) return now + ". An estimate needs the disk size (httpServerEnabled=true).";
   if (freed == kUnknownSize) return now + ".";
-  return fmt::format("{}. Removal and compaction would leave it about {:.0f}% full{}.", now, 100 * *after,
-                     disk->size_estimated ? ", if it holds only topic data" : ", or less if it holds deleted data");
+  const std::string_view condition =
+      disk->size_estimated ? "if it holds only topic data" : "or less if it holds deleted data";
+  return fmt::format(
+      "{}. Removal and compaction would leave it about {:.0f}% full, {}. It stays fuller if the compaction skips entry "
+      "logs that are mostly in use.",
+      now, 100 * *after, condition);
 }
 
 }  // namespace tidemark::cleanup

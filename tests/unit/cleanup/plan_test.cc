@@ -155,7 +155,7 @@ TEST_CASE("the plan estimates disk usage after a removal by dividing the freed b
   }
   CHECK(estimate() ==
         "The fullest disk (fuller) is 80% full. Removal and compaction would leave it about 40% full, or less if it "
-        "holds deleted data.");
+        "holds deleted data. It stays fuller if the compaction skips entry logs that are mostly in use.");
   cluster.snapshot.bookies[1].capacity_bytes.reset();
   cluster.snapshot.filtered = true;
   CHECK(contains(estimate(), "needs the disk size"));
