@@ -40,7 +40,8 @@ std::string bars_text(const advice::DiskUsage& usage, const TableOptions& option
   return text;
 }
 
-// Lists the rows that are over 1% of the total, largest first.
+// Lists the rows that are over 1% of the total, largest first. It shows no sizes, because a row counts shared ledgers
+// only once, and so differs from the size of its backlog.
 std::string largest_rows_table(const advice::DiskUsage& usage, const TableOptions& options) {
   std::vector<const advice::Usage*> largest;
   for (const advice::Usage& row : usage.rows) {
@@ -53,10 +54,9 @@ std::string largest_rows_table(const advice::DiskUsage& usage, const TableOption
     TableRow& row = rows.emplace_back();
     row.head = descriptor_of(one->cause).name;
     row.names = {one->object};
-    const std::string size = one->size.topic_bytes > 0 ? format_bytes(one->size.topic_bytes) : "-";
-    row.values = {size, advice::share_text(one->size.disk_bytes, usage.total_disk_bytes)};
+    row.values = {advice::share_text(one->size.disk_bytes, usage.total_disk_bytes)};
   }
-  return "\n" + render_table({"CAUSE", {"OBJECT"}, {"SIZE", "SHARE"}}, rows, options.width, options.color);
+  return "\n" + render_table({"CAUSE", {"OBJECT"}, {"SHARE"}}, rows, options.width, options.color);
 }
 
 std::string storage_ranking_text(std::string_view noun, const std::vector<results::StorageShare>& shares,

@@ -177,9 +177,8 @@ def test_table_has_the_expected_counts_sizes_and_row_order(cluster, command):
     old = sum("live" in subscriptions for subscriptions in CLUSTER.values())  # Their backlogs are in old ledgers.
     assert f"{states['abandoned']} abandoned, {states['idle']} idle, {states['ok'] - old} ok, {old} with a backlog to check." in text
     storage, _, subscriptions = text.partition("\nSubscriptions")
-    topic_bytes = cluster.run(command, "--format", "json").json()["storage"]["topic_bytes"]
-    shown_kilobytes = re.findall(r"^\w+  .*  ([\d.]+) kB +\S+%$", storage, re.M)
-    assert sum(map(float, shown_kilobytes)) == pytest.approx(topic_bytes / 1000)
+    shares = re.findall(r"^\w+  .*  (\d+)%$", storage, re.M)
+    assert sum(map(int, shares)) == pytest.approx(100, abs=len(shares) / 2), storage
     lines = subscriptions.splitlines()
     rows = [(re.split(r"\s{2,}", line), below) for line, below in zip(lines, lines[1:]) if re.match("abandoned|idle", line)]
     # A row ranks by what it frees together with the groups that share its ledgers, or by what it pins if it must stay.
