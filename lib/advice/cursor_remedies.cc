@@ -162,7 +162,7 @@ class CursorRemedies {
         is_consumerless(cursor_.state)
             ? "has no consumer on the partitions that were read, but a plan needs all of them"
             : "may have a backlog, but its broker could not be read";
-    return {.instruction = "Scan again through the Pulsar proxy, or from a host that reaches all brokers.",
+    return {.instruction = "Check that every broker is running and reachable from here, or use the Pulsar proxy.",
             .command = situation_.invocation.check(),
             .reason = fmt::format("{} {}.", rows_.front()->object, known)};
   }
