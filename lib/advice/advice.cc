@@ -118,7 +118,7 @@ std::optional<UsageBar> main_bar(const Situation& situation, const Advice& advic
 }
 
 // Returns what removing the subscriptions without a consumer frees. If one step frees nearly all of that, the headline
-// takes over its promise, so that the report does not have two similar figures.
+// takes over its promise. If the steps promise less, returns nullopt, so that the report does not have two figures.
 std::optional<Size> take_removal_outcome(const Situation& situation, Advice& advice) {
   constexpr double kNearlyAll = 0.9;
   CursorSet cursors;
@@ -128,14 +128,18 @@ std::optional<Size> take_removal_outcome(const Situation& situation, Advice& adv
   }
   const std::optional<Size> all = freed_without_cursors(situation.evaluation, cursors);
   if (!all || all->topic_bytes == 0) return std::nullopt;
+  bool has_smaller_promise = false;
   for (Action& action : advice.actions) {
     if (!action.is_essential || !action.promised_removal) continue;
     const double share =
         static_cast<double>(action.promised_removal->topic_bytes) / static_cast<double>(all->topic_bytes);
-    if (share < kNearlyAll) continue;
-    action.remedy.reason.clear();
-    return action.promised_removal;
+    if (share >= kNearlyAll) {
+      action.remedy.reason.clear();
+      return action.promised_removal;
+    }
+    has_smaller_promise = true;
   }
+  if (has_smaller_promise) return std::nullopt;
   return all;
 }
 
