@@ -59,7 +59,14 @@ enum class Category : std::uint8_t {
 };
 
 // What the operator loses if the data of a cause is freed, from the least to the most.
-enum class Loss : std::uint8_t { kNothing, kAbandonedBacklog, kIdleBacklog, kKeptData, kUnknown };
+enum class Loss : std::uint8_t {
+  kNothing,
+  kAbandonedBacklog,
+  kIdleBacklog,
+  kKeptData,
+  kUnknown,
+  kSteadyRetention,  // data that is kept on purpose, and does not cause the growth
+};
 
 struct CauseDescriptor {
   std::string_view name;  // used in JSON
