@@ -49,7 +49,8 @@ void Storage::record_ledger_deletion(Placement placement, std::int64_t entries, 
 }
 
 ManagedLedger::ManagedLedger(Storage& storage, const LedgerLimits& limits, TimeMs now, std::optional<int> write_quorum)
-    : storage_(storage), limits_(limits), write_quorum_(write_quorum), created_ms_(now), modified_ms_(now) {
+    // A broker creates the metadata before the first ledger. Equal dates would look like a metadata store migration.
+    : storage_(storage), limits_(limits), write_quorum_(write_quorum), created_ms_(now - 1), modified_ms_(now) {
   open_ledger(now);
 }
 
