@@ -18,6 +18,14 @@ double unlimited_growth_per_day(const UsageSeries& usage, const UsageSeries& unl
   return std::min(steady_growth_per_day(usage, length), steady_growth_per_day(unlimited, length));
 }
 
+// Returns the mean growth of the last `length`, or 0 if the history is shorter.
+double mean_growth_per_day(const UsageSeries& usage, Duration length) {
+  if (time_covered_by(usage) < length) return 0;
+  const history::Point& last = usage.back();
+  const double rise = static_cast<double>(last.value) - value_at(usage, last.at - length.count());
+  return rise / kMillion / in_days(length);
+}
+
 // Returns the growth that the bookie's overhead can add to that of `topic_bytes` in the last `length`.
 double overhead_per_day(std::span<const history::Point> topic_bytes, const results::Disk& disk, Duration length) {
   if (topic_bytes.empty()) return 0;
@@ -67,9 +75,10 @@ void compare_with_trend(UsageSeries usage, const results::Growth& growth, const 
   // The past growth of a read-only bookie cannot be compared with the topics, which no longer write to it.
   const bool is_read_only = disk.size_bytes > 0 && disk.usage_per_new_byte == 0;
   if (is_read_only) return;
-  const double lasting = unlimited_growth_per_day(usage, unlimited, week) - projected;
-  if (lasting <= overhead_per_day(limited, disk, week)) return;
-  disk.lasting_extra_per_day = std::min(lasting, *disk.extra_per_day);
+  // The disk itself falls in some part of a weekly cycle, so it need only be fuller than a week ago.
+  const double weekly_rate = mean_growth_per_day(usage, week);
+  const double lasting = std::min(steady_growth_per_day(unlimited, week), weekly_rate) - projected;
+  if (lasting > overhead_per_day(limited, disk, week)) disk.lasting_extra_per_day = lasting;
 }
 
 // Returns the usage of all `disks` together, whose total size is `total_bytes`. Before a disk's history begins, its
@@ -88,6 +97,19 @@ UsageSeries total_usage(std::span<const results::DiskForecast> disks, std::span<
     for (history::Point& point : total) point.value += rounded(weight * usage.at(point.at));
   }
   return total;
+}
+
+// Each ledger lands on random bookies, so one disk can gain what the others lose. Such chance does not continue, so the
+// extra growth of the `disks` is scaled down to that of `all`, their sum.
+void limit_to_total(const results::DiskForecast& all, std::span<results::DiskForecast> disks) {
+  const double total_bytes_per_day = all.extra_per_day.value_or(0) * all.size_bytes;
+  double sum_bytes_per_day = 0;
+  for (const results::DiskForecast& disk : disks) sum_bytes_per_day += disk.extra_per_day.value_or(0) * disk.size_bytes;
+  if (sum_bytes_per_day <= total_bytes_per_day) return;
+  const double confirmed_share = total_bytes_per_day / sum_bytes_per_day;
+  for (results::DiskForecast& disk : disks) {
+    if (disk.extra_per_day && disk.size_bytes > 0) *disk.extra_per_day *= confirmed_share;
+  }
 }
 
 }  // namespace
@@ -115,21 +137,15 @@ void add_extra_growth(const results::Growth& growth, const history::TimeSeriesSt
     compare_with_trend(histories.back(), growth, store, thresholds, disk);
     all.size_bytes += disk.size_bytes;
   }
-  if (all.size_bytes == 0) return;
-
-  // Each ledger lands on random bookies, so one disk can gain what the others lose. Such chance does not continue, so
-  // the extra growth of the disks is scaled down to what their sum shows.
-  all.usage_per_new_byte = 1 / all.size_bytes;
-  compare_with_trend(total_usage(disks, histories, all.size_bytes), growth, store, thresholds, all);
-  const double total_bytes_per_day = all.extra_per_day.value_or(0) * all.size_bytes;
-  double sum_bytes_per_day = 0;
-  for (const results::DiskForecast& disk : disks) sum_bytes_per_day += disk.extra_per_day.value_or(0) * disk.size_bytes;
-  if (sum_bytes_per_day <= total_bytes_per_day) return;
-  const double confirmed_share = total_bytes_per_day / sum_bytes_per_day;
+  if (all.size_bytes > 0) {
+    all.usage_per_new_byte = 1 / all.size_bytes;
+    compare_with_trend(total_usage(disks, histories, all.size_bytes), growth, store, thresholds, all);
+    limit_to_total(all, disks);
+  }
   for (results::DiskForecast& disk : disks) {
-    if (!disk.extra_per_day || disk.size_bytes == 0) continue;
-    *disk.extra_per_day *= confirmed_share;
-    disk.lasting_extra_per_day = std::min(disk.lasting_extra_per_day, *disk.extra_per_day);
+    const double own_lasting = std::min(disk.lasting_extra_per_day, disk.extra_per_day.value_or(0));
+    // The placement of ledgers hides slow growth on a single disk, but not in the sum of all disks.
+    disk.lasting_extra_per_day = std::max(own_lasting, all.lasting_extra_per_day);
   }
 }
 

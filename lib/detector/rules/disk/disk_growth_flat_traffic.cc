@@ -83,7 +83,8 @@ double mean_usage_per_byte(const results::Evaluation& evaluation) {
 double unexplained_rate(const auto& c) {
   const bool is_reported = kState.load(c.store, name_of(GrowthCause::kUnexplained)).since.ms != 0;
   const double rate = mean_over_disks(c.evaluation, [&](const results::DiskForecast& disk) {
-    return is_reported ? disk.extra_per_day.value_or(0) : disk.lasting_extra_per_day;
+    if (!is_reported) return disk.lasting_extra_per_day;
+    return std::max(disk.lasting_extra_per_day, disk.extra_per_day.value_or(0));
   });
   double topic_bytes_per_day = 0;
   for (const results::GrowthSource& source : c.evaluation.growth.sources) {
