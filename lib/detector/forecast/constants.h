@@ -21,15 +21,17 @@ inline constexpr double kSafeDays = 5;
 struct SeverityThresholds {
   double warning;
   double critical;
+  double warning_end;  // a warning lasts until more than this many days are left
 };
-// Three days outlast a weekend. Less likely scenarios have shorter thresholds, to avoid false alarms.
-inline constexpr SeverityThresholds kLikelyThresholds{kOutlookDays, 3};
-// A backlog under a week old may belong to a weekly job. 30 hours still leave a day to act.
-inline constexpr SeverityThresholds kYoungBacklogThresholds{5, 1.25};
-// A backlog under a day old nearly always belongs to a nightly job.
-inline constexpr SeverityThresholds kSameDayBacklogThresholds{2, 0.5};
 // To avoid flapping, a severity is lowered only when the days left exceed its threshold by this factor.
 inline constexpr double kHysteresis = 1.5;
+// Three days outlast a weekend. Less likely scenarios have shorter thresholds, to avoid false alarms. The warning lasts
+// as long as there is a date, because a date from a disk's trend can double during a weekly cycle.
+inline constexpr SeverityThresholds kLikelyThresholds{kOutlookDays, 3, kForecastHorizon / std::chrono::days{1}};
+// A backlog under a week old may belong to a weekly job. 30 hours still leave a day to act.
+inline constexpr SeverityThresholds kYoungBacklogThresholds{5, 1.25, 5 * kHysteresis};
+// A backlog under a day old nearly always belongs to a nightly job.
+inline constexpr SeverityThresholds kSameDayBacklogThresholds{2, 0.5, 2 * kHysteresis};
 
 // One forecast is noticeably earlier than another if it leaves less than this fraction of the other's time.
 inline constexpr double kNoticeablyEarlierRatio = 0.8;

@@ -92,8 +92,10 @@ double days_left(const DiskForecast& disk, const results::Growth& growth, Scenar
 }
 
 Severity severity_for_days_left(double days, const SeverityThresholds& day_limits, Severity before) {
-  if (days < day_limits.critical * (before >= Severity::kCritical ? kHysteresis : 1)) return Severity::kCritical;
-  if (days <= day_limits.warning * (before >= Severity::kWarning ? kHysteresis : 1)) return Severity::kWarning;
+  const double critical_days = day_limits.critical * (before >= Severity::kCritical ? kHysteresis : 1);
+  const double warning_days = before >= Severity::kWarning ? day_limits.warning_end : day_limits.warning;
+  if (days < critical_days) return Severity::kCritical;
+  if (days <= warning_days) return Severity::kWarning;
   return Severity::kInfo;
 }
 
@@ -289,6 +291,15 @@ std::string omitted_data_warning(const model::Snapshot& snapshot, const results:
                      percent_of_used(short_history_bytes));
 }
 
+// True if any of `disks` had a warning or a page in the previous poll.
+bool had_warning(std::span<const DiskForecast> disks, const history::TimeSeriesStore& store) {
+  for (const DiskForecast& disk : disks) {
+    const LastForecast last = kLastForecast.load(store, disk_series_name(disk.bookie, disk.dir));
+    if (static_cast<Severity>(last.severity) != Severity::kInfo) return true;
+  }
+  return false;
+}
+
 // True if disk `a` needs attention before `b`.
 bool is_more_urgent(const DiskForecast& a, const DiskForecast& b) {
   if (a.severity != b.severity) return a.severity > b.severity;
@@ -311,11 +322,13 @@ void forecast_disks(const model::Snapshot& snapshot, const Thresholds& threshold
     }
   }
   add_extra_growth(evaluation.growth, store, thresholds, evaluation.disks);
+  // Ledgers land on random bookies, so the disk that fills first changes. The cluster's warning must outlast that.
+  const Severity cluster_before = had_warning(evaluation.disks, store) ? Severity::kWarning : Severity::kInfo;
   for (auto& disk : evaluation.disks) {
     const auto key = disk_series_name(disk.bookie, disk.dir);
     auto last = kLastForecast.load(store, key);
     disk.peaks = daily_peaks(disk, evaluation.growth, store, daily_cycle_length(thresholds));
-    const auto before = static_cast<Severity>(last.severity);
+    const Severity before = std::max(static_cast<Severity>(last.severity), cluster_before);
     forecast_fill_date(disk, evaluation.growth, now, before);
     add_last_day_trend(disk, last_day_growth_per_day(disk, store, thresholds), now, before);
     const bool alerts = add_recent_trend(disk, store, now, last.alerts_for_recent_trend != 0);

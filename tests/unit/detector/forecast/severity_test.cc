@@ -98,7 +98,9 @@ TEST_CASE("a forecast is a warning at ten days left and critical at three, with 
   CHECK(severity_with(2.9) == Severity::kCritical);
   CHECK(severity_with(4) == Severity::kCritical);
   CHECK(severity_with(5) == Severity::kWarning);
-  CHECK(severity_with(16) == Severity::kInfo);
+  CHECK(severity_with(28) == Severity::kWarning);
+  CHECK(severity_with(31) == Severity::kInfo);
+  CHECK(severity_with(11) == Severity::kInfo);
 }
 
 // The backlog is 6.5 days old, so a weekly job would consume it within 12 hours.
