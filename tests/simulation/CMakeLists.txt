@@ -19,11 +19,13 @@ set_tests_properties(weeks_oracle_detects_missing_topic PROPERTIES
 
 # tests/run.sh simulation. Together, these must take at most ten minutes on two cores.
 add_simulation(simulation advice_scores advice_scores 1 200)
+# A retention that has reached its limit holds more data than the one that fills the disk.
+add_simulation(simulation advice_steady_retention advice_scores 78 78 --irregular)
 add_simulation(simulation forecast_scores forecast_scores --seeds 1-200 --jobs 2) # its limits need this many seeds
 set_tests_properties(forecast_scores PROPERTIES PROCESSORS 2)
 add_simulation(simulation year_healthy year --days 63 --leak none)
 add_simulation(simulation year_late_start year --days 32 --leak none --forget-every 4) # starts on each day of the week
-foreach(leak pinned replication full)
+foreach(leak pinned replication full garbage unexplained)
   add_simulation(simulation year_${leak} year --days 0 --leak ${leak})
 endforeach()
 add_simulation(simulation dense_faults_more_seeds dense_faults 5 12)
@@ -35,7 +37,8 @@ add_simulation(simulation weeks_restarts weeks --size ages --start-day 45 --rest
 
 # tests/run.sh long. Before a release, also run `simulate weeks --seeds 10 --weeks 25` and `simulate year --days 365`.
 add_simulation(long compact_long compact [long])
-add_simulation(long irregular_forecast_scores forecast_scores --irregular --seeds 1-100)
+add_simulation(long irregular_forecast_scores forecast_scores --irregular --seeds 1-100 --jobs 2)
+set_tests_properties(irregular_forecast_scores PROPERTIES PROCESSORS 2)
 add_simulation(long irregular_advice_scores advice_scores 1 100 --irregular)
 add_simulation(long year year --days 63)
 # With this seed, the leak is reported at the weekly peak and then hidden for more than four days.

@@ -55,13 +55,13 @@ struct KeepsFiring {
 };
 constexpr Duration kHour{3'600'000};
 constexpr std::array<KeepsFiring, 12> kKeepsFiring{{
-    {"disk_full_forecast", model::Severity::kWarning, 3 * kHour},
-    {"disk_growth_flat_traffic", model::Severity::kWarning, 2 * kHour},
+    {"disk_full_forecast", model::Severity::kWarning, std::chrono::minutes{27}},
+    {"disk_growth_flat_traffic", model::Severity::kWarning, kHour / 3},
     {"subscription_count_growth", model::Severity::kWarning, kHour},
     {"writable_bookies_low", model::Severity::kWarning, 6 * kHour},
     {"quota_forecast", model::Severity::kWarning, 2 * kHour},
     {"read_cache_thrash", model::Severity::kWarning, kHour / 2},
-    {"ttl_overdue", model::Severity::kWarning, kHour / 6},
+    {"ttl_overdue", model::Severity::kWarning, kHour / 4},  // five minutes of it are in the recording rule
     {"delayed_outlives_ttl", model::Severity::kWarning, kHour / 6},
     {"leftover_replicator", model::Severity::kWarning, kHour / 6},
     {"reclaim_stuck", model::Severity::kWarning, kHour / 4},
