@@ -18,14 +18,6 @@ double unlimited_growth_per_day(const UsageSeries& usage, const UsageSeries& unl
   return std::min(steady_growth_per_day(usage, length), steady_growth_per_day(unlimited, length));
 }
 
-// Returns the mean growth of the last `length`, or 0 if the history is shorter.
-double mean_growth_per_day(const UsageSeries& usage, Duration length) {
-  if (time_covered_by(usage) < length) return 0;
-  const history::Point& last = usage.back();
-  const double rise = static_cast<double>(last.value) - value_at(usage, last.at - length.count());
-  return rise / kMillion / in_days(length);
-}
-
 // Returns the growth that the bookie's overhead can add to that of `topic_bytes` in the last `length`.
 double overhead_per_day(std::span<const history::Point> topic_bytes, const results::Disk& disk, Duration length) {
   if (topic_bytes.empty()) return 0;
@@ -75,10 +67,9 @@ void compare_with_trend(UsageSeries usage, const results::Growth& growth, const 
   // The past growth of a read-only bookie cannot be compared with the topics, which no longer write to it.
   const bool is_read_only = disk.size_bytes > 0 && disk.usage_per_new_byte == 0;
   if (is_read_only) return;
-  // The disk itself falls in some part of a weekly cycle, so it need only be fuller than a week ago.
-  const double weekly_rate = mean_growth_per_day(usage, week);
-  const double lasting = std::min(steady_growth_per_day(unlimited, week), weekly_rate) - projected;
-  if (lasting > overhead_per_day(limited, disk, week)) disk.lasting_extra_per_day = lasting;
+  const double lasting = unlimited_growth_per_day(usage, unlimited, week) - projected;
+  if (lasting <= overhead_per_day(limited, disk, week)) return;
+  disk.lasting_extra_per_day = std::min(lasting, *disk.extra_per_day);
 }
 
 // Returns the usage of all `disks` together, whose total size is `total_bytes`. Before a disk's history begins, its
@@ -99,6 +90,32 @@ UsageSeries total_usage(std::span<const results::DiskForecast> disks, std::span<
   return total;
 }
 
+// Returns the lasting growth of `all` disks together, whose usage is `total`, beyond the projection. It is too slow to
+// show on a single disk, whose usage also follows the placement of ledgers and the weekly cycle.
+double slow_growth_per_day(const UsageSeries& total, const results::Disk& all, const results::Growth& growth,
+                           const history::TimeSeriesStore& store, const Thresholds& thresholds) {
+  const Duration day = thresholds.disk_min_history / 3;
+  const Duration week = thresholds.disk_window / 2;
+  if (time_covered_by(total) < week) return 0;
+  const std::vector<history::Point> limited = limited_bytes_history(store);
+  const UsageSeries unlimited = without_topics(total, all, limited);
+  const double rate_now = steady_growth_per_day(unlimited, week);
+
+  // Deleted data waits up to a day for its compaction, so the growth must have been visible yesterday too.
+  const TimeMs now = total.back().at;
+  const auto today = std::ranges::upper_bound(unlimited, now - day.count(), {}, &history::Point::at);
+  const std::span<const history::Point> until_yesterday(unlimited.begin(), today);
+  const double rate_yesterday = steady_growth_per_day(until_yesterday, week - day);
+
+  // `unlimited` also rises when a topic shrinks, so the disks must be as much fuller than a week ago.
+  const double weekly_rise = static_cast<double>(total.back().value) - value_at(total, now - week.count());
+  const double disk_rate = weekly_rise / kMillion / in_days(week);
+
+  const double projected = growth.unlimited_bytes_per_day * all.usage_per_new_byte;
+  const double rate = std::min({rate_now, rate_yesterday, disk_rate}) - projected;
+  return rate > overhead_per_day(limited, all, week) ? rate : 0;
+}
+
 // Each ledger lands on random bookies, so one disk can gain what the others lose. Such chance does not continue, so the
 // extra growth of the `disks` is scaled down to that of `all`, their sum.
 void limit_to_total(const results::DiskForecast& all, std::span<results::DiskForecast> disks) {
@@ -108,7 +125,9 @@ void limit_to_total(const results::DiskForecast& all, std::span<results::DiskFor
   if (sum_bytes_per_day <= total_bytes_per_day) return;
   const double confirmed_share = total_bytes_per_day / sum_bytes_per_day;
   for (results::DiskForecast& disk : disks) {
-    if (disk.extra_per_day && disk.size_bytes > 0) *disk.extra_per_day *= confirmed_share;
+    if (!disk.extra_per_day || disk.size_bytes == 0) continue;
+    *disk.extra_per_day *= confirmed_share;
+    disk.lasting_extra_per_day = std::min(disk.lasting_extra_per_day, *disk.extra_per_day);
   }
 }
 
@@ -137,16 +156,15 @@ void add_extra_growth(const results::Growth& growth, const history::TimeSeriesSt
     compare_with_trend(histories.back(), growth, store, thresholds, disk);
     all.size_bytes += disk.size_bytes;
   }
-  if (all.size_bytes > 0) {
-    all.usage_per_new_byte = 1 / all.size_bytes;
-    compare_with_trend(total_usage(disks, histories, all.size_bytes), growth, store, thresholds, all);
-    limit_to_total(all, disks);
-  }
-  for (results::DiskForecast& disk : disks) {
-    const double own_lasting = std::min(disk.lasting_extra_per_day, disk.extra_per_day.value_or(0));
-    // The placement of ledgers hides slow growth on a single disk, but not in the sum of all disks.
-    disk.lasting_extra_per_day = std::max(own_lasting, all.lasting_extra_per_day);
-  }
+  if (all.size_bytes == 0) return;
+
+  all.usage_per_new_byte = 1 / all.size_bytes;
+  const UsageSeries total = total_usage(disks, histories, all.size_bytes);
+  compare_with_trend(total, growth, store, thresholds, all);
+  limit_to_total(all, disks);
+  const double slow_per_day = slow_growth_per_day(total, all, growth, store, thresholds);
+  for (results::DiskForecast& disk : disks)
+    disk.lasting_extra_per_day = std::max(disk.lasting_extra_per_day, slow_per_day);
 }
 
 }  // namespace tidemark::detector
