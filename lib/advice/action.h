@@ -45,7 +45,7 @@ enum class Urgency : std::uint8_t { kNone, kLosesMessages, kBlocksWrites, kOutag
 enum class Benefit : std::uint8_t {
   kSmall,
   kAddsSpace,  // the last resort, unless the other actions are small
-  kLarge,      // its data is at least half as large as that of the largest action
+  kLarge,      // its data is at least half as large as that of the largest action, or causes most of the growth
   kEndsRisk,   // see ends_disk_risk()
 };
 
@@ -63,6 +63,7 @@ struct Action {
   // The disk space of the affected data, and its expected size in two weeks, with all copies.
   std::int64_t held_bytes = 0;
   double held_bytes_in_two_weeks = 0;
+  double held_bytes_per_day = 0;                 // the growth of `held_bytes`
   std::optional<std::int64_t> frees_bytes = {};  // disk space freed once the bookies have compacted; empty if unknown
   // The forecast for the most urgent disk after this action. Set only while space is short, and only for an effect
   // that is promised.

@@ -246,6 +246,7 @@ class StepBuilder {
       cursors.insert(row->cursors->members.begin(), row->cursors->members.end());
       held += row->size;
       step.held_bytes_in_two_weeks += row->disk_bytes_in_two_weeks();
+      step.held_bytes_per_day += row->disk_bytes_per_day;
       if (quota_urgency(*row) > quota_urgency(*at_quota)) at_quota = row;
     }
     if (rows.size() > 1 && held.disk_bytes > pinned.disk_bytes) pinned = held;
@@ -296,6 +297,7 @@ class StepBuilder {
   Action data_step(const Usage& row) const {
     Action step = start_step(row, remedy_for(situation_, row));
     step.held_bytes = row.size.disk_bytes;
+    step.held_bytes_per_day = row.disk_bytes_per_day;
     // Retained data is kept on purpose, so its size counts toward the ranking only while space is short.
     const bool size_counts = row.cause != Cause::kRetention || is_short_of_space(headroom_);
     if (size_counts) step.held_bytes_in_two_weeks = row.disk_bytes_in_two_weeks();
@@ -349,12 +351,19 @@ class StepBuilder {
     if (has_read_only_bookie_) step.urgency = Urgency::kBlocksWrites;
   }
 
+  // True if space is short, and the step's data is not tiny and causes most of the growth.
+  bool fills_disks(const Action& step) const {
+    if (!is_short_of_space(headroom_)) return false;
+    const bool is_notable = usage_.is_major(step.held_bytes, /*disk_bytes_per_day=*/0);
+    return is_notable && step.held_bytes_per_day > usage_.total_disk_bytes_per_day / 2;
+  }
+
   void mark_large_steps() {
     double largest = 0;
     for (const Action& step : actions_) largest = std::max(largest, step.held_bytes_in_two_weeks);
     for (Action& step : actions_) {
       const bool is_large = step.held_bytes_in_two_weeks >= largest / 2;
-      if (is_large) step.benefit = std::max(step.benefit, Benefit::kLarge);
+      if (is_large || fills_disks(step)) step.benefit = std::max(step.benefit, Benefit::kLarge);
     }
   }
 
