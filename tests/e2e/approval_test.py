@@ -409,7 +409,7 @@ def test_consumer_that_returns_after_the_plan_keeps_its_subscription(namespace, 
         out = namespace.apply()
     assert [local for local in topics if namespace.subscriptions(local)] == returned
     assert "acknowledged ranges changed" in out
-    assert re.findall(r"/([\w-]+) \[billing\].*\n +Warning: The topic may have been unloaded", out) == ["control-unloaded"], out
+    assert re.findall(r"/([\w-]+) \[billing\].*\n(?: +Warning: .*\n)* +Warning: The topic may have been unloaded", out) == ["control-unloaded"], out
 
 
 def test_reset_to_the_planned_position_keeps_a_subscription(namespace, admin):
