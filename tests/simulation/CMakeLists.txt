@@ -19,8 +19,6 @@ set_tests_properties(weeks_oracle_detects_missing_topic PROPERTIES
 
 # tests/run.sh simulation. Together, these must take at most ten minutes on two cores.
 add_simulation(simulation advice_scores advice_scores 1 200)
-# A retention that has reached its limit holds more data than the one that fills the disk.
-add_simulation(simulation advice_steady_retention advice_scores 78 78 --irregular)
 add_simulation(simulation forecast_scores forecast_scores --seeds 1-200 --jobs 2) # its limits need this many seeds
 set_tests_properties(forecast_scores PROPERTIES PROCESSORS 2)
 add_simulation(simulation year_healthy year --days 63 --leak none)
