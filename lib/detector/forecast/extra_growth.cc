@@ -18,13 +18,6 @@ double unlimited_growth_per_day(const UsageSeries& usage, const UsageSeries& unl
   return std::min(steady_growth_per_day(usage, length), steady_growth_per_day(unlimited, length));
 }
 
-// Returns the growth that the bookie's overhead can add to that of `topic_bytes` in the last `length`.
-double overhead_per_day(std::span<const history::Point> topic_bytes, const results::Disk& disk, Duration length) {
-  if (topic_bytes.empty()) return 0;
-  const double gained_bytes = largest_rise(last_points(topic_bytes, length)) * kMillion;
-  return kMaxBookieOverhead * gained_bytes * disk.usage_per_new_byte / in_days(length);
-}
-
 // Like add_extra_growth(), for one disk by itself.
 void compare_with_trend(UsageSeries usage, const results::Growth& growth, const history::TimeSeriesStore& store,
                         const Thresholds& thresholds, results::DiskForecast& disk) {
@@ -63,19 +56,20 @@ void compare_with_trend(UsageSeries usage, const results::Growth& growth, const 
     extra = std::max(extra, std::min(beyond_projection, beyond_limits));
   }
   disk.extra_per_day = std::max(0.0, extra);
-
-  // The past growth of a read-only bookie cannot be compared with the topics, which no longer write to it.
-  const bool is_read_only = disk.size_bytes > 0 && disk.usage_per_new_byte == 0;
-  if (is_read_only) return;
-  const double lasting = unlimited_growth_per_day(usage, unlimited, week) - projected;
-  if (lasting <= overhead_per_day(limited, disk, week)) return;
-  disk.lasting_extra_per_day = std::min(lasting, *disk.extra_per_day);
 }
 
-// Returns the usage of all `disks` together, whose total size is `total_bytes`. Before a disk's history begins, its
-// first sample is used.
-UsageSeries total_usage(std::span<const results::DiskForecast> disks, std::span<const UsageSeries> histories,
-                        double total_bytes) {
+// Returns one disk that is as large as all `disks` together, and receives all new data.
+results::DiskForecast combined_disk(std::span<const results::DiskForecast> disks) {
+  results::DiskForecast all;
+  for (const results::DiskForecast& disk : disks) all.size_bytes += disk.size_bytes;
+  if (all.size_bytes > 0) all.usage_per_new_byte = 1 / all.size_bytes;
+  return all;
+}
+
+// Returns the usage of `all`, which combines the `disks`. Before a disk's history begins, its first sample is used.
+// If no size is known, the disks count equally.
+UsageSeries total_usage(const results::Disk& all, std::span<const results::DiskForecast> disks,
+                        std::span<const UsageSeries> histories) {
   UsageSeries total;
   for (const UsageSeries& usage : histories) {
     if (time_covered_by(usage) > time_covered_by(total)) total = usage;
@@ -83,17 +77,18 @@ UsageSeries total_usage(std::span<const results::DiskForecast> disks, std::span<
   for (history::Point& point : total) point.value = 0;
   for (std::size_t i = 0; i < disks.size(); ++i) {
     if (histories[i].empty()) continue;
-    const double weight = disks[i].size_bytes / total_bytes;
+    const double equal_weight = 1 / static_cast<double>(disks.size());
+    const double weight = all.size_bytes > 0 ? disks[i].size_bytes / all.size_bytes : equal_weight;
     Interpolator usage(histories[i]);
     for (history::Point& point : total) point.value += rounded(weight * usage.at(point.at));
   }
   return total;
 }
 
-// Returns the lasting growth of `all` disks together, whose usage is `total`, beyond the projection. It is too slow to
-// show on a single disk, whose usage also follows the placement of ledgers and the weekly cycle.
-double slow_growth_per_day(const UsageSeries& total, const results::Disk& all, const results::Growth& growth,
-                           const history::TimeSeriesStore& store, const Thresholds& thresholds) {
+// Returns the growth of the last week beyond the projection. `total` is the usage of `all` disks together, because that
+// of a single disk also follows the placement of ledgers.
+double lasting_extra_per_day(const UsageSeries& total, const results::Disk& all, const results::Growth& growth,
+                             const history::TimeSeriesStore& store, const Thresholds& thresholds) {
   const Duration day = thresholds.disk_min_history / 3;
   const Duration week = thresholds.disk_window / 2;
   if (time_covered_by(total) < week) return 0;
@@ -108,12 +103,16 @@ double slow_growth_per_day(const UsageSeries& total, const results::Disk& all, c
   const double rate_yesterday = steady_growth_per_day(until_yesterday, week - day);
 
   // `unlimited` also rises when a topic shrinks, so the disks must be as much fuller than a week ago.
-  const double weekly_rise = static_cast<double>(total.back().value) - value_at(total, now - week.count());
+  const double weekly_rise = rise_before(total, now, week);
   const double disk_rate = weekly_rise / kMillion / in_days(week);
 
   const double projected = growth.unlimited_bytes_per_day * all.usage_per_new_byte;
   const double rate = std::min({rate_now, rate_yesterday, disk_rate}) - projected;
-  return rate > overhead_per_day(limited, all, week) ? rate : 0;
+
+  // The bookies' overhead for the limited topics is no extra growth.
+  const double gained_bytes = limited.empty() ? 0 : largest_rise(last_points(limited, week)) * kMillion;
+  const double overhead = kMaxBookieOverhead * gained_bytes * all.usage_per_new_byte / in_days(week);
+  return rate > overhead ? rate : 0;
 }
 
 // Each ledger lands on random bookies, so one disk can gain what the others lose. Such chance does not continue, so the
@@ -125,9 +124,7 @@ void limit_to_total(const results::DiskForecast& all, std::span<results::DiskFor
   if (sum_bytes_per_day <= total_bytes_per_day) return;
   const double confirmed_share = total_bytes_per_day / sum_bytes_per_day;
   for (results::DiskForecast& disk : disks) {
-    if (!disk.extra_per_day || disk.size_bytes == 0) continue;
-    *disk.extra_per_day *= confirmed_share;
-    disk.lasting_extra_per_day = std::min(disk.lasting_extra_per_day, *disk.extra_per_day);
+    if (disk.extra_per_day && disk.size_bytes > 0) *disk.extra_per_day *= confirmed_share;
   }
 }
 
@@ -147,24 +144,20 @@ UsageSeries without_topics(UsageSeries usage, const results::Disk& disk, std::sp
   return usage;
 }
 
-void add_extra_growth(const results::Growth& growth, const history::TimeSeriesStore& store,
-                      const Thresholds& thresholds, std::span<results::DiskForecast> disks) {
+void add_extra_growth(const history::TimeSeriesStore& store, const Thresholds& thresholds,
+                      results::Evaluation& evaluation) {
+  const results::Growth& growth = evaluation.growth;
   std::vector<UsageSeries> histories;
-  results::DiskForecast all;
-  for (results::DiskForecast& disk : disks) {
+  for (results::DiskForecast& disk : evaluation.disks) {
     histories.push_back(usage_history(disk, store));
     compare_with_trend(histories.back(), growth, store, thresholds, disk);
-    all.size_bytes += disk.size_bytes;
   }
-  if (all.size_bytes == 0) return;
 
-  all.usage_per_new_byte = 1 / all.size_bytes;
-  const UsageSeries total = total_usage(disks, histories, all.size_bytes);
+  results::DiskForecast all = combined_disk(evaluation.disks);
+  const UsageSeries total = total_usage(all, evaluation.disks, histories);
   compare_with_trend(total, growth, store, thresholds, all);
-  limit_to_total(all, disks);
-  const double slow_per_day = slow_growth_per_day(total, all, growth, store, thresholds);
-  for (results::DiskForecast& disk : disks)
-    disk.lasting_extra_per_day = std::max(disk.lasting_extra_per_day, slow_per_day);
+  limit_to_total(all, evaluation.disks);
+  evaluation.lasting_extra_usage_per_day = lasting_extra_per_day(total, all, growth, store, thresholds);
 }
 
 }  // namespace tidemark::detector

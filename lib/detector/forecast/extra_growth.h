@@ -7,14 +7,14 @@
 #include "detector/forecast/trend.h"
 #include "detector/thresholds.h"
 #include "history/series/time_series_store.h"
-#include "model/results/forecast.h"
+#include "model/results/evaluation.h"
 
 namespace tidemark::detector {
 
-// Sets each disk's `extra_per_day` and `lasting_extra_per_day`, unless its history is shorter than two thirds of
-// detect.disk_min_history. Only reads the store.
-void add_extra_growth(const results::Growth& growth, const history::TimeSeriesStore& store,
-                      const Thresholds& thresholds, std::span<results::DiskForecast> disks);
+// Sets each disk's `extra_per_day`, unless its history is shorter than two thirds of detect.disk_min_history, and
+// `evaluation.lasting_extra_usage_per_day`. `evaluation.growth` and the disks' sizes must be set. Only reads the store.
+void add_extra_growth(const history::TimeSeriesStore& store, const Thresholds& thresholds,
+                      results::Evaluation& evaluation);
 
 // Returns the disk's growth per day in the slowest third of its last day, as far as it is not that of topics with a
 // known end. Unlike `extra_per_day`, it depends neither on the day before nor on the other disks.

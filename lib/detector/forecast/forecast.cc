@@ -321,7 +321,7 @@ void forecast_disks(const model::Snapshot& snapshot, const Thresholds& threshold
       forecast.has_unmonitored_topics = !snapshot.covers_all_topics();
     }
   }
-  add_extra_growth(evaluation.growth, store, thresholds, evaluation.disks);
+  add_extra_growth(store, thresholds, evaluation);
   // Ledgers land on random bookies, so the disk that fills first changes. The cluster's warning must outlast that.
   const Severity cluster_before = had_warning(evaluation.disks, store) ? Severity::kWarning : Severity::kInfo;
   for (auto& disk : evaluation.disks) {

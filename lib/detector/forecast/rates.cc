@@ -7,11 +7,6 @@ namespace {
 
 using Samples = std::span<const history::Point>;
 
-// Returns how much the series rose in the period of `length` that ends at `end`.
-double rise_before(Samples points, TimeMs end, Duration length) {
-  return value_at(points, end) - value_at(points, end - length.count());
-}
-
 // Returns the linearly interpolated value at time `at`. `next` is the index of the first point after `at`.
 double interpolate(Samples points, std::size_t next, TimeMs at) {
   if (next == 0) return static_cast<double>(points.front().value);
@@ -27,6 +22,10 @@ double interpolate(Samples points, std::size_t next, TimeMs at) {
 double value_at(Samples points, TimeMs at) {
   const auto next = std::ranges::upper_bound(points, at, {}, &history::Point::at);
   return interpolate(points, static_cast<std::size_t>(next - points.begin()), at);
+}
+
+double rise_before(Samples points, TimeMs end, Duration length) {
+  return value_at(points, end) - value_at(points, end - length.count());
 }
 
 double Interpolator::at(TimeMs time) {

@@ -16,6 +16,9 @@ inline double in_days(Duration length) { return static_cast<double>(length.count
 // returns that point's value. `points` must not be empty.
 double value_at(std::span<const history::Point> points, TimeMs at);
 
+// Returns how much the series rose in the period of `length` that ends at `end`. `points` must not be empty.
+double rise_before(std::span<const history::Point> points, TimeMs end, Duration length);
+
 // Interpolates linearly between the samples of a time series. Each lookup resumes where the previous one ended, so
 // stepping through time is faster than with value_at(), which does a binary search. Not thread-safe.
 class Interpolator {

@@ -180,8 +180,6 @@ struct DiskForecast : Disk {
   // By how much the disk's trend over days exceeds the projection from the topics, per day. Empty while the history is
   // too short for a trend.
   std::optional<double> extra_per_day;
-  // Such growth that has lasted for half of detect.disk_window, on this disk or on the mean of all disks.
-  double lasting_extra_per_day = 0;
   // How far the daily usage peak rises above the trend, for each day in detector::forecast_days(). May be empty.
   std::vector<double> peaks = {};
   // When the disk is forecast to reach its usage limit. Empty if that is not within detector::kForecastHorizon.

@@ -82,10 +82,11 @@ double mean_usage_per_byte(const results::Evaluation& evaluation) {
 // can account for it. For a new finding, the growth must have lasted a week.
 double unexplained_rate(const auto& c) {
   const bool is_reported = kState.load(c.store, name_of(GrowthCause::kUnexplained)).since.ms != 0;
-  const double rate = mean_over_disks(c.evaluation, [&](const results::DiskForecast& disk) {
-    if (!is_reported) return disk.lasting_extra_per_day;
-    return std::max(disk.lasting_extra_per_day, disk.extra_per_day.value_or(0));
-  });
+  double rate = c.evaluation.lasting_extra_usage_per_day;
+  if (is_reported) {
+    const auto extra_per_day = [](const results::DiskForecast& disk) { return disk.extra_per_day.value_or(0); };
+    rate = std::max(rate, mean_over_disks(c.evaluation, extra_per_day));
+  }
   double topic_bytes_per_day = 0;
   for (const results::GrowthSource& source : c.evaluation.growth.sources) {
     if (source.permanence != results::Permanence::kSameDay) topic_bytes_per_day += std::max(0.0, source.bytes_per_day);
