@@ -298,11 +298,10 @@ class StepBuilder {
     Action step = start_step(row, remedy_for(situation_, row));
     step.held_bytes = row.size.disk_bytes;
     step.held_bytes_per_day = row.disk_bytes_per_day;
-    // Retained data is kept on purpose, so its size counts toward the ranking only while space is short.
-    const bool size_counts = row.cause != Cause::kRetention || is_short_of_space(headroom_);
-    if (size_counts) step.held_bytes_in_two_weeks = row.disk_bytes_in_two_weeks();
+    // Retained data is kept on purpose, so its size counts toward the ranking only while it fills the disks.
     const bool causes_growth = usage_.is_major(/*disk_bytes=*/0, row.disk_bytes_per_day);
-    if (row.cause == Cause::kRetention && !causes_growth) step.loss = Loss::kSteadyRetention;
+    const bool size_counts = row.cause != Cause::kRetention || (is_short_of_space(headroom_) && causes_growth);
+    if (size_counts) step.held_bytes_in_two_weeks = row.disk_bytes_in_two_weeks();
 
     detector::AssumedCleanup cleanup;
     if (step.remedy.effect != Effect::kStopsGrowth) cleanup.freed_bytes = row.size.disk_bytes;

@@ -65,7 +65,6 @@ enum class Loss : std::uint8_t {
   kIdleBacklog,
   kKeptData,
   kUnknown,
-  kSteadyRetention,  // data that is kept on purpose, and does not cause the growth
 };
 
 struct CauseDescriptor {

@@ -5,7 +5,7 @@
 namespace forecast_test {
 
 // Two topics grow, so that no single step ends the risk.
-TEST_CASE("the retention that causes most of the growth comes before a larger one that has reached its limit") {
+TEST_CASE("retention that causes growth comes before a larger one that has reached its limit") {
   TestCluster cluster;
   cluster.usage = 0.92;
   cluster.topics = {{.name = "steady", .gb_per_day = 5, .stored_days = 14, .set_policies = retention({.days = 14})},
@@ -16,7 +16,7 @@ TEST_CASE("the retention that causes most of the growth comes before a larger on
   const advice::Advice result = advice::advise({cluster.snapshot, evaluation});
   REQUIRE(result.actions.size() >= 2);
   CHECK(result.actions[0].object == "acme/fast");
-  CHECK(result.actions[1].object == "acme/steady");
+  CHECK(result.actions[1].object == "acme/slow");
 }
 
 }  // namespace forecast_test
