@@ -179,6 +179,12 @@ def test_table_has_the_expected_counts_sizes_and_row_order(cluster, command):
     storage, _, subscriptions = text.partition("\nSubscriptions")
     shares = re.findall(r"^\w+  .*  (\d+)%$", storage, re.M)
     assert sum(map(int, shares)) == pytest.approx(100, abs=len(shares) / 2), storage
+    # All partitions have the same size, and each one's slowest cursor holds all of it.
+    slowest = [max(part, key=lambda cursor: cursor.backlog) for part in by_partition(CURSORS).values()]
+    held_partitions = Counter(GROUP if cursor.name in WEB else cursor.name for cursor in slowest if cursor.state != "ok")
+    expected_shares = {name: 100 * count / len(slowest) for name, count in held_partitions.items()}
+    shown_shares = {name: int(percent) for name, percent in re.findall(r"^\w+ +'(\S+)' .*  (\d+)%$", storage, re.M)}
+    assert shown_shares == pytest.approx(expected_shares, abs=1), storage
     lines = subscriptions.splitlines()
     rows = [(re.split(r"\s{2,}", line), below) for line, below in zip(lines, lines[1:]) if re.match("abandoned|idle", line)]
     # A row ranks by what it frees together with the groups that share its ledgers, or by what it pins if it must stay.
