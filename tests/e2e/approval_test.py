@@ -490,8 +490,9 @@ def test_messages_that_cannot_be_inspected_are_removed_only_after_a_confirmation
     subprocess.run("openssl genrsa -out private.pem 2048 && openssl rsa -in private.pem -pubout -out public.pem", shell=True, cwd=tmp_path, check=True)
     keys = pulsar.CryptoKeyReader(str(tmp_path / "public.pem"), str(tmp_path / "private.pem"))
     encrypted_batches = {"encryption_key": "key", "crypto_key_reader": keys, "batching_enabled": True, "compression_type": pulsar.CompressionType.LZ4}
-    formats = {"encrypted": (encrypted_batches, {"properties": {"REAL_TOPIC": "orders"}}), "binary-key": ({}, {"partition_key": "a\x01b"})}
-    if version_tuple(version) <= (4, 0, 7):  # Pulsar 5 can send larger headers.
+    formats = {"encrypted": (encrypted_batches, {"properties": {"REAL_TOPIC": "orders"}})}
+    if version_tuple(version) <= (4, 0, 7):  # Later versions can send these as headers.
+        formats["binary-key"] = ({}, {"partition_key": "a\x01b"})
         formats["large-property"] = ({}, {"properties": {"trace": "x" * 9000}})
     with contextlib.closing(pulsar.Client(standalone.binary_url)) as client:
         for local, (producer_options, message_options) in formats.items():
@@ -518,3 +519,17 @@ def test_compressed_chunks_are_removed_only_after_a_confirmation(namespace, stan
     assert namespace.subscriptions("chunks")
     result = run_cleanup(namespace.file, "--apply", "--wait", "0s", *options, answer="yes\n")
     assert result.code == 0 and not namespace.subscriptions("chunks"), result
+
+
+def test_dead_letters_with_a_binary_key_are_kept(namespace, standalone):
+    """Pulsar 4.0 cannot show such a message. Later versions can, and it is then recognized as a dead letter."""
+    with contextlib.closing(pulsar.Client(standalone.binary_url)) as client:
+        producer = client.create_producer(namespace.leak("failed", ["old"], entries=10))
+        for _ in range(30):
+            producer.send(b"payload", partition_key="a\x01b", properties={"REAL_TOPIC": "orders"})
+    namespace.leak("control", ["old"], entries=40)
+    wait_until_older(SHORT + 1, since=time.time())
+    namespace.plan("--namespace", namespace.name).approve_all()
+    namespace.apply()
+    assert not namespace.subscriptions("control")
+    assert namespace.subscriptions("failed")
