@@ -3,7 +3,7 @@ import contextlib
 
 from support.processes import free_ports, kill_group, start_process
 from support.program import BINARY
-from support.waiting import wait_until
+from support.waiting import SLOWDOWN, wait_until
 
 
 @contextlib.contextmanager
@@ -16,7 +16,7 @@ def running_demo(folder, program=BINARY):
         assert demo.poll() is None, log.read_text()
         return "Serving" in log.read_text()
     try:
-        wait_until(is_serving, "the demo finishes fast-forwarding", 300)
+        wait_until(is_serving, "the demo finishes fast-forwarding", 300 * SLOWDOWN)
         yield f"http://{address}/"
     finally:
         kill_group(demo)

@@ -12,7 +12,7 @@ import tempfile
 import threading
 import time
 
-from support.waiting import TIMEOUT, wait_until
+from support.waiting import SLOWDOWN, TIMEOUT, wait_until
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 BUILD_DIR = pathlib.Path(os.environ.get("TIDEMARK_BUILD_DIR") or ROOT / "build" / "default").resolve()
@@ -66,7 +66,7 @@ class Result:
         return f"exit {self.code}\n--- stdout\n{self.out[:3000]}\n--- stderr\n{self.err[:3000]}"
 
 
-def run(*arguments, timeout=120, program=BINARY):
+def run(*arguments, timeout=120 * SLOWDOWN, program=BINARY):
     began = time.time()
     return Result(subprocess.run([program, *arguments], stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=timeout), began)
 

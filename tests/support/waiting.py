@@ -2,7 +2,8 @@
 import os
 import time
 
-TIMEOUT = 240 if os.environ.get("TIDEMARK_SANITIZE") else 60  # seconds
+SLOWDOWN = 4 if os.environ.get("TIDEMARK_SANITIZE") else 1  # multiplies the deadlines of work that needs much CPU time
+TIMEOUT = 60 * SLOWDOWN  # seconds
 
 
 def wait_until(condition, description, deadline=TIMEOUT, every=None):

@@ -8,7 +8,7 @@ import pytest
 
 from support.openapi import Api
 from support.program import INCIDENT_DEMO, parse_metrics
-from support.waiting import wait_until
+from support.waiting import SLOWDOWN, wait_until
 
 DAY_MS = 86400000
 
@@ -20,7 +20,7 @@ def api(tmp_path_factory):
     output = tmp_path_factory.mktemp("demo") / "stdout"
     with output.open("w") as stream, subprocess.Popen([INCIDENT_DEMO, "demo", "--serve", "--set", "listen=127.0.0.1:0"], stdout=stream) as process:
         try:
-            yield Api(wait_until(lambda: re.search(r"Serving .* (http://\S+) ", output.read_text()), "the demo prints its URL", 300)[1])
+            yield Api(wait_until(lambda: re.search(r"Serving .* (http://\S+) ", output.read_text()), "the demo prints its URL", 300 * SLOWDOWN)[1])
         finally:
             process.kill()
 

@@ -8,6 +8,7 @@ import pytest
 
 from integration.cases.expectations import CASES, HERE, mismatches
 from support.program import BINARY, BUILD_DIR
+from support.waiting import SLOWDOWN
 
 pytestmark = pytest.mark.parametrize("case", CASES, ids=lambda case: case.name)
 
@@ -18,7 +19,7 @@ EXEMPTIONS = json.loads((HERE / "exemptions.json").read_text())
 
 
 def output_of(*command):
-    process = subprocess.run(command, capture_output=True, text=True, timeout=300)
+    process = subprocess.run(command, capture_output=True, text=True, timeout=300 * SLOWDOWN)
     assert process.returncode in (0, 1) and process.stdout, process.stderr
     return process.stdout
 

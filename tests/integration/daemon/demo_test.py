@@ -13,9 +13,9 @@ import pytest
 from support.demo import running_demo
 from support.openapi import Api
 from support.program import INCIDENT_DEMO, run
-from support.waiting import wait_until
+from support.waiting import SLOWDOWN, wait_until
 
-DEADLINE = 300
+DEADLINE = 300 * SLOWDOWN
 DAY_MS = 86400000
 
 
@@ -92,7 +92,7 @@ def test_demo_on_a_terminal_serves_current_findings_until_interrupted():
             url = wait_until(find_url, "the demo prints its URL", DEADLINE)[1].decode()
             with urllib.request.urlopen(url + "api/v1/findings") as response:
                 report = json.load(response)
-            assert report["at_ms"] / 1000 == pytest.approx(time.time(), abs=DEADLINE)
+            assert report["at_ms"] / 1000 == pytest.approx(time.time(), abs=300)
             assert {"abandoned", "disk_full_forecast"} <= {finding["rule"] for finding in report["findings"]}
             leak = next(cursor for cursor in report["cursors"] if cursor["cursor"] == "loader")  # its namespace has no owner
             assert (leak["state"], leak["owner"], leak["last_consumer"]["metadata"]) == ("abandoned", "team-archive", {"team": "team-archive"})
