@@ -130,7 +130,7 @@ void History::PollUpdater::finish_prometheus_restore(const Observation& seen, Cu
 // topic counts as monitored for two poll intervals after its stats were read.
 bool History::PollUpdater::follows_gap() const {
   const auto& topic = unpacked_topic_.topic_level;
-  const auto max_gap = std::max(kMaxMonitoringGap, 2 * snapshot_.interval);
+  const Duration max_gap = max_monitoring_gap(snapshot_.interval);
   const auto watched_ms =
       earlier_of(response_time(topic.seen_ms), response_time(topic.monitored_ms()) + 2 * snapshot_.interval);
   return is_before(watched_ms + max_gap, snapshot_.at_ms);

@@ -65,4 +65,6 @@ void ExportedCursors::retain_monitored(TopicSource& monitored, TimeMs now) {
   topics = std::move(kept);
 }
 
+Duration max_monitoring_gap(Duration poll_interval) { return std::max(kMaxMonitoringGap, 2 * poll_interval); }
+
 }  // namespace tidemark::history

@@ -59,5 +59,7 @@ TimeMs cursors_listed_ms(const model::TopicView& topic);
 
 // Longest monitoring gap, such as a restart, that still counts as continuous observation.
 inline constexpr Duration kMaxMonitoringGap{15LL * 60000};
+// Returns kMaxMonitoringGap, or two poll intervals if that is longer.
+Duration max_monitoring_gap(Duration poll_interval);
 
 }  // namespace tidemark::history

@@ -4,6 +4,7 @@
 #include <functional>
 #include <utility>
 
+#include "history/cursor/exported.h"
 #include "model/names.h"
 
 namespace tidemark::inventory {
@@ -172,16 +173,17 @@ void TopicCache::end_list(const std::string& ns, bool complete) {
 }
 
 void TopicCache::mark_unreported_as_unloaded() {
-  const auto max_gap = std::max<Duration>(std::chrono::hours{1}, 3 * options_.interval);
+  const Duration max_gap = history::max_monitoring_gap(options_.interval);
   for (auto* entry : entries_.sorted()) {
     if (entry->broker_stats.at_ms == now_ || entry->rare().seen_loaded_ms == now_) continue;
     if (model::is_scalable(entry->name)) continue;
     if (!entry->missing_since_ms) entry->missing_since_ms = now_;
     auto& rare = entry->mutable_rare();
     // Read the metadata again after a long time without complete broker stats. The topic may have been loaded, consumed
-    // and unloaded in that time.
-    if (Duration{now_ - std::max(rare.missing_ms, *entry->missing_since_ms)} > max_gap)
-      rare.info_schedule.forced = true;
+    // and unloaded in that time, so the history cannot confirm its cursors' ages until that read.
+    const TimeMs last_confirmed_ms = std::max(rare.missing_ms, *entry->missing_since_ms);
+    const Duration gap{now_ - last_confirmed_ms};
+    if (gap > max_gap) rare.info_schedule.forced = true;
     rare.missing_ms = now_;
     entry->changed = true;
   }

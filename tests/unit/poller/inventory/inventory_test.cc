@@ -160,13 +160,15 @@ TEST_CASE("metadata requests alternate between loaded topics with an unconsumed 
     CHECK(testing::next_metadata_request(inventory).value().topic == topic);
 }
 
-// The topic is loaded only in hour 30, and the poll of hour 35 is skipped.
+// Polls run every 15 minutes, which is the longest pause that the history does not count as a gap. The topic is loaded
+// only in hour 30, and the poll of hour 35 is skipped.
 TEST_CASE("an unloaded topic is read daily, and again after a load or a gap in monitoring") {
   testing::Inventory inventory(options());
-  std::vector<int> hours;
-  for (int hour = 0; hour < 40; ++hour) {
+  std::vector<double> hours;
+  for (int minute = 0; minute < 40 * 60; minute += 15) {
+    const double hour = minute / 60.0;
     if (hour == 35) continue;
-    const auto at = kStart + kMinute * 60 * hour;
+    const TimeMs at = kStart + minute * kMinute;
     inventory.begin_poll(at);
     disable_topic_policies(inventory, at);
     feed_topology(inventory, at, "[\"" + kOrders + "\"]");
@@ -180,7 +182,7 @@ TEST_CASE("an unloaded topic is read daily, and again after a load or a gap in m
     }
     inventory.end_poll();
   }
-  CHECK(hours == std::vector{0, 24, 31, 36});
+  CHECK(hours == std::vector<double>{0, 24, 30.25, 35.25});
 }
 
 TEST_CASE("the default memory limit holds 600,000 topics, of which half are unloaded and 30% have a leak") {
