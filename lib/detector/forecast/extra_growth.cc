@@ -6,6 +6,7 @@
 #include "base/rounded.h"
 #include "detector/forecast/constants.h"
 #include "detector/forecast/disk_history.h"
+#include "detector/forecast/disks.h"
 #include "detector/forecast/rates.h"
 #include "detector/rules/constants.h"
 
@@ -58,16 +59,29 @@ void compare_with_trend(UsageSeries usage, const results::Growth& growth, const 
   disk.extra_per_day = std::max(0.0, extra);
 }
 
-// Returns one disk that is as large as all `disks` together, and receives all new data.
+bool has_known_size(const results::Disk& disk) { return disk.size_bytes > 0; }
+
+double count_ledger_disks(std::span<const results::DiskForecast> disks) {
+  const std::ptrdiff_t index_disks = std::ranges::count_if(disks, is_index_disk);
+  return static_cast<double>(std::ssize(disks) - index_disks);
+}
+
+// Returns one disk that is as large as all ledger `disks` together, and receives all new data. A disk of unknown size
+// counts as an average one.
 results::DiskForecast combined_disk(std::span<const results::DiskForecast> disks) {
   results::DiskForecast all;
-  for (const results::DiskForecast& disk : disks) all.size_bytes += disk.size_bytes;
-  if (all.size_bytes > 0) all.usage_per_new_byte = 1 / all.size_bytes;
+  const std::ptrdiff_t known_disks = std::ranges::count_if(disks, has_known_size);
+  if (known_disks == 0) return all;
+  double known_bytes = 0;
+  for (const results::DiskForecast& disk : disks) known_bytes += disk.size_bytes;
+  const double mean_bytes = known_bytes / static_cast<double>(known_disks);
+  all.size_bytes = mean_bytes * count_ledger_disks(disks);
+  all.usage_per_new_byte = 1 / all.size_bytes;
   return all;
 }
 
-// Returns the usage of `all`, which combines the `disks`. Before a disk's history begins, its first sample is used.
-// If no size is known, the disks count equally.
+// Returns the usage of `all`, which combines the ledger `disks`. Before a disk's history begins, its first sample is
+// used.
 UsageSeries total_usage(const results::Disk& all, std::span<const results::DiskForecast> disks,
                         std::span<const UsageSeries> histories) {
   UsageSeries total;
@@ -75,10 +89,10 @@ UsageSeries total_usage(const results::Disk& all, std::span<const results::DiskF
     if (time_covered_by(usage) > time_covered_by(total)) total = usage;
   }
   for (history::Point& point : total) point.value = 0;
+  const double ledger_disks = count_ledger_disks(disks);
   for (std::size_t i = 0; i < disks.size(); ++i) {
-    if (histories[i].empty()) continue;
-    const double equal_weight = 1 / static_cast<double>(disks.size());
-    const double weight = all.size_bytes > 0 ? disks[i].size_bytes / all.size_bytes : equal_weight;
+    if (histories[i].empty() || is_index_disk(disks[i])) continue;
+    const double weight = has_known_size(disks[i]) ? disks[i].size_bytes / all.size_bytes : 1 / ledger_disks;
     Interpolator usage(histories[i]);
     for (history::Point& point : total) point.value += rounded(weight * usage.at(point.at));
   }
@@ -124,7 +138,7 @@ void limit_to_total(const results::DiskForecast& all, std::span<results::DiskFor
   if (sum_bytes_per_day <= total_bytes_per_day) return;
   const double confirmed_share = total_bytes_per_day / sum_bytes_per_day;
   for (results::DiskForecast& disk : disks) {
-    if (disk.extra_per_day && disk.size_bytes > 0) *disk.extra_per_day *= confirmed_share;
+    if (disk.extra_per_day && has_known_size(disk)) *disk.extra_per_day *= confirmed_share;
   }
 }
 

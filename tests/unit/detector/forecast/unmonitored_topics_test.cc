@@ -43,6 +43,21 @@ TEST_CASE("growth in unmonitored topics gives a date after two days, and a flat-
   if (days > 7) CHECK(severity_of(evaluation, "disk_growth_flat_traffic") == Severity::kWarning);
 }
 
+TEST_CASE("a ledger disk of unknown size counts toward the flat-traffic warning") {
+  TestCluster cluster = partly_monitored_cluster();
+  cluster.snapshot.bookies.front().capacity_bytes.reset();
+  const bool has_other_size = GENERATE(true, false);
+  if (!has_other_size) cluster.snapshot.bookies.back().capacity_bytes.reset();
+  // Only the first of the two ledger disks grows, by 3% per day.
+  const Evaluated evaluation = cluster.watch(7.25, [&](double day) {
+    cluster.imbalance = 0.015 * day;
+    cluster.usage = 0.5 + cluster.imbalance;
+    for (model::BookieView& view : cluster.snapshot.bookies) view.index_usage_ratio["index:_index"] = 0.1;
+  });
+  CHECK(is_about(evaluation.lasting_extra_usage_per_day, 0.015));
+  CHECK(cause(findings_of(evaluation, "disk_growth_flat_traffic")) == "unattributed");
+}
+
 TEST_CASE("with restored disk history, the first poll pages for growth in unmonitored topics") {
   TestCluster cluster = partly_monitored_cluster();
   cluster.usage = 0.86;
