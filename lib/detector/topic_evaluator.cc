@@ -10,6 +10,7 @@
 #include "base/formats/text/escape.h"
 #include "base/log.h"
 #include "base/rounded.h"
+#include "detector/cursor/states.h"
 #include "detector/cursor/verdict.h"
 #include "detector/forecast/forecast.h"
 #include "detector/forecast/projected_size.h"
@@ -163,6 +164,7 @@ void store_verdict(const CursorContext& c, const model::CursorVerdict& verdict, 
   }
   history.verdict.state = verdict.state;
   history.verdict.state_since_ms = *verdict.state_since_ms;
+  if (states::is_stuck(verdict.state)) history.verdict.stuck_since_ms = verdict.age.since_ms.get();
   history.verdict.severity = severity;
   history.verdict.drain = verdict.drain;
   history.verdict.consumer_gone = verdict.consumer_gone;

@@ -29,6 +29,8 @@ void CursorHistory::observe(const Observation& seen, const HistoryOptions& optio
 
   const auto visit = consumers.observe(seen, coverage.first_position_check_ms);
   const auto move = position.observe(seen, {has_consumer(cursor) || visit.has_new_flow_request, coverage.use_end_ms});
+  const bool is_new_position = move.read_ms && position.unchanged_since_ms == move.read_ms;
+  if (is_new_position) verdict.stuck_since_ms = {};
   const auto reset = cursor_ledger.observe(seen, move);
   dispatch.observe(seen);
   backlog.observe(seen, move.entries != 0, options.lag_window);

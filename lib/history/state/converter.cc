@@ -155,6 +155,7 @@ class Converter {
   void write(const LastVerdict& verdict, state::Cursor& out) const {
     if (verdict.state != model::State::kUnknown) out.set_state(to_saved(verdict.state));
     if (verdict.state_since_ms) out.set_state_since_ms(write_time(*verdict.state_since_ms));
+    if (verdict.stuck_since_ms) out.set_stuck_since_ms(write_time(*verdict.stuck_since_ms));
     if (verdict.severity != model::Severity::kInfo) out.set_severity(to_saved(verdict.severity));
     if (verdict.drain != model::Drain::kNone) out.set_drain(to_saved(verdict.drain));
     if (verdict.consumer_gone) out.set_consumer_gone(true);
@@ -165,6 +166,7 @@ class Converter {
   void read(const state::Cursor& in, LastVerdict& verdict) const {
     verdict.state = from_saved(in.state());
     if (in.has_state_since_ms()) verdict.state_since_ms = read_time(in.state_since_ms());
+    if (in.has_stuck_since_ms()) verdict.stuck_since_ms = read_time(in.stuck_since_ms());
     verdict.severity = from_saved(in.severity());
     verdict.drain = from_saved(in.drain());
     verdict.consumer_gone = in.consumer_gone();

@@ -83,6 +83,28 @@ TEST_CASE("an unacknowledged gap that persists for stuck_after (30 minutes) is r
   }
 }
 
+TEST_CASE("a broker restart does not shorten the age of a stuck cursor") {
+  SubscriptionBuilder sub;
+  sub.cursor.acked = {{.after = {101, 29}, .through = {101, 99}}};
+  const auto stuck_since = [&](TimeMs now, model::Position position) {
+    const Evaluated evaluation = sub.poll(now, {.mark_delete = position, .consumers = 1});
+    REQUIRE(evaluation.cursors.at(0).state == State::kAckHole);
+    return evaluation.cursors.at(0).age.since_ms.get();
+  };
+  const TimeMs last_advance_ms = kStart - 20 * kDay;
+  sub.cursor.mark_delete_advanced_ms = last_advance_ms;
+  CHECK(stuck_since(kStart, {101, 19}) == last_advance_ms);
+
+  ++sub.topic.epoch;
+  sub.cursor.mark_delete_advanced_ms.reset();
+  sub.poll(kStart + kHour, {.mark_delete = {101, 19}, .consumers = 0});
+  SECTION("the cursor stays where it was") { CHECK(stuck_since(kStart + 2 * kHour, {101, 19}) == last_advance_ms); }
+  SECTION("the cursor advances, and is stuck again") {
+    sub.poll(kStart + 2 * kHour, {.mark_delete = {101, 20}, .consumers = 1});
+    CHECK(stuck_since(kStart + 3 * kHour, {101, 20}) == kStart + 2 * kHour);
+  }
+}
+
 TEST_CASE("ack_hole is reported only once a position read after stuck_after confirms the hole") {
   SubscriptionBuilder sub;
   sub.topic.refresh_interval = Duration{kHour};

@@ -46,6 +46,7 @@ void set_evaluation(CursorHistory& history, TimeMs now, std::int64_t number) {
   history.verdict.severity = static_cast<model::Severity>(number % 3);
   history.verdict.drain = static_cast<model::Drain>(number % 3);
   history.verdict.state_since_ms = now - number;
+  history.verdict.stuck_since_ms = now - 2 * number;
   history.pinned.bytes = number * 1000;
   history.pinned.samples.add({.at = now, .value = number * 1000, .counter = 0}, Duration{kHour});
   history.backlog.check_backlog_counter({.at = now, .excess = number % 5 - 2, .behind = number, .acked = 0}, {},

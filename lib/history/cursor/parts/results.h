@@ -36,6 +36,9 @@ struct SubscriptionAnnotations {
 struct LastVerdict {
   model::State state = model::State::kUnknown;  // the last known state; kUnknown if there has been none
   OptionalTime state_since_ms;
+  // Since when the cursor has not advanced, as last reported while it was stuck. Empty once it moves. The broker's
+  // timestamps that showed this are lost when the topic is reloaded.
+  OptionalTime stuck_since_ms;
   model::Severity severity = model::Severity::kInfo;
   model::Drain drain = model::Drain::kNone;
   bool consumer_gone = false;  // see model::CursorVerdict
