@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/name_lookup.h"
+#include "history/cursor/exported.h"
 #include "model/names.h"
 
 namespace tidemark::inventory {
@@ -143,7 +144,7 @@ void TopicIngester::count_if_unsupported(const std::string& topic) {
 // Whether an unhealthy topic has gone unmonitored for so long that its stats must be requested again. It may have been
 // consumed and reloaded in that time, without a visible change in its counters.
 bool TopicIngester::needs_stats_after_gap(const TopicRecord& entry) const {
-  const auto max_gap = std::max<Duration>(std::chrono::minutes{15}, 3 * state_.options.interval);
+  const Duration max_gap = history::max_monitoring_gap(state_.options.interval);
   return entry.looks_unhealthy() && state_.now - entry.broker_stats.at_ms > max_gap.count();
 }
 
