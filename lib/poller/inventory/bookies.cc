@@ -123,6 +123,10 @@ std::string Bookies::metadata_store_symptom() const {
   return {};
 }
 
+bool Bookies::has_unregistered_bookie() const {
+  return std::ranges::any_of(std::views::values(bookies_), reports_unregistered, &Bookie::view);
+}
+
 bool Bookies::has_unwritable_bookie() const {
   return std::ranges::any_of(std::views::values(bookies_), [&](const Bookie& bookie) {
     return (bookie.unresponsive && any_responded_) || bookie.view.status.value_or(kWritable) != kWritable;

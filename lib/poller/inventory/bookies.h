@@ -44,6 +44,8 @@ class Bookies {
   std::string metadata_store_symptom() const;
   // Whether a bookie is read-only, unregistered or down.
   bool has_unwritable_bookie() const;
+  // Whether a running bookie says that it is not registered in the metadata store.
+  bool has_unregistered_bookie() const;
   // Call after a poll in which Tidemark may have had no network. A bookie's silence then counts only from the next
   // poll.
   void forget_silence();

@@ -151,6 +151,11 @@ Result<void> ingest_partition_count(ClusterState& state, const model::Exchange& 
   return exchange.status == 200 ? if_decoded(pulsar::decode_partitions(exchange.body), record) : Result<void>{};
 }
 
+bool has_read_internal_info_since(ClusterState& state, TimeMs since_ms) {
+  const auto was_read = [&](const TopicRecord* topic) { return topic->info.at_ms >= since_ms; };
+  return std::ranges::any_of(state.topics.entries(), was_read);
+}
+
 // Whether a timeout of this request suggests a metadata store outage. That holds for the list endpoints below, and for
 // the internal-info of a loaded topic, which reads the store but no bookie. Brokers cache the lists, so internal-info
 // usually times out first.
@@ -164,7 +169,21 @@ bool timeout_suggests_store_outage(ClusterState& state, const pulsar::Route& rou
   // failed too, any successful read since then also rules out an outage.
   const auto requested_ms = topic->rare().info_schedule.requested_ms;
   const auto since_ms = requested_ms > topic->info.at_ms ? requested_ms : state.now;
-  return std::ranges::none_of(state.topics.entries(), [&](const auto* entry) { return entry->info.at_ms >= since_ms; });
+  return !has_read_internal_info_since(state, since_ms);
+}
+
+// Whether the response shows that the outage of the previous poll continues. Once a broker's session with the metadata
+// store has expired, internal-info fails at once, and with the same response as for a deleted topic (observed
+// on 4.0.7).
+bool continues_store_outage(ClusterState& state, const model::Exchange& exchange, const pulsar::Route& route) {
+  const bool was_down = state.metadata_failed_ms != 0 && state.metadata_failed_ms == state.previous_poll_ms;
+  if (!was_down || route.endpoint != Endpoint::kInternalInfo || exchange.status != 500) return false;
+  const TopicRecord* topic = state.topics.find(route.topic);
+  const bool is_loaded = topic != nullptr && topic->broker_stats.at_ms == state.now;
+  // Unwritable bookies cause such a response too. An unregistered one has probably lost its session as well.
+  const bool bookies_explain_it = state.bookies.has_unwritable_bookie() && !state.bookies.has_unregistered_bookie();
+  if (!is_loaded || bookies_explain_it) return false;
+  return !has_read_internal_info_since(state, state.previous_poll_ms);
 }
 
 // Looks for signs of a metadata store outage in a broker's response.
@@ -173,7 +192,8 @@ void detect_metadata_store_outage(ClusterState& state, const model::Exchange& ex
   constexpr std::array kMetadataStoreErrors{"ConnectionLoss", "SessionExpired", "Session expired"};
   const auto is_in_reason = [&](const char* error) { return exchange.reason.find(error) != std::string::npos; };
   const bool timed_out = exchange.timed_out && timeout_suggests_store_outage(state, route);
-  if (!timed_out && std::ranges::none_of(kMetadataStoreErrors, is_in_reason)) return;
+  const bool names_store_error = std::ranges::any_of(kMetadataStoreErrors, is_in_reason);
+  if (!timed_out && !names_store_error && !continues_store_outage(state, exchange, route)) return;
   state.metadata_failed_ms = state.now;
   state.bookies.suspect_metadata_store_outage();
 }

@@ -43,6 +43,18 @@ def test_daemon_has_a_finding_for_as_long_as_the_metadata_store_is_down(healthy,
     assert len(healthy.requests_to(INFO)) == probes
 
 
+def test_finding_lasts_after_the_broker_has_lost_its_metadata_session(healthy, serve):
+    """Pulsar 4.0.7 then stops hanging, and returns the same HTTP 500 without a reason as for a deleted topic."""
+    daemon = serve(healthy.url, poll__request_timeout="500ms")
+    daemon.wait_polls(2)
+    healthy.override(".*/internal(Stats|-info)", hang=True)
+    wait_until(lambda: store_findings(daemon.report()), "the finding")
+    healthy.override(INFO, status=500, body="<h2>HTTP ERROR 500 Request failed.</h2>")
+    assert all(map(store_findings, daemon.follow(bool, "more polls", polls=5)))
+    healthy.clear_overrides()
+    wait_until(lambda: not store_findings(daemon.report()), "the finding ends")
+
+
 def test_one_hanging_topic_is_no_metadata_store_outage(healthy, serve):
     healthy.override(topic_path("t1", "internal(Stats|-info)"), hang=True)
     daemon = serve(healthy.url, poll__request_timeout="500ms")
