@@ -95,7 +95,13 @@ class SafetyCluster(StockCluster):
         assert code is None or done.returncode == code
         return done.stdout
 
+    def has_outdated_stats(self, topic):
+        """The broker caches its stats for a minute. A plan skips a topic that they omit, unless they are still empty."""
+        stats = self.admin.broker_stats()
+        return bool(stats) and topic not in stats
+
     def remove_leak(self, *arguments, code, leak="export"):
+        wait_until(lambda: not self.has_outdated_stats(f"persistent://{NAMESPACE}/{leak}"), "the broker stats are current", 120)
         assert run("plan", *self.target, "--topic", f"{NAMESPACE}/{leak}", "--subscription", leak, "--out", self.work / "plan.yaml").code == 0
         return self.cleanup("plan.yaml", "--approve", leak, *arguments, code=code)
 
