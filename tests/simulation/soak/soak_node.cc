@@ -141,10 +141,14 @@ int run_cluster(std::uint64_t seed, TimeMs start) {
   std::function<void()> read = [&] {
     boost::asio::async_read_until(input, boost::asio::dynamic_buffer(text), '\n', [&](auto error, std::size_t size) {
       if (error) return (*front)->stop();
+      const TimeMs previous_ms = clock.now();
       clock.set(time_of(std::string_view(text).substr(0, size)));
       text.erase(0, size);
+      // The churn must be in the cached broker stats by the next poll. Otherwise only a daemon that happens to inspect
+      // the topic would see it, and the two daemons would have different inputs.
+      cluster.advance_to(clock.now() - options.world.step.count());
+      if (clock.now() > previous_ms) churn.advance();
       cluster.advance_to(clock.now());
-      churn.advance();
       std::cout << fmt::format("{} {} {} {} {}\n", cluster.world().topics().size(), subscriptions_in(cluster.world()),
                                (*front)->requests(), cluster.world().loads_by_get(),
                                cluster.world().avoidable_topic_loads())
