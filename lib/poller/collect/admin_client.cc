@@ -122,6 +122,17 @@ AdminClient::Queue& AdminClient::find_or_create_queue(const QueueId& id) {
   return found->second;
 }
 
+int AdminClient::allowed_in_flight(const QueueId& id) {
+  const Queue& queue = find_or_create_queue(id);
+  const int limit = queue.limit.allowed_in_flight();
+  // An overload test can take seconds, so back off as soon as it is overdue. Allow one request beside it, in case only
+  // the test's topic hangs.
+  for (const auto& [endpoint, state] : queue.endpoints) {
+    if (now() > state.latency_check_overdue) return std::min(limit, 2);
+  }
+  return limit;
+}
+
 bool AdminClient::is_ejected(const inventory::Request& request) const {
   return !ejection_reason(transport_.origin_of(request)).empty();
 }
@@ -339,7 +350,9 @@ asio::awaitable<void> AdminClient::on_success(const Call* call, const Attempt* a
     const auto tolerated = endpoint.canaries.tolerated_latency();
     const auto& fastest = endpoint.canaries.fastest()->request;
     const HealthProbe probe{fastest, transport_.origin_of(fastest), timeout_};
+    endpoint.latency_check_overdue = now() + tolerated;
     const auto repeated = co_await send_probe(probe);
+    endpoint.latency_check_overdue = Instant::max();
     const auto fault = classify_failure(probe.request, repeated);
     if (fault != FailureKind::kNone && fault != FailureKind::kBusy) {
       endpoint.canaries = {};

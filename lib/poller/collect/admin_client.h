@@ -98,7 +98,7 @@ class AdminClient {
   bool is_ejected(const inventory::Request& request) const;
 
   // The Dispatcher uses the next two functions to run a queue.
-  int allowed_in_flight(const QueueId& id) { return find_or_create_queue(id).limit.allowed_in_flight(); }
+  int allowed_in_flight(const QueueId& id);
   void begin_pass(const QueueId& id, Pass pass) { find_or_create_queue(id).breakers.begin_pass(pass); }
   Instant now() const { return transport_.now(); }
   Instant deadline() const { return deadline_; }
@@ -126,6 +126,8 @@ class AdminClient {
     // sooner if the concurrency limit has risen by more than one since the last test.
     Instant next_latency_check;
     int in_flight_at_latency_check = 0;
+    // While an overload test runs: the time after which its response can only show an overload.
+    Instant latency_check_overdue = Instant::max();
   };
   struct Queue {
     ConcurrencyLimit limit;

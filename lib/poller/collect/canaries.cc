@@ -7,10 +7,14 @@ namespace tidemark::collect {
 
 Canaries::Latency Canaries::add(const inventory::Request& request, Duration took, Instant now) {
   constexpr std::size_t kSamples = 9;
+  constexpr int kVerySlowFactor = 5;
   latest_ = {request, took};
   if (!fastest_ || took <= fastest_->took) fastest_ = latest_;
   recent_latencies_.push_back(took);
-  if (recent_latencies_.size() < kSamples) return Latency::kUnknown;
+  if (recent_latencies_.size() < kSamples) {
+    const bool is_very_slow = took > kVerySlowFactor * tolerated_latency();
+    return is_very_slow ? Latency::kHigh : Latency::kUnknown;
+  }
   std::ranges::sort(recent_latencies_);
   const auto median = recent_latencies_[kSamples / 2];
   recent_latencies_.clear();

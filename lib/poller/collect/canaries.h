@@ -20,6 +20,7 @@ class Canaries {
   enum class Latency { kUnknown, kNormal, kHigh };
 
   // Records a successful request. After every nine requests, compares their median latency with tolerated_latency().
+  // A very slow request counts as high latency at once, because an overloaded server needs long for nine responses.
   Latency add(const inventory::Request& request, Duration took, Instant now);
 
   // Returns the highest latency that counts as normal: twice the lowest median latency, plus 20 ms. The median includes

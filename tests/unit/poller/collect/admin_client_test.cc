@@ -112,6 +112,28 @@ TEST_CASE("requests in flight drop to a minimum while the metadata store is over
   CHECK(mean_in_flight <= (brokers == 1 ? 0.5 : 2));
 }
 
+TEST_CASE("few requests are sent between a sudden overload and its confirmation") {
+  constexpr Duration kOverloadStart = 2s;
+  constexpr Duration kTimePerRequest = 400ms;
+  SimulatedCluster cluster;
+  cluster.add(1000, {.latency = 30ms});
+  // For 20 seconds, the broker answers one request after the other.
+  Duration busy_until{0};
+  cluster.overload = [&](Duration at, int) {
+    if (at < kOverloadStart || at > kOverloadStart + 20s) return 0ms;
+    busy_until = std::max(busy_until, at) + kTimePerRequest;
+    return busy_until - at;
+  };
+  cluster.scan();
+  REQUIRE(cluster.most_in_flight == collect::kMaxMetadataInFlight);
+  // The requests that were already in flight keep the broker busy for over six seconds.
+  const auto adds_to_overload = [&](const auto& sent) {
+    return sent.at >= kOverloadStart + kTimePerRequest && sent.at < kOverloadStart + 6s;
+  };
+  CHECK(std::ranges::count_if(cluster.attempts, adds_to_overload) <= 2);
+  CHECK(cluster.missed() == 0);
+}
+
 TEST_CASE("stats requests are sent one at a time after the broker slows down") {
   constexpr Duration kSlowdownStart = 100ms;
   constexpr Duration kDelay = 800ms;
