@@ -24,6 +24,9 @@ from support.waiting import wait_until
 
 PER_NAMESPACE = 50
 CROWD = 150  # leaks on one topic
+# The daemon reads a topic's metadata a second time if a cursor is under two minutes old, so no earlier poll is steady.
+MIN_CURSOR_AGE_SECONDS = 125
+STEADY_REQUESTS = 1 + 1 + 2 * 6  # the broker list, the broker stats, and two for each sampled healthy topic
 # Ledger rollovers and frequent statistics would dominate the producer's latency.
 CONFIG = {"managedLedgerMaxEntriesPerLedger": 50_000, "retentionCheckIntervalInSeconds": 120, "statsUpdateFrequencyInSecs": 60}
 
@@ -67,6 +70,7 @@ class Bench:
         crowd = {(self.topics[0], f"export-1760000000{i:03}") for i in range(CROWD)}
         for_each(lambda leak: self.admin.make_subscription(*leak), crowd)
         self.leaks |= crowd
+        time.sleep(MIN_CURSOR_AGE_SECONDS)
         wait_until(lambda: len(self.admin.broker_stats().get(self.topics[0], {}).get("subscriptions", [])) == CROWD + 2, "current broker stats", 180, every=3)
 
     def requests(self):
@@ -120,7 +124,7 @@ class Bench:
             with self.measure("serve, the next poll") as steady:
                 polls = daemon.total("tidemark_poll_duration_seconds_count")
                 wait_until(lambda: daemon.total("tidemark_poll_duration_seconds_count") > polls, "the next poll ends", 180, every=2)
-            self.require("requests of a steady poll", steady.requests, 13)
+            self.require("requests of a steady poll", steady.requests, STEADY_REQUESTS)
             print(f"  peak memory: {daemon.peak_kb() / 1000:.0f} MB")
         with self.measure("plan") as plan:
             run("plan", self.broker.url, *THRESHOLD, "--out", plan_file, timeout=3600)
