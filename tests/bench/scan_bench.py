@@ -10,6 +10,7 @@ import json
 import os
 import pathlib
 import signal
+import statistics
 import subprocess
 import sys
 import threading
@@ -24,6 +25,7 @@ THRESHOLD = ("--abandoned-after", "1s")
 FULL_CONCURRENCY = 18  # a scan without a backoff keeps two stats requests and 16 metadata requests in flight
 MAX_SLOW_CONCURRENCY = 3
 SLOW_SECONDS, PAUSE_SECONDS = 20, 0.4
+SLOW_RUNS = 5  # single runs vary by a factor of four
 
 # One request per topic. Unlike the scan, the loop reports neither ages nor reclaimable bytes.
 LOOP = r"""
@@ -126,7 +128,7 @@ def main():
         require_all("the loop", output.split(), topics)
         measure(broker, "plan", BINARY, "plan", broker.url, *THRESHOLD)
         measure(broker, "record", BINARY, "record", broker.url, "--out", "-")
-        concurrency = concurrency_during_slowdown(broker)
+        concurrencies = [concurrency_during_slowdown(broker) for _ in range(SLOW_RUNS)]
         token_file = broker.folder / "tenant-admin.token"
         token_file.write_text(broker.tokens.tenant_admin)
         measure_scan(broker, "scan as tenant admin", topics, "--tenant", "bench", "--token-file", token_file)
@@ -136,10 +138,12 @@ def main():
         admin.wait_unloaded(unloaded, deadline=120)
         measure(broker, "idle broker", "sleep", "5")
         measure_scan(broker, "scan, topics unloaded", topics)
+    concurrency = statistics.median(concurrencies)
     speedup = loop_seconds / scan_seconds
     print(f"Pulsar {arguments.version}, {len(topics)} leaking topics: scan is {speedup:.1f} times as fast as the loop "
           f"(required: {arguments.min_speedup:g})")
     print(f"While the broker was slow, the scan kept {concurrency:.1f} of {FULL_CONCURRENCY} requests in flight (allowed: {MAX_SLOW_CONCURRENCY:g})")
+    print("That is the median of:", ", ".join(f"{one:.1f}" for one in concurrencies))
     return int(speedup < arguments.min_speedup or concurrency > MAX_SLOW_CONCURRENCY)
 
 
