@@ -52,9 +52,10 @@ model::PositionAge estimate_position_age(const CursorContext& c) {
   const OptionalTime advanced_ms = cursor.mark_delete_advanced_ms;
   // A cursor in state NoLedger has not moved since the topic was loaded.
   const auto loaded_ms = cursor.cursor_state == "NoLedger" ? cursor.ledger_switched_ms : std::nullopt;
-  return {advanced_ms.or_else(cursor.created_ms),
-          earlier_of(c.history.position.unchanged_since_ms,
-                     not_before(advanced_ms.or_else(loaded_ms), possible_seek_ms(c)))};
+  const OptionalTime from_broker_ms = not_before(advanced_ms.or_else(loaded_ms), possible_seek_ms(c));
+  const OptionalTime remembered_ms =
+      earlier_of(c.history.position.unchanged_since_ms, c.history.verdict.stuck_since_ms);
+  return {advanced_ms.or_else(cursor.created_ms), earlier_of(remembered_ms, from_broker_ms)};
 }
 
 // Returns since when the cursor has had a backlog without advancing, according to the broker's timestamps. The time of

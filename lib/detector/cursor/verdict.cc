@@ -56,9 +56,7 @@ model::DisplayedAge displayed_age(const CursorContext& c, OptionalTime earliest,
 void set_age_from_position(const CursorContext& c, model::CursorVerdict& verdict) {
   const auto& [moved_ms, unchanged_ms] = c.position_age;
   const auto unacknowledged_ms = verdict.state != State::kStalled ? states::unacknowledged_since(c) : std::nullopt;
-  const OptionalTime current_estimate_ms = earlier_of(unchanged_ms, unacknowledged_ms);
-  const OptionalTime since_ms = earlier_of(current_estimate_ms, c.history.verdict.stuck_since_ms);
-  verdict.age = displayed_age(c, moved_ms, since_ms);
+  verdict.age = displayed_age(c, moved_ms, earlier_of(unchanged_ms, unacknowledged_ms));
   const bool is_lower_bound = is_before(
       verdict.age.since_ms.get(), earlier_of(c.history.position.unchanged_since_ms, c.cursor.mark_delete_advanced_ms));
   if (is_lower_bound) verdict.age.evidence_kind = model::EvidenceKind::kBounded;

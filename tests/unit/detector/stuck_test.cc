@@ -83,7 +83,7 @@ TEST_CASE("an unacknowledged gap that persists for stuck_after (30 minutes) is r
   }
 }
 
-TEST_CASE("a broker restart does not shorten the age of a stuck cursor") {
+TEST_CASE("a broker restart changes neither the state nor the age of a stuck cursor") {
   SubscriptionBuilder sub;
   sub.cursor.acked = {{.after = {101, 29}, .through = {101, 99}}};
   const auto stuck_since = [&](TimeMs now, model::Position position) {
@@ -97,8 +97,8 @@ TEST_CASE("a broker restart does not shorten the age of a stuck cursor") {
 
   ++sub.topic.epoch;
   sub.cursor.mark_delete_advanced_ms.reset();
-  sub.poll(kStart + kHour, {.mark_delete = {101, 19}, .consumers = 0});
-  SECTION("the cursor stays where it was") { CHECK(stuck_since(kStart + 2 * kHour, {101, 19}) == last_advance_ms); }
+  sub.poll(kStart + kMinute, {.mark_delete = {101, 19}, .consumers = 0});
+  SECTION("the cursor stays where it was") { CHECK(stuck_since(kStart + 2 * kMinute, {101, 19}) == last_advance_ms); }
   SECTION("the cursor advances, and is stuck again") {
     sub.poll(kStart + 2 * kHour, {.mark_delete = {101, 20}, .consumers = 1});
     CHECK(stuck_since(kStart + 3 * kHour, {101, 20}) == kStart + 2 * kHour);
