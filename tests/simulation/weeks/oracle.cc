@@ -129,11 +129,22 @@ void Oracle::check_flapping(const model::Finding& finding) {
   violations_.push_back({world_.seed(), now_, "finding is flapping", subject, std::string(finding.rule)});
 }
 
+// True if the topic was loaded, consumed and crashed between two polls, and its daily read is not yet due. Nothing
+// records the time of a crash, so the inactivity can be proven only from that read on.
+bool Oracle::has_unseen_crash(const CursorCheck& c) const {
+  const sim::Topic& topic = *world_.find(c.truth.topic);
+  const bool has_open_cursor_ledger = topic.find(c.truth.subscription)->cursor.stored().cursors_ledger_id != -1;
+  if (topic.loaded() || !has_open_cursor_ledger) return false;
+  const bool has_seen_last_load = c.view.ledgers.find(topic.ledger().last().id) != nullptr;
+  const Duration metadata_age{poll_ms_ - c.view.internal_info_at_ms};
+  return !has_seen_last_load && metadata_age <= kMaxUnconfirmed;
+}
+
 void Oracle::check_cursor(CursorCheck& c) {
   const auto& view = c.view;
   const bool unloaded = view.loaded == model::Loaded::kNo && view.confirmed_unloaded_ms == poll_ms_;
   c.fresh = view.broker_stats_at_ms == poll_ms_ || unloaded;
-  const bool read = unloaded ? view.positions_read_since_unload
+  const bool read = unloaded ? view.positions_read_since_unload && !has_unseen_crash(c)
                              : view.internal_stats_at_ms == poll_ms_ && view.stats_at_ms == poll_ms_;
   if (read) c.record.last_inspection_ms = now_;
   c.record.polls_connected = c.truth.connected ? c.record.polls_connected + (c.fresh ? 1 : 0) : 0;

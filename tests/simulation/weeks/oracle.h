@@ -96,6 +96,7 @@ class Oracle {
 
   void check_topics(const testing::Poll& snapshot);
   void check_flapping(const model::Finding& finding);
+  bool has_unseen_crash(const CursorCheck& c) const;
   void check_cursor(CursorCheck& c);
   void check_false_positive(CursorCheck& c);
   void check_false_negative(CursorCheck& c);
