@@ -1,6 +1,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -74,10 +75,13 @@ struct ClusterState {
 
   TimeMs now = 0;  // start of the current poll
   TimeMs previous_poll_ms = 0;
-  TimeMs metadata_read_ms = 0;             // last poll in which the metadata store was readable
-  TimeMs metadata_failed_ms = 0;           // last poll in which a broker failed to read the metadata store
-  TimeMs timed_out_ms = 0;                 // last poll in which a request other than for broker stats timed out
-  std::int64_t triggered_topic_loads = 0;  // topic loads caused by Tidemark's requests
+  TimeMs metadata_read_ms = 0;              // last poll in which the metadata store was readable
+  TimeMs metadata_failed_ms = 0;            // last poll in which a broker failed to read the metadata store
+  TimeMs timed_out_ms = 0;                  // last poll in which a request other than for broker stats timed out
+  TimeMs info_read_ms = 0;                  // last poll in which an internal-info request succeeded
+  TimeMs info_error_ms = 0;                 // last poll in which the internal-info of a loaded topic returned HTTP 500
+  std::set<std::string> info_error_topics;  // the first few such topics since the last success
+  std::int64_t triggered_topic_loads = 0;   // topic loads caused by Tidemark's requests
   // The number of newly seen topics whose cursor history may be restorable from Prometheus.
   std::size_t new_topics = 0;
   std::map<std::int64_t, model::WriteActivity> writes_by_ensemble;  // see model::Snapshot

@@ -6,6 +6,7 @@ from support.program import run
 from support.waiting import wait_until
 
 INFO = ".*/internal-info"
+NO_REASON = "<h2>HTTP ERROR 500 Request failed.</h2>"
 
 
 def store_findings(report):
@@ -49,10 +50,32 @@ def test_finding_lasts_after_the_broker_has_lost_its_metadata_session(healthy, s
     daemon.wait_polls(2)
     healthy.override(".*/internal(Stats|-info)", hang=True)
     wait_until(lambda: store_findings(daemon.report()), "the finding")
-    healthy.override(INFO, status=500, body="<h2>HTTP ERROR 500 Request failed.</h2>")
+    healthy.override(INFO, status=500, body=NO_REASON)
     assert all(map(store_findings, daemon.follow(bool, "more polls", polls=5)))
     healthy.clear_overrides()
     wait_until(lambda: not store_findings(daemon.report()), "the finding ends")
+
+
+@pytest.fixture
+def idle():
+    with Broker([Topic(f"t{i}", Subscription("gone", backlog=3)) for i in range(4)]) as broker:
+        yield broker
+
+
+def test_outage_is_found_without_a_timeout(idle, serve):
+    idle.override(INFO, status=500, body=NO_REASON)
+    result = run("scan", idle.url)
+    assert "The metadata store appears to be down" in result.out and result.code != 0, result
+    daemon = serve(idle.url)
+    daemon.wait_ready()
+    wait_until(lambda: store_findings(daemon.report()), "the finding")
+    idle.clear_overrides()
+    wait_until(lambda: not store_findings(daemon.report()), "the finding ends")
+
+
+def test_failing_topics_are_no_outage_while_another_can_be_read(idle):
+    idle.override(topic_path("t[123]", "internal-info"), status=500, body=NO_REASON)
+    assert "metadata store" not in run("scan", idle.url).out
 
 
 def test_one_hanging_topic_is_no_metadata_store_outage(healthy, serve):

@@ -226,12 +226,13 @@ def test_bookie_configuration_is_read_again_when_the_bookie_becomes_writable(bro
     assert [len(bookie.requests_to(".*/server_config")) for bookie in bookies] == [2, 1, 1]
 
 
-def test_scan_that_cannot_read_any_cursor_position_exits_with_4(broker):
-    broker.topics = [Topic(f"t{i}", Subscription("gone", backlog=120)) for i in range(3)]
+@pytest.mark.parametrize("topics, message", [(2, "The reclaimable space is unknown"), (3, "The metadata store appears to be down")])
+def test_scan_that_cannot_read_any_cursor_position_exits_with_4(broker, topics, message):
+    broker.topics = [Topic(f"t{i}", Subscription("gone", backlog=120)) for i in range(topics)]
     broker.loaded = [topic.local for topic in broker.topics]
     broker.override(".*/internal(Stats|-info).*", status=500)
     result = run("scan", broker.url)
-    assert result.code == 4 and "The reclaimable space is unknown" in result.out, result
+    assert result.code == 4 and message in result.out, result
 
 
 def test_scan_that_reaches_no_bookie_reports_no_shortage_even_if_the_state_file_knows_them(broker, bookies, serve, tmp_path):
