@@ -16,6 +16,9 @@ struct SubscriptionLoad {
   // its consumers has; the topic stats report that in Consumer::blocked.
   bool blocked_on_unacked = false;
 
+  // True if the dispatch waits for acknowledgments. Without unacknowledged messages, the flag is a broker fault.
+  bool awaits_acknowledgments() const { return blocked_on_unacked && unacked_messages > 0; }
+
   // Adds the load of the same subscription on another partition or segment.
   SubscriptionLoad& operator+=(const SubscriptionLoad& other) {
     rate_out += other.rate_out;

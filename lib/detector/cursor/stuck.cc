@@ -57,7 +57,7 @@ bool is_stuck(model::State state) {
 }
 
 bool delivery_is_blocked(const CursorContext& c) {
-  const bool flagged = c.cursor.load.blocked_on_unacked && c.cursor.load.unacked_messages > 0;
+  const bool flagged = c.cursor.load.awaits_acknowledgments();
   return flagged || (c.consumer_stats_fresh && consumers_are_blocked(c.cursor));
 }
 

@@ -269,6 +269,7 @@ TEST_CASE("time in which unacknowledged messages block the dispatch does not cou
   auto sub = with_undispatched_backlog();
   auto& cursor = sub.cursor;
   cursor.type = "Shared";
+  cursor.read_position = model::Position{101, 40};
   cursor.load.blocked_on_unacked = true;
   cursor.load.unacked_messages = 20;
   cursor.consumer_list = {{.name = "c-1", .available_permits = 980, .unacked_messages = 20}};
@@ -278,11 +279,20 @@ TEST_CASE("time in which unacknowledged messages block the dispatch does not cou
 
   // A poll falls between the acknowledgments and the next dispatch.
   const TimeMs acked_ms = kStart + kHour + kMinute;
-  cursor.load.blocked_on_unacked = false;
-  cursor.load.unacked_messages = 0;
-  cursor.consumer_list = {{.name = "c-1", .available_permits = 980, .unacked_messages = 0, .acked_ms = acked_ms}};
-  CHECK(sub.state_at(acked_ms, unmoved) != State::kStalled);
-  CHECK(sub.state_at(acked_ms + 30 * kMinute, unmoved) == State::kStalled);
+  SECTION("the stats show the acknowledgments") {
+    cursor.load = {};
+    cursor.consumer_list = {{.name = "c-1", .available_permits = 980, .unacked_messages = 0, .acked_ms = acked_ms}};
+    CHECK(sub.state_at(acked_ms, unmoved) != State::kStalled);
+    CHECK(sub.state_at(acked_ms + 30 * kMinute, unmoved) == State::kStalled);
+  }
+  SECTION("only the broker stats show them") {
+    cursor.load = {};
+    CHECK(sub.state_at(acked_ms, unmoved) != State::kStalled);
+  }
+  SECTION("only the position shows them") {
+    const CursorReading advanced{.mark_delete = {101, 39}, .consumers = 1};
+    CHECK(sub.state_at(acked_ms, advanced) != State::kStalled);
+  }
 }
 
 TEST_CASE("a consumer that keeps receiving without acknowledging is not reported as lagging") {

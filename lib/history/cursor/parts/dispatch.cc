@@ -1,7 +1,6 @@
 #include "history/cursor/parts/dispatch.h"
 
 #include <cassert>
-#include <utility>
 
 namespace tidemark::history {
 
@@ -15,7 +14,9 @@ void DispatchHistory::observe(const Observation& seen) {
   if (!cursor.read_position || !is_new_response(at, read_ms) || cursor.stats_at_ms != at) return;
   read_ms = at;
   const Progress progress{seen.topic.epoch, cursor.read_position, cursor.messages_out};
-  if (std::exchange(progress_, progress) != progress) unchanged_since_ms = at;
+  const bool has_progressed = progress != progress_;
+  progress_ = progress;
+  if (has_progressed || cursor.load.awaits_acknowledgments()) unchanged_since_ms = at;
   const bool waits = seen.topic.open_transactions > 0 && has_unread_entries(seen.topic, cursor);
   transaction_wait_since_ms =
       waits ? not_before(transaction_wait_since_ms.or_else(at), unchanged_since_ms) : std::nullopt;

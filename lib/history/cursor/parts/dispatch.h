@@ -9,8 +9,9 @@
 namespace tidemark::history {
 
 struct DispatchHistory {
-  OptionalTime read_ms;             // when the read position and the dispatch counter were last read
-  OptionalTime unchanged_since_ms;  // since when nothing has been dispatched; a topic reload restarts this time
+  OptionalTime read_ms;  // when the read position and the dispatch counter were last read
+  // Since when nothing has been dispatched. A topic reload restarts this time, and so does waiting for acknowledgments.
+  OptionalTime unchanged_since_ms;
   // Since when an open transaction appears to block the dispatch: entries are waiting, but none has been sent.
   OptionalTime transaction_wait_since_ms;
   OptionalTime disconnected_since_ms;  // set while a replicator is disconnected
