@@ -1,7 +1,6 @@
 #pragma once
 
 #include <map>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -13,6 +12,7 @@
 #include "poller/inventory/broker_health.h"
 #include "poller/inventory/clock_offset.h"
 #include "poller/inventory/ledgers/ledger_scan.h"
+#include "poller/inventory/metadata_store_health.h"
 #include "poller/inventory/options.h"
 #include "poller/inventory/scalable/scalable_topics.h"
 #include "poller/inventory/topics/list_check.h"
@@ -62,6 +62,7 @@ struct ClusterState {
   BrokerHealth brokers;
   ClockOffset clocks;
   Bookies bookies;
+  MetadataStoreHealth metadata_store{topics, bookies};
   ListCheck topic_list_check;
   TopicPolicyCache topic_policies;
   std::map<std::pair<std::string, pulsar::Endpoint>, std::size_t> reserved_bytes;  // see reserve_response_memory()
@@ -75,13 +76,8 @@ struct ClusterState {
 
   TimeMs now = 0;  // start of the current poll
   TimeMs previous_poll_ms = 0;
-  TimeMs metadata_read_ms = 0;              // last poll in which the metadata store was readable
-  TimeMs metadata_failed_ms = 0;            // last poll in which a broker failed to read the metadata store
-  TimeMs timed_out_ms = 0;                  // last poll in which a request other than for broker stats timed out
-  TimeMs info_read_ms = 0;                  // last poll in which an internal-info request succeeded
-  TimeMs info_error_ms = 0;                 // last poll in which the internal-info of a loaded topic returned HTTP 500
-  std::set<std::string> info_error_topics;  // the first few such topics since the last success
-  std::int64_t triggered_topic_loads = 0;   // topic loads caused by Tidemark's requests
+  TimeMs metadata_read_ms = 0;             // last poll in which the metadata store was readable
+  std::int64_t triggered_topic_loads = 0;  // topic loads caused by Tidemark's requests
   // The number of newly seen topics whose cursor history may be restorable from Prometheus.
   std::size_t new_topics = 0;
   std::map<std::int64_t, model::WriteActivity> writes_by_ensemble;  // see model::Snapshot

@@ -1,7 +1,6 @@
 #include "poller/inventory/inventory.h"
 
 #include <algorithm>
-#include <array>
 #include <cassert>
 #include <functional>
 
@@ -151,63 +150,10 @@ Result<void> ingest_partition_count(ClusterState& state, const model::Exchange& 
   return exchange.status == 200 ? if_decoded(pulsar::decode_partitions(exchange.body), record) : Result<void>{};
 }
 
-// One or two failing topics may be broken, or deleted since the broker last updated its stats.
-constexpr std::size_t kFailedTopicsForOutage = 3;
-
-// Whether a timeout of this request suggests a metadata store outage. That holds for the list endpoints below, and for
-// the internal-info of a loaded topic, which reads the store but no bookie. Brokers cache the lists, so internal-info
-// usually times out first.
-bool timeout_suggests_store_outage(ClusterState& state, const pulsar::Route& route) {
-  constexpr std::array kListEndpoints{Endpoint::kClusters, Endpoint::kBrokers, Endpoint::kBookies, Endpoint::kTenants,
-                                      Endpoint::kNamespaces};
-  if (route.endpoint != Endpoint::kInternalInfo) return std::ranges::count(kListEndpoints, route.endpoint) > 0;
-  const auto* topic = state.topics.find(route.topic);
-  if (topic == nullptr || topic->broker_stats.at_ms != state.now || state.bookies.has_unwritable_bookie()) return false;
-  // Do not suspect an outage if any topic's internal-info was read in this poll. If this topic's previous request
-  // failed too, any successful read since then also rules out an outage.
-  const auto requested_ms = topic->rare().info_schedule.requested_ms;
-  const auto since_ms = requested_ms > topic->info.at_ms ? requested_ms : state.now;
-  return state.info_read_ms < since_ms;
-}
-
-// Whether internal-info failed for a topic that should exist. Once a broker's session with the metadata store has
-// expired, internal-info fails at once, and with the same response as for a deleted topic (observed on 4.0.7).
-bool is_unexplained_info_error(ClusterState& state, const model::Exchange& exchange, const pulsar::Route& route) {
-  if (route.endpoint != Endpoint::kInternalInfo || exchange.status != 500) return false;
-  const TopicRecord* topic = state.topics.find(route.topic);
-  const bool is_loaded = topic != nullptr && topic->broker_stats.at_ms == state.now;
-  // Unwritable bookies cause such a response too. An unregistered one has probably lost its session as well.
-  const bool bookies_explain_it = state.bookies.has_unwritable_bookie() && !state.bookies.has_unregistered_bookie();
-  return is_loaded && !bookies_explain_it;
-}
-
-// Whether the internal-info errors so far show a metadata store outage. A later response can still rule it out.
-bool info_errors_show_store_outage(const ClusterState& state) {
-  if (state.info_error_ms != state.now || state.info_read_ms == state.now) return false;
-  const bool was_down = state.metadata_failed_ms != 0 && state.metadata_failed_ms == state.previous_poll_ms;
-  const bool several_topics_fail = state.info_error_topics.size() >= kFailedTopicsForOutage;
-  return was_down || several_topics_fail;
-}
-
 // Looks for signs of a metadata store outage in a broker's response.
 void detect_metadata_store_outage(ClusterState& state, const model::Exchange& exchange, const pulsar::Route& route) {
-  if (exchange.timed_out) state.timed_out_ms = state.now;
-  if (route.endpoint == Endpoint::kInternalInfo && exchange.status == 200) {
-    state.info_read_ms = state.now;
-    state.info_error_topics.clear();
-  }
-  if (is_unexplained_info_error(state, exchange, route)) {
-    state.info_error_ms = state.now;
-    if (state.info_error_topics.size() < kFailedTopicsForOutage) state.info_error_topics.insert(route.topic);
-    if (info_errors_show_store_outage(state)) state.bookies.suspect_metadata_store_outage();
-  }
-  constexpr std::array kMetadataStoreErrors{"ConnectionLoss", "SessionExpired", "Session expired"};
-  const auto is_in_reason = [&](const char* error) { return exchange.reason.find(error) != std::string::npos; };
-  const bool timed_out = exchange.timed_out && timeout_suggests_store_outage(state, route);
-  const bool names_store_error = std::ranges::any_of(kMetadataStoreErrors, is_in_reason);
-  if (!timed_out && !names_store_error) return;
-  state.metadata_failed_ms = state.now;
-  state.bookies.suspect_metadata_store_outage();
+  state.metadata_store.on_result(exchange, route);
+  if (state.metadata_store.appears_down()) state.bookies.suspect_metadata_store_outage();
 }
 
 // Drops the state of brokers, namespaces and topics that are no longer part of the cluster.
@@ -333,6 +279,7 @@ void Inventory::begin_poll(TimeMs now) {
   state_.scalable.begin_poll(now);
   state_.unanalyzed_topics.clear();
   state_.bookies.begin_poll(now);
+  state_.metadata_store.begin_poll(now);
   state_.ledger_scan.begin_poll(now);
 }
 
@@ -355,7 +302,6 @@ void Inventory::reconcile() {
 
 std::shared_ptr<const model::Snapshot> Inventory::end_poll() {
   reconcile();
-  if (info_errors_show_store_outage(state_)) state_.metadata_failed_ms = state_.now;
   state_.topology.freeze_cluster_label();
   compare_topic_lists(state_);
   finish_ledger_audit(state_);

@@ -154,7 +154,7 @@ void add_bookies(ClusterState& state, model::Snapshot& snapshot) {
 std::string metadata_store_symptom(const ClusterState& state, const model::Snapshot& snapshot) {
   // Blame the metadata store only if all brokers returned their broker stats, which they serve from memory. Otherwise a
   // broker itself is at fault.
-  if (state.metadata_failed_ms == state.now && std::ranges::all_of(snapshot.brokers, &model::BrokerView::reachable))
+  if (state.metadata_store.appears_down() && std::ranges::all_of(snapshot.brokers, &model::BrokerView::reachable))
     return "the brokers respond, but cannot read it";
   return state.bookies.metadata_store_symptom();
 }

@@ -220,8 +220,7 @@ void RequestScheduler::queue_healthy_samples() {
 // Brokers answer most other requests from memory. The topic is random, because any single topic or namespace may be
 // broken.
 void RequestScheduler::queue_metadata_store_probe() {
-  const TimeMs failed_ms = std::max({state_.timed_out_ms, state_.metadata_failed_ms, state_.info_error_ms});
-  if (failed_ms == 0 || failed_ms < state_.previous_poll_ms || some_brokers_sent_no_stats(state_)) return;
+  if (!state_.metadata_store.needs_probe() || some_brokers_sent_no_stats(state_)) return;
   const auto entries = state_.topics.entries();
   const auto start = random_();
   TopicRecord* probe = nullptr;
