@@ -78,6 +78,7 @@ bool MetadataStoreHealth::timeout_suggests_outage(const pulsar::Route& route) co
 // expired, internal-info fails at once, and with the same response as for a deleted topic (observed on 4.0.7).
 bool MetadataStoreHealth::is_unexplained_info_error(const model::Exchange& exchange, const pulsar::Route& route) const {
   if (route.endpoint != Endpoint::kInternalInfo || exchange.status != 500) return false;
+  if (!exchange.reason.empty()) return false;
   if (find_loaded_topic(route.topic) == nullptr) return false;
   // Unwritable bookies cause such a response too. An unregistered one has probably lost its session as well.
   const bool bookies_explain_it = bookies_.has_unwritable_bookie() && !bookies_.has_unregistered_bookie();

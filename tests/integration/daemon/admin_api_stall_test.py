@@ -78,6 +78,12 @@ def test_failing_topics_are_no_outage_while_another_can_be_read(idle):
     assert "metadata store" not in run("scan", idle.url).out
 
 
+def test_errors_that_name_another_cause_are_no_metadata_store_outage(idle):
+    idle.override(INFO, status=500, body='{"reason":"Not enough non-faulty bookies available"}')
+    result = run("scan", idle.url)
+    assert "metadata store" not in result.out, result
+
+
 def test_one_hanging_topic_is_no_metadata_store_outage(healthy, serve):
     healthy.override(topic_path("t1", "internal(Stats|-info)"), hang=True)
     daemon = serve(healthy.url, poll__request_timeout="500ms")
