@@ -79,7 +79,9 @@ bool MetadataStoreHealth::timeout_suggests_outage(const pulsar::Route& route) co
 bool MetadataStoreHealth::is_unexplained_info_error(const model::Exchange& exchange, const pulsar::Route& route) const {
   if (route.endpoint != Endpoint::kInternalInfo || exchange.status != 500) return false;
   if (!exchange.reason.empty()) return false;
-  if (find_loaded_topic(route.topic) == nullptr) return false;
+  // Broker stats include a deleted topic until their next update, so the topic list must agree.
+  const TopicRecord* topic = find_loaded_topic(route.topic);
+  if (topic == nullptr || topics_.is_missing_from_list(*topic)) return false;
   // Unwritable bookies cause such a response too. An unregistered one has probably lost its session as well.
   const bool bookies_explain_it = bookies_.has_unwritable_bookie() && !bookies_.has_unregistered_bookie();
   return !bookies_explain_it;

@@ -1,4 +1,6 @@
 """A slow broker and a metadata store outage are reported without any history."""
+import itertools
+
 import pytest
 
 from support.fake_broker import Broker, Subscription, Topic, topic_path
@@ -82,6 +84,23 @@ def test_errors_that_name_another_cause_are_no_metadata_store_outage(idle):
     idle.override(INFO, status=500, body='{"reason":"Not enough non-faulty bookies available"}')
     result = run("scan", idle.url)
     assert "metadata store" not in result.out, result
+
+
+def test_deleted_topics_in_the_broker_stats_are_no_metadata_store_outage(healthy, serve):
+    """Broker stats are up to a minute old, and the internal-info of a deleted topic returns HTTP 500 without a reason."""
+    numbers = itertools.count()
+
+    def with_deleted_topics():
+        deleted = [Topic(f"reply{next(numbers)}", Subscription("gone", backlog=3)) for _ in range(12)]
+        return healthy.topics + deleted
+
+    daemon = serve(healthy.url)
+    daemon.wait_polls(2)
+    deleted_info = topic_path("reply[0-9]+", "internal-info")
+    healthy.override(deleted_info, status=500, body=NO_REASON)
+    healthy.loaded_topics = with_deleted_topics
+    assert not any(map(store_findings, daemon.follow(bool, "more polls", polls=8)))
+    assert len(healthy.requests_to(deleted_info)) >= 12
 
 
 def test_one_hanging_topic_is_no_metadata_store_outage(healthy, serve):

@@ -227,6 +227,10 @@ void RequestScheduler::queue_metadata_store_probe() {
   for (std::size_t i = 0; i < entries.size(); ++i) {
     auto* entry = entries[(start + i) % entries.size()];
     if (entry->system || entry->broker_stats.at_ms != state_.now) continue;
+    if (state_.topics.is_missing_from_list(*entry)) {  // It may be deleted, so it is the last choice.
+      if (probe == nullptr) probe = entry;
+      continue;
+    }
     probe = entry;
     if (entry->rare().info_schedule.requested_ms < state_.previous_poll_ms) break;
   }
