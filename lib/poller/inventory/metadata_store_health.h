@@ -22,7 +22,8 @@ class MetadataStoreHealth {
   // Records the result of a request to a broker.
   void on_result(const model::Exchange& exchange, const pulsar::Route& route);
 
-  // Whether this poll's results show an outage. Until the poll ends, a successful read can still rule it out.
+  // Whether this poll's results show an outage. If the only sign is internal-info errors without a reason, a successful
+  // read later in the poll rules it out.
   bool appears_down() const;
 
   // Whether a failure in this poll or the previous one is a reason to test the store with an extra request.
