@@ -186,6 +186,8 @@ struct ReportedTopic {
   // Whether the broker stats show a possible problem, such as a subscription without consumers. The stats and
   // internalStats of such a topic are requested periodically.
   bool looks_unhealthy() const { return schedule.reason != InspectionReason::kNone; }
+  // Whether the complete topic list that was read at `list_read_ms` lacks the topic, which is then deleted or new.
+  bool is_missing_from_list(TimeMs list_read_ms) const { return listed_ms < list_read_ms; }
   // Whether the topic's metadata has been deleted, that is, internal-info returned "not found" in two polls. A metadata
   // store outage causes the same response, so the store must also have been readable since the first of them.
   // `metadata_read_ms` is the last poll in which it was readable.

@@ -70,10 +70,12 @@ bool is_topic_deleted(const ClusterState& state, const std::string& topic, const
   const auto listed_ms = state.topics.listed_ms(std::string(name->ns));
   const bool namespace_deleted = state.topology.lacks_namespace(std::string(name->tenant), std::string(name->ns));
   if (!namespace_deleted && !listed_ms) return false;
-  return std::ranges::none_of(entries, [&](const auto* entry) {
-    return (!namespace_deleted && entry->listed_ms >= listed_ms) ||
-           entry->broker_stats.at_ms >= state.ledger_scan.began_ms();
-  });
+  for (const TopicRecord* entry : entries) {
+    const bool is_listed = !namespace_deleted && !entry->is_missing_from_list(*listed_ms);
+    const bool was_loaded = entry->broker_stats.at_ms >= state.ledger_scan.began_ms();
+    if (is_listed || was_loaded) return false;
+  }
+  return true;
 }
 
 std::deque<TopicResponses> unpack_responses(const std::vector<TopicRecord*>& entries) {

@@ -120,7 +120,7 @@ void ListCheck::compare(const std::string& ns, std::span<TopicRecord* const> top
   for (const auto* topic : topics) {
     // A topic with a slash in its name shares the prefix of `ns`, but belongs to another namespace.
     if (topic->system || topic->ns != ns) continue;
-    if (topic->listed_ms < known.topic_list_read_ms) {
+    if (topic->is_missing_from_list(known.topic_list_read_ms)) {
       if (topic->broker_stats.at_ms == at) add_fault(*result, ListFault::kNotListed, topic->name);
       continue;
     }

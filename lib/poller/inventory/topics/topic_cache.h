@@ -71,9 +71,10 @@ class TopicCache {
   std::vector<TopicRecord*> find_topic_and_partitions(const std::string& topic);
   // When the namespace's topic list was last read completely.
   std::optional<TimeMs> listed_ms(const std::string& ns) const;
-  // Whether the last complete topic list of its namespace lacks the topic, which is then deleted or new.
+  // Whether the last complete topic list of its namespace lacks the topic. False if no list has been read.
   bool is_missing_from_list(const TopicRecord& entry) const {
-    return entry.listed_ms < listed_ms(entry.ns).value_or(0);
+    const TimeMs list_read_ms = listed_ms(entry.ns).value_or(0);
+    return entry.is_missing_from_list(list_read_ms);
   }
   // Whether the namespace's topic list was read after the topic disappeared from the broker stats.
   bool has_list_since_unload(const TopicRecord& entry) const {
