@@ -103,6 +103,18 @@ def test_deleted_topics_in_the_broker_stats_are_no_metadata_store_outage(healthy
     assert len(healthy.requests_to(deleted_info)) >= 12
 
 
+def test_finding_lasts_when_most_topics_in_the_broker_stats_are_deleted(healthy, serve):
+    """The error of a deleted topic proves nothing, so the daemon must test the store with a listed topic."""
+    daemon = serve(healthy.url, poll__request_timeout="500ms")
+    daemon.wait_polls(2)
+    healthy.override(".*/internal(Stats|-info)", hang=True)
+    wait_until(lambda: store_findings(daemon.report()), "the finding")
+    deleted = [Topic(f"reply{i}", Subscription("live", consumers=1)) for i in range(40)]
+    healthy.override(INFO, status=500, body=NO_REASON)
+    healthy.loaded_topics = lambda: healthy.topics + deleted
+    assert all(map(store_findings, daemon.follow(bool, "more polls", polls=5)))
+
+
 def test_one_hanging_topic_is_no_metadata_store_outage(healthy, serve):
     healthy.override(topic_path("t1", "internal(Stats|-info)"), hang=True)
     daemon = serve(healthy.url, poll__request_timeout="500ms")
