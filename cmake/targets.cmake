@@ -10,6 +10,8 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   target_compile_options(tidemark_flags INTERFACE -Wno-subobject-linkage)
   # GCC inlines only one of a coroutine frame's allocation operators and then reports them as mismatched.
   target_compile_options(tidemark_flags INTERFACE -Wno-mismatched-new-delete)
+  # By default, GCC spends a tenth of a unity build on garbage collections that free little memory. The value is in KiB.
+  target_compile_options(tidemark_flags INTERFACE --param=ggc-min-heapsize=786432)
 else()
   # Without a timestamp, ccache can reuse a precompiled header.
   target_compile_options(tidemark_flags INTERFACE "SHELL:-Xclang -fno-pch-timestamp")
