@@ -55,8 +55,10 @@ def record_topics(folder, hours, usages, names, stats, policy):
     """Writes a poll at each of the `hours`. `usages` maps the hour to the percentages of 1 TB disks, and `stats` to fields of every topic."""
     topics = [Topic(name, Subscription("live", consumers=1)) for name in names]
     lines = [{"tidemark_recording": 1, "pulsar_cluster": "fake", "pulsar_version": "4.0.7"}]
+    default_stats = {topic.name: topic.broker_stats() for topic in topics}
     for hour in hours:
-        loaded = {topic.name: topic.broker_stats() | stats(hour) for topic in topics}
+        current_stats = stats(hour)
+        loaded = {name: defaults | current_stats for name, defaults in default_stats.items()}
         responses = [("broker", TOPOLOGY["runtime_configuration"], ONE_COPY),
                      ("broker", TOPOLOGY["policies"], {"retention_policies": policy}),
                      ("broker", BROKER_STATS, {NAMESPACE: {"0x0_0xf": {"persistent": loaded}}})]
