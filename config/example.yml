@@ -97,6 +97,7 @@ poll:
   # Keeps the identity of each subscription's last consumer. false also erases the saved ones.
   remember_consumers: true
   # Fraction of topic_requests_per_second used to inspect apparently healthy topics in rotation.
+  # 0 also disables the periodic test of the metadata store.
   healthy_sample_ratio: 0.02
 
 # Detection thresholds.

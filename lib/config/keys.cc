@@ -145,7 +145,7 @@ std::vector<Key> poll_section_keys() {
       row("poll.load_topics", in(&Poll::load_topics), Flag{}, "Load unloaded topics to get exact stats, which writes metadata and resets their last-activity timestamps."),
       row("poll.skip_unloaded_namespaces", in(&Poll::skip_unloaded_namespaces), Flag{}, "Report namespaces without a loaded topic as unknown, because reading them makes Pulsar 4 load their `__change_events` topic."),
       row("poll.remember_consumers", in(&Poll::remember_consumers), Flag{}, "Keep the name, address, client version, role and metadata of each subscription's last consumer; `false` also erases the saved ones."),
-      row("poll.healthy_sample_ratio", in(&Poll::healthy_sample_ratio), NumberRange{0, 1}, "Fraction of `poll.topic_requests_per_second` used to inspect apparently healthy topics in rotation."),
+      row("poll.healthy_sample_ratio", in(&Poll::healthy_sample_ratio), NumberRange{0, 1}, "Fraction of `poll.topic_requests_per_second` used to inspect apparently healthy topics in rotation. 0 also disables the periodic test of the metadata store."),
       row("poll.ledger_list_interval", in(&Poll::ledger_list_interval), DurationRange{0s, 24h * 30}, "How often to list all ledgers for `orphan_ledgers` (`0s` disables it); listing can exhaust a small bookie's memory."),
   };
 }

@@ -24,6 +24,7 @@ void MetadataStoreHealth::begin_poll(TimeMs now) {
   was_down_ = appears_down();
   previous_ = std::exchange(current_, {});
   now_ = now;
+  if (first_poll_ms_ == 0) first_poll_ms_ = now;
 }
 
 void MetadataStoreHealth::on_result(const model::Exchange& exchange, const pulsar::Route& route) {
@@ -50,6 +51,11 @@ bool MetadataStoreHealth::appears_down() const {
 }
 
 bool MetadataStoreHealth::needs_probe() const { return current_.has_failure() || previous_.has_failure(); }
+
+Duration MetadataStoreHealth::time_since_read() const {
+  const TimeMs since_ms = std::max(info_read_ms_, first_poll_ms_);
+  return Duration{now_ - since_ms};
+}
 
 const TopicRecord* MetadataStoreHealth::find_loaded_topic(const std::string& name) const {
   const TopicRecord* topic = topics_.find(name);

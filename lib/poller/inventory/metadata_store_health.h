@@ -29,6 +29,10 @@ class MetadataStoreHealth {
   // Whether a failure in this poll or the previous one is a reason to test the store with an extra request.
   bool needs_probe() const;
 
+  // Returns the time since the last successful internal-info request, or else since the first poll. Other responses
+  // prove nothing, because a broker can serve them from its cache throughout an outage (observed on 3.0.7).
+  Duration time_since_read() const;
+
  private:
   // What the requests of one poll showed.
   struct Evidence {
@@ -46,6 +50,7 @@ class MetadataStoreHealth {
 
   const TopicCache& topics_;
   const Bookies& bookies_;
+  TimeMs first_poll_ms_ = 0;
   TimeMs now_ = 0;  // start of the current poll
   Evidence current_;
   Evidence previous_;

@@ -136,7 +136,7 @@ void RequestScheduler::rebuild_queues() {
   // A one-time scan does not sample healthy topics, because their stats are useful only for comparison in a later poll.
   if (!state_.options.single_scan) {
     queue_healthy_samples();
-    queue_metadata_store_probe();
+    if (is_metadata_store_probe_due()) queue_metadata_store_probe();
     for (auto& topic : state_.topic_list_check.due_partition_counts(state_.now))
       partition_count_queue_.push_back(std::move(topic));
   } else {
@@ -194,33 +194,30 @@ void RequestScheduler::queue_healthy_samples() {
   const auto seconds = static_cast<double>(options.interval.count()) / 1000;
   auto budget = std::max(1L, std::lround(options.healthy_sample_ratio * options.topic_rate() * seconds));
   const auto entries = state_.topics.entries();
-  // If the metadata store has not been read recently, request internal-info instead of stats for one sampled topic.
-  // Otherwise a store outage could go unnoticed, because brokers answer the other requests from memory.
-  const Duration without_metadata{state_.now - state_.metadata_read_ms};
-  bool tests_store = total_queue_length(internal_info_queues_) == 0 && state_.metadata_read_ms != 0 &&
-                     without_metadata > std::max<Duration>(options.interval, std::chrono::minutes{1}) * 3 / 2;
   auto it = std::ranges::upper_bound(entries, last_sampled_topic_, {}, &TopicRecord::name);
   for (std::size_t visited = 0; visited < entries.size() && budget > 0; ++visited, ++it) {
     if (it == entries.end()) it = entries.begin();
     auto& entry = **it;
     if (entry.looks_unhealthy() || entry.schedule.due_ms != 0) continue;
     if (entry.broker_stats.at_ms != state_.now || entry.stats.at_ms == state_.now) continue;
-    if (tests_store && !entry.system && !is_paused(entry.owner)) {
-      internal_info_queues_[internal_info_server(entry.ns, entry.name)].push_back(&entry);
-      tests_store = false;
-    } else {
-      inspection_queues_[entry.owner].push_back(&entry);
-    }
+    inspection_queues_[entry.owner].push_back(&entry);
     last_sampled_topic_ = entry.name;
     --budget;
   }
 }
 
-// After a timeout or a metadata store error, tests the store by queuing an internal-info request for one loaded topic.
-// Brokers answer most other requests from memory. The topic is random, because any single topic or namespace may be
-// broken.
+// A probe is due after a timeout or a metadata store error, and when no other request has read the store recently.
+bool RequestScheduler::is_metadata_store_probe_due() const {
+  if (state_.metadata_store.needs_probe() && !some_brokers_sent_no_stats(state_)) return true;
+  if (state_.options.healthy_sample_ratio == 0) return false;
+  if (total_queue_length(internal_info_queues_) > 0) return false;
+  const Duration interval = std::max<Duration>(state_.options.interval, std::chrono::minutes{1});
+  return state_.metadata_store.time_since_read() > interval * 3 / 2;
+}
+
+// Tests the store by queuing an internal-info request for one loaded topic. Brokers answer most other requests from
+// memory. The topic is random, because any single topic or namespace may be broken.
 void RequestScheduler::queue_metadata_store_probe() {
-  if (!state_.metadata_store.needs_probe() || some_brokers_sent_no_stats(state_)) return;
   const auto entries = state_.topics.entries();
   const auto start = random_();
   TopicRecord* probe = nullptr;

@@ -100,6 +100,7 @@ class RequestScheduler {
   // Queues the topics whose stats and internalStats requests are due.
   void queue_due_inspections();
   void queue_healthy_samples();
+  bool is_metadata_store_probe_due() const;
   void queue_metadata_store_probe();
   // Whether the cluster has several brokers and Tidemark can send requests directly to each.
   bool can_choose_broker() const;

@@ -95,20 +95,27 @@ TEST_CASE("a failed policy request is retried once, whatever the poll interval")
 
 TEST_CASE("a metadata request is queued as a health check if the metadata store was not read for two minutes") {
   const int minutes = GENERATE(1, 2);
+  const int consumers = GENERATE(0, 1);
+  const bool reads_cached_policies = GENERATE(false, true);
+  CAPTURE(minutes, consumers, reads_cached_policies);
   auto configured = options();
   configured.healthy_sample_ratio = 0.02;
   testing::Inventory inventory(configured);
-  const Listed healthy{{kOrders, {{.name = "live", .backlog = 1, .consumers = 1}}}};
+  const Listed topics{{kOrders, {{.name = "billing", .backlog = 1, .consumers = consumers}}}};
+  const std::string info_path = pulsar::topic_resource_path(kOrders, "internal-info");
   inventory.begin_poll(kStart);
-  CHECK(inventory.ingest(from_broker(kStart, pulsar::policies_path("acme/shop"), "{}")).has_value());
-  feed_broker_stats(inventory, kStart, broker_stats_of(healthy));
+  feed_broker_stats(inventory, kStart, broker_stats_of(topics));
+  inventory.reconcile();
+  const std::string info = R"({"ledgers": [], "cursors": {"billing": {"creationDate": "2020-01-01T00:00:00Z"}}})";
+  CHECK(inventory.ingest(from_broker(kStart, info_path, info)).has_value());
   inventory.end_poll();
 
   const auto later = kStart + minutes * kMinute;
   inventory.begin_poll(later);
-  feed_broker_stats(inventory, later, broker_stats_of(healthy));
+  if (reads_cached_policies)
+    CHECK(inventory.ingest(from_broker(later, pulsar::policies_path("acme/shop"), "{}")).has_value());
+  feed_broker_stats(inventory, later, broker_stats_of(topics));
   inventory.reconcile();
-  CHECK(inventory.scheduler().inspection_queue_length() == 1);
   CHECK(inventory.scheduler().metadata_queue_length(kBroker) == (minutes == 2 ? 1 : 0));
 }
 

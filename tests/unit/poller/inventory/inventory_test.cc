@@ -12,6 +12,17 @@ namespace inventory_test {
 using namespace tidemark;
 using namespace tidemark::testing;
 
+namespace {
+
+// With these options, only a topic's own schedule causes internal-info requests.
+inventory::Options options_without_probes() {
+  inventory::Options chosen = options();
+  chosen.healthy_sample_ratio = 0;
+  return chosen;
+}
+
+}  // namespace
+
 TEST_CASE("the topology is discovered from one URL and refreshed once per topology interval") {
   testing::Inventory inventory(options());
   inventory.begin_poll(kStart);
@@ -163,7 +174,7 @@ TEST_CASE("metadata requests alternate between loaded topics with an unconsumed 
 // Polls run every 15 minutes, which is the longest pause that the history does not count as a gap. The topic is loaded
 // only in hour 30, and the poll of hour 35 is skipped.
 TEST_CASE("an unloaded topic is read daily, and again after a load or a gap in monitoring") {
-  testing::Inventory inventory(options());
+  testing::Inventory inventory(options_without_probes());
   std::vector<double> hours;
   for (int minute = 0; minute < 40 * 60; minute += 15) {
     const double hour = minute / 60.0;
@@ -198,7 +209,7 @@ TEST_CASE("the default memory limit holds 600,000 topics, of which half are unlo
 
 // Without a second internal-info request, a new subscription would never get a creation time.
 TEST_CASE("internal-info is refreshed for a new subscription at most once an hour") {
-  testing::Inventory inventory(options());
+  testing::Inventory inventory(options_without_probes());
   const auto reads = [&](TimeMs at, const std::string& name) {
     inventory.begin_poll(at);
     disable_topic_policies(inventory, at);
@@ -235,7 +246,7 @@ TEST_CASE("internal-info is read at once for a subscription that may have been c
     expected_minutes.push_back(21);
   }
 
-  testing::Inventory inventory(options());
+  testing::Inventory inventory(options_without_probes());
   std::vector<int> minutes;
   for (int minute = 0; minute < 60; ++minute) {
     const auto at = kStart + minute * kMinute;
