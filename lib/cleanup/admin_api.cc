@@ -249,7 +249,9 @@ boost::asio::awaitable<Result<void>> look_up_messages(std::shared_ptr<const mode
                                                       PlanOptions* options, Get get) {
   const Result<MessageSample> sample = co_await sample_messages(get, topic.get(), from, marks);
   if (!sample) co_return sample.error().at("cannot check for dead letters and delayed messages");
-  options->message_samples[topic->name] = *sample;
+  MessageSample& stored = options->message_samples[topic->name];
+  stored = *sample;
+  add_counted_delayed_messages(*topic, stored);
   co_return kDone;
 }
 

@@ -100,6 +100,16 @@ std::string allowed_pause_text(Duration abandoned_after) {
   return "detect.overrides allows it to be idle for " + format_duration(abandoned_after);
 }
 
+void add_counted_delayed_messages(const model::TopicView& topic, MessageSample& sample) {
+  for (const model::CursorView& cursor : topic.cursors) {
+    // Without a consumer, the count can include messages that have become due.
+    const bool waits_for_messages = cursor.consumers > 0 && cursor.delayed_entries > 0;
+    if (!waits_for_messages || !cursor.mark_delete) continue;
+    const model::Position first_unacknowledged{cursor.mark_delete->ledger_id, cursor.mark_delete->entry_id + 1};
+    if (first_unacknowledged > sample.newest_delayed) sample.newest_delayed = first_unacknowledged;
+  }
+}
+
 std::string uninspected_messages_warning(std::string_view obstacle) {
   return fmt::format(
       "The messages could not be inspected, because {}. A removal could delete dead letters or delayed messages.",

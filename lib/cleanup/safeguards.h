@@ -50,9 +50,13 @@ std::string in_use_warning(std::string_view subscription);
 
 // What a few messages of one partition or non-partitioned topic have shown.
 struct MessageSample {
-  std::optional<model::Position> newest_delayed = {};  // the newest sampled message that is not yet due
+  std::optional<model::Position> newest_delayed = {};  // a message at or after this position is not yet due
   std::string_view obstacle = {};  // why a message could not be inspected, as a static clause; empty if all were
 };
+
+// Adds the delayed messages that the broker counts for connected subscriptions to `sample`. They are also in the
+// backlog of every slower subscription, but the broker does not count them there unless it has tried to dispatch them.
+void add_counted_delayed_messages(const model::TopicView& topic, MessageSample& sample);
 
 // Returns the warning for messages that could not be inspected because of `obstacle`.
 std::string uninspected_messages_warning(std::string_view obstacle);

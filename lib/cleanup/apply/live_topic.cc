@@ -222,6 +222,7 @@ Result<void> LiveTopic::refresh(const std::string& name) {
   const auto stats = cluster_->api().read(pulsar::stats_path(name), pulsar::decode_topic_stats);
   if (!stats) return stats.error();
   partition.view = merge_partition_responses(name, shadow_source_, cursor_names, partition.stored, &*internal, &*stats);
+  add_counted_delayed_messages(*partition.view, *partition.sample);
   partition.read_at = read_at;
   return {};
 }

@@ -165,6 +165,21 @@ def test_approval_does_not_cover_delayed_messages_found_later(cleanup, broker, a
     cleanup.apply(removed=1)
 
 
+def test_delayed_messages_of_a_connected_subscription_count_for_the_slower_ones(cleanup):
+    sender = live(30)
+    sender.extra_stats = {"msgDelayed": 1}
+    plan = cleanup.plan(Topic("orders", abandoned("behind", 120), abandoned("level", 30), abandoned("ahead", 29), sender), approve=False)
+    warned = {entry["group"] for entry in plan["remove"] if entry.get("delayed_messages")}
+    assert (len(plan["remove"]), warned) == (3, {"behind", "level"})
+
+
+def test_approval_does_not_cover_delayed_messages_that_a_connected_subscription_reports_later(cleanup):
+    sender = live(30)
+    cleanup.plan(Topic("orders", abandoned("gone"), sender))
+    sender.extra_stats = {"msgDelayed": 1}
+    assert "delayed messages that the plan did not show" in cleanup.apply(skipped=1)
+
+
 def test_plan_finds_delayed_messages_that_the_statistics_omit(cleanup, broker):
     header = f"X-Pulsar-deliver-at-time: {iso(time.time() + DAY)}"
     broker.override(topic_path("orders", "ledger/11/entry/99"), raw=f"HTTP/1.1 200 OK\r\n{header}\r\nContent-Length: 0\r\nConnection: close\r\n\r\n".encode())
