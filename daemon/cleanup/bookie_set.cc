@@ -371,6 +371,19 @@ std::string BookieSet::preview() const {
 
 std::string BookieSet::refusal_reasons() const { return format_notes(&BookieCompactor::refusal_reason); }
 
+// The C++ and Python clients close their connection after a failed send. The broker then forgets the readers on it.
+std::string BookieSet::reader_warning() const {
+  const auto is_writable = [](const BookieCompactor& bookie) {
+    return bookie.latest().view.state() == model::BookieState::kWritable;
+  };
+  const auto has_known_state = [](const BookieCompactor& bookie) {
+    return bookie.latest().view.state() != model::BookieState::kUnknown;
+  };
+  if (std::ranges::none_of(bookies_, has_known_state) || std::ranges::all_of(bookies_, is_writable)) return {};
+  return "Warning: A bookie is read-only or does not respond, and failing writes can disconnect readers. Only "
+         "connected readers are protected, so a removal can delete messages that a reader still needs.\n";
+}
+
 std::string BookieSet::restart_advice() const {
   return format_notes([](const BookieCompactor& bookie) {
     return bookie.safety_check().needs_restart() ? bookie.refusal_reason() : "";

@@ -45,6 +45,8 @@ class BookieSet {
   // Returns a warning about the bookies that would start compacting on their own once subscriptions are removed, and
   // how to prevent that.
   std::string removal_warning() const;
+  // If a bookie is read-only or down, returns a warning that readers may not be protected.
+  std::string reader_warning() const;
   // Returns the guards for removing subscriptions. Call read_for_guards() first. `plan_had_admin_api` says whether
   // `tidemark plan` reached a bookie's admin API. May send GET requests.
   cleanup::GuardResults removal_guards(bool plan_had_admin_api) const;

@@ -227,6 +227,7 @@ class Cleanup {
     if (removal.subscriptions == 0) return text;
     if (!should_compact_bookies()) text += bookies_->restart_advice();
     text += bookies_->removal_warning();
+    text += bookies_->reader_warning();
     write_access_.bookies = bookies_->removal_guards(plan_.compaction.has_admin_api);
     is_removal_refused_ = !cleanup::decide(write_access_.bookies, {cleanup::BlindSpot::kBookies});
     for (const cleanup::GuardResult& guard : write_access_.bookies) {

@@ -287,6 +287,14 @@ def test_removal_that_can_leave_a_bookie_read_only_has_a_warning(cleanup, planne
         assert f"{full.url}{GC}/suspend_compaction" in text and "To resume it" in text
 
 
+@pytest.mark.parametrize("is_read_only", [False, True])
+def test_removal_while_writes_fail_warns_that_readers_may_be_disconnected(cleanup, planned, full, is_read_only):
+    planned(gb=1)
+    full.read_only = is_read_only
+    for text in (cleanup.run().out, cleanup.review("no", code=2), cleanup.apply(removed=1)):
+        assert ("Only connected readers are protected" in text) == is_read_only, text
+
+
 def test_compaction_safety_check_counts_the_bytes_that_an_earlier_run_removed(cleanup, broker, planned, full):
     """After the removal, the bookie's metrics no longer tell the deleted data from other files."""
     full.usage, full.live_bytes = [94.2], 46 * GB
