@@ -227,8 +227,11 @@ class StorageErrors(State):
             file.mkdir()  # makes writes fail, even for root
             wait_until(lambda: daemon.total("tidemark_state_write_errors_total") >= 3, "writes fail")
             daemon.wait_states(gone="abandoned")
-            self.assertEqual(len(daemon.log_lines(" warning ")), 1)
-            self.assertIn(str(file), daemon.log_lines(" warning ")[0])
+            warnings = daemon.log_lines(" warning ")
+            if "Is a directory" in warnings[0]:  # A write that was already in progress fails with its own error.
+                del warnings[0]
+            self.assertEqual(len(warnings), 1)
+            self.assertIn(str(file), warnings[0])
             file.rmdir()
             self.written(daemon)
             self.assertEqual(len(daemon.log_lines("State file writes recovered")), 1)
