@@ -78,7 +78,8 @@ Remedy compact(const Situation& situation, const Usage& row) {
             situation.invocation.compact(DryRun::kYes), Effect::kInvestigates};
   }
   const Command command = situation.invocation.compact(DryRun::kNo);
-  if (was_skipped) return {"Compact the bookies, although that may skip most of their deleted data.", command};
+  if (was_skipped)
+    return {"Compact the bookies; that may free little, because deleted and live data share the same files.", command};
   if (!is_measured)
     return {"Compact the bookies, because much of their space may hold ledgers that Pulsar has deleted.", command,
             Effect::kReleases};

@@ -213,8 +213,12 @@ Explanation explain(const advice::Situation& situation, const results::Group& gr
   }
   if (group.overlap) out.details.push_back(cleanup::overlap_text(*group.overlap));
   add_remedy(situation, group, out);
-  if (group.unlisted_idle > 0)
-    out.remedy.emplace_back("The plan below lists every member without a consumer, however recently it was used.");
+  if (group.unlisted_idle > 0) {
+    out.remedy.push_back(
+        fmt::format("The plan below includes up to {} that the default plan omits. It skips any that may have been "
+                    "used in the last hour.",
+                    counted(group.unlisted_idle, "member")));
+  }
   return out;
 }
 
