@@ -83,12 +83,9 @@ Command Invocation::scan_with_ledger_list(std::string_view suffix) const {
                              kListLedgersOption, suffix));
 }
 
-Command Invocation::plans(const std::vector<std::string>& selections) const {
-  const auto connection = arguments(*this, "plan", {"--topic", "--namespace", kListLedgersOption});
-  auto text = fmt::format("tidemark plan{}{}\n--out plan.yaml", connection, selections.at(0));
-  for (std::size_t i = 1; i < selections.size(); ++i)
-    text += fmt::format("\n&& tidemark plan{}{}\n--out plan-{}.yaml", connection, selections[i], i + 1);
-  return Command(text);
+Command Invocation::plan(std::string_view selection) const {
+  const std::string connection = arguments(*this, "plan", {"--topic", "--namespace", kListLedgersOption});
+  return Command(fmt::format("tidemark plan{}{}\n--out plan.yaml", connection, selection));
 }
 
 Command Invocation::default_plan() const {

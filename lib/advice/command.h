@@ -48,8 +48,8 @@ struct Invocation {
   Command scan_and_load(std::string_view topic) const;  // scans one topic, and lets the broker load it
   // Returns a scan that also lists the bookies' ledgers. `suffix` is appended, and must start with a newline if given.
   Command scan_with_ledger_list(std::string_view suffix = {}) const;
-  // Returns one `tidemark plan` per selection, joined by &&. A selection is filter options, such as "\n--topic orders".
-  Command plans(const std::vector<std::string>& selections) const;
+  // Returns a `tidemark plan` with the filter options in `selection`, such as "\n--topic orders".
+  Command plan(std::string_view selection) const;
   Command default_plan() const;
   Command plan_without_output_file() const;  // without --out, so that the web UI can add a filter
   Command explain(std::string_view topic, std::string_view subscription) const;

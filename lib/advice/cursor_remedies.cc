@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <set>
+#include <vector>
 
 #include "advice/dispatch.h"
 #include "advice/usage/backlogs.h"
@@ -25,16 +25,32 @@ std::string make_subscription_glob(const Cursors& cursors) {
   return cursors.has_several_names ? detector::group_name_to_glob(one.group) : detector::escape_as_glob(one.cursor);
 }
 
-bool are_on_one_topic(CursorRows rows) {
-  const std::string& topic = rows.front()->topic;
-  return std::ranges::all_of(
-      rows, [&](const Usage* row) { return !row->cursors->has_several_topics && row->topic == topic; });
+bool are_in_one_namespace(CursorRows rows) {
+  const std::string_view ns = model::namespace_of(rows.front()->topic);
+  return std::ranges::all_of(rows, [&](const Usage* row) { return model::namespace_of(row->topic) == ns; });
 }
 
-// Returns the option that limits a plan to the row's topic, or else to its namespace.
-std::string scope_option(const Usage& row, bool selects_topic) {
-  if (selects_topic) return "\n--topic " + quote_for_shell(row.topic);
-  return "\n--namespace " + quote_for_shell(model::namespace_of(row.topic));
+// Returns the option that limits a plan to the rows' topic, or else to their namespace if they share one.
+std::string scope_option(CursorRows rows, bool selects_topic) {
+  const std::string& topic = rows.front()->topic;
+  if (selects_topic) return "\n--topic " + quote_for_shell(topic);
+  if (are_in_one_namespace(rows)) return "\n--namespace " + quote_for_shell(model::namespace_of(topic));
+  return {};
+}
+
+// True if a subscription without a consumer has the name or name pattern of a row, but is a member of none.
+bool have_namesakes(const results::Evaluation& evaluation, CursorRows rows) {
+  std::vector<std::string> globs;
+  for (const Usage* row : rows) globs.push_back(make_subscription_glob(*row->cursors));
+  results::Filter without_consumer;
+  without_consumer.states = model::StateSet::where(model::is_consumerless);
+  bool found = false;
+  evaluation.for_each_subscription(without_consumer, [&](const results::Subscription& one) {
+    const auto matches = [&](const std::string& glob) { return detector::glob_matches(glob, one.cursor, one.group); };
+    const auto has_member = [&](const Usage* row) { return contains(row->cursors->members, one); };
+    if (std::ranges::any_of(globs, matches) && std::ranges::none_of(rows, has_member)) found = true;
+  });
+  return found;
 }
 
 // True if the namespace and one name select the subscription, and are known to select no other.
@@ -61,7 +77,7 @@ std::string plan_filter_options(const Situation& situation, CursorRows rows) {
       globs.insert(make_subscription_glob(*row->cursors));
     }
   }
-  std::string options = scope_option(*rows.front(), selects_topic);
+  std::string options = scope_option(rows, selects_topic);
   for (const std::string& glob : globs) options += "\n--subscription " + quote_for_shell(glob);
   return options;
 }
@@ -75,6 +91,14 @@ std::string review_instruction(CursorRows rows) {
     return fmt::format("Review {} subscriptions for removal, such as {}; some may still be needed.", count,
                        first.object);
   return fmt::format("Review {} for removal; it may still be needed.", first.object);
+}
+
+// Returns the instruction for idle subscriptions. `selects_others` says that the plan is not limited to the rows.
+std::string start_or_remove_instruction(CursorRows rows, bool selects_others) {
+  const bool must_wait = std::ranges::any_of(rows, [](const Usage* row) { return row->cursors->may_be_reconnecting; });
+  const std::string_view condition = must_wait ? "they are still gone in an hour" : "they are gone";
+  const std::string_view caution = selects_others ? "; the plan also lists other subscriptions" : "";
+  return fmt::format("Start the consumers of {}, or plan the removal if {}{}.", label_of(rows), condition, caution);
 }
 
 // Builds the remedy for rows with one cause. Its text describes the largest subscription.
@@ -273,27 +297,25 @@ class CursorRemedies {
 Remedy cursor_remedy(const Situation& situation, CursorRows rows) { return CursorRemedies(situation, rows).choose(); }
 
 Remedy removal_remedy(const Situation& situation, CursorRows rows) {
-  constexpr std::size_t kMaxPlans = 4;
   constexpr std::size_t kMaxGlobs = 12;
-  // Use one plan per namespace, because a subscription of the same name may be in use in another namespace.
-  std::map<std::string_view, std::vector<const Usage*>> by_namespace;
-  for (const Usage* row : rows) by_namespace[model::namespace_of(row->topic)].push_back(row);
-  std::string instruction =
-      fmt::format("Start the consumers of {}, or plan the removal if they are gone.", label_of(rows));
-  if (rows.front()->cause == Cause::kLeak) instruction = review_instruction(rows);
-  std::vector<std::string> selections;
-  if (rows.size() > kMaxGlobs || by_namespace.size() > kMaxPlans) {
-    instruction = fmt::format(
-        "Start the consumers of {}, or plan their removal; the plan also lists every other subscription without a "
-        "consumer.",
-        label_of(rows));
-    std::string scope;
-    if (by_namespace.size() == 1) scope = scope_option(*rows.front(), are_on_one_topic(rows));
-    selections = {scope + "\n--subscription '*'"};
+  std::string selection;
+  bool selects_others = true;
+  if (rows.size() > kMaxGlobs) {
+    selection = scope_option(rows, are_on_one_topic(rows)) + "\n--subscription '*'";
   } else {
-    for (const auto& [ns, its_rows] : by_namespace) selections.push_back(plan_filter_options(situation, its_rows));
+    selection = plan_filter_options(situation, rows);
+    selects_others = !are_in_one_namespace(rows) && have_namesakes(situation.evaluation, rows);
   }
-  return {instruction, situation.invocation.plans(selections), Effect::kRemoves, kRemovalLoses};
+  const bool is_leak = rows.front()->cause == Cause::kLeak;
+  const std::string instruction =
+      is_leak ? review_instruction(rows) : start_or_remove_instruction(rows, selects_others);
+  return {instruction, situation.invocation.plan(selection), Effect::kRemoves, kRemovalLoses};
+}
+
+bool are_on_one_topic(CursorRows rows) {
+  const std::string& topic = rows.front()->topic;
+  return std::ranges::all_of(
+      rows, [&](const Usage* row) { return !row->cursors->has_several_topics && row->topic == topic; });
 }
 
 std::string label_of(CursorRows rows) {
@@ -302,7 +324,9 @@ std::string label_of(CursorRows rows) {
     groups.emplace(model::namespace_of(row->topic), name_pattern_or_name(row->cursors->largest));
   if (groups.size() == 1) return rows[0]->object;
   if (rows.size() == 2) return rows[0]->object + " and " + rows[1]->object;
-  return fmt::format("{} and {} more", rows[0]->object, groups.size() - 1);
+  std::size_t others = 0;
+  for (const Usage* row : rows.subspan(1)) others += row->cursors->members.size();
+  return fmt::format("{} and {} more subscriptions", rows[0]->object, others);
 }
 
 std::string consumer_identity_text(const model::ConsumerIdentity& consumer) {

@@ -17,10 +17,13 @@ using CursorRows = std::span<const Usage* const>;
 // consumer will return. For leaks, it is the default cleanup plan.
 Remedy cursor_remedy(const Situation& situation, CursorRows rows);
 
-// Returns the remedy that plans the removal of only these subscriptions, none of which may have a consumer.
+// Returns the remedy that plans the removal of these subscriptions, none of which may have a consumer.
 Remedy removal_remedy(const Situation& situation, CursorRows rows);
 
-// Returns the display name of the rows, such as "'audit' on shop/orders/created and 2 more".
+// True if all cursors of the rows are on the same topic.
+bool are_on_one_topic(CursorRows rows);
+
+// Returns the display name of the rows, such as "'audit' on shop/orders/created and 2 more subscriptions".
 std::string label_of(CursorRows rows);
 
 // Describes a consumer, such as "consumer sender-1 at /10.0.0.7:41234".

@@ -245,11 +245,14 @@ class StepBuilder {
     for (const Usage* row : rows) {
       cursors.insert(row->cursors->members.begin(), row->cursors->members.end());
       held += row->size;
+      if (row->cursors->pinned.disk_bytes > pinned.disk_bytes) pinned = row->cursors->pinned;
       step.held_bytes_in_two_weeks += row->disk_bytes_in_two_weeks();
       step.held_bytes_per_day += row->disk_bytes_per_day;
       if (quota_urgency(*row) > quota_urgency(*at_quota)) at_quota = row;
     }
-    if (rows.size() > 1 && held.disk_bytes > pinned.disk_bytes) pinned = held;
+    // Backlogs on one topic overlap, so the largest one is their total.
+    const bool spans_topics = rows.size() > 1 && !are_on_one_topic(rows);
+    if (spans_topics && held.disk_bytes > pinned.disk_bytes) pinned = held;
     step.held_bytes = std::max(held.disk_bytes, pinned.disk_bytes);
     step.urgency = quota_urgency(*at_quota);
 

@@ -10,6 +10,7 @@
 #include "base/units.h"
 #include "cleanup/plan_groups.h"
 #include "cleanup/risks.h"
+#include "detector/cursor/recent_use.h"
 #include "detector/cursor/verdict.h"
 #include "detector/forecast/disks.h"
 #include "detector/naming/name_glob.h"
@@ -206,8 +207,7 @@ class Planner {
     }
     if (lacks_stats(topic, *cursor) && !is_gone_and_not_reconnecting(verdict))
       return "the topic's stats, which show its last use, were not read";
-    const Duration inactive{snapshot_.at_ms - verdict.inactivity.since_ms.value_or(snapshot_.at_ms)};
-    if (inactive < window && !is_gone_and_not_reconnecting(verdict))
+    if (detector::may_have_been_used_within(verdict, snapshot_.at_ms, window))
       return "the time of its last use is unknown (a topic load resets it)";
     return {};
   }
@@ -442,7 +442,7 @@ std::string reconnect_wait_note(const model::Snapshot& snapshot, const results::
   if (waiting == 0) return {};
   return fmt::format(
       "The plan is waiting for {} whose consumer may only be reconnecting, as after a broker restart. The wait ends in "
-      "{}, at {}.",
+      "{}, at {}; write a new plan then.",
       counted(waiting, "subscription"), format_duration(Duration{last_end_ms - evaluation.at_ms}),
       format_iso8601(last_end_ms + snapshot.clock_offset.count()));
 }

@@ -7,6 +7,7 @@
 #include <span>
 
 #include "advice/usage/disk_space.h"
+#include "detector/cursor/recent_use.h"
 #include "detector/forecast/topic_projection.h"
 #include "detector/storage/topic_storage.h"
 #include "detector/thresholds.h"
@@ -27,6 +28,10 @@ Cause cause_if_unknown(const results::Evaluation& evaluation, const Subscription
       return Cause::kBrokerUnread;
   }
   return Cause::kUnloaded;
+}
+
+bool may_be_reconnecting(const results::Evaluation& evaluation, const model::CursorVerdict& cursor) {
+  return detector::may_have_been_used_within(cursor, evaluation.at_ms, detector::kMaxReconnectTime);
 }
 
 Cause cause_without_consumer(const results::Evaluation& evaluation, const Subscription& one) {
@@ -168,8 +173,9 @@ class BacklogFinder {
     std::map<std::size_t, std::int64_t> pinned;  // by row
     for (const auto& [cursor_name, row] : indices) {
       const model::CursorVerdict* cursor = partition.find(cursor_name);
-      if (cursor != nullptr && !cursor->on_shadow_topic)
-        pinned[row] = std::max(pinned[row], pinned_bookie_bytes(*cursor));
+      if (cursor == nullptr) continue;
+      if (may_be_reconnecting(evaluation_, *cursor)) backlogs_.rows[row].cursors->may_be_reconnecting = true;
+      if (!cursor->on_shadow_topic) pinned[row] = std::max(pinned[row], pinned_bookie_bytes(*cursor));
     }
     for (const auto& [row, bytes] : pinned) backlogs_.rows[row].cursors->pinned += size_of(totals, bytes);
 
@@ -264,6 +270,7 @@ Usage make_unsized_row(const results::Evaluation& evaluation, const results::Gro
   cursors.largest = worst;
   cursors.has_several_names = group.members.total() > 1;
   cursors.has_several_topics = group.topics > 1;
+  cursors.may_be_reconnecting = may_be_reconnecting(evaluation, worst);
   set_names(row);
   return row;
 }

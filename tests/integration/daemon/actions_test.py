@@ -272,9 +272,9 @@ def test_idle_subscription_is_not_offered_for_removal_if_abandoned_ones_free_eno
     assert leaks["cause"] == "no_consumer" and (job["cause"], job["loses"]) == ("idle", "")
 
 
-def test_idle_backlogs_that_free_enough_only_together_share_one_step_with_a_plan_per_namespace():
+def test_idle_backlogs_that_free_enough_only_together_share_one_step():
     [step] = steps_at(88, *(DailyTopic("events", stopped("sync", days=5), days=5, gb=4, ns=ns) for ns in ("acme/shop", "acme/other")))
-    assert sorted(re.findall(r"--namespace (\S+)", step["command"])) == ["acme/other", "acme/shop"]
+    assert step["command"].endswith(" --subscription sync --out plan.yaml") and "--namespace" not in step["command"]
 
 
 def test_scan_suggests_one_action_for_many_small_groups_of_idle_subscriptions():
@@ -395,3 +395,27 @@ def test_removal_step_warns_if_the_compaction_after_it_would_be_refused(entry_lo
         actions = actions_of(broker.url, "--set", f"clusters.0.bookies.urls.0={bookie.url}")
     [removal] = [action for action in actions if action["command"].startswith("tidemark plan")]
     assert ("compaction, which is not safe yet" in removal["summary"]) == is_refused
+
+
+@pytest.mark.parametrize("has_namesake", [False, True])
+def test_one_plan_removes_idle_subscriptions_in_several_namespaces(has_namesake):
+    """The disk stops filling only if all three subscriptions are removed."""
+    names = ["audit", "billing", "search"]
+    topics = [DailyTopic("events", Subscription(name, backlog=490, idle_days=5), days=5, gb=2.6, ns=f"acme/{name}", first_ledger=100 * number)
+              for number, name in enumerate(names, 1)]
+    if has_namesake:
+        topics.append(Topic("orders", Subscription("audit", backlog=1, idle_days=2)))
+    with cluster(topics, 90) as (_, target):
+        step = actions_of(*target)[0]
+        plan = run(*step["command"].removesuffix("--out plan.yaml").split()[1:], "--format", "json").json()
+    planned = sorted(entry["subscription"] for entry in plan["remove"])
+    assert planned == (["audit", *names] if has_namesake else names), step
+    assert ("the plan also lists other subscriptions" in step["summary"]) == has_namesake
+
+
+def test_step_for_backlogs_on_one_topic_has_the_size_of_the_largest():
+    older = leak("web-6tqg7r5tvm-blgsd", backlog=1950)
+    newer = Subscription("web-6tqg7r5tvm-x2k4p", backlog=550, idle_days=5)
+    with Broker([DailyTopic("orders", older, newer)]) as broker:
+        steps = " ".join(step["summary"] for step in actions_of(broker.url))
+    assert "They hold about 39.0 GB." in steps

@@ -44,7 +44,7 @@ void add_planned(const Scan& scan, std::istream& words, Cursors& cursors) {
   cleanup::PlanOptions options;
   options.require_metadata = false;
   results::Filter filter;
-  for (std::string word; words >> word && word != "&&";) {
+  for (std::string word; words >> word;) {
     if (word == "--topic") words >> filter.topic;
     if (word == "--namespace") words >> filter.ns;
     if (word == "--subscription") words >> std::quoted(options.globs.emplace_back(), '\'');
@@ -75,7 +75,8 @@ Cursors cursors_to_remove(const Scan& scan, const advice::Action& action) {
     }
     return cursors;
   }
-  for (std::istringstream words(action.remedy.command.text()); words;) add_planned(scan, words, cursors);
+  std::istringstream words(action.remedy.command.text());
+  add_planned(scan, words, cursors);
   return cursors;
 }
 
