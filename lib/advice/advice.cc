@@ -73,15 +73,18 @@ void mark_essential_actions(const Situation& situation, std::vector<Action>& act
   std::size_t other_count = 0;
   Benefit min_benefit = is_at_risk ? Benefit::kLarge : Benefit::kSmall;
   bool risk_has_ended = false;
+  std::optional<double> enough_bytes;  // the size of the first action that is large enough to end the risk
   for (Action& action : actions) {
     const bool is_first = &action == &actions.front();
+    const bool is_larger = enough_bytes && action.held_bytes_in_two_weeks > *enough_bytes;
+    const bool is_too_small = action.benefit < min_benefit && !is_larger;
     if (is_first || action.benefit == Benefit::kAddsSpace) {
       action.is_essential = true;
     } else if (has_outage) {
       action.is_essential = false;
     } else if (action.urgency != Urgency::kNone) {
       action.is_essential = urgent_count < kMaxEssential;
-    } else if (risk_has_ended || action.benefit < min_benefit) {
+    } else if (risk_has_ended || is_too_small) {
       action.is_essential = false;
     } else {
       action.is_essential = other_count < kMaxEssential;
@@ -95,6 +98,7 @@ void mark_essential_actions(const Situation& situation, std::vector<Action>& act
     if (!action.category || action.benefit != Benefit::kEndsRisk) continue;
     // If this step has no promised outcome, the operator may need another one that is large enough.
     min_benefit = Benefit::kEndsRisk;
+    if (!enough_bytes) enough_bytes = std::max(action.held_bytes_in_two_weeks, static_cast<double>(action.held_bytes));
     risk_has_ended = risk_has_ended || action.has_promised_outcome();
   }
 }
@@ -105,6 +109,8 @@ std::optional<UsageBar> main_bar(const Situation& situation, const Advice& advic
   std::vector<Category> candidates;
   if (is_short_of_space(assess_disk_headroom(situation))) {
     for (const Action& action : advice.actions) {
+      const bool explains_nothing = action.category == Category::kOther && action.held_bytes_per_day <= 0;
+      if (explains_nothing) continue;
       if (action.category && action.benefit >= Benefit::kLarge) candidates.push_back(*action.category);
     }
   }

@@ -81,8 +81,8 @@ Remedy compact(const Situation& situation, const Usage& row) {
   if (was_skipped)
     return {"Compact the bookies; that may free little, because deleted and live data share the same files.", command};
   if (!is_measured)
-    return {"Compact the bookies, because much of their space may hold ledgers that Pulsar has deleted.", command,
-            Effect::kReleases};
+    return {"Compact the bookies, because the data that is in no topic may be ledgers that Pulsar has deleted.",
+            command, Effect::kReleases};
   const bool frees_all = threshold_allows && check.refusals.empty();
   return {"Compact the bookies to free deleted data.", command, frees_all ? Effect::kCompacts : Effect::kReleases};
 }

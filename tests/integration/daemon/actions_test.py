@@ -9,7 +9,7 @@ import pytest
 from support.aged_topic import BYTES_PER_DAY, DAYS, AgedTopic
 from support.daily_topic import DailyTopic
 from support.fake_bookie import Bookie
-from support.fake_broker import HEADER_BYTES, INHERITED, TOPOLOGY, Broker, Subscription, Topic, iso, refusing_url, topic_path
+from support.fake_broker import DAY, HEADER_BYTES, INHERITED, TOPOLOGY, Broker, Subscription, Topic, iso, refusing_url, topic_path
 from support.headline import headline_of
 from support.program import FAST, Daemon, options, run
 
@@ -419,3 +419,18 @@ def test_step_for_backlogs_on_one_topic_has_the_size_of_the_largest():
     with Broker([DailyTopic("orders", older, newer)]) as broker:
         steps = " ".join(step["summary"] for step in actions_of(broker.url))
     assert "They hold about 39.0 GB." in steps
+
+
+def test_compaction_that_may_free_nothing_does_not_hide_a_larger_backlog():
+    """The traffic has stopped, so a compaction would end the risk if the 23% of unexplained space were deleted data."""
+    topic = DailyTopic("orders", Subscription("audit", backlog=1990, idle_days=3), gb=0.85)
+    topic.sizes["msgRateIn"] = 0
+    topic.extra_info["lastLedgerCreatedTimestamp"] = iso(time.time() - 3 * DAY)
+    for ledger in topic.extra_info["ledgers"][:-1]:
+        ledger["timestamp"] -= 3 * DAY * 1000
+    with Broker([topic]) as broker, Bookie(88) as bookie:
+        bookie.suspended = True
+        broker.override(TOPOLOGY["policies"], body=json.dumps(TWO_COPIES | {"retention_policies": INHERITED["retention"]}))
+        screen = run("scan", broker.url, *options({"clusters.0.bookies.urls.0": bookie.url})).out
+    assert "77% of the used space is held by subscriptions without a consumer." in headline_of(screen), screen
+    assert "1. Compact the bookies" in screen and "2. Ask the owner" in screen, screen
