@@ -381,7 +381,8 @@ std::string BookieSet::reader_warning() const {
   };
   if (std::ranges::none_of(bookies_, has_known_state) || std::ranges::all_of(bookies_, is_writable)) return {};
   return "Warning: A bookie is read-only or does not respond, and failing writes can disconnect readers. Only "
-         "connected readers are protected, so a removal can delete messages that a reader still needs.\n";
+         "connected readers are protected, so a removal can delete messages that a reader still needs. Ask the owners "
+         "whether these topics have readers.\n";
 }
 
 std::string BookieSet::restart_advice() const {
