@@ -10,23 +10,13 @@
 #include "pulsar/cluster_responses.h"
 
 namespace tidemark::cleanup {
-namespace {
 
-// The brokers' list of bookies.
-struct BookieList {
-  Result<std::vector<std::string>> ids;
-  bool is_offered = true;  // false if the brokers deny the request or do not have the endpoint
-  bool has_response = true;
-};
-
-BookieList read_bookie_list(BookieApi& api) {
-  const Reply reply = api.get(pulsar::fixed_path(pulsar::Endpoint::kBookies));
+BookieSet::BookieList BookieSet::read_bookie_list() const {
+  const Reply reply = context_->api.get(pulsar::fixed_path(pulsar::Endpoint::kBookies));
   if (!reply.ok())
     return {.ids = reply.error, .is_offered = !reply.is_not_offered(), .has_response = reply.status != 0};
   return {.ids = pulsar::decode_bookies(reply.body)};
 }
-
-}  // namespace
 
 std::string BookieSet::shared_host_problem() const {
   if (shared_host_.empty()) return {};
@@ -52,7 +42,7 @@ Result<BookieSet> BookieSet::find(const CompactionContext& context, const config
 std::vector<std::string> BookieSet::discover(const config::Cluster& cluster) {
   BookieApi& api = context_->api;
   if (!api.configured_bookies().empty()) return api.configured_bookies();
-  const BookieList list = read_bookie_list(api);
+  const BookieList list = read_bookie_list();
   if (!list.ids) {
     discovery_error_ = list.ids.error().at("cannot list the bookies, and clusters[].bookies.urls is not set");
     has_discovery_failed_ = list.is_offered;
@@ -110,6 +100,8 @@ Result<void> BookieSet::read_for_guards() {
     if (auto read = read_again(); !read) return read;
   }
   all_registered_bookies_respond_ = do_all_registered_bookies_respond();
+  const bool has_configured_bookies = !context_->api.configured_bookies().empty();
+  if (has_configured_bookies && has_admin_api()) brokers_list_ = read_bookie_list();
   omitted_missing_bookies_ = read_omitted_missing_bookies();
   return {};
 }
@@ -140,8 +132,8 @@ Result<std::set<std::string>> BookieSet::read_registered_ids() const {
 
 Result<std::set<std::string>> BookieSet::read_omitted_missing_bookies() const {
   std::set<std::string> missing;
-  if (context_->api.configured_bookies().empty() || !has_admin_api()) return missing;
-  const BookieList list = read_bookie_list(context_->api);
+  if (!brokers_list_) return missing;
+  const BookieList& list = *brokers_list_;
   // Full disks can take the brokers down, so a compaction must not depend on them.
   if (!list.is_offered || !list.has_response) return missing;
   if (!list.ids) return list.ids.error();
@@ -207,9 +199,9 @@ void BookieSet::predict_usage_after_removal(std::int64_t freed_bytes) {
 
 // clusters[].bookies.urls can be out of date, and a removal also affects the bookies that it omits.
 GuardResult BookieSet::check_no_bookie_is_omitted() const {
-  BookieApi& api = context_->api;
-  if (api.configured_bookies().empty()) return GuardResult::safe();
-  const BookieList list = read_bookie_list(api);
+  if (context_->api.configured_bookies().empty()) return GuardResult::safe();
+  if (!brokers_list_) return GuardResult::unknown("the brokers' list of bookies was not read");
+  const BookieList& list = *brokers_list_;
   if (list.is_offered) {
     if (!list.ids) return GuardResult::unknown(list.ids.error().at("cannot list the bookies").text());
     if (list.ids->size() <= bookies_.size()) return GuardResult::safe();

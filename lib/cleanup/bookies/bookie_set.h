@@ -81,7 +81,15 @@ class BookieSet {
   const std::optional<Error>& early_stop() const { return early_stop_; }
 
  private:
+  // The brokers' list of bookies.
+  struct BookieList {
+    Result<std::vector<std::string>> ids;
+    bool is_offered = true;  // false if the brokers deny the request or do not have the endpoint
+    bool has_response = true;
+  };
+
   explicit BookieSet(const CompactionContext& context) : context_(&context) {}
+  BookieList read_bookie_list() const;
   std::vector<std::string> discover(const config::Cluster& cluster);
   bool do_all_registered_bookies_respond() const;
   // Returns the IDs of the unregistered bookies in the brokers' list, if clusters[].bookies.urls is shorter.
@@ -102,7 +110,9 @@ class BookieSet {
   std::vector<BookieCompactor> bookies_;
   // The bookies that are not in `bookies_`, although an audit log has an unconfirmed compaction of theirs.
   std::set<std::string> lost_while_compacting_;
-  Result<std::set<std::string>> omitted_missing_bookies_;  // as of the last read_for_guards()
+  // These two are as of the last read_for_guards(). The list is read only to verify clusters[].bookies.urls.
+  std::optional<BookieList> brokers_list_;
+  Result<std::set<std::string>> omitted_missing_bookies_;
   std::optional<Error> discovery_error_;
   bool has_discovery_failed_ = false;  // the request for the bookie list has failed, and was not merely denied
   bool all_registered_bookies_respond_ = false;
