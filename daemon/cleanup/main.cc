@@ -197,8 +197,12 @@ class Cleanup {
     const bool compacted = should_compact_bookies() && bookies_->compact();
     if (!interrupted) prevention_.print(plan_, settings_);
     const BookieOutcome bookies = arguments_.compact ? report_compaction(compacted) : report_bookies();
+    print_finishing_command(summary, bookies);
+    return bookies.is_complete && summary.failed == 0 ? static_cast<int>(kClean) : kExitIncomplete;
+  }
 
-    // The last line is the one command that finishes everything. It needs the plan as long as a removal is left.
+  // The last line is the one command that finishes everything. It needs the plan as long as a removal is left.
+  void print_finishing_command(const cleanup::ExecuteSummary& summary, const BookieOutcome& bookies) const {
     // Without --yes, the user has already been asked about the messages that could not be inspected.
     const bool has_unanswered_question = arguments_.yes && summary.uninspected > 0;
     const bool is_compaction_refused = should_compact_bookies() && !bookies_->missing_bookie_guard().is_safe();
@@ -212,7 +216,6 @@ class Cleanup {
     } else if (!bookies.compaction_hint.empty()) {
       print_last_command(bookies.compaction_hint, compact_command());
     }
-    return bookies.is_complete && summary.failed == 0 ? static_cast<int>(kClean) : kExitIncomplete;
   }
 
   // If the removals have stopped early, prints why and how to continue, and returns true.
