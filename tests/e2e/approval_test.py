@@ -383,10 +383,13 @@ def test_topic_deletion_is_announced_even_if_the_plan_did_not_expect_it(namespac
     visitor.unsubscribe()
     plan.approve_all()
 
-    for out in namespace.cleanup(), namespace.apply():
-        lines = out.splitlines()
-        warned = [removal for removal, following in zip(lines, lines[1:]) if TOPIC_DELETION in following]
-        assert [local for local in ("alone", "later") if any(namespace.topic(local) in line for line in warned)] == ["alone", "later"]
+    lines = namespace.cleanup().splitlines()
+    warned = [removal for removal, following in zip(lines, lines[1:]) if TOPIC_DELETION in following]
+    assert [local for local in ("alone", "later") if any(namespace.topic(local) in line for line in warned)] == ["alone", "later"]
+    unattended = namespace.apply()
+    assert namespace.subscriptions("later") == {"exporter"}, unattended
+    confirmed = run_cleanup(namespace.file, "--apply", "--wait", "0s", answer="yes\n")
+    assert TOPIC_DELETION in " ".join((confirmed.out + confirmed.err).split()), confirmed
     (group,) = plan.groups
     assert [warning.partition(":")[0] for warning in group["warnings"] if TOPIC_DELETION in warning] == [f"{namespace.name}/alone"]
     wait_until(lambda: not namespace.exists("alone") and not namespace.exists("later"), "the broker deletes both topics")
