@@ -106,6 +106,7 @@ def test_restore_notices_acknowledgments_that_no_scrape_saw(version, tmp_path):
                 prometheus.wait_for('tidemark_finding{rule="abandoned"} offset 30s', 240)
                 daemon_stack.close()
                 wait_for_scrape(prometheus, time.time())
+                returned = time.monotonic()
                 consume_and_disconnect(clients, topic, "gone", 5)
                 clients.publish(topic, 10)  # hides the drop in the backlog
             broker.restart()
@@ -114,4 +115,6 @@ def test_restore_notices_acknowledgments_that_no_scrape_saw(version, tmp_path):
             with monitor.daemon(broker.url, threshold, settings={"restore.prometheus_url": prometheus.url}) as restored:
                 restored.wait_ready()
                 reports = restored.follow(lambda report: report.state(topic, "gone") not in (None, "unknown"), "the cursor is read", 60)
-                assert reports[-1].state(topic, "gone") == "idle"
+                # On a busy machine, the restart takes so long that the consumer's return may be older than the threshold.
+                may_be_old = time.monotonic() - returned >= 7 * SCRAPE
+                assert reports[-1].state(topic, "gone") in (("idle", "suspect") if may_be_old else ("idle",))
