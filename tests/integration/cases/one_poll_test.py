@@ -169,7 +169,7 @@ def test_quota_finding_names_the_consumer_whose_unacknowledged_messages_fill_the
     poll = load("23a", "sender")
     edit(poll)
     [finding] = poll.findings("quota_forecast")
-    assert (finding["severity"], finding["cursor"], finding["evidence"].get("holder")) == ("warning", "sender", expected)
+    assert (finding["severity"], finding["cursor"], finding["evidence"].get("holder")) == ("critical", "sender", expected)
 
 
 @pytest.mark.parametrize("policy, limit, partitions", [

@@ -73,6 +73,7 @@ std::optional<GrowingBacklog> find_backlog_reaching_quota(const TopicContext& c,
 }
 
 void mark_quota_reached(model::Finding& finding) {
+  finding.severity = model::Severity::kCritical;
   finding.cause = kBlocksProducers;
   finding.details.emplace_back("cause", finding.cause);
 }

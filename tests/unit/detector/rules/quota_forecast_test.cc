@@ -80,7 +80,8 @@ TEST_CASE("quota_forecast fires for size quotas that will block producers") {
     const auto found = cluster.findings_after_days(row.days);
     CHECK(found.size() == (row.found ? 1 : 0));
     if (found.empty()) continue;
-    CHECK(found[0].severity == model::Severity::kWarning);
+    const bool is_reached = detail_of<bool>(found[0], "reached").value();
+    CHECK(found[0].severity == (is_reached ? model::Severity::kCritical : model::Severity::kWarning));
     CHECK(found[0].level == model::Level::kTopic);
     CHECK(found[0].topic == cluster.topic.name);
   }
@@ -211,7 +212,8 @@ TEST_CASE("quota_forecast fires for an age quota while a subscription is station
     const auto found = cluster.findings_on_day(row.day);
     REQUIRE(found.size() == (row.days_left >= 0 ? 1 : 0));
     if (row.days_left < 0) continue;
-    CHECK(found[0].severity == model::Severity::kWarning);
+    const bool is_reached = detail_of<bool>(found[0], "reached").value();
+    CHECK(found[0].severity == (is_reached ? model::Severity::kCritical : model::Severity::kWarning));
     CHECK(detail_of<std::string>(found[0], "subscription") == "orders");
     CHECK(detail_of<bool>(found[0], "reached") == (row.days_left == 0));
     if (row.days_left > 0) {
