@@ -522,7 +522,8 @@ struct Snapshot {
   BrokerDefaults defaults;
   std::vector<BrokerView> brokers;
   std::vector<BookieView> bookies;
-  bool has_all_bookies = false;  // `bookies` has one entry for each bookie in the brokers' list
+  bool has_all_bookies = false;      // `bookies` has one entry for each bookie in the brokers' list
+  std::int64_t omitted_bookies = 0;  // how many of the cluster's bookies clusters[].bookies.urls leaves out
   // The latest writes to the namespaces with each ensemble size.
   std::map<std::int64_t, WriteActivity> writes_by_ensemble;
   bool has_unread_lists = false;  // a list of tenants, namespaces or topics could not be read

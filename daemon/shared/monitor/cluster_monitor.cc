@@ -141,7 +141,14 @@ ClusterMonitor::ClusterMonitor(const asio::any_io_executor& io, asio::thread_poo
     backfill_.emplace(*prometheus_, cluster.prometheus_selector, inventory_.options().filter, thresholds_);
 }
 
-void ClusterMonitor::add_unmonitored_bookies_problem(collect::Problems& problems) const {
+void ClusterMonitor::add_unmonitored_bookies_problem(const model::Snapshot& snapshot,
+                                                     collect::Problems& problems) const {
+  if (snapshot.omitted_bookies > 0) {
+    const std::int64_t configured = std::ssize(snapshot.bookies);
+    problems[kUnmonitoredBookiesProblem] =
+        fmt::format("the cluster has {} bookies, but clusters[].bookies.urls lists {}; add the others",
+                    configured + snapshot.omitted_bookies, configured);
+  }
   const auto& host = inventory_.state().topology.shared_bookie_host();
   if (host.empty()) return;
   problems[kUnmonitoredBookiesProblem] = fmt::format(
@@ -258,7 +265,7 @@ asio::awaitable<PollResult> ClusterMonitor::poll(TimeMs at) {
   while (observer_.apply_queued_updates()) co_await asio::post(io, asio::use_awaitable);
   result.problems = poller_.problems();
   result.access = inventory_.state().access.mode();
-  add_unmonitored_bookies_problem(result.problems);
+  add_unmonitored_bookies_problem(*result.snapshot, result.problems);
   if (inventory_.take_new_topic_count() > 0) restore_needed_ = true;
   if (prometheus_) {
     const auto deadline = prometheus_->new_deadline();

@@ -143,8 +143,9 @@ class ClusterMonitor {
   void reconfigure_topics(const NamespaceSelection& namespaces);
   // Evaluates `result.snapshot`, completes `result` and evicts expired history. Runs on the worker thread.
   void evaluate(PollResult& result);
-  // Adds a warning to `problems` if several bookies share a host, because only one of them is then monitored.
-  void add_unmonitored_bookies_problem(collect::Problems& problems) const;
+  // Adds a warning to `problems` if several bookies share a host, because only one of them is then monitored, or
+  // if the configuration omits some.
+  void add_unmonitored_bookies_problem(const model::Snapshot& snapshot, collect::Problems& problems) const;
   // Restores the history of newly discovered cursors from the metrics that Tidemark exported to Prometheus earlier. The
   // restore.interval setting limits how often Prometheus is queried.
   boost::asio::awaitable<void> restore_cursors_from_prometheus(std::shared_ptr<const model::Snapshot> snapshot,

@@ -189,8 +189,11 @@ void print_bookies(const config::Cluster& cluster, const PollResult& result, int
           problem);
     }
   }
-  if (const auto problem = result.problems.find(kUnmonitoredBookiesProblem); problem != result.problems.end())
-    std::cout << fmt::format("  -     {}\n", problem->second);
+  const auto problem = result.problems.find(kUnmonitoredBookiesProblem);
+  if (problem == result.problems.end()) return;
+  const bool is_misconfigured = result.snapshot->omitted_bookies > 0;
+  if (is_misconfigured) ++failures;
+  std::cout << fmt::format("  {:<6}{}\n", is_misconfigured ? "FAIL" : "-", problem->second);
 }
 
 // Prints and counts a failure if the cluster has an outage, or too few writable bookies to create ledgers.

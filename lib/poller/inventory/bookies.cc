@@ -98,9 +98,17 @@ void Bookies::set_listed_bookies(const std::vector<std::string>& ids) {
   registrations_.add_known_bookies(ids);
   const auto before = std::exchange(listed_hosts_, {});
   for (const auto& id : ids) listed_hosts_.emplace(host_without_port(id));
+  if (listed_hosts_ != before) registrations_requested_ms_ = 0;
   std::erase_if(bookies_, [&](const auto& item) {
     return before.contains(host_without_port(item.first)) && !listed_hosts_.contains(host_without_port(item.first));
   });
+}
+
+std::int64_t Bookies::omitted_count() const {
+  if (bookies_.empty()) return 0;
+  const std::size_t registered = registrations_.registered_count().value_or(listed_hosts_.size());
+  const std::size_t in_cluster = std::min(registered, listed_hosts_.size());
+  return in_cluster > bookies_.size() ? static_cast<std::int64_t>(in_cluster - bookies_.size()) : 0;
 }
 
 bool Bookies::may_query_metadata_store() const {
@@ -171,14 +179,18 @@ std::vector<Request> Bookies::take_due_requests(const std::vector<std::string>& 
 }
 
 // Asks a reachable bookie for the list of registered bookies. The request can block that bookie's HTTP server, so it is
-// sent only while another bookie is unreachable and not known to be unregistered.
+// sent only while another bookie is unreachable and not known to be unregistered, and once an hour while the brokers
+// list more bookies than `names`.
 void Bookies::add_bookie_list_requests(std::vector<Request>& requests, const std::vector<std::string>& names) {
   if (registrations_requested_ms_ == now_) return;
   const auto is_unreachable = [&](const std::string& name) { return !bookies_.at(name).view.reachable; };
   const auto is_unexplained = [&](const std::string& name) {
     return is_unreachable(name) && registrations_.missing_since_ms(name) == 0;
   };
-  if (std::ranges::none_of(names, is_unexplained) || !may_query_metadata_store()) return;
+  const bool is_count_old = now_ - registrations_requested_ms_ >= kAdminApiInterval.count();
+  const bool needs_count = listed_hosts_.size() > names.size() && is_count_old;
+  if (!needs_count && std::ranges::none_of(names, is_unexplained)) return;
+  if (!may_query_metadata_store()) return;
   for (const auto& name : names) {
     if (is_unreachable(name) || !bookies_.at(name).info) continue;
     registrations_requested_ms_ = now_;

@@ -33,6 +33,9 @@ class Bookies {
   void set_listed_bookies(const std::vector<std::string>& ids);
   // Whether views() has one entry for each bookie that the brokers list.
   bool has_all_listed_bookies() const { return !bookies_.empty() && bookies_.size() == listed_hosts_.size(); }
+  // Returns how many more bookies the cluster has than views(). The brokers' list includes bookies that no longer run,
+  // so a bookie's list of the registered ones takes precedence.
+  std::int64_t omitted_count() const;
 
   // Call after begin_poll() if the brokers cannot read the metadata store.
   void suspect_metadata_store_outage() { store_outage_suspected_ms_ = now_; }

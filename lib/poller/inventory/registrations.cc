@@ -10,13 +10,19 @@ void BookieRegistrations::add_known_bookies(const std::vector<std::string>& name
 
 void BookieRegistrations::ingest(TimeMs now, std::string_view reporter, bool read_only,
                                  const std::vector<std::string>& registered) {
-  if (reporter != reporting_bookie_ || now != lists_read_ms_) hosts_.clear();
+  if (reporter != reporting_bookie_ || now != lists_read_ms_) {
+    hosts_.clear();
+    ids_.clear();
+  }
   reporting_bookie_ = reporter;
   lists_read_ms_ = now;
   auto& hosts = hosts_[read_only];
   hosts.clear();
   for (const auto& name : registered) hosts.emplace(host_without_port(name));
-  if (hosts_.size() == 2) update_missing(now);
+  ids_.insert(registered.begin(), registered.end());
+  if (hosts_.size() < 2) return;
+  if (!ids_.empty()) registered_count_ = ids_.size();
+  update_missing(now);
 }
 
 void BookieRegistrations::update_missing(TimeMs now) {

@@ -2,7 +2,9 @@
 // Detects bookies that are no longer registered in the metadata store, using the bookie lists of the BookKeeper admin
 // API. Bookies are matched by host, because bookie IDs and metrics URLs have different ports.
 
+#include <cstddef>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -28,6 +30,9 @@ class BookieRegistrations {
   // When a known bookie disappeared from the bookie lists, or 0 if it is not known to be missing.
   TimeMs missing_since_ms(std::string_view name) const;
 
+  // How many bookies the last complete pair of lists had, or nullopt if none was read.
+  std::optional<std::size_t> registered_count() const { return registered_count_; }
+
  private:
   // Records which known bookies are in neither the writable nor the read-only list, and since when.
   void update_missing(TimeMs now);
@@ -35,7 +40,9 @@ class BookieRegistrations {
   std::string reporting_bookie_;
   TimeMs lists_read_ms_ = 0;
   std::map<bool, std::set<std::string>> hosts_;  // hosts of the read-only (true) and writable (false) bookies
-  std::set<std::string> known_hosts_;            // every bookie host seen so far
+  std::set<std::string> ids_;                    // the bookies in those lists
+  std::optional<std::size_t> registered_count_;
+  std::set<std::string> known_hosts_;  // every bookie host seen so far
   std::map<std::string, TimeMs, std::less<>> missing_since_by_host_;
 };
 

@@ -162,9 +162,7 @@ std::vector<Request> Topology::next_requests() {
   // brokers. Fall back to the configured label if Pulsar was asked and reported no name.
   const auto& name = reported_cluster_name_.empty() && name_requested ? options_.cluster : reported_cluster_name_;
   if (!name.empty()) add_request(requests, {Endpoint::kBrokers}, pulsar::brokers_path(name));
-  if (options_.bookies.empty() && options_.shard.reads_bookies()) {
-    add_request(requests, {Endpoint::kBookies});
-  }
+  if (options_.shard.reads_bookies()) add_request(requests, {Endpoint::kBookies});
   add_request(requests, {Endpoint::kTenants});
   // A tenant admin cannot list tenants, so use the tenant from the user's filter instead.
   if (const auto named = options_.filter.tenant_name(); tenants_denied_ && !named.empty())
@@ -298,6 +296,7 @@ void Topology::restore_bookie(const std::string& name) {
 }
 
 void Topology::ingest_bookies(std::vector<std::string> bookies) {
+  if (!options_.bookies.empty()) return;  // the list then only shows whether the configuration omits a bookie
   for (auto& bookie : bookies) {
     // A bookie ID contains the bookie protocol port. Metrics are served on a separate HTTP port.
     const auto colon = bookie.rfind(':');

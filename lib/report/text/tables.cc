@@ -101,6 +101,8 @@ std::string incomplete_data_notice(const model::Snapshot& snapshot, const result
   if (const auto bookies = std::ranges::count_if(evaluation.measured_disks.bookies, lacks_usage);
       bookies > 0 && !evaluation.disks.empty())
     gaps.push_back(fmt::format("no disk usage from {}", counted(bookies, "bookie")));
+  if (snapshot.omitted_bookies > 0)
+    gaps.push_back(fmt::format("clusters[].bookies.urls omits {}", counted(snapshot.omitted_bookies, "bookie")));
   if (gaps.empty() && !options.problems.empty()) gaps.emplace_back("some requests failed");
   return gaps.empty() ? "" : fmt::format("Incomplete: {}.", fmt::join(gaps, "; "));
 }
