@@ -243,6 +243,9 @@ groups:
             Disk {{ . | first | label "dir" }} of bookie {{ . | first | label "bookie" }} fills first.
             Estimated time left: {{ . | first | value | humanizeDuration | reReplaceAll "^([^ ]+ [^ ]+) .*" "$1" }}.
             This can assume that an idle consumer does not return; the finding says which.{{ end }}
+            {{- if printf `tidemark_finding{rule="disk_full_forecast",cause="held",pulsar_cluster=%q}
+            unless on (pulsar_cluster, severity) tidemark_finding{rule="disk_full_forecast",cause!="held"}` $labels.pulsar_cluster | query }}
+            Unless space is freed, a page is held for a day after its cause has ended, and a warning for three days.{{ end }}
             {{- with printf `topk(1, 100 * tidemark_bookie_dir_usage_ratio{pulsar_cluster=%q})` $labels.pulsar_cluster | query }}
             The fullest disk is at {{ . | first | value | printf "%.0f" }}%, on bookie {{ . | first | label "bookie" }}.{{ end }}
           largest_disk_use: *largest_disk_use
@@ -250,7 +253,7 @@ groups:
           ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}
 
       # The page. When a bookie becomes read-only, TidemarkBookieReadOnly pages, and this alert covers the other bookies.
-      # A disk that pages only because it is near its limit has no reliable date, so the summary gives its usage.
+      # A disk that pages only because it is near its limit, or is held, has no reliable date, so the summary gives its usage.
       - alert: TidemarkDiskFullSoon
         expr: group by (pulsar_cluster) (tidemark_finding{rule="disk_full_forecast", severity="critical"})
         for: 2m # A fast fill leaves only minutes.
@@ -261,7 +264,7 @@ groups:
           summary: >-
             A bookie disk in cluster {{ $labels.pulsar_cluster }}
             {{ with printf `bottomk(1, tidemark_bookie_full_timestamp_seconds{pulsar_cluster=%q} - time() and on (pulsar_cluster, bookie)
-            tidemark_finding{rule="disk_full_forecast",severity="critical",cause!="near_limit"}) > 0` $labels.pulsar_cluster | query -}}
+            tidemark_finding{rule="disk_full_forecast",severity="critical",cause=""}) > 0` $labels.pulsar_cluster | query -}}
             will be full in about {{ . | first | value | printf "%.0f" | humanizeDuration | reReplaceAll "^([^ ]+ [^ ]+) .*" "$1" }}.
             {{- else -}}
             is {{ with printf `max(100 * tidemark_bookie_dir_usage_ratio{pulsar_cluster=%q} and on (pulsar_cluster, bookie)
@@ -337,7 +340,7 @@ groups:
         expr: |
           group by (pulsar_cluster, bookie, rule) (
             tidemark_finding{rule="bookie_unregistered", severity="critical"}
-            or tidemark_finding{rule="writable_bookies_low", severity="warning", cause!="unconfirmed"}
+            or tidemark_finding{rule=~"bookie_read_only|writable_bookies_low", severity="warning", cause!="unconfirmed"}
           )
         for: 10m # Allows for a rolling restart.
         keep_firing_for: 10m
@@ -345,7 +348,8 @@ groups:
           severity: warning # If too few bookies remain, TidemarkWritesFail pages.
         annotations:
           summary: >-
-            {{ with $labels.bookie }}Bookie {{ . }} in cluster {{ $labels.pulsar_cluster }} is not registered in the metadata store.
+            {{ with $labels.bookie }}Bookie {{ . }} in cluster {{ $labels.pulsar_cluster }} is
+            {{ if eq $labels.rule "bookie_read_only" }}read-only, although it has ample space.{{ else }}not registered in the metadata store.{{ end }}
             {{- else }}Cluster {{ $labels.pulsar_cluster }} has no spare writable bookie.{{ end }}
           description: >-
             Restore or replace the bookie. Producers fail if fewer bookies are writable than the ensemble size.

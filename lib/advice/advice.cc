@@ -25,7 +25,7 @@ void append_first(const std::vector<Action>& steps, std::vector<Action>& actions
 }
 
 bool needs_more_space(const Situation& situation, const std::vector<Action>& actions) {
-  if (has_read_only_bookie(situation.snapshot)) return true;
+  if (has_full_or_needed_bookie(situation.evaluation)) return true;
   for (const results::DiskForecast& disk : situation.evaluation.disks) {
     if (detector::is_index_disk(disk) && is_at_risk(disk)) return true;
   }
@@ -50,7 +50,7 @@ void add_fallback_steps(const Situation& situation, std::vector<Action>& actions
     return action.urgency == Urgency::kOutage || action.remedy.command.text() == check.text();
   };
   if (situation.requests_failed && std::ranges::none_of(actions, checks_access))
-    actions.push_back({"incomplete", "the cluster", {"Find out why the data is incomplete.", check}});
+    actions.push_back(incomplete_data_step(situation));
   if (actions.empty() && situation.is_unmonitored) {
     const Remedy monitor{"Monitor the cluster, to get an alert for the next leak.", situation.invocation.serve()};
     actions.push_back({"none", "the cluster", monitor});

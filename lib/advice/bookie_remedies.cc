@@ -31,7 +31,7 @@ EntryLogs measure_entry_logs(const Situation& situation, double deleted_bytes) {
   EntryLogs logs;
   double measured_bytes = 0;
   double all_bytes = 0;
-  for (const model::BookieView& bookie : situation.snapshot.bookies) {
+  for (const model::BookieView& bookie : registered_bookies(situation)) {
     const results::BookieDisks& disks = situation.evaluation.measured_disks.of(bookie.name);
     if (disks.stopped_collector) continue;
     const double deleted = disks.deleted ? static_cast<double>(disks.deleted->bytes) : 0;
@@ -46,7 +46,7 @@ EntryLogs measure_entry_logs(const Situation& situation, double deleted_bytes) {
 }
 
 Remedy raise_compaction_threshold(const Situation& situation, const EntryLogs& logs) {
-  const bool is_safe = std::ranges::all_of(situation.snapshot.bookies, detector::can_raise_compaction_threshold);
+  const bool is_safe = std::ranges::all_of(registered_bookies(situation), detector::can_raise_compaction_threshold);
   const std::string_view start = is_safe ? "Set" : "Add disk space, then set";
   return {
       .instruction = fmt::format("{} majorCompactionThreshold={} in bookkeeper.conf, and restart one bookie at a time.",
@@ -66,7 +66,7 @@ Remedy compact(const Situation& situation, const Usage& row) {
   if (was_skipped && logs.live_share < detector::kAdvisedCompactionThreshold)
     return raise_compaction_threshold(situation, logs);
 
-  const detector::ClusterCompactionCheck check(situation.snapshot.bookies);
+  const detector::ClusterCompactionCheck check(registered_bookies(situation));
   if (!check.has_admin_api) {
     return {
         "Set httpServerEnabled=true in bookkeeper.conf and restart one bookie at a time, so that a compaction can be "

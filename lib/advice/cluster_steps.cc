@@ -137,11 +137,22 @@ std::vector<Action> ttl_steps(const Situation& situation) {
   return steps;
 }
 
+Action incomplete_data_step(const Situation& situation) {
+  Action action{"incomplete", "the cluster", {"Find out why the data is incomplete.", situation.invocation.check()}};
+  const results::Growth& growth = situation.evaluation.growth;
+  if (growth.largest_unread_topic.empty()) return action;
+  action.object = model::short_topic_name(model::without_partition(growth.largest_unread_topic));
+  action.remedy.reason = fmt::format("The largest topic that could not be read is {}.", action.object);
+  action.held_bytes_in_two_weeks = growth.unread_bytes;
+  if (detector::has_much_unread_data(situation.evaluation)) action.benefit = Benefit::kLarge;
+  return action;
+}
+
 Action add_space_step(const Situation& situation) {
   Action action{.cause = "capacity", .object = kTheBookies, .benefit = Benefit::kAddsSpace};
   action.remedy.instruction = "Add disk space or bookies, which deletes nothing.";
   action.remedy.reason = "Restart a bookie after you enlarge its full disk.";
-  if (has_read_only_bookie(situation.snapshot)) {
+  if (has_full_or_needed_bookie(situation.evaluation)) {
     action.remedy.instruction = "Add disk space or bookies to restore writes, which deletes nothing.";
     action.urgency = Urgency::kBlocksWrites;
   }

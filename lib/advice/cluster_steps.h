@@ -24,4 +24,7 @@ Action add_space_step(const Situation& situation);
 // Returns the action for a filling disk if the results leave out some topics.
 Action scan_whole_cluster_step(const Situation& situation);
 
+// Returns the step that finds out why requests have failed. It names the largest topic that could not be read.
+Action incomplete_data_step(const Situation& situation);
+
 }  // namespace tidemark::advice

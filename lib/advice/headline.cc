@@ -37,7 +37,7 @@ std::string disk_line(const model::Snapshot& snapshot, const results::Evaluation
     const std::string outlook = detector::usage_and_outlook_text(snapshot, evaluation, first);
     sentences.push_back(outlook + detector::caveats_text(evaluation, first));
   }
-  if (!fullest_is_read_only && is_near_limit(fullest) && fullest.usage >= first.usage + 0.01)
+  if (!fullest_is_read_only && detector::is_near_limit(fullest) && fullest.usage >= first.usage + 0.01)
     sentences.push_back(detector::usage_text(fullest) + ".");
   return fmt::to_string(fmt::join(sentences, " "));
 }
@@ -86,6 +86,7 @@ void add_cause_lines(const Situation& situation, const DiskUsage& usage, const M
 bool has_complete_data(const Situation& situation) {
   const auto& evaluation = situation.evaluation;
   return evaluation.coverage.unknown == 0 && !evaluation.storage.may_omit_topics() &&
+         situation.snapshot.omitted_bookies == 0 &&
          std::ranges::all_of(situation.snapshot.bookies, &model::BookieView::reachable);
 }
 
@@ -106,6 +107,11 @@ std::string removal_outcome_text(const Situation& situation, const Size& freed) 
   const std::optional<double> usage = fullest_usage_after_freeing(situation.evaluation, freed.disk_bytes);
   if (!usage || assess_disk_headroom(situation) == DiskHeadroom::kAmple)
     return fmt::format("would free {}.", format_bytes(freed.topic_bytes));
+  if (const std::optional<double> threshold =
+          obstructing_compaction_threshold(situation.evaluation, freed.disk_bytes)) {
+    return fmt::format("would free {}, which may stay on the disks with majorCompactionThreshold={}.",
+                       format_bytes(freed.topic_bytes), *threshold);
+  }
   return fmt::format("would leave the disk about {:.0f}% full.", 100 * *usage);
 }
 

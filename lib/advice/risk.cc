@@ -12,8 +12,6 @@ namespace {
 
 using results::DiskForecast;
 
-constexpr double kTightHeadroom = 0.15;
-
 auto ledger_disks(std::span<const DiskForecast> disks) {
   return disks | std::views::filter([](const DiskForecast& disk) { return !detector::is_index_disk(disk); });
 }
@@ -23,7 +21,7 @@ double days_until_disk_full(const DiskForecast& disk, TimeMs now) {
   // kAllBacklogsGrow is the worst case, in which even the consumers that left today never return. Use such a forecast
   // only if the disk would fill soon enough for a warning.
   const bool is_far_fetched =
-      disk.scenario == results::Scenario::kAllBacklogsGrow && disk.severity == model::Severity::kInfo;
+      disk.assumption == results::Assumption::kAllBacklogsGrow && disk.severity == model::Severity::kInfo;
   return disk.full_ms && !is_far_fetched ? detector::in_days(Duration{*disk.full_ms - now}) : results::kUnlimited;
 }
 
@@ -46,23 +44,29 @@ WorstDisk worst_disk_values(std::span<const DiskForecast> disks, TimeMs now) {
 
 }  // namespace
 
-bool is_near_limit(const results::Disk& disk) { return disk.usage >= disk.limit - detector::kNearLimitMargin; }
-
 bool is_at_risk(const DiskForecast& disk) {
-  if (is_near_limit(disk) || disk.severity > model::Severity::kInfo) return true;
-  const bool is_conditional = disk.scenario != results::Scenario::kJobsReturn;
+  if (detector::is_near_limit(disk) || disk.severity > model::Severity::kInfo) return true;
+  const bool is_conditional = is_about_recent_backlogs(disk.assumption);
   return disk.full_ms && !is_conditional;
 }
 
 bool has_disk_warning(const results::Evaluation& evaluation) {
   return std::ranges::any_of(ledger_disks(evaluation.disks), [](const DiskForecast& disk) {
-    return is_near_limit(disk) || disk.severity > model::Severity::kInfo;
+    return detector::is_near_limit(disk) || disk.severity > model::Severity::kInfo;
   });
 }
 
 bool expects_jobs_to_return(const results::Evaluation& evaluation) {
-  const auto* disk = detector::most_urgent_disk(evaluation);
-  return disk != nullptr && disk->scenario == results::Scenario::kJobsReturn && disk->pessimistic_full_ms;
+  constexpr double kMuchSoonerRatio = 0.8;
+  const DiskForecast* disk = detector::most_urgent_disk(evaluation);
+  if (disk == nullptr) return false;
+  double days_if_they_return = results::kUnlimited;
+  double days_otherwise = results::kUnlimited;
+  for (const results::Estimate& estimate : disk->estimates) {
+    double& days = is_about_recent_backlogs(estimate.assumption) ? days_otherwise : days_if_they_return;
+    days = std::min(days, estimate.days_left);
+  }
+  return days_if_they_return <= detector::kOutlookDays && days_otherwise < kMuchSoonerRatio * days_if_they_return;
 }
 
 bool may_be_standalone(const model::Snapshot& snapshot) {
@@ -84,9 +88,17 @@ DiskHeadroom assess_disk_headroom(const Situation& situation) {
   auto disks = ledger_disks(evaluation.disks);
   if (std::ranges::any_of(disks, is_at_risk)) return DiskHeadroom::kAtRisk;
   const auto state = worst_disk_values(evaluation.disks, evaluation.at_ms);
-  if (state.room <= kTightHeadroom) return DiskHeadroom::kTight;
+  if (state.room <= detector::kAmpleRoom) return DiskHeadroom::kTight;
   const bool may_fill = !evaluation.growth.caveat.empty() && state.usage > state.room;
   return disks.empty() || may_fill ? DiskHeadroom::kUnknown : DiskHeadroom::kAmple;
+}
+
+std::vector<model::BookieView> registered_bookies(const Situation& situation) {
+  std::vector<model::BookieView> bookies;
+  for (const model::BookieView& bookie : situation.snapshot.bookies) {
+    if (bookie.state() != model::BookieState::kUnregistered) bookies.push_back(bookie);
+  }
+  return bookies;
 }
 
 bool writes_fail(const results::Evaluation& evaluation) {
@@ -95,8 +107,10 @@ bool writes_fail(const results::Evaluation& evaluation) {
   });
 }
 
-bool has_read_only_bookie(const model::Snapshot& snapshot) {
-  return std::ranges::count(snapshot.bookies, model::BookieState::kReadOnly, &model::BookieView::state) > 0;
+bool has_full_or_needed_bookie(const results::Evaluation& evaluation) {
+  return std::ranges::any_of(evaluation.findings, [](const model::Finding& finding) {
+    return finding.rule == "bookie_read_only" && finding.severity == model::Severity::kCritical;
+  });
 }
 
 std::optional<double> fullest_usage_after_freeing(const results::Evaluation& evaluation, std::int64_t freed_bytes) {
@@ -107,6 +121,15 @@ std::optional<double> fullest_usage_after_freeing(const results::Evaluation& eva
     fullest = std::max(fullest, usage);
   }
   return fullest;
+}
+
+std::optional<double> obstructing_compaction_threshold(const results::Evaluation& evaluation,
+                                                       std::int64_t freed_bytes) {
+  for (const DiskForecast& disk : ledger_disks(evaluation.disks)) {
+    const std::optional<double> usage = detector::usage_after_freeing(disk, static_cast<double>(freed_bytes));
+    if (usage > detector::highest_compactable_usage(disk)) return disk.compaction_threshold;
+  }
+  return std::nullopt;
 }
 
 bool ends_disk_risk(const results::Evaluation& evaluation, std::span<const DiskForecast> disks_after) {
@@ -121,7 +144,7 @@ bool ends_disk_risk(const results::Evaluation& evaluation, std::span<const DiskF
   if (growth_is_uncertain && after.room < 2 * before.room) return false;
   const bool was_forecast_to_fill = before.days_left > 0 && before.days_left != results::kUnlimited;
   if (was_forecast_to_fill) return after.days_left >= 2 * before.days_left;
-  return after.room > kTightHeadroom;
+  return after.room > detector::kAmpleRoom;
 }
 
 }  // namespace tidemark::advice

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <span>
+#include <vector>
 
 #include "advice/situation.h"
 #include "detector/forecast/forecast.h"
@@ -24,9 +25,6 @@ inline bool is_short_of_space(DiskHeadroom space) {
   return space == DiskHeadroom::kTight || space == DiskHeadroom::kAtRisk;
 }
 
-// True if the disk's usage is within detector::kNearLimitMargin of its limit, or above the limit.
-bool is_near_limit(const results::Disk& disk);
-
 // True if the disk is near its limit or is forecast to fill within 30 days. If the forecast assumes that disconnected
 // consumers never return, the disk must fill soon enough for a warning.
 bool is_at_risk(const results::DiskForecast& disk);
@@ -34,7 +32,8 @@ bool is_at_risk(const results::DiskForecast& disk);
 // True if a ledger disk is near its limit, or is forecast to fill soon enough for a warning.
 bool has_disk_warning(const results::Evaluation& evaluation);
 
-// True if the forecast for the most urgent disk assumes that the consumers of idle subscriptions return.
+// True if the most urgent disk fills even if the consumers of idle subscriptions return, and much sooner if they do
+// not.
 bool expects_jobs_to_return(const results::Evaluation& evaluation);
 
 // True if the cluster may be Pulsar standalone, whose bookie has no HTTP port: its only bookie has never responded.
@@ -44,14 +43,23 @@ bool may_be_standalone(const model::Snapshot& snapshot);
 // HTTP port.
 bool bookies_may_be_down(const model::Snapshot& snapshot);
 
+// Returns the bookies that advice may be about. An unregistered one cannot be compacted, and its settings may be
+// unknown.
+std::vector<model::BookieView> registered_bookies(const Situation& situation);
+
 // True if the bookies cannot store new ledgers. Brokers then cannot save cursor positions, and delete no ledgers.
 bool writes_fail(const results::Evaluation& evaluation);
 
-bool has_read_only_bookie(const model::Snapshot& snapshot);
+// True if a bookie is read-only, unless it has ample space and writes do not need it.
+bool has_full_or_needed_bookie(const results::Evaluation& evaluation);
 
 // Returns the usage of the fullest ledger disk after `freed_bytes`, with all copies, are deleted and compacted. Returns
 // nullopt unless the bookies report the sizes of all ledger disks.
 std::optional<double> fullest_usage_after_freeing(const results::Evaluation& evaluation, std::int64_t freed_bytes);
+
+// Returns the majorCompactionThreshold of a ledger disk on which it may keep a compaction from freeing its share of
+// `freed_bytes`, or nullopt if there is none.
+std::optional<double> obstructing_compaction_threshold(const results::Evaluation& evaluation, std::int64_t freed_bytes);
 
 // True if `disks_after`, a result of detector::forecast_after_cleanup(), keeps the disks from filling soon: at least 14
 // days must be left. If a disk was forecast to fill, the time left must also double. Otherwise every disk must end up

@@ -288,7 +288,7 @@ class StepBuilder {
           fmt::format("This removal frees no space yet{}.", stops_growth ? ", but stops the growth" : "");
       return;
     }
-    const detector::ClusterCompactionCheck compaction(situation_.snapshot.bookies, freed.disk_bytes);
+    const detector::ClusterCompactionCheck compaction(registered_bookies(situation_), freed.disk_bytes);
     if (headroom_ == DiskHeadroom::kAtRisk && compaction.has_admin_api && !compaction.refusals.empty()) {
       step.remedy.reason = "The space is then freed by a compaction, which is not safe yet; the plan says what to do.";
       return;
@@ -316,7 +316,7 @@ class StepBuilder {
       // How much a compaction frees is unknown unless it is promised.
       if (step.remedy.effect != Effect::kCompacts) step.frees_bytes.reset();
       const bool is_large_and_reported = row.is_major && row.is_reported;
-      if (is_large_and_reported && has_read_only_bookie_) step.urgency = Urgency::kBlocksWrites;
+      if (is_large_and_reported && has_full_or_needed_bookie_) step.urgency = Urgency::kBlocksWrites;
     }
     if (step.remedy.reason.empty()) step.remedy.reason = data_reason(row, step.remedy.effect);
     return step;
@@ -347,10 +347,12 @@ class StepBuilder {
     const auto urgent_index = static_cast<std::size_t>(urgent_before - evaluation_.disks.data());
     const results::DiskForecast& urgent_after = disks[urgent_index];
     const bool has_known_size = urgent_after.usage_per_old_byte > 0;
-    if (step.has_promised_outcome() && has_known_size) step.disk_after = urgent_after;
+    const bool may_stay_on_disk =
+        effect == Effect::kRemoves && obstructing_compaction_threshold(evaluation_, cleanup.freed_bytes.value_or(0));
+    if (step.has_promised_outcome() && has_known_size && !may_stay_on_disk) step.disk_after = urgent_after;
     if (!ends_disk_risk(evaluation_, disks)) return;
     step.benefit = Benefit::kEndsRisk;
-    if (has_read_only_bookie_) step.urgency = Urgency::kBlocksWrites;
+    if (has_full_or_needed_bookie_) step.urgency = Urgency::kBlocksWrites;
   }
 
   // True if space is short, and the step's data is not tiny and causes most of the growth.
@@ -373,7 +375,7 @@ class StepBuilder {
   const DiskUsage& usage_;
   const results::Evaluation& evaluation_ = situation_.evaluation;
   const DiskHeadroom headroom_ = assess_disk_headroom(situation_);
-  const bool has_read_only_bookie_ = has_read_only_bookie(situation_.snapshot);
+  const bool has_full_or_needed_bookie_ = has_full_or_needed_bookie(evaluation_);
   const bool writes_fail_ = writes_fail(evaluation_);
   std::vector<Action> actions_;
 };

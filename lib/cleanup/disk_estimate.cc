@@ -9,9 +9,9 @@
 namespace tidemark::cleanup {
 
 std::optional<results::Disk> fullest_disk(std::span<const model::BookieView> bookies,
-                                          std::optional<std::int64_t> topic_bytes) {
+                                          std::optional<std::int64_t> topic_bytes, std::int64_t omitted_bookies) {
   std::optional<results::Disk> fullest_so_far;
-  for (auto& disk : detector::list_bookie_disks(bookies, /*now=*/0, topic_bytes)) {
+  for (auto& disk : detector::list_bookie_disks(bookies, /*now=*/0, topic_bytes, omitted_bookies)) {
     if (detector::is_index_disk(disk) || !std::ranges::find(bookies, disk.bookie, &model::BookieView::name)->reachable)
       continue;
     if (!fullest_so_far || disk.usage > fullest_so_far->usage) fullest_so_far = std::move(disk);
@@ -25,6 +25,12 @@ std::string disk_estimate_text(const std::optional<results::Disk>& disk, const F
   const auto after = detector::usage_after_freeing(*disk, static_cast<double>(freed.disk_bytes));
   if (!after) return now + ". An estimate needs the disk size (httpServerEnabled=true).";
   if (freed == kUnknownSize) return now + ".";
+  if (freed.disk_bytes > 0 && *after > detector::highest_compactable_usage(*disk)) {
+    return fmt::format(
+        "{}. It may stay as full, because with majorCompactionThreshold={}, a compaction skips entry logs that are "
+        "mostly in use.",
+        now, disk->compaction_threshold);
+  }
   const std::string_view condition =
       disk->size_estimated ? "if it holds only topic data" : "or less if it holds deleted data";
   return fmt::format(

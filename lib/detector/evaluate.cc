@@ -20,6 +20,7 @@
 #include "detector/rules/bookie/outage.h"
 #include "detector/rules/registry.h"
 #include "detector/storage/cluster_storage.h"
+#include "detector/storage/extra_growth.h"
 #include "detector/storage/measure_disks.h"
 #include "detector/topic_evaluator.h"
 #include "detector/topic_totals.h"
@@ -127,6 +128,7 @@ void add_forecast(const model::Snapshot& snapshot, const Thresholds& thresholds,
   if (const auto trends = history.take_backfill().trends)
     backfill_disks(snapshot, evaluation.measured_disks, *trends, thresholds, store);
   forecast_disks(snapshot, thresholds, store, evaluation);
+  evaluation.extra_growth = measure_extra_growth(snapshot, evaluation, store, thresholds);
 }
 
 // True if `shard` is the one shard that reports this finding of a cluster rule.

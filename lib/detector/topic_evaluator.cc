@@ -12,7 +12,7 @@
 #include "base/rounded.h"
 #include "detector/cursor/states.h"
 #include "detector/cursor/verdict.h"
-#include "detector/forecast/forecast.h"
+#include "detector/forecast/hold.h"
 #include "detector/forecast/projected_size.h"
 #include "detector/forecast/topic_projection.h"
 #include "detector/removed.h"
@@ -408,10 +408,12 @@ void TopicEvaluator::project_topic_growth(const EvaluatedTopic& evaluated) {
   result_.is_projected = needs_own_projection(evaluated, result_.totals.topics, thresholds_);
   if (!result_.is_projected) {
     result_.is_projected = growth_.add_to_pool(snapshot_, *topic_, result_.totals.topics);
+    growth_.add_unread_data(snapshot_, result_, /*is_counted=*/false);
     return;
   }
   result_.projection = project_topic(evaluated, cursors_, store_, result_.totals.topics, thresholds_);
   growth_.add(result_, topic_->ns);
+  growth_.add_unread_data(snapshot_, result_, /*is_counted=*/!result_.projection);
   if (!result_.projection) return;
   const results::Traffic mean{.bytes_per_day = result_.projection->traffic.bytes_per_day};
   for (const auto& backlog : result_.projection->backlogs) {

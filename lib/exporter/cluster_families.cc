@@ -76,10 +76,8 @@ void export_growth_by_cause(Samples& out, const MetricSource& source) {
   per_day.erase(name_of(GrowthCause::kUnexplained));
   for (const auto& one : evaluation.growth.sources)
     per_day[name_of(one.cause)] += is_expected_to_continue(one) ? one.bytes_per_day : 0;
-  for (const auto& disk : evaluation.disks) {
-    if (disk.unexplained_per_day() && disk.size_bytes > 0)
-      per_day[name_of(GrowthCause::kUnexplained)] += *disk.unexplained_per_day() * disk.size_bytes;
-  }
+  if (const std::optional<double> unexplained = evaluation.extra_growth.unexplained_bytes_per_day)
+    per_day[name_of(GrowthCause::kUnexplained)] = *unexplained;
   for (const auto& [cause, bytes] : per_day) out.add(source.cluster.with("cause", cause), bytes / kSecondsPerDay);
 }
 

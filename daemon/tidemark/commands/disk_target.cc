@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "advice/risk.h"
-#include "detector/compaction/compaction_safety.h"
 #include "detector/forecast/disks.h"
 
 namespace tidemark::daemon {
@@ -54,13 +53,6 @@ std::optional<double> highest_sufficient_usage(const results::Evaluation& evalua
   return detector::usage_after_freeing(disk, static_cast<double>(enough));
 }
 
-// A bookie compacts only the entry logs whose share of live data is below its threshold. Topics share entry logs, so
-// a removal that leaves a higher share on the whole disk may free nothing. Returns the usage at that threshold.
-double highest_compactable_usage(const model::Snapshot& snapshot, const results::Disk& disk) {
-  const auto bookie = std::ranges::find(snapshot.bookies, disk.bookie, &model::BookieView::name);
-  return disk.usage * detector::major_compaction_threshold(*bookie);
-}
-
 }  // namespace
 
 void add_disk_target(const advice::Situation& situation, cleanup::Plan& plan) {
@@ -79,7 +71,7 @@ void add_disk_target(const advice::Situation& situation, cleanup::Plan& plan) {
   }
   target.usage_without_main_causes = highest_sufficient_usage(evaluation, *plan.disk, assume_removal_of(main_causes));
   target.usage = highest_sufficient_usage(evaluation, *plan.disk, {.freed_bytes = plan.frees().disk_bytes});
-  const std::optional<double> compactable = highest_compactable_usage(situation.snapshot, *plan.disk);
+  const std::optional<double> compactable = detector::highest_compactable_usage(*plan.disk);
   target.usage_without_main_causes = std::min(target.usage_without_main_causes, compactable);
   target.usage = std::min(target.usage, compactable);
 }

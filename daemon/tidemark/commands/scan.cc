@@ -5,6 +5,7 @@
 #include "daemon/shared/cli/output.h"
 #include "daemon/shared/cli/single_scan.h"
 #include "daemon/tidemark/commands/commands.h"
+#include "detector/forecast/forecast.h"
 
 namespace tidemark::daemon {
 
@@ -42,8 +43,10 @@ int run(const ScanArguments& arguments) {
   if (result->interrupted && output.format != "table")
     std::cerr << "tidemark: scan interrupted; the results are partial\n";
   const int status = exit_status(printable, output);
-  const bool is_inconclusive =
-      result->evaluation->is_mostly_unknown() || !result->snapshot->metadata_store_symptom.empty();
+  const bool lacks_topics = result->evaluation->is_mostly_unknown() ||
+                            (request_failed && detector::has_much_unread_data(*result->evaluation));
+  const bool lacks_bookies = result->snapshot->omitted_bookies > 0;
+  const bool is_inconclusive = lacks_topics || lacks_bookies || !result->snapshot->metadata_store_symptom.empty();
   return status == kClean && is_inconclusive ? kPartial : status;
 }
 

@@ -88,7 +88,7 @@ void write_disk_usage_after_action(JsonWriter& json, const std::vector<advice::A
     json.member("directory", disk.dir);
     json.member("usage_ratio", disk.usage);
     json.member("ratio_per_day", disk.per_day);
-    json.member("conditional", disk.scenario != results::Scenario::kJobsReturn);
+    json.member("conditional", is_about_recent_backlogs(disk.assumption));
   });
 }
 

@@ -20,10 +20,7 @@ constexpr double kMajorShare = 0.05;
 
 // Returns the daily growth of all disks that no topic accounts for.
 double unexplained_bytes_per_day(const results::Evaluation& evaluation) {
-  double sum = 0;
-  for (const results::DiskForecast& disk : evaluation.disks)
-    sum += disk.unexplained_per_day().value_or(0) * disk.size_bytes;
-  return std::max(0.0, sum);
+  return evaluation.extra_growth.unexplained_bytes_per_day.value_or(0);
 }
 
 // Returns the data of `topics` by the cause that it has if no cursor needs attention.

@@ -12,6 +12,7 @@
 #include "detector/compaction/ledger_disks.h"
 #include "detector/forecast/disks.h"
 #include "detector/rules/bookie/garbage.h"
+#include "model/results/forecast.h"
 
 namespace tidemark::detector {
 namespace {
@@ -340,8 +341,7 @@ std::optional<double> usage_after_compaction(const model::BookieView& bookie, st
 }
 
 double major_compaction_threshold(const model::BookieView& bookie) {
-  constexpr double kPulsarThreshold = 0.5;
-  return bookie.compaction.major_threshold.value_or(kPulsarThreshold);
+  return bookie.compaction.major_threshold.value_or(results::kDefaultCompactionThreshold);
 }
 
 bool can_raise_compaction_threshold(model::BookieView bookie) {

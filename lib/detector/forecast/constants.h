@@ -17,34 +17,18 @@ inline constexpr double kOutlookDays = 10;
 // A report says that nothing is urgent only if no scenario that it names brings a disk to its limit in this many days.
 inline constexpr double kSafeDays = 5;
 
-// The days left below which a forecast is a warning, and below which it is critical.
-struct SeverityThresholds {
-  double warning;
-  double critical;
-  double warning_end;  // a warning lasts until more than this many days are left
-};
-// To avoid flapping, a severity is lowered only when the days left exceed its threshold by this factor.
-inline constexpr double kHysteresis = 1.5;
-// Three days outlast a weekend. Less likely scenarios have shorter thresholds, to avoid false alarms. The warning lasts
-// as long as there is a date, because a date from a disk's trend can double during a weekly cycle.
-inline constexpr SeverityThresholds kLikelyThresholds{kOutlookDays, 3, kForecastHorizon / std::chrono::days{1}};
-// A backlog under a week old may belong to a weekly job. 30 hours still leave a day to act.
-inline constexpr SeverityThresholds kYoungBacklogThresholds{5, 1.25, 5 * kHysteresis};
-// A backlog under a day old nearly always belongs to a nightly job.
-inline constexpr SeverityThresholds kSameDayBacklogThresholds{2, 0.5, 2 * kHysteresis};
-
-// One forecast is noticeably earlier than another if it leaves less than this fraction of the other's time.
-inline constexpr double kNoticeablyEarlierRatio = 0.8;
+// A backlog or a new topic's traffic is extrapolated for this many times as long as it has lasted.
+inline constexpr double kMaxExtrapolation = 5;
 // A date names recent backlogs as its condition only if they cause more than this share of the growth.
 inline constexpr double kMinConditionalShare = 0.1;
-// If two plausible forecasts differ by more than this factor, such as 4 days and 15 days, the earlier one is shown.
-inline constexpr double kFarLaterFactor = 3;
 
 // The disks
 
 // A disk is near its usage limit when it is within this fraction of the disk size. With default settings, BookKeeper
 // suspends major compaction at the same point.
 inline constexpr double kNearLimitMargin = 0.05;
+// A disk has ample space if its usage is more than this below its limit.
+inline constexpr double kAmpleRoom = 0.15;
 // An unregistered bookie keeps its share of the writes for this long, so that a restart does not change the forecasts.
 inline constexpr Duration kBookieRestartTime = std::chrono::hours{1};
 // A disk's size is estimated only from this much topic data, because an empty bookie already uses 140 MB for indexes.
@@ -73,17 +57,10 @@ inline constexpr Duration kRecentTrendWindow = std::chrono::hours{6};
 inline constexpr double kMinRecentRise = 0.02;
 // In a steady rise, each third has this share of the mean rate. The hours after an import have far less.
 inline constexpr double kMinSteadyShare = 0.2;
-// Growth counts after one day instead of two from this rate per day. Deleted data and the placement of ledgers rarely
-// add as much in every third of a day.
-inline constexpr double kMinSteepGrowth = 0.15;
-// One day of steady growth is a warning if it fills the disk within this many days. With three days left, a healthy
-// cluster's busiest day would warn.
-inline constexpr double kLastDayWarningDays = 1.5;
+// A disk counts as new if it has held less than this share of what a peer held throughout the history.
+inline constexpr double kMaxNewDiskShare = 0.2;
 // The history holds the means of about two hours, which cut up to this share off a rise of six hours.
 inline constexpr double kAveragedPeakShare = 0.25;
-// The share by which the disks can grow faster than the topics' data: indexes, and deleted data that is not worth
-// compacting.
-inline constexpr double kMaxBookieOverhead = 0.25;
 // Without disk history, open ledgers are assumed to add at most this share of the growth to a peak.
 inline constexpr double kMaxPeakShareOfGrowth = 0.1;
 
@@ -98,12 +75,10 @@ inline constexpr double kMaxRateError = 2;
 // slightly different times.
 inline constexpr double kCounterTolerance = 0.02;
 
-// Traffic that is this many times the usual amount is a surge or a burst. Ordinary days differ by less.
+// Traffic that is this many times the usual amount is a burst. Ordinary days differ by less.
 inline constexpr double kUnusualTrafficFactor = 2;
-// In a surge, every four hours have this share of the day's mean rate. A burst followed by a trickle does not.
-inline constexpr double kMinSurgeShare = 0.2;
-// Traffic below this share of the usual amount has stopped. A retired producer often leaves heartbeats behind.
-inline constexpr double kStoppedTrafficShare = 0.1;
+// The level of the traffic has changed if most of a day differs by this factor from the same day a week earlier.
+inline constexpr double kMinLevelChange = 1.3;
 // The longest time that a ledger is assumed to stay open; brokers close it after four hours by default. A longer gap
 // means missing close times.
 inline constexpr double kMaxLedgerDays = 0.25;

@@ -20,6 +20,9 @@ namespace {
 constexpr SeriesTable kUsedBytes{"used"};
 constexpr SeriesTable kLatestUsedBytes{"latest used"};
 constexpr SeriesTable kLatestUsage{"latest"};
+// The usage ratio in enough detail to show how far a daily compaction lowers it.
+constexpr SeriesTable kTwoDaysUsage{"two days"};
+constexpr Duration kTwoDays = std::chrono::days{2};
 // Name of the time series with results::Growth::limited_bytes.
 constexpr const char* kLimitedBytes = "limited topics";
 // Name of the time series with results::Growth::explained_bytes.
@@ -105,6 +108,7 @@ void observe_disks(const model::Snapshot& snapshot, const results::Evaluation& e
     for (const auto& disk : evaluation.measured_disks.of(bookie.name).directories) {
       const auto name = disk_series_name(disk.bookie, disk.dir);
       add(name, disk.usage * kMillion);
+      store.add(kTwoDaysUsage.name(name), snapshot.at_ms, rounded(disk.usage * kMillion), kTwoDays);
       if (has_reported_size(disk)) {
         const double used_bytes = disk.usage * disk.size_bytes;
         add(kUsedBytes.name(name), used_bytes);
@@ -152,6 +156,7 @@ void backfill_disks(const model::Snapshot& snapshot, const results::MeasuredDisk
       const auto& usage = dirs->second.at(disk.dir);
       const auto name = disk_series_name(disk.bookie, disk.dir);
       store.prepend(name, usage, window);
+      store.prepend(kTwoDaysUsage.name(name), usage, kTwoDays);
       if (has_reported_size(disk))
         store.prepend(kUsedBytes.name(name), scaled(usage, disk.size_bytes / kMillion), window);
     }
@@ -171,6 +176,24 @@ std::vector<history::Point> recent_usage_history(const results::Disk& disk, cons
   const std::string name = disk_series_name(disk.bookie, disk.dir);
   if (!has_reported_size(disk)) return samples_including_latest(store, kLatestUsage.name(name));
   return scaled(samples_including_latest(store, kLatestUsedBytes.name(name)), kMillion / disk.size_bytes);
+}
+
+std::optional<double> lowest_usage_of_two_days(const results::Disk& disk, const history::TimeSeriesStore& store,
+                                               TimeMs until_ms) {
+  const UsageSeries usage = points_in(store, kTwoDaysUsage.name(disk_series_name(disk.bookie, disk.dir)));
+  if (usage.empty()) return std::nullopt;
+  std::int64_t lowest = usage.front().value;
+  for (const history::Point& point : usage) {
+    if (point.at <= until_ms) lowest = std::min(lowest, point.value);
+  }
+  return static_cast<double>(lowest) / kMillion;
+}
+
+UsageSeries without_topics(UsageSeries usage, const results::Disk& disk, std::span<const history::Point> topic_bytes) {
+  if (topic_bytes.empty()) return usage;
+  Interpolator bytes(topic_bytes);
+  for (history::Point& point : usage) point.value -= rounded(bytes.at(point.at) * disk.usage_per_new_byte * kMillion);
+  return usage;
 }
 
 std::vector<history::Point> limited_bytes_history(const history::TimeSeriesStore& store) {

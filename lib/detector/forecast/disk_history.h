@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "detector/forecast/trend.h"
 #include "detector/thresholds.h"
 #include "history/backfill.h"
 #include "history/series/time_series_store.h"
@@ -42,6 +43,20 @@ std::vector<history::Point> usage_history(const results::Disk& disk, const histo
 
 // Like usage_history(), for a little more than kRecentTrendWindow and in more detail.
 std::vector<history::Point> recent_usage_history(const results::Disk& disk, const history::TimeSeriesStore& store);
+
+// In a shorter history, the deleted data that builds up between two daily compactions would look like growth.
+inline bool has_trend_history(const UsageSeries& usage, const Thresholds& thresholds) {
+  return time_covered_by(usage) >= thresholds.disk_min_history * 2 / 3;
+}
+
+// Returns the lowest usage ratio that the disk had in the last two days, but not after `until_ms`. Unlike in
+// usage_history(), an enlargement lowers it. Returns nullopt without history.
+std::optional<double> lowest_usage_of_two_days(const results::Disk& disk, const history::TimeSeriesStore& store,
+                                               TimeMs until_ms);
+
+// Subtracts the disk's share of `topic_bytes` from its `usage`. Before the first point of `topic_bytes`, that point
+// applies.
+UsageSeries without_topics(UsageSeries usage, const results::Disk& disk, std::span<const history::Point> topic_bytes);
 
 // These return results::Growth::limited_bytes and results::Growth::explained_bytes over time.
 std::vector<history::Point> limited_bytes_history(const history::TimeSeriesStore& store);

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 #include <map>
-#include <numeric>
+#include <ranges>
 #include <string>
 
 #include "detector/rules/constants.h"
@@ -24,6 +24,8 @@ bool receives_writes(const model::BookieView& bookie, TimeMs now) {
   return bookie.status != kReadOnly;
 }
 
+bool is_registered(const model::BookieView& bookie) { return bookie.status != kUnregistered; }
+
 double bookie_live_bytes(const model::BookieView& bookie) { return static_cast<double>(bookie.live_bytes.value_or(0)); }
 
 double bookie_used_bytes(const model::BookieView& bookie) {
@@ -32,12 +34,20 @@ double bookie_used_bytes(const model::BookieView& bookie) {
 
 // Returns the fraction of the cluster's topic data that is on this bookie. Compares live bytes if all bookies report
 // them, else used disk space, and otherwise assumes equal shares.
-double share_of_stored_data(const model::BookieView& bookie, std::span<const model::BookieView> bookies) {
+double share_of_stored_data(const model::BookieView& bookie, std::span<const model::BookieView> bookies,
+                            std::int64_t omitted_bookies) {
+  if (!is_registered(bookie)) return 0;
+  auto registered = bookies | std::views::filter(is_registered);
+  const auto count = static_cast<double>(std::ranges::distance(registered));
+  const double equal_share = 1 / (count + static_cast<double>(omitted_bookies));
   for (const auto size_of : {bookie_live_bytes, bookie_used_bytes}) {
-    if (std::ranges::any_of(bookies, [&](const auto& one) { return size_of(one) <= 0; })) continue;
-    return size_of(bookie) / std::transform_reduce(bookies.begin(), bookies.end(), 0.0, std::plus{}, size_of);
+    if (std::ranges::any_of(registered, [&](const auto& one) { return size_of(one) <= 0; })) continue;
+    double total_bytes = 0;
+    for (const model::BookieView& one : registered) total_bytes += size_of(one);
+    const double mean_bytes = total_bytes / count;
+    return equal_share * size_of(bookie) / mean_bytes;
   }
-  return 1 / static_cast<double>(bookies.size());
+  return equal_share;
 }
 
 // Returns a lower bound on the size of each of the bookie's ledger disks, given that the bookie stores `bytes` of topic
@@ -127,27 +137,30 @@ std::optional<std::int64_t> cluster_topic_bytes(const model::Snapshot& snapshot,
 }
 
 std::vector<results::Disk> list_bookie_disks(std::span<const model::BookieView> bookies, TimeMs now,
-                                             std::optional<std::int64_t> topic_bytes) {
-  const auto writable = std::ranges::count_if(bookies, [&](const auto& one) { return receives_writes(one, now); });
+                                             std::optional<std::int64_t> topic_bytes, std::int64_t omitted_bookies) {
+  const auto writable =
+      omitted_bookies + std::ranges::count_if(bookies, [&](const auto& one) { return receives_writes(one, now); });
   const bool reaches_some_bookie = std::ranges::any_of(bookies, &model::BookieView::reachable);
   std::vector<results::Disk> disks;
   for (const auto& bookie : bookies) {
     // A firewall that rejects connections would reject those to the other bookies too.
     const bool is_stopped = bookie.refuses_connection && reaches_some_bookie;
     const bool may_fill_unseen = !bookie.reachable && !is_stopped && bookie.read_ms != 0;
-    const auto old_share = share_of_stored_data(bookie, bookies);
+    const auto old_share = share_of_stored_data(bookie, bookies, omitted_bookies);
     const auto new_share = receives_writes(bookie, now) ? 1 / static_cast<double>(writable) : 0;
     const auto dirs = static_cast<double>(bookie.dir_usage_ratio.size());
     for (const auto& [dir, usage] : all_directories(bookie)) {
       auto& disk = disks.emplace_back(results::Disk{bookie.name, std::string(dir), usage, disk_usage_limit(bookie)});
       if (may_fill_unseen) disk.usage_age = Duration{now - bookie.read_ms};
       if (is_index_disk(disk)) continue;
+      disk.compaction_threshold = bookie.compaction.major_threshold.value_or(results::kDefaultCompactionThreshold);
       const bool is_reported = bookie.capacity_bytes > 0;
       disk.size_bytes = is_reported
                             ? static_cast<double>(*bookie.capacity_bytes) / dirs
                             : min_ledger_disk_bytes(bookie, old_share * static_cast<double>(topic_bytes.value_or(0)));
       if (disk.size_bytes == 0) continue;
       disk.size_estimated = !is_reported;
+      if (bookie.live_bytes > 0) disk.live_usage = std::min(usage, bookie_live_bytes(bookie) / dirs / disk.size_bytes);
       disk.usage_per_new_byte = new_share / dirs / disk.size_bytes;
       disk.usage_per_old_byte = old_share / dirs / disk.size_bytes;
     }

@@ -34,6 +34,9 @@ std::int64_t last_known_disk_capacity_bytes(const model::Snapshot& snapshot);
 
 inline bool is_index_disk(const results::Disk& disk) { return disk.dir.starts_with(model::kIndexDirPrefix); }
 
+// True if the disk's usage is within kNearLimitMargin of its limit, or above the limit.
+inline bool is_near_limit(const results::Disk& disk) { return disk.usage >= disk.limit - kNearLimitMargin; }
+
 // Returns true if one full directory stops all of the bookie's writes.
 bool stops_on_any_disk(const model::BookieView& bookie);
 // True if the bookie would stop accepting writes if every directory for which `fills` returns true became full. As in
@@ -46,12 +49,19 @@ std::optional<std::int64_t> cluster_topic_bytes(const model::Snapshot& snapshot,
 
 // Returns every directory whose usage is known, sorted like `bookies`. Assumes BookKeeper's default placement, which
 // spreads new ledgers evenly over the writable bookies and their directories, and that a bookie's disks have equal
-// sizes. `topic_bytes` is cluster_topic_bytes(), from which missing sizes are estimated.
+// sizes. `topic_bytes` is cluster_topic_bytes(), from which missing sizes are estimated. `omitted_bookies` more bookies
+// share the data.
 std::vector<results::Disk> list_bookie_disks(std::span<const model::BookieView> bookies, TimeMs now,
-                                             std::optional<std::int64_t> topic_bytes);
+                                             std::optional<std::int64_t> topic_bytes, std::int64_t omitted_bookies);
 
 // Returns the disk's usage after `freed` bytes of the cluster's topic data, counting all copies, are deleted and
 // compacted. Returns nullopt if the disk size is unknown.
 std::optional<double> usage_after_freeing(const results::Disk& disk, double freed);
+
+// A bookie compacts only the entry logs whose share of live data is below its threshold. Topics share entry logs, so
+// a removal that leaves a higher share on the whole disk may free nothing. Returns the usage at that threshold.
+inline double highest_compactable_usage(const results::Disk& disk) {
+  return disk.usage - disk.live_usage.value_or(disk.usage) * (1 - disk.compaction_threshold);
+}
 
 }  // namespace tidemark::detector

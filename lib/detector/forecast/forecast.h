@@ -14,13 +14,10 @@
 namespace tidemark::detector {
 
 // Forecasts when each disk fills, and writes the results to `evaluation.disks` and `evaluation.growth.caveat`. The rest
-// of `evaluation.growth`, and `evaluation.measured_disks`, must be set. Saves the severities in `store`, so that they
-// do not flap between polls.
+// of `evaluation.growth`, and `evaluation.measured_disks`, must be set. The steps are in estimates.h, decision.h and
+// hold.h.
 void forecast_disks(const model::Snapshot& snapshot, const Thresholds& thresholds, history::TimeSeriesStore& store,
                     results::Evaluation& evaluation);
-
-// Returns the earliest fill date among the disks whose last forecast was a warning or critical, or nullopt if none was.
-std::optional<TimeMs> earliest_warned_fill_ms(const history::TimeSeriesStore& store, const model::Snapshot& snapshot);
 
 // A hypothetical cleanup for forecast_after_cleanup(): the data that it frees and the growth that it stops.
 struct AssumedCleanup {
@@ -39,6 +36,9 @@ std::vector<results::DiskForecast> forecast_after_cleanup(const results::Evaluat
 // True if a report may say that nothing is urgent. No disk may have a date within kSafeDays, and each must be less
 // than half full or have a forecast for nearly all of its data.
 bool disks_are_safe_for_now(const results::Evaluation& evaluation);
+
+// True if the forecast has a caveat, and the topics that could not be read hold a notable share of all topic data.
+bool has_much_unread_data(const results::Evaluation& evaluation);
 
 // Returns the most urgent disk of the bookie, or of all bookies if `bookie` is empty. Returns nullptr if there is none.
 const results::DiskForecast* most_urgent_disk(const results::Evaluation& evaluation, std::string_view bookie = {});

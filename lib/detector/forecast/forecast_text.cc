@@ -13,12 +13,12 @@
 #include "detector/forecast/disks.h"
 #include "detector/forecast/forecast.h"
 #include "detector/forecast/rates.h"
-#include "detector/forecast/topic_projection.h"
 #include "detector/rules/constants.h"
 
 namespace tidemark::detector {
 namespace {
 
+using results::Assumption;
 using results::GrowthCause;
 using results::Permanence;
 
@@ -35,15 +35,14 @@ bool differ_notably(TimeMs now, TimeMs earlier, std::optional<TimeMs> later) {
 }
 
 bool condition_matters(const model::Snapshot& snapshot, const results::DiskForecast& disk) {
-  if (disk.scenario == results::Scenario::kJobsReturn) return false;
+  if (!is_about_recent_backlogs(disk.assumption)) return true;
   return differ_notably(snapshot.at_ms, disk.full_ms.value(), disk.optimistic_full_ms);
 }
 
 // Returns a clause such as "If 'weekly-report' does not return", or an empty string if the date needs no condition.
 std::string stated_condition(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
                              const results::DiskForecast& disk) {
-  if (disk.rises_fast) return "If it keeps rising as in the last hours";
-  return condition_matters(snapshot, disk) ? condition_text(evaluation, disk.scenario) : "";
+  return condition_matters(snapshot, disk) ? condition_text(evaluation, disk.assumption) : "";
 }
 
 // Returns the sentences with the dates under other assumptions. Each starts with a space.
@@ -53,9 +52,12 @@ std::string other_dates_text(const model::Snapshot& snapshot, const results::Eva
   std::string text;
   if (disk.optimistic_full_ms && condition_matters(snapshot, disk))
     text += fmt::format(" Otherwise, it still fills {}.", time_left_until(*disk.optimistic_full_ms));
-  if (disk.pessimistic_full_ms && differ_notably(snapshot.at_ms, *disk.pessimistic_full_ms, disk.full_ms)) {
-    const std::string condition = condition_text(evaluation, disk.pessimistic_scenario);
-    text += fmt::format(" {}, it fills {}.", condition, time_left_until(*disk.pessimistic_full_ms));
+  if (disk.estimates.empty()) return text;
+  const results::Estimate& earliest = disk.estimates.front();
+  const TimeMs earliest_ms = snapshot.at_ms + rounded(earliest.days_left * kDayMs);
+  if (differ_notably(snapshot.at_ms, earliest_ms, disk.full_ms)) {
+    const std::string condition = condition_text(evaluation, earliest.assumption);
+    text += fmt::format(" {}, it fills {}.", condition, time_left_until(earliest_ms));
   }
   return text;
 }
@@ -83,22 +85,13 @@ std::string unknown_growth_text(const model::Snapshot& snapshot, const results::
                      format_bytes(bytes_per_day));
 }
 
-bool knows_growth_of_all_topics(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
-  if (!snapshot.covers_all_topics() || evaluation.storage.may_omit_topics()) return false;
-  return evaluation.growth.unknown_bytes == 0 && partly_read_bytes(snapshot, evaluation) == 0;
-}
-
 std::string no_fill_date_text(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
                               const results::DiskForecast& disk) {
   if (!disk.is_known()) return unknown_growth_text(snapshot, evaluation, disk);
-
-  const bool omits_much_growth = !evaluation.growth.caveat.empty();
-  if (omits_much_growth) {
-    if (!knows_growth_of_all_topics(snapshot, evaluation)) return "There is no forecast.";
-    return fmt::format("At the current traffic, backlogs and retained data will not fill it within {:.0f} days.",
-                       in_days(kForecastHorizon));
-  }
-  const bool has_measured_growth = disk.extra_per_day.has_value();
+  // caveats_text() then says why the disk may still fill.
+  if (!evaluation.growth.caveat.empty()) return "There is no forecast.";
+  if (disk.near_limit_ms || disk.large_swing) return "There is no fill date.";
+  const bool has_measured_growth = disk.trend_per_day.has_value();
   const double horizon_days = in_days(kForecastHorizon);
   if (has_measured_growth)
     return fmt::format("At the current traffic, it is not forecast to fill within {:.0f} days.", horizon_days);
@@ -130,10 +123,14 @@ std::string source_text(const results::GrowthSource& source) {
   return fmt::format("the backlog of '{}' in {}", source.group, source.ns);
 }
 
-std::string condition_text(const results::Evaluation& evaluation, results::Scenario scenario) {
+std::string condition_text(const results::Evaluation& evaluation, Assumption assumption) {
   constexpr std::size_t kMaxNames = 2;
-  if (scenario == results::Scenario::kJobsReturn) return {};
-  const auto newest = scenario == results::Scenario::kAllBacklogsGrow ? Permanence::kSameDay : Permanence::kYoung;
+  if (assumption == Assumption::kTrafficRepeats) return {};
+  if (assumption == Assumption::kProjectionIsLow) return "If it grows by a third more than projected";
+  if (assumption == Assumption::kTrendContinues) return "If it keeps growing as in the last days";
+  if (assumption == Assumption::kLastDayRepeats) return "If it keeps growing as on the last day";
+  if (assumption == Assumption::kRiseContinues) return "If it keeps rising as in the last hours";
+  const auto newest = assumption == Assumption::kAllBacklogsGrow ? Permanence::kSameDay : Permanence::kYoung;
   const auto is_conditional = [&](const auto& one) {
     return one.permanence != Permanence::kLasting && one.permanence <= newest;
   };
@@ -181,7 +178,7 @@ std::string caveats_text(const results::Evaluation& evaluation, const results::D
   if (!evaluation.growth.caveat.empty() && disk.is_known())
     text +=
         fmt::format(" {}, so a disk may {}.", evaluation.growth.caveat, disk.full_ms ? "fill sooner" : "still fill");
-  if (disk.size_estimated && disk.full_ms && !disk.extra_per_day)
+  if (disk.size_estimated && disk.full_ms && !disk.trend_per_day)
     text += " The disk size is unknown, so this assumes that the disk holds only topic data.";
   if (disk.near_limit_ms) {
     const std::string time_left = time_left_text(Duration{*disk.near_limit_ms - evaluation.at_ms});
@@ -192,6 +189,11 @@ std::string caveats_text(const results::Evaluation& evaluation, const results::D
   }
   if (disk.usage_age > Duration{0})
     text += fmt::format(" The usage was last read {} ago.", format_duration(disk.usage_age));
+  if (disk.held_until_ms) {
+    const std::string_view alert = disk.severity == model::Severity::kCritical ? "page" : "warning";
+    const std::string time_left = format_duration(Duration{*disk.held_until_ms - evaluation.at_ms});
+    text += fmt::format(" An earlier {} is held for another {}, or until space is freed.", alert, time_left);
+  }
   return text;
 }
 

@@ -17,11 +17,11 @@ std::string growth_rate_text(double per_day);
 // Names a source of growth, as in "the backlog of 'crm-sync' in analytics/events" or "retained data in shop/events".
 std::string source_text(const results::GrowthSource& source);
 
-// Returns a clause such as "If 'weekly-report' does not return", or an empty string for Scenario::kJobsReturn.
-std::string condition_text(const results::Evaluation& evaluation, results::Scenario scenario);
+// Returns a clause such as "If 'weekly-report' does not return", or an empty string for Assumption::kTrafficRepeats.
+std::string condition_text(const results::Evaluation& evaluation, results::Assumption assumption);
 
 // Returns sentences that say when `disk` fills and under which assumption, or why it has no fill date. An
-// assumption is stated only if it changes the time left by more than a third.
+// assumption about recent backlogs is stated only if it changes the time left by more than a third.
 std::string outlook_text(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
                          const results::DiskForecast& disk);
 
@@ -33,8 +33,8 @@ std::string usage_text(const results::Disk& disk);
 std::string usage_and_outlook_text(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
                                    const results::DiskForecast& disk);
 
-// Returns warnings about the forecast's accuracy, such as an unknown disk size, or an empty string. Each sentence
-// starts with a space.
+// Returns warnings about the forecast's accuracy, such as an unknown disk size, and a note on a held alert, or an
+// empty string. Each sentence starts with a space.
 std::string caveats_text(const results::Evaluation& evaluation, const results::DiskForecast& disk);
 
 }  // namespace tidemark::detector

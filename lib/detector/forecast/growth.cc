@@ -43,7 +43,8 @@ std::span<const double> forecast_days() {
 void add_projected_growth(const results::TopicProjection& topic, double factor, results::Growth& growth) {
   const auto grows = [](const auto& backlog) { return backlog.bytes_per_day > 0; };
   if (topic.max_retained_bytes == 0 && std::ranges::none_of(topic.backlogs, grows)) return;
-  const auto days = forecast_days();
+  std::vector<double> days;
+  for (const double day : forecast_days()) days.push_back(std::min(day, topic.horizon_days));
   const auto now = disk_bytes(topic, Scenario::kNone, {});
   std::vector<double> retained(days.size());
   std::ranges::transform(days, retained.begin(), [&](double day) { return retained_bytes(topic, day); });
@@ -78,6 +79,26 @@ bool GrowthSum::add_to_pool(const model::Snapshot& snapshot, const model::TopicV
   if (!retention) return false;
   pools_[topic.ns].add(totals, *retention, static_cast<double>(topic.bytes_in.value_or(0)));
   return true;
+}
+
+void GrowthSum::add_unread_data(const model::Snapshot& snapshot, const results::Topic& topic, bool is_counted) {
+  const results::TopicTotals& totals = topic.totals.topics;
+  const auto is_unread = [](const model::CursorVerdict& cursor) {
+    if (cursor.mark_delete || cursor.kind == model::CursorKind::kReader || has_estimated_sizes(cursor)) return false;
+    return cursor.backlog_entries != 0;
+  };
+  // Without the retention policy, a projection assumes that there is none.
+  const bool lacks_retention = topic.projection && !model::effective_retention(snapshot, topic.name).value;
+  if (!lacks_retention && std::ranges::none_of(topic.cursors, is_unread)) return;
+  double bytes = static_cast<double>(totals.disk_bytes(results::StorageCause::kUnknown));
+  for (const results::StorageCause cause : results::kBacklogCauses)
+    bytes += static_cast<double>(totals.disk_bytes(cause));
+  if (lacks_retention) bytes = static_cast<double>(totals.disk_bytes());
+  growth_.unread_bytes += bytes;
+  if (!is_counted) growth_.unknown_bytes += bytes;
+  if (bytes <= largest_unread_bytes_) return;
+  largest_unread_bytes_ = bytes;
+  growth_.largest_unread_topic = topic.name;
 }
 
 // Adds the topic's growth to the total, and records which backlog or retention policy causes it. Goes through the

@@ -35,6 +35,10 @@ class GrowthSum {
   // Adds any other topic, if it has retained data and a publish rate. Returns whether it has.
   bool add_to_pool(const model::Snapshot& snapshot, const model::TopicView& topic, const results::TopicTotals& totals);
 
+  // Counts the data of any topic whose growth is unknown because something was not read. `is_counted` says that add()
+  // has already counted the whole topic as unknown.
+  void add_unread_data(const model::Snapshot& snapshot, const results::Topic& topic, bool is_counted);
+
   // Returns the total growth, and records the namespaces' traffic in `store`. `evaluation` must have the totals of all
   // topics.
   results::Growth finish(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
@@ -49,6 +53,7 @@ class GrowthSum {
 
   bool has_bookies_;
   results::Growth growth_;
+  double largest_unread_bytes_ = 0;
   std::map<std::string, TopicPools, std::less<>> pools_;  // by namespace
   std::map<SourceKey, results::GrowthSource> sources_;
 };

@@ -9,7 +9,6 @@
 #include "base/rounded.h"
 #include "detector/forecast/constants.h"
 #include "detector/forecast/disk_history.h"
-#include "detector/forecast/extra_growth.h"
 #include "detector/forecast/growth.h"
 #include "detector/forecast/rates.h"
 #include "detector/rules/constants.h"
@@ -99,7 +98,7 @@ std::vector<HourlyUsage> detrended_days(const UsageSeries& usage, Duration day) 
 
 }  // namespace
 
-std::vector<double> daily_peaks(const results::DiskForecast& disk, const results::Growth& growth,
+std::vector<double> daily_peaks(const results::Disk& disk, const results::Growth& growth,
                                 const history::TimeSeriesStore& store, Duration day) {
   const auto measured = usage_history(disk, store);
   const std::vector<history::Point> topics = limited_bytes_history(store);
@@ -120,12 +119,12 @@ std::vector<double> daily_peaks(const results::DiskForecast& disk, const results
   // The topic forecast already includes a periodic job's backlog. Once consumed, that backlog stays on the disk until a
   // compaction, so it also appears as a peak in `usage`. To avoid counting it twice, limit the peaks to how far the
   // disk usage has exceeded the topics' daily maximum size in the past.
-  const double trend_per_day =
-      disk.extra_per_day.value_or(0) + growth.unlimited_bytes_per_day * disk.usage_per_new_byte;
+  const double projected_per_day = growth.unlimited_bytes_per_day * disk.usage_per_new_byte;
+  const double drift_per_day = std::max(projected_per_day, daily_growth(usage, day));
   const std::vector<history::Point> highs = daily_highs(topics, day);
   UsageSeries excess = without_topics(measured, disk, highs);
   std::erase_if(excess, [&](const history::Point& point) { return highs.empty() || point.at < highs.front().at; });
-  excess = detrended_relative_to(usage.back(), std::move(excess), trend_per_day);
+  excess = detrended_relative_to(usage.back(), std::move(excess), drift_per_day);
   const auto max_excess =
       excess.empty() ? results::kUnlimited : std::max(highest_usage_ratio(excess), std::ranges::min(cycle));
 

@@ -10,8 +10,7 @@ namespace tidemark::detector {
 
 // Returns, for each of forecast_days(), how much the daily fluctuation from open ledgers and compactions adds to the
 // disk's usage. Uses the median daily pattern of the last week. The result is empty with less than two days of history.
-// Call add_extra_growth() first.
-std::vector<double> daily_peaks(const results::DiskForecast& disk, const results::Growth& growth,
+std::vector<double> daily_peaks(const results::Disk& disk, const results::Growth& growth,
                                 const history::TimeSeriesStore& store, Duration day);
 
 // True if the disk was at least as full as now in the last week, apart from the last kRecentTrendWindow.

@@ -145,6 +145,8 @@ TopicPools::Projection TopicPools::project(const std::string& ns, const results:
     topic.copies = copies;
     topic.traffic.bytes_per_day = share_of_traffic * data.bytes_per_day;
     topic.retained_bytes = pool.bytes;
+    if (topic.traffic.bytes_per_day > 0)
+      topic.horizon_days = kMaxExtrapolation * pool.bytes / topic.traffic.bytes_per_day;
     double room_bytes = pool.room_bytes;
     if (*growing_days != results::kUnlimited)
       room_bytes = std::min(room_bytes, topic.traffic.bytes_per_day * *growing_days);

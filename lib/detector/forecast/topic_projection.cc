@@ -133,6 +133,7 @@ class TopicProjector {
       if (backlog.bytes > 0 || backlog.bytes_per_day > 0) topic.backlogs.push_back(backlog);
     }
     add_past_traffic(topic);
+    topic.horizon_days = kMaxExtrapolation * days_of_traffic(stored);
     topic.retained_bytes = retained_bytes(topic, 0);
     return topic;
   }
@@ -200,6 +201,13 @@ class TopicProjector {
     const auto current = current_published_bytes_per_day(totals_, thresholds_);
     if (current <= 0) return std::nullopt;
     return results::Traffic{.bytes_per_day = current};
+  }
+
+  // Returns for how long the topic may have had its traffic. Only a new topic is known to have had it briefly.
+  double days_of_traffic(double stored_bytes) const {
+    if (!c_.topic.metadata_created_ms || published_bytes_per_day_ <= 0) return kUnlimited;
+    const double age_days = in_days(Duration{c_.snapshot.at_ms - *c_.topic.metadata_created_ms});
+    return std::max(age_days, stored_bytes / published_bytes_per_day_);
   }
 
   // Stores the past traffic in the projection if data expires by age, to predict how much expires on each day.
@@ -279,6 +287,13 @@ class TopicProjector {
     if (backlog.bytes_per_day <= 0) return backlog;
     set_ttl_and_quota_limits(cursor, backlog);
     classify_permanence(cursor, backlog);
+    if (backlog.permanence != Permanence::kLasting) {
+      const double age_days = days_of_backlog_growth(cursor, cursors_[index], backlog);
+      // The age is only a lower bound.
+      const double grown_bytes =
+          std::max(age_days * backlog.bytes_per_day, static_cast<double>(known_pinned_bytes(cursor)));
+      backlog.max_bytes = std::min(backlog.max_bytes, backlog.bytes + kMaxExtrapolation * grown_bytes);
+    }
     backlog.cause = classify_growth_cause(cursor, backlog);
     return backlog;
   }
@@ -403,22 +418,6 @@ std::optional<results::TopicProjection> project_topic(const EvaluatedTopic& c, s
                                                       const results::TopicTotals& totals,
                                                       const Thresholds& thresholds) {
   return TopicProjector(c, cursors, store, totals, thresholds).project();
-}
-
-double partly_read_bytes(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
-  const auto lacks_position = [](const CursorVerdict& cursor) { return is_notable(cursor) && !cursor.mark_delete; };
-  double bytes = 0;
-  const auto may_be_partly_read = [](const results::TopicFlags& flags) {
-    return flags.notable || flags.has_projection;
-  };
-  evaluation.for_each_topic_where(may_be_partly_read, [&](const results::Topic& topic) {
-    const results::TopicTotals& totals = topic.totals.topics;
-    const bool is_unread = totals.evaluated == 0 && std::ranges::any_of(topic.cursors, lacks_position);
-    // Without the retention policy, a projection assumes that there is none.
-    const bool lacks_retention = topic.projection && !model::effective_retention(snapshot, topic.name).value;
-    if (is_unread || lacks_retention) bytes += static_cast<double>(totals.disk_bytes());
-  });
-  return bytes;
 }
 
 }  // namespace tidemark::detector

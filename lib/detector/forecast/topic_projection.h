@@ -46,8 +46,4 @@ std::optional<results::TopicProjection> project_topic(const EvaluatedTopic& c, s
                                                       const history::TimeSeriesStore& store,
                                                       const results::TopicTotals& totals, const Thresholds& thresholds);
 
-// Returns the size, with all copies, of the topics with a backlog whose position or retention policy was not read.
-// Their projections may be far too low.
-double partly_read_bytes(const model::Snapshot& snapshot, const results::Evaluation& evaluation);
-
 }  // namespace tidemark::detector

@@ -39,10 +39,6 @@ double sum_of_slots(std::span<const double> slots, std::size_t age, std::size_t 
   return std::reduce(part.begin(), part.end());
 }
 
-double mean_slot_bytes_of_last_week(const Slots& slots) {
-  return sum_of_slots(slots, 0, kSlotsPerWeek) / static_cast<double>(std::min(slots.size(), kSlotsPerWeek));
-}
-
 // True if the points of the last day are at most half a day apart. Interpolating across a longer gap would make a
 // single batch look like steady traffic.
 bool last_day_has_no_long_gap(std::span<const history::Point> published, Duration day) {
@@ -52,36 +48,55 @@ bool last_day_has_no_long_gap(std::span<const history::Point> published, Duratio
   return std::ranges::adjacent_find(points, is_gap) == points.end();
 }
 
-// True if every four-hour part of the last day had over twice the traffic of the same time a week ago. Requiring a
-// whole day excludes one-time bursts. A shorter history is compared with its first three days instead, at least one of
-// which is a working day.
-bool traffic_has_surged(const Slots& slots) {
+// Returns the factor that is closer to 1, or 1 if only one of them is above 1.
+double milder_change(double a, double b) { return std::clamp(1.0, std::min(a, b), std::max(a, b)); }
+
+// Returns the factor by which the traffic of a day differs from that of an `earlier` one. Most four-hour parts must
+// show the change, so that a burst does not count. Both arguments are in days before the last day.
+double change_between_days(const Slots& slots, std::size_t day, std::size_t earlier) {
   constexpr std::size_t kPart = 2;  // By default, a broker closes a ledger after at most four hours.
-  const auto earlier_days = slots.size() / kSlotsPerDay - 1;
-  if (earlier_days < 3) return false;
-  // To count as a surge, every four-hour period must also reach a part of the day's mean rate. Otherwise one burst
-  // followed by a trickle would qualify on a quiet topic.
-  const auto trickle = sum_of_slots(slots, 0, kSlotsPerDay) * kPart / kSlotsPerDay * kMinSurgeShare;
-  const auto exceeds = [&](std::size_t days_ago) {
-    for (std::size_t age = 0; age < kSlotsPerDay; age += kPart) {
-      if (sum_of_slots(slots, age, kPart) <=
-          std::max(trickle, kUnusualTrafficFactor * sum_of_slots(slots, age + days_ago * kSlotsPerDay, kPart)))
-        return false;
-    }
-    return true;
+  const auto change_in = [&](std::size_t age, std::size_t length) {
+    const double bytes = sum_of_slots(slots, day * kSlotsPerDay + age, length);
+    const double earlier_bytes = sum_of_slots(slots, earlier * kSlotsPerDay + age, length);
+    return bytes == earlier_bytes ? 1 : bytes / earlier_bytes;
   };
-  if (earlier_days >= 7) return exceeds(7);
-  return exceeds(earlier_days) && exceeds(earlier_days - 1) && exceeds(earlier_days - 2);
+  std::array<double, kSlotsPerDay / kPart> parts{};
+  for (std::size_t i = 0; i < parts.size(); ++i) parts[i] = change_in(i * kPart, kPart);
+  std::ranges::sort(parts);
+  const double median = milder_change(parts[parts.size() / 2 - 1], parts[parts.size() / 2]);
+  return milder_change(median, change_in(0, kSlotsPerDay));
 }
 
-// True if the last three days had almost no traffic, unless the topic has resumed after such a pause before.
-bool traffic_has_stopped(const Slots& slots) {
-  const auto trickle = mean_slot_bytes_of_last_week(slots) * kLullSlots * kStoppedTrafficShare;
-  const auto is_lull = [&](std::size_t age) { return sum_of_slots(slots, age, kLullSlots) < trickle; };
-  if (!is_lull(0)) return false;
-  int changes = 0;  // switches between lull and traffic; three or more mean that an earlier pause ended
-  for (std::size_t age = 1; age < slots.size(); ++age) changes += is_lull(age) != is_lull(age - 1) ? 1 : 0;
-  return changes < 3;
+// Returns the factor by which the level of the traffic on `day` differs from that of a week earlier. In a shorter
+// history, any two days may be a weekend. A rise must then exceed the first three days, and a fall must last three.
+double level_change_on(std::size_t day, const Slots& slots) {
+  const std::size_t days = slots.size() / kSlotsPerDay;
+  if (days > day + 7) return change_between_days(slots, day, day + 7);
+  if (days < day + 4) return 1;
+  const std::size_t first = days - 1;
+  double change = change_between_days(slots, day, first);
+  for (const std::size_t i : {1U, 2U}) {
+    const double other =
+        change > 1 ? change_between_days(slots, day, first - i) : change_between_days(slots, day + i, first);
+    change = milder_change(change, other);
+  }
+  return change;
+}
+
+// Scales the earlier days by `change`, but not past the last day's traffic. Some of them already had the new level.
+void scale_to_last_day(Slots& slots, double change) {
+  const double last_day_bytes = sum_of_slots(slots, 0, kSlotsPerDay);
+  for (std::size_t age = kSlotsPerDay; age + kSlotsPerDay <= slots.size(); age += kSlotsPerDay) {
+    const double bytes = sum_of_slots(slots, age, kSlotsPerDay);
+    // fmin() ignores the NaN of a topic that had no traffic at all.
+    const double missing_bytes = std::fmin(bytes * change, last_day_bytes) - bytes;
+    const double surplus_bytes = bytes - std::fmax(bytes * change, last_day_bytes);
+    for (std::size_t i = 0; i < kSlotsPerDay; ++i) {
+      if (missing_bytes > 0) slots[age + i] += slots[i] * missing_bytes / last_day_bytes;
+      if (surplus_bytes > 0) slots[age + i] *= 1 - surplus_bytes / bytes;
+    }
+  }
+  slots.resize(slots.size() - slots.size() % kSlotsPerDay);
 }
 
 // Removes a one-time burst, so that the forecast does not repeat it. Reduces the busiest `length` slots of the last
@@ -139,28 +154,13 @@ void complete_week(Slots& slots) {
 
 // Returns one cycle of traffic, which the forecast assumes to repeat.
 Slots build_traffic_cycle(Slots slots, bool last_day_has_no_gap) {
-  const bool surged = traffic_has_surged(slots);
+  double change = level_change_on(0, slots);
   // If ledger close times are far apart, interpolation spreads a single batch over the day, and it looks like a lasting
-  // surge. In that case, require the surge on two consecutive days.
-  bool is_new_level = surged;
-  if (surged && !last_day_has_no_gap) {
-    const Slots until_yesterday(slots.begin() + kSlotsPerDay, slots.end());
-    is_new_level = traffic_has_surged(until_yesterday);
-  }
-  const double last_day_bytes = sum_of_slots(slots, 0, kSlotsPerDay);
-  const double mean_day_bytes = mean_slot_bytes_of_last_week(slots) * kSlotsPerDay;
-  if (is_new_level && last_day_bytes > mean_day_bytes) {
-    slots.resize(last_day_has_no_gap ? kSlotsPerDay : 2 * kSlotsPerDay);
-    return slots;
-  }
-  if (!surged && traffic_has_stopped(slots)) {
-    slots.resize(kLullSlots);
-    return slots;
-  }
-  if (!surged) {
-    remove_burst(slots, kSlotsPerDay);
-    remove_burst(slots, kLullSlots);
-  }
+  // change. In that case, require the change on two consecutive days.
+  if (!last_day_has_no_gap) change = milder_change(change, level_change_on(1, slots));
+  if (change >= kMinLevelChange || change <= 1 / kMinLevelChange) scale_to_last_day(slots, change);
+  remove_burst(slots, kSlotsPerDay);
+  remove_burst(slots, kLullSlots);
   complete_week(slots);
   slots.resize(kSlotsPerWeek);
   return slots;
@@ -218,11 +218,10 @@ double cumulative_published_bytes(const results::Traffic& traffic, double days) 
 double cumulative_closed_ledger_bytes(const results::Traffic& traffic, double days) {
   const auto& past = traffic.past;
   if (past.empty()) return cumulative_published_bytes(traffic, days);
-  const auto next = std::ranges::upper_bound(past, days + traffic.age_days, {}, &results::Traffic::Point::day);
-  if (next != past.begin() && next != past.end())
-    return std::max((next - 1)->bytes, cumulative_published_bytes(traffic, days - kMaxLedgerDays));
-  const auto ledger_days = std::min(kMaxLedgerDays, -past.front().day / static_cast<double>(past.size()));
-  return cumulative_published_bytes(traffic, days - ledger_days / 2);
+  const double ledger_days = std::min(kMaxLedgerDays, -past.front().day / static_cast<double>(past.size()));
+  // A topic is largest just before a ledger is deleted. Those peaks decide a near date, and the mean a distant one.
+  const bool is_published = days + traffic.age_days < 0;
+  return cumulative_published_bytes(traffic, days - (is_published ? ledger_days : ledger_days / 2));
 }
 
 }  // namespace tidemark::detector

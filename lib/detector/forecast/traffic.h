@@ -11,8 +11,8 @@
 namespace tidemark::detector {
 
 // Predicts the traffic after the last point of `published`, a series of cumulative bytes. Assumes that the last week
-// repeats (the seasonal naive method), without one-time bursts. If traffic has surged, the last day repeats instead,
-// and if it has stopped, the last three days. `day` is 24 hours except in tests.
+// repeats (the seasonal naive method), without one-time bursts. If the last day shows that the traffic has changed,
+// that week is scaled to the new level. `day` is 24 hours except in tests.
 //
 // A history shorter than a day may show just one batch. The result is then the mean rate, capped at three times the
 // rate in the quietest third of the history. Returns nullopt with less than an hour of history, or under three points

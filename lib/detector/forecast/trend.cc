@@ -33,6 +33,15 @@ double steady_growth_per_day(std::span<const history::Point> usage, Duration len
   return std::ranges::min(*rates) / kMillion;
 }
 
+std::optional<double> last_day_rise(std::span<const history::Point> usage, Duration day) {
+  if (time_covered_by(usage) < day) return std::nullopt;
+  const TimeMs now = usage.back().at;
+  const Duration averaged = std::min(day / 4, time_covered_by(usage) - day);
+  const double today = mean_before(usage, now, averaged);
+  const double yesterday = mean_before(usage, now - day.count(), averaged);
+  return (today - yesterday) / kMillion / in_days(day);
+}
+
 double daily_growth(std::span<const history::Point> usage, Duration day) {
   if (time_covered_by(usage) < 2 * day) return 0;
   const TimeMs now = usage.back().at;
@@ -84,7 +93,6 @@ std::vector<RecentRise> find_recent_rises(std::span<const history::Point> usage)
     RecentRise rise{.per_day = mean / kMillion, .length = length};
     if (rise.size() < kMinRecentRise) continue;
     rise.is_steady = std::min({first, second, last}) >= kMinSteadyShare * mean;
-    rise.continues = last >= kMinSteadyShare * mean;
     rises.push_back(rise);
   }
   return rises;

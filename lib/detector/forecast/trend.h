@@ -2,6 +2,7 @@
 // Measures the trend of a disk from its used space alone, without any knowledge of topics. Usage is given over time, in
 // millionths of the disk size. Rates are fractions of the disk size per day. All functions are pure.
 
+#include <optional>
 #include <span>
 #include <vector>
 
@@ -18,6 +19,9 @@ Duration time_covered_by(std::span<const history::Point> usage);
 // Returns the growth in the slowest third of the last `length`, or 0 if `usage` does not cover that time. Neither a
 // single jump nor growth that has ended counts.
 double steady_growth_per_day(std::span<const history::Point> usage, Duration length);
+
+// Returns the net growth of the last `day`, or nullopt if `usage` does not cover that time.
+std::optional<double> last_day_rise(std::span<const history::Point> usage, Duration day);
 
 // Returns the growth on the slower of the last two days, or 0 if `usage` does not cover them. Whole days cancel out the
 // daily cycle of traffic and compaction. Growth that has been deleted again does not count.
@@ -36,7 +40,6 @@ struct RecentRise {
   double per_day = 0;      // the mean over `length`
   Duration length{0};      // kRecentTrendWindow, or a half, quarter and so on of it
   bool is_steady = false;  // the usage rose notably in each third of `length`
-  bool continues = false;  // the usage rose notably in the last third of `length`
 
   // Returns the whole rise, as a fraction of the disk size.
   double size() const;

@@ -66,6 +66,8 @@ void add_notes_on_unmeasured_topics(const model::Snapshot& snapshot, results::Ev
 std::optional<std::string> why_not_comparable(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
   if (snapshot.bookies.empty() && evaluation.outage) return "the list of bookies could not be read";
   if (snapshot.bookies.empty()) return "no bookie was found; set clusters[].bookies.urls";
+  if (snapshot.omitted_bookies > 0)
+    return fmt::format("clusters[].bookies.urls omits {}", counted(snapshot.omitted_bookies, "bookie"));
   for (const auto& bookie : snapshot.bookies) {
     if (!bookie.reachable) return fmt::format("the metrics of bookie {} could not be read", bookie.name);
     if (!evaluation.measured_disks.of(bookie.name).mean_usage)
@@ -117,8 +119,8 @@ results::DiskUse disk_use(const model::Snapshot& snapshot, results::Evaluation& 
     if (deleted) disks.deleted_bytes = disks.deleted_bytes.value_or(0) + deleted->bytes;
     disks.deleted_is_estimate = disks.deleted_is_estimate || !deleted || deleted->estimated;
   }
-  const auto topic_bytes = disks.topic_bytes.at_least();
-  if (!topic_bytes || evaluation.storage.may_omit_topics()) return disks;
+  if (evaluation.storage.may_omit_topics()) return disks;
+  const std::int64_t topic_bytes = evaluation.totals().topics.disk_bytes();
   const bool shows_remainder = snapshot.covers_all_topics() && measured.capacity_bytes > 0;
   if (shows_remainder && bookies_without_deleted_size > 0) {
     missing_data_notes.push_back(
@@ -126,9 +128,9 @@ results::DiskUse disk_use(const model::Snapshot& snapshot, results::Evaluation& 
                     bookies_without_deleted_size, counted(snapshot.bookies.size(), "bookie")));
     evaluation.storage.remainder_notes.push_back(missing_data_notes.back());
   }
-  const auto unexplained = disks.used_bytes - *topic_bytes - disks.deleted_bytes.value_or(0);
+  const auto unexplained = disks.used_bytes - topic_bytes - disks.deleted_bytes.value_or(0);
   const std::int64_t live_on_disks = std::min(rounded(live), disks.used_bytes);
-  const std::int64_t excess_live = std::max<std::int64_t>(0, live_on_disks - *topic_bytes);
+  const std::int64_t excess_live = std::max<std::int64_t>(0, live_on_disks - topic_bytes);
   // Live data that may be the topics' entry headers is no evidence of orphan ledgers, so it stays in the remainder.
   const std::int64_t possible_headers = std::min(excess_live, evaluation.totals().topics.max_uncounted_header_bytes);
   const std::int64_t unreferenced = excess_live - possible_headers;
@@ -142,7 +144,8 @@ results::DiskUse disk_use(const model::Snapshot& snapshot, results::Evaluation& 
   const bool all_measured =
       std::ranges::all_of(snapshot.bookies, [](const auto& one) { return one.live_bytes.has_value(); });
   // Do not report orphaned data if the topics' total size is 0, which more likely means that no broker was read.
-  if (snapshot.covers_all_topics() && *topic_bytes > 0)
+  const bool has_topic_data = topic_bytes > 0 || evaluation.storage.unmeasured_last_ledgers > 0;
+  if (snapshot.covers_all_topics() && has_topic_data)
     disks.unreferenced_bytes = results::MeasuredBytes(unreferenced, all_measured).at_least();
   disks.remainder_bytes = unexplained - disks.unreferenced_bytes.value_or(0);
   return disks;

@@ -84,8 +84,7 @@ class Evaluation : public model::Measurements {
   MeasuredDisks measured_disks;
   Growth growth;
   std::vector<DiskForecast> disks;  // the disks whose usage is known, sorted by bookie and directory
-  // By how much the usage of all disks together has outgrown the projection for half of detect.disk_window, per day.
-  double lasting_extra_usage_per_day = 0;
+  ExtraGrowth extra_growth;
   std::size_t idle_topics = 0;  // topics that were not evaluated again; see detector::IdleTopics
 
  private:

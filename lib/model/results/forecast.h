@@ -17,6 +17,8 @@
 namespace tidemark::results {
 
 inline constexpr double kUnlimited = std::numeric_limits<double>::infinity();
+// The majorCompactionThreshold in Pulsar's bookkeeper.conf. It is assumed for a bookie that does not report its own.
+inline constexpr double kDefaultCompactionThreshold = 0.5;
 
 // Why disk usage grows while the publish rate is constant.
 enum class GrowthCause : std::uint8_t {
@@ -76,7 +78,7 @@ struct BacklogProjection {
   Permanence permanence = Permanence::kLasting;
   double bytes = 0;
   double bytes_per_day = 0;
-  double max_bytes = kUnlimited;  // the size at which a backlog quota stops the growth
+  double max_bytes = kUnlimited;  // the size at which a backlog quota, or the limit on extrapolation, stops the growth
   double max_days = kUnlimited;   // the age at which a TTL or backlog quota drops its messages
   // If a periodic job may consume the backlog: the days between its runs, and until its next run. Otherwise 0. For
   // Permanence::kLasting, the schedule is learned from history. For a recent backlog, a nightly or weekly schedule is
@@ -115,6 +117,8 @@ struct TopicProjection {
   double retention_days = kUnlimited;
   std::vector<BacklogProjection> backlogs;
   bool has_own_retention = false;  // the retention policy is, or may be, set at the topic level
+  // For how many days the topic's traffic is extrapolated. A disk's date assumes that the topic then keeps its size.
+  double horizon_days = kUnlimited;
 };
 
 // One contributor to disk growth in a namespace: the backlogs of similarly named subscriptions, or retained data.
@@ -142,6 +146,9 @@ struct Growth {
   // topics' data, except where the size that a limit allows has changed.
   double explained_bytes = 0;
   double unknown_bytes = 0;  // the current size of the topic data whose growth is unknown
+  // The part of `unknown_bytes` for which a cursor's position or the retention policy was not read.
+  double unread_bytes = 0;
+  std::string largest_unread_topic;  // the partition or topic with the most `unread_bytes`; empty if there is none
   // The part of `projected_bytes` that is retained for under a week, and whose traffic is known for under a week. If
   // that time was a weekend, the data can be far larger on working days.
   double short_history_bytes = 0;
@@ -170,6 +177,41 @@ struct Disk {
   // True if `size_bytes` is an estimate. The estimate assumes that the bookie's emptiest disk holds only topic data.
   bool size_estimated = false;
   Duration usage_age{0};  // how long ago `usage` was read; 0 unless the bookie is unreachable and may be running
+  std::optional<double> live_usage = {};  // the part of `usage` that is live ledger data; empty if unknown
+  double compaction_threshold = kDefaultCompactionThreshold;  // the bookie's majorCompactionThreshold
+};
+
+// What an estimate of a disk's fill date assumes. The first four are those of the projection from the topics, and the
+// others those of the disk's own trends.
+enum class Assumption : std::uint8_t {
+  kTrafficRepeats,     // Scenario::kJobsReturn
+  kYoungBacklogsGrow,  // Scenario::kYoungBacklogsGrow
+  kAllBacklogsGrow,    // Scenario::kAllBacklogsGrow
+  kProjectionIsLow,    // the same as kTrafficRepeats, with a third more growth
+  kTrendContinues,     // the disk keeps growing as over the last days or weeks
+  kLastDayRepeats,     // the disk keeps growing as on the last day
+  kRiseContinues,      // the disk keeps rising as in the last hours
+};
+
+inline bool is_trend(Assumption assumption) { return assumption >= Assumption::kTrendContinues; }
+inline bool is_about_recent_backlogs(Assumption assumption) {
+  return assumption == Assumption::kYoungBacklogsGrow || assumption == Assumption::kAllBacklogsGrow;
+}
+
+// When a disk reaches its usage limit under one assumption.
+struct Estimate {
+  Assumption assumption = Assumption::kTrafficRepeats;
+  double days_left = 0;
+  double per_day = 0;                                 // the mean growth of the usage until then
+  Duration rise_length{0};                            // for kRiseContinues, how long the disk has risen
+  model::Severity severity = model::Severity::kInfo;  // set by detector::decide()
+};
+
+// Why a disk has its severity.
+enum class AlertCause : std::uint8_t {
+  kEstimate,
+  kNearLimit,  // no estimate pages, but the usage is near its limit
+  kHeld,       // the cause has ended, but the space is not back
 };
 
 // When a bookie's disk is expected to be full.
@@ -177,17 +219,17 @@ struct DiskForecast : Disk {
   // True if the disk also stores topics that this instance does not monitor. The monitored topics then give only a
   // lower bound for its growth.
   bool has_unmonitored_topics = false;
-  // By how much the disk's trend over days exceeds the projection from the topics, per day. Empty while the history is
-  // too short for a trend.
-  std::optional<double> extra_per_day;
+  bool is_read_only = false;  // the bookie's state
+  // The growth of the usage over days that is expected to continue. Empty while the history is too short for a trend.
+  std::optional<double> trend_per_day = {};
+  std::optional<double> last_day_rise = {};  // the change of the usage in the last day; empty with less history
   // How far the daily usage peak rises above the trend, for each day in detector::forecast_days(). May be empty.
   std::vector<double> peaks = {};
-  // When the disk is forecast to reach its usage limit. Empty if that is not within detector::kForecastHorizon.
+  std::vector<Estimate> estimates = {};  // those with a date, earliest first
+
+  // When the disk is forecast to reach its usage limit, by the estimate that outputs show. Empty if there is none.
   std::optional<TimeMs> full_ms = {};
-  Scenario scenario = Scenario::kJobsReturn;  // what `full_ms` assumes about the growth of recent backlogs
-  // When the disk fills in the more pessimistic `pessimistic_scenario`. Set only if noticeably earlier than `full_ms`.
-  std::optional<TimeMs> pessimistic_full_ms = {};
-  Scenario pessimistic_scenario = Scenario::kYoungBacklogsGrow;
+  Assumption assumption = Assumption::kTrafficRepeats;  // that of `full_ms`
   // The best-case time at which the disk fills, assuming that recent backlogs stop growing. Set only if this time is
   // within 30 days and `full_ms` assumes that those backlogs keep growing.
   std::optional<TimeMs> optimistic_full_ms = {};
@@ -197,21 +239,30 @@ struct DiskForecast : Disk {
   // The largest rise of the usage in the last week. Set only if another such rise would bring the disk close to its
   // limit, but there is no warning.
   std::optional<double> large_swing = {};
-  // True if usage has risen so fast in the last hours that `full_ms` is based on that rise, not on the topics' growth.
-  bool rises_fast = false;
   double per_day = 0;  // mean daily usage growth until `full_ms`, or over ten days if that is empty
-  model::Severity severity = model::Severity::kInfo;  // how urgent `full_ms` is; all outputs and alerts use it
 
-  // Returns the growth per day that no topic explains. Empty if unmonitored topics may explain it.
-  std::optional<double> unexplained_per_day() const { return has_unmonitored_topics ? std::nullopt : extra_per_day; }
+  model::Severity severity = model::Severity::kInfo;  // how urgent the disk is; all outputs and alerts use it
+  AlertCause cause = AlertCause::kEstimate;
+  std::optional<TimeMs> alert_since_ms = {};  // since when the severity has been at least a warning
+  std::optional<TimeMs> held_until_ms = {};   // set for AlertCause::kHeld
+
   // True if the growth of the unmonitored topics is unknown, because the disk's usage history is too short.
-  bool lacks_trend() const { return has_unmonitored_topics && !extra_per_day; }
+  bool lacks_trend() const { return has_unmonitored_topics && !trend_per_day; }
   // True if the disk's growth can be forecast, from either the topics' growth or the disk's usage history.
   bool is_known() const {
-    if (lacks_trend()) return full_ms.has_value();
-    const bool can_project_topics = usage_per_new_byte > 0;
-    return can_project_topics || extra_per_day || rises_fast;
+    if (full_ms) return true;
+    const bool can_project_topics = usage_per_new_byte > 0 && !has_unmonitored_topics;
+    return can_project_topics || trend_per_day;
   }
+};
+
+// The growth of all ledger disks together that the projection from the topics does not explain. It changes no date.
+// Rates are fractions of their total size per day.
+struct ExtraGrowth {
+  std::optional<double> usage_per_day;  // over the last days; empty while the history is too short for a trend
+  double lasting_usage_per_day = 0;     // what has lasted for half of detect.disk_window
+  // `usage_per_day` in bytes. Empty if no disk size is known, or if unmonitored topics may explain the growth.
+  std::optional<double> unexplained_bytes_per_day;
 };
 
 }  // namespace tidemark::results

@@ -49,7 +49,7 @@ def test_forecast_names_the_first_full_disk_and_its_effect(tmp_path, ledgers, in
     evidence = forecast["evidence"]
     assert (forecast["severity"], evidence["directory"]) == ("critical", directory)
     assert evidence["full_ms"] == pytest.approx(END + 12 * HOUR, abs=HOUR)
-    assert f"At the current traffic, {effect} in about 12 hours." in forecast["summary"]
+    assert f"If it keeps growing as in the last days, {effect} in about 12 hours." in forecast["summary"]
     assert ("keeps writing" in forecast["summary"]) == (effect == "its limit is reached" and not directory.startswith("index:"))
     assert "writable_bookies_low" not in found
 
@@ -58,7 +58,7 @@ def test_nearly_full_disks_that_do_not_grow_have_no_forecast(tmp_path):
     found = findings(tmp_path, [(93, 0), (30, 2)], [(94, 0), STEADY], {ANY_DISK: "true"})
     finding = found["disk_full_forecast"]
     assert finding["summary"] == "The index disk d0 is 94.0% full. Its limit is 95%. At the current traffic, it is not forecast to fill within 30 days."
-    assert (finding["severity"], finding["evidence"]["cause"], finding["evidence"]["full_ms"]) == ("warning", "near_limit", None)
+    assert (finding["severity"], finding["evidence"]["cause"], finding["evidence"]["full_ms"]) == ("critical", "near_limit", None)
     assert "writable_bookies_low" not in found
 
 

@@ -43,6 +43,7 @@ FIRST_CAUSES = {
     "51a": "offload",
     "52a": "offload",
     "53a": "offload",
+    "53b": "offload",
     "54a": "unacknowledged",
     "55a": "deleted",
     "57a": "retention",
@@ -90,7 +91,8 @@ def test_predicted_bytes_of_two_groups_that_share_ledgers_match_their_real_remov
     assert "Removing them would leave the disk about 8% full." in replay("30a").out
 
 
-@pytest.mark.parametrize("name, words", [("54a", "some keys may have no consumer"), ("55a", "majorCompactionThreshold=0.8"), ("53a", "audit/trail")])
+@pytest.mark.parametrize("name, words", [("54a", "some keys may have no consumer"), ("55a", "majorCompactionThreshold=0.8"), ("53a", "audit/trail"),
+                                         ("53b", "cars/telemetry")])
 def test_first_step_has_the_deciding_fact(name, words):
     assert words in replay(name, "--format", "json").json()["actions"][0]["summary"]
 

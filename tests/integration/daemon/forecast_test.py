@@ -151,7 +151,7 @@ def test_forecast_for_a_recently_stopped_consumer_says_that_it_assumes_no_return
 def test_the_headline_names_the_disk_that_fills_first(tmp_path):
     """bookie-1 stays at 82%. bookie-2 is at 81% and gains 8 points a day."""
     headline = headline_of(run("replay", record(tmp_path, 168, lambda hour: [82, 25 + hour / 3], lambda hour: GB, 1)).out)
-    assert headline.startswith("Disk 81% full on bookie-2:8080, and read-only in about 42 hours.")
+    assert headline.startswith("Disk 81% full on bookie-2:8080, and read-only in about 42 hours if it keeps growing as in the last days.")
 
 
 def test_the_headline_the_finding_the_metric_and_the_api_show_the_same_date(serve):
@@ -178,3 +178,21 @@ def test_the_headline_the_finding_the_metric_and_the_api_show_the_same_date(serv
     assert (forecast["full_ms"], forecast["severity"]) == (full_ms, "warning")
     assert headline_of(screen).startswith(f"Disk 87% full on {fuller.authority},")
     assert [days_in(text) for text in (headline_of(screen), overview["answer"][0], finding["summary"], forecast["summary"])] == [4] * 4
+
+
+def test_page_is_held_through_a_restart_and_ends_when_the_space_is_back(serve, tmp_path):
+    def wait_for_cause(daemon, cause):
+        wait_until(lambda: daemon.values("tidemark_finding", rule="disk_full_forecast", severity="critical", cause=cause), f"a page with the cause {cause}")
+
+    with leaking_broker(DailyTopic("orders", days=1)) as broker, Bookie(91) as bookie:
+        settings = {"url_settings": f"    bookies: {{urls: ['{bookie.url}']}}", "state__path": tmp_path}
+        first = serve(broker.url, **settings)
+        wait_for_cause(first, "near_limit")
+        bookie.usage = [89.5]
+        wait_for_cause(first, "held")
+        first.end()
+
+        second = serve(broker.url, **settings)
+        wait_for_cause(second, "held")
+        bookie.usage = [60]
+        wait_until(lambda: not second.values("tidemark_finding", rule="disk_full_forecast"), "the page ends")

@@ -65,13 +65,13 @@ def test_replay_says_what_it_leaves_out(healthy, tmp_path, recorded, replayed, n
     assert not ALL_CLEAR.search(text) and note in text, text
 
 
-@pytest.mark.parametrize("excluded, severity", [("acme/absent", "warning"), ("acme/billing", "critical")])
-def test_disk_near_its_limit_pages_only_if_the_namespace_list_leaves_something_out(healthy, excluded, severity):
+@pytest.mark.parametrize("excluded", ["acme/absent", "acme/billing"])
+def test_disk_near_its_limit_pages_whatever_the_namespace_list_leaves_out(healthy, excluded):
     url, _ = healthy
     with Bookie(91) as bookie:
         settings = {"bookies.urls.0": bookie.url, "namespaces.exclude.0": excluded}
         findings = run("scan", url, "--format", "json", *arguments(settings)).json()["findings"]
-    assert [finding["severity"] for finding in findings if finding["rule"] == "disk_full_forecast"] == [severity]
+    assert [finding["severity"] for finding in findings if finding["rule"] == "disk_full_forecast"] == ["critical"]
 
 
 def test_excluded_namespace_counts_as_remainder(healthy):

@@ -49,6 +49,7 @@ FINDING_ALERTS = [
     ("TidemarkReadCacheThrash", "read_cache_thrash", "warning", BOOKIE, 15, 35, "is thrashing."),
     ("TidemarkBookieLost", "writable_bookies_low", "warning", CLUSTER, 10, 10, "has no spare writable bookie."),
     ("TidemarkBookieLost", "bookie_unregistered", "critical", BOOKIE, 10, 10, "is not registered"),
+    ("TidemarkBookieLost", "bookie_read_only", "warning", BOOKIE, 10, 10, "is read-only, although it has ample space."),
     ("TidemarkWritesFail", "writable_bookies_low", "critical", CLUSTER, 2, 10, "too few writable bookies."),
     ("TidemarkWritesFail", "writable_bookies_low", "critical", CLUSTER | {"cause": "unconfirmed"}, 2, 10, "so writes may fail."),
     ("TidemarkBookieReadOnly", "bookie_read_only", "critical", BOOKIE, 2, 10, "is read-only."),

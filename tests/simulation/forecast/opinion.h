@@ -41,7 +41,7 @@ inline Opinion opinion_of(const model::Snapshot& snapshot, const results::Evalua
     opinion.warns = opinion.warns || finding.severity != model::Severity::kInfo;
     opinion.pages = opinion.pages || finding.severity == model::Severity::kCritical;
   }
-  const auto is_measured = [](const results::DiskForecast& disk) { return disk.extra_per_day.has_value(); };
+  const auto is_measured = [](const results::DiskForecast& disk) { return disk.trend_per_day.has_value(); };
   opinion.lacks_history = std::ranges::none_of(evaluation.disks, is_measured);
   const results::DiskForecast& disk = *detector::most_urgent_disk(evaluation);
   opinion.has_caveat = !disk.is_known() || !detector::caveats_text(evaluation, disk).empty();
@@ -67,7 +67,7 @@ inline std::vector<std::string> sentences_of(const results::Evaluation& evaluati
     growth += fmt::format(" {} {} {}/{:d} {:.1f} GB;", source.ns, source.group, name_of(source.cause),
                           static_cast<int>(source.permanence), source.bytes_per_day / 1e9);
   }
-  for (const auto& disk : evaluation.disks) growth += fmt::format(" {:.1f}%", 100 * disk.extra_per_day.value_or(0));
+  for (const auto& disk : evaluation.disks) growth += fmt::format(" {:.1f}%", 100 * disk.trend_per_day.value_or(0));
   sentences.push_back(growth);
   return sentences;
 }

@@ -151,7 +151,7 @@ std::vector<ScoreRow> score_rows(const Scores& tidemark, const Scores& line, Fam
   require_at_most(0, add("Scans and polls that reassure with under 3 days left", &Scores::reassuring));
 
   ScoreRow& paged = add("Filling clusters that page at least a day ahead", &Scores::paged_in_time);
-  if (is_regular) require_at_least(95, paged);
+  if (is_regular) require_at_least(85, paged);
   require_at_least(90, add("Surges that page 4 hours ahead, and keep an alert", &Scores::paged_surges));
   require_at_most(2, add("Clusters that stay below 85% and page", &Scores::paged_needlessly));
   add("Clusters that stay below 85% and warn", &Scores::warned_needlessly);

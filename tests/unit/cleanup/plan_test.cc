@@ -153,6 +153,8 @@ TEST_CASE("the plan estimates disk usage after a removal by dividing the freed b
     bookie.dir_usage_ratio["data"] = usage;
     bookie.capacity_bytes = 2000;
   }
+  CHECK(contains(estimate(), "It may stay as full, because with majorCompactionThreshold=0.5,"));
+  cluster.snapshot.bookies[1].compaction.major_threshold = 0.8;
   CHECK(estimate() ==
         "The fullest disk (fuller) is 80% full. Removal and compaction would leave it about 40% full, or less if it "
         "holds deleted data. It stays fuller if the compaction skips entry logs that are mostly in use.");

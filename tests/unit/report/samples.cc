@@ -206,7 +206,7 @@ results::Evaluation evaluation(const std::vector<CursorVerdict>& verdicts) {
     static_cast<results::Disk&>(out.disks.emplace_back()) = disk;
   for (std::vector<double>& gained : out.growth.gained_bytes) gained.resize(detector::forecast_days().size());
   auto& filling = *std::ranges::find(out.disks, "/data/b", &results::Disk::dir);
-  filling.extra_per_day = 0.025;
+  filling.trend_per_day = 0.025;
   filling.per_day = 0.025;
   filling.full_ms = kNow + 5 * kDay;
   filling.severity = model::Severity::kWarning;

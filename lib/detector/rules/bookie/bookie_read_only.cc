@@ -2,7 +2,9 @@
 // that it is writable.
 #include <fmt/format.h>
 
+#include "detector/forecast/constants.h"
 #include "detector/rules/bookie/garbage.h"
+#include "detector/rules/bookie/outage.h"
 #include "detector/rules/constants.h"
 #include "detector/rules/rule.h"
 
@@ -18,6 +20,13 @@ bool is_index_full(const model::BookieView& bookie, const results::BookieDisks& 
 bool has_space_to_be_writable(const model::BookieView& bookie, const results::BookieDisks& disks) {
   const auto usage = disks.fullest_ledger_usage;
   return usage && *usage < disks.limit && bookie.writable_dirs.value_or(0) > 0 && !is_index_full(bookie, disks);
+}
+
+// True if no disk is close to full, as when an operator has drained the bookie.
+bool has_ample_space(const model::BookieView& bookie, const results::BookieDisks& disks) {
+  if (!disks.fullest_ledger_usage || is_index_full(bookie, disks)) return false;
+  const std::optional<double> fullest_usage = std::max(disks.fullest_ledger_usage, disks.fullest_index_usage);
+  return fullest_usage < disks.limit - kAmpleRoom;
 }
 
 std::string summarize_read_only_bookie(const model::BookieView& bookie, const results::BookieDisks& disks) {
@@ -38,10 +47,12 @@ std::string summarize_read_only_bookie(const model::BookieView& bookie, const re
 }
 
 void check(const ClusterContext& c, RuleOutput& out) {
+  const bool writes_work = WriteCapacity(c.snapshot).spare_count() >= 0;
   for (const auto& bookie : c.snapshot.bookies) {
     if (bookie.status != kReadOnly) continue;
     const results::BookieDisks& disks = c.evaluation.measured_disks.of(bookie.name);
     auto& finding = out.add_bookie_status(bookie);
+    if (writes_work && has_ample_space(bookie, disks)) finding.severity = model::Severity::kWarning;
     finding.summary = summarize_read_only_bookie(bookie, disks) + compaction_hint(bookie, c);
     auto percent = disks.fullest_ledger_usage;
     if (percent) *percent *= kPercent;
@@ -64,7 +75,7 @@ extern constexpr Rule kRule{
     .name = "bookie_read_only",
     .level = model::Level::kBookie,
     .severity = model::Severity::kCritical,
-    .description = "A bookie is read-only.",
+    .description = "A bookie is read-only. It is a warning if it has ample space, and enough others are writable.",
     .needs = "One poll.",
     .remedy =
         "Delete data and force a compaction, or enlarge the disk and then restart the bookie. If `stuck` is true in "

@@ -13,6 +13,7 @@
 #include "detector/forecast/rates.h"
 #include "detector/rules/constants.h"
 #include "detector/rules/rule.h"
+#include "detector/storage/extra_growth.h"
 
 namespace tidemark::detector::rules::disk_growth_flat_traffic {
 namespace {
@@ -82,11 +83,9 @@ double mean_usage_per_byte(const results::Evaluation& evaluation) {
 // can account for it. For a new finding, the growth must have lasted a week.
 double unexplained_rate(const auto& c) {
   const bool is_reported = kState.load(c.store, name_of(GrowthCause::kUnexplained)).since.ms != 0;
-  double rate = c.evaluation.lasting_extra_usage_per_day;
-  if (is_reported) {
-    const auto extra_per_day = [](const results::DiskForecast& disk) { return disk.extra_per_day.value_or(0); };
-    rate = std::max(rate, mean_over_disks(c.evaluation, extra_per_day));
-  }
+  const results::ExtraGrowth& extra = c.evaluation.extra_growth;
+  double rate = extra.lasting_usage_per_day;
+  if (is_reported) rate = std::max(rate, extra.usage_per_day.value_or(0));
   double topic_bytes_per_day = 0;
   for (const results::GrowthSource& source : c.evaluation.growth.sources) {
     if (source.permanence != results::Permanence::kSameDay) topic_bytes_per_day += std::max(0.0, source.bytes_per_day);

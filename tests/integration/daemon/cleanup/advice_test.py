@@ -15,6 +15,7 @@ def test_plan_and_confirmation_estimate_the_fullest_disk(cleanup, broker):
     """The bookies hold 70 GB. With two copies, the plan frees 38 GB and its first group 28 GB."""
     broker.configuration.update(managedLedgerDefaultEnsembleSize="2", managedLedgerDefaultWriteQuorum="2")
     with Bookie(50) as other, Bookie(90) as fullest:
+        fullest.configuration["majorCompactionThreshold"] = "0.8"
         cleanup.plan(LongTopic("orders", abandoned("old", 1950), abandoned("newer", 550), live()), approve=False,
                      arguments=[f"--set=clusters.0.bookies.urls.{i}={bookie.url}" for i, bookie in enumerate([other, fullest])])
         estimate = f"The fullest disk ({fullest.authority}) is 90% full. Removal and compaction would leave it about"

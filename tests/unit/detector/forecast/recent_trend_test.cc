@@ -14,14 +14,14 @@ TestCluster cluster_without_growth() {
 }  // namespace
 
 // After a quiet day, usage grows by 3% per hour for seven hours.
-TEST_CASE("a surge gives a date with twelve hours left, and pages with six") {
+TEST_CASE("a surge is a warning with twelve hours left, and pages with six") {
   struct Row {
     double hours_left;
     bool has_date;
     Severity severity;
   };
   const Row row =
-      GENERATE(Row{13, false, Severity::kInfo}, Row{11, true, Severity::kInfo}, Row{5.5, true, Severity::kCritical});
+      GENERATE(Row{13, false, Severity::kInfo}, Row{11, true, Severity::kWarning}, Row{5.5, true, Severity::kCritical});
   TestCluster cluster = cluster_without_growth();
   const double start = 0.95 - 0.03 * (row.hours_left + 7);
   const auto evaluation =
@@ -31,7 +31,7 @@ TEST_CASE("a surge gives a date with twelve hours left, and pages with six") {
 }
 
 // Each disk gains 3 GB per hour. At 89 GB, it is enlarged from 100 GB to 150 GB.
-TEST_CASE("the page for a surge outlasts an enlargement, and ends with the surge") {
+TEST_CASE("the page for a surge outlasts an enlargement, and ends a day after its cause") {
   TestCluster cluster = cluster_without_growth();
   const auto severity_after = [&](int hours, int surge_hours) {
     return severity_of(cluster.watch((hours - 0.5) / 24, [&](double day) {
@@ -42,8 +42,26 @@ TEST_CASE("the page for a surge outlasts an enlargement, and ends with the surge
     }));
   };
   SECTION("it goes on") { CHECK(severity_after(17, 17) == Severity::kCritical); }
-  SECTION("it ended three hours ago") { CHECK(severity_after(18, 15) == Severity::kWarning); }
-  SECTION("it ended seven hours ago") { CHECK(severity_after(22, 15) == Severity::kInfo); }
+  SECTION("it ended seven hours ago") { CHECK(severity_after(22, 15) == Severity::kCritical); }
+  SECTION("it ended a day ago") { CHECK(severity_after(39, 15) == Severity::kWarning); }
+}
+
+// After three days, the first disk is replaced by an empty one, which then gains 10% per hour.
+TEST_CASE("a new disk pages only if it passes its peer, or the peer's data would fill it") {
+  TestCluster cluster = cluster_without_growth();
+  const auto severity_after = [&](double hours, double peer_usage) {
+    return severity_of(cluster.watch(3 + (hours - 0.5) / 24, [&](double day) {
+      const double usage = day < 3 ? peer_usage : 2.4 * (day - 3);
+      cluster.usage = (usage + peer_usage) / 2;
+      cluster.imbalance = (usage - peer_usage) / 2;
+    }));
+  };
+  SECTION("it catches up") { CHECK(severity_after(6, 0.65) == Severity::kInfo); }
+  SECTION("it passes its peer") { CHECK(severity_after(8, 0.65) == Severity::kCritical); }
+  SECTION("its peer is twice as large") {
+    cluster.snapshot.bookies.back().capacity_bytes = 200 * kGb;
+    CHECK(severity_after(6, 0.65) == Severity::kCritical);
+  }
 }
 
 TEST_CASE("a single jump in usage is not a surge") {

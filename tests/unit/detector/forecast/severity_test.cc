@@ -68,8 +68,8 @@ TEST_CASE("the severity of a forecast caused by a young backlog depends on its a
                Row{.backlog_days = 6, .days_left = 4, .severity = Severity::kWarning},
                Row{.backlog_days = 7, .days_left = 2.5, .severity = Severity::kWarning},
                Row{.backlog_days = 7, .days_left = 0.9, .severity = Severity::kCritical},
-               Row{.backlog_days = 3, .days_left = 2.5, .severity = Severity::kCritical},
-               Row{.backlog_days = 0.5, .days_left = 4, .severity = Severity::kInfo},  // may be a nightly job
+               Row{.backlog_days = 3, .days_left = 1.9, .severity = Severity::kCritical},
+               Row{.backlog_days = 0.5, .days_left = 2.3, .severity = Severity::kInfo},  // may be a nightly job
                Row{.backlog_days = 0.5, .days_left = 0.8, .severity = Severity::kWarning},
                Row{.backlog_days = 1, .days_left = 0.4, .severity = Severity::kCritical});
   INFO(row.backlog_days << " days old, " << row.days_left << " days left");
@@ -83,24 +83,60 @@ TEST_CASE("the severity of a forecast caused by a young backlog depends on its a
   CHECK(findings_of(evaluation, "disk_growth_flat_traffic").empty());
 }
 
-TEST_CASE("a forecast is a warning at ten days left and critical at three, with hysteresis on the way back") {
-  TestCluster cluster;
-  double day = 0;
-  const auto severity_with = [&](double days) {
-    // The disk grows by 3% per day, so this usage leaves `days` until the limit of 95%.
-    cluster.usage = 0.95 - 0.03 * days;
-    return severity_of(cluster.scan(day += 0.001));
+TEST_CASE("a page needs under three days left, and a usage within 20 points of the limit") {
+  struct Row {
+    double usage;
+    double days_left;
+    Severity severity;
   };
-  CHECK(severity_with(11) == Severity::kInfo);
-  CHECK(severity_with(9.5) == Severity::kWarning);
-  CHECK(severity_with(11) == Severity::kWarning);
-  CHECK(severity_with(3.2) == Severity::kWarning);
-  CHECK(severity_with(2.9) == Severity::kCritical);
-  CHECK(severity_with(4) == Severity::kCritical);
-  CHECK(severity_with(5) == Severity::kWarning);
-  CHECK(severity_with(28) == Severity::kWarning);
-  CHECK(severity_with(31) == Severity::kInfo);
-  CHECK(severity_with(11) == Severity::kInfo);
+  const Row row = GENERATE(Row{0.62, 11, Severity::kInfo}, Row{0.62, 9.5, Severity::kWarning},
+                           Row{0.85, 3.2, Severity::kWarning}, Row{0.85, 2.9, Severity::kCritical},
+                           Row{0.76, 2, Severity::kCritical}, Row{0.74, 2, Severity::kWarning});
+  INFO(row.usage << " used, " << row.days_left << " days left");
+  TestCluster cluster;
+  cluster.usage = row.usage;
+  cluster.topics[0].gb_per_day = 100 * (0.95 - row.usage) / row.days_left;
+  CHECK(severity_of(cluster.scan()) == row.severity);
+}
+
+// The topics say that the disks, which end at 88%, gain 3% per day.
+TEST_CASE("a projection pages only if the last day's rise agrees") {
+  TestCluster cluster;
+  const auto severity_with_rise = [&](double per_day) {
+    cluster.watch(4, [&](double day) {
+      cluster.topics[0].gb_per_day = day < 4 ? 0.1 : 3;
+      cluster.usage = 0.88 + per_day * (day - 4);
+    });
+    return severity_of(cluster.scan(4.01));
+  };
+  SECTION("it agrees") { CHECK(severity_with_rise(0.03) == Severity::kCritical); }
+  SECTION("it leaves a week") { CHECK(severity_with_rise(0.01) == Severity::kWarning); }
+}
+
+TEST_CASE("a disk within five points of its limit pages without any growth") {
+  TestCluster cluster;
+  cluster.topics = {{.stored_days = 1, .backlog_days = {}}};
+  const double usage = GENERATE(0.895, 0.905);
+  const Evaluated evaluation = cluster.watch(3, [&](double) { cluster.usage = usage; });
+  CHECK(severity_of(evaluation) == (usage > 0.9 ? Severity::kCritical : Severity::kInfo));
+}
+
+// At this traffic, the disks would fill in 25 hours.
+TEST_CASE("a backlog is extrapolated for five times its age") {
+  TestCluster cluster;
+  cluster.usage = 0.7;
+  const double days = GENERATE(1.0 / 6, 1.0 / 3);
+  cluster.topics = {{.gb_per_day = 24, .stored_days = days, .backlog_days = days}};
+  CHECK(is_about(days_left(cluster.scan()), days < 0.2 ? kNever : 25.0 / 24));
+}
+
+TEST_CASE("a new topic's traffic is extrapolated for five times its age") {
+  TestCluster cluster;
+  cluster.usage = 0.7;
+  cluster.topics = {{.stored_days = 1, .backlog_days = {}, .set_policies = unlimited_retention()}};
+  const int age_days = GENERATE(1, 2);
+  cluster.topic.metadata_created_ms = kStart - age_days * kDay;
+  CHECK(is_about(days_left(cluster.scan()), age_days == 1 ? kNever : 25.0 / 3));
 }
 
 // The backlog is 6.5 days old, so a weekly job would consume it within 12 hours.

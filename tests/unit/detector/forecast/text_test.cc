@@ -4,11 +4,11 @@
 
 namespace forecast_test {
 
-TEST_CASE("if other files use most of a disk, the forecast covers only the topics and warns that it may still fill") {
+TEST_CASE("if other files use most of a disk, the text keeps the doubt and drops the reassurance") {
   TestCluster cluster;
   cluster.topics = {{.stored_days = 1, .backlog_days = {}, .set_policies = retention({.days = 1})}};
   const auto evaluation = cluster.scan();
-  CHECK(detector::outlook_text(cluster.snapshot, evaluation, evaluation.disks.at(0)).ends_with("within 30 days."));
+  CHECK(detector::outlook_text(cluster.snapshot, evaluation, evaluation.disks.at(0)) == "There is no forecast.");
   CHECK(detector::caveats_text(evaluation, evaluation.disks.at(0)).ends_with("may still fill."));
 }
 
@@ -38,7 +38,7 @@ TEST_CASE("disk_growth_flat_traffic names the responsible subscription at once, 
   cluster.topics[0].backlog_days.reset();
   const auto after = cluster.scan(0.001);
   CHECK(findings_of(after, "disk_growth_flat_traffic").empty());
-  CHECK(findings_of(after, "disk_full_forecast").empty());
+  CHECK(days_left(after) == kNever);
 }
 
 TEST_CASE("the forecast for a disk above its 95% limit says that the bookie is read-only now") {
@@ -52,8 +52,7 @@ TEST_CASE("a forecast states its condition only if that changes the time left") 
   cluster.topics = {{.stored_days = 6, .backlog_days = 6}};
   const auto evaluation = cluster.scan();
   results::DiskForecast disk = evaluation.disks.at(0);
-  disk.scenario = results::Scenario::kYoungBacklogsGrow;
-  disk.pessimistic_full_ms.reset();
+  REQUIRE(disk.assumption == results::Assumption::kYoungBacklogsGrow);
   disk.full_ms = kStart + 59 * kHour;
   disk.optimistic_full_ms = kStart + 61 * kHour;
   CHECK(detector::outlook_text(cluster.snapshot, evaluation, disk) ==

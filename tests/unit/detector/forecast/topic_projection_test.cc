@@ -14,6 +14,11 @@ TEST_CASE("the forecast lets a backlog grow until an enforced TTL or backlog quo
   }
   SECTION("a TTL that begins too late") { CHECK(is_about(days_left_with({.set_policies = ttl_days(24)}), 3)); }
   SECTION("a TTL that begins in time") { CHECK(is_about(days_left_with({.set_policies = ttl_days(22)}), kNever)); }
+  SECTION("a quota that begins just in time") {
+    TestCluster cluster;
+    cluster.topics[0].set_policies = quota_gb(68);
+    CHECK(says(cluster.scan(), "disk_full_forecast", "If it grows by a third more than projected, read-only in about"));
+  }
   SECTION("a TTL that is not enforced") { CHECK(is_about(days_left_with({.set_policies = ttl_days(7)}), 3)); }
   SECTION("a quota that begins in time") { CHECK(is_about(days_left_with({.set_policies = quota_gb(65)}), kNever)); }
   SECTION("a quota that is not enforced") { CHECK(is_about(days_left_with({.set_policies = quota_gb(10)}), 3)); }

@@ -28,6 +28,24 @@ TEST_CASE("the first scan predicts a topic's traffic from the sizes and close ti
   SECTION("traffic that surged five days ago") {
     CHECK(is_about(days_left_with({.traffic = [](double day) { return day >= -5 ? 8 : 1; }}), 3.0 / 8));
   }
+  SECTION("traffic that rose by half three days ago") {
+    CHECK(is_about(days_left_with({.traffic = [](double day) { return day >= -3 ? 1.5 : 1; }}), 2));
+  }
+  SECTION("traffic that tripled two days ago, except for a few hours") {
+    const auto traffic = [](double day) { return day >= -2 && std::abs(day + 0.4) > 0.1 ? 3 : 1; };
+    CHECK(is_about(days_left_with({.traffic = traffic}), 1, 0.2));
+  }
+  SECTION("traffic that fell to a third two days ago") {
+    CHECK(is_about(days_left_with({.traffic = [](double day) { return day >= -2 ? 1.0 / 3 : 1; }}), 9));
+  }
+  SECTION("a peak of five days that ended three days ago") {
+    CHECK(is_about(days_left_with({.traffic = [](double day) { return day >= -8 && day < -3 ? 1.6 : 1; }}), 3));
+  }
+  SECTION("a weekend at the end of a short history") {
+    const TestTopic topic{
+        .stored_days = 5, .backlog_days = 5, .traffic = [](double day) { return day >= -2 ? 0.1 : 1; }};
+    CHECK(days_left_with(topic) < 5);
+  }
   SECTION("an import of two days") {
     const TestTopic topic{.traffic = [](double day) { return day >= -3 && day < -1 ? 100 : 1; }};
     CHECK(is_about(days_left_with(topic), 3));

@@ -54,7 +54,7 @@ TEST_CASE("a ledger disk of unknown size counts toward the flat-traffic warning"
     cluster.usage = 0.5 + cluster.imbalance;
     for (model::BookieView& view : cluster.snapshot.bookies) view.index_usage_ratio["index:_index"] = 0.1;
   });
-  CHECK(is_about(evaluation.lasting_extra_usage_per_day, 0.015));
+  CHECK(is_about(evaluation.extra_growth.lasting_usage_per_day, 0.015));
   CHECK(cause(findings_of(evaluation, "disk_growth_flat_traffic")) == "unattributed");
 }
 
@@ -99,14 +99,14 @@ TEST_CASE("without disk history, the monitored topics give a date only if it is 
   }
 }
 
-TEST_CASE("a disk near its limit pages until the history shows that the unmonitored topics do not grow") {
+TEST_CASE("a disk near its limit pages, whether or not the growth of the unmonitored topics is known") {
   TestCluster cluster = partly_monitored_cluster();
   cluster.usage = 0.91;
   const bool has_history = GENERATE(false, true);
   if (has_history) restore_disk_history(cluster, /*days=*/3, /*per_day=*/0);
   const Evaluated evaluation = cluster.scan();
   CHECK(cause(findings_of(evaluation, "disk_full_forecast")) == "near_limit");
-  CHECK(severity_of(evaluation) == (has_history ? Severity::kWarning : Severity::kCritical));
+  CHECK(severity_of(evaluation) == Severity::kCritical);
   CHECK(says(evaluation, "disk_full_forecast", has_history ? "not forecast to fill" : "not enough history"));
 }
 

@@ -94,4 +94,25 @@ TEST_CASE("only bookie status 0 means read-only") {
   }
 }
 
+TEST_CASE("a read-only bookie is a warning only if it has ample space, and enough others are writable") {
+  struct Row {
+    double usage;
+    std::optional<std::int64_t> ensemble;
+    model::Severity severity;
+  };
+  using enum model::Severity;
+  const Row row =
+      GENERATE(Row{0.3, 2, kWarning}, Row{0.85, 2, kCritical}, Row{0.3, 3, kCritical}, Row{0.3, {}, kCritical});
+  FullBookie cluster;
+  cluster.snapshot.defaults.ensemble = row.ensemble;
+  cluster.bookie().dir_usage_ratio["_a"] = row.usage;
+  for (const char* name : {"other-1:8000", "other-2:8000"}) {
+    model::BookieView other = cluster.bookie();
+    other.name = name;
+    cluster.snapshot.bookies.push_back(other);
+  }
+  cluster.snapshot.bookies.front().status = kReadOnly;
+  CHECK(cluster.findings_after_polls(1, "bookie_read_only").at(0).severity == row.severity);
+}
+
 }  // namespace bookie_read_only_test

@@ -37,11 +37,11 @@ TEST_CASE("a disk near its limit is reported from one sample") {
     row.change(cluster.bookie());
     const auto found = cluster.findings_after_polls(1, "disk_full_forecast");
     CHECK((found.empty() ? "" : found[0].summary) == row.summary);
-    for (const auto& finding : found) CHECK((is_near_limit(finding) && finding.severity == model::Severity::kWarning));
+    for (const auto& finding : found) CHECK((is_near_limit(finding) && finding.severity == model::Severity::kCritical));
   }
 }
 
-TEST_CASE("a near-limit finding starts at 90% usage and keeps its start time until usage falls below 88%") {
+TEST_CASE("a near-limit finding starts at 90% usage and keeps its start time while it is held") {
   FullBookie cluster;
   const auto since_at = [&](double usage) {
     cluster.bookie().dir_usage_ratio["_a"] = usage;
@@ -50,8 +50,8 @@ TEST_CASE("a near-limit finding starts at 90% usage and keeps its start time unt
   };
   CHECK(since_at(0.89) == 0);
   for (const auto usage : {0.901, 0.899, 0.902, 0.881}) CHECK(since_at(usage) == kStart + kGcInterval);
-  CHECK(since_at(0.879) == 0);
-  CHECK(since_at(0.89) == 0);
+  CHECK(since_at(0.85) == 0);
+  CHECK(since_at(0.86) == 0);
 }
 
 }  // namespace disk_full_forecast_test

@@ -1,4 +1,4 @@
-// Tests the check of the projection against the disk's trend over days, and the daily peaks.
+// Tests the disk's trend over days, and the daily peaks.
 #include "unit/detector/forecast/test_cluster.h"
 
 namespace forecast_test {
@@ -56,6 +56,10 @@ TEST_CASE("the forecast includes lasting disk growth that no topic explains") {
     });
     CHECK(is_about(days_left(evaluation), (0.95 * 150 - 90) / 10));
   }
+  SECTION("the rise of a weekly cycle is not growth") {
+    const auto cycle = [&](double day) { cluster.usage = 0.8 - 0.03 * std::abs(std::fmod(day, 7) - 3.5); };
+    CHECK(days_left(cluster.watch(10.25, cycle)) == kNever);
+  }
   SECTION("a single step is not growth") {
     CHECK(days_left(cluster.watch(4, [&](double day) { cluster.usage = day < 3.5 ? 0.5 : 0.8; })) == kNever);
   }
@@ -66,7 +70,7 @@ TEST_CASE("the forecast includes lasting disk growth that no topic explains") {
   SECTION("growth that is slower than the daily fluctuation shows in a longer history") {
     const auto grow = [&](double day) { cluster.usage = 0.7 + 0.01 * day + 0.03 * std::sin(day * 17); };
     const auto evaluation = cluster.watch(12, grow);
-    CHECK(is_about(evaluation.disks[0].extra_per_day.value(), 0.01, 0.5));
+    CHECK(is_about(evaluation.disks[0].trend_per_day.value(), 0.01, 0.5));
   }
   SECTION("ledgers that the broker does not trim are not explained by their topic") {
     const auto days = GENERATE(0, 1);
@@ -99,14 +103,14 @@ TEST_CASE("the forecast includes lasting disk growth that no topic explains") {
       cluster.topics = {{.gb_per_day = 2, .stored_days = 1 + day, .backlog_days = idle_days}};
       cluster.usage = 0.6 + 0.03 * day + 0.02 * idle_days;
     });
-    CHECK(is_about(evaluation.disks[0].extra_per_day.value(), 0.03, 0.2));
+    CHECK(is_about(evaluation.extra_growth.usage_per_day.value(), 0.03, 0.2));
   }
   SECTION("topics that shrink while the disk stays the same leave no growth to explain") {
     cluster.usage = 0.7;
     const auto evaluation = cluster.watch(4, [&](double day) {
       cluster.topics[0] = {.stored_days = 16 - 3 * day, .backlog_days = {}, .set_policies = retention({.days = 16})};
     });
-    CHECK(evaluation.disks[0].extra_per_day == 0);
+    CHECK(evaluation.extra_growth.usage_per_day == 0);
   }
   SECTION("growth that has ended is not continued") {
     CHECK(days_left(cluster.watch(12, [&](double day) { cluster.usage = 0.3 + 0.06 * std::min(day, 8.5); })) == kNever);
@@ -115,12 +119,16 @@ TEST_CASE("the forecast includes lasting disk growth that no topic explains") {
     cluster.usage = 0.5;
     CHECK(days_left(cluster.watch(4, [&](double day) { cluster.imbalance = 0.03 * day; })) == kNever);
   }
-  SECTION("one disk grows, and the other does not") {
-    const auto evaluation = cluster.watch(4, [&](double day) {
+  SECTION("one disk grows for a week, and the other does not") {
+    const auto evaluation = cluster.watch(7.25, [&](double day) {
       cluster.imbalance = 0.015 * day;
       cluster.usage = 0.5 + cluster.imbalance;
     });
-    CHECK(is_about(days_left(evaluation), 0.33 / 0.03));
+    CHECK(is_about(days_left(evaluation), (0.45 - 0.03 * 7.25) / 0.03));
+  }
+  SECTION("one disk grows for a week, and the other shrinks as much") {
+    cluster.usage = 0.5;
+    CHECK(is_about(days_left(cluster.watch(8, [&](double day) { cluster.imbalance = 0.03 * day; })), 7));
   }
   SECTION("a bookie's overhead on growing topics is not a finding of its own") {
     cluster.topics[0] = {.backlog_days = {}, .set_policies = unlimited_retention()};
@@ -130,14 +138,18 @@ TEST_CASE("the forecast includes lasting disk growth that no topic explains") {
     });
     CHECK(cause(findings_of(evaluation, "disk_growth_flat_traffic")) == "retention");
   }
-  SECTION("a new bookie that fills with its share of the topic data has no unexplained growth") {
+  SECTION("a new bookie that fills with its share of the topic data has no date") {
     cluster.topics[0] = {.backlog_days = {}, .set_policies = retention({.days = 20})};
-    CHECK(days_left(cluster.watch(3, [&](double day) { cluster.usage = 0.15 * day; })) == kNever);
+    const auto evaluation = cluster.watch(3, [&](double day) {
+      cluster.usage = (0.6 + 0.15 * day) / 2;
+      cluster.imbalance = 0.6 - cluster.usage;
+    });
+    CHECK(days_left(evaluation) == kNever);
   }
 }
 
 // The topic's ledgers show 1 GB per day, but the disks gain 4 GB per day.
-TEST_CASE("the disk's trend corrects a projection that is too slow") {
+TEST_CASE("the disk's trend counts if the projection is too slow") {
   TestCluster cluster;
   cluster.topics[0].gb_per_day = 1;
   const auto evaluation = cluster.watch(3, [&](double day) {
@@ -159,6 +171,20 @@ TEST_CASE("the projection overrules the trend only if it names what ends the gro
   };
   SECTION("a limit that comes in time") { CHECK(days_left_with_retention(21) == kNever); }
   SECTION("a limit that comes too late") { CHECK(is_about(days_left_with_retention(25), 3)); }
+}
+
+// The topic's retention ends its growth in a day. It explains 1% per day.
+TEST_CASE("a known end discards the trend only if its topics explain most of the growth") {
+  TestCluster cluster;
+  cluster.topics = {{.gb_per_day = 1, .backlog_days = {}, .set_policies = retention({.days = 21})}};
+  const auto days_left_at = [&](double per_day) {
+    return days_left(cluster.watch(4, [&](double day) {
+      cluster.topics[0].stored_days = 16 + day;
+      cluster.usage = 0.8 + per_day * (day - 4);
+    }));
+  };
+  SECTION("two thirds") { CHECK(days_left_at(0.015) == kNever); }
+  SECTION("one third") { CHECK(is_about(days_left_at(0.03), 5)); }
 }
 
 // Retention keeps a week of traffic, which grows by 2% per day of its first level.
@@ -197,7 +223,7 @@ TEST_CASE("the trend over days ends in the poll in which the disk falls") {
     cluster.topics = {{.stored_days = 1, .backlog_days = {}}};
     cluster.usage = 0.7;
   });
-  CHECK(evaluation.disks.at(0).extra_per_day == 0);
+  CHECK(evaluation.disks.at(0).trend_per_day == 0);
 }
 
 TEST_CASE("a disk is not called safe if a rise of the last week would fill it") {
@@ -241,11 +267,12 @@ TEST_CASE("a day of steady growth that fills a disk in another day is a warning"
     CHECK(severity_of(evaluation) == Severity::kWarning);
     CHECK(is_about(days_left(evaluation), 1));
   }
-  SECTION("with more time left, the disk only is not called safe") {
+  SECTION("with more time left, the disk only gets a date") {
     cluster.usage = 0.4;
     const auto evaluation = watch([&](double day) { cluster.imbalance = 0.1 * day; });
     CHECK(severity_of(evaluation) == Severity::kInfo);
-    CHECK(evaluation.disks.front().near_limit_ms);
+    CHECK(
+        says(evaluation, "disk_full_forecast", "If it keeps growing as on the last day, read-only in about 2.5 days"));
   }
   SECTION("although the disk fell on the day before") {
     const auto evaluation = watch([&](double day) { cluster.usage = 0.67 + 0.1 * day - (day > 1.7 ? 0.12 : 0); });

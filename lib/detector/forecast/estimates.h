@@ -1,0 +1,43 @@
+#pragma once
+// Step 1 of the forecast. The projection from the topics and the disk's own trends each estimate the days left from the
+// last reading of a disk. None reads another's result. All functions only read their arguments.
+
+#include <vector>
+
+#include "detector/forecast/disk_history.h"
+
+namespace tidemark::detector {
+
+// Returns one estimate for each assumption under which the topics fill the disk within kForecastHorizon.
+std::vector<results::Estimate> estimate_from_topics(const results::DiskForecast& disk, const results::Growth& growth);
+
+// Returns the days until the topics bring the disk to the usage `level`, or kUnlimited if that is beyond the horizon.
+// Their growth is multiplied by `factor`. A disk that does not grow has no date, even if it is above `level`.
+double days_until(double level, const results::DiskForecast& disk, const results::Growth& growth,
+                  results::Scenario scenario, double factor = 1);
+
+// Measures the trends of the disks over hours, a day, days and weeks. The constructor's arguments must outlive it.
+class TrendEstimator {
+ public:
+  TrendEstimator(std::span<const results::DiskForecast> disks, const history::TimeSeriesStore& store,
+                 const Thresholds& thresholds);
+
+  // Appends the estimates for one of the disks, and returns its results::DiskForecast::trend_per_day.
+  std::optional<double> add_estimates(const results::DiskForecast& disk,
+                                      std::vector<results::Estimate>& estimates) const;
+
+ private:
+  double two_day_trend(const results::Disk& disk, const UsageSeries& usage) const;
+  double lasting_trend(const results::Disk& disk, const UsageSeries& usage) const;
+
+  std::span<const results::DiskForecast> disks_;
+  const history::TimeSeriesStore& store_;
+  const Thresholds& thresholds_;
+  Duration day_ = thresholds_.disk_min_history / 3;
+  Duration week_ = thresholds_.disk_window / 2;
+  UsageSeries limited_bytes_ = limited_bytes_history(store_);
+  UsageSeries explained_bytes_ = explained_bytes_history(store_);
+  double mean_bytes_per_day_ = 0;  // the mean growth of the writable ledger disks in the last two days
+};
+
+}  // namespace tidemark::detector

@@ -1,0 +1,78 @@
+#include "detector/forecast/hold.h"
+
+#include <algorithm>
+#include <tuple>
+
+#include "detector/forecast/constants.h"
+#include "detector/forecast/disk_history.h"
+#include "detector/forecast/disks.h"
+#include "detector/rules/rule_state.h"
+
+namespace tidemark::detector {
+namespace {
+
+struct DiskAlert : RuleState {
+  Timestamp last_ticket_cause;  // a cause for a page is one for a ticket too
+  Timestamp last_page_cause;
+  Timestamp since;
+  Timestamp full;
+
+  auto fields() { return std::tie(last_ticket_cause, last_page_cause, since, full); }
+};
+// Keyed by disk_series_name().
+constexpr StateTable<DiskAlert> kDiskAlerts{"disk_alert"};
+
+// True if the usage is clearly below that of the last two days, which a daily compaction does not achieve. A larger
+// disk that still fills by the hour has only gained some time.
+bool is_space_back(const results::Disk& disk, TimeMs last_cause_ms, TimeMs now, const history::TimeSeriesStore& store) {
+  constexpr double kMinFall = 0.02;
+  // A compaction takes hours, and the usage during those hours must not count as the earlier minimum.
+  const TimeMs until_ms = std::max(last_cause_ms, now - kRecentTrendWindow.count());
+  const std::optional<double> lowest = lowest_usage_of_two_days(disk, store, until_ms);
+  if (!lowest || disk.usage > *lowest - kMinFall) return false;
+  const std::vector<RecentRise> rises = find_recent_rises(recent_usage_history(disk, store));
+  return std::ranges::none_of(rises, &RecentRise::is_steady);
+}
+
+}  // namespace
+
+void hold_alert(results::DiskForecast& disk, TimeMs now, history::TimeSeriesStore& store) {
+  const auto hold = [&](model::Severity severity, Duration length, Timestamp& last_cause, bool has_cause) {
+    if (has_cause) last_cause.ms = now;
+    if (has_cause || last_cause.ms == 0) return;
+    const TimeMs end_ms = last_cause.ms + length.count();
+    if (now >= end_ms || disk.is_read_only || is_space_back(disk, last_cause.ms, now, store)) {
+      last_cause.ms = 0;
+      return;
+    }
+    disk.severity = severity;
+    disk.cause = results::AlertCause::kHeld;
+    disk.held_until_ms = end_ms;
+  };
+
+  const std::string key = disk_series_name(disk.bookie, disk.dir);
+  DiskAlert alert = kDiskAlerts.load(store, key);
+  const bool has_ticket_cause = disk.severity >= model::Severity::kWarning;
+  const bool has_page_cause = disk.severity == model::Severity::kCritical;
+  hold(model::Severity::kWarning, std::chrono::days{3}, alert.last_ticket_cause, has_ticket_cause);
+  hold(model::Severity::kCritical, std::chrono::hours{24}, alert.last_page_cause, has_page_cause);
+
+  const bool alerts = disk.severity != model::Severity::kInfo;
+  alert.since.track(alerts, now);
+  if (alerts) disk.alert_since_ms = alert.since.ms;
+  alert.full.ms = alerts ? disk.full_ms.value_or(0) : 0;
+  kDiskAlerts.save(store, key, now, alert);
+}
+
+std::optional<TimeMs> earliest_warned_fill_ms(const history::TimeSeriesStore& store, const model::Snapshot& snapshot) {
+  std::optional<TimeMs> first_ms;
+  for (const model::BookieView& bookie : snapshot.bookies) {
+    for (const auto& [dir, usage] : all_directories(bookie)) {
+      const TimeMs full_ms = kDiskAlerts.load(store, disk_series_name(bookie.name, dir)).full.ms;
+      if (full_ms != 0) first_ms = std::min(full_ms, first_ms.value_or(full_ms));
+    }
+  }
+  return first_ms;
+}
+
+}  // namespace tidemark::detector

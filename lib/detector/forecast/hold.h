@@ -1,0 +1,20 @@
+#pragma once
+// Step 3 of the forecast: keeps an alert until the danger is over. Its state is in the store, and so outlasts a
+// restart.
+
+#include <optional>
+
+#include "history/series/time_series_store.h"
+#include "model/results/forecast.h"
+#include "model/snapshot.h"
+
+namespace tidemark::detector {
+
+// Raises the severity that decide() has set to that of a recent page or ticket, and records it. Needs exclusive access
+// to `store`.
+void hold_alert(results::DiskForecast& disk, TimeMs now, history::TimeSeriesStore& store);
+
+// Returns the earliest fill date among the disks whose last forecast was a warning or critical, or nullopt if none was.
+std::optional<TimeMs> earliest_warned_fill_ms(const history::TimeSeriesStore& store, const model::Snapshot& snapshot);
+
+}  // namespace tidemark::detector
