@@ -38,6 +38,7 @@ add_simulation(long compact_long compact [long])
 add_simulation(long irregular_forecast_scores forecast_scores --irregular --seeds 1-100 --jobs 2)
 set_tests_properties(irregular_forecast_scores PROPERTIES PROCESSORS 2)
 add_simulation(long irregular_advice_scores advice_scores 1 100 --irregular)
+add_simulation(long page_scores page_scores 1 8)
 add_simulation(long year year --days 63)
 # With this seed, the leak is reported at the weekly peak and then hidden for more than four days.
 add_simulation(long year_early_warning year --seed 7351 --days 0 --leak unexplained)

@@ -8,6 +8,9 @@ int run_command(int argc, char** argv);
 namespace tidemark::generated::forecast_scores {
 int run_command(int argc, char** argv);
 }
+namespace tidemark::generated::page_scores {
+int run_command(int argc, char** argv);
+}
 namespace tidemark::soak {
 int run_command(int count, char** argv);
 }

@@ -15,6 +15,7 @@ int main(int argc, char** argv) {
   if (command == "compact") return Catch::Session().run(count, words);
   if (command == "dense_faults") return tidemark::weeks::dense_faults::run_command(count, words);
   if (command == "forecast_scores") return tidemark::generated::forecast_scores::run_command(count, words);
+  if (command == "page_scores") return tidemark::generated::page_scores::run_command(count, words);
   if (command == "soak_node") return tidemark::soak::run_command(count, words);
   if (command == "weeks") return tidemark::weeks::workloads::run_command(count, words);
   if (command == "year") return tidemark::weeks::year::run_command(count, words);
