@@ -50,10 +50,11 @@ bool is_catching_up_with(const results::Disk& peer, const results::Disk& disk, c
 // peaks, so that the date does not recede after a compaction or on a weekend.
 double days_left_at(double per_day, const results::Disk& disk, const UsageSeries& usage, Duration cycle) {
   double days_left = std::max(0.0, disk.limit - disk.usage) / per_day;
-  if (time_covered_by(usage) < cycle) return days_left;
   for (const history::Point& point : last_points(usage, cycle)) {
-    // A peak that the cycle before did not have is not expected to repeat.
-    const double cycle_before = value_at(usage, point.at - cycle.count()) / kMillion;
+    // A peak is expected to repeat only if the history shows it in the cycle before.
+    const TimeMs one_cycle_earlier = point.at - cycle.count();
+    if (one_cycle_earlier < usage.front().at) continue;
+    const double cycle_before = value_at(usage, one_cycle_earlier) / kMillion;
     const double level = std::min(static_cast<double>(point.value) / kMillion, cycle_before + per_day * in_days(cycle));
     const double days_after_point = std::max((disk.limit - level) / per_day, in_days(cycle));
     days_left = std::min(days_left, days_after_point - in_days(Duration{usage.back().at - point.at}));
@@ -103,12 +104,14 @@ double TrendEstimator::two_day_trend(const results::Disk& disk, const UsageSerie
 
 // Returns the faster of the disk's trends over a week and over two weeks.
 double TrendEstimator::lasting_trend(const results::Disk& disk, const UsageSeries& usage) const {
-  if (time_covered_by(usage) < week_) return 0;
+  // The oldest point is the mean of some hours, so a week of polls covers slightly less than a week.
+  const Duration period = std::min(week_, time_covered_by(usage));
+  if (period < week_ - day_ / 4) return 0;
   // The limited topics cause the weekly cycle, so the rest shows whether the growth is steady, and has not ended.
   const UsageSeries rest = without_topics(usage, disk, limited_bytes_);
-  const double mean_per_day = rise_before(usage, usage.back().at, week_) / kMillion / in_days(week_);
-  const double rest_per_day = steady_growth_per_day(rest, week_);
-  const double steady_per_day = std::max(rest_per_day, steady_growth_per_day(usage, week_));
+  const double mean_per_day = rise_before(usage, usage.back().at, period) / kMillion / in_days(period);
+  const double rest_per_day = steady_growth_per_day(rest, period);
+  const double steady_per_day = std::max(rest_per_day, steady_growth_per_day(usage, period));
   const bool is_steady = rest_per_day >= mean_per_day / 2 && daily_growth(rest, day_) > 0;
   const double week = is_steady ? std::min(mean_per_day, steady_per_day) : 0;
 
