@@ -36,7 +36,9 @@ double lowest_usage_ratio(const UsageSeries& usage) {
 bool is_catching_up_with(const results::Disk& peer, const results::Disk& disk, const UsageSeries& usage,
                          const history::TimeSeriesStore& store) {
   if (peer.bookie == disk.bookie || is_index_disk(peer) != is_index_disk(disk)) return false;
-  const bool has_sizes = peer.size_bytes > 0 && disk.size_bytes > 0 && !peer.size_estimated && !disk.size_estimated;
+  const bool has_own_size = disk.size_bytes > 0 && !disk.size_estimated;
+  const bool has_peer_size = peer.size_bytes > 0 && !peer.size_estimated;
+  const bool has_sizes = has_own_size && has_peer_size;
   const double scale = has_sizes ? peer.size_bytes / disk.size_bytes : 1;
   const double level = peer.usage * scale;
   if (disk.usage > level || level >= disk.limit - kNearLimitMargin) return false;
