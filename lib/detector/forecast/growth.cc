@@ -46,14 +46,11 @@ void add_projected_growth(const results::TopicProjection& topic, double factor, 
   std::vector<double> days;
   for (const double day : forecast_days()) days.push_back(std::min(day, topic.horizon_days));
   const auto now = disk_bytes(topic, Scenario::kNone, {});
-  std::vector<double> retained(days.size());
-  std::ranges::transform(days, retained.begin(), [&](double day) { return retained_bytes(topic, day); });
   std::vector<double> gains(days.size());
   for (const auto scenario : results::kScenarios) {
-    const auto changes = [&](const auto& backlog) { return differs_from_previous_scenario(backlog, scenario); };
-    if (scenario == Scenario::kNone || std::ranges::any_of(topic.backlogs, changes)) {
+    if (scenario == Scenario::kNone || std::ranges::any_of(topic.backlogs, may_be_consumed)) {
       for (std::size_t i = 1; i < days.size(); ++i)
-        gains[i] = factor * (disk_bytes(topic, scenario, {days[i - 1], days[i]}, retained[i]) - now);
+        gains[i] = factor * (disk_bytes(topic, scenario, {days[i - 1], days[i]}) - now);
     }
     auto& gained = growth.gained_bytes.at(static_cast<std::size_t>(scenario));
     gained.resize(days.size());

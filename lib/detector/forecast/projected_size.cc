@@ -64,19 +64,6 @@ double backlog_bytes(const BacklogProjection& backlog, const results::Traffic& t
   return std::min(bytes, unexpired_bytes(traffic, backlog.max_days, days.until) + overdue);
 }
 
-bool differs_from_previous_scenario(const BacklogProjection& backlog, results::Scenario scenario) {
-  using enum results::Scenario;
-  switch (backlog.permanence) {
-    case Permanence::kLasting:
-      return scenario == kJobsReturn && backlog.period_days > 0;
-    case Permanence::kYoung:
-      return scenario != kAllBacklogsGrow;
-    case Permanence::kSameDay:
-      return scenario == kJobsReturn || scenario == kAllBacklogsGrow;
-  }
-  return true;
-}
-
 double retained_bytes(const results::TopicProjection& topic, double days) {
   if (topic.max_retained_bytes == 0) return 0;
   const auto& traffic = topic.traffic;
@@ -99,8 +86,7 @@ bool growth_ends_within(const results::TopicProjection& topic, double days) {
     if (backlog.bytes_per_day <= 0) continue;
     const double bytes = backlog.bytes + backlog.bytes_per_day * days;
     const bool reaches_limit = bytes >= backlog.max_bytes || bytes > topic.traffic.bytes_per_day * backlog.max_days;
-    const bool may_be_consumed = backlog.period_days > 0 || backlog.permanence != Permanence::kLasting;
-    if (!reaches_limit && !may_be_consumed) return false;
+    if (!reaches_limit && !may_be_consumed(backlog)) return false;
     has_named_end = true;
   }
   return has_named_end;
@@ -113,11 +99,7 @@ double final_disk_bytes(results::TopicProjection topic, double days) {
 }
 
 double disk_bytes(const results::TopicProjection& topic, results::Scenario scenario, DayRange days) {
-  return disk_bytes(topic, scenario, days, retained_bytes(topic, days.until));
-}
-
-double disk_bytes(const results::TopicProjection& topic, results::Scenario scenario, DayRange days, double retained) {
-  auto bytes = retained;
+  double bytes = retained_bytes(topic, days.until);
   for (const auto& backlog : topic.backlogs)
     bytes = std::max(bytes, backlog_bytes(backlog, topic.traffic, scenario, days));
   return topic.copies * std::max(0.0, bytes - topic.offloaded_bytes);

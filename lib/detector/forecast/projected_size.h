@@ -16,9 +16,10 @@ struct DayRange {
 // returns the size just before that run.
 double backlog_bytes(const results::BacklogProjection& backlog, const results::Traffic& traffic,
                      results::Scenario scenario, DayRange days);
-// True if backlog_bytes() may differ between `scenario` and its predecessor in results::kScenarios. Lets callers skip
-// recomputing it.
-bool differs_from_previous_scenario(const results::BacklogProjection& backlog, results::Scenario scenario);
+// True if a consumer that returns may consume the backlog. Only then does backlog_bytes() depend on the scenario.
+inline bool may_be_consumed(const results::BacklogProjection& backlog) {
+  return backlog.period_days > 0 || backlog.permanence != results::Permanence::kLasting;
+}
 // Returns the bytes that the retention policy will keep `days` from now, regardless of any backlog.
 double retained_bytes(const results::TopicProjection& topic, double days);
 // True if the projection names what ends the topic's growth within `days`: an enforced limit, or a consumer that may
@@ -30,7 +31,5 @@ double final_disk_bytes(results::TopicProjection topic, double days);
 // Returns the topic's size on the bookies, with all copies: the larger of its retained data and its largest
 // backlog_bytes(), minus the offloaded data.
 double disk_bytes(const results::TopicProjection& topic, results::Scenario scenario, DayRange days);
-// An overload for a caller that has already computed `retained` as retained_bytes(topic, days.until).
-double disk_bytes(const results::TopicProjection& topic, results::Scenario scenario, DayRange days, double retained);
 
 }  // namespace tidemark::detector

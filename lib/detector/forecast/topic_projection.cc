@@ -198,7 +198,9 @@ class TopicProjector {
     if (c_.topic.terminated) return results::Traffic{};
     if (auto traffic = predict_traffic(publish_history_if_longer(), daily_cycle_length(thresholds_))) return traffic;
     if (auto traffic = predict_traffic(cumulative_published_, daily_cycle_length(thresholds_))) return traffic;
-    const auto current = current_published_bytes_per_day(totals_, thresholds_);
+    // The sample may fall within a burst, so a day's traffic is capped at the stored size.
+    const double max_per_day = static_cast<double>(totals_.stored.total()) / in_days(daily_cycle_length(thresholds_));
+    const double current = std::min(totals_.published_bytes_per_second * kSecondsPerDay, max_per_day);
     if (current <= 0) return std::nullopt;
     return results::Traffic{.bytes_per_day = current};
   }
@@ -382,11 +384,6 @@ double retention_days(const model::Retention& retention) {
 
 double retention_bytes(const model::Retention& retention) {
   return retention.megabytes < 0 ? kUnlimited : static_cast<double>(retention.megabytes) * (1 << 20);
-}
-
-double current_published_bytes_per_day(const results::TopicTotals& totals, const Thresholds& thresholds) {
-  return std::min(totals.published_bytes_per_second * kSecondsPerDay,
-                  static_cast<double>(totals.stored.total()) / in_days(daily_cycle_length(thresholds)));
 }
 
 bool is_within_schedule(const results::Topic& topic, const CursorVerdict& cursor, TimeMs now) {

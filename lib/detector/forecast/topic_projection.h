@@ -28,10 +28,6 @@ double retention_days(const model::Retention& retention);
 // Returns the retention policy's size limit in bytes, or results::kUnlimited.
 double retention_bytes(const model::Retention& retention);
 
-// Returns the publish rate that the brokers currently report, in bytes per day. The sample may fall within a burst, so
-// a day's traffic is capped at the stored size.
-double current_published_bytes_per_day(const results::TopicTotals& totals, const Thresholds& thresholds);
-
 // True for a periodic job whose next run, according to its learned schedule, is not overdue.
 bool is_within_schedule(const results::Topic& topic, const model::CursorVerdict& cursor, TimeMs now);
 
