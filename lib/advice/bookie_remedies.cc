@@ -37,7 +37,7 @@ EntryLogs measure_entry_logs(const Situation& situation, double deleted_bytes) {
     const double deleted = disks.deleted ? static_cast<double>(disks.deleted->bytes) : 0;
     measured_bytes += deleted;
     all_bytes += deleted + static_cast<double>(bookie.live_bytes.value_or(0));
-    logs.threshold = std::min(logs.threshold, detector::major_compaction_threshold(bookie));
+    logs.threshold = std::min(logs.threshold, bookie.compaction.assumed_major_threshold());
   }
   if (all_bytes <= 0 || deleted_bytes <= 0) return logs;
   logs.live_share = 1 - deleted_bytes / all_bytes;

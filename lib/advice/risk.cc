@@ -96,7 +96,7 @@ DiskHeadroom assess_disk_headroom(const Situation& situation) {
 std::vector<model::BookieView> registered_bookies(const Situation& situation) {
   std::vector<model::BookieView> bookies;
   for (const model::BookieView& bookie : situation.snapshot.bookies) {
-    if (bookie.state() != model::BookieState::kUnregistered) bookies.push_back(bookie);
+    if (!bookie.is_unregistered()) bookies.push_back(bookie);
   }
   return bookies;
 }

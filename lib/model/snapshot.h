@@ -380,6 +380,9 @@ struct ReadCache {
 
 // Compaction status and settings from the bookie admin API.
 struct Compaction {
+  // Returns `major_threshold`, or the value in Pulsar's bookkeeper.conf if the bookie does not report it.
+  double assumed_major_threshold() const { return major_threshold.value_or(0.5); }
+
   std::optional<bool> major_suspended;
   std::optional<bool> minor_suspended;
   std::optional<bool> forced_when_full;          // bookie setting isForceGCAllowWhenNoSpace
@@ -424,6 +427,8 @@ struct BookieView {
     if (down) return BookieState::kNotResponding;
     return reachable && status ? BookieState::kWritable : BookieState::kUnknown;
   }
+  // An unregistered bookie receives no writes, and may have been decommissioned.
+  bool is_unregistered() const { return state() == BookieState::kUnregistered; }
   // Whether the bookie's admin API is enabled. This is inferred from the disk size, which only that API reports.
   bool has_admin_api() const { return reachable && capacity_bytes; }
 

@@ -340,10 +340,6 @@ std::optional<double> usage_after_compaction(const model::BookieView& bookie, st
   return (other + remaining / DiskLimits(bookie).max_live_share) / static_cast<double>(*bookie.capacity_bytes);
 }
 
-double major_compaction_threshold(const model::BookieView& bookie) {
-  return bookie.compaction.major_threshold.value_or(results::kDefaultCompactionThreshold);
-}
-
 bool can_raise_compaction_threshold(model::BookieView bookie) {
   bookie.compaction.major_threshold = kAdvisedCompactionThreshold;
   return check_compaction(bookie).is_safe();

@@ -80,10 +80,6 @@ std::int64_t bytes_freed_on_bookie(const model::BookieView& bookie, std::span<co
 std::optional<double> usage_after_compaction(const model::BookieView& bookie, std::int64_t freed_bytes,
                                              std::optional<std::int64_t> other_bytes = {});
 
-// Returns the share of live data below which a major compaction rewrites an entry log. If the bookie does not report
-// it, returns the value in Pulsar's bookkeeper.conf.
-double major_compaction_threshold(const model::BookieView& bookie);
-
 // BookKeeper's own default for that threshold. Tidemark suggests it if a compaction skips much deleted data.
 inline constexpr double kAdvisedCompactionThreshold = 0.8;
 

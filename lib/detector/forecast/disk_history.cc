@@ -28,8 +28,6 @@ constexpr const char* kLimitedBytes = "limited topics";
 // Name of the time series with results::Growth::explained_bytes.
 constexpr const char* kExplainedBytes = "explained topics";
 
-bool has_reported_size(const results::Disk& disk) { return disk.size_bytes > 0 && !disk.size_estimated; }
-
 std::vector<history::Point> samples_including_latest(const history::TimeSeriesStore& store, std::string_view name) {
   const auto* series = store.find(name);
   return series != nullptr ? series->points_with_latest() : std::vector<history::Point>{};
@@ -47,8 +45,8 @@ std::vector<history::Point> to_points(const std::map<TimeMs, double>& values) {
   return points;
 }
 
-// Backfills the mean usage, weighted as in cluster_usage(). Does nothing if a disk has no history, because the mean of
-// the other disks is not comparable with later samples.
+// Backfills the mean usage, weighted like `measured.mean_usage`. Does nothing if a disk has no history, because the
+// mean of the other disks is not comparable with later samples.
 void backfill_cluster_usage(const model::Snapshot& snapshot, const results::MeasuredDisks& measured,
                             const history::TrendBackfill& trends, Duration window, history::TimeSeriesStore& store) {
   const bool sized = measured.capacity_bytes > 0;
@@ -167,7 +165,7 @@ void backfill_disks(const model::Snapshot& snapshot, const results::MeasuredDisk
 }
 
 std::vector<history::Point> usage_history(const results::Disk& disk, const history::TimeSeriesStore& store) {
-  const auto name = disk_series_name(disk.bookie, disk.dir);
+  const std::string name = disk_series_name(disk.bookie, disk.dir);
   if (!has_reported_size(disk)) return samples_including_latest(store, name);
   return scaled(samples_including_latest(store, kUsedBytes.name(name)), kMillion / disk.size_bytes);
 }
@@ -176,6 +174,35 @@ std::vector<history::Point> recent_usage_history(const results::Disk& disk, cons
   const std::string name = disk_series_name(disk.bookie, disk.dir);
   if (!has_reported_size(disk)) return samples_including_latest(store, kLatestUsage.name(name));
   return scaled(samples_including_latest(store, kLatestUsedBytes.name(name)), kMillion / disk.size_bytes);
+}
+
+CombinedDisk combine_ledger_disks(std::span<const results::DiskForecast> disks, const history::TimeSeriesStore& store) {
+  CombinedDisk all;
+  double ledger_disks = 0;
+  double sized_disks = 0;
+  double known_bytes = 0;
+  double share_of_writes = 0;
+  std::vector<std::pair<double, UsageSeries>> histories;  // the size and usage of each ledger disk
+  for (const results::DiskForecast& disk : disks) {
+    if (is_index_disk(disk)) continue;
+    ++ledger_disks;
+    if (disk.size_bytes > 0) ++sized_disks;
+    known_bytes += disk.size_bytes;
+    share_of_writes += disk.usage_per_new_byte * disk.size_bytes;
+    const UsageSeries& usage = histories.emplace_back(disk.size_bytes, usage_history(disk, store)).second;
+    if (time_covered_by(usage) > time_covered_by(all.usage)) all.usage = usage;
+  }
+  if (sized_disks > 0) {
+    all.disk.size_bytes = known_bytes / sized_disks * ledger_disks;
+    all.disk.usage_per_new_byte = share_of_writes / known_bytes;
+  }
+  for (history::Point& point : all.usage) point.value = 0;
+  for (const auto& [size_bytes, usage] : histories) {
+    if (usage.empty()) continue;
+    const double weight = size_bytes > 0 ? size_bytes / all.disk.size_bytes : 1 / ledger_disks;
+    for (history::Point& point : all.usage) point.value += rounded(weight * value_at(usage, point.at));
+  }
+  return all;
 }
 
 std::optional<double> lowest_usage_of_two_days(const results::Disk& disk, const history::TimeSeriesStore& store,
@@ -191,8 +218,8 @@ std::optional<double> lowest_usage_of_two_days(const results::Disk& disk, const 
 
 UsageSeries without_topics(UsageSeries usage, const results::Disk& disk, std::span<const history::Point> topic_bytes) {
   if (topic_bytes.empty()) return usage;
-  Interpolator bytes(topic_bytes);
-  for (history::Point& point : usage) point.value -= rounded(bytes.at(point.at) * disk.usage_per_new_byte * kMillion);
+  for (history::Point& point : usage)
+    point.value -= rounded(value_at(topic_bytes, point.at) * disk.usage_per_new_byte * kMillion);
   return usage;
 }
 

@@ -44,6 +44,13 @@ std::vector<history::Point> usage_history(const results::Disk& disk, const histo
 // Like usage_history(), for a little more than kRecentTrendWindow and in more detail.
 std::vector<history::Point> recent_usage_history(const results::Disk& disk, const history::TimeSeriesStore& store);
 
+// One disk that is as large as all ledger disks together. A disk of unknown size counts as an average one.
+struct CombinedDisk {
+  results::Disk disk;  // has only the size, and the usage per new byte
+  UsageSeries usage;   // before a disk's history begins, its first sample is used
+};
+CombinedDisk combine_ledger_disks(std::span<const results::DiskForecast> disks, const history::TimeSeriesStore& store);
+
 // In a shorter history, the deleted data that builds up between two daily compactions would look like growth.
 inline bool has_trend_history(const UsageSeries& usage, const Thresholds& thresholds) {
   return time_covered_by(usage) >= thresholds.disk_min_history * 2 / 3;

@@ -6,7 +6,6 @@
 #include <string>
 
 #include "detector/rules/constants.h"
-#include "model/reachable_bookies.h"
 
 namespace tidemark::detector {
 namespace {
@@ -20,11 +19,9 @@ std::optional<double> highest_usage(const std::map<std::string, double>& dirs) {
 // True if the bookie gets a share of new ledgers. An unregistered bookie still counts for an hour, so that a restart
 // does not change the forecasts of the other bookies.
 bool receives_writes(const model::BookieView& bookie, TimeMs now) {
-  if (bookie.status == kUnregistered) return Duration{now - bookie.status_since_ms} < kBookieRestartTime;
+  if (bookie.is_unregistered()) return Duration{now - bookie.status_since_ms} < kBookieRestartTime;
   return bookie.status != kReadOnly;
 }
-
-bool is_registered(const model::BookieView& bookie) { return bookie.status != kUnregistered; }
 
 double bookie_live_bytes(const model::BookieView& bookie) { return static_cast<double>(bookie.live_bytes.value_or(0)); }
 
@@ -36,8 +33,8 @@ double bookie_used_bytes(const model::BookieView& bookie) {
 // them, else used disk space, and otherwise assumes equal shares.
 double share_of_stored_data(const model::BookieView& bookie, std::span<const model::BookieView> bookies,
                             std::int64_t omitted_bookies) {
-  if (!is_registered(bookie)) return 0;
-  auto registered = bookies | std::views::filter(is_registered);
+  if (bookie.is_unregistered()) return 0;
+  auto registered = bookies | std::views::filter(std::not_fn(&model::BookieView::is_unregistered));
   const auto count = static_cast<double>(std::ranges::distance(registered));
   const double equal_share = 1 / (count + static_cast<double>(omitted_bookies));
   for (const auto size_of : {bookie_live_bytes, bookie_used_bytes}) {
@@ -80,41 +77,11 @@ std::optional<double> fullest_index_dir_usage(const model::BookieView& bookie) {
   return highest_usage(bookie.index_usage_ratio);
 }
 
-std::int64_t total_disk_capacity_bytes(const model::Snapshot& snapshot) {
-  std::int64_t sum = 0;
-  for (const auto& bookie : model::reachable_bookies(snapshot)) {
-    if (bookie.capacity_bytes.value_or(0) <= 0) return 0;
-    sum += *bookie.capacity_bytes;
-  }
-  return sum;
-}
-
-std::int64_t last_known_disk_capacity_bytes(const model::Snapshot& snapshot) {
-  if (std::ranges::any_of(snapshot.bookies, &model::BookieView::reachable)) return total_disk_capacity_bytes(snapshot);
-  std::int64_t sum = 0;
-  for (const auto& bookie : snapshot.bookies) sum += bookie.capacity_bytes.value_or(0);
-  return sum;
-}
-
 std::optional<double> mean_usage(const model::BookieView& bookie) {
   if (!bookie.reachable || bookie.dir_usage_ratio.empty()) return std::nullopt;
   double sum = 0;
   for (const auto& [dir, ratio] : bookie.dir_usage_ratio) sum += ratio;
   return sum / static_cast<double>(bookie.dir_usage_ratio.size());
-}
-
-std::optional<double> cluster_usage(const model::Snapshot& snapshot) {
-  const bool sized = total_disk_capacity_bytes(snapshot) > 0;
-  double used = 0;
-  double all = 0;
-  for (const auto& bookie : snapshot.bookies) {
-    const auto usage = mean_usage(bookie);
-    if (!usage) continue;
-    const auto size = sized ? static_cast<double>(*bookie.capacity_bytes) : 1;
-    used += *usage * size;
-    all += size;
-  }
-  return all > 0 ? std::optional(used / all) : std::nullopt;
 }
 
 // If the bookie does not report whether one full disk makes it read-only, assume its version's default. That is true
@@ -153,7 +120,7 @@ std::vector<results::Disk> list_bookie_disks(std::span<const model::BookieView> 
       auto& disk = disks.emplace_back(results::Disk{bookie.name, std::string(dir), usage, disk_usage_limit(bookie)});
       if (may_fill_unseen) disk.usage_age = Duration{now - bookie.read_ms};
       if (is_index_disk(disk)) continue;
-      disk.compaction_threshold = bookie.compaction.major_threshold.value_or(results::kDefaultCompactionThreshold);
+      disk.compaction_threshold = bookie.compaction.assumed_major_threshold();
       const bool is_reported = bookie.capacity_bytes > 0;
       disk.size_bytes = is_reported
                             ? static_cast<double>(*bookie.capacity_bytes) / dirs

@@ -25,14 +25,9 @@ std::optional<double> fullest_ledger_dir_usage(const model::BookieView& bookie);
 std::optional<double> fullest_index_dir_usage(const model::BookieView& bookie);
 // Returns the mean usage of the bookie's ledger directories, or nullopt if it is unknown or the bookie is unreachable.
 std::optional<double> mean_usage(const model::BookieView& bookie);
-// Returns the mean usage of all reachable bookies, weighted by disk size if all sizes are known.
-std::optional<double> cluster_usage(const model::Snapshot& snapshot);
-// Returns the total disk size of all reachable bookies in bytes, or 0 if any size is unknown.
-std::int64_t total_disk_capacity_bytes(const model::Snapshot& snapshot);
-// Like total_disk_capacity_bytes(), but adds up the last known sizes while no bookie is reachable.
-std::int64_t last_known_disk_capacity_bytes(const model::Snapshot& snapshot);
 
 inline bool is_index_disk(const results::Disk& disk) { return disk.dir.starts_with(model::kIndexDirPrefix); }
+inline bool has_reported_size(const results::Disk& disk) { return disk.size_bytes > 0 && !disk.size_estimated; }
 
 // True if the disk's usage is within kNearLimitMargin of its limit, or above the limit.
 inline bool is_near_limit(const results::Disk& disk) { return disk.usage >= disk.limit - kNearLimitMargin; }

@@ -16,19 +16,26 @@ std::vector<results::Estimate> estimate_from_topics(const results::DiskForecast&
 double days_until(double level, const results::DiskForecast& disk, const results::Growth& growth,
                   results::Scenario scenario, double factor = 1);
 
+// Returns the disk's growth per day over the whole history, less `projected_per_day` and the growth that a limit will
+// end. Limits do not end the growth if the size that they allow keeps rising, as it does with growing traffic. Returns
+// 0 if the history is too short to tell that from the weekly cycle.
+double two_week_trend(const results::Disk& disk, const UsageSeries& usage, const history::TimeSeriesStore& store,
+                      const Thresholds& thresholds, double projected_per_day = 0);
+
 // Measures the trends of the disks over hours, a day, days and weeks. The constructor's arguments must outlive it.
 class TrendEstimator {
  public:
   TrendEstimator(std::span<const results::DiskForecast> disks, const history::TimeSeriesStore& store,
-                 const Thresholds& thresholds);
+                 const Thresholds& thresholds)
+      : disks_(disks), store_(store), thresholds_(thresholds) {}
 
   // Appends the estimates for one of the disks, and returns its results::DiskForecast::trend_per_day.
   std::optional<double> add_estimates(const results::DiskForecast& disk,
                                       std::vector<results::Estimate>& estimates) const;
 
  private:
-  double two_day_trend(const results::Disk& disk, const UsageSeries& usage) const;
-  double lasting_trend(const results::Disk& disk, const UsageSeries& usage) const;
+  double trend_of_days(const results::Disk& disk, const UsageSeries& usage, int days) const;
+  double week_trend(const results::Disk& disk, const UsageSeries& usage) const;
 
   std::span<const results::DiskForecast> disks_;
   const history::TimeSeriesStore& store_;
@@ -36,8 +43,7 @@ class TrendEstimator {
   Duration day_ = thresholds_.disk_min_history / 3;
   Duration week_ = thresholds_.disk_window / 2;
   UsageSeries limited_bytes_ = limited_bytes_history(store_);
-  UsageSeries explained_bytes_ = explained_bytes_history(store_);
-  double mean_bytes_per_day_ = 0;  // the mean growth of the writable ledger disks in the last two days
+  CombinedDisk all_ = combine_ledger_disks(disks_, store_);
 };
 
 }  // namespace tidemark::detector

@@ -58,17 +58,22 @@ void set_estimates(DiskForecast& disk, std::vector<Estimate> estimates) {
 // Returns the most urgent estimate, or a projection with nearly the same date, because that names the date's causes.
 // A nightly job nearly always returns, so its absence is assumed only for a page, or if there is no other date.
 const Estimate& estimate_to_show(const std::vector<Estimate>& estimates) {
-  const auto urgency = [](const Estimate& one) {
+  constexpr double kMinDoubtfulLead = 1.5;  // a ticket shows a doubtful estimate only if it is this much more urgent
+  constexpr double kSameDateTolerance = 0.05;
+  const auto rank = [](const Estimate& one) {
+    const bool pages = one.severity == Severity::kCritical;
     const bool is_plausible = one.assumption != Assumption::kAllBacklogsGrow;
-    return std::tuple(one.severity == Severity::kCritical, is_plausible, -weighted_days_left(one));
+    const bool needs_lead = one.severity == Severity::kWarning && doubt_about(one.assumption) > 1;
+    const double days = pages ? one.days_left : weighted_days_left(one) * (needs_lead ? kMinDoubtfulLead : 1);
+    return std::tuple(pages, is_plausible, one.severity, -days);
   };
-  const Estimate& most_urgent = *std::ranges::max_element(estimates, {}, urgency);
+  const Estimate& best = *std::ranges::max_element(estimates, {}, rank);
   for (const Assumption assumption : {Assumption::kYoungBacklogsGrow, Assumption::kTrafficRepeats}) {
     const auto projection = std::ranges::find(estimates, assumption, &Estimate::assumption);
     if (projection == estimates.end()) continue;
-    if (std::abs(projection->days_left - most_urgent.days_left) <= most_urgent.days_left / 20) return *projection;
+    if (std::abs(projection->days_left - best.days_left) <= kSameDateTolerance * best.days_left) return *projection;
   }
-  return most_urgent;
+  return best;
 }
 
 // Sets the disk's fill dates and growth rate. Call decide() first.
@@ -167,8 +172,7 @@ void forecast_disks(const model::Snapshot& snapshot, const Thresholds& threshold
                     results::Evaluation& evaluation) {
   const auto now = snapshot.at_ms;
   for (const model::BookieView& bookie : snapshot.bookies) {
-    // An unregistered bookie receives no writes, and may have been decommissioned.
-    if (bookie.status == kUnregistered) continue;
+    if (bookie.is_unregistered()) continue;
     for (const results::Disk& disk : evaluation.measured_disks.of(bookie.name).directories) {
       DiskForecast& forecast = evaluation.disks.emplace_back();
       static_cast<results::Disk&>(forecast) = disk;
@@ -179,11 +183,11 @@ void forecast_disks(const model::Snapshot& snapshot, const Thresholds& threshold
   const results::Growth& growth = evaluation.growth;
   const TrendEstimator trends(evaluation.disks, store, thresholds);
   for (DiskForecast& disk : evaluation.disks) {
-    disk.peaks = daily_peaks(disk, growth, store, daily_cycle_length(thresholds));
+    disk.daily_peak = daily_peak(disk, growth, store, daily_cycle_length(thresholds));
     std::vector<Estimate> estimates = estimate_from_topics(disk, growth);
     disk.trend_per_day = trends.add_estimates(disk, estimates);
     set_estimates(disk, std::move(estimates));
-    disk.last_day_rise = last_day_rise(usage_history(disk, store), thresholds.disk_min_history / 3);
+    disk.last_day_rise = daily_growth(usage_history(disk, store), thresholds.disk_min_history / 3, /*days=*/1);
 
     decide(disk);
     choose_date(disk, growth, now);

@@ -127,9 +127,9 @@ std::string condition_text(const results::Evaluation& evaluation, Assumption ass
   constexpr std::size_t kMaxNames = 2;
   if (assumption == Assumption::kTrafficRepeats) return {};
   if (assumption == Assumption::kProjectionIsLow) return "If it grows by a third more than projected";
-  if (assumption == Assumption::kTrendContinues) return "If it keeps growing as in the last days";
   if (assumption == Assumption::kLastDayRepeats) return "If it keeps growing as on the last day";
   if (assumption == Assumption::kRiseContinues) return "If it keeps rising as in the last hours";
+  if (is_trend(assumption)) return "If it keeps growing as in the last days";
   const auto newest = assumption == Assumption::kAllBacklogsGrow ? Permanence::kSameDay : Permanence::kYoung;
   const auto is_conditional = [&](const auto& one) {
     return one.permanence != Permanence::kLasting && one.permanence <= newest;

@@ -34,28 +34,30 @@ bool is_space_back(const results::Disk& disk, TimeMs last_cause_ms, TimeMs now, 
   return std::ranges::none_of(rises, &RecentRise::is_steady);
 }
 
+// Records the time of a cause for `severity`, or else keeps that severity until `length` after the last one.
+void hold(model::Severity severity, Duration length, Timestamp& last_cause, results::DiskForecast& disk, TimeMs now,
+          const history::TimeSeriesStore& store) {
+  const bool has_cause = disk.severity >= severity;
+  if (has_cause) last_cause.ms = now;
+  if (has_cause || last_cause.ms == 0) return;
+  const TimeMs end_ms = last_cause.ms + length.count();
+  const bool has_ended = now >= end_ms || disk.is_read_only || is_space_back(disk, last_cause.ms, now, store);
+  if (has_ended) {
+    last_cause.ms = 0;
+    return;
+  }
+  disk.severity = severity;
+  disk.cause = results::AlertCause::kHeld;
+  disk.held_until_ms = end_ms;
+}
+
 }  // namespace
 
 void hold_alert(results::DiskForecast& disk, TimeMs now, history::TimeSeriesStore& store) {
-  const auto hold = [&](model::Severity severity, Duration length, Timestamp& last_cause, bool has_cause) {
-    if (has_cause) last_cause.ms = now;
-    if (has_cause || last_cause.ms == 0) return;
-    const TimeMs end_ms = last_cause.ms + length.count();
-    if (now >= end_ms || disk.is_read_only || is_space_back(disk, last_cause.ms, now, store)) {
-      last_cause.ms = 0;
-      return;
-    }
-    disk.severity = severity;
-    disk.cause = results::AlertCause::kHeld;
-    disk.held_until_ms = end_ms;
-  };
-
   const std::string key = disk_series_name(disk.bookie, disk.dir);
   DiskAlert alert = kDiskAlerts.load(store, key);
-  const bool has_ticket_cause = disk.severity >= model::Severity::kWarning;
-  const bool has_page_cause = disk.severity == model::Severity::kCritical;
-  hold(model::Severity::kWarning, std::chrono::days{3}, alert.last_ticket_cause, has_ticket_cause);
-  hold(model::Severity::kCritical, std::chrono::hours{24}, alert.last_page_cause, has_page_cause);
+  hold(model::Severity::kWarning, std::chrono::days{3}, alert.last_ticket_cause, disk, now, store);
+  hold(model::Severity::kCritical, std::chrono::hours{24}, alert.last_page_cause, disk, now, store);
 
   const bool alerts = disk.severity != model::Severity::kInfo;
   alert.since.track(alerts, now);

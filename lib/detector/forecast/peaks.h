@@ -1,17 +1,18 @@
 #pragma once
 // Predicts the daily fluctuation of a disk from its history. All functions only read the store.
 
-#include <vector>
+#include <optional>
 
 #include "history/series/time_series_store.h"
 #include "model/results/forecast.h"
 
 namespace tidemark::detector {
 
-// Returns, for each of forecast_days(), how much the daily fluctuation from open ledgers and compactions adds to the
-// disk's usage. Uses the median daily pattern of the last week. The result is empty with less than two days of history.
-std::vector<double> daily_peaks(const results::Disk& disk, const results::Growth& growth,
-                                const history::TimeSeriesStore& store, Duration day);
+// Returns how far open ledgers and deleted data lift the disk's daily high above its present usage, apart from the
+// topics' own cycle. It is negative while deleted data awaits its compaction. Only a peak that came on both of the last
+// two days counts, so the result is empty with less history.
+std::optional<double> daily_peak(const results::Disk& disk, const results::Growth& growth,
+                                 const history::TimeSeriesStore& store, Duration day);
 
 // True if the disk was at least as full as now in the last week, apart from the last kRecentTrendWindow.
 bool was_as_full_last_week(const results::Disk& disk, const history::TimeSeriesStore& store);

@@ -3,35 +3,21 @@
 #include <algorithm>
 
 namespace tidemark::detector {
-namespace {
 
 using Samples = std::span<const history::Point>;
 
-// Returns the linearly interpolated value at time `at`. `next` is the index of the first point after `at`.
-double interpolate(Samples points, std::size_t next, TimeMs at) {
-  if (next == 0) return static_cast<double>(points.front().value);
-  const auto& last = points[next - 1];
-  const auto value = static_cast<double>(last.value);
-  if (next == points.size() || at == last.at) return value;
-  const auto share = static_cast<double>(at - last.at) / static_cast<double>(points[next].at - last.at);
-  return value + share * (static_cast<double>(points[next].value) - value);
-}
-
-}  // namespace
-
 double value_at(Samples points, TimeMs at) {
   const auto next = std::ranges::upper_bound(points, at, {}, &history::Point::at);
-  return interpolate(points, static_cast<std::size_t>(next - points.begin()), at);
+  if (next == points.begin()) return static_cast<double>(points.front().value);
+  const history::Point& last = *(next - 1);
+  const auto value = static_cast<double>(last.value);
+  if (next == points.end()) return value;
+  const double share = static_cast<double>(at - last.at) / static_cast<double>(next->at - last.at);
+  return value + share * (static_cast<double>(next->value) - value);
 }
 
 double rise_before(Samples points, TimeMs end, Duration length) {
   return value_at(points, end) - value_at(points, end - length.count());
-}
-
-double Interpolator::at(TimeMs time) {
-  while (next_ < points_.size() && points_[next_].at <= time) ++next_;
-  while (next_ > 0 && points_[next_ - 1].at > time) --next_;
-  return interpolate(points_, next_, time);
 }
 
 std::optional<std::array<double, 3>> rates_by_third(Samples points, Duration length) {
@@ -44,8 +30,11 @@ std::optional<std::array<double, 3>> rates_by_third(Samples points, Duration len
   return std::array{rate(2), rate(1), rate(0)};
 }
 
-Samples last_points(Samples points, Duration length) {
-  return {std::ranges::lower_bound(points, points.back().at - length.count(), {}, &history::Point::at), points.end()};
+Samples points_aged(Samples points, Duration newest, Duration oldest) {
+  const TimeMs now = points.back().at;
+  const auto begin = std::ranges::lower_bound(points, now - oldest.count(), {}, &history::Point::at);
+  const auto end = std::ranges::upper_bound(points, now - newest.count(), {}, &history::Point::at);
+  return {begin, end};
 }
 
 }  // namespace tidemark::detector

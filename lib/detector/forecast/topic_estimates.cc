@@ -13,12 +13,11 @@ using results::Assumption;
 using results::DiskForecast;
 using results::Scenario;
 
-// Returns how far short-lived peaks, such as from open ledgers, lift the disk usage above its trend on the day
-// forecast_days()[step]. Without measured peaks, assumes at most a part of the growth, so that a disk that does not
-// grow is never forecast to fill.
-double peak_above_trend(const DiskForecast& disk, const results::Growth& growth, double gained_bytes,
-                        std::size_t step) {
-  if (!disk.peaks.empty()) return disk.peaks[step];
+// Returns how far short-lived peaks, such as from open ledgers, lift the disk usage above its trend in
+// `days`. A measured peak comes within a day. Without measured peaks, assumes at most a part of the growth, so that a
+// disk that does not grow is never forecast to fill.
+double peak_above_trend(const DiskForecast& disk, const results::Growth& growth, double gained_bytes, double days) {
+  if (disk.daily_peak) return *disk.daily_peak * std::min(1.0, days);
   return std::clamp(gained_bytes * kMaxPeakShareOfGrowth, 0.0, growth.fluctuation_bytes) * disk.usage_per_new_byte;
 }
 
@@ -42,7 +41,7 @@ double days_until(double level, const DiskForecast& disk, const results::Growth&
   const std::vector<double>& gained_bytes = growth.gained_in(scenario);
   double previous_usage = disk.usage;
   for (std::size_t step = 1; step < days.size(); ++step) {
-    const double peak = peak_above_trend(disk, growth, gained_bytes[step], step);
+    const double peak = peak_above_trend(disk, growth, gained_bytes[step], days[step]);
     const double usage = disk.usage + factor * gained_bytes[step] * disk.usage_per_new_byte + peak;
     if (usage >= level && usage > disk.usage) {
       if (disk.usage >= level) return 0;
@@ -68,7 +67,7 @@ std::vector<results::Estimate> estimate_from_topics(const DiskForecast& disk, co
   add(Scenario::kAllBacklogsGrow, Assumption::kAllBacklogsGrow);
   // Growth that is forecast to end just short of the limit may well reach it. A disk with a history shows that
   // by its own peaks and trends.
-  if (estimates.empty() && disk.peaks.empty())
+  if (estimates.empty() && !disk.daily_peak)
     add(Scenario::kJobsReturn, Assumption::kProjectionIsLow, /*factor=*/4.0 / 3);
   return estimates;
 }

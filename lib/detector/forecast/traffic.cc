@@ -24,10 +24,9 @@ Slots split_into_time_slots(std::span<const history::Point> published, Duration 
   auto [end_ms, last_bytes] = published.back();
   Slots slots(std::min(4 * kSlotsPerWeek, static_cast<std::size_t>(Duration{end_ms - published.front().at} / slot)));
   auto later = static_cast<double>(last_bytes);
-  Interpolator total(published);
   for (auto& bytes : slots) {
     end_ms -= slot.count();
-    const auto earlier = total.at(end_ms);
+    const double earlier = value_at(published, end_ms);
     bytes = std::exchange(later, earlier) - earlier;
   }
   return slots;
@@ -76,9 +75,10 @@ double level_change_on(std::size_t day, const Slots& slots) {
   const std::size_t first = days - 1;
   double change = change_between_days(slots, day, first);
   for (const std::size_t i : {1U, 2U}) {
-    const double other =
-        change > 1 ? change_between_days(slots, day, first - i) : change_between_days(slots, day + i, first);
-    change = milder_change(change, other);
+    const bool is_rise = change > 1;
+    const std::size_t later = is_rise ? day : day + i;
+    const std::size_t earlier = is_rise ? first - i : first;
+    change = milder_change(change, change_between_days(slots, later, earlier));
   }
   return change;
 }

@@ -33,29 +33,20 @@ double steady_growth_per_day(std::span<const history::Point> usage, Duration len
   return std::ranges::min(*rates) / kMillion;
 }
 
-std::optional<double> last_day_rise(std::span<const history::Point> usage, Duration day) {
-  if (time_covered_by(usage) < day) return std::nullopt;
-  const TimeMs now = usage.back().at;
-  const Duration averaged = std::min(day / 4, time_covered_by(usage) - day);
-  const double today = mean_before(usage, now, averaged);
-  const double yesterday = mean_before(usage, now - day.count(), averaged);
-  return (today - yesterday) / kMillion / in_days(day);
-}
-
-double daily_growth(std::span<const history::Point> usage, Duration day) {
-  if (time_covered_by(usage) < 2 * day) return 0;
-  const TimeMs now = usage.back().at;
-  const Duration averaged = std::min(day / 4, time_covered_by(usage) - 2 * day);
-  const double today = mean_before(usage, now, averaged);
-  const double yesterday = mean_before(usage, now - day.count(), averaged);
-  const double two_days_ago = mean_before(usage, now - 2 * day.count(), averaged);
-  const double last_day = today - yesterday;
-  const double day_before = yesterday - two_days_ago;
+std::optional<double> daily_growth(std::span<const history::Point> usage, Duration day, int days) {
+  if (time_covered_by(usage) < days * day) return std::nullopt;
   // The means lag behind a cleanup by hours.
-  const std::span<const history::Point> period = last_points(usage, 3 * day);
+  const std::span<const history::Point> period = last_points(usage, (days + 1) * day);
   const std::int64_t lowest = std::ranges::min(period, {}, &history::Point::value).value;
-  const double net_rise = static_cast<double>(usage.back().value - lowest);
-  return std::min({last_day, day_before, net_rise / 2}) / kMillion / in_days(day);
+  double slowest = static_cast<double>(usage.back().value - lowest) / days;
+
+  const Duration averaged = std::min(day / 4, time_covered_by(usage) - days * day);
+  for (int days_ago = 0; days_ago < days; ++days_ago) {
+    const TimeMs end = usage.back().at - days_ago * day.count();
+    const double rise = mean_before(usage, end, averaged) - mean_before(usage, end - day.count(), averaged);
+    slowest = std::min(slowest, rise);
+  }
+  return slowest / kMillion / in_days(day);
 }
 
 double long_term_growth_per_day(std::span<const history::Point> usage, Duration recent) {
@@ -79,8 +70,6 @@ double largest_rise(std::span<const history::Point> usage) {
   return static_cast<double>(gain) / kMillion;
 }
 
-double RecentRise::size() const { return per_day * in_days(length); }
-
 std::vector<RecentRise> find_recent_rises(std::span<const history::Point> usage) {
   std::vector<RecentRise> rises;
   if (usage.empty()) return rises;
@@ -90,8 +79,8 @@ std::vector<RecentRise> find_recent_rises(std::span<const history::Point> usage)
     if (!rates) continue;
     const auto [first, second, last] = *rates;
     const double mean = (first + second + last) / 3;
-    RecentRise rise{.per_day = mean / kMillion, .length = length};
-    if (rise.size() < kMinRecentRise) continue;
+    RecentRise rise{.size = mean / kMillion * in_days(length), .length = length};
+    if (rise.size < kMinRecentRise) continue;
     rise.is_steady = std::min({first, second, last}) >= kMinSteadyShare * mean;
     rises.push_back(rise);
   }

@@ -20,12 +20,9 @@ Duration time_covered_by(std::span<const history::Point> usage);
 // single jump nor growth that has ended counts.
 double steady_growth_per_day(std::span<const history::Point> usage, Duration length);
 
-// Returns the net growth of the last `day`, or nullopt if `usage` does not cover that time.
-std::optional<double> last_day_rise(std::span<const history::Point> usage, Duration day);
-
-// Returns the growth on the slower of the last two days, or 0 if `usage` does not cover them. Whole days cancel out the
-// daily cycle of traffic and compaction. Growth that has been deleted again does not count.
-double daily_growth(std::span<const history::Point> usage, Duration day);
+// Returns the growth on the slowest of the last `days`, or nullopt if `usage` does not cover them. Whole days cancel
+// out the daily cycle of traffic and compaction. Growth that has been deleted again does not count.
+std::optional<double> daily_growth(std::span<const history::Point> usage, Duration day, int days);
 
 // Divides the whole history into thirds, and returns the lower of the median and the mean of their growth rates. This
 // finds growth that is slower than the daily fluctuation. Returns 0 if the usage fell in the last third, and at most
@@ -37,12 +34,9 @@ double largest_rise(std::span<const history::Point> usage);
 
 // The growth of a disk in its last hours.
 struct RecentRise {
-  double per_day = 0;      // the mean over `length`
+  double size = 0;         // the whole rise, as a fraction of the disk size
   Duration length{0};      // kRecentTrendWindow, or a half, quarter and so on of it
   bool is_steady = false;  // the usage rose notably in each third of `length`
-
-  // Returns the whole rise, as a fraction of the disk size.
-  double size() const;
 };
 
 // Returns the rises of at least kMinRecentRise that end at the last point, longest first.

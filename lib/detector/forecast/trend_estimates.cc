@@ -12,18 +12,9 @@ namespace {
 
 using results::Assumption;
 
-// One of the functions in trend.h that return the growth per day, and its period.
-struct GrowthMeasure {
-  double (*function)(std::span<const history::Point>, Duration);
-  Duration period;
-};
-
-// Returns the disk's growth per day, or 0 if topics whose growth has a known end explain most of it.
-double growth_without_known_end(const results::Disk& disk, const UsageSeries& usage,
-                                std::span<const history::Point> ending_topic_bytes, GrowthMeasure measure) {
-  const double per_day = measure.function(usage, measure.period);
-  const UsageSeries rest = without_topics(usage, disk, ending_topic_bytes);
-  const double rest_per_day = measure.function(rest, measure.period);
+// Returns the disk's growth, or 0 if topics whose growth has a known end explain most of it. `rest_per_day` is the
+// growth without those topics.
+double unless_it_ends(double per_day, double rest_per_day) {
   return per_day > 0 && rest_per_day >= per_day / 2 ? per_day : 0;
 }
 
@@ -36,9 +27,7 @@ double lowest_usage_ratio(const UsageSeries& usage) {
 bool is_catching_up_with(const results::Disk& peer, const results::Disk& disk, const UsageSeries& usage,
                          const history::TimeSeriesStore& store) {
   if (peer.bookie == disk.bookie || is_index_disk(peer) != is_index_disk(disk)) return false;
-  const bool has_own_size = disk.size_bytes > 0 && !disk.size_estimated;
-  const bool has_peer_size = peer.size_bytes > 0 && !peer.size_estimated;
-  const bool has_sizes = has_own_size && has_peer_size;
+  const bool has_sizes = has_reported_size(disk) && has_reported_size(peer);
   const double scale = has_sizes ? peer.size_bytes / disk.size_bytes : 1;
   const double level = peer.usage * scale;
   if (disk.usage > level || level >= disk.limit - kNearLimitMargin) return false;
@@ -68,44 +57,41 @@ double days_left_at(double per_day, const results::Disk& disk, const UsageSeries
 void add_recent_rises(const results::Disk& disk, const history::TimeSeriesStore& store,
                       std::vector<results::Estimate>& estimates) {
   const std::vector<RecentRise> rises = find_recent_rises(recent_usage_history(disk, store));
-  if (rises.empty() || is_daily_peak(disk, rises.front().size(), store)) return;
+  if (rises.empty() || is_daily_peak(disk, rises.front().size, store)) return;
   for (const RecentRise& rise : rises) {
-    const double days = std::max(0.0, disk.limit - disk.usage) / rise.per_day;
+    const double per_day = rise.size / in_days(rise.length);
+    const double days = std::max(0.0, disk.limit - disk.usage) / per_day;
     if (!rise.is_steady || days > 2 * in_days(rise.length)) continue;
     // A batch rises steeply too, but for less than the whole window, and rarely to a new height.
     const bool may_be_batch = rise.length < kRecentTrendWindow && was_as_full_last_week(disk, store);
-    if (!may_be_batch) estimates.push_back({Assumption::kRiseContinues, days, rise.per_day, rise.length});
+    if (!may_be_batch) estimates.push_back({Assumption::kRiseContinues, days, per_day, rise.length});
   }
 }
 
 }  // namespace
 
-TrendEstimator::TrendEstimator(std::span<const results::DiskForecast> disks, const history::TimeSeriesStore& store,
-                               const Thresholds& thresholds)
-    : disks_(disks), store_(store), thresholds_(thresholds) {
-  double count = 0;
-  for (const results::Disk& disk : disks) {
-    if (disk.usage_per_new_byte == 0) continue;
-    mean_bytes_per_day_ += daily_growth(usage_history(disk, store), day_) * disk.size_bytes;
-    ++count;
-  }
-  mean_bytes_per_day_ /= std::max(1.0, count);
+double two_week_trend(const results::Disk& disk, const UsageSeries& usage, const history::TimeSeriesStore& store,
+                      const Thresholds& thresholds, double projected_per_day) {
+  const std::vector<history::Point> explained_bytes = explained_bytes_history(store);
+  if (time_covered_by(explained_bytes) < thresholds.disk_window * 5 / 6) return 0;
+  const Duration recent = thresholds.disk_min_history;
+  const double beyond_projection = long_term_growth_per_day(usage, recent) - projected_per_day;
+  const double beyond_limits = long_term_growth_per_day(without_topics(usage, disk, explained_bytes), recent);
+  return std::min(beyond_projection, beyond_limits);
 }
 
-double TrendEstimator::two_day_trend(const results::Disk& disk, const UsageSeries& usage) const {
-  double per_day = growth_without_known_end(disk, usage, limited_bytes_, {daily_growth, day_});
-  // Each ledger lands on random bookies, so one disk can gain what the others lose. Such chance does not last a week.
-  if (disk.usage_per_new_byte > 0) per_day = std::min(per_day, mean_bytes_per_day_ / disk.size_bytes);
+double TrendEstimator::trend_of_days(const results::Disk& disk, const UsageSeries& usage, int days) const {
+  const UsageSeries rest = without_topics(usage, disk, limited_bytes_);
+  const double rest_per_day = daily_growth(rest, day_, days).value_or(0);
+  const double per_day = unless_it_ends(daily_growth(usage, day_, days).value_or(0), rest_per_day);
   if (time_covered_by(usage) < week_) return per_day;
   // Growth up to the level of a week ago may be the weekly cycle.
-  const UsageSeries rest = without_topics(usage, disk, limited_bytes_);
-  const double weekly_rise =
-      std::min(rise_before(usage, usage.back().at, week_), rise_before(rest, rest.back().at, week_));
-  return std::min(per_day, weekly_rise / kMillion / in_days(2 * day_));
+  const TimeMs now = usage.back().at;
+  const double weekly_rise = std::min(rise_before(usage, now, week_), rise_before(rest, now, week_));
+  return std::min(per_day, weekly_rise / kMillion / in_days(days * day_));
 }
 
-// Returns the faster of the disk's trends over a week and over two weeks.
-double TrendEstimator::lasting_trend(const results::Disk& disk, const UsageSeries& usage) const {
+double TrendEstimator::week_trend(const results::Disk& disk, const UsageSeries& usage) const {
   // The oldest point is the mean of some hours, so a week of polls covers slightly less than a week.
   const Duration period = std::min(week_, time_covered_by(usage));
   if (period < week_ - day_ / 4) return 0;
@@ -114,42 +100,47 @@ double TrendEstimator::lasting_trend(const results::Disk& disk, const UsageSerie
   const double mean_per_day = rise_before(usage, usage.back().at, period) / kMillion / in_days(period);
   const double rest_per_day = steady_growth_per_day(rest, period);
   const double steady_per_day = std::max(rest_per_day, steady_growth_per_day(usage, period));
-  const bool is_steady = rest_per_day >= mean_per_day / 2 && daily_growth(rest, day_) > 0;
-  const double week = is_steady ? std::min(mean_per_day, steady_per_day) : 0;
-
-  // Limits do not end the growth if the size that they allow keeps rising, as it does with growing traffic. A shorter
-  // history than this could not tell that from the weekly cycle.
-  if (time_covered_by(explained_bytes_) < thresholds_.disk_window * 5 / 6) return week;
-  const UsageSeries beyond_limits = without_topics(usage, disk, explained_bytes_);
-  const double two_weeks =
-      std::min(long_term_growth_per_day(usage, 3 * day_), long_term_growth_per_day(beyond_limits, 3 * day_));
-  return std::max(week, two_weeks);
+  const bool is_steady = rest_per_day >= mean_per_day / 2 && daily_growth(rest, day_, /*days=*/2) > 0;
+  return is_steady ? std::min(mean_per_day, steady_per_day) : 0;
 }
 
 std::optional<double> TrendEstimator::add_estimates(const results::DiskForecast& disk,
                                                     std::vector<results::Estimate>& estimates) const {
   const UsageSeries usage = usage_history(disk, store_);
-  std::optional<double> per_day;
-  if (has_trend_history(usage, thresholds_)) per_day = 0;
   const auto is_ahead = [&](const results::Disk& peer) { return is_catching_up_with(peer, disk, usage, store_); };
-  if (usage.empty() || disk.is_read_only || std::ranges::any_of(disks_, is_ahead)) return per_day;
+  if (usage.empty() || std::ranges::any_of(disks_, is_ahead)) return std::nullopt;
+  const bool has_history = has_trend_history(usage, thresholds_);
+  if (disk.is_read_only) return has_history ? std::optional(0.0) : std::nullopt;
 
   const auto add = [&](Assumption assumption, double rate, Duration longest_cycle) {
     if (rate <= 0) return;
     const double days = std::min(days_left_at(rate, disk, usage, day_), days_left_at(rate, disk, usage, longest_cycle));
     estimates.push_back({assumption, days, rate});
   };
-  if (per_day) {
-    const double two_days = two_day_trend(disk, usage);
-    const double lasting = lasting_trend(disk, usage);
-    add(Assumption::kTrendContinues, two_days, day_);
-    add(Assumption::kTrendContinues, lasting, week_);
-    per_day = std::max({0.0, two_days, lasting});
-  }
-  const double last_day = growth_without_known_end(disk, usage, limited_bytes_, {steady_growth_per_day, day_});
-  if (last_day >= kMinRecentRise) add(Assumption::kLastDayRepeats, last_day, day_);
   add_recent_rises(disk, store_, estimates);
-  return per_day;
+  const double rest_of_last_day = steady_growth_per_day(without_topics(usage, disk, limited_bytes_), day_);
+  const double last_day = unless_it_ends(steady_growth_per_day(usage, day_), rest_of_last_day);
+  if (last_day >= kMinRecentRise) add(Assumption::kLastDayRepeats, last_day, day_);
+  if (!has_history) return std::nullopt;
+
+  // Each ledger lands on random bookies, so one disk can gain what the others lose. Such chance is not steady for a
+  // week.
+  const auto if_all_disks_grow = [&](const auto& trend_of) {
+    const double own_per_day = trend_of(disk, usage);
+    if (own_per_day <= 0 || disk.usage_per_new_byte == 0) return own_per_day;
+    const double share_of_all = disk.usage_per_new_byte / all_.disk.usage_per_new_byte;
+    return std::min(own_per_day, share_of_all * trend_of(all_.disk, all_.usage));
+  };
+  const double two_days = if_all_disks_grow([&](const auto&... one) { return trend_of_days(one..., 2); });
+  const double three_days = if_all_disks_grow([&](const auto&... one) { return trend_of_days(one..., 3); });
+  const double week = week_trend(disk, usage);
+  const double two_weeks =
+      if_all_disks_grow([&](const auto&... one) { return two_week_trend(one..., store_, thresholds_); });
+  add(Assumption::kWeakTrendContinues, two_days, day_);
+  add(Assumption::kTrendContinues, three_days, day_);
+  add(Assumption::kTrendContinues, week, week_);
+  add(Assumption::kWeakTrendContinues, two_weeks, week_);
+  return std::max({0.0, two_days, three_days, week, two_weeks});
 }
 
 }  // namespace tidemark::detector

@@ -1,12 +1,49 @@
 #include "detector/storage/measure_disks.h"
 
+#include <algorithm>
 #include <vector>
 
 #include "detector/forecast/disks.h"
 #include "detector/rules/bookie/garbage.h"
 #include "detector/rules/bookie/stopped_collector.h"
+#include "model/reachable_bookies.h"
 
 namespace tidemark::detector {
+namespace {
+
+// Returns the total disk size of all reachable bookies in bytes, or 0 if any size is unknown.
+std::int64_t total_disk_capacity_bytes(const model::Snapshot& snapshot) {
+  std::int64_t sum = 0;
+  for (const auto& bookie : model::reachable_bookies(snapshot)) {
+    if (bookie.capacity_bytes.value_or(0) <= 0) return 0;
+    sum += *bookie.capacity_bytes;
+  }
+  return sum;
+}
+
+// Returns the mean usage of all reachable bookies, weighted by disk size if all sizes are known.
+std::optional<double> cluster_usage(const model::Snapshot& snapshot) {
+  const bool sized = total_disk_capacity_bytes(snapshot) > 0;
+  double used = 0;
+  double all = 0;
+  for (const auto& bookie : snapshot.bookies) {
+    const auto usage = mean_usage(bookie);
+    if (!usage) continue;
+    const auto size = sized ? static_cast<double>(*bookie.capacity_bytes) : 1;
+    used += *usage * size;
+    all += size;
+  }
+  return all > 0 ? std::optional(used / all) : std::nullopt;
+}
+
+}  // namespace
+
+std::int64_t last_known_disk_capacity_bytes(const model::Snapshot& snapshot) {
+  if (std::ranges::any_of(snapshot.bookies, &model::BookieView::reachable)) return total_disk_capacity_bytes(snapshot);
+  std::int64_t sum = 0;
+  for (const auto& bookie : snapshot.bookies) sum += bookie.capacity_bytes.value_or(0);
+  return sum;
+}
 
 results::MeasuredDisks measure_disks(const model::Snapshot& snapshot, const history::TimeSeriesStore& store,
                                      const results::Evaluation& evaluation) {

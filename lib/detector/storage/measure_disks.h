@@ -13,4 +13,7 @@ namespace tidemark::detector {
 results::MeasuredDisks measure_disks(const model::Snapshot& snapshot, const history::TimeSeriesStore& store,
                                      const results::Evaluation& evaluation);
 
+// Returns results::MeasuredDisks::capacity_bytes, but adds up the last known sizes while no bookie is reachable.
+std::int64_t last_known_disk_capacity_bytes(const model::Snapshot& snapshot);
+
 }  // namespace tidemark::detector

@@ -17,8 +17,6 @@
 namespace tidemark::results {
 
 inline constexpr double kUnlimited = std::numeric_limits<double>::infinity();
-// The majorCompactionThreshold in Pulsar's bookkeeper.conf. It is assumed for a bookie that does not report its own.
-inline constexpr double kDefaultCompactionThreshold = 0.5;
 
 // Why disk usage grows while the publish rate is constant.
 enum class GrowthCause : std::uint8_t {
@@ -178,19 +176,20 @@ struct Disk {
   bool size_estimated = false;
   Duration usage_age{0};  // how long ago `usage` was read; 0 unless the bookie is unreachable and may be running
   std::optional<double> live_usage = {};  // the part of `usage` that is live ledger data; empty if unknown
-  double compaction_threshold = kDefaultCompactionThreshold;  // the bookie's majorCompactionThreshold
+  double compaction_threshold = 0;        // model::Compaction::assumed_major_threshold(); 0 for an index disk
 };
 
 // What an estimate of a disk's fill date assumes. The first four are those of the projection from the topics, and the
 // others those of the disk's own trends.
 enum class Assumption : std::uint8_t {
-  kTrafficRepeats,     // Scenario::kJobsReturn
-  kYoungBacklogsGrow,  // Scenario::kYoungBacklogsGrow
-  kAllBacklogsGrow,    // Scenario::kAllBacklogsGrow
-  kProjectionIsLow,    // the same as kTrafficRepeats, with a third more growth
-  kTrendContinues,     // the disk keeps growing as over the last days or weeks
-  kLastDayRepeats,     // the disk keeps growing as on the last day
-  kRiseContinues,      // the disk keeps rising as in the last hours
+  kTrafficRepeats,      // Scenario::kJobsReturn
+  kYoungBacklogsGrow,   // Scenario::kYoungBacklogsGrow
+  kAllBacklogsGrow,     // Scenario::kAllBacklogsGrow
+  kProjectionIsLow,     // the same as kTrafficRepeats, with a third more growth
+  kTrendContinues,      // the disk keeps its steady growth of three days or a week
+  kWeakTrendContinues,  // the disk keeps its growth of only two days, or its uneven growth of two weeks
+  kLastDayRepeats,      // the disk keeps growing as on the last day
+  kRiseContinues,       // the disk keeps rising as in the last hours
 };
 
 inline bool is_trend(Assumption assumption) { return assumption >= Assumption::kTrendContinues; }
@@ -223,9 +222,8 @@ struct DiskForecast : Disk {
   // The growth of the usage over days that is expected to continue. Empty while the history is too short for a trend.
   std::optional<double> trend_per_day = {};
   std::optional<double> last_day_rise = {};  // the change of the usage in the last day; empty with less history
-  // How far the daily usage peak rises above the trend, for each day in detector::forecast_days(). May be empty.
-  std::vector<double> peaks = {};
-  std::vector<Estimate> estimates = {};  // those with a date, earliest first
+  std::optional<double> daily_peak = {};     // see detector::daily_peak()
+  std::vector<Estimate> estimates = {};      // those with a date, earliest first
 
   // When the disk is forecast to reach its usage limit, by the estimate that outputs show. Empty if there is none.
   std::optional<TimeMs> full_ms = {};

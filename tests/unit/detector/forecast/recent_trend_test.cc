@@ -30,6 +30,16 @@ TEST_CASE("a surge is a warning with twelve hours left, and pages with six") {
   CHECK(is_about(days_left(evaluation), row.has_date ? row.hours_left / 24 : kNever));
 }
 
+// A leak would fill the disks in about a day. In the last seven hours, they gained 3% per hour.
+TEST_CASE("a page gives the earliest date that pages") {
+  TestCluster cluster;
+  cluster.topics[0].gb_per_day = 12;
+  const Evaluated evaluation =
+      cluster.watch(30.5 / 24, [&](double day) { cluster.usage = 0.62 + 0.03 * 24 * std::max(0.0, day - 1); });
+  CHECK(severity_of(evaluation) == Severity::kCritical);
+  CHECK(is_about(days_left(evaluation), 4.0 / 24));
+}
+
 // Each disk gains 3 GB per hour. At 89 GB, it is enlarged from 100 GB to 150 GB.
 TEST_CASE("the page for a surge outlasts an enlargement, and ends a day after its cause") {
   TestCluster cluster = cluster_without_growth();

@@ -130,6 +130,15 @@ TEST_CASE("the forecast includes lasting disk growth that no topic explains") {
     cluster.usage = 0.5;
     CHECK(is_about(days_left(cluster.watch(8, [&](double day) { cluster.imbalance = 0.03 * day; })), 7));
   }
+  SECTION("one disk gains what the other loses, while a limited topic fills both") {
+    cluster.topics[0] = {.backlog_days = {}, .set_policies = retention({.days = 21})};
+    const auto evaluation = cluster.watch(4, [&](double day) {
+      cluster.topics[0].stored_days = 16 + day;
+      cluster.usage = 0.3 + 0.03 * day;
+      cluster.imbalance = 0.04 * day;
+    });
+    CHECK(evaluation.disks.at(0).trend_per_day == 0);
+  }
   SECTION("a bookie's overhead on growing topics is not a finding of its own") {
     cluster.topics[0] = {.backlog_days = {}, .set_policies = unlimited_retention()};
     const auto evaluation = cluster.watch(7.25, [&](double day) {
@@ -145,7 +154,18 @@ TEST_CASE("the forecast includes lasting disk growth that no topic explains") {
       cluster.imbalance = 0.6 - cluster.usage;
     });
     CHECK(days_left(evaluation) == kNever);
+    CHECK_FALSE(evaluation.disks.at(1).trend_per_day);
   }
+}
+
+// The disks gain 5% per day, and end at 82.5%. Two such days can be the two halves of one step.
+TEST_CASE("a trend pages with under three days left once it has lasted three days") {
+  TestCluster cluster;
+  cluster.topics = {{.stored_days = 1, .backlog_days = {}}};
+  const double days = GENERATE(2.25, 3.25);
+  const auto evaluation = cluster.watch(5, [&](double day) { cluster.usage = 0.825 - 0.05 * std::min(days, 5 - day); });
+  CHECK(is_about(days_left(evaluation), 2.5));
+  CHECK(severity_of(evaluation) == (days > 3 ? Severity::kCritical : Severity::kWarning));
 }
 
 // The topic's ledgers show 1 GB per day, but the disks gain 4 GB per day.
