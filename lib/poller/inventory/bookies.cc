@@ -108,7 +108,12 @@ std::int64_t Bookies::omitted_count() const {
   if (bookies_.empty()) return 0;
   const std::size_t registered = registrations_.registered_count().value_or(listed_hosts_.size());
   const std::size_t in_cluster = std::min(registered, listed_hosts_.size());
-  return in_cluster > bookies_.size() ? static_cast<std::int64_t>(in_cluster - bookies_.size()) : 0;
+  // A lost bookie that is still configured must not stand in for its replacement.
+  const auto is_registered = [&](const Bookie& bookie) { return !build_bookie_view(bookie).is_unregistered(); };
+  const bool has_registered_count = registrations_.registered_count().has_value();
+  const std::int64_t monitored =
+      has_registered_count ? std::ranges::count_if(std::views::values(bookies_), is_registered) : std::ssize(bookies_);
+  return std::max<std::int64_t>(0, static_cast<std::int64_t>(in_cluster) - monitored);
 }
 
 bool Bookies::may_query_metadata_store() const {
