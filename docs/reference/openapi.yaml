@@ -697,7 +697,7 @@ components:
             ratio_per_day: {type: number}
             conditional: {type: boolean, description: The growth assumes that the remaining young backlogs keep growing.}
         first_full:
-          description: A bookie that is read-only, or else the one whose disk is forecast to fill first. Null if no disk has a date.
+          description: A read-only bookie with a critical finding, or else the one whose disk is forecast to fill first. Null if no disk has a date.
           oneOf: [{$ref: "#/components/schemas/Bookie"}, {type: "null"}]
         namespaces:
           description: Up to 1,000 namespaces, those with the most reclaimable bytes first.
@@ -792,7 +792,7 @@ components:
                   ratio_per_day: {type: number}
                   full_ms: {type: [integer, "null"], description: When the disk reaches its limit.}
                   severity: {$ref: "#/components/schemas/Severity"}
-                  condition: {type: [string, "null"], description: "What `full_ms` assumes about young backlogs."}
+                  condition: {type: [string, "null"], description: "What `full_ms` assumes about young backlogs or the disk's trend."}
                   summary: {type: string}
 
     Subscription:

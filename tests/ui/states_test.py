@@ -147,6 +147,16 @@ def test_offloaded_ledger_is_striped(browser, broker, show, axe_violations, back
     assert axe_violations() == []
 
 
+def test_drained_bookie_is_not_shown_as_full(browser, broker, show):
+    with Broker([]) as first, Broker([]) as second, Broker([]) as drained:
+        for bookie, status in (first, 1), (second, 1), (drained, 0):
+            bookie.override("/metrics", body=f"bookie_SERVER_STATUS {status}\nbookie_ledger_dir__data_usage 30\n", content_type="text/plain")
+        show(broker.url, url_settings=f"    bookies: {{urls: ['{first.url}', '{second.url}', '{drained.url}']}}")
+        browser.click("a", "All bookies")
+        browser.wait_text("tbody .badge.warning", "read-only")
+        assert "Now" not in browser.wait_text("tbody", drained.authority)
+
+
 def test_read_only_bookie_comes_first(browser, broker, show, axe_violations):
     with Broker([]) as writable, Broker([]) as full:
         for bookie, status, percent in (writable, 1, 61), (full, 0, 96):

@@ -77,12 +77,18 @@ void write_bookie(JsonWriter& json, const PollResult& poll, const model::BookieV
   });
 }
 
-// Returns a read-only bookie, or else the one whose disk fills first, or nullptr.
+// Returns a read-only bookie that pages, or else the one whose disk fills first, or nullptr.
 const model::BookieView* first_bookie_to_fill(const PollResult& poll) {
+  const auto pages_as_read_only = [&](const model::BookieView& bookie) {
+    return std::ranges::any_of(poll.evaluation->findings, [&](const model::Finding& finding) {
+      const bool pages = finding.severity == model::Severity::kCritical;
+      return pages && finding.rule == "bookie_read_only" && finding.subject == bookie.name;
+    });
+  };
   const auto* disk = detector::most_urgent_disk(*poll.evaluation);
   const model::BookieView* first = nullptr;
   for (const auto& bookie : poll.snapshot->bookies) {
-    if (bookie.status == detector::kReadOnly) return &bookie;
+    if (pages_as_read_only(bookie)) return &bookie;
     if (disk != nullptr && disk->full_ms && disk->bookie == bookie.name) first = &bookie;
   }
   return first;

@@ -20,21 +20,27 @@ export const diskToWatch = (bookie) =>
 
 function fullIn(bookie, nowMs) {
   const forecast = diskToWatch(bookie)?.forecast;
-  if (bookie.status === "read_only" || (forecast?.full_ms && forecast.full_ms <= nowMs)) return "Now";
+  if (highestUsage(bookie) >= bookie.limit_ratio || (forecast?.full_ms && forecast.full_ms <= nowMs)) return "Now";
+  if (bookie.status === "read_only") return format.UNKNOWN;
   return forecast ? format.duration(forecast.full_ms && forecast.full_ms - nowMs) : "Unknown";
 }
 
-/** Returns the severity that the daemon has given to the bookie's dates, or "" if none is a warning. */
-function urgencyTone(bookie) {
-  const severities = bookie.disks.map((disk) => disk.forecast?.severity);
-  return isStopped(bookie) || severities.includes("critical") ? "critical" : severities.includes("warning") ? "warning" : "";
+/** Returns the highest severity that the daemon has given to one of the `rules` among a bookie's `findings`. */
+function severityOf(findings, ...rules) {
+  const severities = findings.filter(({ rule }) => rules.includes(rule)).map(({ severity }) => severity);
+  return ["critical", "warning"].find((severity) => severities.includes(severity)) ?? "info";
 }
 
-const statusBadges = (bookie) =>
+function statusTone(bookie, findings) {
+  if (bookie.status === "read_only") return severityOf(findings, "bookie_read_only");
+  return isStopped(bookie) ? "critical" : "good";
+}
+
+const statusBadges = (bookie, findings) =>
   el(
     "span.badges",
     ![null, "not_responding"].includes(bookie.status) &&
-      badge(isStopped(bookie) ? "critical" : "good", bookie.status.replace("_", "-")),
+      badge(statusTone(bookie, findings), bookie.status.replace("_", "-")),
     !bookie.reachable && badge(isStopped(bookie) ? "critical" : "warning", "not responding", bookie.problem),
   );
 
@@ -46,7 +52,6 @@ function forecastText({ forecast, usage_ratio: usage }, bookie) {
 }
 
 function bookieTable(bookies, shown, findingsOf, nowMs) {
-  const isFilling = (bookie) => findingsOf(bookie).some((finding) => finding.rule === "disk_full_forecast" && finding.severity !== "info");
   const perDisk = (cell) => (bookie) => bookie.disks.map((disk) => el("div", cell(disk, bookie)));
   return table(
     "Bookies",
@@ -56,7 +61,7 @@ function bookieTable(bookies, shown, findingsOf, nowMs) {
         cell: (bookie) =>
           el("a", { href: href("bookies", { bookie: bookie.name }), onclick: () => scrollTo(0, 0) }, name(bookie.name)),
       },
-      { title: "Status", cell: statusBadges },
+      { title: "Status", cell: (bookie) => statusBadges(bookie, findingsOf(bookie)) },
       { title: "Findings", kind: "number", cell: (bookie) => findingsOf(bookie).length },
       { title: "Full in", kind: "number.strong", cell: (bookie) => fullIn(bookie, nowMs) },
       { title: "Capacity", kind: "number", cell: (bookie) => format.bytes(bookie.capacity_bytes) },
@@ -70,7 +75,7 @@ function bookieTable(bookies, shown, findingsOf, nowMs) {
         kind: "number",
         cell: perDisk((disk, bookie) => [
           format.percent(disk.usage_ratio),
-          meter(disk.usage_ratio, urgencyTone(bookie) || (isFilling(bookie) ? "warning" : "info")),
+          meter(disk.usage_ratio, severityOf(findingsOf(bookie), "disk_full_forecast", "bookie_read_only")),
         ]),
       },
       {
@@ -148,7 +153,7 @@ export async function bookiesPage({ api, params }) {
       notice("warning", el("span", "Bookie ", name(params.bookie), " is not monitored by this instance.")),
     card(
       ["Disk usage of ", name(shown.name)],
-      statusBadges(shown),
+      statusBadges(shown, findingsOf(shown)),
       usageChart(shown, nowMs),
       findingList(findingsOf(shown)),
     ),
