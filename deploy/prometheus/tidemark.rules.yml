@@ -245,7 +245,7 @@ groups:
             This can assume that an idle consumer does not return; the finding says which.{{ end }}
             {{- if printf `tidemark_finding{rule="disk_full_forecast",cause="held",pulsar_cluster=%q}
             unless on (pulsar_cluster, severity) tidemark_finding{rule="disk_full_forecast",cause!="held"}` $labels.pulsar_cluster | query }}
-            Unless space is freed, a page is held for a day after its cause has ended, and a warning for three days.{{ end }}
+            A page is held for up to a day after its cause has ended, and a warning for up to three days.{{ end }}
             {{- with printf `topk(1, 100 * tidemark_bookie_dir_usage_ratio{pulsar_cluster=%q})` $labels.pulsar_cluster | query }}
             The fullest disk is at {{ . | first | value | printf "%.0f" }}%, on bookie {{ . | first | label "bookie" }}.{{ end }}
           largest_disk_use: *largest_disk_use

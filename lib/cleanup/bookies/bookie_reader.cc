@@ -88,7 +88,7 @@ boost::asio::awaitable<void> read_concurrently(std::vector<BookieReader>* reader
 
 }  // namespace
 
-double BookieReading::disk_usage_ratio() const { return detector::fullest_ledger_dir_usage(view).value_or(0); }
+double BookieReading::disk_usage_ratio() const { return detector::highest_usage(view.dir_usage_ratio).value_or(0); }
 
 bool BookieReading::has_suspended_compaction() const {
   return view.compaction.major_suspended == true || view.compaction.minor_suspended == true;

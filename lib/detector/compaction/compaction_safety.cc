@@ -107,7 +107,7 @@ class CompactionSafetyRules {
               "An earlier run found less than one entry log free, so the open entry log may be damaged. Restart the "
               "bookie now. Until then, new messages can be damaged too."};
     }
-    if (fullest_index_dir_usage(bookie_) > limits_.read_only_above)
+    if (highest_usage(bookie_.index_usage_ratio) > limits_.read_only_above)
       return {kIndexFull, "An index disk is above its limit. Enlarge it, and then restart the bookie."};
     for (const auto& directory : directories_) {
       if (has_room(directory, directory.max_bytes)) continue;
@@ -145,7 +145,7 @@ class CompactionSafetyRules {
 
  private:
   bool has_ample_room(const LedgerDirectory& directory, double bytes) const {
-    return fullest_ledger_dir_usage(bookie_) < limits_.warn_above &&
+    return highest_usage(bookie_.dir_usage_ratio) < limits_.warn_above &&
            bytes * (1 - directory.usage) >= kAmpleFreeEntryLogs * limits_.entry_log_limit_bytes;
   }
 
@@ -304,7 +304,7 @@ CompactionCheck check_compaction(const model::BookieView& bookie, const EarlierB
   const auto& compaction = bookie.compaction;
   const bool is_suspended = compaction.major_suspended == true && compaction.minor_suspended == true;
   check.compacts_automatically = compaction.forced_when_full == true && !is_suspended &&
-                                 fullest_ledger_dir_usage(bookie) > suspension_usage_ratio(bookie);
+                                 highest_usage(bookie.dir_usage_ratio) > suspension_usage_ratio(bookie);
   return check;
 }
 
@@ -321,10 +321,13 @@ std::optional<std::int64_t> bytes_outside_entry_logs(const model::BookieView& bo
 
 std::int64_t bytes_freed_on_bookie(const model::BookieView& bookie, std::span<const model::BookieView> cluster,
                                    std::int64_t freed_bytes) {
+  if (bookie.is_unregistered()) return 0;
   const auto used = used_bytes(bookie);
   double cluster_used = 0;
   // If another bookie does not report its used space, assume that it uses as much as `bookie`.
-  for (const auto& one : cluster) cluster_used += one.has_admin_api() ? used_bytes(one) : used;
+  for (const model::BookieView& one : cluster) {
+    if (!one.is_unregistered()) cluster_used += one.has_admin_api() ? used_bytes(one) : used;
+  }
   return cluster_used > 0 ? rounded(static_cast<double>(freed_bytes) * used / cluster_used) : 0;
 }
 
@@ -356,7 +359,8 @@ Duration disk_check_interval_or_default(const model::BookieView& bookie) {
 
 std::string read_only_advice(const model::BookieView& bookie) {
   const DiskLimits limits(bookie);
-  const auto usage = std::max(fullest_ledger_dir_usage(bookie), fullest_index_dir_usage(bookie)).value_or(1);
+  const auto usage =
+      std::max(highest_usage(bookie.dir_usage_ratio), highest_usage(bookie.index_usage_ratio)).value_or(1);
   if (usage > limits.read_only_above) {
     return fmt::format(
         "The bookie is read-only, because a disk is more than {:.0f}% full. Remove more data, or enlarge the disk and "

@@ -59,6 +59,8 @@ inline constexpr double kMinRecentRise = 0.02;
 inline constexpr double kMinSteadyShare = 0.2;
 // A disk counts as new if it has held less than this share of what a peer held throughout the history.
 inline constexpr double kMaxNewDiskShare = 0.2;
+// Ledgers are placed at random, so a new disk can catch up to this many times the data of a peer.
+inline constexpr double kMaxCatchUpRatio = 1.1;
 // The history holds the means of about two hours, which cut up to this share off a rise of six hours.
 inline constexpr double kAveragedPeakShare = 0.25;
 // Without disk history, open ledgers are assumed to add at most this share of the growth to a peak.

@@ -1,26 +1,18 @@
 #include "detector/forecast/disks.h"
 
 #include <algorithm>
-#include <map>
 #include <ranges>
-#include <string>
 
 #include "detector/rules/constants.h"
 
 namespace tidemark::detector {
 namespace {
 
-std::optional<double> highest_usage(const std::map<std::string, double>& dirs) {
-  std::optional<double> max;
-  for (const auto& [dir, ratio] : dirs) max = std::max(max.value_or(0), ratio);
-  return max;
-}
-
-// True if the bookie gets a share of new ledgers. An unregistered bookie still counts for an hour, so that a restart
-// does not change the forecasts of the other bookies.
+// True if the bookie gets a share of new ledgers. An unregistered bookie that was seen running still counts for an
+// hour, so that a restart does not change the forecasts of the other bookies.
 bool receives_writes(const model::BookieView& bookie, TimeMs now) {
-  if (bookie.is_unregistered()) return Duration{now - bookie.status_since_ms} < kBookieRestartTime;
-  return bookie.status != kReadOnly;
+  if (!bookie.is_unregistered()) return bookie.status != kReadOnly;
+  return bookie.read_ms != 0 && Duration{now - bookie.status_since_ms} < kBookieRestartTime;
 }
 
 double bookie_live_bytes(const model::BookieView& bookie) { return static_cast<double>(bookie.live_bytes.value_or(0)); }
@@ -69,12 +61,10 @@ double disk_usage_limit(const model::BookieView& bookie) {
   return bookie.usage_threshold.value_or(kDefaultLimit);
 }
 
-std::optional<double> fullest_ledger_dir_usage(const model::BookieView& bookie) {
-  return highest_usage(bookie.dir_usage_ratio);
-}
-
-std::optional<double> fullest_index_dir_usage(const model::BookieView& bookie) {
-  return highest_usage(bookie.index_usage_ratio);
+std::optional<double> highest_usage(const std::map<std::string, double>& dirs) {
+  std::optional<double> max;
+  for (const auto& [dir, ratio] : dirs) max = std::max(max.value_or(0), ratio);
+  return max;
 }
 
 std::optional<double> mean_usage(const model::BookieView& bookie) {

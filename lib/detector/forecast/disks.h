@@ -3,8 +3,10 @@
 // Once the topics are evaluated, read Evaluation::measured_disks instead of measuring a BookieView again.
 
 #include <functional>
+#include <map>
 #include <optional>
 #include <span>
+#include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -19,10 +21,8 @@ namespace tidemark::detector {
 std::vector<std::pair<std::string_view, double>> all_directories(const model::BookieView& bookie);
 // Returns the usage above which a directory counts as full, or BookKeeper's default if it is not reported.
 double disk_usage_limit(const model::BookieView& bookie);
-// Returns the usage of the bookie's fullest ledger directory, or nullopt if it is unknown.
-std::optional<double> fullest_ledger_dir_usage(const model::BookieView& bookie);
-// Returns the usage of the bookie's fullest index directory, or nullopt if it is unknown or there is none.
-std::optional<double> fullest_index_dir_usage(const model::BookieView& bookie);
+// Returns the usage of the fullest of a bookie's ledger or index directories, or nullopt if none is known.
+std::optional<double> highest_usage(const std::map<std::string, double>& dirs);
 // Returns the mean usage of the bookie's ledger directories, or nullopt if it is unknown or the bookie is unreachable.
 std::optional<double> mean_usage(const model::BookieView& bookie);
 

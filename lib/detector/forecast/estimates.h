@@ -44,6 +44,9 @@ class TrendEstimator {
   Duration week_ = thresholds_.disk_window / 2;
   UsageSeries limited_bytes_ = limited_bytes_history(store_);
   CombinedDisk all_ = combine_ledger_disks(disks_, store_);
+  double all_two_days_ = trend_of_days(all_.disk, all_.usage, 2);
+  double all_three_days_ = trend_of_days(all_.disk, all_.usage, 3);
+  double all_two_weeks_ = two_week_trend(all_.disk, all_.usage, store_, thresholds_);
 };
 
 }  // namespace tidemark::detector

@@ -154,7 +154,8 @@ std::string omitted_data_warning(const model::Snapshot& snapshot, const results:
   if (needs_caveat)
     return fmt::format("The growth rate is unknown for {:.0f}% of the stored data", percent_of_used(unknown_bytes));
   const double short_history_bytes = evaluation.growth.short_history_bytes;
-  if (has_warning || short_history_bytes * kMaxUnknownGrowth <= room_bytes) return {};
+  const double possible_bytes = std::max(short_history_bytes * kMaxUnknownGrowth, evaluation.growth.new_traffic_bytes);
+  if (has_warning || possible_bytes <= room_bytes) return {};
   return fmt::format("Less than a week of traffic is known for {:.0f}% of the stored data",
                      percent_of_used(short_history_bytes));
 }

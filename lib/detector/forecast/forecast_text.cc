@@ -39,6 +39,10 @@ bool condition_matters(const model::Snapshot& snapshot, const results::DiskForec
   return differ_notably(snapshot.at_ms, disk.full_ms.value(), disk.optimistic_full_ms);
 }
 
+std::string or_current_traffic(std::string condition) {
+  return condition.empty() ? "At the current traffic" : condition;
+}
+
 // Returns a clause such as "If 'weekly-report' does not return", or an empty string if the date needs no condition.
 std::string stated_condition(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
                              const results::DiskForecast& disk) {
@@ -56,7 +60,7 @@ std::string other_dates_text(const model::Snapshot& snapshot, const results::Eva
   const results::Estimate& earliest = disk.estimates.front();
   const TimeMs earliest_ms = snapshot.at_ms + rounded(earliest.days_left * kDayMs);
   if (differ_notably(snapshot.at_ms, earliest_ms, disk.full_ms)) {
-    const std::string condition = condition_text(evaluation, earliest.assumption);
+    const std::string condition = or_current_traffic(condition_text(evaluation, earliest.assumption));
     text += fmt::format(" {}, it fills {}.", condition, time_left_until(earliest_ms));
   }
   return text;
@@ -154,8 +158,7 @@ std::string condition_text(const results::Evaluation& evaluation, Assumption ass
 std::string outlook_text(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
                          const results::DiskForecast& disk) {
   if (!disk.full_ms) return no_fill_date_text(snapshot, evaluation, disk);
-  std::string condition = stated_condition(snapshot, evaluation, disk);
-  if (condition.empty()) condition = "At the current traffic";
+  const std::string condition = or_current_traffic(stated_condition(snapshot, evaluation, disk));
   return fmt::format("{}, {}.{}", condition, date_text(snapshot, disk), other_dates_text(snapshot, evaluation, disk));
 }
 
@@ -192,7 +195,7 @@ std::string caveats_text(const results::Evaluation& evaluation, const results::D
   if (disk.held_until_ms) {
     const std::string_view alert = disk.severity == model::Severity::kCritical ? "page" : "warning";
     const std::string time_left = format_duration(Duration{*disk.held_until_ms - evaluation.at_ms});
-    text += fmt::format(" An earlier {} is held for another {}, or until space is freed.", alert, time_left);
+    text += fmt::format(" An earlier {} is held for up to another {}.", alert, time_left);
   }
   return text;
 }

@@ -107,12 +107,15 @@ void GrowthSum::add_projection(results::TopicProjection topic, const std::string
   auto before = disk_bytes(topic, Scenario::kNone, {});
   growth_.projected_bytes += before;
   constexpr double kWeekDays = 7;
-  if (topic.retention_days < kWeekDays)
+  const double horizon_days = in_days(kForecastHorizon);
+  const bool is_new = topic.horizon_days < horizon_days;
+  if (is_new) growth_.new_traffic_bytes += disk_bytes(topic, Scenario::kNone, {0, horizon_days}) - before;
+  if (is_new || topic.retention_days < kWeekDays)
     growth_.short_history_bytes += std::min(before, topic.copies * topic.retained_bytes);
   topic.traffic.cycle.clear();  // The rate of a source must not depend on the day of the week.
-  if (growth_ends_within(topic, in_days(kForecastHorizon))) {
+  if (growth_ends_within(topic, horizon_days)) {
     growth_.limited_bytes += before;
-    growth_.explained_bytes += before - final_disk_bytes(topic, in_days(kForecastHorizon));
+    growth_.explained_bytes += before - final_disk_bytes(topic, horizon_days);
   } else {
     const double gained = disk_bytes(topic, Scenario::kYoungBacklogsGrow, {0, kOutlookDays}) - before;
     growth_.unlimited_bytes_per_day += gained / kOutlookDays;

@@ -69,6 +69,7 @@ void hold_alert(results::DiskForecast& disk, TimeMs now, history::TimeSeriesStor
 std::optional<TimeMs> earliest_warned_fill_ms(const history::TimeSeriesStore& store, const model::Snapshot& snapshot) {
   std::optional<TimeMs> first_ms;
   for (const model::BookieView& bookie : snapshot.bookies) {
+    if (bookie.is_unregistered()) continue;
     for (const auto& [dir, usage] : all_directories(bookie)) {
       const TimeMs full_ms = kDiskAlerts.load(store, disk_series_name(bookie.name, dir)).full.ms;
       if (full_ms != 0) first_ms = std::min(full_ms, first_ms.value_or(full_ms));

@@ -22,15 +22,15 @@ double lowest_usage_ratio(const UsageSeries& usage) {
   return static_cast<double>(std::ranges::min(usage, {}, &history::Point::value).value) / kMillion;
 }
 
-// True if the disk has recently held far less data than a peer, and still holds no more. Recovery and new ledgers fill
-// such a disk to the peer's level, and no further.
+// True if the disk has recently held far less data than a peer, and still holds hardly more. Recovery and new ledgers
+// fill such a disk to about the peer's level, and no further.
 bool is_catching_up_with(const results::Disk& peer, const results::Disk& disk, const UsageSeries& usage,
                          const history::TimeSeriesStore& store) {
   if (peer.bookie == disk.bookie || is_index_disk(peer) != is_index_disk(disk)) return false;
   const bool has_sizes = has_reported_size(disk) && has_reported_size(peer);
   const double scale = has_sizes ? peer.size_bytes / disk.size_bytes : 1;
   const double level = peer.usage * scale;
-  if (disk.usage > level || level >= disk.limit - kNearLimitMargin) return false;
+  if (disk.usage > kMaxCatchUpRatio * level || level >= disk.limit - kNearLimitMargin) return false;
   const double own_lowest = lowest_usage_ratio(usage);
   if (own_lowest >= kMaxNewDiskShare * level) return false;
   const UsageSeries peer_usage = usage_history(peer, store);
@@ -125,17 +125,15 @@ std::optional<double> TrendEstimator::add_estimates(const results::DiskForecast&
 
   // Each ledger lands on random bookies, so one disk can gain what the others lose. Such chance is not steady for a
   // week.
-  const auto if_all_disks_grow = [&](const auto& trend_of) {
-    const double own_per_day = trend_of(disk, usage);
-    if (own_per_day <= 0 || disk.usage_per_new_byte == 0) return own_per_day;
+  const auto at_most_all = [&](double own_per_day, double all_per_day) {
+    if (disk.usage_per_new_byte == 0) return own_per_day;
     const double share_of_all = disk.usage_per_new_byte / all_.disk.usage_per_new_byte;
-    return std::min(own_per_day, share_of_all * trend_of(all_.disk, all_.usage));
+    return std::min(own_per_day, share_of_all * all_per_day);
   };
-  const double two_days = if_all_disks_grow([&](const auto&... one) { return trend_of_days(one..., 2); });
-  const double three_days = if_all_disks_grow([&](const auto&... one) { return trend_of_days(one..., 3); });
+  const double two_days = at_most_all(trend_of_days(disk, usage, 2), all_two_days_);
+  const double three_days = at_most_all(trend_of_days(disk, usage, 3), all_three_days_);
   const double week = week_trend(disk, usage);
-  const double two_weeks =
-      if_all_disks_grow([&](const auto&... one) { return two_week_trend(one..., store_, thresholds_); });
+  const double two_weeks = at_most_all(two_week_trend(disk, usage, store_, thresholds_), all_two_weeks_);
   add(Assumption::kWeakTrendContinues, two_days, day_);
   add(Assumption::kTrendContinues, three_days, day_);
   add(Assumption::kTrendContinues, week, week_);

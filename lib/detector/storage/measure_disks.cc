@@ -63,8 +63,8 @@ results::MeasuredDisks measure_disks(const model::Snapshot& snapshot, const hist
     }
     disks.limit = disk_usage_limit(bookie);
     disks.mean_usage = mean_usage(bookie);
-    disks.fullest_ledger_usage = fullest_ledger_dir_usage(bookie);
-    disks.fullest_index_usage = fullest_index_dir_usage(bookie);
+    disks.fullest_ledger_usage = highest_usage(bookie.dir_usage_ratio);
+    disks.fullest_index_usage = highest_usage(bookie.index_usage_ratio);
     disks.deleted = measure_deleted_bytes(bookie, store, measured.uncounted_live_bytes);
     const auto stopped = stopped_collectors.find(bookie.name);
     if (stopped != stopped_collectors.end()) disks.stopped_collector = stopped->second;

@@ -149,7 +149,9 @@ struct Growth {
   std::string largest_unread_topic;  // the partition or topic with the most `unread_bytes`; empty if there is none
   // The part of `projected_bytes` that is retained for under a week, and whose traffic is known for under a week. If
   // that time was a weekend, the data can be far larger on working days.
+  // It includes the topics whose traffic is too new to be extrapolated over the whole forecast.
   double short_history_bytes = 0;
+  double new_traffic_bytes = 0;  // what those new topics would gain during the whole forecast
   // Estimated bytes by which storage can rise temporarily on the topics that do not grow in the long term.
   double fluctuation_bytes = 0;
   // A warning for the user that the forecast omits some growth. Empty if it omits little.

@@ -165,9 +165,9 @@ SCENARIOS = {
     "lost messages raise only the page": ("TidemarkMessagesMayExpire", CURSOR, [], [30], [
         constant("tidemark_finding", 1, rule="delayed_outlives_ttl", severity="critical", **CURSOR)]),
     "a reached quota raises only the page": ("TidemarkBacklogQuota", CURSOR, [], [30], [
-        constant("tidemark_finding", 1, rule="quota_forecast", severity="warning", cause="blocks_producers", **CURSOR)]),
+        constant("tidemark_finding", 1, rule="quota_forecast", severity="critical", cause="blocks_producers", **CURSOR)]),
     "a quota holds producers briefly, or is only forecast": ("TidemarkWritesFail", CURSOR, [], range(30), [
-        series("tidemark_finding", "1x1 stale", rule="quota_forecast", severity="warning", cause="blocks_producers", **CURSOR),
+        series("tidemark_finding", "1x1 stale", rule="quota_forecast", severity="critical", cause="blocks_producers", **CURSOR),
         constant("tidemark_finding", 1, rule="quota_forecast", severity="warning", **TOPIC)]),
     "orphans are not confirmed": ("TidemarkOrphanLedgers", CLUSTER, [], [70], [
         series("tidemark_finding", "1x70", rule="orphan_ledgers", severity="warning", cause=cause) for cause in ("uncollected", "unlisted", "unconfirmed", "unattributed")]),
@@ -175,7 +175,7 @@ SCENARIOS = {
         series("tidemark_finding", "1x39 stale", severity="warning", **FORECAST), series("tidemark_finding", "_x40 1x240", severity="critical", **FORECAST)]),
     "critical forecast": ("TidemarkDiskFullSoon", CLUSTER, [2, 71], [1], [series("tidemark_finding", with_gaps(1), severity="critical", **FORECAST)]),
     "near its limit without a forecast": ("TidemarkDiskFullForecast", CLUSTER, [5, 71], [4], [
-        series("tidemark_finding", with_gaps(1), severity="warning", cause="near_limit", **FORECAST)]),
+        series("tidemark_finding", with_gaps(1), severity="critical", cause="near_limit", **FORECAST)]),
     "an info finding with a near date opens no ticket": ("TidemarkDiskFullForecast", CLUSTER, [], [30], filling_disk(6, severity="info")),
     "a warning with a far date keeps the ticket": ("TidemarkDiskFullForecast", CLUSTER, [5, 30], [4], filling_disk(11)),
     "a warning with a near date does not page": ("TidemarkDiskFullSoon", CLUSTER, [], range(31), filling_disk(1)),

@@ -25,7 +25,8 @@ constexpr Duration kMinorCompactionWait{90LL * 60000};  // default minor compact
 constexpr Duration kMaxWait{2LL * 3600000};
 
 bool is_nearly_full(const model::BookieView& bookie) {
-  return bookie.status == kReadOnly || fullest_ledger_dir_usage(bookie).value_or(0) >= suspension_usage_ratio(bookie);
+  return bookie.status == kReadOnly ||
+         highest_usage(bookie.dir_usage_ratio).value_or(0) >= suspension_usage_ratio(bookie);
 }
 
 // Returns the used space of the ledger disks as of the bookie's last response.

@@ -58,6 +58,7 @@ TEST_CASE("each disk gets its own forecast, so a disk of half the size fills in 
   }
   SECTION("a restarting bookie is expected to keep its share of the writes") {
     cluster.snapshot.bookies[1].status = -1;
+    cluster.snapshot.bookies[1].read_ms = kStart;
     cluster.snapshot.bookies[1].status_since_ms = kStart;
     CHECK(is_about(days_left(cluster.scan(0.001)), 3));
   }

@@ -67,6 +67,7 @@ TEST_CASE("a new disk pages only if it passes its peer, or the peer's data would
     }));
   };
   SECTION("it catches up") { CHECK(severity_after(6, 0.65) == Severity::kInfo); }
+  SECTION("it gets slightly more than its peer") { CHECK(severity_after(7, 0.65) == Severity::kInfo); }
   SECTION("it passes its peer") { CHECK(severity_after(8, 0.65) == Severity::kCritical); }
   SECTION("its peer is twice as large") {
     cluster.snapshot.bookies.back().capacity_bytes = 200 * kGb;

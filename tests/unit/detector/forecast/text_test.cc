@@ -89,6 +89,28 @@ TEST_CASE("a disk is called safe only if nearly all growth is known, or it is le
   }
 }
 
+// The topic is six hours old. At its traffic, the disks would fill in three days.
+TEST_CASE("traffic that is too new to extrapolate keeps the doubt") {
+  TestCluster cluster;
+  cluster.usage = 0.5;
+  cluster.topics = {{.gb_per_day = 15, .stored_days = 0.25, .backlog_days = {}, .set_policies = unlimited_retention()},
+                    {.name = "events", .gb_per_day = 2.3, .backlog_days = {}, .set_policies = retention({.days = 20})}};
+  cluster.topic.metadata_created_ms = kStart - 6 * kHour;
+  const Evaluated evaluation = cluster.scan();
+  CHECK(detector::outlook_text(cluster.snapshot, evaluation, evaluation.disks.at(0)) == "There is no forecast.");
+  CHECK_FALSE(detector::disks_are_safe_for_now(evaluation));
+}
+
+TEST_CASE("an earlier date is added with its assumption") {
+  TestCluster cluster;
+  const Evaluated evaluation = cluster.scan();
+  results::DiskForecast disk = evaluation.disks.at(0);
+  disk.assumption = results::Assumption::kRiseContinues;
+  disk.full_ms = kStart + 6 * kDay;
+  CHECK(detector::outlook_text(cluster.snapshot, evaluation, disk)
+            .ends_with("6 days. At the current traffic, it fills in about 3 days."));
+}
+
 TEST_CASE("no date beyond the horizon is given") {
   CHECK(is_about(days_left_with({.gb_per_day = 0.36}), 25));
   CHECK(days_left_with({.gb_per_day = 0.25}) == kNever);
