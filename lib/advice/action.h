@@ -51,13 +51,16 @@ enum class Benefit : std::uint8_t {
 
 // A remedy for some rows of disk usage, or for a problem of the whole cluster.
 struct Action {
-  bool has_promised_outcome() const { return is_promised(remedy.effect) && frees_bytes.has_value(); }
+  bool has_promised_outcome() const {
+    return is_promised(remedy.effect) && frees_bytes.has_value() && !may_stay_on_disk;
+  }
 
   std::string_view cause;  // the problem that the action addresses, as named in JSON output
   std::string object;      // what the action applies to, such as "the bookies" or a topic name
   Remedy remedy = {};
   Urgency urgency = Urgency::kNone;
   Benefit benefit = Benefit::kSmall;
+  bool may_stay_on_disk = false;  // the bookies' compaction threshold may keep the removed data on the disks
   Loss loss = Loss::kNothing;
   std::optional<Category> category = {};  // empty if the action is not about a row of disk usage
   // The disk space of the affected data, and its expected size in two weeks, with all copies.

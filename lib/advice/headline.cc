@@ -33,7 +33,8 @@ std::string disk_line(const model::Snapshot& snapshot, const results::Evaluation
   const bool fullest_is_read_only = is_on_read_only_bookie(snapshot, fullest);
   std::vector<std::string> sentences;
   if (fullest_is_read_only) sentences.push_back(detector::usage_text(fullest) + "; the bookie is read-only.");
-  if (!fullest_is_read_only || (first.full_ms && !is_on_read_only_bookie(snapshot, first))) {
+  const bool first_has_finding = first.full_ms || first.severity != model::Severity::kInfo;
+  if (!fullest_is_read_only || (first_has_finding && !is_on_read_only_bookie(snapshot, first))) {
     const std::string outlook = detector::usage_and_outlook_text(snapshot, evaluation, first);
     sentences.push_back(outlook + detector::caveats_text(evaluation, first));
   }

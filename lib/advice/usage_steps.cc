@@ -347,9 +347,9 @@ class StepBuilder {
     const auto urgent_index = static_cast<std::size_t>(urgent_before - evaluation_.disks.data());
     const results::DiskForecast& urgent_after = disks[urgent_index];
     const bool has_known_size = urgent_after.usage_per_old_byte > 0;
-    const bool may_stay_on_disk =
+    step.may_stay_on_disk =
         effect == Effect::kRemoves && obstructing_compaction_threshold(evaluation_, cleanup.freed_bytes.value_or(0));
-    if (step.has_promised_outcome() && has_known_size && !may_stay_on_disk) step.disk_after = urgent_after;
+    if (step.has_promised_outcome() && has_known_size) step.disk_after = urgent_after;
     if (!ends_disk_risk(evaluation_, disks)) return;
     step.benefit = Benefit::kEndsRisk;
     if (has_full_or_needed_bookie_) step.urgency = Urgency::kBlocksWrites;

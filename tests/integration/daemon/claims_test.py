@@ -30,6 +30,16 @@ def list_bookies(broker, bookies, listed, registered):
         bookie.list_as_registered(*ids[:registered])
 
 
+def target_with_lost_bookie(broker, bookies, replacements=()):
+    """The brokers and the URLs also list a bookie that is neither running nor registered."""
+    registered = [f"127.0.0.1:{3181 + i}" for i in range(len(bookies))] + list(replacements)
+    listed = [{"bookieId": one} for one in [*registered, "127.0.0.9:3181"]]
+    broker.override(TOPOLOGY["bookies"], body=json.dumps({"bookies": listed}))
+    for bookie in bookies:
+        bookie.list_as_registered(*registered)
+    return [*target(broker, bookies), f"--set=clusters.0.bookies.urls.{len(bookies)}=http://127.0.0.9:1"]
+
+
 def severities(arguments, rule):
     findings = run("scan", *arguments, "--format", "json").json()["findings"]
     return [finding["severity"] for finding in findings if finding["rule"] == rule]
@@ -55,6 +65,20 @@ def test_bookie_that_the_urls_omit_makes_the_scan_incomplete(registered, scan_st
     assert (scanned.code, checked.code) == (scan_status, check_status), (scanned, checked)
     assert ("clusters[].bookies.urls omits 1 bookie" in scanned.out) == (registered == 3)
     assert ("the cluster has 3 bookies, but clusters[].bookies.urls lists 2" in checked.out) == (registered == 3)
+
+
+def test_replacement_that_the_urls_omit_is_reported():
+    """The URLs have three bookies, of which one is lost. Three are registered."""
+    with leaking_broker(DailyTopic("orders", days=1)) as broker, bookies_at(3, 3) as bookies:
+        scanned = run("scan", *target_with_lost_bookie(broker, bookies, replacements=["bookie-3:3181"]))
+    assert "clusters[].bookies.urls omits 1 bookie" in scanned.out
+
+
+def test_lost_bookie_takes_no_share_of_the_growth():
+    with leaking_broker(leaking_topic()) as broker, bookies_at(83) as bookies:
+        alone = run("scan", *target(broker, bookies))
+        beside_lost = run("scan", *target_with_lost_bookie(broker, bookies))
+    assert days_in(headline_of(beside_lost.out)) == days_in(headline_of(alone.out))
 
 
 def test_omitted_bookies_take_their_share_of_the_growth():
@@ -85,6 +109,21 @@ def test_usage_is_promised_only_if_the_compaction_threshold_allows_it(threshold,
         if threshold:
             bookies[0].configuration["majorCompactionThreshold"] = threshold
         assert headline_of(run("scan", *target(broker, bookies)).out).endswith(promise)
+
+
+@pytest.mark.parametrize("threshold, needs_space", [("0.8", False), ("0.5", True)])
+def test_removal_that_may_stay_on_a_full_disk_is_not_enough(threshold, needs_space):
+    leak = DailyTopic("orders", Subscription("gone", backlog=1990, idle_days=20), gb=0.8)
+    with leaking_broker(leak, retaining_topic(1, 1.2, retention(20 * 1440))) as broker, bookies_at(84) as bookies:
+        bookies[0].live_bytes = 40 * GB
+        bookies[0].configuration["majorCompactionThreshold"] = threshold
+        assert ("Add disk space" in run("scan", *target(broker, bookies)).out) == needs_space
+
+
+def test_headline_names_a_paging_disk_beside_a_read_only_bookie():
+    with leaking_broker(DailyTopic("orders", days=1)) as broker, bookies_at(96, 92, 30) as bookies:
+        bookies[0].read_only = True
+        assert f"Disk 92% full on {bookies[1].authority}" in headline_of(run("scan", *target(broker, bookies)).out)
 
 
 def test_quota_that_blocks_producers_is_critical():
