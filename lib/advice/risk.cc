@@ -63,6 +63,7 @@ bool expects_jobs_to_return(const results::Evaluation& evaluation) {
   double days_if_they_return = results::kUnlimited;
   double days_otherwise = results::kUnlimited;
   for (const results::Estimate& estimate : disk->estimates) {
+    if (!estimate.gives_date()) continue;
     double& days = is_about_recent_backlogs(estimate.assumption) ? days_otherwise : days_if_they_return;
     days = std::min(days, estimate.days_left);
   }

@@ -43,8 +43,8 @@ double outlook_bytes_per_day(const results::Growth& growth) {
 // dead bookie with ample space from ever paging.
 void set_estimates(DiskForecast& disk, std::vector<Estimate> estimates) {
   std::erase_if(estimates, [](const Estimate& estimate) {
-    const bool is_short_term =
-        equals_any(estimate.assumption, {Assumption::kProjectionIsLow, Assumption::kLastDayRepeats});
+    using enum Assumption;
+    const bool is_short_term = equals_any(estimate.assumption, {kProjectionIsLow, kLastDayRepeats, kRiseContinues});
     return estimate.days_left > (is_short_term ? kSafeDays : in_days(kForecastHorizon));
   });
   for (Estimate& estimate : estimates) {
@@ -85,9 +85,11 @@ void choose_date(DiskForecast& disk, const results::Growth& growth, TimeMs now) 
   disk.optimistic_full_ms.reset();
   // A date that counts only some topics can be far too late, so it is given only if it already is a warning.
   if (disk.lacks_trend() && disk.severity == Severity::kInfo) disk.estimates.clear();
-  if (disk.estimates.empty()) return;
+  std::vector<Estimate> candidates = disk.estimates;
+  std::erase_if(candidates, std::not_fn(&Estimate::gives_date));
+  if (candidates.empty()) return;
 
-  const Estimate& shown = estimate_to_show(disk.estimates);
+  const Estimate& shown = estimate_to_show(candidates);
   disk.full_ms = days_after(now, shown.days_left);
   disk.assumption = shown.assumption;
   if (shown.per_day > 0) disk.per_day = shown.per_day;
@@ -100,7 +102,9 @@ void choose_date(DiskForecast& disk, const results::Growth& growth, TimeMs now) 
 // Sets `disk.near_limit_ms`. A peak that is forecast to miss the limit narrowly may well reach it.
 void add_near_limit_date(DiskForecast& disk, const results::Growth& growth, TimeMs now) {
   if (disk.severity != Severity::kInfo || is_near_limit(disk)) return;
-  const double days = days_until(disk.limit - kNearLimitMargin, disk, growth, Scenario::kYoungBacklogsGrow);
+  const double level = disk.limit - kNearLimitMargin;
+  double days = days_until(level, disk, growth, Scenario::kYoungBacklogsGrow);
+  if (disk.trend_per_day > 0) days = std::min(days, (level - disk.usage) / *disk.trend_per_day);
   if (days <= kSafeDays) disk.near_limit_ms = days_after(now, days);
 }
 

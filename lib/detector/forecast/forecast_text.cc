@@ -94,7 +94,8 @@ std::string no_fill_date_text(const model::Snapshot& snapshot, const results::Ev
   if (!disk.is_known()) return unknown_growth_text(snapshot, evaluation, disk);
   // caveats_text() then says why the disk may still fill.
   if (!evaluation.growth.caveat.empty()) return "There is no forecast.";
-  if (disk.near_limit_ms || disk.large_swing) return "There is no fill date.";
+  if (!disk.estimates.empty() || disk.near_limit_ms || disk.large_swing)
+    return "There is no fill date." + other_dates_text(snapshot, evaluation, disk);
   const bool has_measured_growth = disk.trend_per_day.has_value();
   const double horizon_days = in_days(kForecastHorizon);
   if (has_measured_growth)
@@ -133,6 +134,7 @@ std::string condition_text(const results::Evaluation& evaluation, Assumption ass
   if (assumption == Assumption::kProjectionIsLow) return "If it grows by a third more than projected";
   if (assumption == Assumption::kLastDayRepeats) return "If it keeps growing as on the last day";
   if (assumption == Assumption::kRiseContinues) return "If it keeps rising as in the last hours";
+  if (assumption == Assumption::kWeakTrendContinues) return "If its short or uneven trend continues";
   if (is_trend(assumption)) return "If it keeps growing as in the last days";
   const auto newest = assumption == Assumption::kAllBacklogsGrow ? Permanence::kSameDay : Permanence::kYoung;
   const auto is_conditional = [&](const auto& one) {

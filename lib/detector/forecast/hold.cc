@@ -41,11 +41,9 @@ void hold(model::Severity severity, Duration length, Timestamp& last_cause, resu
   if (has_cause) last_cause.ms = now;
   if (has_cause || last_cause.ms == 0) return;
   const TimeMs end_ms = last_cause.ms + length.count();
-  const bool has_ended = now >= end_ms || disk.is_read_only || is_space_back(disk, last_cause.ms, now, store);
-  if (has_ended) {
-    last_cause.ms = 0;
-    return;
-  }
+  const bool has_ended = now >= end_ms || is_space_back(disk, last_cause.ms, now, store);
+  if (has_ended) last_cause.ms = 0;
+  if (has_ended || disk.is_read_only) return;  // bookie_read_only takes over until the bookie is writable
   disk.severity = severity;
   disk.cause = results::AlertCause::kHeld;
   disk.held_until_ms = end_ms;

@@ -47,22 +47,20 @@ std::optional<double> daily_peak(const results::Disk& disk, const results::Growt
   return std::clamp(repeated_excess, -swing, swing);
 }
 
-bool was_as_full_last_week(const results::Disk& disk, const history::TimeSeriesStore& store) {
-  const UsageSeries usage = usage_history(disk, store);
-  const std::span<const history::Point> earlier = points_aged(usage, kRecentTrendWindow, std::chrono::days{7});
-  return highest_of(earlier) / kMillion >= disk.usage;
-}
-
-bool is_daily_peak(const results::Disk& disk, double rise, const history::TimeSeriesStore& store) {
-  const UsageSeries usage = usage_history(disk, store);
-  const auto was_as_full = [&](Duration time_ago) {
+bool is_routine_rise(const results::Disk& disk, const UsageSeries& usage, const RecentRise& rise) {
+  using std::chrono::days;
+  const auto rose_as_high = [&](Duration time_ago) {
     const std::span<const history::Point> same_hours =
         points_aged(usage, time_ago - kRecentTrendWindow, time_ago + kRecentTrendWindow);
     const double earlier_rise = largest_rise(same_hours);
     const double peak = highest_of(same_hours) / kMillion + kAveragedPeakShare * earlier_rise;
-    return earlier_rise >= rise / 2 && peak >= disk.usage - kMinRecentRise;
+    return earlier_rise >= rise.size / 2 && peak >= disk.usage - kMinRecentRise;
   };
-  return was_as_full(std::chrono::days{1}) && was_as_full(std::chrono::days{2});
+  if (rise.length == kRecentTrendWindow) return rose_as_high(days{1}) && rose_as_high(days{2});
+  for (Duration time_ago = 2 * kRecentTrendWindow; time_ago <= days{7}; time_ago += kRecentTrendWindow) {
+    if (rose_as_high(time_ago)) return true;
+  }
+  return false;
 }
 
 }  // namespace tidemark::detector

@@ -3,6 +3,7 @@
 
 #include <optional>
 
+#include "detector/forecast/trend.h"
 #include "history/series/time_series_store.h"
 #include "model/results/forecast.h"
 
@@ -14,11 +15,9 @@ namespace tidemark::detector {
 std::optional<double> daily_peak(const results::Disk& disk, const results::Growth& growth,
                                  const history::TimeSeriesStore& store, Duration day);
 
-// True if the disk was at least as full as now in the last week, apart from the last kRecentTrendWindow.
-bool was_as_full_last_week(const results::Disk& disk, const history::TimeSeriesStore& store);
-
-// True if the disk also rose to about its present usage around this time on each of the last two days, by at least
-// half of `rise`. That rise is then routine.
-bool is_daily_peak(const results::Disk& disk, double rise, const history::TimeSeriesStore& store);
+// True if the disk has risen to about its present usage before, by at least half of `rise`. A batch rises for less than
+// kRecentTrendWindow, and needs one such peak in the last week. A longer rise needs one around this time on each of the
+// last two days. `usage` is the disk's usage_history(), and must not be empty.
+bool is_routine_rise(const results::Disk& disk, const UsageSeries& usage, const RecentRise& rise);
 
 }  // namespace tidemark::detector

@@ -50,8 +50,8 @@ bool last_day_has_no_long_gap(std::span<const history::Point> published, Duratio
 // Returns the factor that is closer to 1, or 1 if only one of them is above 1.
 double milder_change(double a, double b) { return std::clamp(1.0, std::min(a, b), std::max(a, b)); }
 
-// Returns the factor by which the traffic of a day differs from that of an `earlier` one. Most four-hour parts must
-// show the change, so that a burst does not count. Both arguments are in days before the last day.
+// Returns the factor by which the traffic of a day differs from that of an `earlier` one. All four-hour parts but one
+// must show the change, because the ledgers of a burst can touch four. Both arguments are in days before the last day.
 double change_between_days(const Slots& slots, std::size_t day, std::size_t earlier) {
   constexpr std::size_t kPart = 2;  // By default, a broker closes a ledger after at most four hours.
   const auto change_in = [&](std::size_t age, std::size_t length) {
@@ -62,8 +62,8 @@ double change_between_days(const Slots& slots, std::size_t day, std::size_t earl
   std::array<double, kSlotsPerDay / kPart> parts{};
   for (std::size_t i = 0; i < parts.size(); ++i) parts[i] = change_in(i * kPart, kPart);
   std::ranges::sort(parts);
-  const double median = milder_change(parts[parts.size() / 2 - 1], parts[parts.size() / 2]);
-  return milder_change(median, change_in(0, kSlotsPerDay));
+  const double common_change = milder_change(parts[1], parts[parts.size() - 2]);
+  return milder_change(common_change, change_in(0, kSlotsPerDay));
 }
 
 // Returns the factor by which the level of the traffic on `day` differs from that of a week earlier. In a shorter

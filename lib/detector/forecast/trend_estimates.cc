@@ -53,18 +53,17 @@ double days_left_at(double per_day, const results::Disk& disk, const UsageSeries
   return days_left;
 }
 
-// A steady rise over hours counts if repeating it twice fills the disk.
-void add_recent_rises(const results::Disk& disk, const history::TimeSeriesStore& store,
+// A steady rise counts if it has lasted the whole kRecentTrendWindow, or if repeating it twice fills the disk.
+void add_recent_rises(const results::Disk& disk, const UsageSeries& usage, const history::TimeSeriesStore& store,
                       std::vector<results::Estimate>& estimates) {
   const std::vector<RecentRise> rises = find_recent_rises(recent_usage_history(disk, store));
-  if (rises.empty() || is_daily_peak(disk, rises.front().size, store)) return;
+  if (rises.empty() || is_routine_rise(disk, usage, rises.front())) return;
   for (const RecentRise& rise : rises) {
     const double per_day = rise.size / in_days(rise.length);
     const double days = std::max(0.0, disk.limit - disk.usage) / per_day;
-    if (!rise.is_steady || days > 2 * in_days(rise.length)) continue;
-    // A batch rises steeply too, but for less than the whole window, and rarely to a new height.
-    const bool may_be_batch = rise.length < kRecentTrendWindow && was_as_full_last_week(disk, store);
-    if (!may_be_batch) estimates.push_back({Assumption::kRiseContinues, days, per_day, rise.length});
+    const bool counts = rise.length == kRecentTrendWindow || days <= 2 * in_days(rise.length);
+    if (counts && rise.is_steady && !is_routine_rise(disk, usage, rise))
+      estimates.push_back({Assumption::kRiseContinues, days, per_day, rise.length});
   }
 }
 
@@ -117,7 +116,7 @@ std::optional<double> TrendEstimator::add_estimates(const results::DiskForecast&
     const double days = std::min(days_left_at(rate, disk, usage, day_), days_left_at(rate, disk, usage, longest_cycle));
     estimates.push_back({assumption, days, rate});
   };
-  add_recent_rises(disk, store_, estimates);
+  add_recent_rises(disk, usage, store_, estimates);
   const double rest_of_last_day = steady_growth_per_day(without_topics(usage, disk, limited_bytes_), day_);
   const double last_day = unless_it_ends(steady_growth_per_day(usage, day_), rest_of_last_day);
   if (last_day >= kMinRecentRise) add(Assumption::kLastDayRepeats, last_day, day_);

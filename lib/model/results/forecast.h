@@ -206,6 +206,9 @@ struct Estimate {
   double per_day = 0;                                 // the mean growth of the usage until then
   Duration rise_length{0};                            // for kRiseContinues, how long the disk has risen
   model::Severity severity = model::Severity::kInfo;  // set by detector::decide()
+
+  // Any busy day has a rise of hours, so below a warning it is only mentioned.
+  bool gives_date() const { return assumption != Assumption::kRiseContinues || severity != model::Severity::kInfo; }
 };
 
 // Why a disk has its severity.

@@ -57,7 +57,7 @@ def test_forecast_names_the_first_full_disk_and_its_effect(tmp_path, ledgers, in
 def test_nearly_full_disks_that_do_not_grow_have_no_forecast(tmp_path):
     found = findings(tmp_path, [(93, 0), (30, 2)], [(94, 0), STEADY], {ANY_DISK: "true"})
     finding = found["disk_full_forecast"]
-    assert finding["summary"] == "The index disk d0 is 94.0% full. Its limit is 95%. At the current traffic, it is not forecast to fill within 30 days."
+    assert finding["summary"] == "The index disk d0 is 94.0% full. It is close to its limit of 95%. At the current traffic, it is not forecast to fill within 30 days."
     assert (finding["severity"], finding["evidence"]["cause"], finding["evidence"]["full_ms"]) == ("critical", "near_limit", None)
     assert "writable_bookies_low" not in found
 

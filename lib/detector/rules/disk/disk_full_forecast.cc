@@ -32,8 +32,10 @@ std::string usage_text(const model::BookieView& bookie, const results::Disk& dis
 void fill_disk_finding(const ClusterContext& c, const model::BookieView& bookie, const results::DiskForecast& disk,
                        model::Finding& finding) {
   const auto state = disk.full_ms && disk.per_day > 0 ? " and growing " + growth_rate_text(disk.per_day) : "";
+  const bool is_only_near = disk.cause == results::AlertCause::kNearLimit && disk.usage < disk.limit;
+  const std::string_view limit_text = is_only_near ? "It is close to its limit of" : "Its limit is";
   finding.summary =
-      fmt::format("{}{}. Its limit is {:.0f}%. {}{}", usage_text(bookie, disk), state, disk.limit * kPercent,
+      fmt::format("{}{}. {} {:.0f}%. {}{}", usage_text(bookie, disk), state, limit_text, disk.limit * kPercent,
                   outlook_text(c.snapshot, c.evaluation, disk), caveats_text(c.evaluation, disk));
   if (disk.full_ms && !is_index_disk(disk) && !stops_writes(bookie, [&](auto dir) { return dir == disk.dir; }))
     finding.summary += " DbLedgerStorage keeps writing to it while other disks have space, and fails at 100%.";

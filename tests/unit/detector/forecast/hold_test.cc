@@ -77,4 +77,13 @@ TEST_CASE("a hold ends when the bookie is gone, or has its own finding") {
   CHECK(findings_of(watch_hours(cluster, 1, [](int) { return 0.88; }), "disk_full_forecast").empty());
 }
 
+TEST_CASE("a hold continues after a bookie was briefly read-only") {
+  TestCluster cluster = cluster_that_paged();
+  const Evaluated evaluation = watch_hours(cluster, 3, [&](int hour) {
+    for (model::BookieView& view : cluster.snapshot.bookies) view.status = hour == 2 ? 0 : 1;
+    return 0.88;
+  });
+  CHECK(severity_of(evaluation) == Severity::kCritical);
+}
+
 }  // namespace forecast_test

@@ -92,6 +92,28 @@ TEST_CASE("a surge after a cleanup pages, although the disk was as full on the l
   CHECK(severity_of(evaluation) == Severity::kCritical);
 }
 
+// The rise is 16% per hour, and two hours are left.
+TEST_CASE("a short surge pages, unless the disk has risen like that to the same level in the last week") {
+  TestCluster cluster = cluster_without_growth();
+  const bool was_batch = GENERATE(false, true);
+  const Evaluated evaluation = cluster.watch(4 + 2.5 / 24, [&](double day) {
+    const bool was_full = day < 2.5 && (!was_batch || day > 2.2);
+    cluster.usage = was_full ? 0.88 : 0.15 + 0.16 * 24 * std::max(0.0, day - 4);
+  });
+  CHECK(severity_of(evaluation) == (was_batch ? Severity::kInfo : Severity::kCritical));
+}
+
+// The disks have gained 2% per hour for seven hours.
+TEST_CASE("a rise that is too short for a date keeps the doubt") {
+  TestCluster cluster = cluster_without_growth();
+  const Evaluated evaluation =
+      cluster.watch(3 + 6.5 / 24, [&](double day) { cluster.usage = 0.33 + 0.02 * 24 * std::max(0.0, day - 3); });
+  CHECK(findings_of(evaluation, "disk_full_forecast").empty());
+  CHECK_FALSE(detector::disks_are_safe_for_now(evaluation));
+  CHECK(detector::outlook_text(cluster.snapshot, evaluation, evaluation.disks.at(0)) ==
+        "There is no fill date. If it keeps rising as in the last hours, it fills in about 24 hours.");
+}
+
 // Usage rises from 68% to about 90% in the last six hours of each day, and then drops again.
 TEST_CASE("fast disk growth is not critical if usage reaches the same peak every night") {
   TestCluster cluster = cluster_without_growth();

@@ -111,4 +111,14 @@ TEST_CASE("a daily batch in a ledger that was open for 18 hours is not mistaken 
   CHECK(detector::predict_traffic(published, std::chrono::days{1}).value().bytes_per_day < 8 * kGb);
 }
 
+// Three ledgers hold a backfill. They touch four of the last day's six parts, because they closed two hours earlier.
+TEST_CASE("a backfill is no change of the level, wherever its ledgers end") {
+  TestCluster cluster;
+  cluster.usage = 0.4;
+  cluster.topics = {{.gb_per_day = 1, .backlog_days = {}, .set_policies = retention({.days = 20})}};
+  cluster.topics[0].traffic = [](double day) { return day > -0.55 && day < -0.1 ? 20 : 1; };
+  cluster.topics[0].edit_ledger = [](model::Ledger& ledger) { ledger.closed_ms = *ledger.closed_ms - 2 * kHour; };
+  CHECK(days_left(cluster.scan()) == kNever);
+}
+
 }  // namespace forecast_test

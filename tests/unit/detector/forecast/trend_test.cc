@@ -168,6 +168,15 @@ TEST_CASE("a trend pages with under three days left once it has lasted three day
   CHECK(severity_of(evaluation) == (days > 3 ? Severity::kCritical : Severity::kWarning));
 }
 
+// The disks gain 0.5% per day, and end at 89%.
+TEST_CASE("a disk whose trend soon brings it close to its limit is not called safe") {
+  TestCluster cluster;
+  cluster.topics = {{.stored_days = 1, .backlog_days = {}}};
+  const Evaluated evaluation = cluster.watch(4, [&](double day) { cluster.usage = 0.87 + 0.005 * day; });
+  CHECK(says(evaluation, "disk_full_forecast", "It comes close to its limit in about"));
+  CHECK_FALSE(detector::disks_are_safe_for_now(evaluation));
+}
+
 // The topic's ledgers show 1 GB per day, but the disks gain 4 GB per day.
 TEST_CASE("the disk's trend counts if the projection is too slow") {
   TestCluster cluster;

@@ -19,14 +19,14 @@ TEST_CASE("a disk near its limit is reported from one sample") {
   };
   const std::string unknown = " There is not enough history for a forecast.";
   const std::vector<Row> rows{
-      {[](auto&) {}, "Disk is 92.0% full. Its limit is 95%." + unknown},
+      {[](auto&) {}, "Disk is 92.0% full. It is close to its limit of 95%." + unknown},
       {[](auto& b) { b.dir_usage_ratio["_a"] = 0.899; }, ""},
       {[](auto& b) { b.usage_threshold = 0.98; }, ""},
       {[](auto& b) { b.dir_usage_ratio["_a"] = 0.76, b.usage_threshold = 0.8; },
-       "Disk is 76.0% full. Its limit is 80%." + unknown},
+       "Disk is 76.0% full. It is close to its limit of 80%." + unknown},
       {[](auto& b) { b.dir_usage_ratio["_b"] = 0.97; }, "Ledger disk _b is 97.0% full. Its limit is 95%." + unknown},
       {[](auto& b) { b.dir_usage_ratio["_a"] = 0.3, b.index_usage_ratio["index:_i"] = 0.91; },
-       "The index disk _i is 91.0% full. Its limit is 95%." + unknown},
+       "The index disk _i is 91.0% full. It is close to its limit of 95%." + unknown},
       {[](auto& b) { b.dir_usage_ratio.clear(); }, ""},
       {[](auto& b) { b.status = kReadOnly; }, ""},
       {[](auto& b) { b.status = kUnregistered; }, ""},
