@@ -11,15 +11,17 @@ namespace tidemark::detector {
 double doubt_about(results::Assumption assumption) {
   switch (assumption) {
     case results::Assumption::kTrafficRepeats:
-    case results::Assumption::kTrendContinues:
       return 1;
+    case results::Assumption::kTrendContinues:  // the earliest of several noisy trends tends to be early
+      return 1.1;
     case results::Assumption::kYoungBacklogsGrow:  // a backlog under a week old may belong to a weekly job
     case results::Assumption::kProjectionIsLow:
     case results::Assumption::kWeakTrendContinues:  // a single step, such as a re-replication, can cause it
       return 2;
     case results::Assumption::kAllBacklogsGrow:  // a backlog under a day old nearly always belongs to a nightly job
-    case results::Assumption::kLastDayRepeats:   // a busy day, or the placement of ledgers, can cause it
       return 5;
+    case results::Assumption::kLastDayRepeats:  // a busy day, or the placement of ledgers, can cause it
+      return 7;
     case results::Assumption::kRiseContinues:
       break;
   }
@@ -44,8 +46,9 @@ void decide(results::DiskForecast& disk) {
     const Duration surge_notice = std::min(estimate.rise_length * 3 / 2, kRecentTrendWindow);
     const bool fills_in_hours = estimate.days_left < in_days(surge_notice);
 
-    estimate.severity = Severity::kInfo;
-    if (weighted_days <= kOutlookDays) estimate.severity = Severity::kWarning;
+    // A rise over hours has ended or paged before anyone reads a ticket.
+    const bool is_rise = estimate.assumption == results::Assumption::kRiseContinues;
+    estimate.severity = weighted_days <= kOutlookDays && !is_rise ? Severity::kWarning : Severity::kInfo;
     if (fills_in_days || fills_in_hours) estimate.severity = Severity::kCritical;
     disk.severity = std::max(disk.severity, estimate.severity);
   }

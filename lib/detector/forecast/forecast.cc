@@ -63,7 +63,7 @@ const Estimate& estimate_to_show(const std::vector<Estimate>& estimates) {
   const auto rank = [](const Estimate& one) {
     const bool pages = one.severity == Severity::kCritical;
     const bool is_plausible = one.assumption != Assumption::kAllBacklogsGrow;
-    const bool needs_lead = one.severity == Severity::kWarning && doubt_about(one.assumption) > 1;
+    const bool needs_lead = one.severity == Severity::kWarning && doubt_about(one.assumption) >= 2;
     const double days = pages ? one.days_left : weighted_days_left(one) * (needs_lead ? kMinDoubtfulLead : 1);
     return std::tuple(pages, is_plausible, one.severity, -days);
   };

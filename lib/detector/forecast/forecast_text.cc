@@ -96,9 +96,8 @@ std::string no_fill_date_text(const model::Snapshot& snapshot, const results::Ev
   if (!evaluation.growth.caveat.empty()) return "There is no forecast.";
   if (!disk.estimates.empty() || disk.near_limit_ms || disk.large_swing)
     return "There is no fill date." + other_dates_text(snapshot, evaluation, disk);
-  const bool has_measured_growth = disk.trend_per_day.has_value();
   const double horizon_days = in_days(kForecastHorizon);
-  if (has_measured_growth)
+  if (disk.trend_per_day)
     return fmt::format("At the current traffic, it is not forecast to fill within {:.0f} days.", horizon_days);
   return fmt::format(
       "At the current traffic, topic data will not fill it within {:.0f} days. The growth of other data is not known "

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <utility>
-#include <vector>
 
 #include "base/lookup.h"
 #include "detector/forecast/projected_size.h"

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <optional>
 
 #include "detector/forecast/constants.h"
 #include "detector/forecast/rates.h"

@@ -61,9 +61,9 @@ void add_recent_rises(const results::Disk& disk, const UsageSeries& usage, const
   for (const RecentRise& rise : rises) {
     const double per_day = rise.size / in_days(rise.length);
     const double days = std::max(0.0, disk.limit - disk.usage) / per_day;
-    const bool counts = rise.length == kRecentTrendWindow || days <= 2 * in_days(rise.length);
-    if (counts && rise.is_steady && !is_routine_rise(disk, usage, rise))
-      estimates.push_back({Assumption::kRiseContinues, days, per_day, rise.length});
+    const results::Estimate estimate{Assumption::kRiseContinues, days, per_day, rise.length};
+    const bool counts = rise.length == kRecentTrendWindow || estimate.gives_date();
+    if (counts && rise.is_steady && !is_routine_rise(disk, usage, rise)) estimates.push_back(estimate);
   }
 }
 

@@ -3,6 +3,7 @@
 // lib/detector/forecast computes it. All types are plain values that may be read from several threads.
 
 #include <array>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <limits>
@@ -207,8 +208,11 @@ struct Estimate {
   Duration rise_length{0};                            // for kRiseContinues, how long the disk has risen
   model::Severity severity = model::Severity::kInfo;  // set by detector::decide()
 
-  // Any busy day has a rise of hours, so below a warning it is only mentioned.
-  bool gives_date() const { return assumption != Assumption::kRiseContinues || severity != model::Severity::kInfo; }
+  // Any busy day has a rise of hours, so that gives a date only if repeating it twice fills the disk.
+  bool gives_date() const {
+    const double rise_days = std::chrono::duration<double, std::chrono::days::period>(rise_length).count();
+    return assumption != Assumption::kRiseContinues || days_left <= 2 * rise_days;
+  }
 };
 
 // Why a disk has its severity.

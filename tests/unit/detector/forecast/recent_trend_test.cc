@@ -14,14 +14,14 @@ TestCluster cluster_without_growth() {
 }  // namespace
 
 // After a quiet day, usage grows by 3% per hour for seven hours.
-TEST_CASE("a surge is a warning with twelve hours left, and pages with six") {
+TEST_CASE("a surge has a date with twelve hours left, and pages with six") {
   struct Row {
     double hours_left;
     bool has_date;
     Severity severity;
   };
   const Row row =
-      GENERATE(Row{13, false, Severity::kInfo}, Row{11, true, Severity::kWarning}, Row{5.5, true, Severity::kCritical});
+      GENERATE(Row{13, false, Severity::kInfo}, Row{11, true, Severity::kInfo}, Row{5.5, true, Severity::kCritical});
   TestCluster cluster = cluster_without_growth();
   const double start = 0.95 - 0.03 * (row.hours_left + 7);
   const auto evaluation =
