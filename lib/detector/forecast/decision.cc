@@ -16,7 +16,8 @@ double doubt_about(results::Assumption assumption) {
       return 1.1;
     case results::Assumption::kYoungBacklogsGrow:  // a backlog under a week old may belong to a weekly job
     case results::Assumption::kProjectionIsLow:
-    case results::Assumption::kWeakTrendContinues:  // a single step, such as a re-replication, can cause it
+    case results::Assumption::kTwoWeeksRepeat:
+    case results::Assumption::kTwoDaysRepeat:  // a single step, such as a re-replication, can cause it
       return 2;
     case results::Assumption::kAllBacklogsGrow:  // a backlog under a day old nearly always belongs to a nightly job
       return 5;

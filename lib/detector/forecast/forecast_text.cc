@@ -34,9 +34,9 @@ bool differ_notably(TimeMs now, TimeMs earlier, std::optional<TimeMs> later) {
   return !later || 3 * (*later - now) > 4 * (earlier - now);
 }
 
-bool condition_matters(const model::Snapshot& snapshot, const results::DiskForecast& disk) {
+bool condition_matters(TimeMs now, const results::DiskForecast& disk) {
   if (!is_about_recent_backlogs(disk.assumption)) return true;
-  return differ_notably(snapshot.at_ms, disk.full_ms.value(), disk.optimistic_full_ms);
+  return differ_notably(now, disk.full_ms.value(), disk.optimistic_full_ms);
 }
 
 std::string or_current_traffic(std::string condition) {
@@ -44,22 +44,20 @@ std::string or_current_traffic(std::string condition) {
 }
 
 // Returns a clause such as "If 'weekly-report' does not return", or an empty string if the date needs no condition.
-std::string stated_condition(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
-                             const results::DiskForecast& disk) {
-  return condition_matters(snapshot, disk) ? condition_text(evaluation, disk.assumption) : "";
+std::string stated_condition(const results::Evaluation& evaluation, const results::DiskForecast& disk) {
+  return condition_matters(evaluation.at_ms, disk) ? condition_text(evaluation, disk.assumption) : "";
 }
 
 // Returns the sentences with the dates under other assumptions. Each starts with a space.
-std::string other_dates_text(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
-                             const results::DiskForecast& disk) {
-  const auto time_left_until = [&](TimeMs at) { return time_left_text(Duration{at - snapshot.at_ms}); };
+std::string other_dates_text(const results::Evaluation& evaluation, const results::DiskForecast& disk) {
+  const auto time_left_until = [&](TimeMs at) { return time_left_text(Duration{at - evaluation.at_ms}); };
   std::string text;
-  if (disk.optimistic_full_ms && condition_matters(snapshot, disk))
+  if (disk.optimistic_full_ms && condition_matters(evaluation.at_ms, disk))
     text += fmt::format(" Otherwise, it still fills {}.", time_left_until(*disk.optimistic_full_ms));
   if (disk.estimates.empty()) return text;
   const results::Estimate& earliest = disk.estimates.front();
-  const TimeMs earliest_ms = snapshot.at_ms + rounded(earliest.days_left * kDayMs);
-  if (differ_notably(snapshot.at_ms, earliest_ms, disk.full_ms)) {
+  const TimeMs earliest_ms = evaluation.at_ms + rounded(earliest.days_left * kDayMs);
+  if (differ_notably(evaluation.at_ms, earliest_ms, disk.full_ms)) {
     const std::string condition = or_current_traffic(condition_text(evaluation, earliest.assumption));
     text += fmt::format(" {}, it fills {}.", condition, time_left_until(earliest_ms));
   }
@@ -95,7 +93,7 @@ std::string no_fill_date_text(const model::Snapshot& snapshot, const results::Ev
   // caveats_text() then says why the disk may still fill.
   if (!evaluation.growth.caveat.empty()) return "There is no forecast.";
   if (!disk.estimates.empty() || disk.near_limit_ms || disk.large_swing)
-    return "There is no fill date." + other_dates_text(snapshot, evaluation, disk);
+    return "There is no fill date." + other_dates_text(evaluation, disk);
   const double horizon_days = in_days(kForecastHorizon);
   if (disk.trend_per_day)
     return fmt::format("At the current traffic, it is not forecast to fill within {:.0f} days.", horizon_days);
@@ -133,7 +131,8 @@ std::string condition_text(const results::Evaluation& evaluation, Assumption ass
   if (assumption == Assumption::kProjectionIsLow) return "If it grows by a third more than projected";
   if (assumption == Assumption::kLastDayRepeats) return "If it keeps growing as on the last day";
   if (assumption == Assumption::kRiseContinues) return "If it keeps rising as in the last hours";
-  if (assumption == Assumption::kWeakTrendContinues) return "If its short or uneven trend continues";
+  if (assumption == Assumption::kTwoDaysRepeat) return "If it keeps growing as in the last two days";
+  if (assumption == Assumption::kTwoWeeksRepeat) return "If it keeps growing as in the last two weeks";
   if (is_trend(assumption)) return "If it keeps growing as in the last days";
   const auto newest = assumption == Assumption::kAllBacklogsGrow ? Permanence::kSameDay : Permanence::kYoung;
   const auto is_conditional = [&](const auto& one) {
@@ -159,17 +158,17 @@ std::string condition_text(const results::Evaluation& evaluation, Assumption ass
 std::string outlook_text(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
                          const results::DiskForecast& disk) {
   if (!disk.full_ms) return no_fill_date_text(snapshot, evaluation, disk);
-  const std::string condition = or_current_traffic(stated_condition(snapshot, evaluation, disk));
-  return fmt::format("{}, {}.{}", condition, date_text(snapshot, disk), other_dates_text(snapshot, evaluation, disk));
+  const std::string condition = or_current_traffic(stated_condition(evaluation, disk));
+  return fmt::format("{}, {}.{}", condition, date_text(snapshot, disk), other_dates_text(evaluation, disk));
 }
 
 std::string usage_and_outlook_text(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
                                    const results::DiskForecast& disk) {
   if (!disk.full_ms) return fmt::format("{}. {}", usage_text(disk), no_fill_date_text(snapshot, evaluation, disk));
-  std::string condition = stated_condition(snapshot, evaluation, disk);
+  std::string condition = stated_condition(evaluation, disk);
   if (!condition.empty()) condition.replace(0, 1, " i");
   return fmt::format("{}, and {}{}.{}", usage_text(disk), date_text(snapshot, disk), condition,
-                     other_dates_text(snapshot, evaluation, disk));
+                     other_dates_text(evaluation, disk));
 }
 
 std::string usage_text(const results::Disk& disk) {

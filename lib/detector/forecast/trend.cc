@@ -35,9 +35,10 @@ double steady_growth_per_day(std::span<const history::Point> usage, Duration len
 std::optional<double> daily_growth(std::span<const history::Point> usage, Duration day, int days) {
   if (time_covered_by(usage) < days * day) return std::nullopt;
   // The means lag behind a cleanup by hours.
-  const std::span<const history::Point> period = last_points(usage, (days + 1) * day);
-  const std::int64_t lowest = std::ranges::min(period, {}, &history::Point::value).value;
-  double slowest = static_cast<double>(usage.back().value - lowest) / days;
+  const Duration length = (days + 1) * day;
+  const std::int64_t lowest = std::ranges::min(last_points(usage, length), {}, &history::Point::value).value;
+  const double rise_across_gap = rise_before(usage, usage.back().at, length);
+  double slowest = std::max(static_cast<double>(usage.back().value - lowest), rise_across_gap) / days;
 
   const Duration averaged = std::min(day / 4, time_covered_by(usage) - days * day);
   for (int days_ago = 0; days_ago < days; ++days_ago) {

@@ -133,10 +133,10 @@ std::optional<double> TrendEstimator::add_estimates(const results::DiskForecast&
   const double three_days = at_most_all(trend_of_days(disk, usage, 3), all_three_days_);
   const double week = week_trend(disk, usage);
   const double two_weeks = at_most_all(two_week_trend(disk, usage, store_, thresholds_), all_two_weeks_);
-  add(Assumption::kWeakTrendContinues, two_days, day_);
+  add(Assumption::kTwoDaysRepeat, two_days, day_);
   add(Assumption::kTrendContinues, three_days, day_);
   add(Assumption::kTrendContinues, week, week_);
-  add(Assumption::kWeakTrendContinues, two_weeks, week_);
+  add(Assumption::kTwoWeeksRepeat, two_weeks, week_);
   return std::max({0.0, two_days, three_days, week, two_weeks});
 }
 

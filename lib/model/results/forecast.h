@@ -185,14 +185,15 @@ struct Disk {
 // What an estimate of a disk's fill date assumes. The first four are those of the projection from the topics, and the
 // others those of the disk's own trends.
 enum class Assumption : std::uint8_t {
-  kTrafficRepeats,      // Scenario::kJobsReturn
-  kYoungBacklogsGrow,   // Scenario::kYoungBacklogsGrow
-  kAllBacklogsGrow,     // Scenario::kAllBacklogsGrow
-  kProjectionIsLow,     // the same as kTrafficRepeats, with a third more growth
-  kTrendContinues,      // the disk keeps its steady growth of three days or a week
-  kWeakTrendContinues,  // the disk keeps its growth of only two days, or its uneven growth of two weeks
-  kLastDayRepeats,      // the disk keeps growing as on the last day
-  kRiseContinues,       // the disk keeps rising as in the last hours
+  kTrafficRepeats,     // Scenario::kJobsReturn
+  kYoungBacklogsGrow,  // Scenario::kYoungBacklogsGrow
+  kAllBacklogsGrow,    // Scenario::kAllBacklogsGrow
+  kProjectionIsLow,    // the same as kTrafficRepeats, with a third more growth
+  kTrendContinues,     // the disk keeps its steady growth of three days or a week
+  kTwoWeeksRepeat,     // the disk keeps its uneven growth of two weeks
+  kTwoDaysRepeat,      // the disk keeps its growth of only two days
+  kLastDayRepeats,     // the disk keeps growing as on the last day
+  kRiseContinues,      // the disk keeps rising as in the last hours
 };
 
 inline bool is_trend(Assumption assumption) { return assumption >= Assumption::kTrendContinues; }

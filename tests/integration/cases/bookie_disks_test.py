@@ -49,7 +49,7 @@ def test_forecast_names_the_first_full_disk_and_its_effect(tmp_path, ledgers, in
     evidence = forecast["evidence"]
     assert (forecast["severity"], evidence["directory"]) == ("critical", directory)
     assert evidence["full_ms"] == pytest.approx(END + 12 * HOUR, abs=HOUR)
-    assert f"If it keeps growing as in the last days, {effect} in about 12 hours." in forecast["summary"]
+    assert f"If it keeps growing as in the last two days, {effect} in about 12 hours." in forecast["summary"]
     assert ("keeps writing" in forecast["summary"]) == (effect == "its limit is reached" and not directory.startswith("index:"))
     assert "writable_bookies_low" not in found
 

@@ -39,12 +39,14 @@ def leak(name, backlog=120, **more):
 
 
 @contextlib.contextmanager
-def cluster(topics, percent, **policies):
+def cluster(topics, percent, compaction_threshold=None, **policies):
     """Yields a broker and the arguments for a scan. The only bookie stores 80 GB (two copies of an Archive) and is `percent` full."""
     total = 2 * ARCHIVE_BYTES * 100 // percent
     with Broker(topics) as broker, Broker([]) as bookie:
         bookie.override("/metrics", content_type="text/plain", body=f"bookie_SERVER_STATUS 1\nbookie_ledger_dir__a_usage {percent}\n")
         bookie.override("/api/v1/bookie/info", body=json.dumps({"freeSpace": total - 2 * ARCHIVE_BYTES, "totalSpace": total}))
+        if compaction_threshold:
+            bookie.override("/api/v1/config/server_config", body=json.dumps({"majorCompactionThreshold": str(compaction_threshold)}))
         broker.override(topic_path("archive", "retention"), query="applied=true", body=json.dumps(FOREVER))
         broker.override(TOPOLOGY["policies"], body=json.dumps(TWO_COPIES | policies))
         yield broker, [broker.url, *options({"clusters.0.bookies.urls.0": bookie.url})]
@@ -248,16 +250,16 @@ def stopped(name, days):
     return Subscription(name, backlog=100 * days - 10, idle_days=days)
 
 
-def steps_at(percent, *topics):
+def steps_at(percent, *topics, compaction_threshold=None):
     """Returns the recommended steps for a disk that is `percent` full. The topics should total 40 GB, to match the used space."""
-    with cluster(list(topics), percent, retention_policies=INHERITED["retention"]) as (_, target):
+    with cluster(list(topics), percent, compaction_threshold, retention_policies=INHERITED["retention"]) as (_, target):
         return actions_of(*target)
 
 
 def test_removal_that_frees_enough_space_is_recommended_before_larger_retained_data():
     archive = DailyTopic("archive", gb=1.1)
     archive.policies["retention"] = FOREVER
-    first, second = steps_at(88, archive, DailyTopic("orders", stopped("export", days=20), gb=0.9))
+    first, second = steps_at(88, archive, DailyTopic("orders", stopped("export", days=20), gb=0.9), compaction_threshold=0.8)
     assert (first["cause"], second["cause"]) == ("no_consumer", "retention")
     assert first["essential"] and not second["essential"]
 

@@ -168,6 +168,15 @@ TEST_CASE("a trend pages with under three days left once it has lasted three day
   CHECK(severity_of(evaluation) == (days > 3 ? Severity::kCritical : Severity::kWarning));
 }
 
+// The disks gain 4% per day, and end at 86%.
+TEST_CASE("a gap in the history does not make the last day look flat") {
+  TestCluster cluster;
+  cluster.topics = {{.stored_days = 1, .backlog_days = {}}};
+  cluster.watch(7, [&](double day) { cluster.usage = 0.46 + 0.04 * day; });
+  cluster.usage = 0.86;
+  CHECK(severity_of(cluster.scan(10)) == Severity::kCritical);
+}
+
 // The disks gain 0.5% per day, and end at 89%.
 TEST_CASE("a disk whose trend soon brings it close to its limit is not called safe") {
   TestCluster cluster;
