@@ -78,6 +78,8 @@ def test_filling_disks_are_reported_once(browser, broker, show):
     broker.configuration["managedLedgerDefaultEnsembleSize"] = "2"
     broker.topics = [AgedTopic("orders", Subscription("debug", backlog=200, idle_days=20))]
     with Bookie(92) as first, Bookie(93) as second:
+        for bookie in first, second:
+            bookie.configuration["majorCompactionThreshold"] = "0.9"
         show(broker.url, url_settings=f"    bookies: {{urls: ['{first.url}', '{second.url}']}}")
         browser.wait_text(".legend", "With step 1")
         assert not re.search("disk|bookie", " ".join(browser.texts(".answer li")), re.I)
@@ -148,6 +150,7 @@ def test_offloaded_ledger_is_striped(browser, broker, show, axe_violations, back
 
 
 def test_drained_bookie_is_not_shown_as_full(browser, broker, show):
+    broker.configuration["managedLedgerDefaultEnsembleSize"] = "2"
     with Broker([]) as first, Broker([]) as second, Broker([]) as drained:
         for bookie, status in (first, 1), (second, 1), (drained, 0):
             bookie.override("/metrics", body=f"bookie_SERVER_STATUS {status}\nbookie_ledger_dir__data_usage 30\n", content_type="text/plain")
