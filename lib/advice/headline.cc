@@ -97,9 +97,10 @@ std::string all_clear_line(const Situation& situation) {
   if (!detector::disks_are_safe_for_now(evaluation)) return {};
   const bool has_reliable_forecast = !evaluation.disks.empty() && evaluation.growth.caveat.empty();
   if (!has_reliable_forecast) return "The topics and subscriptions that were read have no warning.";
-  if (!has_complete_data(situation)) return "Nothing is urgent in the data that was read.";
   const bool has_date = detector::most_urgent_disk(evaluation)->full_ms.has_value();
-  return has_date ? "Nothing is urgent yet." : "Nothing is urgent.";
+  if (has_complete_data(situation)) return has_date ? "Nothing is urgent yet." : "Nothing is urgent.";
+  // The unread data can make a date earlier.
+  return has_date ? "" : "Nothing is urgent in the data that was read.";
 }
 
 }  // namespace

@@ -100,6 +100,7 @@ VARIANTS = {
     "35a-limit-before-pulsar-4.0": replay("field/35a", edits=NO_THROTTLING_EVENTS),
     "35a-no-limit": replay("field/35a", edits=NO_DISPATCH_POLICY | NO_THROTTLING_EVENTS),
     "35a-busy-consumer-under-a-limit": replay("field/35a", edits={r'availablePermits":\d+': 'availablePermits":0'}),
+    "date-without-cursor-positions": replay("shapes/forever-1-day+0-72", edits={'/internalStats","status":200': '/internalStats","status":500'}),
     "partly-read-complete-all": replay("partly_read/complete", "--all"),
     "partly-read-complete-one-namespace": replay("partly_read/complete", "--namespace", "ops/audit"),
     "partly-read-restarted-all": replay("partly_read/restarted", "--all"),
