@@ -87,6 +87,12 @@ def leak_subscriptions(admin, clients):
         publish_until(topic, count)
 
 
+def reads_the_open_ledger(admin, topic, name):
+    internal_stats = admin.internal_stats(topic)
+    open_ledger = internal_stats["ledgers"][-1]["ledgerId"]
+    return internal_stats["cursors"][name]["markDeletePosition"].startswith(f"{open_ledger}:")
+
+
 class Monitor:
     """Context manager that runs `tidemark serve` against the broker."""
 
@@ -131,6 +137,8 @@ def run(arguments):
         for topic, name in LIVE:
             stack.callback(clients.live(topic, name).close)
             stack.enter_context(Publisher(clients, topic))
+        # Until the live consumers have caught up, they pin ledgers too, and an inspection would find less to reclaim.
+        wait_until(lambda: all(reads_the_open_ledger(admin, topic, name) for topic, name in LIVE), "the live consumers catch up", 300)
 
         monitor = stack.enter_context(Monitor(broker, arguments.ui_port))
         print(f"Waiting until the subscriptions have been inactive for {ABANDONED_AFTER}")
