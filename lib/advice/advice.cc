@@ -25,7 +25,7 @@ void append_first(const std::vector<Action>& steps, std::vector<Action>& actions
 }
 
 bool needs_more_space(const Situation& situation, const std::vector<Action>& actions) {
-  if (has_full_or_needed_bookie(situation.evaluation)) return true;
+  if (full_or_needed_bookie(situation.evaluation) != nullptr) return true;
   for (const results::DiskForecast& disk : situation.evaluation.disks) {
     if (detector::is_index_disk(disk) && is_at_risk(disk)) return true;
   }

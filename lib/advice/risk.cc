@@ -108,10 +108,11 @@ bool writes_fail(const results::Evaluation& evaluation) {
   });
 }
 
-bool has_full_or_needed_bookie(const results::Evaluation& evaluation) {
-  return std::ranges::any_of(evaluation.findings, [](const model::Finding& finding) {
-    return finding.rule == "bookie_read_only" && finding.severity == model::Severity::kCritical;
-  });
+const model::Finding* full_or_needed_bookie(const results::Evaluation& evaluation) {
+  for (const model::Finding& finding : evaluation.findings) {
+    if (finding.rule == "bookie_read_only" && finding.severity == model::Severity::kCritical) return &finding;
+  }
+  return nullptr;
 }
 
 std::optional<double> fullest_usage_after_freeing(const results::Evaluation& evaluation, std::int64_t freed_bytes) {

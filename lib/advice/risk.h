@@ -50,8 +50,9 @@ std::vector<model::BookieView> registered_bookies(const Situation& situation);
 // True if the bookies cannot store new ledgers. Brokers then cannot save cursor positions, and delete no ledgers.
 bool writes_fail(const results::Evaluation& evaluation);
 
-// True if a bookie is read-only, unless it has ample space and writes do not need it.
-bool has_full_or_needed_bookie(const results::Evaluation& evaluation);
+// Returns the finding of a bookie that is read-only, unless it has ample space and writes do not need it. Returns
+// nullptr if there is none. The pointer refers to `evaluation`.
+const model::Finding* full_or_needed_bookie(const results::Evaluation& evaluation);
 
 // Returns the usage of the fullest ledger disk after `freed_bytes`, with all copies, are deleted and compacted. Returns
 // nullopt unless the bookies report the sizes of all ledger disks.

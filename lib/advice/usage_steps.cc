@@ -375,7 +375,7 @@ class StepBuilder {
   const DiskUsage& usage_;
   const results::Evaluation& evaluation_ = situation_.evaluation;
   const DiskHeadroom headroom_ = assess_disk_headroom(situation_);
-  const bool has_full_or_needed_bookie_ = has_full_or_needed_bookie(evaluation_);
+  const bool has_full_or_needed_bookie_ = full_or_needed_bookie(evaluation_) != nullptr;
   const bool writes_fail_ = writes_fail(evaluation_);
   std::vector<Action> actions_;
 };

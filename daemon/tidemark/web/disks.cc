@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "advice/risk.h"
 #include "base/units.h"
 #include "daemon/tidemark/web/endpoints.h"
 #include "daemon/tidemark/web/json_values.h"
@@ -79,16 +80,11 @@ void write_bookie(JsonWriter& json, const PollResult& poll, const model::BookieV
 
 // Returns a read-only bookie that pages, or else the one whose disk fills first, or nullptr.
 const model::BookieView* first_bookie_to_fill(const PollResult& poll) {
-  const auto pages_as_read_only = [&](const model::BookieView& bookie) {
-    return std::ranges::any_of(poll.evaluation->findings, [&](const model::Finding& finding) {
-      const bool pages = finding.severity == model::Severity::kCritical;
-      return pages && finding.rule == "bookie_read_only" && finding.subject == bookie.name;
-    });
-  };
+  const model::Finding* read_only = advice::full_or_needed_bookie(*poll.evaluation);
   const auto* disk = detector::most_urgent_disk(*poll.evaluation);
   const model::BookieView* first = nullptr;
   for (const auto& bookie : poll.snapshot->bookies) {
-    if (pages_as_read_only(bookie)) return &bookie;
+    if (read_only != nullptr && read_only->subject == bookie.name) return &bookie;
     if (disk != nullptr && disk->full_ms && disk->bookie == bookie.name) first = &bookie;
   }
   return first;

@@ -79,7 +79,7 @@ inline constexpr double kCounterTolerance = 0.02;
 
 // Traffic that is this many times the usual amount is a burst. Ordinary days differ by less.
 inline constexpr double kUnusualTrafficFactor = 2;
-// The level of the traffic has changed if most of a day differs by this factor from the same day a week earlier.
+// The level of the traffic has changed if five sixths of a day differ by this factor from a week earlier.
 inline constexpr double kMinLevelChange = 1.3;
 // The longest time that a ledger is assumed to stay open; brokers close it after four hours by default. A longer gap
 // means missing close times.

@@ -195,7 +195,7 @@ extern constexpr Rule kRule{
     .name = "quota_forecast",
     .level = model::Level::kTopic,
     .severity = model::Severity::kWarning,
-    .description = "A backlog will reach a quota that blocks or rejects producers. It is critical once it does.",
+    .description = "A backlog will reach a quota that blocks or rejects producers. A reached quota is critical.",
     .needs = "One poll for a reached quota or an age quota, and detect.disk_min_history to forecast a size.",
     .remedy =
         "Consume or remove the oldest backlog, or raise the quota. If pulsar.dedup holds it, set a deduplication "
