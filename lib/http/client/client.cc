@@ -191,7 +191,7 @@ BodySink append_to(std::string& body) {
 }
 
 struct Client::State {
-  State(const asio::any_io_executor& executor, TlsContext tls_in, std::optional<urls::Proxy> proxy_in)
+  State(const asio::any_io_executor& executor, std::shared_ptr<TlsFiles> tls_in, std::optional<urls::Proxy> proxy_in)
       : resolver(executor),
         pool(std::make_shared<ConnectionPool>(executor)),
         turns(std::make_shared<DecodeTurnQueue>(executor)),
@@ -201,7 +201,7 @@ struct Client::State {
   Resolver resolver;
   std::shared_ptr<ConnectionPool> pool;
   std::shared_ptr<DecodeTurnQueue> turns;
-  TlsContext tls;
+  std::shared_ptr<TlsFiles> tls;
   std::optional<urls::Proxy> proxy;
   bool closed = false;
 
@@ -216,8 +216,10 @@ asio::awaitable<Result<std::shared_ptr<Connection>>> Client::State::connect(Call
   const std::string& host = proxy ? proxy->server.host : call->origin.host;
   const auto addresses = co_await resolver.find(host, call->connect_deadline);
   if (!addresses) co_return addresses.error();
+  const Result<TlsContext> context = tls->context();
+  if (!context) co_return context.error();
   auto connection = pool->create(call->origin);
-  const auto connected = co_await connection->connect(*addresses, proxy, tls, call->connect_deadline);
+  const auto connected = co_await connection->connect(*addresses, proxy, *context, call->connect_deadline);
   if (!connected) co_return connected.error();
   co_return connection;
 }
@@ -293,12 +295,17 @@ asio::awaitable<Result<Response>> Client::State::run_and_buffer_body(std::shared
   co_return response;
 }
 
-// NOLINTNEXTLINE(performance-unnecessary-value-param): Asio passes executors by value
 Result<std::unique_ptr<Client>> Client::create(asio::any_io_executor executor, const TlsOptions& tls,
                                                std::optional<urls::Proxy> proxy) {
-  auto context = make_tls_context(tls);
+  return create(std::move(executor), std::make_shared<TlsFiles>(tls), std::move(proxy));
+}
+
+// NOLINTNEXTLINE(performance-unnecessary-value-param): Asio passes executors by value
+Result<std::unique_ptr<Client>> Client::create(asio::any_io_executor executor, std::shared_ptr<TlsFiles> tls,
+                                               std::optional<urls::Proxy> proxy) {
+  const Result<TlsContext> context = tls->context();
   if (!context) return context.error();
-  return std::unique_ptr<Client>(new Client(std::make_shared<State>(executor, std::move(*context), std::move(proxy))));
+  return std::unique_ptr<Client>(new Client(std::make_shared<State>(executor, std::move(tls), std::move(proxy))));
 }
 
 Client::Client(std::shared_ptr<State> state) : state_(std::move(state)) {}

@@ -33,6 +33,8 @@ struct TlsOptions {
   std::string hostname_advice = {};           // Advice in the error message for a host name mismatch.
 };
 
+class TlsFiles;
+
 // Only tidemark-cleanup uses kDelete and kPut.
 enum class Method { kGet, kDelete, kPut };
 inline std::string name_of(Method method) {
@@ -109,8 +111,12 @@ class Client {
  public:
   // Creates a client. Returns kConfig, naming the configuration key, if a TLS file cannot be loaded. If `proxy` is set,
   // all connections are tunneled through it, and a failure to open the tunnel counts as a failure to connect.
+  // Each new connection uses the current content of the TLS files.
   static Result<std::unique_ptr<Client>> create(boost::asio::any_io_executor executor, const TlsOptions& tls,
                                                 std::optional<urls::Proxy> proxy = std::nullopt);
+  // The same with TLS files that outlast the client, so that a later client can still use their last valid content.
+  static Result<std::unique_ptr<Client>> create(boost::asio::any_io_executor executor, std::shared_ptr<TlsFiles> tls,
+                                                std::optional<urls::Proxy> proxy);
   ~Client();  // Calls close(). Requests in progress fail with kCancelled.
 
   Client(const Client&) = delete;

@@ -28,9 +28,9 @@ class Credentials {
  public:
   Credentials();  // Creates empty credentials, which send no Authorization header.
 
-  // These functions read the token or password from a file. The file is reloaded when its modification time or size
-  // changes; a pipe is read once. Surrounding whitespace is removed from a token, and trailing whitespace from a
-  // password.
+  // These functions read the token or password from a file. The file is reloaded when it changes; a pipe is read
+  // once. An invalid file leaves the previous secret in use, but a deleted one does not. Surrounding whitespace is
+  // removed from a token, and trailing whitespace from a password.
   static Credentials token_file(const std::filesystem::path& path);
   static Credentials basic(std::string user, const std::filesystem::path& password_file);
   // Creates credentials that are never reloaded. `secret` is the password of `user`, or a token if `user` is empty.

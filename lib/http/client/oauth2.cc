@@ -13,6 +13,7 @@
 #include "base/text.h"
 #include "http/client/client.h"
 #include "http/client/jwt.h"
+#include "http/client/tls.h"
 
 namespace tidemark::http {
 namespace {
@@ -54,31 +55,39 @@ Result<urls::Url> token_endpoint(const urls::Url& discovery, const Response& res
   return url;
 }
 
+// Use a separate HTTP client for the issuer. It must not send Pulsar's client certificate, and must verify the
+// issuer's certificate even if tls.verify is false.
+TlsOptions issuer_tls_options(const OAuth2Options& options) {
+  TlsOptions tls;
+  tls.ca_file = options.ca_file;
+  tls.add_system_cas = true;
+  tls.ca_advice = "pass --oauth2-ca-file ca.crt (auth.oauth2.ca_file)";
+  return tls;
+}
+
 }  // namespace
 
-struct OAuth2Client::TokenRequest {
-  urls::Url discovery;
-  std::string form;  // The body of the token request. Contains the client secret.
-};
-
 OAuth2Client::OAuth2Client(OAuth2Options options, const tidemark::Clock& clock)
-    : options_(std::move(options)), clock_(clock) {}
+    : options_(std::move(options)),
+      clock_(clock),
+      token_request_({options_.key_file}, [options = options_] { return build_token_request(options); }),
+      issuer_tls_(std::make_shared<TlsFiles>(issuer_tls_options(options_))) {}
 
-Result<OAuth2Client::TokenRequest> OAuth2Client::build_token_request() const {
-  Result<std::string> text = options_.key;
-  if (options_.key.empty()) text = read_small_file(options_.key_file, "OAuth2 key file");
+Result<OAuth2Client::TokenRequest> OAuth2Client::build_token_request(const OAuth2Options& options) {
+  Result<std::string> text = options.key;
+  if (options.key.empty()) text = read_small_file(options.key_file, "OAuth2 key file");
   if (!text) return text.error();
   auto key = formats::read_flat_object(*text).value_or(formats::FlatObject{});
   if (key["client_id"].empty() || key["client_secret"].empty())
-    return Error{Errc::kConfig, options_.key_file + ": the OAuth2 key must be JSON with client_id and client_secret"};
-  if (!options_.issuer_url.empty()) key["issuer_url"] = options_.issuer_url;
-  if (!options_.audience.empty()) key["audience"] = options_.audience;
-  if (!options_.scope.empty()) key["scope"] = options_.scope;
+    return Error{Errc::kConfig, options.key_file + ": the OAuth2 key must be JSON with client_id and client_secret"};
+  if (!options.issuer_url.empty()) key["issuer_url"] = options.issuer_url;
+  if (!options.audience.empty()) key["audience"] = options.audience;
+  if (!options.scope.empty()) key["scope"] = options.scope;
   const auto& issuer = key["issuer_url"];
   auto discovery =
       urls::parse_url(issuer.substr(0, issuer.find_last_not_of('/') + 1) + "/.well-known/openid-configuration");
   if (!discovery) {
-    return Error{Errc::kConfig, options_.key_file +
+    return Error{Errc::kConfig, options.key_file +
                                     ": the OAuth2 key has no valid issuer_url; pass --oauth2-issuer-url URL "
                                     "(auth.oauth2.issuer_url)"};
   }
@@ -89,8 +98,8 @@ Result<OAuth2Client::TokenRequest> OAuth2Client::build_token_request() const {
   return grant;
 }
 
-Result<void> OAuth2Client::check() const {
-  if (const auto grant = build_token_request(); !grant) return grant.error();
+Result<void> OAuth2Client::check() {
+  if (const auto grant = token_request_.get(); !grant) return grant.error();
   return {};
 }
 
@@ -112,16 +121,10 @@ Result<void> OAuth2Client::cache_token_from_response(const std::string& response
 }
 
 boost::asio::awaitable<Result<void>> OAuth2Client::renew() {
-  const auto grant = build_token_request();
+  const auto grant = token_request_.get();
   if (!grant) co_return grant.error();
-  // Use a separate HTTP client for the issuer. It must not send Pulsar's client certificate, and must verify the
-  // issuer's certificate even if tls.verify is false.
-  TlsOptions tls;
-  tls.ca_file = options_.ca_file;
-  tls.add_system_cas = true;
-  tls.ca_advice = "pass --oauth2-ca-file ca.crt (auth.oauth2.ca_file)";
   const auto executor = co_await boost::asio::this_coro::executor;
-  auto created = Client::create(executor, tls, options_.proxy);
+  auto created = Client::create(executor, issuer_tls_, options_.proxy);
   if (!created) co_return created.error();
   const std::shared_ptr<Client> client = std::move(*created);
   client_ = client;

@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 
+#include "base/reloadable.h"
 #include "base/result.h"
 #include "base/time.h"
 #include "base/url.h"
@@ -15,6 +16,7 @@
 namespace tidemark::http {
 
 class Client;
+class TlsFiles;
 
 struct OAuth2Options {
   std::string key_file;  // JSON with client_id, client_secret and issuer_url. Read before each token request.
@@ -35,7 +37,7 @@ class OAuth2Client {
   OAuth2Client(OAuth2Options options, const tidemark::Clock& clock);
 
   // Returns kConfig if the OAuth2 key file is unreadable or incomplete. Sends no request.
-  Result<void> check() const;
+  Result<void> check();
 
   // Returns a valid access token. A token is renewed after half of its lifetime, and is used until it expires if the
   // issuer is down. Concurrent calls share one request. Failures of the issuer are returned as kNetwork.
@@ -49,14 +51,19 @@ class OAuth2Client {
   void close();
 
  private:
-  struct TokenRequest;
+  struct TokenRequest {
+    urls::Url discovery;
+    std::string form;  // The body of the token request. Contains the client secret.
+  };
 
-  Result<TokenRequest> build_token_request() const;
+  static Result<TokenRequest> build_token_request(const OAuth2Options& options);
   boost::asio::awaitable<Result<void>> renew();
   Result<void> cache_token_from_response(const std::string& response, TimeMs requested_ms);
 
   OAuth2Options options_;
   const tidemark::Clock& clock_;
+  Reloadable<TokenRequest> token_request_;
+  std::shared_ptr<TlsFiles> issuer_tls_;
   std::string token_;
   Error last_error_;
   // Steady-clock times of the last renewal attempt, the next renewal and the token's expiry.

@@ -11,6 +11,7 @@
 #include <boost/asio/ip/address.hpp>
 #include <boost/asio/ssl/context.hpp>
 #include <boost/asio/ssl/error.hpp>
+#include <cstdlib>
 
 namespace tidemark::http {
 namespace {
@@ -29,6 +30,8 @@ Error pem_load_error(const char* key, const std::string& file, const boost::syst
                              "; check that it is a readable PEM file"};
 }
 
+bool trusts_system_cas(const TlsOptions& options) { return options.ca_file.empty() || options.add_system_cas; }
+
 Result<void> load_trusted_cas(ssl::context& context, const TlsOptions& options) {
   boost::system::error_code ec;
   if (!options.verify) {
@@ -36,7 +39,7 @@ Result<void> load_trusted_cas(ssl::context& context, const TlsOptions& options) 
     return {};
   }
   context.set_verify_mode(ssl::verify_peer, ec);
-  if (options.ca_file.empty() || options.add_system_cas) {
+  if (trusts_system_cas(options)) {
     context.set_default_verify_paths(ec);
     if (ec) return pem_load_error("tls.ca_file", "(system trust store)", ec);
   }
@@ -76,8 +79,6 @@ std::string describe_signing_ca(ssl_st* session) {
   return std::string("the CA '") + name.data() + "'";
 }
 
-}  // namespace
-
 Result<TlsContext> make_tls_context(const TlsOptions& options) {
   auto context = std::make_shared<ssl::context>(ssl::context::tls_client);
   SSL_CTX_set_min_proto_version(context->native_handle(), TLS1_2_VERSION);
@@ -85,6 +86,19 @@ Result<TlsContext> make_tls_context(const TlsOptions& options) {
   if (auto loaded = load_client_certificate(*context, options); !loaded) return loaded.error();
   return std::make_shared<const ClientTls>(ClientTls{std::move(context), options});
 }
+
+// Returns the file that OpenSSL loads as the system trust store, or an empty string if `options` do not use it.
+std::string system_ca_file(const TlsOptions& options) {
+  if (!trusts_system_cas(options)) return "";
+  const char* configured = std::getenv(X509_get_default_cert_file_env());  // NOLINT(concurrency-mt-unsafe)
+  return configured != nullptr ? configured : X509_get_default_cert_file();
+}
+
+}  // namespace
+
+TlsFiles::TlsFiles(const TlsOptions& options)
+    : context_({options.ca_file, options.cert_file, options.key_file, system_ca_file(options)},
+               [options] { return make_tls_context(options); }) {}
 
 Result<void> set_expected_host(ssl_st* session, const std::string& host, const TlsOptions& options) {
   const bool address = is_ip_literal(host);
@@ -111,7 +125,7 @@ Error explain_handshake(ssl_st* session, const std::string& host, const TlsOptio
                             "'; use a host name listed in the certificate" + options.hostname_advice};
   }
   if (status == X509_V_ERR_CERT_HAS_EXPIRED || status == X509_V_ERR_CERT_NOT_YET_VALID) {
-    return {Errc::kTls, std::string("the server's certificate is outside its validity period: ") +
+    return {Errc::kTls, std::string("the server's certificate or that of its CA is outside its validity period: ") +
                             X509_verify_cert_error_string(status)};
   }
   if (status != X509_V_OK) {

@@ -5,6 +5,7 @@
 #include <memory>
 #include <string>
 
+#include "base/reloadable.h"
 #include "base/result.h"
 #include "http/client/client.h"
 #include "http/stream.h"
@@ -18,8 +19,18 @@ struct ClientTls {
 };
 using TlsContext = std::shared_ptr<const ClientTls>;
 
-// Creates a context for TLS 1.2 or later. Returns kConfig if a certificate or key file cannot be loaded.
-Result<TlsContext> make_tls_context(const TlsOptions& options);
+// The CAs, the client certificate and the key of a client. They are read again when one of the files changes. Not
+// thread-safe.
+class TlsFiles {
+ public:
+  explicit TlsFiles(const TlsOptions& options);
+
+  // Returns a context for TLS 1.2 or later. Returns kConfig if a certificate or key file has never been usable.
+  Result<TlsContext> context() { return context_.get(); }
+
+ private:
+  Reloadable<TlsContext> context_;
+};
 
 // Sets the host name for SNI and certificate verification. Call before the handshake.
 Result<void> set_expected_host(ssl_st* session, const std::string& host, const TlsOptions& options);

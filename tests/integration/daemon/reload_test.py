@@ -1,9 +1,13 @@
 """A reload keeps what is known about the cluster, applies the reloadable keys and refuses all others."""
+import json
+import os
+
 import pytest
 
-from support.fake_broker import TOPOLOGY, Broker, Subscription, Topic
+from support.fake_broker import BROKER_STATS, TOPOLOGY, Broker, Subscription, Topic
 from support.program import Daemon
 from support.security import Authority
+from support.waiting import wait_until
 
 RELOAD_SUCCESS = "tidemark_config_reload_success"
 
@@ -72,7 +76,7 @@ def test_new_token_file_is_used_at_once_for_the_lists_that_were_denied(tmp_path)
 
 
 @pytest.mark.parametrize("renewed", ["client certificate", "CA file"])
-def test_reload_reads_a_renewed_tls_file_at_the_same_path(tmp_path, renewed):
+def test_renewed_tls_file_is_read_without_a_reload(tmp_path, renewed):
     ca, other_ca = Authority(tmp_path), Authority(tmp_path, "other")
     certificate, key = (other_ca if renewed == "client certificate" else ca).issue("client")
     trusted = tmp_path / "trusted.crt"
@@ -83,5 +87,24 @@ def test_reload_reads_a_renewed_tls_file_at_the_same_path(tmp_path, renewed):
         assert daemon.values("tidemark_up") == [0]
         ca.issue("client")
         trusted.write_bytes(ca.path.read_bytes())
-        assert reload(daemon)[0] == 200
         daemon.wait_states(gone="abandoned")
+
+
+@pytest.mark.parametrize("name", ["ca.crt", "client.crt", "client.key"])
+def test_half_written_tls_file_leaves_the_previous_content_in_use(tmp_path, name):
+    ca = Authority(tmp_path)
+    certificate, key = ca.issue("client")
+    tls = f"    tls: {{ca_file: {ca.path}, cert_file: {certificate}, key_file: {key}}}"
+    with Broker(tls=ca.server(require_client=True)) as broker, Daemon(broker.url, url_settings=tls) as daemon:
+        # This response closes the connection, so that every poll needs a handshake.
+        broker.override(BROKER_STATS, pieces=lambda server: [json.dumps(server.broker_stats()).encode()])
+        daemon.wait_states(gone="abandoned")
+        content = (tmp_path / name).read_bytes()
+        os.truncate(tmp_path / name, len(content) // 2)
+        wait_until(lambda: daemon.log_lines("keeping its previous content"), "the half-written file is noticed")
+        daemon.wait_polls(3)
+        assert daemon.values("tidemark_up") == [1]
+        [warning] = daemon.log_lines("keeping its previous content")
+        assert name in warning
+        (tmp_path / name).write_bytes(content)
+        wait_until(lambda: daemon.log_lines("using its new content"), "the complete file is read")

@@ -39,6 +39,16 @@ TEST_CASE("a token file is read again when it changed") {
   }
 }
 
+TEST_CASE("a half-written token file leaves the previous token in use") {
+  TempFolder folder;
+  auto token = Credentials::token_file(folder.write("token", "first\n"));
+  REQUIRE(header_of(token).value() == "Bearer first");
+  folder.write("token", GENERATE("", "two\nlines", "eyJhbGciOiJIUzI1NiJ9.eyJzdWIi"));
+  CHECK(header_of(token).value() == "Bearer first");
+  folder.write("token", "second\n");
+  CHECK(header_of(token).value() == "Bearer second");
+}
+
 TEST_CASE("a token is reloaded after a Kubernetes-style symlink swap") {
   TempFolder folder;
   folder.write("v1", "old\n");
