@@ -69,7 +69,7 @@ clusters:
 poll:
   # Brokers refresh their stats once per minute by default, so faster polling returns the same data.
   interval: 1m
-  # How often to list bookies, namespaces, policies and topics.
+  # How often to list namespaces, policies and topics.
   topology_interval: 10m
   # Rate limit per broker for detailed stats of individual topics. auto starts at 5 and rises to 500 as requests queue up.
   topic_requests_per_second: auto

@@ -152,10 +152,7 @@ Action add_space_step(const Situation& situation) {
   Action action{.cause = "capacity", .object = kTheBookies, .benefit = Benefit::kAddsSpace};
   action.remedy.instruction = "Add disk space or bookies, which deletes nothing.";
   action.remedy.reason = "Restart a bookie after you enlarge its full disk.";
-  if (full_or_needed_bookie(situation.evaluation) != nullptr) {
-    action.remedy.instruction = "Add disk space or bookies to restore writes, which deletes nothing.";
-    action.urgency = Urgency::kBlocksWrites;
-  }
+  if (full_or_needed_bookie(situation.evaluation) != nullptr) action.urgency = Urgency::kBlocksWrites;
   return action;
 }
 

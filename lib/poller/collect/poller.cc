@@ -274,16 +274,27 @@ asio::awaitable<JobStatus> Poller::send_job(std::vector<Request>* requests, Queu
 }
 
 asio::awaitable<void> Poller::send_all(const std::vector<Request>& requests) {
+  // Each bookie has its own queue, so that a silent one delays no other. The requests for their metrics start one after
+  // another, which limits how many of those large responses are in memory at once.
+  constexpr Duration kMetricsSpacing{20};
+  Duration next_metrics_delay{0};
   std::vector<Job> jobs;
-  for (const auto& request : requests) {
-    // All bookies share one queue, which limits how many of their large responses are in memory at once.
-    const QueueId queue{request.target == model::Target::kBookie ? "bookies" : request.name};
-    jobs.push_back({queue, request.ns, [this, request, queue] {
-                      return request.endpoint == Endpoint::kTopics ? stream_topic_list(request, queue)
-                                                                   : send_buffered(request, queue);
-                    }});
+  for (const Request& request : requests) {
+    Duration delay{0};
+    if (request.endpoint == Endpoint::kBookieMetrics) {
+      delay = next_metrics_delay;
+      next_metrics_delay += kMetricsSpacing;
+    }
+    jobs.push_back({QueueId{request.name}, request.ns, [this, request, delay] { return send_after(request, delay); }});
   }
   return dispatcher_.run(std::move(jobs));
+}
+
+asio::awaitable<JobStatus> Poller::send_after(Request request, Duration delay) {
+  if (delay > Duration{0}) co_await fetcher_.sleep_for(delay);
+  const QueueId queue{request.name};
+  if (request.endpoint == Endpoint::kTopics) co_return co_await stream_topic_list(request, queue);
+  co_return co_await send_buffered(request, queue);
 }
 
 asio::awaitable<Poller::Outcome> Poller::fetch(Call call) {

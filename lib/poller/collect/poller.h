@@ -94,6 +94,7 @@ class Poller : private JobSource {
   boost::asio::awaitable<JobStatus> send_job(std::vector<Request>* requests, QueueId queue);
   boost::asio::awaitable<JobStatus> preload_change_events(Request next, QueueId queue);
   boost::asio::awaitable<void> send_all(const std::vector<Request>& requests);
+  boost::asio::awaitable<JobStatus> send_after(Request request, Duration delay);
   boost::asio::awaitable<JobStatus> send_buffered(Request request, QueueId queue);
   boost::asio::awaitable<JobStatus> stream_topic_list(Request request, QueueId queue);
   boost::asio::awaitable<void> stream_broker_stats(Request request);

@@ -64,6 +64,7 @@ void Topology::begin_poll(TimeMs now) {
       options_.single_scan ? std::numeric_limits<std::size_t>::max() : std::max(kMinRequestsPerPoll, per_poll);
   is_retrying_failed_request_ = false;
   if (has_broker_list_) requested_paths_.erase(pulsar::brokers_path(pulsar_cluster_name()));
+  if (has_bookie_list_) requested_paths_.erase(pulsar::fixed_path(Endpoint::kBookies));
   if (is_refreshing_) return;
   if (now >= next_refresh_ms_) {
     is_refreshing_ = true;
@@ -142,7 +143,7 @@ void Topology::add_partitioned_list_requests(std::vector<Request>& requests) {
 std::vector<Request> Topology::take_due_requests() {
   std::vector<Request> requests;
   if (is_refreshing_) requests = next_requests();
-  if (requests.empty()) requests = broker_list_requests();
+  if (requests.empty()) requests = server_list_requests();
   if (requests.empty()) requests = new_namespace_requests();
   // If this poll has reached its request limit, the topology refresh continues in the next poll.
   if (requests.empty() && requests_left_ > 0) {
@@ -178,9 +179,10 @@ std::vector<Request> Topology::next_requests() {
   return requests;
 }
 
-std::vector<Request> Topology::broker_list_requests() {
+std::vector<Request> Topology::server_list_requests() {
   std::vector<Request> requests;
   if (has_broker_list_) add_request(requests, {Endpoint::kBrokers}, pulsar::brokers_path(pulsar_cluster_name()));
+  if (has_bookie_list_) add_request(requests, {Endpoint::kBookies});
   return requests;
 }
 
@@ -296,6 +298,7 @@ void Topology::restore_bookie(const std::string& name) {
 }
 
 void Topology::ingest_bookies(std::vector<std::string> bookies) {
+  has_bookie_list_ = true;
   if (!options_.bookies.empty()) return;  // the list then only shows whether the configuration omits a bookie
   for (auto& bookie : bookies) {
     // A bookie ID contains the bookie protocol port. Metrics are served on a separate HTTP port.

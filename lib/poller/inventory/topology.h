@@ -4,7 +4,8 @@
 // A refresh round starts every Options::topology_interval and requests each path once. Transient failures are retried
 // from the next poll on. Other failures, such as HTTP 403, wait for the next round.
 //
-// The broker list is requested in every poll, because the topics of an unknown broker would look unloaded.
+// The broker list is requested in every poll, because the topics of an unknown broker would look unloaded. So is
+// the bookie list, because a new bookie can end an outage.
 
 #include <functional>
 #include <map>
@@ -109,7 +110,7 @@ class Topology {
  private:
   std::vector<Request> next_requests();
   std::vector<Request> new_namespace_requests();
-  std::vector<Request> broker_list_requests();
+  std::vector<Request> server_list_requests();
   void add_request(std::vector<Request>& requests, pulsar::Route route, std::string path = {});
   bool is_monitored(const std::string& ns) const;
   void add_namespace_requests(std::vector<Request>& requests, const std::string& ns);
@@ -131,6 +132,7 @@ class Topology {
   std::string reported_cluster_name_;        // the cluster name that Pulsar reports; empty until known
   std::string frozen_cluster_label_;
   bool has_broker_list_ = false;
+  bool has_bookie_list_ = false;
   bool tenants_denied_ = false;
   std::string version_;
   std::vector<std::string> brokers_;

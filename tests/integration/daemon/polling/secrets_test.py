@@ -65,7 +65,7 @@ class Secrets(unittest.TestCase):
             daemon.wait_states(gone="unknown", live="unknown")
             daemon.wait_polls(2)
             rejected_paths = re.findall(r"GET http://[^/]+(\S+): 401", daemon.log_text())
-            self.assertCountEqual(rejected_paths, [BROKER_STATS, TOPOLOGY["brokers"]])  # one line for each request of a poll
+            self.assertCountEqual(rejected_paths, [BROKER_STATS, TOPOLOGY["brokers"], TOPOLOGY["bookies"]])  # one line for each request of a poll
             self.folder.write("token", SECOND + "\n")
             daemon.wait_states(gone="abandoned", live="ok")
             self.assertEqual(self.broker.requests[-1][1], f"Bearer {SECOND}")

@@ -32,8 +32,9 @@ TEST_CASE("the topology is discovered from one URL and refreshed once per topolo
   CHECK(inventory.scheduler().broker_stats_requests().size() == 1);
   inventory.begin_poll(kStart + kMinute);
   const std::vector<inventory::Request> between_rounds = inventory.scheduler().topology_requests();
-  REQUIRE(between_rounds.size() == 1);
+  REQUIRE(between_rounds.size() == 2);
   CHECK(between_rounds.front().endpoint == pulsar::Endpoint::kBrokers);
+  CHECK(between_rounds.back().endpoint == pulsar::Endpoint::kBookies);
   CHECK(inventory.scheduler().topology_requests().empty());
   inventory.begin_poll(kStart + 10 * kMinute);
   CHECK(inventory.scheduler().topology_requests().size() > 1);

@@ -70,9 +70,9 @@ TEST_CASE("the policies of a new namespace are requested in the poll that first 
     inventory.begin_poll(now);
     feed_broker_stats(inventory, now, broker_stats_of({{"persistent://" + ns + "/x", {}}}));
     inventory.reconcile();
-    const std::vector<inventory::Request> broker_list = inventory.scheduler().topology_requests();
-    REQUIRE(broker_list.size() == 1);
-    CHECK(broker_list.front().endpoint == pulsar::Endpoint::kBrokers);
+    const std::vector<inventory::Request> server_lists = inventory.scheduler().topology_requests();
+    REQUIRE_FALSE(server_lists.empty());
+    CHECK(server_lists.front().endpoint == pulsar::Endpoint::kBrokers);
     const std::vector<inventory::Request> requests = inventory.scheduler().topology_requests();
     for (const inventory::Request& request : requests) {
       CHECK(request.path == pulsar::policies_path(ns));
