@@ -479,10 +479,13 @@ groups:
           ui_url: https://tidemark.example.com/#/status?cluster={{ urlquery $labels.pulsar_cluster }}
 
       # min_over_time resets `for` whenever a poll has read all topics. Topics are stale until the first pass reaches them.
+      # While no broker responds, every discovery request fails, and TidemarkSnapshotStale says so once.
       - alert: TidemarkReadsFail
         expr: |
           min by (pulsar_cluster, broker) (last_over_time(tidemark_broker_up[5m])) == 0
           or max by (pulsar_cluster, bookie) (last_over_time(tidemark_bookie_up[5m])) == 0
+          or max by (pulsar_cluster, endpoint) (last_over_time(tidemark_discovery_requests_failing[5m])) > 0
+            unless on (pulsar_cluster) max by (pulsar_cluster) (last_over_time(tidemark_up[5m])) == 0
           or sum by (pulsar_cluster) (min_over_time(tidemark_topics{state="unknown"}[5m])) > 0
           or sum by (pulsar_cluster) (min_over_time(tidemark_topics_stale[5m])) > 0
             unless on (pulsar_cluster) max_over_time(tidemark_topics{state="pending"}[5m]) > 0
@@ -495,6 +498,7 @@ groups:
             Tidemark cannot read
             {{ if $labels.broker }}all topic stats of broker {{ $labels.broker }}
             {{- else if $labels.bookie }}the metrics of bookie {{ $labels.bookie }}
+            {{- else if $labels.endpoint }}the {{ reReplaceAll "_" " " $labels.endpoint }}
             {{- else }}the current state of {{ $value }} topic{{ if gt $value 1.0 }}s{{ end }}{{ end }} in cluster {{ $labels.pulsar_cluster }}.
           description: >-
             Problems there raise no alert. Run `tidemark check` to find the cause.

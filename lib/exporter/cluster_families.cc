@@ -103,6 +103,11 @@ void export_broker_up(Samples& out, const MetricSource& source) {
     out.add(source.cluster.with("broker", broker.name), broker.reachable && !broker.partial);
 }
 
+void export_failing_discovery_requests(Samples& out, const MetricSource& source) {
+  for (const auto& [endpoint, count] : source.snapshot->failing_discovery_requests)
+    out.add(source.cluster.with("endpoint", endpoint), count);
+}
+
 void export_stale_topic_count(Samples& out, const MetricSource& source) {
   out.add(source.cluster, source.evaluation->totals().pinned.stale_topics);
 }
@@ -136,6 +141,9 @@ constexpr auto kBookieFamilies = std::to_array<FamilyDefinition>({
 
 constexpr auto kPollFamilies = std::to_array<FamilyDefinition>({
     {"tidemark_broker_up", "1 if the last poll read the broker's topic stats completely.", export_broker_up},
+    {"tidemark_discovery_requests_failing",
+     "Requests for the cluster's brokers, bookies, namespaces, topics or settings whose latest attempt failed.",
+     export_failing_discovery_requests},
     {"tidemark_topics_stale", "Topics with a cursor that keeps its previous state because fresh stats are missing.",
      export_stale_topic_count},
     {"tidemark_inspection_queue_length", "Queued reads of a topic's cursor positions or stored metadata.",

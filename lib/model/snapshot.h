@@ -532,6 +532,9 @@ struct Snapshot {
   // The latest writes to the namespaces with each ensemble size.
   std::map<std::int64_t, WriteActivity> writes_by_ensemble;
   bool has_unread_lists = false;  // a list of tenants, namespaces or topics could not be read
+  // How many requests for the cluster's servers, namespaces, topics and settings failed at their latest attempt, by the
+  // name of the endpoint. Omits the endpoints that the access mode does without.
+  std::map<std::string, std::int64_t> failing_discovery_requests;
   // Text for the operator that says why the metadata store appears to be down. Empty if it appears to work.
   std::string metadata_store_symptom;
   // The largest topics according to BookKeeper's ledger list, largest first. Empty if no list has been read.

@@ -152,6 +152,13 @@ void add_bookies(ClusterState& state, model::Snapshot& snapshot) {
   }
 }
 
+void add_failing_requests(const ClusterState& state, model::Snapshot& snapshot) {
+  snapshot.has_unread_lists = state.topology.has_unread_lists();
+  for (const auto& [endpoint, count] : state.topology.count_failing_requests()) {
+    if (!state.access.is_failure_expected(endpoint)) snapshot.failing_discovery_requests[name_of(endpoint)] = count;
+  }
+}
+
 std::string metadata_store_symptom(const ClusterState& state, const model::Snapshot& snapshot) {
   // Blame the metadata store only if all brokers returned their broker stats, which they serve from memory. Otherwise a
   // broker itself is at fault.
@@ -189,7 +196,7 @@ std::shared_ptr<model::Snapshot> build_snapshot(ClusterState& state) {
   snapshot->brokers = state.brokers.views(state.clocks);
   if (state.access.is_per_topic()) apply_per_topic_access(state, *snapshot);
   add_bookies(state, *snapshot);
-  snapshot->has_unread_lists = state.topology.has_unread_lists();
+  add_failing_requests(state, *snapshot);
   snapshot->metadata_store_symptom = metadata_store_symptom(state, *snapshot);
   snapshot->largest_topics_in_ledger_list = state.ledger_scan.largest_topics();
   snapshot->ledgers = state.ledger_scan.result();

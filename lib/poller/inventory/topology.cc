@@ -1,6 +1,7 @@
 #include "poller/inventory/topology.h"
 
 #include <algorithm>
+#include <array>
 #include <limits>
 #include <utility>
 
@@ -12,6 +13,11 @@ using pulsar::Endpoint;
 // The limit on topology requests per poll is never lower than this.
 constexpr std::size_t kMinRequestsPerPoll = 200;
 constexpr Duration kPartitionedListInterval{3600000};
+constexpr std::array kTopologyEndpoints{Endpoint::kVersion,    Endpoint::kRuntimeConfiguration,
+                                        Endpoint::kClusters,   Endpoint::kBrokers,
+                                        Endpoint::kBookies,    Endpoint::kTenants,
+                                        Endpoint::kNamespaces, Endpoint::kPolicies,
+                                        Endpoint::kTopics,     Endpoint::kScalableTopics};
 
 bool is_v1_namespace(const std::string& ns) { return std::ranges::count(ns, '/') == 2; }
 
@@ -75,7 +81,6 @@ void Topology::begin_poll(TimeMs now) {
     lists_partitioned_topics_ = compares_lists && now >= next_partitioned_list_ms_;
     if (lists_partitioned_topics_) next_partitioned_list_ms_ = now + kPartitionedListInterval.count();
     requested_paths_.clear();
-    unread_lists_.clear();
     failed_paths_.clear();
     return;
   }
@@ -92,19 +97,33 @@ void Topology::begin_poll(TimeMs now) {
 void Topology::on_result(const model::Exchange& exchange, const pulsar::Route& route, bool valid) {
   const auto status = exchange.status;
   if (route.endpoint == Endpoint::kTenants) tenants_denied_ = status == 401 || status == 403;
-  // Track the tenant, namespace and topic lists that could not be read. Ignore a denied tenant list, because a tenant
-  // admin works without it.
-  const bool is_list = route.endpoint == Endpoint::kNamespaces || route.endpoint == Endpoint::kTopics ||
-                       (route.endpoint == Endpoint::kTenants && !tenants_denied_);
-  const bool answered = status == 200 ? valid : status == 404;
-  unread_lists_.erase(exchange.path);
-  if (is_list && !answered) unread_lists_.insert(exchange.path);
+  // A tenant or namespace can be deleted at any time, so HTTP 404 is an answer about those.
+  const bool may_be_deleted = !route.tenant.empty() || !route.ns.empty();
+  const bool answered = status == 200 ? valid : status == 404 && may_be_deleted;
+  unanswered_paths_.erase(exchange.path);
+  if (!answered) unanswered_paths_.emplace(exchange.path, route.endpoint);
   if (status == 0 || status == 429 || status >= 500 || (status == 200 && !valid)) {
     failed_paths_.insert(exchange.path);
   } else if (std::exchange(is_retrying_failed_request_, false)) {
     for (const auto& other : failed_paths_) requested_paths_.erase(other);
     failed_paths_.clear();
   }
+}
+
+bool Topology::has_unread_lists() const {
+  const std::map<Endpoint, std::int64_t> failing = count_failing_requests();
+  // Ignore a denied tenant list, because a tenant admin works without it.
+  const bool lacks_tenants = failing.at(Endpoint::kTenants) > 0 && !tenants_denied_;
+  return lacks_tenants || failing.at(Endpoint::kNamespaces) > 0 || failing.at(Endpoint::kTopics) > 0;
+}
+
+std::map<Endpoint, std::int64_t> Topology::count_failing_requests() const {
+  std::map<Endpoint, std::int64_t> counts;
+  for (const Endpoint endpoint : kTopologyEndpoints) counts[endpoint] = 0;
+  for (const auto& [path, endpoint] : unanswered_paths_) {
+    if (counts.contains(endpoint)) ++counts[endpoint];
+  }
+  return counts;
 }
 
 void Topology::add_request(std::vector<Request>& requests, pulsar::Route route, std::string path) {
@@ -149,6 +168,8 @@ std::vector<Request> Topology::take_due_requests() {
   if (requests.empty() && requests_left_ > 0) {
     is_refreshing_ = false;
     first_round_extra_rate_ = 0;
+    // A path that the round did not request belongs to a tenant or namespace that is gone.
+    std::erase_if(unanswered_paths_, [&](const auto& item) { return !requested_paths_.contains(item.first); });
   }
   return requests;
 }

@@ -7,6 +7,7 @@
 // The broker list is requested in every poll, because the topics of an unknown broker would look unloaded. So is
 // the bookie list, because a new bookie can end an outage.
 
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <set>
@@ -71,8 +72,10 @@ class Topology {
   bool has_namespace_list() const { return !namespaces_by_tenant_.empty(); }
   // Whether the namespaces of every tenant that the filter selects have been listed.
   bool has_all_namespace_lists() const;
-  // Whether a list of tenants, namespaces or topics has failed in this refresh round, so that topics may be missing.
-  bool has_unread_lists() const { return !unread_lists_.empty(); }
+  // Whether the latest request for a list of tenants, namespaces or topics has failed, so that topics may be missing.
+  bool has_unread_lists() const;
+  // Returns for each endpoint that this class requests how many of its paths failed at their latest request.
+  std::map<pulsar::Endpoint, std::int64_t> count_failing_requests() const;
   const std::vector<std::string>& bookies() const { return bookies_; }
   // Returns a host that runs several bookies, or "". The default metrics port reaches only one of those bookies.
   const std::string& shared_bookie_host() const { return shared_bookie_host_; }
@@ -125,11 +128,11 @@ class Topology {
   std::size_t first_round_extra_rate_ = 80;
   std::size_t requests_left_ = 0;          // topology requests that may still be sent in this poll
   std::set<std::string> requested_paths_;  // admin API paths already requested in this topology refresh
-  std::set<std::string> failed_paths_;
-  std::set<std::string> unread_lists_;       // the request paths of the lists that could not be read
-  std::string last_retried_path_;            // path of the failed request that was retried last
-  bool is_retrying_failed_request_ = false;  // whether this poll retries a failed topology request
-  std::string reported_cluster_name_;        // the cluster name that Pulsar reports; empty until known
+  std::set<std::string> failed_paths_;     // the paths to retry before the next refresh round
+  std::map<std::string, pulsar::Endpoint> unanswered_paths_;  // the paths whose latest request failed, for any reason
+  std::string last_retried_path_;                             // path of the failed request that was retried last
+  bool is_retrying_failed_request_ = false;                   // whether this poll retries a failed topology request
+  std::string reported_cluster_name_;                         // the cluster name that Pulsar reports; empty until known
   std::string frozen_cluster_label_;
   bool has_broker_list_ = false;
   bool has_bookie_list_ = false;

@@ -99,6 +99,7 @@ def test_alert_continues_when_its_finding_becomes_critical(tmp_path, alert, rule
 
 
 SNAPSHOT, INTERVAL = "tidemark_snapshot_timestamp_seconds", "tidemark_poll_interval_seconds"
+DISCOVERY = "tidemark_discovery_requests_failing"
 WRITTEN, CUMULATIVE = "tidemark_state_write_success", "tidemark_group_cumulative_pinned_bytes"
 SCRAPED = [series("up", "1x200"), series("tidemark_build_info", "1x200")]
 RUNNING = [*SCRAPED, series("tidemark_up", "1x200")]
@@ -226,6 +227,10 @@ SCENARIOS = {
     "a broker fails": ("TidemarkReadsFail", BROKER, [30, 71], [29, 100], [series("tidemark_broker_up", with_gaps(0) + " 1x39", **BROKER)]),
     "topics cannot be read": ("TidemarkReadsFail", CLUSTER, [30, 71], [29, 100], [
         series("tidemark_topics", with_gaps(6), state="unknown", **NAMESPACE), series("tidemark_topics", "6x100", state="pending", **NAMESPACE)]),
+    "a list cannot be read": ("TidemarkReadsFail", CLUSTER | {"endpoint": "bookies"}, [30, 71], [29, 100], [
+        series(DISCOVERY, with_gaps(1) + " 0x39", endpoint="bookies"), series(DISCOVERY, "0x100", endpoint="topics"), series("tidemark_up", "1x100")]),
+    "lists fail with the whole cluster": ("TidemarkReadsFail", CLUSTER | {"endpoint": "bookies"}, [], [40], [
+        series(DISCOVERY, "1x50", endpoint="bookies"), series("tidemark_up", "0x50")]),
     "first pass is no failure": ("TidemarkReadsFail", CLUSTER, [], [30], [
         constant("tidemark_topics", 6, state="pending", **NAMESPACE), constant("tidemark_topics_stale", 6)]),
     "first pass takes hours": ("TidemarkTopicsNotReadYet", CLUSTER, [360, 400], [359, 430], [

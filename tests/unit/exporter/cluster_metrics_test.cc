@@ -188,6 +188,7 @@ class ExpectedMetrics final : public prometheus::Collectable {
     add("broker_up", {{"broker", "broker-1:8080"}}, 0);
     add("shards", {{"shard", "0"}}, 1);
     add("inspection_queue_length", {}, 17);
+    add("discovery_requests_failing", {{"endpoint", "topics"}}, 2);
     add("snapshot_timestamp_seconds", {}, static_cast<double>(kNow) / 1000);
     add("poll_interval_seconds", {}, 60);
     add("clock_offset_seconds", {}, 0);

@@ -275,6 +275,7 @@ testing::Poll snapshot() {
   read_only.status = 0;
   out.bookies = {bookie, read_only};
   out.inspection_queue_length = 17;
+  out.failing_discovery_requests = {{"topics", 2}};
   return out;
 }
 
