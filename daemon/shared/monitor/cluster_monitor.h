@@ -119,9 +119,11 @@ class ClusterMonitor {
     assert(!polling_);
     history_.restore(std::move(saved));
   }
-  // Takes the history and the web UI's chart data and recent errors from `previous`, which cannot poll again.
+  // Takes the history, the cluster label and the web UI's chart data and recent errors from `previous`, which cannot
+  // poll again.
   void take_history_from(ClusterMonitor& previous) {
     restore_history(previous.history().save());
+    inventory_.restore_cluster_label(previous.inventory_.state().topology.cluster());
     details_ = previous.details_;
   }
   const history::HistoryOptions& history_options() const { return history_options_; }

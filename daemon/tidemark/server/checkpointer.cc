@@ -95,6 +95,7 @@ asio::awaitable<bool> Checkpointer::apply_restored_history(ClusterMonitor* monit
   // Replacing the history loses the polls that have already run, just as a crash does.
   const bool has_lost_polls = pending_state_->follows_crash || has_polled_;
   history::SavedHistory saved = std::move(pending_state_->snapshot->history);
+  monitor->inventory().restore_cluster_label(pending_state_->snapshot->cluster);
   pending_state_.reset();
   const std::function<void()> job = [&] {
     if (has_lost_polls) saved.mark_crash();

@@ -17,7 +17,7 @@ namespace tidemark::history {
 struct StateSnapshot {
   SavedHistory history;
   TimeMs poll_ms = 0;          // the start of the last poll that `history` includes
-  std::string cluster = {};    // for diagnostics
+  std::string cluster = {};    // the pulsar_cluster label
   std::string version = {};    // the version of Tidemark, for diagnostics
   TimeMs damage_found_ms = 0;  // when a start last found the file damaged or unreadable; 0 if never
 };

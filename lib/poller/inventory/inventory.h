@@ -31,6 +31,7 @@ class Inventory {
   // was saved.
   void restore_topics();
   void restore_bookie(model::BookieView saved);
+  void restore_cluster_label(std::string label) { state_.topology.restore_cluster_label(std::move(label)); }
 
   // Applies the thresholds and the namespace selection from the next poll on, and keeps all responses about the
   // selected namespaces. Call between polls. Visits every topic.

@@ -71,6 +71,8 @@ void Topology::begin_poll(TimeMs now) {
   is_retrying_failed_request_ = false;
   if (has_broker_list_) requested_paths_.erase(pulsar::brokers_path(pulsar_cluster_name()));
   if (has_bookie_list_) requested_paths_.erase(pulsar::fixed_path(Endpoint::kBookies));
+  namespaces_to_list_ = std::exchange(namespaces_to_list_next_, {});
+  for (const std::string& ns : namespaces_to_list_) requested_paths_.erase(pulsar::topics_path(ns));
   if (is_refreshing_) return;
   if (now >= next_refresh_ms_) {
     is_refreshing_ = true;
@@ -164,6 +166,7 @@ std::vector<Request> Topology::take_due_requests() {
   if (is_refreshing_) requests = next_requests();
   if (requests.empty()) requests = server_list_requests();
   if (requests.empty()) requests = new_namespace_requests();
+  if (requests.empty()) requests = topic_list_requests();
   // If this poll has reached its request limit, the topology refresh continues in the next poll.
   if (requests.empty() && requests_left_ > 0) {
     is_refreshing_ = false;
@@ -216,6 +219,14 @@ std::vector<Request> Topology::new_namespace_requests() {
   return requests;
 }
 
+std::vector<Request> Topology::topic_list_requests() {
+  std::vector<Request> requests;
+  for (const std::string& ns : namespaces_to_list_) {
+    if (is_namespace_listed(ns)) add_request(requests, {Endpoint::kTopics, {}, ns}, pulsar::topics_path(ns));
+  }
+  return requests;
+}
+
 void Topology::ingest_brokers(std::vector<std::string> brokers) {
   if (brokers.empty()) return;
   std::sort(brokers.begin(), brokers.end());
@@ -246,10 +257,17 @@ void Topology::ingest_namespaces(const std::string& tenant, std::vector<std::str
 }
 
 bool Topology::lacks_namespace(const std::string& tenant, const std::string& ns) const {
-  if (tenants_.empty()) return false;
   const auto of_tenant = namespaces_by_tenant_.find(tenant);
   if (of_tenant != namespaces_by_tenant_.end()) return !of_tenant->second.contains(ns);
-  return !tenants_.contains(tenant);
+  return !tenants_.empty() && !tenants_.contains(tenant);
+}
+
+bool Topology::is_namespace_deleted(const std::string& ns) const {
+  const std::string tenant = ns.substr(0, ns.find('/'));
+  if (!lacks_namespace(tenant, ns) || new_namespaces_.contains(ns)) return false;
+  if (!is_v1_namespace(ns)) return true;
+  const std::string enclosing = ns.substr(0, ns.rfind('/'));
+  return lacks_namespace(tenant, enclosing);
 }
 
 bool Topology::has_all_namespace_lists() const {
@@ -337,7 +355,8 @@ void Topology::ingest_bookies(std::vector<std::string> bookies) {
 std::string Topology::cluster() const {
   if (!options_.cluster.empty()) return options_.cluster;
   if (!frozen_cluster_label_.empty()) return frozen_cluster_label_;
-  return reported_cluster_name_.empty() ? options_.seed : reported_cluster_name_;
+  if (!reported_cluster_name_.empty()) return reported_cluster_name_;
+  return saved_cluster_label_.empty() ? options_.seed : saved_cluster_label_;
 }
 
 }  // namespace tidemark::inventory

@@ -32,6 +32,8 @@ class Topology {
   // delay the broker stats.
   void begin_poll(TimeMs now);
   void refresh_soon() { next_refresh_ms_ = 0; }
+  // Makes the next poll list the topics of one namespace again.
+  void list_topics_soon(const std::string& ns) { namespaces_to_list_next_.insert(ns); }
 
   // Returns the next requests of the current topology refresh, and those for the policies of new namespaces. Ingest the
   // responses and call again until the result is empty.
@@ -53,6 +55,8 @@ class Topology {
   void ingest_brokers(std::vector<std::string> brokers);
   // Adds a bookie from saved state. The next bookie list replaces it.
   void restore_bookie(const std::string& name);
+  // Sets the cluster label of an earlier run. It applies until Pulsar reports a name.
+  void restore_cluster_label(std::string label) { saved_cluster_label_ = std::move(label); }
   // Records that a namespace has topics.
   // Returns false for an unlisted namespace with a very long name, or if there are too many for Options::memory.
   bool add_active_namespace(const std::string& ns);
@@ -81,6 +85,8 @@ class Topology {
   const std::string& shared_bookie_host() const { return shared_bookie_host_; }
   // Whether the tenant and namespace lists prove that this namespace does not exist.
   bool lacks_namespace(const std::string& tenant, const std::string& ns) const;
+  // Whether the lists lack `ns`, and no broker has loaded a new topic in it since. `ns` may be an implicit namespace.
+  bool is_namespace_deleted(const std::string& ns) const;
   const std::map<std::string, model::NamespaceView>& namespaces() const { return namespaces_; }
   // Whether the tenant's latest namespace list contains `ns`.
   bool is_namespace_listed(const std::string& ns) const;
@@ -99,8 +105,8 @@ class Topology {
   bool reports_backlog_age() const { return model::parse_version(version_) >= model::Version{2, 10, 0}; }
   // Whether the Pulsar version supports scalable topics.
   bool has_scalable_topics() const { return model::parse_version(version_) >= model::Version{5, 0, 0}; }
-  // The cluster label for metrics: the configured name, else the name that Pulsar reports, else "host:port". Once a
-  // name is known, freeze_cluster_label() freezes it so that time series keep their labels.
+  // The cluster label for metrics: the configured name, else the name that Pulsar reports, else the saved label, else
+  // "host:port". Once a name is known, freeze_cluster_label() freezes it so that time series keep their labels.
   std::string cluster() const;
   void freeze_cluster_label() {
     if (frozen_cluster_label_.empty()) frozen_cluster_label_ = reported_cluster_name_;
@@ -114,6 +120,7 @@ class Topology {
   std::vector<Request> next_requests();
   std::vector<Request> new_namespace_requests();
   std::vector<Request> server_list_requests();
+  std::vector<Request> topic_list_requests();
   void add_request(std::vector<Request>& requests, pulsar::Route route, std::string path = {});
   bool is_monitored(const std::string& ns) const;
   void add_namespace_requests(std::vector<Request>& requests, const std::string& ns);
@@ -134,6 +141,7 @@ class Topology {
   bool is_retrying_failed_request_ = false;                   // whether this poll retries a failed topology request
   std::string reported_cluster_name_;                         // the cluster name that Pulsar reports; empty until known
   std::string frozen_cluster_label_;
+  std::string saved_cluster_label_;
   bool has_broker_list_ = false;
   bool has_bookie_list_ = false;
   bool tenants_denied_ = false;
@@ -145,6 +153,9 @@ class Topology {
   std::map<std::string, std::set<std::string>> namespaces_by_tenant_;
   std::set<std::string> namespaces_with_topics_;
   std::set<std::string> new_namespaces_;  // namespaces that have loaded topics, but are in no namespace list yet
+  // The namespaces of list_topics_soon(), for this poll and for the next.
+  std::set<std::string> namespaces_to_list_;
+  std::set<std::string> namespaces_to_list_next_;
   std::map<std::string, model::NamespaceView> namespaces_;
   model::BrokerDefaults defaults_;
 };

@@ -199,6 +199,8 @@ bool TopicCache::should_evict(const TopicRecord& entry, TimeMs metadata_read_ms)
   const auto seen_ms = std::max({entry.listed_ms, entry.broker_stats.at_ms, entry.stats.at_ms, entry.internal.at_ms,
                                  entry.rare().seen_loaded_ms});
   if (seen_ms < listed_ms(entry.ns)) return true;
+  // A replay skips this, because a recording may lack the tenants' namespace lists.
+  if (!options_.replay && seen_ms < now_ && topology_.is_namespace_deleted(entry.ns)) return true;
   if (!missing_since || options_.replay || has_list_since_unload(entry)) return false;
   // No topic list has been read since the topic left the broker stats, so only internal-info can confirm a deletion. If
   // that is unreadable too, evict the topic after kEvictUnreadableAfter.
@@ -207,11 +209,6 @@ bool TopicCache::should_evict(const TopicRecord& entry, TimeMs metadata_read_ms)
 }
 
 void TopicCache::evict(TimeMs metadata_read_ms) {
-  // Treat a deleted namespace as having an empty topic list, so that its topics are evicted. A replay skips this,
-  // because a recording may lack the tenants' namespace lists.
-  for (auto& [ns, at] : listed_ms_) {
-    if (!options_.replay && !topology_.is_namespace_listed(ns)) at = now_;
-  }
   const bool checks_selection = std::exchange(may_hold_unselected_topics_, false);
   entries_.erase_if([&](const TopicRecord& entry) {
     const bool is_unselected = checks_selection && !options_.filter.matches_topic(entry.name);

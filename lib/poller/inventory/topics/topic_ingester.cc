@@ -349,7 +349,7 @@ void TopicIngester::ingest_failure(TopicRecord& entry, const model::Exchange& ex
                               may_mean_topic_not_found(exchange.status, exchange.reason) &&
                               (exchange.status == 404 || !state_.bookies.has_unwritable_bookie());
   if (may_be_deleted) {  // A new topic list can confirm the deletion.
-    state_.topology.refresh_soon();
+    state_.topology.list_topics_soon(entry.ns);
     if (entry.rare().not_found_since_ms == 0) entry.mutable_rare().not_found_since_ms = state_.now;
     entry.mutable_rare().not_found_ms = state_.now;
   }
