@@ -9,6 +9,7 @@
 #include "detector/cursor/cursor_context.h"
 #include "model/disk_size.h"
 #include "model/policies.h"
+#include "pulsar/retention/view.h"
 
 namespace tidemark::detector {
 namespace {
@@ -75,7 +76,7 @@ struct UnassignedBytes {
 // Assigns the topic's acknowledged bytes to storage causes, using its ledger list. `slowest` describes the position of
 // the slowest cursor, or the end of the topic if it has no cursor.
 void assign_causes_from_ledgers(const EvaluatedTopic& c, const BytesAroundPosition& slowest, UnassignedBytes& bytes) {
-  const auto held = retention::classify_unpinned_bytes(*c.trim);
+  const auto held = retention::unpinned_bytes_when_read(*c.trim, c.topic);
   const auto retained = held.retained - held.retained_offloaded;
   const auto deletable = held.deletable - held.deletable_offloaded + held.boundary;
   const auto closed = bytes_on_bookies(c.topic.ledgers.sums()) - slowest.backlog - slowest.acknowledged;

@@ -6,9 +6,6 @@
 namespace tidemark::history {
 namespace {
 
-// A topic that stores more than this in addition to its backlog counts as an anomaly.
-constexpr std::int64_t kMaxBytesOutsideBacklog = 1LL << 30;
-
 // Whether a subscription with consumers, or a replicator, shows signs of not making progress.
 bool may_be_stuck(const pulsar::BrokerStatsTopic& topic) {
   const auto looks_stuck = [](const pulsar::BrokerStatsSubscription& item) {
@@ -20,14 +17,13 @@ bool may_be_stuck(const pulsar::BrokerStatsTopic& topic) {
                      [](const auto& replicator) { return replicator.backlog_entries > 0; });
 }
 
-// Whether the stats show a negative backlog, acknowledgement holes without a consumer, or a large amount of storage
-// outside the backlog.
+// Whether the stats show a negative backlog, or acknowledgement holes without a consumer.
 bool has_anomaly(const pulsar::BrokerStatsTopic& topic) {
   for (const auto& subscription : topic.subscriptions) {
     const bool has_unattended_holes = subscription.acked_ranges > 0 && subscription.consumers.value_or(0) == 0;
     if (subscription.backlog_entries < 0 || has_unattended_holes) return true;
   }
-  return topic.storage_bytes - topic.backlog_bytes > kMaxBytesOutsideBacklog;
+  return false;
 }
 
 // Returns a lower bound on the entries after the subscription's mark-delete position, including acknowledged ones.

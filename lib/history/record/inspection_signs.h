@@ -10,12 +10,14 @@ namespace tidemark::history {
 // Why a topic's stats and internalStats should be requested, in increasing order of urgency.
 enum class InspectionReason : std::uint8_t {
   kNone,               // the topic looks healthy
+  kLarge,              // it looks healthy, but keeps much acknowledged data
   kNoConsumer,         // a subscription has no consumers and no backlog
   kUnconsumedBacklog,  // a subscription has a backlog but no consumers
-  kAnomaly             // acknowledgement holes, a stuck or inconsistent backlog, replication lag or unexplained storage
+  kAnomaly             // acknowledgement holes, a stuck or inconsistent backlog, or replication lag
 };
 
-// Returns why the topic's stats and internalStats should be requested, judging only by its current broker stats.
+// Returns why the topic's stats and internalStats should be requested, judging only by the cursors in its current
+// broker stats. Never returns kLarge.
 InspectionReason inspection_reason(const pulsar::BrokerStatsTopic& topic);
 
 // Returns how many seconds of the current traffic lie between a missing acknowledgment and the present. It covers the

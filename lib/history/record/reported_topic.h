@@ -185,7 +185,14 @@ struct ReportedTopic {
   bool lacks_saved_size() const { return !restored.unpack().has_size; }
   // Whether the broker stats show a possible problem, such as a subscription without consumers. The stats and
   // internalStats of such a topic are requested periodically.
-  bool looks_unhealthy() const { return schedule.reason != InspectionReason::kNone; }
+  bool looks_unhealthy() const { return schedule.reason > InspectionReason::kLarge; }
+  // Whether the topic keeps so much acknowledged data that the forecast needs its ledgers, even if it looks healthy.
+  bool is_large() const {
+    constexpr std::int64_t kMaxBytesOutsideBacklog = 1LL << 30;
+    return among_largest_topics || storage_bytes - backlog_bytes > kMaxBytesOutsideBacklog;
+  }
+  // Whether the topic's size is the only reason to inspect it.
+  bool is_only_large() const { return schedule.reason == InspectionReason::kLarge; }
   // Whether the complete topic list that was read at `list_read_ms` lacks the topic, which is then deleted or new.
   bool is_missing_from_list(TimeMs list_read_ms) const { return listed_ms < list_read_ms; }
   // Whether the topic's metadata has been deleted, that is, internal-info returned "not found" in two polls. A metadata

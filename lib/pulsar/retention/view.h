@@ -15,4 +15,8 @@ namespace tidemark::retention {
 bool fill_trim_inputs(const model::Snapshot& snapshot, const model::TopicView& view, Topic& topic,
                       std::vector<std::size_t>& cursor_indices);
 
+// Returns classify_unpinned_bytes() for the time at which a loaded topic's ledgers were read. The broker has since
+// deleted the ledgers whose retention has ended, so they must not count as awaiting deletion.
+UnpinnedBytes unpinned_bytes_when_read(Topic topic, const model::TopicView& view);
+
 }  // namespace tidemark::retention

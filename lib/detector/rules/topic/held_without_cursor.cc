@@ -10,6 +10,7 @@
 #include "base/units.h"
 #include "detector/rules/rule.h"
 #include "model/policies.h"
+#include "pulsar/retention/view.h"
 
 namespace tidemark::detector::rules::held_without_cursor {
 namespace {
@@ -200,7 +201,7 @@ void add_boundary_cursors(const TopicContext& c, model::Details& details) {
 void check(const TopicContext& c, RuleOutput& out) {
   report_held_bytes(c, kCompacted, c.topic.compacted_bytes, [](model::Details&) {}, out);
   if (!c.trim || !is_fresh(c)) return;
-  auto held = retention::classify_unpinned_bytes(c.trim->topic);
+  auto held = retention::unpinned_bytes_when_read(c.trim->topic, c.topic);
   report_retained(c, held, out);
   if (c.topic.loaded == model::Loaded::kNo) return report_unloaded(c, held, out);
   if (c.trim->topic.behavior.last_entry_pins_ledger && !c.topic.ledger_open) {

@@ -47,6 +47,7 @@ const char* queue_reason(const TopicRecord& entry) {
   if (entry.schedule.reason == InspectionReason::kUnconsumedBacklog) return "unconsumed_backlog";
   if (entry.schedule.reason == InspectionReason::kAnomaly) return "anomaly";
   if (entry.schedule.forced) return "changed";
+  if (entry.is_only_large()) return "large";
   return entry.schedule.due_ms == 0 ? "healthy_sample" : "ledger_scan";
 }
 
@@ -180,8 +181,10 @@ void RequestScheduler::queue_due_inspections() {
     }
   }
   // Read system topics first: if __change_events is empty, its namespace needs no topic policy requests.
+  // Read the topics that are only large last, so that they delay no possible leak.
   const auto order = [](const auto* entry) {
-    return std::tuple(!entry->system, entry->schedule.due_ms, -entry->backlog_bytes);
+    return std::tuple(!entry->system, entry->is_only_large(), entry->schedule.due_ms, -entry->backlog_bytes,
+                      -entry->storage_bytes);
   };
   for (auto& [broker, queue] : inspection_queues_) std::ranges::stable_sort(queue, {}, order);
 }
@@ -198,7 +201,7 @@ void RequestScheduler::queue_healthy_samples() {
   for (std::size_t visited = 0; visited < entries.size() && budget > 0; ++visited, ++it) {
     if (it == entries.end()) it = entries.begin();
     auto& entry = **it;
-    if (entry.looks_unhealthy() || entry.schedule.due_ms != 0) continue;
+    if (entry.schedule.reason != InspectionReason::kNone || entry.schedule.due_ms != 0) continue;
     if (entry.broker_stats.at_ms != state_.now || entry.stats.at_ms == state_.now) continue;
     inspection_queues_[entry.owner].push_back(&entry);
     last_sampled_topic_ = entry.name;
@@ -242,9 +245,9 @@ std::vector<TopicRecord*> RequestScheduler::queue_internal_info_requests() {
   const bool reads_unreported = some_brokers_sent_no_stats(state_);
   std::vector<TopicRecord*> due;
   for (auto* entry : state_.topics.entries()) {
-    const bool is_loaded_and_healthy =
-        entry->broker_stats.at_ms != 0 && !entry->missing_since_ms && !entry->looks_unhealthy();
-    if (is_loaded_and_healthy) continue;
+    const bool is_inspected = entry->schedule.reason != InspectionReason::kNone;
+    const bool is_loaded = entry->broker_stats.at_ms != 0 && !entry->missing_since_ms;
+    if (is_loaded && !is_inspected) continue;
     const auto& schedule = entry->rare().info_schedule;
     // Read an unloaded topic rarely (daily by default) once a topic list has confirmed that it still exists. Until
     // then, read it more often, because only internal-info can show that it was deleted.
@@ -255,20 +258,25 @@ std::vector<TopicRecord*> RequestScheduler::queue_internal_info_requests() {
     // internal-info is the only source for an unloaded topic. Read it after the unload and then periodically.
     const bool unloaded = entry->missing_since_ms && (entry->listed_ms != 0 || !is_settled);
     const bool refresh = unloaded && (schedule.requested_ms < *entry->missing_since_ms || expired || schedule.forced);
-    // Request internal-info for an unhealthy topic, to get its cursor creation times and ledger close times. Also
+    // Request internal-info for an inspected topic, to get its cursor creation times and ledger close times. Also
     // request it for a topic that no broker has reported, if some broker sent no stats.
     const bool is_unreported = entry->broker_stats.at_ms == 0 && reads_unreported;
-    const bool needs_times = entry->looks_unhealthy() || is_unreported;
+    const bool needs_times = is_inspected || is_unreported;
+    // The inspections of a large topic are hours apart, so they cannot show when its new ledgers were closed.
+    const bool needs_repeat = entry->is_only_large() ? entry->schedule.due_ms != 0 : schedule.forced;
     // Delay a topic's first internal-info request while its broker is unstable, as during a restart. Do not delay later
     // requests, because they detect re-created subscriptions, whose reported age would otherwise be wrong.
-    const bool is_due = schedule.requested_ms == 0 ? !is_paused(entry->owner) : schedule.forced && expired;
+    const bool is_due = schedule.requested_ms == 0 ? !is_paused(entry->owner) : needs_repeat && expired;
     if (refresh || (needs_times && is_due)) due.push_back(entry);
   }
   std::ranges::stable_partition(due, &TopicRecord::lacks_saved_size);
   std::ranges::stable_sort(due, {}, [](const auto* entry) {
     return std::pair(entry->rare().info_schedule.requested_ms, -entry->backlog_bytes);
   });
-  for (auto* entry : alternate_loaded_and_unloaded(due)) {
+  std::vector<TopicRecord*> ordered = alternate_loaded_and_unloaded(due);
+  std::ranges::stable_partition(
+      ordered, [](const TopicRecord* entry) { return !entry->is_only_large() || entry->missing_since_ms.has_value(); });
+  for (auto* entry : ordered) {
     internal_info_queues_[internal_info_server(entry->ns, entry->name)].push_back(entry);
     entry->first_reads.on_queued(FirstReadTracker::kInfo);
   }

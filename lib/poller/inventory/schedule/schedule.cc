@@ -15,6 +15,8 @@ Duration initial_interval(InspectionReason reason, const RefreshIntervals& inter
       return intervals.min_for_idle_backlog;
     case InspectionReason::kAnomaly:
       return intervals.anomaly;
+    case InspectionReason::kLarge:
+      return intervals.large;
     case InspectionReason::kNone:
       break;
   }
@@ -29,6 +31,7 @@ RefreshIntervals::RefreshIntervals(Duration abandoned_after, Duration stuck_afte
     : no_consumer(std::min(24 * kHour, abandoned_after / 8)),
       min_for_idle_backlog(std::min(kHour, abandoned_after / 192)),
       max_for_idle_backlog(std::min(6 * kHour, abandoned_after / 32)),
+      large(max_for_idle_backlog),
       anomaly(std::min(kHour / 6, stuck_after / 3)),
       max_in_flight(anomaly),
       info(min_for_idle_backlog),
@@ -72,8 +75,9 @@ InspectionReason current_inspection_reason(const TopicRecord& entry, TimeMs now,
   if (!entry.broker_stats.response) return InspectionReason::kUnconsumedBacklog;
   const bool needs_stats = backlog_is_not_shrinking(entry, now, intervals) || may_have_delayed_backlog(entry) ||
                            backlog_exceeds_dispatch(entry, intervals) || exceeds_messages_in_flight(entry, intervals);
-  const bool only_large = entry.among_largest_topics && entry.broker_stats_reason == InspectionReason::kNone;
-  return needs_stats || only_large ? InspectionReason::kAnomaly : entry.broker_stats_reason;
+  if (needs_stats) return InspectionReason::kAnomaly;
+  const InspectionReason by_size = entry.is_large() ? InspectionReason::kLarge : InspectionReason::kNone;
+  return std::max(by_size, entry.broker_stats_reason);
 }
 
 }  // namespace
@@ -101,8 +105,10 @@ void schedule_after_broker_stats(TopicRecord& entry, bool force, TimeMs now, con
   const bool is_anomaly = reason == InspectionReason::kAnomaly;
   // An anomaly that comes and goes, such as the backlog of a busy replicator, also waits for its interval.
   const bool anomaly_returned = is_anomaly && schedule.interval <= intervals.anomaly;
-  const bool waits_for_interval =
-      schedule.requested_ms != 0 && (schedule.reason == InspectionReason::kUnconsumedBacklog || anomaly_returned);
+  // So does a topic that has become large, because its size can cross the threshold with every deleted ledger.
+  const bool can_wait =
+      schedule.reason == InspectionReason::kUnconsumedBacklog || anomaly_returned || reason == InspectionReason::kLarge;
+  const bool waits_for_interval = schedule.requested_ms != 0 && can_wait;
   const bool worse = reason > schedule.reason && !waits_for_interval;
   if (is_anomaly) schedule.interval = std::min(schedule.interval, intervals.anomaly);
   schedule.reason = reason;
@@ -131,6 +137,7 @@ void schedule_after_inspection(TopicRecord& entry, TimeMs now, const RefreshInte
   const bool grows = reason == InspectionReason::kUnconsumedBacklog && schedule.interval.count() > 0;
   schedule.interval =
       grows ? std::min(2 * schedule.interval, intervals.max_for_idle_backlog) : initial_interval(reason, intervals);
+  if (entry.is_large()) schedule.interval = std::min(schedule.interval, intervals.large);
 }
 
 void schedule_after_info(TopicRecord& entry, TimeMs now, const RefreshIntervals& intervals) {

@@ -22,6 +22,7 @@ struct RefreshIntervals {
   // moves.
   Duration min_for_idle_backlog;
   Duration max_for_idle_backlog;
+  Duration large;  // the longest request interval for a large topic; see TopicRecord::is_large()
   // The request interval for a topic with an anomaly, such as acknowledgement holes or a consumer that looks stuck.
   Duration anomaly;
   // The longest unacknowledged_span_seconds() that counts as messages in flight, and not as an anomaly.

@@ -116,6 +116,7 @@ void TopicIngester::update_refresh_intervals() {
       schedule.interval = std::min(schedule.interval, intervals.no_consumer);
     if (schedule.reason == InspectionReason::kUnconsumedBacklog)
       schedule.interval = std::min(schedule.interval, intervals.max_for_idle_backlog);
+    if (entry->is_large()) schedule.interval = std::min(schedule.interval, intervals.large);
   }
 }
 

@@ -136,9 +136,6 @@ TEST_CASE("broker stats determine the inspection reason") {
   odd.subscriptions[0].acked_ranges = 3;
   CHECK(history::inspection_reason(odd) == InspectionReason::kAnomaly);
   odd = topic_with({.backlog = 0, .consumers = 1});
-  odd.storage_bytes = (1LL << 30) + 1;
-  CHECK(history::inspection_reason(odd) == InspectionReason::kAnomaly);
-  odd = topic_with({.backlog = 0, .consumers = 1});
   odd.replicators.push_back({.cluster = "far", .connected = true, .backlog_entries = 7});
   CHECK(history::inspection_reason(odd) == InspectionReason::kAnomaly);
 }
