@@ -6,6 +6,7 @@
 
 #include "base/lookup.h"
 #include "model/consumer_identity.h"
+#include "model/policies.h"
 
 namespace tidemark::history {
 namespace {
@@ -32,7 +33,9 @@ History::PollUpdater::PollUpdater(History& history, const model::Snapshot& snaps
 
 bool History::PollUpdater::store(TopicRecord& record) {
   if (!has_history_) return false;
-  history_.drop_cursors(unpacked_topic_.cursors, snapshot_.at_ms);
+  // A deletion explains for two retention checks why ledgers that no cursor needs are still stored.
+  const std::chrono::seconds two_checks{2 * model::retention_check_seconds(snapshot_)};
+  history_.drop_cursors(unpacked_topic_.cursors, snapshot_.at_ms, two_checks);
   PackedHistory packed(unpacked_topic_);
   const bool has_changed = !packed.has_same_content(record.history);
   record.history = std::move(packed);
@@ -196,22 +199,26 @@ std::optional<Topic> History::unpack_topic(std::string_view topic) const {
   return open;
 }
 
-void History::drop_cursors(std::vector<NamedCursorHistory>& cursors, TimeMs now) {
+void History::drop_cursors(std::vector<NamedCursorHistory>& cursors, TimeMs now, Duration min_time) {
   std::erase_if(cursors, [&](const auto& cursor) {
     const auto& [name, history] = cursor;
     if (!history.lifetime.removed_ms) return false;
-    return now - *history.lifetime.removed_ms > options_.keep_removed.count() ||
-           !evictor_.try_keep(TombstoneEvictor::eviction_rank(history, now), TombstoneEvictor::eviction_weight(name));
+    const Duration age{now - *history.lifetime.removed_ms};
+    const bool is_reported = is_finding(history.verdict.state) && age < kReportRemovedFor;
+    if (!is_reported && age >= min_time) return true;
+    return !evictor_.try_keep(TombstoneEvictor::eviction_rank(history), TombstoneEvictor::eviction_weight(name));
   });
 }
 
 void History::for_each_missing(TimeMs now, const std::function<void(std::string_view, Topic&)>& visit) {
   Topic open;
   table_.for_each_history([&](std::string_view topic, PackedHistory& packed) {
-    if (packed.seen_ms() == now || now - packed.seen_ms() >= kReportRemovedFor.count()) return;
+    // The visit may mark a cursor as deleted, which is then kept for kReportRemovedFor more.
+    const Duration missing{now - packed.seen_ms()};
+    if (packed.seen_ms() == now || missing >= 2 * kReportRemovedFor) return;
     packed.unpack(open);
-    visit(topic, open);
-    drop_cursors(open.cursors, now);
+    if (missing < kReportRemovedFor) visit(topic, open);
+    drop_cursors(open.cursors, now, /*min_time=*/Duration{0});
     packed = PackedHistory(open);
   });
 }
@@ -228,8 +235,8 @@ void History::evict_expired(TimeMs now) {
 // Returns true if the history of a topic that the current poll did not find should be dropped.
 bool History::should_evict(std::string_view name, const PackedHistory& topic, TimeMs now) {
   const auto missing_ms = now - topic.seen_ms();
-  if (missing_ms > options_.keep_removed.count()) return true;
-  if (missing_ms < kReportRemovedFor.count() && topic.cursors() != 0) return false;
+  if (topic.cursors() == 0 || missing_ms > options_.keep_removed.count()) return true;
+  if (missing_ms < kReportRemovedFor.count()) return false;
   return !evictor_.try_keep({TombstoneEvictor::Rank::Priority::kNone, topic.seen_ms()},
                             topic.cursors() + TombstoneEvictor::eviction_weight(name));
 }

@@ -1,6 +1,6 @@
 #pragma once
 // History of all topics and durable cursors of one cluster. Topics are stored packed and are unpacked one at a time for
-// evaluation. HistoryOptions limits how many deleted cursors are kept, and for how long. Not thread-safe.
+// evaluation. HistoryOptions limits how many deleted cursors are kept. Not thread-safe.
 
 #include <cstddef>
 #include <functional>
@@ -133,8 +133,8 @@ class History {
   // Adds `by` to the stored timestamps after a jump of the local clock.
   void shift(Duration by);
   void erase_consumer_identities();
-  // Erases the deleted cursors that are too old or too many to keep.
-  void drop_cursors(std::vector<std::pair<std::string, CursorHistory>>& cursors, TimeMs now);
+  // Erases the deleted cursors that are too old or too many to keep. One that had no finding is kept for `min_time`.
+  void drop_cursors(std::vector<std::pair<std::string, CursorHistory>>& cursors, TimeMs now, Duration min_time);
   bool should_evict(std::string_view name, const PackedHistory& topic, TimeMs now);
 
   HistoryOptions options_;

@@ -4,9 +4,8 @@
 
 namespace tidemark::history {
 
-TombstoneEvictor::Rank TombstoneEvictor::eviction_rank(const CursorHistory& removed, TimeMs now) {
-  const auto at = removed.lifetime.removed_ms.value_or(now);
-  if (now - at >= kReportRemovedFor.count()) return {Rank::Priority::kNone, at};
+TombstoneEvictor::Rank TombstoneEvictor::eviction_rank(const CursorHistory& removed) {
+  const TimeMs at = removed.lifetime.removed_ms.value_or(0);
   const bool finding = is_finding(removed.verdict.state);
   return {finding ? Rank::Priority::kFinding : Rank::Priority::kNone, at};
 }

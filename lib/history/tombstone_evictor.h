@@ -32,7 +32,7 @@ class TombstoneEvictor {
     auto operator<=>(const Rank&) const = default;
   };
   // Returns the sort key that decides how early a deleted cursor's history is evicted.
-  static Rank eviction_rank(const CursorHistory& removed, TimeMs now);
+  static Rank eviction_rank(const CursorHistory& removed);
   // Returns how much a deleted cursor or topic counts towards HistoryOptions::max_removed. Long names use more memory
   // and count for more.
   static std::size_t eviction_weight(std::string_view name) { return 1 + name.size() / 256; }

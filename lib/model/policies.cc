@@ -195,4 +195,9 @@ Policy<std::int64_t> effective_expiration_minutes(const Snapshot& snapshot, cons
   return non_negative(resolve_policy({}, ns, own, snapshot.defaults.expiration_minutes));
 }
 
+std::int64_t retention_check_seconds(const Snapshot& snapshot) {
+  constexpr std::int64_t kDefault = 120;
+  return std::clamp<std::int64_t>(snapshot.defaults.retention_check_seconds.value_or(kDefault), 1, 86400);
+}
+
 }  // namespace tidemark::model

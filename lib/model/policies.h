@@ -66,4 +66,7 @@ bool zero_expiration_is_off(std::string_view version);
 // 3.2.4 through 4.x, except 3.3.0. It was observed on 4.0.7 and 4.2.4, but not on 2.10.5, 3.0.7 or 5.0.1.
 bool load_restarts_expiration(std::string_view version);
 
+// Returns the interval at which brokers check for ledgers to delete (retentionCheckIntervalInSeconds).
+std::int64_t retention_check_seconds(const Snapshot& snapshot);
+
 }  // namespace tidemark::model

@@ -48,9 +48,4 @@ void for_each_needed_topic(const results::Evaluation& evaluation,
   });
 }
 
-std::int64_t retention_check_seconds(const model::Snapshot& snapshot) {
-  constexpr std::int64_t kDefault = 120;
-  return std::clamp<std::int64_t>(snapshot.defaults.retention_check_seconds.value_or(kDefault), 1, 86400);
-}
-
 }  // namespace tidemark::detector

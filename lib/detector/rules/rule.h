@@ -17,6 +17,7 @@
 #include "detector/rules/rule_state.h"
 #include "detector/thresholds.h"
 #include "history/history.h"
+#include "model/policies.h"
 #include "model/results/evaluation.h"
 #include "model/snapshot.h"
 #include "pulsar/retention/reclaim.h"
@@ -124,8 +125,5 @@ template <class T>
 model::DetailValue value_or_null(const std::optional<T>& value) {
   return value ? model::DetailValue(*value) : model::DetailValue(nullptr);
 }
-
-// Returns the interval at which brokers check for ledgers to delete (retentionCheckIntervalInSeconds).
-std::int64_t retention_check_seconds(const model::Snapshot& snapshot);
 
 }  // namespace tidemark::detector

@@ -22,7 +22,7 @@ namespace tidemark::history {
 struct HistoryOptions {
   Duration rhythm_merge = config::Detect{}.rhythm_merge;  // pauses in activity up to this length are ignored
   Duration lag_window = config::Detect{}.lag_window;
-  Duration keep_removed{30LL * 24 * 3600000};  // how long deleted cursors and topics are remembered
+  Duration keep_removed{30LL * 24 * 3600000};  // how long unmonitored topics and unused time series are remembered
   bool remember_consumers = true;              // if false, the saved last consumers are erased
 
   std::size_t max_removed = 100000;  // limit on remembered deleted cursors and topics

@@ -23,7 +23,7 @@ TEST_CASE("each cursor has its own history; readers have none") {
   CHECK(history.size().cursors == 1);
 }
 
-TEST_CASE("a deleted topic is evicted after keep_removed") {
+TEST_CASE("a topic that is no longer monitored is evicted after keep_removed") {
   history::History history;
   CursorBuilder seen;
   testing::observe_poll(history, snapshot_of(seen.at(kStart), kStart));
@@ -83,18 +83,44 @@ TEST_CASE("idle time survives a long monitoring gap only if the cursor had a bac
   CHECK(back.used_ms == kStart);
 }
 
-TEST_CASE("a deleted cursor is evicted while its topic still exists") {
+TEST_CASE("a deleted cursor is kept for a day if it had a finding, and else for two retention checks") {
+  const bool had_finding = GENERATE(false, true);
+  history::History history;
+  CursorBuilder seen;
+  {
+    const auto snapshot = snapshot_of(seen.at(kStart), kStart);
+    auto walk = testing::start_walk(history, snapshot);
+    history::CursorHistory& cursor = *walk.observe(*snapshot.topics[0]).cursors[0];
+    cursor.verdict.state = had_finding ? model::State::kAbandoned : model::State::kOk;
+  }
+  seen.cursor.name = "other";
+  const auto poll = [&](TimeMs now) { testing::observe_poll(history, snapshot_of(seen.at(now), now)); };
+  const TimeMs removed_ms = kStart + kMinute;
+  const TimeMs end_ms = removed_ms + (had_finding ? kDay : 4 * kMinute);
+  poll(removed_ms);
+  poll(end_ms - 1);
+  CHECK(testing::find_cursor(history, "persistent://acme/shop/orders", "sub")->lifetime.removed_ms == removed_ms);
+  poll(end_ms);
+  CHECK_FALSE(testing::find_cursor(history, "persistent://acme/shop/orders", "sub"));
+  CHECK(history.size().cursors == 1);
+}
+
+TEST_CASE("a deleted topic is evicted with its last cursor") {
+  const bool had_finding = GENERATE(false, true);
   history::History history;
   CursorBuilder seen;
   testing::observe_poll(history, snapshot_of(seen.at(kStart), kStart));
-  seen.cursor.name = "other";
-  const auto poll = [&](TimeMs now) { testing::observe_poll(history, snapshot_of(seen.at(now), now)); };
-  poll(kStart + kDay);
-  poll(kStart + 31 * kDay);
-  CHECK(testing::find_cursor(history, "persistent://acme/shop/orders", "sub")->lifetime.removed_ms == kStart + kDay);
-  poll(kStart + 31 * kDay + 1);
-  CHECK_FALSE(testing::find_cursor(history, "persistent://acme/shop/orders", "sub"));
-  CHECK(history.size().cursors == 1);
+  const auto poll_without_topic = [&](TimeMs now) {
+    history.for_each_missing(now, [&](std::string_view /*name*/, history::Topic& topic) {
+      history::CursorHistory& cursor = topic.cursors.at(0).second;
+      cursor.lifetime.removed_ms = kStart + kMinute;
+      if (had_finding) cursor.verdict.state = model::State::kAbandoned;
+    });
+    history.evict_expired(now);
+    return history.size().topics;
+  };
+  CHECK(poll_without_topic(kStart + kMinute) == (had_finding ? 1U : 0U));
+  CHECK(poll_without_topic(kStart + kMinute + kDay) == 0);
 }
 
 TEST_CASE("cursors are not marked deleted before the topic's first response") {

@@ -37,6 +37,11 @@ struct Unpacked {
     for (auto& [name, known] : cursors) {
       if (known.lifetime.seen_ms != now && !known.lifetime.removed_ms) known.lifetime.removed_ms = now;
     }
+    std::erase_if(cursors, [&](const auto& item) {
+      const CursorHistory& known = item.second;
+      const TimeMs kept_for_ms = is_finding(known.verdict.state) ? kDay : 4 * kMinute;
+      return known.lifetime.removed_ms && now - *known.lifetime.removed_ms >= kept_for_ms;
+    });
   }
 };
 
