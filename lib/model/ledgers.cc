@@ -22,7 +22,8 @@ std::int64_t entries_across_ledgers(const Ledgers& ledgers, const Position& from
 
 }  // namespace
 
-Ledgers::Ledgers(std::vector<Ledger> list) : list_(std::move(list)) {
+Ledgers::Ledgers(std::vector<Ledger> list, std::optional<LedgerSums> omitted)
+    : list_(std::move(list)), omitted_(omitted) {
   const auto limit = (std::int64_t{1} << 62) / static_cast<std::int64_t>(std::max<std::size_t>(1, list_.size()));
   const auto bound = [limit](std::optional<std::int64_t>& value) {
     if (value) value = std::clamp<std::int64_t>(*value, 0, limit);
@@ -32,12 +33,35 @@ Ledgers::Ledgers(std::vector<Ledger> list) : list_(std::move(list)) {
   for (auto ledger = list_.rbegin(); ledger != list_.rend(); ++ledger) {
     bound(ledger->entries);
     bound(ledger->bytes);
-    const auto newer = sums();
+    const LedgerSums newer = sums_.empty() ? LedgerSums{} : sums_.back();
     const auto bytes = ledger->entries == 0 ? 0 : ledger->bytes.value_or(0);
     sums_.push_back({newer.entries + ledger->entries.value_or(0), newer.bytes + bytes,
                      newer.offloaded_bytes + (ledger->offloaded ? bytes : 0),
                      newer.known && ledger->entries && ledger->bytes});
   }
+}
+
+LedgerSums Ledgers::sums() const {
+  const LedgerSums listed = sums_.empty() ? LedgerSums{} : sums_.back();
+  if (!omitted_) return listed;
+  return {listed.entries + omitted_->entries, listed.bytes + omitted_->bytes,
+          listed.offloaded_bytes + omitted_->offloaded_bytes, listed.known && omitted_->known};
+}
+
+std::optional<LedgerSums> omit_old_ledgers(std::vector<Ledger>& list, std::int64_t first_needed_id) {
+  if (list.empty()) return std::nullopt;
+  const std::int64_t first_kept_id = std::min(first_needed_id, list.back().id);
+  const auto first_kept = std::ranges::lower_bound(list, first_kept_id, {}, &Ledger::id);
+  if (first_kept - list.begin() <= 1) return std::nullopt;
+  const auto omitted_end = std::prev(first_kept);
+  // Subtracting keeps the limits of the whole list, so that the two parts cannot overflow when they are added.
+  const Ledgers whole(list);
+  const LedgerSums all = whole.sums();
+  const LedgerSums kept = whole.sums_from(omitted_end->id);
+  const bool known = std::all_of(list.begin(), omitted_end, [](const Ledger& one) { return one.entries && one.bytes; });
+  list.erase(list.begin(), omitted_end);
+  return LedgerSums{all.entries - kept.entries, all.bytes - kept.bytes, all.offloaded_bytes - kept.offloaded_bytes,
+                    known};
 }
 
 std::span<const Ledger> Ledgers::starting_at(std::int64_t id) const {

@@ -45,17 +45,19 @@ struct LedgerSums {
 class Ledgers {
  public:
   Ledgers() = default;
-  explicit Ledgers(std::vector<Ledger> list);
+  // `omitted` has the totals of the older ledgers that `list` leaves out, if any; see omit_old_ledgers().
+  explicit Ledgers(std::vector<Ledger> list, std::optional<LedgerSums> omitted = std::nullopt);
 
   const std::vector<Ledger>& list() const { return list_; }
   bool empty() const { return list_.empty(); }
+  const std::optional<LedgerSums>& omitted() const { return omitted_; }
   const Ledger* find(std::int64_t id) const;
   // Returns the ledgers whose ID is at least `id`.
   std::span<const Ledger> starting_at(std::int64_t id) const;
-  // Returns the total entries and bytes of the ledgers whose ID is at least `id`.
+  // Returns the total entries and bytes of the listed ledgers whose ID is at least `id`.
   LedgerSums sums_from(std::int64_t id) const;
-  // Returns the total entries and bytes of all ledgers.
-  LedgerSums sums() const { return sums_.empty() ? LedgerSums{} : sums_.back(); }
+  // Returns the total entries and bytes of all ledgers, including the omitted ones.
+  LedgerSums sums() const;
 
   // Returns the canonical form of `position`. The end of a ledger, or any position in a deleted ledger, becomes entry
   // -1 of the next ledger, if there is one.
@@ -66,7 +68,12 @@ class Ledgers {
  private:
   std::vector<Ledger> list_;
   std::vector<LedgerSums> sums_;  // sums_[i] covers the newest i + 1 ledgers
+  std::optional<LedgerSums> omitted_;
 };
+
+// Erases the start of the sorted `list`, and returns its totals, or nullopt if nothing was erased. Keeps the last
+// ledger, those from `first_needed_id` on, and one more, whose close time tells when the next was opened.
+std::optional<LedgerSums> omit_old_ledgers(std::vector<Ledger>& list, std::int64_t first_needed_id);
 
 // Returns the number of entries that a cursor advanced between two positions, or a negative number if it moved back.
 // Entries in deleted ledgers are undercounted. `from_was_at_end` tells whether `from` was at the end of its ledger when

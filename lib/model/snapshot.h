@@ -285,7 +285,8 @@ struct Untracked {
   bool is_empty() const { return topics == 0 && subscriptions == 0; }
 
   std::int64_t topics = 0;  // topics and partitions of which nothing is kept; their subscriptions are not counted
-  std::int64_t subscriptions = 0;  // all subscriptions of the topics with TopicView::has_untracked_cursors
+  // All subscriptions of the topics with TopicView::has_untracked_cursors, and of those whose inspection did not fit.
+  std::int64_t subscriptions = 0;
 };
 
 struct NamespaceView {

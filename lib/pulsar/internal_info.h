@@ -44,6 +44,8 @@ struct InternalInfo {
   std::vector<InfoCursor> cursors;
   bool terminated = false;
   std::string shadow_source;  // source topic if this is a shadow topic, otherwise empty
+  // The totals of the older ledgers that Tidemark has dropped from `ledgers` to save memory. Decoding never sets it.
+  std::optional<model::LedgerSums> omitted_ledgers = {};
 };
 
 // Decodes an internal-info response. Fails with kMalformed for invalid input or a partitioned topic. Request each

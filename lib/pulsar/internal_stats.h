@@ -50,6 +50,8 @@ struct InternalStats {
   std::vector<InternalCursor> cursors;
   std::vector<model::Ledger> schema_ledgers;      // ledgers that store the topic's schema; use only their IDs
   std::optional<model::Ledger> compacted_ledger;  // ledger with the compacted topic data; its ID is -1 if there is none
+  // The totals of the older ledgers that Tidemark has dropped from `ledgers` to save memory. Decoding never sets it.
+  std::optional<model::LedgerSums> omitted_ledgers = {};
 };
 
 // True if the response proves that the topic holds no message, not even a compacted one.

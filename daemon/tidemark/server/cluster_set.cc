@@ -4,6 +4,8 @@
 
 #include <algorithm>
 #include <chrono>
+#include <functional>
+#include <optional>
 #include <set>
 #include <utility>
 #include <vector>
@@ -11,6 +13,7 @@
 #include "base/log.h"
 #include "base/units.h"
 #include "config/keys.h"
+#include "daemon/tidemark/server/free_memory.h"
 
 namespace tidemark::daemon {
 
@@ -100,6 +103,7 @@ boost::asio::awaitable<void> ClusterSet::poll_loop(std::string url, Cluster* clu
       history_replaced = co_await checkpointer->apply_restored_history(cluster->monitor.get());
     const bool clock_stepped = detect_clock_step(*cluster);
     if (history_replaced || clock_stepped) co_await restart_monitor(url, cluster);
+    co_await limit_growth(cluster);
     if (stopped_) break;
     ClusterMonitor& monitor = *cluster->monitor;
     const auto next_poll = std::chrono::steady_clock::now() + settings_.poll.interval;
@@ -115,6 +119,14 @@ boost::asio::awaitable<void> ClusterSet::poll_loop(std::string url, Cluster* clu
     if (delay.count() > 0) co_await timers_.sleep_for(delay);
   }
   if (checkpointer != nullptr && poll_ms != 0) co_await checkpointer->save_at_shutdown(cluster->monitor.get(), poll_ms);
+}
+
+boost::asio::awaitable<void> ClusterSet::limit_growth(Cluster* cluster) {
+  const auto max_bytes = static_cast<std::size_t>(settings_.memory.max_bytes);
+  std::optional<std::size_t> free_bytes;
+  const std::function<void()> job = [&] { free_bytes = measure_free_memory(max_bytes); };
+  co_await async::offload(context_.worker.get_executor(), job);
+  if (free_bytes) cluster->monitor->inventory().set_free_memory(*free_bytes / clusters_.size());
 }
 
 boost::asio::awaitable<void> ClusterSet::checkpoint(Cluster* cluster, TimeMs poll_ms) {

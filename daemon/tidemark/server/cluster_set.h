@@ -53,6 +53,8 @@ class ClusterSet {
   ClusterSet(ServiceContext& context, config::Settings settings);
   Result<std::unique_ptr<ClusterMonitor>> create_monitor(const config::Cluster& configured);
   boost::asio::awaitable<void> poll_loop(std::string url, Cluster* cluster);
+  // Tells the cluster's inventory its share of the memory that the process really has left.
+  boost::asio::awaitable<void> limit_growth(Cluster* cluster);
   // Replaces the cluster's monitor with one that has the same history, but no cached responses or request schedules.
   boost::asio::awaitable<void> restart_monitor(std::string url, Cluster* cluster);
   // Saves the cluster's history. If writing has started or stopped failing, updates the status in the HTTP API.

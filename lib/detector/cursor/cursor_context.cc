@@ -5,6 +5,7 @@
 #include "detector/cursor/hole.h"
 #include "detector/cursor/job_schedule.h"
 #include "detector/cursor/message_age.h"
+#include "history/record/inspection_signs.h"
 
 namespace tidemark::detector {
 namespace {
@@ -98,13 +99,12 @@ bool consumers_are_fresh(const model::Snapshot& snapshot, const model::TopicView
 }
 
 bool has_only_broker_stats(const model::Snapshot& snapshot, const model::TopicView& topic) {
-  // Brokers refresh their bulk stats only once per period, and may omit new cursors until then. So keep using a
-  // per-topic response for one extra period.
+  if (topic.loaded != model::Loaded::kYes) return false;
+  if (topic.ledgers.omitted()) return true;  // the inspection has expired early, to save memory
   const std::chrono::seconds stats_period{snapshot.defaults.stats_period_seconds.value_or(60)};
   const auto inspected_ms = std::max({topic.stats_at_ms, topic.internal_stats_at_ms, topic.internal_info_at_ms});
-  return topic.loaded == model::Loaded::kYes &&
-         !is_fresh_response(inspected_ms, snapshot.at_ms,
-                            topic.refresh_interval + 2 * snapshot.interval + stats_period);
+  const Duration lifetime = history::inspection_lifetime(topic.refresh_interval, snapshot.interval, stats_period);
+  return !is_fresh_response(inspected_ms, snapshot.at_ms, lifetime);
 }
 
 bool CursorContext::inactivity_is_confirmed() const {

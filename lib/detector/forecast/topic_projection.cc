@@ -154,7 +154,7 @@ class TopicProjector {
     const auto inspected_ms =
         c_.topic.internal_stats_at_ms != 0 ? c_.topic.internal_stats_at_ms : c_.topic.internal_info_at_ms;
     const auto read_ms = is_loaded ? inspected_ms : c_.snapshot.at_ms;
-    if (ledgers_.empty() || read_ms == 0) return {};
+    if (ledgers_.empty() || ledgers_.omitted() || read_ms == 0) return {};
     std::vector<history::Point> points;
     const auto add = [&](TimeMs at, std::int64_t bytes) {
       if (points.empty() || at > points.back().at) points.push_back({at, bytes});
@@ -403,7 +403,7 @@ bool needs_own_projection(const EvaluatedTopic& c, const results::TopicTotals& t
   if (std::ranges::any_of(c.verdicts, has_notable_backlog)) return true;
   if (has_only_broker_stats(c.snapshot, c.topic)) {
     const bool is_recent = Duration{c.snapshot.at_ms - c.topic.internal_stats_at_ms} < daily_cycle_length(thresholds);
-    if (!is_recent || totals.stored[results::StorageCause::kRetention] == 0) return false;
+    if (!is_recent || c.topic.ledgers.omitted() || totals.stored[results::StorageCause::kRetention] == 0) return false;
   }
   const auto is_dated = [](const model::Ledger& ledger) { return ledger.closed_ms > 0; };
   return totals.stored[results::StorageCause::kUnknown] > 0 ||

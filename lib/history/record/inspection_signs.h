@@ -3,6 +3,7 @@
 
 #include <cstdint>
 
+#include "base/time.h"
 #include "pulsar/broker_stats.h"
 
 namespace tidemark::history {
@@ -19,6 +20,13 @@ enum class InspectionReason : std::uint8_t {
 // Returns why the topic's stats and internalStats should be requested, judging only by the cursors in its current
 // broker stats. Never returns kLarge.
 InspectionReason inspection_reason(const pulsar::BrokerStatsTopic& topic);
+
+// Returns how long the responses of an inspection count as current, if the next one is due after `refresh_interval`.
+// Brokers refresh their bulk stats only once per period, and may omit new cursors until then. So keep using a
+// per-topic response for one extra period.
+inline Duration inspection_lifetime(Duration refresh_interval, Duration poll_interval, Duration stats_period) {
+  return refresh_interval + 2 * poll_interval + stats_period;
+}
 
 // Returns how many seconds of the current traffic lie between a missing acknowledgment and the present. It covers the
 // acknowledgment holes of subscriptions with consumers, and backlog bytes that no subscription counts. On a healthy,

@@ -112,12 +112,18 @@ void fill_open_ledger_size(std::vector<model::Ledger>& ledgers, const pulsar::In
   const auto& confirmed = internal.last_confirmed;
   if (confirmed && confirmed->ledger_id > last.id) return;
   const auto total = std::max<std::int64_t>(0, internal.total_bytes);
-  std::int64_t closed = 0;
+  std::int64_t closed = std::min(internal.omitted_ledgers.value_or(model::LedgerSums{}).bytes, total);
   for (std::size_t i = 0; i + 1 < ledgers.size(); ++i) {
     closed = std::clamp<std::int64_t>(closed + ledgers[i].bytes.value_or(0), 0, total);
   }
   last.entries = confirmed && confirmed->ledger_id == last.id ? confirmed->entry_id + 1 : 0;
   last.bytes = total - closed;
+}
+
+// If the topic stops looking healthy, the close times of all its ledgers are needed at once.
+void request_complete_info_when_needed(Schedule& info_schedule) {
+  info_schedule.forced = true;
+  info_schedule.interval = Duration{0};
 }
 
 }  // namespace
@@ -275,8 +281,18 @@ void ReportedTopic::ingest_info(pulsar::InternalInfo response, TimeMs at) {
   if (!response.shadow_source.empty() || has_replicated_cursor(response.cursors)) may_need_protection = true;
   info.response = response;
   info.at_ms = at;
+  if (response.omitted_ledgers) request_complete_info_when_needed(mutable_rare().info_schedule);
   if (rare_) rare_->not_found_since_ms = rare_->not_found_ms = 0;
   restored.modify([](RestoredTopic& saved) { saved.cursors.clear(); });
+  changed = true;
+}
+
+void ReportedTopic::drop_old_ledgers() {
+  internal.response.modify([](pulsar::InternalStats& response) { omit_old_ledgers(response); });
+  info.response.modify([&](pulsar::InternalInfo& response) {
+    omit_old_ledgers(response);
+    if (response.omitted_ledgers) request_complete_info_when_needed(mutable_rare().info_schedule);
+  });
   changed = true;
 }
 
@@ -296,9 +312,10 @@ model::Ledgers known_ledgers(const ReportedTopic& entry, const TopicResponses& r
   const bool unloaded_since =
       loaded == model::Loaded::kNo && info != nullptr && entry.info.at_ms >= entry.internal.at_ms;
   if (internal == nullptr || unloaded_since) {
-    auto ledgers = info != nullptr ? info->ledgers : std::vector<model::Ledger>{};
+    if (info == nullptr) return {};
+    std::vector<model::Ledger> ledgers = info->ledgers;
     // The metadata store has no size for the last ledger. Use the size seen when the topic was last loaded.
-    if (ledgers.empty() || ledgers.back().entries) return model::Ledgers(std::move(ledgers));
+    if (ledgers.empty() || ledgers.back().entries) return model::Ledgers(std::move(ledgers), info->omitted_ledgers);
     const auto id = ledgers.back().id;
     if (internal != nullptr && !internal->ledgers.empty() && internal->ledgers.back().id == id) {
       auto known = internal->ledgers;
@@ -308,7 +325,7 @@ model::Ledgers known_ledgers(const ReportedTopic& entry, const TopicResponses& r
                responses.restored->last_ledger->id == id) {
       ledgers.back() = *responses.restored->last_ledger;
     }
-    return model::Ledgers(std::move(ledgers));
+    return model::Ledgers(std::move(ledgers), info->omitted_ledgers);
   }
   auto ledgers = internal->ledgers;
   assert(std::ranges::is_sorted(ledgers, {}, &model::Ledger::id));
@@ -321,7 +338,7 @@ model::Ledgers known_ledgers(const ReportedTopic& entry, const TopicResponses& r
       if (ledger != ledgers.end() && ledger->id == stored.id) ledger->closed_ms = stored.closed_ms;
     }
   }
-  return model::Ledgers(std::move(ledgers));
+  return model::Ledgers(std::move(ledgers), internal->omitted_ledgers);
 }
 
 }  // namespace tidemark::history

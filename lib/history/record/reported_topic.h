@@ -2,6 +2,7 @@
 // The latest responses for one topic, and the changes detected between them. Counters are compared only between
 // responses from the same endpoint, because broker stats lag by up to one stats period. A timestamp of 0 means "never".
 
+#include <algorithm>
 #include <boost/flyweight.hpp>
 #include <cstdint>
 #include <map>
@@ -118,6 +119,10 @@ struct ReportedTopic {
   TopicSize size;  // what the topic is charged for; changed only by TopicCache
   // The number of subscriptions in the topic's latest response if that response did not fit in memory, else 0.
   std::uint32_t untracked_subscriptions = 0;
+  // Whether the latest stats, internalStats and internal-info response was refused, because it did not fit in memory.
+  bool refused_stats = false;
+  bool refused_internal_stats = false;
+  bool refused_info = false;
   bool system = false;
   bool is_partition = false;
 
@@ -218,6 +223,12 @@ struct ReportedTopic {
   void ingest_stats(pulsar::TopicStats response, TimeMs at);
   void ingest_internal_stats(pulsar::InternalStats response, TimeMs at);
   void ingest_info(pulsar::InternalInfo response, TimeMs at);
+  // Applies omit_old_ledgers() to the stored responses.
+  void drop_old_ledgers();
+  // The packed size of the stats, internalStats and internal-info responses.
+  std::size_t inspection_bytes() const {
+    return stats.response.packed_bytes() + internal.response.packed_bytes() + info.response.packed_bytes();
+  }
 
  private:
   // Increments the reload counter (`epoch`) for a topic load between the times `before` and `at`. Does nothing if a
@@ -253,6 +264,19 @@ class TopicResponses {
   pulsar::InternalInfo info_;
   RestoredTopic restored_;
 };
+
+// Replaces the ledgers that all cursors of an internalStats or internal-info response have passed by their totals.
+template <class Response>
+void omit_old_ledgers(Response& response) {
+  if (response.omitted_ledgers) return;
+  std::int64_t first_needed_id = INT64_MAX;
+  for (const auto& cursor : response.cursors) {
+    const model::Position position = cursor.mark_delete.value_or(model::Position{-1, -1});
+    first_needed_id = std::min(first_needed_id, position.ledger_id);
+  }
+  std::ranges::sort(response.ledgers, {}, &model::Ledger::id);
+  response.omitted_ledgers = model::omit_old_ledgers(response.ledgers, first_needed_id);
+}
 
 // Determines a topic's ledgers from its newest cached responses, including the size of the last ledger if known.
 model::Ledgers known_ledgers(const ReportedTopic& entry, const TopicResponses& responses, model::Loaded loaded);

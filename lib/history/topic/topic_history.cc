@@ -49,6 +49,8 @@ void TopicHistory::observe_producers(const model::TopicView& topic) {
 void TopicHistory::observe_ledgers(const model::TopicView& topic) {
   const auto& list = topic.ledgers.list();
   const auto at = topic.loaded == model::Loaded::kNo ? topic.internal_info_at_ms : topic.internal_stats_at_ms;
+  if (topic.ledgers.omitted())
+    std::erase_if(ledger_close_times_, [&](const auto& closing) { return closing.first < list.front().id; });
   if (list.empty() || at <= ledgers_read_ms_) return;
   std::vector<std::pair<std::int64_t, TimeMs>> closings;
   for (const auto& ledger : list) {
@@ -81,7 +83,7 @@ std::optional<model::Ledger> TopicHistory::last_ledger() const {
 
 void TopicHistory::observe_first_ledger(const model::TopicView& topic) {
   const auto before = std::exchange(first_ledger_, topic.ledgers.list().front().id);
-  const bool needed = first_ledger_ == last_ledger_ ||
+  const bool needed = first_ledger_ == last_ledger_ || topic.ledgers.omitted().has_value() ||
                       std::any_of(topic.cursors.begin(), topic.cursors.end(),
                                   [&](const auto& cursor) { return may_need_ledger(topic, cursor, first_ledger_); });
   if (needed) {

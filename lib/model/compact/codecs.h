@@ -25,8 +25,17 @@ struct CustomCodec<Duration> {
 
 template <>
 struct CustomCodec<Ledgers> {
-  static void write(ByteWriter& out, const Ledgers& value) { out.write(value.list()); }
-  static void read(ByteReader& in, Ledgers& value) { value = Ledgers(in.read<std::vector<Ledger>>()); }
+  static void write(ByteWriter& out, const Ledgers& value) {
+    out.write(value.list());
+    out.write(value.omitted().has_value());
+    if (value.omitted()) out.write(*value.omitted());
+  }
+  static void read(ByteReader& in, Ledgers& value) {
+    std::vector<Ledger> list = in.read<std::vector<Ledger>>();
+    std::optional<LedgerSums> omitted;
+    if (in.read<bool>()) omitted = in.read<LedgerSums>();
+    value = Ledgers(std::move(list), omitted);
+  }
 };
 
 template <>

@@ -34,6 +34,8 @@ class Packed {
 
   explicit operator bool() const { return static_cast<bool>(bytes_); }
 
+  std::size_t packed_bytes() const { return bytes_.view().size(); }
+
   // Returns a copy of the value, or a default-constructed T if there is none.
   T unpack() const { return bytes_ ? ByteReader(bytes_.view()).read<T>() : T{}; }
 

@@ -47,7 +47,7 @@ void to_local_time(model::TopicView& view, Duration offset) {
     subtract_offset(*at, offset);
   auto ledgers = view.ledgers.list();
   for (auto& ledger : ledgers) subtract_offset(ledger.closed_ms, offset);
-  view.ledgers = model::Ledgers(std::move(ledgers));
+  view.ledgers = model::Ledgers(std::move(ledgers), view.ledgers.omitted());
   for (auto& cursor : view.cursors) {
     for (auto* at : {&cursor.ledger_switched_ms, &cursor.flow_ms, &cursor.mark_delete_advanced_ms, &cursor.expired_ms,
                      &cursor.earliest_publish_ms, &cursor.connected_since_ms, &cursor.created_ms, &cursor.modified_ms,

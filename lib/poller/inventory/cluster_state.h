@@ -40,14 +40,19 @@ struct ClusterState {
   }
 
   // Reserves `bytes` of memory for the response of `endpoint` about `subject`, replacing the previous reservation.
-  // `subject` is a topic, namespace or tenant, or empty for the cluster. Fails with kTooLarge if the memory budget is
+  // `subject` is a namespace or tenant, or empty for the cluster. Fails with kTooLarge if the memory budget is
   // exhausted.
   Result<void> reserve_response_memory(pulsar::Endpoint endpoint, const std::string& subject, std::size_t bytes) {
     if (bytes == 0 && !reserved_bytes.contains({subject, endpoint})) return {};
     auto& reserved = reserved_bytes[{subject, endpoint}];
     if (bytes > unreserved_bytes + reserved) return Error{Errc::kTooLarge, "the response exceeds memory.max_bytes"};
     unreserved_bytes = unreserved_bytes + std::exchange(reserved, bytes) - bytes;
+    charge_reserved_memory();
     return {};
+  }
+  // Takes the memory of all reservations from what is available for topics.
+  void charge_reserved_memory() {
+    topics.set_topology_bytes(options.memory.max_large_response_bytes() - unreserved_bytes);
   }
 
   Options options;  // changed only by Inventory::reconfigure()

@@ -58,7 +58,9 @@ Result<void> ingest_buffered_topic_list(Inventory& inventory, const model::Excha
 std::size_t estimate_topology_bytes(Endpoint endpoint, std::string_view body) {
   const auto strings = static_cast<std::size_t>(std::ranges::count(body, '"')) / 2;
   if (endpoint == Endpoint::kBrokers || endpoint == Endpoint::kBookies) return 8 * body.size() + 16384 * strings;
-  if (endpoint == Endpoint::kTenants || endpoint == Endpoint::kNamespaces) return 8 * body.size() + 1024 * strings;
+  if (endpoint == Endpoint::kTenants) return 8 * body.size() + 1024 * strings;
+  // Every snapshot copies a namespace's policies, and they often cause a finding.
+  if (endpoint == Endpoint::kNamespaces) return 8 * body.size() + 4500 * strings;
   // Subtract 32 KiB from the estimate for namespace policies, because Tidemark discards most of their fields.
   const std::size_t unused = endpoint == Endpoint::kPolicies ? 32768 : 0;
   return std::max(3 * body.size() + 128 * strings, unused) - unused;
@@ -165,11 +167,11 @@ void drop_state_of_removed_objects(ClusterState& state) {
   state.topic_list_check.retain([&](const auto& ns) { return state.topology.is_namespace_listed(ns); });
   std::erase_if(state.reserved_bytes, [&](const auto& item) {
     const auto& subject = item.first.first;
-    const bool gone = !subject.empty() && state.topics.find(subject) == nullptr &&
-                      !state.topology.is_known_tenant_or_namespace(subject);
+    const bool gone = !subject.empty() && !state.topology.is_known_tenant_or_namespace(subject);
     if (gone) state.unreserved_bytes += item.second;
     return gone;
   });
+  state.charge_reserved_memory();
 }
 
 // Checks the namespaces' topic lists for inconsistencies. Call at the end of a poll, after the partition counts have
@@ -297,6 +299,8 @@ void Inventory::reconcile() {
   if (scheduler_) ingester_.schedule_largest_topics();
   state_.scalable.update(state_.access.is_per_topic());
   state_.topics.evict(state_.metadata_read_ms);
+  // The search for orphan ledgers compares the bookies' list with the ledgers of every topic.
+  state_.topics.update_inspected_topics(/*keeps_all_ledgers=*/state_.ledger_scan.has_complete_ledger_list());
   if (scheduler_) scheduler_->rebuild_queues();
 }
 

@@ -39,6 +39,9 @@ class Inventory {
   // Makes the next poll list the brokers, namespaces, policies and topics again.
   void refresh_topology_soon() { state_.topology.refresh_soon(); }
 
+  // See TopicCache::set_free_memory(). Call between polls.
+  void set_free_memory(std::size_t bytes) { state_.topics.set_free_memory(bytes); }
+
   void begin_poll(TimeMs now);
   // Call after the last broker stats response. Finds unloaded and deleted topics and fills the request queues.
   void reconcile();

@@ -60,6 +60,7 @@ class Topology {
   // Records that a namespace has topics.
   // Returns false for an unlisted namespace with a very long name, or if there are too many for Options::memory.
   bool add_active_namespace(const std::string& ns);
+  std::size_t active_namespace_count() const { return namespaces_with_topics_.size(); }
   // Records that a broker has loaded a topic of `ns`, which add_active_namespace() must have accepted. If the namespace
   // is not listed yet, take_due_requests() asks for its policies without waiting for the next refresh round.
   void on_namespace_loaded(const std::string& ns);

@@ -19,7 +19,7 @@ bool fill_trim_inputs(const model::Snapshot& snapshot, const model::TopicView& v
   topic.retention = model::effective_retention(snapshot, view).value;
   topic.now = snapshot.at_ms;
   topic.unloaded = view.loaded == model::Loaded::kNo;
-  return !view.ledgers.empty();
+  return !view.ledgers.empty() && !view.ledgers.omitted();
 }
 
 UnpinnedBytes unpinned_bytes_when_read(Topic topic, const model::TopicView& view) {

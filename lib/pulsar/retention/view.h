@@ -10,7 +10,7 @@
 namespace tidemark::retention {
 
 // Prepares `topic` for predicting ledger deletion from the polled data in `view`, which must outlive it. Returns false
-// if the ledgers or a durable cursor's exact position are unknown. `cursor_indices` receives each durable cursor's
+// if any ledger or a durable cursor's exact position is unknown. `cursor_indices` receives each durable cursor's
 // index in `view.cursors`. The caller sets `topic.behavior`.
 bool fill_trim_inputs(const model::Snapshot& snapshot, const model::TopicView& view, Topic& topic,
                       std::vector<std::size_t>& cursor_indices);

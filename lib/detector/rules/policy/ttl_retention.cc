@@ -92,7 +92,7 @@ std::optional<OverdueData> find_overdue_ledger(const auto& c, const model::Topic
 // Returns true if the topic's oldest ledger may be older than its TTL or retention allows. This cheap check avoids
 // deserializing the history of most topics.
 bool may_have_overdue_data(const model::Snapshot& snapshot, const model::TopicView& topic, const Lifetime& lifetime) {
-  if (topic.system || topic.ledgers.empty() || !lifetime.acknowledged) return false;
+  if (topic.system || topic.ledgers.empty() || topic.ledgers.omitted() || !lifetime.acknowledged) return false;
   const auto& first = topic.ledgers.list().front();
   const auto shortest = std::min(lifetime.unacknowledged.value_or(Duration::max()), *lifetime.acknowledged);
   return !first.closed_ms || snapshot.at_ms - *first.closed_ms > shortest.count();

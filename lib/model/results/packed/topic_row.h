@@ -22,6 +22,7 @@ class TopicRow {
   TopicRow(const Topic& topic, model::TopicView&& view, TimeMs evaluated_ms);
 
   std::string_view name() const;
+  std::size_t packed_bytes() const { return bytes_.view().size(); }
   const TopicFlags& flags() const { return flags_; }
   // Unpacks the topic's totals and owners, and its cursor names unless `cursor_names` is null.
   void read_totals(Totals& totals, StorageOwners& owners, std::vector<std::string_view>* cursor_names = nullptr) const;

@@ -21,13 +21,16 @@ enum class LedgerReference { kUnknown, kAbsent, kCursorAbsent, kPresent };
 
 LedgerReference present_if(bool present) { return present ? LedgerReference::kPresent : LedgerReference::kAbsent; }
 
-LedgerReference find_ledger(const std::vector<model::Ledger>& sorted, std::int64_t id) {
+// Looks for a data ledger in an internal-info or internalStats response.
+LedgerReference find_ledger(const auto& response, std::int64_t id) {
+  const std::vector<model::Ledger>& sorted = response.ledgers;
+  if (response.omitted_ledgers && id < sorted.front().id) return LedgerReference::kUnknown;
   return present_if(std::ranges::binary_search(sorted, id, {}, &model::Ledger::id));
 }
 
 LedgerReference find_reference(const StoredLedger& ledger, const pulsar::InternalInfo& info) {
   const auto use = ledger.use;
-  if (use == LedgerUse::kData) return find_ledger(info.ledgers, ledger.id);
+  if (use == LedgerUse::kData) return find_ledger(info, ledger.id);
   if (use != LedgerUse::kCursor && use != LedgerUse::kCompacted && use != LedgerUse::kDelayedIndex)
     return LedgerReference::kUnknown;
   const auto* cursor = find_named(info.cursors, use == LedgerUse::kCompacted ? "__compaction" : ledger.cursor);
@@ -42,7 +45,7 @@ LedgerReference find_reference(const StoredLedger& ledger, const pulsar::Interna
   const auto uses_ledger = [&](const auto& cursor) { return cursor.cursor_ledger == ledger.id; };
   switch (ledger.use) {
     case LedgerUse::kData:
-      return find_ledger(internal.ledgers, ledger.id);
+      return find_ledger(internal, ledger.id);
     case LedgerUse::kCursor:
       if (const auto* own = find_named(internal.cursors, ledger.cursor); own != nullptr && uses_ledger(*own))
         return LedgerReference::kPresent;

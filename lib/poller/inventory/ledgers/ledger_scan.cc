@@ -66,6 +66,7 @@ void LedgerScan::drop_responses_before(TimeMs at) {
 void LedgerScan::add_page(Page page) {
   list_complete_ = page.last;
   ++next_page_;
+  scan_.ledger_count += page.ledgers.size();
   for (auto& ledger : page.ledgers) {
     auto& of_topic = scan_.by_topic[ledger.topic];
     of_topic.push_back(std::move(ledger));
@@ -132,6 +133,13 @@ Result<bool> LedgerScan::ingest_page(const model::Exchange& exchange) {
   if (!running_ || list_complete_ || number != next_page_) {
     if (options_.replay) early_pages_[number] = std::move(read);
     return false;
+  }
+  if (scan_.ledger_count + read.ledgers.size() > options_.memory.max_scanned_ledgers()) {
+    running_ = false;
+    scan_ = {};
+    return Error{Errc::kTooLarge,
+                 "the cluster has too many ledgers to search for orphans; raise memory.max_bytes, or set "
+                 "poll.ledger_list_interval to 0"};
   }
   add_page(std::move(read));
   while (!list_complete_ && early_pages_.contains(next_page_))

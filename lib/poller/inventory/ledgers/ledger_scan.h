@@ -33,6 +33,7 @@ class LedgerScan {
   // The request for the next page. Empty if no list is being read or this poll's page budget is used up.
   std::optional<Request> next_page(const std::vector<std::string>& bookies);
   // Ingests one page of the ledger list. Returns true if the list is now complete, or an error for an invalid body.
+  // A list that exceeds the memory limit ends the scan with kTooLarge.
   Result<bool> ingest_page(const model::Exchange& exchange);
 
   // Whether a running scan has read the complete ledger list.
@@ -65,6 +66,7 @@ class LedgerScan {
   void finish(std::shared_ptr<const model::LedgerScanResult> pass) {
     previous_result_ = std::exchange(result_, std::move(pass));
     running_ = false;
+    scan_.by_topic.clear();
   }
 
   // The results of the latest finished ledger scan and of the one before it. nullptr if there is no such scan.
@@ -75,6 +77,7 @@ class LedgerScan {
   struct ScanState {
     TimeMs at_ms = 0;
     std::map<std::string, std::vector<model::StoredLedger>> by_topic;
+    std::size_t ledger_count = 0;  // of `by_topic`
     Pending pending;
   };
   struct SchemaLedgers {

@@ -34,6 +34,23 @@ std::uint32_t count_subscriptions_if(const TopicRecord& entry, const auto& curso
   return to_saturated_count(count);
 }
 
+// A record has a response itself, and the results of two polls repeat it.
+constexpr std::size_t kCopiesOfResponse = 3;
+
+std::size_t packed_size(const auto& response) {
+  thread_local model::ByteWriter packed;
+  packed.clear();
+  packed.write(response);
+  return packed.bytes().size();
+}
+
+// Returns TopicSize::packed_bytes of an evaluated topic. The previous history and results can still be in use.
+std::uint32_t measure_packed_bytes(const TopicRecord& entry) {
+  const std::size_t responses = entry.broker_stats.response.packed_bytes() + entry.inspection_bytes();
+  const std::size_t evaluated = entry.history.message().size() + entry.result.packed_bytes();
+  return to_saturated_count(responses + 2 * evaluated);
+}
+
 }  // namespace
 
 void TopicCache::begin_poll(TimeMs now) {
@@ -72,14 +89,15 @@ TopicRecord* TopicCache::find_or_add_topic(const std::string& topic, Source sour
   if (!options_.shard.owns(name->ns)) return nullptr;
   std::string ns{name->ns};
   const bool is_saved = source == Source::kSavedState;
-  const bool ns_fits = topology_.add_active_namespace(ns) || is_saved;
-  if (!ns_fits) ns.resize(ns.rfind('/'));  // A topic with a slash in its name is counted in the enclosing namespace.
-  if (!ns_fits && !topology_.is_namespace_listed(ns)) ns.clear();
   const std::size_t bytes = MemoryBudget::estimate_topic_bytes(topic, {});
-  const bool name_fits = used_bytes_ + bytes <= options_.memory.max_bytes_for_new_topics();
+  const bool name_fits = used_bytes_ + bytes <= limit_bytes(/*is_new_or_optional=*/true);
   const bool list_fits = source != Source::kTopicList || entries_.size() < options_.memory.max_listed_topics();
   const bool has_room = name_fits && list_fits;
-  if (!ns_fits || (!has_room && !is_saved)) {
+  const bool ns_fits = (has_room || is_saved) && topology_.add_active_namespace(ns);
+  if (!ns_fits && !is_saved) {
+    // A topic with a slash in its name is counted in the enclosing namespace.
+    if (!topology_.is_namespace_listed(ns)) ns.resize(ns.rfind('/'));
+    if (!topology_.is_namespace_listed(ns)) ns.clear();
     if (source == Source::kBrokerStats) ++rejected_[ns].in_broker_stats;
     if (source == Source::kTopicList) ++rejected_[ns].in_current_list;
     return nullptr;
@@ -94,14 +112,29 @@ TopicRecord* TopicCache::find_or_add_topic(const std::string& topic, Source sour
   return &entry;
 }
 
+std::size_t TopicCache::limit_bytes(bool is_new_or_optional) const {
+  const MemoryBudget& budget = options_.memory;
+  const std::size_t namespace_bytes =
+      MemoryBudget::estimate_namespace_bytes(topology_bytes_, topology_.active_namespace_count());
+  const std::size_t estimated_limit = budget.max_topic_bytes() - std::min(budget.max_topic_bytes(), namespace_bytes);
+  const std::size_t limit = std::min(estimated_limit, measured_limit_bytes_);
+  if (!is_new_or_optional) return limit;
+  const std::size_t reserve = budget.max_topic_bytes() - budget.max_bytes_for_new_topics();
+  return limit - std::min(limit, reserve);
+}
+
+void TopicCache::set_size(TopicRecord& entry, const TopicSize& size) {
+  used_bytes_ -= MemoryBudget::estimate_topic_bytes(entry.name, entry.size);
+  used_bytes_ += MemoryBudget::estimate_topic_bytes(entry.name, size);
+  entry.size = size;
+}
+
 bool TopicCache::resize(TopicRecord& entry, const TopicSize& size, std::size_t subscriptions, Source source) {
   const std::size_t old_bytes = MemoryBudget::estimate_topic_bytes(entry.name, entry.size);
   const std::size_t new_bytes = MemoryBudget::estimate_topic_bytes(entry.name, size);
   const bool is_new_topic = entry.size.objects == 0 && source != Source::kSavedState;
-  const std::size_t limit =
-      is_new_topic ? options_.memory.max_bytes_for_new_topics() : options_.memory.max_topic_bytes();
   const std::size_t total_bytes = used_bytes_ - old_bytes + new_bytes;
-  if (new_bytes > old_bytes && total_bytes > limit) {
+  if (new_bytes > old_bytes && total_bytes > limit_bytes(is_new_topic)) {
     entry.untracked_subscriptions = to_saturated_count(std::max<std::size_t>(1, subscriptions));
     return false;
   }
@@ -121,6 +154,8 @@ bool TopicCache::reserve(TopicRecord& entry, const pulsar::BrokerStatsTopic& res
   };
   TopicSize size = entry.size;
   size.objects = count_objects(entry, response.subscriptions, &pulsar::BrokerStatsSubscription::name);
+  for (const pulsar::Replicator& replicator : response.replicators)
+    size.objects = to_saturated_count(size.objects + MemoryBudget::object_count_for_name(replicator.cluster));
   size.possible_findings = count_subscriptions_if(entry, response.subscriptions, may_have_finding);
   size.possible_findings += static_cast<std::uint32_t>(std::ranges::count_if(response.replicators, may_be_stuck));
   return resize(entry, size, response.subscriptions.size());
@@ -140,9 +175,110 @@ bool TopicCache::reserve(TopicRecord& entry, const pulsar::InternalInfo& respons
   const auto every_cursor = [](const auto& /*cursor*/) { return true; };
   TopicSize size = entry.size;
   size.objects = count_objects(entry, response.cursors, &pulsar::InfoCursor::name);
-  size.ledgers = to_saturated_count(response.ledgers.size());
   if (is_unloaded) size.possible_findings = count_subscriptions_if(entry, response.cursors, every_cursor);
   return resize(entry, size, response.cursors.size());
+}
+
+bool TopicCache::is_inspection_optional(const TopicRecord& entry) const {
+  const bool is_daemon = !options_.single_scan && !options_.replay;
+  return is_daemon && entry.broker_stats.at_ms == now_ && !entry.looks_unhealthy();
+}
+
+bool TopicCache::charge_response(TopicRecord& entry, std::size_t old_bytes, std::size_t new_bytes) {
+  const std::size_t with_both = entry.size.packed_bytes + kCopiesOfResponse * new_bytes;
+  TopicSize size = entry.size;
+  size.packed_bytes = to_saturated_count(with_both - std::min(with_both, kCopiesOfResponse * old_bytes));
+  const std::size_t old_excess = MemoryBudget::excess_bytes(entry.size);
+  const std::size_t new_excess = MemoryBudget::excess_bytes(size);
+  if (new_excess > old_excess) {
+    const std::size_t needed = used_bytes_ + new_excess - old_excess + MemoryBudget::estimate_unpacking_bytes(size);
+    if (needed > limit_bytes(is_inspection_optional(entry))) return false;
+  }
+  set_size(entry, size);
+  return true;
+}
+
+template <class Response>
+bool TopicCache::charge_with_ledgers(TopicRecord& entry, std::size_t old_bytes, Response& response) {
+  const bool is_optional = is_inspection_optional(entry);
+  const std::uint32_t ledgers = to_saturated_count(response.ledgers.size());
+  const std::uint32_t added = ledgers - std::min(ledgers, entry.size.ledgers);
+  // A poll may exceed the limit until the next one, so that a full cache does not keep new inspections from the rules.
+  const std::size_t max_ledgers = 2 * options_.memory.max_optional_ledgers(required_bytes_, entry.is_large());
+  const bool may_keep_all =
+      !is_optional || keeps_all_ledgers_ || added == 0 || optional_ledgers_ + added <= max_ledgers;
+  if (may_keep_all && charge_response(entry, old_bytes, packed_size(response))) {
+    if (is_optional) optional_ledgers_ += added;
+    entry.size.ledgers += added;
+    return true;
+  }
+  if (!is_optional) return false;
+  history::omit_old_ledgers(response);
+  return charge_response(entry, old_bytes, packed_size(response));
+}
+
+bool TopicCache::charge(TopicRecord& entry, const pulsar::TopicStats& response) {
+  entry.refused_stats = !charge_response(entry, entry.stats.response.packed_bytes(), packed_size(response));
+  return !entry.refused_stats;
+}
+
+bool TopicCache::charge(TopicRecord& entry, pulsar::InternalStats& response) {
+  entry.refused_internal_stats = !charge_with_ledgers(entry, entry.internal.response.packed_bytes(), response);
+  return !entry.refused_internal_stats;
+}
+
+bool TopicCache::charge(TopicRecord& entry, pulsar::InternalInfo& response) {
+  entry.refused_info = !charge_with_ledgers(entry, entry.info.response.packed_bytes(), response);
+  return !entry.refused_info;
+}
+
+bool TopicCache::has_expired_inspection(const TopicRecord& entry) const {
+  const TimeMs inspected_ms = std::max({entry.stats.at_ms, entry.internal.at_ms, entry.info.at_ms});
+  const Duration lifetime =
+      history::inspection_lifetime(entry.schedule.interval, options_.interval, topology_.stats_period());
+  return Duration{now_ - inspected_ms} > lifetime;
+}
+
+void TopicCache::drop_old_ledgers(TopicRecord& entry) {
+  entry.drop_old_ledgers();
+  TopicSize size = entry.size;
+  size.ledgers = 0;
+  size.packed_bytes = to_saturated_count(kCopiesOfResponse * entry.inspection_bytes());
+  set_size(entry, size);
+}
+
+void TopicCache::update_inspected_topics(bool keeps_all_ledgers) {
+  keeps_all_ledgers_ = keeps_all_ledgers;
+  std::vector<TopicRecord*> optional;
+  std::size_t optional_bytes = 0;
+  for (TopicRecord* entry : entries()) {
+    if (entry->size.ledgers == 0) continue;
+    const bool may_drop = !keeps_all_ledgers && is_inspection_optional(*entry);
+    if (may_drop && has_expired_inspection(*entry)) {
+      drop_old_ledgers(*entry);
+      continue;
+    }
+    TopicSize size = entry->size;
+    size.packed_bytes = measure_packed_bytes(*entry);
+    set_size(*entry, size);
+    if (!may_drop) continue;
+    optional.push_back(entry);
+    optional_bytes += MemoryBudget::excess_bytes(size);
+  }
+
+  // The memory of the namespaces counts as used, and so does memory that the process turns out not to have.
+  const std::size_t missing_bytes = options_.memory.max_topic_bytes() - limit_bytes(/*is_new_or_optional=*/false);
+  required_bytes_ = used_bytes_ - optional_bytes + missing_bytes;
+  optional_ledgers_ = 0;
+  std::ranges::stable_sort(optional, std::greater{}, &TopicRecord::storage_bytes);
+  for (TopicRecord* entry : optional) {
+    const std::size_t max_ledgers = options_.memory.max_optional_ledgers(required_bytes_, entry->is_large());
+    if (optional_ledgers_ + entry->size.ledgers <= max_ledgers) {
+      optional_ledgers_ += entry->size.ledgers;
+    } else {
+      drop_old_ledgers(*entry);
+    }
+  }
 }
 
 void TopicCache::restore(RestoredTopic topic) {
@@ -255,7 +391,13 @@ std::int64_t TopicCache::rejected_topics_in(const std::string& ns) const {
 model::Untracked TopicCache::count_untracked() {
   model::Untracked untracked;
   for (const auto& [ns, counts] : rejected_) untracked.topics += rejected_topics_in(ns);
-  for (const TopicRecord* entry : entries_.sorted()) untracked.subscriptions += entry->untracked_subscriptions;
+  for (const TopicRecord* entry : entries_.sorted()) {
+    untracked.subscriptions += entry->untracked_subscriptions;
+    // An unloaded topic needs only its internal-info.
+    const bool lacks_stats = (entry->refused_stats || entry->refused_internal_stats) && !entry->missing_since_ms;
+    const bool lacks_response = (lacks_stats || entry->refused_info) && !is_inspection_optional(*entry);
+    if (lacks_response && !entry->is_oversized()) untracked.subscriptions += std::max(entry->size.objects, 2U) - 1;
+  }
   return untracked;
 }
 

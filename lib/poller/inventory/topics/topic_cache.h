@@ -29,6 +29,11 @@ class TopicCache {
       : options_(options), topology_(topology), entries_(table) {}
 
   void begin_poll(TimeMs now);
+  // Limits the growth of the cache from now on to `bytes`, the memory that the process really has left. This is a
+  // safeguard for the case that MemoryBudget underestimates something.
+  void set_free_memory(std::size_t bytes) { measured_limit_bytes_ = used_bytes_ + bytes; }
+  // Sets the memory of the cluster's lists and namespace policies, which the topics cannot use.
+  void set_topology_bytes(std::size_t bytes) { topology_bytes_ = bytes; }
 
   // Whether the name is that of a classic persistent topic or of a segment, the two kinds that the cache stores.
   static bool is_supported(std::string_view topic);
@@ -39,6 +44,18 @@ class TopicCache {
   bool reserve(TopicRecord& entry, const pulsar::BrokerStatsTopic& response);
   bool reserve(TopicRecord& entry, const pulsar::TopicStats& response);
   bool reserve(TopicRecord& entry, const pulsar::InternalInfo& response, bool is_unloaded);
+  // Call charge() before storing the response of an inspection, after any reserve(). It charges the topic for the
+  // packed size of the response. Returns false if that does not fit, and the response must then not be stored. A
+  // healthy topic's response loses its old ledgers if there is no room for them.
+  bool charge(TopicRecord& entry, const pulsar::TopicStats& response);
+  bool charge(TopicRecord& entry, pulsar::InternalStats& response);
+  bool charge(TopicRecord& entry, pulsar::InternalInfo& response);
+  // Whether the topic's state does not depend on an inspection, because this poll's broker stats show it to be healthy.
+  bool is_inspection_optional(const TopicRecord& entry) const;
+  // Charges each inspected topic for the packed size of its record. Then drops the old ledgers of the healthy topics
+  // whose inspection has expired, and of the smallest ones until the rest fit. Call once per poll, after the broker
+  // stats. With `keeps_all_ledgers`, ledgers are dropped in this poll only if a response does not fit otherwise.
+  void update_inspected_topics(bool keeps_all_ledgers);
   // Adds a topic from saved state. Its name is added even to a full cache, so that the topic does not count as deleted.
   void restore(RestoredTopic topic);
 
@@ -95,6 +112,15 @@ class TopicCache {
   std::span<TopicRecord* const> entries_with_prefix(std::string_view prefix);
   // Changes the topic's size to `size` if that fits. Otherwise counts its `subscriptions` as untracked.
   bool resize(TopicRecord& entry, const TopicSize& size, std::size_t subscriptions, Source source = Source::kOther);
+  // The limit on `used_bytes_`. Data that is new or optional has a lower one.
+  std::size_t limit_bytes(bool is_new_or_optional) const;
+  void set_size(TopicRecord& entry, const TopicSize& size);
+  // Charges the topic for replacing a response of `old_bytes` by one of `new_bytes`, if that fits.
+  bool charge_response(TopicRecord& entry, std::size_t old_bytes, std::size_t new_bytes);
+  template <class Response>
+  bool charge_with_ledgers(TopicRecord& entry, std::size_t old_bytes, Response& response);
+  bool has_expired_inspection(const TopicRecord& entry) const;
+  void drop_old_ledgers(TopicRecord& entry);
   bool should_evict(const TopicRecord& entry, TimeMs metadata_read_ms) const;
 
   const Options& options_;
@@ -107,6 +133,13 @@ class TopicCache {
   // When each namespace's topic list was last read completely.
   std::map<std::string, TimeMs> listed_ms_;
   std::size_t used_bytes_ = 0;  // the sum of MemoryBudget::estimate_topic_bytes() over all entries
+  std::size_t topology_bytes_ = 0;
+  std::size_t measured_limit_bytes_ = SIZE_MAX;  // see set_free_memory()
+  // The sum of TopicSize::ledgers over the topics whose inspection is optional, and what is charged for everything
+  // else.
+  std::size_t optional_ledgers_ = 0;
+  std::size_t required_bytes_ = 0;
+  bool keeps_all_ledgers_ = false;  // see update_inspected_topics()
   // The initial reload counter (`epoch`) of a newly cached topic. It exceeds that of every evicted topic, so a topic
   // that is evicted and added again counts as reloaded.
   std::uint64_t initial_epoch_ = 0;

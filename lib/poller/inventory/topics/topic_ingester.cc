@@ -55,15 +55,10 @@ void schedule_after_failed_info(TopicRecord& entry, TimeMs now, const RefreshInt
   if (is_outage || is_outdated) schedule.interval = std::min(intervals.info, intervals.anomaly);
 }
 
-// Reserves memory for the part of a topic's decoded `response` that exceeds the usual size.
-Result<void> reserve_excess_memory(ClusterState& state, const TopicRecord& entry, pulsar::Endpoint endpoint,
-                                   const auto& response) {
-  constexpr std::size_t kUsualBytesPerObject = 512;
-  model::ByteWriter packed;
-  packed.write(response);
-  const auto bytes = packed.bytes().size();
-  const auto usual = kUsualBytesPerObject * (1 + entry.size.objects);
-  return state.reserve_response_memory(endpoint, entry.name, bytes - std::min(bytes, usual));
+// Returns the result for a response that did not fit in memory. That is no error if the topic does not need it.
+Result<void> result_of_refusal(const TopicCache& cache, const TopicRecord& entry) {
+  if (cache.is_inspection_optional(entry)) return {};
+  return Error{Errc::kTooLarge, "the response exceeds memory.max_bytes"};
 }
 
 // One report of a topic's storage size.
@@ -206,12 +201,6 @@ void TopicIngester::store_broker_stats_topic(TopicRecord& entry, const std::stri
                                              pulsar::BrokerStatsTopic&& topic, std::string_view json) {
   const auto now = state_.now;
   if (!state_.topics.reserve(entry, topic)) return entry.mark_loaded(broker, now);
-  // reserve() covers only subscriptions, so reserve memory for the replicators separately.
-  if (!topic.replicators.empty() &&
-      !reserve_excess_memory(state_, entry, pulsar::Endpoint::kBrokerStats, topic.replicators)) {
-    entry.untracked_subscriptions = static_cast<std::uint32_t>(topic.subscriptions.size() + topic.replicators.size());
-    return entry.mark_loaded(broker, now);
-  }
   const auto epoch = entry.epoch;
   const bool is_new = !entry.broker_stats.response && entry.restored.unpack().seen_ms == 0;
   const bool after_gap = needs_stats_after_gap(entry);
@@ -260,7 +249,7 @@ Result<void> TopicIngester::ingest_stats(TopicRecord& entry, const model::Exchan
   if (!stats) return stats.error();
   // Without broker stats, only this response shows which subscriptions have consumers.
   if (state_.access.is_per_topic() && !state_.topics.reserve(entry, *stats)) return {};
-  if (auto fits = reserve_excess_memory(state_, entry, pulsar::Endpoint::kStats, *stats); !fits) return fits;
+  if (!state_.topics.charge(entry, *stats)) return result_of_refusal(state_.topics, entry);
   if (pulsar::requests_backlog_age(exchange.path)) entry.mutable_rare().backlog_age_read_ms = state_.now;
   if (state_.options.remember_consumers && has_durable_consumer(*stats)) {
     // Merge with the consumer identities that were read earlier, so that a subscription whose consumer has just
@@ -281,9 +270,12 @@ Result<void> TopicIngester::ingest_stats(TopicRecord& entry, const model::Exchan
 
 Result<void> TopicIngester::ingest_internal_stats(TopicRecord& entry, const model::Exchange& exchange) {
   auto internal = pulsar::decode_internal_stats(exchange.body);
-  entry.schedule.failures = internal ? 0 : entry.schedule.failures + 1;
+  const bool fits = internal && state_.topics.charge(entry, *internal);
+  // A refusal counts as a failure, so that the request is repeated once healthy topics have made room.
+  const bool is_settled = fits || (internal && state_.topics.is_inspection_optional(entry));
+  entry.schedule.failures = is_settled ? 0 : entry.schedule.failures + 1;
   if (!internal) return internal.error();
-  if (auto fits = reserve_excess_memory(state_, entry, pulsar::Endpoint::kInternalStats, *internal); !fits) return fits;
+  if (!fits) return result_of_refusal(state_.topics, entry);
   const bool per_topic = state_.access.is_per_topic();
   entry.may_need_protection |=
       !pulsar::shadow_topics(*internal, state_.topology.defaults().cursor_names.replicator_prefix).empty();
@@ -316,7 +308,7 @@ Result<void> TopicIngester::ingest_info(TopicRecord* entry, const model::Exchang
   bool is_unloaded = entry->missing_since_ms.has_value();
   if (state_.access.is_per_topic()) is_unloaded = pulsar::infer_load_state(*info) != pulsar::LoadHint::kLoaded;
   if (!state_.topics.reserve(*entry, *info, is_unloaded)) return {};
-  if (auto fits = reserve_excess_memory(state_, *entry, route.endpoint, *info); !fits) return fits;
+  if (!state_.topics.charge(*entry, *info)) return result_of_refusal(state_.topics, *entry);
   if (state_.access.is_per_topic()) update_load_hint(*entry, *info);
   if (entry->missing_since_ms) entry->mutable_rare().info_schedule.interval = intervals_.for_topic(*entry).unloaded;
   entry->ingest_info(std::move(*info), state_.now);

@@ -201,8 +201,8 @@ TEST_CASE("the default memory limit holds 600,000 topics, of which half are unlo
   using inventory::MemoryBudget;
   const auto bytes_of = [](inventory::TopicSize size) { return MemoryBudget::estimate_topic_bytes(kOrders, size); };
   std::size_t total = 210'000 * bytes_of({.objects = 4}) + 210'000 * bytes_of({.objects = 1});
-  total += 90'000 * bytes_of({.objects = 4, .possible_findings = 1, .ledgers = 10});
-  total += 90'000 * bytes_of({.objects = 2, .possible_findings = 1, .ledgers = 10});
+  total += 90'000 * bytes_of({.objects = 4, .possible_findings = 1, .packed_bytes = 6200});
+  total += 90'000 * bytes_of({.objects = 2, .possible_findings = 1, .packed_bytes = 4600});
   const MemoryBudget budget(static_cast<std::size_t>(config::Memory{}.max_bytes), /*clusters=*/1);
   CHECK(total < budget.max_bytes_for_new_topics());
   CHECK(total > 3'200'000'000);  // the measured memory use of such a cluster

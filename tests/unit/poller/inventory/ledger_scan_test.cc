@@ -134,6 +134,39 @@ std::optional<Unreferenced> why_unreferenced(const model::LedgerScanResult& pass
 
 }  // namespace
 
+TEST_CASE("a ledger that a healthy topic has dropped to save memory is not taken for an orphan") {
+  const bool is_readable = GENERATE(true, false);
+  Cluster cluster(options());
+  const std::string info =
+      R"({"version":1,"cursors":{},"ledgers":[{"ledgerId":4,"entries":1,"size":1},)"
+      R"({"ledgerId":6,"entries":1,"size":1},{"ledgerId":7,"entries":1,"size":1},{"ledgerId":8}]})";
+  cluster.responses[pulsar::internal_info_path(kOrders)] = {200, info};
+  const std::string healthy = R"({"acme/shop":{"0x0_0xf":{"persistent":{")" + kOrders + R"(":{"subscriptions":{}}}}}})";
+  cluster.responses[pulsar::fixed_path(Endpoint::kBrokerStats)] = {200, healthy};
+  cluster.list({data_ledger(4), data_ledger(5)});
+  cluster.poll(kStart);
+  REQUIRE(find_topic(*cluster.poll(kStart + kHour), kOrders)->ledgers.omitted().has_value());
+
+  if (!is_readable) cluster.responses[pulsar::internal_info_path(kOrders)] = {403, ""};
+  const std::shared_ptr<const model::LedgerScanResult> pass = cluster.poll(kStart + kDay)->ledgers;
+  REQUIRE(pass->at_ms == kStart + kDay);
+  CHECK(why_unreferenced(*pass, 4) == (is_readable ? std::nullopt : std::optional(Unreferenced::kUnproven)));
+  CHECK(why_unreferenced(*pass, 5) == (is_readable ? Unreferenced::kUnlisted : Unreferenced::kUnproven));
+}
+
+TEST_CASE("a ledger list that exceeds the memory limit ends the scan without a result") {
+  inventory::Options small = options();
+  small.memory = inventory::MemoryBudget(std::size_t{41} << 20, /*clusters=*/1);
+  Cluster cluster(small);
+  std::vector<std::string> ledgers;
+  for (std::size_t id = 0; id <= small.memory.max_scanned_ledgers(); ++id)
+    ledgers.push_back(fmt::format(R"("{}":null)", id));
+  cluster.list(ledgers);
+  CHECK_FALSE(cluster.poll(kStart)->ledgers);
+  CHECK_FALSE(cluster.was_requested(pulsar::ledger_list_path(2)));
+  CHECK(cluster.inventory.state().ledger_scan.ledgers().empty());
+}
+
 TEST_CASE("each ledger is checked against the topic, cursor or schema in its metadata") {
   Cluster cluster(options());
   cluster.list({data_ledger(5), data_ledger(7), data_ledger(11, "lost"), cursor_ledger(9, "sub"),
