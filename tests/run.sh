@@ -187,6 +187,7 @@ part_instrumented() {
 part_benchmarks() {
   build release programs || return
   check tests/bench/scale_bench.py
+  check tests/bench/memory_bench.py
   check tests/bench/ledgers_bench.py build/release/daemon/tidemark
   check tests/bench/cleanup_bench.py
   check run_e2e bench
