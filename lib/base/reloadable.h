@@ -51,13 +51,16 @@ class Reloadable {
       : files_(std::move(paths)), load_(std::move(load)) {}
 
   // Returns the value, after loading it again if a file has changed. If that fails, as it does for a half-written file,
-  // logs one warning and returns the previous value. Fails only if there is no previous value. Blocking.
+  // logs one warning, returns the previous value and tries again in the next call. Fails only if there is no previous
+  // value. Blocking.
   Result<T> get() {
     const bool has_changed = files_.take_change();
-    if (value_ && !has_changed) return *value_;
+    if (has_changed) is_current_ = false;
+    if (value_ && is_current_) return *value_;
     Result<T> loaded = load_();
+    is_current_ = loaded.has_value();
     if (value_ && !loaded) {
-      FileWatch::log_failed_reload(loaded.error());
+      if (has_changed) FileWatch::log_failed_reload(loaded.error());
       return *value_;
     }
     if (value_) files_.log_reload();
@@ -72,6 +75,7 @@ class Reloadable {
   FileWatch files_;
   std::function<Result<T>()> load_;
   std::optional<T> value_;
+  bool is_current_ = false;  // `value_` has the files' latest content
 };
 
 }  // namespace tidemark

@@ -38,7 +38,7 @@ pulsar:
   caSecret:
     name: ""
     key: ca.crt
-  # Existing Secret of type kubernetes.io/tls with a client certificate for mutual TLS. Restart the pods after it is renewed.
+  # Existing Secret of type kubernetes.io/tls with a client certificate for mutual TLS.
   clientCertSecret:
     name: ""
   bookies:

@@ -19,7 +19,7 @@ class Client;
 class TlsFiles;
 
 struct OAuth2Options {
-  std::string key_file;  // JSON with client_id, client_secret and issuer_url. Read before each token request.
+  std::string key_file;  // JSON with client_id, client_secret and issuer_url. Read again when it changes.
   // The content of the key file, if client.conf holds it inline. `key_file` then only names the source in error
   // messages.
   std::string key;

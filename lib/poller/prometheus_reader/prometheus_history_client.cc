@@ -9,6 +9,7 @@
 #include "base/formats/text/escape.h"
 #include "base/replace.h"
 #include "base/small_file.h"
+#include "base/text.h"
 #include "poller/prometheus_reader/history_query.h"
 
 namespace tidemark::prometheus_reader {
@@ -30,10 +31,18 @@ Result<http::Headers> read_headers(const config::HttpHeaders& configured) {
       if (!value) return value.error();
       value->erase(value->find_last_not_of(kWhitespace) + 1);
       value->erase(0, value->find_first_not_of(kWhitespace));
+      if (value->empty() || has_control_character(*value))
+        return Error{Errc::kConfig, fmt::format("{}: the file for header {} must be one line", file, name)};
       headers.emplace_back(name, std::move(*value));
     }
   }
   return headers;
+}
+
+Reloadable<http::Headers> make_reloadable_headers(const config::HttpHeaders& configured) {
+  std::vector<std::string> files;
+  for (const auto& [name, header] : configured) files.insert(files.end(), header.files.begin(), header.files.end());
+  return {std::move(files), [configured] { return read_headers(configured); }};
 }
 
 Error with_settings_advice(const Error& error) {
@@ -88,7 +97,10 @@ Result<std::unique_ptr<PrometheusHistoryClient>> PrometheusHistoryClient::create
 }
 
 PrometheusHistoryClient::PrometheusHistoryClient(PrometheusClientOptions options, std::unique_ptr<http::Client> client)
-    : options_(std::move(options)), base_path_(options_.base.path), client_(std::move(client)) {
+    : options_(std::move(options)),
+      configured_headers_(make_reloadable_headers(options_.headers)),
+      base_path_(options_.base.path),
+      client_(std::move(client)) {
   if (base_path_.ends_with('/')) base_path_.pop_back();
 }
 
@@ -170,7 +182,7 @@ asio::awaitable<Result<history::ExportedCursors>> PrometheusHistoryClient::fetch
 asio::awaitable<Result<std::string>> PrometheusHistoryClient::send_query(Query request, Deadline deadline) {
   auto authorization = co_await options_.credentials.authorization();
   if (!authorization) co_return authorization.error();
-  auto headers = read_headers(options_.headers);
+  auto headers = configured_headers_.get();
   if (!headers) co_return headers.error();
   http::GetOptions get;
   get.headers = headers_ = std::move(*headers);

@@ -9,6 +9,7 @@
 #include <string>
 #include <utility>
 
+#include "base/reloadable.h"
 #include "base/result.h"
 #include "base/time.h"
 #include "base/url.h"
@@ -62,6 +63,7 @@ class PrometheusHistoryClient {
   // Continues with the credentials, headers and TLS files of `other`. No request may be in progress.
   void take_credentials_from(std::unique_ptr<PrometheusHistoryClient> other) {
     options_ = std::move(other->options_);
+    configured_headers_ = std::move(other->configured_headers_);
     client_ = std::move(other->client_);
   }
 
@@ -90,6 +92,7 @@ class PrometheusHistoryClient {
   boost::asio::awaitable<Result<std::string>> send_query(Query request, Deadline deadline);
 
   PrometheusClientOptions options_;
+  Reloadable<http::Headers> configured_headers_;
   http::Headers headers_;  // the configured headers as last sent, kept to remove their values from error messages
   std::string base_path_;  // path of the base URL, without a trailing slash
   std::unique_ptr<http::Client> client_;
