@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <limits>
+#include <ranges>
 #include <utility>
 
 namespace tidemark::inventory {
@@ -99,11 +100,11 @@ void Topology::begin_poll(TimeMs now) {
 void Topology::on_result(const model::Exchange& exchange, const pulsar::Route& route, bool valid) {
   const auto status = exchange.status;
   if (route.endpoint == Endpoint::kTenants) tenants_denied_ = status == 401 || status == 403;
-  // A tenant or namespace can be deleted at any time, so HTTP 404 is an answer about those.
-  const bool may_be_deleted = !route.tenant.empty() || !route.ns.empty();
-  const bool answered = status == 200 ? valid : status == 404 && may_be_deleted;
+  // A broker with scalableTopicsEnabled=false has no list of scalable topics.
+  const bool is_disabled = route.endpoint == Endpoint::kScalableTopics && status == 404;
+  const bool answered = (status == 200 && valid) || is_disabled;
   unanswered_paths_.erase(exchange.path);
-  if (!answered) unanswered_paths_.emplace(exchange.path, route.endpoint);
+  if (!answered) unanswered_paths_.emplace(exchange.path, Failure{route, status});
   if (status == 0 || status == 429 || status >= 500 || (status == 200 && !valid)) {
     failed_paths_.insert(exchange.path);
   } else if (std::exchange(is_retrying_failed_request_, false)) {
@@ -113,19 +114,31 @@ void Topology::on_result(const model::Exchange& exchange, const pulsar::Route& r
 }
 
 bool Topology::has_unread_lists() const {
-  const std::map<Endpoint, std::int64_t> failing = count_failing_requests();
-  // Ignore a denied tenant list, because a tenant admin works without it.
-  const bool lacks_tenants = failing.at(Endpoint::kTenants) > 0 && !tenants_denied_;
-  return lacks_tenants || failing.at(Endpoint::kNamespaces) > 0 || failing.at(Endpoint::kTopics) > 0;
+  return std::ranges::any_of(std::views::values(unanswered_paths_), [&](const Failure& failure) {
+    const Endpoint endpoint = failure.route.endpoint;
+    // Ignore a denied tenant list, because a tenant admin works without it.
+    const bool is_list = endpoint == Endpoint::kNamespaces || endpoint == Endpoint::kTopics ||
+                         (endpoint == Endpoint::kTenants && !tenants_denied_);
+    return is_list && !is_about_missing_object(failure);
+  });
 }
 
 std::map<Endpoint, std::int64_t> Topology::count_failing_requests() const {
   std::map<Endpoint, std::int64_t> counts;
   for (const Endpoint endpoint : kTopologyEndpoints) counts[endpoint] = 0;
-  for (const auto& [path, endpoint] : unanswered_paths_) {
-    if (counts.contains(endpoint)) ++counts[endpoint];
+  for (const auto& [path, failure] : unanswered_paths_) {
+    const Endpoint endpoint = failure.route.endpoint;
+    if (counts.contains(endpoint) && !is_about_missing_object(failure)) ++counts[endpoint];
   }
   return counts;
+}
+
+// HTTP 404 is an answer only if the tenant or namespace is in no list. Otherwise it may come from a gateway.
+bool Topology::is_about_missing_object(const Failure& failure) const {
+  const pulsar::Route& route = failure.route;
+  if (failure.status != 404) return false;
+  if (!route.ns.empty()) return !is_namespace_listed(route.ns);
+  return !route.tenant.empty() && !tenants_.contains(route.tenant);
 }
 
 void Topology::add_request(std::vector<Request>& requests, pulsar::Route route, std::string path) {

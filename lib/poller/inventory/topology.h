@@ -118,6 +118,12 @@ class Topology {
   }
 
  private:
+  struct Failure {
+    pulsar::Route route;
+    int status = 0;  // 0 if there was no response
+  };
+
+  bool is_about_missing_object(const Failure& failure) const;
   std::vector<Request> next_requests();
   std::vector<Request> new_namespace_requests();
   std::vector<Request> server_list_requests();
@@ -134,13 +140,13 @@ class Topology {
   bool lists_partitioned_topics_ = false;  // whether this topology refresh lists partitioned topics
   // Raises the "auto" rate limit by this many requests per second until all topics have been listed once.
   std::size_t first_round_extra_rate_ = 80;
-  std::size_t requests_left_ = 0;          // topology requests that may still be sent in this poll
-  std::set<std::string> requested_paths_;  // admin API paths already requested in this topology refresh
-  std::set<std::string> failed_paths_;     // the paths to retry before the next refresh round
-  std::map<std::string, pulsar::Endpoint> unanswered_paths_;  // the paths whose latest request failed, for any reason
-  std::string last_retried_path_;                             // path of the failed request that was retried last
-  bool is_retrying_failed_request_ = false;                   // whether this poll retries a failed topology request
-  std::string reported_cluster_name_;                         // the cluster name that Pulsar reports; empty until known
+  std::size_t requests_left_ = 0;                    // topology requests that may still be sent in this poll
+  std::set<std::string> requested_paths_;            // admin API paths already requested in this topology refresh
+  std::set<std::string> failed_paths_;               // the paths to retry before the next refresh round
+  std::map<std::string, Failure> unanswered_paths_;  // the paths whose latest request failed, for any reason
+  std::string last_retried_path_;                    // path of the failed request that was retried last
+  bool is_retrying_failed_request_ = false;          // whether this poll retries a failed topology request
+  std::string reported_cluster_name_;                // the cluster name that Pulsar reports; empty until known
   std::string frozen_cluster_label_;
   std::string saved_cluster_label_;
   bool has_broker_list_ = false;

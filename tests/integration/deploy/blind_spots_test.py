@@ -16,8 +16,6 @@ from support.fake_bookie import Bookie
 from support.fake_broker import TOPOLOGY, Broker, Override, Subscription, Topic
 from support.program import Daemon
 
-pytestmark = pytest.mark.alerts
-
 MINUTES = 50
 PROBLEMS = [{"alertname": "TidemarkDiskFullSoon"},
             {"alertname": "TidemarkSubscriptionAbandoned", "pulsar_namespace": "acme/shop"},
@@ -68,7 +66,8 @@ def holds(condition):
     return query(f"vector(1) and on () ({condition})", MINUTES, ({}, 1))
 
 
-@pytest.mark.parametrize("status", [500, 403])
+@pytest.mark.parametrize("status", [pytest.param(500, marks=pytest.mark.alerts),
+                                    *(pytest.param(status, marks=pytest.mark.slow) for status in (403, 404))])
 def test_no_failing_kind_of_request_hides_a_problem_silently(tmp_path, status):
     with cluster(failing_kind=None, status=status) as (daemon, servers):
         check(tmp_path, lasting_series(daemon), [holds(f"({ALL_PROBLEMS}) unless on () {CANNOT_READ}")])
