@@ -33,7 +33,7 @@ History::PollUpdater::PollUpdater(History& history, const model::Snapshot& snaps
 
 bool History::PollUpdater::store(TopicRecord& record) {
   if (!has_history_) return false;
-  // A deletion explains for two retention checks why ledgers that no cursor needs are still stored.
+  // The rule held_without_cursor gives the broker two retention checks to delete the ledgers of a deleted cursor.
   const std::chrono::seconds two_checks{2 * model::retention_check_seconds(snapshot_)};
   history_.drop_cursors(unpacked_topic_.cursors, snapshot_.at_ms, two_checks);
   PackedHistory packed(unpacked_topic_);

@@ -165,6 +165,9 @@ void drop_state_of_removed_objects(ClusterState& state) {
   state.clocks.retain([&](const auto& id) { return id == state.options.seed || std::ranges::count(listed, id) > 0; });
   state.namespace_loads.retain([&](const auto& ns) { return state.topology.is_namespace_listed(ns); });
   state.topic_list_check.retain([&](const auto& ns) { return state.topology.is_namespace_listed(ns); });
+  std::erase_if(state.function_subscriptions, [&](const auto& item) {
+    return state.topology.is_namespace_deleted(pulsar::parse_path(item.first).ns);
+  });
   std::erase_if(state.reserved_bytes, [&](const auto& item) {
     const auto& subject = item.first.first;
     const bool gone = !subject.empty() && !state.topology.is_known_tenant_or_namespace(subject);

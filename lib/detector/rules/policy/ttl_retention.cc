@@ -168,7 +168,7 @@ extern constexpr Rule kRule{
     .level = model::Level::kNamespace,
     .severity = model::Severity::kInfo,
     .description = "A namespace holds data that is older than its TTL and retention allow.",
-    .needs = "One poll for unacknowledged data, and two of the broker's retention checks for acknowledged data.",
+    .needs = "One poll for unacknowledged data. Acknowledged data needs two inspections, up to six hours apart.",
     .remedy =
         "Inspect `worst_topic` in the evidence. If it is unloaded, load it so that the broker expires and trims its "
         "data.",

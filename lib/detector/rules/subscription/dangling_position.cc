@@ -9,7 +9,7 @@ namespace {
 
 void check(const TopicContext& c, RuleOutput& out) {
   const auto& ledgers = c.topic.ledgers;
-  if (ledgers.empty()) return;
+  if (ledgers.empty() || ledgers.omitted()) return;
   for (const auto& context : c.cursors) {
     if (!context.history.position.backward_move.at || context.pins_now() != true) continue;
     const auto& position = *context.cursor.mark_delete;

@@ -105,6 +105,8 @@ std::optional<Unreferenced> why_unreferenced(const ClusterState& state, const St
     if (response != nullptr) result = std::max(result, find_reference(ledger, *response));
   };
   for (std::size_t i = 0; i < entries.size(); ++i) {
+    // A data ledger names its own partition. Another one may lack it while the own one has dropped its old ledgers.
+    if (ledger.use == LedgerUse::kData && entries[i]->name != ledger.topic) continue;
     consider(responses[i].info, entries[i]->info.at_ms);
     consider(responses[i].internal, entries[i]->internal.at_ms);
   }

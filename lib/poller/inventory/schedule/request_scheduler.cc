@@ -263,7 +263,7 @@ std::vector<TopicRecord*> RequestScheduler::queue_internal_info_requests() {
     const bool is_unreported = entry->broker_stats.at_ms == 0 && reads_unreported;
     const bool needs_times = is_inspected || is_unreported;
     // The inspections of a large topic are hours apart, so they cannot show when its new ledgers were closed.
-    const bool needs_repeat = entry->is_only_large() ? entry->schedule.due_ms != 0 : schedule.forced;
+    const bool needs_repeat = entry->is_only_large() ? schedule.requested_ms < entry->schedule.due_ms : schedule.forced;
     // Delay a topic's first internal-info request while its broker is unstable, as during a restart. Do not delay later
     // requests, because they detect re-created subscriptions, whose reported age would otherwise be wrong.
     const bool is_due = schedule.requested_ms == 0 ? !is_paused(entry->owner) : needs_repeat && expired;

@@ -105,7 +105,7 @@ void schedule_after_broker_stats(TopicRecord& entry, bool force, TimeMs now, con
   const bool is_anomaly = reason == InspectionReason::kAnomaly;
   // An anomaly that comes and goes, such as the backlog of a busy replicator, also waits for its interval.
   const bool anomaly_returned = is_anomaly && schedule.interval <= intervals.anomaly;
-  // So does a topic that has become large, because its size can cross the threshold with every deleted ledger.
+  // A topic that has become large waits too, because its size can cross the threshold with every deleted ledger.
   const bool can_wait =
       schedule.reason == InspectionReason::kUnconsumedBacklog || anomaly_returned || reason == InspectionReason::kLarge;
   const bool waits_for_interval = schedule.requested_ms != 0 && can_wait;

@@ -34,7 +34,7 @@ std::uint32_t count_subscriptions_if(const TopicRecord& entry, const auto& curso
   return to_saturated_count(count);
 }
 
-// A record has a response itself, and the results of two polls repeat it.
+// A response is stored in the topic's record, and in the results of the current and the previous poll.
 constexpr std::size_t kCopiesOfResponse = 3;
 
 std::size_t packed_size(const auto& response) {
@@ -203,7 +203,7 @@ bool TopicCache::charge_with_ledgers(TopicRecord& entry, std::size_t old_bytes, 
   const bool is_optional = is_inspection_optional(entry);
   const std::uint32_t ledgers = to_saturated_count(response.ledgers.size());
   const std::uint32_t added = ledgers - std::min(ledgers, entry.size.ledgers);
-  // A poll may exceed the limit until the next one, so that a full cache does not keep new inspections from the rules.
+  // Allow twice the limit until the next poll, so that the rules see a new list once even if the cache is full.
   const std::size_t max_ledgers = 2 * options_.memory.max_optional_ledgers(required_bytes_, entry.is_large());
   const bool may_keep_all =
       !is_optional || keeps_all_ledgers_ || added == 0 || optional_ledgers_ + added <= max_ledgers;
@@ -266,7 +266,7 @@ void TopicCache::update_inspected_topics(bool keeps_all_ledgers) {
     optional_bytes += MemoryBudget::excess_bytes(size);
   }
 
-  // The memory of the namespaces counts as used, and so does memory that the process turns out not to have.
+  // The namespaces and set_free_memory() can lower the limit. Count the difference as used.
   const std::size_t missing_bytes = options_.memory.max_topic_bytes() - limit_bytes(/*is_new_or_optional=*/false);
   required_bytes_ = used_bytes_ - optional_bytes + missing_bytes;
   optional_ledgers_ = 0;

@@ -308,7 +308,12 @@ Result<void> TopicIngester::ingest_info(TopicRecord* entry, const model::Exchang
   bool is_unloaded = entry->missing_since_ms.has_value();
   if (state_.access.is_per_topic()) is_unloaded = pulsar::infer_load_state(*info) != pulsar::LoadHint::kLoaded;
   if (!state_.topics.reserve(*entry, *info, is_unloaded)) return {};
-  if (!state_.topics.charge(*entry, *info)) return result_of_refusal(state_.topics, *entry);
+  if (!state_.topics.charge(*entry, *info)) {
+    Schedule& schedule = entry->mutable_rare().info_schedule;
+    schedule.forced = true;
+    schedule.interval = std::min(schedule.interval, intervals_.for_topic(*entry).anomaly);
+    return result_of_refusal(state_.topics, *entry);
+  }
   if (state_.access.is_per_topic()) update_load_hint(*entry, *info);
   if (entry->missing_since_ms) entry->mutable_rare().info_schedule.interval = intervals_.for_topic(*entry).unloaded;
   entry->ingest_info(std::move(*info), state_.now);

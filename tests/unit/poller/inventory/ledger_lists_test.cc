@@ -175,7 +175,7 @@ TEST_CASE("a leak whose ledger list does not fit counts as untracked until it do
   CHECK(cluster.poll(kStart + kMinute)->untracked.subscriptions == 1);
   CHECK(cluster.poll(kStart + 2 * kMinute)->untracked.subscriptions == 1);
   cluster.topics[kOrders].ledgers = 20;
-  CHECK(cluster.poll(kStart + 2 * kHour)->untracked.is_empty());
+  CHECK(cluster.poll(kStart + 11 * kMinute)->untracked.is_empty());
 }
 
 TEST_CASE("without free memory, the known topics stay monitored and new ones are untracked") {
