@@ -19,9 +19,12 @@ class JustRolledOverTopic(AgedTopic):
         return super().internal_stats() | {"lastLedgerCreatedTimestamp": iso(STARTED)}
 
 
-@pytest.mark.parametrize("ttl_days, growing_days", [(0, 10), (25, 5)])
+@pytest.mark.parametrize("ttl_days, growing_days", [(0, 10), (25, 5.25)])
 def test_exported_pinned_growth_counts_replicas_and_ends_at_the_ttl(ttl_days, growing_days):
-    """The topic's ledgers hold 20 days of messages. The rate is a mean over ten days."""
+    """The topic's ledgers hold 20 days of messages. The rate is a mean over ten days.
+
+    A ledger is deleted as a whole, so the forecast allows a topic a quarter of a day beyond its TTL.
+    """
     with Broker([JustRolledOverTopic("orders", Subscription("debug", backlog=200, idle_days=20))]) as broker:
         broker.configuration["managedLedgerDefaultWriteQuorum"] = "2"
         broker.configuration["ttlDurationDefaultInSeconds"] = str(ttl_days * 86400)
@@ -31,7 +34,7 @@ def test_exported_pinned_growth_counts_replicas_and_ends_at_the_ttl(ttl_days, gr
     assert rate * 10 * 86400 == pytest.approx(2 * BYTES_PER_DAY * growing_days, rel=0.02)
 
 
-def test_disk_full_alert_names_the_largest_backlog_and_resolves_after_its_removal(tmp_path):
+def test_disk_full_alert_names_the_largest_backlog_and_resolves_when_the_space_is_back(tmp_path):
     def disk_alerts():
         alerts = json.loads(stack.get("prometheus", "/api/v1/alerts"))["data"]["alerts"]
         return {alert["labels"]["alertname"]: alert for alert in alerts if "Disk" in alert["labels"]["alertname"]}
@@ -48,4 +51,8 @@ def test_disk_full_alert_names_the_largest_backlog_and_resolves_after_its_remova
         assert "will be full in about 2d 1" in annotations["summary"]  # 10% are left, at 4% per day
         assert "Estimated time left: 2d 1" in annotations["description"]
         topic.subscriptions.clear()
+        stack.wait(lambda: not daemon.findings()["cursors"], "the removal is seen")
+        daemon.wait_polls(2)
+        assert daemon.values("tidemark_finding", rule="disk_full_forecast", severity="critical") == [1]
+        bookie.usage = (20,)
         stack.wait(lambda: not disk_alerts(), "the disk alerts end")
