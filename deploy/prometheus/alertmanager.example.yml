@@ -19,6 +19,9 @@ route:
         # These name a tenant's topics, but the fix needs access to the brokers or bookies.
         - matchers: ['alertname=~"Tidemark(CursorFault|DataNotDeleted)"']
           receiver: platform
+        # This usually repeats a leak, so it reminds no more often than the leak's own ticket.
+        - matchers: ['alertname="TidemarkDiskGrowthFlatTraffic"']
+          repeat_interval: 4d
         # All leaks of a tenant and owner share one notification.
         - matchers: ['alertname=~"Tidemark(SubscriptionAbandoned|SubscriptionCountGrowth)"']
           group_by: [pulsar_cluster, tenant, subscription_owner]

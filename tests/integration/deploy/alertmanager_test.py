@@ -24,6 +24,14 @@ def test_repeat_intervals_are_shorter_than_the_default_retention():
     assert max(int(count) * {"h": 1, "d": 24}[unit] for count, unit in intervals) < 120
 
 
+def test_flat_traffic_ticket_repeats_no_more_often_than_its_leak():
+    routes = yaml.safe_load(EXAMPLE.read_text())["route"]["routes"][0]["routes"]
+
+    def interval_of(alert):
+        return next(route["repeat_interval"] for route in routes if alert in route["matchers"][0])
+    assert interval_of("DiskGrowthFlatTraffic") == interval_of("SubscriptionAbandoned")
+
+
 @pytest.mark.parametrize("alert, label, receivers", [
     ("TidemarkSubscriptionAbandoned", "tenant=shop", "team-shop"),
     ("TidemarkSubscriptionAbandoned", "tenant=analytics", "team-data"),
