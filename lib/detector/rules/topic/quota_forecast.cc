@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 #include <optional>
 
 #include "base/rounded.h"
@@ -116,7 +117,8 @@ void check_size_quota(const TopicContext& c, RuleOutput& out) {
   const double used_percent = kPercent * static_cast<double>(*c.topic.backlog_bytes) / static_cast<double>(limit);
   const bool reached = *c.topic.backlog_bytes >= limit;
   const std::optional<GrowingBacklog> growth = find_backlog_reaching_quota(c, static_cast<double>(limit));
-  if (!reached && !growth) return;
+  const bool is_near = used_percent >= kPercent * kAtQuotaRatio;
+  if (!is_near && !growth) return;
   auto& finding = out.add_topic(c.topic);
   finding.details = {{"quota", std::string_view("size")},
                      {"limit_bytes", limit},
@@ -130,6 +132,11 @@ void check_size_quota(const TopicContext& c, RuleOutput& out) {
     mark_quota_reached(finding);
     finding.summary =
         fmt::format("Backlog has reached the quota of {}. Producers are blocked or rejected.", format_bytes(limit));
+    return add_largest_backlog(c, finding);
+  }
+  if (!growth) {
+    finding.summary = fmt::format("Backlog is at {:.0f}% of the {} quota, at which producers are blocked or rejected.",
+                                  std::floor(used_percent), format_bytes(limit));
     return add_largest_backlog(c, finding);
   }
   const TimeMs at = now + rounded(growth->days_left * kDayMs);
@@ -195,8 +202,10 @@ extern constexpr Rule kRule{
     .name = "quota_forecast",
     .level = model::Level::kTopic,
     .severity = model::Severity::kWarning,
-    .description = "A backlog will reach a quota that blocks or rejects producers. A reached quota is critical.",
-    .needs = "One poll for a reached quota or an age quota, and detect.disk_min_history to forecast a size.",
+    .description =
+        "A backlog is at 85% of a quota that blocks or rejects producers, or will reach it. A reached quota is "
+        "critical.",
+    .needs = "One poll, or detect.disk_min_history to forecast a size below 85%.",
     .remedy =
         "Consume or remove the oldest backlog, or raise the quota. If pulsar.dedup holds it, set a deduplication "
         "snapshot interval.",

@@ -57,6 +57,8 @@ TEST_CASE("quota_forecast fires for size quotas that will block producers") {
   const std::vector<Row> rows{
       {"full in four days", 8, true},
       {"reached", 0, true, [](auto& b) { b.topics[0].gb_per_day = 51; }},
+      {"86% in a first scan", 0, true, [](auto& b) { b.topics[0].gb_per_day = 43; }},
+      {"84% in a first scan", 0, false, [](auto& b) { b.topics[0].gb_per_day = 42; }},
       {"further off than the backlog is old", 8, false, [](auto& b) { b.topics[0].gb_per_day = 4; }},
       {"only two days of history", 2, false, [](auto& b) { b.topics[0].gb_per_day = 20; }},
       {"a weekly job just before it runs", 13.9, false, weekly_job(12)},
