@@ -208,7 +208,7 @@ void TopicEvaluator::update_history(const model::TopicView& topic, const history
         annotations == history::SubscriptionAnnotations{} ? std::nullopt : std::optional(annotations);
   }
   slowest_.reset();
-  if (topic_->has_untracked_cursors) return;
+  if (topic_->has_untracked_cursors()) return;
   if (protections_.is_shadow(*topic_) || !build_trim_view(snapshot_, *topic_, unpacked.topic.topic_level, trim_))
     return;
   slowest_ = retention::find_slowest_cursors(trim_.topic);
@@ -225,7 +225,7 @@ void TopicEvaluator::run_rules(const history::Topic& topic_history) {
   for (const auto& cursor : cursors_) classify(cursor, result_.cursors.emplace_back());
   fill_protections();
   if (slowest_) fill_reclaimable();
-  if (topic_->scalable && !topic_->has_untracked_cursors) estimate_scalable_topic_reclaimable();
+  if (topic_->scalable && !topic_->has_untracked_cursors()) estimate_scalable_topic_reclaimable();
   const bool shadow = !slowest_ && protections_.is_shadow(*topic_);
   for (auto& verdict : result_.cursors) {
     verdict.on_shadow_topic = shadow;
@@ -300,7 +300,7 @@ void TopicEvaluator::classify(const CursorContext& c, model::CursorVerdict& verd
   escalate_replicator_stall(c, disk_full_ms_, verdict);
   if (state == State::kUnknown) {
     if (c.history.verdict.is_known()) retain_last_verdict(c, verdict);
-    if (topic_->has_untracked_cursors) withdraw_removal(verdict);
+    if (topic_->has_untracked_cursors()) withdraw_removal(verdict);
   } else if (&c.history != &kNoHistory) {
     verdict.state_since_ms =
         c.last_state_was(state) ? c.history.verdict.state_since_ms.value_or(c.now) : snapshot_.at_ms;

@@ -59,7 +59,7 @@ results::TopicTotals compute_topic_totals(const EvaluatedTopic& c) {
   totals.loaded = topic.loaded == model::Loaded::kYes ? 1 : 0;
   totals.empty = is_known_empty(topic) ? 1 : 0;
   const auto unknown = std::ranges::count(verdicts, model::State::kUnknown, &model::CursorVerdict::state);
-  const bool may_lack_cursors = topic.has_unseen_segments || topic.has_untracked_cursors;
+  const bool may_lack_cursors = topic.has_unseen_segments || topic.has_untracked_cursors();
   if (history::cursors_listed_ms(topic) != 0 && unknown == 0 && !may_lack_cursors)
     ++(has_unread_position(c) ? totals.unread_positions : totals.evaluated);
   totals.topics_unsafe_for_expiration = std::ranges::any_of(verdicts, model::must_not_expire) ? 1 : 0;

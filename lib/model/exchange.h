@@ -28,6 +28,7 @@ struct Exchange {
   // The remaining members are not saved in recordings.
   std::string reason = {};  // the explanation in an error response; empty if it has none
   std::string error = {};   // why no response was received, with the URL
+  bool too_large = false;   // the response exceeded poll.max_response_bytes
 };
 
 }  // namespace tidemark::model

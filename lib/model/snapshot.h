@@ -227,8 +227,10 @@ struct TopicView {
   bool positions_read_since_unload = false;
   // True if the topic may be loaded on a broker that sent no statistics.
   bool owner_unreachable = false;
-  // True if the topic's latest response did not fit in memory.max_bytes. `cursors` is then outdated and may lack some.
-  bool has_untracked_cursors = false;
+  // True if the topic's latest stats exceeded poll.max_response_bytes, or its share in the broker stats.
+  bool has_too_large_stats = false;
+  // The subscriptions in the topic's latest response if that did not fit in memory.max_bytes, and otherwise 0.
+  std::int64_t untracked_subscriptions = 0;
 
   // Interval between requests for this topic's stats, or for its internal-info if it is unloaded. 0 if no requests are
   // scheduled, as when replaying a recording.
@@ -262,6 +264,8 @@ struct TopicView {
   // Returns the name for looking up the topic's policies and ProtectionMarks: its name before a migration to a scalable
   // topic, or else `name`. The result may end in "-partition-N".
   const std::string& classic_name() const { return migrated_from.empty() ? name : migrated_from; }
+  // True if the topic's latest response did not fit in memory.max_bytes. `cursors` is then outdated and may lack some.
+  bool has_untracked_cursors() const { return untracked_subscriptions > 0; }
   // True if the topic's size is known from its stats or its metadata. A topic that was never loaded has metadata (so
   // `modified_ms` is set) but no ledgers, and is known to be empty.
   bool has_size() const { return total_bytes || !ledgers.empty() || modified_ms; }

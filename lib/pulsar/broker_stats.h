@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -68,6 +69,7 @@ struct BrokerStatsTopic {
 struct SkippedTopics {
   std::int64_t count = 0;
   std::vector<std::string> names;
+  std::set<std::string> too_large = {};  // the part of `names` that was skipped for its size
 
   bool has_all_names() const { return count == static_cast<std::int64_t>(names.size()); }
 };

@@ -59,7 +59,9 @@ BrokerStatsReader::BrokerStatsReader(std::size_t max_topic_bytes, Sink sink, Raw
       splitter_(make_topic_splitter(
           content, max_topic_bytes,
           [this](std::span<const std::string> path, std::string_view item) { return ingest(path, item); })) {
-  splitter_.on_skipped_item([this](std::span<const std::string> path) { record_skipped_topic(path.back()); });
+  splitter_.on_skipped_item([this](std::span<const std::string> path, bool is_too_large) {
+    record_skipped_topic(path.back(), is_too_large);
+  });
   splitter_.set_fast_path([this](std::span<const std::string> path, std::string_view rest) -> std::size_t {
     if (!path.back().starts_with("persistent://")) return 0;
     if (const auto bytes = skip_if_unchanged(path, rest); bytes > 0) return bytes;
@@ -100,7 +102,7 @@ Result<void> BrokerStatsReader::ingest(std::span<const std::string> path, std::s
   const bool unknown = path.back().find("://") != std::string::npos && !model::parse_topic(path.back());
   const auto reject = [&] {
     ++rejected_;
-    record_skipped_topic(path.back());
+    record_skipped_topic(path.back(), /*is_too_large=*/false);
     return Result<void>{};
   };
   // Reject a topic with implausibly many tiny JSON objects, which would take 20 times their size when decoded.
@@ -141,12 +143,13 @@ void BrokerStatsReader::record_accepted_topic(std::span<const std::string> path,
   ++topics_;
 }
 
-void BrokerStatsReader::record_skipped_topic(std::string_view raw_name) {
+void BrokerStatsReader::record_skipped_topic(std::string_view raw_name, bool is_too_large) {
   constexpr std::size_t kMaxNames = 1000;
   constexpr std::size_t kMaxNameBytes = 1024;
   auto topic = decode_broker_stats_name(raw_name);
-  if (topic && raw_name.size() <= kMaxNameBytes && skipped_names_.size() < kMaxNames)
-    skipped_names_.push_back(std::move(topic->name));
+  if (!topic || raw_name.size() > kMaxNameBytes || skipped_names_.size() >= kMaxNames) return;
+  if (is_too_large) too_large_names_.insert(topic->name);
+  skipped_names_.push_back(std::move(topic->name));
 }
 
 Result<void> BrokerStatsReader::finish() {

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -52,7 +53,9 @@ class BrokerStatsReader {
   Result<void> finish();
 
   // Returns the topics skipped as malformed or too large. Empty until finish() has seen a complete response.
-  SkippedTopics skipped() const { return complete_ ? SkippedTopics{rejected(), skipped_names_} : SkippedTopics{}; }
+  SkippedTopics skipped() const {
+    return complete_ ? SkippedTopics{rejected(), skipped_names_, too_large_names_} : SkippedTopics{};
+  }
 
   // Returns the JSON object of the current topic. Valid only inside the Sink callback.
   std::string_view topic_json() const { return topic_json_; }
@@ -67,7 +70,7 @@ class BrokerStatsReader {
   std::size_t skip_if_unchanged(std::span<const std::string> path, std::string_view text);
   bool try_ingest_fast(std::span<const std::string> path, std::string_view item);
   void record_accepted_topic(std::span<const std::string> path, std::string_view item, const std::string& name);
-  void record_skipped_topic(std::string_view raw_name);
+  void record_skipped_topic(std::string_view raw_name, bool is_too_large);
 
   BrokerStatsContent content_;
   std::uint64_t max_bytes_without_topic_;  // decoding fails if more bytes than this arrive without a topic
@@ -79,6 +82,7 @@ class BrokerStatsReader {
   std::int64_t topics_ = 0;
   std::int64_t rejected_ = 0;
   std::vector<std::string> skipped_names_;
+  std::set<std::string> too_large_names_;
   bool complete_ = false;
   std::string held_back_text_;  // the end of the previous chunk, which the splitter has not seen yet
   formats::MemberSplitter splitter_;

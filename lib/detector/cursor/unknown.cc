@@ -22,7 +22,7 @@ bool last_state_is_unconfirmed(const CursorContext& c) {
 }  // namespace
 
 bool is_unknown(const CursorContext& c) {
-  if (c.topic.has_untracked_cursors) return true;
+  if (c.topic.has_untracked_cursors()) return true;
   if (c.topic.scalable) return c.is_known_to_have_no_consumer() ? !c.pins_fresh : !c.consumers_fresh;
   // The compaction cursor of an unloaded system topic, such as __change_events, can be classified without knowing its
   // backlog, because no compaction runs until the topic is loaded.

@@ -88,6 +88,12 @@ struct RestoredTopic {
   std::uint32_t cursors_with_finding = 0;
 };
 
+// A topic's size according to stats that did not fit in memory.
+struct UntrackedSize {
+  std::int64_t storage_bytes = 0;
+  std::int64_t backlog_bytes = 0;
+};
+
 // The fields of a ReportedTopic that are allocated on demand to save memory. A healthy topic needs them only after it
 // is unloaded, reloaded or moved.
 struct RareTopicState {
@@ -108,6 +114,7 @@ struct RareTopicState {
   TimeMs load_counted_ms = 0;              // last poll in which a reload of the topic was counted
   TimeMs backlog_age_read_ms = 0;          // when the age of the oldest backlog message was last read
   model::OptionalInt64 triggered_load_ms;  // broker time of the last topic load that Tidemark caused
+  std::optional<UntrackedSize> untracked_size;
 };
 
 // What the brokers reported about one topic, and when to ask them again. There can be millions of topics, so names are
@@ -123,6 +130,7 @@ struct ReportedTopic {
   bool refused_stats = false;
   bool refused_internal_stats = false;
   bool refused_info = false;
+  bool has_too_large_stats = false;  // see model::TopicView
   bool system = false;
   bool is_partition = false;
 

@@ -331,13 +331,14 @@ asio::awaitable<Poller::Outcome> Poller::fetch_buffered(Request request, QueueId
   constexpr std::size_t kDecodedBytesPerObject = 128;
   std::string body;
   std::size_t bytes = 0;
+  bool exceeds_memory = false;
   http::BodySink sink = [&](std::string_view chunk) -> Result<void> {
     const auto objects = request.target == model::Target::kBroker ? std::ranges::count(chunk, '{') : 0;
     const auto added = chunk.size() + kDecodedBytesPerObject * static_cast<std::size_t>(objects);
     bytes += added;
     buffered_bytes_ += added;
-    if (bytes > kSmallBytes && buffered_bytes_ > inventory_.options().memory.max_buffer_bytes())
-      return Error{Errc::kTooLarge, "the response exceeds memory.max_bytes"};
+    exceeds_memory = bytes > kSmallBytes && buffered_bytes_ > inventory_.options().memory.max_buffer_bytes();
+    if (exceeds_memory) return Error{Errc::kTooLarge, "the response exceeds memory.max_bytes"};
     body.append(chunk);
     return {};
   };
@@ -350,6 +351,7 @@ asio::awaitable<Poller::Outcome> Poller::fetch_buffered(Request request, QueueId
   };
   auto outcome = co_await fetch(std::move(call));
   buffered_bytes_ -= bytes;
+  outcome.exchange.too_large = outcome.error && outcome.error->code() == Errc::kTooLarge && !exceeds_memory;
   if (outcome.exchange.status != 0) outcome.exchange.body = std::move(body);
   co_return outcome;
 }

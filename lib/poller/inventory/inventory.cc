@@ -364,7 +364,9 @@ void Inventory::end_broker_stats(const model::Exchange& exchange, const std::opt
                                  const pulsar::SkippedTopics& skipped) {
   for (const auto& name : skipped.names) {
     auto* entry = state_.topics.find_or_add_topic(name, TopicCache::Source::kBrokerStats);
-    if (entry != nullptr) entry->mark_loaded(exchange.name, state_.now);
+    if (entry == nullptr) continue;
+    entry->mark_loaded(exchange.name, state_.now);
+    entry->has_too_large_stats = skipped.too_large.contains(name);
   }
   // A restarting broker reports few or no topics, so such stats are trusted only after `settle_time`. A replay never
   // trusts them, because recorded polls can be far apart.

@@ -189,6 +189,7 @@ std::size_t MemberSplitter::begin_value(std::string_view chunk, std::size_t i) {
 void MemberSplitter::begin_item(std::size_t i, Action action) {
   state_ = State::kItem;
   action_ = action;
+  is_too_large_ = false;
   in_unquoted_scalar_ = false;
   value_depth_ = 0;
   last_key_is_name_map_ = false;
@@ -246,6 +247,7 @@ void MemberSplitter::end_value(std::string_view chunk, std::size_t end) {
   if (action_ != Action::kDeliver) return;
   auto item = chunk.substr(value_start_, end - value_start_);
   if (partial_item_.size() + item.size() > max_item_bytes_) {
+    is_too_large_ = true;
     ++skipped_item_count_;
     return report_skipped();
   }
@@ -279,7 +281,7 @@ void MemberSplitter::close_parent_object() { state_ = --level_ == 0 ? State::kDo
 // Passes the path of a skipped JSON member to the callback. Call only after the member's closing bracket: if that
 // bracket is missing, the skipped text may include other members too.
 void MemberSplitter::report_skipped() {
-  if (on_skipped_) on_skipped_(path_);
+  if (on_skipped_) on_skipped_(path_, is_too_large_);
 }
 
 void MemberSplitter::remember_if_recovery_key(std::string_view chunk, std::size_t end) {
@@ -328,6 +330,7 @@ void MemberSplitter::buffer_remainder(std::string_view chunk) {
   const auto part = chunk.substr(value_start_);
   if (partial_item_.size() + part.size() > max_item_bytes_) {
     action_ = Action::kDiscard;
+    is_too_large_ = true;
     ++skipped_item_count_;
     partial_item_.clear();
   } else {

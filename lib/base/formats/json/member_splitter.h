@@ -41,7 +41,8 @@ class MemberSplitter {
 
   // Sets a callback for each complete JSON member that is skipped for its size or nesting depth. The callback receives
   // the keys that lead to the member.
-  void on_skipped_item(std::function<void(Path path)> callback) { on_skipped_ = std::move(callback); }
+  using SkipCallback = std::function<void(Path path, bool is_too_large)>;
+  void on_skipped_item(SkipCallback callback) { on_skipped_ = std::move(callback); }
 
   // Sets a callback that can consume a member before the splitter scans it, which saves one pass over its bytes. `rest`
   // starts at the member's value and holds at most `max_item_bytes` of the current chunk. The callback returns the
@@ -103,7 +104,7 @@ class MemberSplitter {
   int item_depth_;
   std::size_t max_item_bytes_;
   Sink sink_;
-  std::function<void(Path path)> on_skipped_;
+  SkipCallback on_skipped_;
   FastPath fast_path_;
   Resync resync_;
   // Indexed by byte value. True if one of Resync::key_prefixes starts with that byte.
@@ -129,6 +130,8 @@ class MemberSplitter {
   bool in_name_map_ = false;     // True while reading the JSON object with user-chosen keys, e.g. "subscriptions".
   std::string partial_item_;     // The part of the current JSON value that arrived in earlier input chunks.
   std::size_t value_start_ = 0;  // Offset at which the current JSON value starts in this input chunk.
+
+  bool is_too_large_ = false;  // The current JSON value exceeds `max_item_bytes_`.
 
   // State of the string being read, which may be a key or a value.
   bool in_string_ = false;

@@ -257,8 +257,10 @@ model::TopicView ScalableTopics::view(std::string_view name, const AssembleConte
     parts.push_back({{.id = INT64_MAX}, nullptr, context.broker_stats_complete ? now_ : 0});
   auto view = merge_segments(key, parts);
   view.has_unseen_segments = view.has_unseen_segments || parts.empty();
-  view.has_untracked_cursors =
-      std::ranges::any_of(parts, [](const SegmentView& part) { return part.view && part.view->has_untracked_cursors; });
+  for (const SegmentView& part : parts) {
+    if (!part.view) continue;
+    view.untracked_subscriptions = std::max(view.untracked_subscriptions, part.view->untracked_subscriptions);
+  }
   view.listed = static_cast<bool>(topic.layout);
   view.internal_info_at_ms = topic.layout ? topic.layout_ms : 0;
   view.metadata_created_ms = newest_created_ms;

@@ -166,9 +166,10 @@ void assemble_into(TopicView& view, const TopicRecord& entry, const TopicRespons
   view.owner = entry.owner.get();
   view.system = entry.system;
   view.listed = entry.listed_ms != 0;
-  view.has_untracked_cursors = entry.is_oversized();
+  view.untracked_subscriptions = entry.untracked_subscriptions;
   view.pending = entry.first_reads.is_pending();
   view.loaded = loaded_state(entry, responses, context);
+  view.has_too_large_stats = entry.has_too_large_stats && view.loaded != Loaded::kNo;
   view.broker_stats_at_ms = entry.broker_stats.at_ms;
   view.stats_at_ms = entry.stats.at_ms;
   view.internal_stats_at_ms = entry.internal.at_ms;
@@ -196,6 +197,10 @@ void assemble_into(TopicView& view, const TopicRecord& entry, const TopicRespons
   }
   view.ledgers = history::known_ledgers(entry, responses, view.loaded);
   fill_counters(entry, responses, view);
+  if (const auto& size = entry.rare().untracked_size; size && entry.is_oversized()) {
+    view.total_bytes = size->storage_bytes;
+    view.backlog_bytes = size->backlog_bytes;
+  }
   merge_cursors(entry, responses, context, view);
   if (view.loaded == Loaded::kNo) {
     disconnect_consumers(view);

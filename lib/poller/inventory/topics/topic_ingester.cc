@@ -61,6 +61,19 @@ Result<void> result_of_refusal(const TopicCache& cache, const TopicRecord& entry
   return Error{Errc::kTooLarge, "the response exceeds memory.max_bytes"};
 }
 
+// Reserves memory for the subscriptions in a topic's stats. If they do not fit, keeps only the topic's size, which the
+// disk forecast needs, and returns false.
+bool reserve_or_keep_size(TopicCache& cache, TopicRecord& entry, const auto& stats) {
+  entry.has_too_large_stats = false;
+  const bool fits = cache.reserve(entry, stats);
+  if (!fits) {
+    entry.mutable_rare().untracked_size = {stats.storage_bytes, stats.backlog_bytes};
+  } else if (entry.rare().untracked_size) {
+    entry.mutable_rare().untracked_size.reset();
+  }
+  return fits;
+}
+
 // One report of a topic's storage size.
 struct StorageSample {
   TimeMs measured_after_ms = 0;  // 0 if there is no report
@@ -150,8 +163,8 @@ std::size_t TopicIngester::ingest_unchanged(const std::string& broker, std::stri
   if (!entry->fingerprint.matches_start_of(text) || entry->owner != broker) return 0;
   // Make the caller decode the unchanged JSON anyway in three cases: the topic did not fit in the cache, a newer
   // internal-info response may have changed its subscription count, or monitoring was interrupted.
-  if (entry->is_oversized() || entry->info.at_ms >= entry->broker_stats.at_ms || needs_stats_after_gap(*entry))
-    return 0;
+  const bool did_not_fit = entry->is_oversized() || entry->has_too_large_stats;
+  if (did_not_fit || entry->info.at_ms >= entry->broker_stats.at_ms || needs_stats_after_gap(*entry)) return 0;
   // A backlog can become an anomaly while the JSON stays the same. TopicCache::reserve() must then charge its finding.
   const bool may_be_stuck = entry->backlog_since_ms && entry->schedule.reason == InspectionReason::kAnomaly;
   if (may_be_stuck && entry->size.possible_findings == 0) return 0;
@@ -200,7 +213,7 @@ void TopicIngester::schedule_largest_topics() {
 void TopicIngester::store_broker_stats_topic(TopicRecord& entry, const std::string& broker,
                                              pulsar::BrokerStatsTopic&& topic, std::string_view json) {
   const auto now = state_.now;
-  if (!state_.topics.reserve(entry, topic)) return entry.mark_loaded(broker, now);
+  if (!reserve_or_keep_size(state_.topics, entry, topic)) return entry.mark_loaded(broker, now);
   const auto epoch = entry.epoch;
   const bool is_new = !entry.broker_stats.response && entry.restored.unpack().seen_ms == 0;
   const bool after_gap = needs_stats_after_gap(entry);
@@ -248,7 +261,7 @@ Result<void> TopicIngester::ingest_stats(TopicRecord& entry, const model::Exchan
   if (entry.stats.at_ms != state_.now) schedule_after_inspection(entry, state_.now, intervals_.for_topic(entry));
   if (!stats) return stats.error();
   // Without broker stats, only this response shows which subscriptions have consumers.
-  if (state_.access.is_per_topic() && !state_.topics.reserve(entry, *stats)) return {};
+  if (state_.access.is_per_topic() && !reserve_or_keep_size(state_.topics, entry, *stats)) return {};
   if (!state_.topics.charge(entry, *stats)) return result_of_refusal(state_.topics, entry);
   if (pulsar::requests_backlog_age(exchange.path)) entry.mutable_rare().backlog_age_read_ms = state_.now;
   if (state_.options.remember_consumers && has_durable_consumer(*stats)) {
@@ -351,6 +364,8 @@ void TopicIngester::ingest_failure(TopicRecord& entry, const model::Exchange& ex
     if (entry.rare().not_found_since_ms == 0) entry.mutable_rare().not_found_since_ms = state_.now;
     entry.mutable_rare().not_found_ms = state_.now;
   }
+  const bool is_only_source = endpoint == Endpoint::kStats && state_.access.is_per_topic();
+  if (is_only_source && exchange.too_large) entry.has_too_large_stats = true;
   if (state_.options.replay) return;
   if (endpoint == Endpoint::kInternalInfo)
     return schedule_after_failed_info(entry, state_.now, intervals_.for_topic(entry), /*is_outage=*/!may_be_deleted);

@@ -168,7 +168,7 @@ TEST_CASE("a topic keeps its previous state if its new subscriptions do not fit 
   const auto full = poll(kStart + kMinute, /*others=*/4);
   CHECK(full->namespaces.at("acme/shop").oversized_topics == 1);
   CHECK(full->untracked.subscriptions == 5);
-  CHECK(find(*full, kOrders)->has_untracked_cursors);
+  CHECK(find(*full, kOrders)->has_untracked_cursors());
   CHECK(full->namespaces.at("acme/shop").untracked_topics == 0);
   CHECK(find(*full, kOrders)->cursors.size() == 2);
   CHECK(find(*full, kOrders)->broker_stats_at_ms == kStart);
@@ -305,8 +305,8 @@ TEST_CASE("a saved topic that does not fit in the cache is kept as untracked, so
   inventory.begin_poll(kStart + kMinute);
   const auto poll = testing::end_poll(inventory);
   REQUIRE(poll->topics.size() == 2);
-  CHECK_FALSE(find(*poll, kOrders)->has_untracked_cursors);
-  CHECK(find(*poll, kOther)->has_untracked_cursors);
+  CHECK_FALSE(find(*poll, kOrders)->has_untracked_cursors());
+  CHECK(find(*poll, kOther)->has_untracked_cursors());
   CHECK(poll->untracked.subscriptions == 1);
 }
 
