@@ -200,20 +200,28 @@ class CursorRemedies {
     return connected_ms > std::max(*cursor_.age.since_ms, published_ms) + kMarginMs;
   }
 
+  Command peek_oldest_message() const {
+    const std::string peek =
+        fmt::format("topics peek-messages\n--subscription {}\n--count 1", quote_for_shell(cursor_.cursor));
+    return pulsar_admin(peek, cursor_.topic);
+  }
+
   Remedy fix_acknowledgments() const {
     const Dispatch dispatch = collect_dispatch_stats(situation_, cursor_);
     const std::string consumer = cursor_.holder ? consumer_identity_text(*cursor_.holder) : "the consumer";
     Remedy remedy{.effect = Effect::kReleases};
-    if (dispatch.is_key_shared && dispatch.unacked_messages == 0 && !cursor_.holder) {
+    if (cursor_.symptom == model::Symptom::kKeepsReconnecting) {
+      remedy.instruction = fmt::format(
+          "Find out why the consumer of {} keeps disconnecting; it may crash on the oldest message.", label_);
+      remedy.command = peek_oldest_message();
+    } else if (dispatch.is_key_shared && dispatch.unacked_messages == 0 && !cursor_.holder) {
       remedy.instruction = fmt::format(
           "Check that the Key_Shared consumers of {} cover all hash ranges, because some keys may have no consumer.",
           label_);
     } else if (ack_hole_predates_connection(dispatch.connected_since_ms)) {
       remedy.instruction = fmt::format(
           "Look at the oldest message of {}, and make {} handle it; a restart has not helped.", label_, consumer);
-      const std::string peek =
-          fmt::format("topics peek-messages\n--subscription {}\n--count 1", quote_for_shell(cursor_.cursor));
-      remedy.command = pulsar_admin(peek, cursor_.topic);
+      remedy.command = peek_oldest_message();
     } else if (cursor_.symptom == model::Symptom::kNoAcknowledgment) {
       remedy.instruction = fmt::format(
           "Check that {} acknowledges the messages of {}; a job that commits only at checkpoints, or by seek, looks "

@@ -65,17 +65,18 @@ struct MergedPartitions {
 // the state in which the symptom occurs.
 enum class Symptom : std::uint8_t {
   kNone,
-  kTopicUnloaded,     // `unknown` or `unused`: the position or the backlog cannot be read
-  kUnverified,        // `unknown`: the topic's broker could not be read
-  kNeedsMoreHistory,  // `ok`: it is too early to tell whether an old backlog is shrinking
-  kLacksSegments,     // `unused`: there is no cursor on the newest segment of a scalable topic
-  kNoAcknowledgment,  // `unacked_blocked`: the broker still delivers, but nothing is acknowledged
-  kOpenTransaction,   // `stalled`: an open transaction blocks the dispatch
-  kCompactionFails,   // `stalled`: topic compaction fails
-  kBookiesDown,       // `stalled`: a subscription makes no progress while bookies do not respond
-  kDisconnected,      // `stalled`: the replicator is disconnected
-  kNotConsuming,      // `lagging`: the backlog remains although nothing is published
-  kNoPermits,         // `lagging`: like kNotConsuming, and the consumers have no permits
+  kTopicUnloaded,      // `unknown` or `unused`: the position or the backlog cannot be read
+  kUnverified,         // `unknown`: the topic's broker could not be read
+  kNeedsMoreHistory,   // `ok`: it is too early to tell whether an old backlog is shrinking
+  kLacksSegments,      // `unused`: there is no cursor on the newest segment of a scalable topic
+  kNoAcknowledgment,   // `unacked_blocked`: the broker still delivers, but nothing is acknowledged
+  kKeepsReconnecting,  // `unacked_blocked`: consumers connect and leave without advancing the cursor
+  kOpenTransaction,    // `stalled`: an open transaction blocks the dispatch
+  kCompactionFails,    // `stalled`: topic compaction fails
+  kBookiesDown,        // `stalled`: a subscription makes no progress while bookies do not respond
+  kDisconnected,       // `stalled`: the replicator is disconnected
+  kNotConsuming,       // `lagging`: the backlog remains although nothing is published
+  kNoPermits,          // `lagging`: like kNotConsuming, and the consumers have no permits
 };
 
 // The state of one cursor and the measurements that support it. An empty optional means the value is unknown. All
@@ -122,7 +123,8 @@ struct CursorVerdict {
   // The connected consumer that holds the unacknowledged messages. Null if the topic stats do not identify a single
   // such consumer. Only its name and, with poll.remember_consumers, its address are set.
   std::shared_ptr<const ConsumerIdentity> holder;
-  // Group name shared by subscriptions with similar generated names. Empty for a healthy cursor with a consumer.
+  // Group name shared by subscriptions with similar generated names. May be empty for a healthy cursor with a
+  // consumer.
   std::string group;
   SharedOptional<std::string> owner;  // the team that is responsible for the subscription
   SharedOptional<Silence> silence;    // set if the finding is silenced
@@ -138,7 +140,7 @@ struct CursorVerdict {
   OptionalInt64 backlog_age_ms;  // a lower bound on the age of the oldest unacknowledged message
   // When the byte counts below were measured. Set only if they come from an earlier poll and may have changed since.
   OptionalInt64 measured_ms;
-  // The longest recent inactivity after which a consumer returned. Empty until two such pauses have been seen.
+  // The longest recent inactivity after which a consumer returned; see detector::CursorContext::expected_pause.
   OptionalInt64 longest_pause_ms;
   std::optional<Position> mark_delete;
   std::optional<Position> last_confirmed;  // the topic's last confirmed entry

@@ -58,7 +58,8 @@ inline constexpr std::array<StateDescriptor, 12> kStates{{
     {State::kUnused, "unused", Severity::kInfo, true,
      "The subscription has no consumer and has shown no activity for detect.abandoned_after, but pins no storage yet."},
     {State::kUnackedBlocked, "unacked_blocked", Severity::kWarning, true,
-     "Consumers hold unacknowledged messages, and the cursor has not advanced for detect.stuck_after."},
+     "Consumers hold unacknowledged messages, and the cursor has not advanced for detect.stuck_after. For consumers "
+     "that keep disconnecting, the time is detect.abandoned_after."},
     {State::kAckHole, "ack_hole", Severity::kWarning, true,
      "Later messages are acknowledged, but an unacknowledged one has held the cursor for detect.stuck_after."},
     {State::kStalled, "stalled", Severity::kWarning, true,

@@ -74,9 +74,32 @@ OptionalTime backlog_unmoved_since(const CursorContext& c) {
   const auto waiting_ms = not_before(c.backlog_since_ms(), unmoved_ms);
   if (cursor.kind == model::CursorKind::kCompaction)
     return not_before(c.topic.last_compaction_failed ? unmoved_ms : waiting_ms, c.topic.compacted_ms.value_or(c.now));
-  // `waiting_ms` is valid for a cursor with consumers, and for the deduplication cursor, whose snapshots clear its
-  // backlog. It is not valid for a replicator, because the broker does not timestamp a replicator's advances.
-  return history::has_consumer(cursor) || cursor.kind == model::CursorKind::kDedup ? waiting_ms : std::nullopt;
+  // `waiting_ms` is valid for a cursor that has had consumers, and for the deduplication cursor, whose snapshots clear
+  // its backlog. It is not valid for a replicator, because the broker does not timestamp a replicator's advances.
+  const bool has_had_consumer = history::has_consumer(cursor) || cursor.flow_ms;
+  return has_had_consumer || cursor.kind == model::CursorKind::kDedup ? waiting_ms : std::nullopt;
+}
+
+// True if the cursor's backlog has messages from before `at`. A ledger with no known close time was closed before
+// Tidemark watched the topic.
+bool has_messages_from_before(const CursorContext& c, const history::TopicHistory& topic_history, OptionalTime at) {
+  if (is_before(c.backlog_since_ms(), at)) return true;
+  if (!c.position_fresh || c.pins != true) return false;
+  const model::Ledgers& ledgers = c.topic.ledgers;
+  const bool is_in_closed_ledger = ledgers.normalise(*c.cursor.mark_delete).ledger_id < ledgers.list().back().id;
+  return is_in_closed_ledger && !oldest_unacknowledged(c, topic_history);
+}
+
+std::optional<Duration> find_expected_pause(const CursorContext& c, const history::TopicHistory& topic_history) {
+  constexpr Duration kMaxSinglePause = std::chrono::days{35};  // a monthly job that runs on a certain weekday
+  const history::Pauses& pauses = c.history.pauses;
+  if (pauses.lengths().size() != 1) return pauses.longest();
+  // One short pause, such as a night's outage, says nothing about a schedule.
+  const Duration pause = pauses.lengths().front();
+  const bool is_long = max_expected_absence(pause) > c.abandoned_after;
+  if (!c.is_subscription() || !is_long || pause > kMaxSinglePause) return std::nullopt;
+  const bool has_caught_up = !has_messages_from_before(c, topic_history, pauses.last_use_ms() - pause / 10);
+  return has_caught_up ? std::optional(pause) : std::nullopt;
 }
 
 void set_pinned_from_segments(CursorContext& c) {
@@ -117,10 +140,9 @@ bool CursorContext::stationary_for(Duration length) const {
 }
 
 bool CursorContext::within_usual_pause() const {
-  const auto pause = history.pauses.longest();
-  if (!pause || !inactivity.since_ms) return false;
+  if (!expected_pause || !inactivity.since_ms) return false;
   const Duration inactive{now - *inactivity.since_ms};
-  return job_status(inactive, *pause) != JobStatus::kGone;
+  return job_status(inactive, *expected_pause) != JobStatus::kGone;
 }
 
 std::optional<bool> CursorContext::has_backlog() const {
@@ -154,6 +176,7 @@ CursorContext make_cursor_context(const model::Snapshot& snapshot, const model::
   context.pins_fresh = context.position_fresh;
   if (!cursor.segments.empty()) set_pinned_from_segments(context);
   context.oldest = earliest_sign_of_backlog(context, topic_history);
+  context.expected_pause = find_expected_pause(context, topic_history);
   auto& unchanged_ms = context.position_age.unchanged_since_ms;
   unchanged_ms = earlier_of(unchanged_ms, not_before(backlog_unmoved_since(context), possible_seek_ms(context)));
   return context;

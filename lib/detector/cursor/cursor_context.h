@@ -50,6 +50,9 @@ struct CursorContext {
   // When the oldest unacknowledged message was published. Empty if there is no backlog, the position is outdated, or no
   // timestamp is available.
   std::optional<model::MessageAge> oldest = {};
+  // The longest pause after which the consumer is expected back: the longest of several observed pauses, or a single
+  // long one after which it caught up.
+  std::optional<Duration> expected_pause = {};
 
   bool is_subscription() const { return cursor.kind == model::CursorKind::kSubscription; }
   bool is_replicator() const { return cursor.kind == model::CursorKind::kReplicator; }

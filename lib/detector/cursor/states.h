@@ -16,6 +16,8 @@ bool is_delayed(const CursorContext& c);
 bool is_abandoned(const CursorContext& c);
 // True if the subscription has no consumer, no sign of recent use, and a backlog older than detect.abandoned_after.
 bool is_suspect(const CursorContext& c);
+// True if consumers keep connecting, but the cursor has had a backlog without moving for detect.abandoned_after.
+bool reconnects_without_progress(const CursorContext& c);
 // True if the subscription has a backlog but no consumer.
 bool is_idle(const CursorContext& c);
 // True if the subscription is as inactive as an abandoned one, but is not known to pin storage.

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "detector/cursor/job_schedule.h"
 #include "detector/cursor/states.h"
 
 namespace tidemark::detector::states {
@@ -105,6 +106,28 @@ const model::Consumer* find_blocking_consumer(const CursorContext& c) {
   if (may_be_working(first) && std::ranges::count_if(cursor.consumer_list, is_equally_silent) > 1) return nullptr;
   const bool is_in_order = first.acked_ms && !c.hole;
   return is_silent(first) || (candidates == 1 && !is_in_order) ? &first : nullptr;
+}
+
+bool reconnects_without_progress(const CursorContext& c) {
+  if (!c.is_subscription() || c.pins != true || c.delayed_entries() > 0) return false;
+  if (!c.stationary_for(c.abandoned_after)) return false;
+  const OptionalTime unmoved_ms = later_of(c.position_age.unchanged_since_ms, c.position_age.moved_ms);
+  const OptionalTime stopped_ms = not_before(c.backlog_since_ms(), unmoved_ms);
+  if (!is_at_or_before(stopped_ms + c.abandoned_after, c.now)) return false;
+  const Duration stopped_for{c.now - *stopped_ms};
+  if (c.expected_pause && job_status(stopped_for, *c.expected_pause) != JobStatus::kGone) return false;
+
+  // A consumer that has just connected may be about to catch up, so it only continues this state.
+  if (history::has_consumer(c.cursor)) {
+    const OptionalTime connected_ms = c.cursor.connected_since_ms;
+    const bool has_reconnected = is_after(connected_ms, c.history.verdict.state_since_ms);
+    const bool has_just_connected = is_after(connected_ms + kMaxReconnectTime, c.now);
+    return c.last_state_was(model::State::kUnackedBlocked) && has_reconnected && has_just_connected;
+  }
+  const OptionalTime visit_ms = c.cursor.flow_ms;  // a consumer requests messages as soon as it connects
+  const Duration max_time_between_visits = std::max(c.abandoned_after / 4, kMaxReconnectTime);
+  return is_at_or_before(stopped_ms + c.abandoned_after, visit_ms) &&
+         is_after(visit_ms + max_time_between_visits, c.now);
 }
 
 bool is_unacked_blocked(const CursorContext& c) {

@@ -77,6 +77,8 @@ std::string describe_unused_subscription(const model::CursorVerdict& verdict) {
 std::string describe_blocked_consumers(const model::CursorVerdict& verdict) {
   if (verdict.symptom == Symptom::kNoAcknowledgment)
     return "Consumers have received messages but do not acknowledge them. " + no_advance_text(verdict);
+  if (verdict.symptom == Symptom::kKeepsReconnecting)
+    return "Consumers connect, but leave without acknowledging the oldest message. " + no_advance_text(verdict);
   return "Consumers are blocked by unacknowledged messages. " + no_advance_text(verdict);
 }
 

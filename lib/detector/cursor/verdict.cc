@@ -206,6 +206,11 @@ void fill_unacked_blocked_verdict(const CursorContext& c, model::CursorVerdict& 
   verdict.details.emplace_back("delivery_blocked", is_blocked);
 }
 
+void fill_reconnecting_verdict(const CursorContext& /*c*/, model::CursorVerdict& verdict) {
+  verdict.symptom = Symptom::kKeepsReconnecting;
+  verdict.details.emplace_back("keeps_reconnecting", true);
+}
+
 // Lists the bookies that are down as a possible cause of a stall. A broker cannot dispatch a ledger whose bookies are
 // all down, but Tidemark does not know which bookies store the backlog.
 void describe_down_bookies(const CursorContext& c, model::CursorVerdict& verdict) {
@@ -273,6 +278,7 @@ constexpr auto kStateRules = std::to_array<StateRule>({
     {State::kDelayed, states::is_delayed, set_age_from_inactivity, add_no_details},
     {State::kAbandoned, states::is_abandoned, set_age_from_inactivity, fill_abandoned_verdict},
     {State::kSuspect, states::is_suspect, set_age_from_inactivity, add_abandoned_after_detail},
+    {State::kUnackedBlocked, states::reconnects_without_progress, set_age_from_position, fill_reconnecting_verdict},
     {State::kIdle, states::is_idle, set_age_from_inactivity, add_abandoned_after_detail},
     {State::kUnused, states::is_unused, set_age_from_inactivity, fill_unused_verdict},
     {State::kUnackedBlocked, states::is_unacked_blocked, set_age_from_position, fill_unacked_blocked_verdict},
@@ -289,7 +295,7 @@ void fill_consumers(const CursorContext& c, model::CursorVerdict& verdict) {
   if (c.consumers_fresh)
     verdict.connection = c.is_known_to_have_no_consumer() ? model::Connection::kIdle : model::Connection::kConnected;
   if (verdict.consumers == 0) verdict.expiration_start_ms = expiration_start(c).get();
-  if (const auto pause = c.history.pauses.longest()) verdict.longest_pause_ms = pause->count();
+  if (c.expected_pause) verdict.longest_pause_ms = c.expected_pause->count();
   verdict.no_consumer_since_ms = states::no_consumer_since(c).get();
   verdict.consumer_gone = is_abandoned_or_unused(verdict.state) || states::is_consumer_gone(c);
   if (verdict.consumer_gone && !is_abandoned_or_unused(verdict.state))

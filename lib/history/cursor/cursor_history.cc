@@ -25,6 +25,7 @@ CursorHistory history_after_recreation(const CursorHistory& old, const model::Cu
 void CursorHistory::observe(const Observation& seen, const HistoryOptions& options) {
   const auto& cursor = seen.cursor;
   if (lifetime.was_replaced_by(cursor)) *this = history_after_recreation(*this, cursor);
+  const OptionalTime inactive_since_ms = pauses.last_use_ms() ? OptionalTime{} : inactivity().since_ms;
   const bool has_new_creation_date = lifetime.observe(seen);
 
   const auto visit = consumers.observe(seen, coverage.first_position_check_ms);
@@ -39,6 +40,8 @@ void CursorHistory::observe(const Observation& seen, const HistoryOptions& optio
   if (use.latest) {
     const auto connected_ms = has_consumer(cursor) ? cursor.connected_since_ms : std::nullopt;
     const auto dated_ms = move.is_dated ? use.earliest : use.latest;
+    // Tidemark may have started during the first pause.
+    if (inactive_since_ms) pauses.add(*inactive_since_ms, *inactive_since_ms, options.rhythm_merge);
     pauses.add(*earlier_of(connected_ms, dated_ms), *dated_ms, options.rhythm_merge);
     // The broker does not record when a consumer disconnects, so assume that the consumer stayed until Tidemark next
     // read the subscription's consumer count.

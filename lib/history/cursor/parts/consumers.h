@@ -55,6 +55,8 @@ class Pauses {
   void add(TimeMs from, TimeMs until, Duration min_pause);
   // Returns the longest of the last eight pauses, or nullopt if there were fewer than two.
   std::optional<Duration> longest() const;
+  // Returns the end of the last recorded activity.
+  OptionalTime last_use_ms() const { return last_use_ms_; }
   // Returns the last eight pauses, oldest first.
   const auto& lengths() const { return lengths_; }
 
