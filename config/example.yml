@@ -128,6 +128,8 @@ detect:
 # Origins: per_instance, batch_job, test_or_dev, function_or_sink, reader_like, named.
 origins:
   - {pattern: '^etl-\d{8}', origin: batch_job}
+  # "group" puts all matching subscriptions of a namespace in one group.
+  - {pattern: '^kiosk-', origin: per_instance, group: kiosks}
 
 # Assigns an owner if neither the subscription nor its namespace has an "owner" property. The first match wins.
 # "consumer" matches the name or another field of the last consumer.

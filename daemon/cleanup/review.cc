@@ -250,12 +250,11 @@ class Review {
     if (group.not_listed > 0)
       print_labeled_field("Kept:", counted(group.not_listed, "other idle member") + ", which the plan does not list");
     own.print_kept_and_unchecked();
-    const auto pattern = cleanup::derive_name_pattern(group.members.front().subscription);
-    const auto connected = std::ranges::count(with.connected, pattern, cleanup::derive_name_pattern);
+    const std::size_t connected = cleanup::count_connected_members(group, with.connected);
     const auto on_topics = fmt::format("{} of this group on these topics", counted(connected, "subscription"));
     const auto elsewhere = fmt::format("; {} in the whole namespace when the plan was written", group.connected);
     print_labeled_field("Connected:", (own.last_check_error.empty() ? on_topics : "unknown") +
-                                          (std::cmp_greater(group.connected, connected) ? elsewhere : ""));
+                                          (group.connected > connected ? elsewhere : ""));
     print_labeled_field("Age:", cleanup::describe_group_ages(group.members, plan_.created_ms));
     print_labeled_field("Owner:", group.owner.empty() && group.last_consumer.empty() ? "unknown" : group.owner);
     print_labeled_field("Consumer:", group.last_consumer);
@@ -426,8 +425,7 @@ bool is_name_of_group(const std::string& glob, const PlannedGroup& group) {
 std::vector<PlannedRemoval*> removals_matching_glob(const std::string& glob, cleanup::Plan& plan) {
   const bool is_group_name =
       std::ranges::any_of(plan.groups, [&](const auto& group) { return is_name_of_group(glob, group); }) ||
-      std::ranges::any_of(plan.skipped,
-                          [&](const auto& one) { return glob == cleanup::derive_name_pattern(one.subscription); });
+      std::ranges::count(plan.skipped, glob, &cleanup::SkippedSubscription::group) > 0;
   std::vector<PlannedRemoval*> matches;
   for (auto& group : plan.groups) {
     for (auto& member : group.members) {

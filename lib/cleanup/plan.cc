@@ -136,9 +136,10 @@ class Planner {
         continue;
       }
       for (const auto& cursor : candidate.removal.cursors)
-        plan.skipped.push_back({cursor.topic, candidate.removal.subscription, candidate.skip_reason});
+        plan.skipped.push_back(
+            {cursor.topic, candidate.removal.subscription, candidate.skip_reason, candidate.removal.group});
     }
-    plan.groups = group_removals(std::move(removals), evaluation_, options_.min_bytes);
+    plan.groups = group_removals(std::move(removals), evaluation_, options_);
     std::map<std::string_view, TopicRemovals> topics;
     for (auto& group : plan.groups) {
       for (auto& member : group.members) {

@@ -17,6 +17,7 @@
 #include "cleanup/topic_trim.h"
 #include "config/settings.h"
 #include "detector/compaction/compaction_safety.h"
+#include "detector/naming/origin.h"
 #include "model/consumer_identity.h"
 #include "model/results/evaluation.h"
 #include "model/snapshot.h"
@@ -111,6 +112,8 @@ struct PlannedGroup {
   std::vector<PlannedRemoval> members;  // never empty
   std::size_t not_listed = 0;           // idle subscriptions of the group that are not in the plan
   std::size_t connected = 0;            // subscriptions of the namespace with the same name pattern and a consumer
+  // The subscriptions on the members' topics that had a consumer and fit the group's name, but are not in the group.
+  std::set<std::string> connected_lookalikes;
   std::string owner;
   std::string last_consumer;
   std::string overlap;  // a sentence that names the other groups that pin the same ledgers
@@ -133,6 +136,7 @@ struct SkippedSubscription {
   std::string topic;
   std::string subscription;
   std::string reason;
+  std::string group = {};  // as in PlannedRemoval
 };
 
 // A number of subscriptions, and the bytes that their removal frees.
@@ -201,7 +205,8 @@ struct PlanOptions {
   bool is_for_one_topic = false;
   Duration abandoned_after = config::Detect{}.abandoned_after;
   config::Overrides overrides;
-  std::int64_t min_bytes = 0;  // groups that free fewer bytes are left out of the plan
+  detector::OriginPatterns origins;  // the same as in the evaluation
+  std::int64_t min_bytes = 0;        // groups that free fewer bytes are left out of the plan
   TopicLookups lookups;
   std::map<std::string, MessageSample, std::less<>> message_samples;  // by partition or non-partitioned topic
   // If true, the plan skips each topic that has not been checked for being a shadow topic or the source of one. The

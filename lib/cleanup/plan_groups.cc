@@ -10,6 +10,7 @@
 
 #include "base/units.h"
 #include "cleanup/group_text.h"
+#include "detector/naming/name_glob.h"
 #include "detector/naming/origin.h"
 #include "model/results/groups.h"
 
@@ -50,24 +51,49 @@ std::vector<std::pair<results::Group, std::vector<PlannedRemoval>>> group_and_so
   return ranked;
 }
 
-// Counts the subscriptions that have a consumer, by namespace and name pattern.
+// The subscriptions that have a consumer. Each namespace is read when it is first needed.
 class ConnectedSubscriptions {
  public:
-  explicit ConnectedSubscriptions(const results::Evaluation& evaluation) : evaluation_(evaluation) {}
+  ConnectedSubscriptions(const results::Evaluation& evaluation, const detector::OriginPatterns& origins)
+      : evaluation_(evaluation), origins_(origins) {}
 
-  std::size_t count(const std::string& ns, const std::string& pattern) {
-    const bool is_counted = counts_.contains(ns);
-    auto& by_pattern = counts_[ns];
-    if (is_counted) return by_pattern[pattern];
-    evaluation_.for_each_subscription({.ns = ns}, [&](const results::Subscription& one) {
-      if (one.consumers > 0) ++by_pattern[derive_name_pattern(one.cursor)];
-    });
-    return by_pattern[pattern];
+  // Sets `connected` and `connected_lookalikes` of the group.
+  void describe(PlannedGroup& group) {
+    const std::string& pattern = group.members.front().group;
+    Namespace& ns = read_namespace(group.ns);
+    group.connected = ns.count_by_group[pattern];
+    std::set<std::string_view> topics;
+    for (const PlannedRemoval& member : group.members) topics.insert(member.topic);
+    for (const std::string_view topic : topics) {
+      for (const auto& [name, own_group] : ns.by_topic[topic]) {
+        if (own_group != pattern && detector::fits_group_name(pattern, name)) group.connected_lookalikes.emplace(name);
+      }
+    }
   }
 
  private:
+  struct Namespace {
+    std::map<std::string, std::size_t> count_by_group;
+    std::map<std::string_view, std::vector<std::pair<std::string_view, std::string>>> by_topic;  // names and groups
+  };
+
+  Namespace& read_namespace(const std::string& name) {
+    const auto [entry, is_new] = namespaces_.try_emplace(name);
+    Namespace& ns = entry->second;
+    if (!is_new) return ns;
+    evaluation_.for_each_subscription({.ns = name}, [&](const results::Subscription& one) {
+      if (one.consumers.value_or(0) == 0) return;
+      // To save time, the evaluation does not match the names on a healthy topic.
+      std::string group = one.group.empty() ? origins_.infer_origin(one.cursor).group : one.group;
+      ++ns.count_by_group[group];
+      ns.by_topic[results::topic_of(one)].emplace_back(one.cursor, std::move(group));
+    });
+    return ns;
+  }
+
   const results::Evaluation& evaluation_;
-  std::map<std::string, std::map<std::string, std::size_t>> counts_;
+  const detector::OriginPatterns& origins_;
+  std::map<std::string, Namespace> namespaces_;
 };
 
 PlannedGroup make_planned_group(const results::Group& found, std::vector<PlannedRemoval> members) {
@@ -101,18 +127,19 @@ std::string member_ages_text(const std::set<Duration>& ages) {
 }  // namespace
 
 std::vector<PlannedGroup> group_removals(std::vector<PlannedRemoval> removals, const results::Evaluation& evaluation,
-                                         std::int64_t min_bytes) {
+                                         const PlanOptions& options) {
   std::vector<PlannedRemoval> large;
   for (auto& [found, members] : group_and_sort_by_size(std::move(removals), evaluation)) {
-    if (found.rank_bytes >= min_bytes || !found.frees_complete) std::ranges::move(members, std::back_inserter(large));
+    const bool is_large = found.rank_bytes >= options.min_bytes || !found.frees_complete;
+    if (is_large) std::ranges::move(members, std::back_inserter(large));
   }
-  ConnectedSubscriptions connected(evaluation);
+  ConnectedSubscriptions connected(evaluation, options.origins);
   std::vector<PlannedGroup> groups;
   // Compute the sizes again, because the groups below `min_bytes` are no longer in the plan and keep pinning their
   // ledgers.
   for (auto& [found, members] : group_and_sort_by_size(std::move(large), evaluation)) {
     auto& group = groups.emplace_back(make_planned_group(found, std::move(members)));
-    group.connected = connected.count(group.ns, found.worst.group);
+    connected.describe(group);
     if (group.connected > 0) {
       group.risks.push_back(fmt::format(
           "{} named {} had a consumer in this namespace when the plan was written. The listed members may be "
@@ -136,8 +163,12 @@ void collect_risks(PlannedGroup& group) {
   }
 }
 
-std::string derive_name_pattern(std::string_view subscription) {
-  return detector::OriginPatterns().infer_origin(subscription).group;
+std::size_t count_connected_members(const PlannedGroup& group, std::span<const std::string> connected) {
+  const std::string& pattern = group.members.front().group;
+  const auto is_member = [&](const std::string& name) {
+    return detector::fits_group_name(pattern, name) && !group.connected_lookalikes.contains(name);
+  };
+  return static_cast<std::size_t>(std::ranges::count_if(connected, is_member));
 }
 
 std::string describe_group_members(std::span<const PlannedRemoval> members) {

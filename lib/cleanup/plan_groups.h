@@ -11,17 +11,18 @@
 
 namespace tidemark::cleanup {
 
-// Groups `removals`, largest first, and drops the groups that account for less than `min_bytes` of the freed data. A
-// subscription with delayed messages gets its own group. Call collect_risks() to add the members' risks and warnings.
+// Groups `removals`, largest first, and drops the groups that account for less than `options.min_bytes` of the freed
+// data. A subscription with delayed messages gets its own group. Call collect_risks() to add the members' risks and
+// warnings.
 std::vector<PlannedGroup> group_removals(std::vector<PlannedRemoval> removals, const results::Evaluation& evaluation,
-                                         std::int64_t min_bytes);
+                                         const PlanOptions& options);
 
 // Copies the risks and warnings of the group's subscriptions to the group, without duplicates.
 void collect_risks(PlannedGroup& group);
 
-// Returns the subscription's name with its generated parts replaced by "*", such as "web-*". Ignores configured
-// patterns.
-std::string derive_name_pattern(std::string_view subscription);
+// Counts the names in `connected` that belong to the group. A name that is newer than the plan counts if it fits the
+// group's name.
+std::size_t count_connected_members(const PlannedGroup& group, std::span<const std::string> connected);
 
 // Counts the subscriptions by state and names a topic, as in "2 abandoned subscriptions on shop/orders/paid".
 std::string describe_group_members(std::span<const PlannedRemoval> members);

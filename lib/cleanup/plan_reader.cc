@@ -172,6 +172,7 @@ PlannedRemoval read_removal(const YamlValue& node) {
   YamlMapReader fields(node);
   PlannedRemoval removal;
   removal.subscription = fields.required("subscription", parse_utf8_text);
+  removal.group = fields.optional("group", parse_utf8_text).value_or(removal.subscription);
   removal.state = fields.required("state", parse_utf8_text);
   removal.may_be_in_use = fields.optional("may_be_in_use", parse_true_or_false).value_or(false);
   removal.abandoned_after = fields.optional("abandoned_after", parse_duration);
@@ -209,17 +210,16 @@ PlannedGroup read_group(const YamlValue& node, std::set<SubscriptionKey>& seen) 
   group.last_consumer = fields.optional("last_consumer", parse_utf8_text).value_or("");
   group.prevention = fields.optional("prevention", parse_utf8_text).value_or("");
   for (const auto& risk : fields.list("risks")) group.risks.push_back(risk.text);
+  for (const YamlValue& name : fields.list("connected_lookalikes")) group.connected_lookalikes.insert(name.text);
   std::map<SubscriptionKey, std::size_t> index;
   for (const auto& line : fields.list("cursors")) {
     auto removal = read_removal(line);
-    removal.group = pattern;
     removal.has_delayed_messages = has_delayed_messages;
     // Check that the subscription belongs to this group. If the user deletes a group's header lines but not its cursor
     // lines, YAML attaches those to the previous group, whose approval must not apply to them.
-    const bool belongs =
-        model::namespace_of(removal.topic) == group.ns &&
-        (group.name == removal.subscription || group.name == derive_name_pattern(removal.subscription) ||
-         group.name == detector::escape_as_glob(removal.subscription));
+    const bool has_groups_name = removal.group == pattern && detector::fits_group_name(pattern, removal.subscription);
+    const bool is_named_group = group.name == pattern || group.name == removal.subscription;
+    const bool belongs = model::namespace_of(removal.topic) == group.ns && has_groups_name && is_named_group;
     if (!belongs)
       reject(line, fmt::format("the subscription is not a member of the group '{}' in {}", group.name, group.ns));
     const auto [found, is_new] = index.try_emplace({removal.topic, removal.subscription}, group.members.size());
@@ -308,7 +308,9 @@ Plan read_plan(const YamlValue& document) {
     const auto subscription = skipped.required("subscription", parse_utf8_text);
     if (seen.contains({std::string(model::without_partition(topic)), subscription}))
       reject(entry, "the subscription is listed under both 'remove' and 'skipped'");
-    plan.skipped.push_back({topic, subscription, skipped.optional("reason", parse_utf8_text).value_or("")});
+    const std::string reason = skipped.optional("reason", parse_utf8_text).value_or("");
+    const std::string group = skipped.optional("group", parse_utf8_text).value_or(subscription);
+    plan.skipped.push_back({topic, subscription, reason, group});
   }
   fields.reject_unread_keys({"bookies", "fullest_disk", "disk_target"});
   return plan;

@@ -58,6 +58,8 @@ std::string cursor_as_yaml(const PlannedRemoval& removal, const PlannedCursor& c
                                   "backlog_age_seconds: " + yaml_number(cursor.backlog_age_seconds),
                                   "backlog_bytes: " + yaml_number(cursor.backlog_bytes),
                                   "backlog_entries: " + yaml_number(cursor.backlog_entries)};
+  const bool has_pattern = !removal.group.empty() && removal.group != removal.subscription;
+  if (has_pattern) fields.push_back("group: " + yaml_string(removal.group));
   if (removal.abandoned_after)
     fields.push_back("abandoned_after: " + yaml_string(config::print_value(*removal.abandoned_after)));
   if (removal.may_be_in_use) fields.emplace_back("may_be_in_use: true");
@@ -111,6 +113,7 @@ std::string group_as_yaml(const PlannedGroup& group, TimeMs now) {
   text += yaml_line("    evidence", group_summary(group, now));
   text +=
       fmt::format("    connected: {}\n    frees_bytes: {}\n", group.connected, yaml_number(known_bytes(group.frees)));
+  text += yaml_list("connected_lookalikes", group.connected_lookalikes);
   if (group.not_listed > 0) text += fmt::format("    idle_not_listed: {}\n", group.not_listed);
   text += yaml_line("    overlap", group.overlap) + yaml_line("    owner", group.owner) +
           yaml_line("    last_consumer", group.last_consumer) + yaml_list("risks", group.risks) +
@@ -231,6 +234,7 @@ remove:{}
   for (const auto& entry : plan.skipped) {
     text += fmt::format("  - topic: {}\n    subscription: {}\n    reason: {}\n", yaml_string(entry.topic),
                         yaml_string(entry.subscription), yaml_string(entry.reason));
+    if (entry.group != entry.subscription) text += yaml_line("    group", entry.group);
   }
   text += "\n";
   for (const auto& line : plan.notes) text += "# " + formats::escape_unprintable(line) + "\n";

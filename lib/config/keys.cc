@@ -171,6 +171,7 @@ std::vector<Key> other_section_keys() {
       row("detect.held_min_bytes", at(&Settings::detect, &Detect::held_min_bytes), SizeRange{0, 1LL << 60}, "Minimum size at which to report topic storage that no cursor pins."),
       row("origins[].pattern", at(&Settings::origins, &Origin::pattern), Text{check_regex_syntax, true}, "RE2 pattern searched for in subscription names; the first match wins and overrides the built-in patterns."),
       row("origins[].origin", at(&Settings::origins, &Origin::origin), one_of({"per_instance", "batch_job", "test_or_dev", "function_or_sink", "reader_like", "named"}), "Kind of client that creates the matching subscriptions."),
+      row("origins[].group", at(&Settings::origins, &Origin::group), Text{check_group_name}, "Puts the matching subscriptions of a namespace in one group, shown as `{group:NAME}`, which a cleanup approves at once."),
       row("owners[].namespace", at(&Settings::owners, &Owner::selector, &Selector::ns), WholeNamePattern{}, kNamespacePatternHelp),
       row("owners[].topic", at(&Settings::owners, &Owner::selector, &Selector::topic), WholeNamePattern{}, kTopicPatternHelp),
       row("owners[].subscription", at(&Settings::owners, &Owner::selector, &Selector::subscription), WholeNamePattern{}, kSubscriptionPatternHelp),

@@ -177,6 +177,7 @@ struct Detect {
 struct Origin {
   std::string pattern;
   std::string origin;
+  std::string group;  // If set, the matching subscriptions of a namespace form one group.
 };
 
 // Assigns an owner, such as a team, to the selected subscriptions.

@@ -130,6 +130,12 @@ Result<void> check_shard_index(std::string_view text) {
       fmt::format("{} is not a valid shard index; use an integer from 0 to 999", in_quotes(text)));
 }
 
+Result<void> check_group_name(std::string_view text) {
+  static const Syntax name(R"([-.\w]+)");
+  if (name.matches(text)) return {};
+  return invalid_string_error("a group name may contain only letters, digits, '.', '_' and '-'");
+}
+
 Result<void> check_regex_syntax(std::string_view text) {
   if (const auto pattern = Pattern::compile(text); !pattern) {
     return invalid_string_error(fmt::format("{} is {}", in_quotes(text), pattern.error().text()));

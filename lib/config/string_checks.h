@@ -41,6 +41,9 @@ Result<void> check_date_format(std::string_view text);
 // Accepts a shard index from 0 to 999.
 Result<void> check_shard_index(std::string_view text);
 
+// Accepts letters, digits, '.', '_' and '-'.
+Result<void> check_group_name(std::string_view text);
+
 // Accepts an RE2 regular expression.
 Result<void> check_regex_syntax(std::string_view text);
 

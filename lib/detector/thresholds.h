@@ -17,6 +17,7 @@ inline constexpr Duration kMaxReconnectTime = std::chrono::hours{1};
 struct OriginPattern {
   std::string pattern;
   model::Origin origin = model::Origin::kNamed;
+  std::string group = {};  // if set, the matching subscriptions of a namespace form a group with this name
 };
 
 // A configured silence, and the topics or subscriptions that it applies to.
@@ -27,6 +28,9 @@ struct SilenceRule {
 
 // The detect.* configuration keys, and the patterns that classify subscriptions.
 struct Thresholds : config::Detect {
+  // A client has stopped leaking if it has left no subscription for this long.
+  Duration leak_ends_after() const { return 3 * growth_window; }
+
   std::vector<OriginPattern> origins;
   std::vector<config::Owner> owners;
   std::vector<SilenceRule> silences;

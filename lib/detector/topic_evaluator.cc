@@ -223,6 +223,8 @@ void TopicEvaluator::run_rules(const history::Topic& topic_history) {
   unmuted_severities_.clear();
   findings_.clear();
   for (const auto& cursor : cursors_) classify(cursor, result_.cursors.emplace_back());
+  groups_ =
+      assign_learned_groups(cursors_, patterns_.origins, topic_history.topic_level.learned_groups, result_.cursors);
   fill_protections();
   if (slowest_) fill_reclaimable();
   if (topic_->scalable && !topic_->has_untracked_cursors()) estimate_scalable_topic_reclaimable();
@@ -266,6 +268,8 @@ std::vector<model::Finding> TopicEvaluator::commit(const history::History::OpenT
     const auto protection = result_.cursors[i].protection;
     history->verdict.protection = descriptor_of(protection).mutes_finding ? protection : model::Protection::kNone;
   }
+  unpacked.topic.topic_level.learned_groups = std::move(groups_.groups);
+  for (const std::size_t i : groups_.new_lookalikes) unpacked.cursors[i]->verdict.is_lookalike = true;
   remember_size(*topic_, result_.totals.topics, unpacked.topic.topic_level.last_size);
   add_removed_cursors(topic_->name, unpacked.topic, snapshot_.at_ms, out_);
   // Save the findings before applying silences. A saved finding is repeated while its topic cannot be read, and must

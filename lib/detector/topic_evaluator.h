@@ -7,6 +7,7 @@
 #include "detector/forecast/growth.h"
 #include "detector/rules/rule.h"
 #include "detector/storage/topic_storage.h"
+#include "detector/topic_groups.h"
 #include "pulsar/retention/protection.h"
 
 namespace tidemark::detector {
@@ -66,6 +67,7 @@ class TopicEvaluator {
   std::vector<CursorContext> cursors_;
   // Each cursor's severity before it is lowered by a silence or by a reason to keep the subscription.
   std::vector<model::Severity> unmuted_severities_;
+  GroupMemory groups_;
   TrimView trim_;
   // The topic's slowest cursors. If any cursor position is unknown, this is empty and `trim_` must not be used.
   std::optional<retention::SlowestCursors> slowest_;

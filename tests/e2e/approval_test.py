@@ -2,8 +2,10 @@
 import contextlib
 import datetime
 import os
+import random
 import re
 import signal
+import string
 import subprocess
 import time
 import uuid
@@ -130,6 +132,27 @@ def random_names(prefix, count):
 
 def wait_until_older(seconds, since):
     wait_until(lambda: time.time() - since > seconds, f"{seconds} seconds have passed", seconds + 60)
+
+
+def test_client_with_random_names_is_one_group_beside_a_needed_lookalike(namespace, admin, clients, confirmed_ages):
+    topic = namespace.leak("logs", ["sub_invoices"], acknowledged=0, entries=3)
+    names = ["sub_" + "".join(random.choices(string.ascii_letters + string.digits, k=8)) for _ in range(30)]
+    for restart, name in enumerate(names):
+        consumer = clients.subscribe(topic, name)
+        clients.publish(topic, 2)
+        consumer.acknowledge(consumer.receive(timeout_millis=30_000))
+        consumer.close()
+        if restart == 20:
+            consume_and_disconnect(clients, topic, "sub_invoices", 3)
+    clients.publish(topic, ENTRIES)
+    namespace.wait_for_plan(on("logs", [*names, "sub_invoices"]))
+
+    options = ("--namespace", namespace.name, "--abandoned-after", f"{SHORT}s")
+    rows = [line.split()[1] for line in run("scan", admin.url, *options).out.splitlines() if line.startswith("abandoned ")]
+    assert sorted(rows) == ["sub_invoices", "sub_{random}"]
+    namespace.apply("--approve", "sub_{random}")
+    assert namespace.subscriptions("logs") == {"sub_invoices"}
+    assert namespace.subscription_stats("logs", "sub_invoices")["msgBacklog"] == 2 * len(names) + ENTRIES
 
 
 def test_each_approved_group_frees_its_predicted_size(namespace, admin, clients):

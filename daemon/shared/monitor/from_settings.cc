@@ -71,7 +71,8 @@ detector::Thresholds thresholds_from_settings(const config::Settings& settings) 
   static_cast<config::Detect&>(limits) = settings.detect;
   limits.owners = settings.owners;
   for (const auto& origin : settings.origins) {
-    limits.origins.push_back({origin.pattern, model::parse_origin_name(origin.origin).value_or(model::Origin::kNamed)});
+    const model::Origin kind = model::parse_origin_name(origin.origin).value_or(model::Origin::kNamed);
+    limits.origins.push_back({origin.pattern, kind, origin.group});
   }
   for (const auto& [selector, until, reason] : settings.silences) {
     limits.silences.push_back({selector, {reason, end_of_day(until)}});

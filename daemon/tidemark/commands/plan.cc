@@ -21,6 +21,7 @@
 #include "daemon/shared/cli/options.h"
 #include "daemon/shared/cli/output.h"
 #include "daemon/shared/cli/single_scan.h"
+#include "daemon/shared/monitor/from_settings.h"
 #include "daemon/tidemark/commands/commands.h"
 #include "daemon/tidemark/commands/disk_target.h"
 #include "daemon/tidemark/commands/output_file.h"
@@ -279,6 +280,9 @@ int run(const PlanArguments& command) {
   if (!options) return fail(options.error());
   options->abandoned_after = settings->detect.abandoned_after;
   options->overrides = settings->detect.overrides;
+  auto origins = detector::OriginPatterns::compile(thresholds_from_settings(*settings).origins);
+  if (!origins) return fail(origins.error());
+  options->origins = std::move(*origins);
   if (auto writable = OutputFile::check(command.out, {command.from.file, command.common.config}); !writable)
     return fail(writable.error());
   auto input = recorded ? replay_recording(command, *settings, *filter) : scan_cluster(command, *settings, *filter);

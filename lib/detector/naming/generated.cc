@@ -8,12 +8,11 @@ namespace {
 
 // Matches a machine-generated part of a subscription name, trying the most specific formats first.
 Part match_generated_part(const NameScanner& scanner, bool after_part) {
-  for (const auto find : {match_spring_anonymous_id, match_uuid, match_timestamp, match_network_address,
-                          match_machine_name, match_allocated_id}) {
+  for (const auto find : {match_uuid, match_timestamp, match_network_address, match_allocated_id}) {
     if (const auto part = find(scanner); part.length > 0) return part;
   }
   if (const auto part = match_pod_suffix(scanner, after_part); part.length > 0) return part;
-  for (const auto find : {match_random_hash, match_generated_number}) {
+  for (const auto find : {match_hex_number, match_generated_number}) {
     if (const auto part = find(scanner); part.length > 0) return part;
   }
   return {};

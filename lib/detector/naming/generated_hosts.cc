@@ -1,4 +1,4 @@
-// Matchers for network addresses, UUIDs, cloud machine names and dates in subscription names.
+// Matchers for network addresses, UUIDs and dates in subscription names.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -96,27 +96,6 @@ Part match_timestamp(const NameScanner& scanner) {
   const auto time = time_length(scanner.rest().substr(date));
   if (scanner.token_ends_after(date + time)) return {date + time, kind, 0};
   return scanner.token_ends_after(date) ? Part{date, kind, 0} : Part{};
-}
-
-Part match_machine_name(const NameScanner& scanner) {
-  const auto token = scanner.token();
-  const auto before = scanner.token_before();
-  // EC2 instance IDs: i-0abc123def4567890, i-1a2b3c4d.
-  if (token == "i") {
-    static const Syntax instance_id("i-([[:xdigit:]]{17}|[[:xdigit:]]{8})");
-    const auto length = instance_id.prefix_length(scanner.rest());
-    if (scanner.token_ends_after(length)) return {length, PartKind::kInstance, 0};
-  }
-  // Azure scale set instances: "vmss" followed by six base-36 characters.
-  if (token.starts_with("vmss") && token.size() == 10) return {token.size(), PartKind::kInstance, 4};
-  // GCE managed instance groups: "mig-" followed by four characters.
-  if (token.size() == 4 && same_word(before, "mig") && scanner.ends_name(4)) return {4, PartKind::kInstance, 0};
-  // Windows host names: DESKTOP-AB12CD3, WIN-1A2B3C4D5E6.
-  const bool windows = before == "DESKTOP" || before == "LAPTOP" || before == "WIN";
-  static const Syntax serial("[A-Z0-9]{7,}");
-  if (windows && serial.matches(token) && count_matching_chars<is_digit>(token) > 0)
-    return {token.size(), PartKind::kInstance, 0};
-  return {};
 }
 
 }  // namespace tidemark::detector

@@ -20,14 +20,13 @@ struct Part {
   // Number of matched characters, or 0 if nothing matched.
   std::size_t length = 0;
   PartKind kind = PartKind::kInstance;
-  std::size_t prefix_length = 0;  // length of a fixed prefix to keep, such as "vmss" in vmss00001a
+  std::size_t prefix_length = 0;  // length of a fixed prefix to keep, such as "worker" in worker12
 };
 
 // Matches a date with an optional time, such as 2024-01-15T10:30.
 Part match_timestamp(const NameScanner& scanner);
 Part match_network_address(const NameScanner& scanner);  // matches IPv4, IPv6 and MAC addresses
 Part match_uuid(const NameScanner& scanner);
-Part match_machine_name(const NameScanner& scanner);  // matches cloud instance names and Windows host names
 // Matches the suffix of a Kubernetes pod name. Set `after_part` if the previous token was also machine-generated.
 Part match_pod_suffix(const NameScanner& scanner, bool after_part);
 // Matches a number that looks generated, such as a Unix time or the 3 in "worker-3", but no version or year.
@@ -36,9 +35,7 @@ Part match_generated_number(const NameScanner& scanner);
 Part match_allocated_id(const NameScanner& scanner);
 // Matches any number that is not part of a version, a region or a term such as "phase-2".
 Part match_any_number(const NameScanner& scanner);
-// Matches a random-looking token, such as a commit hash.
-Part match_random_hash(const NameScanner& scanner);
-// Matches the random ID after "anonymous." in the name of a Spring consumer group.
-Part match_spring_anonymous_id(const NameScanner& scanner);
+// Matches a long hexadecimal number, such as a commit hash.
+Part match_hex_number(const NameScanner& scanner);
 
 }  // namespace tidemark::detector

@@ -1,7 +1,6 @@
 // Matchers for Kubernetes pod suffixes, numbers and hashes in subscription names.
 #include <array>
 
-#include "base/syntax.h"
 #include "detector/naming/generated_parts.h"
 
 namespace tidemark::detector {
@@ -17,10 +16,6 @@ std::string_view pod_suffix_after(const NameScanner& scanner, std::size_t length
   const auto next = scanner.token_after(length);
   return scanner.after(length) == '-' && could_be_pod_suffix(next) ? next : std::string_view{};
 }
-
-// Common words without vowels. With a version number ("http2") they could be mistaken for a pod suffix.
-constexpr std::array<std::string_view, 14> kWordsWithoutVowels{
-    "http", "https", "mqtt", "mqtts", "grpc", "sftp", "smtp", "tcpv", "mssql", "pgsql", "xhtml", "html", "mp", "ctrl"};
 
 // A number after one of these words, as in "phase-2", is not treated as generated.
 constexpr std::array<std::string_view, 31> kNumberedWords{
@@ -78,19 +73,6 @@ Part match_numbered_word(std::string_view token) {
   return {token.size(), digits.size() >= 5 && !padded ? PartKind::kRunId : PartKind::kInstance, letters};
 }
 
-// True if `token` looks like the random five-character suffix of a Kubernetes pod name.
-// About 22% of pod suffixes have no digit. To distinguish those from abbreviations, a rare letter is required.
-bool is_pod_suffix(std::string_view token) {
-  if (!could_be_pod_suffix(token)) return false;
-  const auto letters = count_leading_letters(token);
-  auto stem = token.substr(0, letters);
-  if (stem.size() < 5 && stem.ends_with('v')) stem.remove_suffix(1);
-  if (is_one_of(token.substr(0, letters), kWordsWithoutVowels) || is_one_of(stem, kWordsWithoutVowels)) return false;
-  if (letters == 5) return token.find_first_of("jqxzvw") != std::string_view::npos;
-  return letters != 1 ||
-         !all_chars_match<is_digit>(token.substr(1));  // v2459 or t4545 is more likely a version or model number
-}
-
 }  // namespace
 
 Part match_pod_suffix(const NameScanner& scanner, bool after_part) {
@@ -105,14 +87,8 @@ Part match_pod_suffix(const NameScanner& scanner, bool after_part) {
     if ((hash || number) && unambiguous) return {token.size() + 6, PartKind::kInstance, 0};
   }
   if (scanner.before() != '-' || !scanner.ends_name(token.size())) return {};
-  // Job, CronJob and DaemonSet pods end in a five-character suffix.
-  if (is_pod_suffix(token) || (after_part && could_be_pod_suffix(token))) return {token.size(), PartKind::kRunId, 0};
-  // GKE node names end in an eight-digit hash and four more characters.
-  const bool looks_random =
-      count_matching_chars<is_digit>(token) > 0 || token.find_first_of("aeiou") == std::string_view::npos;
-  const auto before = scanner.token_before();
-  if (after_part && token.size() == 4 && before.size() == 8 && all_chars_match<is_hex>(before) && looks_random)
-    return {4, PartKind::kInstance, 0};
+  // The pods of a CronJob or an indexed Job end in a number and a five-character suffix.
+  if (after_part && could_be_pod_suffix(token)) return {token.size(), PartKind::kRunId, 0};
   return {};
 }
 
@@ -149,8 +125,7 @@ Part match_generated_number(const NameScanner& scanner) {
   const auto before = scanner.token_before();
   if (is_version(scanner, digits) || is_year(digits) || is_one_of(before, kNumberedWords)) return {};
   const auto suffix = pod_suffix_after(scanner, length);
-  const bool in_pod =
-      !suffix.empty() && scanner.ends_name(length + 6) && (is_cron_minute(digits) || is_pod_suffix(suffix));
+  const bool in_pod = !suffix.empty() && scanner.ends_name(length + 6);
   const bool last = scanner.ends_name(length) || in_pod;
   if (last && is_cron_minute(digits)) return {length, PartKind::kDate, 0};
   if (length >= 6) return {length, PartKind::kRunId, 0};
@@ -159,21 +134,13 @@ Part match_generated_number(const NameScanner& scanner) {
   return {length, length >= 3 ? PartKind::kRunId : PartKind::kInstance, 0};
 }
 
-// Matches Spring's anonymous consumer groups: "anonymous." followed by 22 characters of URL-safe base64.
-Part match_spring_anonymous_id(const NameScanner& scanner) {
-  if (scanner.before() != '.' || !same_word(scanner.token_before(), "anonymous")) return {};
-  static const Syntax id(R"([-\w\x80-\xff]{22})");
-  return id.matches(scanner.rest()) ? Part{22, PartKind::kInstance, 0} : Part{};
-}
-
-Part match_random_hash(const NameScanner& scanner) {
+Part match_hex_number(const NameScanner& scanner) {
   const auto token = scanner.token();
   const auto length = token.size();
   const auto digits = count_matching_chars<is_digit>(token);
   // Eight or more hex digits are a hash. Seven count as a short commit ID if letters and digits alternate.
   const bool hex = all_chars_match<is_hex>(token) && digits >= 2 && digits < length;
   if (hex && (length >= 8 || (length == 7 && letter_digit_changes(token) >= 2))) return {length, PartKind::kRunId, 0};
-  if (length >= 8 && letter_digit_changes(token) >= 4) return {length, PartKind::kRunId, 0};
   return {};
 }
 

@@ -3,13 +3,44 @@
 #include <fnmatch.h>
 
 #include <algorithm>
+#include <boost/algorithm/string/replace.hpp>
 #include <cctype>
 
 namespace tidemark::detector {
+namespace {
+
+constexpr std::string_view kConfiguredGroupPrefix = "{group:";
+
+// escape_as_glob() escapes '}', so the escaped name of a subscription has no placeholder.
+bool is_configured_group(std::string_view glob) {
+  return glob.starts_with(kConfiguredGroupPrefix) && glob.ends_with('}') && !glob.ends_with("\\}");
+}
+
+bool has_placeholder(std::string_view glob) {
+  const auto contains = [&](std::string_view part) { return glob.find(part) != std::string_view::npos; };
+  return contains(kGeneratedPart) || contains(kRandomPart) || is_configured_group(glob);
+}
+
+bool matches_plain_glob(const std::string& glob, std::string_view name) {
+  return fnmatch(glob.c_str(), std::string(name).c_str(), 0) == 0;
+}
+
+}  // namespace
+
+std::string configured_group_name(std::string_view configured) {
+  return std::string(kConfiguredGroupPrefix).append(configured).append("}");
+}
 
 bool glob_matches(const std::string& glob, std::string_view name, std::string_view group) {
-  if (glob.find(kGeneratedPart) != std::string::npos) return glob == group_name_to_glob(group);
-  return glob == name || fnmatch(glob.c_str(), std::string(name).c_str(), 0) == 0;
+  if (has_placeholder(glob)) return glob == group_name_to_glob(group);
+  return glob == name || matches_plain_glob(glob, name);
+}
+
+bool fits_group_name(std::string_view group, std::string_view name) {
+  if (is_configured_group(group)) return true;
+  std::string glob(group);
+  for (const std::string_view placeholder : {kGeneratedPart, kRandomPart}) boost::replace_all(glob, placeholder, "*");
+  return matches_plain_glob(glob, name);
 }
 
 std::string escape_as_glob(std::string_view name) {

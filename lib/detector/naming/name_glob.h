@@ -9,10 +9,19 @@ namespace tidemark::detector {
 
 // Stands for a generated part of a name, such as a pod suffix or a UUID, whereas '*' matches any text.
 inline constexpr std::string_view kGeneratedPart = "{id}";
+// Stands for the varying part in the name of a learned group; see learned_groups.h.
+inline constexpr std::string_view kRandomPart = "{random}";
+
+// Returns the name of the group that `origins[].group` defines, such as "{group:vector}".
+std::string configured_group_name(std::string_view configured);
 
 // True if `glob` matches the whole subscription name. The syntax is that of fnmatch(3), except that a glob with
-// kGeneratedPart matches exactly the members of one group. `group` is the subscription's NameOrigin::group.
+// kGeneratedPart or kRandomPart, or a configured_group_name(), matches exactly the members of one group. `group` is the
+// subscription's model::CursorVerdict::group.
 bool glob_matches(const std::string& glob, std::string_view name, std::string_view group);
+
+// True if `name` has the fixed parts of the group's name. Every member does, but so may other subscriptions.
+bool fits_group_name(std::string_view group, std::string_view name);
 
 // Returns a glob that matches only this name.
 std::string escape_as_glob(std::string_view name);

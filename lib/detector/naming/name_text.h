@@ -19,6 +19,7 @@ template <bool (*test)(char)>
 bool all_chars_match(std::string_view text) {
   return !text.empty() && std::ranges::all_of(text, test);
 }
+inline bool is_one_token(std::string_view name) { return all_chars_match<is_token_char>(name); }
 template <bool (*test)(char)>
 std::size_t count_matching_chars(std::string_view text) {
   return static_cast<std::size_t>(std::ranges::count_if(text, test));

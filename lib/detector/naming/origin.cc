@@ -116,29 +116,44 @@ Result<OriginPatterns> OriginPatterns::compile(const std::vector<OriginPattern>&
   for (const auto& pattern : configured) {
     auto regex = Pattern::compile(pattern.pattern);
     if (!regex) return Error{Errc::kConfig, "origins: '" + pattern.pattern + "' is " + regex.error().text()};
-    patterns.patterns_.emplace_back(std::move(*regex), pattern.origin);
+    patterns.patterns_.emplace_back(std::move(*regex), pattern);
   }
   return patterns;
 }
 
-NameOrigin OriginPatterns::infer_origin(std::string_view cursor) const {
-  auto result = builtin_origin(cursor);
-  for (const auto& [pattern, origin] : patterns_) {
-    if (!pattern.found_in(cursor)) continue;
-    result.origin = origin;
-    // kNamed means that a person chose the name, so do not group it with similar names.
-    if (origin == Origin::kNamed) result.group = escape_as_glob(cursor);
-    break;
+const OriginPattern* OriginPatterns::find_configured(std::string_view cursor) const {
+  for (const auto& [pattern, configured] : patterns_) {
+    if (pattern.found_in(cursor)) return &configured;
   }
-  return result;
+  return nullptr;
+}
+
+NameOrigin OriginPatterns::infer_origin(std::string_view cursor) const {
+  const OriginPattern* configured = find_configured(cursor);
+  if (configured == nullptr) return builtin_origin(cursor);
+  if (!configured->group.empty()) return {configured->origin, configured_group_name(configured->group)};
+  // kNamed means that a person chose the name, so do not group it with similar names.
+  if (configured->origin == Origin::kNamed) return {Origin::kNamed, escape_as_glob(cursor)};
+  return {configured->origin, builtin_origin(cursor).group};
+}
+
+std::optional<Origin> OriginPatterns::configured_origin(std::string_view cursor) const {
+  const OriginPattern* configured = find_configured(cursor);
+  if (configured == nullptr) return std::nullopt;
+  return configured->origin;
+}
+
+bool OriginPatterns::configures_group_of(std::string_view cursor) const {
+  const OriginPattern* configured = find_configured(cursor);
+  return configured != nullptr && (!configured->group.empty() || configured->origin == Origin::kNamed);
 }
 
 std::string_view prevention_advice_for(Origin origin) {
   switch (origin) {
     case Origin::kPerInstance:
     case Origin::kReaderLike:
-      return "Give all instances one shared subscription name. If each instance needs every message, use a "
-             "non-durable subscription or a reader.";
+      return "Give the client a fixed name, so that all instances use one shared subscription name. If each instance "
+             "needs every message, use a non-durable subscription or a reader.";
     case Origin::kBatchJob:
       return "Use the same subscription name for every run of a job, or unsubscribe when a run ends.";
     case Origin::kTestOrDev:

@@ -2,6 +2,7 @@
 // Infers from a subscription's name what created it, such as a pod, a batch job or a developer. Names that differ only
 // in generated parts share a group, so that reports can show them on one line.
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -30,8 +31,15 @@ class OriginPatterns {
   // expensive, so avoid calling this for healthy cursors.
   NameOrigin infer_origin(std::string_view cursor) const;
 
+  // Returns the origin of the first configured pattern that matches, if any.
+  std::optional<model::Origin> configured_origin(std::string_view cursor) const;
+  // True if the configuration puts the subscription in a group, or keeps it out of all groups.
+  bool configures_group_of(std::string_view cursor) const;
+
  private:
-  std::vector<std::pair<Pattern, model::Origin>> patterns_;
+  const OriginPattern* find_configured(std::string_view cursor) const;
+
+  std::vector<std::pair<Pattern, OriginPattern>> patterns_;
 };
 
 // Returns advice on preventing new abandoned subscriptions. `origin` is the kind of client, guessed from the name.

@@ -68,6 +68,7 @@ class Converter {
       close.set_ledger_id(ledger_id);
       close.set_closed_ms(write_time(closed_ms));
     }
+    for (const LearnedGroup& group : history.learned_groups) write(group, *out.add_learned_groups());
   }
   void read(const state::Topic& in, TopicHistory& history) const {
     if (in.has_producers_read_ms()) history.producers_read_ms_ = read_time(in.producers_read_ms());
@@ -89,6 +90,18 @@ class Converter {
     for (const auto& finding : in.findings()) read(finding, history.last_findings.emplace_back());
     for (const state::Topic::LedgerClose& close : in.ledger_closes())
       history.ledger_close_times_.emplace_back(close.ledger_id(), read_time(close.closed_ms()));
+    for (const state::LearnedGroup& group : in.learned_groups()) read(group, history.learned_groups.emplace_back());
+  }
+
+  void write(const LearnedGroup& group, state::LearnedGroup& out) const {
+    if (!group.name.empty()) out.set_name(group.name);
+    if (group.name_length) out.set_name_length(*group.name_length);
+    if (group.leaked_ms != 0) out.set_leaked_ms(write_time(group.leaked_ms));
+  }
+  void read(const state::LearnedGroup& in, LearnedGroup& group) const {
+    group.name = in.name();
+    if (in.has_name_length()) group.name_length = in.name_length();
+    if (in.has_leaked_ms()) group.leaked_ms = read_time(in.leaked_ms());
   }
 
   void write(const Growth& growth, state::Growth& out) const {
@@ -159,6 +172,7 @@ class Converter {
     if (verdict.severity != model::Severity::kInfo) out.set_severity(to_saved(verdict.severity));
     if (verdict.drain != model::Drain::kNone) out.set_drain(to_saved(verdict.drain));
     if (verdict.consumer_gone) out.set_consumer_gone(true);
+    if (verdict.is_lookalike) out.set_is_lookalike(true);
     if (verdict.protection != model::Protection::kNone) out.set_protection(to_saved(verdict.protection));
     if (verdict.annotations) write(*verdict.annotations, *out.mutable_annotations());
     for (const auto& finding : verdict.findings) write(finding, *out.add_findings());
@@ -170,6 +184,7 @@ class Converter {
     verdict.severity = from_saved(in.severity());
     verdict.drain = from_saved(in.drain());
     verdict.consumer_gone = in.consumer_gone();
+    verdict.is_lookalike = in.is_lookalike();
     verdict.protection = from_saved(in.protection());
     if (in.has_annotations()) read(in.annotations(), verdict.annotations.emplace());
     for (const auto& finding : in.findings()) read(finding, verdict.findings.emplace_back());

@@ -10,6 +10,7 @@
 #include "history/series/sample_window.h"
 #include "history/topic/growth.h"
 #include "history/topic/last_finding.h"
+#include "history/topic/learned_group.h"
 #include "model/snapshot.h"
 
 namespace tidemark::history {
@@ -61,7 +62,8 @@ class TopicHistory {
   // The ID of the oldest ledger that a durable cursor needs, over recent polls. Updated during rule evaluation.
   SampleWindow oldest_needed_ledger;
   std::vector<LastFinding> last_findings;  // findings of topic-level rules
-  TimeMs seen_ms = 0;                      // last poll that included the topic
+  std::vector<LearnedGroup> learned_groups;
+  TimeMs seen_ms = 0;  // last poll that included the topic
 
   bool operator==(const TopicHistory&) const = default;
 

@@ -1,12 +1,13 @@
 """Clients that use a new subscription name at each start and never unsubscribe."""
-import uuid
+import random
+import string
 
 from e2e.infra.background import Repeated
 from e2e.states.scenario import Finding, Scenario
 
 
 def instance(client):
-    return f"{client}-{uuid.uuid4()}"
+    return f"{client}-{''.join(random.choices(string.ascii_letters, k=8))}"
 
 
 class CountGrowth(Scenario):
@@ -20,8 +21,8 @@ class CountGrowth(Scenario):
             self.clients.publish(leaks, 1)
             self.clients.subscribe(tidy, instance("tidy")).unsubscribe()
         self.starts = Repeated(2, start)
-        leak = f"{self.namespace} [worker-*]"
-        self.expect([Finding("subscription_count_growth", leak), Finding("subscription_count_growth", f"{self.namespace} [tidy-*]", present=False)])
+        leak = f"{self.namespace} [worker-{{random}}]"
+        self.expect([Finding("subscription_count_growth", leak), Finding("subscription_count_growth", f"{self.namespace} [tidy-{{random}}]", present=False)])
 
         self.close()
         for name in self.admin.subscriptions(leaks):

@@ -28,7 +28,7 @@ model::CursorVerdict leftover(const std::string& topic, const std::string& name,
   auto verdict = report_samples::cursor(topic, name, State::kAbandoned);
   verdict.mark_delete = model::Position{1, entry};
   verdict.origin = model::Origin::kNamed;
-  verdict.group = derive_name_pattern(name);
+  verdict.group = detector::OriginPatterns().infer_origin(name).group;
   verdict.consumers = 0;
   return verdict;
 }

@@ -89,7 +89,7 @@ TEST_CASE("configuration keys are unique, and no key has nested keys") {
     CHECK(seen.insert(key.path).second);
     CHECK(child_key_names(key.path).empty());
   }
-  CHECK(child_key_names("origins[]") == std::vector<std::string>{"pattern", "origin"});
+  CHECK(child_key_names("origins[]") == std::vector<std::string>{"pattern", "origin", "group"});
   CHECK(child_key_names("clusters") == std::vector<std::string>{"[]"});
   CHECK(child_key_names("clusters[].auth") == std::vector<std::string>{"token_file", "basic", "oauth2"});
   CHECK(child_key_names("poll.inter").empty());

@@ -37,6 +37,16 @@ TEST_CASE("group_name_to_glob and escape_as_glob match only their own subscripti
   }
 }
 
+TEST_CASE("the name of a learned or configured group matches only its members") {
+  for (const std::string group : {"sub_{random}", "{group:vector}"}) {
+    CHECK(glob_matches(group, "sub_x7Kq2LmZ", group));
+    CHECK_FALSE(glob_matches(group, "sub_invoices", "sub_invoices"));
+    CHECK_FALSE(glob_matches(group, "sub_12", "sub_*"));
+    CHECK_FALSE(glob_matches(group, group, escape_as_glob(group)));
+    CHECK_FALSE(glob_matches("sub_{id}", "sub_x7Kq2LmZ", group));
+  }
+}
+
 TEST_CASE("a glob matches whole names") {
   CHECK(glob_matches("web-*", "web-admin", "web-admin"));
   CHECK(glob_matches("web-[34]", "web-3", "web-*"));

@@ -24,7 +24,7 @@ Tidemark serves these metrics at `/metrics`.
 - Every metric has a `pulsar_cluster` label, except for the build, configuration and process metrics.
 - Bytes count one copy of the data, unless the description mentions replicas.
 - An unknown value has no series.
-- A `group` is a subscription name with its generated part replaced by `*`, such as `worker-*`.
+- A `group` is a subscription name with its generated part replaced, such as `worker-*` or `sub_{random}`.
 - Cursors and groups with findings get their own series, up to `metrics.max_cursor_series`. A cursor keeps its
   series for 24 hours after it recovers, if the limit leaves room.
 - A poll's metrics stay until the next poll ends, however long it takes. `tidemark_snapshot_timestamp_seconds` shows

@@ -42,6 +42,9 @@ struct LastVerdict {
   model::Severity severity = model::Severity::kInfo;
   model::Drain drain = model::Drain::kNone;
   bool consumer_gone = false;  // see model::CursorVerdict
+  // The subscription stayed in use while others with similar names replaced one another. It never joins a learned
+  // group.
+  bool is_lookalike = false;
   // The next two members come from topic stats. They are saved so that they also apply right after Tidemark restarts,
   // before the stats have been read again.
   std::optional<SubscriptionAnnotations> annotations;

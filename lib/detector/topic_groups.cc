@@ -1,0 +1,96 @@
+#include "detector/topic_groups.h"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "detector/naming/learned_groups.h"
+#include "detector/naming/name_glob.h"
+
+namespace tidemark::detector {
+namespace {
+
+// While the broker cannot be read, the last consumer count applies.
+bool has_consumer(const CursorContext& c) {
+  if (c.consumers_fresh) return !c.is_known_to_have_no_consumer();
+  return c.history.consumers.connected_ms && c.history.consumers.is_connected();
+}
+
+bool is_leftover(const CursorContext& c) { return c.is_subscription() && !has_consumer(c); }
+
+OptionalTime creation_time(const CursorContext& c) {
+  const OptionalTime stored_ms = OptionalTime(c.cursor.created_ms).or_else(c.history.lifetime.metadata_created_ms);
+  // A daemon reads the metadata of a new subscription up to an hour late.
+  const OptionalTime first_seen_ms = earlier_of(c.history.position.first_read_ms, c.cursor.connected_since_ms);
+  return stored_ms.or_else(first_seen_ms);
+}
+
+// Returns the time up to which the subscription is proven to have been in use, if that is after its creation.
+OptionalTime proven_use(const CursorContext& c) {
+  if (has_consumer(c) && c.consumers_fresh) return c.now;
+  return is_after(c.inactivity.used_ms, creation_time(c)) ? c.inactivity.used_ms : std::nullopt;
+}
+
+// Without a proof, the subscription counts as used for as long as it may have been. Otherwise, any that lost their
+// timestamps, or were created together and never used, would seem to have replaced one another.
+TimeMs used_until(const CursorContext& c, TimeMs created_ms) {
+  const TimeMs possible_ms = std::max(c.inactivity.since_ms.value_or(c.now), created_ms + kMaxHandoverTime.count());
+  const TimeMs until_ms = proven_use(c).value_or(std::min(possible_ms, c.now));
+  return std::max(until_ms, created_ms);
+}
+
+// A periodic job returns to its subscription, so it does not choose a new name at each start.
+bool may_have_random_name(const CursorContext& c) {
+  return c.is_subscription() && !c.expected_pause && !c.history.verdict.is_lookalike;
+}
+
+bool has_group_by_name(const model::CursorVerdict& verdict) { return verdict.group != escape_as_glob(verdict.cursor); }
+
+// False for nearly all topics, which saves the comparison.
+bool may_have_unrecognized_leak(std::span<const CursorContext> cursors,
+                                std::span<const model::CursorVerdict> verdicts) {
+  if (std::cmp_less(std::ranges::count_if(cursors, is_leftover), kMinLeftovers)) return false;
+  for (std::size_t i = 0; i < cursors.size(); ++i) {
+    if (is_leftover(cursors[i]) && !has_group_by_name(verdicts[i])) return true;
+  }
+  return false;
+}
+
+}  // namespace
+
+GroupMemory assign_learned_groups(std::span<const CursorContext> cursors, const OriginPatterns& origins,
+                                  const std::vector<history::LearnedGroup>& known,
+                                  std::span<model::CursorVerdict> verdicts) {
+  GroupMemory memory{.groups = known, .new_lookalikes = {}};
+  if (cursors.empty() || (known.empty() && !may_have_unrecognized_leak(cursors, verdicts))) return memory;
+
+  std::vector<ComparedSubscription> compared;
+  std::vector<std::size_t> indices;
+  for (std::size_t i = 0; i < cursors.size(); ++i) {
+    const CursorContext& c = cursors[i];
+    model::CursorVerdict& verdict = verdicts[i];
+    const OptionalTime created_ms = creation_time(c);
+    if (!created_ms || !may_have_random_name(c) || origins.configures_group_of(verdict.cursor)) continue;
+    if (verdict.group.empty()) verdict.group = origins.infer_origin(verdict.cursor).group;
+    compared.push_back({.name = verdict.cursor,
+                        .group_by_name = has_group_by_name(verdict) ? verdict.group : std::string_view(),
+                        .created_ms = *created_ms,
+                        .used_until_ms = used_until(c, *created_ms),
+                        .is_leftover = is_leftover(c)});
+    indices.push_back(i);
+  }
+  const CursorContext& any = cursors.front();
+  learn_groups(compared, memory.groups, any.now, any.thresholds.leak_ends_after());
+
+  for (std::size_t i = 0; i < compared.size(); ++i) {
+    ComparedSubscription& subscription = compared[i];
+    model::CursorVerdict& verdict = verdicts[indices[i]];
+    if (subscription.is_lookalike && proven_use(cursors[indices[i]])) memory.new_lookalikes.push_back(indices[i]);
+    if (subscription.learned_group.empty() || subscription.learned_group == verdict.group) continue;
+    verdict.group = std::move(subscription.learned_group);
+    verdict.origin = origins.configured_origin(verdict.cursor).value_or(model::Origin::kPerInstance);
+  }
+  return memory;
+}
+
+}  // namespace tidemark::detector
