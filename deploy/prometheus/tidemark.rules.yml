@@ -76,7 +76,8 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            Subscriptions{{ with $labels.group }} named {{ . }}{{ end }} are accumulating without a consumer in {{ $labels.pulsar_namespace }}.
+            {{ if $labels.topic }}The topic {{ $labels.topic }} has too many subscriptions to track.
+            {{- else }}Subscriptions{{ with $labels.group }} named {{ . }}{{ end }} are accumulating without a consumer in {{ $labels.pulsar_namespace }}.{{ end }}
           description: >-
             Each one retains every new message. If a client creates one on each start, give it a stable subscription
             name, or use a reader.

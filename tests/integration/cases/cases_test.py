@@ -70,6 +70,11 @@ def test_polling(case, mode):
     assert len(exempted) == EXEMPTIONS.get(case.name, {}).get(mode, 0), "differs from exemptions.json:\n" + "\n".join(exempted)
 
 
+def is_follow_up(line):
+    """The request for a backlog's age is sent only after the response to the topic's plain stats."""
+    return "getEarliestTimeInBacklog" in json.loads(line)["path"]
+
+
 @pytest.mark.parametrize("seeds", [[1], pytest.param([2, 3, 4, 5], marks=pytest.mark.slow)], ids=str)
 def test_order_of_responses_within_a_poll_does_not_matter(case, seeds, tmp_path):
     header, *lines = case.recording.read_text(encoding="utf-8").splitlines()
@@ -77,7 +82,7 @@ def test_order_of_responses_within_a_poll_does_not_matter(case, seeds, tmp_path)
     expected = replay(case.recording, "--each", *case.args)
     for seed in seeds:
         generator = random.Random(seed)
-        shuffled = [line for responses in polls for line in generator.sample(responses, len(responses))]
+        shuffled = [line for responses in polls for line in sorted(generator.sample(responses, len(responses)), key=is_follow_up)]
         (tmp_path / "shuffled.ndjson").write_text("\n".join([header, *shuffled, ""]), encoding="utf-8")
         assert replay(tmp_path / "shuffled.ndjson", "--each", *case.args) == expected, f"seed {seed}"
 

@@ -3,7 +3,7 @@ import json
 import unittest
 
 from support.fake_broker import Broker, Subscription, Topic, default_topics
-from support.program import Daemon, Folder
+from support.program import Daemon, Folder, run
 from support.waiting import wait_until
 
 # The smallest limit leaves 1 MiB for the cluster: 32 deleted subscriptions and fewer than OBJECTS topics and subscriptions.
@@ -42,6 +42,31 @@ class Limits(unittest.TestCase):
             self.broker.topics = default_topics()
             wait_until(lambda: daemon.total("tidemark_untracked") == 0, "all topics are tracked")
             wait_until(lambda: daemon.log_lines("fit in the memory limit again"), "the recovery is logged")
+
+    def count_growth(self, report):
+        return [finding for finding in report["findings"] if finding["rule"] == "subscription_count_growth"]
+
+    def test_topic_with_too_many_subscriptions_is_a_finding_and_keeps_its_size(self):
+        leaking = flood("new", OBJECTS, length=10)
+        self.broker.topics = [leaking]
+        with Daemon(self.broker.url, **SMALLEST) as daemon:
+            daemon.wait_total(0, "tidemark_finding", rule="subscription_count_growth", topic=leaking.name)
+            [finding] = self.count_growth(daemon.findings())
+            self.assertIn(f"{OBJECTS} subscriptions, too many to track. Raise memory.max_bytes", finding["summary"])
+            self.assertEqual(daemon.total("tidemark_namespace_storage_bytes"), leaking.broker_stats()["storageSize"])
+            leaking.subscriptions = leaking.subscriptions[:3]
+            wait_until(lambda: not self.count_growth(daemon.findings()), "the cleanup ends the finding")
+
+    def test_topic_with_too_large_stats_is_a_finding_that_names_the_setting(self):
+        leaking = flood("new", OBJECTS)
+        self.broker.topics = default_topics()[1:] + [leaking]
+        for is_tenant_admin, limit in [(False, "2MiB"), (True, "1MiB")]:
+            with self.subTest(is_tenant_admin=is_tenant_admin):
+                if is_tenant_admin:
+                    self.broker.override(".*/broker-stats/.*", status=403)
+                result = run("scan", self.broker.url, "--tenant", "acme", "--format", "json", "--set", f"poll.max_response_bytes={limit}")
+                [finding] = self.count_growth(result.json())
+                self.assertEqual((result.code, finding["topic"], finding["evidence"]["setting"]), (1, leaking.name, "poll.max_response_bytes"))
 
     def test_topic_with_too_many_subscriptions_is_unknown_and_promises_no_reclaimable_bytes(self):
         with Daemon(self.broker.url, **SMALLEST) as daemon:

@@ -93,6 +93,11 @@ def test_plan_from_a_recording_matches_its_expected_plan_file(case):
         assert [{key: row[key] for key in ("topic", "subscription")} for row in actual[part]] == expected.get(part, [])
 
 
+def test_subscription_with_unacknowledged_chunks_is_not_planned():
+    recording = CASES / "field/65a-only-last-chunks-acknowledged.ndjson"
+    assert run("plan", "--from", recording, "--format", "json").json()["remove"] == []
+
+
 # Each entry holds a recording, a phrase of the expected reason, and the number of protected subscriptions.
 PROTECTED = {
     "shadow property": (load(SHADOW, NO_SHADOW_CURSOR, NO_SHADOW_PRODUCER), "shadow", 1),

@@ -163,6 +163,8 @@ SCENARIOS = {
         series("tidemark_finding", "1x40 stale", **COUNT_GROWTH, **LEAK)]),
     "leaked names have no pattern": ("TidemarkSubscriptionCountGrowth", NAMESPACE, [15], [14], [
         constant("tidemark_finding", 1, **COUNT_GROWTH, **NAMESPACE)]),
+    "a topic has too many subscriptions to track": ("TidemarkSubscriptionCountGrowth", {**TOPIC, "cause": "untracked"}, [15], [14], [
+        constant("tidemark_finding", 1, **COUNT_GROWTH, **TOPIC, cause="untracked")]),
     "lost messages raise only the page": ("TidemarkMessagesMayExpire", CURSOR, [], [30], [
         constant("tidemark_finding", 1, rule="delayed_outlives_ttl", severity="critical", **CURSOR)]),
     "a reached quota raises only the page": ("TidemarkBacklogQuota", CURSOR, [], [30], [

@@ -15,6 +15,7 @@
 
 #include "base/units.h"
 #include "detector/cursor/job_schedule.h"
+#include "detector/naming/succession.h"
 #include "detector/rules/policy/expiration.h"
 #include "detector/rules/rule.h"
 #include "model/policies.h"
@@ -22,19 +23,19 @@
 namespace tidemark::detector::rules::subscription_count_growth {
 namespace {
 
-// A finding needs at least this many subscriptions without a consumer.
-constexpr std::size_t kMinSubscriptions = 5;
 // A finding needs a chain of this many subscriptions that replaced one another, as in successive deployments.
 constexpr std::size_t kMinGenerations = 3;
 // This many leaked subscriptions, as after a crash loop, need no such chain and are reported however quickly they came.
 constexpr std::int64_t kManySubscriptions = 50;
-// A finding ends when no subscription was left behind for this many times detect.growth_window.
-constexpr int kWindowsUntilResolved = 3;
+// At the memory limit, any topic can be untracked. Only one with this many subscriptions is a cause of that.
+constexpr std::int64_t kMinUntrackedSubscriptions = 500;
 
 // A subscription without a consumer.
 struct LeftoverSubscription {
   TimeMs created_ms = 0;
-  TimeMs used_ms = 0;  // the last known use
+  TimeMs used_ms = 0;       // the last known use
+  Duration min_unused_for;  // by its inactivity or the age of its backlog
+  std::string_view topic;
   std::string name;
   std::string owner;
 };
@@ -55,8 +56,11 @@ std::map<std::string, LeftoversByNamePattern> leftovers_by_namespace(const Clust
       return;
     const auto used_ms = *later_of(one.inactivity.used_ms, *one.created_ms);
     if (is_expected_to_return(one, Duration{c.snapshot.at_ms - used_ms})) return;
+    const TimeMs inactive_ms = elapsed_ms(one.inactivity.since_ms, c.snapshot.at_ms).value_or(0);
+    const Duration min_unused_for{std::max(inactive_ms, one.backlog_age_ms.value_or(0))};
     namespaces[std::string(model::namespace_of(one.topic))][one.group].push_back(
-        {*one.created_ms, used_ms, std::string(one.cursor), one.owner.value_or("")});
+        {*one.created_ms, used_ms, min_unused_for, results::topic_of(one), std::string(one.cursor),
+         one.owner.value_or("")});
   });
   return namespaces;
 }
@@ -79,12 +83,13 @@ LeftoverSubscriptions find_replacement_chain(LeftoverSubscriptions members, Dura
 }
 
 // True if the subscriptions have kept replacing one another for half of detect.growth_window, and still do.
-bool is_steady_leak(const LeftoverSubscriptions& members, Duration window, TimeMs now) {
+bool is_steady_leak(const LeftoverSubscriptions& members, const Thresholds& thresholds, TimeMs now) {
+  const Duration window = thresholds.growth_window;
   const LeftoverSubscriptions generations = find_replacement_chain(members, window);
-  if (members.size() < kMinSubscriptions || generations.size() < kMinGenerations) return false;
+  if (members.size() < kMinLeftovers || generations.size() < kMinGenerations) return false;
   const Duration accumulated_for{generations.back().used_ms - generations.front().used_ms};
   const Duration newest{now - generations.back().used_ms};
-  return accumulated_for >= window / 2 && newest <= kWindowsUntilResolved * window;
+  return accumulated_for >= window / 2 && newest <= thresholds.leak_ends_after();
 }
 
 // Returns the largest number of subscriptions that were in use side by side for longer than a rollout takes, like the
@@ -114,23 +119,28 @@ bool may_be_one_consumer(const LeftoverSubscriptions& members, Duration window) 
 }
 
 // True if many more subscriptions were recently left behind than the client uses side by side.
-bool is_large_leak(const LeftoverSubscriptions& members, Duration window, TimeMs now) {
+bool is_large_leak(const LeftoverSubscriptions& members, const Thresholds& thresholds, TimeMs now) {
+  const Duration window = thresholds.growth_window;
   LeftoverSubscriptions recent;
   for (const LeftoverSubscription& member : members) {
     const Duration unused_for{now - member.used_ms};
-    if (unused_for <= kWindowsUntilResolved * window) recent.push_back(member);
+    if (unused_for <= thresholds.leak_ends_after()) recent.push_back(member);
   }
   const std::int64_t leaked = std::ssize(recent) - count_used_side_by_side(recent, window);
   return leaked >= kManySubscriptions && !may_be_one_consumer(recent, window);
 }
 
 // True if subscription expiration probably keeps the count from growing further. An `oldest` age of half the expiration
-// time is enough, because subscriptions expire in batches.
-bool is_limited_by_expiration(const model::Snapshot& snapshot, const std::string& ns, Duration oldest) {
+// time is enough, because subscriptions expire in batches. A member that has long outlived that time disproves it.
+bool is_limited_by_expiration(const model::Snapshot& snapshot, const std::string& ns,
+                              const LeftoverSubscriptions& members, Duration oldest) {
   const auto view = snapshot.namespaces.find(ns);
   if (view == snapshot.namespaces.end()) return false;
   const std::chrono::minutes expiration{model::effective_expiration_minutes(snapshot, view->second).value.value_or(0)};
-  return expiration.count() > 0 && 2 * oldest >= expiration;
+  if (expiration.count() <= 0 || 2 * oldest < expiration) return false;
+  const Duration max_age = 2 * expiration + kMaxReconnectTime;  // brokers check for expired ones every few minutes
+  const auto is_overdue = [&](const LeftoverSubscription& member) { return member.min_unused_for > max_age; };
+  return std::ranges::none_of(members, is_overdue);
 }
 
 // Returns the owner that the subscriptions share, or "" if no owner is known or the known owners differ.
@@ -147,10 +157,10 @@ void check_accumulating_subscriptions(const ClusterContext& c, const std::string
                                       const LeftoverSubscriptions& members, RuleOutput& out) {
   const auto window = c.thresholds.growth_window;
   const TimeMs now = c.snapshot.at_ms;
-  if (!is_steady_leak(members, window, now) && !is_large_leak(members, window, now)) return;
+  if (!is_steady_leak(members, c.thresholds, now) && !is_large_leak(members, c.thresholds, now)) return;
   const auto generations = find_replacement_chain(members, window);
   const Duration oldest{now - generations.front().used_ms};
-  if (is_limited_by_expiration(c.snapshot, ns, oldest)) return;
+  if (is_limited_by_expiration(c.snapshot, ns, members, oldest)) return;
   auto& finding = out.add_namespace(ns);
   finding.group = pattern;
   finding.owner = common_owner(members);
@@ -165,21 +175,60 @@ void check_accumulating_subscriptions(const ClusterContext& c, const std::string
   finding.details.emplace_back("group", pattern);
 }
 
-void check(const ClusterContext& c, RuleOutput& out) {
-  const auto window = c.thresholds.growth_window;
-  for (const auto& [ns, patterns] : leftovers_by_namespace(c)) {
-    // Leaked subscriptions may have unrelated names, so also check them across name patterns. Leave out those last used
-    // very recently or very long ago, because every large namespace has many of them.
-    LeftoverSubscriptions unrelated;
-    for (const auto& [pattern, members] : patterns) {
-      check_accumulating_subscriptions(c, ns, pattern, members, out);
-      const auto generations = find_replacement_chain(members, window);
-      const Duration unused_for{c.snapshot.at_ms - generations.front().used_ms};
-      if (generations.size() == 1 && unused_for >= window / 2 && unused_for <= 8 * window)
-        unrelated.push_back(generations.front());
+// Returns the leftovers that may be one leak although their names are unrelated. Leaves out those last used very
+// recently or very long ago, because every large namespace has many of them. Many recent ones on one topic do count.
+LeftoverSubscriptions find_unrelated_leftovers(const ClusterContext& c, const LeftoversByNamePattern& patterns) {
+  const Duration window = c.thresholds.growth_window;
+  LeftoverSubscriptions unrelated;
+  std::map<std::string_view, LeftoverSubscriptions> recent_by_topic;
+  for (const auto& [pattern, members] : patterns) {
+    const LeftoverSubscriptions generations = find_replacement_chain(members, window);
+    const LeftoverSubscription& first = generations.front();
+    const Duration unused_for{c.snapshot.at_ms - first.used_ms};
+    if (generations.size() > 1 || unused_for > 8 * window) continue;
+    if (unused_for >= window / 2) {
+      unrelated.push_back(first);
+    } else if (first.min_unused_for >= kMaxReconnectTime) {
+      recent_by_topic[first.topic].push_back(first);
     }
-    check_accumulating_subscriptions(c, ns, "", unrelated, out);
   }
+  for (const auto& [topic, recent] : recent_by_topic) {
+    const bool is_leak = is_large_leak(recent, c.thresholds, c.snapshot.at_ms);
+    if (is_leak) unrelated.insert(unrelated.end(), recent.begin(), recent.end());
+  }
+  return unrelated;
+}
+
+void check(const ClusterContext& c, RuleOutput& out) {
+  for (const auto& [ns, patterns] : leftovers_by_namespace(c)) {
+    for (const auto& [pattern, members] : patterns) check_accumulating_subscriptions(c, ns, pattern, members, out);
+    check_accumulating_subscriptions(c, ns, "", find_unrelated_leftovers(c, patterns), out);
+  }
+}
+
+// Reports a topic that exceeds one of Tidemark's limits, because the largest leaks do.
+void check_untracked_topic(const TopicContext& c, RuleOutput& out) {
+  const bool exceeds_memory = c.topic.untracked_subscriptions >= kMinUntrackedSubscriptions;
+  if (!exceeds_memory && !c.topic.has_too_large_stats) return;
+  model::Finding& finding = out.add_topic(c.topic);
+  finding.level = model::Level::kTopic;
+  finding.cause = "untracked";
+  finding.bytes = c.topic.backlog_bytes;
+  finding.details.emplace_back("cause", finding.cause);
+  finding.details.add_if_known("backlog_bytes", finding.bytes);
+  if (c.topic.untracked_subscriptions > 0) finding.details.emplace_back("count", c.topic.untracked_subscriptions);
+  if (c.topic.has_too_large_stats) {
+    finding.details.emplace_back("setting", std::string_view("poll.max_response_bytes"));
+    finding.summary =
+        "The topic's stats are too large to read, probably because of leaked subscriptions. To list them in a scan or "
+        "a plan, raise poll.max_response_bytes.";
+    return;
+  }
+  finding.details.emplace_back("setting", std::string_view("memory.max_bytes"));
+  finding.summary = fmt::format(
+      "The topic has {} subscriptions, too many to track. Raise memory.max_bytes to monitor them, or list them with "
+      "`tidemark plan`, which that limit does not apply to.",
+      c.topic.untracked_subscriptions);
 }
 
 }  // namespace
@@ -188,10 +237,12 @@ extern constexpr Rule kRule{
     .name = "subscription_count_growth",
     .level = model::Level::kNamespace,
     .severity = model::Severity::kWarning,
-    .description = "New subscriptions keep replacing old ones, which remain without a consumer.",
+    .description =
+        "New subscriptions keep replacing old ones, which remain without a consumer, or a topic has too many to track.",
     .needs = "One poll.",
     .remedy =
         "Find the client that creates a new subscription on each start, and give it a stable name or use a reader.",
+    .check_topic = check_untracked_topic,
     .check_cluster = check,
 };
 
