@@ -76,7 +76,7 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            {{ if $labels.topic }}The topic {{ $labels.topic }} has too many subscriptions to track.
+            {{ if $labels.topic }}The topic {{ $labels.topic }} is too large to track, probably because of leaked subscriptions.
             {{- else }}Subscriptions{{ with $labels.group }} named {{ . }}{{ end }} are accumulating without a consumer in {{ $labels.pulsar_namespace }}.{{ end }}
           description: >-
             Each one retains every new message. If a client creates one on each start, give it a stable subscription

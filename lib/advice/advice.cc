@@ -210,6 +210,7 @@ Advice advise(const Situation& situation) {
   // A higher quota would fill the disks sooner.
   if (!has_disk_warning(situation.evaluation)) append_first(quota_steps(situation), actions);
   append_first(ttl_steps(situation), actions);
+  if (std::optional<Action> untracked = untracked_topic_step(situation)) actions.push_back(std::move(*untracked));
   std::ranges::move(usage_steps(situation, advice.usage), std::back_inserter(actions));
   add_fallback_steps(situation, actions);
   std::ranges::stable_sort(actions, ranks_before);

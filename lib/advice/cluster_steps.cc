@@ -10,6 +10,7 @@
 #include "advice/risk.h"
 #include "advice/usage/backlogs.h"
 #include "advice/usage/usage.h"
+#include "base/formats/text/display_text.h"
 #include "base/lookup.h"
 #include "base/units.h"
 
@@ -135,6 +136,27 @@ std::vector<Action> ttl_steps(const Situation& situation) {
     steps.push_back({"ttl", object, remedy, Urgency::kLosesMessages});
   }
   return steps;
+}
+
+std::optional<Action> untracked_topic_step(const Situation& situation) {
+  const model::Finding* largest = nullptr;
+  for (const model::Finding& finding : situation.evaluation.findings) {
+    const bool is_untracked = finding.rule == "subscription_count_growth" && finding.topic && !finding.is_silenced;
+    if (is_untracked && (largest == nullptr || finding.bytes > largest->bytes)) largest = &finding;
+  }
+  if (largest == nullptr) return std::nullopt;
+  const std::string object = model::short_topic_name(model::without_partition(*largest->topic));
+  std::string options = "\n--topic " + formats::quote_for_shell(object);
+  // This is enough for about 300,000 subscriptions.
+  if (situation.evaluation.find_view(*largest->topic)->has_too_large_stats)
+    options += "\n--set poll.max_response_bytes=1GiB";
+  Remedy remedy{.command = situation.invocation.plan(options), .effect = Effect::kInvestigates, .loses = kRemovalLoses};
+  remedy.instruction = fmt::format("Review the subscriptions of {} for removal.", object);
+  remedy.reason = "The topic is too large to track, which usually means that a client leaks subscriptions.";
+  Action action{"no_consumer", object, remedy, Urgency::kNone, Benefit::kLarge};
+  action.held_bytes = largest->bytes.value_or(0);
+  action.held_bytes_in_two_weeks = static_cast<double>(action.held_bytes);
+  return action;
 }
 
 Action incomplete_data_step(const Situation& situation) {

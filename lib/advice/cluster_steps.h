@@ -19,6 +19,9 @@ std::vector<Action> quota_steps(const Situation& situation);
 // Returns an action for each topic whose TTL has expired delayed messages before their delivery.
 std::vector<Action> ttl_steps(const Situation& situation);
 
+// Returns an action for the largest topic that has too many subscriptions to track.
+std::optional<Action> untracked_topic_step(const Situation& situation);
+
 Action add_space_step(const Situation& situation);
 
 // Returns the action for a filling disk if the results leave out some topics.

@@ -160,6 +160,7 @@ Result<void> BrokerStatsReader::finish() {
     auto text = counted(rejected(), "topic was malformed or too large and was skipped",
                         "topics were malformed or too large and were skipped");
     if (!skipped_names_.empty()) text += ": " + skipped_names_.front() + (rejected() > 1 ? " and others" : "");
+    if (!too_large_names_.empty()) text += "; raise poll.max_response_bytes";
     return Error{Errc::kMalformed, std::move(text)};
   }
   return {};

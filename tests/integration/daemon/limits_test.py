@@ -67,6 +67,8 @@ class Limits(unittest.TestCase):
                 result = run("scan", self.broker.url, "--tenant", "acme", "--format", "json", "--set", f"poll.max_response_bytes={limit}")
                 [finding] = self.count_growth(result.json())
                 self.assertEqual((result.code, finding["topic"], finding["evidence"]["setting"]), (1, leaking.name, "poll.max_response_bytes"))
+                commands = [action["command"] or "" for action in result.json()["actions"]]
+                self.assertTrue(any("--topic acme/shop/zz-flood --set poll.max_response_bytes=" in command for command in commands), commands)
 
     def test_topic_with_too_many_subscriptions_is_unknown_and_promises_no_reclaimable_bytes(self):
         with Daemon(self.broker.url, **SMALLEST) as daemon:

@@ -96,7 +96,10 @@ TEST_CASE("malformed and oversized topics are skipped and reported") {
     CHECK(got.skipped.count == 1);
     CHECK(got.skipped.has_all_names() == damaged.named);
     const std::string name = damaged.named ? ": persistent://t/n/b" : "";
-    CHECK(got.error == "1 topic was malformed or too large and was skipped" + name);
+    const bool is_too_large = damaged.named && damaged.text.size() > 1000;
+    CHECK(got.skipped.too_large.contains("persistent://t/n/b") == is_too_large);
+    const std::string remedy = is_too_large ? "; raise poll.max_response_bytes" : "";
+    CHECK(got.error == "1 topic was malformed or too large and was skipped" + name + remedy);
   }
   // After malformed input, non-persistent topics are still recognized by their name.
   const auto got =
