@@ -19,7 +19,8 @@ void add_retained_findings(const TopicContext& c, std::vector<model::Finding>& f
       const auto* rule = find_rule(last.rule);
       if (rule == nullptr || (cursor == nullptr && !rule->reads_internal_stats)) continue;
       const auto is_same = [&](const model::Finding& other) {
-        return other.rule == last.rule && (cursor != nullptr ? other.cursor == cursor->name : !other.cursor);
+        return other.rule == last.rule &&
+               (cursor != nullptr ? other.cursor == cursor->name : other.affected_cursor().empty());
       };
       if (std::ranges::any_of(std::span(findings).first(current), is_same)) continue;
       RuleOutput out{*rule, findings, measurements};

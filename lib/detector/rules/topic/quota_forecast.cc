@@ -202,6 +202,7 @@ extern constexpr Rule kRule{
     .name = "quota_forecast",
     .level = model::Level::kTopic,
     .severity = model::Severity::kWarning,
+    .reads_internal_stats = true,
     .description =
         "A backlog is at 85% of a quota that blocks or rejects producers, or will reach it. A reached quota is "
         "critical.",
