@@ -57,7 +57,9 @@ std::map<std::string, LeftoversByNamePattern> leftovers_by_namespace(const Clust
     const auto used_ms = *later_of(one.inactivity.used_ms, *one.created_ms);
     if (is_expected_to_return(one, Duration{c.snapshot.at_ms - used_ms})) return;
     const TimeMs inactive_ms = elapsed_ms(one.inactivity.since_ms, c.snapshot.at_ms).value_or(0);
-    const Duration min_unused_for{std::max(inactive_ms, one.backlog_age_ms.value_or(0))};
+    const Duration stopped_for{std::max(inactive_ms, one.backlog_age_ms.value_or(0))};
+    // A backlog can be older than its subscription.
+    const Duration min_unused_for = std::min(stopped_for, Duration{c.snapshot.at_ms - used_ms});
     namespaces[std::string(model::namespace_of(one.topic))][one.group].push_back(
         {*one.created_ms, used_ms, min_unused_for, results::topic_of(one), std::string(one.cursor),
          one.owner.value_or("")});
@@ -220,14 +222,15 @@ void check_untracked_topic(const TopicContext& c, RuleOutput& out) {
   if (c.topic.has_too_large_stats) {
     finding.details.emplace_back("setting", std::string_view("poll.max_response_bytes"));
     finding.summary =
-        "The topic's stats are too large to read, probably because of leaked subscriptions. To list them in a scan or "
-        "a plan, raise poll.max_response_bytes.";
+        "The topic's stats are too large to read, probably because of leaked subscriptions. To list them, raise "
+        "poll.max_response_bytes to eight times the size of those stats.";
     return;
   }
   finding.details.emplace_back("setting", std::string_view("memory.max_bytes"));
   finding.summary = fmt::format(
-      "The topic has {} subscriptions, too many to track. Raise memory.max_bytes to monitor them, or list them with "
-      "`tidemark plan`, which that limit does not apply to.",
+      "The topic has {} subscriptions, too many to track. Raise memory.max_bytes to monitor them. `tidemark plan` "
+      "lists "
+      "them without that limit.",
       c.topic.untracked_subscriptions);
 }
 

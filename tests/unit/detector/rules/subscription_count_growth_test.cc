@@ -86,6 +86,14 @@ TEST_CASE("subscription_count_growth distinguishes leaks from normal changes in 
       {"the leftovers outlive their expiration",
        [](auto& b) { b.roll_out_days_ago(kWeekly), b.ns.expiration_minutes = 3 * 1440; },
        {"worker-*"}},
+      {"expiration works, but the leftovers start with an old backlog",
+       [](auto& b) {
+         b.crash_repeatedly(/*starts=*/80, /*days=*/0.9);
+         b.ns.expiration_minutes = 1440;
+         std::vector<model::Ledger> ledgers = b.topic.ledgers.list();
+         ledgers[0].closed_ms = days_ago(6);
+         b.topic.ledgers = model::Ledgers{ledgers};
+       }},
       {"two large rollouts", [](auto& b) { b.roll_out_days_ago({20, 10, 1}, /*pods=*/10); }},
       {"four subscriptions", [](auto& b) { b.roll_out_days_ago({20, 15, 10, 5, 1}, /*pods=*/1); }},
       {"a test of two days", [](auto& b) { b.roll_out_days_ago({7, 6.5, 6, 5.5, 5}); }},
