@@ -97,7 +97,7 @@ std::optional<Duration> find_expected_pause(const CursorContext& c, const histor
   // One short pause, such as a night's outage, says nothing about a schedule.
   const Duration pause = pauses.lengths().front();
   const bool is_long = max_expected_absence(pause) > c.abandoned_after;
-  if (!c.is_subscription() || !is_long || pause > kMaxSinglePause) return std::nullopt;
+  if (!pauses.has_consumer_returned() || !is_long || pause > kMaxSinglePause) return std::nullopt;
   const bool has_caught_up = !has_messages_from_before(c, topic_history, pauses.last_use_ms() - pause / 10);
   return has_caught_up ? std::optional(pause) : std::nullopt;
 }

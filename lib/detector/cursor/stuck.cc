@@ -51,6 +51,18 @@ bool acknowledges_nothing(const CursorContext& c) {
   return has_lasted && !is_stalled(c);
 }
 
+// True if the consumer has just connected, and an earlier one has not advanced the cursor either. The first consumer
+// after a long pause may be about to catch up.
+bool has_replaced_failed_consumer(const CursorContext& c) {
+  const OptionalTime connected_ms = c.cursor.connected_since_ms;
+  if (!is_after(connected_ms + kMaxReconnectTime, c.now)) return false;
+  const bool has_reconnected = is_after(connected_ms, c.history.verdict.state_since_ms);
+  if (c.last_state_was(model::State::kUnackedBlocked) && has_reconnected) return true;
+  // The backlog is sampled only while a consumer is connected.
+  const std::optional<history::Sample> sample = c.history.backlog.samples.oldest();
+  return sample && is_before(sample->at, connected_ms);
+}
+
 }  // namespace
 
 bool is_stuck(model::State state) {
@@ -116,18 +128,16 @@ bool reconnects_without_progress(const CursorContext& c) {
   if (!is_at_or_before(stopped_ms + c.abandoned_after, c.now)) return false;
   const Duration stopped_for{c.now - *stopped_ms};
   if (c.expected_pause && job_status(stopped_for, *c.expected_pause) != JobStatus::kGone) return false;
+  if (history::has_consumer(c.cursor))
+    return has_replaced_failed_consumer(c) && !c.last_state_was(model::State::kStalled);
+  if (is_stuck(c.history.verdict.state)) return true;
 
-  // A consumer that has just connected may be about to catch up, so it only continues this state.
-  if (history::has_consumer(c.cursor)) {
-    const OptionalTime connected_ms = c.cursor.connected_since_ms;
-    const bool has_reconnected = is_after(connected_ms, c.history.verdict.state_since_ms);
-    const bool has_just_connected = is_after(connected_ms + kMaxReconnectTime, c.now);
-    return c.last_state_was(model::State::kUnackedBlocked) && has_reconnected && has_just_connected;
-  }
-  const OptionalTime visit_ms = c.cursor.flow_ms;  // a consumer requests messages as soon as it connects
-  const Duration max_time_between_visits = std::max(c.abandoned_after / 4, kMaxReconnectTime);
-  return is_at_or_before(stopped_ms + c.abandoned_after, visit_ms) &&
-         is_after(visit_ms + max_time_between_visits, c.now);
+  // A consumer requests messages as soon as it connects. One visit to an abandoned subscription only makes it idle.
+  const OptionalTime visit_ms = c.cursor.flow_ms;
+  const history::LastVerdict& before = c.history.verdict;
+  const bool is_same_visit = before.state == model::State::kIdle && is_at_or_before(visit_ms, before.state_since_ms);
+  if (is_abandoned_unused_or_suspect(before.state) || is_same_visit) return false;
+  return is_at_or_before(stopped_ms + c.abandoned_after, visit_ms) && c.is_recent(visit_ms);
 }
 
 bool is_unacked_blocked(const CursorContext& c) {

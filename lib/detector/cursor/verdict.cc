@@ -278,6 +278,8 @@ constexpr auto kStateRules = std::to_array<StateRule>({
     {State::kDelayed, states::is_delayed, set_age_from_inactivity, add_no_details},
     {State::kAbandoned, states::is_abandoned, set_age_from_inactivity, fill_abandoned_verdict},
     {State::kSuspect, states::is_suspect, set_age_from_inactivity, add_abandoned_after_detail},
+    {State::kAckHole, [](const CursorContext& c) { return c.hole && states::reconnects_without_progress(c); },
+     set_age_from_position, add_no_details},
     {State::kUnackedBlocked, states::reconnects_without_progress, set_age_from_position, fill_reconnecting_verdict},
     {State::kIdle, states::is_idle, set_age_from_inactivity, add_abandoned_after_detail},
     {State::kUnused, states::is_unused, set_age_from_inactivity, fill_unused_verdict},
@@ -341,7 +343,9 @@ void fill_verdict(const CursorContext& c, model::CursorVerdict& verdict) {
   verdict.state = rule.state;
   verdict.severity = model::descriptor_of(rule.state).severity;
   verdict.restored_from_prometheus = c.history.lifetime.restored_from_prometheus;
-  verdict.created_ms = c.cursor.created_ms;
+  // After a restart, the saved creation time applies until the topic's metadata is read.
+  const bool awaits_metadata = c.topic.internal_info_at_ms == 0 && !c.cursor.created_ms;
+  verdict.created_ms = awaits_metadata ? c.history.lifetime.metadata_created_ms : c.cursor.created_ms;
   verdict.last_confirmed = c.topic.last_confirmed;
   verdict.has_delayed_messages = c.delayed_entries() != 0;
   verdict.replicated = c.cursor.replicated;

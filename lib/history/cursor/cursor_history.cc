@@ -41,8 +41,10 @@ void CursorHistory::observe(const Observation& seen, const HistoryOptions& optio
     const auto connected_ms = has_consumer(cursor) ? cursor.connected_since_ms : std::nullopt;
     const auto dated_ms = move.is_dated ? use.earliest : use.latest;
     // Tidemark may have started during the first pause.
-    if (inactive_since_ms) pauses.add(*inactive_since_ms, *inactive_since_ms, options.rhythm_merge);
+    if (inactive_since_ms && visit.consumer_present_ms)
+      pauses.add(*inactive_since_ms, *inactive_since_ms, options.rhythm_merge);
     pauses.add(*earlier_of(connected_ms, dated_ms), *dated_ms, options.rhythm_merge);
+    if (visit.consumer_present_ms) pauses.add_consumer();
     // The broker does not record when a consumer disconnects, so assume that the consumer stayed until Tidemark next
     // read the subscription's consumer count.
     if (!is_before(use.latest, visit.previous_count_ms)) use.latest = later_of(use.latest, consumers.counted_ms);

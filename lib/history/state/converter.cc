@@ -97,11 +97,15 @@ class Converter {
     if (!group.name.empty()) out.set_name(group.name);
     if (group.name_length) out.set_name_length(*group.name_length);
     if (group.leaked_ms != 0) out.set_leaked_ms(write_time(group.leaked_ms));
+    if (group.max_lifetime.count() != 0) out.set_max_lifetime_ms(group.max_lifetime.count());
+    if (group.has_mixed_characters) out.set_mixed_characters(true);
   }
   void read(const state::LearnedGroup& in, LearnedGroup& group) const {
     group.name = in.name();
     if (in.has_name_length()) group.name_length = in.name_length();
     if (in.has_leaked_ms()) group.leaked_ms = read_time(in.leaked_ms());
+    group.max_lifetime = Duration{in.max_lifetime_ms()};
+    group.has_mixed_characters = in.mixed_characters();
   }
 
   void write(const Growth& growth, state::Growth& out) const {
@@ -251,10 +255,12 @@ class Converter {
   void write(const Pauses& pauses, state::Cursor& out) const {
     if (pauses.last_use_ms_) out.set_last_use_ms(write_time(*pauses.last_use_ms_));
     for (const Duration length : pauses.lengths_) out.add_pauses_ms(length.count());
+    if (pauses.has_consumer_returned_) out.set_consumer_returned(true);
   }
   void read(const state::Cursor& in, Pauses& pauses) const {
     if (in.has_last_use_ms()) pauses.last_use_ms_ = read_time(in.last_use_ms());
     for (const std::int64_t length_ms : in.pauses_ms()) append_newest(pauses.lengths_, Duration{length_ms});
+    pauses.has_consumer_returned_ = in.consumer_returned();
   }
 
   void write(const ConsumerHistory& consumers, state::Cursor& out) const {

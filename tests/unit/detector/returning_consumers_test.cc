@@ -79,12 +79,38 @@ TEST_CASE("a consumer that keeps crashing gets a warning with the cursor's true 
     const auto reconnect = [&] { crashing.cursor.connected_since_ms = crashing.cursor.flow_ms = crashing.now - 1000; };
     CHECK(crashing.run_until(21, reconnect).state == State::kUnackedBlocked);
   }
+  SECTION("the warning stays between rare attempts") { CHECK(crashing.run_until(27).state == State::kUnackedBlocked); }
+  SECTION("it is an acknowledgment hole if later messages were acknowledged") {
+    crashing.cursor.acked = {{.after = {1, 9}, .through = {1, 49}}};
+    CHECK(crashing.run_until(21, connect_and_crash).state == State::kAckHole);
+  }
   SECTION("progress ends it") {
     crashing.acknowledge_before(3);
     CHECK(crashing.run_until(21, connect_and_crash).state == State::kIdle);
   }
   SECTION("the subscription is abandoned after the consumer has given up") {
     CHECK(crashing.run_until(29).state == State::kAbandoned);
+  }
+}
+
+TEST_CASE("a crashing consumer gets a warning although every poll finds it connected") {
+  DailyLedgers crashing;
+  crashing.acknowledge_before(1);
+  crashing.consumers = 1;
+  crashing.cursor.backlog_entries = 100;
+  const auto reconnect = [&] { crashing.cursor.connected_since_ms = crashing.cursor.flow_ms = crashing.now - 1000; };
+  CHECK(crashing.run_until(20, reconnect).symptom == model::Symptom::kKeepsReconnecting);
+}
+
+TEST_CASE("only the second visit to an abandoned subscription is reported as a crashing consumer") {
+  DailyLedgers visited;
+  visited.acknowledge_before(1);
+  REQUIRE(visited.run_until(20).state == State::kAbandoned);
+  visited.cursor.flow_ms = visited.now + kMinute;
+  SECTION("one visit") { CHECK(visited.run_until(21).state == State::kIdle); }
+  SECTION("more visits") {
+    const auto connect = [&] { visited.cursor.flow_ms = visited.now - kMinute; };
+    CHECK(visited.run_until(21, connect).state == State::kUnackedBlocked);
   }
 }
 

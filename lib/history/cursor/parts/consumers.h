@@ -53,6 +53,10 @@ class Pauses {
   // Records client activity that lasted from `from` to `until`. The time since the previous activity is stored as a
   // pause if it exceeds `min_pause`.
   void add(TimeMs from, TimeMs until, Duration min_pause);
+  // Records that a consumer, and not an administrator's skip or reset, caused the last added activity.
+  void add_consumer() { has_consumer_returned_ = !lengths_.empty(); }
+  // True if a consumer was connected after a pause.
+  bool has_consumer_returned() const { return has_consumer_returned_; }
   // Returns the longest of the last eight pauses, or nullopt if there were fewer than two.
   std::optional<Duration> longest() const;
   // Returns the end of the last recorded activity.
@@ -67,6 +71,7 @@ class Pauses {
 
   boost::container::static_vector<Duration, 8> lengths_;  // oldest first
   OptionalTime last_use_ms_;
+  bool has_consumer_returned_ = false;
 };
 
 }  // namespace tidemark::history
