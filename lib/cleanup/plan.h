@@ -66,7 +66,7 @@ struct PlannedCursor {
 struct PlannedRemoval {
   std::string topic;  // without "-partition-N"
   std::string subscription;
-  std::string group;      // the subscription's name pattern, such as "web-*"
+  std::string group;      // the subscription's group, such as "web-*"
   bool kept = false;      // the user has excluded it from its group's approval; `keep` in the plan file
   bool approved = false;  // this run removes the subscription if it passes the checks
   bool declined = false;  // the user chose not to remove it; never set together with `approved`
@@ -111,7 +111,7 @@ struct PlannedGroup {
   std::string name;                     // a pattern such as "web-*", or the name of the only subscription
   std::vector<PlannedRemoval> members;  // never empty
   std::size_t not_listed = 0;           // idle subscriptions of the group that are not in the plan
-  std::size_t connected = 0;            // subscriptions of the namespace with the same name pattern and a consumer
+  std::size_t connected = 0;            // the group's subscriptions in the namespace that have a consumer
   // The subscriptions on the members' topics that had a consumer and fit the group's name, but are not in the group.
   std::set<std::string> connected_lookalikes;
   std::string owner;

@@ -140,6 +140,11 @@ std::vector<PlannedGroup> group_removals(std::vector<PlannedRemoval> removals, c
   for (auto& [found, members] : group_and_sort_by_size(std::move(large), evaluation)) {
     auto& group = groups.emplace_back(make_planned_group(found, std::move(members)));
     connected.describe(group);
+    if (found.worst.group_basis == model::GroupBasis::kComparison) {
+      group.risks.emplace_back(
+          "The members are grouped because they were used one after another. Check the list for a name that a person "
+          "chose.");
+    }
     if (group.connected > 0) {
       group.risks.push_back(fmt::format(
           "{} named {} had a consumer in this namespace when the plan was written. The listed members may be "

@@ -28,20 +28,28 @@ OptionalTime creation_time(const CursorContext& c) {
 // Returns the time up to which the subscription is proven to have been in use, if that is after its creation.
 OptionalTime proven_use(const CursorContext& c) {
   if (has_consumer(c) && c.consumers_fresh) return c.now;
-  return is_after(c.inactivity.used_ms, creation_time(c)) ? c.inactivity.used_ms : std::nullopt;
+  // Prefer what consumers did, because an administrator who clears the backlogs uses all leftovers at once.
+  const bool may_be_expiry = history::last_advance_may_be_expiry(c.cursor);
+  const OptionalTime acknowledged_ms = may_be_expiry ? std::nullopt : c.cursor.mark_delete_advanced_ms;
+  const OptionalTime traffic_ms = later_of(c.cursor.flow_ms, acknowledged_ms);
+  const OptionalTime consumer_ms = later_of(traffic_ms, c.history.consumers.connected_ms);
+  const OptionalTime used_ms = consumer_ms.or_else(c.inactivity.used_ms);
+  return is_after(used_ms, creation_time(c)) ? used_ms : std::nullopt;
 }
 
-// Without a proof, the subscription counts as used for as long as it may have been. Otherwise, any that lost their
-// timestamps, or were created together and never used, would seem to have replaced one another.
+// Without a proof, the subscription counts as used until its backlog began. Otherwise, any that lost their timestamps,
+// or were created together and never used, would seem to have replaced one another.
 TimeMs used_until(const CursorContext& c, TimeMs created_ms) {
-  const TimeMs possible_ms = std::max(c.inactivity.since_ms.value_or(c.now), created_ms + kMaxHandoverTime.count());
+  const OptionalTime stopped_ms = earlier_of(c.inactivity.since_ms, c.backlog_since_ms());
+  const TimeMs possible_ms = std::max(stopped_ms.value_or(c.now), created_ms + kMaxHandoverTime.count());
   const TimeMs until_ms = proven_use(c).value_or(std::min(possible_ms, c.now));
   return std::max(until_ms, created_ms);
 }
 
 // A periodic job returns to its subscription, so it does not choose a new name at each start.
 bool may_have_random_name(const CursorContext& c) {
-  return c.is_subscription() && !c.expected_pause && !c.history.verdict.is_lookalike;
+  const bool is_job = c.expected_pause && c.history.pauses.has_consumer_returned();
+  return c.is_subscription() && !is_job && !c.history.verdict.is_lookalike;
 }
 
 bool has_group_by_name(const model::CursorVerdict& verdict) { return verdict.group != escape_as_glob(verdict.cursor); }
@@ -69,6 +77,7 @@ GroupMemory assign_learned_groups(std::span<const CursorContext> cursors, const 
   for (std::size_t i = 0; i < cursors.size(); ++i) {
     const CursorContext& c = cursors[i];
     model::CursorVerdict& verdict = verdicts[i];
+    if (c.history.verdict.is_lookalike) verdict.group_basis = model::GroupBasis::kLookalike;
     const OptionalTime created_ms = creation_time(c);
     if (!created_ms || !may_have_random_name(c) || origins.configures_group_of(verdict.cursor)) continue;
     if (verdict.group.empty()) verdict.group = origins.infer_origin(verdict.cursor).group;
@@ -85,9 +94,13 @@ GroupMemory assign_learned_groups(std::span<const CursorContext> cursors, const 
   for (std::size_t i = 0; i < compared.size(); ++i) {
     ComparedSubscription& subscription = compared[i];
     model::CursorVerdict& verdict = verdicts[indices[i]];
-    if (subscription.is_lookalike && proven_use(cursors[indices[i]])) memory.new_lookalikes.push_back(indices[i]);
+    if (subscription.is_lookalike && proven_use(cursors[indices[i]])) {
+      verdict.group_basis = model::GroupBasis::kLookalike;
+      memory.new_lookalikes.push_back(indices[i]);
+    }
     if (subscription.learned_group.empty() || subscription.learned_group == verdict.group) continue;
     verdict.group = std::move(subscription.learned_group);
+    verdict.group_basis = model::GroupBasis::kComparison;
     verdict.origin = origins.configured_origin(verdict.cursor).value_or(model::Origin::kPerInstance);
   }
   return memory;

@@ -79,6 +79,13 @@ enum class Symptom : std::uint8_t {
   kNoPermits,          // `lagging`: like kNotConsuming, and the consumers have no permits
 };
 
+// What decided a subscription's group on one partition.
+enum class GroupBasis : std::uint8_t {
+  kName,        // its name alone, or the configuration
+  kComparison,  // it and other subscriptions replaced one another
+  kLookalike,   // its name alone, and its use proves that it is not in a learned group
+};
+
 // The state of one cursor and the measurements that support it. An empty optional means the value is unknown. All
 // names, also those in `details`, point into the results::Evaluation that the verdict comes from.
 struct CursorVerdict {
@@ -91,6 +98,7 @@ struct CursorVerdict {
   Severity severity = Severity::kInfo;
   Drain drain = Drain::kNone;      // whether a TTL or a backlog quota is discarding the backlog
   Origin origin = Origin::kNamed;  // the kind of client that the subscription's name suggests
+  GroupBasis group_basis = GroupBasis::kName;
   // Why cleanup must keep the subscription. Set only in the states without a consumer; see is_consumerless().
   Protection protection = Protection::kNone;
   // Why the broker's subscription expiration must not delete this subscription. Unlike `protection`, it is set in every

@@ -127,8 +127,11 @@ class Explainer {
     if (verdict_.created_ms) add("The subscription was created {} ago.", time_since(*verdict_.created_ms));
     if (const auto seconds = detail_of<std::int64_t>("longest_pause_seconds"))
       add("Its longest recent pause before a consumer returned was {}.", format_duration(Duration{*seconds * 1000}));
-    if (!verdict_.group.empty() && detector::escape_as_glob(verdict_.cursor) != verdict_.group)
+    if (verdict_.group_basis == model::GroupBasis::kComparison) {
+      add("It is in the group {}, whose members have similar names and were used one after another.", verdict_.group);
+    } else if (!verdict_.group.empty() && detector::escape_as_glob(verdict_.cursor) != verdict_.group) {
       add("Its name looks generated and matches {}.", verdict_.group);
+    }
   }
 
   void explain_pinned_storage() {

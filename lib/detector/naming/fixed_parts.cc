@@ -44,6 +44,10 @@ std::size_t count_equal_letters(auto first, auto first_end, auto second, auto se
   return static_cast<std::size_t>(differs - first);
 }
 
+std::size_t count_digits_and_capitals(std::string_view text) {
+  return count_matching_chars<is_digit>(text) + count_matching_chars<is_upper>(text);
+}
+
 }  // namespace
 
 std::vector<std::string_view> words_of(std::string_view name) {
@@ -131,6 +135,19 @@ bool has_usual_length(std::string_view name, std::optional<std::size_t> usual_le
   constexpr std::size_t kMaxDifference = 2;
   if (!usual_length) return true;
   return name.size() + kMaxDifference >= *usual_length && name.size() <= *usual_length + kMaxDifference;
+}
+
+bool has_plain_varying_part(std::string_view name, std::string_view group) {
+  return count_digits_and_capitals(name) <= count_digits_and_capitals(group);
+}
+
+bool have_mixed_varying_parts(const ComparedSubscriptions& subscriptions, std::string_view group) {
+  constexpr double kMinPerName = 3.5;  // six random letters and digits of both cases have this many
+  double total = 0;
+  for (const ComparedSubscription* subscription : subscriptions)
+    total += static_cast<double>(count_digits_and_capitals(subscription->name));
+  const double per_name = total / static_cast<double>(subscriptions.size());
+  return per_name - static_cast<double>(count_digits_and_capitals(group)) >= kMinPerName;
 }
 
 }  // namespace tidemark::detector

@@ -43,4 +43,11 @@ std::optional<std::size_t> usual_name_length(const ComparedSubscriptions& subscr
 // True if a client whose names have `usual_length` could have made `name`. A random number can be a few digits shorter.
 bool has_usual_length(std::string_view name, std::optional<std::size_t> usual_length);
 
+// True if `name` has no more digits and capitals than the fixed parts of `group`, like a name that a person chose.
+bool has_plain_varying_part(std::string_view name, std::string_view group);
+
+// True if the varying parts have so many digits and capitals that chance makes at most about one in a hundred plain.
+// `subscriptions` must not be empty.
+bool have_mixed_varying_parts(const ComparedSubscriptions& subscriptions, std::string_view group);
+
 }  // namespace tidemark::detector

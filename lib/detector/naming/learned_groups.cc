@@ -39,7 +39,12 @@ ComparedSubscriptions select(const ComparedSubscriptions& subscriptions, const a
 }
 
 // Gives the leak's members the name of `group`, and updates the group.
-void assign_group(const Leak& leak, LearnedGroup& group) {
+void assign_group(Leak& leak, LearnedGroup& group, TimeMs now) {
+  const auto looks_chosen = [&](const ComparedSubscription& member) {
+    return group.has_mixed_characters && has_plain_varying_part(member.name, group.name);
+  };
+  set_apart_unless_replaced(leak, looks_chosen, now);
+  group.max_lifetime = leak.max_lifetime;
   for (ComparedSubscription* lookalike : leak.lookalikes) lookalike->is_lookalike = true;
   for (ComparedSubscription* member : leak.members) {
     member->learned_group = group.name;
@@ -66,8 +71,8 @@ void apply_known_groups(const ComparedSubscriptions& subscriptions, std::vector<
     const ComparedSubscriptions candidates = select(subscriptions, [&](const ComparedSubscription* one) {
       return is_undecided(one) && one->created_ms <= end_ms && is_named_like(*one, group);
     });
-    const Leak leak = find_rest_of_leak(candidates, now);
-    assign_group(leak, group);
+    Leak leak = find_rest_of_leak(candidates, group.max_lifetime, now);
+    assign_group(leak, group, now);
     if (!leak.members.empty() || now <= end_ms) remaining.push_back(std::move(group));
   }
   known = std::move(remaining);
@@ -83,23 +88,40 @@ std::string_view usual_group_by_name(const ComparedSubscriptions& subscriptions)
   return {};
 }
 
-// Leaves the members of a leak in their group by name, if most names of their length have it. The few hashes that look
-// like words join that group. Returns the other members.
+// True if the names, which must have one length, differ only in hexadecimal digits.
+bool differ_in_hex_digits(std::string_view a, std::string_view b) {
+  return std::ranges::equal(a, b, [](char x, char y) { return x == y || (is_hex(x) && is_hex(y)); });
+}
+
+// Leaves the members of a leak in their group by name, if most names of their length have it. A hash with hardly any
+// digits is not recognized alone, and joins that group. Returns the members of the other lengths.
 ComparedSubscriptions keep_groups_by_name(const ComparedSubscriptions& members) {
   std::map<std::size_t, ComparedSubscriptions> by_length;
   for (ComparedSubscription* member : members) by_length[member->name.size()].push_back(member);
   ComparedSubscriptions others;
   for (const auto& [length, same_length] : by_length) {
-    const std::string group(usual_group_by_name(same_length));
+    const std::string_view group = usual_group_by_name(same_length);
+    if (group.empty()) {
+      others.insert(others.end(), same_length.begin(), same_length.end());
+      continue;
+    }
+    const ComparedSubscription* example = *std::ranges::find(same_length, group, &ComparedSubscription::group_by_name);
     for (ComparedSubscription* member : same_length) {
-      if (group.empty()) {
-        others.push_back(member);
-      } else if (fits_group_name(group, member->name)) {
-        member->learned_group = group;
-      }
+      const bool is_hash = differ_in_hex_digits(member->name, example->name) && fits_group_name(group, member->name);
+      if (member->group_by_name == group || is_hash) member->learned_group = group;
     }
   }
   return others;
+}
+
+// True for plain words of varying length that did not follow one another at once, such as jobs that have each run once.
+bool may_be_chosen_names(const ComparedSubscriptions& members, const LearnedGroup& group) {
+  if (group.name_length) return false;
+  const CreationTimes creations = creation_times_of(members);
+  const std::ptrdiff_t like_chosen = std::ranges::count_if(members, [&](const ComparedSubscription* member) {
+    return has_plain_varying_part(member->name, group.name) && !has_successor(*member, creations);
+  });
+  return 2 * like_chosen > std::ssize(members);
 }
 
 // Finds the groups that no earlier poll has found.
@@ -184,9 +206,10 @@ class GroupFinder {
       LearnedGroup group{.name = name, .name_length = usual_name_length(rest)};
       const auto fits = [&](const ComparedSubscription* one) { return has_usual_length(one->name, group.name_length); };
       std::optional<Leak> own = find_leak(select(rest, fits), now_);
-      if (!own) return;
+      if (!own || may_be_chosen_names(own->members, group)) return;
       own->lookalikes.insert(own->lookalikes.end(), leak->lookalikes.begin(), leak->lookalikes.end());
-      assign_group(*own, group);
+      group.has_mixed_characters = have_mixed_varying_parts(own->members, name);
+      assign_group(*own, group, now_);
       std::erase_if(rest, fits);
       remember(std::move(group));
     }

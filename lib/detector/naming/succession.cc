@@ -47,28 +47,47 @@ bool set_apart(Leak& leak, const auto& is_lookalike) {
   return leak.lookalikes.size() > before;
 }
 
+// Returns how many others a member sees created if all replicas restart at its start and at its end.
+std::size_t largest_rollout(const ComparedSubscriptions& members) { return 2 * most_in_use_at_once(members); }
+
+std::size_t count_creations_during(const ComparedSubscription& member, const std::vector<TimeMs>& sorted_creations) {
+  const auto first = std::ranges::upper_bound(sorted_creations, member.created_ms);
+  const auto last = std::ranges::upper_bound(sorted_creations, member.used_until_ms);
+  return static_cast<std::size_t>(last - first);
+}
+
 // Sets apart each member that stayed in use while more than `max_creations` others were created.
 bool set_apart_survivors(Leak& leak, std::size_t max_creations) {
   const std::vector<TimeMs> creations = sorted_times(leak.members, &ComparedSubscription::created_ms);
   return set_apart(leak, [&](const ComparedSubscription& member) {
-    const auto first = std::ranges::upper_bound(creations, member.created_ms);
-    const auto last = std::ranges::upper_bound(creations, member.used_until_ms);
-    return std::cmp_greater(last - first, max_creations);
+    return count_creations_during(member, creations) > max_creations;
   });
 }
 
-// Sets apart each leftover that was in use for longer than the leak has lasted, unless a member replaced it. A job that
-// runs rarely may have had its last run before the leak began.
-void set_apart_long_lived(Leak& leak, TimeMs now) {
-  const std::vector<TimeMs> sorted = sorted_times(leak.members, &ComparedSubscription::created_ms);
-  const CreationTimes creations(sorted.begin(), sorted.end());
-  // The oldest creations may be those of lookalikes, so extrapolate from the newer half.
-  const TimeMs leak_duration_ms = 2 * (sorted.back() - sorted[sorted.size() / 2]);
-  set_apart(leak, [&](const ComparedSubscription& member) {
-    const bool is_long_lived = member.used_until_ms - member.created_ms > leak_duration_ms;
-    const bool may_still_be_replaced = Duration{now - member.used_until_ms} <= kMaxHandoverTime;
-    return is_long_lived && !may_still_be_replaced && !has_successor(member, creations);
-  });
+Duration lifetime_of(const ComparedSubscription& subscription) {
+  return Duration{subscription.used_until_ms - subscription.created_ms};
+}
+
+// Returns for how long a member can have been in use without standing out. `members` must not be empty.
+Duration max_usual_lifetime(const ComparedSubscriptions& members) {
+  constexpr int kMaxMultipleOfMedian = 5;
+  constexpr Duration kMaxSessionLength = std::chrono::days{1};  // sessions of minutes and of hours are both common
+  std::vector<Duration> lifetimes;
+  for (const ComparedSubscription* member : members) lifetimes.push_back(lifetime_of(*member));
+  std::ranges::sort(lifetimes);
+  return std::max(kMaxSessionLength, kMaxMultipleOfMedian * lifetimes[lifetimes.size() / 2]);
+}
+
+// The oldest creations may be those of lookalikes, so this extrapolates from the newer half.
+Duration duration_of_leak(const ComparedSubscriptions& members) {
+  const std::vector<TimeMs> creations = sorted_times(members, &ComparedSubscription::created_ms);
+  return Duration{2 * (creations.back() - creations[creations.size() / 2])};
+}
+
+// Sets apart each member that was in use for longer than `max_lifetime`, unless the client's next start replaced it.
+void set_apart_long_lived(Leak& leak, Duration max_lifetime, TimeMs now) {
+  const auto is_long_lived = [&](const ComparedSubscription& member) { return lifetime_of(member) > max_lifetime; };
+  set_apart_unless_replaced(leak, is_long_lived, now);
 }
 
 }  // namespace
@@ -85,6 +104,21 @@ bool has_successor(const ComparedSubscription& subscription, const CreationTimes
   return next != creations.end() && *next <= subscription.used_until_ms + kMaxHandoverTime.count();
 }
 
+void set_apart_unless_replaced(Leak& leak, const std::function<bool(const ComparedSubscription&)>& stands_out,
+                               TimeMs now) {
+  const auto is_unusual = [&](const ComparedSubscription* member) { return stands_out(*member); };
+  if (std::ranges::none_of(leak.members, is_unusual)) return;
+  const std::vector<TimeMs> sorted = sorted_times(leak.members, &ComparedSubscription::created_ms);
+  const CreationTimes creations(sorted.begin(), sorted.end());
+  const std::size_t rollout = largest_rollout(leak.members);
+  set_apart(leak, [&](const ComparedSubscription& member) {
+    if (!stands_out(member)) return false;
+    if (count_creations_during(member, sorted) > rollout) return true;
+    const bool may_still_be_replaced = Duration{now - member.used_until_ms} <= kMaxHandoverTime;
+    return !may_still_be_replaced && !has_successor(member, creations);
+  });
+}
+
 std::optional<Leak> find_leak(const ComparedSubscriptions& subscriptions, TimeMs now) {
   // Many lookalikes raise the limit for a survivor, so it is applied again to the rest.
   constexpr int kMaxRounds = 8;
@@ -94,18 +128,19 @@ std::optional<Leak> find_leak(const ComparedSubscriptions& subscriptions, TimeMs
     if (!set_apart_survivors(leak, leak.members.size() / kMinGenerations)) break;
   }
   if (!has_enough_leftovers(leak.members)) return std::nullopt;
-  set_apart_long_lived(leak, now);
+  leak.max_lifetime = max_usual_lifetime(leak.members);
+  set_apart_long_lived(leak, std::min(leak.max_lifetime, duration_of_leak(leak.members)), now);
   if (!has_enough_leftovers(leak.members)) return std::nullopt;
   if (leak.members.size() < kMinGenerations * most_in_use_at_once(leak.members)) return std::nullopt;
   return leak;
 }
 
-Leak find_rest_of_leak(const ComparedSubscriptions& subscriptions, TimeMs now) {
+Leak find_rest_of_leak(const ComparedSubscriptions& subscriptions, Duration max_lifetime, TimeMs now) {
   if (std::optional<Leak> whole = find_leak(subscriptions, now)) return std::move(*whole);
   // The replicas of a client see one another's creation, which is a large share of a small set.
-  Leak leak{.members = subscriptions, .lookalikes = {}};
-  const std::size_t rollout = 2 * most_in_use_at_once(subscriptions);
-  set_apart_survivors(leak, std::max(rollout, subscriptions.size() / kMinGenerations));
+  Leak leak{.members = subscriptions, .lookalikes = {}, .max_lifetime = max_lifetime};
+  set_apart_survivors(leak, std::max(largest_rollout(subscriptions), subscriptions.size() / kMinGenerations));
+  set_apart_long_lived(leak, max_lifetime, now);
   return leak;
 }
 

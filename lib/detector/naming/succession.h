@@ -3,6 +3,7 @@
 // takes a new name at each start do. All functions are pure.
 
 #include <cstddef>
+#include <functional>
 #include <optional>
 #include <set>
 #include <string>
@@ -42,14 +43,20 @@ bool has_successor(const ComparedSubscription& subscription, const CreationTimes
 // Similarly named subscriptions, divided by their use.
 struct Leak {
   ComparedSubscriptions members;     // replaced one another
-  ComparedSubscriptions lookalikes;  // stayed in use meanwhile
+  ComparedSubscriptions lookalikes;  // stayed in use meanwhile, or for much longer
+  Duration max_lifetime{0};          // only a member that another one has replaced was in use for longer
 };
+
+// Moves each member for which `stands_out` is true to the lookalikes, unless the client's next start replaced it.
+void set_apart_unless_replaced(Leak& leak, const std::function<bool(const ComparedSubscription&)>& stands_out,
+                               TimeMs now);
 
 // Returns the leak among `subscriptions`, if there is one. Its members include kMinLeftovers leftovers, and are three
 // times as many as were ever in use at once. Takes O(n log n) time.
 std::optional<Leak> find_leak(const ComparedSubscriptions& subscriptions, TimeMs now);
 
 // Like find_leak(), for a client that is already known to leak, and of which a cleanup may have left few subscriptions.
-Leak find_rest_of_leak(const ComparedSubscriptions& subscriptions, TimeMs now);
+// `max_lifetime` is that of the known leak.
+Leak find_rest_of_leak(const ComparedSubscriptions& subscriptions, Duration max_lifetime, TimeMs now);
 
 }  // namespace tidemark::detector

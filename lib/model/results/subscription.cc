@@ -25,6 +25,24 @@ bool contains_ignoring_case(std::string_view text, std::string_view wanted) {
 // An empty member of a Filter accepts any value.
 bool is_unset_or_equal(std::string_view wanted, std::string_view value) { return wanted.empty() || value == wanted; }
 
+// Ranks how well a partition can decide the subscription's group. On a partition that is quiet or was added later, any
+// subscription seems to have been used briefly. So only a clearly longer use overrules a learned group.
+std::int64_t rank_of_group(const model::CursorVerdict& partition) {
+  constexpr Duration kClearlyLonger = std::chrono::hours{1};
+  if (partition.group.empty()) return -1;
+  if (partition.group_basis == model::GroupBasis::kLookalike) return INT64_MAX;
+  const TimeMs used_ms = partition.inactivity.used_ms.value_or(0);
+  const std::int64_t in_use_ms = elapsed_ms(partition.created_ms.get(), used_ms).value_or(0);
+  const bool is_learned = partition.group_basis == model::GroupBasis::kComparison;
+  return is_learned ? in_use_ms + kClearlyLonger.count() : in_use_ms;
+}
+
+void copy_group(const model::CursorVerdict& from, Subscription& to) {
+  to.group = from.group;
+  to.origin = from.origin;
+  to.group_basis = from.group_basis;
+}
+
 void add_partition(Subscription& to, const model::CursorVerdict& other) {
   using Verdict = model::CursorVerdict;
   for (const auto member :
@@ -92,11 +110,15 @@ void PartitionMerger::add(const model::CursorVerdict& partition) {
   } else if (is_worst) {
     const auto earlier = std::exchange(merged, partition);
     add_partition(merged, earlier);
+    copy_group(earlier, merged);
     if (state != merged_state) partitions.count_in_worst_state = 0;
     worst_pinned_bytes = partition.pinned_bytes;
   } else {
     add_partition(merged, partition);
   }
+  const std::int64_t rank = rank_of_group(partition);
+  if (partitions.count > 0 && rank > group_rank) copy_group(partition, merged);
+  group_rank = std::max(rank, group_rank.value_or(rank));
   ++partitions.count;
   partitions.count_in_worst_state += state == last_known_state(merged) ? 1 : 0;
   partitions.states.add(state);

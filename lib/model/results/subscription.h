@@ -2,6 +2,8 @@
 // Merges a subscription's cursors across partitions, and filters subscriptions and cursors.
 
 #include <compare>
+#include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -14,6 +16,7 @@ namespace tidemark::results {
 //   - Consumers, entries and bytes are sums over all partitions. Sums leave out unknown values.
 //   - It has a `silence` or `protection` if any partition has one, because cleanup removes all partitions or none.
 //   - It has a `tie` if, on any partition, another cursor needs the ledgers that it would free.
+//   - Its `group` and `origin` are those of the partition that shows the most of its use.
 using Subscription = model::CursorVerdict;
 
 // Returns the name of the subscription's topic, without "-partition-N".
@@ -36,6 +39,7 @@ struct PartitionMerger {
 
   Subscription merged;
   model::OptionalInt64 worst_pinned_bytes;  // the pinned bytes of the worst partition alone; `merged` has the sum
+  std::optional<std::int64_t> group_rank;   // of the partition that gave `merged` its group
 };
 
 // Selects cursors or subscriptions. An unset member does not filter.

@@ -157,15 +157,86 @@ TEST_CASE("a subscription that only looks like a leftover stays out of the group
     double used;
   };
   const std::vector<Row> rows{
-      {"sub_invoices", -60, -8},    // in use during the leak
-      {"sub_payrolls", -90, -25},   // a rare job, which last ran before the leak
-      {"sub_test", -9.3, -9.29},    // brief, but of another length
-      {"sub_shipping", -15, -0.1},  // created during the leak
+      {"sub_Invoices", -60, -8},      // in use during the leak
+      {"sub_Payrolls", -90, -25},     // a rare job, which last ran before the leak
+      {"sub_Archives", -12.1, -8},    // in use for much longer than the members
+      {"sub_auditing", -7.3, -7.29},  // brief and as long, but without digits and capitals
+      {"sub_Test", -9.3, -9.29},      // brief, but of another length
+      {"sub_Shipping", -15, -0.1},    // created during the leak
   };
   Clients cluster(GENERATE(range(1U, 6U)));
   const Names leftovers = cluster.restart(cluster.named("sub_", kBase62, 8), 30);
   for (const Row& row : rows) cluster.add(row.name, row.created, row.used);
   CHECK(cluster.groups() == one_group("sub_{random}", leftovers));
+}
+
+TEST_CASE("a group is found after a topic load has erased the timestamps of its brief members") {
+  Clients cluster(1);
+  std::vector<model::Ledger> ledgers;
+  Names leftovers;
+  for (int day = -30; day < 0; ++day) {
+    ledgers.push_back({.id = 200 + day, .entries = 100, .bytes = 1000, .closed_ms = on_day(day + 0.2)});
+    leftovers.push_back("sub_" + cluster.text(kBase62, 8));
+    cluster.add(leftovers.back(), day, day);
+    model::CursorView& cursor = cluster.topic.cursors.back();
+    cursor.flow_ms.reset();
+    cursor.mark_delete = model::Position{200 + day, 80};
+    cursor.cursor_state = "NoLedger";
+    cursor.ledger_switched_ms = on_day(-0.1);
+  }
+  ledgers.push_back({.id = 200, .entries = 1, .bytes = 10});
+  cluster.topic.ledgers = model::Ledgers{ledgers};
+  CHECK(cluster.groups() == one_group("sub_{random}", leftovers));
+}
+
+TEST_CASE("a word does not join a group of hashes") {
+  Clients cluster(1);
+  const Names leftovers = cluster.restart(cluster.named("web-", kHex, 8), 40);
+  cluster.add("web-payments", -9.3, -9.29);
+  CHECK(cluster.groups() == one_group("web-*", leftovers));
+}
+
+TEST_CASE("the fixed name that ends a leak does not stay in its group") {
+  Clients cluster(1);
+  const Names leftovers = cluster.restart(cluster.named("sub_", kBase62, 8), 12);
+  REQUIRE(cluster.groups() == one_group("sub_{random}", leftovers));
+  cluster.topic.cursors.clear();
+  cluster.add("sub_Shipping", 0.5, std::nullopt);
+  cluster.groups(1);
+  cluster.disconnect("sub_", 57);
+  CHECK(cluster.groups(67).empty());
+}
+
+TEST_CASE("clearing the backlogs of a leak neither dissolves its group nor makes its members jobs") {
+  Clients cluster(1);
+  const Names leftovers = cluster.restart(cluster.named("sub_", kBase62, 8), 12);
+  REQUIRE(cluster.groups() == one_group("sub_{random}", leftovers));
+  cluster.groups(10);
+  for (model::CursorView& cursor : cluster.topic.cursors) cursor.mark_delete = model::Position{103, 40};
+  cluster.groups(10.01);
+  CHECK(cluster.groups(19) == one_group("sub_{random}", leftovers));
+  CHECK(findings_of(cluster.poll(on_day(19.01)), "abandoned").size() == leftovers.size());
+}
+
+TEST_CASE("the partition that shows the longest use decides a subscription's group") {
+  Clients cluster(1);
+  const Names leftovers = cluster.restart(cluster.named("sub_", kBase62, 8), 12);
+  cluster.add("sub_Invoices", -19, -8);
+  std::ranges::sort(cluster.topic.cursors, {}, &model::CursorView::name);
+  const int odd_partition = GENERATE(0, 1);
+  const bool was_added_later = GENERATE(false, true);
+  const Evaluated evaluation = cluster.poll_partitions(kStart, 2, [&](int index, model::TopicView& partition) {
+    if (index != odd_partition) return;
+    if (was_added_later)
+      std::erase_if(partition.cursors, [](const auto& cursor) { return cursor.created_ms < on_day(-6); });
+    for (model::CursorView& cursor : partition.cursors) {
+      cursor.mark_delete = model::Position{101, 0};
+      if (cursor.name == "sub_Invoices") cursor.flow_ms = on_day(-18.9);
+    }
+  });
+  std::set<std::string> members;
+  evaluation.for_each_subscription({.group = "sub_{random}"}, [&](const auto& one) { members.emplace(one.cursor); });
+  CHECK(members == std::set(leftovers.begin(), leftovers.end()));
 }
 
 TEST_CASE("clients that leak on one topic keep separate groups") {
@@ -192,6 +263,13 @@ TEST_CASE("subscriptions that did not replace one another form no group") {
     for (int i = 0; i < 30; ++i) cluster.add(customer(), -70 + i, -1);
     for (model::CursorView& cursor : cluster.topic.cursors) cursor.flow_ms.reset();
   }
+  SECTION("jobs that have each run once") {
+    double day = -20;
+    for (const std::string name : {"acme", "globex", "hooli", "initech", "umbrella", "wonka", "cyberdyne"}) {
+      day += 2;
+      cluster.add("export-" + name, day, day + 0.02);
+    }
+  }
   SECTION("four leftovers") { cluster.restart(customer, 4); }
   SECTION("no fixed part") {
     cluster.restart([&] { return cluster.petname(); }, 16);
@@ -207,7 +285,7 @@ TEST_CASE("a group keeps its name through a cleanup, and its lookalike stays out
   Clients cluster(1);
   const NameMaker name = cluster.named("sub_", kBase62, 8);
   const Names leftovers = cluster.restart(name, 10, /*replicas=*/2);
-  cluster.add("sub_invoices", -19.5, -10);
+  cluster.add("sub_Invoices", -19.5, -10);
   REQUIRE(cluster.groups() == one_group("sub_{random}", leftovers));
 
   cluster.remove(leftovers);
@@ -227,7 +305,7 @@ TEST_CASE("a group takes no new members three weeks after its leak, and ends wit
   const Names kept{all.back()};
   all.pop_back();
   cluster.remove(all);
-  cluster.add("sub_payments", 30, 31);
+  cluster.add("sub_Payments", 30, 31);
   CHECK(cluster.groups(32) == one_group("sub_{random}", kept));
   cluster.remove(kept);
   cluster.groups(33);

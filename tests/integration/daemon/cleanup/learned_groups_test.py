@@ -1,11 +1,12 @@
 """A client with random names, from the scan to the cleanup. tests/unit/detector/learned_groups_test.cc has the shapes of names."""
+import json
 import random
 import string
 
 import pytest
 
 from integration.daemon.cleanup.plan_file import QUESTION, listed, live, unwrapped
-from support.fake_broker import DAY, NAMESPACE, STARTED, Subscription, Topic, encoded, iso
+from support.fake_broker import DAY, NAMESPACE, TOPOLOGY, STARTED, Subscription, Topic, encoded, iso
 from support.program import FAST, Daemon, options, run
 from support.waiting import wait_until
 
@@ -51,7 +52,7 @@ def test_leak_is_one_row_one_finding_and_one_question(cleanup, broker):
     leaked = leftovers(12)
     plan = cleanup.plan(DatedTopic("orders", *leaked, Lived(random_name(), 20), Lived("sub_payments", 60), live()), approve=False)
     assert [(group["group"], group["connected"]) for group in plan["remove"]] == [(GROUP, 1)]
-    assert "fixed name" in plan["remove"][0]["prevention"]
+    assert "fixed name" in plan["remove"][0]["prevention"] and "used one after another" in plan["remove"][0]["risks"][0]
     assert "fixed name" in unwrapped(run("explain", NAMESPACE, GROUP, broker.url, *options(FAST)).out)
     findings = run("scan", broker.url, "--format", "json", *options(FAST)).json()["findings"]
     assert [row["evidence"]["group"] for row in findings if row["rule"] == "subscription_count_growth"] == [GROUP]
@@ -105,3 +106,19 @@ def test_cleanup_and_restart_do_not_rename_the_alert(broker, tmp_path):
         assert alerting_groups(daemon) == {GROUP: 2, "sub_invoices": 1}
         daemon.wait_polls(3)
         assert alerting_groups(daemon) == {GROUP: 2, "sub_invoices": 1}
+
+
+def test_restart_during_an_outage_keeps_the_count_growth_and_the_quota_warning(broker, tmp_path):
+    def warnings(daemon):
+        return {labels["rule"] for name, labels, _ in daemon.samples() if name == "tidemark_finding" and labels["severity"] == "warning"}
+
+    expected = {"subscription_count_growth", "quota_forecast"}
+    broker.topics = [DatedTopic("orders", *leftovers(12), live())]
+    quota = {"destination_storage": {"limitSize": 26_000, "limitTime": -1, "policy": "producer_exception"}}
+    broker.override(TOPOLOGY["policies"], body=json.dumps({"backlog_quota_map": quota}))
+    with Daemon(broker.url, state__path=tmp_path) as daemon:
+        wait_until(lambda: expected <= warnings(daemon), "both findings")
+    broker.clear_overrides()
+    broker.override(".*", status=503)
+    with Daemon(broker.url, state__path=tmp_path) as daemon:
+        wait_until(lambda: expected <= warnings(daemon), lambda: f"both findings; got {warnings(daemon)}")
