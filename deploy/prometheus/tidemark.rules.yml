@@ -480,6 +480,12 @@ groups:
           ui_url: https://tidemark.example.com/#/status?cluster={{ urlquery $labels.pulsar_cluster }}
 
       # min_over_time resets `for` whenever a poll has read all topics. Topics are stale until the first pass reaches them.
+      - record: cluster:tidemark_topics:unread
+        expr: |
+          sum by (pulsar_cluster) (min_over_time(tidemark_topics{state="unknown"}[5m])) > 0
+          or sum by (pulsar_cluster) (min_over_time(tidemark_topics_stale[5m])) > 0
+            unless on (pulsar_cluster) max_over_time(tidemark_topics{state="pending"}[5m]) > 0
+
       # While no broker responds, every discovery request fails, and TidemarkSnapshotStale says so once.
       - alert: TidemarkReadsFail
         expr: |
@@ -487,9 +493,7 @@ groups:
           or max by (pulsar_cluster, bookie) (last_over_time(tidemark_bookie_up[5m])) == 0
           or max by (pulsar_cluster, endpoint) (last_over_time(tidemark_discovery_requests_failing[5m])) > 0
             unless on (pulsar_cluster) max by (pulsar_cluster) (last_over_time(tidemark_up[5m])) == 0
-          or sum by (pulsar_cluster) (min_over_time(tidemark_topics{state="unknown"}[5m])) > 0
-          or sum by (pulsar_cluster) (min_over_time(tidemark_topics_stale[5m])) > 0
-            unless on (pulsar_cluster) max_over_time(tidemark_topics{state="pending"}[5m]) > 0
+          or cluster:tidemark_topics:unread
         for: 30m # Allows for a rolling restart.
         keep_firing_for: 5m
         labels:
