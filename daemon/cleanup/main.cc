@@ -142,9 +142,12 @@ class Cleanup {
       "A removal can make a nearly full bookie compact on its own, which could destroy messages.";
   static constexpr std::string_view kClusterUnproven =
       "No bookie is compacted. None of the plan's topics was recognized here, so this may not be the plan's cluster.\n";
+  static constexpr std::string_view kStandaloneNotCompacted =
+      "Pulsar standalone cannot be compacted on request; its bookie frees the disk space on its own schedule.\n";
 
   bool has_plan() const { return !arguments_.plan.empty(); }
   bool should_compact_bookies() const {
+    if (bookies_ && bookies_->is_standalone()) return false;
     return arguments_.compact && (!has_plan() || cluster_.is_proven_plan_cluster());
   }
 
@@ -170,6 +173,7 @@ class Cleanup {
     const Result<std::string> effects = describe_bookies({removable, summary.storage.predicted()});
     if (!effects) return effects.error();
     std::cout << *effects;
+    if (arguments_.compact && bookies_->is_standalone()) std::cout << kStandaloneNotCompacted;
     if (is_removal_refused_) {
       print("With --apply, the removal would be refused. " + std::string(kRemovalRefused));
       print("Dry run: nothing was changed in the cluster.");
@@ -242,6 +246,10 @@ class Cleanup {
   // Reads the bookies again, and returns lines that describe how `removal` and --compact affect them. Updates the
   // bookies' guards in `write_access_`, and `is_removal_refused_`.
   Result<std::string> describe_bookies(const cleanup::RemovalTotals& removal) {
+    if (bookies_->is_standalone()) {
+      write_access_.bookies = {cleanup::GuardResult::safe()};
+      return std::string();
+    }
     if (!should_compact_bookies() && removal.subscriptions == 0) return std::string();
     if (const auto read = bookies_->read_for_guards(); !read) return read.error();
     bookies_->predict_usage_after_removal(removal.frees.disk_bytes);
@@ -341,6 +349,10 @@ class Cleanup {
 
   // Prints the outcome of --compact.
   BookieOutcome report_compaction(bool compacted) const {
+    if (bookies_->is_standalone()) {
+      std::cout << "\n" << kStandaloneNotCompacted;
+      return {};
+    }
     if (has_plan() && plan_.groups.empty()) {
       std::cout << "\nNo bookie is compacted, because the plan lists no subscription.\n";
       return {.compaction_hint = "To compact the bookies anyway, run:"};
@@ -360,7 +372,8 @@ class Cleanup {
   BookieOutcome report_bookies() {
     std::cout << "\nBookies keep deleted data on their disks until they compact it.";
     if (!bookies_->has_admin_api()) {
-      std::cout << " To force that, see docs/disk-full.md#compact-the-bookies.\n";
+      if (!bookies_->is_standalone()) std::cout << " To force that, see docs/disk-full.md#compact-the-bookies.";
+      std::cout << "\n";
       return {};
     }
     std::cout << "\n";

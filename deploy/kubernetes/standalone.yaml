@@ -1,5 +1,5 @@
 # Pulsar standalone with Tidemark in the same pod, each with a volume. Copy it and set Tidemark's image. See docs/kubernetes.md.
-# Pulsar standalone exports no disk metrics, so there are no disk findings. Silence TidemarkReadsFail for its bookie.
+# Pulsar standalone exports no disk metrics, so there are no disk findings.
 ---
 apiVersion: v1
 kind: ConfigMap

@@ -49,8 +49,10 @@ bool reports_failing_writes(const model::Finding& finding) {
 
 // Returns a report line that says why no bookie has reported its disk usage, and what the operator can try.
 std::string missing_disks_line(const model::Snapshot& snapshot) {
-  constexpr std::string_view kStandaloneFiles =
-      "Its journal and entry logs keep space after messages are deleted, so check its data folder with du.";
+  if (snapshot.is_standalone) {
+    return "Pulsar standalone reports no disk usage. Its journal and entry logs keep space after messages are deleted, "
+           "so check its data folder with du.";
+  }
   const auto& bookies = snapshot.bookies;
   if (bookies.empty()) {
     if (snapshot.filtered || !snapshot.shard.reads_bookies()) return "Disk usage is unknown: no bookie was checked.";
@@ -58,13 +60,6 @@ std::string missing_disks_line(const model::Snapshot& snapshot) {
   }
   const auto& first = bookies.front();
   if (first.reachable) return fmt::format("Disk usage is unknown: bookie {} does not report it yet.", first.name);
-  if (may_be_standalone(snapshot)) {
-    if (snapshot.defaults.cluster == "standalone")
-      return fmt::format("Pulsar standalone reports no disk usage. {}", kStandaloneFiles);
-    return fmt::format(
-        "Disk usage is unknown. Either bookie {} is down, or this is Pulsar standalone, which reports none. {}",
-        first.name, kStandaloneFiles);
-  }
   if (bookies_may_be_down(snapshot))
     return "Disk usage is unknown: every bookie refused the connection. They may be down.";
   return fmt::format(

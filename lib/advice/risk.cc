@@ -70,18 +70,8 @@ bool expects_jobs_to_return(const results::Evaluation& evaluation) {
   return days_if_they_return <= detector::kOutlookDays && days_otherwise < kMuchSoonerRatio * days_if_they_return;
 }
 
-bool may_be_standalone(const model::Snapshot& snapshot) {
-  if (snapshot.bookies.size() != 1 || !snapshot.has_all_bookies || snapshot.brokers.size() != 1) return false;
-  const auto& bookie = snapshot.bookies.front();
-  const auto host_of = [](std::string_view name) { return name.substr(0, name.rfind(':')); };
-  const bool is_local =
-      host_of(bookie.name) == "127.0.0.1" || host_of(bookie.name) == host_of(snapshot.brokers.front().name);
-  return !bookie.reachable && !bookie.down && (is_local || snapshot.defaults.cluster == "standalone");
-}
-
 bool bookies_may_be_down(const model::Snapshot& snapshot) {
-  return !snapshot.bookies.empty() && std::ranges::all_of(snapshot.bookies, &model::BookieView::refuses_connection) &&
-         !may_be_standalone(snapshot);
+  return !snapshot.bookies.empty() && std::ranges::all_of(snapshot.bookies, &model::BookieView::refuses_connection);
 }
 
 DiskHeadroom assess_disk_headroom(const Situation& situation) {

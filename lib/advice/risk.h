@@ -36,11 +36,7 @@ bool has_disk_warning(const results::Evaluation& evaluation);
 // not.
 bool expects_jobs_to_return(const results::Evaluation& evaluation);
 
-// True if the cluster may be Pulsar standalone, whose bookie has no HTTP port: its only bookie has never responded.
-bool may_be_standalone(const model::Snapshot& snapshot);
-
-// True if every bookie refuses HTTP connections. False if the cluster may be Pulsar standalone, whose bookie has no
-// HTTP port.
+// True if every bookie refuses HTTP connections.
 bool bookies_may_be_down(const model::Snapshot& snapshot);
 
 // Returns the bookies that advice may be about. An unregistered one cannot be compacted, and its settings may be

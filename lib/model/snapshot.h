@@ -325,7 +325,9 @@ struct NamespaceView {
 
 // Settings from the broker configuration. Values are empty if the configuration could not be read.
 struct BrokerDefaults {
-  std::string cluster;  // broker setting clusterName; empty if unknown
+  std::string cluster;                           // broker setting clusterName; empty if unknown
+  std::optional<bool> is_running_standalone;     // broker setting isRunningStandalone
+  std::optional<bool> has_local_metadata_store;  // whether metadataStoreUrl names a RocksDB folder
   std::optional<Retention> retention;
   std::optional<std::int64_t> ttl_seconds;
   std::optional<std::int64_t> expiration_minutes;
@@ -532,6 +534,7 @@ struct Snapshot {
   BrokerDefaults defaults;
   std::vector<BrokerView> brokers;
   std::vector<BookieView> bookies;
+  bool is_standalone = false;        // `bookies` is empty, because those of Pulsar standalone have no HTTP port
   bool has_all_bookies = false;      // `bookies` has one entry for each bookie in the brokers' list
   std::int64_t omitted_bookies = 0;  // how many of the cluster's bookies clusters[].bookies.urls leaves out
   // The latest writes to the namespaces with each ensemble size.

@@ -141,11 +141,24 @@ void set_system_cursors(RuntimeConfiguration& self, const Scalar& value) {
   self.cursor_names.system = model::parse_java_set(value.as_text().value_or(""));
 }
 
+void set_running_standalone(RuntimeConfiguration& self, const Scalar& value) {
+  self.is_running_standalone = value.as_text() == "true";
+}
+
+constexpr std::string_view kMetadataStoreUrlSetting = "metadataStoreUrl";
+
+void set_metadata_store(RuntimeConfiguration& self, const Scalar& value) {
+  const std::string_view url = value.as_text().value_or("");
+  if (!url.empty()) self.has_local_metadata_store = url.starts_with("rocksdb:");
+}
+
 const Shape<RuntimeConfiguration>& configuration_shape() {
   using C = RuntimeConfiguration;
   static const auto shape =
       Shape<C>()
           .value<&C::cluster>("clusterName")
+          .set<set_running_standalone>("isRunningStandalone")
+          .set<set_metadata_store>(kMetadataStoreUrlSetting)
           .set<set_number<&C::retention_minutes>>("defaultRetentionTimeInMinutes")
           .set<set_number<&C::retention_megabytes>>("defaultRetentionSizeInMB")
           .set<set_number<&C::ttl_seconds>>("ttlDurationDefaultInSeconds")
@@ -295,7 +308,8 @@ Result<model::BrokerDefaults> decode_runtime_configuration(std::string_view body
   return model::BrokerDefaults(std::move(read));
 }
 
-bool is_decoded_setting(std::string_view key) {
+bool is_recorded_setting(std::string_view key) {
+  if (key == kMetadataStoreUrlSetting) return false;  // the URL can contain a password
   return configuration_shape().find(key) != nullptr || key == "webServicePort" || key == "webServicePortTls";
 }
 

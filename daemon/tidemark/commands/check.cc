@@ -176,6 +176,7 @@ void print_prometheus_check(const ClusterMonitor& monitor, const PollResult& res
 }
 
 void print_bookies(const config::Cluster& cluster, const PollResult& result, int& failures) {
+  if (result.snapshot->is_standalone) std::cout << "  -     bookies: Pulsar standalone reports no disk usage\n";
   for (const auto& bookie : result.snapshot->bookies) {
     const auto problem = report::escape_unprintable(bookie.problem);
     if (bookie.reachable) {

@@ -18,6 +18,13 @@ BookieSet::BookieList BookieSet::read_bookie_list() const {
   return {.ids = pulsar::decode_bookies(reply.body)};
 }
 
+model::BrokerDefaults BookieSet::read_broker_defaults() const {
+  const std::string path = pulsar::fixed_path(pulsar::Endpoint::kRuntimeConfiguration);
+  Result<model::BrokerDefaults> defaults = context_->api.read(path, pulsar::decode_runtime_configuration);
+  if (!defaults) return {};
+  return std::move(*defaults);
+}
+
 std::string BookieSet::shared_host_problem() const {
   if (shared_host_.empty()) return {};
   return fmt::format("Several bookies run on {}, but only one port is known. List all in clusters[].bookies.urls.",
@@ -54,7 +61,10 @@ std::vector<std::string> BookieSet::discover(const config::Cluster& cluster) {
   inventory::Options options;
   options.bookie_metrics_port = cluster.bookies.metrics_port;
   inventory::Topology topology(options);
+  topology.ingest_defaults(read_broker_defaults());
   topology.ingest_bookies(*list.ids);
+  is_standalone_ = topology.is_standalone();
+  if (is_standalone_) return {};
   shared_host_ = topology.shared_bookie_host();
   has_every_bookie_ = shared_host_.empty();
   return topology.bookies();
@@ -306,9 +316,7 @@ bool BookieSet::may_lack_writable_bookies() const {
   model::Snapshot snapshot;
   snapshot.bookies = views();
   snapshot.has_all_bookies = has_every_bookie_;
-  const auto path = pulsar::fixed_path(pulsar::Endpoint::kRuntimeConfiguration);
-  if (auto defaults = context_->api.read(path, pulsar::decode_runtime_configuration))
-    snapshot.defaults = std::move(*defaults);
+  snapshot.defaults = read_broker_defaults();
   const auto spare = detector::WriteCapacity(snapshot).spare_count();
   return !spare || *spare < 0;
 }

@@ -35,6 +35,8 @@ class BookieSet {
 
   // Why no bookie was found, or nullopt if one was.
   const std::optional<Error>& discovery_error() const { return discovery_error_; }
+  // True if the cluster is Pulsar standalone. all() is then empty, because its bookies have no HTTP port.
+  bool is_standalone() const { return is_standalone_; }
   // The bookies, in the order of their compaction.
   const std::vector<BookieCompactor>& all() const { return bookies_; }
   // If several bookies share a host and only one of them is known, returns that problem and its fix. Otherwise empty.
@@ -90,6 +92,8 @@ class BookieSet {
 
   explicit BookieSet(const CompactionContext& context) : context_(&context) {}
   BookieList read_bookie_list() const;
+  // Returns empty defaults if they cannot be read.
+  model::BrokerDefaults read_broker_defaults() const;
   std::vector<std::string> discover(const config::Cluster& cluster);
   bool do_all_registered_bookies_respond() const;
   // Returns the IDs of the unregistered bookies in the brokers' list, if clusters[].bookies.urls is shorter.
@@ -115,6 +119,7 @@ class BookieSet {
   Result<std::set<std::string>> omitted_missing_bookies_;
   std::optional<Error> discovery_error_;
   bool has_discovery_failed_ = false;  // the request for the bookie list has failed, and was not merely denied
+  bool is_standalone_ = false;
   bool all_registered_bookies_respond_ = false;
   bool has_every_bookie_ = false;  // `bookies_` has every bookie in the brokers' list
   std::string shared_host_;        // a host with several bookies, of which only one is in `bookies_`; or empty

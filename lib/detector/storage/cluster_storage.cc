@@ -64,6 +64,7 @@ void add_notes_on_unmeasured_topics(const model::Snapshot& snapshot, results::Ev
 
 // Returns why the disks cannot be compared with the topics, or nullopt if they can. Ignores the disk sizes.
 std::optional<std::string> why_not_comparable(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
+  if (snapshot.is_standalone) return "Pulsar standalone reports no disk usage";
   if (snapshot.bookies.empty() && evaluation.outage) return "the list of bookies could not be read";
   if (snapshot.bookies.empty()) return "no bookie was found; set clusters[].bookies.urls";
   if (snapshot.omitted_bookies > 0)

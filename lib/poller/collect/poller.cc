@@ -467,7 +467,8 @@ void Poller::report_error(const Request& request, const std::optional<Error>& er
 void Poller::update_problems() {
   const auto& topology = inventory_.state().topology;
   std::set<std::string> current{inventory_.options().seed};
-  for (const auto* names : {&topology.brokers(), &topology.bookies()}) current.insert(names->begin(), names->end());
+  const std::vector<std::string> bookies = topology.bookies();
+  for (const auto* names : {&topology.brokers(), &bookies}) current.insert(names->begin(), names->end());
   std::erase_if(problems_, [&](const auto& item) {
     return contacted_endpoints_.contains(item.first) || !current.contains(item.first.server);
   });

@@ -136,10 +136,12 @@ void apply_per_topic_access(const ClusterState& state, model::Snapshot& snapshot
 }
 
 void add_bookies(ClusterState& state, model::Snapshot& snapshot) {
+  snapshot.writes_by_ensemble = state.writes_by_ensemble;
+  snapshot.is_standalone = state.topology.is_standalone();
+  if (snapshot.is_standalone) return;
   snapshot.bookies = state.bookies.views();
   snapshot.has_all_bookies = state.bookies.has_all_listed_bookies();
   if (state.topology.shared_bookie_host().empty()) snapshot.omitted_bookies = state.bookies.omitted_count();
-  snapshot.writes_by_ensemble = state.writes_by_ensemble;
   // If no bookie responds, Tidemark may just have no network route to them. Report them all as down only if a broker
   // responds. A one-time scan never does so, because its bookie addresses may come from a state file written in another
   // network.

@@ -6,6 +6,8 @@
 #include <ranges>
 #include <utility>
 
+#include "poller/inventory/standalone.h"
+
 namespace tidemark::inventory {
 namespace {
 
@@ -344,6 +346,13 @@ void Topology::ingest_policies(const std::string& ns, model::NamespaceView polic
   known = std::move(policies);
 }
 
+bool Topology::is_standalone() const { return has_only_embedded_bookies(defaults_, bookie_ids_, brokers_); }
+
+std::vector<std::string> Topology::bookies() const {
+  if (is_standalone()) return {};
+  return bookies_;
+}
+
 void Topology::restore_bookie(const std::string& name) {
   const bool reads_lists = options_.bookies.empty() && options_.shard.reads_bookies();
   if (reads_lists) bookies_.push_back(name);
@@ -352,6 +361,7 @@ void Topology::restore_bookie(const std::string& name) {
 void Topology::ingest_bookies(std::vector<std::string> bookies) {
   has_bookie_list_ = true;
   if (!options_.bookies.empty()) return;  // the list then only shows whether the configuration omits a bookie
+  bookie_ids_ = bookies;
   for (auto& bookie : bookies) {
     // A bookie ID contains the bookie protocol port. Metrics are served on a separate HTTP port.
     const auto colon = bookie.rfind(':');

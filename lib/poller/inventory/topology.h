@@ -81,9 +81,12 @@ class Topology {
   bool has_unread_lists() const;
   // Returns for each endpoint that this class requests how many of its paths failed at their latest request.
   std::map<pulsar::Endpoint, std::int64_t> count_failing_requests() const;
-  const std::vector<std::string>& bookies() const { return bookies_; }
+  // Returns the HTTP addresses ("host:port") of the bookies. Empty if is_standalone().
+  std::vector<std::string> bookies() const;
+  // Whether the cluster is Pulsar standalone; see has_only_embedded_bookies(). False if bookies are configured.
+  bool is_standalone() const;
   // Returns a host that runs several bookies, or "". The default metrics port reaches only one of those bookies.
-  const std::string& shared_bookie_host() const { return shared_bookie_host_; }
+  std::string shared_bookie_host() const { return is_standalone() ? "" : shared_bookie_host_; }
   // Whether the tenant and namespace lists prove that this namespace does not exist.
   bool lacks_namespace(const std::string& tenant, const std::string& ns) const;
   // Whether the lists lack `ns`, and no broker has loaded a new topic in it since. `ns` may be an implicit namespace.
@@ -155,6 +158,7 @@ class Topology {
   std::string version_;
   std::vector<std::string> brokers_;
   std::vector<std::string> bookies_;
+  std::vector<std::string> bookie_ids_;  // as the brokers list them; empty if the bookies are configured
   std::string shared_bookie_host_;
   std::set<std::string> tenants_;
   std::map<std::string, std::set<std::string>> namespaces_by_tenant_;

@@ -59,7 +59,7 @@ class Scrubber final : public formats::SaxHandler {
 
   Action action_for(std::string_view key) const {
     if (is_configuration_response_) {
-      return pulsar::is_decoded_setting(key) || bookie::is_decoded_setting(key) ? Action::kCopy : Action::kDrop;
+      return pulsar::is_recorded_setting(key) || bookie::is_decoded_setting(key) ? Action::kCopy : Action::kDrop;
     }
     if (parents_.back() == Action::kCopyNameMap) return Action::kCopy;
     if (is_in_name_list(kSensitiveFields, key)) return Action::kEmpty;

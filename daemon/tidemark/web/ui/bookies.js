@@ -134,7 +134,10 @@ export async function bookiesPage({ api, params }) {
       heading("Bookies"),
       el(
         "section.card",
-        empty("No bookie metrics", "Set clusters[].bookies in the configuration to see disk usage and forecasts."),
+        empty(
+          "No bookie metrics",
+          "Set clusters[].bookies in the configuration to see disk usage and forecasts. Pulsar standalone reports none.",
+        ),
       ),
     ];
   }

@@ -34,7 +34,7 @@ function diskCard(overview, bookies) {
     return card(
       "Disk usage",
       allBookies,
-      empty("No bookie metrics", "The chart needs access to the bookies' HTTP ports."),
+      empty("No bookie metrics", "The chart needs access to the bookies' HTTP ports. Pulsar standalone has none."),
     );
   const title = ["Disk usage of ", name(bookie.name)];
   const forecasts = forecastSeries(
