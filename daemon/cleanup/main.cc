@@ -479,7 +479,8 @@ class Cleanup {
       if (pause == kFirstPause)
         print(fmt::format("Waiting up to {} for the brokers to delete the ledgers.", format_duration(wait)));
     }
-    const auto predicted = storage.predicted();
+    cleanup::FreedStorage predicted = storage.predicted();
+    const std::int64_t after_rollover_bytes = std::exchange(predicted.after_rollover_bytes, 0);
     const auto freed = storage.freed();
     print(fmt::format("Predicted: {} bytes, {}", predicted.bytes, to_text(predicted)));
     print(fmt::format("Freed:     {} bytes, {}", freed.bytes, to_text(freed)));
@@ -487,6 +488,9 @@ class Cleanup {
       print(
           "More can follow within minutes, once the brokers have persisted the other subscriptions' positions. Only a "
           "later compaction frees that part.");
+    if (after_rollover_bytes > 0)
+      print(fmt::format("Later:     {} after the next ledger rollover, by default within four hours",
+                        format_bytes(after_rollover_bytes)));
   }
 
   const CleanupArguments& arguments_;

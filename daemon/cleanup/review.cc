@@ -261,6 +261,7 @@ class Review {
     auto frees = with.removed.frees;
     frees.bytes -= std::min(frees.bytes, without.removed.frees.bytes);
     frees.offloaded_bytes -= std::min(frees.offloaded_bytes, without.removed.frees.offloaded_bytes);
+    frees.after_rollover_bytes -= std::min(frees.after_rollover_bytes, without.removed.frees.after_rollover_bytes);
     print_labeled_field(
         "Frees:", fmt::format("{}{}", to_text(frees), without.outcomes.empty() ? "" : ", given your other answers"));
     print_labeled_field("Overlap:", group.overlap);

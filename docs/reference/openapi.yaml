@@ -269,8 +269,8 @@ paths:
                     backlog_entries: 250
                     pinned_bytes: 2500
                 selection:
-                  partition: {frees_bytes: 2000, frees_bookie_bytes: 1000, frees_offloaded_bytes: 1000}
-                  all_partitions: {frees_bytes: 2000, frees_bookie_bytes: 1000, frees_offloaded_bytes: 1000}
+                  partition: {frees_bytes: 2000, frees_bookie_bytes: 1000, frees_offloaded_bytes: 1000, frees_after_rollover_bytes: 0}
+                  all_partitions: {frees_bytes: 2000, frees_bookie_bytes: 1000, frees_offloaded_bytes: 1000, frees_after_rollover_bytes: 0}
         "400": {$ref: "#/components/responses/BadRequest"}
         "404": {$ref: "#/components/responses/NotFound"}
         "503": {$ref: "#/components/responses/Unavailable"}
@@ -566,7 +566,7 @@ components:
       items: {type: array, prefixItems: [{type: integer}, {type: number}], minItems: 2, maxItems: 2}
     Freed:
       type: object
-      properties: {frees_bytes: *integer, frees_bookie_bytes: *integer, frees_offloaded_bytes: *integer}
+      properties: {frees_bytes: *integer, frees_bookie_bytes: *integer, frees_offloaded_bytes: *integer, frees_after_rollover_bytes: *integer}
     LastConsumer:
       description: |
         The consumer that was seen last, on any partition. It is null if Tidemark saw none, if the subscription is `ok` and has
@@ -1047,6 +1047,7 @@ components:
         frees_bytes: {type: integer}
         frees_bookie_bytes: {type: integer}
         frees_offloaded_bytes: {type: integer}
+        frees_after_rollover_bytes: {type: integer, description: Data in open ledgers. `frees_bytes` does not include it.}
         frees_complete: {type: boolean, description: False if the sizes are lower bounds.}
         not_evaluated: {type: array, items: {type: string}, description: Why subscriptions may be missing.}
         deleted: {$ref: "#/components/schemas/Expired", description: Can expire at once. Only these count as freed bytes.}
@@ -1072,5 +1073,6 @@ components:
           frees_bytes: *integer
           frees_bookie_bytes: *integer
           frees_offloaded_bytes: *integer
+          frees_after_rollover_bytes: *integer
           silence: *text
           protection: {$ref: "#/components/schemas/Protection"}

@@ -71,8 +71,8 @@ struct Action {
   // The forecast for the most urgent disk after this action. Set only while space is short, and only for an effect
   // that is promised.
   std::optional<results::DiskForecast> disk_after = {};
-  std::optional<Size> promised_removal = {};  // set if `remedy.reason` promises the outcome of freeing this
-  bool is_essential = false;                  // shown even when the list of actions is shortened
+  std::optional<Freed> promised_removal = {};  // set if `remedy.reason` promises the outcome of freeing this
+  bool is_essential = false;                   // shown even when the list of actions is shortened
 };
 
 inline constexpr std::string_view kRemovalLoses =

@@ -125,20 +125,22 @@ std::optional<UsageBar> main_bar(const Situation& situation, const Advice& advic
 
 // Returns what removing the subscriptions without a consumer frees. If one step frees nearly all of that, the headline
 // takes over its promise. If the steps promise less, returns nullopt, so that the report does not have two figures.
-std::optional<Size> take_removal_outcome(const Situation& situation, Advice& advice) {
+std::optional<Freed> take_removal_outcome(const Situation& situation, Advice& advice) {
   constexpr double kNearlyAll = 0.9;
   CursorSet cursors;
   for (const Usage& row : advice.usage.rows) {
     if (descriptor_of(row.cause).category != Category::kNoConsumer) continue;
     cursors.insert(row.cursors->members.begin(), row.cursors->members.end());
   }
-  const std::optional<Size> all = freed_without_cursors(situation.evaluation, cursors);
-  if (!all || all->topic_bytes == 0) return std::nullopt;
+  const std::optional<Size> now = freed_without_cursors(situation.evaluation, cursors);
+  if (!now) return std::nullopt;
+  const Freed all{*now, freed_after_rollover(situation, cursors)};
+  if (all.topic_bytes() == 0) return std::nullopt;
   bool has_smaller_promise = false;
   for (Action& action : advice.actions) {
     if (!action.is_essential || !action.promised_removal) continue;
     const double share =
-        static_cast<double>(action.promised_removal->topic_bytes) / static_cast<double>(all->topic_bytes);
+        static_cast<double>(action.promised_removal->topic_bytes()) / static_cast<double>(all.topic_bytes());
     if (share >= kNearlyAll) {
       action.remedy.reason.clear();
       return action.promised_removal;

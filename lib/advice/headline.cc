@@ -100,14 +100,16 @@ std::string all_clear_line(const Situation& situation) {
 
 }  // namespace
 
-std::string removal_outcome_text(const Situation& situation, const Size& freed) {
-  const std::optional<double> usage = fullest_usage_after_freeing(situation.evaluation, freed.disk_bytes);
-  if (!usage || assess_disk_headroom(situation) == DiskHeadroom::kAmple)
-    return fmt::format("would free {}.", format_bytes(freed.topic_bytes));
-  if (const std::optional<double> threshold =
-          obstructing_compaction_threshold(situation.evaluation, freed.disk_bytes)) {
-    return fmt::format("would free {}, which may stay on the disks with majorCompactionThreshold={}.",
-                       format_bytes(freed.topic_bytes), *threshold);
+std::string removal_outcome_text(const Situation& situation, const Freed& freed) {
+  const Size& now = freed.now;
+  const std::string size =
+      format_freed_bytes(format_bytes(now.topic_bytes), now.topic_bytes, freed.after_rollover_bytes);
+  const std::optional<double> usage = fullest_usage_after_freeing(situation.evaluation, now.disk_bytes);
+  if (!usage || now.topic_bytes == 0 || assess_disk_headroom(situation) == DiskHeadroom::kAmple)
+    return fmt::format("would free {}.", size);
+  if (const std::optional<double> threshold = obstructing_compaction_threshold(situation.evaluation, now.disk_bytes)) {
+    return fmt::format("would free {}, which may stay on the disks with majorCompactionThreshold={}.", size,
+                       *threshold);
   }
   return fmt::format("would leave the disk about {:.0f}% full.", 100 * *usage);
 }

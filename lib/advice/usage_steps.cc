@@ -41,6 +41,10 @@ bool matters_more(const Usage* a, const Usage* b) {
 
 bool has_warning(const Usage* row) { return row->cause != Cause::kLeak && row->cursors->has_warning(); }
 
+bool has_abandoned_backlog(const Usage* row) {
+  return row->cause == Cause::kLeak && row->cursors->largest.state != model::State::kUnused;
+}
+
 bool is_leak_or_idle(const Usage& row) { return row.cause == Cause::kLeak || row.cause == Cause::kIdle; }
 
 bool are_idle_rows_major(const DiskUsage& usage, const Rows& rows) {
@@ -191,8 +195,9 @@ class StepBuilder {
     }
   }
 
-  // True for a removal that is known to free nothing, unless it ends another problem.
+  // True for a removal that is known to free nothing, unless it ends another problem or an abandoned backlog.
   bool is_useless_removal(const Action& step, const Rows& rows) const {
+    if (std::ranges::any_of(rows, has_abandoned_backlog)) return false;
     if (step.remedy.effect != Effect::kRemoves || step.promised_removal) return false;
     if (step.urgency != Urgency::kNone || step.benefit == Benefit::kEndsRisk) return false;
     const auto has_no_backlog = [](const Usage* row) { return row->cursors->largest.state == model::State::kUnused; };
@@ -265,7 +270,7 @@ class StepBuilder {
     if (step.urgency != Urgency::kNone && at_quota->cursors->quota != nullptr) {
       step.remedy.reason = quota_reason(*at_quota);
     } else if (step.remedy.effect == Effect::kRemoves && freed) {
-      describe_removal(*freed, step);
+      describe_removal({*freed, freed_after_rollover(situation_, cursors)}, step);
     } else if (step.remedy.reason.empty() && pinned.topic_bytes > 0) {
       step.remedy.reason =
           fmt::format("{} {}.", rows.size() > 1 ? "They hold about" : "It pins", format_bytes(pinned.topic_bytes));
@@ -281,14 +286,14 @@ class StepBuilder {
     return fmt::format("A backlog quota drops unread messages of '{}'.", name);
   }
 
-  void describe_removal(const Size& freed, Action& step) const {
-    if (freed.topic_bytes == 0) {
+  void describe_removal(const Freed& freed, Action& step) const {
+    if (freed.topic_bytes() == 0) {
       const bool stops_growth = step.benefit == Benefit::kEndsRisk;
       step.remedy.reason =
           fmt::format("This removal frees no space yet{}.", stops_growth ? ", but stops the growth" : "");
       return;
     }
-    const detector::ClusterCompactionCheck compaction(registered_bookies(situation_), freed.disk_bytes);
+    const detector::ClusterCompactionCheck compaction(registered_bookies(situation_), freed.now.disk_bytes);
     if (headroom_ == DiskHeadroom::kAtRisk && compaction.has_admin_api && !compaction.refusals.empty()) {
       step.remedy.reason = "The space is then freed by a compaction, which is not safe yet; the plan says what to do.";
       return;

@@ -128,4 +128,10 @@ std::string format_stored_bytes(std::int64_t total, std::int64_t offloaded) {
                      format_bytes(offloaded));
 }
 
+std::string format_freed_bytes(std::string now_text, std::int64_t now, std::int64_t after_rollover) {
+  if (after_rollover <= now / 10) return now_text;
+  const std::string later = format_bytes(after_rollover) + " after the next ledger rollover";
+  return now == 0 ? later : fmt::format("{} now and {}", now_text, later);
+}
+
 }  // namespace tidemark

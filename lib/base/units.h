@@ -42,4 +42,8 @@ std::string format_bytes(std::int64_t bytes);
 // of `total` that is in tiered storage.
 std::string format_stored_bytes(std::int64_t total, std::int64_t offloaded);
 
+// Formats what a removal frees, such as "10.2 MB after the next ledger rollover". `now_text` describes the `now` bytes
+// that are freed at once. Omits the bytes `after_rollover` if they would add less than a tenth.
+std::string format_freed_bytes(std::string now_text, std::int64_t now, std::int64_t after_rollover);
+
 }  // namespace tidemark

@@ -19,6 +19,7 @@
 #include "model/names.h"
 #include "model/policies.h"
 #include "model/snapshot.h"
+#include "pulsar/retention/open_ledger.h"
 #include "pulsar/retention/pins.h"
 #include "pulsar/retention/protection.h"
 
@@ -47,14 +48,30 @@ struct UnpackedPartition {
   std::shared_ptr<const model::TopicView> view;
 };
 
-// The planned removals from one partition or non-partitioned topic.
-using TopicRemovals = std::vector<std::pair<PlannedRemoval*, PlannedCursor*>>;
+// A planned removal from one partition or non-partitioned topic.
+struct TopicRemoval {
+  PlannedGroup* group;
+  PlannedRemoval* removal;
+  PlannedCursor* cursor;
+};
+using TopicRemovals = std::vector<TopicRemoval>;
 
 template <class Names>
 Names collect_subscription_names(const TopicRemovals& removals) {
   Names names;
-  for (const auto& entry : removals) names.insert(names.end(), entry.first->subscription);
+  for (const auto& entry : removals) names.insert(names.end(), entry.removal->subscription);
   return names;
+}
+
+// Adds the open ledger to what a group frees, if removing only that group releases it.
+void add_open_ledger_to_group(const retention::OpenLedger& open, const TopicRemovals& removals) {
+  if (open.holders.empty()) return;
+  std::map<std::string_view, PlannedGroup*> groups;  // by subscription name
+  for (const TopicRemoval& entry : removals) groups[entry.removal->subscription] = entry.group;
+  PlannedGroup* group = value_or_default(groups, open.holders.front());
+  if (group == nullptr) return;
+  const auto is_member = [&](std::string_view name) { return value_or_default(groups, name) == group; };
+  group->frees.after_rollover_bytes += open.freed_by(is_member);
 }
 
 std::string retention_text(const model::Policy<model::Retention>& policy) {
@@ -143,7 +160,7 @@ class Planner {
     std::map<std::string_view, TopicRemovals> topics;
     for (auto& group : plan.groups) {
       for (auto& member : group.members) {
-        for (auto& cursor : member.cursors) topics[cursor.topic].emplace_back(&member, &cursor);
+        for (auto& cursor : member.cursors) topics[cursor.topic].push_back({&group, &member, &cursor});
       }
     }
     for (const auto& [topic, of_topic] : topics) fill_removal_effects(*evaluation_.find_view(topic), of_topic);
@@ -362,16 +379,18 @@ class Planner {
     const auto emptied =
         predict_topic_deletion(snapshot_, topic, collect_subscription_names<std::set<std::string_view>>(removals));
     if (emptied) {
-      removals.back().second->last_subscription = emptied->last_subscription;
-      removals.back().second->topic_deleted = emptied->deleted;
-      removals.back().first->warnings.insert(emptied->warning);
-      removals.back().first->cautions.merge(emptied->cautions());
+      removals.back().cursor->last_subscription = emptied->last_subscription;
+      removals.back().cursor->topic_deleted = emptied->deleted;
+      removals.back().removal->warnings.insert(emptied->warning);
+      removals.back().removal->cautions.merge(emptied->cautions());
     }
     const auto freed =
         freed_in_order(snapshot_, &topic, collect_subscription_names<std::vector<std::string_view>>(removals));
+    add_open_ledger_to_group(retention::find_open_ledger(snapshot_, topic), removals);
     const model::Policy<model::Retention> retention = model::effective_retention(snapshot_, topic);
     for (std::size_t i = 0; i < removals.size(); ++i) {
-      const auto& [removal, planned] = removals[i];
+      PlannedRemoval* removal = removals[i].removal;
+      PlannedCursor* planned = removals[i].cursor;
       planned->frees = freed[i];
       planned->unloaded = topic.loaded == model::Loaded::kNo;
       if (topic.metadata_created_ms > 0) planned->topic_created_ms = topic.metadata_created_ms;

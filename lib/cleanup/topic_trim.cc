@@ -4,13 +4,28 @@
 #include <limits>
 #include <map>
 #include <numeric>
+#include <set>
 
 #include "base/units.h"
 #include "model/disk_size.h"
+#include "pulsar/retention/open_ledger.h"
 #include "pulsar/retention/segments.h"
 #include "pulsar/retention/view.h"
 
 namespace tidemark::cleanup {
+namespace {
+
+// Credits the open ledger to the removal of its last holder. `freed` has one entry for each of `subscriptions`.
+void add_open_ledger(const retention::OpenLedger& open, const std::vector<std::string_view>& subscriptions,
+                     std::vector<FreedStorage>& freed) {
+  std::set<std::string_view> holders(open.holders.begin(), open.holders.end());
+  for (std::size_t i = 0; i < subscriptions.size(); ++i) {
+    const bool was_holder = holders.erase(subscriptions[i]) > 0;
+    if (was_holder && holders.empty()) freed[i].after_rollover_bytes = open.bytes;
+  }
+}
+
+}  // namespace
 
 FreedStorage& FreedStorage::operator+=(const FreedStorage& other) {
   // Saturate, because the sizes can come from an edited plan file.
@@ -18,13 +33,15 @@ FreedStorage& FreedStorage::operator+=(const FreedStorage& other) {
   bytes += std::min(other.bytes, kMax - bytes);
   offloaded_bytes += std::min(other.offloaded_bytes, kMax - offloaded_bytes);
   disk_bytes += std::min(other.disk_bytes, kMax - disk_bytes);
+  after_rollover_bytes += std::min(other.after_rollover_bytes, kMax - after_rollover_bytes);
   known = known && other.known;
   return *this;
 }
 
 std::string to_text(const FreedStorage& freed) {
   if (freed == kUnknownSize) return "an unknown number of bytes";
-  return (freed.known ? "" : "at least ") + format_stored_bytes(freed.bytes, freed.offloaded_bytes);
+  const std::string now = format_stored_bytes(freed.bytes, freed.offloaded_bytes);
+  return (freed.known ? "" : "at least ") + format_freed_bytes(now, freed.bytes, freed.after_rollover_bytes);
 }
 
 void write_members(formats::JsonWriter& json, const FreedStorage& freed) {
@@ -32,6 +49,7 @@ void write_members(formats::JsonWriter& json, const FreedStorage& freed) {
   json.member("frees_bytes", if_known(freed.bytes));
   json.member("frees_bookie_bytes", if_known(freed.bytes - freed.offloaded_bytes));
   json.member("frees_offloaded_bytes", if_known(freed.offloaded_bytes));
+  json.member("frees_after_rollover_bytes", if_known(freed.after_rollover_bytes));
 }
 
 std::vector<FreedStorage> freed_in_order(const model::Snapshot& snapshot, const model::TopicView* view,
@@ -64,6 +82,7 @@ std::vector<FreedStorage> freed_in_order(const model::Snapshot& snapshot, const 
     const std::int64_t on_bookies = *total[i] - offloaded[i].value_or(0);
     freed[i] = {*total[i], offloaded[i].value_or(0), true, model::size_on_disk(snapshot, *view, on_bookies)};
   }
+  add_open_ledger(retention::find_open_ledger(snapshot, *view), subscriptions, freed);
   return freed;
 }
 

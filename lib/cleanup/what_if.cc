@@ -214,7 +214,9 @@ std::string what_if_json(const ExpirationPreview& result) {
     json.member("subscriptions", result.subscriptions);
     json.member("expiring", result.expiring);
     json.member("protected_or_silenced", result.protected_or_silenced_count);
-    write_members(json, {result.frees.bytes, result.frees.offloaded_bytes, true});
+    FreedStorage lower_bound = result.frees;
+    lower_bound.known = true;
+    write_members(json, lower_bound);
     json.member("frees_complete", result.frees.known);
     json.values("not_evaluated", result.not_evaluated);
     for (const auto& section : kPreviewSections) {

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "advice/remedy.h"
+#include "advice/usage/disk_space.h"
 #include "base/optional_time.h"
 #include "base/units.h"
 #include "cleanup/group_text.h"
@@ -25,6 +26,19 @@ void add_remedy(const advice::Situation& situation, const results::Group& group,
   const advice::Remedy remedy = remedy_for(situation, group);
   out.remedy = explain_remedy(situation, remedy, group);
   if (!remedy.command.empty()) out.commands = {remedy.command.text()};
+}
+
+// Returns the members whose removal results::Group::frees_bytes assumes.
+advice::CursorSet removable_members(const results::Evaluation& evaluation, const results::Group& group) {
+  results::Filter members;
+  members.ns = model::namespace_of(group.worst.topic);
+  members.group = group.worst.group;
+  advice::CursorSet removable;
+  evaluation.for_each_subscription(members, [&](const results::Subscription& one) {
+    const bool is_removed = group.listed > 0 ? is_plannable(one) : results::could_be_removed(one);
+    if (is_removed) removable.emplace(results::topic_of(one), one.cursor);
+  });
+  return removable;
 }
 
 // Builds the Explanation of one subscription, sentence by sentence. The constructor's arguments must outlive it.
@@ -50,7 +64,7 @@ class Explainer {
           last->seen_ms < evaluation_.at_ms ? time_since(last->seen_ms) + " ago" : "in this poll", to_string(*last));
     explain_position_and_backlog();
     explain_inactivity();
-    explain_pinned_storage();
+    explain_pinned_storage(situation);
     explain_rule_findings(situation);
     if (verdict_.state != State::kOk || needs_more_history(verdict_) || !other_remedies_.empty())
       add_remedy(situation, results::make_single_member_group(verdict_, evaluation_.at_ms), out_);
@@ -134,7 +148,7 @@ class Explainer {
     }
   }
 
-  void explain_pinned_storage() {
+  void explain_pinned_storage(const advice::Situation& situation) {
     const auto offloaded = offloaded_or_zero(verdict_);
     if (verdict_.pinned_bytes.value_or(0) > 0)
       add("It keeps {}{} from being deleted.", lower_bound_prefix(),
@@ -160,7 +174,10 @@ class Explainer {
       add("Removing it frees nothing while {} the same ledger. Removing all of them frees {}.",
           counted(verdict_.tie->count - 1, "other cursor needs", "other cursors need"), freed);
     } else {
-      add("Removing only this subscription frees {}.", *verdict_.reclaimable_bytes > 0 ? freed : "nothing");
+      const std::int64_t now = *verdict_.reclaimable_bytes;
+      const std::int64_t later =
+          advice::freed_after_rollover(situation, {{results::topic_of(verdict_), verdict_.cursor}});
+      add("Removing only this subscription frees {}.", format_freed_bytes(now > 0 ? freed : "nothing", now, later));
       if (verdict_.reclaimable_bytes > known_pinned_bytes(verdict_))
         add("That includes acknowledged messages, because the broker deletes whole ledgers.");
     }
@@ -211,8 +228,10 @@ Explanation explain(const advice::Situation& situation, const results::Group& gr
   if (group.frees_bytes) {
     const auto members =
         group.listed > 0 ? counted(group.listed, "member") + " in the default plan" : "members without a consumer";
+    const std::int64_t now = *group.frees_bytes;
+    const std::int64_t later = advice::freed_after_rollover(situation, removable_members(situation.evaluation, group));
     out.details.push_back(fmt::format("Removing the {} frees {}{}.", members, group.frees_complete ? "" : "at least ",
-                                      format_bytes(*group.frees_bytes)));
+                                      format_freed_bytes(format_bytes(now), now, later)));
   }
   if (group.overlap) out.details.push_back(cleanup::overlap_text(*group.overlap));
   add_remedy(situation, group, out);

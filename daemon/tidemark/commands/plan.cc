@@ -11,6 +11,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "advice/advice.h"
 #include "base/units.h"
@@ -153,6 +154,13 @@ Result<void> check_each_glob_matches(const std::vector<std::string>& globs, cons
       .at("--subscription");
 }
 
+// Formats a size for a column. The plan's summary says when the open ledgers are freed.
+std::string short_size_text(cleanup::FreedStorage freed) {
+  const std::int64_t after_rollover_bytes = std::exchange(freed.after_rollover_bytes, 0);
+  if (freed.bytes == 0 && after_rollover_bytes > 0) return format_bytes(after_rollover_bytes) + " later";
+  return to_text(freed);
+}
+
 // Prints the plan's largest subscription groups, and the first few reasons why subscriptions were left out.
 void print_plan_overview(const cleanup::Plan& plan) {
   constexpr std::size_t kMaxGroups = 10;
@@ -160,7 +168,7 @@ void print_plan_overview(const cleanup::Plan& plan) {
   const auto print = [](const std::string& line) { std::cerr << report::escape_unprintable(line) << "\n"; };
   std::ranges::for_each(cleanup::plan_summary(plan), print);
   for (const auto& group : plan.groups | std::views::take(kMaxGroups)) {
-    print(fmt::format("  {:>9}  {}: {}{}{}", to_text(group.frees), group.name,
+    print(fmt::format("  {:>9}  {}: {}{}{}", short_size_text(group.frees), group.name,
                       cleanup::describe_group_members(group.members),
                       group.members.front().has_delayed_messages ? ", with delayed messages" : "",
                       group.overlap.empty() ? "" : ". " + group.overlap));

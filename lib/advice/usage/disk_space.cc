@@ -7,8 +7,18 @@
 
 #include "base/rounded.h"
 #include "model/results/trim_order.h"
+#include "pulsar/retention/open_ledger.h"
 
 namespace tidemark::advice {
+namespace {
+
+std::set<std::string_view> topics_of(const CursorSet& cursors) {
+  std::set<std::string_view> topics;
+  for (const std::string_view topic : std::views::keys(cursors)) topics.insert(topic);
+  return topics;
+}
+
+}  // namespace
 
 Size& Size::operator+=(const Size& other) {
   topic_bytes += other.topic_bytes;
@@ -46,10 +56,8 @@ std::string share_text(std::int64_t bytes, std::int64_t total) {
 
 std::optional<Size> freed_without_cursors(const results::Evaluation& evaluation, const CursorSet& cursors) {
   const auto is_gone = [&](const model::CursorVerdict& cursor) { return contains(cursors, cursor); };
-  std::set<std::string_view> topics;
-  for (const std::string_view topic : std::views::keys(cursors)) topics.insert(topic);
   std::optional<Size> sum;
-  for (const std::string_view topic : topics) {
+  for (const std::string_view topic : topics_of(cursors)) {
     for (const std::string_view name : evaluation.partitions_of(topic)) {
       const results::TopicPtr partition = evaluation.find_topic(name);
       // Skip a partition with only healthy cursors, because its ledgers may not have been read.
@@ -60,6 +68,18 @@ std::optional<Size> freed_without_cursors(const results::Evaluation& evaluation,
       const std::int64_t on_bookies = *freed - partition->totals.pinned.offloaded.pinned;
       if (!sum) sum.emplace();
       *sum += {*freed, size_of(partition->totals.topics, on_bookies).disk_bytes};
+    }
+  }
+  return sum;
+}
+
+std::int64_t freed_after_rollover(const Situation& situation, const CursorSet& cursors) {
+  std::int64_t sum = 0;
+  for (const std::string_view topic : topics_of(cursors)) {
+    const auto is_removed = [&](std::string_view cursor) { return cursors.contains({topic, cursor}); };
+    for (const std::string_view name : situation.evaluation.partitions_of(topic)) {
+      const std::shared_ptr<const model::TopicView> view = situation.evaluation.find_view(name);
+      if (view != nullptr) sum += retention::find_open_ledger(situation.snapshot, *view).freed_by(is_removed);
     }
   }
   return sum;

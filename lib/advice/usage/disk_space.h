@@ -8,6 +8,7 @@
 #include <string_view>
 #include <utility>
 
+#include "advice/situation.h"
 #include "model/results/evaluation.h"
 
 namespace tidemark::advice {
@@ -51,5 +52,17 @@ inline bool contains(const CursorSet& cursors, const model::CursorVerdict& curso
 // Returns what is freed once `cursors` are removed or have caught up. Only `topic_bytes` includes tiered storage. Sums
 // the partitions for which this can be predicted, and returns nullopt if there are none.
 std::optional<Size> freed_without_cursors(const results::Evaluation& evaluation, const CursorSet& cursors);
+
+// Returns the topic bytes in open ledgers that removing `cursors` frees after the next ledger rollover.
+// freed_without_cursors() does not include them.
+std::int64_t freed_after_rollover(const Situation& situation, const CursorSet& cursors);
+
+// What removing some subscriptions frees.
+struct Freed {
+  std::int64_t topic_bytes() const { return now.topic_bytes + after_rollover_bytes; }
+
+  Size now;
+  std::int64_t after_rollover_bytes = 0;  // see freed_after_rollover()
+};
 
 }  // namespace tidemark::advice

@@ -129,6 +129,8 @@ function selectionSummary(api, topic, remove, select) {
     el("strong", freed.frees_bytes == null ? "an unknown number of bytes" : format.bytes(freed.frees_bytes)),
     freed.frees_offloaded_bytes > 0 &&
       ` (${format.bytes(freed.frees_bookie_bytes)} on the bookies, ${format.bytes(freed.frees_offloaded_bytes)} in tiered storage)`,
+    freed.frees_after_rollover_bytes > 0 &&
+      ` now and ${format.bytes(freed.frees_after_rollover_bytes)} after the next ledger rollover`,
   ];
   const needed = remove.filter((subscription) => !plannable.includes(subscription)).length;
   return el(
@@ -141,6 +143,7 @@ function selectionSummary(api, topic, remove, select) {
       topic.partitions.length > 1 && [" on this partition and ", amount(all), " on all partitions"],
       ". ",
       partition.frees_bytes === 0 &&
+        !partition.frees_after_rollover_bytes &&
         muted("Another cursor or the retention policy keeps the oldest ledger, or it is still open. "),
       needed > 0 &&
         muted(`A cleanup plan skips ${format.count(needed, "selected subscription")} that may still be in use.`),

@@ -1,0 +1,37 @@
+#include "pulsar/retention/open_ledger.h"
+
+#include <algorithm>
+
+#include "pulsar/retention/pins.h"
+#include "pulsar/retention/view.h"
+
+namespace tidemark::retention {
+
+std::int64_t OpenLedger::freed_by(const std::function<bool(std::string_view cursor)>& is_removed) const {
+  if (holders.empty()) return 0;
+  return std::ranges::all_of(holders, is_removed) ? bytes : 0;
+}
+
+OpenLedger find_open_ledger(const model::Snapshot& snapshot, const model::TopicView& view) {
+  Topic topic;
+  std::vector<std::size_t> cursor_indices;
+  if (view.scalable || !fill_trim_inputs(snapshot, view, topic, cursor_indices)) return {};
+  // Loading a topic closes its last ledger, so bytes_freed_by_removing() already counts that ledger.
+  if (topic.unloaded || !topic.retention) return {};
+  const bool has_retention = topic.retention->minutes != 0 && topic.retention->megabytes != 0;
+  if (has_retention) return {};
+
+  const model::Ledger& last = view.ledgers.list().back();
+  OpenLedger open;
+  open.bytes = last.bytes.value_or(0);
+  for (const std::size_t index : cursor_indices) {
+    const model::CursorView& cursor = view.cursors[index];
+    const bool has_backlog = pins_entries(view.ledgers, *cursor.mark_delete) != false;
+    // A consumer that keeps up usually has a few messages in flight.
+    const bool is_consuming_it = cursor.consumers > 0 && first_needed_ledger(topic, *cursor.mark_delete) >= last.id;
+    if (has_backlog && !is_consuming_it) open.holders.emplace_back(cursor.name);
+  }
+  return open;
+}
+
+}  // namespace tidemark::retention
