@@ -170,6 +170,7 @@ results::Evaluation evaluate(const model::Snapshot& snapshot, history::TopicSour
                              const Patterns& patterns, const Thresholds& thresholds, const EvaluateOptions& options) {
   results::Evaluation evaluation;
   evaluation.at_ms = snapshot.at_ms;
+  evaluation.abandoned_after = thresholds.abandoned_after;
   update_bookie_history(snapshot, history);
   evaluation.growth = AllTopicsEvaluator(snapshot, topics, history, patterns, thresholds, options, evaluation).run();
   add_deleted_topics(snapshot, history, evaluation);

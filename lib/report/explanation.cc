@@ -8,6 +8,7 @@
 
 #include "advice/remedy.h"
 #include "advice/usage/disk_space.h"
+#include "advice/young_subscriptions.h"
 #include "base/optional_time.h"
 #include "base/units.h"
 #include "cleanup/group_text.h"
@@ -138,6 +139,7 @@ class Explainer {
                                            : "None of that age");
       }
     }
+    if (const std::string note = advice::abandonment_note(evaluation_, verdict_); !note.empty()) add("{}", note);
     if (verdict_.created_ms) add("The subscription was created {} ago.", time_since(*verdict_.created_ms));
     if (const auto seconds = detail_of<std::int64_t>("longest_pause_seconds"))
       add("Its longest recent pause before a consumer returned was {}.", format_duration(Duration{*seconds * 1000}));

@@ -14,6 +14,7 @@
 #include <utility>
 
 #include "advice/advice.h"
+#include "advice/young_subscriptions.h"
 #include "base/units.h"
 #include "cleanup/plan_formats.h"
 #include "cleanup/plan_groups.h"
@@ -334,6 +335,8 @@ int run(const PlanArguments& command) {
     if (!wait_note.empty()) std::cerr << wait_note << "\n";
     print_reclaimable_shortfall(plan, *input->evaluation, options->min_bytes > 0, !wait_note.empty());
     print_omitted_subscription_counts(*input->evaluation);
+    const std::string note = advice::abandonment_note(*input->evaluation);
+    if (!note.empty()) std::cerr << note << "\n";
   }
   if (plan.groups.empty()) {
     const advice::Invocation no_connection;

@@ -9,7 +9,7 @@ CauseDescriptor descriptor_of(Cause cause) {
     case Cause::kIdle:
       return {"idle", Category::kNoConsumer, Loss::kIdleBacklog};
     case Cause::kJustUsed:
-      return {"idle", Category::kBacklog, Loss::kIdleBacklog};
+      return {"idle", Category::kRecentlyUsed, Loss::kIdleBacklog};
     case Cause::kScheduledJob:
       return {"lagging", Category::kBacklog, Loss::kIdleBacklog};
     case Cause::kKept:
@@ -74,6 +74,8 @@ CategoryDescriptor descriptor_of(Category category) {
       return {"No consumer", "held by subscriptions without a consumer"};
     case Category::kStuck:
       return {"Stuck cursor", "held by cursors that are stuck"};
+    case Category::kRecentlyUsed:
+      return {"Recently used", "held by recently used subscriptions that have no consumer now"};
     case Category::kBacklog:
       return {"Backlog", "backlog that is waiting to be consumed"};
     case Category::kKept:

@@ -46,6 +46,7 @@ enum class Cause : std::uint8_t {
 enum class Category : std::uint8_t {
   kNoConsumer,
   kStuck,
+  kRecentlyUsed,
   kBacklog,
   kKept,
   kRetention,

@@ -75,6 +75,7 @@ class Evaluation : public model::Measurements {
   bool is_mostly_unknown() const;
 
   TimeMs at_ms = 0;
+  Duration abandoned_after{0};           // the setting detect.abandoned_after of this evaluation
   std::vector<model::Finding> findings;  // highest severity first
   Storage storage;
   std::optional<Outage> outage;

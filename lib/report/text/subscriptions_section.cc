@@ -11,6 +11,7 @@
 
 #include "advice/cursor_remedies.h"
 #include "advice/usage/backlogs.h"
+#include "advice/young_subscriptions.h"
 #include "base/units.h"
 #include "cleanup/group_text.h"
 #include "report/overview.h"
@@ -153,6 +154,8 @@ std::string subscriptions_section(const results::Evaluation& evaluation, std::st
   const std::size_t hidden = group_count - rows.size();
   text += render_table(header, std::move(rows), options.width, options.color);
   if (hidden > 0) text += format_paragraph(fmt::format("Use --all for {}.", counted(hidden, "more row")), options);
+  const std::string note = advice::abandonment_note(evaluation);
+  if (!note.empty()) text += format_paragraph(note, options);
   return text;
 }
 
