@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <initializer_list>
 #include <ranges>
 
@@ -16,6 +17,12 @@ namespace {
 constexpr std::string_view kLoadTopicsOption = "--set poll.load_topics";
 constexpr std::string_view kListLedgersOption = "--set poll.ledger_list_interval";
 
+// True if only `tidemark serve` reads the configuration key that `assignment` sets, as for "listen=:10920".
+bool is_only_for_daemon(std::string_view assignment) {
+  constexpr std::array kPrefixes{"listen=", "web.", "metrics.", "log.", "poll.topology_interval="};
+  return std::ranges::any_of(kPrefixes, [&](std::string_view prefix) { return assignment.starts_with(prefix); });
+}
+
 // Returns the arguments for a `tidemark` command, with newlines where it may be wrapped (see Command). Omits the
 // arguments that start with one of `except`. `url_option` precedes the URL.
 std::string arguments(const Invocation& invocation, const std::string& command,
@@ -25,7 +32,8 @@ std::string arguments(const Invocation& invocation, const std::string& command,
   for (const auto& [name, value] : given.contains(command) ? given.at(command) : invocation.placeholder) {
     // The running command may be `tidemark plan`. Do not repeat its output file and subscription filters, because each
     // suggested command sets its own.
-    if (name == "--out" || name == "--subscription" || name == "--min-bytes") continue;
+    if (name == "--out" || name == "--subscription" || name == "--skip-in-use" || name == "--min-bytes") continue;
+    if (name == "--set" && command != "serve" && is_only_for_daemon(value)) continue;
     auto words = name.empty() ? std::string(url_option) : name;
     if (!value.empty()) words += " " + formats::quote_for_shell(value);
     if (std::ranges::none_of(except, [&](auto prefix) { return words.starts_with(prefix); }))
@@ -104,7 +112,7 @@ Command Invocation::explain(std::string_view topic, std::string_view subscriptio
                              arguments(*this, "explain", {kListLedgersOption})));
 }
 
-Command Invocation::check() const { return Command("tidemark check" + arguments(*this, "check", {})); }
+Command Invocation::check() const { return Command("tidemark check" + arguments(*this, "check", {"--set detect."})); }
 
 // Omits `--set poll.load_topics` from the suggested command, because a daemon would load the topics again and again.
 Command Invocation::serve() const {
@@ -114,7 +122,7 @@ Command Invocation::serve() const {
 // Reuses the connection options of `tidemark explain`, except that tidemark-cleanup needs --url before the URL.
 Command Invocation::compact(DryRun dry_run) const {
   const std::string connection =
-      arguments(*this, "explain", {"--prometheus", "--abandoned-after", kListLedgersOption}, "--url");
+      arguments(*this, "explain", {"--prometheus", "--abandoned-after", "--set detect.", kListLedgersOption}, "--url");
   const std::string_view apply = dry_run == DryRun::kYes ? "" : "--apply ";
   return Command(fmt::format("tidemark-cleanup{}\n{}--compact", connection, apply));
 }

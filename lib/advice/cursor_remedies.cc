@@ -64,21 +64,17 @@ bool has_unique_name(const Situation& situation, const Cursors& cursors) {
   return count == 1;
 }
 
-// Returns the options that make `tidemark plan` select these rows. They never combine --topic with an exact name.
-// That would waive the check for recent use, and a consumer can return before the operator runs the command.
+// Returns the options that make `tidemark plan` select these rows. --topic with an exact name would waive the check for
+// recent use, and a consumer can return before the operator runs the command. --skip-in-use keeps that check.
 std::string plan_filter_options(const Situation& situation, CursorRows rows) {
   const auto is_unique = [&](const Usage* row) { return has_unique_name(situation, *row->cursors); };
   const bool selects_topic = are_on_one_topic(rows) && !std::ranges::all_of(rows, is_unique);
   std::set<std::string> globs;
-  for (const Usage* row : rows) {
-    if (selects_topic && !row->cursors->has_several_names) {
-      globs.insert(detector::inexact_glob_for(row->cursors->largest.cursor));
-    } else {
-      globs.insert(make_subscription_glob(*row->cursors));
-    }
-  }
+  for (const Usage* row : rows) globs.insert(make_subscription_glob(*row->cursors));
   std::string options = scope_option(rows, selects_topic);
   for (const std::string& glob : globs) options += "\n--subscription " + quote_for_shell(glob);
+  const auto is_exact_name = [](const Usage* row) { return !row->cursors->has_several_names; };
+  if (selects_topic && std::ranges::any_of(rows, is_exact_name)) options += "\n--skip-in-use";
   return options;
 }
 

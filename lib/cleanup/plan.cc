@@ -248,14 +248,16 @@ class Planner {
     if (is_in_allowed_pause(subscription)) sign = allowed_pause_text(abandoned_after);
     if (sign.empty()) return;
     const auto name = detector::escape_as_glob(removal.subscription);
-    if (options_.is_for_one_topic && std::ranges::count(options_.globs, name) > 0) {
+    const bool is_named = options_.is_for_one_topic && std::ranges::count(options_.globs, name) > 0;
+    if (is_named && !options_.skips_in_use) {
       removal.may_be_in_use = true;
       removal.warnings.insert(in_use_warning(removal.subscription));
     } else {
       candidate.skip(fmt::format(
           "{}, so its application may be running and would lose its unread messages; to accept that risk, plan with "
-          "--topic {} --subscription {}",
-          sign, formats::quote_for_shell(model::short_topic_name(removal.topic)), formats::quote_for_shell(name)));
+          "--topic {} --subscription {}{}",
+          sign, formats::quote_for_shell(model::short_topic_name(removal.topic)), formats::quote_for_shell(name),
+          options_.skips_in_use ? " and without --skip-in-use" : ""));
     }
   }
 

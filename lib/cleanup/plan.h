@@ -203,6 +203,7 @@ struct PlanOptions {
   // True with --topic. Only then does an exact name in `globs` identify one subscription, and select it even if it may
   // be in use.
   bool is_for_one_topic = false;
+  bool skips_in_use = false;  // true with --skip-in-use, which makes an exact name as careful as a glob
   Duration abandoned_after = config::Detect{}.abandoned_after;
   config::Overrides overrides;
   detector::OriginPatterns origins;  // the same as in the evaluation

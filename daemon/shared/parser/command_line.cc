@@ -276,6 +276,8 @@ void add_options(CLI::App& command, PlanArguments& plan) {
   add_glob_list_option(command, "--subscription", plan.subscriptions,
                        "List only the matching subscriptions, even if they are only idle (repeatable)")
       ->excludes("--what-if");
+  command.add_flag("--skip-in-use", plan.skip_in_use, "Skip a recently used subscription even if it is named exactly")
+      ->needs("--subscription");
   add_nonempty_option(command, "--min-bytes", "SIZE", plan.min_bytes, "Leave out the groups that free less, e.g. 100MB")
       ->excludes("--what-if");
   add_choice_option(command, "--format", {"yaml", "json", "text"}, plan.format,

@@ -50,6 +50,7 @@ struct PlanArguments {
   Recording from;                    // a recording to read instead of a cluster
   std::vector<std::string> include;  // protected kinds of subscriptions to list too, such as "dead-letter"
   std::vector<std::string> subscriptions;
+  bool skip_in_use = false;
   std::string min_bytes = "0";
   std::string what_if;  // an expiration time to simulate, such as "expire=7d"
   std::string format = "yaml";

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <boost/algorithm/string/replace.hpp>
-#include <cctype>
 
 namespace tidemark::detector {
 namespace {
@@ -51,15 +50,6 @@ std::string escape_as_glob(std::string_view name) {
     glob += c;
   }
   return glob;
-}
-
-std::string inexact_glob_for(std::string_view name) {
-  const auto is_plain = [](unsigned char c) { return std::isalnum(c) != 0; };
-  const auto index = static_cast<std::size_t>(std::ranges::find_if(name, is_plain) - name.begin());
-  if (index == name.size()) return escape_as_glob(name) + "*";
-  const std::string before = escape_as_glob(name.substr(0, index));
-  const std::string after = escape_as_glob(name.substr(index + 1));
-  return before + '[' + name[index] + ']' + after;
 }
 
 std::string group_name_to_glob(std::string_view group) {

@@ -26,10 +26,6 @@ bool fits_group_name(std::string_view group, std::string_view name);
 // Returns a glob that matches only this name.
 std::string escape_as_glob(std::string_view name);
 
-// Returns a glob for this name, such as "[a]udit". `tidemark plan` does not take it for an exact name, so it never
-// waives the check for recent use.
-std::string inexact_glob_for(std::string_view name);
-
 // Converts a group name such as "web-*" to the glob "web-{id}". That glob matches only generated names, whereas "web-*"
 // would also match "web-admin".
 std::string group_name_to_glob(std::string_view group);

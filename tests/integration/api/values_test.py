@@ -342,7 +342,7 @@ def test_explain_prints_the_explanation_of_the_api(cluster):
     assert len(timeless) >= 5
     for sentence in timeless + explanation["remedy"]:
         assert sentence in " ".join(result.out.split())
-    assert f"  tidemark plan --config {cluster.daemon.config} --topic {topic_name('web')} --subscription '[w]{WEB[0][1:]}' --out plan.yaml\n" in result.out
+    assert f"  tidemark plan --config {cluster.daemon.config} --topic {topic_name('web')} --subscription {WEB[0]} --skip-in-use --out plan.yaml\n" in result.out
 
 
 def test_explain_and_plan_ignore_bookie_errors(broker):

@@ -113,3 +113,9 @@ def test_exact_name_without_a_topic_skips_a_namesake_that_was_just_used(cleanup,
     cleanup.plan(Topic("orders", abandoned(RUNNING)), Topic("payments", used(1)), arguments=["--namespace", "acme/shop", "--subscription", RUNNING])
     cleanup.apply("--approve", RUNNING, removed=1)
     assert broker.removed == [("orders", RUNNING)]
+
+
+def test_printed_command_omits_the_settings_of_the_daemon(broker):
+    broker.topics = [Topic("orders", abandoned("billing"), live())]
+    report = run("scan", broker.url, "--set", "listen=127.0.0.1:1", "--set", "poll.request_timeout=20s", "--format", "json").json()
+    assert report["actions"][0]["command"] == f"tidemark plan {broker.url} --set poll.request_timeout=20s --out plan.yaml"
