@@ -322,3 +322,13 @@ def test_links_stay_in_the_selected_cluster(browser, broker, show):
         browser.wait_text("h1", "Subscriptions")
         browser.click("td a", "west-leak")
         browser.wait_text("h1", "west-leak")
+
+
+def test_position_chart_has_no_negative_ledger_id(browser, broker, show):
+    broker.topics = [Topic("orders", Subscription("gone", backlog=5, idle_days=30), first_ledger=0)]
+    daemon = show(broker.url)
+    daemon.wait_polls(2)
+    browser.open(f"http://{daemon.address}/#/subscription?topic={broker.topics[0].name}&subscription=gone")
+    browser.wait_text(".legend", "Mark-delete position")
+    ticks = browser.run("return Object.values(Chart.instances)[0].scales.y.ticks.map((tick) => tick.value)")
+    assert min(ticks) == 0, ticks

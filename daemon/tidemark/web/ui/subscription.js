@@ -38,15 +38,19 @@ function positionChart(history, measuredMs) {
   const entries = new Map();
   for (const position of history.flatMap((sample) => [sample.mark_delete, sample.last_confirmed]).filter(Boolean)) {
     const [ledger, entry] = parse(position);
+    if (ledger < 0) continue;
     entries.set(ledger, Math.max(entries.get(ledger) ?? 0, entry + 2));
   }
   const points = (field) =>
     history
-      .filter((sample) => sample[field])
+      .filter((sample) => sample[field] && parse(sample[field])[0] >= 0)
       .map((sample) => {
         const [ledger, entry] = parse(sample[field]);
         return [sample.at_ms, ledger + (entry + 1) / entries.get(ledger), sample[field]];
       });
+  // Chart.js would pad the axis, and so show ledger IDs below 0.
+  const highest = Math.max(0, ...entries.keys());
+  const lowest = Math.min(highest, ...entries.keys());
   return timeChart(
     "The mark-delete position and the end of the topic over time",
     [
@@ -54,7 +58,7 @@ function positionChart(history, measuredMs) {
       // Later samples repeat the last inspection, and would suggest that publishing has stopped.
       { label: "End of the topic", tone: "info", points: points("last_confirmed").filter(([at]) => at <= measuredMs) },
     ],
-    { y: { format: String, precision: 0, beginAtZero: false, grace: "5%" } },
+    { y: { format: String, precision: 0, beginAtZero: false, min: lowest, suggestedMax: highest + 1 } },
   );
 }
 
