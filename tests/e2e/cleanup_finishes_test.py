@@ -47,6 +47,11 @@ def test_eviction_does_not_keep_a_subscription_but_a_reset_does(version, tmp_pat
         admin.call("POST", f"{path_of(topic)}/backlogQuota?backlogQuotaType={quota_type}", {"policy": EVICTION, **limit})
         wait_until(lambda: all(cursor_position(namespace, "orders", name) != planned for name in ("evicted", "twin")), "the quota evicts")
         wait_until(lambda: first_ledger not in admin.internal_stats(topic)["ledgers"], "the broker deletes the evicted ledger")
+        if kind != "size":
+            # The broker evicts one ledger of one cursor at a time. The cleanup keeps a cursor that is ahead of another.
+            last_ledger = admin.internal_stats(topic)["ledgers"][-1]["ledgerId"]
+            wait_until(lambda: all(cursor_position(namespace, "orders", name).startswith(f"{last_ledger}:") for name in ("evicted", "twin")),
+                       "the eviction has ended")
         # A job commits by a reset, to a message in the open ledger.
         clients.publish(topic, 3)
         ledger, entry = map(int, admin.internal_stats(topic)["lastConfirmedEntry"].split(":"))
