@@ -17,6 +17,6 @@ echo 'tidemark:x:10001:10001::/nonexistent:/nonexistent' >"$root/etc/passwd"
 echo 'tidemark:x:10001:' >"$root/etc/group"
 cp LICENSE "$sysroot"/{third-party,image}-licenses.txt "$root/usr/share/doc/tidemark/"
 
-# The health check and the sidecar's script need these commands. Debian 13 moved BusyBox to /usr/bin.
+# The health check, the sidecar's script and `kubectl cp` need these commands. Debian 13 moved BusyBox to /usr/bin.
 cp "$(find "$sysroot" -path '*/bin/busybox')" "$root/bin/"
-for command in cat grep sh sleep wget; do ln -s busybox "$root/bin/$command"; done
+for command in cat grep sh sleep tar wget; do ln -s busybox "$root/bin/$command"; done

@@ -57,10 +57,23 @@ def test_generated_files_are_current(files):
         assert path.read_text() == text, f"{path} is out of date; run deploy/helm/generate.py"
 
 
+def commands_pod():
+    return manifest("sidecar-commands")["Pod/tidemark-commands"]["spec"]
+
+
+def test_commands_pod_has_the_files_of_the_sidecar():
+    sidecar, volumes, _ = sidecar_overlay()
+    del volumes[0]["projected"]["sources"][0]["configMap"]["optional"]
+    pod = commands_pod()
+    assert pod["volumes"] == volumes
+    for key in ("volumeMounts", "workingDir", "securityContext"):
+        assert pod["containers"][0][key] == sidecar[key]
+
+
 def test_image_tags_match_the_program_version():
     version = yaml.safe_load((CHART / "Chart.yaml").read_text())["appVersion"]
     assert version in run("--version").out.split()
-    for container in (sidecar_overlay()[0], find_server(manifest("standalone"))[1]):
+    for container in (sidecar_overlay()[0], find_server(manifest("standalone"))[1], commands_pod()["containers"][0]):
         assert container["image"].endswith(f":{version}")
 
 

@@ -112,6 +112,10 @@ def test_plain_manifest_is_accepted(namespace, name):
     wait_for_pods(namespace, 3 if name == "sharded" else 1)
 
 
+def test_restricted_profile_admits_the_commands_pod(namespace):
+    namespace.kubectl("create", "--dry-run=server", "--warnings-as-errors", "-f", ROOT / "deploy/kubernetes/sidecar-commands.yaml")
+
+
 def test_restricted_profile_admits_the_test_pod_and_the_sidecar(namespace):
     objects = render(*namespace.options)
     namespace.kubectl("create", "-f-", stdin=objects["ServiceAccount/tidemark"])
