@@ -239,16 +239,18 @@ groups:
             A bookie in cluster {{ $labels.pulsar_cluster }} is running out of disk space.
           description: &disk_outlook >-
             When a ledger or index disk is full, the bookie becomes read-only or fails.
+            {{- $first := "" }}
             {{- with printf `bottomk(1, clamp_min(tidemark_bookie_full_timestamp_seconds{pulsar_cluster=%q} - time(), 0)
             and on (pulsar_cluster, bookie) tidemark_finding{rule="disk_full_forecast"})` $labels.pulsar_cluster | query }}
-            Disk {{ . | first | label "dir" }} of bookie {{ . | first | label "bookie" }} fills first.
-            Estimated time left: {{ . | first | value | humanizeDuration | reReplaceAll "^([^ ]+ [^ ]+) .*" "$1" }}.
-            This can assume that an idle consumer does not return; the finding says which.{{ end }}
+            {{- $first = . | first | label "bookie" }}
+            Bookie {{ $first }} fills first.
+            Estimated time left: {{ . | first | value | humanizeDuration | reReplaceAll "^([^ ]+ [^ ]+) .*" "$1" }}.{{ end }}
             {{- if printf `tidemark_finding{rule="disk_full_forecast",cause="held",pulsar_cluster=%q}
             unless on (pulsar_cluster, severity) tidemark_finding{rule="disk_full_forecast",cause!="held"}` $labels.pulsar_cluster | query }}
             A page is held for up to a day after its cause has ended, and a warning for up to three days.{{ end }}
             {{- with printf `topk(1, 100 * tidemark_bookie_dir_usage_ratio{pulsar_cluster=%q})` $labels.pulsar_cluster | query }}
-            The fullest disk is at {{ . | first | value | printf "%.0f" }}%, on bookie {{ . | first | label "bookie" }}.{{ end }}
+            The fullest disk is at {{ . | first | value | printf "%.0f" }}%
+            {{- with . | first | label "bookie" }}{{ if ne . $first }}, on bookie {{ . }}{{ end }}{{ end }}.{{ end }}
           largest_disk_use: *largest_disk_use
           runbook_url: https://runbooks.example.com/tidemark/bookies.md#disk_full_forecast
           ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}

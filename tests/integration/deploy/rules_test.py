@@ -107,7 +107,6 @@ GB = 10**9
 LEAK = GROUP | {"subscription_owner": "payments"}
 FORECAST = BOOKIE | {"rule": "disk_full_forecast"}
 DISK_FULL = "When a ledger or index disk is full, the bookie becomes read-only or fails."
-CONDITION = "This can assume that an idle consumer does not return; the finding says which."
 UNKNOWN_USE = "The size of the topic data is unknown."
 
 
@@ -312,7 +311,7 @@ def test_annotations_name_the_object_and_the_cost(tmp_path):
                      description="Raise the TTL above the longest delivery delay."),
         notification("TidemarkDiskFullForecast", CLUSTER, "bookies?cluster=prod",
                      summary="A bookie in cluster prod is running out of disk space.",
-                     description=f"{DISK_FULL} Disk /data of bookie bookie-0:8000 fills first. Estimated time left: 2d 0h. {CONDITION} "
+                     description=f"{DISK_FULL} Bookie bookie-0:8000 fills first. Estimated time left: 2d 0h. "
                                  "The fullest disk is at 91%, on bookie fullest.", largest_disk_use=UNKNOWN_USE),
     ])
     # Without the byte metrics, the sentences about cost are omitted.
@@ -347,7 +346,7 @@ def test_disk_page_keeps_its_text_while_the_daemon_restarts(tmp_path):
     check(tmp_path, inputs, [notification(
         "TidemarkDiskFullSoon", CLUSTER, "bookies?cluster=prod", largest_disk_use=UNKNOWN_USE,
         summary="A bookie disk in cluster prod will be full in about 2d 6h.",
-        description=f"{DISK_FULL} Disk /data of bookie bookie-0:8000 fills first. Estimated time left: 2d 6h. {CONDITION} The fullest disk is at 88%, on bookie bookie-0:8000.")])
+        description=f"{DISK_FULL} Bookie bookie-0:8000 fills first. Estimated time left: 2d 6h. The fullest disk is at 88%.")])
 
 
 @pytest.mark.parametrize("alert, scenario, minute, expected", [
@@ -400,7 +399,7 @@ def test_disk_alert_names_the_largest_uses_of_all_shards(tmp_path, parts, expect
     check(tmp_path, filling_disk() + inputs, [notification(
         "TidemarkDiskFullForecast", CLUSTER, "bookies?cluster=prod",
         summary="A bookie in cluster prod is running out of disk space.",
-        description=f"{DISK_FULL} Disk /data of bookie bookie-0:8000 fills first. Estimated time left: 6d 0h. {CONDITION} The fullest disk is at 88%, on bookie bookie-0:8000.",
+        description=f"{DISK_FULL} Bookie bookie-0:8000 fills first. Estimated time left: 6d 0h. The fullest disk is at 88%.",
         largest_disk_use=f"Most topic data: 500 GB in shop/archive (cause: retention). Largest backlog: pod-* in shop/eu (20.7 GB).{expected}")])
 
 
