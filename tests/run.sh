@@ -192,6 +192,7 @@ part_benchmarks() {
   check tests/bench/cleanup_bench.py
   check run_e2e bench
   check run_e2e defaults
+  check run_e2e prometheus
 }
 
 part_update() {

@@ -15,7 +15,7 @@ import time
 import types
 import urllib.request
 
-from bench.scan_bench import LOOP, THRESHOLD, cpu_seconds, for_each
+from bench.scan_bench import THRESHOLD, cpu_seconds, for_each
 from e2e.infra.background import Background
 from e2e.infra.client import Admin, Clients
 from e2e.infra.standalone import Standalone
@@ -26,7 +26,7 @@ PER_NAMESPACE = 50
 CROWD = 150  # leaks on one topic
 # The daemon reads a topic's metadata a second time if a cursor is under two minutes old, so no earlier poll is steady.
 MIN_CURSOR_AGE_SECONDS = 125
-STEADY_REQUESTS = 1 + 1 + 2 * 6  # the broker list, the broker stats, and two for each sampled healthy topic
+STEADY_REQUESTS = 2 + 1 + 2 * 6  # the lists of brokers and bookies, the broker stats, and two for each sampled healthy topic
 # Ledger rollovers and frequent statistics would dominate the producer's latency.
 CONFIG = {"managedLedgerMaxEntriesPerLedger": 50_000, "retentionCheckIntervalInSeconds": 120, "statsUpdateFrequencyInSecs": 60}
 
@@ -158,9 +158,6 @@ def main():
                 bench.scan(program)
         bench.compare_latency([BINARY, *arguments.compare])
         bench.measure_cleanup(broker.folder / "plan.yaml")
-        with bench.measure("curl and jq loop"):  # runs last, because it loads every topic
-            for ns in bench.namespaces:
-                subprocess.run(["bash", "-c", LOOP, "loop", broker.url, ns], stdout=subprocess.DEVNULL, check=True)
     return f"missed: {', '.join(bench.missed)}" if bench.missed else 0
 
 

@@ -16,6 +16,7 @@ Usage: tests/e2e/run.sh COMMAND [VERSION...] [PYTEST_OPTION...]
   operations  pages through restarts and network faults, with default intervals; needs root
   bench       scan compared with a curl and jq loop on 1,000 leaking topics
   defaults    time, requests and producer latency of every command with default settings
+  prometheus  the daemon compared with Prometheus on the broker's topic-level metrics
   release     the tarball in dist/, in an otherwise empty root, against a broker with TLS
   fetch       download Pulsar, its client library and, if needed, a newer Java without running tests
   record      regenerate the recordings in tests/data/pulsar-VERSION
@@ -40,7 +41,7 @@ case $command in
   operations) options=(-m operations --capture=no) ;;
   standalone) options=(-m "not cluster and not long and not release and not operations" -n 4 --dist loadgroup) ;;
   cluster) options=(-m "cluster and not long" -n 4 --dist loadgroup) ;;
-  bench | defaults | fetch | record) ;;
+  bench | defaults | prometheus | fetch | record) ;;
   *) usage ;;
 esac
 ((${#requested[@]} == 0)) || versions=("${requested[@]}")
@@ -58,6 +59,7 @@ case $command in
   fetch) for version in "${versions[@]}"; do "$here/infra/jars.sh" "$version" && "$here/infra/java.sh" "$version" || exit; done ;;
   bench) exec "$TIDEMARK_PYTHON" -m bench.scan_bench "${versions[0]}" "$@" ;;
   defaults) exec "$TIDEMARK_PYTHON" -m bench.defaults_bench "${versions[0]}" "$@" ;;
+  prometheus) exec "$TIDEMARK_PYTHON" -m bench.prometheus_bench "${versions[0]}" "$@" ;;
   record) exec "$TIDEMARK_PYTHON" -m e2e.record "${requested[@]}" ;;
   *) exec "$TIDEMARK_PYTHON" -m pytest "$here" -v -ra --tb=short "${options[@]}" "${requested[@]/#/--pulsar=}" "$@" ;;
 esac
