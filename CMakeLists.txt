@@ -26,7 +26,7 @@ endif()
 include(cmake/dependencies.cmake)
 include(cmake/targets.cmake)
 
-# The daemon takes longest to compile. Ninja starts it first if it is declared first.
+# The daemon takes longest to compile. Declaring it first makes Ninja start it earlier.
 add_subdirectory(daemon)
 add_subdirectory(lib)
 include(cmake/install.cmake)

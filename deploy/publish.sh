@@ -14,7 +14,7 @@ if gh release view "$tag" --repo "$GITHUB_REPOSITORY" >/dev/null 2>&1; then
   echo "publish.sh: $tag is already published. Publish changes as a new version." >&2 && exit 1
 fi
 (cd dist && sha256sum --check --quiet sha256sums.txt)
-grep -q "^## $version " CHANGELOG.md || { echo "publish.sh: rename Unreleased in CHANGELOG.md to '$version - DATE'." >&2 && exit 1; }
+grep -q "^## $version - [0-9]" CHANGELOG.md || { echo "publish.sh: give the release the heading '$version - DATE' in CHANGELOG.md." >&2 && exit 1; }
 registry=ghcr.io/${GITHUB_REPOSITORY,,}
 
 # The published chart names the published image.

@@ -1,5 +1,4 @@
 """Fixtures that start real Pulsar processes. Each test module gets fresh processes for each Pulsar version."""
-import pathlib
 import signal
 import threading
 import time
@@ -21,7 +20,6 @@ ALL_SKIPPED = 77  # the exit status that tests/run.sh reports as a skipped part
 
 def pytest_addoption(parser):
     parser.addoption("--pulsar", action="append", metavar="VERSION", help=f"Pulsar version; repeatable (default: {DEFAULT_VERSION})")
-    parser.addoption("--reclaim-table", type=pathlib.Path, metavar="FILE", help="write predicted and freed bytes to this Markdown file")
 
 
 def pytest_configure():

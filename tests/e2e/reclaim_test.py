@@ -5,13 +5,13 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from e2e.infra import monitor
-from e2e.reclaim import ALL, table
+from e2e.reclaim import ALL
 from e2e.reclaim.scenario import ABANDONED_AFTER, SETTINGS
 from e2e.reclaim.trim_counter import TrimCounter
 
 
 @pytest.fixture(scope="module")
-def futures(request, admin, clients, selected_scenarios):
+def futures(admin, clients, selected_scenarios):
     # The poll interval differs from the broker's stats interval, so that retried unloads do not keep colliding with a poll.
     # Deleted topics are detected from topic lists, hence the short topology interval.
     daemon = monitor.daemon(admin.url, ABANDONED_AFTER, "1700ms", {**SETTINGS, "poll.topology_interval": "10s"})
@@ -24,8 +24,6 @@ def futures(request, admin, clients, selected_scenarios):
             stack.enter_context(daemon).wait_ready()
         pool = stack.enter_context(ThreadPoolExecutor(len(scenarios)))
         yield {type(scenario): pool.submit(scenario.run) for scenario in scenarios}
-    if path := request.config.getoption("reclaim_table"):
-        table.write(path, admin.version, [row for scenario in scenarios for row in scenario.rows])
 
 
 @pytest.mark.parametrize("scenario", [pytest.param(kind, marks=[pytest.mark.smoke] if kind.smoke else []) for kind in ALL])

@@ -15,11 +15,6 @@ SETTINGS = {"detect.held_min_bytes": 1, "poll.topic_requests_per_second": 100}
 DEADLINE = 120
 
 
-class Row:
-    def __init__(self, scenario, predicted, freed):
-        self.scenario, self.predicted, self.freed = scenario, predicted, freed
-
-
 class ReclaimScenario:
     smoke = False  # whether the smoke test includes the scenario
     needs_daemon = False
@@ -27,7 +22,6 @@ class ReclaimScenario:
 
     def __init__(self, admin, clients, trims, daemon):
         self.admin, self.clients, self.trims, self.daemon = admin, clients, trims, daemon
-        self.rows = []
         self.name = type(self).__name__
         self.namespace = f"{TENANT}/{self.name}"
         self.removed = set()
@@ -123,5 +117,4 @@ class ReclaimScenario:
         return freed
 
     def assert_freed(self, scenario, predicted, freed):
-        self.rows.append(Row(scenario, predicted, freed))
         assert predicted == freed, scenario
