@@ -416,4 +416,33 @@ TEST_CASE("expiration_advice suggests an expiration time only if every subscript
   CHECK(advice().empty());
 }
 
+TEST_CASE("the open ledger is freed after its rollover, unless another cursor or a retention policy keeps it") {
+  Cluster cluster;
+  model::CursorVerdict other = report_samples::cursor(kTopic, "other", State::kOk);
+  other.mark_delete = model::Position{4, 9};
+  model::TopicView& topic = cluster.topic(kTopic, {leftover(kTopic, "gone", 3), other});
+  topic.ledgers = model::Ledgers(
+      {{.id = 1, .entries = 10, .bytes = 100, .closed_ms = 1000}, {.id = 4, .entries = 10, .bytes = 5000}});
+  model::CursorView& other_cursor = topic.cursors.back();
+  const auto freed_text = [&] {
+    const Plan plan = cluster.plan();
+    REQUIRE(plan.groups.size() == 1);
+    CHECK(plan.groups.front().frees.after_rollover_bytes == plan.frees().after_rollover_bytes);
+    return to_text(plan.frees());
+  };
+  const std::string with_open_ledger = "100 B now and 5.0 kB after the next ledger rollover";
+  CHECK(freed_text() == with_open_ledger);
+
+  SECTION("a cursor with a backlog keeps it, unless its consumer is reading that ledger") {
+    other_cursor.mark_delete = model::Position{4, 7};
+    CHECK(freed_text() == "100 B");
+    other_cursor.consumers = 1;
+    CHECK(freed_text() == with_open_ledger);
+  }
+  SECTION("a retention policy keeps it") {
+    cluster.snapshot.namespaces["acme/orders"].retention = model::Retention{.minutes = -1, .megabytes = -1};
+    CHECK(freed_text() == "0 B");
+  }
+}
+
 }  // namespace plan_test
