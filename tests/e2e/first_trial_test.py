@@ -7,7 +7,8 @@ import pytest
 
 from e2e.infra.client import Admin, Clients
 from e2e.infra.standalone import Standalone
-from support.program import Daemon, run, run_cleanup
+from support.conda import debian_only
+from support.program import ROOT, Daemon, run, run_cleanup
 from support.waiting import wait_until
 
 TOPIC = "persistent://public/default/orders"
@@ -59,6 +60,13 @@ def test_embedded_bookie_is_not_a_problem(url):
         daemon.wait_polls(2)
         assert daemon.values("tidemark_bookie_up") == []
         assert "bookie" not in daemon.log_text()
+
+
+def test_trial_script_shows_the_alert(url):
+    debian_only("prometheus")
+    with Daemon(url, detect__abandoned_after=f"{THRESHOLD_SECONDS}s") as daemon:
+        result = run(daemon.address, program=ROOT / "deploy/prometheus/trial.sh", timeout=300)
+    assert result.code == 0 and "1 abandoned subscription named forgotten in public/default." in result.out, result
 
 
 def test_short_threshold_leads_to_a_removal(url, tmp_path):
