@@ -65,7 +65,7 @@ def test_embedded_bookie_is_not_a_problem(url):
 def test_trial_script_shows_the_alert(url):
     debian_only("prometheus")
     with Daemon(url, detect__abandoned_after=f"{THRESHOLD_SECONDS}s") as daemon:
-        result = run(daemon.address, program=ROOT / "deploy/prometheus/trial.sh", timeout=300)
+        result = run(daemon.address, program=ROOT / "deploy/try_alert.sh", timeout=300)
     assert result.code == 0 and "1 abandoned subscription named forgotten in public/default." in result.out, result
 
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Usage: trial.sh [HOST:PORT]. Runs a temporary Prometheus that scrapes `tidemark serve` (default: localhost:10920), waits
+# Usage: try_alert.sh [HOST:PORT]. Runs a temporary Prometheus that scrapes `tidemark serve` (default: localhost:10920), waits
 # until TidemarkSubscriptionAbandoned fires, and prints the alert.
 #
 # The shipped rule waits 15 minutes and ignores leaks under 50 MB. This script's copy of the rules does neither.
@@ -9,15 +9,14 @@ target=${1:-localhost:10920}
 alert=TidemarkSubscriptionAbandoned
 timeout_seconds=240
 
-fail() { echo "trial.sh: $1" >&2 && exit 1; }
+fail() { echo "try_alert.sh: $1" >&2 && exit 1; }
 
-"$here/../install.sh" test # includes Prometheus and Python
-# shellcheck source=deploy/activate.sh
-source "$here/../activate.sh"
+command -v prometheus >/dev/null || "$here/install.sh" test
+command -v prometheus >/dev/null || fail "install Prometheus, and put it on the PATH."
 
 folder=$(mktemp -d)
 trap 'kill $(jobs -p) 2>/dev/null; wait; rm -rf "$folder"' EXIT
-sed -e 's/ for: 15m/ for: 0m/' -e 's/vector(50000000)/vector(0)/' "$here/tidemark.rules.yml" >"$folder/rules.yml"
+sed -e 's/ for: 15m/ for: 0m/' -e 's/vector(50000000)/vector(0)/' "$here/prometheus/tidemark.rules.yml" >"$folder/rules.yml"
 cat >"$folder/prometheus.yml" <<TEXT
 global: {scrape_interval: 5s, evaluation_interval: 5s}
 rule_files: [rules.yml]
