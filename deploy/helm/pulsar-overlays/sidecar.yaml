@@ -14,7 +14,7 @@ extraDeploy:
       tidemark.yml: |
         clusters:
           - name: pulsar
-            # With TLS, use https://pulsar-broker:8443.
+            # With TLS, use https://pulsar-broker:8443 and uncomment `tls`. With JWT, uncomment `auth`.
             url: http://pulsar-broker:8080
             # tls: {ca_file: /etc/tidemark/ca.crt}
             # auth: {token_file: /etc/tidemark/token}
