@@ -482,8 +482,9 @@ class Cleanup {
     cleanup::FreedStorage predicted = storage.predicted();
     const std::int64_t after_rollover_bytes = std::exchange(predicted.after_rollover_bytes, 0);
     const auto freed = storage.freed();
-    print(fmt::format("Predicted: {} bytes, {}", predicted.bytes, to_text(predicted)));
-    print(fmt::format("Freed:     {} bytes, {}", freed.bytes, to_text(freed)));
+    const std::string_view when = after_rollover_bytes > 0 ? " at once" : "";
+    print(fmt::format("Predicted: {} bytes, {}{}", predicted.bytes, to_text(predicted), when));
+    print(fmt::format("Freed:     {} bytes, {}{}", freed.bytes, to_text(freed), when));
     if (freed.bytes < predicted.bytes)
       print(
           "More can follow within minutes, once the brokers have persisted the other subscriptions' positions. Only a "

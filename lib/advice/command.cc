@@ -115,8 +115,10 @@ Command Invocation::explain(std::string_view topic, std::string_view subscriptio
 Command Invocation::check() const { return Command("tidemark check" + arguments(*this, "check", {"--set detect."})); }
 
 // Omits `--set poll.load_topics` from the suggested command, because a daemon would load the topics again and again.
+// Also omits --abandoned-after, because a threshold that was shortened for one scan would cause false alerts.
 Command Invocation::serve() const {
-  return Command(fmt::format("tidemark serve{}\n--state state", arguments(*this, "serve", {kLoadTopicsOption})));
+  const std::string connection = arguments(*this, "serve", {kLoadTopicsOption, "--abandoned-after"});
+  return Command(fmt::format("tidemark serve{}\n--state state", connection));
 }
 
 // Reuses the connection options of `tidemark explain`, except that tidemark-cleanup needs --url before the URL.

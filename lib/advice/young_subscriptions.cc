@@ -23,8 +23,8 @@ std::optional<Duration> time_until_abandoned(const results::Evaluation& evaluati
 
 std::string note_text(const results::Evaluation& evaluation, std::string_view subject, Duration time_left) {
   return fmt::format(
-      "{} counts as abandoned in {}, if it stays inactive. The threshold is {}; --abandoned-after sets it.", subject,
-      format_duration(time_left), format_duration(evaluation.abandoned_after));
+      "{} will count as abandoned in {}, if it stays inactive. The threshold is {}; --abandoned-after sets it.",
+      subject, format_duration(time_left), format_duration(evaluation.abandoned_after));
 }
 
 }  // namespace

@@ -63,15 +63,22 @@ Names collect_subscription_names(const TopicRemovals& removals) {
   return names;
 }
 
-// Adds the open ledger to what a group frees, if removing only that group releases it.
-void add_open_ledger_to_group(const retention::OpenLedger& open, const TopicRemovals& removals) {
-  if (open.holders.empty()) return;
+// Adds the open ledger to what a group frees, if removing only that group releases it. If that takes several groups of
+// the plan, notes their overlap.
+void add_open_ledger_to_groups(const retention::OpenLedger& open, const TopicRemovals& removals) {
   std::map<std::string_view, PlannedGroup*> groups;  // by subscription name
   for (const TopicRemoval& entry : removals) groups[entry.removal->subscription] = entry.group;
-  PlannedGroup* group = value_or_default(groups, open.holders.front());
-  if (group == nullptr) return;
-  const auto is_member = [&](std::string_view name) { return value_or_default(groups, name) == group; };
-  group->frees.after_rollover_bytes += open.freed_by(is_member);
+  std::set<PlannedGroup*> holders;
+  for (const std::string_view name : open.holders) holders.insert(value_or_default(groups, name));
+  const bool is_held_outside_plan = holders.contains(nullptr);
+  if (is_held_outside_plan) return;
+  for (PlannedGroup* group : holders) {
+    if (holders.size() == 1) {
+      group->frees.after_rollover_bytes += open.bytes;
+    } else if (group->overlap.empty()) {
+      group->overlap = "Shares an open ledger with other groups, which must be removed too.";
+    }
+  }
 }
 
 std::string retention_text(const model::Policy<model::Retention>& policy) {
@@ -388,7 +395,7 @@ class Planner {
     }
     const auto freed =
         freed_in_order(snapshot_, &topic, collect_subscription_names<std::vector<std::string_view>>(removals));
-    add_open_ledger_to_group(retention::find_open_ledger(snapshot_, topic), removals);
+    add_open_ledger_to_groups(retention::find_open_ledger(snapshot_, topic), removals);
     const model::Policy<model::Retention> retention = model::effective_retention(snapshot_, topic);
     for (std::size_t i = 0; i < removals.size(); ++i) {
       PlannedRemoval* removal = removals[i].removal;
@@ -470,7 +477,8 @@ std::string approval_text(const RemovalTotals& approved, const RemovalTotals& wa
   if (waiting.subscriptions > 0) {
     text += " Waiting for approval: " + counted(waiting.subscriptions, "subscription");
     // After a decline, omit the size, because it can include data that a declined subscription still pins.
-    if (declined == 0) text += fmt::format(", freeing {} more", to_text(waiting.frees));
+    const std::string_view another = waiting.frees.known ? "another " : "";
+    if (declined == 0) text += fmt::format(", freeing {}{}", another, to_text(waiting.frees));
     text += '.';
   }
   if (declined > 0) text += fmt::format(" Declined or kept at the prompt: {}.", counted(declined, "subscription"));

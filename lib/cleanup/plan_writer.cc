@@ -193,10 +193,15 @@ void write_json_entry(formats::JsonWriter& json, const PlannedRemoval& removal, 
 std::vector<std::string> plan_summary(const Plan& plan) {
   if (plan.groups.empty()) return {"The plan lists no subscription to remove."};
   const auto frees = plan.frees();
-  std::vector lines{fmt::format("The plan lists {} in {}. Approving all would free {}.",
-                                counted(plan.removals().size(), "subscription"), counted(plan.groups.size(), "group"),
-                                to_text(frees)),
-                    disk_estimate_text(plan.disk, frees)};
+  const bool frees_nothing = frees.known && frees.bytes == 0 && frees.after_rollover_bytes == 0;
+  const bool has_backlog = std::ranges::any_of(plan.removals(), &PlannedRemoval::shows_backlog);
+  const std::string outcome = frees_nothing && has_backlog
+                                  ? "no space yet; a retention policy or another subscription may keep the messages"
+                                  : to_text(frees);
+  std::vector lines{
+      fmt::format("The plan lists {} in {}. Approving all would free {}.",
+                  counted(plan.removals().size(), "subscription"), counted(plan.groups.size(), "group"), outcome),
+      disk_estimate_text(plan.disk, frees)};
   if (const auto delayed = std::ranges::count_if(plan.removals(), &PlannedRemoval::has_delayed_messages); delayed > 0) {
     lines.push_back(
         fmt::format("{} would lose delayed messages that are not yet due.", counted(delayed, "subscription")));

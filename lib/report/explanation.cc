@@ -177,9 +177,14 @@ class Explainer {
           counted(verdict_.tie->count - 1, "other cursor needs", "other cursors need"), freed);
     } else {
       const std::int64_t now = *verdict_.reclaimable_bytes;
-      const std::int64_t later =
-          advice::freed_after_rollover(situation, {{results::topic_of(verdict_), verdict_.cursor}});
-      add("Removing only this subscription frees {}.", format_freed_bytes(now > 0 ? freed : "nothing", now, later));
+      const advice::CursorSet itself{{results::topic_of(verdict_), verdict_.cursor}};
+      const std::int64_t later = advice::freed_after_rollover(situation, itself);
+      if (now == 0 && later == 0 && verdict_.tie && known_pinned_bytes(verdict_) > 0) {
+        add("Removing only this subscription frees no space yet, because {} the same ledger.",
+            counted(verdict_.tie->count - 1, "other cursor needs", "other cursors need"));
+      } else {
+        add("Removing only this subscription frees {}.", format_freed_bytes(now > 0 ? freed : "nothing", now, later));
+      }
       if (verdict_.reclaimable_bytes > known_pinned_bytes(verdict_))
         add("That includes acknowledged messages, because the broker deletes whole ledgers.");
     }

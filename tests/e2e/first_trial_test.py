@@ -42,7 +42,7 @@ def test_default_threshold_is_explained(url, tmp_path):
     explanation = text_of(run("explain", TOPIC, "forgotten", url))
     plan = text_of(run("plan", url, "--out", tmp_path / "plan.yaml"))
     for text in (scan, explanation, plan):
-        assert re.search(r"counts as abandoned in (7d 23h|8d).* --abandoned-after", text), text
+        assert re.search(r"will count as abandoned in (7d 23h|8d).* --abandoned-after", text), text
 
 
 def test_explain_counts_the_open_ledger_and_prints_a_plain_name(url, tmp_path):
@@ -79,3 +79,5 @@ def test_short_threshold_leads_to_a_removal(url, tmp_path):
     assert cleanup.code == 0 and "1 of 1 removed" in cleanup.out, cleanup
     assert [line for line in (cleanup.out + cleanup.err).splitlines() if "compact" in line.lower()] == [
         "Pulsar standalone cannot be compacted on request; its bookie frees the disk space on its own schedule."]
+    serve = wait_until(lambda: re.search("tidemark serve .*", text_of(run("scan", url, *SHORT_THRESHOLD))), "the scan suggests the daemon")
+    assert "--abandoned-after" not in serve[0]

@@ -169,8 +169,11 @@ void print_plan_overview(const cleanup::Plan& plan) {
   constexpr std::size_t kMaxSkipped = 3;
   const auto print = [](const std::string& line) { std::cerr << report::escape_unprintable(line) << "\n"; };
   std::ranges::for_each(cleanup::plan_summary(plan), print);
-  for (const auto& group : plan.groups | std::views::take(kMaxGroups)) {
-    print(fmt::format("  {:>9}  {}: {}{}{}", short_size_text(group.frees), group.name,
+  const auto shown = plan.groups | std::views::take(kMaxGroups);
+  std::size_t size_columns = 9;
+  for (const auto& group : shown) size_columns = std::max(size_columns, short_size_text(group.frees).size());
+  for (const auto& group : shown) {
+    print(fmt::format("  {:>{}}  {}: {}{}{}", short_size_text(group.frees), size_columns, group.name,
                       cleanup::describe_group_members(group.members),
                       group.members.front().has_delayed_messages ? ", with delayed messages" : "",
                       group.overlap.empty() ? "" : ". " + group.overlap));

@@ -30,9 +30,8 @@ bool has_only_embedded_bookies(const model::BrokerDefaults& defaults, std::span<
   if (defaults.has_local_metadata_store == true) return true;
   // With `pulsar standalone --only-broker`, the bookies are real. Pulsar 2.8 and recordings do not name the store.
   const bool is_store_unknown = !defaults.has_local_metadata_store.has_value();
-  return std::ranges::all_of(bookie_ids, [&](const std::string& id) {
-    return kEmbeddedBookieId.matches(id) || (is_store_unknown && looks_embedded(id, brokers));
-  });
+  if (is_store_unknown && bookie_ids.size() == 1 && looks_embedded(bookie_ids.front(), brokers)) return true;
+  return std::ranges::all_of(bookie_ids, [](const std::string& id) { return kEmbeddedBookieId.matches(id); });
 }
 
 }  // namespace tidemark::inventory

@@ -28,8 +28,9 @@ OpenLedger find_open_ledger(const model::Snapshot& snapshot, const model::TopicV
     const model::CursorView& cursor = view.cursors[index];
     const bool has_backlog = pins_entries(view.ledgers, *cursor.mark_delete) != false;
     // A consumer that keeps up usually has a few messages in flight.
-    const bool is_consuming_it = cursor.consumers > 0 && first_needed_ledger(topic, *cursor.mark_delete) >= last.id;
-    if (has_backlog && !is_consuming_it) open.holders.emplace_back(cursor.name);
+    const std::int64_t backlog_bytes = pinned_at_least(view.ledgers, *cursor.mark_delete).bytes.value_or(0);
+    const bool keeps_up = cursor.consumers > 0 && backlog_bytes <= open.bytes / 10;
+    if (has_backlog && !keeps_up) open.holders.emplace_back(cursor.name);
   }
   return open;
 }

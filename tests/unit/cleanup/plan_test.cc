@@ -433,15 +433,30 @@ TEST_CASE("the open ledger is freed after its rollover, unless another cursor or
   const std::string with_open_ledger = "100 B now and 5.0 kB after the next ledger rollover";
   CHECK(freed_text() == with_open_ledger);
 
-  SECTION("a cursor with a backlog keeps it, unless its consumer is reading that ledger") {
-    other_cursor.mark_delete = model::Position{4, 7};
+  SECTION("a cursor with a backlog keeps it, unless its consumer has nearly caught up") {
+    other_cursor.mark_delete = model::Position{4, 8};
     CHECK(freed_text() == "100 B");
     other_cursor.consumers = 1;
     CHECK(freed_text() == with_open_ledger);
+    other_cursor.mark_delete = model::Position{4, -1};
+    CHECK(freed_text() == "100 B");
   }
   SECTION("a retention policy keeps it") {
     cluster.snapshot.namespaces["acme/orders"].retention = model::Retention{.minutes = -1, .megabytes = -1};
     CHECK(freed_text() == "0 B");
+  }
+}
+
+TEST_CASE("groups that free an open ledger only together say so") {
+  Cluster cluster;
+  model::TopicView& topic = cluster.topic(kTopic, {leftover(kTopic, "one", 3), leftover(kTopic, "two", 3)});
+  topic.ledgers = model::Ledgers({{.id = 1, .entries = 10, .bytes = 5000}});
+  const Plan plan = cluster.plan();
+  CHECK(to_text(plan.frees()) == "5.0 kB after the next ledger rollover");
+  REQUIRE(plan.groups.size() == 2);
+  for (const PlannedGroup& group : plan.groups) {
+    CHECK(group.frees.after_rollover_bytes == 0);
+    CHECK(group.overlap == "Shares an open ledger with other groups, which must be removed too.");
   }
 }
 

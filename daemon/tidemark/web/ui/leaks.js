@@ -42,6 +42,7 @@ function totalsText({ storage, reclaimable_offloaded_bytes: offloaded, subscript
     el("strong", bytes == null ? "an unknown amount" : format.bytes(bytes)),
     offloaded > 0 && `, of which ${format.bytes(offloaded)} is offloaded`,
     ".",
+    bytes === 0 && subscriptions.abandoned > 0 && " An open ledger counts only after its rollover.",
     subscriptions.unknown > 0 && ` ${format.count(subscriptions.unknown, "subscription")} could not be evaluated.`,
   );
 }

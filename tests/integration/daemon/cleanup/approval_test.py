@@ -51,12 +51,12 @@ def test_reported_freed_bytes_change_when_approvals_are_edited_in_the_plan_file(
     for text in (cleanup.summary, cleanup.file.read_text()):
         assert "The plan lists 4 subscriptions in 2 groups. Approving all would free 40.0 kB." in text
     cleanup.edit("approved: false", "approved: true")
-    assert "Approved: 3 subscriptions, freeing 20.0 kB. Waiting for approval: 1 subscription, freeing 20.0 kB more." in cleanup.run().out
+    assert "Approved: 3 subscriptions, freeing 20.0 kB. Waiting for approval: 1 subscription, freeing another 20.0 kB." in cleanup.run().out
     cleanup.edit("approved: false", "approved: true")
     assert "Approved: 4 subscriptions, freeing 40.0 kB.\n" in cleanup.run().out
     cleanup.edit("approved: true", "approved: false")  # The pods now keep both ledgers.
     for out in (cleanup.run().out, cleanup.apply(removed=1, waiting=3)):
-        assert "Approved: 1 subscription, freeing 0 B. Waiting for approval: 3 subscriptions, freeing 40.0 kB more." in out
+        assert "Approved: 1 subscription, freeing 0 B. Waiting for approval: 3 subscriptions, freeing another 40.0 kB." in out
     assert broker.removed == [("orders", "report")]
 
 

@@ -31,6 +31,7 @@ TEST_CASE("only the bookies inside Pulsar standalone count as embedded") {
 
   SECTION("with --only-broker, the bookies are real") {
     CHECK_FALSE(is_standalone(zookeeper, {"bk-0"}));
+    CHECK_FALSE(is_standalone(R"("isRunningStandalone":"true")", {"127.0.0.1:3181", "127.0.0.1:3182"}));
     CHECK_FALSE(is_standalone(zookeeper, {"127.0.0.1:3181"}));
     CHECK_FALSE(is_standalone(zookeeper, {"bk0test", "pulsar:3181"}));
   }
