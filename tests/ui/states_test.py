@@ -325,7 +325,7 @@ def test_links_stay_in_the_selected_cluster(browser, broker, show):
 
 
 def test_position_chart_has_no_negative_ledger_id(browser, broker, show):
-    broker.topics = [Topic("orders", Subscription("gone", backlog=5, idle_days=30), first_ledger=0)]
+    broker.topics = [Topic("orders", Subscription("gone", backlog=200, idle_days=30), first_ledger=0)]
     daemon = show(broker.url)
     daemon.wait_polls(2)
     browser.open(f"http://{daemon.address}/#/subscription?topic={broker.topics[0].name}&subscription=gone")
