@@ -125,7 +125,9 @@ class Run {
   // This is the worst moment for a restore: the last export describes a consumer that is no longer connected.
   bool stuck_consumer_has_left() const {
     return std::ranges::any_of(kept_.result.cursors, [&](const auto& verdict) {
-      return verdict.state == model::State::kUnackedBlocked &&
+      // The state outlasts the consumer, so without this condition, every later poll would be a restart too.
+      const bool was_connected = verdict.consumers > 0;
+      return verdict.state == model::State::kUnackedBlocked && was_connected &&
              cluster_.world().find(verdict.topic)->find(verdict.cursor)->consumers.empty();
     });
   }
