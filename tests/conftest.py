@@ -1,4 +1,4 @@
-"""Fixtures shared by all Python tests. Run the tests as CONTRIBUTING.md describes.
+"""Fixtures shared by all Python tests. Run the tests as docs/development/testing.md describes.
 
 Environment variables:
   TIDEMARK_BUILD_DIR  build directory that contains daemon/tidemark and bin/ (default: build/default)

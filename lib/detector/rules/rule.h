@@ -1,5 +1,5 @@
 #pragma once
-// The interface between the evaluator and the detection rules. See "Add a rule" in CONTRIBUTING.md.
+// The interface between the evaluator and the detection rules. See docs/development/rules.md.
 // The references in a context are valid only during the call that receives it. Rules must not use mutable globals,
 // because the same functions evaluate every cluster.
 
