@@ -9,6 +9,7 @@
 
 #include "base/formats/text/display_text.h"
 #include "base/formats/text/escape.h"
+#include "base/lookup.h"
 #include "model/names.h"
 
 namespace tidemark::advice {
@@ -32,8 +33,10 @@ std::string arguments(const Invocation& invocation, const std::string& command,
   for (const auto& [name, value] : given.contains(command) ? given.at(command) : invocation.placeholder) {
     // The running command may be `tidemark plan`. Do not repeat its output file and subscription filters, because each
     // suggested command sets its own.
-    if (name == "--out" || name == "--subscription" || name == "--skip-in-use" || name == "--min-bytes") continue;
-    if (name == "--set" && command != "serve" && is_only_for_daemon(value)) continue;
+    const bool is_set_per_plan = equals_any(name, {"--out", "--subscription", "--skip-in-use", "--min-bytes"});
+    if (is_set_per_plan) continue;
+    const bool is_daemon_setting = name == "--set" && is_only_for_daemon(value);
+    if (is_daemon_setting && command != "serve") continue;
     auto words = name.empty() ? std::string(url_option) : name;
     if (!value.empty()) words += " " + formats::quote_for_shell(value);
     if (std::ranges::none_of(except, [&](auto prefix) { return words.starts_with(prefix); }))

@@ -179,7 +179,9 @@ class Explainer {
       const std::int64_t now = *verdict_.reclaimable_bytes;
       const advice::CursorSet itself{{results::topic_of(verdict_), verdict_.cursor}};
       const std::int64_t later = advice::freed_after_rollover(situation, itself);
-      if (now == 0 && later == 0 && verdict_.tie && known_pinned_bytes(verdict_) > 0) {
+      const bool frees_nothing = now == 0 && later == 0;
+      const bool shares_pinned_ledger = verdict_.tie && known_pinned_bytes(verdict_) > 0;
+      if (frees_nothing && shares_pinned_ledger) {
         add("Removing only this subscription frees no space yet, because {} the same ledger.",
             counted(verdict_.tie->count - 1, "other cursor needs", "other cursors need"));
       } else {
