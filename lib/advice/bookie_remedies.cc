@@ -57,8 +57,10 @@ Remedy raise_compaction_threshold(const Situation& situation, const EntryLogs& l
                       100 * logs.threshold, 100 * logs.live_share)};
 }
 
+}  // namespace
+
 // Compacts with tidemark-cleanup, which checks the free space first.
-Remedy compact(const Situation& situation, const Usage& row) {
+Remedy compact_bookies(const Situation& situation, const Usage& row) {
   const EntryLogs logs = measure_entry_logs(situation, static_cast<double>(row.size.disk_bytes));
   const bool is_measured = row.cause == Cause::kDeleted;
   const bool threshold_allows = is_measured && logs.live_share < logs.threshold;
@@ -115,53 +117,17 @@ Remedy list_ledgers(const Situation& situation) {
           Effect::kInvestigates};
 }
 
-}  // namespace
+Remedy list_orphan_ledgers(const Situation& situation) {
+  return {"List the orphan ledgers, and check them as in docs/runbooks/storage.md#orphan_ledgers.",
+          situation.invocation.scan_with_ledger_list(
+              "\n--format json\n| jq '.findings[] | select(.rule == \"orphan_ledgers\")'")};
+}
 
-Remedy bookie_remedy(const Situation& situation, const Usage& row) {
-  switch (row.cause) {
-    case Cause::kDeleted:
-    case Cause::kMaybeDeleted:
-      return compact(situation, row);
-    case Cause::kCollectorStopped:
-      return restart_bookie(situation, row);
-    case Cause::kCompactionSuspended:
-      return resume_compaction(situation, row);
-    case Cause::kUnreferenced:
-      return list_ledgers(situation);
-    case Cause::kOrphans:
-      return {"List the orphan ledgers, and check them as in docs/runbooks/storage.md#orphan_ledgers.",
-              situation.invocation.scan_with_ledger_list(
-                  "\n--format json\n| jq '.findings[] | select(.rule == \"orphan_ledgers\")'")};
-    case Cause::kUnread:
-      return {"Find out what else is on the disks; it may be the topics that were not read.",
-              situation.invocation.check()};
-    case Cause::kOtherFiles:
-      break;
-    // Such rows have cursors, or data of a topic.
-    case Cause::kLeak:
-    case Cause::kIdle:
-    case Cause::kJustUsed:
-    case Cause::kScheduledJob:
-    case Cause::kKept:
-    case Cause::kPartlyConsumed:
-    case Cause::kBrokerUnread:
-    case Cause::kUnloaded:
-    case Cause::kUnacknowledged:
-    case Cause::kStalled:
-    case Cause::kLagging:
-    case Cause::kDelayed:
-    case Cause::kReplication:
-    case Cause::kTopicCompaction:
-    case Cause::kDeduplication:
-    case Cause::kActiveBacklog:
-    case Cause::kRetention:
-    case Cause::kOffloadFails:
-    case Cause::kOpenLedger:
-    case Cause::kAwaitingTrim:
-    case Cause::kCompacted:
-    case Cause::kMarkedOffloaded:
-      break;
-  }
+Remedy check_unread_space(const Situation& situation) {
+  return {"Find out what else is on the disks; it may be the topics that were not read.", situation.invocation.check()};
+}
+
+Remedy find_other_files() {
   return {
       "Run du on the bookies' ledger disks to find the data that is in no topic, but do not delete "
       "BookKeeper's own files.",

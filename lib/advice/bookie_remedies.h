@@ -7,7 +7,13 @@
 
 namespace tidemark::advice {
 
-// Returns the remedy for a row whose object is one bookie or all of them.
-Remedy bookie_remedy(const Situation& situation, const Usage& row);
+// remedy_for() chooses one of these by the cause. The row's object is one bookie or all of them.
+Remedy compact_bookies(const Situation& situation, const Usage& row);
+Remedy restart_bookie(const Situation& situation, const Usage& row);
+Remedy resume_compaction(const Situation& situation, const Usage& row);
+Remedy list_ledgers(const Situation& situation);
+Remedy list_orphan_ledgers(const Situation& situation);
+Remedy check_unread_space(const Situation& situation);
+Remedy find_other_files();
 
 }  // namespace tidemark::advice

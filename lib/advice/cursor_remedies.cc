@@ -1,6 +1,7 @@
 #include "advice/cursor_remedies.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <set>
@@ -97,228 +98,198 @@ std::string start_or_remove_instruction(CursorRows rows, bool selects_others) {
   return fmt::format("Start the consumers of {}, or plan the removal if {}{}.", label_of(rows), condition, caution);
 }
 
-// Builds the remedy for rows with one cause. Its text describes the largest subscription.
-class CursorRemedies {
- public:
-  CursorRemedies(const Situation& situation, CursorRows rows) : situation_(situation), rows_(rows) {}
+bool is_in_namespace_over_memory_limit(const Situation& situation, const results::Subscription& cursor) {
+  const auto& namespaces = situation.snapshot.namespaces;
+  const auto found = namespaces.find(std::string(model::namespace_of(cursor.topic)));
+  return found != namespaces.end() && found->second.oversized_topics > 0;
+}
 
-  Remedy choose() const {
-    switch (rows_.front()->cause) {
-      case Cause::kLeak:
-        return {review_instruction(rows_), situation_.invocation.default_plan(), Effect::kRemoves, kRemovalLoses};
-      case Cause::kIdle:
-      case Cause::kJustUsed:
-        return ask_about_consumer();
-      case Cause::kScheduledJob:
-        return {fmt::format("Wait for the next run of {}, which is within its usual pause.", label_)};
-      case Cause::kKept:
-        return ask_about_kept_backlog();
-      case Cause::kPartlyConsumed:
-        return subscribe_to_all_partitions();
-      case Cause::kBrokerUnread:
-        return is_in_namespace_over_memory_limit() ? raise_memory_limit() : reach_brokers();
-      case Cause::kUnloaded:
-        return {fmt::format("Load the topic of {} to read its backlog; that resets its activity timestamps.", label_),
-                situation_.invocation.scan_and_load(topic_)};
-      case Cause::kUnacknowledged:
-        return fix_acknowledgments();
-      case Cause::kStalled:
-        return end_stall();
-      case Cause::kDelayed:
-        return separate_delayed_messages();
-      case Cause::kReplication:
-        return restore_replication();
-      case Cause::kTopicCompaction:
-        return inspect_topic_compaction();
-      case Cause::kDeduplication:
-        return {fmt::format("Take regular deduplication snapshots to advance {}.", label_),
-                pulsar_admin("topicPolicies set-deduplication-snapshot-interval\n--interval 60", topic_),
-                Effect::kReleases};
-      case Cause::kLagging:
-        break;
-      // Such rows have no cursors.
-      case Cause::kActiveBacklog:
-      case Cause::kRetention:
-      case Cause::kOffloadFails:
-      case Cause::kOpenLedger:
-      case Cause::kAwaitingTrim:
-      case Cause::kCompacted:
-      case Cause::kUnread:
-      case Cause::kDeleted:
-      case Cause::kMaybeDeleted:
-      case Cause::kCollectorStopped:
-      case Cause::kCompactionSuspended:
-      case Cause::kMarkedOffloaded:
-      case Cause::kUnreferenced:
-      case Cause::kOrphans:
-      case Cause::kOtherFiles:
-        break;
-    }
-    return catch_up();
-  }
+Remedy raise_memory_limit(const Usage& row) {
+  return {.instruction = "Raise memory.max_bytes and restart Tidemark.",
+          .reason = fmt::format("The state of {} is unknown, and its namespace has subscriptions that are not "
+                                "monitored.",
+                                row.object)};
+}
 
- private:
-  Remedy ask_about_consumer() const {
-    const Cursors& first = *rows_.front()->cursors;
-    const bool is_group = first.has_several_names || first.has_several_topics;
-    const std::string_view scope = is_group ? model::namespace_of(topic_) : topic_;
-    const std::string name = is_group ? make_subscription_glob(first) : std::string(cursor_.cursor);
-    const std::string owner = cursor_.owner.value_or("the owner");
-    return {fmt::format("Ask {} whether the consumer of {} will return.", owner, label_),
-            situation_.invocation.explain(scope, name)};
-  }
+Remedy reach_brokers(const Situation& situation, const Usage& row) {
+  const std::string_view known = is_consumerless(row.cursors->largest.state)
+                                     ? "has no consumer on the partitions that were read, but a plan needs all of them"
+                                     : "may have a backlog, but its broker could not be read";
+  return {.instruction = "Check that every broker is running and reachable from here, or use the Pulsar proxy.",
+          .command = situation.invocation.check(),
+          .reason = fmt::format("{} {}.", row.object, known)};
+}
 
-  Remedy ask_about_kept_backlog() const {
-    std::string reason = cursor_.silence ? "silenced" : "allowed to be idle this long (detect.overrides)";
-    if (cursor_.protection != model::Protection::kNone)
-      reason = fmt::format("protected: {}", descriptor_of(cursor_.protection).reason);
-    return {fmt::format("Keep {}, and ask its owner about the backlog; it is {}.", label_, reason)};
-  }
+// True if the acknowledgment hole already existed when the consumer connected. The margin excludes the first consumer
+// of a new subscription, which connects moments after the cursor is created.
+bool ack_hole_predates_connection(const Situation& situation, const results::Subscription& cursor,
+                                  OptionalTime connected_ms) {
+  constexpr Duration kMargin = std::chrono::minutes{1};
+  if (cursor.state != model::State::kAckHole || !cursor.age.since_ms) return false;
+  OptionalTime published_ms;
+  if (cursor.backlog_age_ms > 0) published_ms = situation.evaluation.at_ms - *cursor.backlog_age_ms;
+  const OptionalTime hole_since_ms = later_of(cursor.age.since_ms, published_ms);
+  return is_after(connected_ms, hole_since_ms + kMargin);
+}
 
-  Remedy subscribe_to_all_partitions() const {
-    const std::string instruction =
-        fmt::format("Make the consumers of {} subscribe to every partition; it is {} on {} of {}.", label_,
-                    model::name_of(cursor_.state), cursor_.partitions.count_in_worst_state, cursor_.partitions.count);
-    return {instruction, {}, Effect::kReleases};
-  }
+Command peek_oldest_message(const results::Subscription& cursor) {
+  const std::string peek =
+      fmt::format("topics peek-messages\n--subscription {}\n--count 1", quote_for_shell(cursor.cursor));
+  return pulsar_admin(peek, cursor.topic);
+}
 
-  bool is_in_namespace_over_memory_limit() const {
-    const auto& namespaces = situation_.snapshot.namespaces;
-    const auto found = namespaces.find(std::string(model::namespace_of(cursor_.topic)));
-    return found != namespaces.end() && found->second.oversized_topics > 0;
-  }
-
-  Remedy raise_memory_limit() const {
-    return {.instruction = "Raise memory.max_bytes and restart Tidemark.",
-            .reason = fmt::format("The state of {} is unknown, and its namespace has subscriptions that are not "
-                                  "monitored.",
-                                  rows_.front()->object)};
-  }
-
-  Remedy reach_brokers() const {
-    const std::string_view known =
-        is_consumerless(cursor_.state)
-            ? "has no consumer on the partitions that were read, but a plan needs all of them"
-            : "may have a backlog, but its broker could not be read";
-    return {.instruction = "Check that every broker is running and reachable from here, or use the Pulsar proxy.",
-            .command = situation_.invocation.check(),
-            .reason = fmt::format("{} {}.", rows_.front()->object, known)};
-  }
-
-  // True if the acknowledgment hole already existed when the consumer connected. The margin excludes the first consumer
-  // of a new subscription, which connects moments after the cursor is created.
-  bool ack_hole_predates_connection(OptionalTime connected_ms) const {
-    constexpr Duration kMargin = std::chrono::minutes{1};
-    if (cursor_.state != model::State::kAckHole || !cursor_.age.since_ms) return false;
-    OptionalTime published_ms;
-    if (cursor_.backlog_age_ms > 0) published_ms = situation_.evaluation.at_ms - *cursor_.backlog_age_ms;
-    const OptionalTime hole_since_ms = later_of(cursor_.age.since_ms, published_ms);
-    return is_after(connected_ms, hole_since_ms + kMargin);
-  }
-
-  Command peek_oldest_message() const {
-    const std::string peek =
-        fmt::format("topics peek-messages\n--subscription {}\n--count 1", quote_for_shell(cursor_.cursor));
-    return pulsar_admin(peek, cursor_.topic);
-  }
-
-  Remedy fix_acknowledgments() const {
-    const Dispatch dispatch = collect_dispatch_stats(situation_, cursor_);
-    const std::string consumer = cursor_.holder ? consumer_identity_text(*cursor_.holder) : "the consumer";
-    Remedy remedy{.effect = Effect::kReleases};
-    if (cursor_.symptom == model::Symptom::kKeepsReconnecting) {
-      remedy.instruction = fmt::format(
-          "Find out why the consumer of {} keeps disconnecting; it may crash on the oldest message.", label_);
-      remedy.command = peek_oldest_message();
-    } else if (dispatch.is_key_shared && dispatch.unacked_messages == 0 && !cursor_.holder) {
-      remedy.instruction = fmt::format(
-          "Check that the Key_Shared consumers of {} cover all hash ranges, because some keys may have no consumer.",
-          label_);
-    } else if (ack_hole_predates_connection(dispatch.connected_since_ms)) {
-      remedy.instruction = fmt::format(
-          "Look at the oldest message of {}, and make {} handle it; a restart has not helped.", label_, consumer);
-      remedy.command = peek_oldest_message();
-    } else if (cursor_.symptom == model::Symptom::kNoAcknowledgment) {
-      remedy.instruction = fmt::format(
-          "Check that {} acknowledges the messages of {}; a job that commits only at checkpoints, or by seek, looks "
-          "the same until it commits.",
-          consumer, label_);
-      remedy.details = "A Flink job acknowledges only at a checkpoint, so enable checkpointing.";
-    } else if (cursor_.holder) {
-      remedy.instruction =
-          fmt::format("Restart or fix {}, which holds unacknowledged messages of {}.", consumer, label_);
-    } else {
-      remedy.instruction =
-          fmt::format("Find the consumer of {} that does not acknowledge, and fix or restart it.", label_);
-    }
-    return remedy;
-  }
-
-  Remedy end_stall() const {
-    const std::vector<model::BookieView>& bookies = situation_.snapshot.bookies;
-    const auto down = std::ranges::find_if(bookies, &model::BookieView::down);
-    if (cursor_.symptom == model::Symptom::kOpenTransaction)
-      return {fmt::format("Make the producer end the open transaction that blocks {}.", label_), {}, Effect::kReleases};
-    if (cursor_.symptom == model::Symptom::kBookiesDown && down != bookies.end())
-      return {fmt::format("Start bookie {}, which may store the backlog of {}.", down->name, label_),
-              {},
-              Effect::kInvestigates};
-    return {fmt::format("Search the broker log for why {} does not advance.", label_), {}, Effect::kInvestigates};
-  }
-
-  Remedy catch_up() const {
-    const Dispatch dispatch = collect_dispatch_stats(situation_, cursor_);
-    if (dispatch.is_throttled()) {
-      const std::string limit = dispatch.reached_limit.empty() ? "" : " of " + dispatch.reached_limit;
-      const std::string command = fmt::format(
-          "pulsar-admin topicPolicies get-dispatch-rate --applied\n{0}\n&& pulsar-admin "
-          "topicPolicies get-subscription-dispatch-rate --applied\n--subscription {1}\n{0}",
-          quote_for_shell(topic_), quote_for_shell(cursor_.cursor));
-      return {fmt::format("Raise the dispatch rate limit{} that throttles {}; more consumers would not help.", limit,
-                          label_),
-              Command(command), Effect::kReleases};
-    }
-    const bool falls_behind = cursor_.state == model::State::kLagging || cursor_.growth_bytes_per_day > 0;
-    if (!falls_behind && dispatch.rate_out >= dispatch.rate_in)
-      return {fmt::format("Scan again later, to see whether {} catches up.", label_)};
-    return {fmt::format("Speed up the consumers of {} until they have caught up.", label_), {}, Effect::kReleases};
-  }
-
-  Remedy separate_delayed_messages() const {
-    Remedy remedy;
-    remedy.instruction = fmt::format(
-        "Give the delayed messages of {} a topic of their own, because they hold all later messages until they are "
-        "due.",
-        label_);
-    remedy.details = "If the topic has a message TTL, check that it is longer than the delay.";
-    return remedy;
-  }
-
-  Remedy restore_replication() const {
-    const bool is_disconnected = cursor_.symptom == model::Symptom::kDisconnected;
-    const std::string_view state = is_disconnected ? "; the replicator is not connected" : "";
-    return {fmt::format("Make sure that the remote cluster receives the backlog of {}{}.", label_, state),
-            {},
-            Effect::kReleases};
-  }
-
-  Remedy inspect_topic_compaction() const {
-    const bool has_failed = cursor_.symptom == model::Symptom::kCompactionFails;
-    const std::string_view state = has_failed ? "; its last run failed" : "";
-    return {fmt::format("Find out why topic compaction does not advance {}{}.", label_, state),
-            pulsar_admin("topics compaction-status", cursor_.topic), Effect::kInvestigates};
-  }
-
-  const Situation& situation_;
-  const CursorRows rows_;
-  const results::Subscription& cursor_ = rows_.front()->cursors->largest;
-  const std::string_view topic_ = rows_.front()->topic;
-  const std::string label_ = label_of(rows_);
-};
+bool are_one_group(CursorRows rows) {
+  std::set<std::pair<std::string_view, std::string_view>> groups;
+  for (const Usage* row : rows)
+    groups.emplace(model::namespace_of(row->topic), name_pattern_or_name(row->cursors->largest));
+  return groups.size() == 1;
+}
 
 }  // namespace
 
-Remedy cursor_remedy(const Situation& situation, CursorRows rows) { return CursorRemedies(situation, rows).choose(); }
+Remedy review_default_plan(const Situation& situation, CursorRows rows) {
+  return {review_instruction(rows), situation.invocation.default_plan(), Effect::kRemoves, kRemovalLoses};
+}
+
+Remedy ask_about_consumer(const Situation& situation, CursorRows rows) {
+  const Cursors& first = *rows.front()->cursors;
+  const std::string_view topic = rows.front()->topic;
+  const bool is_group = first.has_several_names || first.has_several_topics;
+  const std::string_view scope = is_group ? model::namespace_of(topic) : topic;
+  const std::string name = is_group ? make_subscription_glob(first) : std::string(first.largest.cursor);
+  const std::string owner = first.largest.owner.value_or("the owner");
+  return {fmt::format("Ask {} whether the consumer of {} will return.", owner, label_of(rows)),
+          situation.invocation.explain(scope, name)};
+}
+
+Remedy read_unknown_state(const Situation& situation, const Usage& row) {
+  if (is_in_namespace_over_memory_limit(situation, row.cursors->largest)) return raise_memory_limit(row);
+  return reach_brokers(situation, row);
+}
+
+Remedy wait_for_next_run(const Usage& row) {
+  return {fmt::format("Wait for the next run of {}, which is within its usual pause.", row.object)};
+}
+
+Remedy ask_about_kept_backlog(const Usage& row) {
+  const results::Subscription& cursor = row.cursors->largest;
+  std::string reason = cursor.silence ? "silenced" : "allowed to be idle this long (detect.overrides)";
+  if (cursor.protection != model::Protection::kNone)
+    reason = fmt::format("protected: {}", descriptor_of(cursor.protection).reason);
+  return {fmt::format("Keep {}, and ask its owner about the backlog; it is {}.", row.object, reason)};
+}
+
+Remedy subscribe_to_all_partitions(const Usage& row) {
+  const results::Subscription& cursor = row.cursors->largest;
+  const std::string instruction =
+      fmt::format("Make the consumers of {} subscribe to every partition; it is {} on {} of {}.", row.object,
+                  model::name_of(cursor.state), cursor.partitions.count_in_worst_state, cursor.partitions.count);
+  return {instruction, {}, Effect::kReleases};
+}
+
+Remedy load_to_read_backlog(const Situation& situation, const Usage& row) {
+  return {fmt::format("Load the topic of {} to read its backlog; that resets its activity timestamps.", row.object),
+          situation.invocation.scan_and_load(row.topic)};
+}
+
+Remedy fix_acknowledgments(const Situation& situation, const Usage& row) {
+  const results::Subscription& cursor = row.cursors->largest;
+  const Dispatch dispatch = collect_dispatch_stats(situation, cursor);
+  const std::string consumer = cursor.holder ? consumer_identity_text(*cursor.holder) : "the consumer";
+  Remedy remedy{.effect = Effect::kReleases};
+  if (cursor.symptom == model::Symptom::kKeepsReconnecting) {
+    remedy.instruction = fmt::format(
+        "Find out why the consumer of {} keeps disconnecting; it may crash on the oldest message.", row.object);
+    remedy.command = peek_oldest_message(cursor);
+  } else if (dispatch.is_key_shared && dispatch.unacked_messages == 0 && !cursor.holder) {
+    remedy.instruction = fmt::format(
+        "Check that the Key_Shared consumers of {} cover all hash ranges, because some keys may have no consumer.",
+        row.object);
+  } else if (ack_hole_predates_connection(situation, cursor, dispatch.connected_since_ms)) {
+    remedy.instruction = fmt::format(
+        "Look at the oldest message of {}, and make {} handle it; a restart has not helped.", row.object, consumer);
+    remedy.command = peek_oldest_message(cursor);
+  } else if (cursor.symptom == model::Symptom::kNoAcknowledgment) {
+    remedy.instruction = fmt::format(
+        "Check that {} acknowledges the messages of {}; a job that commits only at checkpoints, or by seek, looks "
+        "the same until it commits.",
+        consumer, row.object);
+    remedy.details = "A Flink job acknowledges only at a checkpoint, so enable checkpointing.";
+  } else if (cursor.holder) {
+    remedy.instruction =
+        fmt::format("Restart or fix {}, which holds unacknowledged messages of {}.", consumer, row.object);
+  } else {
+    remedy.instruction =
+        fmt::format("Find the consumer of {} that does not acknowledge, and fix or restart it.", row.object);
+  }
+  return remedy;
+}
+
+Remedy end_stall(const Situation& situation, const Usage& row) {
+  const results::Subscription& cursor = row.cursors->largest;
+  const std::vector<model::BookieView>& bookies = situation.snapshot.bookies;
+  const auto down = std::ranges::find_if(bookies, &model::BookieView::down);
+  if (cursor.symptom == model::Symptom::kOpenTransaction)
+    return {
+        fmt::format("Make the producer end the open transaction that blocks {}.", row.object), {}, Effect::kReleases};
+  if (cursor.symptom == model::Symptom::kBookiesDown && down != bookies.end())
+    return {fmt::format("Start bookie {}, which may store the backlog of {}.", down->name, row.object),
+            {},
+            Effect::kInvestigates};
+  return {fmt::format("Search the broker log for why {} does not advance.", row.object), {}, Effect::kInvestigates};
+}
+
+Remedy catch_up(const Situation& situation, const Usage& row) {
+  const results::Subscription& cursor = row.cursors->largest;
+  const Dispatch dispatch = collect_dispatch_stats(situation, cursor);
+  if (dispatch.is_throttled()) {
+    const std::string limit = dispatch.reached_limit.empty() ? "" : " of " + dispatch.reached_limit;
+    const std::string command = fmt::format(
+        "pulsar-admin topicPolicies get-dispatch-rate --applied\n{0}\n&& pulsar-admin "
+        "topicPolicies get-subscription-dispatch-rate --applied\n--subscription {1}\n{0}",
+        quote_for_shell(row.topic), quote_for_shell(cursor.cursor));
+    return {fmt::format("Raise the dispatch rate limit{} that throttles {}; more consumers would not help.", limit,
+                        row.object),
+            Command(command), Effect::kReleases};
+  }
+  const bool falls_behind = cursor.state == model::State::kLagging || cursor.growth_bytes_per_day > 0;
+  if (!falls_behind && dispatch.rate_out >= dispatch.rate_in)
+    return {fmt::format("Scan again later, to see whether {} catches up.", row.object)};
+  return {fmt::format("Speed up the consumers of {} until they have caught up.", row.object), {}, Effect::kReleases};
+}
+
+Remedy separate_delayed_messages(const Usage& row) {
+  Remedy remedy;
+  remedy.instruction = fmt::format(
+      "Give the delayed messages of {} a topic of their own, because they hold all later messages until they are "
+      "due.",
+      row.object);
+  remedy.details = "If the topic has a message TTL, check that it is longer than the delay.";
+  return remedy;
+}
+
+Remedy restore_replication(const Usage& row) {
+  const results::Subscription& cursor = row.cursors->largest;
+  const bool is_disconnected = cursor.symptom == model::Symptom::kDisconnected;
+  const std::string_view state = is_disconnected ? "; the replicator is not connected" : "";
+  return {fmt::format("Make sure that the remote cluster receives the backlog of {}{}.", row.object, state),
+          {},
+          Effect::kReleases};
+}
+
+Remedy inspect_topic_compaction(const Usage& row) {
+  const results::Subscription& cursor = row.cursors->largest;
+  const bool has_failed = cursor.symptom == model::Symptom::kCompactionFails;
+  const std::string_view state = has_failed ? "; its last run failed" : "";
+  return {fmt::format("Find out why topic compaction does not advance {}{}.", row.object, state),
+          pulsar_admin("topics compaction-status", cursor.topic), Effect::kInvestigates};
+}
+
+Remedy take_deduplication_snapshots(const Usage& row) {
+  return {fmt::format("Take regular deduplication snapshots to advance {}.", row.object),
+          pulsar_admin("topicPolicies set-deduplication-snapshot-interval\n--interval 60", row.topic),
+          Effect::kReleases};
+}
 
 Remedy removal_remedy(const Situation& situation, CursorRows rows) {
   constexpr std::size_t kMaxGlobs = 12;
@@ -342,15 +313,19 @@ bool are_on_one_topic(CursorRows rows) {
       rows, [&](const Usage* row) { return !row->cursors->has_several_topics && row->topic == topic; });
 }
 
+CursorRows named_rows(CursorRows rows) {
+  const bool names_both = rows.size() == 2 && !are_one_group(rows);
+  return names_both ? rows : rows.first(1);
+}
+
 std::string label_of(CursorRows rows) {
-  std::set<std::pair<std::string_view, std::string_view>> groups;
-  for (const Usage* row : rows)
-    groups.emplace(model::namespace_of(row->topic), name_pattern_or_name(row->cursors->largest));
-  if (groups.size() == 1) return rows[0]->object;
-  if (rows.size() == 2) return rows[0]->object + " and " + rows[1]->object;
+  const CursorRows named = named_rows(rows);
+  std::vector<std::string> parts;
+  for (const Usage* row : named) parts.push_back(row->object);
   std::size_t others = 0;
-  for (const Usage* row : rows.subspan(1)) others += row->cursors->members.size();
-  return fmt::format("{} and {} more subscriptions", rows[0]->object, others);
+  for (const Usage* row : rows.subspan(named.size())) others += row->cursors->members.size();
+  if (others > 0 && !are_one_group(rows)) parts.push_back(fmt::format("{} more subscriptions", others));
+  return fmt::format("{}", fmt::join(parts, " and "));
 }
 
 std::string consumer_identity_text(const model::ConsumerIdentity& consumer) {

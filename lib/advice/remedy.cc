@@ -21,16 +21,82 @@ std::string describe_with_details(const Remedy& remedy) {
   return fmt::format("{} {}", describe(remedy), remedy.details);
 }
 
-}  // namespace
-
-Remedy remedy_for(const Situation& situation, const Usage& row) {
-  if (row.cursors) return cursor_remedy(situation, std::array{&row});
-  if (!row.topic.empty()) return topic_remedy(situation, row);
-  if (row.size.topic_bytes == 0) return bookie_remedy(situation, row);
-  const std::string_view data = descriptor_of(descriptor_of(row.cause).category).description;
+Remedy compare_namespaces(const Situation& situation, const Usage& row) {
+  const Category category = descriptor_of(row.cause).category;
+  const std::string_view data = descriptor_of(category).description;
   return {fmt::format("Compare the namespaces and owners, because much data in smaller topics is {}.", data),
           situation.invocation.scan_all()};
 }
+
+}  // namespace
+
+Remedy remedy_for(const Situation& situation, std::span<const Usage* const> rows) {
+  const Usage& row = *rows.front();
+  if (row.is_sum_of_small_topics()) return compare_namespaces(situation, row);
+  switch (row.cause) {
+    case Cause::kLeak:
+      return review_default_plan(situation, rows);
+    case Cause::kIdle:
+    case Cause::kJustUsed:
+      return ask_about_consumer(situation, rows);
+    case Cause::kScheduledJob:
+      return wait_for_next_run(row);
+    case Cause::kKept:
+      return ask_about_kept_backlog(row);
+    case Cause::kPartlyConsumed:
+      return subscribe_to_all_partitions(row);
+    case Cause::kBrokerUnread:
+      return read_unknown_state(situation, row);
+    case Cause::kUnloaded:
+      return load_to_read_backlog(situation, row);
+    case Cause::kUnacknowledged:
+      return fix_acknowledgments(situation, row);
+    case Cause::kStalled:
+      return end_stall(situation, row);
+    case Cause::kLagging:
+      return catch_up(situation, row);
+    case Cause::kDelayed:
+      return separate_delayed_messages(row);
+    case Cause::kReplication:
+      return restore_replication(row);
+    case Cause::kTopicCompaction:
+      return inspect_topic_compaction(row);
+    case Cause::kDeduplication:
+      return take_deduplication_snapshots(row);
+    case Cause::kActiveBacklog:
+      return watch_backlog(situation, row);
+    case Cause::kRetention:
+      return review_retention(situation, row);
+    case Cause::kOffloadFails:
+      return repair_offloading(row);
+    case Cause::kOpenLedger:
+      return close_open_ledger(situation, row);
+    case Cause::kAwaitingTrim:
+      return trim_topic(situation, row);
+    case Cause::kCompacted:
+      return ask_about_unused_keys(row);
+    case Cause::kUnread:
+      return row.topic.empty() ? check_unread_space(situation) : check_unread_topic(situation, row);
+    case Cause::kDeleted:
+    case Cause::kMaybeDeleted:
+      return compact_bookies(situation, row);
+    case Cause::kCollectorStopped:
+      return restart_bookie(situation, row);
+    case Cause::kCompactionSuspended:
+      return resume_compaction(situation, row);
+    case Cause::kMarkedOffloaded:
+      return check_offloaded_ledgers(situation, row);
+    case Cause::kUnreferenced:
+      return list_ledgers(situation);
+    case Cause::kOrphans:
+      return list_orphan_ledgers(situation);
+    case Cause::kOtherFiles:
+      break;
+  }
+  return find_other_files();
+}
+
+Remedy remedy_for(const Situation& situation, const Usage& row) { return remedy_for(situation, std::array{&row}); }
 
 Remedy remedy_for(const Situation& situation, const results::Group& group) {
   const Usage row = make_unsized_row(situation.evaluation, group);

@@ -2,6 +2,7 @@
 // Gives each cause its one remedy, for the next steps, `tidemark explain` and the findings. The text contains untrusted
 // names, so escape it for display. The functions are thread-safe.
 
+#include <span>
 #include <string>
 #include <vector>
 
@@ -11,6 +12,10 @@
 
 namespace tidemark::advice {
 
+// Returns the remedy for the cause of the first row. Only leaks, idle subscriptions and those on unread brokers can
+// share a remedy. For idle subscriptions, it is to ask the owner whether the consumer will return. For leaks, it is the
+// default cleanup plan.
+Remedy remedy_for(const Situation& situation, std::span<const Usage* const> rows);
 Remedy remedy_for(const Situation& situation, const Usage& row);
 
 // Returns the remedy for one subscription or group. Without a consumer, that is a plan for only these subscriptions.

@@ -72,6 +72,8 @@ bool is_reload_safe(const Situation& situation, std::string_view topic) {
   return !may_be_unlisted(situation.evaluation, topic);
 }
 
+}  // namespace
+
 // Closes the topic's open ledger by reloading the topic. If that is unnecessary or unsafe, the remedy is to wait.
 Remedy close_open_ledger(const Situation& situation, const Usage& row) {
   if (!is_reload_useful(situation, row.topic) || !is_reload_safe(situation, row.topic))
@@ -126,59 +128,28 @@ Remedy review_retention(const Situation& situation, const Usage& row) {
   return remedy;
 }
 
-}  // namespace
+Remedy repair_offloading(const Usage& row) {
+  return {fmt::format("Repair the offloading of {}, whose last attempt failed; the broker log has the error.",
+                      model::short_topic_name(row.topic)),
+          {},
+          Effect::kReleases};
+}
 
-Remedy topic_remedy(const Situation& situation, const Usage& row) {
-  switch (row.cause) {
-    case Cause::kRetention:
-      return review_retention(situation, row);
-    case Cause::kOffloadFails:
-      return {fmt::format("Repair the offloading of {}, whose last attempt failed; the broker log has the error.",
-                          model::short_topic_name(row.topic)),
-              {},
-              Effect::kReleases};
-    case Cause::kMarkedOffloaded:
-      return {fmt::format("Load {} and scan again, to see whether its offloaded ledgers are still on the bookies.",
-                          row.object),
-              pulsar_admin(subcommand_that_loads(situation.evaluation, row.topic), row.topic), Effect::kInvestigates};
-    case Cause::kOpenLedger:
-      return close_open_ledger(situation, row);
-    case Cause::kAwaitingTrim:
-      return trim_topic(situation, row);
-    case Cause::kCompacted:
-      return {fmt::format("Ask the owner of {} whether it has unused keys, because compaction keeps a message per key.",
-                          row.object)};
-    case Cause::kUnread:
-      return {fmt::format("Find out why the cursors or policies of {} could not be read.", row.object),
-              situation.invocation.check()};
-    case Cause::kActiveBacklog:
-      break;
-    // Such rows have cursors, or no topic.
-    case Cause::kLeak:
-    case Cause::kIdle:
-    case Cause::kJustUsed:
-    case Cause::kScheduledJob:
-    case Cause::kKept:
-    case Cause::kPartlyConsumed:
-    case Cause::kBrokerUnread:
-    case Cause::kUnloaded:
-    case Cause::kUnacknowledged:
-    case Cause::kStalled:
-    case Cause::kLagging:
-    case Cause::kDelayed:
-    case Cause::kReplication:
-    case Cause::kTopicCompaction:
-    case Cause::kDeduplication:
-    case Cause::kDeleted:
-    case Cause::kMaybeDeleted:
-    case Cause::kCollectorStopped:
-    case Cause::kCompactionSuspended:
-    case Cause::kUnreferenced:
-    case Cause::kOrphans:
-    case Cause::kOtherFiles:
-      break;
-  }
-  return watch_backlog(situation, row);
+Remedy check_offloaded_ledgers(const Situation& situation, const Usage& row) {
+  const std::string_view load = subcommand_that_loads(situation.evaluation, row.topic);
+  return {
+      fmt::format("Load {} and scan again, to see whether its offloaded ledgers are still on the bookies.", row.object),
+      pulsar_admin(load, row.topic), Effect::kInvestigates};
+}
+
+Remedy ask_about_unused_keys(const Usage& row) {
+  return {fmt::format("Ask the owner of {} whether it has unused keys, because compaction keeps a message per key.",
+                      row.object)};
+}
+
+Remedy check_unread_topic(const Situation& situation, const Usage& row) {
+  return {fmt::format("Find out why the cursors or policies of {} could not be read.", row.object),
+          situation.invocation.check()};
 }
 
 }  // namespace tidemark::advice

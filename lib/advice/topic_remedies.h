@@ -7,7 +7,14 @@
 
 namespace tidemark::advice {
 
-// Returns the remedy for a row that has a Usage::topic, but no Usage::cursors.
-Remedy topic_remedy(const Situation& situation, const Usage& row);
+// remedy_for() chooses one of these by the cause. The row must have a Usage::topic.
+Remedy close_open_ledger(const Situation& situation, const Usage& row);
+Remedy trim_topic(const Situation& situation, const Usage& row);
+Remedy watch_backlog(const Situation& situation, const Usage& row);
+Remedy review_retention(const Situation& situation, const Usage& row);
+Remedy repair_offloading(const Usage& row);
+Remedy check_offloaded_ledgers(const Situation& situation, const Usage& row);
+Remedy ask_about_unused_keys(const Usage& row);
+Remedy check_unread_topic(const Situation& situation, const Usage& row);
 
 }  // namespace tidemark::advice

@@ -24,9 +24,6 @@ namespace {
 
 using Rows = std::vector<const Usage*>;
 
-// The text of a step names at most this many of its rows, and counts the others.
-constexpr std::size_t kMaxNamedGroups = 2;
-
 Urgency quota_urgency(const Usage& row) {
   if (!row.cursors || row.cursors->quota == nullptr) return Urgency::kNone;
   if (blocks_producers(*row.cursors->quota)) return Urgency::kBlocksWrites;
@@ -143,7 +140,7 @@ class StepBuilder {
     }
     for (Rows& rows : std::views::values(joined)) {
       std::ranges::stable_sort(rows, matters_more);
-      Action step = backlog_step(rows, cursor_remedy(situation_, rows));
+      Action step = backlog_step(rows, remedy_for(situation_, rows));
       if (!is_useless_removal(step, rows)) actions_.push_back(std::move(step));
     }
     std::ranges::stable_sort(single_backlogs, matters_more);
@@ -166,23 +163,28 @@ class StepBuilder {
   bool may_space_be_needed(const Usage& row) const { return row.is_major && headroom_ != DiskHeadroom::kAmple; }
 
   bool needs_step(const Usage& row) const {
-    if (row.cursors) return backlog_needs_step(row);
-    const bool is_sum_of_small_topics = row.topic.empty() && row.size.topic_bytes > 0;
-    if (is_sum_of_small_topics) return is_space_needed(row);
-    return data_needs_step(row);
-  }
-
-  bool backlog_needs_step(const Usage& row) const {
-    const bool has_reached_quota = row.cursors->quota != nullptr;
-    if (row.cause == Cause::kLeak || has_reached_quota) return true;
-    if (row.cause == Cause::kScheduledJob) return false;
-    if (row.cursors->has_warning()) return true;
-    if (row.cause == Cause::kKept) return may_space_be_needed(row);
-    return row.is_major;
-  }
-
-  bool data_needs_step(const Usage& row) const {
+    if (row.is_sum_of_small_topics()) return is_space_needed(row);
+    if (row.cursors && row.cursors->quota != nullptr) return true;
     switch (row.cause) {
+      case Cause::kLeak:
+        return true;
+      case Cause::kScheduledJob:
+        return false;
+      case Cause::kKept:
+        return row.cursors->has_warning() || may_space_be_needed(row);
+      case Cause::kIdle:
+      case Cause::kJustUsed:
+      case Cause::kPartlyConsumed:
+      case Cause::kBrokerUnread:
+      case Cause::kUnloaded:
+      case Cause::kUnacknowledged:
+      case Cause::kStalled:
+      case Cause::kLagging:
+      case Cause::kDelayed:
+      case Cause::kReplication:
+      case Cause::kTopicCompaction:
+      case Cause::kDeduplication:
+        return row.cursors->has_warning() || row.is_major;
       case Cause::kRetention: {
         const bool is_unlimited = row.retained->policy.value == model::Retention{-1, -1};
         if (is_unlimited) return row.is_major;
@@ -213,23 +215,6 @@ class StepBuilder {
       case Cause::kCollectorStopped:
       case Cause::kMarkedOffloaded:
       case Cause::kOrphans:
-        break;
-      // backlog_needs_step() decides for these.
-      case Cause::kLeak:
-      case Cause::kIdle:
-      case Cause::kJustUsed:
-      case Cause::kScheduledJob:
-      case Cause::kKept:
-      case Cause::kPartlyConsumed:
-      case Cause::kBrokerUnread:
-      case Cause::kUnloaded:
-      case Cause::kUnacknowledged:
-      case Cause::kStalled:
-      case Cause::kLagging:
-      case Cause::kDelayed:
-      case Cause::kReplication:
-      case Cause::kTopicCompaction:
-      case Cause::kDeduplication:
         break;
     }
     return row.is_reported || is_space_needed(row);
@@ -271,7 +256,7 @@ class StepBuilder {
       Action removal = backlog_step(rows, removal_remedy(situation_, rows));
       if (!is_useless_removal(removal, rows)) return removal;
     }
-    return backlog_step(rows, cursor_remedy(situation_, rows));
+    return backlog_step(rows, remedy_for(situation_, rows));
   }
 
   static Action start_step(const Usage& row, Remedy remedy) {
@@ -286,7 +271,7 @@ class StepBuilder {
   Action backlog_step(const Rows& rows, Remedy remedy) const {
     Action step = start_step(*rows.front(), std::move(remedy));
     step.object = label_of(rows);
-    for (const Usage* row : rows | std::views::take(kMaxNamedGroups))
+    for (const Usage* row : named_rows(rows))
       step.named_groups.emplace_back(name_pattern_or_name(row->cursors->largest));
     CursorSet cursors;
     Size pinned = rows.front()->cursors->pinned;

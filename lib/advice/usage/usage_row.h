@@ -44,6 +44,7 @@ struct Retained {
 struct Usage {
   // Returns the disk bytes two weeks ahead, so that a ranking considers both size and growth.
   double disk_bytes_in_two_weeks() const { return static_cast<double>(size.disk_bytes) + 14 * disk_bytes_per_day; }
+  bool is_sum_of_small_topics() const { return topic.empty() && size.topic_bytes > 0; }
 
   Cause cause = Cause::kOtherFiles;
   // What holds the space, for display. For example, "'audit' on shop/orders/created", a namespace, or "the bookies".
