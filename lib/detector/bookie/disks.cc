@@ -29,8 +29,26 @@ double bookie_used_bytes(const model::BookieView& bookie) {
   return mean_usage(bookie).value_or(0) * static_cast<double>(bookie.capacity_bytes.value_or(0));
 }
 
-// Returns the fraction of the cluster's topic data that is on this bookie. Compares live bytes if all bookies report
-// them, else used disk space, and otherwise assumes equal shares.
+// Returns the fraction of the cluster's topic data that is on registered bookies. An unregistered bookie keeps its
+// copies until autorecovery replaces them, so it counts with an average share, unless the others are known to hold
+// more.
+double share_on_registered_bookies(std::span<const model::BookieView> bookies, std::optional<std::int64_t> topic_bytes,
+                                   std::int64_t omitted_bookies) {
+  const auto unregistered = static_cast<double>(std::ranges::count_if(bookies, &model::BookieView::is_unregistered));
+  if (unregistered == 0) return 1;
+  const auto all = static_cast<double>(std::ssize(bookies) + omitted_bookies);
+  const double assumed_share = 1 - unregistered / all;
+  if (topic_bytes.value_or(0) <= 0) return assumed_share;
+  double live_bytes = 0;
+  for (const model::BookieView& bookie : bookies) {
+    if (!bookie.is_unregistered()) live_bytes += bookie_live_bytes(bookie);
+  }
+  const double measured_share = live_bytes / static_cast<double>(*topic_bytes);
+  return std::clamp(measured_share, assumed_share, 1.0);
+}
+
+// Returns the fraction of the registered bookies' topic data that is on this bookie. Compares live bytes if all bookies
+// report them, else used disk space, and otherwise assumes equal shares.
 double share_of_stored_data(const model::BookieView& bookie, std::span<const model::BookieView> bookies,
                             std::int64_t omitted_bookies) {
   if (bookie.is_unregistered()) return 0;
@@ -110,12 +128,13 @@ std::vector<results::Disk> list_bookie_disks(std::span<const model::BookieView> 
   const auto writable =
       omitted_bookies + std::ranges::count_if(bookies, [&](const auto& one) { return receives_writes(one, now); });
   const bool reaches_some_bookie = std::ranges::any_of(bookies, &model::BookieView::reachable);
+  const double registered_share = share_on_registered_bookies(bookies, topic_bytes, omitted_bookies);
   std::vector<results::Disk> disks;
   for (const auto& bookie : bookies) {
     // A firewall that rejects connections would reject those to the other bookies too.
     const bool is_stopped = bookie.refuses_connection && reaches_some_bookie;
     const bool may_fill_unseen = !bookie.reachable && !is_stopped && bookie.read_ms;
-    const auto old_share = share_of_stored_data(bookie, bookies, omitted_bookies);
+    const double old_share = registered_share * share_of_stored_data(bookie, bookies, omitted_bookies);
     const auto new_share = receives_writes(bookie, now) ? 1 / static_cast<double>(writable) : 0;
     const auto dirs = static_cast<double>(bookie.dir_usage_ratio.size());
     for (const auto& [dir, usage] : all_directories(bookie)) {

@@ -1,4 +1,6 @@
 // Tests how the forecast turns the growth of the topics into the date on which each disk is full.
+#include "detector/bookie/disks.h"
+
 #include "unit/detector/forecast/test_cluster.h"
 
 namespace forecast_test {
@@ -88,6 +90,39 @@ TEST_CASE("forecast_after_cleanup divides the freed storage among the disks in p
   CHECK(is_about(days_left(disks.at(0), kStart), 84.0 / 3));
   CHECK(is_about(days_left(disks.at(1), kStart), 54.0 / 3));
   CHECK(disks.at(0).severity == Severity::kInfo);
+}
+
+TEST_CASE("the copies on an unregistered bookie are not freed on the other bookies") {
+  // Three disks of 100 GB each held 60 GB of the topics' 180 GB, when the third bookie stopped.
+  TestCluster cluster;
+  std::vector<model::BookieView>& bookies = cluster.snapshot.bookies;
+  const auto store_on_each = [&](std::int64_t gb) {
+    for (model::BookieView& bookie : bookies | std::views::take(2)) {
+      bookie.live_bytes = gb * kGb;
+      bookie.dir_usage_ratio["_data"] = static_cast<double>(gb) / 100;
+    }
+  };
+  store_on_each(60);
+  bookies.push_back({.name = "bookie-3:8000", .status = -1});
+  std::optional<std::int64_t> topic_bytes = 180 * kGb;
+  const auto usage_after_freeing_half = [&] {
+    const std::vector<results::Disk> disks = detector::list_bookie_disks(bookies, kStart, topic_bytes, 0);
+    return detector::usage_after_freeing(disks.front(), 90.0 * kGb).value();
+  };
+  CHECK(is_about(usage_after_freeing_half(), 0.3, 0.001));
+
+  SECTION("autorecovery has moved its copies to the other bookies") {
+    store_on_each(90);
+    CHECK(is_about(usage_after_freeing_half(), 0.45, 0.001));
+  }
+  SECTION("the live bytes are unknown") {
+    for (model::BookieView& bookie : bookies) bookie.live_bytes.reset();
+    CHECK(is_about(usage_after_freeing_half(), 0.3, 0.001));
+  }
+  SECTION("only some topics are monitored") {
+    topic_bytes.reset();
+    CHECK(is_about(usage_after_freeing_half(), 0.3, 0.001));
+  }
 }
 
 }  // namespace forecast_test
