@@ -15,7 +15,7 @@ import pulsar
 import pytest
 
 from e2e.infra import monitor
-from e2e.infra.client import consume_and_disconnect, path_of_subscription, receive
+from e2e.infra.client import Admin, consume_and_disconnect, path_of_subscription, receive
 from e2e.infra.jvm import version_tuple
 from e2e.infra.plan import Plan, predicted_and_freed
 from e2e.infra.standalone import Standalone
@@ -46,9 +46,10 @@ def standalone(version):
 class Namespace:
     """The namespace of one test. Topics are given by their local names."""
 
-    def __init__(self, admin, clients, name, file):
-        self.admin, self.clients, self.name, self.file = admin, clients, name, file
-        admin.make_namespace(name)
+    def __init__(self, broker, clients, name, file):
+        self.broker, self.clients, self.name, self.file = broker, clients, name, file
+        self.admin = Admin(broker)
+        self.admin.make_namespace(name)
         self.set_topic_deletion(None)  # otherwise, a topic disappears with its last subscription
 
     def set_topic_deletion(self, mode):
@@ -100,15 +101,15 @@ class Namespace:
         )
 
     def plan(self, *selection, after=SHORT):
-        result = run(
-            "plan",
-            self.admin.url,
-            *(selection or ("--namespace", self.name)),
-            "--abandoned-after",
-            f"{after}s",
-            "--out",
-            self.file,
-        )
+        """Writes a plan. Repeats the command only if the broker's log confirms that its stats were malformed."""
+        scope = selection or ("--namespace", self.name)
+
+        def run_on_valid_stats():
+            result = run("plan", self.admin.url, *scope, "--abandoned-after", f"{after}s", "--out", self.file)
+            broker_failed = "malformed" in result.err and self.broker.has_failed_stats_update()
+            return None if broker_failed else result
+
+        result = wait_until(run_on_valid_stats, "a plan without malformed broker stats")
         assert result.code == 0, result
         return Plan(self.file)
 
@@ -132,9 +133,9 @@ class Namespace:
 
 
 @pytest.fixture
-def namespace(admin, clients, request, tmp_path):
+def namespace(standalone, clients, request, tmp_path):
     name = f"approval/{request.node.originalname}-{request.node.callspec.id}"
-    return Namespace(admin, clients, name, tmp_path / "plan.yaml")
+    return Namespace(standalone, clients, name, tmp_path / "plan.yaml")
 
 
 def confirms_ages(version):

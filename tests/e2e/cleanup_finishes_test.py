@@ -8,7 +8,7 @@ import uuid
 import pytest
 
 from e2e.approval_test import Namespace, wait_until_older
-from e2e.infra.client import Admin, Clients, path_of
+from e2e.infra.client import Clients, path_of
 from e2e.infra.network import forwarded
 from e2e.infra.standalone import Standalone
 from support.processes import free_ports
@@ -21,7 +21,7 @@ MAX_AGE = 20  # seconds; the cleanup must run before the newest messages are thi
 @contextlib.contextmanager
 def namespace_on_new_broker(version, folder, config, heap_mb=500):
     with Standalone(version, config=config, heap_mb=heap_mb) as broker, Clients(broker) as clients:
-        yield Namespace(Admin(broker), clients, "finishes/app", folder / "plan.yaml"), broker
+        yield Namespace(broker, clients, "finishes/app", folder / "plan.yaml"), broker
 
 
 def cursor_position(namespace, local, name):

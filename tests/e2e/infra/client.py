@@ -154,8 +154,15 @@ class Admin:
 
     def broker_stats(self):
         """Returns {topic: stats} for the loaded topics. The data is up to one stats interval old."""
+
+        def valid_responses():
+            # If Pulsar's stats update throws an exception, the JSON is invalid until the next update.
+            with contextlib.suppress(json.JSONDecodeError):
+                return [self.call("GET", "broker-stats/topics")]
+
+        (namespaces,) = wait_until(valid_responses, "the broker stats are valid JSON")
         found = {}
-        for bundles in self.call("GET", "broker-stats/topics").values():
+        for bundles in namespaces.values():
             for kinds in bundles.values():
                 found.update(kinds.get("persistent", {}))
         return found

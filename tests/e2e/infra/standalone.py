@@ -48,6 +48,7 @@ CONFIG = {
     "webSocketServiceEnabled": "false",
     "enableShadowTopics": "true",  # Pulsar 5 disables them by default; earlier versions ignore this key
 }
+STATS_UPDATE_ERRORS = ("Failed to generate topic stats", "Got exception when creating consumer stats")
 
 
 class Standalone:
@@ -126,6 +127,14 @@ class Standalone:
         self.process.terminate()
         self.process.wait(300)
         self._launch()
+
+    def has_failed_stats_update(self):
+        """True if the broker has logged an exception that made its broker stats invalid JSON until the next update.
+
+        Pulsar 4.0.7 can throw one if a topic is unloaded while the broker estimates its backlog size.
+        """
+        log = (self.folder / "broker.log").read_text(errors="replace")
+        return any(message in log for message in STATS_UPDATE_ERRORS)
 
     def _launch(self):
         self.process = start_process(self.command, self.folder, self.folder / "broker.log")
