@@ -125,4 +125,44 @@ TEST_CASE("the copies on an unregistered bookie are not freed on the other booki
   }
 }
 
+TEST_CASE("an unregistered bookie does not change the estimated size of the other disks") {
+  // Three disks of 100 GB each held 60 GB of the topics' 180 GB, when the third bookie stopped.
+  const std::int64_t stored_gb = GENERATE(60, 90);  // before and after autorecovery
+  TestCluster cluster;
+  std::vector<model::BookieView>& bookies = cluster.snapshot.bookies;
+  for (model::BookieView& bookie : bookies) {
+    bookie.capacity_bytes.reset();
+    bookie.live_bytes = stored_gb * kGb;
+    bookie.dir_usage_ratio["_data"] = static_cast<double>(stored_gb) / 100;
+  }
+  bookies.push_back({.name = "bookie-3:8000", .status = -1});
+
+  const results::Disk disk = detector::list_bookie_disks(bookies, kStart, 180 * kGb, 0).front();
+  CHECK(disk.size_estimated);
+  CHECK(is_about(disk.size_bytes, 100.0 * kGb, 0.001));
+}
+
+TEST_CASE("a disk whose size is estimated too low does not page against its last day") {
+  // The disks have five days left. Two replaced bookies are still listed, and no live bytes show that they hold no
+  // data.
+  TestCluster cluster;
+  std::vector<model::BookieView>& bookies = cluster.snapshot.bookies;
+  for (model::BookieView& bookie : bookies) {
+    bookie.capacity_bytes.reset();
+    bookie.live_bytes.reset();
+  }
+  const Evaluated evaluated = cluster.watch(2, [&](double day) {
+    cluster.usage = 0.74 + 0.03 * day;
+    cluster.topics.front().stored_days = cluster.usage / 0.03;
+    cluster.topics.front().backlog_days = cluster.usage / 0.03;
+    if (day < 2) return;
+    bookies.push_back({.name = "bookie-3:8000", .status = -1});
+    bookies.push_back({.name = "bookie-4:8000", .status = -1});
+  });
+
+  const results::DiskForecast& disk = evaluated.disks.front();
+  REQUIRE(disk.estimates.front().days_left < 3);
+  CHECK(disk.severity == Severity::kWarning);
+}
+
 }  // namespace forecast_test
